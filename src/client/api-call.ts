@@ -6,7 +6,7 @@
 
 import type { Api } from '../protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../protocol/schema.ts'
-import { backoffMs } from './backoff.ts'
+import { BUSY_BACKOFF_MS, backoffMs } from './backoff.ts'
 import { afterIndefinite, clientFailure, type Failure, failureOfWire } from './outcomes.ts'
 import type { Services } from './services.ts'
 
@@ -22,6 +22,10 @@ export interface ApiCall<Request extends Message, Response extends Message> {
   readonly pickNode: () => number
   /** Returns false if the response indicates that a retry may succeed. */
   readonly isFinal: (response: Decoded<Response>) => boolean
+  /** Whether a response that is not final reports a brief condition, so that the backoff starts at a few milliseconds. */
+  readonly isBusy?: (response: Decoded<Response>) => boolean
+  /** Whether the caller no longer needs the result. The call then fails instead of retrying. */
+  readonly isAbandoned?: () => boolean
   readonly timeoutMs: number
   /** How long one attempt may take. Default: the client's `requestTimeoutMs`. */
   readonly attemptMs?: number
@@ -71,21 +75,25 @@ export function callApi<Request extends Message, Response extends Message>(
         else {
           // A broker that asks for a retry may already have started the operation (`outcomes.ts`).
           if (response !== undefined) isUnknown = true
-          tryAgain(error?.message ?? 'the broker asked to be tried again')
+          tryAgain(
+            error?.message ?? 'the broker asked to be tried again',
+            response !== undefined && call.isBusy?.(response),
+          )
         }
       },
     )
   }
 
-  const tryAgain = (last: string): void => {
+  const tryAgain = (last: string, isBusy = false): void => {
     const leftUs = deadlineUs - world.clock.monotonicUs()
-    if (leftUs <= 0 || services.isClosed()) {
+    if (leftUs <= 0 || services.isClosed() || call.isAbandoned?.() === true) {
       const message = `${api.name} got no final response within ${call.timeoutMs} ms: ${last}`
       const failure = clientFailure('definite', services.isClosed() ? 'CLOSED' : 'API_TIMED_OUT', message)
       done(isUnknown ? afterIndefinite(failure) : failure, undefined, isUnknown)
       return
     }
-    const pauseMs = backoffMs(world.random, settings.retryBackoffMs, settings.retryBackoffMaxMs, attempts)
+    const initialMs = isBusy ? BUSY_BACKOFF_MS : settings.retryBackoffMs
+    const pauseMs = backoffMs(world.random, initialMs, settings.retryBackoffMaxMs, attempts)
     world.clock.setTimer(Math.min(pauseMs * 1000, leftUs), attempt)
   }
 

@@ -11,6 +11,9 @@ import { drawBelow } from '../world/random.ts'
 /** Keeps the power within 32 bits. The maximum delay is reached long before this many doublings. */
 const doublingsMax = 20
 
+/** The initial backoff after CONCURRENT_TRANSACTIONS, which lasts only until the previous transaction's markers are written. */
+export const BUSY_BACKOFF_MS = 5
+
 /** The wait before attempt number `failures + 1`, in milliseconds, at most `maxMs`; `failures` >= 1. */
 export function backoffMs(random: Random, initialMs: number, maxMs: number, failures: number): number {
   const full = Math.min(maxMs, initialMs * 2 ** Math.min(failures - 1, doublingsMax))

@@ -49,6 +49,7 @@ import {
   type ReadOptions,
 } from './options.ts'
 import type { Outcome } from './outcomes.ts'
+import type { ProducerIdAndEpoch } from './partition-queue.ts'
 import { Producer } from './producer.ts'
 import { deleteRecords, type RecordsToDelete } from './record-deletion.ts'
 import { type ClientRules, clientRules } from './rules.ts'
@@ -62,6 +63,25 @@ import {
   type TopicConfigs,
 } from './topic-changes.ts'
 import type { EndOffset, TopicPartition } from './topic-partition.ts'
+import {
+  type ActiveProducer,
+  abortTransaction,
+  describeProducers,
+  type HangingTransaction,
+} from './transactions/partition-producers.ts'
+import {
+  describeTransaction,
+  fenceProducer,
+  listTransactions,
+  type TransactionDescription,
+  type TransactionFilter,
+  type TransactionListing,
+} from './transactions/transaction-admin.ts'
+import type { TransactionalProducerOptions } from './transactions/transaction-options.ts'
+import { TransactionalProducer } from './transactions/transactional-producer.ts'
+
+/** Something that a client has created, and closes with itself. */
+type Part = Producer | TransactionalProducer | Consumer | GroupConsumer
 
 export class Client {
   readonly #world: World
@@ -70,7 +90,7 @@ export class Client {
   readonly #rules: ClientRules
   /** Used for admin calls. */
   readonly #services: Services
-  #parts: (Producer | Consumer | GroupConsumer)[] = []
+  #parts: Part[] = []
 
   /**
    * Does not connect yet. A simulation can pass other `rules` to inject a bug. @throws {TypeError} for an unknown
@@ -94,6 +114,13 @@ export class Client {
   producer(options: ProducerOptions = {}): Producer {
     const checked = checkedOptions(options, 'the options object of a producer', producerFields)
     const producer = new Producer(openServices(this.#world, this.#producerSettings, this.#rules), checked)
+    this.#keep(producer)
+    return producer
+  }
+
+  /** Creates a producer that writes records and a group's offsets atomically. It has its own connections. */
+  transactionalProducer(options: TransactionalProducerOptions): TransactionalProducer {
+    const producer = new TransactionalProducer(openServices(this.#world, this.#producerSettings, this.#rules), options)
     this.#keep(producer)
     return producer
   }
@@ -217,6 +244,37 @@ export class Client {
     )
   }
 
+  /**
+   * The transactional ids that match the filter, sorted by id. Fails if any broker does not respond.
+   * @throws {TypeError} for an unknown field or a wrong type
+   */
+  transactions(filter: TransactionFilter = {}): Promise<Outcome<readonly TransactionListing[]>> {
+    return listTransactions(this.#services, filter)
+  }
+
+  /** The state of a transactional id. Fails with TRANSACTIONAL_ID_NOT_FOUND if its coordinator does not know it. */
+  describeTransaction(transactionalId: string): Promise<Outcome<TransactionDescription>> {
+    return describeTransaction(this.#services, transactionalId)
+  }
+
+  /** Fences the producer of a known transactional id, and aborts its open transaction. Returns the new id and epoch. */
+  fenceProducer(transactionalId: string): Promise<Outcome<ProducerIdAndEpoch>> {
+    return fenceProducer(this.#services, transactionalId)
+  }
+
+  /** The idempotent and transactional producers that a partition's leader knows, sorted by producer id. */
+  describeProducers(partition: TopicPartition): Promise<Outcome<readonly ActiveProducer[]>> {
+    return describeProducers(this.#services, partition)
+  }
+
+  /**
+   * Writes an abort marker to one partition, without the coordinator (KIP-664). Use it only for a hanging transaction, which
+   * no coordinator knows: it would tear any other. `fenceProducer` aborts those safely.
+   */
+  abortTransaction(transaction: HangingTransaction): Promise<Outcome<undefined>> {
+    return abortTransaction(this.#services, transaction)
+  }
+
   /** Closes all producers, consumers and connections. Pending calls fail with `CLOSED`. */
   close(): void {
     for (const part of this.#parts) part.close()
@@ -224,7 +282,7 @@ export class Client {
   }
 
   /** Keeps the part so that `close` can close it, and drops the parts that are already closed. */
-  #keep(part: Producer | Consumer | GroupConsumer): void {
+  #keep(part: Part): void {
     this.#parts = this.#parts.filter((each) => !each.isClosed)
     this.#parts.push(part)
   }

@@ -44,6 +44,11 @@ export type Outcome<T> = { readonly kind: 'ok'; readonly value: T } | Failure
  * - `LOG_TRUNCATED`: records before this consumer's position were truncated from the log (KIP-320).
  * - `NOT_A_MEMBER`: a consumer committed offsets while it was not, or not yet, a member of its group.
  * - `EARLIER_RECORD_FAILED`: with `failsInOrder`, an earlier record for the same partition failed.
+ * - `TRANSACTION_ABORTED`: the record was given up, because its transaction has failed or was aborted.
+ * - `COMMIT_UNKNOWN`: `abort` has ended a transaction that an earlier `commit` may have committed.
+ * - `INVALID_STATE`: a transactional producer cannot make this call now, or a filter names an unknown transaction state.
+ * - `INVALID_OFFSETS`: the arguments of `sendOffsets` are malformed.
+ * - `NO_SUCH_TRANSACTION`: no open transaction starts at the offset that `abortTransaction` was given.
  * - `CLOSED`: the client was closed before the call completed.
  */
 export type ClientErrorName =
@@ -58,6 +63,11 @@ export type ClientErrorName =
   | 'LOG_TRUNCATED'
   | 'NOT_A_MEMBER'
   | 'EARLIER_RECORD_FAILED'
+  | 'TRANSACTION_ABORTED'
+  | 'COMMIT_UNKNOWN'
+  | 'INVALID_STATE'
+  | 'INVALID_OFFSETS'
+  | 'NO_SUCH_TRANSACTION'
   | 'CLOSED'
 
 /** Errors that prove that the attempt had no effect and never will. All others are indefinite. */
@@ -88,6 +98,10 @@ const definiteCodes: ReadonlySet<number> = new Set([
   errorCode.INVALID_PRODUCER_EPOCH,
   errorCode.INVALID_TXN_STATE,
   errorCode.INVALID_PRODUCER_ID_MAPPING,
+  errorCode.INVALID_TRANSACTION_TIMEOUT,
+  errorCode.CONCURRENT_TRANSACTIONS,
+  errorCode.TRANSACTION_ABORTABLE,
+  errorCode.TRANSACTIONAL_ID_NOT_FOUND,
   errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
   errorCode.UNKNOWN_PRODUCER_ID,
   errorCode.UNSUPPORTED_COMPRESSION_TYPE,

@@ -16,6 +16,7 @@ import type { ProducerSettings } from './options.ts'
 import type { PartitionQueue } from './partition-queue.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 import type { Services } from './services.ts'
+import { type CurrentTransaction, oldVersionsMax } from './transactions/sending-transaction.ts'
 
 /** A batch in a request. */
 export interface Departure {
@@ -49,6 +50,8 @@ export interface ProduceOwner {
   answered(departure: Departure, answer: AttemptAnswer): void
   /** Called after all batches of a request were reported. The broker can now take another request. */
   landed(): void
+  /** Undefined unless the producer is transactional. */
+  readonly transaction: CurrentTransaction | undefined
 }
 
 type PartitionAnswer = ProduceResponse['responses'][number]['partitionResponses'][number]
@@ -122,6 +125,7 @@ export class ProduceRequests {
       expectsResponse: this.#settings.acks !== 0,
       // Version 13 and later identify topics by id, which an old broker may not have provided.
       ...(hasIds ? {} : { versionMax: 12 }),
+      ...(this.#owner.transaction?.().protocol === 'old' ? { versionMax: oldVersionsMax.produce } : {}),
     }
     connections.request(
       node,
@@ -155,6 +159,7 @@ export class ProduceRequests {
     }
     const { acks } = this.#settings
     return {
+      transactionalId: this.#owner.transaction?.().transactionalId ?? null,
       acks: acks === 'all' ? -1 : acks,
       timeoutMs: this.#services.settings.requestTimeoutMs,
       topicData: [...topics.values()],
@@ -164,7 +169,11 @@ export class ProduceRequests {
   #encoded(batch: ProducerBatch): Uint8Array {
     if (batch.encoded === undefined) {
       const { producerId, producerEpoch, baseSequence, records } = batch
-      const plain = encodeBatch({ baseOffset: 0, producerId, producerEpoch, baseSequence, records }, this.#crc32c)
+      const isTransactional = this.#owner.transaction !== undefined
+      const plain = encodeBatch(
+        { baseOffset: 0, producerId, producerEpoch, baseSequence, isTransactional, records },
+        this.#crc32c,
+      )
       const { compression, compressionLevel } = this.#settings
       const { codecs } = this.#services.world
       batch.encoded = compression === 'none' ? plain : compressBatch(plain, codecs, compression, compressionLevel)

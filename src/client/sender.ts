@@ -3,7 +3,7 @@
  *
  * A pass visits every non-empty queue and builds at most one request per broker, with at most one batch per partition.
  * Passes repeat until nothing more can be sent. The sender is woken by whatever a blocked batch waits for: a timer (one
- * for linger, backoff and delivery timeout), a response, a connection, a metadata refresh or a producer id. Retries are
+ * for linger, backoff and delivery timeout), a response, a connection, a metadata refresh, a producer id or its transaction. Retries are
  * bounded by `deliveryTimeoutMs`, and no request outlasts the deadlines of its batches.
  */
 
@@ -12,7 +12,7 @@ import { ZERO_UUID } from '../protocol/uuid.ts'
 import { assert } from '../world/assert.ts'
 import type { Timer } from '../world/clock.ts'
 import type { Accumulator } from './accumulator.ts'
-import { backoffMs } from './backoff.ts'
+import { BUSY_BACKOFF_MS, backoffMs } from './backoff.ts'
 import type { ProducerSettings } from './options.ts'
 import { afterIndefinite, clientFailure, type Failure, failureOfCode, failureOfWire } from './outcomes.ts'
 import type { PartitionQueue } from './partition-queue.ts'
@@ -21,9 +21,18 @@ import { leavesFateUnknown, refusesEpoch, verdictOn } from './produce-verdict.ts
 import type { ProducerBatch } from './producer-batch.ts'
 import { ProducerIdentity } from './producer-identity.ts'
 import { type Services, wantedUntilUs } from './services.ts'
+import type { CurrentTransaction } from './transactions/sending-transaction.ts'
 
 /** The due time of a batch that waits for something other than a timer. */
 const never = Number.MAX_SAFE_INTEGER
+
+/** What the sender needs from its producer. */
+interface SenderOwner {
+  /** Called when sending a batch closes it. */
+  readonly batchClosed: (topic: string, partition: number) => void
+  /** Undefined unless the producer is transactional. */
+  readonly transaction: CurrentTransaction | undefined
+}
 
 export class Sender {
   readonly #services: Services
@@ -31,8 +40,7 @@ export class Sender {
   readonly #accumulator: Accumulator
   readonly #requests: ProduceRequests
   readonly #identity: ProducerIdentity | undefined
-  /** Called when sending a batch closes it. */
-  readonly #batchClosed: (topic: string, partition: number) => void
+  readonly #owner: SenderOwner
   /** The brokers whose connections the sender is waiting for. */
   readonly #awaited = new Set<number>()
   /** With `failsInOrder`: the queues that still hold batches behind a failed one. */
@@ -44,26 +52,23 @@ export class Sender {
   #isRefreshing = false
   #isClosed = false
 
-  constructor(
-    services: Services,
-    settings: ProducerSettings,
-    accumulator: Accumulator,
-    batchClosed: (topic: string, partition: number) => void,
-  ) {
+  constructor(services: Services, settings: ProducerSettings, accumulator: Accumulator, owner: SenderOwner) {
     this.#services = services
     this.#settings = settings
     this.#accumulator = accumulator
-    this.#batchClosed = batchClosed
+    this.#owner = owner
     this.#requests = new ProduceRequests(services, settings, {
       answered: (departure, answer) => this.#answered(departure, answer),
       landed: () => this.drain(),
+      transaction: owner.transaction,
     })
-    this.#identity = settings.idempotent
-      ? new ProducerIdentity(services, {
-          identityKnown: () => this.drain(),
-          identityRefused: (failure) => this.#failWaiting(failure),
-        })
-      : undefined
+    this.#identity =
+      settings.idempotent && owner.transaction === undefined
+        ? new ProducerIdentity(services, {
+            identityKnown: () => this.drain(),
+            identityRefused: (failure) => this.#failWaiting(failure),
+          })
+        : undefined
   }
 
   /** Schedules a drain no later than this monotonic time, in microseconds. */
@@ -138,17 +143,22 @@ export class Sender {
     this.#expire(queue, nowUs)
     this.#failOvertaken(queue)
     if (this.#failing.has(queue)) this.#failRest(queue)
+    const transaction = this.#owner.transaction?.()
+    const refusal = transaction?.refusal
+    if (refusal !== undefined) for (const batch of [...queue.waiting]) this.#fail(queue, batch, refusal)
     const batch = queue.head
     if (batch === undefined) return never
     const expiryUs = this.#expiryUs(batch)
     const readyUs = this.#readyUs(batch)
     if (readyUs > nowUs) return Math.min(readyUs, expiryUs)
-    const identity = this.#identity?.current()
+    if (transaction?.admit(queue) === false) return expiryUs
+    const identity = transaction?.identity ?? this.#identity?.current()
     if (this.#identity !== undefined && identity === undefined) return expiryUs
     queue.useTopicId(this.#services.metadata.topic(queue.topic)?.id ?? ZERO_UUID)
     const readiness = queue.readiness(identity, this.#settings.maxInFlight)
     if (readiness === 'needs-new-epoch') {
-      this.#identity?.renew(queue.identity)
+      assert(this.#identity !== undefined, 'a transaction sends nothing after a failed batch')
+      this.#identity.renew(queue.identity)
       this.#drainAgain = true
     }
     if (readiness !== 'sendable') return expiryUs
@@ -190,7 +200,7 @@ export class Sender {
 
   #board(leader: number, queue: PartitionQueue, identity: ReturnType<ProducerIdentity['current']>): void {
     const batch = queue.take(identity)
-    this.#batchClosed(queue.topic, queue.partition)
+    this.#owner.batchClosed(queue.topic, queue.partition)
     this.#requests.board(leader, queue, batch, this.#expiryUs(batch))
     this.#accumulator.rotate(queue)
   }
@@ -228,7 +238,9 @@ export class Sender {
     const { code } = answer
     if (leavesFateUnknown(code)) batch.isUnknown = true
     if (refusesEpoch(code)) this.#identity?.discard(batch.producerId)
-    switch (verdictOn(batch, queue, code)) {
+    const verdict = verdictOn(batch, queue, code)
+    // Only the coordinator can bump the epoch of a transactional producer, and that ends the transaction.
+    switch (verdict === 'renumber' && this.#owner.transaction !== undefined ? 'fail' : verdict) {
       case 'acknowledged':
         queue.acknowledged(batch, departure.topicId)
         if (queue.isEmpty) this.#failing.delete(queue)
@@ -264,15 +276,16 @@ export class Sender {
       this.#fail(queue, batch, this.#expired(batch, last.message))
       return
     }
-    batch.retryAtUs = atOnce ? 0 : this.#retryAtUs(batch)
+    batch.retryAtUs = atOnce ? 0 : this.#retryAtUs(batch, last.error === 'CONCURRENT_TRANSACTIONS')
     queue.retry(batch)
   }
 
   /** When the batch may be sent again, in monotonic microseconds. */
-  #retryAtUs({ attempts }: ProducerBatch): number {
+  #retryAtUs({ attempts }: ProducerBatch, isBusy = false): number {
     const { clock, random } = this.#services.world
     const { retryBackoffMs, retryBackoffMaxMs } = this.#services.settings
-    return clock.monotonicUs() + backoffMs(random, retryBackoffMs, retryBackoffMaxMs, attempts) * 1000
+    const initialMs = isBusy ? BUSY_BACKOFF_MS : retryBackoffMs
+    return clock.monotonicUs() + backoffMs(random, initialMs, retryBackoffMaxMs, attempts) * 1000
   }
 
   #fail(queue: PartitionQueue, batch: ProducerBatch, failure: Failure): void {

@@ -106,11 +106,10 @@ export class TopicArrivals {
   }
 
   /** Fails all waiting records. */
-  close(): void {
+  failAll(failure: Failure): void {
     this.#timer?.cancel()
-    for (const topic of [...this.#waiting.keys()]) {
-      this.#failTopic(topic, clientFailure('definite', 'CLOSED', 'the producer was closed before its topic was known'))
-    }
+    this.#timer = undefined
+    for (const topic of [...this.#waiting.keys()]) this.#failTopic(topic, failure)
   }
 
   #refresh(): void {

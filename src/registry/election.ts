@@ -7,7 +7,7 @@
  * comes from fencing (`topic/topic-writer.ts`), not from here.
  */
 
-import { CoordinatorCalls } from '../client/group/coordinator-calls.ts'
+import { CoordinatorCalls } from '../client/coordinator-calls.ts'
 import { type Failure, failureOfCode } from '../client/outcomes.ts'
 import type { Services } from '../client/services.ts'
 import { type Api, apis } from '../protocol/apis.ts'

@@ -4,9 +4,9 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { OffsetFetchResponse } from '../../protocol/messages/09-offset-fetch.ts'
 import { nearestSafeInteger } from '../../protocol/schema.ts'
+import type { CoordinatorCalls } from '../coordinator-calls.ts'
 import { afterIndefinite, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { EndOffset, TopicPartition } from '../topic-partition.ts'
-import type { CoordinatorCalls } from './coordinator-calls.ts'
 
 /** The offset of the next record to process. */
 export interface CommittedOffset extends EndOffset {
@@ -17,7 +17,7 @@ export interface CommittedOffset extends EndOffset {
 }
 
 /** The identity under which offsets are committed. A client outside the group has no member id and no generation. */
-export interface Committer {
+export interface GroupMetadata {
   readonly groupId: string
   readonly memberId: string
   readonly generation: number
@@ -31,12 +31,25 @@ const NO_EPOCH = -1
 /** Commits the offsets in one request. `done` also receives the first error code, which may concern the membership. */
 export function commitOffsets(
   calls: CoordinatorCalls,
-  { generation, ...who }: Committer,
+  { generation, ...who }: GroupMetadata,
   offsets: readonly CommittedOffset[],
   timeoutMs: number,
   done: (outcome: Outcome<readonly CommittedOffset[]>, code: number) => void,
 ): void {
-  const topics = [...new Set(offsets.map(({ topic }) => topic))].map((name) => ({
+  const body = { ...who, generationIdOrMemberEpoch: generation, topics: offsetsByTopic(offsets) }
+  const call = { api: apis.offsetCommit, body, versionMax: VERSION_MAX, timeoutMs, codesOf: partitionCodes }
+  calls.call(call, (failure, response, isUnknown) => {
+    if (response === undefined) return done(failure!, errorCode.NONE)
+    const code = partitionCodes(response).find((one) => one !== errorCode.NONE) ?? errorCode.NONE
+    if (code === errorCode.NONE) return done({ kind: 'ok', value: offsets }, code)
+    const refused = failureOfCode(code, `committing offsets of the group ${who.groupId}`, null)
+    done(isUnknown ? afterIndefinite(refused) : refused, code)
+  })
+}
+
+/** The offsets as OffsetCommit and TxnOffsetCommit list them. */
+export function offsetsByTopic(offsets: readonly CommittedOffset[]) {
+  return [...new Set(offsets.map(({ topic }) => topic))].map((name) => ({
     name,
     partitions: offsets
       .filter(({ topic }) => topic === name)
@@ -47,18 +60,13 @@ export function commitOffsets(
         committedMetadata: metadata,
       })),
   }))
-  const body = { ...who, generationIdOrMemberEpoch: generation, topics }
-  const codesOf = (response: {
-    readonly topics: readonly { readonly partitions: readonly { errorCode: number }[] }[]
-  }) => response.topics.flatMap(({ partitions }) => partitions.map((partition) => partition.errorCode))
-  const call = { api: apis.offsetCommit, body, versionMax: VERSION_MAX, timeoutMs, codesOf }
-  calls.call(call, (failure, response, isUnknown) => {
-    if (response === undefined) return done(failure!, errorCode.NONE)
-    const code = codesOf(response).find((one) => one !== errorCode.NONE) ?? errorCode.NONE
-    if (code === errorCode.NONE) return done({ kind: 'ok', value: offsets }, code)
-    const refused = failureOfCode(code, `committing offsets of the group ${who.groupId}`, null)
-    done(isUnknown ? afterIndefinite(refused) : refused, code)
-  })
+}
+
+/** The error codes of all partitions in a response. */
+export function partitionCodes(response: {
+  readonly topics: readonly { readonly partitions: readonly { readonly errorCode: number }[] }[]
+}): readonly number[] {
+  return response.topics.flatMap(({ partitions }) => partitions.map((partition) => partition.errorCode))
 }
 
 /**
@@ -104,7 +112,8 @@ export function fetchOffsets(
   })
 }
 
-function indexesByTopic(partitions: readonly TopicPartition[]) {
+/** The partition indexes of each topic, in order of first appearance. */
+export function indexesByTopic(partitions: readonly TopicPartition[]) {
   return [...new Set(partitions.map(({ topic }) => topic))].map((name) => ({
     name,
     partitionIndexes: partitions.filter(({ topic }) => topic === name).map(({ partition }) => partition),

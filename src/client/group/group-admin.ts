@@ -7,11 +7,11 @@ import type { ListGroupsResponse } from '../../protocol/messages/16-list-groups.
 import type { ConsumerGroupDescribeResponse } from '../../protocol/messages/69-consumer-group-describe.ts'
 import { promised } from '../../world/promises.ts'
 import { callApi } from '../api-call.ts'
+import { CoordinatorCalls } from '../coordinator-calls.ts'
 import { type Failure, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { Services } from '../services.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import { type CommittedOffset, commitOffsets, fetchOffsets } from './committed-offsets.ts'
-import { CoordinatorCalls } from './coordinator-calls.ts'
 import { partitionsIn } from './member-metadata.ts'
 
 /** The state of a group that does not exist. */

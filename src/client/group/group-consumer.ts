@@ -15,13 +15,13 @@
 import { errorCode } from '../../protocol/errors.ts'
 import { promised } from '../../world/promises.ts'
 import type { Assignment, Consumer, PollOutcome } from '../consumer.ts'
+import { CoordinatorCalls } from '../coordinator-calls.ts'
 import { clientFailure, type Failure, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { Services } from '../services.ts'
-import type { TopicPartition } from '../topic-partition.ts'
+import type { EndOffset, TopicPartition } from '../topic-partition.ts'
 import { ClassicMembership } from './classic-membership.ts'
-import { type CommittedOffset, commitOffsets, fetchOffsets } from './committed-offsets.ts'
+import { type CommittedOffset, commitOffsets, fetchOffsets, type GroupMetadata } from './committed-offsets.ts'
 import { ConsumerMembership } from './consumer-membership.ts'
-import { CoordinatorCalls } from './coordinator-calls.ts'
 import { type GroupConsumerOptions, type GroupSettings, groupSettings } from './group-options.ts'
 import type { Membership } from './membership.ts'
 
@@ -50,6 +50,10 @@ export class GroupConsumer {
   #revoking: readonly TopicPartition[] = []
   #news: News | undefined
   #problem: Failure | undefined
+  /** With `startAt` 'latest': the first offset that was returned from each owned partition, for `rewind`. */
+  readonly #firstOffsets = new Map<string, number>()
+  /** Whether a rewind has started and not succeeded. */
+  #mustRewind = false
   #isJoining = false
   /** Ends the wait of a poll that has nothing to read. */
   #wake: (() => void) | undefined
@@ -80,6 +84,19 @@ export class GroupConsumer {
     return this.#membership.identity.generation
   }
 
+  /** The member's current identity, with which the coordinator fences the offsets of a transaction (KIP-447). */
+  get groupMetadata(): GroupMetadata {
+    const { groupId, groupInstanceId } = this.#settings
+    const { identity, isMember, isLost } = this.#membership
+    const generation = isMember && !isLost ? identity.generation : -1
+    return { groupId, groupInstanceId, memberId: identity.memberId, generation }
+  }
+
+  /** The known positions of the member's partitions, for `sendOffsets` of a transactional producer. */
+  positions(): readonly CommittedOffset[] {
+    return this.#positions().map((at) => ({ ...at, leaderEpoch: this.#consumer.leaderEpoch(at.topic, at.partition) }))
+  }
+
   /** True after `close` and `leave`. */
   get isClosed(): boolean {
     return this.#isClosed
@@ -96,6 +113,8 @@ export class GroupConsumer {
     const partMs = Math.ceil(Math.min(this.#settings.maxPollIntervalMs / 2, POLL_PART_MS_MAX))
     this.#membership.polled()
     this.#giveUpRevoked()
+    const rewound = this.#mustRewind ? await this.rewind() : undefined
+    if (rewound?.kind === 'failed') return rewound
     for (;;) {
       // This is how the group leader learns that a topic has more partitions.
       this.#services.refresher.refreshIfOld(clock.monotonicUs())
@@ -105,6 +124,7 @@ export class GroupConsumer {
       // Without partitions there is nothing to read, and the poll waits for the group.
       const outcome = this.#owned.length > 0 ? await this.#consumer.poll(waitMs) : await this.#wait(waitMs)
       this.#membership.polled()
+      if (outcome.kind === 'records' && this.#settings.startAt === 'latest') this.#noteFirstOffsets(outcome.records)
       if (outcome.kind === 'failed' || outcome.records.length > 0) return outcome
       if (clock.monotonicUs() >= deadlineUs) return this.#followGroup() ?? outcome
     }
@@ -120,6 +140,30 @@ export class GroupConsumer {
         if (mayRepeat && without(offsets, this.#owned).length === 0)
           this.#commit(offsets, (repeated) => done(undefined, repeated))
         else done(undefined, outcome)
+      })
+    })
+  }
+
+  /**
+   * Moves back to the group's committed offsets, and returns them. Call it between polls, after a transaction that may not have
+   * committed. It waits for transactions with pending offsets. A partition without an offset is read again from where this
+   * member started. If it fails, the next poll repeats it before it returns records.
+   */
+  rewind(): Promise<Outcome<readonly CommittedOffset[]>> {
+    const { world, settings } = this.#services
+    const { groupId, startAt } = this.#settings
+    return promised(world.promises, (done) => {
+      if (this.#isClosed) return done(undefined, closedFailure())
+      this.#mustRewind = true
+      const owned = this.#owned
+      fetchOffsets(this.#calls, groupId, owned, settings.defaultApiTimeoutMs, (committed) => {
+        if (committed.kind === 'ok') {
+          const offsets = byKey(committed.value)
+          const start = (one: TopicPartition) => ({ ...one, from: this.#firstOffsets.get(keyOf(one)) ?? startAt })
+          this.#read(owned.map((one) => resumedAt(offsets.get(keyOf(one))) ?? start(one)))
+          this.#mustRewind = false
+        }
+        done(undefined, committed)
       })
     })
   }
@@ -207,6 +251,7 @@ export class GroupConsumer {
 
   #giveUp(partitions: readonly TopicPartition[]): void {
     this.#owned = without(this.#owned, partitions)
+    for (const partition of partitions) this.#firstOffsets.delete(keyOf(partition))
     this.#read([])
   }
 
@@ -261,6 +306,13 @@ export class GroupConsumer {
         ended(committed)
       })
     })
+  }
+
+  #noteFirstOffsets(records: readonly EndOffset[]): void {
+    for (const record of records) {
+      const key = keyOf(record)
+      if (!this.#firstOffsets.has(key)) this.#firstOffsets.set(key, record.offset)
+    }
   }
 
   /** The known positions of the member's partitions. */

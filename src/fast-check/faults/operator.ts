@@ -2,7 +2,7 @@
 
 import { callApi } from '../../client/api-call.ts'
 import { Client } from '../../client/client.ts'
-import { CoordinatorCalls } from '../../client/group/coordinator-calls.ts'
+import { CoordinatorCalls } from '../../client/coordinator-calls.ts'
 import type { Services } from '../../client/services.ts'
 import { OWN_CLIENT_ID } from '../../cluster/client-requests.ts'
 import type { Cluster } from '../../cluster/cluster.ts'

@@ -1,0 +1,99 @@
+/**
+ * Sends requests to the coordinator of one group or transactional id. The coordinator is looked up before the first
+ * request and again before a retry, because a broker that failed may no longer be the coordinator.
+ */
+
+import { apis } from '../protocol/apis.ts'
+import { errorCode, errorName } from '../protocol/errors.ts'
+import type { FindCoordinatorResponse } from '../protocol/messages/10-find-coordinator.ts'
+import type { Decoded, Message } from '../protocol/schema.ts'
+import { type ApiCall, type ApiCallDone, callApi } from './api-call.ts'
+import type { Services } from './services.ts'
+
+/** Errors that a retry may resolve. */
+const passing: ReadonlySet<number> = new Set([
+  errorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  errorCode.COORDINATOR_NOT_AVAILABLE,
+  errorCode.NOT_COORDINATOR,
+  // A transaction with offsets is still open.
+  errorCode.UNSTABLE_OFFSET_COMMIT,
+  errorCode.CONCURRENT_TRANSACTIONS,
+])
+
+/** The key types of FindCoordinator. */
+const keyTypes = { group: 0, transaction: 1 } as const
+
+/** A request to a coordinator. */
+export type CoordinatorCall<Request extends Message, Response extends Message> = Omit<
+  ApiCall<Request, Response>,
+  'pickNode' | 'findNode' | 'isFinal' | 'isBusy'
+> & {
+  /** All error codes in the response. */
+  readonly codesOf: (response: Decoded<Response>) => readonly number[]
+  /** Further errors that are retried. */
+  readonly retriedCodes?: readonly number[]
+}
+
+/** The requests of one group or transactional id, and its coordinator as last found. */
+export class CoordinatorCalls {
+  readonly #services: Services
+  readonly #key: string
+  readonly #keyType: number
+  #node: number | undefined
+
+  constructor(services: Services, key: string, kind: keyof typeof keyTypes = 'group') {
+    this.#services = services
+    this.#key = key
+    this.#keyType = keyTypes[kind]
+  }
+
+  /** The broker id of the coordinator as last found, if any. */
+  get node(): number | undefined {
+    return this.#node
+  }
+
+  /** `done` is called once, and never synchronously. */
+  call<Request extends Message, Response extends Message>(
+    { codesOf, retriedCodes = [], ...call }: CoordinatorCall<Request, Response>,
+    done: ApiCallDone<Response>,
+  ): void {
+    const isFinal = (response: Decoded<Response>): boolean =>
+      !codesOf(response).some((code) => passing.has(code) || retriedCodes.includes(code))
+    let trustsNode = true
+    const isBusy = (response: Decoded<Response>): boolean => {
+      trustsNode = codesOf(response).includes(errorCode.CONCURRENT_TRANSACTIONS)
+      return trustsNode
+    }
+    const findNode = (found: (problem: string | undefined) => void): void => {
+      if (trustsNode && this.#node !== undefined) found(undefined)
+      else this.#find(found)
+      trustsNode = false
+    }
+    callApi(this.#services, { ...call, isFinal, isBusy, findNode, pickNode: () => this.#node! }, done)
+  }
+
+  #find(found: (problem: string | undefined) => void): void {
+    const { connections, metadata } = this.#services
+    const keyType = this.#keyType
+    connections.request(
+      connections.pickNode(),
+      apis.findCoordinator,
+      (version) => (version >= 4 ? { keyType, coordinatorKeys: [this.#key] } : { keyType, key: this.#key }),
+      {},
+      (error, response) => {
+        if (response === undefined) return found(error?.message ?? 'no broker responded to FindCoordinator')
+        const { errorCode: code, nodeId, host, port } = coordinatorIn(response)
+        if (code !== errorCode.NONE) return found(`FindCoordinator failed with ${errorName(code)}`)
+        metadata.learnNode({ nodeId, host, port })
+        this.#node = nodeId
+        found(undefined)
+      },
+    )
+  }
+}
+
+function coordinatorIn(
+  response: FindCoordinatorResponse,
+): Omit<FindCoordinatorResponse['coordinators'][number], 'key'> {
+  return response.coordinators[0] ?? { ...response, errorMessage: response.errorMessage ?? null }
+}

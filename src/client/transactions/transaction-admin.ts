@@ -1,0 +1,160 @@
+/** Admin calls to transaction coordinators: listing and describing transactional ids, and fencing their producers (KIP-664). */
+
+import { apis } from '../../protocol/apis.ts'
+import { errorCode } from '../../protocol/errors.ts'
+import { checkedOptions } from '../../world/checked-options.ts'
+import type { FieldKinds } from '../../world/field-problem.ts'
+import { promised } from '../../world/promises.ts'
+import { callApi } from '../api-call.ts'
+import { CoordinatorCalls } from '../coordinator-calls.ts'
+import { clientFailure, failureOfCode, type Outcome } from '../outcomes.ts'
+import type { ProducerIdAndEpoch } from '../partition-queue.ts'
+import type { Services } from '../services.ts'
+import type { TopicPartition } from '../topic-partition.ts'
+import { TransactionRequests } from './transaction-requests.ts'
+
+/** A transactional id is listed if it matches every given field. */
+export interface TransactionFilter {
+  /** Kafka's names, such as `Ongoing` and `CompleteCommit`. An unknown name fails the call. */
+  readonly states?: readonly string[]
+  readonly producerIds?: readonly number[]
+  /** The last transaction started more than this long ago, in ms. */
+  readonly runningLongerThanMs?: number
+}
+
+/** A transactional id as ListTransactions returns it. */
+export interface TransactionListing {
+  readonly transactionalId: string
+  readonly producerId: number
+  /** Kafka's name: `Empty`, `Ongoing`, `PrepareCommit`, `CompleteAbort`, … */
+  readonly state: string
+  /** The broker id of its coordinator. */
+  readonly coordinator: number
+}
+
+/** A transactional id and its current transaction. */
+export interface TransactionDescription extends TransactionListing {
+  readonly producerEpoch: number
+  readonly timeoutMs: number
+  /** In ms since the Unix epoch. Undefined if the producer has not started a transaction. */
+  readonly startTimeMs: number | undefined
+  /** While the transaction is ending, only the partitions that have no marker yet. */
+  readonly partitions: readonly TopicPartition[]
+}
+
+const filterFields: FieldKinds<TransactionFilter> = {
+  states: 'a list',
+  producerIds: 'a list',
+  runningLongerThanMs: 'a number',
+}
+
+/** See `Client.transactions`. */
+export function listTransactions(
+  services: Services,
+  given: TransactionFilter,
+): Promise<Outcome<readonly TransactionListing[]>> {
+  const filter = checkedOptions(given, 'the filter of transactions', filterFields)
+  const { states = [], producerIds = [], runningLongerThanMs = 0 } = filter
+  if (!states.every((state) => typeof state === 'string'))
+    throw new TypeError("states must be names, such as 'Ongoing'")
+  if (![...producerIds, runningLongerThanMs].every((value) => Number.isSafeInteger(value) && value >= 0)) {
+    throw new TypeError('producerIds and runningLongerThanMs must be integers that are not negative')
+  }
+  return listEverywhere(services, filter)
+}
+
+/** See `Client.describeTransaction`. */
+export function describeTransaction(
+  services: Services,
+  transactionalId: string,
+): Promise<Outcome<TransactionDescription>> {
+  const calls = new CoordinatorCalls(services, transactionalId, 'transaction')
+  return promised(services.world.promises, (done) => {
+    calls.call(
+      {
+        api: apis.describeTransactions,
+        body: { transactionalIds: [transactionalId] },
+        timeoutMs: services.settings.defaultApiTimeoutMs,
+        codesOf: ({ transactionStates }) => transactionStates.map((state) => state.errorCode),
+      },
+      (failure, response) => {
+        if (response === undefined) return done(undefined, failure!)
+        const found = response.transactionStates[0]
+        if (found?.errorCode !== errorCode.NONE) {
+          const code = found?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR
+          return done(undefined, failureOfCode(code, `describing the transactional id ${transactionalId}`, null))
+        }
+        const value = {
+          transactionalId,
+          coordinator: calls.node!,
+          state: found.transactionState,
+          producerId: found.producerId,
+          producerEpoch: found.producerEpoch,
+          timeoutMs: found.transactionTimeoutMs,
+          startTimeMs: found.transactionStartTimeMs < 0 ? undefined : found.transactionStartTimeMs,
+          partitions: found.topics.flatMap(({ topic, partitions }) =>
+            partitions.map((partition) => ({ topic, partition })),
+          ),
+        }
+        done(undefined, { kind: 'ok', value })
+      },
+    )
+  })
+}
+
+/** See `Client.fenceProducer`. The id is described first, so that a misspelt one is not created and the timeout is kept. */
+export async function fenceProducer(services: Services, transactionalId: string): Promise<Outcome<ProducerIdAndEpoch>> {
+  const described = await describeTransaction(services, transactionalId)
+  if (described.kind === 'failed') return described
+  return new TransactionRequests(services, transactionalId).initProducerId(described.value.timeoutMs)
+}
+
+async function listEverywhere(
+  services: Services,
+  filter: TransactionFilter,
+): Promise<Outcome<readonly TransactionListing[]>> {
+  const { world, refresher, metadata, connections } = services
+  await promised<void>(world.promises, (done) => refresher.refresh(() => done(undefined, undefined)))
+  // If no broker is known, a request is sent anyway, so that its failure gives the reason.
+  const nodes = metadata.nodes.size > 0 ? [...metadata.nodes.keys()] : [connections.pickNode()]
+  const found = new Map<string, TransactionListing>()
+  for (const listed of await Promise.all(nodes.map((node) => listAt(services, node, filter)))) {
+    if (listed.kind === 'failed') return listed
+    for (const listing of listed.value) found.set(listing.transactionalId, listing)
+  }
+  return { kind: 'ok', value: [...found.values()].sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1)) }
+}
+
+function listAt(
+  services: Services,
+  coordinator: number,
+  filter: TransactionFilter,
+): Promise<Outcome<readonly TransactionListing[]>> {
+  const { states = [], producerIds = [], runningLongerThanMs = -1 } = filter
+  const call = {
+    api: apis.listTransactions,
+    body: { stateFilters: states, producerIdFilters: producerIds, durationFilter: runningLongerThanMs },
+    pickNode: () => coordinator,
+    isFinal: (response: { readonly errorCode: number }) =>
+      response.errorCode !== errorCode.COORDINATOR_LOAD_IN_PROGRESS,
+    timeoutMs: services.settings.defaultApiTimeoutMs,
+  }
+  return promised(services.world.promises, (done) => {
+    callApi(services, call, (failure, response) => {
+      if (response === undefined) return done(undefined, failure!)
+      const { errorCode: code, unknownStateFilters, transactionStates } = response
+      if (code !== errorCode.NONE) return done(undefined, failureOfCode(code, 'listing the transactions', null))
+      if (unknownStateFilters.length > 0) {
+        const message = `no transaction state is called ${unknownStateFilters.join(' or ')}; use names such as Ongoing and CompleteCommit`
+        return done(undefined, clientFailure('definite', 'INVALID_STATE', message))
+      }
+      const value = transactionStates.map(({ transactionalId, producerId, transactionState: state }) => ({
+        transactionalId,
+        producerId,
+        state,
+        coordinator,
+      }))
+      done(undefined, { kind: 'ok', value })
+    })
+  })
+}
