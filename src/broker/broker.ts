@@ -232,6 +232,7 @@ export class Broker {
     await this.leave()
     groups.stop()
     this.#parts.transactions.stop()
+    this.#parts.verifier.stop()
     partitions.stop()
     await this.#until((done) => this.#clients.close(done))
     // On a full disk the previous checkpoint stays. That is safe, because a lower high watermark soon catches up.

@@ -34,6 +34,7 @@ import { quorumTimeouts } from './quorum/timeouts.ts'
 import { Partitions, type PartitionsOptions } from './replication/partitions.ts'
 import type { Rules } from './rules.ts'
 import { Transactions } from './transactions/transactions.ts'
+import { TransactionVerifier } from './transactions/verification/verifier.ts'
 
 export interface PartsOptions {
   readonly world: World
@@ -100,6 +101,7 @@ export function makeParts(options: PartsOptions): Parts {
     isDiskFull: () => directory.isFull,
     beforeApply: (type) => beforeApply('controller', type),
   })
+  const sessionsMax = settings.value('max.incremental.fetch.session.cache.slots')
   const parts: Parts = {
     ...{ world, observer, settings, place, rules, clusterId, nodeId, voters, directory, quorum, image },
     ...{ controller, quorumPeers, peers, logDirectoryPath, beforeApply, intercept },
@@ -121,6 +123,9 @@ export function makeParts(options: PartsOptions): Parts {
     get transactions() {
       return coordinators.transactions
     },
+    get verifier() {
+      return coordinators.verifier
+    },
     get lifecycle() {
       return lifecycle
     },
@@ -130,11 +135,7 @@ export function makeParts(options: PartsOptions): Parts {
     producerIds: new ProducerIds((done) => allocate(parts, done)),
     unserved: new Unserved(new Complaints(world.clock, observer, 'clients')),
     fetchBytes: new ByteBudget(FETCH_BYTES_MAX),
-    fetchSessions: new FetchSessions(
-      world.clock,
-      world.random,
-      settings.value('max.incremental.fetch.session.cache.slots'),
-    ),
+    fetchSessions: new FetchSessions(world.clock, world.random, sessionsMax),
   }
   const lifecycle = new BrokerLifecycle({
     ...{ world, observer, settings, clusterId, nodeId, directoryId, channel: parts.channel },
@@ -147,17 +148,21 @@ export function makeParts(options: PartsOptions): Parts {
   return parts
 }
 
-function coordinatorsOf(parts: Parts): Pick<Parts, 'groups' | 'transactions'> {
+function coordinatorsOf(parts: Parts): Pick<Parts, 'groups' | 'transactions' | 'verifier'> {
   const { world, observer, settings, place, rules, image, partitions, producerIds } = parts
   const shared = {
     ...{ world, observer, settings, rules, image, partitions },
     hasFellowVoters: place.isController && place.voters.size > 1,
     askController: linksOf(() => parts).askController,
   }
-  return {
-    groups: new Groups(shared),
-    transactions: new Transactions({ ...shared, producerIds, channel: brokerChannelOf(parts) }),
-  }
+  const groups = new Groups(shared)
+  const transactions = new Transactions({ ...shared, producerIds, channel: brokerChannelOf(parts) })
+  const verifier = new TransactionVerifier({
+    ...{ clock: world.clock, observer, settings, rules: rules.verification, nodeId: parts.nodeId },
+    channel: brokerChannelOf(parts),
+    coordinatorOf: (transactionalId) => transactions.topic.leaderOf(transactionalId),
+  })
+  return { groups, transactions, verifier }
 }
 
 function brokerChannelOf(parts: Parts): BrokerChannel {

@@ -14,6 +14,7 @@ import { type QuorumRules, quorumRules } from './quorum/rules.ts'
 import { type SnapshotRules, snapshotRules } from './quorum/snapshots/rules.ts'
 import { type ReplicationRules, replicationRules } from './replication/rules.ts'
 import { type TransactionRules, transactionRules } from './transactions/rules.ts'
+import { type VerificationRules, verificationRules } from './transactions/verification/rules.ts'
 
 export interface Rules {
   readonly controller: ControllerRules
@@ -26,6 +27,7 @@ export interface Rules {
   readonly metadata: MetadataRules
   readonly replication: ReplicationRules
   readonly transactions: TransactionRules
+  readonly verification: VerificationRules
 }
 
 /** The rules of the correct broker. */
@@ -40,4 +42,5 @@ export const correctRules: Rules = {
   metadata: metadataRules,
   replication: replicationRules,
   transactions: transactionRules,
+  verification: verificationRules,
 }

@@ -11,8 +11,16 @@ import { assert } from '../world/assert.ts'
 /** A response: the parts of a complete frame, or 'none' for a Produce with acks=0. */
 export type ServerAnswer = readonly Part[] | 'none'
 
+/** Lets a Produce request that cannot append at once keep its place before the requests that follow it. */
+export interface Pipeline {
+  /** Starts no later request of the connection until `resumePipeline`. */
+  pausePipeline(): void
+  /** The next request may start within this call. */
+  resumePipeline(): void
+}
+
 /** One request, as the handler gets it. */
-export interface ServerRequest {
+export interface ServerRequest extends Pipeline {
   readonly header: RequestHeader
   /**
    * The frame without its length. The handler may keep it, except for a Produce, whose buffer is reused after the
@@ -35,13 +43,15 @@ export class Exchange implements ServerRequest {
   readonly header: RequestHeader
   readonly bytes: Uint8Array
   answer: ServerAnswer | undefined
-  readonly #answered: () => void
+  pausesPipeline = false
+  /** Lets the connection send responses and start requests. */
+  readonly #advance: () => void
   #abandoned: (() => void) | undefined
 
-  constructor(header: RequestHeader, bytes: Uint8Array, answered: () => void) {
+  constructor(header: RequestHeader, bytes: Uint8Array, advance: () => void) {
     this.header = header
     this.bytes = bytes
-    this.#answered = answered
+    this.#advance = advance
   }
 
   get bodyStart(): number {
@@ -60,7 +70,16 @@ export class Exchange implements ServerRequest {
     assert(this.answer === undefined, 'a request is answered once')
     this.answer = answer
     this.#abandoned = undefined
-    this.#answered()
+    this.#advance()
+  }
+
+  pausePipeline(): void {
+    this.pausesPipeline = true
+  }
+
+  resumePipeline(): void {
+    this.pausesPipeline = false
+    this.#advance()
   }
 
   whenAbandoned(abandoned: () => void): void {

@@ -2,8 +2,9 @@
  * The broker's end of one connection: it receives frames, passes requests to a handler, and sends the responses.
  *
  * Requests start, and their responses are sent, in arrival order. A request starts only when all earlier ones have
- * responses, except that Produce requests are pipelined up to a limit on their count and bytes. Handlers may reply in
- * any order. Responses that are ready together go out in one `send`.
+ * responses, except that Produce requests are pipelined up to a limit on their count and bytes, unless the
+ * handler pauses the pipeline. Handlers may reply in any order.
+ * Responses that are ready together go out in one `send`.
  *
  * Back-pressure works both ways. No request starts while the peer is not reading. Nothing is read while too many
  * requests are queued, or after `hold`. The handler is notified of changes in the connection's memory use. If the peer
@@ -249,7 +250,7 @@ export class ServerConnection implements ConnectionOwner {
     const last = this.#started.at(-1)
     if (last === undefined) return true
     // If the last started request is a Produce, all earlier ones are too.
-    if (next instanceof ProtocolError || !next.isProduce || !last.isProduce) return false
+    if (next instanceof ProtocolError || !next.isProduce || !last.isProduce || last.pausesPipeline) return false
     const { pipelinedRequestsMax, pipelinedBytesMax } = this.#bounds
     return this.#started.length < pipelinedRequestsMax && this.#startedBytes + next.bytes.length <= pipelinedBytesMax
   }

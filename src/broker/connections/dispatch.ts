@@ -72,6 +72,7 @@ export function dispatch(services: Services, origin: Origin, request: ServerRequ
     listener,
     remote: connection.remote,
     whenGone: (abandon) => request.whenAbandoned(abandon),
+    pipeline: request,
   }
   const { observer } = services
   const traced = { version: apiVersion, body }

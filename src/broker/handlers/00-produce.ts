@@ -6,40 +6,94 @@
  * `min.insync.replicas` of them. Appending and waiting are in `../produce`. A duplicate batch of an idempotent producer
  * gets its original offsets.
  *
+ * The first batch of a transaction waits for its coordinator, which confirms that the partition is in the transaction or,
+ * from version 12, adds it. From version 11, a failed check is TRANSACTION_ABORTABLE instead of INVALID_TXN_STATE (KIP-890).
+ *
  * Versions below 7 do not accept zstd (KIP-110). From version 10, a broker that is not the leader names the leader
  * (KIP-951). Clients cannot write to internal topics; Kafka makes an exception for the client id `__admin_client`. Not
- * supported: transactions (refused), quotas.
+ * supported: quotas.
  */
 
 import { apis } from '../../protocol/apis.ts'
-import { errorCode } from '../../protocol/errors.ts'
-import type { ProduceResponseInput } from '../../protocol/messages/00-produce.ts'
+import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import type { ProduceRequest, ProduceResponseInput } from '../../protocol/messages/00-produce.ts'
 import { appendedIn, appendRequest, refuseRequest, type TopicResult } from '../produce/append-request.ts'
 import { ProduceOperation } from '../produce/produce-operation.ts'
 import { requestProblem } from '../produce/produce-validation.ts'
+import { ADDS_PARTITION_SINCE, appendVerified, transactionalBatches } from '../produce/transactional-batches.ts'
+import type { VerificationMode } from '../transactions/verification/verifier.ts'
 import { LeaderHints } from './leader-hints.ts'
 import type { RequestContext } from './request-context.ts'
-import { handler, type Services } from './services.ts'
+import { type Answer, handler, type Services } from './services.ts'
 
 /** The first version whose response names the current leader. */
 const HINTS_SINCE = 10
 
+/** The first version whose producers understand TRANSACTION_ABORTABLE. */
+const ABORTABLE_SINCE = 11
+
+/** A request that is being handled. */
+interface Call {
+  readonly services: Services
+  readonly context: RequestContext
+  readonly request: ProduceRequest
+  readonly answer: Answer<ProduceResponseInput>
+}
+
 export const handleProduce = handler(apis.produce, (services, context, request, answer) => {
-  const { apiVersion, whenGone } = context
+  const call = { services, context, request, answer }
   const refusal = requestProblem(request)
-  if (refusal !== undefined) {
-    return answer(request.acks === 0 ? 'close' : respond(services, context, refuseRequest(request, refusal)))
+  if (refusal !== undefined) refuse(call, refusal)
+  else if (request.transactionalId !== null) verifyAndAppend(call, request.transactionalId)
+  else acknowledge(call, appendRequest(services, context.apiVersion, request))
+})
+
+function refuse({ services, context, request, answer }: Call, code: ErrorCode): void {
+  answer(request.acks === 0 ? 'close' : respond(services, context, refuseRequest(request, code)))
+}
+
+/** The connection's later requests wait until this one has appended, so that batches keep their order. */
+function verifyAndAppend(call: Call, transactionalId: string): void {
+  const { services, context, request } = call
+  const { apiVersion, pipeline } = context
+  const appends = transactionalBatches(services, apiVersion, request)
+  if (appends.length === 0) return acknowledge(call, appendRequest(services, apiVersion, request))
+  const { producerId, producerEpoch } = appends[0]!
+  if (appends.some((other) => other.producerId !== producerId || other.producerEpoch !== producerEpoch)) {
+    return refuse(call, errorCode.INVALID_PRODUCER_ID_MAPPING)
   }
+  let isAbandoned = false
+  context.whenGone?.(() => {
+    isAbandoned = true
+  })
+  pipeline?.pausePipeline()
+  const producer = { transactionalId, producerId, producerEpoch }
+  const mode = modeOf(apiVersion)
+  services.verifier.verify({ producer, mode, appends, retriesConcurrent: mode === 'add' }, (results) => {
+    // The producer retries on another connection, and this copy could only arrive out of order.
+    if (isAbandoned) return
+    const verified = new Map(appends.map(({ partition }, at) => [partition, results[at]!]))
+    acknowledge(call, appendVerified(services, apiVersion, request, verified))
+    pipeline?.resumePipeline()
+  })
+}
+
+function modeOf(apiVersion: number): VerificationMode {
+  if (apiVersion >= ADDS_PARTITION_SINCE) return 'add'
+  return apiVersion >= ABORTABLE_SINCE ? 'verify-abortable' : 'verify'
+}
+
+/** Responds when the appended batches are acknowledged. */
+function acknowledge({ services, context, request, answer }: Call, topics: readonly TopicResult[]): void {
   const { partitions } = services
-  const topics = appendRequest(services, apiVersion, request)
   partitions.completeWaiting()
   const { acks, timeoutMs } = request
   if (acks === 0) return answer(topics.some(hasFailed) ? 'close' : 'none')
   const options = { produces: partitions.produces, acks, timeoutMs }
   const operation = new ProduceOperation(options, appendedIn(topics), () => answer(respond(services, context, topics)))
   operation.start()
-  whenGone?.(() => operation.abandon())
-})
+  context.whenGone?.(() => operation.abandon())
+}
 
 function hasFailed({ partitions }: TopicResult): boolean {
   return partitions.some((result) => result.errorCode !== errorCode.NONE)

@@ -1,5 +1,6 @@
 /** What a handler knows about a request. It has a principal and a listener although there is no authentication. */
 
+import type { Pipeline } from '../../wire/exchange.ts'
 import type { Address } from '../../world/network.ts'
 
 /** Who sent a request, and how. */
@@ -15,4 +16,6 @@ export interface RequestContext {
    * waiting. Absent for a node's requests to itself.
    */
   readonly whenGone?: (abandon: () => void) => void
+  /** Absent for a node's requests to itself. */
+  readonly pipeline?: Pipeline
 }

@@ -20,6 +20,7 @@ import type { Unserved } from '../observe/unserved.ts'
 import type { QuorumNode } from '../quorum/quorum-node.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import type { Transactions } from '../transactions/transactions.ts'
+import type { TransactionVerifier } from '../transactions/verification/verifier.ts'
 import type { Interceptor } from './interceptor.ts'
 import type { RequestContext } from './request-context.ts'
 
@@ -46,6 +47,7 @@ export interface Services {
   readonly partitions: Partitions
   readonly groups: Groups
   readonly transactions: Transactions
+  readonly verifier: TransactionVerifier
   readonly fetchSessions: FetchSessions
   /** Undefined unless the broker was started with an interceptor. */
   readonly intercept: Interceptor | undefined

@@ -28,6 +28,7 @@ import { handleOffsetForLeaderEpoch } from './23-offset-for-leader-epoch.ts'
 import { handleAddPartitionsToTxn } from './24-add-partitions-to-txn.ts'
 import { handleAddOffsetsToTxn } from './25-add-offsets-to-txn.ts'
 import { handleEndTxn } from './26-end-txn.ts'
+import { handleWriteTxnMarkers } from './27-write-txn-markers.ts'
 import { aclHandlers } from './29-acls.ts'
 import { handleDescribeConfigs } from './32-describe-configs.ts'
 import { handleAlterConfigs } from './33-alter-configs.ts'
@@ -110,6 +111,7 @@ const brokerHandlers: HandlerTable = tableOf([
   handleDescribeTransactions,
   handleListTransactions,
   handleOffsetForLeaderEpoch,
+  handleWriteTxnMarkers,
   ...aclHandlers,
   handleDescribeConfigs,
   handleAlterReplicaLogDirs,

@@ -5,7 +5,7 @@
  * neither. Each append also starts or schedules the flush that `flush.messages` and `flush.ms` require.
  */
 
-import type { EndTxnMarker } from '../../protocol/control-records.ts'
+import { type EndTxnMarker, encodeEndTxnMarker } from '../../protocol/control-records.ts'
 import { type BatchHeader, readBatchHeader } from '../../protocol/record-batch.ts'
 import { assignOffsets, setLogAppendTime } from '../../protocol/record-batch-patch.ts'
 import { assert } from '../../world/assert.ts'
@@ -15,6 +15,7 @@ import type { LogAccess } from './log-access.ts'
 import type { LogFlusher } from './log-flusher.ts'
 import type { LogParts } from './log-parts.ts'
 import type { SequenceVerdict } from './producers/producer-state.ts'
+import type { TransactionMarker } from './producers/transaction-marker.ts'
 import { markerIn } from './segments/log-walk.ts'
 import { rollOffset, shouldRoll } from './segments/roll.ts'
 import type { SegmentList } from './segments/segment-list.ts'
@@ -24,8 +25,17 @@ export type WriteResult =
   | { readonly kind: 'appended'; readonly baseOffset: number; readonly endOffset: number; readonly timestamp: number }
   | { readonly kind: 'failed'; readonly error: DiskError }
 
-/** The result of a leader's append. The batch is not written if it is a duplicate or out of order. */
+/** The result of a leader's append. The batch is not written if it is a duplicate, out of order or fenced. */
 export type AppendResult = WriteResult | Exclude<SequenceVerdict, { kind: 'append' }>
+
+/** What an append needs to know that is not in its batch. */
+interface AppendContext {
+  readonly nowMs: number
+  /** See `WriteResult`. */
+  readonly timestamp: number
+  /** That of a marker on the leader, otherwise 0. */
+  readonly transactionVersion: number
+}
 
 export class LogAppender {
   readonly #parts: LogParts
@@ -57,14 +67,29 @@ export class LogAppender {
     if (this.#parts.rules.givesAppendTime(config.timestampType) && !producerSide.isControl) {
       setLogAppendTime(batch, 0, nowMs, codecs.crc32c)
     }
-    return this.#append(batch, nowMs, config.timestampType === 'LogAppendTime' ? nowMs : -1, config)
+    const timestamp = config.timestampType === 'LogAppendTime' ? nowMs : -1
+    return this.#append(batch, { nowMs, timestamp, transactionVersion: 0 }, config)
+  }
+
+  /** Checks the marker's epochs, and appends it with the current time. */
+  appendMarker(marker: TransactionMarker, leaderEpoch: number, config: LogConfig): AppendResult {
+    if (this.#access.failure !== undefined) return { kind: 'failed', error: this.#access.failure }
+    const error = this.#parts.producers.markerProblem(marker)
+    if (error !== undefined) return { kind: 'refused', error }
+    const { clock, codecs } = this.#parts.world
+    const nowMs = clock.wallMs()
+    const type = marker.isCommitted ? 'COMMIT' : 'ABORT'
+    const batch = encodeEndTxnMarker({ ...marker, type, timestamp: nowMs }, codecs.crc32c)
+    assignOffsets(batch, 0, this.#endOffset, leaderEpoch)
+    return this.#append(batch, { nowMs, timestamp: -1, transactionVersion: marker.transactionVersion }, config)
   }
 
   /** Appends a batch with its offsets and epoch unchanged. */
   appendAsFollower(batch: Uint8Array, config: LogConfig): WriteResult {
     if (this.#access.failure !== undefined) return { kind: 'failed', error: this.#access.failure }
     const before = this.#endOffset
-    const result = this.#append(batch, this.#parts.world.clock.wallMs(), -1, config)
+    const nowMs = this.#parts.world.clock.wallMs()
+    const result = this.#append(batch, { nowMs, timestamp: -1, transactionVersion: 0 }, config)
     // In a topic that is no longer compacted, recovery treats a gap as data loss unless it is below the recovery point.
     const leavesGap = result.kind === 'appended' && result.baseOffset > before
     if (leavesGap && !isCompacted(config)) this.#flush()
@@ -75,7 +100,7 @@ export class LogAppender {
     return this.#segments.active.endOffset
   }
 
-  #append(batch: Uint8Array, nowMs: number, timestamp: number, config: LogConfig): WriteResult {
+  #append(batch: Uint8Array, { nowMs, timestamp, transactionVersion }: AppendContext, config: LogConfig): WriteResult {
     const header = readBatchHeader(batch, 0)
     const marker = markerIn(batch, 0, header)
     assert(this.#access.isOpen, 'nothing is appended to a log while it is truncated or removed')
@@ -87,7 +112,7 @@ export class LogAppender {
     } catch (error) {
       return { kind: 'failed', error: this.#access.failedWith(error) }
     }
-    this.#parts.producers.remember(header, marker)
+    this.#parts.producers.remember(header, marker, transactionVersion)
     this.#parts.producers.noteActive(nowMs, header.producerId)
     this.#appended(header, batch, config)
     return { kind: 'appended', baseOffset: header.baseOffset, endOffset: header.lastOffset + 1, timestamp }

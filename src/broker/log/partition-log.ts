@@ -25,6 +25,7 @@ import type { LogParts } from './log-parts.ts'
 import { LogTruncator } from './log-truncator.ts'
 import { type AbortedDone, findAborted } from './producers/aborted-transactions.ts'
 import type { ProducerState } from './producers/producer-state.ts'
+import type { TransactionMarker } from './producers/transaction-marker.ts'
 import {
   type FindDone,
   findByTime,
@@ -132,6 +133,13 @@ export class PartitionLog {
   append(batch: Uint8Array, leaderEpoch: number): AppendResult {
     const result = this.#appender.appendAsLeader(batch, leaderEpoch, this.#config)
     this.#checkIfEnabled(batch)
+    return result
+  }
+
+  /** Appends a transaction marker as the leader, unless its producer epoch or its coordinator epoch is fenced. */
+  appendMarker(marker: TransactionMarker, leaderEpoch: number): AppendResult {
+    const result = this.#appender.appendMarker(marker, leaderEpoch, this.#config)
+    this.#checkIfEnabled()
     return result
   }
 

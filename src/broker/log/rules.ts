@@ -38,6 +38,17 @@ export interface CleanableBounds {
   readonly youngBase: number | undefined
 }
 
+/** What decides whether a marker comes too late. */
+export interface MarkerEpochs {
+  readonly markerEpoch: number
+  /** The producer's newest epoch in the log. */
+  readonly newestEpoch: number
+  /** Whether the marker's epoch is above that of the transaction that it ends. */
+  readonly isBumped: boolean
+  /** Whether the producer has an open transaction in the log. */
+  readonly isOpen: boolean
+}
+
 export interface LogRules {
   /**
    * The clean-shutdown marker must be durably removed before the first append, including to the metadata log. Otherwise
@@ -69,6 +80,42 @@ export interface LogRules {
    * so the late batch must not be appended after newer ones. KIP-98, KIP-360.
    */
   isFenced(producerEpoch: number, newestEpoch: number): boolean
+  /**
+   * Whether a marker belongs to an earlier transaction than the producer's open or latest one. A bumped marker has the
+   * epoch of the producer's next transaction, which it must not end. A repeated marker is harmless if nothing is open.
+   * KIP-1228, KAFKA-19999.
+   */
+  isMarkerFenced(epochs: MarkerEpochs): boolean
+  /**
+   * Whether a marker comes from a coordinator that has been replaced. Its successor has written that marker already, so
+   * this one could end a later transaction. KIP-98.
+   */
+  isCoordinatorFenced(coordinatorEpoch: number, newestEpoch: number): boolean
+  /**
+   * Whether a guard stays valid after a marker that ends transactions up to `endedEpoch`. Otherwise a batch that was
+   * verified before the marker could be appended after it, and open a transaction that never ends. KIP-890.
+   */
+  guardSurvivesMarker(guardEpoch: number, endedEpoch: number): boolean
+  /**
+   * Whether an unknown producer's batch overtakes an earlier one whose verification failed. If it were appended, every
+   * retry of the earlier batch would be out of order. KAFKA-14920.
+   */
+  overtakesUnverified(baseSequence: number, lowestSequence: number): boolean
+  /**
+   * Whether an unknown producer may start at this sequence number. Any is allowed (KIP-360), unless the producer has a
+   * new epoch for each transaction. Then a number above 0 means that earlier batches are missing. KIP-890.
+   */
+  mayStartAt(baseSequence: number, bumpsEpoch: boolean): boolean
+  /**
+   * The timestamp from which a producer's expiry counts after a marker. If it stayed at that of the last batch, the log
+   * could forget the epochs that the marker has just set, and accept a zombie's batch or marker. KAFKA-9144.
+   */
+  timestampAfterMarker(markerTimestamp: number, lastTimestamp: number): number
+  /**
+   * The first offset of a producer's open transaction after a truncation, or −1, given that according to the remaining
+   * batches and that from before. A truncation may remove a transaction's first batch, or its marker. KAFKA-12153.
+   */
+  openAfterTruncation(remaining: number, before: number): number
   /** The sequence number `count` records after `sequence`: 2^31 − 1 is followed by 0. KIP-98; KAFKA-7692. */
   sequenceAfter(sequence: number, count: number): number
   /**
@@ -141,6 +188,14 @@ export const logRules: LogRules = {
   },
   snapshotBatchesMax: REMEMBERED_BATCHES,
   isFenced: (producerEpoch, newestEpoch) => producerEpoch < newestEpoch,
+  isMarkerFenced: ({ markerEpoch, newestEpoch, isBumped, isOpen }) =>
+    markerEpoch < newestEpoch || (markerEpoch === newestEpoch && isBumped && isOpen),
+  isCoordinatorFenced: (coordinatorEpoch, newestEpoch) => coordinatorEpoch < newestEpoch,
+  guardSurvivesMarker: (guardEpoch, endedEpoch) => guardEpoch > endedEpoch,
+  overtakesUnverified: (baseSequence, lowestSequence) => baseSequence > lowestSequence,
+  mayStartAt: (baseSequence, bumpsEpoch) => baseSequence === 0 || !bumpsEpoch,
+  timestampAfterMarker: (markerTimestamp) => markerTimestamp,
+  openAfterTruncation: (remaining) => remaining,
   sequenceAfter: nextSequence,
   isSnapshotWhole: isWholeSnapshot,
   isEpoch: (leaderEpoch) => leaderEpoch >= 0,

@@ -103,7 +103,7 @@ export async function settleCut(truncated: Truncated, { endOffset }: Cut): Promi
     endOffset,
     areSnapshotsWhole: true,
   })
-  producers.restore(recovered.producers.entries(), endOffset)
+  producers.truncated(recovered.producers.entries(), endOffset)
   producers.noteActive(world.clock.wallMs())
   const last = segments.at(-1)!
   await last.transactions.truncate(world, endOffset)

@@ -130,6 +130,10 @@ export const namedStates = {
     area: 'transaction',
     description: 'A transaction has added partitions and is not yet decided.',
   },
+  'verifying-transaction': {
+    area: 'transaction',
+    description: 'A leader waits for the coordinator before the first append of a transaction.',
+  },
   'transaction-prepared': {
     area: 'transaction',
     description: 'The outcome of a transaction is committed, and its markers are not yet written.',

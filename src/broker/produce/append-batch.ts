@@ -1,10 +1,10 @@
 /** Validates one batch, and appends it to a partition that this broker leads. */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
-import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
 import { batchBytes } from '../../protocol/record-batch.ts'
 import type { World } from '../../world/world.ts'
 import type { AppendResult } from '../log/log-appender.ts'
+import type { VerificationGuard } from '../log/producers/verifications.ts'
 import type { Partition } from '../replication/partition.ts'
 import type { Appended } from './produce-operation.ts'
 import { produceProblem, type RecordError, withTopicCompression } from './produce-validation.ts'
@@ -27,13 +27,13 @@ export interface PartitionResult {
 /** Appends the batch, recompressed if the topic requires it. The result does not wait for acknowledgements. */
 export function appendBatch(
   world: World,
-  request: ProduceRequest,
   partition: Partition,
   sent: Uint8Array | null,
+  { acks, guard }: { readonly acks: number; readonly guard?: VerificationGuard | undefined },
 ): PartitionResult {
-  const refused = partition.appendProblem(request.acks)
+  const refused = partition.appendProblem(acks)
   if (refused !== undefined) return failureOf(partition, refused)
-  const problem = produceProblem(world, partition.log.config, request, sent)
+  const problem = produceProblem(world, partition.log.config, sent)
   if (problem !== undefined || sent === null) {
     return failureOf(partition, problem?.errorCode ?? errorCode.INVALID_RECORD, problem?.message, problem?.recordErrors)
   }
@@ -42,7 +42,7 @@ export function appendBatch(
   const records = sent.length === size ? sent : sent.subarray(0, size)
   const batch = withTopicCompression(world, partition.log.config, records)
   if (!(batch instanceof Uint8Array)) return failureOf(partition, batch.errorCode, batch.message)
-  return outcome(partition, partition.appendAsLeader(batch))
+  return outcome(partition, partition.appendAsLeader(batch, guard))
 }
 
 function outcome(partition: Partition, result: AppendResult): PartitionResult {
@@ -63,7 +63,7 @@ function outcome(partition: Partition, result: AppendResult): PartitionResult {
       const { lastOffset, offsetDelta, timestamp } = result.batch
       return {
         index,
-        appended: inLog(lastOffset + 1),
+        appended: inLog(partition.awaitedEndOfRetry(lastOffset + 1)),
         logStartOffset,
         errorCode: errorCode.NONE,
         baseOffset: lastOffset - offsetDelta,

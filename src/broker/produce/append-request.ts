@@ -6,7 +6,7 @@ import { assert } from '../../world/assert.ts'
 import type { World } from '../../world/world.ts'
 import { isInternalTopic } from '../controller/topic-name.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { ACKS_ALL } from '../replication/partition.ts'
+import { ACKS_ALL, type Partition } from '../replication/partition.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import { appendBatch, failure, type PartitionResult } from './append-batch.ts'
 import { mergedTopics, type PartitionRecords, type TopicRecords } from './merged-topics.ts'
@@ -26,13 +26,32 @@ export interface TopicResult {
   readonly partitions: readonly PartitionResult[]
 }
 
-/** Appends the request's batches. Returns one result for each distinct partition. */
+/** Appends the records for one partition that this broker leads. */
+export type AppendTo = (partition: Partition, records: Uint8Array | null) => PartitionResult
+
+/** Appends the request's batches with `appendTo`. Returns one result for each distinct partition. */
 export function appendRequest(
   services: ProduceServices,
   apiVersion: number,
   request: ProduceRequest,
+  appendTo: AppendTo = (partition, records) => appendBatch(services.world, partition, records, request),
 ): readonly TopicResult[] {
-  return mergedTopics(request).map((topic) => appendToTopic(services, apiVersion, request, topic))
+  const appending = { apiVersion, acks: request.acks, appendTo }
+  return mergedTopics(request).map((topic) => appendToTopic(services, appending, topic))
+}
+
+/** The records that `appendRequest` would pass to each partition now. Appends nothing. */
+export function recordsByPartition(
+  services: ProduceServices,
+  apiVersion: number,
+  request: ProduceRequest,
+): ReadonlyMap<Partition, Uint8Array> {
+  const found = new Map<Partition, Uint8Array>()
+  appendRequest(services, apiVersion, request, (partition, records) => {
+    if (records !== null) found.set(partition, records)
+    return failure(partition.index, errorCode.OPERATION_NOT_ATTEMPTED)
+  })
+  return found
 }
 
 /** Returns the same error for each distinct partition, and appends nothing. */
@@ -55,8 +74,7 @@ export function appendedIn(topics: readonly TopicResult[]): readonly Appended[] 
 
 function appendToTopic(
   services: ProduceServices,
-  apiVersion: number,
-  request: ProduceRequest,
+  { apiVersion, acks, appendTo }: { readonly apiVersion: number; readonly acks: number; readonly appendTo: AppendTo },
   topic: TopicRecords,
 ): TopicResult {
   const byId = apiVersion >= 13
@@ -68,11 +86,10 @@ function appendToTopic(
       return failure(index, partition)
     }
     const appendRecords = (records: Uint8Array | null): PartitionResult => {
-      const { acks } = request
       if (acks !== 0 && acks !== 1 && acks !== ACKS_ALL) return failure(index, errorCode.INVALID_REQUIRED_ACKS)
       if (name !== undefined && isInternalTopic(name)) return failure(index, errorCode.INVALID_TOPIC_EXCEPTION)
       if (typeof partition === 'number') return failure(index, partition)
-      return appendBatch(services.world, request, partition, records)
+      return appendTo(partition, records)
     }
     return appendLastValid(apiVersion, sent, appendRecords)
   })

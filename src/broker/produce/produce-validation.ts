@@ -53,13 +53,9 @@ const codes: { readonly [kind in Exclude<BatchProblemKind, 'MAX_TIMESTAMP'>]: Er
 export function produceProblem(
   { clock, codecs }: World,
   config: LogConfig,
-  request: ProduceRequest,
   records: Uint8Array | null,
 ): ProduceProblem | undefined {
   if (records === null) return undefined
-  if (request.transactionalId !== null || isTransactionalBatch(records, 0)) {
-    return { errorCode: errorCode.INVALID_TXN_STATE, message: 'transactions are not supported' }
-  }
   const baseOffset = batchBaseOffset(records, 0)
   if (baseOffset !== 0) {
     const message = `a producer sent base offset ${baseOffset}, which must be 0`

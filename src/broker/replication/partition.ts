@@ -12,11 +12,20 @@
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import {
+  batchProducerEpoch,
+  batchProducerId,
+  isControlBatch,
+  isTransactionalBatch,
+} from '../../protocol/record-batch.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
 import type { DiskError } from '../../world/disk.ts'
 import type { AppendResult } from '../log/log-appender.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
+import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
+import type { VerificationGuard } from '../log/producers/verifications.ts'
+import { type AskedPosition, type FetchProblem, fetchProblem } from './fetch-problem.ts'
 import type { FollowerFetch, FollowerProgress } from './follower-progress.ts'
 import type { FollowerRole } from './follower-role.ts'
 import { FollowerTruncation, type Postponed, type Truncation } from './follower-truncation.ts'
@@ -52,16 +61,6 @@ export interface PartitionOptions extends PartitionHost {
 
 /** The kind of reader, which determines how far it may read: a replica, or a consumer with its isolation level. */
 export type Reader = 'replica' | 'uncommitted' | 'committed'
-
-/** The offset and epochs of a fetch. An unknown epoch is −1. */
-export interface AskedPosition {
-  readonly currentLeaderEpoch: number
-  readonly lastFetchedEpoch: number
-  readonly fetchOffset: number
-}
-
-/** An error, or the point of divergence: the last epoch that both logs can share and its end offset here. */
-export type FetchProblem = { readonly errorCode: ErrorCode } | { readonly divergingEpoch: EpochEnd }
 
 /** The result for appended records: NONE, an error, or what they are waiting for. */
 export type Acknowledgement = ErrorCode | 'unflushed' | 'unreplicated'
@@ -163,11 +162,26 @@ export class Partition {
     return acks === ACKS_ALL && !this.#hasEnoughInSync ? errorCode.NOT_ENOUGH_REPLICAS : undefined
   }
 
-  /** Appends a validated batch. Check `appendProblem` first. */
-  appendAsLeader(batch: Uint8Array): AppendResult {
-    const role = this.#role
-    assert(role.kind === 'leader' && !this.#isRemoved, 'only the leader appends produced batches')
-    const result = this.log.append(batch, role.epoch)
+  /** Appends a validated batch. The first of a transaction needs its `guard`. Check `appendProblem` first. */
+  appendAsLeader(batch: Uint8Array, guard?: VerificationGuard): AppendResult {
+    assert(this.isLeader, 'only the leader appends produced batches')
+    if (isTransactionalBatch(batch, 0) && !isControlBatch(batch, 0)) {
+      const error = this.log.producers.transactionProblem(
+        batchProducerId(batch, 0),
+        batchProducerEpoch(batch, 0),
+        guard,
+      )
+      if (error !== undefined) return { kind: 'refused', error }
+    }
+    const result = this.log.append(batch, this.#role.epoch)
+    if (result.kind === 'appended') this.#logMoved()
+    return result
+  }
+
+  /** Appends a transaction marker, unless it is fenced. Check `appendProblem` first. */
+  appendMarker(marker: TransactionMarker): AppendResult {
+    assert(this.isLeader, 'only the leader appends markers')
+    const result = this.log.appendMarker(marker, this.#role.epoch)
     if (result.kind === 'appended') this.#logMoved()
     return result
   }
@@ -197,6 +211,11 @@ export class Partition {
     return isSafe ? errorCode.NONE : errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND
   }
 
+  /** The offset to pass to `acknowledgement` for a retried batch whose first copy ends at `endOffset`. */
+  awaitedEndOfRetry(endOffset: number): number {
+    return this.#around.rules.awaitedEndOfRetry(endOffset, this.#highWatermark)
+  }
+
   /** The offset up to which this reader may read. */
   readableEnd(reader: Reader): number {
     if (reader === 'replica') return this.log.endOffset
@@ -204,19 +223,8 @@ export class Partition {
   }
 
   /** The reason why a fetch cannot be served, checked in Kafka's order, or undefined. */
-  fetchProblem({ currentLeaderEpoch, lastFetchedEpoch, fetchOffset }: AskedPosition): FetchProblem | undefined {
-    // Any negative epoch in a fetch means unknown.
-    const epochProblem = this.epochProblem(Math.max(currentLeaderEpoch, NO_EPOCH))
-    if (epochProblem !== undefined) return { errorCode: epochProblem }
-    const { startOffset, endOffset } = this.log
-    if (lastFetchedEpoch >= 0) {
-      const end = this.endOfEpoch(lastFetchedEpoch)
-      if (end === undefined) return { errorCode: errorCode.OFFSET_OUT_OF_RANGE }
-      const follower = { epoch: lastFetchedEpoch, endOffset: fetchOffset }
-      if (this.#around.rules.haveParted(follower, end)) return { divergingEpoch: end }
-    }
-    const isInLog = fetchOffset >= startOffset && fetchOffset <= endOffset
-    return isInLog ? undefined : { errorCode: errorCode.OFFSET_OUT_OF_RANGE }
+  fetchProblem(asked: AskedPosition): FetchProblem | undefined {
+    return fetchProblem(this.#around.rules, this.log, this.#role.epoch, asked)
   }
 
   /** The error for a request with this leader epoch, or undefined. −1 means unknown. */

@@ -65,6 +65,11 @@ export interface ReplicationRules {
    */
   hasEnoughInSync(inSync: number, minInSync: number): boolean
   /**
+   * The offset that must be acknowledged before a retried batch is, if its first copy ends at `endOffset`. A new leader
+   * recognises retries of batches that its predecessor never committed, and that may still be lost. Redpanda #5025.
+   */
+  awaitedEndOfRetry(endOffset: number, highWatermark: number): number
+  /**
    * Whether a follower may join the ISR. It must have reached both the high watermark and the start of the leader's
    * epoch, because a new leader's high watermark may be behind what its predecessor committed. KAFKA-7128.
    */
@@ -133,6 +138,7 @@ export const replicationRules: ReplicationRules = {
   vouchedEnd: (log) => (log.config.flushMessages === 1 ? log.flushedEnd : log.endOffset),
   deletionSteps: ['flush', 'move-start', 'checkpoint-start'],
   hasEnoughInSync: (inSync, minInSync) => inSync >= minInSync,
+  awaitedEndOfRetry: (endOffset) => endOffset,
   mayJoinIsr: (followerEnd, highWatermark, epochStart) => followerEnd >= highWatermark && followerEnd >= epochStart,
   isComparable: ({ startOffset, endOffset }, leaderStart) =>
     endOffset > leaderStart || Math.max(startOffset, 0) >= endOffset,

@@ -10,7 +10,7 @@ import type { Partition } from '../../broker/replication/partition.ts'
 import type { Partitions } from '../../broker/replication/partitions.ts'
 import { encodeEndTxnMarker } from '../../protocol/control-records.ts'
 import { errorCode } from '../../protocol/errors.ts'
-import { batchMaxTimestamp } from '../../protocol/record-batch.ts'
+import { batchMaxTimestamp, batchProducerId } from '../../protocol/record-batch.ts'
 import type { PlannedTransaction, TransactionWriter } from '../../workloads/workload.ts'
 import { simCodecs } from '../devices/sim-codecs.ts'
 import { EventKind } from '../loop/event-kinds.ts'
@@ -77,7 +77,8 @@ export class Transactions {
   /** Returns undefined if a fault has killed the broker during the append, so that the rest of it ran on a dead disk. */
   #append({ partitions, partition }: Led, batch: Uint8Array): AppendResult | undefined {
     try {
-      return partition.appendAsLeader(batch)
+      const start = { producerId: batchProducerId(batch, 0), producerEpoch: 0, baseSequence: 0, bumpsEpoch: false }
+      return partition.appendAsLeader(batch, partition.log.producers.verifications.begin(start, 0))
     } catch (error) {
       if (this.#brokers().includes(partitions)) throw error
       return undefined

@@ -119,6 +119,17 @@ describe('requests', () => {
     expect(startedIds()).toEqual([1, 2, 3, 4, 5])
   })
 
+  it('to produce wait while an earlier one pauses the pipeline', () => {
+    const { connection, started, startedIds } = serve({}, (each) => {
+      if (each.header.correlationId === 2) each.pausePipeline()
+    })
+    connection.deliver(Uint8Array.from([1, 2, 3, 4].flatMap((id) => [...produce(id)])))
+    started[0]!.reply(answerTo(started[0]!))
+    expect([startedIds(), answeredIds(connection)]).toEqual([[1, 2], [1]])
+    started[1]!.resumePipeline()
+    expect(startedIds()).toEqual([1, 2, 3, 4])
+  })
+
   it('to produce are started behind others up to a number of bytes, and alone however large', () => {
     const { connection, started, startedIds } = serve({ pipelinedBytesMax: 1000 })
     connection.deliver(

@@ -6,8 +6,9 @@
  * gap, or a retry of a batch that is no longer cached). An unknown producer may start with any sequence number
  * (KIP-360).
  *
- * A transaction opens with its first record and ends with its coordinator's marker. Batches that are already in the log
- * are recorded without checks. KIP-98, KIP-360, KAFKA-5494.
+ * A transaction opens with its first record, which must be verified (`verifications.ts`), and ends with its
+ * coordinator's marker, which is fenced by both epochs. Batches that are already in the log are recorded without checks.
+ * KIP-98, KIP-360, KIP-890, KAFKA-5494.
  */
 
 import type { EndTxnMarker } from '../../../protocol/control-records.ts'
@@ -17,11 +18,20 @@ import type { LogRules } from '../rules.ts'
 import type { TransactionEntry } from '../segments/transaction-index.ts'
 import { OpenTransactions } from './open-transactions.ts'
 import type { BatchMetadata, ProducerEntry, SequenceRange } from './producer-entry.ts'
+import { hasBumpedEpoch, type TransactionMarker } from './transaction-marker.ts'
+import { type VerificationGuard, Verifications } from './verifications.ts'
+
+/** Why a batch or a marker must not be appended. Each is the name of a protocol error. */
+export type ProducerError =
+  | 'INVALID_PRODUCER_EPOCH'
+  | 'OUT_OF_ORDER_SEQUENCE_NUMBER'
+  | 'INVALID_TXN_STATE'
+  | 'TRANSACTION_COORDINATOR_FENCED'
 
 export type SequenceVerdict =
   | { readonly kind: 'append' }
   | { readonly kind: 'duplicate'; readonly batch: BatchMetadata }
-  | { readonly kind: 'refused'; readonly error: 'INVALID_PRODUCER_EPOCH' | 'OUT_OF_ORDER_SEQUENCE_NUMBER' }
+  | { readonly kind: 'refused'; readonly error: ProducerError }
 
 /** A mutable entry. It is updated in place because startup replays every batch of a log. */
 interface MutableEntry {
@@ -38,14 +48,17 @@ interface MutableEntry {
 const RETRY_WINDOW_MS = 900_000
 
 const append: SequenceVerdict = { kind: 'append' }
+const outOfOrder: SequenceVerdict = { kind: 'refused', error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }
 
 export class ProducerState {
+  readonly verifications: Verifications
   readonly #rules: LogRules
   readonly #entries = new Map<number, MutableEntry>()
   readonly #transactions = new OpenTransactions()
 
   constructor(rules: LogRules) {
     this.#rules = rules
+    this.verifications = new Verifications(rules)
   }
 
   get size(): number {
@@ -62,20 +75,55 @@ export class ProducerState {
 
   /** Whether a batch of a producer (`producerId` ≥ 0) may be appended next. */
   checkSequence(header: BatchHeader): SequenceVerdict {
-    const entry = this.#entries.get(header.producerId)
-    if (entry === undefined) return append
-    if (this.#rules.isFenced(header.producerEpoch, entry.epoch))
+    const { producerId, producerEpoch } = header
+    const entry = this.#entries.get(producerId)
+    if (entry !== undefined && this.#rules.isFenced(producerEpoch, entry.epoch)) {
       return { kind: 'refused', error: 'INVALID_PRODUCER_EPOCH' }
-    const range = this.#rangeOf(header)
-    if (header.producerEpoch > entry.epoch) {
-      return range.firstSequence === 0 ? append : { kind: 'refused', error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }
     }
-    const duplicate = this.#rules.findDuplicate(entry.batches, range)
+    // A group coordinator's batches have no sequence numbers. Those of clients always have.
+    if (header.baseSequence < 0) return append
+    if (entry === undefined) return this.#checkFirst(header)
+    const range = this.#rangeOf(header)
+    const batches = producerEpoch > entry.epoch ? [] : entry.batches
+    const duplicate = this.#rules.findDuplicate(batches, range)
     if (duplicate !== undefined) return { kind: 'duplicate', batch: duplicate }
-    const last = entry.batches.at(-1)
+    const last = batches.at(-1)
     const expected = last === undefined ? 0 : this.#rules.sequenceAfter(last.lastSequence, 1)
-    if (range.firstSequence === expected) return append
-    return { kind: 'refused', error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' }
+    if (range.firstSequence !== expected) return outOfOrder
+    const interruptsTransaction = !header.isTransactional && this.#transactions.firstOffsetOf(producerId) !== undefined
+    return interruptsTransaction ? { kind: 'refused', error: 'INVALID_TXN_STATE' } : append
+  }
+
+  /**
+   * Why a transactional batch must not be appended, or undefined. Unless its transaction is open here, it needs a valid
+   * guard.
+   */
+  transactionProblem(
+    producerId: number,
+    producerEpoch: number,
+    guard: VerificationGuard | undefined,
+  ): 'INVALID_PRODUCER_EPOCH' | 'INVALID_TXN_STATE' | undefined {
+    const entry = this.#entries.get(producerId)
+    if (entry !== undefined && this.#rules.isFenced(producerEpoch, entry.epoch)) return 'INVALID_PRODUCER_EPOCH'
+    if (entry?.epoch === producerEpoch && this.#transactions.firstOffsetOf(producerId) !== undefined) return undefined
+    const isVerified = guard !== undefined && guard === this.verifications.get(producerId, producerEpoch)
+    return isVerified ? undefined : 'INVALID_TXN_STATE'
+  }
+
+  /** Why a marker must not be appended, or undefined. A marker for an unknown producer is appended. */
+  markerProblem(marker: TransactionMarker): 'INVALID_PRODUCER_EPOCH' | 'TRANSACTION_COORDINATOR_FENCED' | undefined {
+    const entry = this.#entries.get(marker.producerId)
+    if (entry === undefined) return undefined
+    const isOpen = this.#transactions.firstOffsetOf(marker.producerId) !== undefined
+    const epochs = {
+      markerEpoch: marker.producerEpoch,
+      newestEpoch: entry.epoch,
+      isBumped: hasBumpedEpoch(marker),
+      isOpen,
+    }
+    if (this.#rules.isMarkerFenced(epochs)) return 'INVALID_PRODUCER_EPOCH'
+    const isReplaced = this.#rules.isCoordinatorFenced(marker.coordinatorEpoch, entry.coordinatorEpoch)
+    return isReplaced ? 'TRANSACTION_COORDINATOR_FENCED' : undefined
   }
 
   /** The transaction that this marker ends. Undefined if its producer has no open transaction. */
@@ -86,16 +134,20 @@ export class ProducerState {
     return { producerId, firstOffset, lastOffset: baseOffset, lastStableOffset }
   }
 
-  /** Records a batch that is in the log. `marker` is set if the batch ends a transaction. */
-  remember(header: BatchHeader, marker?: EndTxnMarker): void {
-    const { producerId, baseOffset, isControl } = header
+  /**
+   * Records a batch that is in the log. `marker` is set if the batch ends a transaction. Only the leader that appends a
+   * marker knows its `transactionVersion`.
+   */
+  remember(header: BatchHeader, marker?: EndTxnMarker, transactionVersion = 0): void {
+    const { producerId, producerEpoch, baseOffset, isControl } = header
     if (producerId < 0 || (isControl && marker === undefined)) return
     const entry = this.#entryOf(header)
     const isOpen = this.#transactions.firstOffsetOf(producerId) !== undefined
     if (marker !== undefined) {
       if (isOpen) this.#transactions.end(producerId, baseOffset)
       entry.coordinatorEpoch = marker.coordinatorEpoch
-      entry.lastTimestamp = marker.timestamp
+      entry.lastTimestamp = this.#rules.timestampAfterMarker(marker.timestamp, entry.lastTimestamp)
+      this.verifications.marked({ producerId, producerEpoch, transactionVersion })
       return
     }
     const batch = this.#metadataOf(header)
@@ -105,7 +157,9 @@ export class ProducerState {
     if (entry.batches.length >= REMEMBERED_BATCHES) entry.batches.shift()
     entry.batches.push(batch)
     entry.lastTimestamp = batch.timestamp
-    if (header.isTransactional && !isOpen) this.#transactions.begin(producerId, baseOffset)
+    if (!header.isTransactional) return
+    if (!isOpen) this.#transactions.begin(producerId, baseOffset)
+    this.verifications.opened(producerId, producerEpoch)
   }
 
   /** The first unstable offset, or undefined if all records are stable. `highWatermark` must never decrease. */
@@ -116,12 +170,23 @@ export class ProducerState {
   /** Replaces the state with these entries, for a log that ends at `endOffset`. */
   restore(entries: readonly ProducerEntry[], endOffset = 0): void {
     this.#entries.clear()
+    this.verifications.clear()
     const open: [number, number][] = []
     for (const { currentTransactionFirstOffset, ...entry } of entries) {
       this.#entries.set(entry.producerId, { ...entry, batches: [...entry.batches], activeMs: undefined })
       if (currentTransactionFirstOffset >= 0) open.push([entry.producerId, currentTransactionFirstOffset])
     }
     this.#transactions.restore(open, endOffset)
+  }
+
+  /** Replaces the state after a truncation to `endOffset`. `entries` describe the remaining batches. */
+  truncated(entries: readonly ProducerEntry[], endOffset: number): void {
+    const rebuilt = entries.map((entry) => {
+      const before = this.#transactions.firstOffsetOf(entry.producerId) ?? NONE
+      const firstOffset = this.#rules.openAfterTruncation(entry.currentTransactionFirstOffset, before)
+      return { ...entry, currentTransactionFirstOffset: firstOffset }
+    })
+    this.restore(rebuilt, endOffset)
   }
 
   /** Notes that a producer may be retrying as of `nowMs`. Without `producerId`, every producer may be. */
@@ -139,6 +204,7 @@ export class ProducerState {
    * timestamps, so one that writes old records stays for as long as it may retry; Kafka forgets it. Returns their ids.
    */
   expire(nowMs: number, expirationMs: number): readonly number[] {
+    this.verifications.expire(nowMs, expirationMs)
     const expired: number[] = []
     for (const { producerId, lastTimestamp, activeMs } of [...this.#entries.values()]) {
       const isOpen = this.#transactions.firstOffsetOf(producerId) !== undefined
@@ -163,6 +229,14 @@ export class ProducerState {
       assert(previousOffset < endOffset, 'a cached batch is below the log end')
     }
     this.#transactions.check(endOffset, this.#entries)
+  }
+
+  /** Checks the first batch of a producer that has no state here. */
+  #checkFirst({ producerId, producerEpoch, baseSequence }: BatchHeader): SequenceVerdict {
+    const guard = this.verifications.get(producerId, producerEpoch)
+    if (guard === undefined) return append
+    if (!this.#rules.mayStartAt(baseSequence, guard.bumpsEpoch)) return outOfOrder
+    return this.#rules.overtakesUnverified(baseSequence, guard.lowestSequence) ? outOfOrder : append
   }
 
   /** Returns the entry for a batch's producer. A new epoch starts a new entry without batches. */

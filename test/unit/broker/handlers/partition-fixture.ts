@@ -38,6 +38,8 @@ export class PartitionFixture {
   readonly settings: BrokerSettings
   directory!: LogDirectory
   partitions!: Partitions
+  /** Further services for the handlers. */
+  services: Partial<Services> = {}
 
   private constructor(seed: number, settings: Readonly<Record<string, string>>) {
     this.machine = new SimulatedMachine(seed)
@@ -111,10 +113,13 @@ export class PartitionFixture {
     this.commit(...configRecords('orders', settings))
   }
 
-  /** Appends as the leader, and lets the high watermark follow. */
+  /** Appends as the leader, and lets the high watermark follow. Transactions count as verified. */
   append(...batches: readonly Sent[]): void {
     for (const sent of batches) {
-      const result = this.orders.appendAsLeader(batchOf(sent))
+      const { producerId = -1, producerEpoch = -1, baseSequence = -1, isTransactional } = sent
+      const start = { producerId, producerEpoch, baseSequence, bumpsEpoch: false }
+      const guard = isTransactional ? this.orders.log.producers.verifications.begin(start, 0) : undefined
+      const result = this.orders.appendAsLeader(batchOf(sent), guard)
       if (result.kind !== 'appended') throw new Error(`the batch was not appended: ${result.kind}`)
       this.partitions.completeWaiting()
     }
@@ -132,6 +137,7 @@ export class PartitionFixture {
       ...{ fetchSessions, observer: new Observer(world.trace), fetchBytes: new ByteBudget(2 ** 26) },
       buffers: new BufferPool({ idleBytesMax: 0 }),
       ...{ world, image, settings, partitions, directory, nodeId: 1, logDirectoryPath: '/data' },
+      ...this.services,
     }
     const run = (start: (done: (answer: unknown) => void) => void): Promise<unknown> =>
       machine.run(

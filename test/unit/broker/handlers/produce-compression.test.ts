@@ -20,13 +20,12 @@ import { amount } from '../../../support/amount.ts'
 import { batchOf, configOf } from '../../../support/broker/log-fixture.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
-const request = { transactionalId: null, acks: -1, timeoutMs: 1000, topicData: [] }
 const codecs: readonly CompressionCodec[] = ['gzip', 'snappy', 'lz4', 'zstd']
 const { world } = new SimulatedMachine()
 const plain = batchOf({ values: ['a'.repeat(100), 'b', 'c'], producerId: 7, producerEpoch: 1, baseSequence: 3 })
 
 function problemOf(records: Uint8Array) {
-  return produceProblem(world, configOf(), request, records)
+  return produceProblem(world, configOf(), records)
 }
 
 /** The batch with one of its numbers changed after it was compressed, and its checksum made right. */
@@ -47,7 +46,7 @@ it.each(amount<readonly CompressionCodec[]>(codecs, ['lz4']))(
     writeInt32(many, BATCH_FIELD.batchLength, many.length - 12)
     const compressed = compressBatch(many, simCodecs, codec)
     const config = configOf({ 'max.message.bytes': '2147483647' })
-    expect(produceProblem(world, config, request, compressed)?.errorCode).toBe(errorCode.MESSAGE_TOO_LARGE)
+    expect(produceProblem(world, config, compressed)?.errorCode).toBe(errorCode.MESSAGE_TOO_LARGE)
   },
 )
 
@@ -107,7 +106,7 @@ it('a batch that is written anew loses the delete horizon that its producer gave
 it('a batch that is too large once it is kept uncompressed is refused', () => {
   const sent = compressBatch(batchOf({ values: ['x'.repeat(1000)] }), simCodecs, 'zstd')
   const config = configOf({ 'compression.type': 'uncompressed', 'max.message.bytes': '500' })
-  expect(produceProblem(world, config, request, sent)).toBeUndefined()
+  expect(produceProblem(world, config, sent)).toBeUndefined()
   expect(withTopicCompression(world, config, sent)).toMatchObject({ errorCode: errorCode.MESSAGE_TOO_LARGE })
 })
 

@@ -4,10 +4,8 @@ import { errorCode } from '../../../../src/protocol/errors.ts'
 import { batchOf, configOf } from '../../../support/broker/log-fixture.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
-const request = { transactionalId: null, acks: -1, timeoutMs: 1000, topicData: [] }
-
 function codeOf(settings: Readonly<Record<string, string>>, records: Uint8Array) {
-  return produceProblem(new SimulatedMachine().world, configOf(settings), request, records)?.errorCode
+  return produceProblem(new SimulatedMachine().world, configOf(settings), records)?.errorCode
 }
 
 it('a batch that fills a segment to its last byte is taken, and a larger one is refused', () => {

@@ -1,0 +1,103 @@
+/**
+ * WriteTxnMarkers (key 27), versions 1 and 2: appends transaction markers as the leader, and responds when all in-sync
+ * replicas have them. Coordinators send it, and so do tools that abort a hanging transaction (KIP-664).
+ *
+ * A marker is refused if its producer epoch or its coordinator epoch is fenced. From version 2, that of a transaction of
+ * version 2 must have a higher epoch than the open transaction (KIP-1228). Markers for `__consumer_offsets` go through the
+ * group coordinator. Unlike in Kafka, markers for `__transaction_state` are refused, and a negative producer id or epoch
+ * is INVALID_REQUEST instead of UNKNOWN_SERVER_ERROR.
+ */
+
+import { apis } from '../../protocol/apis.ts'
+import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import type { WriteTxnMarkersRequest } from '../../protocol/messages/27-write-txn-markers.ts'
+import { TRANSACTIONS_TOPIC } from '../coordinator/internal-topics.ts'
+import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
+import { type Appended, ProduceOperation } from '../produce/produce-operation.ts'
+import { ACKS_ALL } from '../replication/partition.ts'
+import { handler, type Services } from './services.ts'
+
+/** How long to wait for the replicas: Kafka's default of `request.timeout.ms`. */
+const TIMEOUT_MS = 30_000
+
+/** One marker for one partition. */
+interface Write {
+  readonly marker: TransactionMarker
+  readonly topic: string
+  readonly index: number
+  /** Its error code is final when the request is complete. */
+  outcome: { readonly errorCode: ErrorCode }
+}
+
+export const handleWriteTxnMarkers = handler(apis.writeTxnMarkers, (services, context, request, answer) => {
+  const { partitions } = services
+  const writes = writesOf(request)
+  // The replication of all data partitions counts as one.
+  let pending = 1
+  const completeOne = (): void => {
+    if (--pending === 0) answer({ markers: resultsOf(writes) })
+  }
+  const appended: Appended[] = []
+  for (const write of writes) {
+    const problem = writeProblem(services, write)
+    if (problem !== undefined) write.outcome = { errorCode: problem }
+    else {
+      const outcome = append(services, write)
+      write.outcome = outcome
+      if ('partition' in outcome) appended.push(outcome)
+    }
+  }
+  partitions.completeWaiting()
+  const options = { produces: partitions.produces, acks: ACKS_ALL, timeoutMs: TIMEOUT_MS }
+  const operation = new ProduceOperation(options, appended, completeOne)
+  operation.start()
+  context.whenGone?.(() => operation.abandon())
+})
+
+/** A partition that a marker lists twice gets it once. */
+function writesOf({ markers }: WriteTxnMarkersRequest): readonly Write[] {
+  return markers.flatMap(({ transactionResult: isCommitted, topics, ...epochs }) => {
+    const marker = { ...epochs, isCommitted }
+    const writes = new Map<string, Write>()
+    for (const { name: topic, partitionIndexes } of topics) {
+      for (const index of partitionIndexes) {
+        writes.set(`${topic}/${index}`, { marker, topic, index, outcome: { errorCode: errorCode.NONE } })
+      }
+    }
+    return [...writes.values()]
+  })
+}
+
+/** As in Kafka, a partition without a replica here is unknown, even if another broker leads it. */
+function writeProblem({ partitions }: Services, { marker, topic, index }: Write): ErrorCode | undefined {
+  if (partitions.get(topic, index) === undefined) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
+  if (marker.producerId < 0 || marker.producerEpoch < 0) return errorCode.INVALID_REQUEST
+  return topic === TRANSACTIONS_TOPIC ? errorCode.INVALID_TOPIC_EXCEPTION : undefined
+}
+
+function append({ partitions }: Services, { marker, topic, index }: Write): Appended | Write['outcome'] {
+  const partition = partitions.get(topic, index)!
+  const problem = partition.appendProblem(ACKS_ALL)
+  if (problem !== undefined) return { errorCode: problem }
+  const result = partition.appendMarker(marker)
+  if (result.kind === 'refused') return { errorCode: errorCode[result.error] }
+  if (result.kind !== 'appended') return { errorCode: errorCode.KAFKA_STORAGE_ERROR }
+  return { partition, epoch: partition.leaderEpoch, endOffset: result.endOffset, errorCode: errorCode.NONE }
+}
+
+/** One entry for each producer. If several of its markers name a partition, the result of the last is reported. */
+function resultsOf(writes: readonly Write[]) {
+  const producers = new Map<number, Map<string, Map<number, ErrorCode>>>()
+  for (const { marker, topic, index, outcome } of writes) {
+    const topics = producers.get(marker.producerId) ?? new Map<string, Map<number, ErrorCode>>()
+    producers.set(marker.producerId, topics)
+    topics.set(topic, (topics.get(topic) ?? new Map<number, ErrorCode>()).set(index, outcome.errorCode))
+  }
+  return Array.from(producers, ([producerId, topics]) => ({
+    producerId,
+    topics: Array.from(topics, ([name, codes]) => ({
+      name,
+      partitions: Array.from(codes, ([partitionIndex, code]) => ({ partitionIndex, errorCode: code })),
+    })),
+  }))
+}
