@@ -16,6 +16,7 @@ import { defaultPrincipalData } from '../../src/protocol/messages/58-envelope.ts
 import { metadataRecords } from '../../src/protocol/metadata-records/table.ts'
 import { quorumControlRecords } from '../../src/protocol/quorum-control-records.ts'
 import { hasVersion, type Message } from '../../src/protocol/schema.ts'
+import { transactionLogKey, transactionLogValue } from '../../src/protocol/transaction-records.ts'
 import { apacheKafka, output } from '../support/processes/commands.ts'
 import { arbitraryMessage } from '../support/protocol/arbitrary-message.ts'
 
@@ -36,6 +37,8 @@ const messages: readonly (readonly [string, Message])[] = [
   ...Object.values(groupRecords)
     .flatMap(({ key, value }): readonly Message[] => [key, value])
     .map((schema) => [`coordinator.group.generated.${schema.name}`, schema] as const),
+  ['coordinator.transaction.generated.TransactionLogKey', transactionLogKey],
+  ['coordinator.transaction.generated.TransactionLogValue', transactionLogValue],
 ]
 
 interface Sample {

@@ -77,10 +77,12 @@ describe('the levels a cluster begins with', () => {
     expect([...chosenLevels('4.0', new Map())]).toEqual([
       ['metadata.version', 25],
       ['group.version', 1],
+      ['transaction.version', 2],
     ])
     expect([...chosenLevels('4.2', new Map())]).toEqual([
       ['metadata.version', 29],
       ['group.version', 1],
+      ['transaction.version', 2],
       ['eligible.leader.replicas.version', 1],
     ])
     const without = new Map([['eligible.leader.replicas.version', 0]])

@@ -29,10 +29,10 @@ it('metadata.version goes up and down between the levels that every broker suppo
 
 it('a feature that is not served yet can be lowered where a cluster has it, and not raised', async () => {
   const cluster = await ControllerFixture.start()
-  await cluster.decide([{ type: 'FeatureLevelRecord', version: 0, name: 'transaction.version', featureLevel: 1 }])
-  expect(await update(cluster, 'transaction.version', 2)).toContain('This controller only supports versions 0-1')
-  expect(await update(cluster, 'transaction.version', 0, SAFE)).toBe('NONE')
-  expect(await update(cluster, 'transaction.version', 1)).toContain('This controller does not support this feature')
+  await cluster.decide([{ type: 'FeatureLevelRecord', version: 0, name: 'share.version', featureLevel: 1 }])
+  expect(await update(cluster, 'share.version', 2)).toContain('This controller only supports versions 0-1')
+  expect(await update(cluster, 'share.version', 0, SAFE)).toBe('NONE')
+  expect(await update(cluster, 'share.version', 1)).toContain('This controller does not support this feature')
 })
 
 it('nothing is raised before every voter has said what it supports', async () => {

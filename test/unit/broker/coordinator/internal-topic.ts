@@ -17,6 +17,8 @@ export const TOPIC = '__consumer_offsets'
 const topicId = topicIdOf(1)
 
 export interface InternalTopicOptions {
+  /** Default: `TOPIC`. */
+  readonly name?: string
   /** Default 1. */
   readonly partitions?: number
   /** Default: this broker, 1, alone. */
@@ -33,16 +35,21 @@ export class InternalTopic {
   readonly lines: string[] = []
   observer!: Observer
   partitions!: Partitions
+  readonly #name: string
   readonly #start: Start
 
-  private constructor(start: Start) {
+  private constructor(name: string, start: Start) {
+    this.#name = name
     this.#start = start
   }
 
-  static async start({ partitions = 1, replicas = [1] }: InternalTopicOptions, start: Start): Promise<InternalTopic> {
-    const topic = new InternalTopic(start)
+  static async start(
+    { name = TOPIC, partitions = 1, replicas = [1] }: InternalTopicOptions,
+    start: Start,
+  ): Promise<InternalTopic> {
+    const topic = new InternalTopic(name, start)
     const indexes = Array.from({ length: partitions }, (_, index) => index)
-    topic.commit(topicRecord(TOPIC, topicId), ...indexes.map((index) => partitionRecord(topicId, index, replicas)))
+    topic.commit(topicRecord(name, topicId), ...indexes.map((index) => partitionRecord(topicId, index, replicas)))
     await topic.startBroker()
     return topic
   }
@@ -69,7 +76,7 @@ export class InternalTopic {
   }
 
   partition(index = 0): Partition {
-    return this.partitions.get(TOPIC, index)!
+    return this.partitions.get(this.#name, index)!
   }
 
   commit(...records: readonly MetadataRecord[]): void {
