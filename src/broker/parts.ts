@@ -160,7 +160,7 @@ function coordinatorsOf(parts: Parts): Pick<Parts, 'groups' | 'transactions' | '
   const verifier = new TransactionVerifier({
     ...{ clock: world.clock, observer, settings, rules: rules.verification, nodeId: parts.nodeId },
     channel: brokerChannelOf(parts),
-    coordinatorOf: (transactionalId) => transactions.topic.leaderOf(transactionalId),
+    coordinators: transactions.topic,
   })
   return { groups, transactions, verifier }
 }

@@ -3,8 +3,7 @@
  *
  * Requests start, and their responses are sent, in arrival order. A request starts only when all earlier ones have
  * responses, except that Produce requests are pipelined up to a limit on their count and bytes, unless the
- * handler pauses the pipeline. Handlers may reply in any order.
- * Responses that are ready together go out in one `send`.
+ * handler pauses the pipeline. Handlers may reply in any order. Responses that are ready together go out in one `send`.
  *
  * Back-pressure works both ways. No request starts while the peer is not reading. Nothing is read while too many
  * requests are queued, or after `hold`. The handler is notified of changes in the connection's memory use. If the peer

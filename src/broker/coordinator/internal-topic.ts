@@ -50,6 +50,12 @@ export class InternalTopic {
     return topic?.partitions[partitionOfId(id, topic.partitions.length)]?.leader ?? -1
   }
 
+  /** The leader epoch of the partition that stores this id, or −1 if the topic does not exist. */
+  leaderEpochOf(id: string): number {
+    const topic = this.#options.image.topic(this.#kind.name)
+    return topic?.partitions[partitionOfId(id, topic.partitions.length)]?.leaderEpoch ?? -1
+  }
+
   /**
    * Requests the creation, unless a request is in flight. It does not wait, because clients retry until the topic
    * exists.

@@ -126,6 +126,11 @@ export class ProducerState {
     return isReplaced ? 'TRANSACTION_COORDINATOR_FENCED' : undefined
   }
 
+  /** The coordinator epoch of the producer's last marker, or −1. */
+  coordinatorEpochOf(producerId: number): number {
+    return this.#entries.get(producerId)?.coordinatorEpoch ?? NONE
+  }
+
   /** The transaction that this marker ends. Undefined if its producer has no open transaction. */
   transactionEndedBy({ producerId, baseOffset }: BatchHeader): TransactionEntry | undefined {
     const firstOffset = this.#transactions.firstOffsetOf(producerId)

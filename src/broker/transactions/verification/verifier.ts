@@ -11,6 +11,7 @@ import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import { assert } from '../../../world/assert.ts'
 import type { Clock } from '../../../world/clock.ts'
 import type { BrokerSettings } from '../../config/broker-settings.ts'
+import type { InternalTopic } from '../../coordinator/internal-topic.ts'
 import type { VerificationGuard } from '../../log/producers/verifications.ts'
 import type { BrokerChannel } from '../../membership/broker-channel.ts'
 import type { Observer } from '../../observe/observer.ts'
@@ -71,8 +72,7 @@ export interface VerifierOptions {
   readonly nodeId: number
   /** Used by nothing else. */
   readonly channel: Pick<BrokerChannel, 'request' | 'close'>
-  /** The broker that coordinates this id, or −1. */
-  readonly coordinatorOf: (transactionalId: string) => number
+  readonly coordinators: Pick<InternalTopic, 'leaderOf' | 'leaderEpochOf'>
 }
 
 export class TransactionVerifier {
@@ -101,13 +101,13 @@ export class TransactionVerifier {
 
   #attempt(verification: Verification): void {
     const { producer, mode, appends } = verification.request
-    const { rules, settings, observer, coordinatorOf } = this.#options
+    const { rules, settings, observer } = this.#options
     const results = appends.map((append) => this.#takeGuard(producer, mode, append))
     const partitions = appends.filter((_, at) => results[at]!.guard !== undefined).map(({ partition }) => partition)
     const isEnabled = settings.value('transaction.partition.verification.enable')
     if (partitions.length === 0 || !rules.asksCoordinator(mode === 'add', isEnabled)) return verification.done(results)
     const done = (errors: readonly ErrorCode[]): void => this.#attempted(verification, merged(results, errors, mode))
-    const coordinator = this.#isStopped ? -1 : coordinatorOf(producer.transactionalId)
+    const coordinator = this.#coordinatorFor(producer, partitions)
     if (coordinator < 0) return done(partitions.map(() => errorCode.COORDINATOR_NOT_AVAILABLE))
     for (const { log } of partitions) observer.enter('verifying-transaction', { partition: log.directory })
     this.#queueOf(coordinator).add({ ...producer, verifyOnly: mode !== 'add', partitions, done })
@@ -121,6 +121,16 @@ export class TransactionVerifier {
     }
     const backoffMs = Math.min(settings.value('add.partitions.to.txn.retry.backoff.ms'), REQUEST_TIMEOUT_MS)
     clock.setTimer(backoffMs * 1000, () => this.#attempt(verification))
+  }
+
+  /** The broker to ask, or −1 if there is none or this broker's metadata is out of date. */
+  #coordinatorFor({ transactionalId, producerId }: TransactionalProducer, partitions: readonly Partition[]): number {
+    const { coordinators, rules } = this.#options
+    const epoch = coordinators.leaderEpochOf(transactionalId)
+    const isReplaced = partitions.some(({ log }) =>
+      rules.isCoordinatorReplaced(epoch, log.producers.coordinatorEpochOf(producerId)),
+    )
+    return this.#isStopped || isReplaced ? -1 : coordinators.leaderOf(transactionalId)
   }
 
   #takeGuard(producer: TransactionalProducer, mode: VerificationMode, append: FirstAppend): Verified {
@@ -172,6 +182,8 @@ function merged(
 /** Replaces errors that the client does not expect from a partition leader. */
 function translated(code: ErrorCode, mode: VerificationMode): ErrorCode {
   if (code === errorCode.PRODUCER_FENCED) return errorCode.INVALID_PRODUCER_EPOCH
+  // The coordinator does not know another partition of the query yet. Kafka passes this on, and the transaction fails.
+  if (code === errorCode.OPERATION_NOT_ATTEMPTED) return errorCode.COORDINATOR_NOT_AVAILABLE
   if (code === errorCode.CLUSTER_AUTHORIZATION_FAILED) return errorCode.INVALID_TXN_STATE
   return code === errorCode.TRANSACTION_ABORTABLE && mode === 'verify' ? errorCode.INVALID_TXN_STATE : code
 }

@@ -19,6 +19,8 @@ export class ScriptedCoordinator {
   meanwhile: () => void = () => undefined
   /** −1: there is no coordinator. */
   brokerId = 2
+  /** The coordinator's epoch according to the leader's metadata. */
+  epoch = 3
   readonly verifier: TransactionVerifier
 
   constructor(broker: PartitionFixture) {
@@ -40,7 +42,7 @@ export class ScriptedCoordinator {
     this.verifier = new TransactionVerifier({
       ...{ clock, observer: new Observer(trace), settings: broker.settings, rules: verificationRules, nodeId: 1 },
       channel: { request, close: () => undefined } as VerifierOptions['channel'],
-      coordinatorOf: () => this.brokerId,
+      coordinators: { leaderOf: () => this.brokerId, leaderEpochOf: () => this.epoch },
     })
     broker.services = { verifier: this.verifier }
   }

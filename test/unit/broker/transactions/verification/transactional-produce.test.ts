@@ -37,7 +37,7 @@ async function produceAll(version: number, ...batches: readonly Uint8Array[]): P
 const produce = async (version: number, records: Uint8Array) => (await produceAll(version, records))[0]
 
 function abort(producerEpoch: number, transactionVersion: number): void {
-  const marker = { producerId: 7, producerEpoch, coordinatorEpoch: 0, isCommitted: false, transactionVersion }
+  const marker = { producerId: 7, producerEpoch, coordinatorEpoch: 3, isCommitted: false, transactionVersion }
   expect(broker.orders.appendMarker(marker).kind).toBe('appended')
 }
 
@@ -60,6 +60,7 @@ describe('the first batch of a transaction', () => {
     [11, 'CONCURRENT_TRANSACTIONS', 'NOT_ENOUGH_REPLICAS'],
     [12, 'PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'],
     [12, 'INVALID_PRODUCER_ID_MAPPING', 'INVALID_PRODUCER_ID_MAPPING'],
+    [12, 'OPERATION_NOT_ATTEMPTED', 'NOT_ENOUGH_REPLICAS'],
     [12, 'NOT_COORDINATOR', 'NOT_ENOUGH_REPLICAS'],
     [12, 'COORDINATOR_LOAD_IN_PROGRESS', 'NOT_ENOUGH_REPLICAS'],
     [12, 'COORDINATOR_NOT_AVAILABLE', 'NOT_ENOUGH_REPLICAS'],
@@ -76,6 +77,15 @@ describe('the first batch of a transaction', () => {
     coordinator.results = ['no response']
     expect(await produce(12, batch(0))).toBe(errorCode.NOT_ENOUGH_REPLICAS)
     expect(await produce(12, batch(0))).toBe(errorCode.NONE)
+  })
+
+  it('is not verified by a coordinator whose successor has written a marker', async () => {
+    abort(1, 0)
+    coordinator.epoch = 2
+    expect(await produce(11, batch(0))).toBe(errorCode.NOT_ENOUGH_REPLICAS)
+    expect(coordinator.requests).toEqual([])
+    coordinator.epoch = 3
+    expect(await produce(11, batch(0))).toBe(errorCode.NONE)
   })
 
   it('is added once the previous transaction has completed, whose marker has the same epoch', async () => {
