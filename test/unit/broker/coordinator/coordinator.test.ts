@@ -10,6 +10,7 @@ import { ProtocolError } from '../../../../src/protocol/protocol-error.ts'
 import { encodeBatch, type RecordInput } from '../../../../src/protocol/record-batch-encode.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { batchOf, bytesOf, markerOf, text } from '../../../support/broker/log-fixture.ts'
+import { appendAsVerified } from '../../../support/broker/verified-append.ts'
 import { InternalTopic, type InternalTopicOptions, TOPIC } from './internal-topic.ts'
 
 const COMMIT_MS = 5000
@@ -86,7 +87,7 @@ function write(words: Readonly<Record<string, string | null>>, to = shard()): nu
 
 /** Appends to the log beside the coordinator, as the life before may have. */
 function appendBatch(topic: InternalTopic, batch: Uint8Array): void {
-  expect(topic.partition().appendAsLeader(batch).kind).toBe('appended')
+  expect(appendAsVerified(topic.partition(), batch).kind).toBe('appended')
 }
 
 function wordBatch(key: string | null, producerId = -1): Uint8Array {

@@ -13,6 +13,7 @@ import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
 import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 import { markerOf } from '../../../support/broker/log-fixture.ts'
+import { appendAsVerified } from '../../../support/broker/verified-append.ts'
 
 const TOPIC = '__consumer_offsets'
 const MINUTE_MS = 60_000
@@ -91,7 +92,7 @@ const offsetsLog = () => cluster.partition(coordinator, TOPIC)!
 
 /** Appends a batch beside the coordinator, as a transaction's, and has it loaded. */
 async function load(...batches: readonly Uint8Array[]): Promise<void> {
-  for (const batch of batches) expect(offsetsLog().appendAsLeader(batch).kind).toBe('appended')
+  for (const batch of batches) expect(appendAsVerified(offsetsLog(), batch).kind).toBe('appended')
   cluster.end(coordinator, 'kill')
   await cluster.restart(coordinator)
   await find()

@@ -24,6 +24,7 @@ import {
   topicIdOf,
   topicRecord,
 } from '../../../support/broker/metadata-records.ts'
+import { appendAsVerified } from '../../../support/broker/verified-append.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 import { alone } from '../replication/alone.ts'
 import { askHandler } from './ask-handler.ts'
@@ -116,10 +117,7 @@ export class PartitionFixture {
   /** Appends as the leader, and lets the high watermark follow. Transactions count as verified. */
   append(...batches: readonly Sent[]): void {
     for (const sent of batches) {
-      const { producerId = -1, producerEpoch = -1, baseSequence = -1, isTransactional } = sent
-      const start = { producerId, producerEpoch, baseSequence, bumpsEpoch: false }
-      const guard = isTransactional ? this.orders.log.producers.verifications.begin(start, 0) : undefined
-      const result = this.orders.appendAsLeader(batchOf(sent), guard)
+      const result = appendAsVerified(this.orders, batchOf(sent))
       if (result.kind !== 'appended') throw new Error(`the batch was not appended: ${result.kind}`)
       this.partitions.completeWaiting()
     }
