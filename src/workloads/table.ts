@@ -10,6 +10,9 @@ import { metricsAndLogs } from './metrics-and-logs/metrics-and-logs.ts'
 import { orderProcessing } from './order-processing/order-processing.ts'
 import { streamProcessing } from './stream-processing/stream-processing.ts'
 import { topicAdministration } from './topic-administration/topic-administration.ts'
+import { bankTransfers } from './transactions/bank-transfers/bank-transfers.ts'
+import { consumeTransformProduce } from './transactions/consume-transform-produce/consume-transform-produce.ts'
+import { producerFencing } from './transactions/producer-fencing/producer-fencing.ts'
 import type { Workload } from './workload.ts'
 
 /** All that `--workload` and plan files can name. */
@@ -24,6 +27,9 @@ export const workloads: readonly Workload[] = [
   changingTopics,
   metricsAndLogs,
   streamProcessing,
+  consumeTransformProduce,
+  bankTransfers,
+  producerFencing,
 ]
 
 /** Returns undefined if no workload has this name. */

@@ -47,6 +47,8 @@ export interface PlannedOperation {
    * group.
    */
   readonly member?: MemberProfile
+  /** Its transactions. Absent: it has none. */
+  readonly transaction?: PlannedTransaction
   /** The settings that it creates a topic with or alters, by Kafka's names. Null restores a default. */
   readonly settings?: Readonly<Record<string, string | null>>
   /** For the kind `request`: the name of the API, and the seed of the version and the arguments (`inspector/`). */
@@ -56,19 +58,17 @@ export interface PlannedOperation {
 /** The randomness of a workload: a uniform integer in `[0, below)` that is a function of purpose and ordinal. */
 export type Choose = (purpose: string, ordinal: number, below: number) => number
 
-/** A transaction on one partition, from its records to its marker. */
+/** How an operation runs a transaction. The first three fields apply if its actor has to start a producer. */
 export interface PlannedTransaction {
-  readonly topic: string
-  readonly partition: number
-  /** The records as one batch without offsets. */
-  readonly batch: (producerId: number) => Uint8Array
-  readonly type: 'ABORT' | 'COMMIT'
-  /** How long it stays open, in milliseconds. */
-  readonly openMs: number
+  readonly transactionalId: string
+  /** `old`: the protocol from before KIP-890. Absent: version 2, if the cluster has it. */
+  readonly protocol?: 'old'
+  readonly timeoutMs: number
+  /** The pause in the middle of the transaction, in milliseconds. It may exceed the timeout. */
+  readonly pauseMs: number
+  /** `abandon`: the producer crashes before it ends the transaction. */
+  readonly end: 'commit' | 'abort' | 'abandon'
 }
-
-/** Writes a transaction in place of a coordinator. Resolves once the marker is written, or if nothing was written. */
-export type TransactionWriter = (transaction: PlannedTransaction) => Promise<void>
 
 /** What an actor works with. */
 export interface ActorSession {
@@ -83,8 +83,6 @@ export interface ActorSession {
   readonly topics: readonly PlannedTopic[]
   /** Options that are added to, or override, those of every producer of the actor. */
   readonly producerOptions?: Pick<ProducerOptions, 'firstSequence' | 'deliveryTimeoutMs' | 'batchBytes'>
-  /** Absent if the session cannot write transactions. */
-  readonly transactions?: TransactionWriter
   /** Monotonic time at which the workload began, by this world's clock. */
   readonly startUs: number
 }

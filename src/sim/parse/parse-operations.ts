@@ -84,6 +84,14 @@ const member: Check = (value, at) => {
   return assignor === foreign ? wrong(assignor, [...at, 'assignor'], expected) : undefined
 }
 
+const transaction = object({
+  transactionalId: nonEmptyName,
+  protocol: optional(oneOf('old')),
+  timeoutMs: timeout,
+  pauseMs: milliseconds,
+  end: oneOf('commit', 'abort', 'abandon'),
+})
+
 /** Like the settings of a topic, but null is allowed. The cluster decides whether it accepts the names and values. */
 const settingChanges: Check = (value, at) => {
   if (!isObject(value)) return wrong(value, at, 'an object')
@@ -102,6 +110,7 @@ export function operationsOf(allowed: readonly string[]): Check {
     count: integer(0, planLimits.count),
     compression: optional(oneOf(...COMPRESSIONS)),
     member: optional(member),
+    transaction: optional(transaction),
     settings: optional(settingChanges),
     request: optional(object({ api: oneOf(...inspectedApis), variant: integer(0, 2 ** 31 - 1) })),
   })

@@ -13,10 +13,22 @@ export function anyNeeds(programs: readonly PlannedProgram[], need: keyof Progra
 export function clusterPlansOf(plan: Plan, programs: readonly PlannedProgram[]): readonly [Plan, ...Plan[]] {
   const { secondCluster: second } = plan
   const topics = programs.flatMap(({ planned }) => planned.topics)
-  if (!anyNeeds(programs, 'durableCluster') && second === undefined) return [{ ...plan, topics }]
-  const first = { ...plan, topics, settings: durable(plan.settings) }
+  const settings = withSmallTransactionLog(plan.settings)
+  if (!anyNeeds(programs, 'durableCluster') && second === undefined) return [{ ...plan, topics, settings }]
+  const first = { ...plan, topics, settings: durable(settings) }
   if (second === undefined) return [first]
   return [first, { ...plan, nodes: second.nodes, settings: durable(second.settings), topics: [], operations: [] }]
+}
+
+/** Unless the plan says otherwise, `__transaction_state` has one partition, and is replicated like the other topics. */
+function withSmallTransactionLog(settings: Plan['settings']): Plan['settings'] {
+  return {
+    'transaction.state.log.num.partitions': '1',
+    'transaction.state.log.replication.factor': settings['default.replication.factor'] ?? '1',
+    'transaction.state.log.min.isr': settings['min.insync.replicas'] ?? '1',
+    'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
+    ...settings,
+  }
 }
 
 /** The settings of a durable cluster. They are not part of the plan, so that shrinking cannot remove them. */

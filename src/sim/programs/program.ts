@@ -11,7 +11,6 @@ import type { ClientOptions } from '../../client/options.ts'
 import type { Api } from '../../protocol/apis.ts'
 import type { History } from '../../workloads/history/history.ts'
 import type { Excuses } from '../../workloads/judge-history.ts'
-import type { TransactionWriter } from '../../workloads/workload.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { Check, JsonPath, Problem } from '../checks/checks.ts'
 import type { PlanDraw } from '../draws/plan-draw.ts'
@@ -141,7 +140,6 @@ export interface ProgramContext {
   readonly planned: PlannedService
   /** The rules with the plan's mutant applied. */
   readonly rules: Rules
-  readonly writeTransaction: TransactionWriter
   /** Undefined unless the run is recorded. */
   readonly timeline: Timeline | undefined
   /** The name of the process on a machine, or undefined if it is a node of a cluster. */

@@ -11,9 +11,6 @@ import { CheckFailed } from './check-failed.ts'
 import type { Machine, Program, ProgramContext, RunningProgram } from './program.ts'
 import { workloadOperationsProblem } from './workload-operations.ts'
 
-/** Damage may destroy records, but it must never make a client read a record that was not written. */
-const CHECKED_DESPITE_DAMAGE: ReadonlySet<string> = new Set(['unwritten-read', 'G1a'])
-
 /** Returns the program whose processes are the workload's actors. */
 export function workloadProgram(workload: Workload): Program {
   return {
@@ -42,7 +39,6 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
       process,
       topics: planned.topics,
       startUs: world.clock.monotonicUs(),
-      transactions: context.writeTransaction,
       ...(plan.producers === undefined ? {} : { producerOptions: plan.producers }),
     }
   }
@@ -65,7 +61,11 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
 
 function checkHistory(workload: Workload, history: History, context: ProgramContext): void {
   const findings = judgeHistory(workload, history.operations, context.excuses())
-  const first = findings.find(({ anomaly }) => !context.isDamaged() || CHECKED_DESPITE_DAMAGE.has(anomaly))
+  // Damage may destroy records and abort markers, but it must never make a client read a record that was not written.
+  const isChecked = (anomaly: string) =>
+    anomaly === 'unwritten-read' ||
+    (anomaly === 'G1a' && !history.operations.some(({ f }) => f === 'begin-transaction'))
+  const first = findings.find(({ anomaly }) => !context.isDamaged() || isChecked(anomaly))
   if (first === undefined) return
   const [offset] = first.offsets
   throw new CheckFailed(first.anomaly, first.message, {

@@ -31,7 +31,6 @@ import { OPERATOR, Operator } from './operator.ts'
 import { outsidersOf } from './outsiders.ts'
 import type { Server } from './server.ts'
 import { type RunContext, Site, type Where } from './site.ts'
-import { Transactions } from './transactions.ts'
 import type { Violation, ViolationKind } from './verdict.ts'
 
 /** More events than any plan needs. A run that exceeds this is stuck. */
@@ -197,10 +196,6 @@ export class Run implements RunContext {
 
   #newPrograms(programs: readonly PlannedProgram[], clusters: readonly Plan[], rules: Rules): RunningPrograms {
     const { plan, machines, timeline } = this
-    const serving = () =>
-      this.sites[0].servers.flatMap(({ id, process: { partitions } }) =>
-        machines.loop.isPaused(id) ? [] : (partitions ?? []),
-      )
     return new RunningPrograms({
       machines,
       programs,
@@ -209,7 +204,6 @@ export class Run implements RunContext {
       context: {
         plan,
         rules,
-        writeTransaction: new Transactions(machines.loop, serving).write,
         timeline,
         nameOf: (node) => this.programs.nameOf(node),
         onStep: (step) => this.faults.onStep(step),

@@ -1,6 +1,7 @@
 /** Draws how the clients of some actors differ: older versions of the APIs, and racks from whose followers they read. */
 
 import { changingTopics } from '../../workloads/changing-topics/changing-topics.ts'
+import type { PlannedOperation } from '../../workloads/workload.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import { type OlderClient, olderClients } from '../plan/older-clients.ts'
 import type { Plan, PlannedClient } from '../plan/plan.ts'
@@ -10,13 +11,13 @@ export function drawClients(choose: Chooser, { operations, nodes, settings, work
   // The log start of a follower lags, so it may serve records that the leader has reported as deleted.
   const readsFollowers = 'replica.selector.class' in settings && workload.keepsEverything
   const racks = readsFollowers ? nodes.flatMap(({ rack }) => rack ?? []) : []
-  // Members of groups need topic ids, and so does the oracle of recreated topics.
+  // The oracle of recreated topics needs topic ids.
   const hasOlder = workload !== changingTopics && choose.oneIn('has-older', 2)
-  const members = new Set(operations.flatMap(({ actor, member }) => (member === undefined ? [] : [actor])))
+  const newer = new Set(operations.filter(needsNewClient).map(({ actor }) => actor))
   const clients: PlannedClient[] = []
   for (const actor of new Set(operations.map((operation) => operation.actor))) {
     const own = choose.within(actor)
-    const isOlder = hasOlder && !members.has(actor) && own.oneIn('is-older', 2)
+    const isOlder = hasOlder && !newer.has(actor) && own.oneIn('is-older', 2)
     const client = {
       ...(racks.length > 0 ? { rack: own.pick('rack', racks) } : {}),
       ...(isOlder ? { like: own.pick('like', Object.keys(olderClients) as OlderClient[]) } : {}),
@@ -24,4 +25,9 @@ export function drawClients(choose: Chooser, { operations, nodes, settings, work
     if (Object.keys(client).length > 0) clients.push({ actor, ...client })
   }
   return clients.length === 0 ? {} : { clients }
+}
+
+/** Members of groups need topic ids, and version 2 of the transaction protocol needs Produce 12. */
+function needsNewClient({ member, transaction }: PlannedOperation): boolean {
+  return member !== undefined || (transaction !== undefined && transaction.protocol === undefined)
 }

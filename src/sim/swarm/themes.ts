@@ -9,6 +9,9 @@ import { changingTopics } from '../../workloads/changing-topics/changing-topics.
 import { expiringEvents } from '../../workloads/expiring-events/expiring-events.ts'
 import { messaging } from '../../workloads/messaging/messaging.ts'
 import { topicAdministration } from '../../workloads/topic-administration/topic-administration.ts'
+import { bankTransfers } from '../../workloads/transactions/bank-transfers/bank-transfers.ts'
+import { consumeTransformProduce } from '../../workloads/transactions/consume-transform-produce/consume-transform-produce.ts'
+import { producerFencing } from '../../workloads/transactions/producer-fencing/producer-fencing.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import type { Topology } from '../plan/topology.ts'
 import type { Draft, Settings } from './draft.ts'
@@ -83,7 +86,10 @@ const quorum: Theme = {
   spanMs: 27_000,
 }
 
-const writers = [messaging, changingTables, changingTopics, expiringEvents, changingTables, messaging, activityTracking]
+const writers = [
+  ...[messaging, changingTables, bankTransfers, changingTopics, expiringEvents, producerFencing],
+  ...[changingTables, messaging, consumeTransformProduce, activityTracking],
+]
 
 const replication: Theme = {
   topology: (choose) => ({

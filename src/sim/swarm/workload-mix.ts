@@ -9,6 +9,9 @@ import { messaging } from '../../workloads/messaging/messaging.ts'
 import { orderProcessing } from '../../workloads/order-processing/order-processing.ts'
 import { workloadNamed } from '../../workloads/table.ts'
 import { topicAdministration } from '../../workloads/topic-administration/topic-administration.ts'
+import { bankTransfers } from '../../workloads/transactions/bank-transfers/bank-transfers.ts'
+import { consumeTransformProduce } from '../../workloads/transactions/consume-transform-produce/consume-transform-produce.ts'
+import { producerFencing } from '../../workloads/transactions/producer-fencing/producer-fencing.ts'
 import type { Workload } from '../../workloads/workload.ts'
 import { rotatingChooserOf } from './draft.ts'
 
@@ -29,6 +32,9 @@ export const workloadMix: readonly Share[] = [
   { workload: orderProcessing, oneBroker: 3, severalBrokers: 6 },
   { workload: groupMembership, oneBroker: 6, severalBrokers: 10 },
   { workload: topicAdministration, oneBroker: 1, severalBrokers: 1 },
+  { workload: consumeTransformProduce, oneBroker: 3, severalBrokers: 5 },
+  { workload: bankTransfers, oneBroker: 3, severalBrokers: 4 },
+  { workload: producerFencing, oneBroker: 2, severalBrokers: 3 },
 ]
 
 /** Draws one of the `named` workloads, or one of the mix if no names are given. */

@@ -8,19 +8,21 @@
 
 import type { Consumer, PollOutcome } from '../../client/consumer.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import type { Certainty } from '../../client/outcomes.ts'
 import type { Producer } from '../../client/producer.ts'
 import type { SendOutcome } from '../../client/producer-batch.ts'
+import type { ProducerRecord } from '../../client/record-to-send.ts'
 import type { ChangeOutcome } from '../../client/topic-changes.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import type { TimestampType } from '../../protocol/record-batch.ts'
-import { encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { promised } from '../../world/promises.ts'
 import { timestampTypeSetting } from '../choices/timestamp-choices.ts'
 import type { Token } from '../history/history.ts'
 import {
   type Acks,
+  type ActionName,
   type EarliestOffset,
-  inTransaction,
+  type Fields,
   type Key,
   neverAcknowledged,
   type PolledRecord,
@@ -28,7 +30,7 @@ import {
   type TopicShape,
 } from '../history/operation.ts'
 import { lostPositionErrors } from '../oracles/positions-lost.ts'
-import type { ActorSession, PlannedTransaction, TransactionWriter } from '../workload.ts'
+import type { ActorSession } from '../workload.ts'
 import { encodeKey, encodeRecord, type RecordContent } from './record-content.ts'
 import { polledRecord, sentRecord } from './record-times.ts'
 
@@ -51,10 +53,11 @@ export interface Burst extends TopicPartition {
   readonly records: readonly RecordContent[]
 }
 
-/** Records for one partition, in a transaction of their own. */
-export interface Transaction extends Omit<PlannedTransaction, 'batch'> {
-  readonly records: readonly RecordContent[]
-}
+/** A record and the partition to send it to. */
+export type AddressedRecord = RecordContent & TopicPartition
+
+/** A producer with or without transactions. */
+type Sender = Pick<Producer, 'send'>
 
 /** Performs actions with one client and records them. */
 export class Actor {
@@ -83,45 +86,42 @@ export class Actor {
     return this.#session.world.clock.wallMs()
   }
 
-  /** Sends the records and waits for all outcomes, which are in the order of the records. */
-  async send(producer: Producer, burst: Burst): Promise<readonly SendOutcome[]> {
-    const { history } = this.#session
-    const { topic, partition, acks, idempotent, records } = burst
-    const key = keyOf(burst)
-    const value = records.map((record) => ({ key, value: record.value }))
-    const token = history.invoke(this.#process, 'send', { value, acks, idempotent })
-    const sending = records.map((content) =>
-      producer.send({
-        topic,
-        partition,
-        key: encodeKey(content.key),
-        ...encodeRecord(content),
-        timestampMs: content.timestampMs,
-      }),
-    )
-    const outcomes = await Promise.all(sending)
-    this.#sent(token, outcomes, records)
-    return outcomes
+  /** The process with which it continues in the history. */
+  get process(): number {
+    return this.#process
   }
 
-  /** Writes the records in a transaction. The history gets no outcome, so they may or may not be read. */
-  async transact(transactions: TransactionWriter, { records, ...about }: Transaction): Promise<void> {
-    const { history, world } = this.#session
-    const value = records.map((record) => ({ key: keyOf(about), value: record.value }))
-    const token = history.invoke(this.#process, 'send', { value, acks: 'all', idempotent: true })
-    const inputs = records.map((content) => ({
-      timestamp: content.timestampMs,
-      key: encodeKey(content.key),
-      ...encodeRecord(content),
-    }))
-    const batch = (producerId: number): Uint8Array =>
-      encodeBatch(
-        { baseOffset: 0, producerId, producerEpoch: 0, baseSequence: 0, isTransactional: true, records: inputs },
-        world.codecs.crc32c,
-      )
-    await transactions({ ...about, batch })
-    history.info(token, inTransaction)
+  /** Records the invocation of an action that the caller performs. */
+  invoke<F extends ActionName>(f: F, fields: Fields[F]): Token<F> {
+    return this.#session.history.invoke(this.#process, f, fields)
+  }
+
+  /** Records the outcome of such an action: `ok` without a failure, and otherwise `fail` or `info`. */
+  complete<F extends ActionName>(token: Token<F>, failure?: { certainty: Certainty; error: string }): void {
+    const { history } = this.#session
+    if (failure === undefined) history.ok(token)
+    else if (failure.certainty === 'definite') history.fail(token, failure.error)
+    else history.info(token, failure.error)
     this.#process = history.nextProcess(this.#process)
+  }
+
+  /** Sends the records and waits for all outcomes, which are in the order of the records. */
+  send(producer: Sender, { topic, partition, acks, idempotent, records }: Burst): Promise<readonly SendOutcome[]> {
+    const addressed = records.map((record) => ({ ...record, topic, partition }))
+    return this.sendEach(producer, addressed, { acks, idempotent })
+  }
+
+  /** Like `send`, for records to several partitions. */
+  async sendEach(
+    producer: Sender,
+    records: readonly AddressedRecord[],
+    fields: Omit<Fields['send'], 'value'>,
+  ): Promise<readonly SendOutcome[]> {
+    const value = records.map((record) => ({ key: keyOf(record), value: record.value }))
+    const token = this.invoke('send', { value, ...fields })
+    const outcomes = await Promise.all(records.map((record) => producer.send(producerRecord(record))))
+    this.#sent(token, outcomes, records)
+    return outcomes
   }
 
   /** Assigns exactly these partitions to the consumer. */
@@ -325,6 +325,12 @@ export class Actor {
       clock.setTimer(delayUs, () => done(undefined, undefined))
     })
   }
+}
+
+/** Encodes a record for a producer. */
+export function producerRecord(record: AddressedRecord): ProducerRecord {
+  const { topic, partition, key, timestampMs } = record
+  return { topic, partition, key: encodeKey(key), ...encodeRecord(record), timestampMs }
 }
 
 /** The name of the partition in histories. */

@@ -296,7 +296,7 @@ function asPolled(record: ConsumedRecord): PolledRecord {
 }
 
 /** The offset after the last record of each partition. */
-function positionsBehind(records: readonly ConsumedRecord[]): readonly CommittedOffset[] {
+export function positionsBehind(records: readonly ConsumedRecord[]): readonly CommittedOffset[] {
   const last = new Map(records.map((record) => [keyOf(record), record]))
   return [...last.values()].map(({ topic, partition, offset }) => ({ topic, partition, offset: offset + 1 }))
 }

@@ -8,6 +8,7 @@
  */
 
 import type { Consumer } from '../../client/consumer.ts'
+import type { ConsumerOptions } from '../../client/options.ts'
 import type { EndOffset, TopicPartition } from '../../client/topic-partition.ts'
 import { partitionsOf } from '../choices/topic-choices.ts'
 import type { TopicShape } from '../history/operation.ts'
@@ -32,12 +33,17 @@ export function readWhatIsLeft(session: ActorSession): Promise<void> {
   return readThroughout(session, 'what is left')
 }
 
+/** Implements `Workload.readAll` for workloads with transactions. It waits until every open transaction has ended. */
+export function readCommitted(session: ActorSession): Promise<void> {
+  return readThroughout(session, 'committed')
+}
+
 /**
  * Implements `Workload.readAll` for workloads that delete and recreate topics. It reads the topics that exist. A broker may
  * list a topic that was just deleted, so the read starts again if the listing changes.
  */
 export async function readWhatExists(session: ActorSession): Promise<void> {
-  const reader = new Reader(session, 'earliest', true)
+  const reader = new Reader(session, { autoOffsetReset: 'earliest', includeTopicIds: true })
   const own = ownTopics(session)
   const list = async () => (await reader.listTopics()).filter(({ topic }) => own.has(topic))
   for (;;) {
@@ -50,8 +56,11 @@ export async function readWhatExists(session: ActorSession): Promise<void> {
   }
 }
 
-async function readThroughout(session: ActorSession, what: 'all' | 'what is left'): Promise<void> {
-  const reader = new Reader(session, what === 'all' ? 'error' : 'earliest')
+async function readThroughout(session: ActorSession, what: 'all' | 'committed' | 'what is left'): Promise<void> {
+  const reader = new Reader(session, {
+    autoOffsetReset: what === 'what is left' ? 'earliest' : 'error',
+    isolationLevel: what === 'committed' ? 'read_committed' : 'read_uncommitted',
+  })
   const own = ownTopics(session)
   const listed = (await reader.listTopics()).filter(({ topic }) => own.has(topic))
   const shown = new Set(listed.map(({ topic }) => topic))
@@ -75,21 +84,19 @@ type IsStale = () => Promise<boolean>
 class Reader {
   readonly #session: ActorSession
   readonly #actor: Actor
-  readonly #autoOffsetReset: 'error' | 'earliest'
-  readonly #includeTopicIds: boolean
+  readonly #options: ConsumerOptions
   readonly #deadlineUs: number
 
-  constructor(session: ActorSession, autoOffsetReset: 'error' | 'earliest', includeTopicIds = false) {
-    this.#includeTopicIds = includeTopicIds
+  constructor(session: ActorSession, options: ConsumerOptions) {
     this.#session = session
     this.#actor = new Actor(session)
-    this.#autoOffsetReset = autoOffsetReset
+    this.#options = options
     this.#deadlineUs = session.world.clock.monotonicUs() + readAllMsMax * 1000
   }
 
   async listTopics(): Promise<readonly TopicShape[]> {
     for (;;) {
-      const shapes = await this.#actor.listTopics(this.#includeTopicIds)
+      const shapes = await this.#actor.listTopics(this.#options.includeTopicIds)
       if (shapes !== undefined) return shapes
       await this.retry('The topics could not be listed')
     }
@@ -97,8 +104,7 @@ class Reader {
 
   /** Returns false if it gave up because the partitions are stale. */
   async read(partitions: readonly TopicPartition[], isStale?: IsStale): Promise<boolean> {
-    const options = { autoOffsetReset: this.#autoOffsetReset, includeTopicIds: this.#includeTopicIds }
-    const consumer = this.#session.client.consumer(options)
+    const consumer = this.#session.client.consumer(this.#options)
     const reading: Reading = { partitions, from: 'beginning' }
     this.#actor.assign(consumer, reading)
     const ends = await this.#endsOf(consumer, partitions, isStale)
@@ -147,7 +153,10 @@ class Reader {
     isStale?: IsStale,
   ): Promise<readonly EndOffset[] | undefined> {
     for (;;) {
-      const outcome = await consumer.endOffsets(partitions)
+      // A read_committed consumer would stop at the first open transaction.
+      const outcome = await (this.#options.isolationLevel === 'read_committed'
+        ? this.#session.client.offsets(partitions, 'latest')
+        : consumer.endOffsets(partitions))
       if (outcome.kind === 'ok') return outcome.value
       if (isStale !== undefined && (await isStale())) return undefined
       await this.retry(`The end offsets could not be listed (${outcome.message})`)

@@ -5,16 +5,18 @@
  *
  * Operations: `send` (`count` row changes to one partition), `tail` (`count` polls of a whole topic, starting at its
  * beginning), `load` (reads a partition from its beginning with `count` polls), `transact` (`count` changes in a
- * transaction that is committed or aborted; only if the session supports transactions). Oracle: `table-contents.ts`. It
+ * transaction that is committed or aborted). Oracle: `table-contents.ts`. It
  * does not check what readers see before the final read.
  */
 
 import type { Consumer } from '../../client/consumer.ts'
 import type { Producer } from '../../client/producer.ts'
-import { Actor, type Reading } from '../actor/actor.ts'
+import { Actor, keyOf, producerRecord, type Reading } from '../actor/actor.ts'
 import { readAll } from '../actor/read-all.ts'
-import { mix, type RecordContent, recordValue } from '../actor/record-content.ts'
+import { type RecordContent, recordValue } from '../actor/record-content.ts'
 import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
+import { inTransaction } from '../history/operation.ts'
+import { writeTransaction } from '../transactions/write-transaction.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
 import { UnknownOperationKind } from '../workload-errors.ts'
 import { planChangingTables } from './plan.ts'
@@ -26,8 +28,6 @@ const name = 'changing-tables'
 /** The most attempts to send a change, and the first backoff in milliseconds, which then doubles. */
 const attemptsMax = 5
 const firstPauseMs = 200
-/** The longest time that a transaction stays open, in milliseconds. */
-const openMsMax = 700
 
 export const changingTables: Workload = {
   name,
@@ -121,17 +121,12 @@ class Changes {
     await this.#actor.pollOn(this.#consumer, reading, count)
   }
 
-  async #transact({ id, topic, partition, count }: PlannedOperation): Promise<void> {
-    const { transactions } = this.#session
-    if (transactions === undefined) return
-    const records = Array.from({ length: count }, (_, index) => this.#change(id, index, 0))
-    const drawn = mix(id)
-    await this.#actor.transact(transactions, {
-      topic,
-      partition,
-      records,
-      type: drawn % 2 === 0 ? 'COMMIT' : 'ABORT',
-      openMs: (drawn >>> 1) % openMsMax,
-    })
+  /** The readers also receive aborted records, so the history has no outcome for the changes. */
+  async #transact({ id, actor, topic, partition, count }: PlannedOperation): Promise<void> {
+    const records = Array.from({ length: count }, (_, index) => ({ topic, partition, ...this.#change(id, index, 0) }))
+    const value = records.map((record) => ({ key: keyOf(record), value: record.value }))
+    const token = this.#actor.invoke('send', { value, acks: 'all', idempotent: true })
+    await writeTransaction(this.#session, { id, actor, records: records.map(producerRecord) })
+    this.#actor.complete(token, { certainty: 'indefinite', error: inTransaction })
   }
 }

@@ -1,8 +1,7 @@
 /** What administrators do to groups, their offsets and their topics, at any version of each API. */
 
 import { apis } from '../../protocol/apis.ts'
-import { encodeGroupRecord } from '../../protocol/group-records/table.ts'
-import { encodeBatch } from '../../protocol/record-batch-encode.ts'
+import { writeTransaction } from '../transactions/write-transaction.ts'
 import type { ActorSession, PlannedOperation } from '../workload.ts'
 import { Channel } from './channel.ts'
 import { commit, fetchOffsets, outsider, somePartitions } from './offset-requests.ts'
@@ -142,42 +141,8 @@ function configure(
   })
 }
 
-/**
- * Puts records into `__consumer_offsets` as Apache Kafka leaves them there: an offset of any version in a transaction, and
- * records that this version does not know or cannot decode. The next coordinator loads them. They belong to the group without members.
- */
-async function importOffsets({ session: { transactions, world }, channel, topic, count }: Order): Promise<void> {
-  const known = channel.topics.find(({ name }) => name === topic)
-  const partitions = channel.topics.find(({ name }) => name === OFFSETS_TOPIC)?.partitions
-  if (transactions === undefined || known === undefined || partitions === undefined) return
-  const [group, timestamp] = [groupIds[2], world.clock.wallMs()]
-  const value = {
-    version: channel.pick(0, 1, 2, 3, 4, 4),
-    offset: channel.below(100_000),
-    leaderEpoch: -1,
-    metadata: '',
-    commitTimestamp: timestamp,
-    topicId: known.topicId,
-  }
-  const record = (partition: number) => ({
-    timestamp,
-    ...encodeGroupRecord({ type: 'OffsetCommit', key: { group, topic, partition }, value }),
-  })
-  const [shortValue, unknownKey, shortKey] = [Uint8Array.of(0, 4, 1), Uint8Array.of(0, 99), Uint8Array.of(0, 1, 0)]
-  const unreadable = [{ value: shortValue }, { key: unknownKey }, { key: shortKey }]
-  const records = [...unreadable.map((flaw) => ({ ...record(1000), ...flaw })), record(0)]
-  const hash = [...group].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) | 0, 0)
-  await transactions({
-    ...{
-      topic: OFFSETS_TOPIC,
-      partition: Math.abs(hash) % partitions,
-      type: channel.pick('COMMIT', 'COMMIT', 'ABORT'),
-      openMs: count,
-    },
-    batch: (producerId) =>
-      encodeBatch(
-        { baseOffset: 0, producerId, producerEpoch: 0, baseSequence: 0, isTransactional: true, records },
-        world.codecs.crc32c,
-      ),
-  })
+/** Commits an offset of the group without members in a transaction, which is committed or aborted after `count` ms. */
+function importOffsets({ session, channel, id, actor, topic, count }: Order): Promise<void> {
+  const offsets = [{ topic, partition: 0, offset: channel.below(100_000) }]
+  return writeTransaction(session, { id, actor, commit: { group: groupIds[2], offsets }, openMs: count })
 }

@@ -45,6 +45,8 @@ export const descriptions: Readonly<Record<string, Inspect>> = {
     at.send(apis.listPartitionReassignments, () => ({
       topics: at.dice.oneIn(2) ? null : [{ name: at.topicName(), partitionIndexes: [0, 1, 99] }],
     })),
+  ListTransactions: listTransactions,
+  DescribeTransactions: describeTransactions,
   DescribeAcls: (at) => at.send(apis.describeAcls, () => aclFilter),
   CreateAcls: (at) => at.send(apis.createAcls, () => ({ creations: at.dice.several(2, () => acl) })),
   DeleteAcls: (at) => at.send(apis.deleteAcls, () => ({ filters: at.dice.several(2, () => aclFilter) })),
@@ -86,4 +88,25 @@ function describeConfigs(at: Inspection): Promise<unknown> {
   }
   const request = () => ({ resources: dice.several(2, resource), includeSynonyms: dice.oneIn(2) })
   return at.send(apis.describeConfigs, request, node)
+}
+
+function listTransactions(at: Inspection): Promise<unknown> {
+  const { dice } = at
+  const states = ['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit', 'CompleteAbort', 'ongoing']
+  return at.send(apis.listTransactions, (version) => ({
+    stateFilters: dice.oneIn(2) ? [] : dice.several(3, () => dice.pick(states)),
+    producerIdFilters: dice.oneIn(4) ? dice.several(3, () => dice.pick([-1, 0, 1, 2, 1000])) : [],
+    ...(version >= 1 && dice.oneIn(3) ? { durationFilter: dice.pick([0, 100, 2000]) } : {}),
+    ...(version >= 2 && dice.oneIn(3) ? { transactionalIdPattern: dice.pick(['.*-0', 't.*', 'teller', '', '(']) } : {}),
+  }))
+}
+
+/** Describes ids that a broker lists, usually at that broker, and ids that nobody uses. */
+async function describeTransactions(at: Inspection): Promise<void> {
+  const { dice } = at
+  const node = at.broker()
+  const listed = await at.send(apis.listTransactions, () => ({ stateFilters: [], producerIdFilters: [] }), node)
+  const ids = [...(listed?.transactionStates ?? []).map(({ transactionalId }) => transactionalId), 'no-such-id']
+  const transactionalIds = dice.several(3, () => dice.mostly(dice.pick(ids), [''], 8))
+  await at.send(apis.describeTransactions, () => ({ transactionalIds }), dice.mostly(node, [at.broker()]))
 }

@@ -93,6 +93,22 @@ export const oracleAnomalies = {
     definition: 'A closed window or a late record is missing from the output of the processors.',
     workloads: ['stream-processing'],
   },
+  'money-not-conserved': {
+    definition: 'In the final read, a transfer has a debit without its credit, or a credit without its debit.',
+    workloads: ['bank-transfers'],
+  },
+  'input-skipped': {
+    definition: 'A committed input record has no committed output, although its group has consumed everything.',
+    workloads: ['consume-transform-produce'],
+  },
+  'input-processed-twice': {
+    definition: 'An input record has two committed outputs.',
+    workloads: ['consume-transform-produce'],
+  },
+  'zombie-committed': {
+    definition: 'A producer committed a transaction after a newer one had taken over its transactional id.',
+    workloads: ['producer-fencing'],
+  },
 } as const satisfies Readonly<Record<string, { readonly definition: string; readonly workloads: readonly string[] }>>
 
 export type OracleAnomaly = keyof typeof oracleAnomalies

@@ -75,7 +75,7 @@ export function generateMirror(draw: PlanDraw): Omit<PlannedService, 'kind'> {
     // The group usually keeps up, so it is ahead of a mirror that falls behind.
     const count = 1 + draw('count', id, kind === 'process' ? 24 : 8)
     const variant = kind === 'send' && !isInWest ? oneOf(draw, 'send', sends, id) : kind
-    // The simulator's transactions wait for their partition to exist.
+    // A transaction would only be aborted if its partition did not exist yet.
     const target = variant === 'transact' ? partition % partitions : partition
     return { id, atMs, actor, kind: variant, topic: '', partition: target, count, compression }
   })

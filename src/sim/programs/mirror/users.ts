@@ -4,9 +4,9 @@ import type { Client } from '../../../client/client.ts'
 import type { Producer } from '../../../client/producer.ts'
 import type { MirrorSettings } from '../../../mirror/settings.ts'
 import { remoteTopic } from '../../../mirror/topic-names.ts'
+import { writeTransaction } from '../../../workloads/transactions/write-transaction.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
 import type { ClusterIndex, Machine, ProgramContext } from '../program.ts'
-import { transact } from '../transact.ts'
 import { entryOf, FOREIGN } from './invariants.ts'
 import { ALIASES, GROUP, homeOf, TOPICS } from './plan.ts'
 
@@ -42,7 +42,7 @@ export class Users {
       await user.sleepUntil(atMs)
       if (kind === 'send') send(producer, TOPICS[home], 'record', operation)
       else if (kind === 'send-varied') sendVaried(user, producer, TOPICS[home], operation)
-      else if (kind === 'transact') await this.#transact(user, operation)
+      else if (kind === 'transact') await transact(user, client, operation)
       else if (kind === 'intrude') send(producer, this.#copy, FOREIGN, operation)
       else if (kind === 'grow') await client.createPartitions(TOPICS[0], partition + 1)
       else if (kind === 'configure') await client.setTopicConfigs(TOPICS[0], { [SETTING]: String(1_000_000 + id) })
@@ -50,15 +50,6 @@ export class Users {
     }
     await producer.flush()
     client.close()
-  }
-
-  #transact(user: Machine, operation: PlannedOperation): Promise<void> {
-    const { id, count } = operation
-    const contents = Array.from({ length: count }, (_, index) => ({
-      key: String(index),
-      value: `record ${id}.${index}`,
-    }))
-    return transact(this.#context, user, { ...operation, topic: TOPICS[0] }, contents)
   }
 
   async #process(user: Machine, client: Client, { partition, count }: PlannedOperation): Promise<void> {
@@ -110,4 +101,15 @@ function sendVaried(
     ]
     void producer.send({ topic, partition, ...shapes[(id + index) % shapes.length]! })
   }
+}
+
+function transact(user: Machine, client: Client, { id, actor, partition, count }: PlannedOperation): Promise<void> {
+  const records = Array.from({ length: count }, (_, index) => ({
+    topic: TOPICS[0],
+    partition,
+    key: String(index),
+    value: `record ${id}.${index}`,
+  }))
+  user.log(`writes a transaction to ${TOPICS[0]}-${partition}`)
+  return writeTransaction({ world: user.world, client }, { id, actor, records })
 }

@@ -9,11 +9,11 @@ import type { ProcessorEvent } from '../../../streams/processor-options.ts'
 import { mix } from '../../../workloads/actor/record-content.ts'
 import { partitionsOf } from '../../../workloads/choices/topic-choices.ts'
 import { awaitGroup, readToEnd } from '../../../workloads/stream-processing/processor-results.ts'
+import { writeTransaction } from '../../../workloads/transactions/write-transaction.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
 import { actorProcesses } from '../actors.ts'
 import { CheckFailed } from '../check-failed.ts'
 import type { Machine, ProgramContext, ProgramProcess, RunningProgram } from '../program.ts'
-import { transact } from '../transact.ts'
 import { APPLICATION_ID, applications, eventOf, INPUT, type InputEvent, OUTPUT } from './applications.ts'
 import { checkpointsFollowOutput } from './checkpoints-follow-output.ts'
 import { checkOutput, checkTables, type SeenTable, sourceOf, TABLE_IS_FOLD } from './invariants.ts'
@@ -95,18 +95,20 @@ export class RunningProcessors implements RunningProgram {
 
   /** Outcomes are ignored, because the final check reads the input log. */
   async #produce(user: Machine, operations: readonly PlannedOperation[]): Promise<void> {
-    const producer = user
-      .client()
-      .producer({ deliveryTimeoutMs: 10_000, maxBlockMs: 10_000, compression: operations[0]?.compression ?? 'none' })
+    const client = user.client()
+    const compression = operations[0]?.compression ?? 'none'
+    const producer = client.producer({ deliveryTimeoutMs: 10_000, maxBlockMs: 10_000, compression })
     for (const operation of operations) {
-      const { kind, atMs, topic, partition, count } = operation
-      const records = Array.from({ length: count }, (_, index) => eventRecord(operation, index))
+      const { id, actor, kind, atMs, topic, partition, count } = operation
+      const records = Array.from({ length: count }, (_, index) => ({
+        topic,
+        partition,
+        ...eventRecord(operation, index),
+      }))
       await user.sleepUntil(atMs)
-      if (kind === 'transact') await transact(this.#context, user, operation, records)
-      else {
-        user.log(`sends events to ${topic}-${partition}: ${count}`)
-        for (const record of records) void producer.send({ topic, partition, ...record })
-      }
+      user.log(`sends events to ${topic}-${partition}${kind === 'transact' ? ' in a transaction' : ''}: ${count}`)
+      if (kind === 'transact') await writeTransaction({ world: user.world, client }, { id, actor, records })
+      else for (const record of records) void producer.send(record)
     }
     await producer.flush()
     producer.close()

@@ -8,7 +8,15 @@
  *   - The outcome of every send is unknown if a late request may have torn the transaction (`../torn-transactions.ts`).
  */
 
-import type { Key, Operation, OperationOf, Send, TransactionName, Value } from '../../history/operation.ts'
+import type {
+  CommittedPosition,
+  Key,
+  Operation,
+  OperationOf,
+  Send,
+  TransactionName,
+  Value,
+} from '../../history/operation.ts'
 import { type RecordedTransaction, sendsOf, transactionsIn } from '../../history/transactions.ts'
 import { isAmong, type TornTransaction } from '../torn-transactions.ts'
 
@@ -17,6 +25,8 @@ export interface SettledTransaction extends RecordedTransaction {
   readonly witness: (Send & { readonly poll: number }) | undefined
   /** Whether the protocol allows that only a part of it took effect. */
   readonly mayBeTorn: boolean
+  /** Its offsets, if they arrived so late that they joined a later transaction. */
+  readonly lateOffsets: readonly CommittedPosition[]
 }
 
 export interface SettledHistory {
@@ -67,10 +77,12 @@ function settle(
     .flatMap(({ value }) => value)
     .find((send) => pollOf(send) !== undefined)
   const witness = read === undefined ? undefined : { ...read, poll: pollOf(read)! }
-  const mayBeTorn = isAmong(torn, transaction)
+  const tears = torn.filter((tear) => isAmong([tear], transaction))
+  const mayBeTorn = tears.length > 0
+  const lateOffsets = tears.flatMap(({ cause, offsets }) => (cause === 'TxnOffsetCommit' ? offsets : []))
   const isProven = transaction.outcome === 'unknown' && witness !== undefined
   const outcome = mayBeTorn ? 'unknown' : isProven ? 'committed' : transaction.outcome
-  return { ...transaction, outcome, witness, mayBeTorn }
+  return { ...transaction, outcome, witness, mayBeTorn, lateOffsets }
 }
 
 function withOutcome(send: OperationOf<'send'>, { outcome, entries }: SettledTransaction): Operation {

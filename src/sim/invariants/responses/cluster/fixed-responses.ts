@@ -8,7 +8,7 @@ const SOFTWARE_WORD = /^[a-z\d]([a-z\d.-]*[a-z\d])?$/i
 export const fixedResponses: Invariant = {
   name: 'S31 fixed responses',
   statement:
-    'Requests about ACLs and transactions are refused as unsupported, and malformed ApiVersions and InitProducerId requests as invalid.',
+    'Requests about ACLs are refused as unsupported, and malformed ApiVersions and InitProducerId requests as invalid.',
   source: 'KIP-140; KIP-360; KIP-511',
   on: {
     DescribeAclsResponse: (_, { body }) => checkDisabled('DescribeAcls', [body], 1),
@@ -24,7 +24,8 @@ export const fixedResponses: Invariant = {
     },
     InitProducerIdResponse(_, { request, body }) {
       const { transactionalId, producerId, producerEpoch } = request.body
-      const isInvalid = transactionalId !== null || producerId < 0 !== producerEpoch < 0
+      if (transactionalId !== null) return undefined
+      const isInvalid = producerId < 0 !== producerEpoch < 0
       // The broker may be waiting for a block of ids from the controller.
       if (!isInvalid && body.errorCode === errorCode.COORDINATOR_LOAD_IN_PROGRESS) return undefined
       return checkCode('InitProducerId', body.errorCode, codesIf({ INVALID_REQUEST: isInvalid }))
