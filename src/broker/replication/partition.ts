@@ -76,7 +76,7 @@ export class Partition {
   #role: LeaderRole | FollowerRole = { kind: 'follower', leaderId: -1, epoch: -1 }
   #partitionEpoch = -1
   #highWatermark: number
-  #isRemoved = false
+  #removalError: ErrorCode | undefined
 
   constructor(options: PartitionOptions) {
     const { topic, topicId, index, log, highWatermark, assignment } = options
@@ -89,7 +89,7 @@ export class Partition {
     this.#proposals = new IsrProposals(options, {
       partition: this,
       partitionEpoch: () => this.#partitionEpoch,
-      leadsIn: (role) => this.#role === role && !this.#isRemoved,
+      leadsIn: (role) => this.#role === role && !this.isRemoved,
       isrSettled: (partitionEpoch) => {
         this.#partitionEpoch = partitionEpoch
         this.#isrChanged()
@@ -102,12 +102,12 @@ export class Partition {
 
   /** Whether this broker is the leader according to the image. */
   get isLeader(): boolean {
-    return this.#role.kind === 'leader' && !this.#isRemoved
+    return this.#role.kind === 'leader' && !this.isRemoved
   }
 
   /** The first epoch of this uninterrupted leadership, or −1 if this broker does not lead. */
   get ledSince(): number {
-    return this.#role.kind === 'leader' && !this.#isRemoved ? this.#role.since : -1
+    return this.#role.kind === 'leader' && !this.isRemoved ? this.#role.since : -1
   }
 
   get leaderEpoch(): number {
@@ -117,11 +117,16 @@ export class Partition {
   /** The leader to fetch from. Undefined if this broker leads or there is no leader. */
   get leaderToFollow(): number | undefined {
     const role = this.#role
-    return role.kind === 'follower' && role.leaderId >= 0 && !this.#isRemoved ? role.leaderId : undefined
+    return role.kind === 'follower' && role.leaderId >= 0 && !this.isRemoved ? role.leaderId : undefined
   }
 
   get isRemoved(): boolean {
-    return this.#isRemoved
+    return this.#removalError !== undefined
+  }
+
+  /** The error for the operations that were waiting when the partition was removed. */
+  get removalError(): ErrorCode | undefined {
+    return this.#removalError
   }
 
   /** Whether the log is being truncated. It accepts no appends meanwhile. */
@@ -137,7 +142,7 @@ export class Partition {
   /** Applies the partition's metadata, unless it is older than the known state. */
   follow(assignment: Assignment): void {
     // A controller response may have delivered this state already, and another change may be pending.
-    if (this.#isRemoved || assignment.partitionEpoch <= this.#partitionEpoch) return
+    if (this.isRemoved || assignment.partitionEpoch <= this.#partitionEpoch) return
     if (this.isCutting) return this.#truncation.postpone({ assignment })
     assert(assignment.leaderEpoch >= this.#role.epoch, 'leader epochs rise with partition epochs')
     this.#partitionEpoch = assignment.partitionEpoch
@@ -146,9 +151,12 @@ export class Partition {
     this.#around.changed(this)
   }
 
-  /** Deactivates the partition after its topic or replica is deleted. Calls `removal` when the log may be removed. */
-  remove(removal: () => void): void {
-    this.#isRemoved = true
+  /**
+   * Deactivates the partition after its topic is deleted or its replica has moved. Calls `removal` when the log may be removed.
+   * After a move, the new leader may have the records that wait here, so their producer must not be told that they failed.
+   */
+  remove(removal: () => void, reason: 'deleted' | 'moved' = 'deleted'): void {
+    this.#removalError = reason === 'moved' ? errorCode.NOT_LEADER_OR_FOLLOWER : errorCode.UNKNOWN_TOPIC_OR_PARTITION
     this.#tellRole()
     this.#around.changed(this)
     this.#around.followingChanged(this)
@@ -201,7 +209,7 @@ export class Partition {
    */
   acknowledgement(epoch: number, endOffset: number, acks: number): Acknowledgement {
     const role = this.#role
-    if (this.#isRemoved) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
+    if (this.#removalError !== undefined) return this.#removalError
     if (role.kind !== 'leader' || epoch < role.since) return errorCode.NOT_LEADER_OR_FOLLOWER
     const isVouchedFor = this.#around.rules.vouchedEnd(this.log) >= endOffset
     if (acks !== ACKS_ALL) return isVouchedFor ? errorCode.NONE : 'unflushed'
@@ -284,7 +292,7 @@ export class Partition {
   /** As the leader: records a follower's fetch, or returns the error for it. */
   noteFetch(follower: number, fetch: FollowerFetch): ErrorCode | undefined {
     const role = this.#role
-    if (role.kind !== 'leader' || this.#isRemoved) return errorCode.NOT_LEADER_OR_FOLLOWER
+    if (role.kind !== 'leader' || this.isRemoved) return errorCode.NOT_LEADER_OR_FOLLOWER
     const progress = role.followers.get(follower)
     // The follower may have seen a reassignment that this broker has not seen yet.
     if (progress === undefined) return errorCode.UNKNOWN_LEADER_EPOCH
@@ -308,7 +316,7 @@ export class Partition {
   /** Proposes to remove lagging followers from the ISR, and stops waiting for those that were about to join it. */
   shrinkIsr(): void {
     const role = this.#role
-    if (role.kind !== 'leader' || this.#isRemoved) return
+    if (role.kind !== 'leader' || this.isRemoved) return
     this.#proposals.shrink(role)
     this.#advance()
   }
@@ -426,7 +434,7 @@ export class Partition {
     if (!observer.watching) return
     const { kind, epoch: leaderEpoch } = this.#role
     const { topicId, highWatermark } = this
-    const role = this.#isRemoved ? 'none' : kind
+    const role = this.isRemoved ? 'none' : kind
     const about = { partition: this.log.directory, topicId, role, leaderEpoch, highWatermark } as const
     observer.tell({ type: 'ReplicaRoleChanged', ...about })
   }

@@ -38,7 +38,7 @@ export function deleteRecords(deletion: RecordDeletion, done: DeletionDone): voi
 function takeStep(deletion: RecordDeletion, index: number, done: DeletionDone): void {
   const { partition, offset, directory, steps } = deletion
   const { log } = partition
-  if (partition.isRemoved) return done({ errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION })
+  if (partition.removalError !== undefined) return done({ errorCode: partition.removalError })
   const next = (): void => takeStep(deletion, index + 1, done)
   switch (steps[index]) {
     case 'flush':

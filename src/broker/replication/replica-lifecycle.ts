@@ -116,7 +116,7 @@ export class ReplicaLifecycle {
     }
     for (const topic of delta.removedTopics) {
       for (const partition of this.#table.of(topic.name)) {
-        if (partition.topicId === topic.id) this.#remove(partition)
+        if (partition.topicId === topic.id) this.#remove(partition, 'deleted')
         yield
       }
     }
@@ -176,7 +176,7 @@ export class ReplicaLifecycle {
     } else if (isHere) {
       here.follow(topic.partitions[index]!)
     } else {
-      this.#remove(here)
+      this.#remove(here, 'moved')
     }
   }
 
@@ -197,14 +197,14 @@ export class ReplicaLifecycle {
   }
 
   /** Removes a partition and its log, and completes its delayed operations. */
-  #remove(partition: Partition): void {
+  #remove(partition: Partition, reason: 'deleted' | 'moved'): void {
     const { log } = partition
     this.#table.remove(partition)
     this.#options.observer.enter('removing-replica', { partition: log.directory })
     partition.remove(() => {
       log.onFlushed(() => undefined)
       this.#options.directory.remove(log, log.config.fileDeleteDelayMs, () => this.#retryCreation(log.directory))
-    })
+    }, reason)
     this.#options.stepEnded()
   }
 

@@ -263,6 +263,13 @@ describe('a record', () => {
     partition.remove(() => undefined)
     expect(acknowledged(ACKS_LEADER)).toBe(errorCode.UNKNOWN_TOPIC_OR_PARTITION)
   })
+
+  it('of a replica that has moved gets an error that leaves its outcome open', () => {
+    start({}, { isr: [1, 2] })
+    append()
+    partition.remove(() => undefined, 'moved')
+    expect(acknowledged(ACKS_ALL)).toBe(errorCode.NOT_LEADER_OR_FOLLOWER)
+  })
 })
 
 describe('a follower joins the ISR', () => {
