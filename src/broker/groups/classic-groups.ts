@@ -290,11 +290,13 @@ export class ClassicGroups implements GroupKind {
 
   #write(groupId: string, { write, metadata }: Extract<GroupEffect, { readonly type: 'write' }>): void {
     const records = encoded([{ type: 'GroupMetadata', key: { group: groupId }, value: metadata }])
+    const served = this.#groups.get(groupId)
     this.#isWriting = true
     this.#options.log.write(records, (error) => {
       this.#isSettled ||= error === errorCode.NONE
       this.#options.reporter.written(groupId, error)
-      this.#take(groupId, { type: 'written', write, error })
+      // The group may have been deleted and created again, and then it reuses the generations.
+      if (this.#groups.get(groupId) === served) this.#take(groupId, { type: 'written', write, error })
     })
     this.#isWriting = false
     if (write.reason === 'assigned') this.#options.reporter.enter(groupId, 'assignment-uncommitted')

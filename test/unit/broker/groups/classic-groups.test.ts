@@ -33,6 +33,34 @@ describe('a consumer that joins a group', () => {
     expect((await broker.topic.machine.run(synced)).assignment).toEqual(Uint8Array.of(7))
   })
 
+  it('does not get its assignment when that of a deleted group with the same id and generation is committed', async () => {
+    const broker = await GroupBroker.start([1, 2])
+    const beginSync = (memberId: string) =>
+      broker.begin(apis.syncGroup, {
+        ...{ groupId: 'g', memberId, generationId: 1, protocolType: 'consumer', protocolName: 'range' },
+        assignments: [{ memberId, assignment: Uint8Array.of(7) }],
+      })
+    const join = () => broker.ask(apis.joinGroup, joining(), 3)
+    const { memberId } = await join()
+    beginSync(memberId)
+    const partition = broker.topic.partition()
+    const offset = partition.log.endOffset
+    broker.begin(apis.leaveGroup, { groupId: 'g', members: [{ memberId }] })
+    broker.begin(apis.deleteGroups, { groupsNames: ['g'] })
+    const second = await join()
+    expect(second.generationId).toBe(1)
+    let assignment: Uint8Array | undefined
+    beginSync(second.memberId).then((response) => {
+      assignment = response.assignment
+    })
+    partition.noteFetch(2, { offset, logStartOffset: 0, brokerEpoch: -1 })
+    await broker.topic.pass()
+    expect(assignment).toBeUndefined()
+    broker.topic.replicate()
+    await broker.topic.pass()
+    expect(assignment).toEqual(Uint8Array.of(7))
+  })
+
   it('falls silent: it is gone when its session is over', async () => {
     const broker = await GroupBroker.start()
     const memberId = await broker.alone()
