@@ -103,15 +103,16 @@ export class LogEffects {
 
   /**
    * Adds the requested records, up to the current log end, to a fetch response. If there is nothing to read, `done` is
-   * called synchronously.
+   * called synchronously. It receives undefined if retention or a truncation removed the segment during the read.
    */
-  fillIn(request: PeerRequest, answer: PeerAnswer, done: (whole: PeerAnswer) => void): void {
+  fillIn(request: PeerRequest, answer: PeerAnswer, done: (whole: PeerAnswer | undefined) => void): void {
     const { log, directory } = this.#options
     const { fetched } = answer
     const upTo = log.endOffset
     const hasRecords = fetched !== undefined && fetched.diverging === undefined && fetched.snapshot === undefined
     if (request.kind !== 'fetch' || !hasRecords || request.offset >= upTo) return done(answer)
     log.read(request.offset, upTo, (error, records) => {
+      if (error?.code === 'CLOSED') return done(undefined)
       if (error !== undefined) return directory.fail(error)
       done({ ...answer, fetched: { ...fetched, records } })
     })

@@ -75,7 +75,7 @@ export class MetadataLog implements LogView {
   }
 
   /**
-   * Loads or creates the log. If it ends before the newest snapshot, a crash interrupted the installation of that
+   * Loads or creates the log. If it does not continue the newest snapshot, a crash interrupted the installation of that
    * snapshot, and the log is reset to the snapshot's end. @throws {DiskError | DirectoryError}
    */
   static async open(options: MetadataLogOptions): Promise<MetadataLog> {
@@ -95,7 +95,7 @@ export class MetadataLog implements LogView {
     const start = await metadataLogStart(world, observer, snapshots)
     const log = await directory.load(METADATA_DIRECTORY, config, start)
     const latest = snapshots.at(-1)
-    if (latest !== undefined && !reachesSnapshot(log, latest)) await log.beginAt(latest.endOffset)
+    if (latest !== undefined && !continuesSnapshot(log, latest)) await log.beginAt(latest.endOffset)
     return new MetadataLog(options, log, snapshots)
   }
 
@@ -294,12 +294,14 @@ export class MetadataLog implements LogView {
 }
 
 /**
- * Whether the log reaches the end of the snapshot. An empty log with a different last epoch does not count: a crash
- * interrupted its reset before the old epochs were cleared.
+ * Whether the log reaches the end of the snapshot with the same history. If a crash interrupted its reset, it may still have
+ * the uncommitted records of an earlier leader there, or no records but their epochs.
  */
-function reachesSnapshot(log: PartitionLog, { endOffset, epoch }: SnapshotId): boolean {
-  if (log.endOffset !== endOffset) return log.endOffset > endOffset
-  return log.startOffset < endOffset || (log.epochs.latest ?? epoch) === epoch
+function continuesSnapshot(log: PartitionLog, { endOffset, epoch }: SnapshotId): boolean {
+  if (log.endOffset < endOffset) return false
+  if (log.startOffset < endOffset) return log.epochs.epochAt(endOffset - 1) === epoch
+  const latest = log.epochs.latest ?? epoch
+  return log.endOffset === endOffset ? latest === epoch : latest >= epoch
 }
 
 /** Decodes every batch in `bytes`. @throws {DirectoryError} */

@@ -233,8 +233,8 @@ export class StepRunner {
     }
     const { turn } = this.#state!
     this.#effects.fillIn(request, answer, (whole) => {
-      if (this.#state!.turn === turn) return desk.answer(token, whole)
-      // The role changed during the read, so the records may have been truncated and replaced. Handle the request
+      if (whole !== undefined && this.#state!.turn === turn) return desk.answer(token, whole)
+      // The records were removed during the read, or the role changed and they may have been replaced. Handle the request
       // again.
       queue.post({ type: 'request', token, request, isLast: true })
     })

@@ -277,7 +277,7 @@ export class LogDirectory {
       sufficient !== undefined &&
       (this.#recoveryPoints.persisted(directory) ?? 0) >= sufficient &&
       this.checkpointedStart(log) >= log.startOffset
-    if (isPersisted) done(undefined)
+    if (isPersisted || directory === METADATA_DIRECTORY) done(undefined)
     else this.checkpoint(done)
   }
 

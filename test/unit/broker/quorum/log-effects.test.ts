@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it, vi } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { LogDirectory, METADATA_DIRECTORY } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
@@ -19,6 +19,7 @@ const vote = { epoch: 4, leaderId: -1, votedFor: { id: 2, directoryId: ZERO_UUID
 
 let machine: SimulatedMachine
 let lines: string[]
+let directory: LogDirectory
 let log: MetadataLog
 let effects: LogEffects
 
@@ -27,9 +28,7 @@ beforeEach(async () => {
   lines = []
   const { world } = machine
   const observer = new Observer(world.trace, (_level, message) => lines.push(message))
-  const directory = await machine.run(
-    LogDirectory.open({ world, observer, rules: logRules, nodeId: 1, mayFound: true }),
-  )
+  directory = await machine.run(LogDirectory.open({ world, observer, rules: logRules, nodeId: 1, mayFound: true }))
   log = await machine.run(
     MetadataLog.open({ world, observer, settings: new BrokerSettings(), rules: quorumRules, directory }),
   )
@@ -163,6 +162,14 @@ describe('the answer to a fetch', () => {
       whole = one
     })
     expect(whole).toBe(given)
+  })
+
+  it('is given up without a halt if its segment is closed', async () => {
+    await machine.run(directory.stop())
+    const done = vi.fn()
+    effects.fillIn(request(0), answer(), done)
+    await machine.runAll()
+    expect([done.mock.calls, machine.halts]).toEqual([[[undefined]], []])
   })
 
   it('that cannot be read halts the node, and no response is sent', async () => {

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
+import { logConfigOf } from '../../../../src/broker/config/topic-settings.ts'
 import { LogDirectory, METADATA_DIRECTORY } from '../../../../src/broker/log/directory/log-directory.ts'
 import { offsetFileName } from '../../../../src/broker/log/files.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
@@ -12,6 +13,7 @@ import { writeSnapshot } from '../../../../src/broker/quorum/snapshots/snapshot-
 import type { MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeMetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
+import { METADATA_TOPIC_ID } from '../../../../src/protocol/uuid.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const noOp: MetadataRecordInput = { type: 'NoOpRecord', version: 0 }
@@ -138,6 +140,25 @@ describe('the metadata log', () => {
     await placeSnapshot({ endOffset: 8, epoch: 1 })
     const log = await openAgain()
     expect([log.startOffset, log.endOffset, segmentsThere()]).toEqual([0, 10, [0]])
+  })
+
+  it.each([10, 15])('drops the records of an earlier leader up to %i if a crash interrupted its reset', async (end) => {
+    await open()
+    await placeSegment(0, end)
+    await placeSnapshot({ endOffset: 10, epoch: 2 })
+    const log = await openAgain()
+    expect([log.startOffset, log.endOffset, log.lastEpoch]).toEqual([10, 10, 2])
+  })
+
+  it('is truncated without a checkpoint, which might not fit on the disk', async () => {
+    await open()
+    await placeSegment(0, 10)
+    const log = await openAgain()
+    directory.create('orders-0', METADATA_TOPIC_ID, logConfigOf(new BrokerSettings(), new Map()))
+    machine.node.disk.injector = ({ kind, path }) =>
+      kind === 'append' && path.includes('offset-checkpoint') ? { kind: 'full' } : undefined
+    await machine.run(log.truncate(4))
+    expect(log.endOffset).toBe(4)
   })
 
   describe('keeps', () => {
