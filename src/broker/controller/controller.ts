@@ -30,7 +30,7 @@ interface Term {
   readonly fencing: Fencing
   readonly idleRecords: IdleRecords
   readonly upkeep: LeaderUpkeep
-  readonly departures: Set<readonly number[]>
+  readonly departures: Set<() => readonly number[]>
 }
 
 interface Waiting {
@@ -78,7 +78,7 @@ export class Controller implements Decider {
     return this.#term.sessions
   }
 
-  get departures(): Set<readonly number[]> {
+  get departures(): Set<() => readonly number[]> {
     return this.#term?.departures ?? new Set()
   }
 

@@ -35,8 +35,11 @@ export interface Decider {
   readonly epoch: number
   /** The most partitions that one slice of a large change may touch. */
   readonly slicePartitions: number
-  /** The brokers of each departure that has slices left. They must not be elected meanwhile, or it might never end. */
-  readonly departures: Set<readonly number[]>
+  /**
+   * Lists the brokers of each departure that has slices left, except those that have registered again. They must not be elected
+   * meanwhile, or it might never end.
+   */
+  readonly departures: Set<() => readonly number[]>
   /** Tries again later to elect leaders, after an election could not be written. */
   retryElections(): void
   /** Runs an operation atomically, from reading the state to deciding. */

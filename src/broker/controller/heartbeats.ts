@@ -112,8 +112,9 @@ function moveTo(
 }
 
 function standingOf(controller: Controller, { brokerId, fenced }: BrokerImage): BrokerStanding {
-  if (controller.sessions.shutdownOffset(brokerId) >= 0) return 'controlled-shutdown'
-  return fenced ? 'fenced' : 'unfenced'
+  // The session of a broker may expire during its controlled shutdown.
+  if (fenced) return 'fenced'
+  return controller.sessions.shutdownOffset(brokerId) >= 0 ? 'controlled-shutdown' : 'unfenced'
 }
 
 function nextStanding(

@@ -81,6 +81,7 @@ class Racks {
   readonly #racks: Rack[]
   readonly #unfenced: number
   #start: number
+  /** Counts the partitions. It never repeats, because a ring that was skipped would continue its old round. */
   #round = 0
 
   constructor(random: Random, brokers: readonly UsableBroker[], unfenced: number) {
@@ -104,7 +105,7 @@ class Racks {
 
   /** The replicas of the next partition. Requires enough brokers, at least one of them unfenced. */
   place(replicas: number): number[] {
-    if (this.#round === this.#unfenced && this.#unfenced > 1) this.#shuffle()
+    if (this.#round > 0 && this.#round % this.#unfenced === 0 && this.#unfenced > 1) this.#shuffle()
     const leaderRack = this.#leaderRack()
     const placed = [leaderRack.brokerId]
     // The leader's rack is skipped in the first pass over the racks.
@@ -141,7 +142,6 @@ class Racks {
       fenced.shuffle(this.#random)
       unfenced.shuffle(this.#random)
     }
-    this.#round = 0
   }
 }
 

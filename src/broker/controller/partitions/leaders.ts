@@ -73,18 +73,19 @@ export function leave(controller: Decider, brokerIds: readonly number[], departu
   const epochs = brokerIds.map(epochOf)
   const { departures } = controller
   let hasSeveralSlices = false
+  const stillLeaving = () => brokerIds.filter((id, at) => epochOf(id) === epochs[at])
   const next = (max: number) => {
-    const leaving = brokerIds.filter((id, at) => epochOf(id) === epochs[at])
+    const leaving = stillLeaving()
     const changes = changesOnLeave(controller, leaving, max, departure)
     const isLast = changes.length < max
     hasSeveralSlices ||= !isLast
-    if (isLast) departures.delete(brokerIds)
-    else departures.add(brokerIds)
+    if (isLast) departures.delete(stillLeaving)
+    else departures.add(stillLeaving)
     return { slice: isLast ? [...departure.finish(leaving), ...changes] : changes, isLast }
   }
   inSlices(controller, next, (refusal) => {
     // If the brokers stay after all, they must lead the partitions that the earlier slices left without a leader.
-    departures.delete(brokerIds)
+    departures.delete(stillLeaving)
     if (refusal !== undefined && hasSeveralSlices) controller.retryElections()
     done(refusal)
   })

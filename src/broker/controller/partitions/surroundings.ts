@@ -29,7 +29,7 @@ export function changesOfTopic(
     tracksEligible: state.featureLevel(ELIGIBLE_LEADER_REPLICAS) > 0,
   }
   const election = mayBeUnclean(controller, topic) ? ('unclean' as const) : ('online' as const)
-  const departing = [...controller.departures].flat()
+  const departing = [...controller.departures].flatMap((stillLeaving) => stillLeaving())
   return (partition, goal) => {
     const isElectable = (replica: number): boolean => replica === partition.leader || !departing.includes(replica)
     const mayLead = (replica: number): boolean =>

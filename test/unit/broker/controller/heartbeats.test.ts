@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
+import { fenceBrokers } from '../../../../src/broker/controller/partitions/leaders.ts'
 import { assigned, ControllerFixture, uuidOf } from './controller-fixture.ts'
 
 let cluster: ControllerFixture
@@ -118,6 +119,14 @@ describe('a broker that wants to shut down', () => {
     expect(await cluster.heartbeat(2, { wantShutDown: true })).toMatchObject({ shouldShutDown: true })
     expect(await cluster.heartbeat(2)).toMatchObject({ isFenced: true })
     expect(cluster.partition('t')).toMatchObject({ leader: -1 })
+  })
+
+  it('may stop at once if it was fenced meanwhile', async () => {
+    await cluster.join(2, 3)
+    await cluster.create(assigned('t', [2, 3]))
+    await cluster.heartbeat(2, { wantShutDown: true })
+    await cluster.ask((done) => fenceBrokers(cluster.controller, [2], done))
+    expect(await cluster.heartbeat(2, { wantShutDown: true })).toMatchObject({ isFenced: true, shouldShutDown: true })
   })
 
   it('gets no new replicas meanwhile', async () => {

@@ -103,6 +103,15 @@ describe('between the slices of a change', () => {
     expect(controller.state.broker(2)?.fenced).toBe(true)
   })
 
+  it('a broker that has registered again is elected, although the fencing of its old process has slices left', async () => {
+    fenceBrokers(controller, [2], ignore)
+    const old = quorum.committed.flatMap(({ records }) => records).find((each) => each.type === 'RegisterBrokerRecord')!
+    controller.decide([{ ...old, brokerEpoch: controller.nextOffset, incarnationId: uuidOf(2) }], ignore)
+    unfenceBroker(controller, 2, ignore)
+    await pass(10)
+    expect(leaders()).toEqual([2, 2, 2])
+  })
+
   it('a broker whose fencing fails at the last slice leads its partitions again', async () => {
     const decide = controller.decide.bind(controller)
     let slices = 0

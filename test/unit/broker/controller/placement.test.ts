@@ -97,3 +97,11 @@ it('where there are too few brokers it is said how many there are', () => {
   expect(replicaPlacer(random, [broker(1, null, true)], 1)).toBe('All brokers are currently fenced.')
   expect(replicaPlacer(random, [], 1)).toBe('All brokers are currently fenced.')
 })
+
+it('a fenced broker gets no replica while an unfenced one in its rack is free', () => {
+  const brokers = [broker(2, 'b', true), broker(3, 'c'), broker(4, 'a', true), broker(5, 'b')]
+  const passedOver = Array.from({ length: 50 }, () => place(brokers, 6, 2))
+    .flat()
+    .filter((replicas) => replicas.includes(2) && !replicas.includes(5))
+  expect(passedOver).toEqual([])
+})
