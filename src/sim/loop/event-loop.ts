@@ -123,10 +123,15 @@ export class EventLoop {
     this.onDisturbance?.({ node, resource: 'process', untilUs })
   }
 
-  /** Ends a pause early. Does nothing if the node is not paused. */
+  /** Notes that a node runs code although it may be paused. The pause then cannot end early, or its clock would run backwards. */
+  runsAhead(node: number): void {
+    this.#pauses.bind(node)
+  }
+
+  /** Ends a pause early. Does nothing if the node is not paused or has run ahead. */
   resumeNode(node: number): void {
-    if (this.isPaused(node)) this.onDisturbance?.({ node, resource: 'process', untilUs: this.#nowUs, isLifted: true })
-    this.#pauses.resumeNow(node)
+    if (this.#pauses.resumeNow(node))
+      this.onDisturbance?.({ node, resource: 'process', untilUs: this.#nowUs, isLifted: true })
   }
 
   /** Discards a pause and its postponed events, because the process has died. */

@@ -12,6 +12,8 @@ interface Pause {
   untilUs: number
   readonly held: ScheduledEvent[]
   wake: ScheduledEvent
+  /** The node has run code that saw the time `untilUs`. */
+  isBinding: boolean
 }
 
 /** Schedules the event that ends a pause. */
@@ -45,7 +47,7 @@ export class NodePauses {
     const wake = () => this.#resume(node)
     const present = this.#byNode[node]
     if (present === undefined) {
-      this.#byNode[node] = { untilUs, held: [], wake: this.#scheduleWake(untilUs, wake) }
+      this.#byNode[node] = { untilUs, held: [], isBinding: false, wake: this.#scheduleWake(untilUs, wake) }
       this.#count++
     } else if (untilUs > present.untilUs) {
       present.wake.cancel()
@@ -54,10 +56,19 @@ export class NodePauses {
     }
   }
 
-  /** Resumes the node early. Its held events fire next. */
-  resumeNow(node: number): void {
-    this.#byNode[node]?.wake.cancel()
+  /** Makes the node's pause, if it has one, last until its end. */
+  bind(node: number): void {
+    const pause = this.#byNode[node]
+    if (pause !== undefined) pause.isBinding = true
+  }
+
+  /** Resumes the node early, and returns whether it did. Its held events fire next. */
+  resumeNow(node: number): boolean {
+    const pause = this.#byNode[node]
+    if (pause === undefined || pause.isBinding) return false
+    pause.wake.cancel()
     this.#resume(node)
+    return true
   }
 
   /** Discards the pause and its held events, so that the node's next process starts unpaused. */

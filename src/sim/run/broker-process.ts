@@ -124,7 +124,10 @@ export class BrokerProcess implements Victim {
     const { loop } = this.#options.machines
     this.#supervisor.restartDelayMs = downMs
     // Faults are injected between events, where no promise may be settled.
-    loop.scheduleAt(loop.nowUs, EventKind.harness, nobody, () => this.#supervisor.stop())
+    loop.scheduleAt(loop.nowUs, EventKind.harness, nobody, () => {
+      loop.runsAhead(this.#options.node.id)
+      this.#supervisor.stop()
+    })
   }
 
   syncFailed(): void {

@@ -51,6 +51,7 @@ export class DiskGate {
       case 'stall':
         counters.stalls++
         loop.pauseNode(node, loop.nowOf(this.incarnation) + verdict.us)
+        loop.runsAhead(node)
         return true
       case 'error':
       case 'torn':

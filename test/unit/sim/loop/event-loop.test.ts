@@ -130,6 +130,16 @@ describe('a node that stands still', () => {
     expect(seen).toEqual(['after the stall@65'])
   })
 
+  test('is not resumed early once it has seen the end of its pause', () => {
+    const { loop, seen, at } = logging()
+    at(10, 'held')
+    loop.pauseNode(3, 60)
+    loop.runsAhead(3)
+    loop.scheduleAt(40, harness, nobody, () => loop.resumeNode(3))
+    runAll(loop)
+    expect(seen).toEqual(['held@60'])
+  })
+
   test('can be made to go on ahead of time, even from a pause for ever', () => {
     const { loop, seen, at } = logging()
     at(10, 'held')
