@@ -107,14 +107,19 @@ export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
  * Whether two batches are the same apart from compaction. A cleaner removes records and encodes the timestamps of the others
  * differently, but never changes a record's offset or content.
  */
-export function sameBatch(one: Uint8Array, other: Uint8Array): boolean {
+export function sameBatch(
+  one: Uint8Array,
+  other: Uint8Array,
+  timestamps: 'compared' | 'ignored' = 'compared',
+): boolean {
   if (sameBytes(one, other)) return true
   if (!isCleaned(one) && !isCleaned(other)) return false
   if (placeOf(one) !== placeOf(other)) return false
   const records = recordsOf(one)
   for (const [offset, record] of recordsOf(other)) {
     const known = records.get(offset)
-    if (known !== undefined && !sameRecord(known, record)) return false
+    if (known === undefined) continue
+    if (!sameRecord(known, record) || (timestamps === 'compared' && known.timestamp !== record.timestamp)) return false
   }
   return true
 }
@@ -154,5 +159,5 @@ function recordsOf(batch: Uint8Array): ReadonlyMap<number, RecordContent> {
 }
 
 function sameRecord(one: RecordContent, other: RecordContent): boolean {
-  return one.timestamp === other.timestamp && one.keyLength === other.keyLength && sameBytes(one.rest, other.rest)
+  return one.keyLength === other.keyLength && sameBytes(one.rest, other.rest)
 }

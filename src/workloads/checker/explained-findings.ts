@@ -12,6 +12,12 @@ interface AnyFinding {
 
 /** Whether a finding is only about a batch of a producer that its leader did not know, or a row whose tombstone a replica missed. */
 export function isExplainedBy(releases: readonly Release[], finding: AnyFinding): boolean {
+  const { anomaly, offsets } = finding
+  // Each further copy needs an explanation of its own.
+  if (anomaly === 'duplicate' && offsets.length > 2) {
+    const repeats = (earlier: number, copy: number) => isExplainedBy(releases, { ...finding, offsets: [earlier, copy] })
+    return offsets.every((copy, at) => at === 0 || offsets.slice(0, at).some((earlier) => repeats(earlier, copy)))
+  }
   return releases.some((release) => {
     if (release.key !== finding.key) return false
     const hasOvertaken = finding.anomaly === 'int-nonmonotonic-send' && finding.offsets[1] === release.fromOffset

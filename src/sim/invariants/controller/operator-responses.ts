@@ -60,8 +60,9 @@ function electionProblems(fact: Responded): readonly string[] | undefined {
     if (code === undefined || expected.includes(errorCode.UNKNOWN_TOPIC_OR_PARTITION)) return []
     // A partition whose leader was elected needs no election afterwards.
     const isDone = expected.slice(1).some((each) => each !== errorCode.NONE)
+    const hasLeft = (state: PastState, id: number) => first!.isActive(id) && !state.isActive(id)
     const isLeaving = (state: PastState) =>
-      state.partition(topicId, index)?.replicas.some((id) => fact.term.mayRemove(state, id))
+      state.partition(topicId, index)?.replicas.some((id) => fact.term.mayRemove(state, id) || hasLeft(state, id))
     const isRight =
       code === errorCode.NONE
         ? isDone

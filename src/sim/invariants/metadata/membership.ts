@@ -17,6 +17,9 @@ interface Membership {
    * that: the unregistration may be uncommitted, and an older heartbeat that arrives late unfences the broker again.
    */
   mayStop?: boolean
+  /** The controller has refused `epoch`, or `cleanEpoch`. The process may have given it up, even if the reason was never committed. */
+  wasRefused?: boolean
+  readonly wasCleanEpochRefused: boolean
 }
 
 export const membership: Invariant<Map<number, Membership>> = {
@@ -28,11 +31,12 @@ export const membership: Invariant<Map<number, Membership>> = {
   on: {
     BrokerStarting: (nodes, { node, clean }) => {
       const cleanEpoch = clean ? (nodes.get(node)?.epoch ?? -1) : -1
-      nodes.set(node, { epoch: -1, cleanEpoch, incarnationId: undefined, stoppingUs: 0 })
+      const wasCleanEpochRefused = nodes.get(node)?.wasRefused === true
+      nodes.set(node, { epoch: -1, cleanEpoch, wasCleanEpochRefused, incarnationId: undefined, stoppingUs: 0 })
     },
     BrokerRegistering: (nodes, { node, incarnationId }) => void Object.assign(nodes.get(node) ?? {}, { incarnationId }),
     BrokerRegistered: (nodes, { node, brokerEpoch: epoch }) =>
-      void Object.assign(nodes.get(node) ?? {}, { epoch, mayStop: false }),
+      void Object.assign(nodes.get(node) ?? {}, { epoch, mayStop: false, wasRefused: false }),
     BrokerStopping: (nodes, { node }, { nowUs }) => void Object.assign(nodes.get(node) ?? {}, { stoppingUs: nowUs }),
     ControllerRequestStarted: (nodes, { api, request }, model) => {
       if (api === apis.brokerRegistration.key)
@@ -51,8 +55,9 @@ export const membership: Invariant<Map<number, Membership>> = {
       const { brokerId, brokerEpoch } = request as BrokerHeartbeatRequest
       const own = nodes.get(brokerId)
       const answer = response as BrokerHeartbeatResponse | undefined
-      const mayStop = answer?.errorCode === errorCode.STALE_BROKER_EPOCH || answer?.shouldShutDown === true
-      if (own?.epoch === brokerEpoch && mayStop) own.mayStop = true
+      if (own?.epoch !== brokerEpoch) return
+      own.wasRefused ||= answer?.errorCode === errorCode.STALE_BROKER_EPOCH
+      own.mayStop ||= own.wasRefused || answer?.shouldShutDown === true
     },
     LogsClosing: (nodes, { node: id }, model) => {
       const [own, node, registered] = [nodes.get(id), model.node(id), model.metadata.brokers.get(id)]
@@ -78,6 +83,7 @@ function checkRegistration(
   const own = nodes.get(id)
   // A process whose registration had ended when it stopped has no epoch to report.
   if (own?.incarnationId !== incarnationId || metadata.brokers.get(id)?.brokerEpoch !== own.cleanEpoch) return undefined
+  if (own.wasCleanEpochRefused && previousBrokerEpoch === -1) return undefined
   const reported = `broker ${id} reports a clean shutdown in epoch ${previousBrokerEpoch}`
   return previousBrokerEpoch === own.cleanEpoch || `${reported}, but it was in epoch ${own.cleanEpoch}`
 }

@@ -74,7 +74,10 @@ function checkEnd(replica: Replica, offset: number): Outcome {
   }
 }
 
-/** The topic may store the records with another codec, and a retry may reach a replica that has only their compacted copy. */
+/**
+ * The topic may store the records with another codec or timestamp, and a retry may reach a replica that has only their compacted
+ * copy.
+ */
 function holdsRecords({ header, bytes }: Batch, sent: Uint8Array): boolean {
   const haveSameRecords = (...[one, other]: readonly (Uint8Array | CompressionError)[]): boolean =>
     one instanceof Uint8Array &&
@@ -86,7 +89,7 @@ function holdsRecords({ header, bytes }: Batch, sent: Uint8Array): boolean {
   }
   const placed = Uint8Array.from(sent)
   assignOffsets(placed, 0, header.baseOffset, header.leaderEpoch)
-  return sameBatch(bytes, placed)
+  return sameBatch(bytes, placed, 'ignored')
 }
 
 function checkMetadata({ topics, producerIds }: Acknowledged, disk: DiskView): Outcome {

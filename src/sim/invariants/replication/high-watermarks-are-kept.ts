@@ -38,10 +38,13 @@ export const highWatermarksAreKept: Invariant<Memory> = {
     },
     LogTruncated: (memory, { replica }) => forget(memory, replica),
     LogBegunAnew: (memory, { replica }) => forget(memory, replica),
+    // A crash may have taken records below the checkpoint, and later records at their offsets do not inherit it.
+    LogLoaded: ({ durable }, { replica, endOffset }) =>
+      void durable.set(replica, Math.min(durable.get(replica) ?? 0, endOffset)),
+    LogMissing: ({ durable }, { replica }) => void durable.delete(replica),
     ReplicaRoleChanged: ({ durable }, { replica, role, highWatermark }) => {
-      const expected = Math.min(durable.get(replica) ?? 0, replica.endOffset)
+      const expected = durable.get(replica) ?? 0
       if (replica.role !== 'none' || role === 'none' || expected === 0) return undefined
-      durable.set(replica, expected)
       const what = `starts ${replica.name} with the high watermark ${highWatermark}, but must have checkpointed ${expected}`
       return highWatermark >= expected || byReplica(replica, what, highWatermark)
     },

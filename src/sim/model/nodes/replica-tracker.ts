@@ -39,7 +39,12 @@ export class ReplicaTracker {
     const beginsReplica = type === 'LogLoaded' || type === 'ReplicaRoleChanged' || type === 'BatchAppended'
     if (!beginsReplica && node.removed.has(name) && !node.replicas.has(name)) return
     let replica = node.replicas.get(name)
-    if (replica === undefined || this.#isOfAnotherLog(replica, event)) replica = this.#create(node, name)
+    if (replica === undefined || this.#isOfAnotherLog(replica, event)) {
+      // A crash may have interrupted the removal of a log, which then still names its epochs.
+      const removed = replica === undefined && type === 'LogLoaded' ? node.removed.get(name) : undefined
+      replica = this.#create(node, name)
+      if (removed !== undefined) inheritEpochs(replica, removed)
+    }
     const isRemoval = event.type === 'ReplicaRoleChanged' && event.role === 'none'
     const isInUse = type === 'BatchAppended' || type === 'LogBegunAnew' || type === 'ReplicaRoleChanged'
     if (isInUse && !isRemoval && this.#awaited.has(replica)) replica = this.#notLoaded(node, replica)
@@ -91,10 +96,8 @@ export class ReplicaTracker {
     const before = node.replicas.get(name)
     if (before !== undefined) this.#remove(node, before)
     const replica = new ReplicaState(node, name, this.#model.nowUs)
-    if (before?.wasMovedAway) {
-      // An empty log that was moved away and back looks like a new one, and may still name its epochs.
-      for (const epoch of [...before.epochsLed, ...before.epochsLost]) replica.epochsLost.add(epoch)
-    }
+    // An empty log that was moved away and back looks like a new one, and may still name its epochs.
+    if (before?.wasMovedAway) inheritEpochs(replica, before)
     node.replicas.set(name, replica)
     return replica
   }
@@ -153,6 +156,10 @@ export class ReplicaTracker {
       this.#bus.emit({ type: 'BatchRecovered', node: node.id, replica, batch: this.#copies.of(bytes) })
     }
   }
+}
+
+function inheritEpochs(replica: ReplicaState, { epochsLed, epochsLost }: ReplicaState): void {
+  for (const epoch of [...epochsLed, ...epochsLost]) replica.epochsLost.add(epoch)
 }
 
 /** Facts carry the read-only view of a replica. Only the model may change it. */

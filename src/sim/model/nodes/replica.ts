@@ -50,13 +50,15 @@ export class ReplicaState {
   wasMovedAway = false
   /** The leader-epoch checkpoint on the disk was written when the log started at this offset or above. */
   checkpointedStart = 0
-  /** The epochs in which this replica was the leader, or of which a crash took batches. They may have no batches. */
+  /** The epochs in which this replica was the leader, or of which a crash or a restart took batches. They may have no batches. */
   readonly epochsLed = new Set<number>()
   readonly epochsLost = new Set<number>()
   /** Whether it has ever had a batch of a transaction. */
   hasTransactions = false
   readonly #batches: Batch[] = []
   readonly #producers = new Producers((producerId) => this.log?.expiredEnds.get(producerId) ?? 0)
+  /** The batches that the last restart of the log has removed, until the next append. A crash may bring them back. */
+  #discarded: readonly Batch[] = []
   #startAtLastFlush = 0
 
   constructor(node: Node, name: string, createdUs: number) {
@@ -136,6 +138,7 @@ export class ReplicaState {
 
   applyAppend(batch: Batch): void {
     this.#batches.push(batch)
+    if (this.#discarded.length > 0) this.#discarded = []
     this.hasTransactions ||= batch.header.isTransactional
     this.#producers.add(batch.header)
     this.endOffset = Math.max(this.endOffset, batch.header.lastOffset + 1)
@@ -171,7 +174,9 @@ export class ReplicaState {
 
   applyRestart(offset: number): void {
     if (!this.isMetadata) this.highWatermark = offset
-    this.#batches.length = 0
+    for (const { header } of this.#batches) this.epochsLost.add(header.leaderEpoch)
+    const discarded = this.#batches.splice(0)
+    if (discarded.length > 0) this.#discarded = discarded
     this.startOffset = this.flushedEnd = this.activeBase = this.restartOffset = offset
     this.checkpointedStart = this.#startAtLastFlush = 0
     this.isTruncated = true
@@ -179,6 +184,7 @@ export class ReplicaState {
   }
 
   applyLoad(startOffset: number, endOffset: number): void {
+    if (startOffset < this.restartOffset && this.#batches.length === 0) this.#batches.push(...this.#discarded)
     for (const { header } of this.batchesFrom(endOffset)) this.epochsLost.add(header.leaderEpoch)
     this.startOffset = this.checkpointedStart = this.#startAtLastFlush = startOffset
     this.flushedEnd = endOffset

@@ -47,7 +47,9 @@ function isExpired(replica: Replica, startOffset: number, config: LogConfig): bo
   const releasedEnd = Math.max(replica.startOffset, replica.log?.startOffset ?? 0)
   // A follower may follow its leader's log start into the middle of a batch.
   if (startOffset <= releasedEnd) return true
-  const batches = replica.batchesFrom(releasedEnd)
+  // Retention does not see the batches that the cleaner has removed.
+  const batches =
+    replica.wasCleaned && !replica.isSwapping ? replica.batchesOnDisk(releasedEnd) : replica.batchesFrom(releasedEnd)
   const young = batches.findLastIndex(
     ({ header }) => header.baseOffset < startOffset && header.maxTimestamp >= expiredBelowMs,
   )

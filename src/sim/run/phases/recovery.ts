@@ -7,6 +7,7 @@ import { convergenceProblem } from '../../invariants/metadata/convergence.ts'
 import { catchUpOutcome } from '../../invariants/progress/replicas-catch-up.ts'
 import { highestEpoch, leaderProblem } from '../../invariants/quorum/quorum-has-leader.ts'
 import type { EventLoop } from '../../loop/event-loop.ts'
+import type { Model } from '../../model/model.ts'
 import type { Run } from '../run.ts'
 import type { Server } from '../server.ts'
 import type { Site } from '../site.ts'
@@ -48,7 +49,13 @@ export class Recovery {
   async catchUp(): Promise<void> {
     const { model } = this.#site
     const brokers = this.#core.filter((id) => model.node(id).options.roles.includes('broker'))
-    await poll(this.#loop, RECOVERY_US, () => typeof catchUpOutcome(model, brokers) !== 'object')
+    const isCaughtUp = () => typeof catchUpOutcome(model, brokers) !== 'object'
+    // A slow disk may need longer for a long log, so the wait continues while the followers reduce their lag.
+    let lag = Infinity
+    while (!isCaughtUp() && totalLag(model, brokers) < lag) {
+      lag = totalLag(model, brokers)
+      await poll(this.#loop, RECOVERY_US, isCaughtUp)
+    }
     model.apply({ type: 'CatchUpDue', brokers })
   }
 
@@ -85,4 +92,14 @@ export class Recovery {
     ])
     return Math.max(servers.length > this.#core.length ? this.#healedUs : 0, ...ends)
   }
+}
+
+/** The number of offsets that the replicas on these brokers lack of what is committed. */
+function totalLag({ logs }: Model, brokers: readonly number[]): number {
+  let lag = 0
+  for (const log of logs.values()) {
+    for (const id of brokers)
+      if (log.isAssignedTo(id)) lag += Math.max(0, log.endOffset - (log.replicaAt(id)?.endOffset ?? 0))
+  }
+  return lag
 }

@@ -34,3 +34,12 @@ test('a missed tombstone explains the return of its own row only', () => {
     isExplainedBy([cleaning], { anomaly: 'row-went-back', key: 'rows-0', values: ['deletion', value], offsets: [4] })
   expect([explains('a'), explains('b')]).toEqual([true, false])
 })
+
+test('a third copy needs an explanation of its own', () => {
+  const finding = { anomaly: 'duplicate', key: 'orders-0', values: [], offsets: [10, 30, 40] }
+  const third = {
+    ...deletion('orders-0', 20, 35),
+    storedAgain: [{ firstOffset: 30, secondOffset: 40, recordCount: 2 }],
+  }
+  expect([isExplainedBy(repeated, finding), isExplainedBy([...repeated, third], finding)]).toEqual([false, true])
+})
