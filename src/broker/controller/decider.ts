@@ -37,7 +37,7 @@ export interface Decider {
   readonly slicePartitions: number
   /**
    * Lists the brokers of each departure that has slices left, except those that have registered again. They must not be elected
-   * meanwhile, or it might never end.
+   * or added to an ISR meanwhile, or it might never end.
    */
   readonly departures: Set<() => readonly number[]>
   /** Tries again later to elect leaders, after an election could not be written. */

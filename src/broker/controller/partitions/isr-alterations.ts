@@ -20,7 +20,7 @@ import type { Controller } from '../controller.ts'
 import { partitionChange } from '../records.ts'
 import { notController } from '../refusal.ts'
 import { RECOVERED, RECOVERING } from './partition-change.ts'
-import { changesOfTopic } from './surroundings.ts'
+import { changesOfTopic, departingBrokers } from './surroundings.ts'
 
 type Asked = AlterPartitionRequest['topics'][number]['partitions'][number]
 type Answered = AlterPartitionResponseInput['topics'][number]['partitions'][number]
@@ -117,12 +117,10 @@ function problemOf(
   const isr = asked.newIsrWithEpochs.map((replica) => replica.brokerId)
   const isSubset = new Set(isr).size === isr.length && isr.every((id) => partition.replicas.includes(id))
   if (!isSubset || !isr.includes(brokerId)) return errorCode.INVALID_REQUEST
-  return (
-    recoveryProblem(partition, asked) ??
-    (asked.newIsrWithEpochs.every((replica) => mayBeInSync(controller, replica))
-      ? undefined
-      : errorCode.INELIGIBLE_REPLICA)
-  )
+  // If leaders could add a departing broker again, its departure might never end.
+  const isReturning = departingBrokers(controller).some((id) => isr.includes(id) && !partition.isr.includes(id))
+  const areEligible = !isReturning && asked.newIsrWithEpochs.every((replica) => mayBeInSync(controller, replica))
+  return recoveryProblem(partition, asked) ?? (areEligible ? undefined : errorCode.INELIGIBLE_REPLICA)
 }
 
 /** Only an election starts leader recovery, and a recovering leader is alone in the ISR. KIP-704. */

@@ -29,13 +29,18 @@ export function changesOfTopic(
     tracksEligible: state.featureLevel(ELIGIBLE_LEADER_REPLICAS) > 0,
   }
   const election = mayBeUnclean(controller, topic) ? ('unclean' as const) : ('online' as const)
-  const departing = [...controller.departures].flatMap((stillLeaving) => stillLeaving())
+  const departing = departingBrokers(controller)
   return (partition, goal) => {
     const isElectable = (replica: number): boolean => replica === partition.leader || !departing.includes(replica)
     const mayLead = (replica: number): boolean =>
       serves(replica) && isElectable(replica) && isOnline(controller, partition, goal, replica)
     return changeTowards(partition, { election, ...goal }, { ...shared, mayLead })
   }
+}
+
+/** The brokers that are leaving their partitions slice by slice. The state still shows them as active. */
+export function departingBrokers({ departures }: Decider): readonly number[] {
+  return [...departures].flatMap((stillLeaving) => stillLeaving())
 }
 
 /** Whether the replica's directory is usable. A new replica has none yet. */

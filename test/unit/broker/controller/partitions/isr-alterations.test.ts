@@ -92,6 +92,12 @@ describe('an ISR', () => {
     expect(await ask({ newIsrWithEpochs: withEpochs(1, 2) })).toBe('INELIGIBLE_REPLICA')
   })
 
+  it('takes in no broker that is leaving its partitions slice by slice', async () => {
+    await ask({})
+    cluster.controller.departures.add(() => [2])
+    expect(await ask({ newIsrWithEpochs: withEpochs(1, 2) })).toBe('INELIGIBLE_REPLICA')
+  })
+
   it('says that the leader has recovered, which was elected though it might lack records', async () => {
     await cluster.decide([partitionChange(cluster.partition('orders'), { isr: [1], leaderRecoveryState: 1 })])
     const both = withEpochs(1, 2)
