@@ -54,7 +54,7 @@ export class MirrorCheck {
       const pairs = this.#pairsOf(clusters)
       this.#checkLoops(clusters, pairs)
       const missing = failure?.message ?? pairs.map((pair) => this.#missingOf(pair)).find((text) => text !== undefined)
-      if (missing !== undefined && context.nowUs() < deadlineUs) continue
+      if ((missing !== undefined || pairs.some(isBeingCopiedAgain)) && context.nowUs() < deadlineUs) continue
       if (missing !== undefined)
         throw new CheckFailed(CATCHES_UP, `${missing}, long after the last fault`, { kind: 'liveness' })
       for (const pair of pairs) this.#compare(pair)
@@ -130,6 +130,12 @@ export class MirrorCheck {
       if (missed !== undefined) return skips(position, 'from its committed offset', missed.value)
     }
   }
+}
+
+/** A mirror that starts over may not have reached the last record yet, although an earlier incarnation has copied it. */
+function isBeingCopiedAgain({ original, copy }: Logs): boolean {
+  const values = new Set(original.map(({ value }) => value))
+  return copy.findLast(({ value }) => values.has(value))?.value !== original.at(-1)?.value
 }
 
 /** Checks that the group's position on the other cluster has reached this one. It must be exact if both logs are equal. */
