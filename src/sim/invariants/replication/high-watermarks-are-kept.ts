@@ -43,7 +43,7 @@ export const highWatermarksAreKept: Invariant<Memory> = {
       void durable.set(replica, Math.min(durable.get(replica) ?? 0, endOffset)),
     LogMissing: ({ durable }, { replica }) => void durable.delete(replica),
     ReplicaRoleChanged: ({ durable }, { replica, role, highWatermark }) => {
-      const expected = durable.get(replica) ?? 0
+      const expected = Math.min(durable.get(replica) ?? 0, replica.endOffset)
       if (replica.role !== 'none' || role === 'none' || expected === 0) return undefined
       const what = `starts ${replica.name} with the high watermark ${highWatermark}, but must have checkpointed ${expected}`
       return highWatermark >= expected || byReplica(replica, what, highWatermark)

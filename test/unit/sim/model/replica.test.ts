@@ -63,6 +63,14 @@ describe('the model of a replica', () => {
     expect(judge.replica().batchAt(9)?.header.baseOffset).toBe(9)
   })
 
+  test('has its batches again if a crash undoes the restart of its log', () => {
+    const judge = written()
+    judge.event({ type: 'LogBegunAnew', partition: orders, offset: 6 })
+    judge.restart('process-kill')
+    judge.loaded(6)
+    expect(judge.replica().batches).toHaveLength(3)
+  })
+
   test('that is loaded shorter has lost a suffix', () => {
     const judge = written()
     judge.restart('power-loss')

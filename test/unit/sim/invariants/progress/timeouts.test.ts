@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
+import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
 import { nodesDoNotSpin } from '../../../../../src/sim/invariants/progress/nodes-do-not-spin.ts'
 import { timeoutsHaveACause } from '../../../../../src/sim/invariants/progress/timeouts-have-a-cause.ts'
 import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
@@ -44,5 +45,28 @@ test.each([
 ])('a client that repeats $api.name without a pause has $count violations', ({ api, count }) => {
   const cluster = new ObservedCluster({ invariants: [nodesDoNotSpin] })
   for (let sent = 0; sent <= 100; sent++) cluster.request(1, api, {})
+  expect(cluster.violations).toHaveLength(count)
+})
+
+test.each([
+  [1, 1],
+  [40, 0],
+])('a node that forwards %i different requests in turn has %i violations', (different, count) => {
+  const cluster = new ObservedCluster({ invariants: [nodesDoNotSpin], nodes: [1, 2] })
+  for (let sent = 0; sent <= 100; sent++) {
+    cluster.request(1, apis.envelope, { requestData: Uint8Array.of(sent % different) }, { client: 2 })
+  }
+  expect(cluster.violations).toHaveLength(count)
+})
+
+test.each([
+  [1, 1],
+  [40, 0],
+])('a follower that fetches %i partitions in turn has %i violations', (different, count) => {
+  const cluster = new ObservedCluster({ invariants: [nodesDoNotSpin], nodes: [1, 2] })
+  for (let sent = 0; sent <= 100; sent++) {
+    const topics = [{ topicId: ZERO_UUID, partitions: [{ partition: sent % different }] }]
+    cluster.request(1, apis.fetch, { topics }, { client: 2 })
+  }
   expect(cluster.violations).toHaveLength(count)
 })

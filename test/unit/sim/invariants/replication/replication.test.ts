@@ -209,7 +209,20 @@ function restartAfter(cluster: Replicas, ms: number, highWatermark: number): voi
   cluster.takeRole(1, 0, highWatermark)
 }
 
+/** A crash takes all records, and another one follows soon after the next append. */
+function loseAndAppend(cluster: Replicas): void {
+  restartAfter(cluster, 15_000, 1)
+  for (const endOffset of [0, 1]) {
+    cluster.restart(1)
+    cluster.trace(1, { type: 'LogLoaded', partition, startOffset: 0, endOffset, recovered: true, truncatedBytes: 0 })
+    cluster.takeRole(1, 0, 0)
+    const records = [{ timestamp: 5, key: null, value: null }]
+    cluster.appendBatch(1, partition, encodeBatch({ baseOffset: endOffset, leaderEpoch: 0, records }, crc32c))
+  }
+}
+
 describeCases(highWatermarksAreKept, create, [
+  ['new records do not inherit the high watermark of lost ones', loseAndAppend, null],
   ['an old high watermark survives a crash', (it) => restartAfter(it, 15_000, 1), null],
   ['an old high watermark is not lost', (it) => restartAfter(it, 15_000, 0), 'must have checkpointed 1'],
 ])
