@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
-import { registerBroker } from '../../../../src/broker/controller/brokers.ts'
+import { registerBroker, unregisterBroker } from '../../../../src/broker/controller/brokers.ts'
 import { Controller } from '../../../../src/broker/controller/controller.ts'
 import { heartbeat } from '../../../../src/broker/controller/heartbeats.ts'
 import { fenceBrokers, pursue, unfenceBroker } from '../../../../src/broker/controller/partitions/leaders.ts'
@@ -181,6 +181,20 @@ it('a broker that a delayed heartbeat unfences while it is allowed to stop is fe
   expect(controller.state.broker(2)?.fenced).toBe(false)
   await pass(10_000)
   expect(controller.state.broker(2)?.fenced).toBe(true)
+})
+
+it('a broker that is unregistered while its heartbeat waits for a commit is not told that it has caught up', async () => {
+  const { brokerEpoch } = controller.state.broker(2)!
+  const wants = { wantFence: false, wantShutDown: false, offlineLogDirs: [] }
+  const responses: boolean[] = []
+  controller.decide([{ type: 'RemoveTopicRecord', version: 0, topicId }], ignore)
+  heartbeat(controller, { brokerId: 2, brokerEpoch, currentMetadataOffset: 0, ...wants }, ({ isCaughtUp }) =>
+    responses.push(isCaughtUp),
+  )
+  unregisterBroker(controller, 2, ignore)
+  expect([responses, controller.state.broker(2)]).toEqual([[], undefined])
+  await pass(10)
+  expect(responses).toEqual([false])
 })
 
 it('an error that follows from a decision which is rolled back is not reported', () => {

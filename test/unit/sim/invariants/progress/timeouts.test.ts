@@ -54,7 +54,9 @@ test.each([
 ])('a node that forwards %i different requests in turn has %i violations', (different, count) => {
   const cluster = new ObservedCluster({ invariants: [nodesDoNotSpin], nodes: [1, 2] })
   for (let sent = 0; sent <= 100; sent++) {
-    cluster.request(1, apis.envelope, { requestData: Uint8Array.of(sent % different) }, { client: 2 })
+    // The header of an ApiVersions request of version 0, with a correlation id and no client id.
+    const requestData = Uint8Array.of(0, 18, 0, 0, 0, 0, 0, sent % different, 255, 255)
+    cluster.request(1, apis.envelope, { requestData }, { client: 2 })
   }
   expect(cluster.violations).toHaveLength(count)
 })
