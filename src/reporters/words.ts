@@ -68,6 +68,7 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   CoordinatorResigned: 'a coordinator resigned',
   CoordinatorWrote: 'a coordinator wrote records or waited for a commit',
   OffsetsExpired: 'committed offsets expired',
+  OffsetsVerified: 'the transaction of an offset commit was verified',
   MemberIdIssued: 'a member id was issued',
   MemberIdDropped: 'an unused member id was dropped',
   MemberJoined: 'a member joined a group',

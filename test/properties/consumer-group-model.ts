@@ -289,7 +289,7 @@ export class ConsumerGroupModel {
         processors.set(key, id)
         const problem = commitProblem(
           this.group,
-          { memberId: id, instanceId: null, generation: epoch, knowsEpochs: true },
+          { memberId: id, instanceId: null, generation: epoch, knowsEpochs: true, isTransactional: false },
           this.#rules,
         )
         if (problem === undefined && owners.get(key) !== id)

@@ -49,11 +49,19 @@ export class Coordinator<S extends Shard> {
 
   /** Returns the shard of an id, or NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS. */
   shardOf(id: string): S | ErrorCode {
+    return this.#shardIn(this.partitionOf(id))
+  }
+
+  /** Returns the shard of a partition, with the same errors. */
+  shardAt(index: number): S | ErrorCode {
+    return this.#shardIn(this.#options.partitions.get(this.#options.topic.name, index))
+  }
+
+  /** This broker's replica of the partition that stores an id, if it has one. */
+  partitionOf(id: string): Partition | undefined {
     const { image, partitions, topic } = this.#options
     const count = image.topic(topic.name)?.partitions.length
-    const partition = count === undefined ? undefined : partitions.get(topic.name, partitionOfId(id, count))
-    const term = partition === undefined ? undefined : this.#terms.get(partition)
-    return term === undefined ? errorCode.NOT_COORDINATOR : (term.refusal ?? term.shard)
+    return count === undefined ? undefined : partitions.get(topic.name, partitionOfId(id, count))
   }
 
   /** The shards that are ready for requests. */
@@ -70,6 +78,11 @@ export class Coordinator<S extends Shard> {
   stop(): void {
     this.#isStopped = true
     for (const partition of [...this.#terms.keys()]) this.#end(partition)
+  }
+
+  #shardIn(partition: Partition | undefined): S | ErrorCode {
+    const term = partition === undefined ? undefined : this.#terms.get(partition)
+    return term === undefined ? errorCode.NOT_COORDINATOR : (term.refusal ?? term.shard)
   }
 
   /** Handles a change of a partition: its leader, its high watermark, or whether this broker has a replica. */

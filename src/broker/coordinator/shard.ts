@@ -4,6 +4,8 @@
  */
 
 import type { ErrorCode } from '../../protocol/errors.ts'
+import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
+import type { VerificationGuard } from '../log/producers/verifications.ts'
 
 /** A record of the partition. Its bytes are borrowed, so a shard must copy what it keeps. */
 export interface LoggedRecord {
@@ -47,6 +49,14 @@ export interface NewRecord {
   readonly value: Uint8Array | null
 }
 
+/** The transaction that records belong to. */
+export interface WritingTransaction {
+  readonly producerId: number
+  readonly producerEpoch: number
+  /** The result of its verification, which the log requires for the first append of a transaction. */
+  readonly guard: VerificationGuard | undefined
+}
+
 /** Receives the outcome of a write or a wait. It is called once, and never synchronously. */
 export type Written = (error: ErrorCode) => void
 
@@ -68,8 +78,14 @@ export interface ShardLog {
    * - COORDINATOR_NOT_AVAILABLE if the commit timed out. The records are applied and may still be committed. Also if the
    *   topic requires more in-sync replicas than it has, in which case nothing was appended.
    * - NOT_COORDINATOR if the disk is full (nothing was appended), or leadership was lost (they may still be committed).
+   * - INVALID_PRODUCER_EPOCH or INVALID_TXN_STATE if the producer is fenced or its `transaction` has ended. Nothing was appended.
    */
-  write(records: Iterable<NewRecord>, done: Written): boolean
+  write(records: Iterable<NewRecord>, done: Written, transaction?: WritingTransaction): boolean
+  /**
+   * Appends a marker and ends its transaction in the shard. `done` is called as for `write`, or with INVALID_PRODUCER_EPOCH or
+   * TRANSACTION_COORDINATOR_FENCED if the marker is stale.
+   */
+  writeMarker(marker: TransactionMarker, done: Written): void
   /** Calls `done` when every applied record is committed. A response based on the state must wait, or a failover could undo it. */
   whenCommitted(done: Written): void
 }

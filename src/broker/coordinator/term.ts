@@ -13,13 +13,15 @@ import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
+import type { AppendResult } from '../log/log-appender.ts'
+import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
 import type { Observer } from '../observe/observer.ts'
 import { ACKS_ALL, type Partition } from '../replication/partition.ts'
 import { Fifo } from './fifo.ts'
 import type { InternalTopicKind } from './internal-topics.ts'
 import { replayLog } from './log-replay.ts'
 import type { CoordinatorRules } from './rules.ts'
-import type { NewRecord, Shard, ShardLog, Written } from './shard.ts'
+import type { NewRecord, Shard, ShardLog, WritingTransaction, Written } from './shard.ts'
 
 export interface TermOptions<S extends Shard> {
   readonly world: World
@@ -109,21 +111,12 @@ export class Term<S extends Shard> implements ShardLog {
     return this.#options.rules.isCommitted(endOffset, this.#partition.highWatermark)
   }
 
-  write(records: Iterable<NewRecord>, done: Written): boolean {
-    const { world, observer } = this.#options
-    const baseOffset = this.#appliedEnd
-    const refusal = this.refusal ?? this.#append(records)
-    if (observer.watching) {
-      const written = { baseOffset, endOffset: this.#appliedEnd, error: refusal ?? errorCode.NONE }
-      observer.tell({ type: 'CoordinatorWrote', partition: this.name, ...written })
-      if (!this.isCommitted(this.#appliedEnd) && baseOffset < this.#appliedEnd) {
-        observer.enter('coordinator-write-pending', { partition: this.name })
-      }
-    }
-    if (refusal === undefined) this.#wait(done)
-    else this.#later(() => done(refusal))
-    if (world.checksState) this.#check()
-    return refusal === undefined
+  write(records: Iterable<NewRecord>, done: Written, transaction?: WritingTransaction): boolean {
+    return this.#write(() => this.#append(records, transaction), done, transaction && 'records')
+  }
+
+  writeMarker(marker: TransactionMarker, done: Written): void {
+    this.#write(() => this.#appendMarker(marker), done, 'marker')
   }
 
   whenCommitted(done: Written): void {
@@ -177,8 +170,31 @@ export class Term<S extends Shard> implements ShardLog {
     this.shard.check()
   }
 
+  /** Runs `append` if the shard is ready, and calls `done` when its outcome is known. Returns whether it succeeded. */
+  #write(append: () => ErrorCode | undefined, done: Written, transactional: 'records' | 'marker' | undefined): boolean {
+    const { world, observer } = this.#options
+    const baseOffset = this.#appliedEnd
+    const refusal = this.refusal ?? append()
+    if (observer.watching) {
+      const written = { baseOffset, endOffset: this.#appliedEnd, error: refusal ?? errorCode.NONE }
+      observer.tell({
+        type: 'CoordinatorWrote',
+        partition: this.name,
+        ...written,
+        ...(transactional && { transactional }),
+      })
+      if (!this.isCommitted(this.#appliedEnd) && baseOffset < this.#appliedEnd) {
+        observer.enter('coordinator-write-pending', { partition: this.name })
+      }
+    }
+    if (refusal === undefined) this.#wait(done)
+    else this.#later(() => done(refusal))
+    if (world.checksState) this.#check()
+    return refusal === undefined
+  }
+
   /** Appends and applies the records. Returns an error if it appended nothing. */
-  #append(toWrite: Iterable<NewRecord>): ErrorCode | undefined {
+  #append(toWrite: Iterable<NewRecord>, transaction: WritingTransaction | undefined): ErrorCode | undefined {
     const records = collected(toWrite, this.batchBytesMax)
     if (records === undefined) return errorCode.UNKNOWN_SERVER_ERROR
     if (records.length === 0) return undefined
@@ -188,14 +204,28 @@ export class Term<S extends Shard> implements ShardLog {
     }
     const timestamp = world.clock.wallMs()
     const inputs = records.map(({ key, value }) => ({ timestamp, key, value }))
-    const batch = encodeBatch({ baseOffset: 0, records: inputs }, world.codecs.crc32c)
+    const { producerId = -1, producerEpoch = -1, guard } = transaction ?? {}
+    const isTransactional = transaction !== undefined
+    const batch = encodeBatch(
+      { baseOffset: 0, producerId, producerEpoch, isTransactional, records: inputs },
+      world.codecs.crc32c,
+    )
     if (batch.length > this.batchBytesMax) return errorCode.UNKNOWN_SERVER_ERROR
-    const appended = this.#partition.appendAsLeader(batch)
-    if (appended.kind !== 'appended') return errorCode.NOT_COORDINATOR
+    const appended = this.#partition.appendAsLeader(batch, guard)
+    if (appended.kind !== 'appended') return errorOf(appended)
     assert(appended.baseOffset >= this.#appliedEnd, 'records are appended after everything that is applied')
     for (const [index, { key, value }] of records.entries()) {
-      this.shard.apply({ offset: appended.baseOffset + index, timestampMs: timestamp, producerId: -1, key, value })
+      this.shard.apply({ offset: appended.baseOffset + index, timestampMs: timestamp, producerId, key, value })
     }
+    this.#appliedEnd = appended.endOffset
+    return undefined
+  }
+
+  #appendMarker(marker: TransactionMarker): ErrorCode | undefined {
+    const appended = this.#partition.appendMarker(marker)
+    if (appended.kind !== 'appended') return errorOf(appended)
+    assert(appended.baseOffset >= this.#appliedEnd, 'a marker is appended after everything that is applied')
+    this.shard.transactionEnded(marker.producerId, marker.isCommitted, appended.baseOffset)
     this.#appliedEnd = appended.endOffset
     return undefined
   }
@@ -232,6 +262,11 @@ export class Term<S extends Shard> implements ShardLog {
   #later(act: () => void): void {
     this.#options.world.clock.setTimer(0, act)
   }
+}
+
+/** The error for an append that the log refused, or that failed on the disk. */
+function errorOf(result: AppendResult): ErrorCode {
+  return result.kind === 'refused' ? errorCode[result.error] : errorCode.NOT_COORDINATOR
 }
 
 /** Returns undefined if the records exceed `bytesMax`, or if a value does not fit its field. */

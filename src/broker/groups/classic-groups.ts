@@ -158,7 +158,7 @@ export class ClassicGroups implements GroupKind {
   commitProblem(groupId: string, committer: Committer): ErrorCode | undefined {
     const served = this.#groups.get(groupId)
     assert(served !== undefined, 'a commit is validated only against an existing group')
-    const { error, effects } = admitCommit(served.group, { ...committer, isTransactional: false }, this.#around())
+    const { error, effects } = admitCommit(served.group, committer, this.#around())
     this.#perform(groupId, effects)
     return error === errorCode.NONE ? undefined : error
   }

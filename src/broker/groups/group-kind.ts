@@ -7,7 +7,7 @@ import type { ErrorCode } from '../../protocol/errors.ts'
 import type { GroupRecordInput } from '../../protocol/group-records/table.ts'
 import type { GroupType } from '../observe/group-events.ts'
 
-/** The sender of an OffsetCommit. A client outside the group sends generation −1 and no member id. */
+/** The sender of an OffsetCommit or TxnOffsetCommit. A client outside the group sends generation −1 and no member id. */
 export interface Committer {
   readonly memberId: string
   readonly instanceId: string | null
@@ -15,6 +15,7 @@ export interface Committer {
   readonly generation: number
   /** Whether the request version supports the consumer protocol. */
   readonly knowsEpochs: boolean
+  readonly isTransactional: boolean
 }
 
 /** A group as ListGroups shows it. */
@@ -35,7 +36,7 @@ export interface GroupKind {
   summaryOf(groupId: string): GroupSummary
   /** The records that delete the group, except for its offsets. Returns undefined if it has members. */
   tombstonesOf(groupId: string): readonly GroupRecordInput[] | undefined
-  /** The error for a commit to the group, if any. In a classic group, an accepted commit also counts as a heartbeat. */
+  /** The error for a commit to the group, if any. In a classic group, an accepted OffsetCommit also counts as a heartbeat. */
   commitProblem(groupId: string, committer: Committer): ErrorCode | undefined
   /** The error for deleting offsets of the group, if any. */
   deletionProblem(groupId: string): ErrorCode | undefined

@@ -40,6 +40,7 @@ export class GroupShard implements Shard {
   readonly classic: ClassicGroups
   readonly consumers: ConsumerGroups
   readonly upkeep: OffsetUpkeep
+  readonly #rules: OffsetsRules
   readonly #simple: SimpleGroups
   /** A group belongs to the first kind that has it. */
   readonly #kinds: readonly GroupKind[]
@@ -48,6 +49,7 @@ export class GroupShard implements Shard {
 
   constructor(options: GroupShardOptions, log: ShardLog) {
     this.log = log
+    this.#rules = options.rules
     this.offsets = new CommittedOffsets(options.rules)
     this.replicatedOffsets = new ReplicatedOffsets(
       this.offsets,
@@ -80,16 +82,21 @@ export class GroupShard implements Shard {
     if (isConsumerGroupRecord(record)) return this.#applyToConsumers(record)
     const { offset: recordOffset, producerId } = logged
     const value = record.value === null ? undefined : offsetFrom(record.value, recordOffset)
-    if (this.#isLoaded) this.replicatedOffsets.appended({ key: record.key, value, recordOffset })
-    else this.replicatedOffsets.loaded(recordOffset)
+    const isPending = producerId >= 0 && value !== undefined
+    if (!this.#isLoaded) this.replicatedOffsets.loaded(recordOffset)
+    else if (!isPending) this.replicatedOffsets.appended({ key: record.key, value, recordOffset })
     if (value === undefined) return this.offsets.delete(record.key)
     this.#simple.add(record.key.group)
     this.offsets.set(record.key, value, producerId)
   }
 
   transactionEnded(producerId: number, isCommitted: boolean, markerOffset: number): void {
-    this.replicatedOffsets.loaded(markerOffset)
-    this.offsets.transactionEnded(producerId, isCommitted)
+    if (!this.#isLoaded) this.replicatedOffsets.loaded(markerOffset)
+    for (const [key, value] of this.#rules.takesEffect(isCommitted) ? this.offsets.takingEffect(producerId) : []) {
+      if (this.#isLoaded) this.replicatedOffsets.appended({ key, value, recordOffset: markerOffset })
+      this.offsets.set(key, value, -1)
+    }
+    this.offsets.endTransaction(producerId)
   }
 
   started(): void {
@@ -127,6 +134,7 @@ export class GroupShard implements Shard {
 
   /** The error for a commit, if any. It is GROUP_ID_NOT_FOUND if a member commits for a group that does not exist. */
   commitProblem(group: string, committer: Committer): ErrorCode | undefined {
+    if (committer.isTransactional && !this.#rules.fencesTransactionsByGeneration) return undefined
     if (this.has(group)) return this.kindOf(group).commitProblem(group, committer)
     if (committer.generation >= 0) return errorCode.GROUP_ID_NOT_FOUND
     this.#simple.add(group)

@@ -7,9 +7,11 @@ import { Coordinator } from '../coordinator/coordinator.ts'
 import { InternalTopic } from '../coordinator/internal-topic.ts'
 import { internalTopics } from '../coordinator/internal-topics.ts'
 import type { CoordinatorRules } from '../coordinator/rules.ts'
+import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { AskController } from '../replication/ask-controller.ts'
+import type { Partition } from '../replication/partition.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import { ClassicGroups } from './classic-groups.ts'
 import { ConsumerGroups } from './consumer-groups.ts'
@@ -75,6 +77,24 @@ export class Groups {
   /** Returns the shard of a group, or NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS. */
   shardOf(group: string): GroupShard | ErrorCode {
     return this.#coordinator.shardOf(group)
+  }
+
+  /** This broker's replica of the partition that stores the group, if it has one. */
+  partitionOf(group: string): Partition | undefined {
+    return this.#coordinator.partitionOf(group)
+  }
+
+  /**
+   * Ends a transaction in a partition of `__consumer_offsets`, and calls `done` when the marker is committed. The errors are
+   * those of WriteTxnMarkers: after NOT_LEADER_OR_FOLLOWER, the transaction coordinator looks up the leader and retries.
+   */
+  writeMarker(partitionIndex: number, marker: TransactionMarker, done: (error: ErrorCode) => void): void {
+    const shard = this.#coordinator.shardAt(partitionIndex)
+    if (typeof shard === 'number') return done(errorCode.NOT_LEADER_OR_FOLLOWER)
+    shard.log.writeMarker(marker, (error) => {
+      const isUnavailable = error === errorCode.NOT_COORDINATOR || error === errorCode.COORDINATOR_NOT_AVAILABLE
+      done(isUnavailable ? errorCode.NOT_LEADER_OR_FOLLOWER : error)
+    })
   }
 
   /** Returns all shards, or COORDINATOR_LOAD_IN_PROGRESS if one is still loading. */

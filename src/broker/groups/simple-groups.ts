@@ -33,7 +33,7 @@ export class SimpleGroups implements GroupKind {
   }
 
   check(): void {
-    for (const [{ group }] of this.#offsets.entries()) assert(this.#ids.has(group), 'a group with offsets exists')
+    for (const { group } of this.#offsets.keys()) assert(this.#ids.has(group), 'a group with offsets exists')
   }
 
   has(groupId: string): boolean {

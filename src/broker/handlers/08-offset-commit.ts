@@ -33,7 +33,13 @@ export const handleOffsetCommit = handler(apis.offsetCommit, (services, { apiVer
   if (commit.isEmpty) return respond(errorCode.NONE)
   const shard = groups.shardOf(groupId)
   if (typeof shard === 'number') return respond(shard)
-  const committer = { memberId, instanceId: groupInstanceId, generation, knowsEpochs: apiVersion >= EPOCHS_SINCE }
+  const committer = {
+    memberId,
+    instanceId: groupInstanceId,
+    generation,
+    knowsEpochs: apiVersion >= EPOCHS_SINCE,
+    isTransactional: false,
+  }
   const problem = shard.commitProblem(groupId, committer)
   if (problem !== undefined) return respond(asKnown(problem, apiVersion))
   const committedMs = world.clock.wallMs()

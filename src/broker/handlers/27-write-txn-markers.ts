@@ -11,7 +11,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { WriteTxnMarkersRequest } from '../../protocol/messages/27-write-txn-markers.ts'
-import { TRANSACTIONS_TOPIC } from '../coordinator/internal-topics.ts'
+import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../coordinator/internal-topics.ts'
 import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
 import { type Appended, ProduceOperation } from '../produce/produce-operation.ts'
 import { ACKS_ALL } from '../replication/partition.ts'
@@ -30,7 +30,7 @@ interface Write {
 }
 
 export const handleWriteTxnMarkers = handler(apis.writeTxnMarkers, (services, context, request, answer) => {
-  const { partitions } = services
+  const { partitions, groups } = services
   const writes = writesOf(request)
   // The replication of all data partitions counts as one.
   let pending = 1
@@ -41,7 +41,13 @@ export const handleWriteTxnMarkers = handler(apis.writeTxnMarkers, (services, co
   for (const write of writes) {
     const problem = writeProblem(services, write)
     if (problem !== undefined) write.outcome = { errorCode: problem }
-    else {
+    else if (write.topic === OFFSETS_TOPIC) {
+      pending++
+      groups.writeMarker(write.index, write.marker, (error) => {
+        write.outcome = { errorCode: error }
+        completeOne()
+      })
+    } else {
       const outcome = append(services, write)
       write.outcome = outcome
       if ('partition' in outcome) appended.push(outcome)

@@ -29,6 +29,7 @@ import { handleAddPartitionsToTxn } from './24-add-partitions-to-txn.ts'
 import { handleAddOffsetsToTxn } from './25-add-offsets-to-txn.ts'
 import { handleEndTxn } from './26-end-txn.ts'
 import { handleWriteTxnMarkers } from './27-write-txn-markers.ts'
+import { handleTxnOffsetCommit } from './28-txn-offset-commit.ts'
 import { aclHandlers } from './29-acls.ts'
 import { handleDescribeConfigs } from './32-describe-configs.ts'
 import { handleAlterConfigs } from './33-alter-configs.ts'
@@ -92,6 +93,7 @@ const brokerHandlers: HandlerTable = tableOf([
   handleMetadata,
   handleOffsetCommit,
   handleOffsetFetch,
+  handleTxnOffsetCommit,
   handleFindCoordinator,
   handleJoinGroup,
   handleHeartbeat,

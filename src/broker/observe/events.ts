@@ -5,12 +5,13 @@
 
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { Part } from '../../protocol/writer.ts'
-import type { CoordinatorEvent, GroupEvent } from './group-events.ts'
+import type { CoordinatorEvent, GroupEvent, OffsetsVerified } from './group-events.ts'
 import type { StateName, StateSubject } from './states.ts'
 
 export type BrokerEvent =
   | CoordinatorEvent
   | GroupEvent
+  | OffsetsVerified
   | { readonly type: 'BrokerStarting'; readonly clean: boolean }
   | { readonly type: 'BrokerReady'; readonly partitions: number }
   | { readonly type: 'BrokerStopping' }

@@ -19,10 +19,23 @@ export type CoordinatorEvent = { readonly partition: string } & (
       readonly baseOffset: number
       readonly endOffset: number
       readonly error: ErrorCode
+      /** Set if the write belongs to a transaction. */
+      readonly transactional?: 'records' | 'marker'
     }
   /** The retention check, or the deletion of a topic, deletes this number of committed offsets. */
   | { readonly type: 'OffsetsExpired'; readonly offsets: number }
 )
+
+/**
+ * The broker knows whether the producer of a TxnOffsetCommit may write to the partition of the group, and continues with the
+ * request. `request` is its body, as in `RequestStarted`.
+ */
+export interface OffsetsVerified {
+  readonly type: 'OffsetsVerified'
+  readonly group: string
+  readonly error: ErrorCode
+  readonly request: unknown
+}
 
 export type GroupEvent = GroupChange & { readonly group: string }
 

@@ -78,6 +78,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   CoordinatorResigned: true,
   CoordinatorWrote: true,
   OffsetsExpired: true,
+  OffsetsVerified: true,
   MemberIdIssued: true,
   MemberIdDropped: true,
   MemberJoined: true,

@@ -15,6 +15,7 @@ import type {
 } from '../../protocol/messages/68-consumer-group-heartbeat.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { SeenResponse } from '../facts/wire-tap.ts'
+import type { RequestOf, ResponseOf } from '../model/groups/call.ts'
 
 /** Returns no clause for other APIs, or for a heartbeat that changes nothing. */
 export function groupWords({ request, body }: SeenResponse, topicNames: ReadonlyMap<Uuid, string>): readonly string[] {
@@ -40,6 +41,8 @@ export function groupWords({ request, body }: SeenResponse, topicNames: Readonly
       return [`you have left ${(request.body as LeaveGroupRequest).groupId}`]
     case apis.offsetCommit:
       return committed(request.body as OffsetCommitRequest, body as OffsetCommitResponse)
+    case apis.txnOffsetCommit:
+      return addedToTransaction(request.body as RequestOf<'TxnOffsetCommit'>, body as ResponseOf<'TxnOffsetCommit'>)
     case apis.offsetFetch:
       return positions(body as OffsetFetchResponse)
     default:
@@ -87,6 +90,23 @@ function committed(request: OffsetCommitRequest, { topics }: OffsetCommitRespons
       const code = topics[topic]?.partitions[partition]?.errorCode ?? errorCode.NONE
       const what = `offset ${committedOffset} of ${name}-${partitionIndex} for ${groupId}, generation ${generation}`
       return code === errorCode.NONE ? `committed ${what}` : `the commit of ${what} failed with ${errorName(code)}`
+    }),
+  )
+}
+
+function addedToTransaction(
+  request: RequestOf<'TxnOffsetCommit'>,
+  { topics }: ResponseOf<'TxnOffsetCommit'>,
+): readonly string[] {
+  const { groupId, generationId, transactionalId } = request
+  return request.topics.flatMap(({ name, partitions }, topic) =>
+    partitions.map(({ partitionIndex, committedOffset }, partition) => {
+      const code = topics[topic]?.partitions[partition]?.errorCode ?? errorCode.NONE
+      const what = `offset ${committedOffset} of ${name}-${partitionIndex} for ${groupId}, generation ${generationId}`
+      const where = `to the transaction of ${transactionalId}`
+      return code === errorCode.NONE
+        ? `added ${what}, ${where}`
+        : `adding ${what}, ${where} failed with ${errorName(code)}`
     }),
   )
 }

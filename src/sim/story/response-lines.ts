@@ -62,7 +62,8 @@ export const responseLines: Narration = {
     if (group === undefined) return undefined
     const clauses = groupWords({ request, body }, topicNames)
     if (request.api === apis.offsetFetch) return clauses.map((what) => ({ what, group }))
-    if (request.api !== apis.offsetCommit) return clauses.map((what) => ({ what, kind: 'decision', group }))
+    if (request.api !== apis.offsetCommit && request.api !== apis.txnOffsetCommit)
+      return clauses.map((what) => ({ what, kind: 'decision', group }))
     return clauses.map((what) => ({ what: memberId ? `${what}, as member ${memberId}` : what, group }))
   },
 }

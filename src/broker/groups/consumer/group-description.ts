@@ -16,11 +16,13 @@ export function stateOf({ members, epoch, targetEpoch }: ConsumerGroup): string 
 
 /**
  * The error for an offset commit, if any. A client outside the group sends a negative generation, and may commit only
- * if the group is empty.
+ * if the group is empty, or in a transaction: TxnOffsetCommit has no member id before version 3.
  */
 export function commitProblem(group: ConsumerGroup, committer: Committer, rules: GroupRules): ErrorCode | undefined {
   const { memberId, generation } = committer
   if (generation < 0 && group.members.size === 0) return undefined
+  if (committer.isTransactional && generation === -1 && memberId === '' && committer.instanceId === null)
+    return undefined
   const member = group.members.get(memberId)
   if (member?.classic === null && !committer.knowsEpochs) return errorCode.UNSUPPORTED_VERSION
   return epochProblem(member, generation, rules)

@@ -12,18 +12,11 @@ import type { LoggedOffset, OffsetKey } from './offset-records.ts'
 import { OffsetTable } from './offset-table.ts'
 import type { OffsetsRules } from './rules.ts'
 
-/** The offsets of an open transaction. */
-interface Pending {
-  readonly offsets: OffsetTable
-  /** The groups that it has committed for, even if those offsets were deleted since. */
-  readonly groups: Set<string>
-}
-
 export class CommittedOffsets {
   readonly #rules: OffsetsRules
   readonly #committed = new OffsetTable()
-  /** By producer id. */
-  readonly #pending = new Map<number, Pending>()
+  /** The offsets of open transactions, by producer id. */
+  readonly #pending = new Map<number, OffsetTable>()
   /** Producers whose open transactions have offsets, by group. */
   readonly #producers = new Map<string, Set<number>>()
 
@@ -38,7 +31,7 @@ export class CommittedOffsets {
     return this.#newestRecord
   }
 
-  /** The offset of a partition, ignoring open transactions. So do `keysOf` and `entries`. */
+  /** The offset of a partition, ignoring open transactions. So does `keysOf`. */
   get(key: OffsetKey): LoggedOffset | undefined {
     return this.#committed.get(key)
   }
@@ -47,8 +40,17 @@ export class CommittedOffsets {
     return this.#committed.keysOf(group)
   }
 
-  entries(): Iterable<[OffsetKey, LoggedOffset]> {
-    return this.#committed.entries()
+  /** Every key that has an offset, committed or pending. Offsets may change during the iteration, and a key may recur. */
+  *keys(): Generator<OffsetKey, void> {
+    for (const [key] of this.#committed.entries()) yield key
+    for (const pending of this.#pending.values()) {
+      for (const [key] of pending.entries()) if (this.#committed.get(key) === undefined) yield key
+    }
+  }
+
+  /** The offsets that a tombstone for the key would delete: the committed one and those of open transactions. */
+  allOf(key: OffsetKey): readonly LoggedOffset[] {
+    return this.#tablesOf(key.group).flatMap((table) => table.get(key) ?? [])
   }
 
   /** Whether the group has offsets, including pending ones. */
@@ -64,29 +66,27 @@ export class CommittedOffsets {
   /** Whether an open transaction has an offset for the partition. */
   isPending(key: OffsetKey): boolean {
     for (const producer of this.#producers.get(key.group) ?? []) {
-      if (this.#pending.get(producer)?.offsets.get(key) !== undefined) return true
+      if (this.#pending.get(producer)!.get(key) !== undefined) return true
     }
     return false
   }
 
   /** The keys of all offsets of a group, including pending ones, each once. */
   allKeysOf(group: string): readonly OffsetKey[] {
-    const producers = [...(this.#producers.get(group) ?? [])]
     const keys = new Map<string, OffsetKey>()
-    for (const table of [this.#committed, ...producers.map((id) => this.#pending.get(id)!.offsets)]) {
+    for (const table of this.#tablesOf(group)) {
       for (const key of table.keysOf(group)) keys.set(`${key.partition} ${key.topic}`, key)
     }
     return [...keys.values()]
   }
 
-  /** Applies an offset record. `producerId` is −1 outside a transaction. */
+  /** Stores an offset. It is pending unless `producerId` is −1. */
   set(key: OffsetKey, offset: LoggedOffset, producerId: number): void {
-    this.#newestRecord = offset.recordOffset
+    this.#newestRecord = Math.max(this.#newestRecord, offset.recordOffset)
     if (producerId < 0) return this.#committed.set(key, offset)
-    const pending = this.#pending.get(producerId) ?? { offsets: new OffsetTable(), groups: new Set() }
+    const pending = this.#pending.get(producerId) ?? new OffsetTable()
     this.#pending.set(producerId, pending)
-    pending.offsets.set(key, offset)
-    pending.groups.add(key.group)
+    pending.set(key, offset)
     const producers = this.#producers.get(key.group) ?? new Set()
     this.#producers.set(key.group, producers.add(producerId))
   }
@@ -94,7 +94,25 @@ export class CommittedOffsets {
   /** Applies a tombstone, which also deletes pending offsets. */
   delete(key: OffsetKey): void {
     this.#committed.delete(key)
-    for (const producer of this.#producers.get(key.group) ?? []) this.#pending.get(producer)?.offsets.delete(key)
+    for (const producerId of this.#producers.get(key.group) ?? []) {
+      const pending = this.#pending.get(producerId)!
+      pending.delete(key)
+      if (!pending.has(key.group)) this.#unlist(key.group, producerId)
+    }
+  }
+
+  /** The offsets that take effect if the producer's transaction commits: those that no later record has replaced. */
+  *takingEffect(producerId: number): Generator<[OffsetKey, LoggedOffset], void> {
+    for (const [key, offset] of this.#pending.get(producerId)?.entries() ?? []) {
+      const before = this.#committed.get(key)
+      if (before === undefined || this.#rules.isLater(offset.recordOffset, before.recordOffset)) yield [key, offset]
+    }
+  }
+
+  /** Removes the pending offsets of a transaction, without applying them. */
+  endTransaction(producerId: number): void {
+    for (const [{ group }] of this.#pending.get(producerId)?.entries() ?? []) this.#unlist(group, producerId)
+    this.#pending.delete(producerId)
   }
 
   check(): void {
@@ -103,26 +121,24 @@ export class CommittedOffsets {
     }
     for (const [group, producers] of this.#producers) {
       assert(producers.size > 0, 'a group without open transactions is not listed')
-      for (const id of producers)
-        assert(this.#pending.get(id)?.groups.has(group) === true, 'a listed transaction is open')
+      for (const id of producers) assert(this.#pending.get(id)?.has(group) === true, 'a listed transaction has offsets')
+    }
+    for (const [id, pending] of this.#pending) {
+      for (const [{ group }] of pending.entries()) {
+        assert(this.#producers.get(group)?.has(id) === true, 'a transaction with offsets is listed')
+      }
     }
   }
 
-  transactionEnded(producerId: number, isCommitted: boolean): void {
-    const pending = this.#pending.get(producerId)
-    if (pending === undefined) return
-    this.#pending.delete(producerId)
-    for (const group of pending.groups) {
-      const producers = this.#producers.get(group)
-      producers?.delete(producerId)
-      if (producers?.size === 0) this.#producers.delete(group)
-    }
-    if (!isCommitted) return
-    for (const [key, offset] of pending.offsets.entries()) {
-      const before = this.#committed.get(key)
-      if (before === undefined || this.#rules.isLater(offset.recordOffset, before.recordOffset)) {
-        this.#committed.set(key, offset)
-      }
-    }
+  #tablesOf(group: string): readonly OffsetTable[] {
+    const producers = this.#producers.get(group)
+    if (producers === undefined) return [this.#committed]
+    return [this.#committed, ...[...producers].map((id) => this.#pending.get(id)!)]
+  }
+
+  #unlist(group: string, producerId: number): void {
+    const producers = this.#producers.get(group)
+    producers?.delete(producerId)
+    if (producers?.size === 0) this.#producers.delete(group)
   }
 }

@@ -2,6 +2,8 @@
  * Deletes offsets that are no longer needed. Offsets of a deleted topic go at once. Every `offsets.retention.check.interval.ms`,
  * offsets that were unused for `offsets.retention.minutes` expire, and groups without members and offsets are deleted.
  *
+ * An offset does not expire while an open transaction has one for its partition.
+ *
  * The work is done in slices of bounded cost. If a tombstone cannot be written, the next check tries again.
  * Source: Kafka's `GroupCoordinatorShard.cleanupGroupMetadata`, KIP-211.
  */
@@ -126,12 +128,17 @@ export class OffsetUpkeep {
     return id === undefined || isOfEarlierTopic(offset, id)
   }
 
-  /** A tombstone is written in the slice that checked its offset, so it cannot delete a later commit. */
+  /**
+   * A tombstone is written in the slice that checked its key, so it cannot delete a later commit. It also deletes the pending
+   * offsets of its key, so none of them may be needed: they can belong to a newer topic with the same name.
+   */
   *#deleteOffsets(isUnneeded: IsUnneeded): Generator<void, void> {
+    const { offsets } = this.#options
     const unneeded: OffsetKey[] = []
     let checked = 0
-    for (const [key, offset] of this.#options.offsets.entries()) {
-      if (isUnneeded(key, offset)) unneeded.push(key)
+    for (const key of offsets.keys()) {
+      const all = offsets.allOf(key)
+      if (all.length > 0 && all.every((offset) => isUnneeded(key, offset))) unneeded.push(key)
       if (++checked + unneeded.length * OFFSET_DELETION_COST < this.#sliceCost) continue
       this.#writeTombstones(unneeded.splice(0))
       checked = 0

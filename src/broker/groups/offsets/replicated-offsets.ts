@@ -14,6 +14,7 @@ import { OffsetTable } from './offset-table.ts'
 
 interface Change {
   readonly key: OffsetKey
+  /** The record that makes the change take effect. For an offset of a transaction, it is the commit marker. */
   readonly recordOffset: number
   /** Undefined for a tombstone. */
   readonly value: LoggedOffset | undefined
@@ -32,6 +33,8 @@ export class ReplicatedOffsets {
   #earlier = new OffsetTable<Earlier>()
   /** Changes below this offset are not tracked. */
   #trackedFrom = 0
+  /** The offset after the record of the last tracked change. */
+  #trackedEnd = 0
 
   /** Beyond `changesMax` unreplicated changes, readers wait until the followers have caught up. */
   constructor(latest: CommittedOffsets, log: Pick<ShardLog, 'isCommitted'>, changesMax: number) {
@@ -71,8 +74,9 @@ export class ReplicatedOffsets {
     if (this.#changes.size === this.#changesMax) {
       this.#changes = new Fifo()
       this.#earlier = new OffsetTable()
-      this.#trackedFrom = change.recordOffset
+      this.#trackedFrom = this.#trackedEnd
     }
+    this.#trackedEnd = change.recordOffset + 1
     const { key } = change
     const earlier = this.#earlier.get(key) ?? { value: this.#latest.get(key), unreplicatedChanges: 0 }
     if (earlier.unreplicatedChanges++ === 0) this.#earlier.set(key, earlier)

@@ -11,9 +11,18 @@ export interface OffsetsRules {
    * decides, not the order in which they became final. KAFKA-5247.
    */
   isLater(recordOffset: number, than: number): boolean
+  /**
+   * Whether a transactional commit is checked against the member and generation that it names. Otherwise a producer
+   * whose consumer has lost its partitions could commit results that the new owner produces too. KIP-447.
+   */
+  readonly fencesTransactionsByGeneration: boolean
+  /** Whether the offsets of a transaction take effect at its marker. Those of an aborted one must not. KIP-98. */
+  takesEffect(isCommitted: boolean): boolean
 }
 
 export const offsetsRules: OffsetsRules = {
   isUnstable: (isPending) => isPending,
   isLater: (recordOffset, than) => recordOffset > than,
+  fencesTransactionsByGeneration: true,
+  takesEffect: (isCommitted) => isCommitted,
 }

@@ -2,6 +2,7 @@
  * A request about one group, from when a broker starts it until it responds. A request about several groups is several calls.
  *
  * A broker handles these requests one at a time, so the model knows the state in which each one is handled, and what its response must be.
+ * A TxnOffsetCommit becomes a call when its transaction has been verified.
  */
 
 import { type Api, apis } from '../../../protocol/apis.ts'
@@ -18,6 +19,7 @@ const groupApis = {
   LeaveGroup: apis.leaveGroup,
   ConsumerGroupHeartbeat: apis.consumerGroupHeartbeat,
   OffsetCommit: apis.offsetCommit,
+  TxnOffsetCommit: apis.txnOffsetCommit,
   OffsetFetch: apis.offsetFetch,
   OffsetDelete: apis.offsetDelete,
   DeleteGroups: apis.deleteGroups,
@@ -88,6 +90,12 @@ interface CallState {
   deletes?: readonly { readonly topic: string; readonly partition: number }[]
 }
 
+export type CommitApi = 'OffsetCommit' | 'TxnOffsetCommit'
+
+export function isCommit<One extends Call>(call: One): call is Extract<One, { readonly api: CommitApi }> {
+  return call.api === 'OffsetCommit' || call.api === 'TxnOffsetCommit'
+}
+
 export function groupIdsOf(request: GroupRequest): readonly string[] {
   switch (request.api) {
     case 'OffsetFetch':
@@ -126,6 +134,7 @@ export function groupErrorOf(call: Omit<AnsweredCall, 'error'>): number {
     errorCode.NONE
   switch (answered.api) {
     case 'OffsetCommit':
+    case 'TxnOffsetCommit':
       return ofPartitions(answered.response.topics)
     case 'OffsetFetch':
       if (answered.version === 1) return ofPartitions(answered.response.topics)
@@ -138,6 +147,15 @@ export function groupErrorOf(call: Omit<AnsweredCall, 'error'>): number {
     default:
       return answered.response.errorCode
   }
+}
+
+/** Whether a log returns this error because of the state of a producer. The invariants of transactions check those decisions. */
+export function isProducerError(error: ErrorCode): boolean {
+  return (
+    error === errorCode.INVALID_PRODUCER_EPOCH ||
+    error === errorCode.INVALID_TXN_STATE ||
+    error === errorCode.TRANSACTION_COORDINATOR_FENCED
+  )
 }
 
 /** The errors of all conditions that hold. */

@@ -5,7 +5,7 @@
 
 import type { TracedRequest } from '../../../broker/observe/events.ts'
 import type { GroupEvent } from '../../../broker/observe/group-events.ts'
-import { errorCode } from '../../../protocol/errors.ts'
+import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import { decodeResponse } from '../../../protocol/headers.ts'
 import type { Batch } from '../../facts/batch.ts'
 import type { AtNode } from '../../facts/facts.ts'
@@ -21,6 +21,7 @@ import {
   groupApisByKey,
   groupErrorOf,
   groupIdsOf,
+  isProducerError,
   type ResponseOf,
 } from './call.ts'
 import { type Catalog, Catalogs, topicNamed } from './catalog.ts'
@@ -28,9 +29,10 @@ import { applyChange, endReplacement } from './classic/changes.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
 import { applyRejoinDecision, deferralOf } from './consumer-requests.ts'
 import { decide, reachesGroup, validationErrors } from './requests.ts'
-import { OFFSETS_TOPIC, recordsByGroup, withMarker, withRecord } from './stored-group.ts'
+import { isOffsetsPartition, OFFSETS_TOPIC, recordsByGroup, withRecord } from './stored-group.ts'
 import { type GroupState, Term } from './term.ts'
-import { applyLoad, applyRecords, applyWrite } from './writes.ts'
+import { errorForProducer } from './transactional-commits.ts'
+import { applyLoad, applyMarker, applyRecords, applyWrite } from './writes.ts'
 
 interface Pending {
   readonly request: GroupRequest
@@ -90,15 +92,17 @@ export class Coordinators {
       ProcessEnded: end,
       BrokerStarting: end,
       CoordinatorLoading: ({ node, partition }) => {
+        if (!isOffsetsPartition(partition)) return
         const replica = this.#model.node(node).replicas.get(partition)!
         this.#at(node).terms.set(partition, new Term(this.#model, this.catalogs, replica))
       },
-      CoordinatorLoaded: (fact) => this.#load(this.#termOf(fact)),
-      CoordinatorLoadFailed: (fact) => Object.assign(this.#termOf(fact), { state: 'failed' }),
+      CoordinatorLoaded: (fact) => this.#inTerm(fact, (term) => this.#load(term)),
+      CoordinatorLoadFailed: (fact) => this.#inTerm(fact, (term) => Object.assign(term, { state: 'failed' })),
       CoordinatorResigned: (fact) => {
-        this.#termOf(fact).state = 'over'
+        this.#inTerm(fact, (term) => Object.assign(term, { state: 'over' }))
         this.#at(fact.node).terms.delete(fact.partition)
       },
+      OffsetsVerified: (fact) => this.#resume(fact),
       CoordinatorWrote: (fact) => this.#write(fact),
       RequestStarted: (fact) => this.#start(fact),
       RequestAnswered: (fact) => this.#answer(fact),
@@ -129,10 +133,7 @@ export class Coordinators {
       for (const [id, records] of recordsByGroup(batch)) {
         applyRecords(term.group(id), records, records.reduce(withRecord, term.group(id).stored), endOffset)
       }
-      for (const group of batch.header.isControl ? term.groups.values() : []) {
-        if (!group.stored.producers?.includes(batch.header.producerId)) continue
-        applyRecords(group, [], withMarker(group.stored, batch), endOffset)
-      }
+      if (batch.header.isControl) applyMarker(term, batch)
     }
     for (const group of term.groups.values()) {
       applyLoad(term, group)
@@ -140,13 +141,13 @@ export class Coordinators {
     }
   }
 
-  #write({ node, partition, baseOffset, endOffset, error }: FactOf<'CoordinatorWrote'>): void {
+  #write({ node, partition, baseOffset, endOffset, error, transactional }: FactOf<'CoordinatorWrote'>): void {
     const { terms, current } = this.#at(node)
     const term = terms.get(partition)
     if (term?.state !== 'serving') return
-    const calls = current.filter((call) => call.term === term)
+    const calls = transactional === 'marker' ? [] : current.filter((call) => call.term === term)
     for (const call of calls) this.#noteWrite(term, call, error, endOffset)
-    if (error !== errorCode.NONE) term.failedUs = term.nowUs
+    if (error !== errorCode.NONE && !isProducerError(error)) term.failedUs = term.nowUs
     term.hasRefusedBatch ||= error === errorCode.UNKNOWN_SERVER_ERROR
     if (endOffset > baseOffset) this.#applyBatch(term, term.replica.batches.at(-1)!, calls)
     term.appliedEnd = endOffset
@@ -170,6 +171,7 @@ export class Coordinators {
 
   #applyBatch(term: Term, batch: Batch, calls: readonly Call[]): void {
     const endOffset = batch.header.lastOffset + 1
+    if (batch.header.isControl) applyMarker(term, batch)
     for (const [id, records] of recordsByGroup(batch)) {
       const group = term.group(id)
       const call = calls.find(({ groupId }) => groupId === id)
@@ -205,13 +207,33 @@ export class Coordinators {
     broker.current = []
     if (name === undefined || traced === undefined) return
     const request = { api: name, clientId: clientId ?? '', version: traced.version, body: traced.body } as GroupRequest
+    if (name === 'TxnOffsetCommit') return void broker.pending.set(traced, { request, calls: [] })
     const ids = [...new Set(groupIdsOf(request))]
     const served = ids.filter((id) => this.#termFor(node, id)?.state !== 'damaged')
-    broker.current = served.map((id) => this.#decide(node, request, id, ids.length === 1))
+    broker.current = served.map((id) => this.#decide(node, request, id, { isAlone: ids.length === 1 }))
     broker.pending.set(traced, { request, calls: broker.current })
   }
 
-  #decide(nodeId: number, request: GroupRequest, groupId: string, isAlone: boolean): Call {
+  /** Decides a TxnOffsetCommit, whose verification has ended. */
+  #resume({ node, group, error, request: body }: FactOf<'OffsetsVerified'>): void {
+    const broker = this.#at(node)
+    const [traced, pending] = [...broker.pending].find(([started]) => started.body === body) ?? []
+    broker.current = []
+    if (pending === undefined || this.#termFor(node, group)?.state === 'damaged') return
+    const { request } = pending
+    const call = this.#decide(node, request, group, { isAlone: true, refusal: error })
+    call.errors = call.errors.map((one) => errorForProducer(one, request.version))
+    broker.current = [call]
+    broker.pending.set(traced!, { request, calls: broker.current })
+  }
+
+  /** `refusal` is an error that the request has met before it reaches its group. */
+  #decide(
+    nodeId: number,
+    request: GroupRequest,
+    groupId: string,
+    { isAlone, refusal = errorCode.NONE }: { readonly isAlone: boolean; readonly refusal?: ErrorCode },
+  ): Call {
     const node = this.#model.node(nodeId)
     const found = this.#termFor(nodeId, groupId)
     const term = found?.state === 'serving' && found.replica.role === 'leader' ? found : undefined
@@ -229,7 +251,8 @@ export class Coordinators {
     call.errors = validationErrors(node, assignors, call)
     if (term !== undefined) this.#unsettled.set(group!, term)
     if (call.errors.length > 0 || !reachesGroup(call)) return call
-    if (term !== undefined) decide(term, group!, call)
+    if (refusal !== errorCode.NONE) fail(call, refusal)
+    else if (term !== undefined) decide(term, group!, call)
     else if (found?.state !== 'loading') fail(call, errorCode.NOT_COORDINATOR)
     // As in Kafka, a heartbeat succeeds while its group is loading.
     else if (call.api !== 'Heartbeat') fail(call, errorCode.COORDINATOR_LOAD_IN_PROGRESS)
@@ -274,8 +297,10 @@ export class Coordinators {
     return this.#at(node).terms.get(`${OFFSETS_TOPIC}-${(Math.abs(hash) % 2 ** 31) % count}`)
   }
 
-  #termOf({ node, partition }: AtNode & { readonly partition: string }): Term {
-    return this.#at(node).terms.get(partition)!
+  /** The coordinators of other internal topics report the same events, and have no term here. */
+  #inTerm({ node, partition }: AtNode & { readonly partition: string }, act: (term: Term) => void): void {
+    const term = this.#at(node).terms.get(partition)
+    if (term !== undefined) act(term)
   }
 
   #at(node: number): AtBroker {

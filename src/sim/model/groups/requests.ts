@@ -2,7 +2,7 @@
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import type { Node } from '../nodes/node.ts'
-import { applicable, type Call, fail, type RequestOf } from './call.ts'
+import { applicable, type Call, fail, isCommit, type RequestOf } from './call.ts'
 import { topicIn, topicNamed } from './catalog.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
 import * as classic from './classic/requests.ts'
@@ -11,6 +11,7 @@ import * as consumer from './consumer-requests.ts'
 import { refuse } from './identity.ts'
 import { isSubscribed } from './retention.ts'
 import type { GroupState, Term } from './term.ts'
+import { commitInTransaction } from './transactional-commits.ts'
 
 /** The errors that do not depend on the group. */
 export function validationErrors(node: Node, assignors: readonly string[], call: Call): readonly ErrorCode[] {
@@ -38,6 +39,8 @@ export function validationErrors(node: Node, assignors: readonly string[], call:
     }
     case 'ConsumerGroupDescribe':
       return applicable(noId, unserved)
+    case 'TxnOffsetCommit':
+      return reachesGroup(call) ? applicable(noId) : []
     case 'Heartbeat':
     case 'LeaveGroup':
     case 'OffsetDelete':
@@ -59,7 +62,7 @@ function isMalformed(version: number, body: RequestOf<'ConsumerGroupHeartbeat'>)
 
 /** A commit that names no existing partition does not reach its group. */
 export function reachesGroup(call: Call): boolean {
-  if (call.api !== 'OffsetCommit') return true
+  if (!isCommit(call)) return true
   return call.body.topics.some((topic) => {
     const count = topicIn(call.catalog, topic)?.partitions ?? 0
     return topic.partitions.some(({ partitionIndex }) => partitionIndex >= 0 && partitionIndex < count)
@@ -84,6 +87,8 @@ export function decide(term: Term, state: GroupState, call: Call): void {
       return consumer.consumerHeartbeat(term, state, call)
     case 'OffsetCommit':
       return commit(term, state, call)
+    case 'TxnOffsetCommit':
+      return commitInTransaction(term, state, call)
     case 'OffsetFetch':
       return fetch(state, call)
     case 'OffsetDelete':

@@ -16,6 +16,10 @@ export type Subscriber = ValueOf<'ConsumerGroupMemberMetadata'>
 
 export const OFFSETS_TOPIC = '__consumer_offsets'
 
+export function isOffsetsPartition(name: string): boolean {
+  return name.startsWith(`${OFFSETS_TOPIC}-`)
+}
+
 /** The epoch of a static member that has left and intends to return. */
 export const AWAY_EPOCH = -2
 export const memberStates = { stable: 0, revoking: 1, waiting: 2 } as const
@@ -54,8 +58,6 @@ export interface StoredGroup {
   readonly consumer?: ConsumerGroup | undefined
   /** One for each partition, and those of open transactions. */
   readonly offsets: readonly StoredOffset[]
-  /** The producers with an open transaction. They keep the group in existence, even if their offsets were deleted. */
-  readonly producers?: readonly number[]
 }
 
 export interface LoggedRecord {
@@ -108,30 +110,28 @@ export function withRecord(group: StoredGroup, { record, ...place }: LoggedRecor
     (one) =>
       one.topic !== topic || one.partition !== partition || (value !== null && one.producerId !== place.producerId),
   )
-  const producers = place.producerId < 0 ? {} : { producers: [...(group.producers ?? []), place.producerId] }
-  return {
-    ...group,
-    ...producers,
-    offsets: value === null ? others : [...others, { topic, partition, value, ...place }],
-  }
+  return { ...group, offsets: value === null ? others : [...others, { topic, partition, value, ...place }] }
 }
 
-/** Ends a transaction. Of two offsets for a partition, the later record wins (KAFKA-5247). */
+/**
+ * Ends a transaction. Of two offsets for a partition, the later record wins (KAFKA-5247). Returns the same object if the
+ * transaction has no offsets of the group.
+ */
 export function withMarker(group: StoredGroup, { header, bytes }: Batch): StoredGroup {
   const marker = readEndTxnMarker(bytes, 0)
-  if (marker === undefined) return group
+  if (marker === undefined || !group.offsets.some(({ producerId }) => producerId === header.producerId)) return group
   const ended = group.offsets.flatMap((one) => {
     if (one.producerId !== header.producerId) return [one]
     return marker.isAborted ? [] : [{ ...one, producerId: -1 }]
   })
   const isReplaced = (one: StoredOffset): boolean =>
     ended.some((other) => other.producerId < 0 && isSamePartition(one, other) && other.recordOffset > one.recordOffset)
-  const producers = group.producers?.filter((id) => id !== header.producerId) ?? []
-  return { ...group, producers, offsets: ended.filter((one) => one.producerId >= 0 || !isReplaced(one)) }
+  return { ...group, offsets: ended.filter((one) => one.producerId >= 0 || !isReplaced(one)) }
 }
 
-export function hasOffsets({ offsets, producers = [] }: StoredGroup): boolean {
-  return offsets.length + producers.length > 0
+/** The offsets of open transactions count too. */
+export function hasOffsets({ offsets }: StoredGroup): boolean {
+  return offsets.length > 0
 }
 
 export function isSamePartition(one: Pick<StoredOffset, 'topic' | 'partition'>, other: typeof one): boolean {

@@ -35,6 +35,8 @@ export class GroupState {
   /** When it was last committed to or joined, and when its membership last changed. */
   usedUs: number
   changedUs: number
+  /** When a marker last ended a transaction with offsets of the group, in this term. */
+  markedUs: number | undefined
   /** When the target assignment was last computed in this term. */
   assignedUs: number | undefined
   /** The subscribed topics when the group epoch was last raised in this term. */

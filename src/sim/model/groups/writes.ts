@@ -1,13 +1,14 @@
 /** Applies the records of a batch to a group, when a coordinator loads or writes them. */
 
 import { errorCode } from '../../../protocol/errors.ts'
+import type { Batch } from '../../facts/batch.ts'
 import type { Call } from './call.ts'
 import { failPending } from './classic/changes.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
 import { membersOf, subscribedTopics, usesClassicProtocol } from './consumer-group.ts'
 import { start, startAfterJoin } from './consumer-requests.ts'
 import type { ConsumerGroup, LoggedRecord, StoredGroup } from './stored-group.ts'
-import { hasOffsets } from './stored-group.ts'
+import { hasOffsets, withMarker } from './stored-group.ts'
 import { type GroupState, groupSettingOf, type Term } from './term.ts'
 
 export function applyRecords(
@@ -20,6 +21,16 @@ export function applyRecords(
   const isDeleted = records.some(({ record }) => isGroupRecord(record.type) && record.value === null)
   if (hasOffsets(stored)) group.mayLinger = true
   else if (isDeleted) group.mayLinger = false
+}
+
+/** Ends a transaction in all groups that have offsets of it. */
+export function applyMarker(term: Term, marker: Batch): void {
+  for (const group of term.groups.values()) {
+    const stored = withMarker(group.stored, marker)
+    if (stored === group.stored) continue
+    applyRecords(group, [], stored, marker.header.lastOffset + 1)
+    group.usedUs = group.markedUs = term.nowUs
+  }
 }
 
 export function isGroupRecord(type: string): boolean {

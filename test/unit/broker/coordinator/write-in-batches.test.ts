@@ -17,6 +17,7 @@ test.each([
     batchBytesMax: 181,
     isCommitted: () => false,
     write: (records) => sizes.push([...records].length) > 0,
+    writeMarker: () => undefined,
     whenCommitted: () => undefined,
   }
   writeInBatches(log, tombstones(count), () => undefined, tombstones(atomic))

@@ -2,6 +2,7 @@
 
 import { Groups } from '../../../../src/broker/groups/groups.ts'
 import { correctRules } from '../../../../src/broker/rules.ts'
+import type { TransactionVerifier } from '../../../../src/broker/transactions/verification/verifier.ts'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'
 import { errorCode, errorName } from '../../../../src/protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../../../src/protocol/schema.ts'
@@ -13,6 +14,8 @@ export const SESSION_MS = 10_000
 export class GroupBroker {
   groups!: Groups
   topic!: InternalTopic
+  /** Only TxnOffsetCommit needs it. */
+  verifier!: TransactionVerifier
 
   /** Checking the state visits every member, so measurements of cost turn it off. */
   static async start(replicas: readonly number[] = [1], checksState = true): Promise<GroupBroker> {
@@ -38,7 +41,7 @@ export class GroupBroker {
     request: Encodable<Request>,
     version = api.versions.max,
   ): Promise<Decoded<Response>> {
-    const { machine, settings, image } = this.topic
+    const { machine, settings, image, partitions } = this.topic
     const { world } = machine
     const run = (start: (done: (answer: unknown) => void) => void) =>
       new Promise<unknown>((resolve) => {
@@ -47,7 +50,7 @@ export class GroupBroker {
           resolve(answer)
         })
       })
-    const services = { world, settings, image, groups: this.groups }
+    const services = { world, settings, image, partitions, groups: this.groups, verifier: this.verifier }
     return askHandler({ services, listener: 'broker', run }, api, version, request)
   }
 

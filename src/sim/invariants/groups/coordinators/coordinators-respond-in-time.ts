@@ -1,5 +1,5 @@
 import type { Call } from '../../../model/groups/call.ts'
-import { OFFSETS_TOPIC } from '../../../model/groups/stored-group.ts'
+import { isOffsetsPartition } from '../../../model/groups/stored-group.ts'
 import type { Term } from '../../../model/groups/term.ts'
 import type { Model } from '../../../model/model.ts'
 import type { Invariant } from '../../invariant.ts'
@@ -16,7 +16,8 @@ export const coordinatorsRespondInTime: Invariant<WeakMap<Call, number>> = {
   initial: () => new WeakMap(),
   on: {
     CoordinatorLoadFailed: (_, { node, partition, problem }, model) => {
-      const term = model.groups.termsAt(node).get(partition)!
+      const term = model.groups.termsAt(node).get(partition)
+      if (term === undefined) return undefined
       const isRetried =
         term.node.quietSinceUs(['disk']) >= term.startedUs &&
         term.mayHaveExpired({ sinceUs: term.startedUs, ms: READ_RETRIES_MS })
@@ -29,6 +30,7 @@ export const coordinatorsRespondInTime: Invariant<WeakMap<Call, number>> = {
       )
     },
     CoordinatorLoading: (_, { node, partition }, model) => {
+      if (!isOffsetsPartition(partition)) return undefined
       const { name, replicas } = model.node(node)
       const isNew = replicas.get(partition)?.role === 'leader' && !model.groups.termsAt(node).has(partition)
       return isNew || { message: `${name} loads ${partition}, although it has not just become its leader`, partition }
@@ -36,7 +38,7 @@ export const coordinatorsRespondInTime: Invariant<WeakMap<Call, number>> = {
     NodeTick: (readySince, { node }, model) => {
       const terms = model.groups.termsAt(node)
       const led = [...model.node(node).replicas.values()].filter(
-        ({ name, role }) => role === 'leader' && name.startsWith(`${OFFSETS_TOPIC}-`),
+        ({ name, role }) => role === 'leader' && isOffsetsPartition(name),
       )
       const problem =
         findProblem(led, ({ name }) => problemOfLoad(model, name, terms.get(name))) ??

@@ -1,4 +1,5 @@
 import { errorCode, errorName } from '../../../../protocol/errors.ts'
+import { isProducerError } from '../../../model/groups/call.ts'
 import { acceptableErrors } from '../../../model/groups/requests.ts'
 import type { Invariant } from '../../invariant.ts'
 import { nameOf } from '../messages.ts'
@@ -17,9 +18,10 @@ export const errorsHaveACause: Invariant = {
       const expected = acceptable.length === 0 ? waiting : `get ${acceptable.map(errorName).join(' or ')}`
       return `${model.node(node).name} answered ${nameOf(call)} with ${errorName(call.error)}, but it must ${expected}`
     },
-    CoordinatorWrote: (_, { node, partition, error }, model) => {
+    CoordinatorWrote: (_, { node, partition, error, transactional }, model) => {
       const term = model.groups.termsAt(node).get(partition)
       if (error === errorCode.NONE || term?.state !== 'serving') return undefined
+      if (transactional !== undefined && isProducerError(error)) return undefined
       // The model does not see the records of a failed write, so it accepts a size error if batches are limited at all.
       const { maxMessageBytes, segmentBytes } = term.replica.config
       const hasCause =

@@ -1,5 +1,5 @@
 import { errorCode, errorName } from '../../../../protocol/errors.ts'
-import type { Call } from '../../../model/groups/call.ts'
+import { type Call, isCommit } from '../../../model/groups/call.ts'
 import type { Invariant } from '../../invariant.ts'
 import { nameOf } from '../messages.ts'
 
@@ -15,7 +15,7 @@ export const onlyMembersAreAnsweredAsMembers: Invariant = {
       return isOfCall && call?.isImpostor ? accepted(call) : undefined
     },
     GroupCallAnswered: (_, { call }) => {
-      if (!call.isImpostor || call.api === 'OffsetCommit') return undefined
+      if (!call.isImpostor || isCommit(call)) return undefined
       return (call.error !== errorCode.NONE && call.error !== errorCode.REBALANCE_IN_PROGRESS) || accepted(call)
     },
   },

@@ -1,5 +1,5 @@
 import { errorCode } from '../../../../protocol/errors.ts'
-import { type AnsweredCall, applicable } from '../../../model/groups/call.ts'
+import { type AnsweredCall, applicable, type CommitApi, isCommit } from '../../../model/groups/call.ts'
 import { topicIn, topicNamed } from '../../../model/groups/catalog.ts'
 import { isOfDeletedTopic } from '../../../model/groups/retention.ts'
 import { isSamePartition, type StoredOffset } from '../../../model/groups/stored-group.ts'
@@ -10,19 +10,20 @@ export const committedPositionsStay: Invariant = {
   name: 'S17 committed positions stay',
   statement:
     'A commit is acknowledged only when its offsets are committed in the log. OffsetFetch returns them or later ones, and only ' +
-    'such as survive a failover.',
+    'those that survive a failover. The offsets of a transaction count from its commit marker on, and never if it aborts. Until ' +
+    'the marker, a fetch that requires stable offsets gets UNSTABLE_OFFSET_COMMIT.',
   source: 'KIP-447; KAFKA-16030; KAFKA-5600',
   on: {
     GroupCallAnswered: (_, { node, call }, model) => {
-      if (call.error !== errorCode.NONE || (call.api !== 'OffsetCommit' && call.api !== 'OffsetFetch')) return undefined
+      if (call.error !== errorCode.NONE || (!isCommit(call) && call.api !== 'OffsetFetch')) return undefined
       if (call.errors.includes(errorCode.COORDINATOR_LOAD_IN_PROGRESS)) {
         return `${model.node(node).name} answered ${nameOf(call)} before it had loaded the group`
       }
       if (call.errors.length > 0) return undefined
       const problem =
-        call.api === 'OffsetCommit'
-          ? problemOfCommit(call, model.node(node).setting('offset.metadata.max.bytes'))
-          : problemOfFetch(call)
+        call.api === 'OffsetFetch'
+          ? problemOfFetch(call)
+          : problemOfCommit(call, model.node(node).setting('offset.metadata.max.bytes'))
       return (
         problem === undefined || {
           message: `${model.node(node).name} answered ${nameOf(call)}, but ${problem}`,
@@ -33,8 +34,10 @@ export const committedPositionsStay: Invariant = {
   },
 }
 
-function problemOfCommit(call: AnsweredCall<'OffsetCommit'>, metadataMax: number): string | undefined {
+function problemOfCommit(call: AnsweredCall<CommitApi>, metadataMax: number): string | undefined {
   const { body, response, catalog, before, after } = call
+  const producerId = call.api === 'TxnOffsetCommit' ? call.body.producerId : -1
+  const retentionMs = call.api === 'OffsetCommit' ? Number(call.body.retentionTimeMs) : -1
   return findProblem(body.topics.entries(), ([at, asked]) =>
     findProblem(asked.partitions.entries(), ([place, { partitionIndex: partition, ...committed }]) => {
       const topic = topicIn(catalog, asked)
@@ -57,10 +60,12 @@ function problemOfCommit(call: AnsweredCall<'OffsetCommit'>, metadataMax: number
       if (stored === undefined || !call.term!.isCommitted(stored.recordOffset + 1)) {
         return `the record of offset ${committed.committedOffset} of ${name} is not committed`
       }
+      if (stored.producerId !== producerId)
+        return `the record of ${name} has producer id ${stored.producerId} instead of ${producerId}`
       // Only the old record format has an expiry time, and only the new one a topic id and a leader epoch.
       const ofFormat =
-        body.retentionTimeMs >= 0
-          ? { expireTimestamp: call.wallMs + Number(body.retentionTimeMs) }
+        retentionMs >= 0
+          ? { expireTimestamp: call.wallMs + retentionMs }
           : { topicId: topic?.id, leaderEpoch: committed.committedLeaderEpoch }
       const expected = {
         offset: committed.committedOffset,
@@ -119,6 +124,9 @@ function differenceOfOffsets(call: AnsweredCall<'OffsetFetch'>, offsets: readonl
       [one.topic === '', errorCode.UNKNOWN_TOPIC_ID],
       [isUnstable, errorCode.UNSTABLE_OFFSET_COMMIT],
     )
+    if (isUnstable && one.errorCode === errorCode.NONE) {
+      return `it returned a position in ${name} as stable, although an open transaction has an offset for it`
+    }
     const stored = (topicNamed(catalog, one.topic) ? valid : offsets).find(
       (other) => other.producerId < 0 && isSamePartition(one, other),
     )

@@ -1,17 +1,24 @@
 import { errorName } from '../../../../protocol/errors.ts'
+import { isCommit } from '../../../model/groups/call.ts'
 import type { Invariant } from '../../invariant.ts'
 import { inGroup } from '../messages.ts'
 
 export const deadGenerationsCommitNothing: Invariant = {
   name: 'S17 dead generations commit nothing',
-  statement: 'Only a member with the current generation or epoch commits offsets, unless the group has no members.',
-  source: 'KIP-62; KIP-848',
+  statement:
+    'Only a member with the current generation or epoch commits offsets, unless the group has no members. ' +
+    'The same holds for a transaction that names a member.',
+  source: 'KIP-62; KIP-447; KIP-848',
   on: {
     GroupWritten: (_, fact) => {
       const { call } = fact
-      if (call?.api !== 'OffsetCommit') return undefined
+      if (call === undefined || !isCommit(call)) return undefined
       const [error] = call.errors
-      const problem = `the commit of ${call.clientId} in generation ${call.body.generationIdOrMemberEpoch} was accepted`
+      const [commit, generation] =
+        call.api === 'OffsetCommit'
+          ? ['commit', call.body.generationIdOrMemberEpoch]
+          : ['transactional commit', call.body.generationId]
+      const problem = `the ${commit} of ${call.clientId} in generation ${generation} was accepted`
       return inGroup(fact, error === undefined ? undefined : `${problem}, but it must fail with ${errorName(error)}`)
     },
   },

@@ -61,9 +61,6 @@ function mayDelete({ term, group, call }: FactOf<'GroupWritten'>, offset: Stored
   if (call?.api === 'DeleteGroups' && call.errors.length === 0) return true
   if ((call !== undefined && isDeletedBy(call, offset)) || isOfDeletedTopic(term.latestCatalog, offset) !== 'no')
     return true
-  // A tombstone also deletes the offsets of open transactions for its partition.
-  const ofPartition = group.stored.offsets.filter((other) => isSamePartition(offset, other))
-  if (ofPartition.some((other) => isOfDeletedTopic(term.latestCatalog, other) !== 'no')) return true
   return Math.max(term.latestWallMs, term.node.wallMs) >= expiryMsOf(term, group, offset)
 }
 

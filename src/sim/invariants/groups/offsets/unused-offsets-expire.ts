@@ -1,5 +1,6 @@
+import { topicNamed } from '../../../model/groups/catalog.ts'
 import { expiryMsOf, isOfDeletedTopic } from '../../../model/groups/retention.ts'
-import { hasOffsets, type StoredOffset } from '../../../model/groups/stored-group.ts'
+import { hasOffsets, isSamePartition, type StoredOffset } from '../../../model/groups/stored-group.ts'
 import { checkEach, type Invariant } from '../../invariant.ts'
 import { inGroup } from '../messages.ts'
 
@@ -29,24 +30,31 @@ export const unusedOffsetsExpire: Invariant<
             : undefined,
         )
       }
-      return checkEach(
-        offsets.filter(({ producerId }) => producerId < 0),
-        (offset) => {
-          const isOrphaned = isOfDeletedTopic(term.catalog, offset) === 'yes'
-          if (!isOrphaned && term.node.wallMs < expiryMsOf(term, group, offset)) return void dueSince.delete(offset)
-          if (dueSince.get(offset)?.isOrphaned !== isOrphaned) dueSince.set(offset, { sinceUs: term.nowUs, isOrphaned })
-          const sinceUs = Math.max(dueSince.get(offset)!.sinceUs, group.changedUs, term.node.quietSinceUs(['clock']))
-          const isPrompt = isOrphaned && term.failedUs === undefined
-          const isLate = isPrompt
-            ? term.mustHaveExpired({ sinceUs, ms: term.sweepMs })
-            : term.hasCheckedRetentionSince(sinceUs)
-          const why = isOrphaned ? 'its topic was deleted' : 'it has expired'
-          return inGroup(
-            fact,
-            isLate ? `the offset of ${offset.topic}-${offset.partition} is still there, although ${why}` : undefined,
-          )
-        },
-      )
+      return checkEach(offsets, (offset) => {
+        // A tombstone deletes all offsets of its partition, so it waits while one of them belongs to a newer topic.
+        const isOrphaned = offsets.every(
+          (other) => !isSamePartition(offset, other) || isOfDeletedTopic(term.catalog, other) === 'yes',
+        )
+        if (!isOrphaned && term.node.wallMs < expiryMsOf(term, group, offset)) return void dueSince.delete(offset)
+        if (dueSince.get(offset)?.isOrphaned !== isOrphaned) dueSince.set(offset, { sinceUs: term.nowUs, isOrphaned })
+        const { changedUs, markedUs } = group
+        const sinceUs = Math.max(
+          dueSince.get(offset)!.sinceUs,
+          changedUs,
+          markedUs ?? 0,
+          term.node.quietSinceUs(['clock']),
+        )
+        const mayHaveWaited = markedUs !== undefined && topicNamed(term.catalog, offset.topic) !== undefined
+        const isPrompt = isOrphaned && term.failedUs === undefined && !mayHaveWaited
+        const isLate = isPrompt
+          ? term.mustHaveExpired({ sinceUs, ms: term.sweepMs })
+          : term.hasCheckedRetentionSince(sinceUs)
+        const why = isOrphaned ? 'its topic was deleted' : 'it has expired'
+        return inGroup(
+          fact,
+          isLate ? `the offset of ${offset.topic}-${offset.partition} is still there, although ${why}` : undefined,
+        )
+      })
     },
   },
 }

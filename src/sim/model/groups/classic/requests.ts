@@ -99,7 +99,10 @@ export function restartSession(term: Term, member: ClassicMember | undefined): v
   if (member !== undefined) member.session = term.deadline(member.sessionMs)
 }
 
-function senderErrors(group: ClassicGroup, { memberId, groupInstanceId, generationId }: Call<'Heartbeat'>['body']) {
+export function senderErrors(
+  group: ClassicGroup,
+  { memberId, groupInstanceId, generationId }: Call<'Heartbeat'>['body'],
+) {
   const errors = identityErrors(group.all, memberId, groupInstanceId)
   return errors.length > 0 ? errors : applicable([generationId !== group.generation, errorCode.ILLEGAL_GENERATION])
 }

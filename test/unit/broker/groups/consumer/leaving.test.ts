@@ -97,7 +97,7 @@ describe('a commit', () => {
     const commit = (memberId: string, generation: number) => {
       const problem = commitProblem(
         scene.group,
-        { memberId, instanceId: null, generation, knowsEpochs: true },
+        { memberId, instanceId: null, generation, knowsEpochs: true, isTransactional: false },
         groupRules,
       )
       return problem === undefined ? 'taken' : errorName(problem)

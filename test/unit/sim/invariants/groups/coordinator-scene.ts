@@ -3,11 +3,14 @@
 import type { GroupChange } from '../../../../../src/broker/observe/group-events.ts'
 import { type Api, apis } from '../../../../../src/protocol/apis.ts'
 import { readMessage, writeMessage } from '../../../../../src/protocol/codec.ts'
+import { encodeEndTxnMarker } from '../../../../../src/protocol/control-records.ts'
 import { crc32c } from '../../../../../src/protocol/crc32c.ts'
+import type { ErrorCode } from '../../../../../src/protocol/errors.ts'
 import { encodeGroupRecord, type GroupRecordInput } from '../../../../../src/protocol/group-records/table.ts'
 import { encodeResponse } from '../../../../../src/protocol/headers.ts'
 import { Reader } from '../../../../../src/protocol/reader.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
+import { writeInt64 } from '../../../../../src/protocol/record-batch-patch.ts'
 import type { Encodable, Message } from '../../../../../src/protocol/schema.ts'
 import { Writer } from '../../../../../src/protocol/writer.ts'
 import { invariants } from '../../../../../src/sim/invariants/table.ts'
@@ -16,6 +19,7 @@ import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 import { assignmentOf, groupId, ordersId, REBALANCE_MS, SESSION_MS, subscription } from './records.ts'
 
 const partition = '__consumer_offsets-0'
+const producer = { producerId: 7, producerEpoch: 0 }
 
 interface SceneOptions {
   readonly settings?: Readonly<Record<string, string>>
@@ -26,6 +30,8 @@ interface SceneOptions {
 export class CoordinatorScene {
   readonly cluster: ObservedCluster
   #endOffset = 0
+  /** The body of the request that was started last. */
+  #lastBody: unknown
 
   constructor(name: string, options: SceneOptions = {}) {
     const settings = {
@@ -71,6 +77,7 @@ export class CoordinatorScene {
     const writer = new Writer({ splits: false })
     writeMessage(api.request, version, body, writer)
     const request = { version, body: readMessage(api.request, version, new Reader(writer.whole())) }
+    this.#lastBody = request.body
     const about = { api: api.key, clientId, correlationId: 0, request }
     this.#trace({ type: 'RequestStarted', ...about })
     return (response) =>
@@ -81,6 +88,21 @@ export class CoordinatorScene {
     const baseOffset = this.#endOffset
     this.#append(records)
     return this.#trace({ type: 'CoordinatorWrote', partition, baseOffset, endOffset: this.#endOffset, error: 0 })
+  }
+
+  /** Writes records in the open transaction of the scene's producer. */
+  writePending(...records: readonly GroupRecordInput[]): this {
+    const written = { partition, baseOffset: this.#endOffset, error: 0, transactional: 'records' } as const
+    this.#append(records, { ...producer, isTransactional: true })
+    return this.#trace({ type: 'CoordinatorWrote', ...written, endOffset: this.#endOffset })
+  }
+
+  writeMarker(type: 'COMMIT' | 'ABORT'): this {
+    const offsets = { partition, baseOffset: this.#endOffset, endOffset: ++this.#endOffset }
+    const batch = encodeEndTxnMarker({ type, ...producer, coordinatorEpoch: 0, timestamp: 0 }, crc32c)
+    writeInt64(batch, 0, offsets.baseOffset)
+    this.#trace({ type: 'BatchAppended', ...offsets, batch })
+    return this.#trace({ type: 'CoordinatorWrote', ...offsets, error: 0, transactional: 'marker' })
   }
 
   commit(): this {
@@ -150,6 +172,21 @@ export class CoordinatorScene {
     return (errorCode = 0) => answer({ topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode }] }] })
   }
 
+  /** Starts a TxnOffsetCommit for `orders-0`. `verified` ends its verification, and returns the function that answers it. */
+  sendOffset(committedOffset: number, memberId = '', generationId = -1, version = 5) {
+    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }] }]
+    const body = { transactionalId: 'biller', ...producer, groupId, memberId, generationId, topics }
+    const answer = this.start(apis.txnOffsetCommit, 'biller', body, version)
+    const request = this.#lastBody
+    return {
+      verified: (error: ErrorCode = 0) => {
+        this.#trace({ type: 'OffsetsVerified', group: groupId, error, request })
+        return (errorCode = 0) =>
+          answer({ topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, errorCode }] }] })
+      },
+    }
+  }
+
   fetchOffset(requireStable = false) {
     const answer = this.start(
       apis.offsetFetch,
@@ -157,17 +194,17 @@ export class CoordinatorScene {
       { groupId, topics: [{ name: 'orders', partitionIndexes: [0] }], requireStable },
       7,
     )
-    return (committedOffset: number) =>
+    return (committedOffset: number, errorCode = 0) =>
       answer({
-        topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset, metadata: '', errorCode: 0 }] }],
+        topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset, metadata: '', errorCode }] }],
       })
   }
 
-  #append(inputs: readonly GroupRecordInput[]): void {
+  #append(inputs: readonly GroupRecordInput[], fields: object = {}): void {
     if (inputs.length === 0) return
     const baseOffset = this.#endOffset
     const batch = encodeBatch(
-      { baseOffset, records: inputs.map((one) => ({ timestamp: 0, ...encodeGroupRecord(one) })) },
+      { baseOffset, ...fields, records: inputs.map((one) => ({ timestamp: 0, ...encodeGroupRecord(one) })) },
       crc32c,
     )
     this.#endOffset += inputs.length
