@@ -37,8 +37,9 @@ export const leaderCompleteness: Invariant<Map<number, Batch>> = {
     MetadataBatchCommitted: (committed, { node, batch }, model) => {
       const part = model.quorum.partOf(node)
       committed.set(part?.epoch ?? 0, batch)
-      const problem =
-        (part?.role === 'leader' ? ownEpochProblem(model, part.epoch) : undefined) ?? rivalProblem(model, batch)
+      // A new leader may still be delivering what its predecessor has committed.
+      const isItsOwnCommit = part?.role === 'leader' && batch.header.lastOffset >= model.quorum.highWatermark
+      const problem = (isItsOwnCommit ? ownEpochProblem(model, part.epoch) : undefined) ?? rivalProblem(model, batch)
       const { baseOffset, leaderEpoch } = batch.header
       return (
         problem === undefined ||

@@ -68,6 +68,18 @@ describe('S3: what a leader reports as committed', () => {
     expect(cluster.found).toEqual([])
   })
 
+  test('is safe if its predecessor has committed it, and only the delivery is late', () => {
+    const cluster = established()
+    for (const node of both) {
+      cluster.append(node, { at: 1, epoch: 1 })
+      cluster.flush(node, 2)
+    }
+    cluster.trace(1, { type: 'QuorumHighWatermarkMoved', highWatermark: 2 })
+    cluster.role(2, 'leader', 2)
+    cluster.commit(2, 2)
+    expect(found(cluster)).toEqual([])
+  })
+
   test('is a violation if a majority holds only what earlier leaders left (figure 8)', () => {
     const cluster = established()
     for (const node of both) {
