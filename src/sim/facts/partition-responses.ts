@@ -28,6 +28,8 @@ export interface Fetched extends Addressed {
   readonly highWatermark: number
   /** Valid only until the listener returns. */
   readonly records: Uint8Array
+  /** The aborted transactions that the consumer must skip. Undefined unless it reads committed records only. */
+  readonly aborted: readonly { readonly producerId: number; readonly firstOffset: number }[] | undefined
 }
 
 export interface OffsetListed extends Addressed {
@@ -49,6 +51,7 @@ export interface RecordsDeleted extends Addressed {
 export type PartitionResponse = Produced | Fetched | OffsetListed | RecordsDeleted
 
 const CONSUMER = -1
+const READ_COMMITTED = 1
 const NO_RECORDS = new Uint8Array(0)
 
 export function produced({ request, body }: ResponseFact<'Produce'>): readonly Produced[] {
@@ -64,11 +67,24 @@ export function produced({ request, body }: ResponseFact<'Produce'>): readonly P
 export function fetched({ request, body }: ResponseFact<'Fetch'>): readonly Fetched[] {
   return body.responses.flatMap(({ topic, topicId, partitions }) => {
     const requested = request.body.topics.find((one) => one.topic === topic && one.topicId === topicId)?.partitions
-    return partitions.map(({ partitionIndex: index, errorCode, highWatermark, records }): Fetched => {
-      const requestedEpoch = requested?.findLast(({ partition }) => partition === index)?.currentLeaderEpoch ?? -1
-      const shown = records ?? NO_RECORDS
-      return { type: 'Fetched', topic, topicId, index, errorCode, requestedEpoch, highWatermark, records: shown }
-    })
+    return partitions.map(
+      ({ partitionIndex: index, errorCode, highWatermark, records, abortedTransactions }): Fetched => {
+        const requestedEpoch = requested?.findLast(({ partition }) => partition === index)?.currentLeaderEpoch ?? -1
+        const shown = records ?? NO_RECORDS
+        const aborted = request.body.isolationLevel === READ_COMMITTED ? (abortedTransactions ?? []) : undefined
+        return {
+          type: 'Fetched',
+          topic,
+          topicId,
+          index,
+          errorCode,
+          requestedEpoch,
+          highWatermark,
+          records: shown,
+          aborted,
+        }
+      },
+    )
   })
 }
 

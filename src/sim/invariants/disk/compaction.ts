@@ -4,6 +4,7 @@ import { abortedBatches, lastRecords } from '../../facts/last-records.ts'
 import { firstOpenOffset, transactionsIn } from '../../facts/transactions-in.ts'
 import type { AtReplica } from '../../model/facts.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
+import { lastInEpoch } from '../../model/nodes/producers.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import type { Invariant, Problem } from '../invariant.ts'
 
@@ -144,7 +145,7 @@ function withCleaning(before: Cleanings | undefined, replica: Replica, endOffset
   const atMs = node.wallMs
   if (!known.reached.some((one) => one.endOffset >= endOffset && one.atMs <= atMs))
     known.reached.push({ endOffset, atMs })
-  if (replica.hasTransactions)
+  if (replica.transactions.length > 0)
     for (const offset of abortedBatches(replica.batches)) if (offset < endOffset) known.aborted.add(offset)
   known.endOffset = Math.max(known.endOffset, endOffset)
   known.latestMs = Math.max(known.latestMs, atMs)
@@ -216,9 +217,9 @@ function markerProblem(look: Look): Problem | undefined {
 function producerProblem({ replica, left, known }: Look): Problem | undefined {
   if (known.wasTruncated) return undefined
   const there = new Set(left.map(({ header }) => header.lastOffset))
-  for (const [producerId, { headers, expiredEnd }] of replica.producers) {
-    const { lastOffset } = headers.at(-1)!
-    if (lastOffset < Math.max(replica.startOffset, expiredEnd) || there.has(lastOffset)) continue
+  for (const [producerId, producer] of replica.producers) {
+    const { lastOffset = -1 } = lastInEpoch(producer) ?? {}
+    if (lastOffset < Math.max(replica.startOffset, producer.expiredEnd) || there.has(lastOffset)) continue
     return {
       message: `the last batch of producer ${producerId}, at ${lastOffset}, was removed`,
       offset: lastOffset,

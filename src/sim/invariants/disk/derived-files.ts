@@ -103,8 +103,8 @@ function oneSnapshotProblem(bytes: Uint8Array, replica: Replica, offset: number)
     const epoch = view.getInt16(at + 8)
     const lastSequence = view.getInt32(at + 10)
     const lastOffset = int64At(view, at + 14)
-    // A producer may have only a marker in the log.
-    if (expected === undefined && lastOffset === -1 && lastSequence === -1) continue
+    const isOfMarker = lastOffset === -1 && lastSequence === -1
+    if (isOfMarker && (expected === undefined || mayHaveOnlyMarker(replica, expected, epoch, offset))) continue
     if (
       expected?.producerEpoch !== epoch ||
       expected.lastOffset !== lastOffset ||
@@ -117,12 +117,21 @@ function oneSnapshotProblem(bytes: Uint8Array, replica: Replica, offset: number)
       return `has epoch ${epoch}, sequence ${lastSequence} at ${lastOffset} for producer ${producerId}, but ${truth}`
     }
   }
-  for (const [producerId, { headers, expiredEnd }] of replica.producers) {
+  for (const [producerId, { headers, expiredEnd, last: latest }] of replica.producers) {
     const last = bounds.has(producerId) ? undefined : lastBelow(headers, offset)
-    if (last !== undefined && last.lastOffset >= Math.max(replica.startOffset, expiredEnd))
-      return `lacks producer ${producerId}`
+    if (last === undefined || last.lastOffset < Math.max(replica.startOffset, expiredEnd)) continue
+    // Compaction keeps no batch of an earlier epoch for its own sake.
+    if (!replica.wasCleaned || last.producerEpoch === latest.producerEpoch) return `lacks producer ${producerId}`
   }
   return undefined
+}
+
+/** Whether a marker below the offset has begun this epoch after the producer's last batch, or followed after that was forgotten. */
+function mayHaveOnlyMarker(replica: Replica, last: BatchHeader, epoch: number, offset: number): boolean {
+  const { markers, expiredEnd } = replica.producers.get(last.producerId)!
+  const isLater = ({ baseOffset }: BatchHeader) => baseOffset > last.lastOffset && baseOffset < offset
+  if (!markers.some(({ header }) => header.producerEpoch === epoch && isLater(header))) return false
+  return epoch !== last.producerEpoch || last.lastOffset < Math.max(replica.startOffset, expiredEnd)
 }
 
 /** The last of a producer's batches that begins below the offset. */

@@ -48,9 +48,11 @@ export const acknowledgedRecordsSurvive: Invariant<Acknowledged> = {
       if (request.body.validateOnly || !isFromClient) return
       for (const topic of body.topics) if (topic.errorCode === errorCode.NONE) topics.add(topic.name)
     },
-    InitProducerIdResponse({ producerIds }, { body: { errorCode: code, producerId } }) {
+    InitProducerIdResponse({ producerIds }, { request, body: { errorCode: code, producerId } }) {
       if (code !== errorCode.NONE) return
-      if (producerIds.has(producerId)) return `producer id ${producerId} was assigned twice`
+      // A transactional id keeps its producer id. S15 checks that it shares it with no other.
+      if (request.body.transactionalId === null && producerIds.has(producerId))
+        return `producer id ${producerId} was assigned twice`
       producerIds.add(producerId)
       return true
     },

@@ -16,7 +16,8 @@ export const idempotence: Invariant = {
   on: {
     BatchAppended(_, { replica, batch: { header } }) {
       const { producerId, baseSequence, baseOffset: offset } = header
-      const last = header.isControl ? undefined : knownBatches(replica, header).at(-1)
+      // Markers and transactional offset commits have no sequence.
+      const last = baseSequence < 0 ? undefined : knownBatches(replica, header).at(-1)
       if (last === undefined) return
       const expected = nextSequence(lastSequenceOf(last), 1)
       if (baseSequence === expected) return true
@@ -44,7 +45,7 @@ export const idempotence: Invariant = {
 /** The last batches of the producer in this epoch, back to where its sequence last started again. */
 function knownBatches({ producers }: Replica, { producerId, producerEpoch }: BatchHeader): readonly BatchHeader[] {
   const producer = producers.get(producerId)
-  if (producer === undefined || producer.mayBeForgotten) return []
+  if (producer === undefined || producer.mayBeForgotten || producer.last.producerEpoch !== producerEpoch) return []
   const recent = producer.headers.slice(-REMEMBERED).filter(({ lastOffset }) => lastOffset >= producer.expiredEnd)
   const isBeforeRestart = (one: BatchHeader, at: number): boolean =>
     one.producerEpoch !== producerEpoch ||

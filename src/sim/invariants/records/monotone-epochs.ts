@@ -22,7 +22,9 @@ export const monotoneEpochs: Invariant<{ highestEpoch: number; incarnation: numb
         return `after a restart the node leads the metadata log in epoch ${leaderEpoch}, although ${highestEpoch} was used before`
       }
       const producer = replica.producers.get(producerId)
-      const before = producer?.mayBeForgotten === false ? producer.headers.at(-1)!.producerEpoch : -1
+      // A follower copies the late marker of a producer that its leader has forgotten.
+      const isKnown = producer?.mayBeForgotten === false && !(batch.header.isControl && replica.role === 'follower')
+      const before = isKnown ? producer.last.producerEpoch : -1
       if (before <= producerEpoch) return true
       return {
         message: `${replica.name} accepted epoch ${producerEpoch} of producer ${producerId} after ${before}`,

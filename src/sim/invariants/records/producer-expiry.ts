@@ -21,10 +21,10 @@ export const producerExpiry: Invariant<State> = {
     LogLoaded: noteActive,
     LogTruncated: noteActive,
     ProducerExpired(_, { replica, producerId }) {
-      const last = replica.batches.findLast(({ header }) => header.producerId === producerId)?.header
+      const { last, openTransaction } = replica.producers.get(producerId) ?? {}
       if (last === undefined) return undefined
       const forgets = `${replica.name} forgets producer ${producerId}`
-      if (last.isTransactional && !last.isControl) return `${forgets}, whose transaction is open`
+      if (openTransaction !== undefined) return `${forgets}, whose transaction is open`
       const idleMs = replica.node.wallMs - last.maxTimestamp
       return (
         idleMs >= replica.node.setting('producer.id.expiration.ms') ||
@@ -36,9 +36,8 @@ export const producerExpiry: Invariant<State> = {
       const expiredBelowMs = node.wallMs - node.setting('producer.id.expiration.ms')
       return checkEach(node.replicas.values(), (replica) => {
         if (replica.log === undefined || (activeMs.get(replica) ?? Infinity) > expiredBelowMs) return undefined
-        return checkEach(replica.producers, ([producerId, { headers, mayBeForgotten }]) => {
-          const last = headers.at(-1)!
-          if (mayBeForgotten || last.isTransactional || last.maxTimestamp > expiredBelowMs) return undefined
+        return checkEach(replica.producers, ([producerId, { last, openTransaction, mayBeForgotten }]) => {
+          if (mayBeForgotten || openTransaction !== undefined || last.maxTimestamp > expiredBelowMs) return undefined
           const waitedUs = waits.measure(model, node, `${replica.log!.key}/${producerId}`)
           if (waitedUs <= node.setting('log.retention.check.interval.ms') * 1000 + node.slackUs) return undefined
           return {

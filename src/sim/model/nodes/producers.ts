@@ -1,25 +1,55 @@
-/** What the idempotent producers have written to one replica, recomputed from its batches. */
+/** What idempotent and transactional producers have written to one replica, recomputed from its batches. */
 
+import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import { type BatchHeader, nextSequence } from '../../../protocol/record-batch.ts'
+import type { Batch } from '../../facts/batch.ts'
+
+/** The part of a transaction that is in one log. */
+export interface LoggedTransaction {
+  readonly producerId: number
+  readonly producerEpoch: number
+  readonly firstOffset: number
+  /** Infinite while it is open. */
+  readonly markerOffset: number
+  readonly isAborted: boolean
+}
+
+export interface LoggedMarker {
+  readonly header: BatchHeader
+  readonly coordinatorEpoch: number
+}
 
 export interface Producer {
-  /** The headers of its batches in offset order, without markers. There is at least one. */
+  /** The headers of its batches in offset order, without markers. */
   readonly headers: readonly BatchHeader[]
+  readonly markers: readonly LoggedMarker[]
+  /** The header of its last batch or marker, which has its current epoch. */
+  readonly last: BatchHeader
+  /** Its transactions that have records here, oldest first. */
+  readonly transactions: readonly LoggedTransaction[]
+  readonly openTransaction: LoggedTransaction | undefined
   /** A replica has expired the producer after its batches below this offset. Otherwise it is 0. */
   readonly expiredEnd: number
   /**
-   * The broker may not know the producer, because it has expired, or because all its batches were below the log start offset
-   * when the log was loaded or truncated. An unknown producer may use any sequence and epoch (KIP-360).
+   * The broker may not know the producer, because it has expired, or because retention or compaction may have removed its batches
+   * before the log was loaded or truncated. An unknown producer may use any sequence and epoch (KIP-360).
    */
   readonly mayBeForgotten: boolean
 }
 
+type TransactionState = { -readonly [Field in keyof LoggedTransaction]: LoggedTransaction[Field] }
+
 class ProducerState implements Producer {
   readonly headers: BatchHeader[] = []
-  wasBelowStart = false
+  readonly markers: LoggedMarker[] = []
+  readonly transactions: TransactionState[] = []
+  last: BatchHeader
+  openTransaction: TransactionState | undefined
+  wasRemoved = false
   readonly #expiredEnd: () => number
 
-  constructor(expiredEnd: () => number) {
+  constructor(first: BatchHeader, expiredEnd: () => number) {
+    this.last = first
     this.#expiredEnd = expiredEnd
   }
 
@@ -28,11 +58,18 @@ class ProducerState implements Producer {
   }
 
   get mayBeForgotten(): boolean {
-    return this.wasBelowStart || this.headers.at(-1)!.lastOffset < this.expiredEnd
+    return this.wasRemoved || this.isBelow(this.expiredEnd)
+  }
+
+  /** A later marker does not count, because it does not restore a forgotten sequence. */
+  isBelow(offset: number): boolean {
+    return (this.headers.at(-1) ?? this.last).lastOffset < offset
   }
 }
 
 export class Producers extends Map<number, ProducerState> {
+  /** The transactions of all producers, by first offset. */
+  readonly transactions: LoggedTransaction[] = []
   readonly #expiredEndOf: (producerId: number) => number
 
   constructor(expiredEndOf: (producerId: number) => number) {
@@ -40,23 +77,47 @@ export class Producers extends Map<number, ProducerState> {
     this.#expiredEndOf = expiredEndOf
   }
 
-  add(header: BatchHeader): void {
-    const { producerId, isControl } = header
-    if (producerId < 0 || isControl) return
-    const producer = this.get(producerId) ?? new ProducerState(() => this.#expiredEndOf(producerId))
-    producer.headers.push(header)
-    producer.wasBelowStart = false
+  add({ header, bytes }: Batch): void {
+    const { producerId, producerEpoch, baseOffset, isControl, isTransactional } = header
+    if (producerId < 0) return
+    const marker = isControl ? readEndTxnMarker(bytes, 0) : undefined
+    // Compaction has emptied the marker.
+    if (isControl && marker === undefined) return
+    const producer = this.get(producerId) ?? new ProducerState(header, () => this.#expiredEndOf(producerId))
     this.set(producerId, producer)
+    producer.last = header
+    if (marker !== undefined) {
+      producer.markers.push({ header, coordinatorEpoch: marker.coordinatorEpoch })
+      Object.assign(producer.openTransaction ?? {}, { markerOffset: baseOffset, isAborted: marker.isAborted })
+      producer.openTransaction = undefined
+      return
+    }
+    producer.headers.push(header)
+    producer.wasRemoved = false
+    if (!isTransactional || producer.openTransaction !== undefined) return
+    const begun = { producerId, producerEpoch, firstOffset: baseOffset, markerOffset: Infinity, isAborted: false }
+    producer.openTransaction = begun
+    producer.transactions.push(begun)
+    this.transactions.push(begun)
   }
 
-  rebuild(batches: readonly { readonly header: BatchHeader }[], startOffset: number): void {
+  rebuild(batches: readonly Batch[], startOffset: number, wasCleaned: boolean): void {
     this.clear()
-    for (const { header } of batches) this.add(header)
-    for (const producer of this.values()) producer.wasBelowStart = producer.headers.at(-1)!.lastOffset < startOffset
+    this.transactions.length = 0
+    for (const batch of batches) this.add(batch)
+    for (const producer of this.values()) {
+      producer.wasRemoved = producer.isBelow(startOffset) || (wasCleaned && lastInEpoch(producer) === undefined)
+    }
   }
 }
 
-/** The sequence number of the last record of a batch. */
+/** The producer's last batch, unless a marker has begun a new epoch since. */
+export function lastInEpoch({ headers, last }: Producer): BatchHeader | undefined {
+  const header = headers.at(-1)
+  return header?.producerEpoch === last.producerEpoch ? header : undefined
+}
+
+/** The sequence number of the last record of a batch, or −1 for the batches of a group coordinator, which have none. */
 export function lastSequenceOf({ baseSequence, baseOffset, lastOffset }: BatchHeader): number {
-  return nextSequence(baseSequence, lastOffset - baseOffset)
+  return baseSequence < 0 ? -1 : nextSequence(baseSequence, lastOffset - baseOffset)
 }

@@ -14,7 +14,7 @@ import { hasPolicy } from '../metadata/settings.ts'
 import type { PartitionLog } from '../partitions/partition-log.ts'
 import type { View } from '../view.ts'
 import type { Node } from './node.ts'
-import { type Producer, Producers } from './producers.ts'
+import { type LoggedTransaction, type Producer, Producers } from './producers.ts'
 
 export type Replica = View<ReplicaState>
 
@@ -53,8 +53,6 @@ export class ReplicaState {
   /** The epochs in which this replica was the leader, or of which a crash or a restart took batches. They may have no batches. */
   readonly epochsLed = new Set<number>()
   readonly epochsLost = new Set<number>()
-  /** Whether it has ever had a batch of a transaction. */
-  hasTransactions = false
   readonly #batches: Batch[] = []
   readonly #producers = new Producers((producerId) => this.log?.expiredEnds.get(producerId) ?? 0)
   /** The batches that the last restart of the log has removed, until the next append. A crash may bring them back. */
@@ -81,6 +79,11 @@ export class ReplicaState {
 
   get producers(): ReadonlyMap<number, Producer> {
     return this.#producers
+  }
+
+  /** The transactions that have records here, by first offset. */
+  get transactions(): readonly LoggedTransaction[] {
+    return this.#producers.transactions
   }
 
   /** The configuration in the node's image. */
@@ -139,8 +142,7 @@ export class ReplicaState {
   applyAppend(batch: Batch): void {
     this.#batches.push(batch)
     if (this.#discarded.length > 0) this.#discarded = []
-    this.hasTransactions ||= batch.header.isTransactional
-    this.#producers.add(batch.header)
+    this.#producers.add(batch)
     this.endOffset = Math.max(this.endOffset, batch.header.lastOffset + 1)
     this.isTruncated = false
   }
@@ -198,7 +200,7 @@ export class ReplicaState {
   #cut(endOffset: number): void {
     this.rewrites++
     this.#batches.length = firstBatchFrom(this.#batches, endOffset)
-    this.#producers.rebuild(this.#batches, this.startOffset)
+    this.#producers.rebuild(this.#batches, this.startOffset, this.wasCleaned)
     this.endOffset = endOffset
     this.exposedEnd = Math.min(this.exposedEnd, endOffset)
   }

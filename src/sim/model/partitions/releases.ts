@@ -57,7 +57,7 @@ export class Releases {
       },
       CleaningBegun: (fact) => this.#compact(fact),
       ProducerExpired: ({ replica: { log, producers }, producerId }) => {
-        const endOffset = (producers.get(producerId)?.headers.at(-1)?.lastOffset ?? -1) + 1
+        const endOffset = (producers.get(producerId)?.last.lastOffset ?? -1) + 1
         log?.expiredEnds.set(producerId, Math.max(log.expiredEnds.get(producerId) ?? 0, endOffset))
       },
       BatchAppended: (fact) => (fact.replica.role === 'leader' ? this.#noteStoredAgain(fact) : this.#noteMissed(fact)),
@@ -158,8 +158,8 @@ export class Releases {
 
   /** Only the leader that appends the retry counts, and only if it restarted its log above the first copy. */
   #noteStoredAgain({ replica: { log, restartOffset }, batch }: FactOf<'BatchAppended'>): void {
-    const { producerId, isControl, baseOffset: secondOffset, recordCount } = batch.header
-    if (log === undefined || restartOffset === 0 || producerId < 0 || isControl) return
+    const { producerId, baseSequence, baseOffset: secondOffset, recordCount } = batch.header
+    if (log === undefined || restartOffset === 0 || producerId < 0 || baseSequence < 0) return
     const isFirstCopy = ({ header, bytes }: Batch): boolean =>
       header.lastOffset < restartOffset &&
       header.producerId === producerId &&
@@ -172,17 +172,17 @@ export class Releases {
 
   /** A leader that has expired a producer accepts its next batch out of order, and stores the retries of earlier ones again. */
   #noteAfterExpiry({ replica, batch }: FactOf<'BatchAppended'>): void {
-    const { producerId, baseOffset: secondOffset, lastOffset, recordCount } = batch.header
+    const { producerId, baseSequence, baseOffset: secondOffset, lastOffset, recordCount } = batch.header
     const { log, role } = replica
     const { headers = [], expiredEnd = 0 } = replica.producers.get(producerId) ?? {}
-    if (log === undefined || role !== 'leader' || expiredEnd === 0) return
+    if (log === undefined || role !== 'leader' || expiredEnd === 0 || baseSequence < 0) return
     const [value] = valuesOf(batch).values()
     const isFirstCopy = ({ baseOffset }: BatchHeader) =>
       baseOffset < expiredEnd && valuesOf(replica.batchAt(baseOffset)!).get(baseOffset) === value
     const storedAgain = headers
       .filter(isFirstCopy)
       .map(({ baseOffset: firstOffset }) => ({ firstOffset, secondOffset, recordCount }))
-    if (storedAgain.length === 0 && headers.at(-1)!.lastOffset >= expiredEnd) return
+    if (storedAgain.length === 0 && (headers.at(-1)?.lastOffset ?? Infinity) >= expiredEnd) return
     log.releases.push({ reason: 'producer-expired', ...this.#range(log, secondOffset, lastOffset + 1), storedAgain })
   }
 

@@ -1,17 +1,18 @@
 import { errorCode } from '../../../../protocol/errors.ts'
 import type { FactOf } from '../../../model/facts.ts'
-import { lastSequenceOf } from '../../../model/nodes/producers.ts'
+import { lastInEpoch, lastSequenceOf, type Producer } from '../../../model/nodes/producers.ts'
 import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
 import { checkCode, checkEquals, codesIf, isValidTopicName } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 import { checkRouted, type Served } from './routing.ts'
 
 type Described = FactOf<'DescribeProducersResponse'>['body']['topics'][number]['partitions'][number]
+type Active = Described['activeProducers'][number]
 
 export const describedProducers: Invariant<Intervals> = {
   name: 'S30 described producers',
   statement:
-    'A replica describes each idempotent producer that it must remember, with the epoch, sequence and time of its last batch.',
+    'A replica describes each producer that it must remember, with the epoch, sequence and time of its last batch or marker, and the start of its open transaction.',
   source: 'KIP-664',
   scope: 'node',
   initial: () => new Intervals(),
@@ -41,16 +42,28 @@ function checkProducers({ what, before }: Served, { errorCode: code, activeProdu
   const hasWritten = (id: number) => replica.batches.some(({ header }) => header.producerId === id)
   const stranger = activeProducers.find(({ producerId }) => !hasWritten(producerId))
   if (stranger !== undefined) return `${what} returned producer ${stranger.producerId}, which has not written there`
-  return checkEach(replica.producers, ([producerId, { headers, mayBeForgotten }]) => {
-    const last = headers.at(-1)!
-    if (mayBeForgotten || last.isTransactional) return undefined
-    const { producerEpoch, lastSequence, lastTimestamp } =
-      activeProducers.find((one) => one.producerId === producerId) ?? {}
-    const expected = {
-      producerEpoch: last.producerEpoch,
-      lastSequence: lastSequenceOf(last),
-      lastTimestamp: last.maxTimestamp,
-    }
-    return checkEquals(`${what} and producer ${producerId}`, { producerEpoch, lastSequence, lastTimestamp }, [expected])
+  return checkEach(replica.producers, ([producerId, producer]) => {
+    if (producer.mayBeForgotten) return undefined
+    const expected = descriptionOf(producer, replica.startOffset)
+    const described = activeProducers.find((one) => one.producerId === producerId)
+    const actual = Object.fromEntries(Object.keys(expected).map((field) => [field, described?.[field as keyof Active]]))
+    return checkEquals(`${what} and producer ${producerId}`, actual, [expected])
   })
+}
+
+/** Leaves out what the broker may have forgotten: an earlier marker, and the start of a transaction that may be below the log start. */
+function descriptionOf(producer: Producer, startOffset: number): Partial<Active> {
+  const { last, markers, transactions, openTransaction } = producer
+  const lastBatch = lastInEpoch(producer)
+  const firstOffset = openTransaction?.firstOffset
+  const isStartKnown =
+    startOffset === 0 || firstOffset === undefined || (transactions.at(-2)?.markerOffset ?? -1) >= startOffset
+  return {
+    producerEpoch: last.producerEpoch,
+    lastSequence: lastBatch === undefined ? -1 : lastSequenceOf(lastBatch),
+    lastTimestamp: last.maxTimestamp,
+    ...(last.isControl && { coordinatorEpoch: markers.at(-1)!.coordinatorEpoch }),
+    ...(markers.length === 0 && !last.isTransactional && { coordinatorEpoch: -1 }),
+    ...(isStartKnown && { currentTxnStartOffset: firstOffset ?? -1 }),
+  }
 }

@@ -7,7 +7,7 @@ import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
 import { checkBetween, checkCode, checkEquals, firstViolation } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 import { checkEpochEnd } from './epoch-ends.ts'
-import { endOfEpoch, lastStableOffset, markerOf, storedBatches } from './log-queries.ts'
+import { endOfEpoch, lastStableOffset, storedBatches } from './log-queries.ts'
 import { checkRouted, type Served } from './routing.ts'
 
 type Response = FactOf<'FetchResponse'>
@@ -162,24 +162,7 @@ function checkBatches(served: Served, { request }: Response, { wanted, result, i
     ),
     received.length < 2 ||
       checkBetween(`${what} returned a byte count of`, result.records!.length, 0, wanted.partitionMaxBytes),
-    isCommitted ? checkEach(received, (batch) => checkAborted(served, batch, result)) : undefined,
   )
-}
-
-/** A consumer skips a producer's batches from a listed first offset up to the producer's next marker. */
-function checkAborted({ what, before: { replica } }: Served, batch: Batch, { abortedTransactions }: Result): Outcome {
-  const { isTransactional, isControl, recordCount, producerId, baseOffset, lastOffset } = batch.header
-  const marker = isTransactional && !isControl && recordCount > 0 ? markerOf(replica, batch) : undefined
-  if (marker?.isAborted === undefined) return undefined
-  const isEarlierMarker = ({ header }: Batch) =>
-    header.isControl && header.producerId === producerId && header.baseOffset < baseOffset
-  const previousEnd = replica.batches.findLast(isEarlierMarker)?.header.baseOffset ?? -1
-  const isListed = (abortedTransactions ?? []).some(
-    (aborted) =>
-      aborted.producerId === producerId && aborted.firstOffset > previousEnd && aborted.firstOffset <= lastOffset,
-  )
-  if (isListed === marker.isAborted) return true
-  return `${what} ${isListed ? 'lists the committed' : 'does not list the aborted'} transaction at offset ${baseOffset}`
 }
 
 function batchesIn(records: Uint8Array): readonly Batch[] {

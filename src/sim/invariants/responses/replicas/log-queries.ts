@@ -1,6 +1,5 @@
 /** What a replica's batches imply for the requests that read it. Nothing here uses the broker's indexes or caches. */
 
-import { readEndTxnMarker } from '../../../../protocol/control-records.ts'
 import type { Batch } from '../../../facts/batch.ts'
 import type { Replica } from '../../../model/nodes/replica.ts'
 
@@ -8,16 +7,6 @@ import type { Replica } from '../../../model/nodes/replica.ts'
 export function storedBatches(replica: Replica, offset: number): readonly Batch[] | undefined {
   if (!replica.wasCleaned) return replica.batchesFrom(offset)
   return replica.isSwapping ? undefined : replica.batchesOnDisk(offset)
-}
-
-/** The marker that ends the transaction of a batch, if the replica has it. */
-export function markerOf(
-  replica: Replica,
-  { header }: Batch,
-): { readonly offset: number; readonly isAborted?: boolean } | undefined {
-  const isMarker = (later: Batch) => later.header.isControl && later.header.producerId === header.producerId
-  const marker = replica.batchesFrom(header.lastOffset + 1).find(isMarker)
-  return marker && { offset: marker.header.baseOffset, ...readEndTxnMarker(marker.bytes, 0) }
 }
 
 /**
@@ -30,12 +19,8 @@ export function lastStableOffset(
   highWatermark: number,
   markersEnd = highWatermark,
 ): number {
-  if (!replica.hasTransactions) return highWatermark
-  const isOpen = (batch: Batch): boolean =>
-    batch.header.isTransactional &&
-    !batch.header.isControl &&
-    (markerOf(replica, batch)?.offset ?? Infinity) >= markersEnd
-  const first = replica.batches.find(isOpen)?.header.baseOffset ?? highWatermark
+  const first =
+    replica.transactions.find(({ markerOffset }) => markerOffset >= markersEnd)?.firstOffset ?? highWatermark
   return Math.min(highWatermark, Math.max(first, startOffset))
 }
 
