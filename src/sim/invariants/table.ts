@@ -140,6 +140,16 @@ import { listedOffsets } from './responses/replicas/listed-offsets.ts'
 import { logDirectories } from './responses/replicas/log-directories.ts'
 import { produces } from './responses/replicas/produces.ts'
 import { recordDeletions } from './responses/replicas/record-deletions.ts'
+import { atomicity } from './transactions/atomicity.ts'
+import { coordinatorResponses } from './transactions/coordinator-responses.ts'
+import { describedTransactions } from './transactions/described-transactions.ts'
+import { fencing } from './transactions/fencing.ts'
+import { lateRequests } from './transactions/late-requests.ts'
+import { noOrphans } from './transactions/no-orphans.ts'
+import { readCommitted } from './transactions/read-committed.ts'
+import { refusedWrites } from './transactions/refused-writes.ts'
+import { stateChanges } from './transactions/state-changes.ts'
+import { transactionsEnd } from './transactions/transactions-end.ts'
 
 const records: readonly AnyInvariant[] = [
   acknowledgedRecordsSurvive,
@@ -272,6 +282,19 @@ const groups: readonly AnyInvariant[] = [
   coordinatorsRespondInTime,
 ]
 
+const transactions: readonly AnyInvariant[] = [
+  stateChanges,
+  atomicity,
+  coordinatorResponses,
+  lateRequests,
+  readCommitted,
+  noOrphans,
+  fencing,
+  refusedWrites,
+  describedTransactions,
+  transactionsEnd,
+]
+
 const responses: readonly AnyInvariant[] = [
   peersAreUnderstood,
   invalidRequestsAreRefused,
@@ -316,6 +339,7 @@ export const invariantsByArea: Readonly<Record<string, readonly AnyInvariant[]>>
   Metadata: metadata,
   Controller: controller,
   'Consumer groups': groups,
+  Transactions: transactions,
   Responses: responses,
   Progress: progress,
 }

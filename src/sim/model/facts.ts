@@ -19,6 +19,7 @@ import type { CommittedPartition } from './metadata/cluster-state.ts'
 import type { Replica } from './nodes/replica.ts'
 import type { LeaderFact } from './partitions/leaderships.ts'
 import type { PartitionLog } from './partitions/partition-log.ts'
+import type { TransactionFact } from './transactions/facts.ts'
 
 /** The trace events about one replica, or about a node's copy of the metadata log. */
 export const replicaEvents = [
@@ -113,6 +114,7 @@ export type Fact =
   | MachineFact
   | DerivedFact
   | GroupFact
+  | TransactionFact
   | ControllerFact
   | LeaderFact
 

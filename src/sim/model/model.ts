@@ -40,6 +40,9 @@ import type { PartitionLog } from './partitions/partition-log.ts'
 import { Partitions } from './partitions/partitions.ts'
 import { Releases } from './partitions/releases.ts'
 import { QuorumRoles } from './quorum/quorum-roles.ts'
+import { TransactionCoordinators } from './transactions/coordinators.ts'
+import { LateRequests } from './transactions/late-requests.ts'
+import { Transactions } from './transactions/transactions.ts'
 import type { View } from './view.ts'
 
 export interface ModelOptions {
@@ -48,6 +51,8 @@ export interface ModelOptions {
   readonly isCluster: boolean
   /** Whether faults may exceed the loss budget. If not, a loss beyond it is a violation. Default: no. */
   readonly isBeyondContract?: boolean
+  /** Whether it is a violation if a late request of the old protocol tears a transaction. Default: no. */
+  readonly isStrictAboutTransactions?: boolean
   readonly nowUs: () => number
   readonly clock: UndisturbedClock
   /** The average latency of the network in one direction. */
@@ -82,6 +87,9 @@ export class ModelState {
   readonly leaderships: View<Leaderships>
   readonly requestCopies: CopiesOnWire
   readonly groups: View<Coordinators>
+  readonly transactions: Transactions
+  readonly transactionCoordinators: TransactionCoordinators
+  readonly lateRequests: LateRequests
   readonly #groups: Coordinators
   readonly #options: ModelOptions
   readonly #bus = new FactBus()
@@ -110,6 +118,9 @@ export class ModelState {
     bus.addPart(this.#nodePart())
     this.#releases = new Releases(this, bus)
     this.#releases.addBeforeReplicas()
+    this.transactions = new Transactions(this, bus)
+    this.transactionCoordinators = new TransactionCoordinators(this, bus)
+    this.lateRequests = new LateRequests(this, bus, options.isStrictAboutTransactions ?? false)
     this.#replicas = new ReplicaTracker(this, bus, (topicId, name) => this.#partitions.logOf(topicId, name))
     this.#partitions = new Partitions(this, bus)
     this.#releases.addAfterReplicas()

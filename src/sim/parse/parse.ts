@@ -98,6 +98,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
     disk,
     clock,
     eligibleLeaders: optional(trueOrFalse),
+    strictTransactions: optional(trueOrFalse),
     secondCluster: optional(object({ nodes: listOf(secondNode, NODE_ID_MAX), settings: settingsShape })),
     application: optional(object({ file: anyText, busyMs: milliseconds, quietMs: milliseconds })),
     leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),

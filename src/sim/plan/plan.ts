@@ -68,6 +68,8 @@ export interface Plan extends PlanNotes {
   readonly finalRestarts?: readonly NodeRole[]
   /** False for a cluster without eligible leader replicas (KIP-966), as older ones are. Default: true. */
   readonly eligibleLeaders?: boolean
+  /** Whether it is a violation if a late request tears a transaction of the old protocol (KAFKA-17754). Default: false. */
+  readonly strictTransactions?: boolean
   /** Programs that run beside the cluster, at most one of each kind. Version 3. */
   readonly services?: readonly PlannedService[]
   /** Another cluster, for a mirror. It has the plan's network, disk and clock. Version 3. */

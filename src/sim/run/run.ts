@@ -211,7 +211,10 @@ export class Run implements RunContext {
         nowUs: () => machines.loop.nowUs,
         covered: (what) => this.covered(what),
         isDamaged: () => this.isDamaged,
-        excuses: () => ({ releases: this.sites[0].model.releases(), copies: this.sites[0].model.requestCopies.copies }),
+        excuses: () => {
+          const { model } = this.sites[0]
+          return { releases: model.releases(), copies: model.requestCopies.copies, torn: model.lateRequests.torn }
+        },
       },
       onCheckFailed: (failure) =>
         this.isDamaged ? this.covered(`excused ${failure.invariant}`) : this.failed(failure),

@@ -56,6 +56,7 @@ export class Site {
       nodes: plan.nodes.map((planned) => addMachine(machines, plan, planned)),
       isCluster: isCluster(plan),
       isBeyondContract: plan.profile !== 'default',
+      isStrictAboutTransactions: plan.strictTransactions ?? false,
       nowUs: () => machines.loop.nowUs,
       clock,
       latencyUs: machines.network.profile.latencyMeanUs,

@@ -16,8 +16,8 @@ import { type RecordedTransaction, sendsOf } from '../history/transactions.ts'
 /** A client's transaction that is not atomic. Times are on the history's clock. */
 export interface TornTransaction {
   readonly transactionalId: string
-  /** `EndTxn`: a late request of an earlier transaction ended it. Otherwise one of its own writes arrived late. */
-  readonly cause: 'EndTxn' | 'Produce' | 'TxnOffsetCommit'
+  /** `EndTxn` and `WriteTxnMarkers`: a late request of an earlier transaction ended it. Otherwise one of its own writes arrived late. */
+  readonly cause: 'EndTxn' | 'WriteTxnMarkers' | 'Produce' | 'TxnOffsetCommit'
   readonly atTimeUs: number
   /** When its first request was sent. */
   readonly beganUs: number

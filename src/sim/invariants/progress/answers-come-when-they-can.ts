@@ -20,6 +20,8 @@ interface State {
   readonly changedUs: Map<string, number>
   /** The flushes of each log since it was last truncated or loaded. */
   readonly flushes: Map<string, { readonly endOffset: number; readonly atUs: number }[]>
+  /** When the leader of each log last began to ask a coordinator about a transaction. */
+  readonly verifyingUs: Map<string, number>
   imageUs: number
 }
 
@@ -49,7 +51,7 @@ export const answersComeWhenTheyCan: Invariant<State> = {
   source: 'Kafka’s DelayedOperationPurgatory',
   kind: 'liveness',
   scope: 'node',
-  initial: () => ({ pending: new Map(), changedUs: new Map(), flushes: new Map(), imageUs: 0 }),
+  initial: () => ({ pending: new Map(), changedUs: new Map(), flushes: new Map(), verifyingUs: new Map(), imageUs: 0 }),
   on: {
     ...{ BatchAppended: appended, HighWatermarkMoved: changed, ReplicaRoleChanged: changed },
     ...{ LogStartMoved: changed, LogTruncated: shortened, LogLoaded: shortened, IsrAdopted: changed },
@@ -61,6 +63,9 @@ export const answersComeWhenTheyCan: Invariant<State> = {
       const flushes = state.flushes.get(replica.name) ?? []
       if (!replica.isMetadata)
         state.flushes.set(replica.name, [...flushes.slice(-FLUSHES_MAX), { endOffset, atUs: model.nowUs }])
+    },
+    StateEntered({ verifyingUs }, { state, partition = '' }, { nowUs }) {
+      if (state === 'verifying-transaction') verifyingUs.set(partition, nowUs)
     },
     ImageApplied: (state, _, { nowUs }) => void Object.assign(state, { imageUs: nowUs }),
     BrokerStarting: ({ pending }) => pending.clear(),
@@ -95,6 +100,9 @@ function checkResponse(state: State, response: Response, model: Model): Outcome 
   const allowedUs = response.type === 'ProduceResponse' ? Infinity : Math.max(response.request.body.maxWaitMs, 0) * 1000
   if (completed === undefined && doneUs - beganUs <= allowedUs + node.momentUs) return true
   const partitions = partitionsOf(response, model)
+  const isVerified = (name: string) => (state.verifyingUs.get(name) ?? -1) >= beganUs
+  // No event marks the end of a verification, and a retry that has passed it appends nothing.
+  if (response.type === 'ProduceResponse' && partitions.some(isVerified)) return undefined
   const [partition] = partitions
   const where = partition === undefined ? {} : { partition }
   // The quorum handles one event at a time, and some of them wait for the disk.

@@ -61,9 +61,10 @@ function cleanableEnd(replica: Replica, disk: DiskView, cleanedTo: number): numb
   const { minCleanableDirtyRatio, minCompactionLagMs, maxCompactionLagMs } = replica.config
   const { name, batches, highWatermark } = replica
   // A marker that is not committed may still be truncated.
-  const open = replica.hasTransactions
-    ? firstOpenOffset(batches.slice(0, firstBatchFrom(batches, highWatermark)))
-    : undefined
+  const open =
+    replica.transactions.length > 0
+      ? firstOpenOffset(batches.slice(0, firstBatchFrom(batches, highWatermark)))
+      : undefined
   const stable = Math.min(highWatermark, replica.flushedEnd, open ?? Infinity)
   const cleanEnd = Math.max(cleanedTo, replica.startOffset)
   const segments = disk.numbered(name, 'log')

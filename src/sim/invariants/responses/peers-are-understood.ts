@@ -17,6 +17,7 @@ const ownRequests: ReadonlySet<Api> = new Set([
   apis.allocateProducerIds,
   apis.controllerRegistration,
   apis.assignReplicasToDirs,
+  apis.writeTxnMarkers,
 ])
 
 /** No fault can cause these errors between nodes of one version and one configuration. Retries would hide them. */
@@ -52,14 +53,15 @@ export const peersAreUnderstood: Invariant = {
 
 /** Searches the top level of a response, and its topics and partitions. */
 function misunderstandingIn(part: unknown): string | undefined {
-  const { errorCode: code, topics, responses, partitions } = part as ResponsePart
+  const { errorCode: code, markers, topics, responses, partitions } = part as ResponsePart
   let found = misunderstandings.get(code)
-  for (const inner of topics ?? responses ?? partitions ?? []) found ??= misunderstandingIn(inner)
+  for (const inner of markers ?? topics ?? responses ?? partitions ?? []) found ??= misunderstandingIn(inner)
   return found
 }
 
 interface ResponsePart {
   readonly errorCode?: number
+  readonly markers?: readonly unknown[]
   readonly topics?: readonly unknown[]
   readonly responses?: readonly unknown[]
   readonly partitions?: readonly unknown[]

@@ -207,7 +207,7 @@ export class Releases {
 }
 
 /** The values by which a history knows the records of a batch, by offset. */
-function valuesOf({ header: { timestampType }, bytes }: Batch): ReadonlyMap<number, Value> {
+export function valuesOf({ header: { timestampType }, bytes }: Batch): ReadonlyMap<number, Value> {
   const plain = decompressBatch(bytes, 0, simCodecs)
   const records = plain instanceof CompressionError ? [] : decodeRecords(plain, 0)
   return new Map(

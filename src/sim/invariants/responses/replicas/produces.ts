@@ -16,10 +16,11 @@ import { simCodecs } from '../../../devices/sim-codecs.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import { hasPolicy } from '../../../model/metadata/settings.ts'
 import type { Model } from '../../../model/model.ts'
-import { lastSequenceOf } from '../../../model/nodes/producers.ts'
+import { lastInEpoch, lastSequenceOf } from '../../../model/nodes/producers.ts'
 import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
 
 import { replicaCount } from '../../replication/high-watermark.ts'
+import { verificationCodes } from '../../transactions/refused-writes.ts'
 import { checkCode, codesIf, firstViolation, isExpected, isInternalName } from '../codes.ts'
 import { Intervals, type PartitionInterval } from '../intervals.ts'
 
@@ -49,6 +50,8 @@ export const produces: Invariant<Intervals> = {
         const invalid = formErrors(fact, topic, entry.records)
         const isOfReplication = fact.request.body.acks === -1 && replicationErrors.includes(code)
         if (code === errorCode.REQUEST_TIMED_OUT) return undefined
+        // `S30 transactional produces` checks these.
+        if (fact.request.body.transactionalId !== null && verificationCodes.includes(code)) return undefined
         if (isOfReplication) return checkIsrSize(intervals.partition(model, fact, entry), model, fact, code)
         return checkRouted(intervals, model, fact, { ...entry, code, invalid }, (served) =>
           firstViolation(
@@ -142,13 +145,17 @@ const sequenceCodes: readonly number[] = [errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
  * batches that are appended, and the retries.
  */
 function sequenceErrors({ before: { replica, endOffset } }: Served, batch: Uint8Array): readonly number[] | undefined {
-  const { producerId, producerEpoch, baseSequence } = readBatchHeader(batch, 0)
+  const { producerId, producerEpoch, baseSequence, isTransactional } = readBatchHeader(batch, 0)
   const producer = replica.producers.get(producerId)
-  if (producer === undefined) return []
-  const last = producer.headers.at(-1)!
+  // The first batch of a transaction must not overtake one that is still being verified.
+  if (producer === undefined) return isTransactional && baseSequence > 0 ? undefined : []
+  const { last } = producer
   if (producer.mayBeForgotten || last.lastOffset >= endOffset) return undefined
   if (producerEpoch < last.producerEpoch) return [errorCode.INVALID_PRODUCER_EPOCH]
-  if (baseSequence === (producerEpoch > last.producerEpoch ? 0 : nextSequence(lastSequenceOf(last), 1))) return []
+  const previous = producerEpoch > last.producerEpoch ? undefined : lastInEpoch(producer)
+  if (baseSequence === (previous === undefined ? 0 : nextSequence(lastSequenceOf(previous), 1))) {
+    return codesIf({ INVALID_TXN_STATE: !isTransactional && producer.openTransaction !== undefined })
+  }
   const mayBeRetry = producer.headers.some(
     (header) => header.producerEpoch === producerEpoch && header.baseSequence === baseSequence,
   )

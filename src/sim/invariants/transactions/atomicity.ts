@@ -1,0 +1,50 @@
+import type { FactOf } from '../../model/facts.ts'
+import type { Model } from '../../model/model.ts'
+import { describeState, isIdle, isPreparing } from '../../model/transactions/stored-state.ts'
+import type { Invariant } from '../invariant.ts'
+import { producerOf } from './messages.ts'
+
+export const atomicity: Invariant = {
+  name: 'S12 transactions are atomic',
+  statement:
+    'Every marker repeats the committed decision of its transaction, and ends no records of another one. A transaction is complete only when all its partitions have committed their markers.',
+  source: 'KIP-98; KIP-890; KIP-1228',
+  on: {
+    TransactionalBatchCommitted(_, fact, model) {
+      const { log, batch, placement } = fact
+      if (placement.marker === undefined) return undefined
+      const problem = markerProblem(fact, model)
+      if (problem === undefined) return true
+      const { baseOffset: offset } = batch.header
+      const marker = `${placement.marker.isAborted ? 'an abort' : 'a commit'} marker of ${producerOf(batch.header)}`
+      return { message: `${log.name} has ${marker} at offset ${offset}, but ${problem}`, offset, about: 'marker' }
+    },
+    TransactionStateWritten(_, { term, record: { transactionalId: id, state }, before }, { transactions }) {
+      if (before?.state === undefined || !isPreparing(before.state) || state === undefined || !isIdle(state))
+        return undefined
+      const marked = transactions.decidedBy(before)?.marked
+      const partition = before.state.partitions.find(
+        (name) => !marked?.has(name) && transactions.isConsistent(id, name),
+      )
+      if (partition === undefined) return true
+      const message = `${term.node.name} completes the transaction of ${id}, but ${partition} has not committed its marker for ${producerOf(before.state)}`
+      return { message, partition, about: 'completion' }
+    },
+  },
+}
+
+function markerProblem({ batch, placement }: FactOf<'TransactionalBatchCommitted'>, model: Model): string | undefined {
+  const { transactionalId: id, transaction, state, open, marker } = placement
+  if (transaction === undefined)
+    return `its coordinator had not committed that decision: ${id} was ${describeState(state)}`
+  const decision = transaction.decision!
+  // The old protocol cannot tell a repeated marker from that of the next transaction. `S12 late requests` reports that.
+  const mayBeMistaken =
+    batch.header.producerEpoch === transaction.producerEpoch && model.lateRequests.usesOldProtocol(transaction)
+  if (open?.transaction !== undefined && open.transaction !== transaction && !mayBeMistaken) {
+    return `it was decided for an earlier transaction of ${id} than the one whose records it ends`
+  }
+  const { coordinatorEpoch } = marker!
+  if (coordinatorEpoch >= decision.leaderEpoch) return undefined
+  return `it has coordinator epoch ${coordinatorEpoch}, and the decision was written in epoch ${decision.leaderEpoch}`
+}

@@ -1,0 +1,24 @@
+/** When a node may refuse a request about a transactional id, whatever the state of that id. */
+
+import type { OnWire } from '../../facts/facts.ts'
+import type { Model } from '../../model/model.ts'
+import type { Term } from '../../model/transactions/term.ts'
+import { codesIf } from '../responses/codes.ts'
+
+/** How long a request waits for its record to be committed. */
+const COMMIT_TIMEOUT_US = 15_000_000
+
+/** The terms in which the node may have handled a request about an id. */
+export function termsFor(model: Model, { node, request }: OnWire, transactionalId: string): readonly Term[] {
+  return model.transactionCoordinators.termsOf(transactionalId, request.atUs).filter((term) => term.node.id === node)
+}
+
+export function unavailabilityCodes(terms: readonly Term[], { request: { atUs } }: OnWire): readonly number[] {
+  const hasRefused = terms.some(({ refusedUs }) => refusedUs >= atUs)
+  const isCoordinator = terms.some((term) => term.startedUs < atUs && term.isCurrent && term.replica.role === 'leader')
+  return codesIf({
+    NOT_COORDINATOR: !isCoordinator || hasRefused,
+    COORDINATOR_LOAD_IN_PROGRESS: terms.some(({ readyUs }) => readyUs >= atUs),
+    COORDINATOR_NOT_AVAILABLE: hasRefused || terms.some(({ node }) => node.mayHaveWaited(atUs, COMMIT_TIMEOUT_US)),
+  })
+}

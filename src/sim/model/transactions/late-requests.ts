@@ -1,0 +1,167 @@
+/**
+ * Recognizes the late requests that tear transactions of the old protocol (KAFKA-17754).
+ *
+ * Consecutive transactions of such a producer have the same epoch, so only the order in which it sent its requests tells them apart:
+ * it begins a new one when it adds a partition after an EndTxn. A client's transaction is torn if its records
+ * - are ended by an EndTxn that it has not sent,
+ * - are ended by a repeated marker of an earlier transaction, or
+ * - arrive after it has ended, and join a later transaction or none.
+ *
+ * Producers of version 2 are not followed. Each of their transactions has its own epoch, so nothing excuses a late request.
+ */
+
+import { BATCH_HEADER_BYTES, readBatchHeader } from '../../../protocol/record-batch.ts'
+import type { TornTransaction } from '../../../workloads/checker/torn-transactions.ts'
+import { Batch, sameBytes } from '../../facts/batch.ts'
+import type { FactBus } from '../fact-bus.ts'
+import type { FactOf } from '../facts.ts'
+import { commitsIn } from '../groups/stored-group.ts'
+import type { Model } from '../model.ts'
+import { valuesOf } from '../partitions/releases.ts'
+import { addCommands, BATCHED_SINCE, endCommand } from './commands.ts'
+import type { SentWrite } from './sent-writes.ts'
+import type { ProducerIdentity } from './stored-state.ts'
+import type { Placement, Transaction } from './transactions.ts'
+
+/** A transaction as its client sees it. */
+interface ClientTransaction {
+  readonly beganUs: number
+  readonly writes: SentWrite[]
+  /** When the client first asked for each decision. */
+  readonly askedUs: { PrepareCommit?: number; PrepareAbort?: number }
+}
+
+/** A committed batch of a client's transaction. */
+interface Landed {
+  readonly sender: ClientTransaction
+  readonly write: SentWrite
+}
+
+export class LateRequests {
+  /** Whether a torn transaction is a violation. */
+  readonly isStrict: boolean
+  readonly #model: Model
+  readonly #bus: FactBus
+  /** By producer id and epoch, oldest first. */
+  readonly #sent = new Map<string, ClientTransaction[]>()
+  readonly #landed = new WeakMap<Placement, Landed>()
+  readonly #undecided = new Map<Transaction, Landed[]>()
+  readonly #torn = new Map<ClientTransaction, Omit<TornTransaction, 'values' | 'offsets'>>()
+
+  constructor(model: Model, bus: FactBus, isStrict: boolean) {
+    this.#model = model
+    this.#bus = bus
+    this.isStrict = isStrict
+    bus.addPart({
+      AddPartitionsToTxnRequest: ({ request: { version }, body }) =>
+        version < BATCHED_SINCE && this.#begin(addCommands(version, body)[0]!),
+      AddOffsetsToTxnRequest: ({ body }) => this.#begin(body),
+      TransactionalWriteSent: ({ write }) => write.isVersion2 || this.#sentBy(write).at(-1)?.writes.push(write),
+      EndTxnRequest: ({ request, body }) => {
+        const { askedUs } = this.#sentBy(body).at(-1) ?? {}
+        const { isCommitted } = endCommand(request.version, body)
+        if (askedUs !== undefined) askedUs[isCommitted ? 'PrepareCommit' : 'PrepareAbort'] ??= model.nowUs
+      },
+      TransactionalBatchCommitted: (fact) => (fact.placement.marker ? this.#mark(fact.placement) : this.#land(fact)),
+      TransactionStateCommitted: ({ record }) => {
+        const transaction = model.transactions.decidedBy(record)
+        if (transaction === undefined) return
+        for (const landed of this.#undecided.get(transaction) ?? []) this.#decide(transaction, landed)
+        this.#undecided.delete(transaction)
+      },
+    })
+  }
+
+  /** The transactions that the history checker must excuse. */
+  get torn(): readonly TornTransaction[] {
+    return (this.isStrict ? [] : [...this.#torn]).map(([{ writes }, torn]) => ({
+      ...torn,
+      values: writes.flatMap(({ batch }) => (batch === undefined ? [] : [...valuesOf(new Batch(batch)).values()])),
+      offsets: writes.flatMap(({ offsets = [] }) => offsets),
+    }))
+  }
+
+  /** Whether a producer has used the old protocol in this epoch. */
+  usesOldProtocol(producer: ProducerIdentity): boolean {
+    return this.#sentBy(producer).length > 0
+  }
+
+  #sentBy(producer: ProducerIdentity): readonly ClientTransaction[] {
+    return this.#sent.get(keyOf(producer)) ?? []
+  }
+
+  #begin(producer: ProducerIdentity): void {
+    const sent = this.#sentBy(producer)
+    const last = sent.at(-1)
+    if (last !== undefined && Object.keys(last.askedUs).length === 0) return
+    this.#sent.set(keyOf(producer), [...sent, { beganUs: this.#model.nowUs, writes: [], askedUs: {} }])
+  }
+
+  #land({ log, batch, placement }: FactOf<'TransactionalBatchCommitted'>): void {
+    const sent = this.#sentBy(batch.header)
+    const landed = sent.length === 0 ? undefined : originOf(sent, log.name, batch)
+    if (landed === undefined) return
+    const { transaction, isUnverified } = placement
+    this.#landed.set(placement, landed)
+    if (transaction === undefined) return isUnverified ? this.#tear(landed, apiOf(landed)) : undefined
+    if (transaction.decision !== undefined) return this.#decide(transaction, landed)
+    this.#undecided.set(transaction, [...(this.#undecided.get(transaction) ?? []), landed])
+    // The client has gone on, and its transaction is not decided, so this is a later one.
+    if (landed.sender !== sent.at(-1) && Object.keys(landed.sender.askedUs).length > 0)
+      this.#tear(landed, apiOf(landed))
+  }
+
+  #decide({ producerEpoch, decision }: Transaction, landed: Landed): void {
+    const { state, committedUs } = decision!
+    // The coordinator has aborted it and fenced the producer.
+    if (state.producerEpoch !== producerEpoch) return
+    const hasAsked = ({ askedUs }: ClientTransaction) =>
+      (askedUs[state.status === 'PrepareCommit' ? 'PrepareCommit' : 'PrepareAbort'] ?? Infinity) <= committedUs
+    if (hasAsked(landed.sender)) return
+    const sent = this.#sentBy(landed.write)
+    const position = sent.indexOf(landed.sender)
+    if (sent.slice(position + 1).some(hasAsked)) this.#tear(landed, apiOf(landed))
+    else this.#tear(landed, 'EndTxn')
+  }
+
+  #mark({ transaction, open }: Placement): void {
+    const landed = open && this.#landed.get(open)
+    const isOfEarlier = transaction !== undefined && open?.transaction !== undefined && open.transaction !== transaction
+    if (landed !== undefined && isOfEarlier) this.#tear(landed, 'WriteTxnMarkers')
+  }
+
+  #tear({ sender, write }: Landed, cause: TornTransaction['cause']): void {
+    if (this.#torn.has(sender)) return
+    const { transactionalId, producerId, producerEpoch, partition } = write
+    this.#bus.emit({ type: 'TransactionTorn', transactionalId, producerId, producerEpoch, partition, cause })
+    this.#torn.set(sender, { transactionalId, cause, atTimeUs: this.#model.nowUs, beganUs: sender.beganUs })
+  }
+}
+
+/** The latest write that matches a stored batch. A client may use a sequence again if it takes the first batch to be lost. */
+function originOf(sent: readonly ClientTransaction[], partition: string, stored: Batch): Landed | undefined {
+  const { baseSequence } = stored.header
+  const [commit] = baseSequence < 0 ? commitsIn(stored) : []
+  const isMatch = ({ batch, offsets = [] }: SentWrite): boolean =>
+    batch === undefined
+      ? offsets.some(
+          ({ group, key, offset }) => group === commit?.group && key === commit.key && offset === commit.offset,
+        )
+      : readBatchHeader(batch, 0).baseSequence === baseSequence
+  const matches = sent.flatMap((sender) =>
+    sender.writes
+      .filter((write) => write.partition === partition && isMatch(write))
+      .map((write) => ({ sender, write })),
+  )
+  const hasSameRecords = ({ write: { batch } }: Landed): boolean =>
+    batch !== undefined && sameBytes(batch.subarray(BATCH_HEADER_BYTES), stored.bytes.subarray(BATCH_HEADER_BYTES))
+  return matches.find(hasSameRecords) ?? matches.at(-1)
+}
+
+function apiOf({ write }: Landed): TornTransaction['cause'] {
+  return write.batch === undefined ? 'TxnOffsetCommit' : 'Produce'
+}
+
+function keyOf({ producerId, producerEpoch }: ProducerIdentity): string {
+  return `${producerId}/${producerEpoch}`
+}

@@ -1,0 +1,156 @@
+/**
+ * What a coordinator must do with a transactional id, as pure functions of its state. Source: KIP-98, KIP-360, KIP-588, KIP-890.
+ *
+ * | EndTxn, version 2 | abort, retry | abort     | commit, retry | commit    |
+ * | ----------------- | ------------ | --------- | ------------- | --------- |
+ * | Empty             | fenced       | new epoch | fenced        | invalid   |
+ * | Ongoing           | fenced       | new epoch | fenced        | new epoch |
+ * | CompleteAbort     | success      | new epoch | invalid       | invalid   |
+ * | CompleteCommit    | invalid      | new epoch | success       | invalid   |
+ *
+ * A retry has the epoch before the stored one. The old protocol keeps the epoch, so it cannot tell a retry from a new request.
+ */
+
+import { errorCode } from '../../../protocol/errors.ts'
+import type { AddCommand, Command, EndCommand, InitCommand } from './commands.ts'
+import { isPreparing, type ProducerIdentity, type StoredState } from './stored-state.ts'
+
+/** The highest epoch that a producer receives. The one above is left for fencing it. */
+const EPOCH_MAX = 32_766
+
+/** In an expected state, these stand for a newly allocated producer id and for the time of the write. */
+export const NEW_ID = -2
+const NOW = -2
+
+/** A stored state, and what its coordinator remembers of it. */
+export interface KnownState extends StoredState {
+  /** The epoch with which the producer may retry the request that raised it, or −1. */
+  readonly lastEpoch: number
+}
+
+export interface Decision {
+  readonly code: number
+  /** The state to store. The response waits until it is committed. */
+  readonly next?: KnownState
+  /** The producer id and epoch of the response. */
+  readonly granted?: ProducerIdentity
+}
+
+const FENCED: Decision = { code: errorCode.PRODUCER_FENCED }
+const BUSY: Decision = { code: errorCode.CONCURRENT_TRANSACTIONS }
+const INVALID: Decision = { code: errorCode.INVALID_TXN_STATE }
+const UNMAPPED: Decision = { code: errorCode.INVALID_PRODUCER_ID_MAPPING }
+
+const UNUSED: KnownState = {
+  ...{ producerId: NEW_ID, producerEpoch: -1, lastEpoch: -1, previousProducerId: -1, nextProducerId: -1 },
+  ...{ status: 'Empty', timeoutMs: 0, partitions: [], startMs: -1, updatedMs: -1, format: 0, transactionVersion: 0 },
+}
+
+/** `level` is the cluster's `transaction.version`. */
+export function decide(state: KnownState | undefined, command: Command, level: number): Decision {
+  if (command.kind === 'init') return init(state ?? UNUSED, command, level)
+  if (state === undefined) return UNMAPPED
+  if (command.kind !== 'end') return add(state, command)
+  return command.isVersion2 ? endWithNewEpoch(state, command) : endInSameEpoch(state, command)
+}
+
+/** The coordinator aborts an ongoing transaction itself, and raises the epoch so that its producer cannot continue. */
+export function fenced(state: KnownState, level: number): KnownState {
+  const { producerEpoch } = state
+  const aborted = { ...state, status: 'PrepareAbort', producerEpoch: producerEpoch + 1 } as const
+  if (level < 2) return { ...aborted, transactionVersion: 0, lastEpoch: -1 }
+  const nextProducerId = producerEpoch >= EPOCH_MAX ? NEW_ID : -1
+  return { ...aborted, transactionVersion: 2, lastEpoch: producerEpoch, nextProducerId }
+}
+
+/** All markers of a prepared transaction are written. */
+export function completed(state: KnownState): KnownState {
+  const { status, producerId, nextProducerId } = state
+  const rotation = nextProducerId >= 0 && {
+    producerId: nextProducerId,
+    producerEpoch: 0,
+    previousProducerId: producerId,
+  }
+  const complete = status === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort'
+  return { ...state, ...rotation, status: complete, partitions: [], nextProducerId: -1 }
+}
+
+/** The first field in which a stored state differs from the expected one, or undefined if there is none. */
+export function differenceOf(expected: KnownState, actual: StoredState): keyof StoredState | undefined {
+  const isId = (wanted: number, id: number) => (wanted === NEW_ID ? id >= 0 : id === wanted)
+  if (actual.status !== expected.status) return 'status'
+  if (!isId(expected.producerId, actual.producerId)) return 'producerId'
+  if (actual.producerEpoch !== expected.producerEpoch) return 'producerEpoch'
+  if (actual.partitions.join() !== expected.partitions.join()) return 'partitions'
+  if (actual.timeoutMs !== expected.timeoutMs) return 'timeoutMs'
+  if (actual.startMs !== (expected.startMs === NOW ? actual.updatedMs : expected.startMs)) return 'startMs'
+  if (actual.format === 0 || !isPreparing(actual)) return undefined
+  if (!isId(expected.nextProducerId, actual.nextProducerId)) return 'nextProducerId'
+  return actual.transactionVersion === expected.transactionVersion ? undefined : 'transactionVersion'
+}
+
+function init(state: KnownState, command: InitCommand, level: number): Decision {
+  const { producerId, producerEpoch } = state
+  const continues = command.producerId >= 0 && state !== UNUSED
+  const isOfPreviousId = command.producerId === state.previousProducerId && command.producerEpoch >= EPOCH_MAX
+  if (continues && command.producerId !== producerId && !isOfPreviousId) return FENCED
+  if (isPreparing(state)) return BUSY
+  if (state.status === 'Ongoing') return { ...BUSY, next: fenced(state, level) }
+  const empty = { ...state, status: 'Empty', timeoutMs: command.timeoutMs, startMs: -1 } as const
+  if (continues && command.producerEpoch !== producerEpoch) {
+    return command.producerEpoch === state.lastEpoch ? granting(empty) : FENCED
+  }
+  const lastEpoch = continues ? producerEpoch : -1
+  if (producerEpoch < EPOCH_MAX) return granting({ ...empty, producerEpoch: producerEpoch + 1, lastEpoch })
+  return granting({ ...empty, producerId: NEW_ID, producerEpoch: 0, previousProducerId: producerId, lastEpoch })
+}
+
+function granting(next: KnownState): Decision {
+  return { code: errorCode.NONE, next, granted: next }
+}
+
+function add(state: KnownState, { kind, producerId, producerEpoch, partitions }: AddCommand): Decision {
+  if (producerId !== state.producerId) return UNMAPPED
+  if (producerEpoch !== state.producerEpoch) return FENCED
+  if (isPreparing(state)) return BUSY
+  const isOngoing = state.status === 'Ongoing'
+  if (isOngoing && partitions.every((name) => state.partitions.includes(name))) return { code: errorCode.NONE }
+  if (kind === 'verify') return { code: errorCode.TRANSACTION_ABORTABLE }
+  const all = [...new Set([...state.partitions, ...partitions])].sort()
+  const startMs = isOngoing ? state.startMs : NOW
+  return { code: errorCode.NONE, next: { ...state, status: 'Ongoing', partitions: all, startMs } }
+}
+
+function endInSameEpoch(state: KnownState, { producerId, producerEpoch, isCommitted }: EndCommand): Decision {
+  if (producerId !== state.producerId) return UNMAPPED
+  if (producerEpoch !== state.producerEpoch) return FENCED
+  const status = isCommitted ? 'PrepareCommit' : 'PrepareAbort'
+  if (state.status === 'Ongoing') return { code: errorCode.NONE, next: { ...state, status, transactionVersion: 0 } }
+  return repeated(state, isCommitted)
+}
+
+function endWithNewEpoch(state: KnownState, { producerId, producerEpoch, isCommitted }: EndCommand): Decision {
+  const isOfPreviousId =
+    producerId === state.previousProducerId && producerEpoch === EPOCH_MAX && state.producerEpoch === 0
+  if (producerId !== state.producerId && !isOfPreviousId) return UNMAPPED
+  if (isOfPreviousId || producerEpoch === state.producerEpoch - 1) {
+    const isEnded = state.status !== 'Ongoing' && state.status !== 'Empty' && !(isOfPreviousId && isPreparing(state))
+    return isEnded ? { ...repeated(state, isCommitted), granted: state } : FENCED
+  }
+  if (producerEpoch !== state.producerEpoch || isPreparing(state)) return FENCED
+  if (isCommitted && state.status !== 'Ongoing') return INVALID
+  const isExhausted = producerEpoch >= EPOCH_MAX
+  const next: KnownState = {
+    ...state,
+    status: isCommitted ? 'PrepareCommit' : 'PrepareAbort',
+    ...{ producerEpoch: producerEpoch + 1, lastEpoch: producerEpoch, nextProducerId: isExhausted ? NEW_ID : -1 },
+    ...{ transactionVersion: 2, startMs: state.status === 'Ongoing' ? state.startMs : NOW },
+  }
+  return { code: errorCode.NONE, next, granted: isExhausted ? { producerId: NEW_ID, producerEpoch: 0 } : next }
+}
+
+/** An EndTxn for a transaction that has been decided already. */
+function repeated({ status }: KnownState, isCommitted: boolean): Decision {
+  if (!status.endsWith(isCommitted ? 'Commit' : 'Abort')) return INVALID
+  return isPreparing({ status }) ? BUSY : { code: errorCode.NONE }
+}

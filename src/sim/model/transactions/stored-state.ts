@@ -1,0 +1,98 @@
+/** What the records of `__transaction_state` say about a transactional id. The values are immutable. */
+
+import { decodeRecords } from '../../../protocol/records.ts'
+import {
+  decodeTransactionRecord,
+  TRANSACTION_STATUSES,
+  type TransactionRecord,
+} from '../../../protocol/transaction-records.ts'
+import type { Batch } from '../../facts/batch.ts'
+
+export const STATE_TOPIC = '__transaction_state'
+
+export type Status = (typeof TRANSACTION_STATUSES)[number]
+
+export interface ProducerIdentity {
+  readonly producerId: number
+  readonly producerEpoch: number
+}
+
+export interface StoredState extends ProducerIdentity {
+  readonly status: Status
+  readonly timeoutMs: number
+  /** The names of the partitions of the transaction, sorted. */
+  readonly partitions: readonly string[]
+  /** Wall times of the coordinator. The start is −1 before the first transaction of an InitProducerId. */
+  readonly startMs: number
+  readonly updatedMs: number
+  /** The version of the record. Version 0 has none of the fields below. */
+  readonly format: number
+  readonly transactionVersion: number
+  /** The producer ids before and after the epochs of one were used up, or −1. */
+  readonly previousProducerId: number
+  readonly nextProducerId: number
+}
+
+/** One record of the log. All replicas and coordinators share it. */
+export interface StateRecord {
+  readonly transactionalId: string
+  /** Undefined for a tombstone. */
+  readonly state: StoredState | undefined
+  readonly offset: number
+  readonly leaderEpoch: number
+  /** Infinite until it is committed. */
+  committedUs: number
+}
+
+export function isStatePartition(name: string): boolean {
+  return name.startsWith(`${STATE_TOPIC}-`)
+}
+
+export function isPreparing({ status }: Pick<StoredState, 'status'>): boolean {
+  return status === 'PrepareCommit' || status === 'PrepareAbort'
+}
+
+/** Whether the id has no transaction in progress. */
+export function isIdle(state: Pick<StoredState, 'status'>): boolean {
+  return state.status !== 'Ongoing' && !isPreparing(state)
+}
+
+/** The partition of an internal topic that stores an id: Java's hash of the id, modulo the number of partitions. */
+export function partitionFor(topic: string, id: string, count: number): string {
+  let hash = 0
+  for (let at = 0; at < id.length; at++) hash = (hash * 31 + id.charCodeAt(at)) | 0
+  return `${topic}-${(Math.abs(hash) % 2 ** 31) % count}`
+}
+
+export function stateRecordsIn({ header: { leaderEpoch }, bytes }: Batch): readonly StateRecord[] {
+  return decodeRecords(bytes, 0).flatMap(({ offset, key, value }) => {
+    const record = key === null ? undefined : decodeTransactionRecord(key, value)
+    if (record === undefined) return []
+    const state = record.value === null ? undefined : stateOf(record.value)
+    return [{ transactionalId: record.transactionalId, state, offset, leaderEpoch, committedUs: Infinity }]
+  })
+}
+
+/** For messages: `Ongoing for producer 7 in epoch 2 with orders-0, orders-1`. */
+export function describeState(
+  state: Pick<StoredState, 'status' | 'producerId' | 'producerEpoch' | 'partitions'> | undefined,
+): string {
+  if (state === undefined) return 'unknown'
+  const partitions = state.partitions.length > 0 ? ` with ${state.partitions.join(', ')}` : ''
+  return `${state.status} for producer ${state.producerId} in epoch ${state.producerEpoch}${partitions}`
+}
+
+function stateOf(value: NonNullable<TransactionRecord['value']>): StoredState {
+  const { producerId, producerEpoch, previousProducerId, nextProducerId } = value
+  const topics = value.transactionPartitions ?? []
+  return {
+    ...{ producerId, producerEpoch, previousProducerId, nextProducerId },
+    status: TRANSACTION_STATUSES[value.transactionStatus] ?? 'Dead',
+    timeoutMs: value.transactionTimeoutMs,
+    partitions: topics.flatMap(({ topic, partitionIds }) => partitionIds.map((index) => `${topic}-${index}`)).sort(),
+    startMs: value.transactionStartTimestampMs,
+    updatedMs: value.transactionLastUpdateTimestampMs,
+    format: value.version,
+    transactionVersion: value.clientTransactionVersion,
+  }
+}

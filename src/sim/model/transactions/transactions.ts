@@ -1,0 +1,189 @@
+/**
+ * The transactions of a cluster according to the committed records of `__transaction_state`, and which of them each batch and
+ * marker of a partition belongs to.
+ *
+ * A batch is placed when a leader appends it, because its transaction may be over when it is committed. It is reported only once it
+ * is committed, because a deposed leader may append anything.
+ */
+
+import { type EndTxnMarker, readEndTxnMarker } from '../../../protocol/control-records.ts'
+import type { BatchHeader } from '../../../protocol/record-batch.ts'
+import type { FactBus } from '../fact-bus.ts'
+import type { FactOf } from '../facts.ts'
+import type { Model } from '../model.ts'
+import type { Replica } from '../nodes/replica.ts'
+import type { PartitionLog } from '../partitions/partition-log.ts'
+import { offsetsWrite, producedWrites } from './sent-writes.ts'
+import { isPreparing, type ProducerIdentity, type StateRecord, type StoredState } from './stored-state.ts'
+
+/** Its epoch is that of its records. */
+export interface Transaction extends ProducerIdentity {
+  readonly transactionalId: string
+  partitions: readonly string[]
+  /** The committed PrepareCommit or PrepareAbort, which has the epoch of the markers. */
+  decision: (StateRecord & { readonly state: StoredState }) | undefined
+  /** The partitions that have committed its marker. */
+  readonly marked: Set<string>
+}
+
+/** What a batch meant when its leader appended it. */
+export interface Placement {
+  readonly transactionalId: string
+  /** The committed state of that id. */
+  readonly state: StoredState | undefined
+  /**
+   * For records, the transaction that has the partition and has not marked it yet. For a marker, the latest transaction with that
+   * decision. Undefined if there is none.
+   */
+  readonly transaction: Transaction | undefined
+  readonly marker: EndTxnMarker | undefined
+  /** The placement of the producer's previous records, if they were still open. */
+  readonly open: Placement | undefined
+  /** Records of the old protocol whose verification was disabled, or may have come from a deposed coordinator. */
+  readonly isUnverified: boolean
+}
+
+export class Transactions {
+  readonly #model: Model
+  readonly #bus: FactBus
+  /** The last committed record of each transactional id. */
+  readonly #committed = new Map<string, StateRecord>()
+  /** The transactional id of each producer id. */
+  readonly #owners = new Map<number, string>()
+  readonly #byProducer = new Map<number, Transaction[]>()
+  readonly #placements = new Map<string, Placement>()
+  /** The producers for which an operator has sent a marker (KIP-664). */
+  readonly #overridden = new Set<number>()
+
+  /** Must be added to the bus before the replicas, so that it sees a replica without the batch that it places. */
+  constructor(model: Model, bus: FactBus) {
+    this.#model = model
+    this.#bus = bus
+    bus.addPart({
+      ProduceRequest: (fact) => {
+        for (const write of producedWrites(model, fact)) bus.emit({ type: 'TransactionalWriteSent', write })
+      },
+      TxnOffsetCommitRequest: (fact) => bus.emit({ type: 'TransactionalWriteSent', write: offsetsWrite(model, fact) }),
+      WriteTxnMarkersRequest: ({ isFromClient, body }) => {
+        if (isFromClient) for (const { producerId } of body.markers) this.#overridden.add(producerId)
+      },
+      TransactionStateCommitted: ({ record }) => this.#commitState(record),
+      BatchAppended: (fact) => fact.batch.header.isTransactional && this.#place(fact),
+      BatchesCommitted: (fact) => this.#owners.size > 0 && this.#commitBatches(fact),
+    })
+  }
+
+  /** The transaction that a committed PrepareCommit or PrepareAbort has decided. */
+  decidedBy({ state, offset, committedUs }: StateRecord): Transaction | undefined {
+    if (state === undefined || committedUs === Infinity) return undefined
+    return this.#byProducer.get(state.producerId)?.findLast(({ decision }) => decision?.offset === offset)
+  }
+
+  placementOf(log: PartitionLog | undefined, header: BatchHeader): Placement | undefined {
+    return log && this.#placements.get(placeOf(log, header))
+  }
+
+  /**
+   * Whether the stored states of an id must agree with what clients and a partition have seen. They need not after damage, after a
+   * power loss has cut the only replica of either log, or if the partition's topic has been deleted.
+   */
+  isConsistent(transactionalId: string, partition?: string): boolean {
+    const { isDamaged, logs, transactionCoordinators } = this.#model
+    const names = [transactionCoordinators.partitionOf(transactionalId), partition]
+    if (isDamaged) return false
+    for (const log of logs.values()) {
+      if (names.includes(log.name) && (log.cuts > 0 || log.partition === undefined)) return false
+    }
+    return partition === undefined || !this.#wasDeleted(partition)
+  }
+
+  /** A topic may be deleted before it has a log. */
+  #wasDeleted(partition: string): boolean {
+    const topic = partition.slice(0, partition.lastIndexOf('-'))
+    return this.#model.groups.catalogs.at(Infinity).deleted.some(({ name }) => name === topic)
+  }
+
+  #commitState(record: StateRecord): void {
+    const { transactionalId, state } = record
+    const before = this.#committed.get(transactionalId)?.state
+    this.#committed.set(transactionalId, record)
+    if (state === undefined) return
+    const { producerId, partitions, status } = state
+    if (!this.#owners.has(producerId)) this.#owners.set(producerId, transactionalId)
+    if (status !== 'Ongoing' && !isPreparing(state)) return
+    const transactions = this.#byProducer.get(producerId) ?? []
+    this.#byProducer.set(producerId, transactions)
+    if (before?.status !== 'Ongoing' || before.producerId !== producerId) {
+      const { producerEpoch } = state
+      transactions.push({
+        transactionalId,
+        producerId,
+        producerEpoch,
+        partitions,
+        decision: undefined,
+        marked: new Set(),
+      })
+    }
+    Object.assign(transactions.at(-1)!, { partitions, decision: status === 'Ongoing' ? undefined : record })
+  }
+
+  #place({ replica, batch: { header, bytes } }: FactOf<'BatchAppended'>): void {
+    const { log, role, producers } = replica
+    const transactionalId = this.#owners.get(header.producerId)
+    if (log === undefined || role !== 'leader' || transactionalId === undefined) return
+    const producer = producers.get(header.producerId)
+    const previous = producer && this.placementOf(log, producer.last)
+    const open = previous?.marker === undefined ? previous : undefined
+    const marker = header.isControl ? readEndTxnMarker(bytes, 0) : undefined
+    const transactions = (this.#byProducer.get(header.producerId) ?? []).filter((one) =>
+      one.partitions.includes(log.name),
+    )
+    const latest = transactions.at(-1)
+    const isMarked = latest?.marked.has(log.name) || (previous?.marker !== undefined && previous.transaction === latest)
+    const transaction =
+      marker === undefined
+        ? transactions.find((one) => one === latest && one.producerEpoch === header.producerEpoch && !isMarked)
+        : transactions.findLast((one) => isEndedBy(one, header, marker))
+    const isStray = marker === undefined && transaction === undefined
+    const isUnverified =
+      isStray && (open?.isUnverified === true || this.#mayBeUnverified(replica, transactionalId, latest))
+    const { state } = this.#committed.get(transactionalId) ?? {}
+    this.#placements.set(placeOf(log, header), { transactionalId, state, transaction, marker, open, isUnverified })
+  }
+
+  /** A verification writes nothing, so a deposed coordinator may confirm a transaction that its successor has ended. */
+  #mayBeUnverified({ node, name }: Replica, transactionalId: string, latest: Transaction | undefined): boolean {
+    const { settings, transactionCoordinators } = this.#model
+    const isDisabled = (offset: number) =>
+      settings.brokerValue(node.id, 'transaction.partition.verification.enable', offset) !== 'true'
+    if (isDisabled(node.recentImageEnd) || isDisabled(Infinity)) return true
+    const { committedUs: decidedUs = Infinity, state } = latest?.decision ?? {}
+    // A marker with a higher epoch keeps late records out by itself.
+    if (state === undefined || state.producerEpoch !== latest?.producerEpoch) return false
+    return transactionCoordinators.termsOf(transactionalId, decidedUs).some((term) => {
+      const settled = term.versionsSince(transactionalId, Infinity)[0]!.record
+      const isBehind = settled !== undefined && settled.offset < latest.decision!.offset
+      return isBehind && settled.state?.status === 'Ongoing' && settled.state.partitions.includes(name)
+    })
+  }
+
+  #commitBatches({ log, fromOffset }: FactOf<'BatchesCommitted'>): void {
+    for (const batch of log.batchesFrom(fromOffset)) {
+      const placement = batch.header.isTransactional ? this.placementOf(log, batch.header) : undefined
+      if (placement === undefined) continue
+      if (!this.#overridden.has(batch.header.producerId) && this.isConsistent(placement.transactionalId, log.name)) {
+        this.#bus.emit({ type: 'TransactionalBatchCommitted', log, batch, placement })
+      }
+      if (placement.marker !== undefined) placement.transaction?.marked.add(log.name)
+    }
+  }
+}
+
+function isEndedBy({ decision }: Transaction, { producerEpoch }: BatchHeader, { isAborted }: EndTxnMarker): boolean {
+  const status = isAborted ? 'PrepareAbort' : 'PrepareCommit'
+  return decision?.state.status === status && decision.state.producerEpoch === producerEpoch
+}
+
+function placeOf({ key }: PartitionLog, { leaderEpoch, baseOffset, producerId }: BatchHeader): string {
+  return `${key}/${leaderEpoch}/${baseOffset}/${producerId}`
+}
