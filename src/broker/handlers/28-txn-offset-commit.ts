@@ -67,7 +67,7 @@ function verify(
 }
 
 function write(
-  { groups, world, settings }: Services,
+  { groups, world, settings, observer }: Services,
   {
     request,
     commit,
@@ -95,7 +95,8 @@ function write(
   if (problem !== undefined) return done(problem)
   const times = { committedMs: world.clock.wallMs(), expiresMs: -1 }
   const records = commit.records(times, settings.value('offset.metadata.max.bytes'))
-  shard.log.write(records, done, { producerId, producerEpoch, guard })
+  const isAppended = shard.log.write(records, done, { producerId, producerEpoch, guard })
+  if (isAppended) observer.enter('offsets-pending', { group: groupId })
 }
 
 /** Replaces an error that producers do not expect from this API by one that makes them do the right thing. */

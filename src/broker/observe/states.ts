@@ -134,6 +134,7 @@ export const namedStates = {
     area: 'transaction',
     description: 'A leader waits for the coordinator before the first append of a transaction.',
   },
+  'offsets-pending': { area: 'transaction', description: 'A group has offsets of a transaction that has not ended.' },
   'transaction-prepared': {
     area: 'transaction',
     description: 'The outcome of a transaction is committed, and its markers are not yet written.',
