@@ -5,7 +5,7 @@ const inFolder = (folder: string, ...names: readonly string[]) => names.map((nam
 /** These run on every push, by `npm run test:long thorough -- --sample`. */
 export const slowSample: readonly string[] = [
   ...inFolder('cli', 'bench', 'chaos', 'kafka', 'leader-blows', 'merge', 'pictures', 'readme', 'replay', 'up-cluster'),
-  ...inFolder('cli', 'verify-outages'),
+  ...inFolder('cli', 'transactions', 'verify-outages'),
   ...inFolder(
     'compatibility',
     'apache-boots',
@@ -16,7 +16,7 @@ export const slowSample: readonly string[] = [
     'broker-kills',
   ),
   ...inFolder('compatibility', 'cluster', 'compression', 'doctor', 'serializers'),
-  ...inFolder('examples', 'bug-your-users-will-find', 'ci-validators', 'documents', 'examples', 'payments'),
+  ...inFolder('examples', 'bug-your-users-will-find', 'ci-validators', 'documents', 'examples', 'invoices', 'payments'),
   ...inFolder('compatibility', 'simulated-clients'),
   ...inFolder('lab', 'every-lesson'),
   ...inFolder('released', 'programs'),

@@ -1,6 +1,7 @@
 /** What a user writes to run an application in the simulator. */
 
 import type { ConsumedRecord } from '../client/fetched-records.ts'
+import type { ReadOptions } from '../client/options.ts'
 import type { TopicsToCreate } from '../cluster/create-topics.ts'
 import type { ProcessFault } from '../sim/swarm/application/profile.ts'
 import type { AnyInvariant, Workload } from './extensions.ts'
@@ -27,7 +28,8 @@ export interface Simulation<Outside = undefined> {
   readonly sometimes?: Checks<NoInfer<Outside>>
   /**
    * How long the application may take to catch up after the faults, in virtual milliseconds, beyond the time that it needs
-   * without faults. Default: a minute, plus the session and rebalance timeouts of its consumers.
+   * without faults. Default: a minute, plus the session and rebalance timeouts of its consumers and the timeout of its
+   * transactions.
    */
   readonly settleMs?: number
 }
@@ -72,8 +74,11 @@ export interface ProcessContext<Outside = undefined> {
 
 export interface CheckContext<Outside = undefined> {
   readonly outside: Outside
-  /** The committed records of a topic, ordered by partition and offset. */
-  records(topic: string): ConsumedRecord[]
+  /**
+   * The committed records of a topic, ordered by partition and offset. The records of a transaction appear in all topics at
+   * once, when it commits. With `isolationLevel: 'read_uncommitted'`, those of aborted and open transactions are included.
+   */
+  records(topic: string, options?: ReadOptions): ConsumedRecord[]
 }
 
 /** By name. A check fails if it throws, or returns false, null, 0 or NaN. It must be synchronous, and must change nothing. */

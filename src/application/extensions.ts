@@ -42,7 +42,7 @@ export interface OperationContext {
   readonly attempt: { readonly id: string; readonly actor: string }
 }
 
-/** A record of a topic other than an internal one has come below its partition's high watermark. */
+/** A record of a topic other than an internal one has come below its partition's high watermark, and its transaction, if any, has committed. */
 export interface RecordCommitted extends Omit<ConsumedRecord, 'key' | 'value'> {
   readonly type: 'RecordCommitted'
   readonly key: Buffer | null

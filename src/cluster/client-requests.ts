@@ -14,14 +14,20 @@ export const OWN_CLIENT_ID = 'samsa-cluster'
 /** How many requests of each API were received. APIs that were never called are absent. */
 export type RequestCounts = Readonly<Partial<Record<ApiName, number>>>
 
+const KEYS_USED_BY_BROKERS: readonly number[] = [
+  apis.apiVersions,
+  apis.listOffsets,
+  apis.addPartitionsToTxn,
+  apis.writeTxnMarkers,
+].map(({ key }) => key)
+
 /** Whether a broker sent the request, such as a follower's fetch. */
 export function isFromBroker({ api, context, body }: InterceptedRequest): boolean {
   if (api.key === apis.fetch.key) {
     const { replicaId, replicaState } = body as FetchRequest
     return replicaId >= 0 || replicaState.replicaId >= 0
   }
-  const isUsedByBrokers = api.key === apis.apiVersions.key || api.key === apis.listOffsets.key
-  return isUsedByBrokers && /^node-\d+$/.test(context.clientId ?? '')
+  return KEYS_USED_BY_BROKERS.includes(api.key) && /^node-\d+$/.test(context.clientId ?? '')
 }
 
 /** Whether the request comes from the test or its application. */

@@ -18,6 +18,8 @@ export function clusterDefaults(brokers: number): Readonly<Record<string, string
     'controller.quorum.election.timeout.ms': '200',
     'default.replication.factor': String(replicas),
     'offsets.topic.replication.factor': String(replicas),
+    'transaction.state.log.replication.factor': String(replicas),
+    'transaction.state.log.min.isr': String(replicas - 1),
     // With two brokers, requiring both would tolerate no failure.
     ...(replicas === REPLICAS_MAX ? { 'min.insync.replicas': '2' } : {}),
   }

@@ -1,9 +1,10 @@
-/** The sentences that follow a timeout: stopped and paused brokers, the state and members of groups, and names that were probably meant. */
+/** The sentences that follow a timeout: stopped and paused brokers, the state and members of groups, open transactions, and names that were probably meant. */
 
 import { nearestName } from '../broker/config/nearest-name.ts'
 import type { Client } from '../client/client.ts'
 import type { GroupMember } from '../client/group/group-admin.ts'
 import type { ClusterView } from './cluster-view.ts'
+import { hasTransactions } from './pending-markers.ts'
 
 /** What a test was waiting for. */
 export interface StatusSubject {
@@ -22,7 +23,8 @@ export async function clusterStatus(cluster: ClusterView, client: Client, subjec
     .map(({ id, isPaused }) => `Broker ${id} is ${isPaused ? 'paused' : 'not running'}.`)
   if (stopped.length === cluster.brokers.length) return stopped
   const topics = await topicStatus(cluster, subject.topic)
-  return [...topics, ...stopped, ...(await groupsStatus(client, subject))]
+  const transactions = hasTransactions(cluster) ? await transactionsStatus(client) : []
+  return [...topics, ...stopped, ...(await groupsStatus(client, subject)), ...transactions]
 }
 
 /** Returns `; did you mean orders?`, or an empty string if no name is close. */
@@ -71,6 +73,13 @@ async function groupStatus(client: Client, group: string, topic: string | undefi
     `The group ${group} is ${state} and has ${count}: ${listed(members.map(memberText))}.`,
     ...(unread ? [`No member is assigned a partition of ${topic}.`] : []),
   ]
+}
+
+async function transactionsStatus(client: Client): Promise<string[]> {
+  const open = await client.transactions({ states: ['Ongoing'] })
+  if (open.kind === 'failed') return [`The transactions could not be listed: ${open.message}`]
+  const ids = open.value.map(({ transactionalId }) => transactionalId)
+  return ids.length === 0 ? [] : [`These transactional ids have an open transaction: ${listed(ids)}.`]
 }
 
 function memberText({ clientId, partitions }: GroupMember): string {

@@ -1,6 +1,7 @@
 /** The read-only part of a cluster, for the code that describes it or compares its records. */
 
 import type { ConsumedRecord } from '../client/fetched-records.ts'
+import type { ReadOptions } from '../client/options.ts'
 import type { ClusterBroker } from './cluster-broker.ts'
 
 /** A topic, as `topics` returns it. */
@@ -25,5 +26,5 @@ export interface ClusterRegistry {
 export interface ClusterView {
   readonly brokers: readonly ClusterBroker[]
   topics(): Promise<readonly ClusterTopic[]>
-  records(topic: string): Promise<readonly ConsumedRecord[]>
+  records(topic: string, options?: ReadOptions): Promise<readonly ConsumedRecord[]>
 }

@@ -10,14 +10,15 @@ import { inspect } from 'node:util'
 import type { LogLevel } from '../broker/observe/observer.ts'
 import { Client } from '../client/client.ts'
 import type { ConsumedRecord } from '../client/fetched-records.ts'
-import type { ClientOptions } from '../client/options.ts'
-import type { Outcome } from '../client/outcomes.ts'
+import { readFields } from '../client/option-fields.ts'
+import type { ClientOptions, ReadOptions } from '../client/options.ts'
 import { createRealWorld, type RealWorld } from '../real/world.ts'
 import type { World } from '../world/world.ts'
 import { checkFields, WAIT_MS } from './checked-fields.ts'
 import { type ApiName, type ClientRequests, OWN_CLIENT_ID, type RequestCounts } from './client-requests.ts'
 import { type ClusterBroker, STOP_MS_MAX } from './cluster-broker.ts'
 import { ClusterError } from './cluster-error.ts'
+import { type ClusterGroup, clusterGroups } from './cluster-groups.ts'
 import { clusterStatus, type StatusSubject, suggestion } from './cluster-status.ts'
 import type { ClusterRegistry, ClusterTopic } from './cluster-view.ts'
 import { compareTopic, equalsDeeply } from './compare-topic.ts'
@@ -28,6 +29,7 @@ import type { ExpectedRecord } from './expected-record.ts'
 import { type AssignedMember, type AssignmentOptions, assignmentOf, checkAssignmentWait } from './group-assignment.ts'
 import { groupLag } from './group-lag.ts'
 import type { BrokerGroup, NetworkCuts } from './network-cuts.ts'
+import { waitForMarkers } from './pending-markers.ts'
 import { type NewRecord, produceRecords } from './produce-records.ts'
 import { readTopic } from './read-topic.ts'
 import type { Script, ScriptedAnswer } from './script.ts'
@@ -59,17 +61,6 @@ export interface ClusterParts {
   readonly createsTopics: boolean
   /** Receives the log lines of the schema registry. */
   readonly log: (level: LogLevel, message: string) => void
-}
-
-/** A consumer group and its committed offsets. */
-export interface ClusterGroup {
-  readonly name: string
-  /** `Stable`, `PreparingRebalance`, `Empty`, … */
-  readonly state: string
-  /** Client ids of its members. */
-  readonly members: readonly string[]
-  /** The offset of the next record to process, for each partition that has a committed offset. */
-  readonly committed: readonly { readonly topic: string; readonly partition: number; readonly offset: number }[]
 }
 
 /** A Kafka cluster in this process. `startCluster` creates it. */
@@ -185,10 +176,16 @@ export class Cluster {
     await produceRecords(this.#ownClient, topic, records)
   }
 
-  /** All records of a topic that can be read now, ordered by partition and offset. @throws {ClusterError} */
-  async records(topic: string): Promise<readonly ConsumedRecord[]> {
+  /**
+   * All records of a topic that can be read now, ordered by partition and offset. The default `isolationLevel` is
+   * `read_uncommitted`. With `read_committed`, aborted records are left out, and a partition ends at its oldest open
+   * transaction. A transaction whose commit has returned is included. @throws {ClusterError}
+   */
+  async records(topic: string, options: ReadOptions = {}): Promise<readonly ConsumedRecord[]> {
+    checkFields(options, 'the options object of records', readFields)
     this.#assertUsable()
-    return this.#suggestingTopic(topic, readTopic(this.#ownClient, topic))
+    if (options.isolationLevel === 'read_committed') await waitForMarkers(this, this.#ownClient)
+    return this.#suggestingTopic(topic, readTopic(this.#ownClient, topic, options.isolationLevel))
   }
 
   /**
@@ -199,12 +196,15 @@ export class Cluster {
   async waitForRecords(
     topic: string,
     expected: readonly ExpectedRecord[],
-    options: { readonly withinMs?: number } = {},
+    options: ReadOptions & { readonly withinMs?: number } = {},
   ): Promise<void> {
-    checkFields(options, 'the options object of waitForRecords', { withinMs: 'a number' })
-    const { withinMs = WAIT_MS } = options
+    checkFields(options, 'the options object of waitForRecords', { withinMs: 'a number', ...readFields })
+    const { withinMs = WAIT_MS, ...reading } = options
     const problem = await this.#waitUntil(withinMs, async () => {
-      const { isAsExpected, sight, actual } = await compareTopic(this, topic, expected, equalsDeeply)
+      const { isAsExpected, sight, actual } = await compareTopic(this, topic, expected, {
+        ...reading,
+        equals: equalsDeeply,
+      })
       if (isAsExpected) return undefined
       const shown = inspect(actual, { depth: 5, maxArrayLength: 20 })
       return `the topic ${topic} did not get these ${expected.length} records within ${withinMs} ms; ${sight}: ${shown}`
@@ -214,7 +214,8 @@ export class Cluster {
 
   /**
    * Waits until a consumer group has committed every record of a topic, which means that its application has processed
-   * them. `withinMs` defaults to 10 000. @throws {ClusterError} on a timeout, with the group's lag, state and members
+   * them. It waits for open transactions in the topic, and ignores aborted records. `withinMs` defaults to 10 000.
+   * @throws {ClusterError} on a timeout, with the group's lag, state and members
    */
   async waitForGroup(group: string, topic: string, options: { readonly withinMs?: number } = {}): Promise<void> {
     checkFields(options, 'the options object of waitForGroup', { withinMs: 'a number' })
@@ -278,7 +279,7 @@ export class Cluster {
   }
 
   /**
-   * Describes the cluster for a person whose test is stuck: stopped brokers, the state and members of consumer groups, and
+   * Describes the cluster for a person whose test is stuck: stopped brokers, consumer groups, open transactions, and
    * the name that was probably meant if the given topic or group does not exist. Returns one sentence for each finding.
    */
   async status(subject: StatusSubject = {}): Promise<readonly string[]> {
@@ -294,14 +295,8 @@ export class Cluster {
   /** All consumer groups, sorted by name. @throws {ClusterError} if a coordinator cannot be reached */
   async groups(): Promise<readonly ClusterGroup[]> {
     this.#assertUsable()
-    const listed = known(await this.#ownClient.groups())
-    return Promise.all(
-      listed.map(async ({ groupId: name }) => {
-        const { state, members } = known(await this.#ownClient.describeGroup(name))
-        const committed = known(await this.#ownClient.committedOffsets(name))
-        return { name, state, members: members.map(({ clientId }) => clientId), committed }
-      }),
-    )
+    await waitForMarkers(this, this.#ownClient)
+    return clusterGroups(this.#ownClient)
   }
 
   /**
@@ -336,7 +331,8 @@ export class Cluster {
 
   /**
    * Moves the brokers' wall clock forward. When this resolves, retention and compaction have run, and idle producer
-   * ids, unused offsets and empty groups have expired. Sessions and timeouts are durations, and are not moved.
+   * ids, unused offsets and empty groups have expired. Transactions that are past their timeout are aborted, and unused
+   * transactional ids have expired. Sessions and other timeouts are durations, and are not moved.
    *
    * Your own clients still stamp records with the machine's time; `client` and `produce` use the cluster's. @throws
    * {ClusterError} if the duration is invalid
@@ -458,11 +454,6 @@ export class Cluster {
     if (failed === undefined) return
     throw new ClusterError(`broker ${failed.id} stopped itself: ${failed.failure?.message}`, { cause: failed.failure })
   }
-}
-
-function known<T>(outcome: Outcome<T>): T {
-  if (outcome.kind === 'ok') return outcome.value
-  throw new ClusterError(outcome.message)
 }
 
 function closedError(): ClusterError {

@@ -1,6 +1,7 @@
 /** Checks whether a topic has the records that a test expects, and no others. */
 
 import { isDeepStrictEqual } from 'node:util'
+import type { ReadOptions } from '../client/options.ts'
 import type { ClusterView } from './cluster-view.ts'
 import { checkExpected, type Equals, type ExpectedRecord, isMatcher, shownAs, wanted } from './expected-record.ts'
 import { pairUp } from './pair-up.ts'
@@ -19,11 +20,11 @@ export async function compareTopic(
   cluster: ClusterView,
   topic: string,
   expected: readonly ExpectedRecord[],
-  equals: Equals,
+  { equals, ...reading }: ReadOptions & { readonly equals: Equals },
 ): Promise<TopicComparison> {
   checkExpected(expected)
   const partitions = (await cluster.topics()).find(({ name }) => name === topic)?.partitions.length
-  const records = partitions === undefined ? [] : await cluster.records(topic)
+  const records = partitions === undefined ? [] : await cluster.records(topic, reading)
   const pairs = pairUp(records, expected, equals, partitions === 1)
   const isAll = partitions !== undefined && pairs.every((index) => index !== undefined)
   return {

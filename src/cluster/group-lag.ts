@@ -1,16 +1,19 @@
 /** Finds the records of a topic that a consumer group has not committed yet. */
 
 import type { Client } from '../client/client.ts'
-import { readTopic } from './read-topic.ts'
+import { openTransactionsIn, readTopic } from './read-topic.ts'
 
 /**
- * Describes the lag. Returns undefined if the group has committed every record that is in the topic now. @throws
- * {ClusterError} if the topic cannot be read
+ * Describes the lag. Returns undefined if the group has committed every record that is in the topic now, except for
+ * aborted ones, which a `read_committed` consumer never receives. @throws {ClusterError} if the topic cannot be read
  */
 export async function groupLag(client: Client, group: string, topic: string): Promise<string | undefined> {
+  const [open] = await openTransactionsIn(client, topic)
+  if (open !== undefined) return `partition ${open.partition} has an open transaction at offset ${open.offset}`
   const lastOffsets = new Map<number, number>()
-  for (const { partition, offset } of await readTopic(client, topic)) lastOffsets.set(partition, offset)
-  const committed = await client.committedOffsets(group)
+  for (const { partition, offset } of await readTopic(client, topic, 'read_committed'))
+    lastOffsets.set(partition, offset)
+  const committed = await client.committedOffsets(group, { requireStable: false })
   // The broker that coordinates the group may be down for a while.
   if (committed.kind === 'failed') return committed.message
   const behind = [...lastOffsets].flatMap(([partition, last]) => {

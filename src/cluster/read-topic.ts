@@ -2,18 +2,24 @@
 
 import type { Client } from '../client/client.ts'
 import type { ConsumedRecord } from '../client/fetched-records.ts'
+import type { IsolationLevel } from '../client/options.ts'
 import type { Outcome } from '../client/outcomes.ts'
+import type { EndOffset } from '../client/topic-partition.ts'
 import { ClusterError } from './cluster-error.ts'
 
 /** How long one poll waits, in ms. It can be short, because the end of the log is recognized by its offset. */
 const POLL_MS = 20
 
 /** Returns the records ordered by partition and offset. @throws {ClusterError} if the topic cannot be read */
-export async function readTopic(client: Client, topic: string): Promise<ConsumedRecord[]> {
+export async function readTopic(
+  client: Client,
+  topic: string,
+  isolationLevel: IsolationLevel = 'read_uncommitted',
+): Promise<ConsumedRecord[]> {
   const doing = `the topic ${topic} could not be read`
   const [described] = succeeded(await client.describeTopics([topic]), doing)
   const partitions = described!.partitions.map(({ partition }) => ({ topic, partition }))
-  const consumer = client.consumer({ fetchMaxWaitMs: POLL_MS })
+  const consumer = client.consumer({ fetchMaxWaitMs: POLL_MS, isolationLevel })
   try {
     const ends = succeeded(await consumer.endOffsets(partitions), doing)
     const unread = ends.filter(({ offset }) => offset > 0)
@@ -30,6 +36,16 @@ export async function readTopic(client: Client, topic: string): Promise<Consumed
   } finally {
     consumer.close()
   }
+}
+
+/** The first offset of the oldest open transaction, for each partition that has one. @throws {ClusterError} */
+export async function openTransactionsIn(client: Client, topic: string): Promise<readonly EndOffset[]> {
+  const doing = `the topic ${topic} could not be read`
+  const [described] = succeeded(await client.describeTopics([topic]), doing)
+  const partitions = described!.partitions.map(({ partition }) => ({ topic, partition }))
+  const ends = succeeded(await client.offsets(partitions, 'latest'), doing)
+  const stable = succeeded(await client.offsets(partitions, 'latest', { isolationLevel: 'read_committed' }), doing)
+  return stable.filter(({ offset }, index) => offset < ends[index]!.offset)
 }
 
 /** Returns the value of a successful call. @throws {ClusterError} with the call's message if it failed */

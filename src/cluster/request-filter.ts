@@ -1,6 +1,8 @@
 /** Which requests a script affects, and how a request is described to a person whose script did not fire. */
 
 import type { InterceptedRequest } from '../broker/handlers/interceptor.ts'
+import { apis } from '../protocol/apis.ts'
+import type { FindCoordinatorRequest } from '../protocol/messages/10-find-coordinator.ts'
 import { type ApiName, isFromBroker } from './client-requests.ts'
 
 /** A request must match every field that is given. */
@@ -15,6 +17,8 @@ export interface RequestFilter {
   readonly broker?: number
   /** Only requests that name this consumer group. */
   readonly group?: string
+  /** Only requests that name this transactional id. */
+  readonly transactionalId?: string
 }
 
 /** The fields in which requests name consumer groups. */
@@ -23,9 +27,28 @@ interface GroupNames {
   readonly groups?: readonly (string | { readonly groupId: string })[]
   readonly groupIds?: readonly string[]
   readonly groupsNames?: readonly string[]
-  readonly key?: string
-  readonly coordinatorKeys?: readonly string[]
 }
+
+/** The fields in which requests name transactional ids. */
+interface TransactionalIds {
+  readonly transactionalId?: string | null
+  readonly transactionalIds?: readonly string[]
+  readonly v3AndBelowTransactionalId?: string
+}
+
+/** FindCoordinator's `keyType`. */
+const KeyType = { group: 0, transaction: 1 } as const
+
+const APIS_WITH_TRANSACTIONAL_IDS: readonly ApiName[] = [
+  'FindCoordinator',
+  'InitProducerId',
+  'Produce',
+  'AddPartitionsToTxn',
+  'AddOffsetsToTxn',
+  'TxnOffsetCommit',
+  'EndTxn',
+  'DescribeTransactions',
+]
 
 const APIS_WITH_GROUPS: readonly ApiName[] = [
   'FindCoordinator',
@@ -40,6 +63,8 @@ const APIS_WITH_GROUPS: readonly ApiName[] = [
   'DescribeGroups',
   'ConsumerGroupDescribe',
   'DeleteGroups',
+  'AddOffsetsToTxn',
+  'TxnOffsetCommit',
 ]
 
 const APIS_WITH_PARTITIONS: readonly ApiName[] = [
@@ -56,6 +81,8 @@ const APIS_WITH_PARTITIONS: readonly ApiName[] = [
   'ElectLeaders',
   'AlterPartitionReassignments',
   'ListPartitionReassignments',
+  'AddPartitionsToTxn',
+  'TxnOffsetCommit',
 ]
 
 /** How many names the description of a request lists. */
@@ -63,17 +90,24 @@ const LISTED_MAX = 5
 
 /** Whether a request to the broker with the id `receiver` passes the filter. */
 export function matches(filter: RequestFilter, request: InterceptedRequest, receiver: number): boolean {
-  const { clientId, topic, partition, broker = receiver, group } = filter
+  const { clientId, topic, partition, broker = receiver, group, transactionalId } = filter
   const isFromSender = clientId === undefined ? !isFromBroker(request) : clientId === request.context.clientId
   if (!isFromSender || broker !== receiver) return false
   if (group !== undefined && !groupsOf(request).includes(group)) return false
+  if (transactionalId !== undefined && !transactionalIdsOf(request).includes(transactionalId)) return false
   if (partition !== undefined)
     return request.partitions().some((one) => one.topic === topic && one.partition === partition)
   return topic === undefined || request.topics().includes(topic)
 }
 
 /** Says why no request could ever pass the filter. Returns undefined if one could. */
-export function filterProblem(api: ApiName, { topic, partition, group }: RequestFilter): string | undefined {
+export function filterProblem(
+  api: ApiName,
+  { topic, partition, group, transactionalId }: RequestFilter,
+): string | undefined {
+  if (transactionalId !== undefined && !APIS_WITH_TRANSACTIONAL_IDS.includes(api)) {
+    return `${api} requests do not name a transactional id; these do: ${APIS_WITH_TRANSACTIONAL_IDS.join(', ')}`
+  }
   if (group !== undefined && !APIS_WITH_GROUPS.includes(api)) {
     return `${api} requests do not name a group; these do: ${APIS_WITH_GROUPS.join(', ')}`
   }
@@ -90,6 +124,7 @@ export function filterProblem(api: ApiName, { topic, partition, group }: Request
 export function describeRequest(request: InterceptedRequest, receiver: number): string {
   const partitions = new Set(request.partitions().map(({ topic, partition }) => `${topic}-${partition}`))
   const names = [
+    ...transactionalIdsOf(request).map((id) => `the transactional id ${id}`),
     ...groupsOf(request).map((group) => `the group ${group}`),
     ...(partitions.size > 0 ? partitions : request.topics()),
   ]
@@ -98,17 +133,22 @@ export function describeRequest(request: InterceptedRequest, receiver: number): 
   return `from the client ${request.context.clientId} to broker ${receiver}${subject}`
 }
 
-function groupsOf({ api, body }: InterceptedRequest): readonly string[] {
-  if (!APIS_WITH_GROUPS.includes(api.name as ApiName)) return []
-  const {
-    groupId = '',
-    groups = [],
-    groupIds = [],
-    groupsNames = [],
-    key = '',
-    coordinatorKeys = [],
-  } = body as GroupNames
-  return [groupId, ...groups, ...groupIds, ...groupsNames, key, ...coordinatorKeys]
+function groupsOf(request: InterceptedRequest): readonly string[] {
+  if (!APIS_WITH_GROUPS.includes(request.api.name as ApiName)) return []
+  const { groupId = '', groups = [], groupIds = [], groupsNames = [] } = request.body as GroupNames
+  return [groupId, ...groups, ...groupIds, ...groupsNames, ...coordinatorKeysOf(request, KeyType.group)]
     .map((group) => (typeof group === 'string' ? group : group.groupId))
     .filter((name) => name !== '')
+}
+
+function transactionalIdsOf(request: InterceptedRequest): readonly string[] {
+  const { transactionalId, transactionalIds = [], v3AndBelowTransactionalId } = request.body as TransactionalIds
+  const keys = coordinatorKeysOf(request, KeyType.transaction)
+  return [transactionalId ?? v3AndBelowTransactionalId ?? '', ...transactionalIds, ...keys].filter((id) => id !== '')
+}
+
+function coordinatorKeysOf({ api, body }: InterceptedRequest, wanted: number): readonly string[] {
+  if (api.key !== apis.findCoordinator.key) return []
+  const { key, coordinatorKeys, keyType } = body as FindCoordinatorRequest
+  return keyType === wanted ? [key, ...coordinatorKeys] : []
 }

@@ -84,6 +84,7 @@ const fields: FieldKinds<ScriptedAnswer> = {
   partition: 'a number',
   broker: 'a number',
   group: 'text',
+  transactionalId: 'text',
   times: 'a number',
 }
 

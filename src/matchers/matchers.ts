@@ -5,6 +5,8 @@
  * assertion passes, with or without `.not`.
  */
 
+import { readFields } from '../client/option-fields.ts'
+import type { ReadOptions } from '../client/options.ts'
 import { checkFields, type FieldKinds } from '../cluster/checked-fields.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import { type StatusSubject, suggestion } from '../cluster/cluster-status.ts'
@@ -25,9 +27,10 @@ export interface SamsaMatchers<Result = unknown> {
   toHaveTopic(name: string, options?: Patience & { readonly partitions?: number }): Promise<Result>
   /**
    * The topic has these records and no others. The order matters only if it has one partition, because records of
-   * different partitions have no order. Must be awaited.
+   * different partitions have no order. Records of aborted and open transactions count, unless `isolationLevel` is
+   * `read_committed`. Must be awaited.
    */
-  toHaveRecords(topic: string, expected: readonly ExpectedRecord[], options?: Patience): Promise<Result>
+  toHaveRecords(topic: string, expected: readonly ExpectedRecord[], options?: Patience & ReadOptions): Promise<Result>
   /** The partition has a running leader, which is `broker` if that is given. Must be awaited. */
   toHaveLeader(topic: string, partition: number, options?: Patience & { readonly broker?: number }): Promise<Result>
   /**
@@ -81,11 +84,13 @@ export const samsaMatchers = {
     received: unknown,
     topic: string,
     expected: readonly ExpectedRecord[],
-    options: Patience = {},
+    options: Patience & ReadOptions = {},
   ) {
     const { equals } = this
-    return poll(this, { matcher: 'toHaveRecords', received, options, subject: { topic } }, async (cluster) => {
-      const compared = await compareTopic(cluster, topic, expected, equals)
+    const wait = { matcher: 'toHaveRecords', received, options, fields: readFields, subject: { topic } }
+    return poll(this, wait, async (cluster) => {
+      const { withinMs: _, ...reading } = options
+      const compared = await compareTopic(cluster, topic, expected, { ...reading, equals })
       return {
         pass: compared.isAsExpected,
         message: () => `the topic ${topic} ${wasExpected(this)} these ${expected.length} records; ${compared.sight}`,

@@ -24,6 +24,8 @@ interface Failure {
 
 /** The field names that Kafka uses for a partition number. */
 const PARTITION_NUMBERS: readonly string[] = ['partitionIndex', 'partition', 'index', 'partitionId']
+/** The field names of error codes. AddPartitionsToTxn has the second. */
+const ERROR_CODES: readonly string[] = ['errorCode', 'partitionErrorCode']
 /** Fields that use -1 for "unknown", although their schemas have no default. */
 const UNKNOWN_IS_NEGATIVE: readonly string[] = ['leaderId', 'nodeId', 'producerEpoch', 'generationId']
 
@@ -49,7 +51,7 @@ function failed(fields: Fields, askedFields: Fields, asked: Values, carried: Val
   const answer: Record<string, unknown> = {}
   for (const [name, field] of Object.entries(fields)) {
     if (!hasVersion(field.versions, version)) continue
-    if (name === 'errorCode') answer[name] = code
+    if (ERROR_CODES.includes(name)) answer[name] = code
     else if (name === 'errorMessage') answer[name] = message ?? (hasVersion(field.nullable, version) ? null : '')
     else if (Object.hasOwn(carried, name)) answer[name] = carried[name]
     else if (field.type.kind === 'array' && carriesErrors(field, version)) {
@@ -105,7 +107,8 @@ function carriedPrimitive(fields: Fields, element: unknown): Values {
 
 function carriesErrors(field: Field, version: number): boolean {
   return Object.entries(elementFields(field) ?? {}).some(
-    ([name, inner]) => hasVersion(inner.versions, version) && (name === 'errorCode' || carriesErrors(inner, version)),
+    ([name, inner]) =>
+      hasVersion(inner.versions, version) && (ERROR_CODES.includes(name) || carriesErrors(inner, version)),
   )
 }
 

@@ -16,6 +16,7 @@ interface Options {
   readonly fields?: string
   readonly process?: string
   readonly faults?: readonly Omit<Fault, 'id'>[]
+  readonly settings?: Readonly<Record<string, string>>
   readonly seed?: number
   readonly files?: Readonly<Record<string, string>>
 }
@@ -33,7 +34,7 @@ export function written(files: Readonly<Record<string, string>>): string {
 
 /** `lines` has what the processes have logged and done, without their names. */
 export async function runMain(body: string, options: Options = {}) {
-  const { head = '', fields = '', process = '', faults = [], seed = 1, files } = options
+  const { head = '', fields = '', process = '', faults = [], seed = 1, settings = {}, files } = options
   const file = written({
     'app.sim.mjs': `${head}
 export default { outside: () => ({ calls: [] }), always: { holds: () => true }, ${fields}
@@ -42,7 +43,7 @@ ${body}
 } } } }`,
     ...files,
   })
-  const cluster = { brokers: 1, topics: [], settings: {}, hasClusterFaults: false }
+  const cluster = { brokers: 1, topics: [], settings, hasClusterFaults: false }
   const profile = {
     ...cluster,
     file,

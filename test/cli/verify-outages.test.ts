@@ -6,6 +6,29 @@ import { clientId, logs, verifyInTests } from './verify-runs.ts'
 
 const { clusterOf, result, path } = verifyInTests()
 
+test('transactions stay atomic while their coordinator is killed', async () => {
+  const { cluster, during } = await clusterOf(3)
+  const { end } = await during('--transactions')
+  const coordinator = await cluster.leaderOf('__transaction_state', 0)
+  coordinator.kill()
+  const ended = cluster.requestCounts.EndTxn ?? 0
+  await expect.poll(() => cluster.requestCounts.EndTxn, { timeout: 30_000 }).toBeGreaterThan(ended + 5)
+  await coordinator.start()
+  expect(await end()).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/^PASSED.* were atomic\..*no transactions for/s),
+  })
+})
+
+test('a cluster that refuses transactions is inconclusive, and the report says why', async () => {
+  const { cluster, verify } = await clusterOf(1)
+  const transactions = { error: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED', times: Infinity } as const
+  cluster.respond('EndTxn', transactions)
+  const { code, stdout } = await verify(['--transactions', '--timeout', '1']).ended
+  expect(stdout).toMatch(/^INCONCLUSIVE: No transaction was committed \(TRANSACTIONAL_ID_AUTHORIZATION_FAILED\)/)
+  expect(code).toBe(11)
+})
+
 test('with acks=1 the records that an isolated leader acknowledged are reported as lost', async () => {
   const { cluster, during } = await clusterOf(3)
   const { samsa, topic, end } = await during('--acks', '1', '--partitions', '1', '--no-group', '--rate', '100')

@@ -6,6 +6,7 @@ import { onTestFinished } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
 import type { VerifyReport } from '../../src/reporters/verify/report.ts'
 import { type Samsa, samsaInTests } from '../support/processes/samsa.ts'
+import { fewPartitions } from '../support/transactions.ts'
 
 export const clientId = 'samsa-verify'
 export const quickly = ['--warm-up', '0.05', '--cool-down', '0.05']
@@ -16,7 +17,7 @@ export function verifyInTests() {
     const settings = {
       'broker.session.timeout.ms': '1000',
       'broker.heartbeat.interval.ms': '100',
-      'offsets.topic.num.partitions': '1',
+      ...fewPartitions,
     }
     const cluster = await startCluster({ brokers, topics: ['samsa-verify-of-another-run'], settings })
     onTestFinished(() => cluster.close())
@@ -35,7 +36,7 @@ export function verifyInTests() {
     const contents = async () =>
       [...(await cluster.topics()), ...(await cluster.groups())]
         .map(({ name }) => name)
-        .filter((name) => name !== '__consumer_offsets')
+        .filter((name) => !name.startsWith('__'))
     return { cluster, verify, during, contents }
   }
 

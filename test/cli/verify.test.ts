@@ -26,6 +26,24 @@ test('without idempotence a lost response duplicates records, and the report say
   expect(code).toBe(10)
 })
 
+test('transactions pass, also if the response to a commit is lost, and their topic is removed', async () => {
+  const { cluster, verify, contents } = await clusterOf(1)
+  cluster.respond('EndTxn', { closeConnection: true, carriedOut: true })
+  const { code, stdout } = await verify(['--duration', '0.2', '--transactions']).ended
+  expect(stdout).toMatch(/^PASSED: .*, and \d+ transactions were atomic.*^Transactions \d+ committed, /ms)
+  expect(code).toBe(0)
+  expect(result().transactions).toMatchObject({ protocol: 'v2', incomplete: null, damageCount: 0 })
+  expect(await contents()).toEqual(['samsa-verify-of-another-run'])
+})
+
+test('a commit that is refused but executed is an aborted read', async () => {
+  const { cluster, verify } = await clusterOf(1)
+  cluster.respond('EndTxn', { error: 'PRODUCER_FENCED', carriedOut: true })
+  const { code, stdout } = await verify(['--duration', '0.05', '--transactions']).ended
+  expect(stdout).toMatch(/^FAILED: 1 anomaly in \d+ transactions.*ANOMALY G1a: transaction 0, 2 records/s)
+  expect(code).toBe(10)
+})
+
 test('a failing script makes the run inconclusive', async () => {
   const { verify } = await clusterOf(1)
   const { code, stdout } = await verify(['--during', 'exit 3', '--no-group', ...quickly]).ended

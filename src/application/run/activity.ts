@@ -1,15 +1,20 @@
 /** Tells from an application's steps and from the cluster's responses whether it is still working. */
 
 import { errorCode } from '../../protocol/errors.ts'
-import type { Listeners } from '../../sim/model/facts.ts'
+import type { FactOf, Listeners } from '../../sim/model/facts.ts'
 
 /** Kafka's default of `group.consumer.session.timeout.ms`. Members of the new protocol do not choose their session. */
 const CONSUMER_SESSION_MS = 45_000
+/** Kafka's defaults of `transaction.max.timeout.ms`, and of the interval at which timed-out transactions are aborted. */
+const TRANSACTION_MS_MAX = 900_000
+const ABORT_INTERVAL_MS = 10_000
 
 export class Activity {
   /** The longest session and rebalance timeouts of its consumers, in milliseconds. */
   sessionMs = 0
   rebalanceMs = 0
+  /** How long an abandoned transaction of its producers can block consumers, in milliseconds. */
+  transactionMs = 0
   /** When it last did something, and the longest time for which it did nothing before that, in microseconds. */
   lastUs = 0
   longestGapUs = 0
@@ -61,18 +66,28 @@ export class Activity {
         if (code !== errorCode.NONE || records.length > 0) this.note()
       },
       ProduceRequest: () => this.note(),
-      // Some clients commit periodically, whether or not they have moved.
-      OffsetCommitRequest: ({ body: { groupId, topics } }) => {
-        for (const { name, partitions } of topics) {
-          for (const { partitionIndex, committedOffset } of partitions) {
-            const key = `${groupId} ${name}-${partitionIndex}`
-            if (committedOffset <= (this.#committed.get(key) ?? -1)) continue
-            this.#committed.set(key, committedOffset)
-            this.advancedUs = this.#nowUs()
-            this.note()
-          }
-        }
+      OffsetCommitRequest: ({ body }) => this.#noteCommit(body),
+      TxnOffsetCommitRequest: ({ body }) => this.#noteCommit(body),
+      InitProducerIdRequest: ({ body: { transactionalId, transactionTimeoutMs } }) => {
+        if (transactionalId === null) return
+        const timeoutMs = Math.min(transactionTimeoutMs, TRANSACTION_MS_MAX)
+        this.transactionMs = Math.max(this.transactionMs, timeoutMs + ABORT_INTERVAL_MS)
+        this.note()
       },
+      EndTxnRequest: () => this.note(),
+    }
+  }
+
+  /** Some clients commit periodically, whether or not they have moved. */
+  #noteCommit({ groupId, topics }: FactOf<'OffsetCommitRequest' | 'TxnOffsetCommitRequest'>['body']): void {
+    for (const { name, partitions } of topics) {
+      for (const { partitionIndex, committedOffset } of partitions) {
+        const key = `${groupId} ${name}-${partitionIndex}`
+        if (committedOffset <= (this.#committed.get(key) ?? -1)) continue
+        this.#committed.set(key, committedOffset)
+        this.advancedUs = this.#nowUs()
+        this.note()
+      }
     }
   }
 

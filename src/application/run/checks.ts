@@ -14,6 +14,8 @@ export interface ChecksOptions extends Pick<ProgramContext, 'covered' | 'fail'> 
   readonly context: CheckContext<unknown>
   /** Ends the run, because the simulation is written wrongly. */
   refuse(message: string): void
+  /** A clause that ends the message of a failure, or an empty string. */
+  caveat(): string
 }
 
 export class Checks {
@@ -29,7 +31,7 @@ export class Checks {
 
   /** Evaluates `always` and `sometimes`. `when` completes the message of a failure: `after billing-1 commits`. */
   afterStep(when: string): void {
-    const { covered, fail } = this.#options
+    const { covered, fail, caveat } = this.#options
     if (this.#hasFailed) return
     for (const name of this.#names('sometimes')) {
       if (this.#held.has(name) || this.#problemOf('sometimes', name) !== undefined) continue
@@ -40,7 +42,7 @@ export class Checks {
       const problem = this.#problemOf('always', name)
       if (problem === undefined) continue
       this.#hasFailed = true
-      fail(new CheckFailed(name, `the check ${problem} ${when}`))
+      fail(new CheckFailed(name, `the check ${problem} ${when}${caveat()}`))
       return
     }
   }
@@ -50,7 +52,9 @@ export class Checks {
     for (const name of this.#names('eventually')) {
       const problem = this.#problemOf('eventually', name)
       if (problem !== undefined)
-        return new CheckFailed(name, `the check still ${problem} ${when()}`, { kind: 'liveness' })
+        return new CheckFailed(name, `the check still ${problem} ${when()}${this.#options.caveat()}`, {
+          kind: 'liveness',
+        })
     }
     return undefined
   }

@@ -8,6 +8,7 @@ import type { Listeners } from '../../sim/model/facts.ts'
 import type { ObservedModel } from '../../sim/programs/program.ts'
 import { groupWords } from '../../sim/story/group-words.ts'
 import type { ProcessLineType } from '../../sim/story/process-story.ts'
+import { transactionLines } from '../transactions/transaction-lines.ts'
 import type { CommittedRecords } from './committed-records.ts'
 
 /** Adds a line for the process that has sent the request. */
@@ -28,7 +29,7 @@ export function processLines(model: ObservedModel, records: CommittedRecords, ad
   const described = (name: string, from: number, end: number): string => {
     const [topic, partition] = [name.slice(0, name.lastIndexOf('-')), Number(name.slice(name.lastIndexOf('-') + 1))]
     const keys = records
-      .of(topic)
+      .of(topic, 'read_uncommitted')
       .filter((record) => record.partition === partition && record.offset >= from && record.offset < end)
       .flatMap(({ key }) => (key === null ? [] : Buffer.from(key.subarray(0, KEY_BYTES_SHOWN_MAX)).toString()))
     const shown = [...keys.slice(0, KEYS_SHOWN_MAX), ...(keys.length > KEYS_SHOWN_MAX ? ['…'] : [])].join(', ')
@@ -36,6 +37,7 @@ export function processLines(model: ObservedModel, records: CommittedRecords, ad
     return `${offsets} of ${name}${shown === '' ? '' : ` (${shown})`}`
   }
   return {
+    ...transactionLines((fact, what) => add(fact, 'Commit', what)),
     Produced: (fact) => {
       const { replica, baseOffset, sent, errorCode: code } = fact
       if (code !== errorCode.NONE) return add(fact, 'Send', `fails to send to ${replica.name}: ${errorName(code)}`)
@@ -49,7 +51,8 @@ export function processLines(model: ObservedModel, records: CommittedRecords, ad
       const headers = []
       const bytes = fact.records
       for (let at = 0; at + BATCH_HEADER_BYTES <= bytes.length; at += batchBytes(bytes, at)) {
-        headers.push(readBatchHeader(bytes, at))
+        const header = readBatchHeader(bytes, at)
+        if (!header.isControl) headers.push(header)
       }
       if (headers.length === 0) return
       add(

@@ -1,7 +1,10 @@
 /** An application in one run: its processes, its steps and its checks, as a program for the simulator. */
 
+import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import { readFields } from '../../client/option-fields.ts'
+import type { ReadOptions } from '../../client/options.ts'
 import type { OnWire } from '../../sim/facts/facts.ts'
-import type { CallVerdict, Step } from '../../sim/faults/step.ts'
+import type { CallVerdict, RequestStep, Step } from '../../sim/faults/step.ts'
 import type { AnyInvariant } from '../../sim/invariants/invariant.ts'
 import { bootstrapOf } from '../../sim/plan/topology.ts'
 import { CheckFailed } from '../../sim/programs/check-failed.ts'
@@ -15,11 +18,13 @@ import type {
 } from '../../sim/programs/program.ts'
 import { applicationCounter } from '../../sim/run/counters.ts'
 import type { CountedStep } from '../../sim/swarm/application/profile.ts'
+import { fieldProblem } from '../../world/field-problem.ts'
 import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import type { CheckContext, ProcessContext, SimulatedProcess, Simulation } from '../definition.ts'
 import type { Workload } from '../extensions.ts'
 import { later, type Sandbox } from '../sandbox/sandbox.ts'
+import { LateRequests } from '../transactions/late-requests.ts'
 import { actionSandbox } from './action-sandbox.ts'
 import { Activity } from './activity.ts'
 import { Checks } from './checks.ts'
@@ -35,8 +40,18 @@ import { processLines } from './process-lines.ts'
 import { steppingNetwork } from './stepping-network.ts'
 
 const SETTLE_MS = 60_000
+/** FindCoordinator's `keyType` of a group. */
+const GROUP_KEY = 0
 /** The delay before a restart doubles with each exit that no step has preceded, as an init system's does. */
 const RESTART_MS = { first: 500, max: 8000 }
+
+/** Each step as the verb of a process, and as a noun. */
+const stepWords: Readonly<Record<RequestStep, readonly [verb: string, noun: string]>> = {
+  send: ['sends', 'a send'],
+  commit: ['commits', 'a commit'],
+  'send-offsets': ['sends offsets', 'a transactional offset commit'],
+  'end-transaction': ['ends a transaction', 'the end of a transaction'],
+}
 
 /** What is known about one instance of a process, over all its incarnations. */
 export interface Instance {
@@ -65,6 +80,7 @@ export class RunningApplication implements RunningProgram {
   /** The instances that have looked for a group's coordinator. */
   readonly #members = new Set<string | undefined>()
   readonly #journal: ProcessJournal | undefined
+  readonly #lateRequests = new LateRequests()
   #positions: GroupPositions | undefined
 
   constructor(run: ProgramContext, code: ApplicationCode, definition: LoadedDefinition) {
@@ -73,13 +89,15 @@ export class RunningApplication implements RunningProgram {
     this.#code = code
     this.#definition = definition
     this.#journal = run.timeline && new ProcessJournal(run.timeline, code, outside)
-    this.#checkContext = { outside, records: (topic) => this.records.of(topic) }
+    this.#checkContext = { outside, records: (topic, options) => this.#recordsOf(topic, options) }
+    const caveat = () => this.#lateRequests.clause(run.nameOf)
     this.#checks = new Checks({
       ...run,
       definition,
       code,
       context: this.#checkContext,
       refuse: (why) => this.#refuse(why),
+      caveat,
     })
     const activity = new Activity(run.nowUs)
     this.activity = activity
@@ -87,7 +105,7 @@ export class RunningApplication implements RunningProgram {
       ...Object.entries(simulation.processes ?? {}).flatMap(([name, process]) => this.#instancesOf(name, process)),
       ...(simulation.workloads ?? []).flatMap((workload, index) => this.#actorsOf(workload, index)),
     ]
-    this.invariants = (simulation.invariants ?? []).map((own) => adaptInvariant(own, definition.sandbox, code))
+    this.invariants = (simulation.invariants ?? []).map((own) => adaptInvariant(own, definition.sandbox, code, caveat))
     for (const { name } of this.invariants) run.covered(applicationCounter('invariant', name))
     this.progress = {
       get idleAtUs() {
@@ -97,7 +115,7 @@ export class RunningApplication implements RunningProgram {
         return activity.sessionMs
       },
       get settleMs() {
-        return simulation.settleMs ?? SETTLE_MS + activity.sessionMs + activity.rebalanceMs
+        return simulation.settleMs ?? SETTLE_MS + activity.sessionMs + activity.rebalanceMs + activity.transactionMs
       },
       get advancedUs() {
         return activity.advancedUs
@@ -112,19 +130,23 @@ export class RunningApplication implements RunningProgram {
   }
 
   observe(model: ObservedModel): void {
-    this.records = new CommittedRecords(model)
+    this.records = new CommittedRecords(model, (producerId, isCommitted) => {
+      this.#positions?.endTransaction(producerId, isCommitted)
+      if (isCommitted) this.#checks.afterStep('after a transaction has committed')
+    })
     const instanceOf = ({ request }: Pick<OnWire, 'request'>) =>
       this.instances.get(this.#run.nameOf(request.client) ?? '')
-    const after = (step: 'send' | 'commit') => (fact: OnWire) => {
+    const after = (step: RequestStep) => (fact: OnWire) => {
       const instance = instanceOf(fact)
       if (instance === undefined) return
-      this.#checks.afterStep(`after a ${step} of ${instance.name}`)
+      this.#checks.afterStep(`after ${stepWords[step][1]} of ${instance.name}`)
       this.#step(instance, { step, when: 'after' })
     }
     model.listen(this.activity.listeners)
+    model.listen(this.#lateRequests.listeners)
     const journal = this.#journal
     if (journal !== undefined) {
-      this.#positions = new GroupPositions(model)
+      this.#positions = new GroupPositions(model, this.records)
       model.listen(
         processLines(model, this.records, (fact, type, what) => {
           const instance = instanceOf(fact)
@@ -135,13 +157,24 @@ export class RunningApplication implements RunningProgram {
     model.listen({
       ProduceResponse: after('send'),
       OffsetCommitResponse: after('commit'),
-      FindCoordinatorRequest: (fact) => this.#members.add(instanceOf(fact)?.name),
+      TxnOffsetCommitResponse: after('send-offsets'),
+      EndTxnResponse: after('end-transaction'),
+      FindCoordinatorRequest: (fact) => fact.body.keyType === GROUP_KEY && this.#members.add(instanceOf(fact)?.name),
     })
   }
 
   /** State may also have changed outside effects, and records may have been committed after their response. */
   checkHistory(): void {
     this.#checks.afterStep('at the end of the run')
+  }
+
+  #recordsOf(topic: string, options: ReadOptions = {}): ConsumedRecord[] {
+    // `topics.flatMap(records)` passes an index.
+    if (typeof options === 'number') return this.records.of(topic)
+    const problem = fieldProblem(options, 'the options object of records', readFields)
+    if (problem === undefined) return this.records.of(topic, options.isolationLevel)
+    this.#refuse(problem)
+    return []
   }
 
   /** The last instance is the spare one. */
@@ -250,7 +283,7 @@ export class RunningApplication implements RunningProgram {
     const { process } = instance
     if (step.when === 'before') {
       const { when: _, ...kind } = step
-      const label = step.name === undefined ? `${process} ${step.step}s` : `${process} calls ${step.name}`
+      const label = `${process} ${step.step === 'effect' ? `calls ${step.name}` : stepWords[step.step][0]}`
       this.steps.set(label, { ...kind, process, isHttp, count: (this.steps.get(label)?.count ?? 0) + 1 })
       this.#run.covered(applicationCounter('step', label))
       instance.exits.length = 0

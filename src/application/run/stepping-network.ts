@@ -1,17 +1,15 @@
-/** A network that reports each Produce and OffsetCommit request of a process just before it leaves. */
+/** A network that reports each request of a process that is a step, just before it leaves. */
 
-import { apis } from '../../protocol/apis.ts'
-import type { StepKind } from '../../sim/faults/step.ts'
+import { type StepKind, stepApis } from '../../sim/faults/step.ts'
 import type { Address, Connection, ConnectionOwner, Network } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 
 /** Returns true if the step has triggered a fault, which is injected after the current event. */
 type OnStep = (step: StepKind) => boolean
 
-const stepsByApi: ReadonlyMap<number, StepKind> = new Map([
-  [apis.produce.key, 'send'],
-  [apis.offsetCommit.key, 'commit'],
-])
+const stepsByApi: ReadonlyMap<number, StepKind> = new Map(
+  Object.entries(stepApis).map(([step, { key }]) => [key, step as StepKind]),
+)
 
 /** A request starts with `[size i32][api key i16]`. */
 const HEAD_BYTES = 6

@@ -1,8 +1,8 @@
 /**
  * Finds the topics and partitions of a request of any API: by name, by id, or through its fetch session.
  *
- * Requests list them in arrays called `topics`, `topicData` or `topicPartitions`, whose elements have a `name`, a
- * `topic` or a `topicId`; in `topicNames`; or, for configs, among their `resources`.
+ * Requests list them in arrays called `topics`, `topicData`, `topicPartitions` or `v3AndBelowTopics`, whose elements have
+ * a `name`, a `topic` or a `topicId`; in `topicNames`; or, for configs, among their `resources`.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -51,10 +51,10 @@ export function partitionsOfRequest(services: Services, apiKey: number, body: De
 }
 
 function entriesOf(services: Services, apiKey: number, body: Decoded<Message>): readonly (Named | string)[] {
-  const { topics, topicData, topicPartitions, topicNames, resources } = body
+  const { topics, topicData, topicPartitions, v3AndBelowTopics, topicNames, resources } = body
   const ofGroups = apiKey === apis.offsetFetch.key ? (body as OffsetFetchRequest).groups.map((each) => each.topics) : []
-  const named = [topics, topicData, topicPartitions, topicNames, resources, ...ofGroups].flatMap((each) =>
-    Array.isArray(each) ? (each as readonly (Named | string)[]) : [],
+  const named = [topics, topicData, topicPartitions, v3AndBelowTopics, topicNames, resources, ...ofGroups].flatMap(
+    (each) => (Array.isArray(each) ? (each as readonly (Named | string)[]) : []),
   )
   const fetched = apiKey === apis.fetch.key ? services.fetchSessions.targets((body as FetchRequest).sessionId) : []
   return [...named, ...fetched]

@@ -10,7 +10,12 @@ import type { GivenSettings } from './source.ts'
 const CONNECT = 'zookeeper.connect'
 
 /** A value above 1 shows that the broker expects other brokers. */
-const REPLICA_COUNTS = ['default.replication.factor', 'offsets.topic.replication.factor', 'min.insync.replicas']
+const REPLICA_COUNTS = [
+  'default.replication.factor',
+  'offsets.topic.replication.factor',
+  'transaction.state.log.replication.factor',
+  'min.insync.replicas',
+]
 
 const TO_FORM_A_CLUSTER =
   'To form one cluster, give all brokers the same controller.quorum.voters (1@HOST1:9093,2@HOST2:9093,…) and the same cluster id ' +

@@ -11,6 +11,7 @@ import type { Place } from './places.ts'
 import type { ProduceOptions } from './produce.ts'
 import type { FormatOptions } from './rows.ts'
 import type { AlterTopicOptions, CreateTopicOptions, ListTopicsOptions } from './topics.ts'
+import type { AbortOptions, HangingOptions, ListTransactionsOptions } from './transactions.ts'
 
 type Done = (code: ExitCode) => void
 
@@ -27,6 +28,7 @@ export function addKafkaCommands(program: Command, done: Done): void {
   addProduce(program, done)
   addConsume(program, done)
   addGroups(program.command('groups').description('list, show, reset and delete consumer groups'), done)
+  addTransactions(program.command('transactions').description('list, show and abort transactions'), done)
 }
 
 /** A command that needs a broker. */
@@ -49,7 +51,9 @@ export function aliasOf(attribute: string, flags: string): Option {
 
 /** A command that prints rows. */
 function withRows(command: Command): Command {
-  return command.addOption(formatOption('print columns, or one JSON object per row'))
+  return command
+    .addOption(formatOption('print columns, or one JSON object per row'))
+    .addOption(new Option('--json', 'the same as --format json').implies({ format: 'json' }))
 }
 
 /** Adds `list`. It is the default subcommand, so it also receives misspelt command names. */
@@ -179,7 +183,33 @@ function addGroups(groups: Command, done: Done): void {
     )
 }
 
-/** An argument that names a topic or a group. */
+function addTransactions(transactions: Command, done: Done): void {
+  listCommand(transactions, 'list transactional ids and the state of their last transaction')
+    .option('--open', 'only those with a transaction that has not ended')
+    .action(async (options: ListTransactionsOptions) =>
+      done(await (await import('./transactions.ts')).listTransactions(options)),
+    )
+  withRows(brokerCommand(transactions, 'show', 'show the producer, state, age and partitions of a transaction'))
+    .alias('describe')
+    .addArgument(nameArgument('<transactional-id>'))
+    .action(async (id: string, options: BootstrapOptions & FormatOptions) =>
+      done(await (await import('./transactions.ts')).showTransaction(id, options)),
+    )
+  withRows(brokerCommand(transactions, 'hanging', 'find open transactions that no coordinator will end'))
+    .alias('find-hanging')
+    .option('--topic <topic>', 'search only this topic', checkedName)
+    .action(async (options: HangingOptions) => done(await (await import('./transactions.ts')).listHanging(options)))
+  brokerCommand(transactions, 'abort', 'abort an open transaction and fence its producer, or abort a hanging one')
+    .addArgument(nameArgument('[transactional-id]'))
+    .option('--topic <topic>', 'the topic of a hanging transaction', checkedName)
+    .option('--partition <n>', 'its partition', partition)
+    .option('--start-offset <n>', 'its first offset', integerIn(0, Number.MAX_SAFE_INTEGER))
+    .action(async (id: string | undefined, options: AbortOptions) =>
+      done(await (await import('./transactions.ts')).abortTransaction(id, options)),
+    )
+}
+
+/** An argument that names a topic, a group or a transactional id. */
 function nameArgument(usage: string): Argument {
   return new Argument(usage).argParser(checkedName)
 }

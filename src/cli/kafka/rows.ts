@@ -1,4 +1,4 @@
-/** The output of `samsa topics` and `samsa groups`: a table, or one JSON object per row. */
+/** The output of `samsa topics`, `groups` and `transactions`: a table, or one JSON object per row. */
 
 import { printColumns } from './columns.ts'
 
@@ -9,7 +9,7 @@ export interface FormatOptions {
 }
 
 /** Null means unknown or none. */
-type Cell = string | number | readonly number[] | null
+type Cell = string | number | readonly (number | string)[] | null
 
 /** `headings` maps each JSON key to its column heading, in the order of the columns. */
 export function printRows<Key extends string>(
@@ -28,5 +28,5 @@ export function printRows<Key extends string>(
 
 function shown(cell: Cell): string | number {
   if (cell === null) return '-'
-  return typeof cell === 'object' ? cell.join(',') : cell
+  return typeof cell === 'object' ? cell.join(',') || '-' : cell
 }

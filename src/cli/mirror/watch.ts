@@ -88,7 +88,8 @@ class Goal {
     if (left !== this.#left) this.#movedAtMs = performance.now()
     this.#left = left
     if (performance.now() - this.#movedAtMs < STALLED_MS) return false
-    const next = 'see the warnings above, or end a transaction that is open there; run the same command to continue'
+    const next =
+      'see the warnings above, or end a transaction that is open there (samsa transactions); run the same command to continue'
     throw operatingFailure(`no progress for ${STALLED_MS / 1000} s with ${left.slice(0, 200) || 'any topic'}; ${next}`)
   }
 

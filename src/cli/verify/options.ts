@@ -16,6 +16,7 @@ export interface VerifyOptions {
   readonly acks: '1' | 'all'
   readonly idempotence: boolean
   readonly group: boolean
+  readonly transactions?: boolean
   readonly prefix: string
   readonly minGapMs: number
   readonly maxGapMs?: number

@@ -1,5 +1,5 @@
 /**
- * Creates the topic of a run, and removes it and the group afterwards. Both have a new name with a random part, and
+ * Creates the topics of a run, and removes them and the group afterwards. All have a new name with a random part, and
  * nothing else in the cluster is ever changed.
  */
 
@@ -44,6 +44,8 @@ const FORBIDDEN: ReadonlySet<string> = new Set([
   'UNSUPPORTED_VERSION',
 ])
 
+type Resource = Pick<Leftover, 'kind' | 'name'>
+
 export class OwnResources {
   /** The name of the topic and of the group. */
   readonly name: string
@@ -51,7 +53,7 @@ export class OwnResources {
   readonly #options: VerifyOptions
   readonly #startWait: StartWait
   /** What may exist in the cluster. */
-  readonly #existing = new Set<Leftover['kind']>()
+  readonly #existing = new Set<Resource>()
 
   constructor(client: Client, options: VerifyOptions, startWait: StartWait) {
     this.#client = client
@@ -63,11 +65,11 @@ export class OwnResources {
 
   /** The commands that remove what may still exist. */
   get removalCommands(): readonly string[] {
-    return [...this.#existing].map((kind) => this.#removalCommand(kind))
+    return [...this.#existing].map((each) => this.#removalCommand(each))
   }
 
   /** Creates the topic and waits until a broker describes it. @throws {CommandError} */
-  async createTopic(brokerCount: number): Promise<CreatedTopic> {
+  async createTopic(brokerCount: number, name = this.name): Promise<CreatedTopic> {
     const { minInsyncReplicas, set } = this.#options
     const { partitions = Math.min(2 * brokerCount, PARTITIONS_MAX), replicas = Math.min(3, brokerCount) } =
       this.#options
@@ -81,34 +83,39 @@ export class OwnResources {
       ...set,
       ...(minInsyncReplicas === undefined ? {} : { [MIN_ISR]: `${minInsyncReplicas}` }),
     }
-    this.#existing.add('topic')
-    const topic = { name: this.name, numPartitions: partitions, replicationFactor: replicas, configs }
+    const resource = { kind: 'topic', name } as const
+    this.#existing.add(resource)
+    const topic = { name, numPartitions: partitions, replicationFactor: replicas, configs }
     const outcome = (await this.#client.createTopics([topic]))[0]!
     if (outcome.kind === 'failed') {
       const isDefinite = outcome.certainty === 'definite'
-      if (isDefinite) this.#existing.delete('topic')
+      if (isDefinite) this.#existing.delete(resource)
       // A retry finds the topic that its first attempt has created.
       if (isDefinite || outcome.error !== 'TOPIC_ALREADY_EXISTS') throw notCreated(outcome)
     }
-    return { replicationFactor: replicas, partitions: await this.#describe(partitions), ...(await this.#settings()) }
+    return {
+      replicationFactor: replicas,
+      partitions: await this.#describe(name, partitions),
+      ...(await this.#settings(name)),
+    }
   }
 
   /** Returns the name of the group, which its first commit creates. */
   claimGroup(): string {
-    this.#existing.add('group')
+    this.#existing.add({ kind: 'group', name: this.name })
     return this.name
   }
 
   /** Returns what it could not remove. */
   async remove(): Promise<readonly Leftover[]> {
-    const leftovers = await Promise.all([...this.#existing].map((kind) => this.#remove(kind)))
+    const leftovers = await Promise.all([...this.#existing].map((each) => this.#remove(each)))
     this.#existing.clear()
     return leftovers.flat()
   }
 
-  async #describe(count: number): Promise<readonly PartitionMetadata[]> {
+  async #describe(name: string, count: number): Promise<readonly PartitionMetadata[]> {
     for (const isOverdue = this.#startWait(); ; await pause(RETRY_MS)) {
-      const outcome = await this.#client.describeTopics([this.name])
+      const outcome = await this.#client.describeTopics([name])
       const partitions = outcome.kind === 'ok' ? (outcome.value[0]?.partitions ?? []) : []
       if (partitions.length === count && partitions.every(({ leader }) => leader >= 0)) return partitions
       if (!isOverdue()) continue
@@ -118,9 +125,9 @@ export class OwnResources {
   }
 
   /** The run does not depend on these, and the client may lack the permission to read them. */
-  async #settings(): Promise<Pick<CreatedTopic, 'minInsyncReplicas' | 'uncleanLeaderElection'>> {
+  async #settings(name: string): Promise<Pick<CreatedTopic, 'minInsyncReplicas' | 'uncleanLeaderElection'>> {
     for (const isOverdue = this.#startWait(); ; await pause(RETRY_MS)) {
-      const outcome = await this.#client.describeTopicConfigs([this.name])
+      const outcome = await this.#client.describeTopicConfigs([name])
       if (outcome.kind === 'failed' && ABSENT.has(outcome.error) && !isOverdue()) continue
       const configs = outcome.kind === 'ok' ? outcome.value[0]?.configs : undefined
       const [minIsr, unclean] = [configs?.get(MIN_ISR), configs?.get('unclean.leader.election.enable')]
@@ -131,20 +138,19 @@ export class OwnResources {
     }
   }
 
-  async #remove(kind: Leftover['kind']): Promise<readonly Leftover[]> {
-    const { name } = this
+  async #remove({ kind, name }: Resource): Promise<readonly Leftover[]> {
     for (const isOverdue = this.#startWait(); ; await pause(RETRY_MS)) {
       const outcome =
         kind === 'group' ? await this.#client.deleteGroup(name) : (await this.#client.deleteTopics([name]))[0]!
       if (outcome.kind !== 'failed' || ABSENT.has(outcome.error)) return []
       if (FORBIDDEN.has(outcome.error) || isOverdue()) {
-        return [{ kind, name, reason: outcome.message, command: this.#removalCommand(kind) }]
+        return [{ kind, name, reason: outcome.message, command: this.#removalCommand({ kind, name }) }]
       }
     }
   }
 
-  #removalCommand(kind: Leftover['kind']): string {
-    return `npx samsa ${kind}s delete ${this.name} --bootstrap ${asTyped(this.#options.bootstrap.map(endpointOf).join())}`
+  #removalCommand({ kind, name }: Resource): string {
+    return `npx samsa ${kind}s delete ${name} --bootstrap ${asTyped(this.#options.bootstrap.map(endpointOf).join())}`
   }
 }
 

@@ -3,7 +3,7 @@
  * seconds. It writes whole lines, because the operator's script writes to the same terminal.
  */
 
-import { grouped } from '../../reporters/figures.ts'
+import { counted, grouped } from '../../reporters/figures.ts'
 import { printable } from '../../reporters/printable.ts'
 import { eventEntries, timeOfDay } from '../../reporters/verify/chronology.ts'
 import { partitionList } from '../../reporters/verify/report.ts'
@@ -47,9 +47,12 @@ export class Progress {
   }
 }
 
-function totalsText({ acknowledged, delivered, stored, unwritable, unreadable, errors }: VerificationProgress): string {
+function totalsText(progress: VerificationProgress): string {
+  const { acknowledged, delivered, stored, transactions, unwritable, unreadable, errors } = progress
   const parts = [
     `${grouped(acknowledged)} acknowledged, ${stored > 0 ? `${grouped(stored)} read again` : `${grouped(delivered)} read`}`,
+    ...(transactions === undefined ? [] : [`${counted(transactions.committed, 'transaction')} committed`]),
+    ...(transactions?.isInGap ? ['no transaction completes'] : []),
     ...(unwritable.length === 0 ? [] : [`no writes on ${partitionList(unwritable)}`]),
     ...(unreadable.length === 0 ? [] : [`no reads on ${partitionList(unreadable)}`]),
   ]

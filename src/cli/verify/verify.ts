@@ -106,10 +106,13 @@ async function observe(
 ): Promise<Omit<VerifyRun, 'command' | 'samsaVersion' | 'leftovers'>> {
   const { options, cluster, world, client, own, interruption, patienceMs } = context
   const { partitions, ...topic } = await own.createTopic(cluster.brokers.length)
+  const transactionTopic = `${own.name}-transactions`
+  if (options.transactions === true) await own.createTopic(cluster.brokers.length, transactionTopic)
   prepareOutputs({ report: folder })
   const settings = {
     topic: own.name,
     group: options.group ? own.claimGroup() : null,
+    ...(options.transactions === true ? { transactionTopic } : {}),
     partitions: partitions.length,
     ...topic,
     rate: options.rate,

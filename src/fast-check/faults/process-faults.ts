@@ -68,7 +68,7 @@ export const processKinds = Object.keys(fieldsOfFaults) as readonly ProcessFault
 /** Brokers have faults of the same names, which have the field `broker`. */
 const signalKinds: readonly string[] = ['process-kill', 'clean-restart', 'pause']
 /** The requests between which an application does its work. */
-export const momentApis: readonly ApiName[] = ['OffsetCommit', 'Produce', 'Fetch']
+export const momentApis: readonly ApiName[] = ['OffsetCommit', 'EndTxn', 'TxnOffsetCommit', 'Produce', 'Fetch']
 
 /** How long generated faults last, in ms. */
 const LASTING_MS = 500

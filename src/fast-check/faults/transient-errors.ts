@@ -34,6 +34,10 @@ export const transientErrors: Readonly<Partial<Record<ApiName, Errors>>> = {
   ConsumerGroupHeartbeat: ofCoordinators,
   OffsetCommit: ofCoordinators,
   OffsetFetch: ['NOT_COORDINATOR', 'COORDINATOR_LOAD_IN_PROGRESS'],
+  AddPartitionsToTxn: ['CONCURRENT_TRANSACTIONS', ...ofCoordinators],
+  AddOffsetsToTxn: ['CONCURRENT_TRANSACTIONS', ...ofCoordinators],
+  TxnOffsetCommit: ofCoordinators,
+  EndTxn: ofCoordinators,
   CreateTopics: ofControllers,
   DeleteTopics: ofControllers,
 }

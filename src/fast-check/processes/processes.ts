@@ -136,7 +136,7 @@ export class Processes<App> {
     const dropped = instance.traffic.see(request, broker)
     if (dropped !== undefined) return dropped
     const api = request.api.name
-    if (api === 'Produce' || api === 'OffsetCommit') this.#lastWriteMs = nativeMonotonicMs()
+    if (api === 'Produce' || api === 'OffsetCommit' || api === 'EndTxn') this.#lastWriteMs = nativeMonotonicMs()
     if (this.#armed.length === 0 || !instance.isExposed) return undefined
     const fired = this.#trigger(instance, 'before', api)
     // A request that has not left a killed process is lost with it.

@@ -14,7 +14,7 @@ const FETCH_WAIT_MS_MAX = 100
 const REBALANCE_TIMEOUT_MS_MAX = 4000
 
 /** Creating Kafka's 50 partitions would take most of a run. */
-const always = { 'offsets.topic.num.partitions': '1' }
+const always = { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' }
 
 /** Kafka's default session of 9 s is too long for a test. */
 const ofSeveralBrokers = { 'broker.session.timeout.ms': '1000', 'broker.heartbeat.interval.ms': '200' }

@@ -5,6 +5,7 @@ import type { ClusterEvent } from '../../workloads/verification/cluster-watch.ts
 import type { Damage } from '../../workloads/verification/judge-ledger.ts'
 import { counted, duration } from '../figures.ts'
 import { partitionList, type VerifyReport } from './report.ts'
+import { transactionDamageText } from './transactions.ts'
 
 export interface Entry {
   /** In ms since the start of the run. */
@@ -26,6 +27,7 @@ export function chronologyLines(report: VerifyReport, entriesMax: number): reado
     ...eventEntries(report.events),
     ...gapEntries(report),
     ...damageEntries(report),
+    ...transactionEntries(report),
   ]
   const kept = new Set(all.toSorted((left, right) => right.rank - left.rank).slice(0, entriesMax))
   const shown = all.filter((entry) => kept.has(entry)).sort((left, right) => left.atMs - right.atMs)
@@ -111,6 +113,18 @@ function damageEntries({ partitions, durationMs }: VerifyReport): readonly Entry
   return partitions.flatMap(({ partition, damage }) =>
     damage.map((each) => ({ atMs: each.sentAtMs ?? durationMs, text: damageText(partition, each), rank: Rank.damage })),
   )
+}
+
+function transactionEntries({ transactions, durationMs }: VerifyReport): readonly Entry[] {
+  if (transactions === undefined) return []
+  return [
+    ...transactions.availability.gaps.map((gap) => {
+      return { atMs: gap.fromMs, text: `no transactions ${gapText([gap])}`, rank: Rank.gap }
+    }),
+    ...transactions.damage.map((each) => {
+      return { atMs: each.sentAtMs ?? durationMs, text: transactionDamageText(each), rank: Rank.damage }
+    }),
+  ]
 }
 
 export function damageText(partition: number, { kind, count, offset }: Damage): string {

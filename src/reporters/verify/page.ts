@@ -39,9 +39,10 @@ export function verifyPage(report: VerifyReport): string {
 /** The report as plain text, with at most `entriesMax` entries in its timeline. */
 export function verifyLines(report: VerifyReport, entriesMax: number): readonly string[] {
   const chronology = chronologyLines(report, entriesMax).map((line) => `  ${line}`)
+  const width = Math.max(8, ...facts(report).map(([name]) => name.length))
   const paragraphs = [
     [headline(report), ...explanations(report)],
-    facts(report).map(([name, text]) => `${name.padEnd(8)} ${text}`),
+    facts(report).map(([name, text]) => `${name.padEnd(width)} ${text}`),
     chronology.length === 0 ? [] : ['Timeline (UTC)', ...chronology],
     warnings(report),
   ]

@@ -5,6 +5,7 @@ import type { Damage } from '../../workloads/verification/judge-ledger.ts'
 import type { VerificationSettings } from '../../workloads/verification/session.ts'
 import type { PartitionResult, VerificationResult } from '../../workloads/verification/verification.ts'
 import { abridged, counted, duration } from '../figures.ts'
+import { transactionDoubts } from './transactions.ts'
 
 export interface VerifySettings extends VerificationSettings {
   readonly replicationFactor: number
@@ -64,7 +65,7 @@ export interface VerifyReport extends VerifyRun {
   readonly verdict: 'passed' | 'failed' | 'inconclusive'
   readonly totals: Totals
   readonly hasDamage: boolean
-  /** The longest gap in writes, reads or commits, or 0. */
+  /** The longest gap in writes, reads, commits or transactions, or 0. */
   readonly longestGapMs: number
   /** Whether a leader changed, or a broker went down or was added. */
   readonly clusterChanged: boolean
@@ -73,12 +74,13 @@ export interface VerifyReport extends VerifyRun {
 }
 
 export function verifyReport(run: VerifyRun): VerifyReport {
-  const { partitions, commits, eventCounts, settings } = run
+  const { partitions, commits, transactions, eventCounts, settings } = run
   const totals = totalsOf(partitions)
-  const hasDamage = partitions.some(({ damage }) => damage.length > 0)
+  const hasDamage = partitions.some(({ damage }) => damage.length > 0) || (transactions?.damageCount ?? 0) > 0
   const services = [
     ...partitions.flatMap(({ writes, reads }) => [writes, reads]),
     ...(commits === null ? [] : [commits]),
+    ...(transactions === undefined ? [] : [transactions.availability]),
   ]
   const longestGapMs = longestGapOf(services)
   const doubts = doubtsAbout(run)
@@ -123,7 +125,7 @@ function totalsOf(partitions: readonly PartitionResult[]): Totals {
   }
 }
 
-function doubtsAbout({ partitions, script, wasEstablished, durationMs }: VerifyRun): readonly string[] {
+function doubtsAbout({ partitions, transactions, script, wasEstablished, durationMs }: VerifyRun): readonly string[] {
   const doubts: string[] = []
   const add = (
     applies: (partition: PartitionResult) => boolean,
@@ -159,6 +161,7 @@ function doubtsAbout({ partitions, script, wasEstablished, durationMs }: VerifyR
     ({ isCutShort }) => isCutShort,
     (where) => `There were too many irregularities on ${where} to record them all`,
   )
+  if (transactions !== undefined) doubts.push(...transactionDoubts(transactions))
   if (!wasEstablished) {
     const which = `The load did not work on all ${counted(partitions.length, 'partition')}`
     doubts.push(`${which}, so the run ended after ${duration(durationMs)} and started no script.`)

@@ -4,15 +4,17 @@ import { anomalies } from '../../workloads/checker/anomalies.ts'
 import type { AvailabilityResult } from '../../workloads/verification/availability.ts'
 import { counted, duration, grouped } from '../figures.ts'
 import { damaged, longestGapOf, type VerifyReport } from './report.ts'
+import { transactionCounts, transactionExplanations } from './transactions.ts'
 
 /** The verdict in one sentence. */
 export function headline(report: VerifyReport): string {
-  const { verdict, totals, hasDamage, longestGapMs, settings, clusterChanged } = report
+  const { verdict, totals, hasDamage, longestGapMs, settings, clusterChanged, transactions } = report
   const records = counted(totals.acknowledged, 'acknowledged record')
   if (verdict === 'inconclusive') return `INCONCLUSIVE: ${report.doubts[0]}`
   if (verdict === 'passed') {
     const scope = clusterChanged ? '' : ', but no leader or broker changed during the run'
-    return `PASSED: none of ${records} was lost, duplicated or reordered${scope}.`
+    const atomic = transactions === undefined ? '' : `, and ${transactionsOf(transactions)} were atomic`
+    return `PASSED: none of ${records} was lost, duplicated or reordered${atomic}${scope}.`
   }
   if (!hasDamage) return `FAILED: a gap lasted ${duration(longestGapMs)}; the limit is ${duration(settings.gapMsMax!)}.`
   const counts = [
@@ -22,7 +24,18 @@ export function headline(report: VerifyReport): string {
     [totals.otherAnomalies, 'with another anomaly'],
   ] as const
   const parts = counts.filter(([count]) => count > 0).map(([count, what]) => `${grouped(count)} ${what}`)
-  return `FAILED: ${parts.join(', ')}, of ${records}.`
+  const clauses = parts.length === 0 ? [] : [`${parts.join(', ')}, of ${records}`]
+  if (transactions !== undefined && transactions.damageCount > 0) {
+    const { damageCount } = transactions
+    clauses.push(
+      `${grouped(damageCount)} ${damageCount === 1 ? 'anomaly' : 'anomalies'} in ${transactionsOf(transactions)}`,
+    )
+  }
+  return `FAILED: ${clauses.join('; ')}.`
+}
+
+function transactionsOf({ committed, aborted, failed, unknown }: NonNullable<VerifyReport['transactions']>): string {
+  return counted(committed + aborted + failed + unknown, 'transaction')
 }
 
 /** What the damage means under the settings of the run, and the doubts that the headline does not have. */
@@ -41,6 +54,7 @@ export function explanations(report: VerifyReport): readonly string[] {
     const count = damaged(partitions, kind as keyof typeof anomalies)
     if (count > 0) sentences.push(`${kind}, ${counted(count, 'time')}: ${definition}`)
   }
+  if (report.transactions !== undefined) sentences.push(...transactionExplanations(report.transactions))
   return [...sentences, ...doubts.slice(verdict === 'inconclusive' ? 1 : 0)]
 }
 
@@ -73,7 +87,7 @@ function aboutLoss({ settings, partitions, totals }: VerifyReport): string[] {
 
 /** What was tried and observed, as names and texts. */
 export function facts(report: VerifyReport): readonly (readonly [name: string, text: string])[] {
-  const { settings, totals, partitions, commits, script, brokers, clusterId } = report
+  const { settings, totals, partitions, commits, transactions, script, brokers, clusterId } = report
   const gaps = (services: readonly AvailabilityResult[]) => aboutGaps(services, settings.gapMsMin)
   const started = `${report.startedAt.slice(0, 19).replace('T', ' ')} UTC`
   const topic = [
@@ -96,6 +110,9 @@ export function facts(report: VerifyReport): readonly (readonly [name: string, t
     ['Writes', gaps(partitions.map(({ writes }) => writes))],
     ['Reads', gaps(partitions.map(({ reads }) => reads))],
     ...(commits === null ? [] : [['Commits', gaps([commits])] as const]),
+    ...(transactions === undefined
+      ? []
+      : [['Transactions', `${transactionCounts(transactions)}; ${gaps([transactions.availability])}`] as const]),
   ]
 }
 

@@ -6,6 +6,7 @@ import { duration } from '../figures.ts'
 import { escapeHtml } from '../html/html.ts'
 import { damageText, gapText, timeOfDay } from './chronology.ts'
 import type { VerifyReport } from './report.ts'
+import { transactionDamageText } from './transactions.ts'
 
 const WIDTH = 1100
 const LEFT = 150
@@ -26,7 +27,7 @@ const STYLE = `
 
 export function timelineChart(report: VerifyReport): string {
   const chart = new Chart(report)
-  const { script, commits, events } = report
+  const { script, commits, transactions, events, durationMs } = report
   if (script !== null) {
     chart.lane('script', '')
     chart.bar('script', [script.fromMs, script.toMs], script.failure ?? 'running', script.command)
@@ -38,6 +39,10 @@ export function timelineChart(report: VerifyReport): string {
   chart.space()
   for (const partition of report.partitions) drawPartition(chart, partition)
   if (commits !== null) drawGaps(chart, 'group', 'commits', commits)
+  if (transactions !== undefined) {
+    drawGaps(chart, '', 'transactions', transactions.availability)
+    for (const each of transactions.damage) chart.mark(each.sentAtMs ?? durationMs, transactionDamageText(each))
+  }
   return `<style>${STYLE}</style><div class="timeline">${chart.svg()}</div>`
 }
 

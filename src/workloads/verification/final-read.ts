@@ -8,6 +8,7 @@
  */
 
 import { Consumer } from '../../client/consumer.ts'
+import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import { Producer } from '../../client/producer.ts'
 import { decodeUtf8 } from '../../protocol/utf8.ts'
 import { numberOf, type PartitionState, type Session } from './session.ts'
@@ -24,7 +25,8 @@ export interface FinalRead {
 /** Whether it is time to give up a wait that began at this time of the run. */
 export type IsOverdue = (sinceMs: number) => boolean
 
-const MARKER = 'end'
+/** The key and the value of an end marker. */
+export const MARKER = 'end'
 const POLL_MS = 100
 
 /** Waits for the markers until `isOverdue(sinceMs)`, and then reads for as long as it makes progress. */
@@ -49,10 +51,10 @@ export async function readFinally(session: Session, isOverdue: IsOverdue, sinceM
       continue
     }
     for (const record of polled.records) {
-      const { partition, offset, key } = record
+      const { partition, offset } = record
       const state = partitions[partition]!
       if (state.ledger.stored.isFull || isComplete(state)) continue
-      if (key === null || decodeUtf8(key, 0, key.length) !== MARKER) state.ledger.stored.add(numberOf(record), offset)
+      if (!isMarker(record)) state.ledger.stored.add(numberOf(record), offset)
       if (!firsts.has(partition)) firsts.set(partition, offset)
       lasts.set(partition, offset)
       progressMs = session.nowMs()
@@ -64,6 +66,10 @@ export async function readFinally(session: Session, isOverdue: IsOverdue, sinceM
     error: isComplete(state) ? null : (errors.get(state.partition) ?? null),
     logStartOffset: firsts.get(state.partition) ?? 0,
   }))
+}
+
+export function isMarker({ key }: ConsumedRecord): boolean {
+  return key !== null && decodeUtf8(key, 0, key.length) === MARKER
 }
 
 /** Returns the offsets of the markers that were acknowledged, by partition. */

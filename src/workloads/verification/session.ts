@@ -15,6 +15,8 @@ export interface VerificationSettings {
   readonly partitions: number
   /** A group that nobody else uses, or null to commit no offsets. */
   readonly group: string | null
+  /** A second such topic, for transactions. Absent if none are to be run. */
+  readonly transactionTopic?: string
   /** Records per second, over all partitions. */
   readonly rate: number
   readonly acks: 1 | 'all'

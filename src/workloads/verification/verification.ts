@@ -13,6 +13,7 @@ import { type FinalRead, type IsOverdue, readFinally } from './final-read.ts'
 import { type Damage, judgeLedger } from './judge-ledger.ts'
 import { Reader } from './reader.ts'
 import { type PartitionState, Session, type VerificationSettings } from './session.ts'
+import { TransactionLoad, type TransactionsResult } from './transactions/transaction-load.ts'
 import { Writer } from './writer.ts'
 
 export interface PartitionResult {
@@ -41,6 +42,8 @@ export interface VerificationResult {
   readonly partitions: readonly PartitionResult[]
   /** Null without a group. */
   readonly commits: AvailabilityResult | null
+  /** Absent without a topic for transactions. */
+  readonly transactions?: TransactionsResult
   readonly events: readonly ClusterEvent[]
   readonly eventCounts: Readonly<Record<ClusterEvent['kind'], number>>
   /** The longest time for which this process itself did not run. */
@@ -52,6 +55,8 @@ export interface VerificationProgress {
   readonly acknowledged: number
   readonly delivered: number
   readonly stored: number
+  /** The number of committed transactions, and whether they are in a gap now. Absent if none are run. */
+  readonly transactions?: { readonly committed: number; readonly isInGap: boolean }
   /** The partitions that are in a gap now. */
   readonly unwritable: readonly number[]
   readonly unreadable: readonly number[]
@@ -69,6 +74,7 @@ export class Verification {
   readonly #watch: ClusterWatch
   readonly #writer: Writer
   readonly #reader: Reader
+  readonly #transactions: TransactionLoad | undefined
   #measuredFromMs = 0
   #isLoaded = true
 
@@ -79,6 +85,8 @@ export class Verification {
     this.#watch = new ClusterWatch(this.session, cluster)
     this.#writer = new Writer(this.session)
     this.#reader = new Reader(this.session)
+    const { transactionTopic } = settings
+    if (transactionTopic !== undefined) this.#transactions = new TransactionLoad(this.session, transactionTopic)
   }
 
   /** Waits until every partition was written and read, and starts to measure gaps. Returns false if it gave up. */
@@ -86,10 +94,13 @@ export class Verification {
     const { session } = this
     const { partitions, settings } = session
     const { commits } = this.#reader
-    const works = () => partitions.every(({ ledger }) => ledger.acknowledged.count > 0 && ledger.delivered.count > 0)
+    const works = () =>
+      this.#transactions?.works !== false &&
+      partitions.every(({ ledger }) => ledger.acknowledged.count > 0 && ledger.delivered.count > 0)
     const isCommitDue = () => settings.group !== null && !commits.hasSucceeded && session.nowMs() < FIRST_COMMIT_MS_MAX
     await session.until(() => (works() && !isCommitDue()) || giveUp(0))
     const services: Availability[] = [commits, ...partitions.flatMap(({ writes, reads }) => [writes, reads])]
+    if (this.#transactions !== undefined) services.push(this.#transactions.writer.availability)
     // If the load never worked, the whole wait is a gap.
     if (works()) this.#measuredFromMs = session.nowMs()
     for (const service of services) service.startMeasuring(this.#measuredFromMs)
@@ -102,7 +113,10 @@ export class Verification {
     const sum = (count: (state: PartitionState) => number) => partitions.reduce((all, each) => all + count(each), 0)
     const inGap = (side: 'writes' | 'reads') => partitions.filter((each) => this.#isLoaded && each[side].isInGap(nowMs))
     const [unwritable, unreadable] = [inGap('writes'), inGap('reads')]
+    const load = this.#transactions
+    const isInGap = this.#isLoaded && load?.writer.availability.isInGap(nowMs) === true
     const errors = [
+      ...(isInGap ? load.writer.availability.errors : []),
       ...unwritable.flatMap(({ writes }) => writes.errors),
       ...unreadable.flatMap(({ reads }) => reads.errors),
     ]
@@ -110,6 +124,7 @@ export class Verification {
       acknowledged: sum(({ ledger }) => ledger.acknowledged.count),
       delivered: sum(({ ledger }) => ledger.delivered.count),
       stored: sum(({ ledger }) => ledger.stored.count),
+      ...(load && { transactions: { committed: load.ledger.counts.committed, isInGap } }),
       unwritable: unwritable.map(({ partition }) => partition),
       unreadable: unreadable.map(({ partition }) => partition),
       errors: [...new Set(errors)],
@@ -123,6 +138,8 @@ export class Verification {
     const { acks, group } = session.settings
     const stoppedMs = session.nowMs()
     this.#writer.stop()
+    this.#transactions?.writer.stop()
+    const finishing = this.#transactions?.finish(isOverdue, stoppedMs)
     await session.until(() => this.#writer.isIdle || isOverdue(stoppedMs))
     await this.#writer.close()
     this.#reader.close()
@@ -134,6 +151,7 @@ export class Verification {
       reads: reads.finish(nowMs),
     }))
     const finalReads = await readFinally(session, isOverdue, stoppedMs)
+    const transactions = finishing && { transactions: await finishing }
     this.#watch.close()
     const partitions = session.partitions.map(({ partition, ledger }): PartitionResult => {
       const finalRead = finalReads[partition]!
@@ -155,6 +173,15 @@ export class Verification {
     const { events, counts: eventCounts } = this.#watch
     const { longestStallMs } = this.#writer
     const measured = { fromMs: this.#measuredFromMs, toMs: nowMs }
-    return { durationMs: session.nowMs(), measured, partitions, commits, events, eventCounts, longestStallMs }
+    return {
+      durationMs: session.nowMs(),
+      measured,
+      partitions,
+      commits,
+      ...transactions,
+      events,
+      eventCounts,
+      longestStallMs,
+    }
   }
 }

@@ -3,10 +3,11 @@
  * before or after one. Each plan has one theme, which consecutive seeds take in turn, and may have faults of other themes.
  */
 
-import { apis } from '../../../protocol/apis.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import type { StrikeKind } from '../../faults/kinds/table.ts'
+import { stepApis } from '../../faults/step.ts'
 import type { Draft } from '../draft.ts'
 import { afterMs, aroundRequest, type Chain } from '../faults/chain.ts'
 import { drawChains } from '../faults/draw-chains.ts'
@@ -37,11 +38,15 @@ const themes: readonly Theme[] = [
   onProcess('reset-connections'),
   longOutage,
   clusterScenario,
+  lateRequest,
+  troubledTransaction,
 ]
 
 const sides = ['before', 'after'] as const
 const brokerFaults: readonly StrikeKind[] = ['process-kill', 'power-loss', 'clean-restart', 'pause', 'partition']
 const clientApis = [apis.produce, apis.produce, apis.fetch, apis.metadata, ...memberApis.classic]
+/** The requests to a transaction coordinator that are not steps. */
+const coordinatorApis = [apis.initProducerId, apis.addPartitionsToTxn, apis.addOffsetsToTxn]
 
 export function drawApplicationFaults(
   choose: Chooser,
@@ -49,7 +54,7 @@ export function drawApplicationFaults(
   profile: ApplicationProfile,
   draft: Draft,
 ): readonly Chain[] {
-  const scope = { ...faultScopeOf(choose, draft, clientApis), profile }
+  const scope = { ...faultScopeOf(choose, draft, apisOf(profile)), profile }
   const possible = themes.filter((theme) => theme(choose.within('trial'), scope, 0) !== undefined)
   if (possible.length === 0) return []
   const own = possible[(seed + possible.length - 1) % possible.length]!
@@ -57,6 +62,19 @@ export function drawApplicationFaults(
     ...choose.several('own', 2, 3, (each, round) => own(each, scope, round)),
     ...choose.several('other', 0, 2, (each) => each.pick('theme', possible)(each, scope, each.between('round', 0, 7))),
   ].filter((chain) => chain !== undefined)
+}
+
+function hasTransactions({ steps }: ApplicationProfile): boolean {
+  return steps.some(({ step }) => step === 'end-transaction')
+}
+
+function apisOf(profile: ApplicationProfile): readonly Api[] {
+  return hasTransactions(profile) ? [...clientApis, ...coordinatorApis, apis.txnOffsetCommit, apis.endTxn] : clientApis
+}
+
+/** The steps that are requests, each with its API. */
+function requestsOf({ steps }: ApplicationProfile): readonly { readonly api: Api; readonly count: number }[] {
+  return steps.flatMap(({ step, count }) => (step === 'effect' ? [] : [{ api: stepApis[step], count }]))
 }
 
 /** A fault of one process, at one of its steps if it takes any. */
@@ -90,10 +108,11 @@ function drawDurationMs(choose: Chooser, { profile }: Scope, kind: ProcessFault)
 
 /** The brokers handle a request, but the client does not learn that, and retries. */
 function lostResponse(choose: Chooser, { profile }: Scope): Chain | undefined {
-  const steps = profile.steps.filter(({ step }) => step !== 'effect')
-  if (!profile.hasClusterFaults || steps.length === 0) return undefined
-  const { step, count } = choose.weighted('step', steps, (each) => (each.step === 'send' ? 3 : 1))
-  const api = step === 'send' ? apis.produce : apis.offsetCommit
+  const requests = requestsOf(profile)
+  if (!profile.hasClusterFaults || requests.length === 0) return undefined
+  const { api, count } = choose.weighted('step', requests, ({ api }) =>
+    api === apis.produce || api === apis.endTxn ? 3 : 1,
+  )
   const on = choose.pick('side', ['response', 'response', 'response', 'request'])
   return [{ trigger: { on, api: api.key, nth: choose.between('nth', 1, count) }, strike: { kind: 'lost-message' } }]
 }
@@ -101,9 +120,8 @@ function lostResponse(choose: Chooser, { profile }: Scope): Chain | undefined {
 /** The broker that is handling one of the application's requests fails. */
 function brokerFailure(choose: Chooser, scope: Scope): Chain | undefined {
   if (!scope.profile.hasClusterFaults) return undefined
-  const steps = scope.profile.steps.filter(({ step }) => step !== 'effect')
-  const { step, count } = steps.length === 0 ? { step: undefined, count: 4 } : choose.pick('step', steps)
-  const api = step === undefined ? apis.fetch : step === 'send' ? apis.produce : apis.offsetCommit
+  const requests = requestsOf(scope.profile)
+  const { api, count } = requests.length === 0 ? { api: apis.fetch, count: 4 } : choose.pick('step', requests)
   const strike = drawStrike(choose, scope, brokerFaults, choose.pick('for', [500, 3000, 12_000]))
   return [{ trigger: aroundRequest(choose, api, choose.between('nth', 1, count)), strike }]
 }
@@ -142,10 +160,32 @@ function failingRequests(choose: Chooser, scope: Scope, round: number): Chain | 
   ]
 }
 
+/** The client gives up on a request of a transaction, which still arrives when the client may be in its next one. */
+function lateRequest(choose: Chooser, { profile }: Scope): Chain | undefined {
+  if (!profile.hasClusterFaults || !hasTransactions(profile)) return undefined
+  const { api, count } = choose.pick('step', requestsOf(profile))
+  const byMs = choose.pick('by', [100, 400, 1500, 5000])
+  const trigger = { on: 'request', api: api.key, nth: choose.between('nth', 1, count) } as const
+  return [{ trigger, strike: { kind: 'late-message', byMs, resetsSender: true } }]
+}
+
+/** The transaction coordinator fails while it handles a request, or one kind of transactional request keeps failing. */
+function troubledTransaction(choose: Chooser, scope: Scope, round: number): Chain | undefined {
+  const { profile } = scope
+  if (!profile.hasClusterFaults || !hasTransactions(profile)) return undefined
+  const forMs = choose.pick('for', [500, 3000, 15_000])
+  if (round % 2 === 0) {
+    const trigger = aroundRequest(choose, choose.pick('api', coordinatorApis), choose.upTo('nth', 4))
+    return [{ trigger, strike: drawStrike(choose, scope, brokerFaults, forMs) }]
+  }
+  const { key } = choose.pick('api', [...coordinatorApis, apis.txnOffsetCommit, apis.endTxn])
+  return [{ trigger: drawStep(choose, profile.steps, round), strike: { kind: 'failing-requests', apis: [key], forMs } }]
+}
+
 /** One of the scenarios with which the brokers themselves are tested. */
 function clusterScenario(choose: Chooser, { profile, draft }: Scope): Chain | undefined {
   if (!profile.hasClusterFaults) return undefined
-  const chains = drawChains(choose, draft, { serviceApis: clientApis })
+  const chains = drawChains(choose, draft, { serviceApis: apisOf(profile) })
   return chains.length === 0 ? [] : choose.pick('chain', chains)
 }
 
