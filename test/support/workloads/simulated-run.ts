@@ -38,6 +38,8 @@ export const quickSettings = {
   'group.consumer.min.heartbeat.interval.ms': '100',
   'group.consumer.heartbeat.interval.ms': '100',
   'offsets.topic.num.partitions': '2',
+  'transaction.state.log.num.partitions': '2',
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': '200',
 }
 
 /** The history of the run. */

@@ -32,6 +32,7 @@ it.each(workloads)('the workload $name finds nothing wrong with a broker on real
     const operations = plan.operations.map((operation) => ({
       ...operation,
       atMs: Math.floor(operation.atMs / 40),
+      ...(operation.transaction && { transaction: { ...operation.transaction, timeoutMs: 500, pauseMs: 0 } }),
       count: operation.kind.startsWith('send') ? operation.count : 1,
     }))
     const history = await runReal(world, broker.address, workload, { ...plan, operations })

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import { partsOf } from '../../../src/workloads/actor/record-content.ts'
-import { changingTopics } from '../../../src/workloads/changing-topics/changing-topics.ts'
 import { toJson } from '../../../src/workloads/history/json.ts'
 import type { Operation } from '../../../src/workloads/history/operation.ts'
 import { judgeHistory } from '../../../src/workloads/judge-history.ts'
@@ -10,8 +9,17 @@ import { amount } from '../../support/amount.ts'
 import { chooseBy } from '../../support/workloads/choose.ts'
 import { simulate } from '../../support/workloads/simulated-run.ts'
 
-/** A send may find that max.message.bytes was lowered, or that its partition has gone with a recreated topic. */
-const causedByChanges: readonly unknown[] = ['MESSAGE_TOO_LARGE', 'INVALID_PARTITION']
+/** A transaction may have timed out, or its producer may have been replaced. */
+const fenced = ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH', 'INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE']
+
+/** Why a healthy broker may refuse a send, by workload. */
+const expectedRefusals: Readonly<Record<string, readonly unknown[]>> = {
+  // max.message.bytes may have been lowered, or the partition may have gone with a recreated topic.
+  'changing-topics': ['MESSAGE_TOO_LARGE', 'INVALID_PARTITION'],
+  'consume-transform-produce': fenced,
+  'bank-transfers': fenced,
+  'producer-fencing': fenced,
+}
 
 const seeds = amount([1, 2, 3], [1])
 
@@ -22,11 +30,13 @@ function endings(operations: readonly Operation[]): ReadonlyMap<string, number> 
   return counts
 }
 
-/** What each operation sent where, without the times of day. */
+/** What each operation first sent where, without the times of day. */
 function sentBy(history: readonly Operation[]): ReadonlyMap<number | undefined, readonly string[]> {
   return new Map(
-    history.flatMap((operation) => {
+    history.toReversed().flatMap((operation) => {
       if (operation.f !== 'send' || operation.type !== 'invoke') return []
+      // What a transformer sends depends on what it has read.
+      if (operation.value[0]?.key.startsWith('output-')) return []
       const sent = operation.value.map(({ key, value }) => `${key} ${String(value).split('@')[0]}`)
       return [[partsOf(operation.value[0]?.value ?? '')?.operationId, sent] as const]
     }),
@@ -69,7 +79,7 @@ describe.each(workloads.filter(({ writesRecords }) => writesRecords))('the workl
     const ended = endings(history)
     expect(ended.get('send ok') ?? 0).toBeGreaterThan(5)
     const refusals = history.flatMap(({ f, type, error }) => (f === 'send' && type === 'fail' ? [error] : []))
-    expect(refusals.filter((error) => workload !== changingTopics || !causedByChanges.includes(error))).toEqual([])
+    expect(refusals.filter((error) => !expectedRefusals[workload.name]?.includes(error))).toEqual([])
     // Of two members with one name, one is told to go, or to wait.
     const errors = history.flatMap(({ f, type, error }) => (f === 'poll' && type === 'fail' ? [error] : []))
     expect(errors.filter((error) => !error?.endsWith('_INSTANCE_ID'))).toEqual([])

@@ -21,7 +21,7 @@ import { INPUT, OUTPUT } from './outputs.ts'
 
 /** How long a poll waits for records, and the pause after a failure, in milliseconds. */
 const POLL_WAIT_MS = 500
-const FAILURE_PAUSE_MS = 200
+const FAILURE_PAUSE_MS = 100
 const POLL_RECORDS_MAX = 8
 
 export class Transformer {
@@ -140,6 +140,7 @@ export class Transformer {
   }
 
   async #rewind(consumer: GroupConsumer, member: MemberProfile): Promise<void> {
+    await this.#actor.pause(FAILURE_PAUSE_MS)
     if ((await consumer.rewind()).kind === 'ok') this.#recordNewPositions(member)
     else this.crash()
   }
