@@ -6,6 +6,7 @@ import type { TopicPartition } from '../../client/topic-partition.ts'
 import { succeeded } from '../../streams/processor-error.ts'
 import { sleep } from '../../world/sleep.ts'
 import type { World } from '../../world/world.ts'
+import { positionsBehind } from '../actor/group-worker.ts'
 
 const POLL_MS = 200
 
@@ -15,8 +16,9 @@ export async function awaitGroup(
   client: Client,
   group: string,
   inputs: readonly TopicPartition[],
-): Promise<TopicPartition[]> {
-  const ends = succeeded(await client.offsets(inputs, 'latest')).value.filter(({ offset }) => offset > 0)
+): Promise<readonly TopicPartition[]> {
+  // A log may end with aborted records and markers, for which a processor commits no offset.
+  const ends = positionsBehind(await readToEnd(client, inputs))
   for (;;) {
     const { value } = succeeded(await client.committedOffsets(group))
     const committed = new Map(value.map(({ partition, offset }) => [partition, offset]))

@@ -5,7 +5,7 @@
 
 import type { CommittedOffset } from '../../client/group/committed-offsets.ts'
 import type { ProducerRecord } from '../../client/record-to-send.ts'
-import { promised } from '../../world/promises.ts'
+import { sleep } from '../../world/sleep.ts'
 import { mix } from '../actor/record-content.ts'
 import type { ActorSession, PlannedOperation } from '../workload.ts'
 
@@ -33,7 +33,7 @@ export async function writeTransaction(
     producer.begin()
     await Promise.all(records.map((record) => producer.send(record)))
     if (commit !== undefined) await producer.sendOffsets(commit.offsets, commit.group)
-    await promised(world.promises, (done) => void world.clock.setTimer(openMs * 1000, () => done(undefined, undefined)))
+    await sleep(world, openMs)
     const isCommitted = mix(id) % 2 === 0 && (await producer.commit()).kind === 'ok'
     if (!isCommitted) await producer.abort()
   }

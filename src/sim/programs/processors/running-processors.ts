@@ -4,7 +4,7 @@ import type { Client } from '../../../client/client.ts'
 import { Changelog } from '../../../streams/changelog.ts'
 import { changelogTopicOf } from '../../../streams/changelog-topic.ts'
 import { Processor } from '../../../streams/processor.ts'
-import { ProcessorError, succeeded } from '../../../streams/processor-error.ts'
+import { ProcessorError } from '../../../streams/processor-error.ts'
 import type { ProcessorEvent } from '../../../streams/processor-options.ts'
 import { mix } from '../../../workloads/actor/record-content.ts'
 import { partitionsOf } from '../../../workloads/choices/topic-choices.ts'
@@ -118,7 +118,6 @@ export class RunningProcessors implements RunningProgram {
     const all = partitionsOf(this.#context.planned.topics)
     const inputs = all.filter(({ topic }) => topic === INPUT)
     const outputs = all.filter(({ topic }) => topic === OUTPUT)
-    await this.#followTransactions(machine)
     const used = await this.#retrying(machine, (client) => awaitGroup(machine.world, client, APPLICATION_ID, inputs))
     await Promise.all(
       used.map(({ partition }) => this.#retrying(machine, (client) => this.#restore(machine, client, partition))),
@@ -136,15 +135,6 @@ export class RunningProcessors implements RunningProgram {
       const application = applications[this.#settings.application]
       checkTables(application, evidence)
       checkOutput(this.#context, application, evidence)
-    }
-  }
-
-  /** A processor commits no offset beyond its last record, so a partition must not end with a transaction marker. */
-  async #followTransactions(machine: Machine): Promise<void> {
-    const transactions = this.#context.planned.operations.filter(({ kind }) => kind === 'transact')
-    for (const operation of new Map(transactions.map((each) => [each.partition, each])).values()) {
-      const record = { topic: INPUT, partition: operation.partition, ...eventRecord(operation, 0) }
-      await this.#retrying(machine, async (client) => succeeded(await client.producer().send(record)))
     }
   }
 
