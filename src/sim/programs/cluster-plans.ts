@@ -1,5 +1,6 @@
 /** Derives the plan of each cluster from a run's plan and from what its programs need. */
 
+import type { PlannedTopic } from '../../workloads/workload.ts'
 import type { Plan } from '../plan/plan.ts'
 import type { ProgramNeeds } from './program.ts'
 import type { PlannedProgram } from './table.ts'
@@ -15,7 +16,7 @@ export function clusterPlansOf(plan: Plan, programs: readonly PlannedProgram[]):
   const topics = programs.flatMap(({ planned }) => planned.topics)
   const settings = withSmallTransactionLog(plan.settings)
   if (!anyNeeds(programs, 'durableCluster') && second === undefined) return [{ ...plan, topics, settings }]
-  const first = { ...plan, topics, settings: durable(settings) }
+  const first = { ...plan, topics: topics.map(withoutOwnFlushCount), settings: durable(settings) }
   if (second === undefined) return [first]
   return [first, { ...plan, nodes: second.nodes, settings: durable(second.settings), topics: [], operations: [] }]
 }
@@ -43,4 +44,10 @@ function durable(settings: Plan['settings']): Plan['settings'] {
     // Otherwise a single replica may lose acknowledged records in a power loss.
     'log.flush.interval.messages': '1',
   }
+}
+
+/** A topic's `flush.messages` would override the durable cluster's. */
+function withoutOwnFlushCount(topic: PlannedTopic): PlannedTopic {
+  const { 'flush.messages': _, ...settings } = topic.settings
+  return { ...topic, settings }
 }
