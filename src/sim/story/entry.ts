@@ -25,4 +25,5 @@ export interface Line {
   /** The offsets of the partition that it affects, as `[start, end)`. */
   readonly offsets?: readonly [number, number]
   readonly group?: string
+  readonly transactionalId?: string
 }

@@ -1,5 +1,6 @@
-/** Describes the decisions of group coordinators. `group-words.ts` describes the responses that members receive. */
+/** Describes the terms of all coordinators, and the decisions about groups. `group-words.ts` describes the responses that members receive. */
 
+import { isStatePartition } from '../model/transactions/stored-state.ts'
 import type { Line } from './entry.ts'
 import type { Narration } from './narration.ts'
 
@@ -12,23 +13,26 @@ const MEMBER_STATES = {
 
 const decision = (what: string, group: string): Line => ({ what, kind: 'decision', group })
 
+const contentOf = (partition: string): string =>
+  `the ${isStatePartition(partition) ? 'transactions' : 'groups'} of ${partition}`
+
 export const groupLines: Narration = {
   CoordinatorLoading: ({ partition }) => ({
-    what: `starts to load the groups of ${partition}`,
+    what: `starts to load ${contentOf(partition)}`,
     kind: 'decision',
     partition,
   }),
   CoordinatorLoaded: ({ partition, endOffset }) => ({
-    what: `has loaded the groups of ${partition} up to offset ${endOffset}, and coordinates them`,
+    what: `has loaded ${contentOf(partition)} up to offset ${endOffset}, and coordinates them`,
     kind: 'decision',
     partition,
   }),
   CoordinatorLoadFailed: ({ partition, problem }) => ({
-    what: `cannot load the groups of ${partition}: ${problem}`,
+    what: `cannot load ${contentOf(partition)}: ${problem}`,
     kind: 'decision',
     partition,
   }),
-  CoordinatorResigned: ({ partition }) => ({ what: `no longer coordinates the groups of ${partition}`, partition }),
+  CoordinatorResigned: ({ partition }) => ({ what: `no longer coordinates ${contentOf(partition)}`, partition }),
   OffsetsExpired: ({ partition, offsets }) => ({
     what: `deletes committed offsets in ${partition}: ${offsets}`,
     kind: 'decision',

@@ -1,6 +1,9 @@
 /** Describes what a node does with its process and its logs. */
 
+import { readEndTxnMarker } from '../../protocol/control-records.ts'
+import type { Batch } from '../facts/batch.ts'
 import type { Replica } from '../model/nodes/replica.ts'
+import { isStatePartition, producerOf } from '../model/transactions/stored-state.ts'
 import type { Line } from './entry.ts'
 import { type Narration, offsetRange } from './narration.ts'
 
@@ -29,15 +32,18 @@ export const logLines: Narration = {
     return decision(what, replica, endOffset, Math.max(endOffset + 1, replica.endOffset))
   },
   LogMissing: ({ replica }) => decision(`finds no log of ${replica.name} on its disk`, replica, 0, replica.endOffset),
-  BatchAppended: ({ replica, batch: { header } }) => {
-    const { baseOffset, lastOffset, leaderEpoch, producerId, baseSequence } = header
-    const by = producerId < 0 ? '' : `, producer ${producerId} sequence ${baseSequence}`
+  BatchAppended: ({ replica, batch }, { transactions }) => {
+    const { baseOffset, lastOffset, leaderEpoch, producerId, isControl, isTransactional } = batch.header
     const epoch = replica.node.isInCluster ? ` in epoch ${leaderEpoch}` : ''
+    const transactionalId = isTransactional ? transactions.ownerOf(producerId) : undefined
+    // The state that a coordinator appends has its own line.
+    const isRoutine = replica.role !== 'leader' || isStatePartition(replica.name)
     return {
-      what: `appends ${offsetRange(baseOffset, lastOffset + 1)} of ${replica.name}${epoch}${by}`,
+      what: `appends ${offsetRange(baseOffset, lastOffset + 1)} of ${replica.name}${epoch}${contentOf(batch)}`,
       partition: replica.name,
       offsets: [baseOffset, lastOffset + 1],
-      ...(replica.role === 'leader' ? {} : { kind: 'routine' }),
+      ...(transactionalId !== undefined && { transactionalId }),
+      ...(isRoutine ? { kind: 'routine' } : isControl && isTransactional && { kind: 'decision' }),
     }
   },
   LogFlushed: ({ replica, endOffset }) => ({
@@ -73,6 +79,14 @@ export const logLines: Narration = {
 /** A decision about the offsets `[start, end)` of a replica. */
 export function decision(what: string, replica: Replica, start: number, end: number): Line {
   return { what, kind: 'decision', partition: replica.name, offsets: [start, end] }
+}
+
+function contentOf({ header, bytes }: Batch): string {
+  const { producerId, baseSequence, isControl, isTransactional } = header
+  if (!isTransactional) return producerId < 0 ? '' : `, producer ${producerId} sequence ${baseSequence}`
+  const marker = isControl ? readEndTxnMarker(bytes, 0) : undefined
+  if (marker === undefined) return `, in a transaction of ${producerOf(header)}`
+  return `, ${marker.isAborted ? 'an abort' : 'a commit'} marker of ${producerOf(header)} from coordinator epoch ${marker.coordinatorEpoch}`
 }
 
 function routine(what: string, replica: Replica): Line {

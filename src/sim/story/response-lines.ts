@@ -52,10 +52,10 @@ export const responseLines: Narration = {
       what: code === errorCode.NONE ? `topic ${name} ${outcome}` : `topic ${name}: ${errorName(code)}`,
     }))
   },
-  InitProducerIdResponse: ({ body: { errorCode: code, producerId } }) => ({
-    what: code === errorCode.NONE ? `producer id ${producerId}` : `no producer id: ${errorName(code)}`,
-    kind: 'routine',
-  }),
+  InitProducerIdResponse: ({ request, body: { errorCode: code, producerId } }) => {
+    const what = code === errorCode.NONE ? `producer id ${producerId}` : `no producer id: ${errorName(code)}`
+    return request.body.transactionalId ? undefined : { what, kind: 'routine' }
+  },
   Response: ({ request, body }, { topicNames }) => {
     const { groupId, groups, memberId } = request.body as GroupRequest
     const group = groupId || groups?.[0]?.groupId

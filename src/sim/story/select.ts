@@ -1,7 +1,7 @@
 /**
  * Selects the few entries of a timeline that explain a violation.
  *
- * It knows nothing about particular invariants. It finds what the violation concerns (partitions, an offset, a group, nodes,
+ * It knows nothing about particular invariants. It finds what the violation concerns (partitions, an offset, a group, a transactional id, nodes,
  * clients and epochs), and prefers the last faults and the recent decisions about those. Each entry that it takes lowers the
  * value of similar ones, so that the story shows different steps.
  */
@@ -39,6 +39,7 @@ interface Concern {
   readonly violation: Violation
   readonly partitions: ReadonlySet<string>
   readonly groups: ReadonlySet<string | undefined>
+  readonly transactionalIds: ReadonlySet<string | undefined>
   readonly offsets: readonly number[]
   readonly names: ReadonlySet<string>
   readonly stems: ReadonlySet<string>
@@ -88,6 +89,11 @@ function concernOf(violation: Violation, entries: readonly TimelineEntry[]): Con
     ({ group, kind, who }) => isNamed(group) || (group && kind === 'wait' && isNamed(who)),
   )
   const groups = new Set(ofGroups.map(({ group }) => group))
+  // An anomaly of a history names no transactional id, but the offset of one of its records.
+  const ofTransactions = entries.filter(({ transactionalId, partition: name, offsets: [start, end] = [0, 0] }) => {
+    const hasOffset = name === partition && offset !== undefined && start <= offset && offset < end
+    return transactionalId !== undefined && (isNamed(transactionalId) || hasOffset)
+  })
   // A group's violation names the partitions that it reads, but the partition that stores the group matters more.
   const partitions =
     groups.size > 0
@@ -96,6 +102,7 @@ function concernOf(violation: Violation, entries: readonly TimelineEntry[]): Con
   return {
     violation,
     groups,
+    transactionalIds: new Set(ofTransactions.map(({ transactionalId }) => transactionalId)),
     partitions: new Set(partitions.filter((name) => name !== undefined)),
     offsets: offset === undefined ? (message.match(/(?<=offset )\d+/g) ?? []).map(Number) : [offset],
     names: namesIn(message),
@@ -134,8 +141,11 @@ function relevanceOf(entry: TimelineEntry, concern: Concern): number {
   )
 }
 
-function scopeOf({ who, group, partition, what, type }: TimelineEntry, concern: Concern): keyof typeof SCORE.scope {
-  const { groups, partitions } = concern
+function scopeOf(entry: TimelineEntry, concern: Concern): keyof typeof SCORE.scope {
+  const { who, group, transactionalId, partition, what, type } = entry
+  const { groups, transactionalIds, partitions } = concern
+  if (transactionalId !== undefined && transactionalIds.size > 0)
+    return transactionalIds.has(transactionalId) ? 'same' : 'other'
   if (group !== undefined) return groups.has(group) ? 'same' : 'other'
   if (partition === undefined) {
     // The lines of programs have no fields, but may name a partition.

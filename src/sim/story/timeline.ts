@@ -16,12 +16,21 @@ import type { Narration } from './narration.ts'
 import { quorumLines } from './quorum-lines.ts'
 import { replicationLines } from './replication-lines.ts'
 import { responseLines } from './response-lines.ts'
+import { transactionLines, transactionResponseLines } from './transaction-lines.ts'
 import { Waits } from './waits.ts'
 
 /** When the timeline is full, its older half is dropped, because the end explains a failure. */
 const ENTRIES_MAX = 100_000
 
-const narrations: readonly Narration[] = [logLines, replicationLines, quorumLines, groupLines, responseLines]
+const ofResponses: readonly Narration[] = [responseLines, transactionResponseLines]
+const narrations: readonly Narration[] = [
+  logLines,
+  replicationLines,
+  quorumLines,
+  groupLines,
+  transactionLines,
+  ...ofResponses,
+]
 
 export interface TimelineOptions {
   readonly moment: () => { readonly atUs: number; readonly event: number }
@@ -81,7 +90,7 @@ export class Timeline {
       if ('isFromClient' in fact && !fact.isFromClient) return
       // The cast is safe, because the narration has this function under the fact's type.
       const describe = narration[fact.type] as (fact: Fact, model: Model) => Line | readonly Line[] | undefined
-      const request = narration === responseLines && 'request' in fact ? (fact.request as SeenRequest) : undefined
+      const request = ofResponses.includes(narration) && 'request' in fact ? (fact.request as SeenRequest) : undefined
       const prefix = request === undefined ? '' : `responds to ${nameOf(request.client)}: `
       for (const line of [describe(fact, model) ?? []].flat()) {
         this.add(nameOf(fact.node), { ...storedIn(line.group, model), ...line, what: prefix + line.what }, fact.type)

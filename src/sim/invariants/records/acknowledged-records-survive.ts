@@ -51,7 +51,7 @@ export const acknowledgedRecordsSurvive: Invariant<Acknowledged> = {
     InitProducerIdResponse({ producerIds }, { request, body: { errorCode: code, producerId } }) {
       if (code !== errorCode.NONE) return
       // A transactional id keeps its producer id. S15 checks that it shares it with no other.
-      if (request.body.transactionalId === null && producerIds.has(producerId))
+      if (!request.body.transactionalId && producerIds.has(producerId))
         return `producer id ${producerId} was assigned twice`
       producerIds.add(producerId)
       return true

@@ -1,8 +1,7 @@
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
-import { describeState, isIdle, isPreparing } from '../../model/transactions/stored-state.ts'
+import { describeState, isIdle, isPreparing, producerOf } from '../../model/transactions/stored-state.ts'
 import type { Invariant } from '../invariant.ts'
-import { producerOf } from './messages.ts'
 
 export const atomicity: Invariant = {
   name: 'S12 transactions are atomic',

@@ -13,12 +13,12 @@ import {
   initCommand,
 } from '../../model/transactions/commands.ts'
 import { type Decision, decide, differenceOf, NEW_ID } from '../../model/transactions/specification.ts'
-import { describeState, type ProducerIdentity } from '../../model/transactions/stored-state.ts'
+import { describeState, type ProducerIdentity, producerOf } from '../../model/transactions/stored-state.ts'
 import type { Term, Version } from '../../model/transactions/term.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 import { checkCode, codesIf } from '../responses/codes.ts'
 import { termsFor, unavailabilityCodes } from './availability.ts'
-import { problemOf, producerOf } from './messages.ts'
+import { problemOf } from './problem.ts'
 
 /** Before these versions, PRODUCER_FENCED is called INVALID_PRODUCER_EPOCH (KIP-588). */
 const FENCED_SINCE = { init: 4, add: 2, verify: 2, end: 2 } as const

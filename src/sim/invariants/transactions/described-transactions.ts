@@ -7,7 +7,7 @@ import type { Term } from '../../model/transactions/term.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 import { checkCode, checkEquals, codesIf, firstViolation } from '../responses/codes.ts'
 import { termsFor, unavailabilityCodes } from './availability.ts'
-import { problemOf } from './messages.ts'
+import { problemOf } from './problem.ts'
 
 type Described = FactOf<'DescribeTransactionsResponse'>['body']['transactionStates'][number]
 type Listing = FactOf<'ListTransactionsResponse'>

@@ -3,8 +3,9 @@ import { errorCode } from '../../../protocol/errors.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import { VERSION_2_SINCE } from '../../model/transactions/commands.ts'
+import { producerOf } from '../../model/transactions/stored-state.ts'
 import type { Invariant, Outcome } from '../invariant.ts'
-import { problemOf, producerOf } from './messages.ts'
+import { problemOf } from './problem.ts'
 
 interface State {
   /** For each producer and epoch that a client has received, the one that it had before, or undefined for a new instance. */

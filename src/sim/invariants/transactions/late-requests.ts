@@ -1,5 +1,5 @@
+import { producerOf } from '../../model/transactions/stored-state.ts'
 import type { Invariant } from '../invariant.ts'
-import { producerOf } from './messages.ts'
 
 const effects = {
   EndTxn: 'a late EndTxn of an earlier transaction has ended the current one',

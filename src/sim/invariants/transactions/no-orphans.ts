@@ -1,6 +1,5 @@
-import { describeState } from '../../model/transactions/stored-state.ts'
+import { describeState, producerOf } from '../../model/transactions/stored-state.ts'
 import type { Invariant } from '../invariant.ts'
-import { producerOf } from './messages.ts'
 
 export const noOrphans: Invariant = {
   name: 'S14 no orphaned transactions',

@@ -4,8 +4,8 @@ import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import { type AddCommand, VERSION_2_SINCE } from '../../model/transactions/commands.ts'
 import { decide } from '../../model/transactions/specification.ts'
+import { producerOf } from '../../model/transactions/stored-state.ts'
 import type { Invariant } from '../invariant.ts'
-import { producerOf } from './messages.ts'
 
 /** From this version on, a producer understands TRANSACTION_ABORTABLE. */
 const ABORTABLE_SINCE = 11

@@ -3,7 +3,7 @@ import type { Model } from '../../model/model.ts'
 import { differenceOf } from '../../model/transactions/specification.ts'
 import { describeState, isIdle, type StoredState } from '../../model/transactions/stored-state.ts'
 import type { Invariant } from '../invariant.ts'
-import { problemOf } from './messages.ts'
+import { problemOf } from './problem.ts'
 
 type Written = FactOf<'TransactionStateWritten'>
 

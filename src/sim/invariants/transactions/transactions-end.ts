@@ -11,7 +11,7 @@ import {
 import type { Term } from '../../model/transactions/term.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 import { Waits } from '../progress/waits.ts'
-import { problemOf } from './messages.ts'
+import { problemOf } from './problem.ts'
 
 /** A marker may wait for a dead connection until its request times out, which takes 30 s. */
 const RECOVERY_US = 35_000_000
@@ -87,7 +87,8 @@ function completionOf(model: Model, term: Term, { partitions }: StoredState): Du
     const { leader, isr } = log.partition!
     const minimums = log.replicas.map(({ config }) => config.minInsyncReplicas)
     return (
-      log.replicaAt(leader)?.role === 'leader' && isr.length >= Math.min(log.replicationFactor, Math.max(...minimums))
+      log.replicas.some(({ node, role }) => node.id === leader && role === 'leader') &&
+      isr.length >= Math.min(log.replicationFactor, Math.max(...minimums))
     )
   })
   const involved = model.nodes.filter(

@@ -73,13 +73,18 @@ export function stateRecordsIn({ header: { leaderEpoch }, bytes }: Batch): reado
   })
 }
 
+/** For messages: `producer 7 in epoch 2`. */
+export function producerOf({ producerId, producerEpoch }: ProducerIdentity): string {
+  return `producer ${producerId} in epoch ${producerEpoch}`
+}
+
 /** For messages: `Ongoing for producer 7 in epoch 2 with orders-0, orders-1`. */
 export function describeState(
   state: Pick<StoredState, 'status' | 'producerId' | 'producerEpoch' | 'partitions'> | undefined,
 ): string {
   if (state === undefined) return 'unknown'
   const partitions = state.partitions.length > 0 ? ` with ${state.partitions.join(', ')}` : ''
-  return `${state.status} for producer ${state.producerId} in epoch ${state.producerEpoch}${partitions}`
+  return `${state.status} for ${producerOf(state)}${partitions}`
 }
 
 function stateOf(value: NonNullable<TransactionRecord['value']>): StoredState {

@@ -48,7 +48,6 @@ export class Transactions {
   readonly #bus: FactBus
   /** The last committed record of each transactional id. */
   readonly #committed = new Map<string, StateRecord>()
-  /** The transactional id of each producer id. */
   readonly #owners = new Map<number, string>()
   readonly #byProducer = new Map<number, Transaction[]>()
   readonly #placements = new Map<string, Placement>()
@@ -71,6 +70,11 @@ export class Transactions {
       BatchAppended: (fact) => fact.batch.header.isTransactional && this.#place(fact),
       BatchesCommitted: (fact) => this.#owners.size > 0 && this.#commitBatches(fact),
     })
+  }
+
+  /** The transactional id for which a producer id was first committed. */
+  ownerOf(producerId: number): string | undefined {
+    return this.#owners.get(producerId)
   }
 
   /** The transaction that a committed PrepareCommit or PrepareAbort has decided. */
