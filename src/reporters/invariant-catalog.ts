@@ -65,6 +65,8 @@ const catalog: readonly Entry[] = [
   ...entries('Stream processors', serviceCounter('processors'), {
     'a table equals the fold of its log': "Each input record changes a processor's table exactly once, in order.",
     'output is produced at least once': 'Every result of checkpointed input is in the output.',
+    'output is committed exactly once':
+      'With exactlyOnce, the committed output has each result once, in the order of the input.',
     'output follows from the input': 'The output holds only correct results, and duplicates can be recognized.',
   }),
   ...entries('Services', serviceCounter('services'), {

@@ -1,5 +1,5 @@
 /**
- * The records of a changelog. Keys and values are JSON.
+ * The records of a changelog that is written without transactions. Keys and values are JSON.
  *
  *     key                                value
  *     ["fence"]                          []
@@ -62,7 +62,7 @@ export function checkpointRecord(
 export function decodeChangelogRecord(
   record: ConsumedRecord,
 ): RowVersion | Checkpoint | (Stored & { readonly kind: 'fence' | 'tombstone' }) {
-  const { topic, partition, offset } = record
+  const { offset } = record
   const id = textOf(record.key)
   if (record.value === null) return { kind: 'tombstone', id, offset }
   if (id === fenceRecord.key) return { kind: 'fence', id, offset }
@@ -75,21 +75,29 @@ export function decodeChangelogRecord(
   if (kind === 'checkpoint' && isCount(inputOffset) && isCount(expectedOffset) && isCount(checksum)) {
     return { kind, id, offset, inputOffset, expectedOffset, checksum }
   }
-  throw new ProcessorError(
+  throw foreignRecord(record)
+}
+
+/** The error for a record that this kind of changelog cannot have. */
+export function foreignRecord({ topic, partition, offset }: ConsumedRecord): ProcessorError {
+  return new ProcessorError(
     'INVALID_CHANGELOG',
-    `offset ${offset} of ${topic}-${partition} is not a changelog record: another program writes to this topic. Use another applicationId.`,
+    `offset ${offset} of ${topic}-${partition} is not a changelog record: another program writes to this topic, or the option exactlyOnce was changed. Use another applicationId.`,
   )
 }
 
-function isCount(value: unknown): value is number {
+/** Whether the value is a safe integer that is not negative. */
+export function isCount(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0
 }
 
-function textOf(bytes: Uint8Array | null): string {
+/** Returns an empty string for null and for invalid UTF-8. */
+export function textOf(bytes: Uint8Array | null): string {
   return (bytes && decodeUtf8(bytes, 0, bytes.length)) ?? ''
 }
 
-function parseList(text: string): readonly unknown[] | undefined {
+/** Returns undefined unless the text is a JSON array. */
+export function parseList(text: string): readonly unknown[] | undefined {
   try {
     const parsed: unknown = JSON.parse(text)
     return Array.isArray(parsed) ? parsed : undefined

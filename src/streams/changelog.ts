@@ -24,9 +24,10 @@ import {
   type RowVersion,
   rowRecord,
 } from './changelog-records.ts'
-import { ProcessorError, succeeded } from './processor-error.ts'
+import { ProcessorError } from './processor-error.ts'
 import type { StreamRules } from './rules.ts'
 import { sendAll } from './send-all.ts'
+import { checksumMismatch, type ProcessedBatch, readChangelog, type TableStore } from './table-store.ts'
 
 /** What the tasks of one processor share. */
 export interface TaskServices {
@@ -35,11 +36,8 @@ export interface TaskServices {
   readonly rules: StreamRules
 }
 
-/** A restore fails if no record arrives for this long. */
-const RESTORE_STALL_MS = 30_000
-
 /** One partition of a changelog, owned by this instance. */
-export class Changelog {
+export class Changelog implements TableStore {
   readonly #services: TaskServices
   readonly #place: TopicPartition
   /** The offset of this writer's fence. */
@@ -81,6 +79,14 @@ export class Changelog {
     return this.#checkpoint?.inputOffset ?? 0
   }
 
+  /** Output is acknowledged before the checkpoint is written. A crash between the two repeats output and never loses it. */
+  async write({ output, changes, inputOffset }: ProcessedBatch): Promise<void> {
+    const { producer, rules } = this.#services
+    if (rules.awaitsOutput) await sendAll(producer, output)
+    await this.commit(changes, inputOffset)
+    if (!rules.awaitsOutput) await sendAll(producer, output)
+  }
+
   /** Stores the changes (JSON by key; undefined deletes) and the offset, all or nothing. @throws {ProcessorError} */
   async commit(changes: ReadonlyMap<string, string | undefined>, inputOffset: number): Promise<void> {
     assert(inputOffset > this.inputOffset, 'each checkpoint covers more input, so its keys are new')
@@ -117,24 +123,12 @@ export class Changelog {
 
   /** Returns the rows and checkpoints that have no tombstone, in log order. */
   async #read(): Promise<(RowVersion | Checkpoint)[]> {
-    const { topic, partition } = this.#place
     const entries = new Map<string, RowVersion | Checkpoint>()
-    const consumer = this.#services.client.consumer()
-    consumer.assign([{ topic, partition, from: 'earliest' }])
-    while ((consumer.position(topic, partition) ?? 0) < this.#epoch) {
-      const { records } = succeeded(await consumer.poll(RESTORE_STALL_MS))
-      if (records.length === 0) {
-        throw new ProcessorError(
-          'API_TIMED_OUT',
-          `restoring ${topic}-${partition} made no progress for ${RESTORE_STALL_MS} ms`,
-        )
-      }
-      for (const entry of records.map(decodeChangelogRecord)) {
-        if (entry.kind === 'row' || entry.kind === 'checkpoint') entries.set(entry.id, entry)
-        else entries.delete(entry.id)
-      }
-    }
-    consumer.close()
+    await readChangelog(this.#services.client, this.#place, this.#epoch, (record) => {
+      const entry = decodeChangelogRecord(record)
+      if (entry.kind === 'row' || entry.kind === 'checkpoint') entries.set(entry.id, entry)
+      else entries.delete(entry.id)
+    })
     return [...entries.values()]
   }
 
@@ -148,12 +142,7 @@ export class Changelog {
       else if (entry !== checkpoint) this.#obsolete.push(entry.id)
     }
     const checksum = [...this.#rows.values()].reduce((sum, { offset }) => (sum + offset) >>> 0, 0)
-    if (checksum === (checkpoint?.checksum ?? 0)) return
-    const { topic, partition } = this.#place
-    throw new ProcessorError(
-      'CHECKSUM_MISMATCH',
-      `the rows of ${topic}-${partition} do not match their checkpoint. Either the restore took longer than the topic's delete.retention.ms (raise it), or the topic lost records (delete it and the group to process the input again).`,
-    )
+    if (checksum !== (checkpoint?.checksum ?? 0)) throw checksumMismatch(this.#place)
   }
 
   #apply(version: RowVersion): void {

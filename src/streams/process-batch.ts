@@ -1,24 +1,19 @@
-/**
- * Consume, transform, produce: one batch of records from one partition.
- *
- * Output is acknowledged before the checkpoint is written. A crash between the two repeats output and never loses it. With
- * transactions these two steps would be one, and output would be exactly once.
- */
+/** Consume, transform, produce: one batch of records from one partition. */
 
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import type { ProducerRecord } from '../client/record-to-send.ts'
-import type { Changelog, TaskServices } from './changelog.ts'
 import type { Process, StateTable } from './process.ts'
 import { ProcessorError } from './processor-error.ts'
-import { sendAll } from './send-all.ts'
+import type { StreamRules } from './rules.ts'
+import type { TableStore } from './table-store.ts'
 
 /** The header `topic:partition:offset:index` of each output record: its input record, and which of that record's outputs it is. */
 const SOURCE_HEADER = 'samsa.source'
 
 /** Returns whether it wrote a checkpoint: it does not if the table already includes the batch. @throws {ProcessorError} */
 export async function processBatch(
-  { producer, rules }: TaskServices,
-  changelog: Changelog,
+  rules: StreamRules,
+  changelog: TableStore,
   process: Process,
   batch: readonly ConsumedRecord[],
 ): Promise<boolean> {
@@ -29,9 +24,7 @@ export async function processBatch(
   const output = batch
     .filter(({ offset }) => !rules.isProcessed(offset, changelog.inputOffset))
     .flatMap((record) => processRecord(process, record, table))
-  if (rules.awaitsOutput) await sendAll(producer, output)
-  await changelog.commit(changes, endOffset)
-  if (!rules.awaitsOutput) await sendAll(producer, output)
+  await changelog.write({ output, changes, inputOffset: endOffset })
   return true
 }
 
@@ -56,7 +49,7 @@ function processRecord(process: Process, record: ConsumedRecord, table: StateTab
 }
 
 /** A table that reads through to the changelog and collects its writes in `changes`. */
-function bufferedTable({ rows }: Changelog, changes: Map<string, string | undefined>): StateTable {
+function bufferedTable({ rows }: TableStore, changes: Map<string, string | undefined>): StateTable {
   const jsonOf = (key: string) => (changes.has(key) ? changes.get(key) : rows.get(key)?.json)
   return {
     get(key) {

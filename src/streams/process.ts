@@ -16,7 +16,7 @@ export interface StateTable<Value = unknown> {
 /** Valid until the process function returns. */
 export interface ProcessContext<Value = unknown> {
   readonly table: StateTable<Value>
-  /** Produces a record at least once. Its timestamp defaults to that of the input record. */
+  /** Produces a record at least once, or with the option `exactlyOnce` exactly once. Its timestamp defaults to that of the input record. */
   emit(record: ProducerRecord): void
 }
 

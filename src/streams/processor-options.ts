@@ -17,6 +17,13 @@ export interface ProcessorOptions<Value = unknown> {
   /** The topic to process, from its earliest record. */
   readonly input: string
   readonly process: Process<Value>
+  /**
+   * Whether the output, the table's changes and the checkpoint of each batch are one transaction, so that `read_committed`
+   * consumers see each result once. An application cannot change it later, because the changelogs differ. Default false.
+   */
+  readonly exactlyOnce?: boolean
+  /** With `exactlyOnce`: how long the transaction of one batch may take, in ms. Default 60000. */
+  readonly transactionTimeoutMs?: number
   /** Options of the group consumer. `maxPollRecords` is the most input that one checkpoint covers. */
   readonly consumer?: Omit<GroupConsumerOptions, 'groupId' | 'topics' | 'pattern' | 'startAt' | 'groupInstanceId'>
   /** Topic configurations for a new changelog, by Kafka's names. */
@@ -32,6 +39,8 @@ export const processorFields: FieldKinds<ProcessorOptions> = {
   applicationId: 'text',
   input: 'text',
   process: 'a function',
+  exactlyOnce: 'true or false',
+  transactionTimeoutMs: 'a number',
   consumer: 'an object',
   changelogConfigs: 'an object',
   restartsMax: 'a number',
@@ -40,7 +49,14 @@ export const processorFields: FieldKinds<ProcessorOptions> = {
 
 /** Fills in the defaults. @throws {TypeError} if an option is missing, unknown or invalid */
 export function processorSettings(given: ProcessorOptions): ProcessorSettings {
-  const defaults = { consumer: {}, changelogConfigs: {}, restartsMax: 20, onEvent: () => undefined }
+  const defaults = {
+    exactlyOnce: false,
+    transactionTimeoutMs: 60_000,
+    consumer: {},
+    changelogConfigs: {},
+    restartsMax: 20,
+    onEvent: () => undefined,
+  }
   const settings = { ...defaults, ...checkedOptions(given, 'the options object of a processor', processorFields) }
   const problem = problemOf(settings)
   if (problem !== undefined) throw new TypeError(problem)
@@ -51,6 +67,10 @@ function problemOf(settings: ProcessorSettings): string | undefined {
   const invalid = (['applicationId', 'input'] as const).find((name) => !/^[\w.-]+$/.test(settings[name] ?? ''))
   if (invalid !== undefined) return `a processor needs an ${invalid} made of letters, digits, '.', '_' and '-'`
   if (settings.process === undefined) return 'a processor needs a process function'
+  const { transactionTimeoutMs } = settings
+  if (transactionTimeoutMs < 1 || (transactionTimeoutMs | 0) !== transactionTimeoutMs) {
+    return `transactionTimeoutMs must be a positive 32-bit integer, not ${transactionTimeoutMs}`
+  }
   const reserved = ['groupId', 'topics', 'pattern', 'startAt', 'groupInstanceId'].find(
     (name) => name in settings.consumer,
   )

@@ -17,6 +17,8 @@ import { processBatch } from './process-batch.ts'
 import { ProcessorError, succeeded } from './processor-error.ts'
 import { type ProcessorOptions, type ProcessorSettings, processorSettings } from './processor-options.ts'
 import { type StreamRules, streamRules } from './rules.ts'
+import type { TableStore } from './table-store.ts'
+import { TransactionalChangelog } from './transactional-changelog.ts'
 
 const POLL_MS = 200
 /** `stop` closes the connections if the current batch takes longer than this. */
@@ -38,7 +40,7 @@ export interface ProcessorHost {
 
 /** The work on one input partition. */
 interface Task {
-  readonly changelog: Changelog
+  readonly changelog: TableStore
   groupOffset: number
 }
 
@@ -115,7 +117,7 @@ export class Processor<Value = unknown> {
         if (polled.kind === 'records') await this.#process(services, polled.records)
         else if (polled.kind === 'assigned') {
           await inParallel(polled.partitions, ({ partition }) => this.#restore(services, member, partition))
-        } else for (const { partition } of polled.partitions) this.#tasks.delete(partition)
+        } else for (const { partition } of polled.partitions) this.#drop(partition)
         await this.#commitOffsets(member)
       }
     } finally {
@@ -126,10 +128,12 @@ export class Processor<Value = unknown> {
   }
 
   async #restore(services: TaskServices, member: GroupConsumer, partition: number): Promise<void> {
-    const { applicationId, input, onEvent } = this.#settings
+    const { applicationId, input, exactlyOnce, transactionTimeoutMs, onEvent } = this.#settings
     const topic = changelogTopicOf(this.#settings)
     const groupOffset = member.position(input, partition) ?? 0
-    const changelog = await Changelog.restore(services, { topic, partition })
+    const changelog = exactlyOnce
+      ? await TransactionalChangelog.restore(services.client, { topic, partition }, transactionTimeoutMs)
+      : await Changelog.restore(services, { topic, partition })
     if (groupOffset > changelog.inputOffset) {
       throw new ProcessorError(
         'STATE_LOST',
@@ -140,11 +144,16 @@ export class Processor<Value = unknown> {
     onEvent({ kind: 'restored', partition, offset: changelog.inputOffset })
   }
 
+  #drop(partition: number): void {
+    this.#tasks.get(partition)?.changelog.close?.()
+    this.#tasks.delete(partition)
+  }
+
   #process(services: TaskServices, records: readonly ConsumedRecord[]): Promise<void> {
     return inParallel([...new Set(records.map(({ partition }) => partition))], async (partition) => {
       const { changelog } = this.#tasks.get(partition)!
       const batch = records.filter((record) => record.partition === partition)
-      if (!(await processBatch(services, changelog, this.#settings.process, batch))) return
+      if (!(await processBatch(services.rules, changelog, this.#settings.process, batch))) return
       this.#restarts = 0
       this.#settings.onEvent({ kind: 'checkpointed', partition, offset: changelog.inputOffset })
     })

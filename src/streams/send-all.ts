@@ -10,7 +10,10 @@ const PENDING_BYTES_MAX = 1 << 20
 const RECORD_OVERHEAD_BYTES = 100
 
 /** Returns the offsets of the records, in order. @throws {ProcessorError} unless all are acknowledged */
-export async function sendAll(producer: Producer, records: readonly ProducerRecord[]): Promise<(number | undefined)[]> {
+export async function sendAll(
+  producer: Pick<Producer, 'send' | 'flush'>,
+  records: readonly ProducerRecord[],
+): Promise<(number | undefined)[]> {
   const offsets: (number | undefined)[] = []
   while (offsets.length < records.length) {
     const pending: Promise<SendOutcome>[] = []
@@ -22,7 +25,11 @@ export async function sendAll(producer: Producer, records: readonly ProducerReco
       }
     }
     await producer.flush()
-    for (const outcome of await Promise.all(pending)) offsets.push(succeeded(outcome).offset)
+    const outcomes = await Promise.all(pending)
+    // In a transaction one failure fails the other records too. The error must be that of the cause.
+    const cause = outcomes.find((outcome) => outcome.kind === 'failed' && outcome.error !== 'TRANSACTION_ABORTED')
+    if (cause !== undefined) succeeded(cause)
+    for (const outcome of outcomes) offsets.push(succeeded(outcome).offset)
   }
   return offsets
 }

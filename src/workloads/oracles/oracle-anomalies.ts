@@ -89,6 +89,10 @@ export const oracleAnomalies = {
     definition: 'A processor emitted a window or a late record that does not follow from its input.',
     workloads: ['stream-processing'],
   },
+  'window-repeated': {
+    definition: 'Processors with transactions committed a window or a late record more than once.',
+    workloads: ['stream-processing'],
+  },
   'window-missing': {
     definition: 'A closed window or a late record is missing from the output of the processors.',
     workloads: ['stream-processing'],

@@ -9,8 +9,15 @@ import type { MemberProfile } from '../history/operation.ts'
 import type { Workload } from '../workload.ts'
 
 export const INPUT = 'ad-clicks'
-export const OUTPUT = 'click-windows'
+const OUTPUT = 'click-windows'
+/** If a plan has this topic instead of `OUTPUT`, all its processors run with `exactlyOnce`. */
+export const EXACT_OUTPUT = 'click-windows-exact'
 export const GROUP = 'click-counter'
+
+/** The output topic among these names. Shrinking may remove every processor, and with them that topic. */
+export function outputIn(topics: readonly string[]): string | undefined {
+  return [EXACT_OUTPUT, OUTPUT].find((name) => topics.includes(name))
+}
 
 /** Generates the topics and about `size` operations. */
 export const planStreamProcessing: Workload['generate'] = (choose, size) => {
@@ -25,9 +32,10 @@ export const planStreamProcessing: Workload['generate'] = (choose, size) => {
       ? { assignor: 'cooperative-sticky' }
       : { protocol: 'consumer', assignor: 'uniform' }),
   }
+  const output = choose('exactly once', 0, 2) === 0 ? OUTPUT : EXACT_OUTPUT
   const drafts: Draft[] = []
   for (let counter = choose('counters', 0, 3); counter >= 0; counter--) {
-    const who = { actor: `counter-${counter}`, topic: OUTPUT, partition: 0, count: 1, member }
+    const who = { actor: `counter-${counter}`, topic: output, partition: 0, count: 1, member }
     const endMs = choose('end', counter, spanMs)
     drafts.push(
       { ...who, atMs: 0, kind: 'start' },
@@ -50,7 +58,7 @@ export const planStreamProcessing: Workload['generate'] = (choose, size) => {
   const topics = [
     { name: INPUT, partitions, settings: { 'retention.ms': '-1' } },
     // A batch of windows can be larger than the tiny default segments of some plans.
-    { name: OUTPUT, partitions, settings: { 'retention.ms': '-1', 'segment.bytes': '1048576' } },
+    { name: output, partitions, settings: { 'retention.ms': '-1', 'segment.bytes': '1048576' } },
   ]
   return { topics, operations: numbered(drafts) }
 }

@@ -1,6 +1,7 @@
 /**
  * The workload *stream processing*: sources send clicks, some out of order or late, and processors (`src/streams`) collect them in
- * windows of event time while they start, stop and crash. At the end one more processor finishes the input.
+ * windows of event time while they start, stop and crash. At the end one more processor finishes the input. In half of the
+ * plans the processors use transactions, and no window may be repeated.
  *
  * Operations: `send` (`count` clicks), `start`, `stop`, `crash`. Oracle: `window-contents.ts`.
  */
@@ -20,13 +21,14 @@ import { batchBytes, partitionsOf } from '../choices/topic-choices.ts'
 import type { MemberProfile, PolledRecord } from '../history/operation.ts'
 import type { ActorSession, PlannedOperation, Workload } from '../workload.ts'
 import { UnknownOperationKind, WorkloadStuck } from '../workload-errors.ts'
-import { GROUP, INPUT, OUTPUT, planStreamProcessing } from './plan.ts'
+import { EXACT_OUTPUT, GROUP, INPUT, outputIn, planStreamProcessing } from './plan.ts'
 import { awaitGroup, readToEnd } from './processor-results.ts'
 import { eventTimeOf, GRACE_MS, WINDOW_MS, type WindowResult, wrongWindows } from './window-contents.ts'
 
 const name = 'stream-processing'
 /** How long the last processor may take to finish the input. */
 const FINISH_MS = 90_000
+const TRANSACTION_TIMEOUT_MS = 10_000
 
 export const streamProcessing: Workload = {
   name,
@@ -38,24 +40,28 @@ export const streamProcessing: Workload = {
   generate: planStreamProcessing,
   act,
   readAll: async (session) => {
-    if ([INPUT, OUTPUT].every((needed) => session.topics.some((topic) => topic.name === needed))) await finish(session)
-    await readAll({ ...session, topics: session.topics.filter((topic) => topic.name !== OUTPUT) })
+    const output = outputOf(session)
+    if (output !== undefined && session.topics.some((topic) => topic.name === INPUT)) await finish(session, output)
+    await readAll({ ...session, topics: session.topics.filter((topic) => topic.name !== output) })
   },
   judge: wrongWindows,
 }
 
 const clickOf = (record: ConsumedRecord) => polledRecord(keyOf(record), record)
-const outputOf = (result: WindowResult) => ({ topic: OUTPUT, key: result.group, value: JSON.stringify(result) })
+const outputOf = ({ topics }: ActorSession) => outputIn(topics.map((topic) => topic.name))
 
-const collectClicks = windowed<PolledRecord[]>({
-  sizeMs: WINDOW_MS,
-  graceMs: GRACE_MS,
-  keyOf,
-  timeOf: (record) => eventTimeOf(decodeContent(record)),
-  aggregate: (clicks, record) => [...(clicks ?? []), clickOf(record)],
-  onClose: ({ startMs, value }, emit) => emit(outputOf({ group: `window ${startMs}`, value })),
-  onLate: (record, emit) => emit(outputOf({ group: 'late', value: [clickOf(record)] })),
-})
+function collectClicks(topic: string) {
+  const recordOf = (result: WindowResult) => ({ topic, key: result.group, value: JSON.stringify(result) })
+  return windowed<PolledRecord[]>({
+    sizeMs: WINDOW_MS,
+    graceMs: GRACE_MS,
+    keyOf,
+    timeOf: (record) => eventTimeOf(decodeContent(record)),
+    aggregate: (clicks, record) => [...(clicks ?? []), clickOf(record)],
+    onClose: ({ startMs, value }, emit) => emit(recordOf({ group: `window ${startMs}`, value })),
+    onLate: (record, emit) => emit(recordOf({ group: 'late', value: [clickOf(record)] })),
+  })
+}
 
 async function act(session: ActorSession, operations: readonly PlannedOperation[]): Promise<void> {
   const actor = new Actor(session)
@@ -72,7 +78,7 @@ async function act(session: ActorSession, operations: readonly PlannedOperation[
     if (kind === 'send') {
       const records = clicksOf(operation, actor.nowMs())
       await actor.send(producer, { topic, partition, acks: 'all', idempotent: true, records })
-    } else if (kind === 'start') end ??= startCounter(session, member)
+    } else if (kind === 'start') end ??= startCounter(session, outputOf(session) ?? topic, member)
     else if (kind === 'stop' || kind === 'crash') {
       await end?.(kind)
       end = undefined
@@ -92,14 +98,26 @@ function clicksOf({ id, atMs, count, partition }: PlannedOperation, timestampMs:
 }
 
 /** Returns the function that ends the processor. It throws `WorkloadStuck` if the processor had failed. */
-function startCounter(session: ActorSession, member?: MemberProfile): (how: 'stop' | 'crash') => Promise<void> {
+function startCounter(
+  session: ActorSession,
+  output: string,
+  member?: MemberProfile,
+): (how: 'stop' | 'crash') => Promise<void> {
   let client: Client | undefined
   const connect = (): Client => {
     client = session.connect()
     return client
   }
   const consumer = member === undefined ? {} : { ...protocolOf(member), maxPollIntervalMs: member.pollMs }
-  const options = { applicationId: GROUP, input: INPUT, process: collectClicks, consumer, restartsMax: 1000 }
+  const options = {
+    applicationId: GROUP,
+    input: INPUT,
+    process: collectClicks(output),
+    exactlyOnce: output === EXACT_OUTPUT,
+    transactionTimeoutMs: TRANSACTION_TIMEOUT_MS,
+    consumer,
+    restartsMax: 1000,
+  }
   const processor = new Processor({ world: session.world, connect }, options)
   const settled = Promise.allSettled([processor.done])
   return async (how) => {
@@ -111,15 +129,15 @@ function startCounter(session: ActorSession, member?: MemberProfile): (how: 'sto
 }
 
 /** Processes the remaining input, and adds the output to the history. */
-async function finish(session: ActorSession): Promise<void> {
+async function finish(session: ActorSession, output: string): Promise<void> {
   const partitions = (wanted: string) => partitionsOf(session.topics).filter(({ topic }) => topic === wanted)
   const actor = new Actor(session)
   const client = session.connect()
   const deadline = session.world.clock.setTimer(FINISH_MS * 1000, () => client.close())
-  const end = startCounter(session)
+  const end = startCounter(session, output)
   try {
     await awaitGroup(session.world, client, GROUP, partitions(INPUT))
-    for (const record of await readToEnd(client, partitions(OUTPUT))) {
+    for (const record of await readToEnd(client, partitions(output))) {
       const { group, value }: WindowResult = JSON.parse(decodeUtf8(record.value!, 0, record.value!.length)!)
       actor.processed(group, value)
     }

@@ -2,14 +2,15 @@
  * The oracle of *stream processing*: the output equals the windows that a batch job computes from the final input log.
  *
  * The history holds each output record as a `process` operation: its group names the window, and its value lists the records
- * in it. Duplicates are allowed. A window must be there if the record that closed it was acknowledged.
+ * in it. Only processors without transactions may repeat a result.
+ * A window must be there if the record that closed it was acknowledged.
  */
 
 import { partsOf } from '../actor/record-content.ts'
 import type { Operation, PolledRecord, Value } from '../history/operation.ts'
 import { finalLogsOf } from '../oracles/acknowledged.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
-import { OUTPUT } from './plan.ts'
+import { EXACT_OUTPUT, outputIn } from './plan.ts'
 
 export const WINDOW_MS = 1000
 export const GRACE_MS = 300
@@ -29,14 +30,17 @@ export function eventTimeOf(value: Value): number {
 export function wrongWindows(operations: readonly Operation[]): readonly OracleFinding[] {
   const results = operations.filter((each) => each.f === 'process').filter(({ type }) => type === 'ok')
   const sent = operations.flatMap((each) => (each.f === 'send' ? each.value : []))
-  // Shrinking may remove every processor, and with them the output topic.
-  if (!operations.some((each) => each.f === 'list-topics' && each.value.some(({ topic }) => topic === OUTPUT)))
-    return []
+  const output = outputIn(
+    operations.flatMap((each) => (each.f === 'list-topics' ? each.value.map(({ topic }) => topic) : [])),
+  )
+  if (output === undefined) return []
   return [...finalLogsOf(operations)].flatMap(([key, log]) => {
     const expected = expectedResults(log)
-    const actual = new Map(
-      results.filter(({ value }) => value[0]?.key === key).map((each) => [describe(each), each.index]),
-    )
+    const emitted = results
+      .filter(({ value }) => value[0]?.key === key)
+      .map((each) => [describe(each), each.index] as const)
+    const actual = new Map(emitted)
+    const repeated = output === EXACT_OUTPUT ? emitted.find(([text, index]) => actual.get(text) !== index) : undefined
     const acknowledged = Math.max(...sent.filter((send) => send.key === key).map(({ offset = -1 }) => offset))
     const wrong = [...actual].find(([text]) => !expected.has(text))
     const missing = [...expected].find(([text, offset]) => offset <= acknowledged && !actual.has(text))
@@ -48,6 +52,11 @@ export function wrongWindows(operations: readonly Operation[]): readonly OracleF
     if (missing !== undefined) {
       const message = `The output lacks ${missing[0]}, which offset ${missing[1]} of ${key} completes.`
       findings.push({ anomaly: 'window-missing', key, message, operations: [], values: [], offsets: [missing[1]] })
+    }
+    if (repeated !== undefined) {
+      const message = `The committed output has ${repeated[0]} more than once.`
+      const indexes = [repeated[1], actual.get(repeated[0])!]
+      findings.push({ anomaly: 'window-repeated', key, message, operations: indexes, values: [], offsets: [] })
     }
     return findings
   })

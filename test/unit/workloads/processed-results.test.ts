@@ -19,3 +19,19 @@ test.for([
   expect(anomaliesWith({ ...first, value: [] })).toEqual(lost)
   expect(anomaliesWith({ ...first, value: [...first.value, first.value[0]!] })).toEqual(doubled)
 })
+
+test.for([
+  [0, []],
+  [1, ['window-repeated']],
+] as const)('a repeated window is an anomaly only with transactions (%i)', async ([exactlyOnce, anomalies]) => {
+  const drawn = chooseBy(1)
+  const plan = streamProcessing.generate(
+    (what, ...rest) => (what === 'exactly once' ? exactlyOnce : drawn(what, ...rest)),
+    20,
+  )
+  const history = await simulate(streamProcessing, plan, 1)
+  const first = history.filter((each) => each.f === 'process').find(({ type }) => type === 'ok')!
+  expect(streamProcessing.judge(history, [])).toEqual([])
+  const repeated = streamProcessing.judge([...history, { ...first, index: history.length }], [])
+  expect(repeated.map(({ anomaly }) => anomaly)).toEqual(anomalies)
+})

@@ -7,6 +7,7 @@ import { type Application, INPUT, type LoggedEvent, textOf } from './application
 
 export const TABLE_IS_FOLD = 'a table equals the fold of its log'
 export const OUTPUT_AT_LEAST_ONCE = 'output is produced at least once'
+const OUTPUT_ONCE = 'output is committed exactly once'
 export const OUTPUT_FOLLOWS = 'output follows from the input'
 
 /** A table as an instance held it after a restore or a checkpoint. */
@@ -65,6 +66,38 @@ export function checkOutput(context: ProgramContext, { model }: Application, evi
     throw new CheckFailed(OUTPUT_FOLLOWS, `the source headers do not identify the results of ${where.partition}`, where)
   }
   if (output.length > values.size) context.covered('processor repeated output')
+}
+
+/**
+ * Checks that the committed output of an exactly-once application has no duplicate, and that each output partition has it in
+ * the order of the input. With `checkOutput`, the output then equals the model's.
+ */
+export function checkOutputOnce(
+  partition: number,
+  output: readonly Pick<ConsumedRecord, 'topic' | 'partition' | 'offset' | 'headers'>[],
+): void {
+  const where = { partition: `${INPUT}-${partition}` }
+  const offsets = new Map<string, string>()
+  const lastInputOffsets = new Map<number, number>()
+  for (const record of output) {
+    const source = sourceOf(record)
+    const at = `offset ${record.offset} of ${record.topic}-${record.partition}`
+    const first = offsets.get(source)
+    if (first !== undefined) {
+      throw new CheckFailed(OUTPUT_ONCE, `the result ${source} is committed at ${first} and again at ${at}`, where)
+    }
+    const inputOffset = Number(source.split(':')[2])
+    const last = lastInputOffsets.get(record.partition) ?? 0
+    if (inputOffset < last) {
+      throw new CheckFailed(
+        OUTPUT_ONCE,
+        `the result ${source} is committed at ${at}, after a result of input offset ${last}`,
+        where,
+      )
+    }
+    offsets.set(source, at)
+    lastInputOffsets.set(record.partition, inputOffset)
+  }
 }
 
 /** The header `samsa.source`, the only one that these applications' output has. */

@@ -8,7 +8,15 @@
 import { apis } from '../../../protocol/apis.ts'
 import { COMPRESSIONS } from '../../../protocol/record-batch.ts'
 import { numbered } from '../../../workloads/choices/operation-order.ts'
-import { first, integer, milliseconds, oneOf as mustBeOneOf, wrong } from '../../checks/checks.ts'
+import {
+  first,
+  integer,
+  milliseconds,
+  oneOf as mustBeOneOf,
+  optional,
+  trueOrFalse,
+  wrong,
+} from '../../checks/checks.ts'
 import { oneOf } from '../../draws/plan-draw.ts'
 import type { Service } from '../program.ts'
 import { applications, INPUT, OUTPUT } from './applications.ts'
@@ -26,8 +34,9 @@ export const processors: Service = {
     batchRecords: integer(1),
     tombstoneMs: integer(0),
     redeployMs: milliseconds,
+    exactlyOnce: optional(trueOrFalse),
   },
-  apis: [apis.produce, apis.produce, apis.produce, apis.fetch, apis.offsetCommit, apis.syncGroup],
+  apis: [apis.produce, apis.produce, apis.produce, apis.fetch, apis.offsetCommit, apis.syncGroup, apis.endTxn],
   sessionMsOf: ({ settings }) => (settings as ProcessorsSettings).sessionMs,
   problem({ topics, operations }, at) {
     const names = topics.map(({ name }) => name)
@@ -55,6 +64,7 @@ export const processors: Service = {
       batchRecords: oneOf(draw, 'batch', [3, 10, 500, 500, 500]),
       tombstoneMs: oneOf(draw, 'tombstones', [0, 500, KEPT_MS, KEPT_MS]),
       redeployMs: oneOf(draw, 'redeploys', [0, draw('redeploy', 0, spanMs)]),
+      exactlyOnce: draw('exactly once', 0, 5) < 2,
     } satisfies ProcessorsSettings
     return {
       nodes: Array.from({ length: oneOf(draw, 'nodes', [1, 2, 2, 2, 3]) }, (_, index) => `processor-${index + 1}`),

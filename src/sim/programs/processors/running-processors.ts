@@ -6,17 +6,19 @@ import { changelogTopicOf } from '../../../streams/changelog-topic.ts'
 import { Processor } from '../../../streams/processor.ts'
 import { ProcessorError } from '../../../streams/processor-error.ts'
 import type { ProcessorEvent } from '../../../streams/processor-options.ts'
+import { TransactionalChangelog } from '../../../streams/transactional-changelog.ts'
 import { mix } from '../../../workloads/actor/record-content.ts'
 import { partitionsOf } from '../../../workloads/choices/topic-choices.ts'
 import { awaitGroup, readToEnd } from '../../../workloads/stream-processing/processor-results.ts'
 import { writeTransaction } from '../../../workloads/transactions/write-transaction.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
+import type { AnyInvariant } from '../../invariants/invariant.ts'
 import { actorProcesses } from '../actors.ts'
 import { CheckFailed } from '../check-failed.ts'
 import type { Machine, ProgramContext, ProgramProcess, RunningProgram } from '../program.ts'
 import { APPLICATION_ID, applications, eventOf, INPUT, type InputEvent, OUTPUT } from './applications.ts'
 import { checkpointsFollowOutput } from './checkpoints-follow-output.ts'
-import { checkOutput, checkTables, type SeenTable, sourceOf, TABLE_IS_FOLD } from './invariants.ts'
+import { checkOutput, checkOutputOnce, checkTables, type SeenTable, sourceOf, TABLE_IS_FOLD } from './invariants.ts'
 
 export type ProcessorsSettings = {
   readonly application: keyof typeof applications
@@ -27,16 +29,20 @@ export type ProcessorsSettings = {
   readonly tombstoneMs: number
   /** When the first node stops cleanly and starts again; 0 for never. */
   readonly redeployMs: number
+  /** Default false. */
+  readonly exactlyOnce?: boolean
 }
 
 /** Tombstones with this retention outlast every run and clock jump. */
 export const KEPT_MS = 9_000_000_000
 const MISMATCHES_MAX = 5
 const RETRY_MS = 200
+/** Shorter than some pauses and network partitions, so that coordinators abort transactions of running instances. */
+const TRANSACTION_TIMEOUT_MS = 3000
 
 export class RunningProcessors implements RunningProgram {
   readonly processes: readonly ProgramProcess[]
-  readonly invariants = [checkpointsFollowOutput]
+  readonly invariants: readonly AnyInvariant[]
   readonly finalCheck = { name: 'processors-judge', main: (machine: Machine) => this.#checkResults(machine) }
   readonly #context: ProgramContext
   readonly #settings: ProcessorsSettings
@@ -46,6 +52,8 @@ export class RunningProcessors implements RunningProgram {
   constructor(context: ProgramContext) {
     this.#context = context
     this.#settings = context.planned.settings as ProcessorsSettings
+    // Within a transaction the order of the writes does not matter.
+    this.invariants = this.#settings.exactlyOnce === true ? [] : [checkpointsFollowOutput]
     const main = (machine: Machine) => this.#runProcessor(machine)
     this.processes = [
       ...context.planned.nodes.map((name) => ({ name, restart: 'always', main }) as const),
@@ -54,7 +62,15 @@ export class RunningProcessors implements RunningProgram {
   }
 
   async #runProcessor(node: Machine): Promise<void> {
-    const { application, assignor, sessionMs, batchRecords, tombstoneMs, redeployMs } = this.#settings
+    const {
+      application,
+      assignor,
+      sessionMs,
+      batchRecords,
+      tombstoneMs,
+      redeployMs,
+      exactlyOnce = false,
+    } = this.#settings
     const host = { world: node.world, connect: () => node.client(), rules: this.#context.rules.streams }
     // An error in `onEvent` would be the processor's to handle, so a failed check takes another way out.
     let fail: (error: unknown) => void
@@ -65,6 +81,8 @@ export class RunningProcessors implements RunningProgram {
       applicationId: APPLICATION_ID,
       input: INPUT,
       process: applications[application].process,
+      exactlyOnce,
+      transactionTimeoutMs: TRANSACTION_TIMEOUT_MS,
       consumer: {
         assignors: [assignor],
         maxPollRecords: batchRecords,
@@ -135,6 +153,7 @@ export class RunningProcessors implements RunningProgram {
       const application = applications[this.#settings.application]
       checkTables(application, evidence)
       checkOutput(this.#context, application, evidence)
+      if (this.#settings.exactlyOnce === true) checkOutputOnce(partition, evidence.output)
     }
   }
 
@@ -148,6 +167,8 @@ export class RunningProcessors implements RunningProgram {
     const { kind, partition, offset } = event
     node.log(`has ${kind} the table of ${INPUT}-${partition} at offset ${offset}`)
     if (offset > 0) this.#context.covered(`processor ${kind} a table`)
+    if (kind === 'checkpointed' && this.#settings.exactlyOnce === true)
+      this.#context.covered('processor committed a transaction')
     this.#tables.push({ node: node.name, partition, offset, table: processor.table(partition)! })
   }
 
@@ -165,8 +186,11 @@ export class RunningProcessors implements RunningProgram {
       0,
       ...this.#tables.filter((seen) => seen.partition === partition).map(({ offset }) => offset),
     )
-    const services = { client, producer: client.producer(), rules: this.#context.rules.streams }
-    const { rows, inputOffset: offset } = await Changelog.restore(services, { topic, partition })
+    const place = { topic, partition }
+    const { rows, inputOffset: offset } =
+      this.#settings.exactlyOnce === true
+        ? await TransactionalChangelog.restore(client, place, TRANSACTION_TIMEOUT_MS)
+        : await Changelog.restore({ client, producer: client.producer(), rules: this.#context.rules.streams }, place)
     const table = new Map([...rows].map(([key, { json }]) => [key, JSON.parse(json!)]))
     this.#tables.push({ node: machine.name, partition, offset, table })
     if (offset >= reached) return

@@ -3,6 +3,7 @@ import { crc32c } from '../../../../src/protocol/crc32c.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { parseUuid } from '../../../../src/protocol/uuid.ts'
 import { checkpointsFollowOutput } from '../../../../src/sim/programs/processors/checkpoints-follow-output.ts'
+import { checkOutputOnce } from '../../../../src/sim/programs/processors/invariants.ts'
 import { writersAreFenced } from '../../../../src/sim/programs/registry/writers-are-fenced.ts'
 import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
@@ -53,4 +54,18 @@ test.each([
     cluster.appendBatch(1, write === 'output' ? output : changelog, encodeBatch({ baseOffset, records }, crc32c))
   }
   expect(cluster.violations).toEqual(violations)
+})
+
+test.for([
+  [[3, 4], undefined],
+  [[3, 4, 3], 'committed at offset 0 of stream-output-0 and again at offset 2'],
+  [[4, 3], 'after a result of input offset 4'],
+] as const)('an exactly-once processor commits the results of the input offsets %j', ([inputOffsets, violation]) => {
+  const output = inputOffsets.map((inputOffset, offset) => {
+    const headers = [{ key: 'samsa.source', value: utf8(`stream-input:0:${inputOffset}:0`) }]
+    return { topic: 'stream-output', partition: 0, offset, headers }
+  })
+  const check = () => checkOutputOnce(0, output)
+  if (violation === undefined) expect(check).not.toThrow()
+  else expect(check).toThrow(violation)
 })
