@@ -101,7 +101,7 @@ export interface PlannedService {
   /** Names of the machines that run it. Faults name them as `client`. */
   readonly nodes: readonly string[]
   /** The kind defines which settings exist. */
-  readonly settings: Readonly<Record<string, number | string>>
+  readonly settings: Readonly<Record<string, number | string | boolean>>
   /** Created in the first cluster before any fault fires. */
   readonly topics: readonly PlannedTopic[]
   /** Ids and actors are unique in the whole plan. */
