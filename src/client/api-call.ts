@@ -16,8 +16,11 @@ export interface ApiCall<Request extends Message, Response extends Message> {
   readonly body: Encodable<Request> | ((version: number) => Encodable<Request>)
   /** The highest version to use. Default: the highest that both sides support. */
   readonly versionMax?: number
-  /** Looks up the target broker before each attempt, if that is needed. Passes `found` the reason if there is none. */
-  readonly findNode?: (found: (problem: string | undefined) => void) => void
+  /**
+   * Looks up the target broker before each attempt, if that is needed. If there is none, it passes `found` the reason, or a
+   * failure if a retry cannot help.
+   */
+  readonly findNode?: (found: (problem: string | Failure | undefined) => void) => void
   /** Chooses the broker for each attempt. */
   readonly pickNode: () => number
   /** Returns false if the response indicates that a retry may succeed. */
@@ -54,6 +57,7 @@ export function callApi<Request extends Message, Response extends Message>(
     if (call.findNode === undefined) return ask()
     call.findNode((problem) => {
       if (problem === undefined) return ask()
+      if (typeof problem !== 'string') return done(isUnknown ? afterIndefinite(problem) : problem, undefined, isUnknown)
       attempts++
       tryAgain(problem)
     })

@@ -8,6 +8,7 @@ import { errorCode, errorName } from '../protocol/errors.ts'
 import type { FindCoordinatorResponse } from '../protocol/messages/10-find-coordinator.ts'
 import type { Decoded, Message } from '../protocol/schema.ts'
 import { type ApiCall, type ApiCallDone, callApi } from './api-call.ts'
+import { type Failure, failureOfCode } from './outcomes.ts'
 import type { Services } from './services.ts'
 
 /** Errors that a retry may resolve. */
@@ -19,6 +20,8 @@ const passing: ReadonlySet<number> = new Set([
   errorCode.UNSTABLE_OFFSET_COMMIT,
   errorCode.CONCURRENT_TRANSACTIONS,
 ])
+
+type Found = (problem: string | Failure | undefined) => void
 
 /** The key types of FindCoordinator. */
 const keyTypes = { group: 0, transaction: 1 } as const
@@ -64,7 +67,7 @@ export class CoordinatorCalls {
       trustsNode = codesOf(response).includes(errorCode.CONCURRENT_TRANSACTIONS)
       return trustsNode
     }
-    const findNode = (found: (problem: string | undefined) => void): void => {
+    const findNode = (found: Found): void => {
       if (trustsNode && this.#node !== undefined) found(undefined)
       else this.#find(found)
       trustsNode = false
@@ -72,7 +75,7 @@ export class CoordinatorCalls {
     callApi(this.#services, { ...call, isFinal, isBusy, findNode, pickNode: () => this.#node! }, done)
   }
 
-  #find(found: (problem: string | undefined) => void): void {
+  #find(found: Found): void {
     const { connections, metadata } = this.#services
     const keyType = this.#keyType
     connections.request(
@@ -83,6 +86,9 @@ export class CoordinatorCalls {
       (error, response) => {
         if (response === undefined) return found(error?.message ?? 'no broker responded to FindCoordinator')
         const { errorCode: code, nodeId, host, port } = coordinatorIn(response)
+        if (code === errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED || code === errorCode.GROUP_AUTHORIZATION_FAILED) {
+          return found(failureOfCode(code, `finding the coordinator of ${this.#key}`, null))
+        }
         if (code !== errorCode.NONE) return found(`FindCoordinator failed with ${errorName(code)}`)
         metadata.learnNode({ nodeId, host, port })
         this.#node = nodeId

@@ -83,6 +83,7 @@ const definiteCodes: ReadonlySet<number> = new Set([
   errorCode.NOT_ENOUGH_REPLICAS,
   errorCode.INVALID_REQUIRED_ACKS,
   errorCode.TOPIC_AUTHORIZATION_FAILED,
+  errorCode.GROUP_AUTHORIZATION_FAILED,
   errorCode.CLUSTER_AUTHORIZATION_FAILED,
   errorCode.INVALID_TIMESTAMP,
   errorCode.UNSUPPORTED_VERSION,

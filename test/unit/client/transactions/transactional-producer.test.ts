@@ -216,3 +216,9 @@ test('a consumer that started at the end rewinds to its first record', async () 
   expect(await member.rewind()).toMatchObject({ kind: 'failed' })
   expect(await member.poll(1000)).toMatchObject({ records: [{ offset: 1 }] })
 })
+
+test('a coordinator lookup that is not authorized is not retried', async () => {
+  fixture.cluster.respond('FindCoordinator', { error: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED' })
+  const initialized = await fixture.client().transactionalProducer({ transactionalId: 'writer' }).init()
+  expect(initialized).toMatchObject({ error: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED', recovery: 'close' })
+})
