@@ -91,6 +91,7 @@ export interface OperatorActions {
   electUncleanly(partitions: number): void
   unregister(broker: number): void
   switchEligibleLeaders(isEnabled: boolean): void
+  setTransactionVersion(level: number): void
   /** Throttles all replicas of the topic on one side. The rate applies to each broker. */
   throttle(topic: string, side: 'leader' | 'follower', bytesPerSecond: number): void
 }

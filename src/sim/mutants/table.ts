@@ -7,11 +7,14 @@ import { directoryNotSynced } from './kafka-3919-directory-not-synced.ts'
 import { servedBeforeLoaded } from './kafka-5600-served-before-loaded.ts'
 import { decidesAfterItWasDeposed } from './kafka-6082-decides-after-it-was-deposed.ts'
 import { followsADeposedLeader } from './kafka-6082-follows-a-deposed-leader.ts'
+import { timeoutDoesNotFence } from './kafka-6119-timeout-does-not-fence.ts'
 import { joinsAtALaggingWatermark } from './kafka-7128-joins-at-a-lagging-watermark.ts'
 import { theSameLeaderAgain } from './kafka-7164-the-same-leader-again.ts'
 import { aRequestOfAnEarlierLife } from './kafka-7235-a-request-of-an-earlier-life.ts'
 import { sequencesDoNotWrap } from './kafka-7692-sequences-do-not-wrap.ts'
 import { twoMembersOfOneName } from './kafka-8225-two-members-of-one-name.ts'
+import { markerDoesNotRenewProducer } from './kafka-9144-marker-does-not-renew-producer.ts'
+import { preparedTransactionForgotten } from './kafka-9777-prepared-transaction-forgotten.ts'
 import { sizeAskedASecondTime } from './kafka-9835-size-asked-a-second-time.ts'
 import { tornProducerSnapshotBelieved } from './kafka-9892-torn-producer-snapshot-believed.ts'
 import { epochZeroNotRecovered } from './kafka-10432-epoch-zero-not-recovered.ts'
@@ -19,6 +22,7 @@ import { markerOutlivesTheStart } from './kafka-10471-marker-outlives-the-start.
 import { leadsAgainInItsEpoch } from './kafka-10527-leads-again-in-its-epoch.ts'
 import { majorityInPageCaches } from './kafka-10533-a-majority-in-page-caches.ts'
 import { answeredBeforeFlushed } from './kafka-10533-answered-before-flushed.ts'
+import { truncatedMarkerStillCounts } from './kafka-12153-truncated-marker-still-counts.ts'
 import { aCheckpointBeforeItsRecords } from './kafka-12468-a-checkpoint-before-its-records.ts'
 import { swappedInNoOrder } from './kafka-12520-swapped-in-no-order.ts'
 import { committedBeforeItsOwnEpoch } from './kafka-12619-committed-before-its-own-epoch.ts'
@@ -27,16 +31,22 @@ import { markersCompactedByKey } from './kafka-14055-markers-compacted-by-key.ts
 import { metadataTrimmedLikeATopic } from './kafka-14238-metadata-trimmed-like-a-topic.ts'
 import { anImageWithAHole } from './kafka-14275-an-image-with-a-hole.ts'
 import { goesOnAfterAFailedApply } from './kafka-14275-goes-on-after-a-failed-apply.ts'
+import { lateBatchNotVerified } from './kafka-14402-late-batch-not-verified.ts'
 import { snapshotNamedAfterItsLastRecord } from './kafka-14618-snapshot-named-after-its-last-record.ts'
 import { watermarkBeforeTheCut } from './kafka-14704-watermark-before-the-cut.ts'
+import { markerOvertakesVerification } from './kafka-14884-marker-overtakes-verification.ts'
+import { secondBatchOvertakesTheFirst } from './kafka-14920-second-batch-overtakes-the-first.ts'
 import { leadsNobodyForEver } from './kafka-15489-leads-nobody-for-ever.ts'
 import { anUncleanStopTakenForClean } from './kafka-15586-an-unclean-stop-taken-for-clean.ts'
 import { aCommitOnOneReplica } from './kafka-16030-a-commit-on-one-replica.ts'
 import { assignmentSentBeforeItIsCommitted } from './kafka-16030-an-assignment-that-is-not-on-record.ts'
 import { registeredAgainWithEveryRequest } from './kafka-16952-registered-anew-with-every-request.ts'
+import { transactionsShareAnEpoch } from './kafka-17754-transactions-share-an-epoch.ts'
 import { appendTimeToldAndNotGiven } from './kip-32-append-time-told-and-not-given.ts'
 import { aSleeperCommits } from './kip-62-a-sleeper-commits.ts'
+import { abortedOffsetsTakeEffect } from './kip-98-aborted-offsets-take-effect.ts'
 import { batchOfAnOlderEpochTaken } from './kip-98-batch-of-an-older-epoch-taken.ts'
+import { markerOfAReplacedCoordinator } from './kip-98-marker-of-a-replaced-coordinator.ts'
 import { snapshotKeepsOneBatch } from './kip-98-snapshot-keeps-one-batch.ts'
 import { cutToTheHighWatermark } from './kip-101-cut-to-the-high-watermark.ts'
 import { epochsOutliveTheirRecords } from './kip-101-epochs-outlive-their-records.ts'
@@ -46,12 +56,16 @@ import { deletionAcknowledgedBeforeItIsPersisted } from './kip-107-deletion-answ
 import { anEndWithoutItsEpoch } from './kip-279-an-end-without-its-epoch.ts'
 import { anybodyMayAskADeposedLeader } from './kip-320-anybody-may-ask-a-deposed-leader.ts'
 import { numbersUsedTwice } from './kip-360-numbers-used-twice.ts'
+import { transactionStartsAtAnySequence } from './kip-360-transaction-starts-at-any-sequence.ts'
 import { resumedByCounting } from './kip-382-resumed-by-counting.ts'
 import { translatedOneTooFar } from './kip-382-translated-one-too-far.ts'
+import { pendingOffsetsIgnored } from './kip-447-pending-offsets-ignored.ts'
+import { zombieCommitsInATransaction } from './kip-447-zombie-commits-in-a-transaction.ts'
 import { aChangeOfAnOlderState } from './kip-497-a-change-of-an-older-state.ts'
 import { refusalOvertakesItsRequest } from './kip-497-refusal-overtakes-its-request.ts'
 import { aReplicaMissesTheTombstone } from './kip-534-a-replica-misses-the-tombstone.ts'
 import { tombstonesGoneAtOnce } from './kip-534-tombstones-gone-at-once.ts'
+import { fencedProducerGetsAnEpoch } from './kip-588-fenced-producer-gets-an-epoch.ts'
 import { aCommitOfAnEpochThatIsOver } from './kip-848-a-commit-of-an-epoch-that-is-over.ts'
 import { aNameTakenFromWhoIsThere } from './kip-848-a-name-taken-from-who-is-there.ts'
 import { givenBeforeItIsGivenBack } from './kip-848-given-before-it-is-given-back.ts'
@@ -61,6 +75,7 @@ import { goesOnInATransactionOfAnother } from './kip-868-goes-on-in-a-transactio
 import { inSyncByAnEarlierLife } from './kip-903-in-sync-by-an-earlier-life.ts'
 import { theLastReplicaStanding } from './kip-966-the-last-replica-standing.ts'
 import { epochsWithoutEnd } from './kip-996-epochs-without-end.ts'
+import { lateMarkerEndsNextTransaction } from './kip-1228-late-marker-ends-next-transaction.ts'
 import type { Mutant } from './mutant.ts'
 import { answersBeforeItPersists } from './raft-answers-before-it-persists.ts'
 import { takesAnswersToAnEarlierRole } from './raft-takes-answers-to-an-earlier-role.ts'
@@ -68,6 +83,9 @@ import { votesForALogThatLacksRecords } from './raft-votes-for-a-log-that-lacks-
 import { nobodyNoticedTheRestart } from './redpanda-2023-nobody-noticed-the-restart.ts'
 import { retryNotRecognised } from './redpanda-3039-retry-not-recognised.ts'
 import { onlyTheLastBatchIsRemembered } from './redpanda-3077-only-the-last-batch-is-remembered.ts'
+import { markersBeforeTheCommit } from './redpanda-5025-markers-before-the-commit.ts'
+import { retryAcknowledgedFromTheTail } from './redpanda-5090-retry-acknowledged-from-the-tail.ts'
+import { partitionsOnlyInMemory } from './redpanda-6019-partitions-only-in-memory.ts'
 import { idAssignedTwice } from './registry-id-assigned-twice.ts'
 import { idReusedAfterCompaction } from './registry-id-reused-after-compaction.ts'
 import { oldWriterNotFenced } from './registry-old-writer-not-fenced.ts'
@@ -141,6 +159,24 @@ export const mutants: readonly Mutant[] = [
   aCommitOfAnEpochThatIsOver,
   aNameTakenFromWhoIsThere,
   nobodyInherits,
+  transactionsShareAnEpoch,
+  timeoutDoesNotFence,
+  fencedProducerGetsAnEpoch,
+  partitionsOnlyInMemory,
+  markersBeforeTheCommit,
+  preparedTransactionForgotten,
+  lateBatchNotVerified,
+  markerOvertakesVerification,
+  secondBatchOvertakesTheFirst,
+  transactionStartsAtAnySequence,
+  markerDoesNotRenewProducer,
+  markerOfAReplacedCoordinator,
+  lateMarkerEndsNextTransaction,
+  truncatedMarkerStillCounts,
+  retryAcknowledgedFromTheTail,
+  pendingOffsetsIgnored,
+  zombieCommitsInATransaction,
+  abortedOffsetsTakeEffect,
   zombieWritesState,
   inputCountedTwice,
   checkpointBeforeOutput,

@@ -3,6 +3,7 @@
  * because the invariants check them together with their effects.
  */
 
+import { TRANSACTION_VERSION } from '../../broker/metadata/features.ts'
 import { callApi } from '../../client/api-call.ts'
 import { clientSettings } from '../../client/options.ts'
 import { clientRules } from '../../client/rules.ts'
@@ -34,6 +35,8 @@ const DOWNGRADE = 2
 export class Operator implements OperatorActions {
   readonly #machines: SimulatedMachines
   readonly #plan: Plan
+  /** The level that was requested last. */
+  #transactionVersion = 2
   /** Created at the first request, because many plans have none. */
   #services: Services | undefined
   #world: World | undefined
@@ -86,6 +89,17 @@ export class Operator implements OperatorActions {
     ]
     // It is refused until every controller has registered.
     this.#ask(apis.updateFeatures, { timeoutMs: TIMEOUT_MS, featureUpdates }, (code) => code === errorCode.NONE)
+  }
+
+  setTransactionVersion(level: number): void {
+    const upgradeType = level < this.#transactionVersion ? DOWNGRADE : UPGRADE
+    const featureUpdates = [{ feature: TRANSACTION_VERSION, maxVersionLevel: level, upgradeType }]
+    this.#transactionVersion = level
+    this.#ask(
+      apis.updateFeatures,
+      { timeoutMs: TIMEOUT_MS, featureUpdates },
+      (code) => code === errorCode.NONE || level !== this.#transactionVersion,
+    )
   }
 
   throttle(topic: string, side: 'leader' | 'follower', bytesPerSecond: number): void {

@@ -1,7 +1,7 @@
 /** A plan while it is being generated. Settings and faults are drawn to suit it. */
 
 import type { MemberProfile } from '../../workloads/history/operation.ts'
-import type { Workload } from '../../workloads/workload.ts'
+import type { PlannedTransaction, Workload } from '../../workloads/workload.ts'
 import { Chooser } from '../draws/chooser.ts'
 import { KeyedDraws } from '../draws/keyed-draws.ts'
 import type { Plan } from '../plan/plan.ts'
@@ -57,3 +57,10 @@ export function hasCompactedTopics({ topics, operations }: Pick<Draft, 'topics' 
     (settings['cleanup.policy'] ?? settings['log.cleanup.policy'])?.includes('compact'),
   )
 }
+
+/** The operations that run transactions. */
+export function transactionsOf({ operations }: Pick<Draft, 'operations'>): readonly Transacting[] {
+  return operations.flatMap(({ actor, transaction }) => (transaction === undefined ? [] : [{ actor, ...transaction }]))
+}
+
+export type Transacting = PlannedTransaction & { readonly actor: string }

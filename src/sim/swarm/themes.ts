@@ -33,6 +33,7 @@ import {
   handoversWithoutReplication,
   longAbsence,
 } from './scenarios/replicas.ts'
+import { interruptedCoordinator, lateTransactionMessages, markerOutlivesCoordinator } from './scenarios/transactions.ts'
 import { drawBrokerSession } from './settings/quorum.ts'
 import { always } from './settings/values.ts'
 
@@ -108,14 +109,19 @@ const replication: Theme = {
       : {},
   tour: [
     handoversWithoutReplication,
+    lateTransactionMessages,
     flappingFollower,
     failingPartitionLeaders,
+    interruptedCoordinator,
     longAbsence,
     leadershipRoundTrip,
+    markerOutlivesCoordinator,
     requestOutlivesSender,
     handoversDuringSplit,
+    lateTransactionMessages,
     flappingFollower,
     partitionMove,
+    interruptedCoordinator,
     handoversWithoutReplication,
     failingReplicas,
     throttledReplica,

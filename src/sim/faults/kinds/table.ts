@@ -39,6 +39,7 @@ import { preferredElection } from './operator/preferred-election.ts'
 import { reassignment } from './operator/reassignment.ts'
 import { restoredBackup } from './operator/restored-backup.ts'
 import { throttle } from './operator/throttle.ts'
+import { transactionVersion } from './operator/transaction-version.ts'
 import { uncleanElection } from './operator/unclean-election.ts'
 import { unregistration } from './operator/unregistration.ts'
 import { cleanRestart } from './process/clean-restart.ts'
@@ -86,6 +87,7 @@ const table = [
   uncleanElection,
   unregistration,
   elrSwitch,
+  transactionVersion,
   clusterCut,
   noSpace,
   damagedDownload,

@@ -16,6 +16,7 @@ import { operatorRoutine } from '../scenarios/operator-routine.ts'
 import { randomFaults } from '../scenarios/random-faults.ts'
 import { rarePaths } from '../scenarios/rare-paths.ts'
 import { scenarios } from '../scenarios/table.ts'
+import { transactionVersions } from '../scenarios/transactions.ts'
 import { type Chain, delayedBy } from './chain.ts'
 import type { Scenario } from './scenario.ts'
 import { type FaultScope, faultScopeOf } from './scope.ts'
@@ -46,7 +47,12 @@ export function drawChains(choose: Chooser, draft: Draft, { serviceApis, tour = 
       : choose.weighted('style', styles, ({ weight }) => weight).draw(choose, scope)
   const hasOperator = chains.length > 1 && serviceApis === undefined
   if (!hasOperator) return chains
-  return [...chains, ...operatorRoutine(choose.within('operator'), scope), ...rarePaths(choose.within('rare'), scope)]
+  return [
+    ...chains,
+    ...operatorRoutine(choose.within('operator'), scope),
+    ...rarePaths(choose.within('rare'), scope),
+    ...transactionVersions(choose.within('versions'), scope),
+  ]
 }
 
 /** If the run is too short for the whole tour, consecutive seeds take different parts of it. */

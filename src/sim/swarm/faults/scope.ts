@@ -8,16 +8,17 @@ import type { Chooser } from '../../draws/chooser.ts'
 import type { DrawScope } from '../../faults/fault-kind.ts'
 import { type AnyFaultKind, faultKinds, kindOf, type Strike, type StrikeKind } from '../../faults/kinds/table.ts'
 import { fetchTimeoutMs, nodesIn } from '../../plan/topology.ts'
-import { type Draft, type Member, membersOf, replicationFactorOf } from '../draft.ts'
+import { type Draft, type Member, membersOf, replicationFactorOf, type Transacting, transactionsOf } from '../draft.ts'
 
 export interface FaultScope extends DrawScope {
   readonly draft: Draft
   /** About when the round that is being drawn starts, in milliseconds. */
   readonly startMs: number
   readonly controllers: readonly number[]
-  /** The plan's topics, and `__consumer_offsets` if it has groups. */
+  /** The plan's topics, `__consumer_offsets` if it has groups, and `__transaction_state` if it has transactions. */
   readonly topics: readonly PlannedTopic[]
   readonly members: readonly Member[]
+  readonly transactions: readonly Transacting[]
   /** The APIs that the plan's clients call. More frequent ones are listed several times. */
   readonly clientApis: readonly Api[]
   /** How long a broker may miss heartbeats before it is fenced, in milliseconds. */
@@ -52,6 +53,12 @@ export function faultScopeOf(choose: Chooser, draft: Draft, serviceApis: readonl
   const offsetPartitions = settings['offsets.topic.num.partitions']
   const offsets = { name: '__consumer_offsets', partitions: Number(offsetPartitions), settings: {} }
   const members = membersOf(draft)
+  const transactions = transactionsOf(draft)
+  const states = {
+    name: '__transaction_state',
+    partitions: Number(settings['transaction.state.log.num.partitions']),
+    settings: {},
+  }
   const protocols = new Set(members.map(({ profile }) => profile.protocol ?? 'classic'))
   const scope = {
     draft,
@@ -59,10 +66,20 @@ export function faultScopeOf(choose: Chooser, draft: Draft, serviceApis: readonl
     nodes: draft.nodes.map(({ id }) => id),
     brokers: nodesIn(draft, 'broker'),
     controllers: nodesIn(draft, 'controller'),
-    topics: offsetPartitions === undefined ? draft.topics : [...draft.topics, offsets],
+    topics: [
+      ...draft.topics,
+      ...(offsetPartitions === undefined ? [] : [offsets]),
+      ...(transactions.length === 0 ? [] : [states]),
+    ],
     replicationFactor: replicationFactorOf(draft),
     members,
-    clientApis: [...workloadApis(draft), ...[...protocols].flatMap((protocol) => memberApis[protocol]), ...serviceApis],
+    transactions,
+    clientApis: [
+      ...workloadApis(draft),
+      ...[...protocols].flatMap((protocol) => memberApis[protocol]),
+      ...transactionApis(transactions, members),
+      ...serviceApis,
+    ],
     sessionMs: Number(settings['broker.session.timeout.ms'] ?? 9000),
     lagMs: Number(settings['replica.lag.time.max.ms'] ?? 30_000),
     electionMs: fetchTimeoutMs(settings),
@@ -142,6 +159,16 @@ function isPossible(
   if (needs === 'several-nodes') return nodes.length > 1
   if (needs === 'replicas') return replicationFactor > 1 && topics.length > 0
   return needs !== 'beyond-the-promise' || draft.profile === needs
+}
+
+/** What transactional producers send, and what brokers send for them. */
+export function transactionApis(transactions: readonly Transacting[], members: readonly Member[]): readonly Api[] {
+  if (transactions.length === 0) return []
+  return [
+    ...[apis.endTxn, apis.endTxn, apis.endTxn, apis.produce, apis.produce, apis.initProducerId],
+    ...[apis.addPartitionsToTxn, apis.addPartitionsToTxn, apis.writeTxnMarkers, apis.writeTxnMarkers],
+    ...(members.length > 0 ? [apis.txnOffsetCommit, apis.txnOffsetCommit] : []),
+  ]
 }
 
 function workloadApis({ workload }: Draft): readonly Api[] {

@@ -42,14 +42,14 @@ const reaches: Readonly<Record<StateArea, (scope: FaultScope) => boolean>> = {
   quorum: ({ controllers }) => controllers.length > 1,
   controller: () => true,
   membership: ({ nodes, brokers }) => nodes.length > 1 && brokers.length > 0,
-  coordinator: ({ members }) => members.length > 0,
+  coordinator: ({ members, transactions }) => members.length + transactions.length > 0,
   'classic-group': hasProtocol('classic'),
   'consumer-group': hasProtocol('consumer'),
-  transaction: () => false,
+  transaction: ({ transactions }) => transactions.length > 0,
 }
 
 /** Only some workloads reach these areas, so their plans prefer them. */
-const rareAreas: readonly StateArea[] = ['cleaner', 'coordinator', 'classic-group', 'consumer-group']
+const rareAreas: readonly StateArea[] = ['cleaner', 'coordinator', 'classic-group', 'consumer-group', 'transaction']
 
 function statesOf(scope: FaultScope): readonly StateName[] {
   return (Object.keys(namedStates) as StateName[]).filter((state) => reaches[namedStates[state].area](scope))

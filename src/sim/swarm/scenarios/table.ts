@@ -37,6 +37,12 @@ import {
   handoversWithoutReplication,
   longAbsence,
 } from './replicas.ts'
+import {
+  interruptedCoordinator,
+  lateTransactionMessages,
+  markerOutlivesCoordinator,
+  requestOutlivesTransaction,
+} from './transactions.ts'
 
 export const scenarios: readonly Scenario[] = [
   randomFaults,
@@ -73,4 +79,8 @@ export const scenarios: readonly Scenario[] = [
   absentMember,
   slowCoordinatorFailover,
   failedCoordinatorLoad,
+  lateTransactionMessages,
+  requestOutlivesTransaction,
+  interruptedCoordinator,
+  markerOutlivesCoordinator,
 ]

@@ -7,6 +7,7 @@ import { drawLogSettings } from './logs.ts'
 import { drawQuorumSettings } from './quorum.ts'
 import { drawReplicationSettings } from './replication.ts'
 import { drawTopicSettings } from './topics.ts'
+import { drawTransactionSettings } from './transactions.ts'
 
 /** In order. Each group sees the settings of those before it in the draft, and may override them. */
 const table: Readonly<Record<string, (choose: Chooser, draft: Draft) => Settings>> = {
@@ -14,6 +15,7 @@ const table: Readonly<Record<string, (choose: Chooser, draft: Draft) => Settings
   quorum: drawQuorumSettings,
   replication: drawReplicationSettings,
   groups: drawGroupSettings,
+  transactions: drawTransactionSettings,
   topics: drawTopicSettings,
 }
 

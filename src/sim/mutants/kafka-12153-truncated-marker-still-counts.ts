@@ -1,0 +1,18 @@
+/** A transaction stays ended after its marker is truncated. */
+
+import type { Mutant } from './mutant.ts'
+import { withTransactions } from './topologies.ts'
+
+export const truncatedMarkerStillCounts: Mutant = {
+  name: 'kafka-12153-truncated-marker-still-counts',
+  story:
+    'A follower truncates a marker, but keeps the transaction closed. As the leader, it shows the records to read_committed consumers, whatever their outcome.',
+  source: 'KAFKA-12153',
+  fault: 'a leader fails with a marker that is not replicated',
+  topology: withTransactions(3),
+  invariants: ['S13 read committed', 'S14 no orphaned transactions'],
+  replace: (rules) => ({
+    ...rules,
+    log: { ...rules.log, openAfterTruncation: (remaining, before) => (before < 0 ? before : remaining) },
+  }),
+}

@@ -1,0 +1,15 @@
+/** A retry is acknowledged before its first copy is committed. */
+
+import type { Mutant } from './mutant.ts'
+import { withTransactions } from './topologies.ts'
+
+export const retryAcknowledgedFromTheTail: Mutant = {
+  name: 'redpanda-5090-retry-acknowledged-from-the-tail',
+  story:
+    'A leader recognizes a retried batch and acknowledges it at once, although the first copy is not replicated and can still be lost.',
+  source: 'Redpanda issue 5090',
+  fault: 'a producer retries while replication is stalled',
+  topology: withTransactions(3),
+  invariants: ['S1 acknowledged records survive'],
+  replace: (rules) => ({ ...rules, replication: { ...rules.replication, awaitedEndOfRetry: Math.min } }),
+}

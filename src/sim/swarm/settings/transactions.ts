@@ -1,0 +1,31 @@
+/**
+ * Draws the settings of transaction coordinators. Timeouts are checked so often that they expire while there is traffic.
+ * `__transaction_state` has few partitions and small segments, so that faults and the cleaner are likely to hit it.
+ */
+
+import type { Chooser } from '../../draws/chooser.ts'
+import { type Draft, type Settings, transactionsOf } from '../draft.ts'
+import { always, byCost, sometimes } from './values.ts'
+
+export function drawTransactionSettings(choose: Chooser, draft: Draft): Settings {
+  if (transactionsOf(draft).length === 0) return {}
+  return {
+    ...always(choose, {
+      'transaction.state.log.num.partitions': [1, 2, 3],
+      'transaction.state.log.segment.bytes': [1000, 4096, 1_048_576],
+      'transaction.abort.timed.out.transaction.cleanup.interval.ms': [100, 300, 1000],
+    }),
+    ...byCost(choose, 2, { 'log.cleaner.backoff.ms': [150, 500] }),
+    ...sometimes(choose, 2, {
+      'internal.coordinator.load.bytes': [1, 300, 2000],
+      'internal.coordinator.slice.records': [1, 5, 50],
+      'add.partitions.to.txn.retry.backoff.max.ms': [0, 30, 500],
+    }),
+    ...(choose.oneIn('ids-expire', 4)
+      ? always(choose, {
+          'transactional.id.expiration.ms': [1000, 4000],
+          'transaction.remove.expired.transaction.cleanup.interval.ms': [300, 1000],
+        })
+      : {}),
+  }
+}
