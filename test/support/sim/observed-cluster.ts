@@ -22,6 +22,7 @@ export interface ObservedOptions {
   /** Each is a broker and a controller. Default: one node, with the id 1. */
   readonly nodes?: readonly number[]
   readonly isBeyondContract?: boolean
+  readonly isStrictAboutTransactions?: boolean
   readonly settings?: Readonly<Record<string, string>>
 }
 
@@ -48,13 +49,13 @@ export class ObservedCluster {
   readonly #files = new Map<number, Map<string, Uint8Array>>()
   #correlationId = 0
 
-  constructor({ invariants, isBeyondContract = false, nodes = [1], settings = {} }: ObservedOptions) {
+  constructor({ invariants, nodes = [1], settings = {}, ...options }: ObservedOptions) {
     const wallMs = () => this.epochMs + this.nowUs / 1000
     const usual = { roles: ['broker', 'controller'], settings, syncUs: 0, timersLateUs: 0 } as const
     this.model = new ModelState({
       nodes: nodes.map((id) => ({ ...usual, id, disk: this.#diskOf(id), wallMs, wallAtEventMs: wallMs })),
       isCluster: nodes.length > 1,
-      isBeyondContract,
+      ...options,
       nowUs: () => this.nowUs,
       clock: this.clock,
       latencyUs: 500,

@@ -1,0 +1,196 @@
+/** The invariants about the records and markers of transactions in partitions, and the late requests that the model excuses. */
+
+import { describe, expect, test } from 'vitest'
+import { apis } from '../../../../../src/protocol/apis.ts'
+import { errorCode } from '../../../../../src/protocol/errors.ts'
+import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
+import { joined } from '../../../../../src/sim/facts/wire-tap.ts'
+import { producerId, TransactionScene } from './transaction-scene.ts'
+
+const version2 = { transactionVersion: 2 }
+
+describe('atomicity', () => {
+  const name = 'S12 transactions are atomic'
+  const opened = () => new TransactionScene(name).opened()
+
+  test('a marker may be repeated', () => {
+    const scene = opened().finish('commit').mark('COMMIT').begin('second').finish('abort')
+    expect(scene.violation).toBeUndefined()
+    expect(scene.cluster.checked.size).toBe(1)
+  })
+
+  test('a marker needs a committed decision of its kind', () => {
+    expect(opened().store('PrepareAbort').mark('COMMIT').violation).toBe(
+      'orders-0 has a commit marker of producer 7 in epoch 0 at offset 1, but its coordinator had not committed that decision: billing was PrepareAbort for producer 7 in epoch 0 with orders-0',
+    )
+    expect(opened().store('PrepareCommit', 0, { isCommitted: false }).mark('COMMIT').violation).toContain(
+      'billing was Ongoing',
+    )
+  })
+
+  test('a marker that is never committed, or that an operator has sent, is not checked', () => {
+    expect(opened().mark('COMMIT', 0, { isCommitted: false }).violation).toBeUndefined()
+    const scene = opened()
+    scene.cluster.request(1, apis.writeTxnMarkers, { markers: [{ producerId }] })
+    expect(scene.mark('ABORT').violation).toBeUndefined()
+  })
+
+  test('a transaction is complete only after every partition has committed its marker', () => {
+    const decided = () =>
+      opened()
+        .store('PrepareCommit', 0, { partitions: [0, 1] })
+        .mark('COMMIT')
+    expect(decided().mark('COMMIT', 0, { index: 1 }).store('CompleteCommit').violation).toBeUndefined()
+    const scene = decided().mark('COMMIT', 0, { index: 1, isCommitted: false }).store('CompleteCommit')
+    expect(scene.violation).toContain('orders-1 has not committed its marker')
+  })
+
+  test('a deleted topic needs no marker', () => {
+    const scene = opened().store('PrepareCommit')
+    scene.cluster.commitMetadata({
+      type: 'RemoveTopicRecord',
+      version: 0,
+      topicId: scene.cluster.model.logOf('orders', 0)!.topicId,
+    })
+    expect(scene.store('CompleteCommit').violation).toBeUndefined()
+  })
+
+  test('a repeated marker of version 2 must not end the next transaction', () => {
+    const scene = opened()
+      .store('PrepareAbort', 1, version2)
+      .mark('ABORT', 1)
+      .store('CompleteAbort', 1)
+      .store('Ongoing', 1)
+    expect(scene.produce('second', 1, 12).append().mark('ABORT', 1).violation).toContain(
+      'decided for an earlier transaction',
+    )
+  })
+})
+
+describe('orphans', () => {
+  const opened = (settings = {}) => new TransactionScene('S14 no orphaned transactions', { settings }).opened()
+  const unverified = { 'transaction.partition.verification.enable': 'false' }
+
+  test('records may follow the decision, but not its marker', () => {
+    const scene = opened().store('PrepareAbort').produce('second').append()
+    expect(scene.violation).toBeUndefined()
+    expect(scene.mark('ABORT', 0, { isCommitted: false }).produce('third').append().violation).toContain(
+      'orders-0 has records of producer 7 in epoch 0 at offset 3 that no marker will end',
+    )
+  })
+
+  test('records need the epoch and a partition of the open transaction', () => {
+    expect(opened().produce('second', 1).append().violation).toContain('no marker will end')
+    const scene = opened()
+      .finish('commit')
+      .store('Ongoing', 0, { partitions: [1] })
+    expect(scene.produce('second').append().violation).toContain(
+      'billing was Ongoing for producer 7 in epoch 0 with orders-1',
+    )
+  })
+
+  test('without verification, a late batch of the old protocol is excused', () => {
+    const scene = opened(unverified)
+    const late = scene.produce('late')
+    scene.finish('abort')
+    expect(late.append().violation).toBeUndefined()
+    expect(scene.cluster.model.lateRequests.torn).toMatchObject([{ cause: 'Produce' }])
+    expect(opened(unverified).produce('second', 1, 12).append().violation).toContain('no marker will end')
+  })
+})
+
+describe('late requests of the old protocol', () => {
+  const tears = {
+    EndTxn(scene: TransactionScene) {
+      scene.end('commit')
+      scene.finish('commit').begin('second').store('PrepareCommit')
+    },
+    WriteTxnMarkers: (scene: TransactionScene) => void scene.finish('abort').begin('second').mark('ABORT'),
+    Produce(scene: TransactionScene) {
+      const late = scene.produce('late')
+      scene.finish('abort').begin('second')
+      late.append()
+    },
+  }
+
+  test.each([
+    ['EndTxn', 1],
+    ['WriteTxnMarkers', 1],
+    ['Produce', 2],
+  ] as const)('a late %s tears one transaction, which is excused unless the plan is strict', (cause, records) => {
+    const [lenient, strict] = [false, true].map((isStrictAboutTransactions) => {
+      const scene = new TransactionScene('S12 late requests', { isStrictAboutTransactions }).opened()
+      tears[cause](scene)
+      return scene
+    })
+    expect(lenient!.violation).toBeUndefined()
+    expect(lenient!.cluster.model.lateRequests.torn.map((one) => [one.cause, one.values.length])).toEqual([
+      [cause, records],
+    ])
+    expect(strict!.violation).toMatch(/: billing, producer 7 in epoch 0, with records in orders-0$/)
+    expect(strict!.cluster.model.lateRequests.torn).toEqual([])
+  })
+
+  test('a late request that finds no records of a later transaction tears nothing', () => {
+    const scene = new TransactionScene('S12 late requests').opened().finish('commit').mark('COMMIT')
+    scene.store('Ongoing').store('PrepareCommit').mark('COMMIT').store('CompleteCommit').begin('second').finish('abort')
+    expect(scene.cluster.model.lateRequests.torn).toEqual([])
+  })
+
+  test('an abort by the coordinator tears nothing', () => {
+    const scene = new TransactionScene('S12 late requests').opened().store('PrepareAbort', 1).mark('ABORT', 1)
+    expect(scene.cluster.model.lateRequests.torn).toEqual([])
+  })
+})
+
+describe('read_committed fetches', () => {
+  const opened = () => new TransactionScene('S13 read committed').opened()
+  const fetch = ({ cluster }: TransactionScene, abortedFrom: readonly number[], isolationLevel = 1) => {
+    const topic = { topic: 'orders', topicId: ZERO_UUID }
+    const records = joined(
+      cluster.model
+        .node(1)
+        .replicas.get('orders-0')!
+        .batches.map(({ bytes }) => bytes),
+    )
+    const abortedTransactions = abortedFrom.map((firstOffset) => ({ producerId, firstOffset }))
+    const partitions = [{ partitionIndex: 0, errorCode: 0, records, abortedTransactions }]
+    cluster.request(1, apis.fetch, { isolationLevel, topics: [] })({ responses: [{ ...topic, partitions }] })
+    return cluster.violations[0]
+  }
+
+  test('only other consumers receive an open transaction', () => {
+    expect(fetch(opened(), [], 0)).toBeUndefined()
+    expect(fetch(opened(), [])).toContain('received offset 0 of producer 7, whose transaction is open')
+  })
+
+  test('a response lists exactly the aborted transactions', () => {
+    const ended = () => opened().finish('abort').begin('second').finish('commit')
+    expect(fetch(ended(), [0])).toBeUndefined()
+    expect(fetch(ended(), [])).toContain(
+      'offset 0 of producer 7 in a response that does not list its aborted transaction',
+    )
+    expect(fetch(ended(), [0, 2])).toContain(
+      'offset 2 of producer 7 in a response that lists its committed transaction',
+    )
+  })
+})
+
+describe('refused batches', () => {
+  const opened = () => new TransactionScene('S30 transactional produces').opened()
+  const { TRANSACTION_ABORTABLE, INVALID_PRODUCER_EPOCH } = errorCode
+
+  test('a batch of the open transaction is not refused', () => {
+    expect(opened().produce('second').refuse(TRANSACTION_ABORTABLE).violation).toContain('would have accepted it')
+    expect(opened().produce('second', 1).refuse(INVALID_PRODUCER_EPOCH).violation).toBeUndefined()
+  })
+
+  test('after the transaction, only a batch of the old protocol is refused', () => {
+    const ended = () => opened().finish('abort')
+    expect(ended().produce('second').refuse(TRANSACTION_ABORTABLE).violation).toBeUndefined()
+    expect(ended().produce('second', 0, 12).refuse(TRANSACTION_ABORTABLE).violation).toContain('would have accepted it')
+    expect(ended().produce('second', 0, 10).refuse(TRANSACTION_ABORTABLE).violation).toContain(
+      'that version does not know',
+    )
+  })
+})
