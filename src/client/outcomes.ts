@@ -44,7 +44,7 @@ export type Outcome<T> = { readonly kind: 'ok'; readonly value: T } | Failure
  * - `LOG_TRUNCATED`: records before this consumer's position were truncated from the log (KIP-320).
  * - `NOT_A_MEMBER`: a consumer committed offsets while it was not, or not yet, a member of its group.
  * - `EARLIER_RECORD_FAILED`: with `failsInOrder`, an earlier record for the same partition failed.
- * - `TRANSACTION_ABORTED`: the record was given up, because its transaction has failed or was aborted.
+ * - `TRANSACTION_ABORTED`: a record or a request was given up, because its transaction has failed or was aborted.
  * - `COMMIT_UNKNOWN`: `abort` has ended a transaction that an earlier `commit` may have committed.
  * - `INVALID_STATE`: a transactional producer cannot make this call now, or a filter names an unknown transaction state.
  * - `INVALID_OFFSETS`: the arguments of `sendOffsets` are malformed.

@@ -17,7 +17,7 @@ import {
   offsetsByTopic,
   partitionCodes,
 } from '../group/committed-offsets.ts'
-import { afterIndefinite, failureOfCode, type Outcome } from '../outcomes.ts'
+import { afterIndefinite, clientFailure, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { ProducerIdAndEpoch } from '../partition-queue.ts'
 import type { Services } from '../services.ts'
 import type { TopicPartition } from '../topic-partition.ts'
@@ -162,11 +162,15 @@ export class TransactionRequests {
     const { world, settings } = this.#services
     return promised(world.promises, (done) => {
       calls.call({ ...call, retriedCodes, timeoutMs: settings.defaultApiTimeoutMs }, (failure, response, isUnknown) => {
+        const context = `${action} for the transactional id ${this.transactionalId}`
+        if (failure?.error === 'API_TIMED_OUT' && call.isAbandoned?.() === true) {
+          const message = `${context} was given up, because the transaction cannot commit`
+          return done(undefined, clientFailure(failure.certainty, 'TRANSACTION_ABORTED', message))
+        }
         if (response === undefined) return done(undefined, failure!)
         const codes = call.codesOf(response).filter((code) => code !== errorCode.NONE)
         const code = codes.find((one) => one !== errorCode.OPERATION_NOT_ATTEMPTED) ?? codes[0]
         if (code === undefined) return done(undefined, { kind: 'ok', value: response })
-        const context = `${action} for the transactional id ${this.transactionalId}`
         const refused = failureOfCode(code, context, explanations.get(code) ?? null)
         done(undefined, isUnknown ? afterIndefinite(refused) : refused)
       })

@@ -222,3 +222,12 @@ test('a coordinator lookup that is not authorized is not retried', async () => {
   const initialized = await fixture.client().transactionalProducer({ transactionalId: 'writer' }).init()
   expect(initialized).toMatchObject({ error: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED', recovery: 'close' })
 })
+
+test('an abort does not wait for offsets that are being retried', async () => {
+  const producer = await fixture.begun()
+  const script = fixture.cluster.respond('TxnOffsetCommit', { error: 'NOT_COORDINATOR', times: Infinity })
+  const sending = producer.sendOffsets([{ topic: 'in', partition: 0, offset: 1 }], 'readers')
+  await script.waitUntilFired()
+  expect(await producer.abort()).toEqual(ok)
+  expect(await sending).toMatchObject({ error: 'TRANSACTION_ABORTED', certainty: 'definite' })
+})
