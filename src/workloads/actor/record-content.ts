@@ -3,11 +3,12 @@
  *
  * A record's bytes are a function of its value (its id in the history), its timestamp and its key:
  *
- *   content := value ' ' timestamp ' ' key ' ' filler      value := operation '.' index ['r' attempt] ['@' timestamp]
+ *   content := value ' ' timestamp ' ' key ' ' filler      value := operation '.' index [('r' | 't') attempt] ['@' timestamp]
  *
  * The filler consists of letters derived from the value. It pads the record to a size derived from the operation,
  * between 20 bytes and 2 KiB, unless the text before it is already longer. All text is ASCII. A tombstone has no value,
- * so its content is in the header `says`, without the filler.
+ * so its content is in the header `says`, without the filler. A transformed record (`t`) has no filler either, so that
+ * it fits into every topic.
  */
 
 import type { TimestampType } from '../../protocol/record-batch.ts'
@@ -63,7 +64,12 @@ export function recordValue(
   return `${operationId}.${index}${again}${timestampMs === undefined ? '' : `@${timestampMs}`}`
 }
 
-const valuePattern = /^(\d+)\.(\d+)(?:r(\d+))?(?:@(-?\d+))?$/
+/** The value of a record that was derived from another. `attempt` tells apart the results of the same input. */
+export function transformedValue({ operationId, index }: ValueParts, attempt: number): string {
+  return `${operationId}.${index}t${attempt}`
+}
+
+const valuePattern = /^(\d+)\.(\d+)(?:[rt](\d+))?(?:@(-?\d+))?$/
 
 /** Parses a value. Returns undefined if it is not one of ours, as for a corrupt record. */
 export function partsOf(value: Value): ValueParts | undefined {
@@ -83,7 +89,7 @@ export function encodeContent(content: RecordContent): Uint8Array {
   const parts = partsOf(content.value)
   assert(parts !== undefined, 'the value of a record is made by recordValue')
   const head = headOf(content)
-  const bytes = new Uint8Array(Math.max(head.length, sizeOf(parts.operationId)))
+  const bytes = new Uint8Array(lengthOf(head, content.value, parts))
   writeUtf8(head, bytes, 0)
   let state = fillerSeed(parts)
   for (let index = head.length; index < bytes.length; index++) {
@@ -137,6 +143,10 @@ export function mix(word: number): number {
   return (x ^ (x >>> 16)) >>> 0
 }
 
+function lengthOf(head: string, value: Value, { operationId }: ValueParts): number {
+  return String(value).includes('t') ? head.length : Math.max(head.length, sizeOf(operationId))
+}
+
 /** Most records are small. One operation in four writes larger ones. */
 function sizeOf(operationId: number): number {
   const drawn = mix(operationId + 0x51ed)
@@ -155,7 +165,7 @@ function isContent(bytes: Uint8Array, expected: RecordContent): boolean {
   const parts = partsOf(expected.value)
   if (parts === undefined) return false
   const head = headOf(expected)
-  if (bytes.length !== Math.max(head.length, sizeOf(parts.operationId)) || !startsWith(bytes, head)) return false
+  if (bytes.length !== lengthOf(head, expected.value, parts) || !startsWith(bytes, head)) return false
   let state = fillerSeed(parts)
   for (let index = head.length; index < bytes.length; index++) {
     state = nextFiller(state)

@@ -11,7 +11,7 @@ import type { EndOffset, TopicPartition } from '../../../client/topic-partition.
 import type { Compression } from '../../../protocol/record-batch.ts'
 import { type Actor, type AddressedRecord, keyOf } from '../../actor/actor.ts'
 import { positionsBehind, protocolOf } from '../../actor/group-worker.ts'
-import { decodeContent, mix, partsOf, recordValue } from '../../actor/record-content.ts'
+import { decodeContent, mix, partsOf, transformedValue } from '../../actor/record-content.ts'
 import { polledRecord } from '../../actor/record-times.ts'
 import { partitionsOf } from '../../choices/topic-choices.ts'
 import type { MemberProfile } from '../../history/operation.ts'
@@ -134,7 +134,7 @@ export class Transformer {
     return {
       ...this.#outputs[(operationId + index) % this.#outputs.length]!,
       key: `${keyOf(input)}@${input.offset}`,
-      value: recordValue(operationId, index, { attempt }),
+      value: transformedValue(parts, attempt),
       timestampMs: this.#actor.nowMs(),
     }
   }

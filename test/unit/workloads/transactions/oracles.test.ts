@@ -64,26 +64,26 @@ describe('the outputs of a group', () => {
     const story = new Scenario()
     story.subscribe(0, ['input-0'])
     story.begin(0, 't')
-    story.send(0, 'output-0', [[0, '1.0r1']], { transaction: 't' })
+    story.send(0, 'output-0', [[0, '1.0t1']], { transaction: 't' })
     story.finish(0, 't', 'commit')
     return anomalies(consumeTransformProduce, story, { 'input-0': ['1.0', '2.0'], 'output-0': values }, torn)
   }
 
   it('are one for each input', () => {
-    expect(outputs(['1.0r1', '2.0r7'])).toEqual([])
-    expect(outputs(['1.0r1'])).toEqual(['input-skipped'])
-    expect(outputs(['1.0r1', '2.0r7', '2.0r9'])).toEqual(['input-processed-twice'])
+    expect(outputs(['1.0t1', '2.0t7'])).toEqual([])
+    expect(outputs(['1.0t1'])).toEqual(['input-skipped'])
+    expect(outputs(['1.0t1', '2.0t7', '2.0t9'])).toEqual(['input-processed-twice'])
   })
 
   it('are not counted for the inputs of a torn transaction', () => {
-    expect(outputs(['2.0r7'], [tear('1.0r1')])).toEqual([])
-    expect(outputs(['2.0r7', '2.0r9'], [tear('1.0r1')])).toEqual(['input-processed-twice'])
+    expect(outputs(['2.0t7'], [tear('1.0t1')])).toEqual([])
+    expect(outputs(['2.0t7', '2.0t9'], [tear('1.0t1')])).toEqual(['input-processed-twice'])
   })
 
   it('may repeat, but not be missing, after offsets that arrived late', () => {
-    const late = tear('1.0r1', { cause: 'TxnOffsetCommit', offsets: [{ group: 'g', key: 'input-0', offset: 1 }] })
-    expect(outputs(['1.0r1', '2.0r7', '2.0r9'], [late])).toEqual([])
-    expect(outputs(['1.0r1'], [late])).toEqual(['input-skipped'])
+    const late = tear('1.0t1', { cause: 'TxnOffsetCommit', offsets: [{ group: 'g', key: 'input-0', offset: 1 }] })
+    expect(outputs(['1.0t1', '2.0t7', '2.0t9'], [late])).toEqual([])
+    expect(outputs(['1.0t1'], [late])).toEqual(['input-skipped'])
   })
 })
 
