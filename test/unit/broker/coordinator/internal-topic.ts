@@ -23,6 +23,7 @@ export interface InternalTopicOptions {
   readonly partitions?: number
   /** Default: this broker, 1, alone. */
   readonly replicas?: readonly number[]
+  readonly settings?: Readonly<Record<string, string>>
 }
 
 /** What uses the partitions; made in each life, before they are loaded. */
@@ -31,23 +32,24 @@ export type Start = (broker: InternalTopic) => void
 export class InternalTopic {
   readonly machine = new SimulatedMachine()
   readonly image = new MetadataImage()
-  readonly settings = new BrokerSettings()
+  readonly settings: BrokerSettings
   readonly lines: string[] = []
   observer!: Observer
   partitions!: Partitions
   readonly #name: string
   readonly #start: Start
 
-  private constructor(name: string, start: Start) {
+  private constructor(name: string, settings: BrokerSettings, start: Start) {
+    this.settings = settings
     this.#name = name
     this.#start = start
   }
 
   static async start(
-    { name = TOPIC, partitions = 1, replicas = [1] }: InternalTopicOptions,
+    { name = TOPIC, partitions = 1, replicas = [1], settings }: InternalTopicOptions,
     start: Start,
   ): Promise<InternalTopic> {
-    const topic = new InternalTopic(name, start)
+    const topic = new InternalTopic(name, new BrokerSettings(settings), start)
     const indexes = Array.from({ length: partitions }, (_, index) => index)
     topic.commit(topicRecord(name, topicId), ...indexes.map((index) => partitionRecord(topicId, index, replicas)))
     await topic.startBroker()

@@ -18,9 +18,13 @@ export class GroupBroker {
   verifier!: TransactionVerifier
 
   /** Checking the state visits every member, so measurements of cost turn it off. */
-  static async start(replicas: readonly number[] = [1], checksState = true): Promise<GroupBroker> {
+  static async start(
+    replicas: readonly number[] = [1],
+    checksState = true,
+    settings: Readonly<Record<string, string>> = {},
+  ): Promise<GroupBroker> {
     const broker = new GroupBroker()
-    broker.topic = await InternalTopic.start({ replicas }, (topic) => {
+    broker.topic = await InternalTopic.start({ replicas, settings }, (topic) => {
       broker.groups = new Groups({
         ...{
           world: { ...topic.machine.world, checksState },

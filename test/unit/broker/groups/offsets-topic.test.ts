@@ -60,11 +60,11 @@ describe('the coordinator of a group', () => {
     expect(coordinators).toMatchObject([{ errorCode: 0, errorMessage: '' }])
   })
 
-  it('is not there for transactions, and of no other kind', async () => {
+  it('is not created for transactional ids or unknown kinds of keys', async () => {
     const cluster = await BrokerCluster.start({ brokers: 1 })
     expect((await find(cluster, ['a', 'b'], 1)).map(({ error }) => error)).toEqual([
-      'UNSUPPORTED_VERSION',
-      'UNSUPPORTED_VERSION',
+      'COORDINATOR_NOT_AVAILABLE',
+      'COORDINATOR_NOT_AVAILABLE',
     ])
     expect((await find(cluster, ['a'], 7))[0]!.error).toBe('INVALID_REQUEST')
     expect(topicIn(cluster)).toBeUndefined()

@@ -55,8 +55,7 @@ export class TransactingBroker {
     replicas: readonly number[] = [1],
     settings: Record<string, string> = {},
   ): Promise<TransactingBroker> {
-    const scene = new TransactingBroker(await GroupBroker.start(replicas))
-    scene.broker.topic.settings.changeDynamic(new Map(Object.entries(settings)), new Map())
+    const scene = new TransactingBroker(await GroupBroker.start(replicas, true, settings))
     scene.broker.topic.commit(
       decoded({ type: 'FeatureLevelRecord', version: 0, name: 'group.version', featureLevel: 1 }),
     )

@@ -77,6 +77,13 @@ describe('while the marker is not replicated', () => {
     expect([await scene.run(marked), await scene.fetch(false), await scene.fetch(false, 1)]).toEqual(['NONE', 2, 2])
   })
 
+  it('a fetch waits if the transaction has more offsets than the coordinator tracks', async () => {
+    await appendMarker({ 'internal.offsets.unreplicated.changes': '1' })
+    expect(await scene.fetch(false)).toBe('NOT_COORDINATOR')
+    scene.broker.topic.replicate()
+    expect(await scene.fetch(false)).toBe(2)
+  })
+
   it('a stable fetch returns neither offset, and the marker is not acknowledged', async () => {
     const { marked } = await appendMarker()
     expect([await scene.fetch(true), await scene.run(marked)]).toEqual(['NOT_COORDINATOR', 'NOT_LEADER_OR_FOLLOWER'])
@@ -201,6 +208,20 @@ describe('a pending offset', () => {
     expect(await scene.fetch(true)).toBe(-1)
     await scene.mark(true)
     expect(await scene.fetch(true)).toBe(-1)
+  })
+
+  it('of a new topic survives the deletion of the offsets of its predecessor', async () => {
+    scene = await TransactingBroker.start([1], { 'internal.coordinator.slice.records': '1' })
+    // The deletion takes several slices, and reaches the offset of `g` last.
+    for (const groupId of ['x', 'y', 'g']) await scene.send(1, { groupId })
+    await scene.mark(true)
+    await scene.send(1, { groupId: 'x' })
+    scene.deleteTopic(2)
+    scene.createTopic(3)
+    expect(await scene.send(2)).toBe('NONE')
+    await scene.broker.topic.pass()
+    await scene.mark(true)
+    expect(await scene.fetch(true)).toBe(2)
   })
 
   it('is not written if its topic is deleted during the verification', async () => {

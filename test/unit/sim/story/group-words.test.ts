@@ -78,3 +78,19 @@ test('each position that is committed, or asked for, is told for itself', () => 
   ])
   expect(told(apis.offsetFetch, {}, { groups: [], errorCode: 16 })).toEqual(['OffsetFetch failed with NOT_COORDINATOR'])
 })
+
+test('a TxnOffsetCommit is described with its transaction and the result of each partition', () => {
+  const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, committedOffset: 7 }))
+  const request = {
+    transactionalId: 'biller',
+    groupId: 'billing',
+    generationId: 3,
+    topics: [{ name: 'orders', partitions }],
+  }
+  expect(
+    told(apis.txnOffsetCommit, request, { topics: [{ partitions: [{ errorCode: 0 }, { errorCode: 22 }] }] }),
+  ).toEqual([
+    'added offset 7 of orders-0 for billing, generation 3, to the transaction of biller',
+    'adding offset 7 of orders-1 for billing, generation 3, to the transaction of biller failed with ILLEGAL_GENERATION',
+  ])
+})
