@@ -11,7 +11,7 @@ import ts from 'typescript'
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
 /** The folders of `src/broker` that are measured. */
-export const FOLDERS = ['replication', 'controller', 'groups', 'coordinator', 'quorum', 'log'] as const
+export const FOLDERS = ['replication', 'controller', 'groups', 'transactions', 'coordinator', 'quorum', 'log'] as const
 
 export interface Source {
   /** Relative to the repository, such as `src/broker/log/segment.ts`. */

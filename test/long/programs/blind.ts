@@ -8,7 +8,8 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { copyBuild, measuredSources, ROOT } from '../blind/build.ts'
+import { Option } from 'commander'
+import { copyBuild, FOLDERS, measuredSources, ROOT } from '../blind/build.ts'
 import { planted, sampleOf, sitesIn } from '../blind/changes.ts'
 import { isOpen, type Measurement, measureNextSeed } from '../blind/measurement.ts'
 import { type Labels, reportOf } from '../blind/report.ts'
@@ -20,6 +21,7 @@ const PERCENT_MIN = 80
 const command = program('blind', 'Plants random small bugs, and measures how many the default seeds catch.')
   .option('--sample <seed>', 'the seed that draws the changes', seed, 1)
   .option('--changes <count>', 'how many changes to draw', count, 240)
+  .addOption(new Option('--folder <name>', 'plant changes only in this folder of src/broker').choices(FOLDERS))
   .option('--seconds <count>', 'the CPU time within which a change must be caught', count, 60)
   .option('--attempts <count>', 'give up a change that has altered this many runs (default: never)', count)
   .option('--jobs <count>', 'how many processes run the changes', count, 1)
@@ -29,6 +31,7 @@ const command = program('blind', 'Plants random small bugs, and measures how man
 const options = command.opts<{
   sample: number
   changes: number
+  folder?: string
   seconds: number
   attempts?: number
   jobs: number
@@ -42,7 +45,9 @@ const normalBuild = resolve(options.out, 'normal')
 const plantedBuild = resolve(options.out, 'planted')
 
 function prepare(): Measurement {
-  const sources = measuredSources()
+  const sources = measuredSources().filter(
+    ({ path }) => options.folder === undefined || path.includes(`broker/${options.folder}/`),
+  )
   const sites = sources.flatMap(sitesIn)
   const sample = sampleOf(sites, options.sample, options.changes)
   const changed = sources.filter((source) => sample.some(({ path }) => path === source.path))
