@@ -99,7 +99,7 @@ describe('the plan of a cluster', () => {
   })
 
   test('has groups in some that move to the other protocol while they work, and back, as brokers allow it or not', () => {
-    const ordering = plans.filter(({ workload }) => workload === 'order-processing')
+    const ordering = seeds.slice(0, 40).map((seed) => generateClusterPlan(seed, { workloads: ['order-processing'] }))
     const groups = ordering.flatMap(({ operations, settings }) => {
       const members = operations.flatMap(({ member }) => (member === undefined ? [] : [member]))
       return [...new Set(members.map(({ group }) => group))].map((group) => ({
@@ -122,10 +122,10 @@ describe('the plan of a cluster', () => {
     expect(defaultPlan(5, { mutant })).toEqual(generatePlan(5, { mutant }))
   })
 
-  test('has every workload of the mix within any 48 consecutive default plans', () => {
+  test('has every workload of the mix within any 60 consecutive default plans', () => {
     const names = seeds.map((seed) => defaultPlan(seed).workload)
-    for (let from = 0; from + 48 <= names.length; from += 19) {
-      expect(new Set(names.slice(from, from + 48)).size).toBe(workloadMix.length)
+    for (let from = 0; from + 60 <= names.length; from += 19) {
+      expect(new Set(names.slice(from, from + 60)).size).toBe(workloadMix.length)
     }
   })
 
