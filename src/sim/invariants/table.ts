@@ -130,6 +130,7 @@ import { describedPartitions } from './responses/cluster/described-partitions.ts
 import { describedQuorum } from './responses/cluster/described-quorum.ts'
 import { describedSettings } from './responses/cluster/described-settings.ts'
 import { fixedResponses } from './responses/cluster/fixed-responses.ts'
+import { foundCoordinators } from './responses/cluster/found-coordinators.ts'
 import { listedReassignments } from './responses/cluster/listed-reassignments.ts'
 import { invalidRequestsAreRefused } from './responses/invalid-requests-are-refused.ts'
 import { peersAreUnderstood } from './responses/peers-are-understood.ts'
@@ -142,6 +143,7 @@ import { produces } from './responses/replicas/produces.ts'
 import { recordDeletions } from './responses/replicas/record-deletions.ts'
 import { atomicity } from './transactions/atomicity.ts'
 import { coordinatorResponses } from './transactions/coordinator-responses.ts'
+import { coordinatorsRespond } from './transactions/coordinators-respond.ts'
 import { describedTransactions } from './transactions/described-transactions.ts'
 import { fencing } from './transactions/fencing.ts'
 import { lateRequests } from './transactions/late-requests.ts'
@@ -293,6 +295,7 @@ const transactions: readonly AnyInvariant[] = [
   refusedWrites,
   describedTransactions,
   transactionsEnd,
+  coordinatorsRespond,
 ]
 
 const responses: readonly AnyInvariant[] = [
@@ -310,6 +313,7 @@ const responses: readonly AnyInvariant[] = [
   describedSettings,
   describedQuorum,
   listedReassignments,
+  foundCoordinators,
   fixedResponses,
   topicChanges,
   settingChanges,

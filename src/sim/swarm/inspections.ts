@@ -13,6 +13,7 @@ const weights: Readonly<Record<string, number>> = {
   IncrementalAlterConfigs: 5,
   CreatePartitions: 3,
   Produce: 3,
+  EndTxn: 5,
   AlterConfigs: 2,
   DeleteTopics: 2,
   DescribeConfigs: 2,
@@ -24,7 +25,7 @@ const weights: Readonly<Record<string, number>> = {
 export function drawInspections(choose: Chooser, { operations, workload, lastMs }: Draft): readonly PlannedOperation[] {
   if (operations.length === 0 || choose.oneIn('none', 4)) return []
   // If a workload writes no records, brokers may be lost together with the only replica of a partition.
-  const allowed = inspectedApis.filter((api) => workload.writesRecords || api !== 'Produce')
+  const allowed = inspectedApis.filter((api) => workload.writesRecords || (api !== 'Produce' && api !== 'EndTxn'))
   const drawn = choose.several('count', 15, 45, (each) => ({
     atMs: each.between('when', 0, lastMs),
     request: {

@@ -46,13 +46,13 @@ export class Inspection {
     this.dice = dice
   }
 
-  /** Sends a request at the newest version, or half of the time at any other. Default `node`: any live broker. */
+  /** Sends a request at the newest version of the range, or half of the time at any other. Default `node`: any live broker. */
   send<Request extends Message, Response extends Message>(
     api: Api<Request, Response>,
     bodyAt: (version: number) => Encodable<Request>,
     node: number = this.broker(),
+    { min, max }: { readonly min: number; readonly max: number } = api.versions,
   ): Promise<Decoded<Response> | undefined> {
-    const { min, max } = api.versions
     const version = this.dice.oneIn(2) ? max : min + this.dice.below(max - min + 1)
     return this.#requester.send(api, bodyAt(version), { node, version })
   }

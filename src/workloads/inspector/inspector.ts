@@ -16,10 +16,17 @@ import { Dice } from './dice.ts'
 import { type Inspect, Inspection } from './inspection.ts'
 import { replicaReads } from './replica-reads.ts'
 import { replicaWrites } from './replica-writes.ts'
+import { transactionCalls } from './transaction-calls.ts'
 
 export const REQUEST_KIND = 'request'
 
-const byApi: Readonly<Record<string, Inspect>> = { ...descriptions, ...replicaReads, ...replicaWrites, ...changes }
+const byApi: Readonly<Record<string, Inspect>> = {
+  ...descriptions,
+  ...replicaReads,
+  ...replicaWrites,
+  ...changes,
+  ...transactionCalls,
+}
 
 /** The names of the APIs that an operation can call. */
 export const inspectedApis: readonly string[] = Object.keys(byApi)

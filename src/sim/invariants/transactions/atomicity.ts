@@ -1,13 +1,22 @@
 import type { FactOf } from '../../model/facts.ts'
+import { isOffsetsPartition, OFFSETS_TOPIC } from '../../model/groups/stored-group.ts'
 import type { Model } from '../../model/model.ts'
-import { describeState, isIdle, isPreparing, producerOf } from '../../model/transactions/stored-state.ts'
+import {
+  describeState,
+  isIdle,
+  isPreparing,
+  producerOf,
+  type StateRecord,
+} from '../../model/transactions/stored-state.ts'
 import type { Invariant } from '../invariant.ts'
 
-export const atomicity: Invariant = {
+/** The state has the end of the coordinator's image when it wrote each decision. */
+export const atomicity: Invariant<WeakMap<StateRecord, number>> = {
   name: 'S12 transactions are atomic',
   statement:
     'Every marker repeats the committed decision of its transaction, and ends no records of another one. A transaction is complete only when all its partitions have committed their markers.',
   source: 'KIP-98; KIP-890; KIP-1228',
+  initial: () => new WeakMap(),
   on: {
     TransactionalBatchCommitted(_, fact, model) {
       const { log, batch, placement } = fact
@@ -18,13 +27,16 @@ export const atomicity: Invariant = {
       const marker = `${placement.marker.isAborted ? 'an abort' : 'a commit'} marker of ${producerOf(batch.header)}`
       return { message: `${log.name} has ${marker} at offset ${offset}, but ${problem}`, offset, about: 'marker' }
     },
-    TransactionStateWritten(_, { term, record: { transactionalId: id, state }, before }, { transactions }) {
+    TransactionStateWritten(imageEnds, { term, record, before }, { transactions, metadataHistory }) {
+      const { transactionalId: id, state } = record
+      if (state !== undefined && isPreparing(state)) imageEnds.set(record, term.node.imageEnd)
       if (before?.state === undefined || !isPreparing(before.state) || state === undefined || !isIdle(state))
         return undefined
       const marked = transactions.decidedBy(before)?.marked
-      const partition = before.state.partitions.find(
-        (name) => !marked?.has(name) && transactions.isConsistent(id, name),
-      )
+      // AddOffsetsToTxn may name a partition of `__consumer_offsets` before that topic exists.
+      const hadOffsets = metadataHistory.at(imageEnds.get(before) ?? 0).topicId(OFFSETS_TOPIC) !== undefined
+      const due = before.state.partitions.filter((name) => hadOffsets || !isOffsetsPartition(name))
+      const partition = due.find((name) => !marked?.has(name) && transactions.isConsistent(id, name))
       if (partition === undefined) return true
       const message = `${term.node.name} completes the transaction of ${id}, but ${partition} has not committed its marker for ${producerOf(before.state)}`
       return { message, partition, about: 'completion' }

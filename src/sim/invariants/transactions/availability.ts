@@ -6,7 +6,7 @@ import type { Term } from '../../model/transactions/term.ts'
 import { codesIf } from '../responses/codes.ts'
 
 /** How long a request waits for its record to be committed. */
-const COMMIT_TIMEOUT_US = 15_000_000
+export const COMMIT_TIMEOUT_US = 15_000_000
 
 /** The terms in which the node may have handled a request about an id. */
 export function termsFor(model: Model, { node, request }: OnWire, transactionalId: string): readonly Term[] {

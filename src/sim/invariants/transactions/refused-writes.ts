@@ -54,6 +54,11 @@ export const refusedWrites: Invariant<Map<string, number>> = {
       )
       const isFenced = (replica.producers.get(command.producerId)?.last.producerEpoch ?? -1) > command.producerEpoch
       if (changedUs >= request.atUs || isFenced || mayBeRefused(model, command, request.atUs)) return true
+      // The leader forgets a verification as it forgets a producer.
+      const { node } = replica
+      const expirationUs = node.setting('producer.id.expiration.ms') * 1000
+      if (node.mayHaveWaited(request.atUs, expirationUs) || node.quietSinceUs(['clock']) >= request.atUs)
+        return undefined
       return `${refused}, although every coordinator of ${command.transactionalId} would have accepted it`
     },
   },

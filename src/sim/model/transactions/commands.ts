@@ -4,7 +4,7 @@ import type { ApiName, RequestFact } from '../../facts/facts.ts'
 import { topicNamed } from '../groups/catalog.ts'
 import { OFFSETS_TOPIC } from '../groups/stored-group.ts'
 import type { Model } from '../model.ts'
-import { type ProducerIdentity, partitionFor } from './stored-state.ts'
+import { indexFor, type ProducerIdentity } from './stored-state.ts'
 
 /** The first versions of the requests that belong to version 2 of the protocol (KIP-890). */
 export const VERSION_2_SINCE = { produce: 12, endTxn: 5, txnOffsetCommit: 5 } as const
@@ -70,5 +70,5 @@ export function endCommand(version: number, { committed, ...producer }: Request<
 /** The partition that stores a group. Until its topic exists, the node's setting gives the number of partitions. */
 export function offsetsPartitionOf(model: Model, node: number, groupId: string): string {
   const count = topicNamed(model.groups.catalogs.at(Infinity), OFFSETS_TOPIC)?.partitions
-  return partitionFor(OFFSETS_TOPIC, groupId, count ?? model.node(node).setting('offsets.topic.num.partitions'))
+  return `${OFFSETS_TOPIC}-${indexFor(groupId, count ?? model.node(node).setting('offsets.topic.num.partitions'))}`
 }

@@ -17,9 +17,9 @@ import type { Transition } from './facts.ts'
 import { PendingCommands } from './pending-commands.ts'
 import { completed, decide, differenceOf, fenced, type KnownState } from './specification.ts'
 import {
+  indexFor,
   isPreparing,
   isStatePartition,
-  partitionFor,
   STATE_TOPIC,
   type StateRecord,
   stateRecordsIn,
@@ -45,7 +45,7 @@ export class TransactionCoordinators {
   /** The partition that stores an id, or undefined until the topic exists. */
   partitionOf(transactionalId: string): string | undefined {
     const count = topicNamed(this.#model.groups.catalogs.at(Infinity), STATE_TOPIC)?.partitions
-    return count === undefined ? undefined : partitionFor(STATE_TOPIC, transactionalId, count)
+    return count === undefined ? undefined : `${STATE_TOPIC}-${indexFor(transactionalId, count)}`
   }
 
   /** The terms of all nodes that had not ended before this time. A deposed coordinator's term lasts until it notices. */

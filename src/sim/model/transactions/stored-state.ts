@@ -58,10 +58,10 @@ export function isIdle(state: Pick<StoredState, 'status'>): boolean {
 }
 
 /** The partition of an internal topic that stores an id: Java's hash of the id, modulo the number of partitions. */
-export function partitionFor(topic: string, id: string, count: number): string {
+export function indexFor(id: string, count: number): number {
   let hash = 0
   for (let at = 0; at < id.length; at++) hash = (hash * 31 + id.charCodeAt(at)) | 0
-  return `${topic}-${(Math.abs(hash) % 2 ** 31) % count}`
+  return (Math.abs(hash) % 2 ** 31) % count
 }
 
 export function stateRecordsIn({ header: { leaderEpoch }, bytes }: Batch): readonly StateRecord[] {

@@ -254,3 +254,50 @@ describe('progress', () => {
     expect(scene.pass(2000).violation).toBe('__transaction_state-0 is not loaded')
   })
 })
+
+describe('timely responses', () => {
+  const opened = () => new TransactionScene('L2 transaction coordinators respond').opened()
+  const start = (scene: TransactionScene) => {
+    const request = { version: 4, body: {} }
+    scene.cluster.trace(1, {
+      type: 'RequestStarted',
+      api: apis.endTxn.key,
+      clientId: 'teller',
+      correlationId: 0,
+      request,
+    })
+    return scene
+  }
+
+  test('a request waits only for a commit, and not beyond the commit timeout', () => {
+    expect(start(opened()).pass(2000).violation).toBe(
+      'EndTxn of teller has no response, although everything is committed',
+    )
+    const scene = start(opened()).store('PrepareCommit', 0, { isCommitted: false }).pass(15_000)
+    expect(scene.violation).toBeUndefined()
+    expect(scene.pass(3000).violation).toBe('EndTxn of teller has no response after the commit timeout')
+  })
+
+  test('a healthy partition refuses no write', () => {
+    const scene = opened()
+    scene.cluster.trace(1, { type: 'IsrAdopted', partition: STATE, partitionEpoch: 0, isr: [1] })
+    const error = errorCode.COORDINATOR_NOT_AVAILABLE
+    scene.cluster.trace(1, { type: 'CoordinatorWrote', partition: STATE, baseOffset: 2, endOffset: 2, error })
+    expect(scene.violation).toContain('failed with COORDINATOR_NOT_AVAILABLE without a cause')
+  })
+})
+
+test('FindCoordinator names no broker that is not registered', () => {
+  const find = (code: number, nodeId: number) => {
+    const scene = new TransactionScene('S31 found coordinators')
+    scene.cluster.request(
+      1,
+      apis.findCoordinator,
+      { key: transactionalId, keyType: 1 },
+      { version: 3 },
+    )({ errorCode: code, nodeId })
+    return scene.violation
+  }
+  expect(find(errorCode.COORDINATOR_NOT_AVAILABLE, -1)).toBeUndefined()
+  expect(find(NONE, 1)).toBe('FindCoordinator for billing, as error code and node, returned [0,1]; expected [15,-1]')
+})
