@@ -4,7 +4,7 @@
  *
  * Kafka answers a change when the controller has committed it, and a broker learns of it later: a client that asks at once
  * may see the old state. So that both sides are asked at the same point, a change is followed by a wait until the broker
- * has applied it.
+ * has applied it. Likewise, the end of a transaction is followed by a wait until its markers are written.
  */
 
 import { setTimeout as pause } from 'node:timers/promises'
@@ -12,10 +12,13 @@ import { type Api, apis } from '../../src/protocol/apis.ts'
 import { errorCode } from '../../src/protocol/errors.ts'
 import { decodeResponse, encodeRequest } from '../../src/protocol/headers.ts'
 import type { Decoded, Encodable, Message } from '../../src/protocol/schema.ts'
+import type { BatchDescription } from '../support/protocol/batch.ts'
 import type { Reply, TwinConnection } from '../support/protocol/connection.ts'
 import type { RunningBroker } from './broker.ts'
 import { normalised } from './normalise.ts'
 import { type ApiName, bodyFor, type DrawnRequest, type Known } from './request.ts'
+import { type TransactionalBatch, TransactionalProducers } from './transactional-producers.ts'
+import { inTurn } from './verification-queue.ts'
 
 /** What came of a request, without what must differ. */
 export type Outcome =
@@ -23,11 +26,23 @@ export type Outcome =
   | { readonly without: 'an answer' | 'an answer, and the connection closed' | 'an answer in time' }
   | { readonly unreadable: string }
 
+/** The parts of drawn requests that transactional producers learn from. */
+interface TransactionalBody {
+  readonly transactionalId: string | null
+  readonly topicData: readonly {
+    readonly partitionData: readonly {
+      readonly index: number
+      readonly records: TransactionalBatch | BatchDescription
+    }[]
+  }[]
+}
+
 const CHANGES: readonly ApiName[] = [
   ...(['createTopics', 'deleteTopics', 'createPartitions', 'alterConfigs', 'incrementalAlterConfigs'] as const),
   ...(['electLeaders', 'alterPartitionReassignments'] as const),
 ]
 const TOPIC_COMES_MS = 3_000
+const MARKERS_MS_MAX = 20_000
 
 export class Arm {
   readonly name: string
@@ -35,6 +50,7 @@ export class Arm {
   readonly #topicIds = new Map<string, string[]>()
   readonly #producerIds: number[] = []
   readonly #sessionIds: number[] = []
+  readonly #broker: RunningBroker
   readonly #connection: TwinConnection
   /** Whether the broker's image goes on by itself, so that it tells when a change was applied everywhere. */
   readonly #isApache: boolean
@@ -43,10 +59,12 @@ export class Arm {
   constructor(broker: RunningBroker, connection: TwinConnection, names: Pick<Known, 'prefix' | 'baseMs'>) {
     this.name = broker.name
     this.#isApache = broker.name !== 'samsa'
+    this.#broker = broker
     this.#connection = connection
     const [topicIds, producerIds, sessionIds] = [this.#topicIds, this.#producerIds, this.#sessionIds]
     const { logDirectory } = broker
-    this.known = { ...names, topicIds, producerIds, sessionIds, logDirectory }
+    const transactionalProducers = new TransactionalProducers()
+    this.known = { ...names, topicIds, producerIds, sessionIds, logDirectory, transactionalProducers }
   }
 
   /** Sends a request and learns from the answer. */
@@ -56,7 +74,9 @@ export class Arm {
     const frame = damaged(encodeRequest(api, request.version, this.#correlationId++, 'twin', body as never), request)
     const isUnanswered = request.api === 'produce' && body['acks'] === 0 && request.damage === undefined
     if (isUnanswered) this.#connection.tell(frame)
-    const reply = await this.#connection.ask(isUnanswered ? this.#probe() : frame)
+    const ask = () => this.#connection.ask(isUnanswered ? this.#probe() : frame)
+    const isVerified = ['produce', 'txnOffsetCommit'].includes(request.api) && body['transactionalId'] !== null
+    const reply = await (isVerified && this.#isApache ? inTurn(this.#broker, ask) : ask())
     if (isUnanswered && typeof reply !== 'string') return { without: 'an answer' }
     const outcome = this.#read(api, request, reply)
     if (!('answer' in outcome)) return outcome
@@ -66,6 +86,12 @@ export class Arm {
       await pause(20)
       return this.send(request, tries - 1)
     }
+    // A producer that takes over an open transaction has to repeat its request when the transaction has been aborted.
+    if (code === errorCode.CONCURRENT_TRANSACTIONS && request.api === 'initProducerId' && tries > 0) {
+      await this.#markersWritten(body['transactionalId'] as string)
+      return this.send(request, Math.min(tries - 1, 1))
+    }
+    await this.#settleTransaction(request, outcome.answer)
     await this.#settle(request, outcome.answer as Record<string, unknown>)
     return { answer: normalised(outcome.answer, this.known) }
   }
@@ -114,9 +140,36 @@ export class Arm {
     if (api === 'fetch' && sessionId! > 0 && !this.#sessionIds.includes(sessionId!)) this.#sessionIds.push(sessionId!)
     const body = request.body as { readonly validateOnly?: boolean; readonly allowAutoTopicCreation?: boolean }
     if (CHANGES.includes(api) && body.validateOnly !== true) await this.#applied()
-    if (api === 'offsetCommit') await this.#groupShown(answer as Decoded<typeof apis.offsetCommit.response>)
+    if (api === 'offsetCommit' || api === 'txnOffsetCommit')
+      await this.#groupShown(answer as Decoded<typeof apis.offsetCommit.response>)
     if (api === 'metadata' && (request.version < 4 || body.allowAutoTopicCreation === true)) {
       await this.#created(answer as Decoded<typeof apis.metadata.response>)
+    }
+  }
+
+  /** Learns epochs and sequence numbers, and waits until an ended transaction is complete. */
+  async #settleTransaction({ api, body }: DrawnRequest, answer: unknown): Promise<void> {
+    const { transactionalProducers: producers, prefix } = this.known
+    const { transactionalId, topicData } = body as unknown as TransactionalBody
+    if (api === 'produce') {
+      const [topic] = (answer as Decoded<typeof apis.produce.response>).responses
+      for (const { index, records } of topicData[0]?.partitionData ?? []) {
+        const response = topic?.partitionResponses.find((each) => each.index === index)
+        if (records.$ === 'transactional batch' && response?.errorCode === errorCode.NONE) producers.advance(records)
+      }
+    }
+    if ((api !== 'initProducerId' && api !== 'endTxn') || transactionalId === null) return
+    const response = answer as Decoded<typeof apis.endTxn.response>
+    if (response.errorCode === errorCode.NONE && response.producerId >= 0) producers.assign(transactionalId, response)
+    await this.#markersWritten(transactionalId.replace('~', prefix))
+  }
+
+  async #markersWritten(transactionalId: string): Promise<void> {
+    for (const untilMs = Date.now() + MARKERS_MS_MAX; Date.now() < untilMs; await pause(1)) {
+      const { transactionStates } = await this.ask(apis.describeTransactions, 0, {
+        transactionalIds: [transactionalId],
+      })
+      if (!transactionStates[0]!.transactionState.startsWith('Prepare')) return
     }
   }
 

@@ -22,6 +22,12 @@ export const SETTINGS: Readonly<Record<string, string>> = {
   'group.initial.rebalance.delay.ms': '0',
   'offsets.topic.num.partitions': '1',
   'offsets.topic.replication.factor': '1',
+  'transaction.state.log.num.partitions': '1',
+  'transaction.state.log.replication.factor': '1',
+  'transaction.state.log.min.isr': '1',
+  // Longer than any sequence. Without expiry, ListTransactions would return the ids of a whole campaign.
+  'transactional.id.expiration.ms': '180000',
+  'transaction.remove.expired.transaction.cleanup.interval.ms': '30000',
   'metadata.max.idle.interval.ms': '20',
   'process.roles': 'broker,controller',
   'log.retention.check.interval.ms': '3600000',

@@ -7,10 +7,12 @@ import fc from 'fast-check'
 import type { Outcome } from './arm.ts'
 import type { RunningBroker } from './broker.ts'
 import type { AcceptedDifference } from './differences.ts'
+import { codesOf } from './error-codes.ts'
 import { Pair, type Parting } from './pair.ts'
 import type { ApiName, DrawnRequest } from './request.ts'
-import { sequences } from './sequence.ts'
+import { type Focus, sequences } from './sequence.ts'
 import { serveGroups } from './serve-groups.ts'
+import { serveTransactions } from './serve-transactions.ts'
 
 /** A way in which the brokers part, with the shortest sequence that was found. */
 export interface Finding {
@@ -31,8 +33,7 @@ export interface CampaignOptions {
   readonly lanes: number
   /** Findings are left as they were drawn where this is false. */
   readonly shrinks: boolean
-  /** Draws from these APIs only. */
-  readonly only?: readonly ApiName[]
+  readonly only?: Focus
   /** Kinds of findings after which it ends. */
   readonly findingsMax: number
   readonly onFinding?: (finding: Finding) => void
@@ -51,6 +52,7 @@ export interface CampaignReport {
 
 export async function runCampaign(options: CampaignOptions): Promise<CampaignReport> {
   await Promise.all([options.samsa, options.apache].map(serveGroups))
+  await Promise.all([options.samsa, options.apache].map(serveTransactions))
   const tally = new Tally()
   const share = Math.ceil(options.sequences / options.lanes)
   const lanes = Array.from({ length: options.lanes }, (_, lane) => runLane(options, lane, share, tally))
@@ -136,22 +138,6 @@ function kindOf({ at, samsa, apache, unexplained }: Parting): string {
   const [ours, theirs] = [samsa, apache].map((each) => (at === undefined ? [] : codesOf(each as Outcome)).join(' '))
   const codes = ours === theirs ? '' : ` (${ours} | ${theirs})`
   return `${api} ${place}: ${short(first!.samsa)} | ${short(first!.apache)}${codes.length > 60 ? '' : codes}`
-}
-
-/** Every error code in an answer. */
-function codesOf(outcome: Outcome): readonly string[] {
-  if (!('answer' in outcome)) return ['without' in outcome ? outcome.without : 'unreadable']
-  const found = new Set<string>()
-  collect(outcome.answer, found)
-  return [...found].sort()
-}
-
-function collect(value: unknown, found: Set<string>): void {
-  if (value === null || typeof value !== 'object') return
-  for (const [name, each] of Object.entries(value)) {
-    if (name === 'errorCode') found.add(String(each))
-    else collect(each, found)
-  }
 }
 
 function getOrMake<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {

@@ -26,11 +26,28 @@ export interface DescribedBatch {
 }
 
 export function describedBatches(bytes: Uint8Array, known: Known): readonly DescribedBatch[] {
-  const found: DescribedBatch[] = []
+  return wholeBatches(bytes).map((batch) => described(batch, known))
+}
+
+/**
+ * Removes the aborted transactions that begin after the returned batches from a partition of a Fetch response. Kafka estimates
+ * where the response ends, and so lists some that no consumer needs.
+ */
+export function withNeededAborts(partition: object): object {
+  if (!('abortedTransactions' in partition && Array.isArray(partition.abortedTransactions))) return partition
+  const { records } = partition as { readonly records?: Uint8Array | null }
+  const last = wholeBatches(records ?? new Uint8Array(0)).at(-1)
+  const lastOffset = last === undefined ? -1 : readBatchHeader(last, 0).lastOffset
+  const aborted = partition.abortedTransactions as readonly { readonly firstOffset: number }[]
+  return { ...partition, abortedTransactions: aborted.filter(({ firstOffset }) => firstOffset <= lastOffset) }
+}
+
+function wholeBatches(bytes: Uint8Array): readonly Uint8Array[] {
+  const found: Uint8Array[] = []
   for (let at = 0; at + BATCH_HEADER_BYTES <= bytes.length; ) {
     const size = batchBytes(bytes, at)
     if (at + size > bytes.length) break
-    found.push(described(bytes.subarray(at, at + size), known))
+    found.push(bytes.subarray(at, at + size))
     at += size
   }
   return found

@@ -4,7 +4,7 @@
  * in the order of the names: Kafka builds most of them from hash maps. Record batches become what is in them.
  */
 
-import { describedBatches } from './fetched-batches.ts'
+import { describedBatches, withNeededAborts } from './fetched-batches.ts'
 import { type Known, NO_TOPIC_ID } from './request.ts'
 import { DRAWN_TOPIC_IDS } from './requests/pools.ts'
 import { producerOf, timeOf } from './symbols.ts'
@@ -16,7 +16,7 @@ const VOLUME_SIZES: ReadonlySet<string> = new Set(['totalBytes', 'usableBytes'])
 /** What tells the elements of an array apart, as far as they have it. */
 const NAMES = [
   ...['name', 'topic', 'topicName', 'topicId', 'resourceType', 'resourceName', 'index', 'partitionIndex'],
-  ...['apiKey', 'feature', 'nodeId', 'brokerId', 'replicaId', 'producerId', 'groupId', 'key'],
+  ...['apiKey', 'feature', 'nodeId', 'brokerId', 'replicaId', 'producerId', 'groupId', 'key', 'transactionalId'],
 ]
 
 /** What a name begins with that belongs to a sequence. */
@@ -28,10 +28,19 @@ export function normalised(value: unknown, known: Known, field = ''): unknown {
   if (typeof value === 'number') return numberOf(value, known, field)
   if (value === null || typeof value !== 'object') return value
   if (Array.isArray(value)) {
+    if (field === 'unknownStateFilters') return value.toSorted()
     return inOrder(merged(value.filter(isOurs(known)).map((each) => normalised(each, known, field))))
   }
-  const entries = Object.entries(value).filter(([name]) => !LEFT_OUT.has(name))
+  const entries = Object.entries(withPartitionNames(withNeededAborts(value))).filter(([name]) => !LEFT_OUT.has(name))
   return Object.fromEntries(entries.map(([name, each]) => [name, normalised(each, known, name)]))
+}
+
+/** The partitions of a described transaction are a set, which may include a partition of the offsets topic. */
+function withPartitionNames(value: object): object {
+  if (!('transactionState' in value && 'topics' in value)) return value
+  const topics = value.topics as readonly { readonly topic: string; readonly partitions: readonly number[] }[]
+  const names = topics.flatMap(({ topic, partitions }) => partitions.map((index) => `${topic}/${index}`))
+  return { ...value, topics: names.sort().join(' ') }
 }
 
 function numberOf(value: number, known: Known, field: string): number | string {
@@ -71,16 +80,17 @@ function merged(elements: readonly unknown[]): readonly unknown[] {
   return [...others, ...topics.values()]
 }
 
-/** Holds what all sequences commit. */
-const OFFSETS_TOPIC = '__consumer_offsets'
+/** All sequences write to these. */
+const SHARED_TOPICS: readonly string[] = ['__consumer_offsets', '__transaction_state']
 
 /** Whether an element is about something that another sequence has not made. */
 function isOurs({ prefix }: Known): (element: unknown) => boolean {
   return (element) => {
     if (element === null || typeof element !== 'object') return true
-    const { groupId, name = groupId, topic = name, resourceName = topic } = element as Readonly<Record<string, unknown>>
+    const fields = element as Readonly<Record<string, unknown>>
+    const { transactionalId, groupId = transactionalId, name = groupId, topic = name, resourceName = topic } = fields
     if (typeof resourceName !== 'string') return true
-    if (resourceName === OFFSETS_TOPIC) return false
+    if (SHARED_TOPICS.includes(resourceName)) return false
     return !SEQUENCE_NAME.test(resourceName) || resourceName.startsWith(prefix)
   }
 }

@@ -3,8 +3,9 @@
 import { TwinConnection } from '../support/protocol/connection.ts'
 import { Arm, type Outcome } from './arm.ts'
 import type { RunningBroker } from './broker.ts'
-import { differences } from './compare.ts'
+import { type Difference, differences } from './compare.ts'
 import { type AcceptedDifference, acceptedDifferences, type Place } from './differences.ts'
+import { codesOf } from './error-codes.ts'
 import type { DrawnRequest } from './request.ts'
 import { removeTopics, stateOf } from './state.ts'
 
@@ -64,26 +65,40 @@ async function follow(
   observed: Observed,
 ): Promise<Parting | undefined> {
   const text = JSON.stringify(sequence)
+  const refusedWriters = new Set<unknown>()
   for (const [at, request] of sequence.entries()) {
     const [ours, theirs] = await Promise.all([samsa.send(request), apache.send(request)])
     observed.outcome(request, ours, theirs)
-    const where = { api: request.api, version: request.version, sequence: text }
-    const unexplained = unexplainedOf(ours, theirs, where, observed)
+    const { transactionalId = null } = request.body as { readonly transactionalId?: string | null }
+    const followsRefusedWrite = refusedWriters.has(transactionalId)
+    const places = placesOf(ours, theirs, {
+      api: request.api,
+      version: request.version,
+      sequence: text,
+      followsRefusedWrite,
+    })
+    const ending = acceptedDifferences.find(({ endsSequence, covers }) => endsSequence && places.some(covers))
+    if (ending !== undefined) {
+      observed.accepted(ending)
+      return undefined
+    }
+    if (request.api === 'produce' && transactionalId !== null && codesOf(theirs).some((code) => code !== '0')) {
+      refusedWriters.add(transactionalId)
+    }
+    const unexplained = unexplainedOf(places, observed)
     if (unexplained.length > 0) return { at, samsa: ours, apache: theirs, unexplained }
   }
   const [ours, theirs] = await Promise.all([stateOf(samsa), stateOf(apache)])
-  const where = { api: 'state' as const, version: 0, sequence: text }
-  const unexplained = unexplainedOf(ours, theirs, where, observed)
+  const where = { api: 'state' as const, version: 0, sequence: text, followsRefusedWrite: false }
+  const unexplained = unexplainedOf(placesOf(ours, theirs, where), observed)
   return unexplained.length > 0 ? { at: undefined, samsa: ours, apache: theirs, unexplained } : undefined
 }
 
-function unexplainedOf(
-  ours: unknown,
-  theirs: unknown,
-  where: Pick<Place, 'api' | 'version' | 'sequence'>,
-  observed: Observed,
-): readonly Place[] {
-  const places = differences(ours, theirs).map((difference) => ({ ...difference, ...where }))
+function placesOf(ours: unknown, theirs: unknown, where: Omit<Place, keyof Difference>): readonly Place[] {
+  return differences(ours, theirs).map((difference) => ({ ...difference, ...where }))
+}
+
+function unexplainedOf(places: readonly Place[], observed: Observed): readonly Place[] {
   return places.filter((place) => {
     const accepted = acceptedDifferences.find(({ covers }) => covers(place))
     if (accepted !== undefined) observed.accepted(accepted)

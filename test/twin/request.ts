@@ -9,6 +9,7 @@ import { type Api, apis } from '../../src/protocol/apis.ts'
 import type { Field, Fields } from '../../src/protocol/field.ts'
 import { hasVersion, type Message } from '../../src/protocol/schema.ts'
 import { type BatchDescription, batchOf } from '../support/protocol/batch.ts'
+import type { TransactionalProducers, TransactionalSymbol } from './transactional-producers.ts'
 
 export type ApiName = keyof typeof apis
 
@@ -23,6 +24,7 @@ export type Symbolic =
   | { readonly $: 'time'; readonly plusMs: number }
   | { readonly $: 'log directory' }
   | BatchDescription
+  | TransactionalSymbol
 
 /** One request. */
 export interface DrawnRequest {
@@ -49,6 +51,7 @@ export interface Known {
   readonly topicIds: ReadonlyMap<string, readonly string[]>
   readonly producerIds: readonly number[]
   readonly sessionIds: readonly number[]
+  readonly transactionalProducers: TransactionalProducers
   /** Where the broker says that its logs lie. */
   readonly logDirectory: string
 }
@@ -92,6 +95,8 @@ function putIn(symbol: Symbolic, known: Known): unknown {
       return known.logDirectory
     case 'batch':
       return batchOf(symbol, known.baseMs, (producer) => producerIdOf(producer, known))
+    default:
+      return known.transactionalProducers.resolve(symbol, known.baseMs)
   }
 }
 

@@ -10,6 +10,7 @@ import { offsetRequests } from './requests/offsets.ts'
 import { recordRequests } from './requests/records.ts'
 import { settingsRequests } from './requests/settings.ts'
 import { plainTopic, topicRequests } from './requests/topics.ts'
+import { transactionSequences } from './transaction-sequence.ts'
 
 /** How often each API is asked. */
 const WEIGHTS: Partial<Record<ApiName, number>> = {
@@ -79,11 +80,29 @@ const firstTopic: fc.Arbitrary<DrawnRequest> = plainTopic.map((topic) => ({
   body: { topics: [topic], timeoutMs: 5_000, validateOnly: false },
 }))
 
-/** All APIs that are drawn. */
+/** All APIs that are drawn outside transactions. */
 const DRAWN_APIS = Object.keys(bodies) as readonly ApiName[]
 
+/** What may happen to the topics and groups of a transaction. */
+const INTERFERING: readonly ApiName[] = [
+  'deleteTopics',
+  'createTopics',
+  'deleteRecords',
+  'deleteGroups',
+  'offsetDelete',
+]
+
+/** What a campaign is limited to: sequences about transactions, or some APIs outside transactions. */
+export type Focus = 'transactions' | readonly ApiName[]
+
+/** Without a focus, half of the sequences are about transactions. */
+export function sequences(focus?: Focus): fc.Arbitrary<readonly DrawnRequest[]> {
+  if (focus === undefined) return fc.oneof(sequences(DRAWN_APIS), sequences('transactions'))
+  return focus === 'transactions' ? transactionSequences(anyRequest(INTERFERING)) : sequencesOf(focus)
+}
+
 /** Mostly topics first, and then whatever comes. */
-export function sequences(only: readonly ApiName[] = DRAWN_APIS): fc.Arbitrary<readonly DrawnRequest[]> {
+function sequencesOf(only: readonly ApiName[]): fc.Arbitrary<readonly DrawnRequest[]> {
   const rest = fc.array(anyRequest(only), { minLength: 1, maxLength: 10 })
   const first = fc.array(firstTopic, { minLength: 0, maxLength: 2 })
   return fc.tuple(first, rest).map(([topics, others]) => [...topics, ...others])

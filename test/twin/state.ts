@@ -1,10 +1,11 @@
-/** What there is after a sequence: its topics, their settings, their offsets, and every byte in them. */
+/** What there is after a sequence: its topics, their settings, their offsets, every byte in them, and its transactions. */
 
 import { apis } from '../../src/protocol/apis.ts'
 import type { Arm } from './arm.ts'
 import { normalised } from './normalise.ts'
 
 const TOPIC = 2
+const READ_COMMITTED = 1
 const LATEST = -1
 const EARLIEST = -2
 
@@ -22,7 +23,7 @@ export async function stateOf(arm: Arm): Promise<unknown> {
     const found = earliest.find(({ name }) => name === topic)?.partitions
     return found?.find(({ partitionIndex }) => partitionIndex === partition)?.offset ?? 0
   }
-  const { responses: read } = await arm.ask(apis.fetch, 12, {
+  const fetch = {
     ...{ maxWaitMs: 0, minBytes: 0 },
     topics: topics.map(({ name, partitions }) => ({
       topic: name!,
@@ -30,8 +31,28 @@ export async function stateOf(arm: Arm): Promise<unknown> {
         ...{ partition, fetchOffset: start(name!, partition), partitionMaxBytes: 1_048_576 },
       })),
     })),
-  })
-  return normalised({ topics, settings, earliest, latest, read }, arm.known)
+  }
+  const { responses: read } = await arm.ask(apis.fetch, 12, fetch)
+  const state = { topics, settings, earliest, latest, read }
+  if (arm.known.transactionalProducers.ids.length === 0) return normalised(state, arm.known)
+  const { responses: committed } = await arm.ask(apis.fetch, 12, { ...fetch, isolationLevel: READ_COMMITTED })
+  return normalised({ ...state, committed, ...(await transactionsOf(arm, topics)) }, arm.known)
+}
+
+/** What the coordinators and the partitions know about the sequence's transactions. */
+async function transactionsOf(arm: Arm, topics: Awaited<ReturnType<Arm['topics']>>) {
+  const { prefix, transactionalProducers } = arm.known
+  const transactionalIds = transactionalProducers.ids.map((id) => id.replace('~', prefix))
+  const { transactionStates } = await arm.ask(apis.describeTransactions, 0, { transactionalIds })
+  const asked = topics.map(({ name, partitions }) => ({
+    name: name!,
+    partitionIndexes: partitions.map(({ partitionIndex }) => partitionIndex),
+  }))
+  const { topics: producers } = await arm.ask(apis.describeProducers, 0, { topics: asked })
+  const groups = ['g', 'h'].map((name) => ({ groupId: prefix + name, topics: asked }))
+  const { groups: stableOffsets } = await arm.ask(apis.offsetFetch, 8, { groups, requireStable: true })
+  const { groups: offsets } = await arm.ask(apis.offsetFetch, 8, { groups, requireStable: false })
+  return { transactionStates, producers, stableOffsets, offsets }
 }
 
 async function offsets(arm: Arm, topics: Awaited<ReturnType<Arm['topics']>>, timestamp: number) {

@@ -31,7 +31,9 @@ interface Options {
   readonly sequences: number
   readonly seed: number
   readonly lanes: number
+  readonly shrink: boolean
   readonly members: number
+  readonly transactions?: true
   readonly only?: readonly ApiName[]
 }
 
@@ -39,9 +41,11 @@ const asked = program('twin', 'Sends random request sequences to samsa and Apach
   .option('--sequences <n>', 'number of sequences', count, 20_000)
   .option('--seed <seed>', 'seed of the random generator', seed, 1)
   .option('--lanes <n>', 'number of concurrent sequences', integerIn(1, 64), 6)
+  .option('--no-shrink', 'print differences as they were drawn, which is much faster')
   // Their topics are not deleted, and each partition holds files open.
   .option('--members <n>', 'number of group membership sequences, for each of three kinds', integerIn(0, 500), 0)
-  .addOption(new Option('--only <api...>', 'send only these APIs').choices(Object.keys(apis)))
+  .addOption(new Option('--only <api...>', 'send only these APIs, outside transactions').choices(Object.keys(apis)))
+  .addOption(new Option('--transactions', 'send only sequences about transactions').conflicts('only'))
   .parse()
   .opts<Options>()
 const LINE_EVERY_MS = 10_000
@@ -73,8 +77,9 @@ async function campaign(sequences: number): Promise<CampaignReport> {
   const progress = process.stderr.isTTY ? bar(sequences) : lines(sequences)
   try {
     return await runCampaign({
-      ...{ samsa, apache, sequences, seed: asked.seed, lanes: asked.lanes, shrinks: true },
+      ...{ samsa, apache, sequences, seed: asked.seed, lanes: asked.lanes, shrinks: asked.shrink },
       ...(asked.only !== undefined && { only: asked.only }),
+      ...(asked.transactions && { only: 'transactions' as const }),
       findingsMax: FINDINGS_MAX,
       onProgress: progress.update,
       onFinding: (finding) => print(`\n${storyOf(finding)}\n`),
