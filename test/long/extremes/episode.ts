@@ -5,9 +5,9 @@
  */
 
 import { Dice } from '../hostile/dice.ts'
-import { createOffsetsTopic, expectService, liftConnectionLimits } from './health-check.ts'
+import { createInternalTopics, expectService, liftConnectionLimits } from './health-check.ts'
 import { Scenario } from './scenario.ts'
-import { storeBatch, storeGroupRecords } from './stored-records.ts'
+import { storeBatch, storeGroupRecords, storeTransactionRecords } from './stored-records.ts'
 import type { Tally } from './tally.ts'
 import { TestCluster } from './test-cluster.ts'
 import { Traffic } from './traffic.ts'
@@ -21,6 +21,10 @@ const SETTINGS = {
   'offsets.topic.num.partitions': '2',
   'offsets.topic.segment.bytes': '100000',
   'offsets.retention.check.interval.ms': '3000',
+  'transaction.state.log.num.partitions': '2',
+  'transaction.state.log.segment.bytes': '100000',
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
+  'transaction.remove.expired.transaction.cleanup.interval.ms': '3000',
   'group.initial.rebalance.delay.ms': '0',
   'log.retention.check.interval.ms': '2000',
   'log.cleaner.backoff.ms': '1500',
@@ -39,7 +43,7 @@ export async function runEpisode(seed: number, tally: Tally): Promise<string | u
   const traffic = new Traffic(scenario, tally)
   try {
     await cluster.start(cluster.ids)
-    await createOffsetsTopic(scenario)
+    await createInternalTopics(scenario)
     for (let left = EPISODE_REQUESTS - BURST_REQUESTS; left >= 0; left -= BURST_REQUESTS) {
       await traffic.send(BURST_REQUESTS)
       await liftConnectionLimits(scenario)
@@ -62,6 +66,7 @@ export async function runEpisode(seed: number, tally: Tally): Promise<string | u
 async function restart(scenario: Scenario, ids: readonly number[], tally: Tally): Promise<void> {
   const { cluster, dice } = scenario
   if (dice.onceIn(2)) tally.storedRecords += storeGroupRecords(scenario)
+  if (dice.onceIn(2)) tally.storedRecords += storeTransactionRecords(scenario)
   await cluster.end(ids, dice.oneOf(['stop', 'kill', 'powerLoss'] as const))
   await cluster.start(ids)
   tally.restarts += ids.length

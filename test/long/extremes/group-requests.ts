@@ -9,7 +9,7 @@ import type { ExtremeValues } from './extreme-values.ts'
 import { type Member, maker, type RequestMaker, type Scenario } from './scenario.ts'
 
 /** The fields that identify a member, under each name that an API gives them. */
-function from(scenario: Scenario, { groupId, memberId, instanceId, epoch }: Member, body: Body = {}) {
+export function from(scenario: Scenario, { groupId, memberId, instanceId, epoch }: Member, body: Body = {}) {
   const epochs = { generationId: epoch, generationIdOrMemberEpoch: epoch, memberEpoch: epoch }
   const identity = { groupId, memberId, instanceId, groupInstanceId: instanceId, ...epochs }
   return { to: scenario.coordinatorOf(groupId), body: { ...identity, ...body } }
@@ -24,7 +24,7 @@ export function embedded(values: ExtremeValues, kind: 'subscription' | 'assignme
   return encode({ schema, version, body }, values, (writer) => writer.int16(Number(values.integer(16, version))))
 }
 
-function offsetTopics(scenario: Scenario): Body[] {
+export function offsetTopics(scenario: Scenario): Body[] {
   const { name, topicId, index, offset, epoch } = scenario.partition()
   const partition = { partitionIndex: index, committedOffset: offset, committedLeaderEpoch: epoch }
   return [{ name, topicId, partitions: [{ ...partition, committedMetadata: 'note' }], partitionIndexes: [index] }]

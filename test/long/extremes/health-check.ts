@@ -15,9 +15,11 @@ import { addressOf, type ListenerKind } from './test-cluster.ts'
 const ATTEMPTS = 60
 const DELETE = 1
 
-/** Creates the offsets topic, so that group requests reach a coordinator from the start. */
-export function createOffsetsTopic(scenario: Scenario): Promise<void> {
-  return expectSuccess(scenario, [1], 'broker', [apis.findCoordinator, { coordinatorKeys: ['group'] }])
+/** Creates the topics for groups and transactions, so that requests reach a coordinator from the start. */
+export async function createInternalTopics(scenario: Scenario): Promise<void> {
+  for (const keyType of [0, 1]) {
+    await expectSuccess(scenario, [1], 'broker', [apis.findCoordinator, { keyType, coordinatorKeys: ['any'] }])
+  }
 }
 
 /** A request may have limited the connections to a broker, so that the following requests would reach no handler. */

@@ -1,6 +1,12 @@
 /** Record batches with a correct length and checksum, whose header fields, timestamps and deltas may be extreme. */
 
-import { BATCH_FIELD, BATCH_HEADER_BYTES, COMPRESSIONS, LOG_OVERHEAD } from '../../../src/protocol/record-batch.ts'
+import {
+  BATCH_ATTRIBUTE,
+  BATCH_FIELD,
+  BATCH_HEADER_BYTES,
+  COMPRESSIONS,
+  LOG_OVERHEAD,
+} from '../../../src/protocol/record-batch.ts'
 import { compressBatch } from '../../../src/protocol/record-batch-compression.ts'
 import { writeCrc } from '../../../src/protocol/record-batch-patch.ts'
 import { simCodecs } from '../../../src/sim/devices/sim-codecs.ts'
@@ -12,6 +18,7 @@ export interface PlausibleBatch {
   readonly producerId: number | bigint
   readonly producerEpoch: number
   readonly baseSequence: number
+  readonly isTransactional?: boolean
 }
 
 export function recordBatch(values: ExtremeValues, plausible: PlausibleBatch): Uint8Array {
@@ -26,7 +33,8 @@ export function recordBatch(values: ExtremeValues, plausible: PlausibleBatch): U
   const batch = dice.onceIn(8) ? compressBatch(plain, simCodecs, dice.oneOf(COMPRESSIONS.slice(1))) : plain
   const view = new DataView(batch.buffer, batch.byteOffset)
   const maxTimestamp = baseTimestamp + deltas.toSorted((a, b) => Number(b - a))[0]!
-  const flags = values.replacesNext() ? 1 << dice.below(16) : 0
+  const transactional = plausible.isTransactional ? BATCH_ATTRIBUTE.transactional : 0
+  const flags = transactional ^ (values.replacesNext() ? 1 << dice.below(16) : 0)
   view.setBigInt64(BATCH_FIELD.baseOffset, values.integer(64, 0))
   view.setInt32(BATCH_FIELD.leaderEpoch, Number(values.integer(32, -1)))
   view.setInt16(BATCH_FIELD.attributes, view.getInt16(BATCH_FIELD.attributes) ^ flags)

@@ -10,10 +10,11 @@ import { ExtremeValues } from './extreme-values.ts'
 import { groupRequests } from './group-requests.ts'
 import type { Plausible, RequestMaker, Scenario } from './scenario.ts'
 import type { ListenerKind } from './test-cluster.ts'
+import { transactionRequests } from './transaction-requests.ts'
 
 /** The chance of each value to be extreme, in percent. Requests without any build up the state that the others meet. */
 const PERCENTS = [0, 0, 4, 8, 8, 15, 15, 40]
-const MAKERS = [...dataRequests, ...groupRequests, ...adminRequests, ...controllerRequests]
+const MAKERS = [...dataRequests, ...groupRequests, ...adminRequests, ...transactionRequests, ...controllerRequests]
 
 interface Choice {
   readonly maker: RequestMaker
@@ -24,9 +25,10 @@ interface Choice {
 const CHOICES: readonly Choice[] = (['broker', 'controller'] as const).flatMap((listener) =>
   [...handlersOf(listener).values()].flatMap(({ api }) => {
     // An API without a maker gets the defaults of its schema.
-    const maker = MAKERS.find((one) => one.api.key === api.key) ?? { api, weight: 1, make: () => ({ body: {} }) }
+    const own = MAKERS.filter((one) => one.api.key === api.key)
+    const makers = own.length > 0 ? own : [{ api, weight: 1, make: () => ({ body: {} }) }]
     const isSecondListener = listener === 'controller' && handlersOf('broker').has(api.key)
-    return Array<Choice>(isSecondListener ? 1 : maker.weight).fill({ maker, listener })
+    return makers.flatMap((maker) => Array<Choice>(isSecondListener ? 1 : maker.weight).fill({ maker, listener }))
   }),
 )
 const ENCLOSED = CHOICES.filter(

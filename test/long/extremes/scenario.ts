@@ -55,12 +55,25 @@ export interface Member {
   assigned: readonly Body[]
 }
 
+/** A transactional producer. */
+export interface Transactor {
+  readonly transactionalId: string
+  producerId: number
+  producerEpoch: number
+  /** The next sequence number, by topic id and partition. */
+  readonly sequences: Map<string, number>
+  /** The partition that it last tried to add to a transaction. */
+  added?: ReturnType<Scenario['partition']>
+}
+
+const INTERNAL_TOPICS = ['__consumer_offsets', '__transaction_state'] as const
 const TOPICS = ['orders', 'table', 'a.b', 'a_b', 't'.repeat(249)]
 
 export class Scenario {
   readonly cluster: TestCluster
   readonly dice: Dice
   readonly members: readonly Member[]
+  readonly #transactors: readonly Transactor[]
   readonly producers = [{ producerId: -1, producerEpoch: -1, sequences: new Map<string, number>() }]
   readonly fetchSession = { node: 1, id: 0, epoch: 0 }
   readonly quorum = { leader: 1, epoch: 1 }
@@ -77,6 +90,11 @@ export class Scenario {
       const instanceId = dice.onceIn(3) ? `instance-${index}` : null
       return { groupId: groups[index % 3]!, instanceId, memberId: '', epoch: 0, assigned: [] }
     })
+    this.#transactors = ['payments', 'payouts', dice.onceIn(25) ? LONGEST_STRING : 'refunds'].map(
+      (transactionalId) => ({
+        ...{ transactionalId, producerId: -1, producerEpoch: -1, sequences: new Map() },
+      }),
+    )
   }
 
   get image(): MetadataImage {
@@ -119,9 +137,11 @@ export class Scenario {
   /** A partition that exists, if any does. */
   partition() {
     const { dice, image, cluster } = this
-    // The offsets topic is chosen rarely, because most changes to it leave the groups without a coordinator.
-    const avoided = dice.onceIn(20) ? '' : '__consumer_offsets'
-    const topics = [...image.topics()].filter(({ name, partitions }) => partitions.length > 0 && name !== avoided)
+    // The internal topics are chosen rarely, because most changes to them stop their coordinators.
+    const avoided: readonly string[] = dice.onceIn(20) ? [] : INTERNAL_TOPICS
+    const topics = [...image.topics()].filter(
+      ({ name, partitions }) => partitions.length > 0 && !avoided.includes(name),
+    )
     const topic = topics.length === 0 ? undefined : dice.oneOf(topics)
     const state = topic && dice.oneOf(topic.partitions)
     const [name, index] = [topic?.name ?? this.topicName(), state?.index ?? 0]
@@ -140,9 +160,14 @@ export class Scenario {
     return this.dice.oneOf(candidates)
   }
 
-  coordinatorOf(groupId: string): number {
-    const partitions = this.image.topic('__consumer_offsets')?.partitions ?? []
-    const leader = partitions[partitionOfId(groupId, partitions.length)]?.leader ?? -1
+  transactor(): Transactor {
+    return this.dice.oneOf(this.#transactors)
+  }
+
+  /** The coordinator of a group id, or of a transactional id. */
+  coordinatorOf(id: string, topic: (typeof INTERNAL_TOPICS)[number] = '__consumer_offsets'): number {
+    const partitions = this.image.topic(topic)?.partitions ?? []
+    const leader = partitions[partitionOfId(id, partitions.length)]?.leader ?? -1
     return this.cluster.ids.includes(leader) ? leader : this.node()
   }
 }

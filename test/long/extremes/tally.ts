@@ -60,5 +60,6 @@ export class Tally {
 export function hasError(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return false
   if ('errorCode' in value && value.errorCode !== 0) return true
+  if ('partitionErrorCode' in value && value.partitionErrorCode !== 0) return true
   return Object.values(value).some(hasError)
 }

@@ -28,6 +28,7 @@ export class TestCluster {
   readonly #brokers = new Map<number, Broker>()
   readonly #worlds = new Map<number, SimWorld>()
   readonly #host = nodeHost()
+  readonly #expectedErrors: RegExp[] = []
   #failure: Error | undefined
 
   /** Every node is a broker and a controller. */
@@ -54,6 +55,11 @@ export class TestCluster {
       .get(id)!
       .disk.list(directory)
       .map(({ name }) => name)
+  }
+
+  /** From now on, a logged error that matches is not a failure. */
+  expectError(pattern: RegExp): void {
+    this.#expectedErrors.push(pattern)
   }
 
   /** Makes the current or next `runUntil` throw. */
@@ -107,7 +113,8 @@ export class TestCluster {
 
   #log(node: number, level: string, message: string): void {
     this.lines.push(`${Math.round(this.nowMs)} ms, node ${node}, ${level}: ${message.slice(0, 300)}`)
-    if (level === 'error') this.fail(`node ${node} logged an error: ${message.slice(0, 300)}`)
+    if (level === 'error' && !this.#expectedErrors.some((pattern) => pattern.test(message)))
+      this.fail(`node ${node} logged an error: ${message.slice(0, 300)}`)
   }
 
   #forAll(what: string, ids: readonly number[], act: (id: number) => Promise<void>): Promise<void> {
