@@ -32,5 +32,6 @@ export const slowTests: readonly string[] = [
   ...inFolder('compatibility', 'apache-listeners', 'apache-metadata', 'apache-mirror', 'apache-offsets'),
   ...inFolder('compatibility', 'apache-properties', 'apache-reassignment', 'apache-registry', 'apache-settings'),
   ...inFolder('compatibility', 'apache-snapshots', 'apache-transactions', 'apache-uses', 'joins-apache'),
+  ...inFolder('compatibility', 'apache-transaction-coordinator'),
   ...inFolder('compatibility', 'new-groups', 'other-machines', 'python-service', 'test-cluster'),
 ]
