@@ -1,4 +1,4 @@
-// Does with franz-go what Consume.java and Produce.java do. The first argument is Consume or Produce; theirs follow.
+// Does with franz-go what Consume.java, Produce.java and Copy.java do. The first argument names one; its arguments follow.
 package main
 
 import (
@@ -9,6 +9,9 @@ import (
 
 func main() {
 	args := os.Args[2:]
+	if os.Args[1] == "Copy" {
+		copyNumbers(args[0], args[1])
+	}
 	if os.Args[1] == "Consume" {
 		for _, address := range args[2:] {
 			read(address, args[0], number(args[1]))
