@@ -63,3 +63,16 @@ test('an operation that throws fails the run', async () => {
 test('a misspelt fact is refused', async () => {
   await expect(opened('RecordCommitted', 'RecordCommited')).rejects.toThrow('which is no fact; try RecordCommitted')
 })
+
+test('a workload that only runs transactions can be simulated, and the invariant sees their records', async () => {
+  const { plan, run } = await opened(
+    / {2}run: .*/.exec(example)![0],
+    `operations: 3, async run({ account }, { client, attempt }) {
+      const producer = client.transactionalProducer({ transactionalId: attempt.actor })
+      await producer.transaction((each) => each.send({ topic: 'transfers', key: account, value: attempt.id }))
+      producer.close()
+    },`,
+  )
+  const { violations, coverage } = await run(plan)
+  expect([violations, coverage.get('checked no transfer is recorded twice')]).toEqual([[], 3])
+})

@@ -58,7 +58,7 @@ test('a process can be killed just before it ends a transaction', async () => {
   expect([violations, struck.get('process-kill')]).toEqual([[], 1])
 })
 
-test('a failure after a late request of the old protocol says so, and another failure does not', async () => {
+test('a failure after a late request of the old protocol says so, unless that request was harmless', async () => {
   // The producer gives up on its first send, aborts, and goes on with the same epoch.
   const body = `const once = new Kafka({ brokers: bootstrap, logLevel: 0 }).producer({ transactionalId: 'u', retry: { retries: 1 } })
     await once.connect()
@@ -78,9 +78,12 @@ test('a failure after a late request of the old protocol says so, and another fa
     { trigger: at(5), strike: { kind: 'late-message', byMs: 4000 } },
   ])
   expect(torn.violations[0]?.message).toMatch(/a late Produce request of app-1 .* \(KAFKA-17754\)/)
-  expect((await run(body, fields)).violations[0]?.message).toBe(
-    'the check returns false after a transaction has committed',
-  )
+  // Here the retry succeeds, and the first attempt arrives in the next transaction as a harmless copy.
+  const harmless = await run(body, fields.replace('given up', 'next'), [
+    { trigger: at(3), strike: { kind: 'late-message', byMs: 3000, resetsSender: true } },
+    { trigger: at(5), strike: { kind: 'late-message', byMs: 4000 } },
+  ])
+  expect(harmless.violations[0]?.message).toBe('the check returns false after a transaction has committed')
 })
 
 test('a misspelt option of records is refused', async () => {

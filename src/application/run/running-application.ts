@@ -158,6 +158,12 @@ export class RunningApplication implements RunningProgram {
       ProduceResponse: after('send'),
       OffsetCommitResponse: after('commit'),
       TxnOffsetCommitResponse: after('send-offsets'),
+      // The actors of workloads use samsa's client directly, so their requests do not pass a stepping network.
+      EndTxnRequest: (fact) => {
+        const instance = instanceOf(fact)
+        const isActor = this.#definition.simulation.workloads?.some(({ name }) => name === instance?.process)
+        if (isActor === true) this.#step(instance!, { step: 'end-transaction', when: 'before' })
+      },
       EndTxnResponse: after('end-transaction'),
       FindCoordinatorRequest: (fact) => fact.body.keyType === GROUP_KEY && this.#members.add(instanceOf(fact)?.name),
     })

@@ -5,6 +5,7 @@
  */
 
 import { apiByKey, apis } from '../../protocol/apis.ts'
+import { errorCode } from '../../protocol/errors.ts'
 import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
 import type { AddPartitionsToTxnRequest } from '../../protocol/messages/24-add-partitions-to-txn.ts'
 import type { EndTxnRequest } from '../../protocol/messages/26-end-txn.ts'
@@ -47,6 +48,14 @@ export class LateRequests {
         const sentKey = `${request.server} ${request.api.key} ${request.correlationId} ${key}`
         this.#sent.set(sentKey, { request, number: session.number })
       },
+      // Brokers recognize a late copy of a batch that they have acknowledged, so it does no harm.
+      ProduceResponse: ({ request, body }) => {
+        const results = body.responses.flatMap(({ partitionResponses }) => partitionResponses)
+        if (results.some((result) => result.errorCode !== errorCode.NONE)) return
+        for (const [sentKey, { request: other }] of this.#sent) {
+          if (other.api === apis.produce && batchesOf(other) === batchesOf(request)) this.#sent.delete(sentKey)
+        }
+      },
       RequestStarted: ({ node, api, correlationId, request }) => {
         const key = request && sessionKeyOf(api, request.body)
         if (key === undefined) return
@@ -57,6 +66,19 @@ export class LateRequests {
       },
     }
   }
+}
+
+/** What brokers compare to recognize the batches of a Produce request, as text. */
+function batchesOf({ body }: SeenRequest): string {
+  const { transactionalId, topicData } = body as ProduceRequest
+  const batches = topicData.flatMap(({ name, partitionData }) =>
+    partitionData.map(({ index, records }) => {
+      if (!records || records.length < BATCH_HEADER_BYTES) return null
+      const { producerEpoch, baseSequence, recordCount } = readBatchHeader(records, 0)
+      return [name, index, producerEpoch, baseSequence, recordCount]
+    }),
+  )
+  return JSON.stringify([transactionalId, batches])
 }
 
 /** Returns undefined if the request is not part of a transaction. */
