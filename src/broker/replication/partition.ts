@@ -153,7 +153,7 @@ export class Partition {
 
   /**
    * Deactivates the partition after its topic is deleted or its replica has moved. Calls `removal` when the log may be removed.
-   * After a move, the new leader may have the records that wait here, so their producer must not be told that they failed.
+   * After a move, the new leader may have the records that wait here, so their producer must not get a definite error.
    */
   remove(removal: () => void, reason: 'deleted' | 'moved' = 'deleted'): void {
     this.#removalError = reason === 'moved' ? errorCode.NOT_LEADER_OR_FOLLOWER : errorCode.UNKNOWN_TOPIC_OR_PARTITION
