@@ -71,6 +71,7 @@ export class Site {
       return new Server({ machines, plan, planned, rules, model, onMessage })
     })
     model.listen(run.members.listeners)
+    model.listen({ TransactionTorn: ({ cause }) => run.covered(`transaction torn by a late ${cause}`) })
     timeline?.follow(model)
     if (onlooker !== undefined) this.#notify(onlooker)
     countChangedSettings(plan, model, (counter) => run.covered(counter))

@@ -8,7 +8,8 @@ import {
   producerOf,
   type StateRecord,
 } from '../../model/transactions/stored-state.ts'
-import type { Invariant } from '../invariant.ts'
+import type { Transaction } from '../../model/transactions/transactions.ts'
+import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
 /** The state has the end of the coordinator's image when it wrote each decision. */
 export const atomicity: Invariant<WeakMap<StateRecord, number>> = {
@@ -27,6 +28,8 @@ export const atomicity: Invariant<WeakMap<StateRecord, number>> = {
       const marker = `${placement.marker.isAborted ? 'an abort' : 'a commit'} marker of ${producerOf(batch.header)}`
       return { message: `${log.name} has ${marker} at offset ${offset}, but ${problem}`, offset, about: 'marker' }
     },
+    WriteTxnMarkersRequest: (_, fact, model) =>
+      fact.isFromClient ? undefined : checkEach(fact.body.markers, (marker) => checkSent(model, fact, marker)),
     TransactionStateWritten(imageEnds, { term, record, before }, { transactions, metadataHistory }) {
       const { transactionalId: id, state } = record
       if (state !== undefined && isPreparing(state)) imageEnds.set(record, term.node.imageEnd)
@@ -42,6 +45,25 @@ export const atomicity: Invariant<WeakMap<StateRecord, number>> = {
       return { message, partition, about: 'completion' }
     },
   },
+}
+
+/** A partition cannot know the protocol of a transaction, so it relies on the request for the strict check of KIP-1228. */
+function checkSent(
+  { transactions }: Model,
+  { request }: FactOf<'WriteTxnMarkersRequest'>,
+  marker: FactOf<'WriteTxnMarkersRequest'>['body']['markers'][number],
+): Outcome {
+  const id = transactions.ownerOf(marker.producerId)
+  if (id === undefined || !transactions.isConsistent(id)) return undefined
+  const names = marker.topics.flatMap(({ name, partitionIndexes }) =>
+    partitionIndexes.map((index) => `${name}-${index}`),
+  )
+  const isDecided = ({ partitions, decision }: Transaction): boolean =>
+    names.every((name) => partitions.includes(name)) && decision!.state.transactionVersion === marker.transactionVersion
+  if (transactions.endedBy(marker, !marker.transactionResult).some(isDecided)) return true
+  const sent = `${marker.transactionResult ? 'a commit' : 'an abort'} marker of ${producerOf(marker)} and transaction version ${marker.transactionVersion}`
+  const message = `node ${request.client} sends ${sent} to ${names.join(', ')}, but ${id} has no such committed decision`
+  return { message, about: 'request' }
 }
 
 function markerProblem({ batch, placement }: FactOf<'TransactionalBatchCommitted'>, model: Model): string | undefined {

@@ -83,6 +83,14 @@ export class Transactions {
     return this.#byProducer.get(state.producerId)?.findLast(({ decision }) => decision?.offset === offset)
   }
 
+  /** The transactions of a producer that a marker of this epoch and kind may be written for, oldest first. */
+  endedBy({ producerId, producerEpoch }: ProducerIdentity, isAborted: boolean): readonly Transaction[] {
+    const status = isAborted ? 'PrepareAbort' : 'PrepareCommit'
+    return (this.#byProducer.get(producerId) ?? []).filter(
+      ({ decision }) => decision?.state.status === status && decision.state.producerEpoch === producerEpoch,
+    )
+  }
+
   placementOf(log: PartitionLog | undefined, header: BatchHeader): Placement | undefined {
     return log && this.#placements.get(placeOf(log, header))
   }
@@ -139,15 +147,11 @@ export class Transactions {
     const previous = producer && this.placementOf(log, producer.last)
     const open = previous?.marker === undefined ? previous : undefined
     const marker = header.isControl ? readEndTxnMarker(bytes, 0) : undefined
-    const transactions = (this.#byProducer.get(header.producerId) ?? []).filter((one) =>
-      one.partitions.includes(log.name),
-    )
-    const latest = transactions.at(-1)
+    const hasPartition = ({ partitions }: Transaction) => partitions.includes(log.name)
+    const latest = this.#byProducer.get(header.producerId)?.findLast(hasPartition)
     const isMarked = latest?.marked.has(log.name) || (previous?.marker !== undefined && previous.transaction === latest)
-    const transaction =
-      marker === undefined
-        ? transactions.find((one) => one === latest && one.producerEpoch === header.producerEpoch && !isMarked)
-        : transactions.findLast((one) => isEndedBy(one, header, marker))
+    const joined = latest?.producerEpoch === header.producerEpoch && !isMarked ? latest : undefined
+    const transaction = marker === undefined ? joined : this.endedBy(header, marker.isAborted).findLast(hasPartition)
     const isStray = marker === undefined && transaction === undefined
     const isUnverified =
       isStray && (open?.isUnverified === true || this.#mayBeUnverified(replica, transactionalId, latest))
@@ -181,11 +185,6 @@ export class Transactions {
       if (placement.marker !== undefined) placement.transaction?.marked.add(log.name)
     }
   }
-}
-
-function isEndedBy({ decision }: Transaction, { producerEpoch }: BatchHeader, { isAborted }: EndTxnMarker): boolean {
-  const status = isAborted ? 'PrepareAbort' : 'PrepareCommit'
-  return decision?.state.status === status && decision.state.producerEpoch === producerEpoch
 }
 
 function placeOf({ key }: PartitionLog, { leaderEpoch, baseOffset, producerId }: BatchHeader): string {

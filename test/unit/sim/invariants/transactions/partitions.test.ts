@@ -45,6 +45,20 @@ describe('atomicity', () => {
     expect(scene.violation).toContain('orders-1 has not committed its marker')
   })
 
+  test('a coordinator sends only the markers of a committed decision, with its transaction version', () => {
+    const send = (fields: object) => {
+      const scene = opened().store('PrepareCommit', 1, version2)
+      const topics = [{ name: 'orders', partitionIndexes: [0] }]
+      const marker = { producerId, producerEpoch: 1, transactionResult: true, topics, ...version2, ...fields }
+      scene.cluster.request(1, apis.writeTxnMarkers, { markers: [marker] }, { client: 1 })
+      return scene.violation
+    }
+    expect(send({})).toBeUndefined()
+    for (const wrong of [{ transactionResult: false }, { producerEpoch: 0 }, { transactionVersion: 0 }]) {
+      expect(send(wrong)).toContain('to orders-0, but billing has no such committed decision')
+    }
+  })
+
   test('a deleted topic needs no marker', () => {
     const scene = opened().store('PrepareCommit')
     scene.cluster.commitMetadata({
