@@ -41,6 +41,18 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
       apache === errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
   },
   {
+    name: 'a fenced producer after a transaction of the old protocol',
+    reason:
+      'Kafka takes an EndTxn with the previous epoch for a retry even if the last transaction kept its epoch, and so gives a fenced producer the epoch of its successor. samsa fences it.',
+    endsSequence: true,
+    covers: ({ api, version, path, samsa, sequence }) =>
+      api === 'endTxn' &&
+      version >= 5 &&
+      path.endsWith('errorCode') &&
+      samsa === errorCode.PRODUCER_FENCED &&
+      /"api":"endTxn","version":[0-4]\b/.test(sequence),
+  },
+  {
     name: 'words of errors',
     reason: 'Texts are for people; programs go by codes. Where one says nothing the other says nothing.',
     covers: ({ path, samsa, apache }) =>

@@ -145,7 +145,8 @@ function endWithNewEpoch(state: TransactionState, request: EndRequest, context: 
   const isRetryOfReplacedId = wasReplaced(state, request) && state.producerEpoch === 0
   if (request.producerId !== state.producerId && !isRetryOfReplacedId)
     return refusal(errorCode.INVALID_PRODUCER_ID_MAPPING)
-  const hasEnded = state.status !== 'Ongoing' && state.status !== 'Empty'
+  // A transaction of the old protocol has not raised the epoch, so the epoch before it is that of a fenced producer.
+  const hasEnded = state.status !== 'Ongoing' && state.status !== 'Empty' && state.protocol === 2
   if (isRetryOfReplacedId || request.producerEpoch + 1 === state.producerEpoch) {
     return hasEnded ? repeatedEnd(state, request) : refusal(errorCode.PRODUCER_FENCED)
   }

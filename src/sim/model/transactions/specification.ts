@@ -8,7 +8,8 @@
  * | CompleteAbort     | success      | new epoch | invalid       | invalid   |
  * | CompleteCommit    | invalid      | new epoch | success       | invalid   |
  *
- * A retry has the epoch before the stored one. The old protocol keeps the epoch, so it cannot tell a retry from a new request.
+ * A retry has the epoch before the stored one, and repeats a transaction of version 2; after any other, that epoch is fenced.
+ * The old protocol keeps the epoch, so it cannot tell a retry from a new request.
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
@@ -135,7 +136,7 @@ function endWithNewEpoch(state: KnownState, { producerId, producerEpoch, isCommi
   if (producerId !== state.producerId && !isOfPreviousId) return UNMAPPED
   if (isOfPreviousId || producerEpoch === state.producerEpoch - 1) {
     const isEnded = state.status !== 'Ongoing' && state.status !== 'Empty' && !(isOfPreviousId && isPreparing(state))
-    return isEnded ? { ...repeated(state, isCommitted), granted: state } : FENCED
+    return isEnded && state.transactionVersion === 2 ? { ...repeated(state, isCommitted), granted: state } : FENCED
   }
   if (producerEpoch !== state.producerEpoch || isPreparing(state)) return FENCED
   if (isCommitted && state.status !== 'Ongoing') return INVALID

@@ -60,7 +60,9 @@ describe('EndTxn', () => {
     ['CompleteCommit', [invalid, 'NONE PrepareAbort 6', 'NONE', invalid]],
     ['CompleteAbort', ['NONE', 'NONE PrepareAbort 6', invalid, invalid]],
   ] as const)('in protocol 2 and state %s tells a retry from a new transaction by the epoch', (status, expected) => {
-    const steps = [false, true].flatMap((isCommit) => [4, 5].map((epoch) => end(state(status), epoch, isCommit, 2)))
+    const steps = [false, true].flatMap((isCommit) =>
+      [4, 5].map((epoch) => end({ ...state(status), protocol: 2 }, epoch, isCommit, 2)),
+    )
     expect(steps.map(summary)).toEqual(expected)
   })
 
@@ -74,6 +76,11 @@ describe('EndTxn', () => {
   ] as const)('in the old protocol and state %s keeps the epoch', (status, expected) => {
     expect([false, true].map((isCommit) => summary(end(state(status), 5, isCommit, 0)))).toEqual(expected)
     expect(summary(end(state(status), 4, true, 0))).toBe(fenced)
+  })
+
+  test('does not give a fenced producer the epoch of a successor that uses the old protocol', () => {
+    expect(summary(end(state('CompleteCommit'), 4, true, 2))).toBe(fenced)
+    expect(summary(end(state('CompleteAbort'), 4, false, 2))).toBe(fenced)
   })
 
   test('replaces a producer id whose epochs are exhausted, and the next coordinator recognizes the retry', () => {

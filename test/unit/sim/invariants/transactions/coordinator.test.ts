@@ -66,7 +66,8 @@ describe('stored states', () => {
 
 describe('responses', () => {
   const opened = () => new TransactionScene('S12 responses agree with the transaction state').opened()
-  const ended = (name: 'Commit' | 'Abort') => opened().store(`Prepare${name}`, 1, version2).store(`Complete${name}`, 1)
+  const ended = (name: 'Commit' | 'Abort') =>
+    opened().store(`Prepare${name}`, 1, version2).store(`Complete${name}`, 1, version2)
 
   test('success is reported only when the decision is stored and committed', () => {
     expect(opened().finish('commit').violation).toBeUndefined()
