@@ -67,6 +67,7 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   CoordinatorLoadFailed: 'a coordinator could not load a partition',
   CoordinatorResigned: 'a coordinator resigned',
   CoordinatorWrote: 'a coordinator wrote records or waited for a commit',
+  CoordinatorSettled: 'a coordinator acted on committed records',
   OffsetsExpired: 'committed offsets expired',
   OffsetsVerified: 'the transaction of an offset commit was verified',
   MemberIdIssued: 'a member id was issued',

@@ -125,7 +125,11 @@ export class Term<S extends Shard> implements ShardLog {
 
   /** Completes the writes that are now committed. */
   settle(): void {
-    if (this.#state === 'serving' && this.isLasting) this.shard.committed?.()
+    if (this.#state === 'serving' && this.isLasting && this.shard.committed !== undefined) {
+      const { highWatermark } = this.#partition
+      this.#options.observer.tell({ type: 'CoordinatorSettled', partition: this.name, highWatermark })
+      this.shard.committed()
+    }
     while (this.#waiting.first !== undefined && this.isCommitted(this.#waiting.first.endOffset)) {
       this.#waiting.shift()!.done(errorCode.NONE)
     }

@@ -22,6 +22,8 @@ export type CoordinatorEvent = { readonly partition: string } & (
       /** Set if the write belongs to a transaction. */
       readonly transactional?: 'records' | 'marker'
     }
+  /** A shard that shows only committed states is about to show those below the high watermark, which may have moved earlier. */
+  | { readonly type: 'CoordinatorSettled'; readonly highWatermark: number }
   /** The retention check, or the deletion of a topic, deletes this number of committed offsets. */
   | { readonly type: 'OffsetsExpired'; readonly offsets: number }
 )

@@ -77,6 +77,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   CoordinatorLoadFailed: true,
   CoordinatorResigned: true,
   CoordinatorWrote: true,
+  CoordinatorSettled: true,
   OffsetsExpired: true,
   OffsetsVerified: true,
   MemberIdIssued: true,

@@ -52,8 +52,10 @@ export const transactionsEnd: Invariant<Waits> = {
 }
 
 function checkId(waits: Waits, model: Model, term: Term, id: string): Outcome {
-  const { record, settledUs } = term.latest(id)
-  if (record?.state === undefined || settledUs === Infinity || term.readyUs === Infinity) return undefined
+  const { record } = term.latest(id)
+  const { highWatermark, endOffset } = term.replica
+  const awaitedEnd = term.readyUs === Infinity ? endOffset : (record?.offset ?? 0) + 1
+  if (record?.state === undefined || highWatermark < awaitedEnd) return undefined
   const duty = isPreparing(record.state) ? completionOf(model, term, record.state) : deadlineOf(term, record.state)
   if (duty === undefined) return undefined
   const condition = [id, record.offset, term.startedUs, term.refusedUs, duty.epoch].join('/')

@@ -107,7 +107,7 @@ export class TransactionCoordinators {
         if (fact.error !== errorCode.NONE) Object.assign(this.#termOf(fact) ?? {}, { refusedUs: model.nowUs })
       },
       BatchAppended: (fact) => fact.replica.role === 'leader' && this.#write(fact),
-      HighWatermarkMoved: (fact) => this.#termOf(fact)?.applyHighWatermark(fact.highWatermark, model.nowUs),
+      CoordinatorSettled: (fact) => this.#termOf(fact)?.applyHighWatermark(fact.highWatermark, model.nowUs),
       BatchesCommitted: ({ log, fromOffset }) => {
         if (!isStatePartition(log.name)) return
         for (const record of log.batchesFrom(fromOffset).flatMap((batch) => this.#recordsOf(log, batch))) {

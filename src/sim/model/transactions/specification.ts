@@ -85,7 +85,7 @@ export function differenceOf(expected: KnownState, actual: StoredState): keyof S
   if (actual.partitions.join() !== expected.partitions.join()) return 'partitions'
   if (actual.timeoutMs !== expected.timeoutMs) return 'timeoutMs'
   if (actual.startMs !== (expected.startMs === NOW ? actual.updatedMs : expected.startMs)) return 'startMs'
-  if (actual.format === 0 || !isPreparing(actual)) return undefined
+  if (actual.format === 0 || actual.status === 'Empty' || actual.status === 'Ongoing') return undefined
   if (!isId(expected.nextProducerId, actual.nextProducerId)) return 'nextProducerId'
   return actual.transactionVersion === expected.transactionVersion ? undefined : 'transactionVersion'
 }

@@ -12,7 +12,7 @@ export interface Version {
   readonly record: StateRecord | undefined
   /** There are several if requests that differ in what the coordinator remembers may have caused the record. */
   readonly candidates: readonly (KnownState | undefined)[]
-  /** When this coordinator's high watermark passed the record. Infinite until then. */
+  /** When this coordinator noticed that the record is committed. Infinite until then. */
   readonly settledUs: number
 }
 

@@ -94,6 +94,14 @@ describe('responses', () => {
     },
   )
 
+  test('a transition is in progress until the coordinator has noticed its commit', () => {
+    const scene = opened().store('PrepareCommit').store('CompleteCommit', 0, { isCommitted: false })
+    scene.cluster.trace(1, { type: 'HighWatermarkMoved', partition: STATE, highWatermark: 4 })
+    expect(scene.pass(5).init()(CONCURRENT_TRANSACTIONS).violation).toBeUndefined()
+    scene.cluster.trace(1, { type: 'CoordinatorSettled', partition: STATE, highWatermark: 4 })
+    expect(scene.pass(5).init()(CONCURRENT_TRANSACTIONS).violation).toContain('expected NONE')
+  })
+
   test('a retry of version 2 receives the stored epoch', () => {
     expect(ended('Commit').end('commit', 0, 5)(NONE, 2).violation).toContain('expected producer 7 in epoch 1')
   })

@@ -97,6 +97,7 @@ export class TransactionScene {
     if (!isCommitted) return this
     const highWatermark = readBatchHeader(placed, 0).lastOffset + 1
     this.cluster.trace(1, { type: 'HighWatermarkMoved', partition, highWatermark })
+    if (partition === STATE) this.cluster.trace(1, { type: 'CoordinatorSettled', partition, highWatermark })
     return this.pass(1)
   }
 
