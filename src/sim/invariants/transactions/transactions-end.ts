@@ -1,4 +1,5 @@
 import { LOCAL } from '../../model/clock.ts'
+import { isOffsetsPartition } from '../../model/groups/stored-group.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
 import {
@@ -29,7 +30,7 @@ interface Duty {
 export const transactionsEnd: Invariant<Waits> = {
   name: 'L5 transactions end',
   statement:
-    'The leader of a partition of __transaction_state loads it. It aborts a transaction soon after its timeout, completes a decided one while its partitions are available, and deletes a transactional id soon after it expires.',
+    'The leader of a partition of __transaction_state loads it. It aborts a transaction soon after its timeout, completes a decided one while all partitions are available, and deletes a transactional id soon after it expires.',
   source: 'KIP-98; KAFKA-9777',
   kind: 'liveness',
   scope: 'node',
@@ -56,7 +57,7 @@ function checkId(waits: Waits, model: Model, term: Term, id: string): Outcome {
   const { highWatermark, endOffset } = term.replica
   const awaitedEnd = term.readyUs === Infinity ? endOffset : (record?.offset ?? 0) + 1
   if (record?.state === undefined || highWatermark < awaitedEnd) return undefined
-  const duty = isPreparing(record.state) ? completionOf(model, term, record.state) : deadlineOf(term, record.state)
+  const duty = isPreparing(record.state) ? completionOf(model, term) : deadlineOf(term, record.state)
   if (duty === undefined) return undefined
   const condition = [id, record.offset, term.startedUs, term.refusedUs, duty.epoch].join('/')
   const waitedUs = waits.measure(model, term.node, condition)
@@ -82,15 +83,19 @@ function boundOf({ options }: Node, intervalMs: number): number {
   return intervalMs * (1000 + Math.abs(options.driftPpm ?? 0) / 500)
 }
 
-/** Undefined while a partition cannot commit, or a node that takes part is disturbed or lacks the latest metadata. */
-function completionOf(model: Model, term: Term, { partitions }: StoredState): Duty | undefined {
-  const logs = [...model.logs.values()].filter((log) => log.partition !== undefined && partitions.includes(log.name))
+/**
+ * Undefined while a partition cannot commit, or a node that takes part is disturbed or lacks the latest metadata. All partitions
+ * count, because markers wait behind those of other transactions.
+ */
+function completionOf(model: Model, term: Term): Duty | undefined {
+  const logs = [...model.logs.values()].filter((log) => log.partition !== undefined)
   const isAvailable = logs.every((log) => {
     const { leader, isr } = log.partition!
+    if (leader < 0) return false
+    if (isOffsetsPartition(log.name) && model.groups.termsAt(leader).get(log.name)?.state !== 'serving') return false
     const minimums = log.replicas.map(({ config }) => config.minInsyncReplicas)
     return (
-      log.replicas.some(({ node, role }) => node.id === leader && role === 'leader') &&
-      isr.length >= Math.min(log.replicationFactor, Math.max(...minimums))
+      log.replicaAt(leader)?.role === 'leader' && isr.length >= Math.min(log.replicationFactor, Math.max(...minimums))
     )
   })
   const involved = model.nodes.filter(
@@ -111,5 +116,5 @@ function completionOf(model: Model, term: Term, { partitions }: StoredState): Du
   if (brokenUs > 0 && brokenUs + RECOVERY_US > model.nowUs && involved.length > 1) return undefined
   const slackUs = Math.max(...involved.map((node) => node.slackUs))
   const epoch = `${disturbedUs}/${latest.endOffset}/${involved.map(({ id }) => Math.floor(model.clock.diskBusyUs(id) / slackUs))}`
-  return { what: 'its partitions were available', boundUs: 2 * slackUs + HOPS * model.latencyUs, epoch }
+  return { what: 'all partitions were available', boundUs: 2 * slackUs + HOPS * model.latencyUs, epoch }
 }

@@ -243,7 +243,7 @@ describe('progress', () => {
 
   test('a decided transaction is completed, unless a partition has no leader', () => {
     expect(opened().store('PrepareCommit').pass(5000).violation).toMatch(
-      /still PrepareCommit .* its partitions were available$/,
+      /still PrepareCommit .* all partitions were available$/,
     )
     const scene = opened().store('PrepareCommit')
     const { topicId } = scene.cluster.model.logOf('orders', 0)!

@@ -53,8 +53,10 @@ export class TransactionScene {
     const role = { type: 'ReplicaRoleChanged', role: 'leader', leaderEpoch: 0, highWatermark: 0 } as const
     for (const { topic, index, topicId } of logs)
       this.cluster.trace(1, { ...role, partition: `${topic}-${index}`, topicId })
-    this.cluster.trace(1, { type: 'CoordinatorLoading', partition: STATE })
-    this.cluster.trace(1, { type: 'CoordinatorLoaded', partition: STATE, endOffset: 0 })
+    for (const partition of [STATE, '__consumer_offsets-0']) {
+      this.cluster.trace(1, { type: 'CoordinatorLoading', partition })
+      this.cluster.trace(1, { type: 'CoordinatorLoaded', partition, endOffset: 0 })
+    }
     this.pass(1)
   }
 
