@@ -6,11 +6,13 @@
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import { encodeBatch } from '../../protocol/record-batch-encode.ts'
+import { promised } from '../../world/promises.ts'
 import { encodeKey } from '../actor/record-content.ts'
 import { type Inspect, type Inspection, scratchNames, type Target } from './inspection.ts'
 
 const TRANSACTION_KEY = 1
 const STATE_TOPIC = '__transaction_state'
+const RECOVERY_PAUSE_US = 50_000
 /** Far above any id that the controller allocates in a run. */
 const UNUSED_PRODUCER_ID = 2 ** 39
 
@@ -137,7 +139,12 @@ class CarelessProducer {
 
   async #end(): Promise<boolean> {
     const request = () => ({ ...this.#identity(), committed: this.#at.dice.oneIn(2) })
-    return this.#adopt(await this.#at.send(apis.endTxn, request, this.#node(), this.#protocol.end))
+    const response = await this.#at.send(apis.endTxn, request, this.#node(), this.#protocol.end)
+    if (response?.errorCode !== errorCode.NONE || !this.#at.dice.oneIn(3)) return this.#adopt(response)
+    // It acts as if the response were lost, and recovers with its old epoch once the markers are written.
+    const { world } = this.#at
+    await promised(world.promises, (done) => world.clock.setTimer(RECOVERY_PAUSE_US, () => done(undefined, undefined)))
+    return this.init(true)
   }
 
   #identity() {
