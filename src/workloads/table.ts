@@ -13,6 +13,7 @@ import { topicAdministration } from './topic-administration/topic-administration
 import { bankTransfers } from './transactions/bank-transfers/bank-transfers.ts'
 import { consumeTransformProduce } from './transactions/consume-transform-produce/consume-transform-produce.ts'
 import { producerFencing } from './transactions/producer-fencing/producer-fencing.ts'
+import { transactionProtocol } from './transactions/transaction-protocol/transaction-protocol.ts'
 import type { Workload } from './workload.ts'
 
 /** All that `--workload` and plan files can name. */
@@ -30,6 +31,7 @@ export const workloads: readonly Workload[] = [
   consumeTransformProduce,
   bankTransfers,
   producerFencing,
+  transactionProtocol,
 ]
 
 /** Returns undefined if no workload has this name. */

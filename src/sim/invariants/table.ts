@@ -146,9 +146,11 @@ import { coordinatorResponses } from './transactions/coordinator-responses.ts'
 import { coordinatorsRespond } from './transactions/coordinators-respond.ts'
 import { describedTransactions } from './transactions/described-transactions.ts'
 import { fencing } from './transactions/fencing.ts'
+import { firstBatches } from './transactions/first-batches.ts'
 import { lateRequests } from './transactions/late-requests.ts'
 import { noOrphans } from './transactions/no-orphans.ts'
 import { readCommitted } from './transactions/read-committed.ts'
+import { refusedMarkers } from './transactions/refused-markers.ts'
 import { refusedWrites } from './transactions/refused-writes.ts'
 import { stateChanges } from './transactions/state-changes.ts'
 import { transactionsEnd } from './transactions/transactions-end.ts'
@@ -292,6 +294,8 @@ const transactions: readonly AnyInvariant[] = [
   readCommitted,
   noOrphans,
   fencing,
+  firstBatches,
+  refusedMarkers,
   refusedWrites,
   describedTransactions,
   transactionsEnd,

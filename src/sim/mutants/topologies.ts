@@ -2,7 +2,12 @@
 
 import type { Topology } from '../plan/topology.ts'
 
-/** A cluster that runs the workloads with transactions. */
+/** A cluster whose producers repeat, reorder and forge the requests of transactions. */
+export function withLateRequests(brokers: number): Topology {
+  return { controllers: 1, brokers, workloads: ['transaction-protocol'] }
+}
+
+/** A cluster whose applications use transactions. */
 export function withTransactions(brokers: number): Topology {
   return { controllers: 1, brokers, workloads: ['consume-transform-produce', 'bank-transfers', 'producer-fencing'] }
 }

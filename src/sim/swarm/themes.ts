@@ -12,6 +12,7 @@ import { topicAdministration } from '../../workloads/topic-administration/topic-
 import { bankTransfers } from '../../workloads/transactions/bank-transfers/bank-transfers.ts'
 import { consumeTransformProduce } from '../../workloads/transactions/consume-transform-produce/consume-transform-produce.ts'
 import { producerFencing } from '../../workloads/transactions/producer-fencing/producer-fencing.ts'
+import { transactionProtocol } from '../../workloads/transactions/transaction-protocol/transaction-protocol.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import type { Topology } from '../plan/topology.ts'
 import type { Draft, Settings } from './draft.ts'
@@ -89,7 +90,7 @@ const quorum: Theme = {
 
 const writers = [
   ...[messaging, changingTables, bankTransfers, changingTopics, expiringEvents, producerFencing],
-  ...[changingTables, messaging, consumeTransformProduce, activityTracking],
+  ...[changingTables, messaging, consumeTransformProduce, activityTracking, transactionProtocol],
 ]
 
 const replication: Theme = {

@@ -12,6 +12,7 @@ import { topicAdministration } from '../../workloads/topic-administration/topic-
 import { bankTransfers } from '../../workloads/transactions/bank-transfers/bank-transfers.ts'
 import { consumeTransformProduce } from '../../workloads/transactions/consume-transform-produce/consume-transform-produce.ts'
 import { producerFencing } from '../../workloads/transactions/producer-fencing/producer-fencing.ts'
+import { transactionProtocol } from '../../workloads/transactions/transaction-protocol/transaction-protocol.ts'
 import type { Workload } from '../../workloads/workload.ts'
 import { rotatingChooserOf } from './draft.ts'
 
@@ -35,6 +36,7 @@ export const workloadMix: readonly Share[] = [
   { workload: consumeTransformProduce, oneBroker: 3, severalBrokers: 5 },
   { workload: bankTransfers, oneBroker: 3, severalBrokers: 4 },
   { workload: producerFencing, oneBroker: 2, severalBrokers: 3 },
+  { workload: transactionProtocol, oneBroker: 4, severalBrokers: 5 },
 ]
 
 /** Draws one of the `named` workloads, or one of the mix if no names are given. */

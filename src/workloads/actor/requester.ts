@@ -47,8 +47,13 @@ export class Requester {
   /** Asks any broker for all brokers and topics, and learns the brokers' addresses. Returns undefined if that fails. */
   async describeCluster(): Promise<MetadataResponse | undefined> {
     const response = await this.send(apis.metadata, { topics: null, allowAutoTopicCreation: false })
-    if (response !== undefined) this.#services.metadata.learn(response)
+    if (response !== undefined) this.learn(response)
     return response
+  }
+
+  /** Learns the brokers' addresses. */
+  learn(response: MetadataResponse): void {
+    this.#services.metadata.learn(response)
   }
 
   close(): void {

@@ -79,5 +79,6 @@ function markerProblem({ batch, placement }: FactOf<'TransactionalBatchCommitted
   }
   const { coordinatorEpoch } = marker!
   if (coordinatorEpoch >= decision.leaderEpoch) return undefined
+  if (model.transactions.wasRepeated(batch.header.producerId, coordinatorEpoch)) return undefined
   return `it has coordinator epoch ${coordinatorEpoch}, and the decision was written in epoch ${decision.leaderEpoch}`
 }

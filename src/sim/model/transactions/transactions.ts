@@ -51,8 +51,10 @@ export class Transactions {
   readonly #owners = new Map<number, string>()
   readonly #byProducer = new Map<number, Transaction[]>()
   readonly #placements = new Map<string, Placement>()
-  /** The producers for which an operator has sent a marker (KIP-664). */
+  /** The producers for which an operator has sent a marker that repeats no decision (KIP-664). */
   readonly #overridden = new Set<number>()
+  /** The other markers that clients have sent, by producer id and coordinator epoch. */
+  readonly #repeated = new Set<string>()
 
   /** Must be added to the bus before the replicas, so that it sees a replica without the batch that it places. */
   constructor(model: Model, bus: FactBus) {
@@ -64,7 +66,7 @@ export class Transactions {
       },
       TxnOffsetCommitRequest: (fact) => bus.emit({ type: 'TransactionalWriteSent', write: offsetsWrite(model, fact) }),
       WriteTxnMarkersRequest: ({ isFromClient, body }) => {
-        if (isFromClient) for (const { producerId } of body.markers) this.#overridden.add(producerId)
+        if (isFromClient) for (const marker of body.markers) this.#noteClientMarker(marker)
       },
       TransactionStateCommitted: ({ record }) => this.#commitState(record),
       BatchAppended: (fact) => fact.batch.header.isTransactional && this.#place(fact),
@@ -91,6 +93,11 @@ export class Transactions {
     )
   }
 
+  /** Whether a client has repeated a marker of this producer with this coordinator epoch, which it is free to choose. */
+  wasRepeated(producerId: number, coordinatorEpoch: number): boolean {
+    return this.#repeated.has(`${producerId}/${coordinatorEpoch}`)
+  }
+
   placementOf(log: PartitionLog | undefined, header: BatchHeader): Placement | undefined {
     return log && this.#placements.get(placeOf(log, header))
   }
@@ -113,6 +120,16 @@ export class Transactions {
   #wasDeleted(partition: string): boolean {
     const topic = partition.slice(0, partition.lastIndexOf('-'))
     return this.#model.groups.catalogs.at(Infinity).deleted.some(({ name }) => name === topic)
+  }
+
+  #noteClientMarker(marker: FactOf<'WriteTxnMarkersRequest'>['body']['markers'][number]): void {
+    const { producerId, coordinatorEpoch, transactionResult, topics } = marker
+    const partitions = topics.flatMap(({ name, partitionIndexes }) =>
+      partitionIndexes.map((index) => `${name}-${index}`),
+    )
+    const isRepeated = this.endedBy(marker, !transactionResult).some((one) => partitions.every((name) => one.partitions.includes(name)))
+    if (isRepeated) this.#repeated.add(`${producerId}/${coordinatorEpoch}`)
+    else this.#overridden.add(producerId)
   }
 
   #commitState(record: StateRecord): void {

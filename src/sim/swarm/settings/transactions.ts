@@ -3,8 +3,9 @@
  * `__transaction_state` has few partitions and small segments, so that faults and the cleaner are likely to hit it.
  */
 
+import { transactionProtocol } from '../../../workloads/transactions/transaction-protocol/transaction-protocol.ts'
 import type { Chooser } from '../../draws/chooser.ts'
-import { type Draft, type Settings, transactionsOf } from '../draft.ts'
+import { type Draft, replicationFactorOf, type Settings, transactionsOf } from '../draft.ts'
 import { always, byCost, sometimes } from './values.ts'
 
 export function drawTransactionSettings(choose: Chooser, draft: Draft): Settings {
@@ -26,6 +27,20 @@ export function drawTransactionSettings(choose: Chooser, draft: Draft): Settings
           'transactional.id.expiration.ms': [1000, 4000],
           'transaction.remove.expired.transaction.cleanup.interval.ms': [300, 1000],
         })
+      : {}),
+    ...(draft.workload === transactionProtocol ? drawProtocolSettings(choose, draft) : {}),
+  }
+}
+
+/** This workload commits offsets without members. No oracle counts its records, so its producers may expire. */
+function drawProtocolSettings(choose: Chooser, draft: Draft): Settings {
+  return {
+    ...always(choose, {
+      'offsets.topic.num.partitions': [1, 2],
+      'offsets.topic.replication.factor': [replicationFactorOf(draft)],
+    }),
+    ...(choose.oneIn('producers-expire', 3)
+      ? always(choose, { 'producer.id.expiration.ms': [500, 1500], 'log.retention.check.interval.ms': [300] })
       : {}),
   }
 }

@@ -1,0 +1,175 @@
+/** The kinds of operation. Each runs one transaction, and most add what retries, zombies and late requests do to it. */
+
+import { apis } from '../../../protocol/apis.ts'
+import type { PlannedTransaction } from '../../workload.ts'
+import type { TopicPartition } from './cluster-view.ts'
+import { fetchFrom, repeatedMarker } from './markers.ts'
+import type { RawProducer, Write } from './raw-producer.ts'
+import {
+  addOffsets,
+  addPartition,
+  commitOffset,
+  endTransaction,
+  GROUP_ID,
+  initProducerId,
+  type Sender,
+  someOffset,
+} from './requests.ts'
+
+/** Far from every producer id and epoch that a run gives out. */
+const UNUSED = { producerIds: 1_000_000, epochs: 10_000 } as const
+
+export interface Step {
+  readonly producer: RawProducer
+  readonly transaction: PlannedTransaction
+  /** The partitions of the transaction. The first is the one that misbehaviour affects. */
+  readonly targets: readonly [TopicPartition, ...TopicPartition[]]
+}
+
+export const behaviours: Readonly<Record<string, (step: Step) => Promise<void>>> = {
+  transact: (step) => transact(step),
+
+  /** Starts as a new instance. */
+  async restart(step) {
+    await step.producer.init(step.transaction, true)
+    await transact(step)
+  },
+
+  /** Reads what the leader knows during the transaction and after it. */
+  inspect: (step) => transact(step, () => inspect(step)),
+
+  'repeat-requests': (step) =>
+    transact(step, async () => {
+      await Promise.all([step.producer.repeat(), step.producer.repeat()])
+    }),
+
+  'repeat-markers': repeatMarkers,
+
+  /** The first of two pipelined batches is lost, and both are retried. */
+  async 'skip-batch'(step) {
+    const { producer, targets } = step
+    await producer.add(targets[0])
+    await producer.send(producer.batch(targets[0], 1))
+    await producer.write(targets[0])
+    await transact(step)
+  },
+
+  /** The first of two batches arrives before its partition is added, and both are retried. */
+  async 'write-unadded'(step) {
+    const { producer, targets } = step
+    await producer.batch(targets[0])()
+    await producer.add(targets[0])
+    await producer.send(producer.batch(targets[0], 1))
+    await producer.write(targets[0])
+    await transact(step)
+  },
+
+  /** Ends the transaction while its batches are in flight. */
+  async 'end-early'({ producer, targets, transaction }) {
+    for (const target of targets) await producer.add(target)
+    const inFlight = targets.map((target) => producer.batch(target)('side'))
+    await producer.cluster.pause(producer.cluster.pick(0.2, 2, 10, 30))
+    await producer.end(transaction.end === 'commit')
+    await Promise.all(inFlight)
+    // In the old protocol, it does not know its next sequence numbers.
+    if (!producer.sender.isVersion2) producer.isReady = false
+  },
+
+  'commit-offsets': commitOffsets,
+
+  /** Sends requests with a wrong transactional id, producer id or epoch. */
+  forge: (step) => transact(step, () => forge(step)),
+}
+
+/** `interfere` runs once while the transaction is open, and once after it. */
+async function transact(step: Step, interfere?: () => Promise<void>): Promise<void> {
+  await writeAll(step)
+  await interfere?.()
+  await finish(step)
+  await interfere?.()
+}
+
+async function writeAll({ producer, targets }: Step): Promise<void> {
+  for (const target of targets) {
+    if (producer.isReady) await producer.add(target)
+    if (producer.isReady) await producer.write(target)
+  }
+}
+
+/** A producer that has had an error aborts. */
+async function finish({ producer, transaction: { pauseMs, end } }: Step): Promise<void> {
+  if (pauseMs > 0) await producer.cluster.pause(pauseMs)
+  if (end === 'abandon') producer.isReady = false
+  else await producer.end(end === 'commit' && producer.isReady)
+}
+
+/** Repeats the marker of the last transaction in a partition before, during or after the next one. */
+async function repeatMarkers(step: Step): Promise<void> {
+  const { producer } = step
+  const write = lastWrite(step)
+  const marker = write && (await repeatedMarker(producer.cluster, write))
+  if (write === undefined || marker === undefined) return await transact(step)
+  const repeat = async (): Promise<void> => {
+    if (producer.cluster.below(3) > 0) await marker('side')
+  }
+  await repeat()
+  await transact({ ...step, targets: [{ topic: write.topic, partition: write.partition }] }, repeat)
+}
+
+/** Another client commits and reads the same offset meanwhile. */
+async function commitOffsets(step: Step): Promise<void> {
+  const { producer, targets } = step
+  const { cluster, sender } = producer
+  const [{ topic, partition }, group] = [targets[0], { keyType: 0, key: GROUP_ID } as const]
+  const fetchOffset = () =>
+    cluster.request(group, apis.offsetFetch, 7, {
+      groupId: GROUP_ID,
+      topics: [{ name: topic, partitionIndexes: [partition] }],
+      requireStable: cluster.pick(true, false),
+    })()
+  if (!sender.isVersion2) await producer.require(addOffsets(cluster, sender))
+  await producer.require(commitOffset(cluster, sender, targets[0], false))
+  if (cluster.below(3) === 0) await producer.send(commitOffset(cluster, sender, targets[0], true))
+  if (cluster.below(2) === 0) {
+    await cluster.request(group, apis.offsetCommit, 8, { groupId: GROUP_ID, topics: someOffset(cluster, targets[0]) })()
+  }
+  await fetchOffset()
+  await finish(step)
+  await cluster.pause(cluster.pick(1, 20, 60))
+  await fetchOffset()
+}
+
+async function inspect(step: Step): Promise<void> {
+  const { cluster } = step.producer
+  const write = lastWrite(step)
+  if (write === undefined) return
+  const topics = [{ name: write.topic, partitionIndexes: [write.partition] }]
+  await cluster.pause(cluster.pick(1, 20))
+  await cluster.request(write, apis.describeProducers, 0, { topics })()
+  await fetchFrom(cluster, write, Math.max(0, write.offset - cluster.below(10)), 'read_committed')
+}
+
+async function forge({ producer, targets, transaction }: Step): Promise<void> {
+  const { cluster, sender } = producer
+  const wrong = cluster.pick<Partial<Sender>>(
+    { transactionalId: 'unknown' },
+    { producerId: sender.producerId + UNUSED.producerIds },
+    { producerEpoch: sender.producerEpoch + UNUSED.epochs },
+    { producerEpoch: Math.max(0, sender.producerEpoch - cluster.pick(1, 2)) },
+  )
+  const forged = { ...sender, ...wrong }
+  await cluster.pick<() => Promise<unknown>>(
+    () => initProducerId(cluster, forged, transaction.timeoutMs)('side'),
+    () => endTransaction(cluster, forged, cluster.pick(true, false))('side'),
+    () => producer.batch(targets[0], 0, forged)('side'),
+    () =>
+      (sender.isVersion2
+        ? commitOffset(cluster, forged, targets[0], false)
+        : addPartition(cluster, forged, targets[0]))('side'),
+  )()
+}
+
+/** The last write to the step's first partition, or else to another. */
+function lastWrite({ producer: { writes }, targets: [{ topic, partition }] }: Step): Write | undefined {
+  return writes.get(`${topic}-${partition}`) ?? [...writes.values()].at(-1)
+}

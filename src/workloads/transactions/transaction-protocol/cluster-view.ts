@@ -1,0 +1,101 @@
+/** Finds the brokers for an actor's requests, and sends each request once, at the version that the caller chooses. */
+
+import { type Api, apis } from '../../../protocol/apis.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { MetadataResponse } from '../../../protocol/messages/03-metadata.ts'
+import type { Decoded, Encodable, Message } from '../../../protocol/schema.ts'
+import { promised } from '../../../world/promises.ts'
+import { drawBelow } from '../../../world/random.ts'
+import { Requester } from '../../actor/requester.ts'
+import type { ActorSession } from '../../workload.ts'
+
+/** Short, so that actors give up on requests that later take effect. */
+const REQUEST_TIMEOUT_MS = 1500
+
+export interface TopicPartition {
+  readonly topic: string
+  readonly partition: number
+}
+
+/** The leader of a partition, or the coordinator of a group or a transactional id. */
+export type Target = TopicPartition | { readonly keyType: 0 | 1; readonly key: string }
+
+/** A request that can be sent again. Its result is undefined if there is no response. */
+export type Request<Result> = (connection?: Connection) => Promise<Result | undefined>
+
+/** A request on the `side` connection can overtake those on the `main` one, or be overtaken. */
+type Connection = 'main' | 'side'
+
+export class ClusterView {
+  readonly world: ActorSession['world']
+  readonly #connections: Readonly<Record<Connection, Requester>>
+  readonly #coordinators = new Map<string, number>()
+  #metadata: MetadataResponse | undefined
+
+  constructor({ client, world }: ActorSession) {
+    this.world = world
+    const connect = () => new Requester(client, REQUEST_TIMEOUT_MS)
+    this.#connections = { main: connect(), side: connect() }
+  }
+
+  below(bound: number): number {
+    return drawBelow(this.world.random, bound)
+  }
+
+  pick<T>(...items: readonly T[]): T {
+    return items[this.below(items.length)]!
+  }
+
+  pause(ms: number): Promise<void> {
+    const { promises, clock } = this.world
+    return promised(promises, (done) => void clock.setTimer(Math.ceil(ms * 1000), () => done(undefined, undefined)))
+  }
+
+  /** Forgets the coordinators, and looks up the leaders. Returns whether that succeeded. */
+  async refresh(): Promise<boolean> {
+    this.#coordinators.clear()
+    const metadata = await this.#connections.main.describeCluster()
+    if (metadata === undefined) return false
+    this.#connections.side.learn(metadata)
+    this.#metadata = metadata
+    return true
+  }
+
+  /** The finalized `transaction.version`, or undefined if no broker responds. */
+  async transactionVersion(): Promise<number | undefined> {
+    const software = { clientSoftwareName: 'samsa', clientSoftwareVersion: '1' }
+    const features = (await this.#connections.main.send(apis.apiVersions, software))?.finalizedFeatures
+    return features && (features.find(({ name }) => name === 'transaction.version')?.maxVersionLevel ?? 0)
+  }
+
+  request<Body extends Message, Response extends Message>(
+    target: Target,
+    api: Api<Body, Response>,
+    version: number,
+    body: Encodable<Body>,
+  ): Request<Decoded<Response>> {
+    return async (connection = 'main') => {
+      const requester = this.#connections[connection]
+      const node = 'key' in target ? await this.#coordinatorOf(target, requester) : this.#leaderOf(target)
+      return node < 0 ? undefined : await requester.send(api, body, { node, version })
+    }
+  }
+
+  close(): void {
+    for (const connection of Object.values(this.#connections)) connection.close()
+  }
+
+  #leaderOf({ topic, partition }: TopicPartition): number {
+    const partitions = this.#metadata?.topics.find(({ name }) => name === topic)?.partitions
+    return partitions?.find(({ partitionIndex }) => partitionIndex === partition)?.leaderId ?? -1
+  }
+
+  async #coordinatorOf({ keyType, key }: Exclude<Target, TopicPartition>, requester: Requester): Promise<number> {
+    const known = this.#coordinators.get(`${keyType}/${key}`)
+    if (known !== undefined) return known
+    const found = (await requester.send(apis.findCoordinator, { keyType, coordinatorKeys: [key] }))?.coordinators[0]
+    if (found?.errorCode !== errorCode.NONE) return -1
+    this.#coordinators.set(`${keyType}/${key}`, found.nodeId)
+    return found.nodeId
+  }
+}

@@ -1,0 +1,131 @@
+/** One instance of a transactional producer. It sends what its caller says, and remembers its requests in order to repeat them. */
+
+import { errorCode } from '../../../protocol/errors.ts'
+import { encodeBatch } from '../../../protocol/record-batch-encode.ts'
+import type { PlannedTransaction } from '../../workload.ts'
+import type { ClusterView, Request, TopicPartition } from './cluster-view.ts'
+import {
+  addPartition,
+  endTransaction,
+  initProducerId,
+  type ProducerIdentity,
+  produce,
+  type Result,
+  type Sender,
+} from './requests.ts'
+
+const REMEMBERED_MAX = 40
+/** The pauses before the retries of a request that a coordinator is not ready for, in milliseconds. */
+const BACKOFFS_MS = [5, 30, 150]
+const notReadyCodes: readonly number[] = [
+  errorCode.CONCURRENT_TRANSACTIONS,
+  errorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  errorCode.NOT_ENOUGH_REPLICAS,
+]
+const NO_PRODUCER: ProducerIdentity = { producerId: -1, producerEpoch: -1 }
+
+/** An acknowledged batch. */
+export interface Write extends TopicPartition, ProducerIdentity {
+  readonly offset: number
+}
+
+export class RawProducer {
+  readonly cluster: ClusterView
+  sender: Sender
+  /** False after a request that the producer relies on has failed. It then needs a new epoch. */
+  isReady = false
+  /** The last write to each partition. */
+  readonly writes = new Map<string, Write>()
+  readonly #sent: Request<Result>[] = []
+  /** A sequence number is never used for two different batches. */
+  readonly #batches = new Map<string, Uint8Array>()
+  readonly #sequences = new Map<string, number>()
+
+  constructor(cluster: ClusterView, transactionalId: string) {
+    this.cluster = cluster
+    this.sender = { transactionalId, isVersion2: false, ...NO_PRODUCER }
+  }
+
+  /** Gets the next epoch (KIP-360). If it is fenced or `isNew`, it takes the transactional id as a new instance. */
+  async init({ protocol, timeoutMs }: PlannedTransaction, isNew: boolean): Promise<void> {
+    const { cluster } = this
+    this.isReady = false
+    const level = (await cluster.refresh()) ? await cluster.transactionVersion() : undefined
+    if (level === undefined) return
+    const sender = { ...this.sender, ...(isNew && NO_PRODUCER) }
+    let result = await this.send(initProducerId(cluster, sender, timeoutMs))
+    if (result?.errorCode === errorCode.PRODUCER_FENCED || result?.errorCode === errorCode.INVALID_PRODUCER_EPOCH) {
+      result = await this.send(initProducerId(cluster, { ...sender, ...NO_PRODUCER }, timeoutMs))
+    }
+    if (result?.errorCode !== errorCode.NONE) return
+    this.#become(result, protocol !== 'old' && level >= 2)
+    this.isReady = true
+  }
+
+  /** In version 2, the leader adds the partition. */
+  async add(target: TopicPartition): Promise<void> {
+    if (!this.sender.isVersion2) await this.require(addPartition(this.cluster, this.sender, target))
+  }
+
+  async write(target: TopicPartition): Promise<void> {
+    const { sender } = this
+    const result = await this.require(this.batch(target))
+    if (result === undefined) return
+    const key = keyOf(sender, target)
+    this.#sequences.set(key, (this.#sequences.get(key) ?? 0) + 1)
+    this.writes.set(`${target.topic}-${target.partition}`, { ...target, ...sender, offset: result.baseOffset })
+  }
+
+  /** A request with the next batch, or with the one that is `ahead` batches later. */
+  batch(target: TopicPartition, ahead = 0, sender = this.sender): ReturnType<typeof produce> {
+    const { clock, codecs } = this.cluster.world
+    const baseSequence = (this.#sequences.get(keyOf(sender, target)) ?? 0) + ahead
+    const key = `${keyOf(sender, target)}/${baseSequence}`
+    const records = [{ timestamp: clock.wallMs(), key: null, value: Uint8Array.of(baseSequence) }]
+    const batch =
+      this.#batches.get(key) ??
+      encodeBatch({ ...sender, baseOffset: 0, baseSequence, isTransactional: true, records }, codecs.crc32c)
+    this.#batches.set(key, batch)
+    return produce(this.cluster, sender, target, batch)
+  }
+
+  async end(isCommitted: boolean): Promise<void> {
+    const result = await this.require(endTransaction(this.cluster, this.sender, isCommitted))
+    if (result !== undefined && this.sender.isVersion2) this.#become(result, true)
+  }
+
+  /** Sends a request, and retries it a few times while the coordinator is not ready. */
+  async send<R extends Result>(request: Request<R>): Promise<R | undefined> {
+    this.#sent.push(request)
+    if (this.#sent.length > REMEMBERED_MAX) this.#sent.shift()
+    let result = await request()
+    for (const backoffMs of BACKOFFS_MS) {
+      if (result === undefined || !notReadyCodes.includes(result.errorCode)) break
+      await this.cluster.pause(backoffMs)
+      result = await request()
+    }
+    return result
+  }
+
+  /** Like `send`, but a failure results in undefined, and the producer is no longer ready. */
+  async require<R extends Result>(request: Request<R>): Promise<R | undefined> {
+    const result = await this.send(request)
+    if (result?.errorCode === errorCode.NONE) return result
+    this.isReady = false
+    return undefined
+  }
+
+  /** Sends a copy of an earlier request, more often a recent one. */
+  async repeat(): Promise<void> {
+    const age = this.cluster.below(Math.min(this.#sent.length, this.cluster.pick(4, 8, REMEMBERED_MAX)) || 1)
+    await this.#sent.at(-1 - age)?.('side')
+  }
+
+  #become({ producerId, producerEpoch }: ProducerIdentity, isVersion2: boolean): void {
+    this.sender = { ...this.sender, producerId, producerEpoch, isVersion2 }
+  }
+}
+
+function keyOf({ producerId, producerEpoch }: ProducerIdentity, { topic, partition }: TopicPartition): string {
+  return `${producerId}/${producerEpoch}/${topic}-${partition}`
+}
