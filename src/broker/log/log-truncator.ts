@@ -64,11 +64,15 @@ export class LogTruncator {
       const parts = { ...this.#parts, startOffset: this.#log.startOffset() }
       const cut = await findCut(parts, endOffset)
       await this.#lowerRecoveryPoint(cut.endOffset)
+      const isTraced = parts.observer.watching && parts.producers.hasTransactions
       await this.#cutAt(parts, cut, {
         type: 'LogTruncated',
         partition: this.#parts.directory,
         endOffset: cut.endOffset,
       })
+      if (!isTraced) return
+      const { openProducerIds } = parts.producers
+      parts.observer.tell({ type: 'TransactionsRebuilt', partition: parts.directory, openProducerIds })
     })
     this.#log.changed()
   }

@@ -62,6 +62,8 @@ export type BrokerEvent =
   | { readonly type: 'LogStartMoved'; readonly partition: string; readonly startOffset: number }
   /** The log was truncated to `endOffset`. Until that is durable, a crash may bring the records back. */
   | { readonly type: 'LogTruncated'; readonly partition: string; readonly endOffset: number }
+  /** A log with transactions has been truncated, and has found that these producers have one open. */
+  | { readonly type: 'TransactionsRebuilt'; readonly partition: string; readonly openProducerIds: readonly number[] }
   /**
    * The log was emptied and now starts and ends at `offset`, because a snapshot replaces it. Durability is as for
    * `LogTruncated`.

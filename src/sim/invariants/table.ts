@@ -154,6 +154,7 @@ import { refusedMarkers } from './transactions/refused-markers.ts'
 import { refusedWrites } from './transactions/refused-writes.ts'
 import { stateChanges } from './transactions/state-changes.ts'
 import { transactionsEnd } from './transactions/transactions-end.ts'
+import { truncatedTransactions } from './transactions/truncated-transactions.ts'
 
 const records: readonly AnyInvariant[] = [
   acknowledgedRecordsSurvive,
@@ -296,6 +297,7 @@ const transactions: readonly AnyInvariant[] = [
   fencing,
   firstBatches,
   refusedMarkers,
+  truncatedTransactions,
   refusedWrites,
   describedTransactions,
   transactionsEnd,

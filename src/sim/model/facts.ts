@@ -24,6 +24,7 @@ import type { TransactionFact } from './transactions/facts.ts'
 /** The trace events about one replica, or about a node's copy of the metadata log. */
 export const replicaEvents = [
   ...['LogLoaded', 'BatchAppended', 'LogFlushed', 'LogStartMoved', 'LogTruncated', 'LogBegunAnew'],
+  'TransactionsRebuilt',
   ...['SegmentRolled', 'SegmentDeleted', 'ProducerExpired', 'CleaningBegun', 'SegmentsCleaned', 'LogCleaned'],
   ...[
     'HighWatermarkMoved',

@@ -1,7 +1,7 @@
 /** A transaction stays ended after its marker is truncated. */
 
 import type { Mutant } from './mutant.ts'
-import { withTransactions } from './topologies.ts'
+import { withLateRequests } from './topologies.ts'
 
 export const truncatedMarkerStillCounts: Mutant = {
   name: 'kafka-12153-truncated-marker-still-counts',
@@ -9,8 +9,8 @@ export const truncatedMarkerStillCounts: Mutant = {
     'A follower truncates a marker, but keeps the transaction closed. As the leader, it shows the records to read_committed consumers, whatever their outcome.',
   source: 'KAFKA-12153',
   fault: 'a leader fails with a marker that is not replicated',
-  topology: withTransactions(3),
-  invariants: ['S13 read committed', 'S14 no orphaned transactions'],
+  topology: withLateRequests(3),
+  invariants: ['S14 open transactions follow the log'],
   replace: (rules) => ({
     ...rules,
     log: { ...rules.log, openAfterTruncation: (remaining, before) => (before < 0 ? before : remaining) },

@@ -1,7 +1,7 @@
 /** A verification stays valid after a marker. */
 
 import type { Mutant } from './mutant.ts'
-import { withTransactions } from './topologies.ts'
+import { withLateRequests } from './topologies.ts'
 
 export const markerOvertakesVerification: Mutant = {
   name: 'kafka-14884-marker-overtakes-verification',
@@ -9,7 +9,7 @@ export const markerOvertakesVerification: Mutant = {
     'A marker is appended between the verification of a batch and its append. The batch then opens a transaction that never ends.',
   source: 'KAFKA-14884',
   fault: 'the response to a verification is delayed',
-  topology: withTransactions(3),
-  invariants: ['S14 no orphaned transactions', 'S30 transactional produces'],
+  topology: withLateRequests(3),
+  invariants: ['S14 no orphaned transactions'],
   replace: (rules) => ({ ...rules, log: { ...rules.log, guardSurvivesMarker: () => true } }),
 }

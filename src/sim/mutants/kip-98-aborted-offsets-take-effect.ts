@@ -1,7 +1,7 @@
 /** The offsets of an aborted transaction take effect. */
 
 import type { Mutant } from './mutant.ts'
-import { withTransactions } from './topologies.ts'
+import { withLateRequests } from './topologies.ts'
 
 export const abortedOffsetsTakeEffect: Mutant = {
   name: 'kip-98-aborted-offsets-take-effect',
@@ -9,7 +9,7 @@ export const abortedOffsetsTakeEffect: Mutant = {
     'The group coordinator applies a transaction’s offsets at its marker, even if that aborts. The group skips records whose results were never committed.',
   source: 'KIP-98',
   fault: 'none: a transaction with offsets aborts',
-  topology: withTransactions(1),
+  topology: withLateRequests(1),
   invariants: ['S17 committed positions stay'],
   replace: (rules) => ({ ...rules, offsets: { ...rules.offsets, takesEffect: () => true } }),
 }

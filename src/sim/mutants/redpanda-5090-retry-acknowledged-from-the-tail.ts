@@ -10,6 +10,6 @@ export const retryAcknowledgedFromTheTail: Mutant = {
   source: 'Redpanda issue 5090',
   fault: 'a producer retries while replication is stalled',
   topology: withTransactions(3),
-  invariants: ['S1 acknowledged records survive'],
+  invariants: ['S4 acknowledged by enough replicas', 'S1 acknowledged records survive'],
   replace: (rules) => ({ ...rules, replication: { ...rules.replication, awaitedEndOfRetry: Math.min } }),
 }

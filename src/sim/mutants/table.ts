@@ -42,11 +42,13 @@ import { aCommitOnOneReplica } from './kafka-16030-a-commit-on-one-replica.ts'
 import { assignmentSentBeforeItIsCommitted } from './kafka-16030-an-assignment-that-is-not-on-record.ts'
 import { registeredAgainWithEveryRequest } from './kafka-16952-registered-anew-with-every-request.ts'
 import { transactionsShareAnEpoch } from './kafka-17754-transactions-share-an-epoch.ts'
+import { repeatedMarkerRefused } from './kafka-19999-repeated-marker-refused.ts'
 import { appendTimeToldAndNotGiven } from './kip-32-append-time-told-and-not-given.ts'
 import { aSleeperCommits } from './kip-62-a-sleeper-commits.ts'
 import { abortedOffsetsTakeEffect } from './kip-98-aborted-offsets-take-effect.ts'
 import { batchOfAnOlderEpochTaken } from './kip-98-batch-of-an-older-epoch-taken.ts'
 import { markerOfAReplacedCoordinator } from './kip-98-marker-of-a-replaced-coordinator.ts'
+import { markerRevivesAnOlderOffset } from './kip-98-marker-revives-an-older-offset.ts'
 import { snapshotKeepsOneBatch } from './kip-98-snapshot-keeps-one-batch.ts'
 import { cutToTheHighWatermark } from './kip-101-cut-to-the-high-watermark.ts'
 import { epochsOutliveTheirRecords } from './kip-101-epochs-outlive-their-records.ts'
@@ -177,6 +179,8 @@ export const mutants: readonly Mutant[] = [
   pendingOffsetsIgnored,
   zombieCommitsInATransaction,
   abortedOffsetsTakeEffect,
+  markerRevivesAnOlderOffset,
+  repeatedMarkerRefused,
   zombieWritesState,
   inputCountedTwice,
   checkpointBeforeOutput,

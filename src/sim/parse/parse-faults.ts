@@ -49,6 +49,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   LogCleaned: true,
   LogStartMoved: true,
   LogTruncated: true,
+  TransactionsRebuilt: true,
   LogBegunAnew: true,
   HighWatermarkMoved: true,
   ReplicaRoleChanged: true,

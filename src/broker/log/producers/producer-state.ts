@@ -65,6 +65,17 @@ export class ProducerState {
     return this.#entries.size
   }
 
+  /** The producers that have an open transaction. */
+  get openProducerIds(): readonly number[] {
+    return [...this.#entries.keys()].filter((producerId) => this.#transactions.firstOffsetOf(producerId) !== undefined)
+  }
+
+  /** Whether some producer has a marker or an open transaction. */
+  get hasTransactions(): boolean {
+    const hasMarker = [...this.#entries.values()].some(({ coordinatorEpoch }) => coordinatorEpoch !== NONE)
+    return hasMarker || this.openProducerIds.length > 0
+  }
+
   /** Copies of the entries, in the order in which their producers first wrote. */
   entries(): readonly ProducerEntry[] {
     return Array.from(this.#entries.values(), ({ activeMs: _, ...entry }) => {
