@@ -139,6 +139,10 @@ export const namedStates = {
     area: 'transaction',
     description: 'The outcome of a transaction is committed, and its markers are not yet written.',
   },
+  'marker-unreplicated': {
+    area: 'transaction',
+    description: 'A leader has appended the marker of a transaction, and no follower has it yet.',
+  },
   'transaction-markers-written': {
     area: 'transaction',
     description: 'The markers of a transaction are written, and its completion is not yet stored.',

@@ -190,7 +190,9 @@ export class Partition {
   appendMarker(marker: TransactionMarker): AppendResult {
     assert(this.isLeader, 'only the leader appends markers')
     const result = this.log.appendMarker(marker, this.#role.epoch)
-    if (result.kind === 'appended') this.#logMoved()
+    if (result.kind !== 'appended') return result
+    this.#around.observer.enter('marker-unreplicated', { partition: this.log.directory })
+    this.#logMoved()
     return result
   }
 

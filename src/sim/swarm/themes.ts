@@ -34,7 +34,12 @@ import {
   handoversWithoutReplication,
   longAbsence,
 } from './scenarios/replicas.ts'
-import { interruptedCoordinator, lateTransactionMessages, markerOutlivesCoordinator } from './scenarios/transactions.ts'
+import {
+  interruptedCoordinator,
+  lateTransactionMessages,
+  markerOutlivesCoordinator,
+  markerOutlivesLeader,
+} from './scenarios/transactions.ts'
 import { drawBrokerSession } from './settings/quorum.ts'
 import { always } from './settings/values.ts'
 
@@ -112,18 +117,21 @@ const replication: Theme = {
     handoversWithoutReplication,
     lateTransactionMessages,
     flappingFollower,
+    markerOutlivesLeader,
     failingPartitionLeaders,
     interruptedCoordinator,
     longAbsence,
     leadershipRoundTrip,
     markerOutlivesCoordinator,
     requestOutlivesSender,
+    markerOutlivesLeader,
     handoversDuringSplit,
     lateTransactionMessages,
     flappingFollower,
     partitionMove,
     interruptedCoordinator,
     handoversWithoutReplication,
+    markerOutlivesLeader,
     failingReplicas,
     throttledReplica,
     faultsInStates,

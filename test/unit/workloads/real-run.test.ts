@@ -10,10 +10,17 @@ import { quickSettings } from '../../support/workloads/simulated-run.ts'
 /** Operations that change something, each of some workload. */
 const CHANGES = new Set(['send', 'create-topic', 'delete-topic', 'set-config'])
 
+/** These workloads record no history. What they change is written to an internal topic. */
+const withoutHistory: Readonly<Record<string, string>> = {
+  'group-membership': '__consumer_offsets',
+  'transaction-protocol': '__transaction_state',
+}
+
 it.each(workloads)('the workload $name finds nothing wrong with a broker on real sockets', async (workload) => {
-  let groupBatches = 0
+  const internalTopic = withoutHistory[workload.name]
+  let coordinatorBatches = 0
   const emit = (event: { type: string; partition?: string }) => {
-    if (event.type === 'BatchAppended' && event.partition?.startsWith('__consumer_offsets')) groupBatches++
+    if (event.type === 'BatchAppended' && event.partition?.startsWith(internalTopic ?? '-')) coordinatorBatches++
   }
   const worlds = Array.from({ length: 2 }, () =>
     createRealWorld({
@@ -38,8 +45,7 @@ it.each(workloads)('the workload $name finds nothing wrong with a broker on real
     const history = await runReal(world, broker.address, workload, { ...plan, operations })
     expect(judgeHistory(workload, history.operations)).toEqual([])
     const changes = history.operations.filter(({ f, type }) => CHANGES.has(f) && type === 'ok')
-    // Group members record no history. What they change is written to the offsets topic.
-    expect(workload.name === 'group-membership' ? groupBatches : changes.length).toBeGreaterThan(3)
+    expect(internalTopic === undefined ? changes.length : coordinatorBatches).toBeGreaterThan(3)
   } finally {
     for (const each of worlds) each.close()
   }

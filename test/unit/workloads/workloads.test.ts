@@ -43,7 +43,10 @@ function sentBy(history: readonly Operation[]): ReadonlyMap<number | undefined, 
   )
 }
 
-describe.each(workloads.filter(({ writesRecords }) => writesRecords))('the workload $name', (workload) => {
+/** The actors of `transaction-protocol` record no history. The simulator's invariants check it. */
+const withHistory = workloads.filter(({ name, writesRecords }) => writesRecords && name !== 'transaction-protocol')
+
+describe.each(withHistory)('the workload $name', (workload) => {
   it('is found by its name', () => {
     expect(workloadNamed(workload.name)).toBe(workload)
     expect(workloadNamed('no such workload')).toBeUndefined()

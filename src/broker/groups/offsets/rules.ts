@@ -8,7 +8,7 @@ export interface OffsetsRules {
   isUnstable(isPending: boolean): boolean
   /**
    * Whether the offset of a committing transaction replaces the existing one. The position of the records in the log
-   * decides, not the order in which they became final. KAFKA-5247.
+   * decides, not the order in which they became final. KIP-98.
    */
   isLater(recordOffset: number, than: number): boolean
   /**

@@ -114,7 +114,7 @@ export function withRecord(group: StoredGroup, { record, ...place }: LoggedRecor
 }
 
 /**
- * Ends a transaction. Of two offsets for a partition, the later record wins (KAFKA-5247). Returns the same object if the
+ * Ends a transaction. Of two offsets for a partition, the later record wins. Returns the same object if the
  * transaction has no offsets of the group.
  */
 export function withMarker(group: StoredGroup, { header, bytes }: Batch): StoredGroup {

@@ -127,7 +127,9 @@ export class Transactions {
     const partitions = topics.flatMap(({ name, partitionIndexes }) =>
       partitionIndexes.map((index) => `${name}-${index}`),
     )
-    const isRepeated = this.endedBy(marker, !transactionResult).some((one) => partitions.every((name) => one.partitions.includes(name)))
+    const isRepeated = this.endedBy(marker, !transactionResult).some((one) =>
+      partitions.every((name) => one.partitions.includes(name)),
+    )
     if (isRepeated) this.#repeated.add(`${producerId}/${coordinatorEpoch}`)
     else this.#overridden.add(producerId)
   }

@@ -16,7 +16,7 @@ import { operatorRoutine } from '../scenarios/operator-routine.ts'
 import { randomFaults } from '../scenarios/random-faults.ts'
 import { rarePaths } from '../scenarios/rare-paths.ts'
 import { scenarios } from '../scenarios/table.ts'
-import { transactionVersions } from '../scenarios/transactions.ts'
+import { lateVerifications, transactionVersions } from '../scenarios/transactions.ts'
 import { type Chain, delayedBy } from './chain.ts'
 import type { Scenario } from './scenario.ts'
 import { type FaultScope, faultScopeOf } from './scope.ts'
@@ -51,6 +51,7 @@ export function drawChains(choose: Chooser, draft: Draft, { serviceApis, tour = 
     ...chains,
     ...operatorRoutine(choose.within('operator'), scope),
     ...rarePaths(choose.within('rare'), scope),
+    ...lateVerifications(choose.within('verifications'), scope),
     ...transactionVersions(choose.within('versions'), scope),
   ]
 }

@@ -41,6 +41,7 @@ import {
   interruptedCoordinator,
   lateTransactionMessages,
   markerOutlivesCoordinator,
+  markerOutlivesLeader,
   requestOutlivesTransaction,
 } from './transactions.ts'
 
@@ -83,4 +84,5 @@ export const scenarios: readonly Scenario[] = [
   requestOutlivesTransaction,
   interruptedCoordinator,
   markerOutlivesCoordinator,
+  markerOutlivesLeader,
 ]

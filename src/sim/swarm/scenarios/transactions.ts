@@ -82,6 +82,41 @@ export const markerOutlivesCoordinator: Scenario = {
   ],
 }
 
+/** A leader fails with a marker that its followers lack. It returns as a follower, and must open the transaction again. */
+export const markerOutlivesLeader: Scenario = {
+  weight: (scope) => (scope.replicationFactor > 1 ? withTransactions(45)(scope) : 0),
+  roundMs: 3000,
+  draw: (choose, scope) => [
+    {
+      trigger: { on: 'state', state: 'marker-unreplicated', nth: choose.upTo('nth', 3) },
+      strike: choose.oneIn('separates', 2)
+        ? drawStrike(choose, scope, ['mute', 'cut-off'], Math.min(scope.sessionMs, 4000) + 500)
+        : drawQuickRestart(choose, scope, ['process-kill']),
+    },
+  ],
+}
+
+/** In most clusters with transactions, some responses to verifications are late, so that markers can overtake them. */
+export function lateVerifications(choose: Chooser, { transactions, brokers }: FaultScope): readonly Chain[] {
+  if (transactions.length === 0 || brokers.length < 2 || choose.oneIn('none', 4)) return []
+  return brokers.map((broker) =>
+    choose.within(`${broker}`).several(
+      'responses',
+      2,
+      4,
+      (each): Link => ({
+        trigger: {
+          on: 'response',
+          api: apis.addPartitionsToTxn.key,
+          client: `node-${broker}`,
+          nth: each.upTo('nth', 3),
+        },
+        strike: { kind: 'late-message', byMs: each.pick('by', [200, 300, 500]) },
+      }),
+    ),
+  )
+}
+
 /** In one of three plans with transactions, the cluster has a lower `transaction.version`, and may be upgraded while they run. */
 export function transactionVersions(choose: Chooser, { transactions, draft }: FaultScope): readonly Chain[] {
   if (transactions.length === 0 || !choose.oneIn('lowered', 3)) return []

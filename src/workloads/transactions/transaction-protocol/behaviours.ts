@@ -4,7 +4,7 @@ import { apis } from '../../../protocol/apis.ts'
 import type { PlannedTransaction } from '../../workload.ts'
 import type { TopicPartition } from './cluster-view.ts'
 import { fetchFrom, repeatedMarker } from './markers.ts'
-import type { RawProducer, Write } from './raw-producer.ts'
+import type { RawProducer } from './raw-producer.ts'
 import {
   addOffsets,
   addPartition,
@@ -54,10 +54,10 @@ export const behaviours: Readonly<Record<string, (step: Step) => Promise<void>>>
     await transact(step)
   },
 
-  /** The first of two batches arrives before its partition is added, and both are retried. */
+  /** The first of two batches arrives before its partition is added (in version 2: not at all), and both are retried. */
   async 'write-unadded'(step) {
     const { producer, targets } = step
-    await producer.batch(targets[0])()
+    if (!producer.sender.isVersion2) await producer.batch(targets[0])()
     await producer.add(targets[0])
     await producer.send(producer.batch(targets[0], 1))
     await producer.write(targets[0])
@@ -103,17 +103,19 @@ async function finish({ producer, transaction: { pauseMs, end } }: Step): Promis
   else await producer.end(end === 'commit' && producer.isReady)
 }
 
-/** Repeats the marker of the last transaction in a partition before, during or after the next one. */
+/** Runs two transactions, and repeats the marker of the first before, during or after the second. */
 async function repeatMarkers(step: Step): Promise<void> {
   const { producer } = step
-  const write = lastWrite(step)
-  const marker = write && (await repeatedMarker(producer.cluster, write))
-  if (write === undefined || marker === undefined) return await transact(step)
+  const { cluster } = producer
+  await transact(step)
+  await cluster.pause(cluster.pick(10, 40))
+  const marker = producer.lastWrite && (await repeatedMarker(cluster, producer.lastWrite))
+  if (marker === undefined) return
   const repeat = async (): Promise<void> => {
-    if (producer.cluster.below(3) > 0) await marker('side')
+    if (cluster.below(4) > 0) await marker('side')
   }
   await repeat()
-  await transact({ ...step, targets: [{ topic: write.topic, partition: write.partition }] }, repeat)
+  await transact(step, repeat)
 }
 
 /** Another client commits and reads the same offset meanwhile. */
@@ -141,7 +143,7 @@ async function commitOffsets(step: Step): Promise<void> {
 
 async function inspect(step: Step): Promise<void> {
   const { cluster } = step.producer
-  const write = lastWrite(step)
+  const write = step.producer.lastWrite
   if (write === undefined) return
   const topics = [{ name: write.topic, partitionIndexes: [write.partition] }]
   await cluster.pause(cluster.pick(1, 20))
@@ -167,9 +169,4 @@ async function forge({ producer, targets, transaction }: Step): Promise<void> {
         ? commitOffset(cluster, forged, targets[0], false)
         : addPartition(cluster, forged, targets[0]))('side'),
   )()
-}
-
-/** The last write to the step's first partition, or else to another. */
-function lastWrite({ producer: { writes }, targets: [{ topic, partition }] }: Step): Write | undefined {
-  return writes.get(`${topic}-${partition}`) ?? [...writes.values()].at(-1)
 }

@@ -30,6 +30,7 @@ export class ClusterView {
   readonly world: ActorSession['world']
   readonly #connections: Readonly<Record<Connection, Requester>>
   readonly #coordinators = new Map<string, number>()
+  readonly #inFlight: Promise<unknown>[] = []
   #metadata: MetadataResponse | undefined
 
   constructor({ client, world }: ActorSession) {
@@ -81,7 +82,25 @@ export class ClusterView {
     }
   }
 
-  close(): void {
+  /** Makes a request give up after `ms`. Its connection stays open, so the broker continues to work on it. */
+  impatient<Result>(request: Request<Result>, ms: number): Request<Result> {
+    const { promises, clock } = this.world
+    return () =>
+      promised(promises, (done) => {
+        let isSettled = false
+        const settle = (result?: Result): void => {
+          if (isSettled) return
+          isSettled = true
+          timer.cancel()
+          done(undefined, result)
+        }
+        const timer = clock.setTimer(ms * 1000, () => settle())
+        this.#inFlight.push(request('side').then(settle))
+      })
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#inFlight)
     for (const connection of Object.values(this.#connections)) connection.close()
   }
 

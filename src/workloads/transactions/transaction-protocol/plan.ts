@@ -15,6 +15,7 @@ const IDS_PER_OWNER = 3
 /** One in this many operations belongs to the second instance, and one in this many returns to an earlier id. */
 const STRAYS_ONE_IN = 10
 
+const firstKinds = ['skip-batch', 'write-unadded', 'write-unadded', 'end-early'] as const
 const ends = ['commit', 'commit', 'commit', 'commit', 'commit', 'abort', 'abort', 'abort', 'abandon'] as const
 const pausesMs = [0, 0, 0, 0, 0, 10, 10, 50, 50, 150, 150, 700] as const
 
@@ -25,7 +26,7 @@ export function planTransactionProtocol(choose: Choose, size: number): ReturnTyp
   const partitions = pick('partitions', 0, [2, 3, 4])
   const spanMs = 3000 + choose('span', 0, 3001)
   const kinds = Object.keys(behaviours).flatMap((kind, ordinal) =>
-    Array<string>(pick('weight', ordinal, [1, 1, 4])).fill(kind),
+    Array<string>(pick('weight', ordinal, [1, 1, 2])).fill(kind),
   )
   const drafts = Array.from({ length: size }, (_, ordinal): Draft => {
     const [atMs, owner] = [choose('when', ordinal, spanMs), choose('owner', ordinal, OWNERS)]
@@ -46,5 +47,13 @@ export function planTransactionProtocol(choose: Choose, size: number): ReturnTyp
       count: pick('count', ordinal, [1, 1, 2]),
     }
   })
-  return { topics: [{ name: TOPIC, partitions, settings: {} }], operations: numbered(drafts) }
+  // Only the first batches of a producer id meet a leader that does not know it.
+  const used = new Set<string | undefined>()
+  const operations = numbered(drafts).map((operation) => {
+    const id = operation.transaction?.transactionalId
+    const kind = used.has(id) ? operation.kind : pick('first-kind', operation.id, firstKinds)
+    used.add(id)
+    return { ...operation, kind }
+  })
+  return { topics: [{ name: TOPIC, partitions, settings: {} }], operations }
 }

@@ -34,8 +34,7 @@ export class RawProducer {
   sender: Sender
   /** False after a request that the producer relies on has failed. It then needs a new epoch. */
   isReady = false
-  /** The last write to each partition. */
-  readonly writes = new Map<string, Write>()
+  lastWrite: Write | undefined
   readonly #sent: Request<Result>[] = []
   /** A sequence number is never used for two different batches. */
   readonly #batches = new Map<string, Uint8Array>()
@@ -67,13 +66,16 @@ export class RawProducer {
     if (!this.sender.isVersion2) await this.require(addPartition(this.cluster, this.sender, target))
   }
 
+  /** Most writes are given up soon, so that the transaction is aborted while a slow one is in progress. */
   async write(target: TopicPartition): Promise<void> {
     const { sender } = this
-    const result = await this.require(this.batch(target))
+    const result = await this.require(
+      this.cluster.impatient(this.batch(target), this.cluster.pick(100, 100, 100, 1000)),
+    )
     if (result === undefined) return
     const key = keyOf(sender, target)
     this.#sequences.set(key, (this.#sequences.get(key) ?? 0) + 1)
-    this.writes.set(`${target.topic}-${target.partition}`, { ...target, ...sender, offset: result.baseOffset })
+    this.lastWrite = { ...target, ...sender, offset: result.baseOffset }
   }
 
   /** A request with the next batch, or with the one that is `ahead` batches later. */

@@ -45,5 +45,5 @@ async function act(session: ActorSession, operations: readonly PlannedOperation[
     }))
     await behaviours[kind]!({ producer, transaction, targets: [{ topic, partition }, ...others] })
   }
-  cluster.close()
+  await cluster.close()
 }

@@ -4,10 +4,10 @@ import type { Mutant } from './mutant.ts'
 import { withLateRequests } from './topologies.ts'
 
 export const markerOvertakesVerification: Mutant = {
-  name: 'kafka-14884-marker-overtakes-verification',
+  name: 'kip-890-marker-overtakes-verification',
   story:
     'A marker is appended between the verification of a batch and its append. The batch then opens a transaction that never ends.',
-  source: 'KAFKA-14884',
+  source: 'KIP-890',
   fault: 'the response to a verification is delayed',
   topology: withLateRequests(3),
   invariants: ['S14 no orphaned transactions'],
