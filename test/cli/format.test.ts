@@ -11,7 +11,7 @@ test('a directory is formatted once, and says for whom', async () => {
   expect(await run(...args)).toMatchObject({
     ...{ code: 0, stderr: '' },
     stdout: expect.stringMatching(
-      /^Formatted .*data for node 3 of cluster \S+ with metadata\.version=25, group\.version=1\.\n$/,
+      /^Formatted .*data for node 3 of cluster \S+ with metadata\.version=25, group\.version=1, transaction\.version=2\.\n$/,
     ),
   })
   const again = await run(...args)

@@ -12,7 +12,7 @@ function produce(cluster: ClusterScript, isr: readonly number[], code: number): 
   cluster.pass(1)
   const topic = { name: '', topicId }
   const topicData = [{ ...topic, partitionData: [{ index: 0, records: batch({ at: 0, timestamp: 0 }) }] }]
-  const respond = cluster.request(1, apis.produce, { acks: -1, topicData })
+  const respond = cluster.request(1, apis.produce, { transactionalId: null, acks: -1, topicData })
   respond({ responses: [{ ...topic, partitionResponses: [{ index: 0, errorCode: code, baseOffset: 0 }] }] })
 }
 
