@@ -15,8 +15,8 @@ export interface Place extends Difference {
   readonly version: number
   /** The whole sequence, as JSON. */
   readonly sequence: string
-  /** Whether both brokers have refused an earlier Produce with the request's transactional id. */
-  readonly followsRefusedWrite: boolean
+  /** Whether an earlier Produce with the request's transactional id was refused, or repeated a sequence number. */
+  readonly followsUnappendedWrite: boolean
 }
 
 export interface AcceptedDifference {
@@ -29,16 +29,24 @@ export interface AcceptedDifference {
 
 export const acceptedDifferences: readonly AcceptedDifference[] = [
   {
-    name: 'the next batch after a failed verification',
+    name: 'the sequence number after a batch that was not appended',
     reason:
-      'Kafka remembers the lowest sequence number of refused batches, even across epochs, and then refuses the next batch in order. samsa appends it.',
+      'Kafka keeps the verification of a refused or duplicate batch, even across epochs, and checks the next batch against it. samsa checks against the log.',
     endsSequence: true,
-    covers: ({ api, path, samsa, apache, followsRefusedWrite }) =>
+    covers: ({ api, path, samsa, apache, followsUnappendedWrite }) =>
       api === 'produce' &&
-      followsRefusedWrite &&
+      followsUnappendedWrite &&
       path.endsWith('.errorCode') &&
-      samsa === errorCode.NONE &&
-      apache === errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
+      [samsa, apache].includes(errorCode.NONE) &&
+      [samsa, apache].includes(errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER),
+  },
+  {
+    name: 'the last stable offset after a deletion inside a batch',
+    reason:
+      'Kafka names the start of the batch, which is below the log start offset; samsa names the log start offset.',
+    covers: ({ path, samsa, apache, sequence }) =>
+      // Transactional batches have at most two records.
+      path.endsWith('.lastStableOffset') && samsa === Number(apache) + 1 && sequence.includes('"deleteRecords"'),
   },
   {
     name: 'a fenced producer after a transaction of the old protocol',

@@ -65,33 +65,37 @@ async function follow(
   observed: Observed,
 ): Promise<Parting | undefined> {
   const text = JSON.stringify(sequence)
-  const refusedWriters = new Set<unknown>()
+  const unappendedWriters = new Set<unknown>()
   for (const [at, request] of sequence.entries()) {
     const [ours, theirs] = await Promise.all([samsa.send(request), apache.send(request)])
     observed.outcome(request, ours, theirs)
     const { transactionalId = null } = request.body as { readonly transactionalId?: string | null }
-    const followsRefusedWrite = refusedWriters.has(transactionalId)
+    const followsUnappendedWrite = unappendedWriters.has(transactionalId)
     const places = placesOf(ours, theirs, {
       api: request.api,
       version: request.version,
       sequence: text,
-      followsRefusedWrite,
+      followsUnappendedWrite,
     })
     const ending = acceptedDifferences.find(({ endsSequence, covers }) => endsSequence && places.some(covers))
     if (ending !== undefined) {
       observed.accepted(ending)
       return undefined
     }
-    if (request.api === 'produce' && transactionalId !== null && codesOf(theirs).some((code) => code !== '0')) {
-      refusedWriters.add(transactionalId)
+    if (request.api === 'produce' && transactionalId !== null && isUnappended(request, theirs)) {
+      unappendedWriters.add(transactionalId)
     }
     const unexplained = unexplainedOf(places, observed)
     if (unexplained.length > 0) return { at, samsa: ours, apache: theirs, unexplained }
   }
   const [ours, theirs] = await Promise.all([stateOf(samsa), stateOf(apache)])
-  const where = { api: 'state' as const, version: 0, sequence: text, followsRefusedWrite: false }
+  const where = { api: 'state' as const, version: 0, sequence: text, followsUnappendedWrite: false }
   const unexplained = unexplainedOf(placesOf(ours, theirs, where), observed)
   return unexplained.length > 0 ? { at: undefined, samsa: ours, apache: theirs, unexplained } : undefined
+}
+
+function isUnappended({ body }: DrawnRequest, outcome: Outcome): boolean {
+  return codesOf(outcome).some((code) => code !== '0') || JSON.stringify(body).includes('"sequencePlus":-1')
 }
 
 function placesOf(ours: unknown, theirs: unknown, where: Omit<Place, keyof Difference>): readonly Place[] {

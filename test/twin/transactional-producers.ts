@@ -52,9 +52,7 @@ export class TransactionalProducers {
     if (symbol.$ === 'transactional producer id') return producerId
     if (symbol.$ === 'transactional epoch') return Math.max(symbol.min, this.#epochOf(symbol.of, symbol.plus))
     const records = Array.from({ length: symbol.count }, () => ({ key: 'k', value: symbol.of, plusMs: 0 }))
-    // A batch with a producer id and a negative epoch is a known difference.
-    const epoch = Math.max(0, this.#epochOf(symbol.of, symbol.epochPlus))
-    const producer = { of: 0, epoch, sequence: this.#sequenceOf(symbol) }
+    const producer = { of: 0, epoch: this.#batchEpochOf(symbol), sequence: this.#sequenceOf(symbol) }
     const flaw = symbol.isTransactional ? 'transactional' : null
     return batchOf({ $: 'batch', codec: 'none', records, producer, flaw }, baseMs, () => producerId)
   }
@@ -71,7 +69,12 @@ export class TransactionalProducers {
     return Math.max(0, (this.#nextSequences.get(this.#sequenceKey(batch)) ?? 0) + batch.sequencePlus)
   }
 
-  #sequenceKey({ of, epochPlus, to }: TransactionalBatch): string {
-    return `${of}/${this.#epochOf(of, epochPlus)}/${to}`
+  /** Never negative, because a batch with a producer id and no epoch is a known difference. */
+  #batchEpochOf({ of, epochPlus }: TransactionalBatch): number {
+    return Math.max(0, this.#epochOf(of, epochPlus))
+  }
+
+  #sequenceKey(batch: TransactionalBatch): string {
+    return `${batch.of}/${this.#batchEpochOf(batch)}/${batch.to}`
   }
 }

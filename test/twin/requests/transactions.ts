@@ -104,6 +104,7 @@ function txnOffsetCommit(at: Target): fc.Arbitrary<Drawn> {
   const claims = at.groupId === '~h' ? 12 : 1
   return body({
     ...identityOf(at),
+    producerId: oneOf([20, of(producerIdOf(at.transactionalId))], [1, of(producerIdOf('~y'))]),
     producerEpoch: epochOf(at.transactionalId, epochPlus, 0),
     groupId: of(at.groupId),
     generationId: oneOf([8, of(-1)], [claims, of(0, 1, 2)]),
