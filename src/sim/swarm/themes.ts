@@ -94,7 +94,7 @@ const quorum: Theme = {
 }
 
 const writers = [
-  ...[messaging, changingTables, bankTransfers, changingTopics, expiringEvents, producerFencing],
+  ...[messaging, changingTables, bankTransfers, changingTopics, transactionProtocol, expiringEvents, producerFencing],
   ...[changingTables, messaging, consumeTransformProduce, activityTracking, transactionProtocol],
 ]
 

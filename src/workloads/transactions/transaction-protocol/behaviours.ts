@@ -108,7 +108,6 @@ async function repeatMarkers(step: Step): Promise<void> {
   const { producer } = step
   const { cluster } = producer
   await transact(step)
-  await cluster.pause(cluster.pick(10, 40))
   const marker = producer.lastWrite && (await repeatedMarker(cluster, producer.lastWrite))
   if (marker === undefined) return
   const repeat = async (): Promise<void> => {

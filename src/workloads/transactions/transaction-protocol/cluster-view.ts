@@ -11,6 +11,7 @@ import type { ActorSession } from '../../workload.ts'
 
 /** Short, so that actors give up on requests that later take effect. */
 const REQUEST_TIMEOUT_MS = 1500
+const PATIENCE_MS_MIN = 100
 
 export interface TopicPartition {
   readonly topic: string
@@ -31,6 +32,7 @@ export class ClusterView {
   readonly #connections: Readonly<Record<Connection, Requester>>
   readonly #coordinators = new Map<string, number>()
   readonly #inFlight: Promise<unknown>[] = []
+  #patienceMs = PATIENCE_MS_MIN
   #metadata: MetadataResponse | undefined
 
   constructor({ client, world }: ActorSession) {
@@ -82,8 +84,11 @@ export class ClusterView {
     }
   }
 
-  /** Makes a request give up after `ms`. Its connection stays open, so the broker continues to work on it. */
-  impatient<Result>(request: Request<Result>, ms: number): Request<Result> {
+  /**
+   * Makes a request give up if it takes much longer than recent ones. Its connection stays open, so the broker continues to work
+   * on it.
+   */
+  impatient<Result>(request: Request<Result>): Request<Result> {
     const { promises, clock } = this.world
     return () =>
       promised(promises, (done) => {
@@ -92,9 +97,11 @@ export class ClusterView {
           if (isSettled) return
           isSettled = true
           timer.cancel()
+          const patienceMs = Math.floor(this.#patienceMs * (result === undefined ? 2 : 0.9))
+          this.#patienceMs = Math.min(Math.max(patienceMs, PATIENCE_MS_MIN), REQUEST_TIMEOUT_MS)
           done(undefined, result)
         }
-        const timer = clock.setTimer(ms * 1000, () => settle())
+        const timer = clock.setTimer(this.#patienceMs * 1000, () => settle())
         this.#inFlight.push(request('side').then(settle))
       })
   }

@@ -10,10 +10,19 @@ import type { ClusterView, Request, TopicPartition } from './cluster-view.ts'
 import type { Write } from './raw-producer.ts'
 
 const FETCH_BYTES = 4096
+const WAITS_MS = [5, 40, 150]
 
-/** Returns a request that repeats the marker after a write, or undefined if the log has none yet. */
+/** Returns a request that repeats the marker after a write, or undefined if the log does not get one soon. */
 export async function repeatedMarker(cluster: ClusterView, write: Write): Promise<Request<unknown> | undefined> {
-  const records = await fetchFrom(cluster, write, write.offset, 'read_uncommitted')
+  for (const waitMs of WAITS_MS) {
+    await cluster.pause(waitMs)
+    const request = repeatFirstIn(cluster, write, await fetchFrom(cluster, write, write.offset + 1, 'read_uncommitted'))
+    if (request !== undefined) return request
+  }
+  return undefined
+}
+
+function repeatFirstIn(cluster: ClusterView, write: Write, records: Uint8Array): Request<unknown> | undefined {
   for (let at = 0; at + BATCH_HEADER_BYTES <= records.length; at += batchBytes(records, at)) {
     const { producerId, producerEpoch, isControl, sizeBytes } = readBatchHeader(records, at)
     if (!isControl || producerId !== write.producerId || at + sizeBytes > records.length) continue

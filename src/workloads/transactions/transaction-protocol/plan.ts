@@ -13,22 +13,24 @@ const TOPIC = 'ledger'
 const OWNERS = 3
 const IDS_PER_OWNER = 3
 /** One in this many operations belongs to the second instance, and one in this many returns to an earlier id. */
-const STRAYS_ONE_IN = 10
+const STRAYS_ONE_IN = 16
 
+/** These have the most variants. */
+const commonKinds = ['repeat-markers', 'repeat-markers', 'repeat-requests', 'commit-offsets']
 const firstKinds = ['skip-batch', 'write-unadded', 'write-unadded', 'end-early'] as const
 const ends = ['commit', 'commit', 'commit', 'commit', 'commit', 'abort', 'abort', 'abort', 'abandon'] as const
-const pausesMs = [0, 0, 0, 0, 0, 10, 10, 50, 50, 150, 150, 700] as const
+const pausesMs = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 10, 10, 10, 50, 50, 150, 700] as const
 
-/** Generates the topic and `size` transactions. A plan favours some kinds of operation, and has all the others. */
+/** Generates the topic and twice `size` operations, which are cheap. A plan favours some kinds of operation, and has all the others. */
 export function planTransactionProtocol(choose: Choose, size: number): ReturnType<Workload['generate']> {
   const pick = <T>(purpose: string, ordinal: number, items: readonly T[]): T =>
     items[choose(purpose, ordinal, items.length)]!
   const partitions = pick('partitions', 0, [2, 3, 4])
-  const spanMs = 3000 + choose('span', 0, 3001)
-  const kinds = Object.keys(behaviours).flatMap((kind, ordinal) =>
+  const spanMs = 7000 + choose('span', 0, 4001)
+  const kinds = [...Object.keys(behaviours), ...commonKinds].flatMap((kind, ordinal) =>
     Array<string>(pick('weight', ordinal, [1, 1, 2])).fill(kind),
   )
-  const drafts = Array.from({ length: size }, (_, ordinal): Draft => {
+  const drafts = Array.from({ length: 2 * size }, (_, ordinal): Draft => {
     const [atMs, owner] = [choose('when', ordinal, spanMs), choose('owner', ordinal, OWNERS)]
     const latest = Math.floor((atMs * IDS_PER_OWNER) / spanMs)
     const generation = choose('returns', ordinal, STRAYS_ONE_IN) === 0 ? choose('id', ordinal, latest + 1) : latest
@@ -36,7 +38,7 @@ export function planTransactionProtocol(choose: Choose, size: number): ReturnTyp
     const transaction: PlannedTransaction = {
       transactionalId: `ledger-writer-${id}`,
       ...(choose('protocol', id, 2) === 0 && { protocol: 'old' }),
-      timeoutMs: pick('timeout', id, [400, 1000, 3000]),
+      timeoutMs: pick('timeout', id, [500, 1500, 3000]),
       pauseMs: pick('pause', ordinal, pausesMs),
       end: pick('end', ordinal, ends),
     }

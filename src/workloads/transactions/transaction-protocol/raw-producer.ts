@@ -16,7 +16,7 @@ import {
 
 const REMEMBERED_MAX = 40
 /** The pauses before the retries of a request that a coordinator is not ready for, in milliseconds. */
-const BACKOFFS_MS = [5, 30, 150]
+const BACKOFFS_MS = [5, 30, 100, 300]
 const notReadyCodes: readonly number[] = [
   errorCode.CONCURRENT_TRANSACTIONS,
   errorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -66,12 +66,10 @@ export class RawProducer {
     if (!this.sender.isVersion2) await this.require(addPartition(this.cluster, this.sender, target))
   }
 
-  /** Most writes are given up soon, so that the transaction is aborted while a slow one is in progress. */
+  /** A slow write is given up, so that its transaction is aborted while it is in progress. */
   async write(target: TopicPartition): Promise<void> {
     const { sender } = this
-    const result = await this.require(
-      this.cluster.impatient(this.batch(target), this.cluster.pick(100, 100, 100, 1000)),
-    )
+    const result = await this.require(this.cluster.impatient(this.batch(target)))
     if (result === undefined) return
     const key = keyOf(sender, target)
     this.#sequences.set(key, (this.#sequences.get(key) ?? 0) + 1)

@@ -12,6 +12,8 @@ const version2 = { transactionVersion: 2 }
 describe('atomicity', () => {
   const name = 'S12 transactions are atomic'
   const opened = () => new TransactionScene(name).opened()
+  const topics = [{ name: 'orders', partitionIndexes: [0] }]
+  const clientMarker = { producerId, producerEpoch: 0, transactionResult: false, coordinatorEpoch: 0, topics }
 
   test('a marker may be repeated', () => {
     const scene = opened().finish('commit').mark('COMMIT').begin('second').finish('abort')
@@ -31,8 +33,14 @@ describe('atomicity', () => {
   test('a marker that is never committed, or that an operator has sent, is not checked', () => {
     expect(opened().mark('COMMIT', 0, { isCommitted: false }).violation).toBeUndefined()
     const scene = opened()
-    scene.cluster.request(1, apis.writeTxnMarkers, { markers: [{ producerId }] })
+    scene.cluster.request(1, apis.writeTxnMarkers, { markers: [clientMarker] })
     expect(scene.mark('ABORT').violation).toBeUndefined()
+  })
+
+  test('a client that repeats a decided marker does not exempt its producer', () => {
+    const scene = opened().finish('abort')
+    scene.cluster.request(1, apis.writeTxnMarkers, { markers: [clientMarker] })
+    expect(scene.mark('COMMIT').violation).toContain('had not committed that decision')
   })
 
   test('a transaction is complete only after every partition has committed its marker', () => {
