@@ -35,8 +35,8 @@ export const workloadMix: readonly Share[] = [
   { workload: topicAdministration, oneBroker: 1, severalBrokers: 1 },
   { workload: consumeTransformProduce, oneBroker: 3, severalBrokers: 5 },
   { workload: bankTransfers, oneBroker: 3, severalBrokers: 4 },
-  { workload: producerFencing, oneBroker: 2, severalBrokers: 3 },
-  { workload: transactionProtocol, oneBroker: 6, severalBrokers: 6 },
+  { workload: producerFencing, oneBroker: 3, severalBrokers: 3 },
+  { workload: transactionProtocol, oneBroker: 6, severalBrokers: 8 },
 ]
 
 /** Draws one of the `named` workloads, or one of the mix if no names are given. */
