@@ -69,8 +69,8 @@ export function produceProblem(
   if (problem === undefined) return segmentProblem(config, records)
   if (problem.kind !== 'MAX_TIMESTAMP') {
     const { kind, message } = problem
-    const isOneRecord = kind === 'INVALID_TIMESTAMP' && problem.recordIndex !== undefined
-    const recordErrors = isOneRecord ? timestampErrors(decompressBatch(records, 0, codecs), asked) : []
+    const isOfRecord = problem.recordIndex !== undefined && (kind === 'INVALID_TIMESTAMP' || kind === 'INVALID_RECORD')
+    const recordErrors = isOfRecord ? recordErrorsOf(decompressBatch(records, 0, codecs), asked) : []
     return { errorCode: codes[kind], message, recordErrors }
   }
   const plain = decompressBatch(records, 0, codecs)
@@ -79,13 +79,17 @@ export function produceProblem(
   return segmentProblem(config, records)
 }
 
-/** Lists every record whose timestamp is outside the topic's limits. */
-function timestampErrors(plain: Uint8Array | CompressionError, limits: BatchLimits): readonly RecordError[] {
+/** Lists every record that lacks a required key, or whose timestamp is outside the topic's limits. */
+function recordErrorsOf(plain: Uint8Array | CompressionError, limits: BatchLimits): readonly RecordError[] {
   const { timestampMin = Number.MIN_SAFE_INTEGER, timestampMax = Number.MAX_SAFE_INTEGER } = limits
   const found: RecordError[] = []
   const cursor = plain instanceof CompressionError ? undefined : new RecordCursor(plain, 0)
   while (cursor?.next()) {
     const { index, timestamp } = cursor
+    if (limits.requiresKeys === true && cursor.keyLength < 0) {
+      found.push({ batchIndex: index, batchIndexErrorMessage: 'a compacted topic requires a key in every record' })
+      continue
+    }
     if (timestamp === NO_TIMESTAMP || (timestamp >= timestampMin && timestamp <= timestampMax)) continue
     const batchIndexErrorMessage = `Timestamp ${timestamp} of message with offset ${index} is out of range. The timestamp should be within [${timestampMin}, ${timestampMax}]`
     found.push({ batchIndex: index, batchIndexErrorMessage })
