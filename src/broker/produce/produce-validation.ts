@@ -69,7 +69,8 @@ export function produceProblem(
   if (problem === undefined) return segmentProblem(config, records)
   if (problem.kind !== 'MAX_TIMESTAMP') {
     const { kind, message } = problem
-    const isOfRecord = problem.recordIndex !== undefined && (kind === 'INVALID_TIMESTAMP' || kind === 'INVALID_RECORD')
+    const isOfRecord =
+      problem.recordIndex !== undefined && (kind === 'INVALID_TIMESTAMP' || asked.requiresKeys === true)
     const recordErrors = isOfRecord ? recordErrorsOf(decompressBatch(records, 0, codecs), asked) : []
     return { errorCode: codes[kind], message, recordErrors }
   }

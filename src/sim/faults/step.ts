@@ -1,20 +1,20 @@
 /** The steps of an application, around which faults can land. */
 
-import { apis } from '../../protocol/apis.ts'
+import { type Api, apis } from '../../protocol/apis.ts'
 
 /** An `effect` is a call to something outside Kafka. The other steps are the requests of `stepApis`. */
 export const stepKinds = ['effect', 'send', 'commit', 'send-offsets', 'end-transaction'] as const
 
 export type StepKind = (typeof stepKinds)[number]
 
-export const stepApis = {
+export type RequestStep = Exclude<StepKind, 'effect'>
+
+export const stepApis: Readonly<Record<RequestStep, Api>> = {
   send: apis.produce,
   commit: apis.offsetCommit,
   'send-offsets': apis.txnOffsetCommit,
   'end-transaction': apis.endTxn,
-} as const
-
-export type RequestStep = keyof typeof stepApis
+}
 
 export interface Step {
   readonly step: StepKind

@@ -1,3 +1,5 @@
+/** A partition refuses a repeated marker. */
+
 import type { Mutant } from './mutant.ts'
 import { withLateRequests } from './topologies.ts'
 

@@ -1,3 +1,5 @@
+/** The offset of a committing transaction replaces a later one. */
+
 import type { Mutant } from './mutant.ts'
 import { withLateRequests } from './topologies.ts'
 

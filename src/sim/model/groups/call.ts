@@ -12,28 +12,30 @@ import type { Catalog } from './catalog.ts'
 import type { StoredGroup } from './stored-group.ts'
 import type { GroupState, Term } from './term.ts'
 
-const groupApis = {
-  JoinGroup: apis.joinGroup,
-  SyncGroup: apis.syncGroup,
-  Heartbeat: apis.heartbeat,
-  LeaveGroup: apis.leaveGroup,
-  ConsumerGroupHeartbeat: apis.consumerGroupHeartbeat,
-  OffsetCommit: apis.offsetCommit,
-  TxnOffsetCommit: apis.txnOffsetCommit,
-  OffsetFetch: apis.offsetFetch,
-  OffsetDelete: apis.offsetDelete,
-  DeleteGroups: apis.deleteGroups,
-  DescribeGroups: apis.describeGroups,
-  ConsumerGroupDescribe: apis.consumerGroupDescribe,
-  ListGroups: apis.listGroups,
-}
+const groupApis = [
+  'joinGroup',
+  'syncGroup',
+  'heartbeat',
+  'leaveGroup',
+  'consumerGroupHeartbeat',
+  'offsetCommit',
+  'txnOffsetCommit',
+  'offsetFetch',
+  'offsetDelete',
+  'deleteGroups',
+  'describeGroups',
+  'consumerGroupDescribe',
+  'listGroups',
+] as const
 
-export type GroupApi = keyof typeof groupApis
-export type RequestOf<Name extends GroupApi> = Decoded<(typeof groupApis)[Name]['request']>
-export type ResponseOf<Name extends GroupApi> = Decoded<(typeof groupApis)[Name]['response']>
+export type GroupApi = Capitalize<(typeof groupApis)[number]>
+export type RequestOf<Name extends GroupApi> = Decoded<(typeof apis)[Uncapitalize<Name> & keyof typeof apis]['request']>
+export type ResponseOf<Name extends GroupApi> = Decoded<
+  (typeof apis)[Uncapitalize<Name> & keyof typeof apis]['response']
+>
 
 export const groupApisByKey: ReadonlyMap<number, { readonly name: GroupApi; readonly api: Api }> = new Map(
-  Object.entries(groupApis).map(([name, api]) => [api.key, { name: name as GroupApi, api }]),
+  groupApis.map((key) => [apis[key].key, { name: apis[key].name as GroupApi, api: apis[key] }]),
 )
 
 export type GroupRequest<Name extends GroupApi = GroupApi> = {

@@ -198,6 +198,14 @@ describe('records', () => {
     expect(answers.map(({ error }) => error)).toEqual(['INVALID_REQUIRED_ACKS', 'UNKNOWN_TOPIC_OR_PARTITION'])
   })
 
+  it('without a key are named, each of them, if the topic is compacted', async () => {
+    const topics = [newTopic('keyed', { configs: [{ name: 'cleanup.policy', value: 'compact' }] })]
+    await ask(apis.createTopics, 7, { topics, timeoutMs: 5000, validateOnly: false })
+    const records = [null, 'k', null].map((key) => ({ key, value: 'v', plusMs: 0 }))
+    const [answer] = await produced({ keyed: batch({ records }) })
+    expect(answer).toMatchObject({ error: 'INVALID_RECORD', recordErrors: [{ batchIndex: 0 }, { batchIndex: 2 }] })
+  })
+
   it('with times that are not taken are named, each of them', async () => {
     const tooLate = { key: null, value: 'v', plusMs: 90_000_000 }
     const [answer] = await produced({ a: batch({ records: [tooLate, { ...tooLate, plusMs: 0 }, tooLate] }) })
