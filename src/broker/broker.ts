@@ -19,10 +19,10 @@ import { promised } from '../world/promises.ts'
 import type { World } from '../world/world.ts'
 import { BrokerSettings } from './config/broker-settings.ts'
 import { clusterPlace } from './config/cluster-settings.ts'
-import type { NodeListener } from './config/node-listeners.ts'
+import type { NodeListener, OpenListener } from './config/node-listeners.ts'
 import { sayWithoutEffect } from './config/unserved-settings.ts'
 import { Connections } from './connections/connections.ts'
-import { logAdvertisedAddresses, nameHosts, type OpenListener, openListeners } from './connections/open-listeners.ts'
+import { logAdvertisedAddresses, nameHosts, openListeners } from './connections/open-listeners.ts'
 import { bootstrap, firstRecords } from './controller/bootstrap.ts'
 import type { Interceptor } from './handlers/interceptor.ts'
 import { LogDirectory } from './log/directory/log-directory.ts'
@@ -30,12 +30,13 @@ import { guardedDisk } from './log/room/guarded-disk.ts'
 import { Room } from './log/room/room.ts'
 import { JoinDeadline } from './membership/join-deadline.ts'
 import { checkHeartbeats } from './membership/lifecycle.ts'
+import type { BeforeApply } from './metadata/before-apply.ts'
 import { followQuorum } from './metadata/follow-quorum.ts'
 import type { MetadataImage } from './metadata/image.ts'
 import { SnapshotKeeper } from './metadata/snapshot-keeper.ts'
 import { nameUnservedFeatures } from './metadata/unserved-features.ts'
 import { type LogLine, Observer } from './observe/observer.ts'
-import { makeParts, type Parts, type PartsOptions } from './parts.ts'
+import { makeParts, type Parts } from './parts.ts'
 import { LeaderLines } from './quorum/leader-lines.ts'
 import type { Partitions } from './replication/partitions.ts'
 import { correctRules, type Rules } from './rules.ts'
@@ -79,12 +80,6 @@ const fields: FieldKinds<BrokerOptions> = {
 function settingsProblem({ settings = {} }: BrokerOptions): string | undefined {
   return textsProblem(settings, 'the settings')
 }
-
-/**
- * Called with a metadata record's type before the record is applied to the controller's state or to the image. The
- * simulator injects failures by throwing a `MetadataError` from it.
- */
-export type BeforeApply = PartsOptions['beforeApply']
 
 /** Counts of resources that could leak. All return to zero when the broker is idle. */
 export interface BrokerLoad {

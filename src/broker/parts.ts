@@ -2,7 +2,6 @@
 
 import { apis } from '../protocol/apis.ts'
 import { errorCode } from '../protocol/errors.ts'
-import type { MetadataRecord } from '../protocol/metadata-records/table.ts'
 import { Peers } from '../wire/peers.ts'
 import { BufferPool } from '../world/buffer-pool.ts'
 import type { Address } from '../world/network.ts'
@@ -24,6 +23,7 @@ import { BrokerChannel } from './membership/broker-channel.ts'
 import { ControllerChannel } from './membership/controller-channel.ts'
 import { ControllerRegistration } from './membership/controller-registration.ts'
 import { BrokerLifecycle } from './membership/lifecycle.ts'
+import type { BeforeApply } from './metadata/before-apply.ts'
 import { MetadataImage } from './metadata/image.ts'
 import { Complaints } from './observe/complaints.ts'
 import type { Observer } from './observe/observer.ts'
@@ -44,15 +44,14 @@ export interface PartsOptions {
   readonly rules: Rules
   readonly directory: LogDirectory
   readonly logDirectoryPath: string
-  /** See `BeforeApply`. */
-  readonly beforeApply: (to: 'controller' | 'image', type: MetadataRecord['type']) => void
+  readonly beforeApply: BeforeApply
   readonly intercept: Interceptor | undefined
 }
 
 export interface Parts extends Services {
   readonly place: ClusterPlace
   readonly rules: Rules
-  readonly beforeApply: PartsOptions['beforeApply']
+  readonly beforeApply: BeforeApply
   /** The quorum's connections. Requests to the active controller use `peers`. */
   readonly quorumPeers: Peers
   /** Set if this node is a controller with a listener. */

@@ -7,7 +7,7 @@
  */
 
 import { Broker } from '../broker/broker.ts'
-import type { OpenListener } from '../broker/connections/open-listeners.ts'
+import type { OpenListener } from '../broker/config/node-listeners.ts'
 import type { Interceptor } from '../broker/handlers/interceptor.ts'
 import type { MetadataImage } from '../broker/metadata/image.ts'
 import type { LogLevel } from '../broker/observe/observer.ts'

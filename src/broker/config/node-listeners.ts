@@ -23,6 +23,15 @@ export interface NodeListener {
   readonly advertised: { host: string; port: number } | undefined
 }
 
+/** An open listener. */
+export interface OpenListener {
+  readonly name: string
+  /** The configured host and the bound port. */
+  readonly bound: Address
+  /** Undefined if the listener is not advertised. */
+  readonly advertised: Address | undefined
+}
+
 export interface NodeListeners {
   /** For clients and other brokers. Empty on a controller-only node. */
   readonly broker: readonly NodeListener[]

@@ -3,21 +3,11 @@
  * host, and with the bound port if they give port 0. Logs an advertised address if it may be unexpected.
  */
 
-import type { Address } from '../../world/network.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
-import { isEveryAddress, type NodeListener } from '../config/node-listeners.ts'
+import { isEveryAddress, type NodeListener, type OpenListener } from '../config/node-listeners.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Connections } from './connections.ts'
-
-/** An open listener. */
-export interface OpenListener {
-  readonly name: string
-  /** The configured host and the bound port. */
-  readonly bound: Address
-  /** Undefined if the listener is not advertised. */
-  readonly advertised: Address | undefined
-}
 
 /** Fills in this machine's name in every advertised address without a host. Returns the name if it was needed. */
 export async function nameHosts(
