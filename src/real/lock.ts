@@ -36,28 +36,27 @@ export function takeDirectoryLock(life: Life, directory: string, name: string, d
     life.later(() => fail(diskError(asError(error), name)))
     return
   }
+  let listener: Server | undefined
+  let isReleased = false
+  const release = (): void => {
+    if (isReleased) return
+    isReleased = true
+    forget()
+    listener?.close()
+    closeSync(lockFile.fd)
+  }
+  const forget = life.whenOver(release)
   listenExclusively(life, lockFile.address, (error, server) => {
-    if (server === undefined) {
-      fail(codeOf(error) === 'EADDRINUSE' ? locked(name) : diskError(error, name))
-    } else if (isHeldByPosixLock(lockFile.stats)) {
-      server.close()
-      fail(locked(name))
-    } else {
-      const release = () => {
-        server.close()
-      }
-      const forget = life.whenOver(release)
-      done(undefined, {
-        release: () => {
-          forget()
-          release()
-        },
-      })
-    }
+    listener = server
+    if (server !== undefined && !isHeldByPosixLock(lockFile.stats)) return done(undefined, { release })
+    release()
+    fail(server !== undefined || codeOf(error) === 'EADDRINUSE' ? locked(name) : diskError(error, name))
   })
 }
 
 interface LockFile {
+  /** It stays open while the lock is held. If the directory is deleted meanwhile, no other lock file can get its inode. */
+  readonly fd: number
   readonly stats: BigIntStats
   /** The address on which the lock holder listens. */
   readonly address: string
@@ -69,9 +68,10 @@ function openLockFile(directory: string): LockFile {
   const fd = openSync(path, 'a')
   try {
     const stats = fstatSync(fd, { bigint: true })
-    return { stats, address: addressOf(path, stats) }
-  } finally {
+    return { fd, stats, address: addressOf(path, stats) }
+  } catch (error) {
     closeSync(fd)
+    throw error
   }
 }
 

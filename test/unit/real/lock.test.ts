@@ -43,6 +43,14 @@ describe('the lock of a directory', () => {
     expect(await tryLock()).toBe('held')
   })
 
+  it.runIf(process.platform === 'linux')('does not pass to a new directory if its own is deleted', async () => {
+    expect(await tryLock()).toBe('held')
+    // The file system may give the next file the inode of the deleted lock file.
+    rmSync(directory, { recursive: true })
+    directory = mkdtempSync(join(tmpdir(), 'samsa-lock-'))
+    expect(await tryLock()).toBe('held')
+  })
+
   it('is held against another life in the same process', async () => {
     expect(await tryLock()).toBe('held')
     expect(await tryLock()).toBe('LOCKED')
