@@ -108,7 +108,8 @@ export const adminRequests: readonly RequestMaker[] = [
     body: { endpointType: listener === 'broker' ? 1 : 2 },
   })),
   maker(apis.updateFeatures, 1, ({ dice, image }) => {
-    const feature = dice.oneOf(['metadata.version', 'group.version', 'eligible.leader.replicas.version'])
+    const drawn = dice.oneOf(['metadata.version', 'group.version', 'eligible.leader.replicas.version'])
+    const feature = image.features().has('group.version') ? drawn : 'group.version'
     const level = image.features().get(feature) ?? 0
     // A downgrade is rare, because it turns off the consumer protocol.
     const change = dice.onceIn(8) ? -1 : level === 0 ? 1 : dice.below(2)

@@ -90,6 +90,8 @@ export const groupRequests: readonly RequestMaker[] = [
         member.assigned = assignment?.topicPartitions ?? member.assigned
         const api = dice.oneOf<Api>([apis.consumerGroupHeartbeat, apis.consumerGroupHeartbeat, apis.offsetCommit])
         if (code === errorCode.NONE) scenario.followUp = { api, member }
+        // An earlier request has turned the protocol off.
+        if (code === errorCode.UNSUPPORTED_VERSION) scenario.followUp = { api: apis.updateFeatures, member }
       },
     }
   }),
