@@ -19,7 +19,7 @@ import { readmeCommands } from './readme-commands.ts'
 // No test has a Kubernetes cluster. `test/examples/ci-validators.test.ts` validates the files that kubectl is given.
 const commands = readmeCommands().filter(({ line }) => !line.startsWith('kubectl '))
 const ofSamsa = (name: string) => commands.filter(({ line }) => line.startsWith(`npx samsa ${name}`))
-const ofTerminal = commands.filter(({ line }) => /npx samsa (produce|consume|topics|groups)\b/.test(line))
+const ofTerminal = commands.filter(({ line }) => /npx samsa (produce|consume|topics|groups|transactions)\b/.test(line))
 const ofKcat = commands.filter(({ line }) => /\bkcat\b/.test(line))
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
