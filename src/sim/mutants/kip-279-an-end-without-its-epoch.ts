@@ -14,6 +14,7 @@ export const anEndWithoutItsEpoch: Mutant = {
     'S2 committed records stay',
     'S8 monotone epochs',
     'S20 storage refinement',
+    'S20 problems have a cause',
     'S3 in-sync replicas have what is committed',
   ],
   replace: (rules) => ({

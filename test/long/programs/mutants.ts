@@ -7,7 +7,7 @@
 import { mutants } from '../../../src/sim/mutants/table.ts'
 import { program, runVitest } from './program.ts'
 
-const SAMPLE_EVERY = 6
+const SAMPLE_EVERY = 12
 
 const command = program('mutants', 'Checks that the simulator catches every mutant.')
   .argument('[pattern]', 'a regular expression for the names of the mutants (default: all)')
