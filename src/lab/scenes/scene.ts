@@ -1,4 +1,4 @@
-/** A scene: a cluster, one topic, its clients, and how the page shows them. Times count from the creation of the topic. */
+/** A scene: a cluster, its topics, its clients, and how the page shows them. Times count from the creation of the topics. */
 
 import type { DiskProfile } from '../../sim/devices/sim-disk/disk-profile.ts'
 import type { NetworkProfile } from '../../sim/devices/sim-network/network-profile.ts'
@@ -7,6 +7,7 @@ import type { Bilingual } from '../bilingual.ts'
 /** Values by Kafka's names. */
 export type Settings = Readonly<Record<string, string>>
 
+/** The first topic of every scene. */
 export const TOPIC = 'orders'
 /** The target of a setting that applies to all nodes. */
 export const CLUSTER = 'cluster'
@@ -17,6 +18,19 @@ export interface SceneNode {
   /** 1 to 9. */
   readonly id: number
   readonly roles: readonly ('broker' | 'controller')[]
+  /** Default: the scene's first cluster, which has no name. */
+  readonly cluster?: string
+  /** It is off until a `start` act. */
+  readonly isSpare?: boolean
+}
+
+export interface SceneTopic {
+  /** Unique in its scene, even across clusters. */
+  readonly name: string
+  readonly partitions: number
+  readonly settings: Settings
+  /** Default: the first cluster. */
+  readonly cluster?: string
 }
 
 /** Records that the application passes to its producer at one instant. */
@@ -24,6 +38,8 @@ export interface Send {
   readonly atMs: number
   readonly count: number
   readonly key?: string
+  /** The value of each record, or null for a tombstone. Default: a numbered order. */
+  readonly value?: string | null
 }
 
 export interface SceneProducer {
@@ -31,6 +47,10 @@ export interface SceneProducer {
   readonly settings: Settings
   /** In time order. */
   readonly sends: readonly Send[]
+  /** Default: `TOPIC`. */
+  readonly topic?: string
+  /** Default: the first cluster. */
+  readonly cluster?: string
 }
 
 export interface SceneConsumer {
@@ -40,6 +60,12 @@ export interface SceneConsumer {
   /** How long it processes the records of one poll. */
   readonly workMs: number
   readonly commits: 'after' | 'before' | 'by-hand'
+  /** Default: `TOPIC` alone. */
+  readonly topics?: readonly string[]
+  /** Default: the first cluster. */
+  readonly cluster?: string
+  /** It is off until a `start` act. */
+  readonly isSpare?: boolean
 }
 
 /** A variation that applies from the start: a bug that Kafka had, or a different client. */
@@ -78,8 +104,11 @@ export interface Scene {
   readonly disk: Partial<DiskProfile>
   /** Names of the historical bugs that the brokers run with. */
   readonly mutants: readonly string[]
+  /** The partition count and the settings of `TOPIC`. */
   readonly partitions: number
   readonly topicSettings: Settings
+  /** The topics besides `TOPIC`. `topicsOf` returns all. */
+  readonly moreTopics?: readonly SceneTopic[]
   readonly producers: readonly SceneProducer[]
   readonly consumers: readonly SceneConsumer[]
   readonly view: View
@@ -91,6 +120,11 @@ const FIRST_CLIENT_MACHINE = 10
 
 export function nodesIn({ nodes }: Scene, role: 'broker' | 'controller'): readonly number[] {
   return nodes.filter(({ roles }) => roles.includes(role)).map(({ id }) => id)
+}
+
+/** All topics, `TOPIC` first. */
+export function topicsOf({ partitions, topicSettings, moreTopics = [] }: Scene): readonly SceneTopic[] {
+  return [{ name: TOPIC, partitions, settings: topicSettings }, ...moreTopics]
 }
 
 /** The names of producers, then of consumers. */
@@ -111,4 +145,4 @@ export function switched(scene: Scene, on: readonly string[]): Scene {
   return scene.switches.filter(({ id }) => on.includes(id)).reduce((changed, { change }) => change(changed), scene)
 }
 
-export const partitionName = (index: number): string => `${TOPIC}-${index}`
+export const partitionName = (index: number, topic = TOPIC): string => `${topic}-${index}`
