@@ -1,15 +1,27 @@
-/** A lesson: a scene to experiment with, the metrics to watch, and graded tasks. */
+/** A lesson: a concept, a scene to experiment with, the metrics to watch, and graded tasks. */
 
 import type { Bilingual } from '../bilingual.ts'
 import type { Metric } from '../metrics/table.ts'
 import type { Scene } from '../scenes/scene.ts'
 import type { Task } from '../tasks/task.ts'
 
+/** A view under the picture. `logs` is the scene's `view`, and `metadata` is the controllers' metadata log. */
+export type Detail = 'metrics' | 'logs' | 'messages' | 'metadata'
+
 export interface Lesson {
   /** Unique, and part of addresses. */
   readonly id: string
   readonly title: Bilingual
+  /** Where the menu lists it. Default: `chapter`. */
+  readonly part?: 'chapter' | 'advanced'
+  /** The idea in two or three sentences of plain text. The page finds the glossary's terms in it and explains them. */
+  readonly concept?: Bilingual
+  /** One sentence under the picture: what to watch or try in this scene. */
   readonly intro: Bilingual
+  /** The details that are open at first. Default: none. */
+  readonly details?: readonly Detail[]
+  /** The playing speed at first, in virtual seconds per real second. One of the player's speeds. Default: 1. */
+  readonly speed?: number
   /** Each student has their own seed. */
   readonly sceneOf: (seed: number) => Scene
   readonly metrics: readonly Metric[]
