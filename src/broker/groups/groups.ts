@@ -7,6 +7,7 @@ import { Coordinator } from '../coordinator/coordinator.ts'
 import { InternalTopic } from '../coordinator/internal-topic.ts'
 import { internalTopics } from '../coordinator/internal-topics.ts'
 import type { CoordinatorRules } from '../coordinator/rules.ts'
+import { whenAll } from '../delayed/when-all.ts'
 import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
@@ -105,13 +106,7 @@ export class Groups {
   /** Deletes expired offsets and unused groups now, after the shards that are still loading have been loaded. */
   expireNow(done: () => void): void {
     if (this.#coordinator.isLoading) return void this.#clock.setTimer(LOADING_POLL_US, () => this.expireNow(done))
-    const shards = this.#coordinator.shards()
-    let pending = shards.length + 1
-    const finished = (): void => {
-      if (--pending === 0) done()
-    }
-    for (const { upkeep } of shards) upkeep.expireNow(finished)
-    finished()
+    whenAll(this.#coordinator.shards(), ({ upkeep }, finished) => upkeep.expireNow(finished), done)
   }
 
   /** Called before a clean shutdown. */

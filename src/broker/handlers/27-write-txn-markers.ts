@@ -13,12 +13,10 @@ import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { WriteTxnMarkersRequest } from '../../protocol/messages/27-write-txn-markers.ts'
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../coordinator/internal-topics.ts'
 import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
+import { REQUEST_TIMEOUT_MS } from '../membership/broker-channel.ts'
 import { type Appended, ProduceOperation } from '../produce/produce-operation.ts'
 import { ACKS_ALL } from '../replication/partition.ts'
 import { handler, type Services } from './services.ts'
-
-/** How long to wait for the replicas: Kafka's default of `request.timeout.ms`. */
-const TIMEOUT_MS = 30_000
 
 /** One marker for one partition. */
 interface Write {
@@ -54,7 +52,7 @@ export const handleWriteTxnMarkers = handler(apis.writeTxnMarkers, (services, co
     }
   }
   partitions.completeWaiting()
-  const options = { produces: partitions.produces, acks: ACKS_ALL, timeoutMs: TIMEOUT_MS }
+  const options = { produces: partitions.produces, acks: ACKS_ALL, timeoutMs: REQUEST_TIMEOUT_MS }
   const operation = new ProduceOperation(options, appended, completeOne)
   operation.start()
   context.whenGone?.(() => operation.abandon())

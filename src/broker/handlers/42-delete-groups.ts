@@ -5,21 +5,20 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import { whenAll } from '../delayed/when-all.ts'
 import { deleteGroup } from '../groups/group-deletion.ts'
 import { handler } from './services.ts'
 
 export const handleDeleteGroups = handler(apis.deleteGroups, ({ groups }, _context, { groupsNames }, answer) => {
   const results = [...new Set(groupsNames)].map((groupId) => ({ groupId, errorCode: errorCode.NONE as ErrorCode }))
-  let left = results.length
-  const finish = (): void => answer({ throttleTimeMs: 0, results })
-  if (left === 0) return finish()
-  for (const result of results) {
+  const remove = (result: (typeof results)[number], finished: () => void): void => {
     const done = (error: ErrorCode): void => {
       result.errorCode = error
-      if (--left === 0) finish()
+      finished()
     }
     const shard = groups.shardOf(result.groupId)
     if (typeof shard === 'number') done(shard)
     else deleteGroup(shard, result.groupId, done)
   }
+  whenAll(results, remove, () => answer({ throttleTimeMs: 0, results }))
 })

@@ -11,16 +11,12 @@ import type {
 } from '../../protocol/messages/66-list-transactions.ts'
 import { nearestSafeInteger } from '../../protocol/schema.ts'
 import { TRANSACTION_STATUSES } from '../../protocol/transaction-records.ts'
-import { PATTERN_SIZE_MAX, patternSize } from '../../world/pattern-size.ts'
-import type { Pattern } from '../../world/patterns.ts'
+import { matcherOf } from '../delayed/matching.ts'
 import { inSlices } from '../delayed/slices.ts'
 import type { TransactionState } from '../transactions/transaction-state.ts'
 import { handler } from './services.ts'
 
 type Listed = ListTransactionsResponseInput['transactionStates'][number]
-
-/** The cost of matching in one event, as characters times the size of the pattern. */
-const EVENT_WORK = 50_000
 
 export const handleListTransactions = handler(apis.listTransactions, ({ transactions, world }, _, request, answer) => {
   const refuse = (code: ErrorCode): void => answer({ errorCode: code, unknownStateFilters: [], transactionStates: [] })
@@ -40,10 +36,9 @@ export const handleListTransactions = handler(apis.listTransactions, ({ transact
   }
   const text = request.transactionalIdPattern ?? ''
   if (text === '') return respond(listed)
-  const size = patternSize(text)
-  const pattern = size > PATTERN_SIZE_MAX ? 'too large' : world.patterns.compile(text)
-  if (typeof pattern === 'string') return refuse(errorCode.INVALID_REGULAR_EXPRESSION)
-  inSlices({ clock: world.clock, stepsMax: 1, goesOn: () => true }, matching(listed, pattern, size), respond)
+  const matching = matcherOf(text, world.patterns)?.(listed, ({ transactionalId }) => transactionalId)
+  if (matching === undefined) return refuse(errorCode.INVALID_REGULAR_EXPRESSION)
+  inSlices({ clock: world.clock, stepsMax: 1 }, matching, respond)
 })
 
 function filterOf(request: ListTransactionsRequest, nowMs: number): (state: TransactionState) => boolean {
@@ -54,17 +49,4 @@ function filterOf(request: ListTransactionsRequest, nowMs: number): (state: Tran
     (statuses.size === 0 || statuses.has(status)) &&
     (producerIds.size === 0 || producerIds.has(producerId)) &&
     (durationMs < 0 || nowMs - startMs > durationMs)
-}
-
-function* matching(listed: readonly Listed[], pattern: Pattern, size: number): Generator<void, readonly Listed[]> {
-  const matched: Listed[] = []
-  let work = 0
-  for (const each of listed) {
-    if (pattern.matches(each.transactionalId)) matched.push(each)
-    work += each.transactionalId.length * size
-    if (work < EVENT_WORK) continue
-    work = 0
-    yield
-  }
-  return matched
 }

@@ -11,7 +11,7 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { WriteTxnMarkersResponse } from '../../protocol/messages/27-write-txn-markers.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
-import type { BrokerChannel } from '../membership/broker-channel.ts'
+import { type BrokerChannel, REQUEST_TIMEOUT_MS } from '../membership/broker-channel.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import { mergedPartitions, type TransactionState } from './transaction-state.ts'
@@ -44,8 +44,6 @@ interface Marker {
   readonly leader: number
 }
 
-/** Kafka's default of `request.timeout.ms`. */
-const REQUEST_MS = 30_000
 const RETRY_US = 100_000
 const MARKERS_PER_REQUEST_MAX = 5000
 
@@ -136,7 +134,7 @@ export class MarkerSender {
       coordinatorEpoch: coordinatorEpoch(),
       transactionVersion: state.protocol,
     }))
-    this.#options.channel.request(leader, apis.writeTxnMarkers, { markers }, REQUEST_MS, (response) => {
+    this.#options.channel.request(leader, apis.writeTxnMarkers, { markers }, REQUEST_TIMEOUT_MS, (response) => {
       this.#busyLeaders.delete(leader)
       const codes = codesOf(response)
       for (const marker of [...byJob.values()].flat()) {

@@ -7,6 +7,7 @@ import { Coordinator } from '../coordinator/coordinator.ts'
 import { InternalTopic, type InternalTopicOptions } from '../coordinator/internal-topic.ts'
 import { internalTopics } from '../coordinator/internal-topics.ts'
 import type { CoordinatorRules } from '../coordinator/rules.ts'
+import { whenAll } from '../delayed/when-all.ts'
 import type { BrokerChannel } from '../membership/broker-channel.ts'
 import { TRANSACTION_VERSION } from '../metadata/features.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -70,12 +71,11 @@ export class Transactions {
   expireNow(done: () => void): void {
     this.#whenSettled(() => {
       const shards = this.#coordinator.shards().filter(({ isServing }) => isServing)
-      let pending = shards.length + 1
-      const finished = (): void => {
-        if (--pending === 0) this.#whenSettled(done)
-      }
-      for (const { upkeep } of shards) upkeep.checkNow(finished)
-      finished()
+      whenAll(
+        shards,
+        ({ upkeep }, finished) => upkeep.checkNow(finished),
+        () => this.#whenSettled(done),
+      )
     })
   }
 

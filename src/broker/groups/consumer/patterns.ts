@@ -7,6 +7,7 @@
 
 import { PATTERN_SIZE_MAX, patternSize } from '../../../world/pattern-size.ts'
 import type { Patterns } from '../../../world/patterns.ts'
+import { matcherOf } from '../../delayed/matching.ts'
 import type { ConsumerGroup, ConsumerGroupRecordInput } from './consumer-group.ts'
 import { groupRecord, patternRecord } from './group-records.ts'
 import type { Change, TopicsOfCluster } from './group-step.ts'
@@ -15,8 +16,6 @@ import { hashOf } from './target.ts'
 
 /** The maximum number of distinct patterns in a group. Each is matched against every topic. */
 const PATTERNS_MAX = 100
-/** The work of one slice, as characters of topic names times pattern size. It takes about a millisecond. */
-const EVENT_WORK = 50_000
 
 /** The error message for a pattern that is not accepted, if any. The message for a syntax error is Kafka's. */
 export function patternProblem(pattern: string, group: ConsumerGroup, patterns: Patterns): string | undefined {
@@ -43,20 +42,9 @@ export function* matchTopics(
 ): Generator<void, ReadonlyMap<string, readonly string[]>> {
   const found = new Map<string, readonly string[]>()
   for (const text of wanted) {
-    const size = patternSize(text)
-    const pattern = size > PATTERN_SIZE_MAX ? 'too large' : patterns.compile(text)
+    const matcher = matcherOf(text, patterns)
     yield
-    if (typeof pattern === 'string') continue
-    const matched: string[] = []
-    let work = 0
-    for (const name of names) {
-      if (pattern.matches(name)) matched.push(name)
-      work += name.length * size
-      if (work < EVENT_WORK) continue
-      work = 0
-      yield
-    }
-    found.set(text, matched.sort())
+    if (matcher !== undefined) found.set(text, (yield* matcher(names, (name) => name)).sort())
   }
   return found
 }

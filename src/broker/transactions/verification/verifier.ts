@@ -13,14 +13,11 @@ import type { Clock } from '../../../world/clock.ts'
 import type { BrokerSettings } from '../../config/broker-settings.ts'
 import type { InternalTopic } from '../../coordinator/internal-topic.ts'
 import type { VerificationGuard } from '../../log/producers/verifications.ts'
-import type { BrokerChannel } from '../../membership/broker-channel.ts'
+import { type BrokerChannel, REQUEST_TIMEOUT_MS } from '../../membership/broker-channel.ts'
 import type { Observer } from '../../observe/observer.ts'
 import type { Partition } from '../../replication/partition.ts'
 import { CoordinatorQueue, type SendQueries } from './coordinator-queue.ts'
 import type { VerificationRules } from './rules.ts'
-
-/** Kafka's default of `request.timeout.ms`. */
-const REQUEST_TIMEOUT_MS = 30_000
 
 /**
  * A remote coordinator handles one request of a connection at a time, so a second in flight would only make batches
