@@ -24,8 +24,8 @@ import type { Change, Step } from './change.ts'
 import type { Message } from './message.ts'
 
 export interface RecorderOptions {
-  /** Records only this topic, and the content of its batches too. Default: all logs, without content. */
-  readonly topic?: string
+  /** Records only these topics, and the content of their batches too. Default: all logs, without content. */
+  readonly topics?: readonly string[]
   /** The cluster's nodes. All other machines are clients. */
   readonly nodes: ReadonlySet<number>
 }
@@ -61,7 +61,7 @@ export class Recorder implements Onlooker {
     if (event.type === 'ReplicaRoleChanged') this.#topics.set(event.topicId, event.partition.replace(/-\d+$/, ''))
     const partition = partitionOf(event)
     if (partition !== undefined && !this.#isRecorded(partition)) return
-    for (const change of changesOf(node, event, this.#options.topic !== undefined)) this.add(moment, change, partition)
+    for (const change of changesOf(node, event, this.#options.topics !== undefined)) this.add(moment, change, partition)
   }
 
   onLifeEnded(moment: Moment, node: number, _how: ProcessEnd): void {
@@ -148,8 +148,7 @@ export class Recorder implements Onlooker {
   }
 
   #isRecorded(partition: string): boolean {
-    const { topic } = this.#options
-    return topic === undefined || partition.startsWith(`${topic}-`)
+    return this.#options.topics?.includes(partition.slice(0, partition.lastIndexOf('-'))) ?? true
   }
 }
 

@@ -6,7 +6,7 @@ import { type WireListener, WireTap } from '../../sim/facts/wire-tap.ts'
 import type { EventLoop } from '../../sim/loop/event-loop.ts'
 import { Arrivals } from '../../sim/run/arrivals.ts'
 import type { Moment } from '../../sim/run/onlooker.ts'
-import { partitionName, type Scene, TOPIC } from '../scenes/scene.ts'
+import { partitionName, type Scene, topicsOf } from '../scenes/scene.ts'
 import type { Act } from '../script/act.ts'
 import type { PastEvent } from './causes.ts'
 import type { Change } from './change.ts'
@@ -32,7 +32,8 @@ export class SceneRecorder {
   constructor(scene: Scene, loop: EventLoop) {
     this.#scene = scene
     this.#loop = loop
-    this.#recorder = new Recorder({ topic: TOPIC, nodes: new Set(scene.nodes.map(({ id }) => id)) })
+    const topics = topicsOf(scene).map(({ name }) => name)
+    this.#recorder = new Recorder({ topics, nodes: new Set(scene.nodes.map(({ id }) => id)) })
     const listener: WireListener = {
       onRequest: (request, bytes) => {
         this.#recorder.onRequest(this.#moment, request, bytes)

@@ -1,4 +1,4 @@
-/** The administrator of a scene: creates the topic, adds partitions and changes dynamic settings, all over the wire. */
+/** The administrator of a scene: creates the topics, adds partitions and changes dynamic settings, all over the wire. */
 
 import { createTopics } from '../../client/admin.ts'
 import { callApi } from '../../client/api-call.ts'
@@ -11,7 +11,7 @@ import { errorCode, errorName } from '../../protocol/errors.ts'
 import type { IncrementalAlterConfigsResponse } from '../../protocol/messages/44-incremental-alter-configs.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
-import { ADMIN, type Scene, TOPIC } from '../scenes/scene.ts'
+import { ADMIN, type SceneTopic, TOPIC } from '../scenes/scene.ts'
 import { clientOptionsOf, type Surroundings } from './surroundings.ts'
 
 const TIMEOUT_MS = 10_000
@@ -26,10 +26,15 @@ export class Admin {
   }
 
   /** Rejects if the cluster refuses. */
-  async createTopic({ partitions, topicSettings }: Scene): Promise<void> {
-    const topic = { name: TOPIC, numPartitions: partitions, configs: topicSettings }
-    const [outcome] = await createTopics(this.#services, [topic], {})
-    if (outcome?.kind === 'failed') throw new Error(outcome.message)
+  async createTopics(topics: readonly SceneTopic[]): Promise<void> {
+    const wanted = topics.map(({ name, partitions, settings }) => ({
+      name,
+      numPartitions: partitions,
+      configs: settings,
+    }))
+    for (const outcome of await createTopics(this.#services, wanted, {})) {
+      if (outcome.kind === 'failed') throw new Error(outcome.message)
+    }
   }
 
   /** Resolves with the reason if the cluster refuses. */

@@ -1,7 +1,7 @@
 /** The processes of a running scene, and what each act does to them. */
 
 import type { SimulatedMachines } from '../../sim/devices/simulated-machines.ts'
-import { ADMIN, clientsOf, machinesOf, nodesIn } from '../scenes/scene.ts'
+import { ADMIN, clientsOf, machinesOf, nodesIn, topicsOf } from '../scenes/scene.ts'
 import { type Act, endsProcess } from '../script/act.ts'
 import { effectOf } from '../script/settings.ts'
 import { Admin } from './admin.ts'
@@ -36,11 +36,11 @@ export class Cast {
     this.#admin = new Admin(machines.addNode({ id: this.#numbers.get(ADMIN)!, hostName: ADMIN }).startProcess(), around)
   }
 
-  /** Resolves when all nodes serve and the topic exists. */
+  /** Resolves when all nodes serve and the topics exist. */
   async startCluster(): Promise<void> {
     const { scene } = this.#around
     await Promise.all(scene.nodes.map(({ id }) => this.#process(String(id)).restart()))
-    await this.#admin.createTopic(scene)
+    await this.#admin.createTopics(topicsOf(scene))
   }
 
   startClients(): void {

@@ -7,6 +7,7 @@ import { Client } from '../../client/client.ts'
 import type { Consumer } from '../../client/consumer.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { GroupConsumer } from '../../client/group/group-consumer.ts'
+import type { TopicPartition } from '../../client/topic-partition.ts'
 import type { Process } from '../../sim/programs/supervisor.ts'
 import type { World } from '../../world/world.ts'
 import { consumerOptionsOf, memberOptionsOf } from '../scenes/client-settings.ts'
@@ -40,7 +41,7 @@ export class ConsumerProgram implements Program {
   }
 
   async main({ world, serve }: Process): Promise<void> {
-    const { name } = this.#planned
+    const { name, topics = [TOPIC] } = this.#planned
     const { settingsOf, note, fail } = this.#around
     const settings = settingsOf(name)
     const client = new Client(world, clientOptionsOf(name, this.#around))
@@ -48,12 +49,12 @@ export class ConsumerProgram implements Program {
     if (group === undefined) {
       const options = consumerOptionsOf(settings)
       const consumer = client.consumer(options)
-      consumer.assign([{ topic: TOPIC, partition: 0, from: options.autoOffsetReset }])
+      consumer.assign(topics.map((topic) => ({ topic, partition: 0, from: options.autoOffsetReset })))
       readAlone(world, consumer).catch(fail)
       await serve()
       return client.close()
     }
-    const consumer = client.groupConsumer({ ...memberOptionsOf(settings), topics: [TOPIC] })
+    const consumer = client.groupConsumer({ ...memberOptionsOf(settings), topics })
     const member: Member = { world, consumer, group, work: Promise.resolve(), busyWith: [], isStopping: false }
     this.#member = member
     note({ kind: 'member', client: name, state: 'joining', group })
@@ -83,7 +84,7 @@ export class ConsumerProgram implements Program {
       if (member.isStopping) return
       if (outcome.kind === 'failed') await sleep(member.world, RETRY_MS)
       else if (outcome.kind !== 'records') {
-        const partitions = outcome.partitions.map(({ partition }) => partitionName(partition))
+        const partitions = outcome.partitions.map(nameOf)
         const state = outcome.kind === 'assigned' ? 'reading' : 'idle'
         this.#around.note({ kind: 'member', client: this.#planned.name, state, partitions })
       } else if (outcome.records.length > 0) {
@@ -96,9 +97,9 @@ export class ConsumerProgram implements Program {
   async #process(member: Member, records: readonly ConsumedRecord[]): Promise<void> {
     const { name: client, commits, workMs } = this.#planned
     if (commits === 'before' && !(await this.#commit(member))) return
-    member.busyWith = [...new Set(records.map(({ partition }) => partitionName(partition)))]
+    member.busyWith = [...new Set(records.map(nameOf))]
     for (const name of member.busyWith) {
-      const offsets = records.filter(({ partition }) => partitionName(partition) === name).map(({ offset }) => offset)
+      const offsets = records.filter((record) => nameOf(record) === name).map(({ offset }) => offset)
       this.#around.note({ kind: 'processing', client, baseOffset: offsets[0]!, endOffset: offsets.at(-1)! + 1 }, name)
     }
     await sleep(member.world, workMs)
@@ -120,12 +121,14 @@ export class ConsumerProgram implements Program {
       note({ kind: 'commit-failed', client, error: outcome.error })
       return false
     }
-    for (const { partition, offset } of outcome.value) {
-      note({ kind: 'position', client, group, offset }, partitionName(partition))
+    for (const { topic, partition, offset } of outcome.value) {
+      note({ kind: 'position', client, group, offset }, partitionName(partition, topic))
     }
     return true
   }
 }
+
+const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(partition, topic)
 
 async function readAlone(world: World, consumer: Consumer): Promise<void> {
   while (!consumer.isClosed) {

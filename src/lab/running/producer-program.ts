@@ -39,17 +39,25 @@ export class ProducerProgram implements Program {
   }
 
   /** False if the process is not running. */
-  send({ count, key }: Omit<Send, 'atMs'>): boolean {
+  send({ count, key, value: given }: Omit<Send, 'atMs'>): boolean {
     const producer = this.#producer
     if (producer === undefined) return false
     const { nowUs, noteDelivery } = this.#around
+    const { name, topic = TOPIC } = this.#planned
     const sentUs = nowUs()
     for (let index = 0; index < count; index++) {
-      const value = orderText(this.#planned.name, ++this.#orders)
-      void producer.send({ topic: TOPIC, key: key ?? null, value }).then((outcome) => {
+      const value = given === undefined ? orderText(name, ++this.#orders) : given
+      void producer.send({ topic, key: key ?? null, value }).then((outcome) => {
         if (outcome.kind === 'failed') return this.#around.note({ kind: 'send-failed', error: outcome.error })
         const { partition, offset } = outcome
-        noteDelivery({ value, key, sentUs, acknowledgedUs: nowUs(), partition: partitionName(partition), offset })
+        noteDelivery({
+          value: value ?? '',
+          key,
+          sentUs,
+          acknowledgedUs: nowUs(),
+          partition: partitionName(partition, topic),
+          offset,
+        })
       })
     }
     return true
