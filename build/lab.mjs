@@ -10,7 +10,7 @@ import { gzipSync } from 'node:zlib'
 import { build, transform } from 'esbuild'
 
 const COMPRESSED_BYTES_MAX = 700_000
-const STYLES = ['styles/base', 'styles/stage', 'styles/panels', 'failure/failure', 'styles/modes']
+const STYLES = ['styles/base', 'styles/stage', 'styles/panels', 'picture/picture', 'failure/failure', 'styles/modes']
 
 const root = new URL('../', import.meta.url)
 const target = new URL('dist/lab/lab.html', root)

@@ -4,6 +4,8 @@
 export const SPEEDS = [0.1, 0.25, 0.5, 1, 2, 5] as const
 
 export class Player {
+  /** Returns the cursor after that much playing time. */
+  pace = (atUs: number, elapsedUs: number): number => atUs + elapsedUs
   #endUs: number
   readonly #onMoved: () => void
   #atUs = 0
@@ -66,7 +68,7 @@ export class Player {
 
   #frame(nowMs: number): void {
     if (!this.#isPlaying) return
-    this.#atUs = Math.min(this.#endUs, this.#atUs + Math.max(0, nowMs - this.#drawnMs) * 1000 * this.#speed)
+    this.#atUs = Math.min(this.#endUs, this.pace(this.#atUs, Math.max(0, nowMs - this.#drawnMs) * 1000 * this.#speed))
     this.#drawnMs = nowMs
     if (this.#atUs >= this.#endUs) return this.pause()
     this.#onMoved()

@@ -11,6 +11,8 @@ export interface StoredRecord {
   readonly key: string | undefined
   /** Unique per order. */
   readonly value: string
+  /** Milliseconds since the Unix epoch. A retry does not change it. */
+  readonly timestamp: number
 }
 
 export interface BatchContent {
@@ -37,8 +39,9 @@ export function contentOf(batch: Uint8Array): BatchContent {
   const text = (bytes: Uint8Array | null) => (bytes === null ? undefined : decodeUtf8(bytes, 0, bytes.length))
   return {
     header: readBatchHeader(batch, 0),
-    records: Array.from(decodeRecords(plain, 0), ({ offset, key, value }) => ({
+    records: Array.from(decodeRecords(plain, 0), ({ offset, timestamp, key, value }) => ({
       offset,
+      timestamp,
       key: text(key),
       value: text(value)!,
     })),

@@ -1,5 +1,20 @@
 /** A request or response on the network, as the message diagram shows it. */
 
+import type { StoredRecord } from './batch-content.ts'
+
+/** The records of one partition that a message carries or acknowledges. */
+export interface Cargo {
+  readonly partition: string
+  /** In a Fetch response, the number of offsets that its batches span. */
+  readonly count: number
+  /** Absent in a Produce request, because the leader assigns offsets. */
+  readonly baseOffset?: number
+  /** Recorded only for the Produce requests of scenes. */
+  readonly records?: readonly StoredRecord[]
+  /** Why the leader refused the records. */
+  readonly error?: string
+}
+
 export interface Message {
   /** The machine numbers of the sender and the receiver, which are nodes or clients. */
   readonly from: number
@@ -15,6 +30,8 @@ export interface Message {
   readonly arrivedIn?: number
   /** For a Produce request: its record count and its size on the wire. */
   readonly produced?: { readonly records: number; readonly bytes: number }
+  /** For Produce requests, their responses, and Fetch responses. */
+  readonly cargo?: readonly Cargo[]
   /** A Fetch of the metadata log, or its response. */
   readonly isOfMetadata?: boolean
 }

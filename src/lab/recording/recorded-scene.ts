@@ -20,6 +20,16 @@ export interface Delivery {
   readonly offset: number | undefined
 }
 
+/** A record that an application passed to its producer. */
+export interface SentRecord {
+  readonly client: string
+  readonly key: string | undefined
+  readonly value: string | null
+  readonly atUs: number
+  /** When the application learned the outcome. Undefined if it never did. */
+  readonly settledUs?: number
+}
+
 export interface RecordedScene {
   /** With its switches applied. */
   readonly scene: Scene
@@ -32,6 +42,8 @@ export interface RecordedScene {
   readonly steps: readonly Step[]
   readonly messages: readonly Message[]
   readonly events: readonly PastEvent[]
+  /** In time order. */
+  readonly sends: readonly SentRecord[]
   /** In the order of their acknowledgements. */
   readonly deliveries: readonly Delivery[]
   readonly ownerships: readonly Ownership[]
@@ -50,6 +62,7 @@ export function recordedUntil(run: RecordedScene, endUs: number): RecordedScene 
     endUs,
     steps,
     messages: run.messages.filter(({ sentUs }) => sentUs <= endUs),
+    sends: run.sends.filter(({ atUs }) => atUs <= endUs),
     deliveries: run.deliveries.filter(({ acknowledgedUs }) => acknowledgedUs <= endUs),
     ownerships: ownershipsIn(steps),
     partitions: new Map([...run.partitions].map(([name, recording]) => [name, cut(recording)])),

@@ -2,16 +2,9 @@
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { apis } from '../../protocol/apis.ts'
-import { errorName } from '../../protocol/errors.ts'
 import type { ProduceRequest, ProduceResponse } from '../../protocol/messages/00-produce.ts'
 import type { FetchRequest, FetchResponse } from '../../protocol/messages/01-fetch.ts'
-import {
-  BATCH_HEADER_BYTES,
-  batchBytes,
-  batchLastOffset,
-  batchLeaderEpoch,
-  batchRecordCount,
-} from '../../protocol/record-batch.ts'
+import { batchLeaderEpoch } from '../../protocol/record-batch.ts'
 import { METADATA_TOPIC_ID, type Uuid } from '../../protocol/uuid.ts'
 import type { ProcessEnd } from '../../sim/facts/facts.ts'
 import type { SeenRequest, SeenResponse } from '../../sim/facts/wire-tap.ts'
@@ -20,8 +13,9 @@ import type { SeenMessage } from '../../sim/run/arrivals.ts'
 import type { Moment, Onlooker } from '../../sim/run/onlooker.ts'
 import type { NamedPartition } from '../../sim/story/changed-partitions.ts'
 import { contentOf } from './batch-content.ts'
+import { cargoOfAcknowledgement, cargoOfFetch, cargoOfProduce, type PartitionNamer } from './cargo.ts'
 import type { Change, Step } from './change.ts'
-import type { Message } from './message.ts'
+import type { Cargo, Message } from './message.ts'
 
 export interface RecorderOptions {
   /** Records only these topics, and the content of their batches too. Default: all logs, without content. */
@@ -33,9 +27,6 @@ export interface RecorderOptions {
 /** The name of the metadata log in broker events. */
 export const METADATA_LOG = '__cluster_metadata-0'
 
-/** What a client learns about a partition when a response arrives. */
-type News = readonly [change: Change, partition: string]
-
 export class Recorder implements Onlooker {
   readonly steps: Step[] = []
   /** In the order in which they were sent. */
@@ -46,7 +37,7 @@ export class Recorder implements Onlooker {
   begunUs = 0
   readonly #options: RecorderOptions
   /** The messages in transit, with their indexes in `messages`. */
-  readonly #onTheirWay = new Map<SeenMessage, { readonly index: number; readonly news: readonly News[] }>()
+  readonly #onTheirWay = new Map<SeenMessage, number>()
   readonly #topics = new Map<Uuid, string>()
 
   constructor(options: RecorderOptions) {
@@ -61,7 +52,7 @@ export class Recorder implements Onlooker {
     if (event.type === 'ReplicaRoleChanged') this.#topics.set(event.topicId, event.partition.replace(/-\d+$/, ''))
     const partition = partitionOf(event)
     if (partition !== undefined && !this.#isRecorded(partition)) return
-    for (const change of changesOf(node, event, this.#options.topics !== undefined)) this.add(moment, change, partition)
+    for (const change of changesOf(node, event, this.#hasContent)) this.add(moment, change, partition)
   }
 
   onLifeEnded(moment: Moment, node: number, _how: ProcessEnd): void {
@@ -79,25 +70,34 @@ export class Recorder implements Onlooker {
   onRequest(moment: Moment, request: SeenRequest, bytes = 0): void {
     const { client, server, api, clientId } = request
     if (!this.#options.nodes.has(client)) this.clients.set(client, clientId ?? '')
-    const counts = api === apis.produce ? [...this.#recordsIn(request.body as ProduceRequest).values()] : undefined
-    const size = counts && { produced: { records: counts.reduce((sum, count) => sum + count, 0), bytes } }
-    this.#onTheirWay.set(request, { index: this.messages.length, news: [] })
-    this.messages.push({ ...messageOf(moment, request), from: client, to: server, isResponse: false, ...size })
+    const cargo =
+      api === apis.produce ? cargoOfProduce(request.body as ProduceRequest, this.#nameOf, this.#hasContent) : undefined
+    const carried = cargo && { cargo, produced: { records: cargo.reduce((sum, { count }) => sum + count, 0), bytes } }
+    this.#onTheirWay.set(request, this.messages.length)
+    this.messages.push({ ...messageOf(moment, request), from: client, to: server, isResponse: false, ...carried })
   }
 
   onResponse(moment: Moment, response: SeenResponse): void {
-    const { client, server } = response.request
-    const news = this.#options.nodes.has(client) ? [] : [...this.#newsIn(response)]
-    this.#onTheirWay.set(response, { index: this.messages.length, news })
-    this.messages.push({ ...messageOf(moment, response.request), from: server, to: client, isResponse: true })
+    const { request } = response
+    const cargo = this.#cargoOf(response)
+    this.#onTheirWay.set(response, this.messages.length)
+    this.messages.push({
+      ...messageOf(moment, request),
+      from: request.server,
+      to: request.client,
+      isResponse: true,
+      ...(cargo.length > 0 && { cargo }),
+    })
   }
 
-  onArrived(moment: Moment, message: SeenMessage): void {
-    const sent = this.#onTheirWay.get(message)
-    if (sent === undefined) return
-    this.#onTheirWay.delete(message)
-    this.messages[sent.index] = { ...this.messages[sent.index]!, arrivedUs: moment.atUs, arrivedIn: moment.event }
-    for (const [change, partition] of sent.news) this.add(moment, change, partition)
+  onArrived(moment: Moment, seen: SeenMessage): void {
+    const index = this.#onTheirWay.get(seen)
+    if (index === undefined) return
+    this.#onTheirWay.delete(seen)
+    const message = { ...this.messages[index]!, arrivedUs: moment.atUs, arrivedIn: moment.event }
+    this.messages[index] = message
+    if (!message.isResponse || this.#options.nodes.has(message.to)) return
+    for (const cargo of message.cargo ?? []) this.add(moment, newsIn(message, cargo), cargo.partition)
   }
 
   onFault(moment: Moment, { strike }: Fault, isDeclined: boolean, node: number): void {
@@ -109,42 +109,20 @@ export class Recorder implements Onlooker {
     else if (this.#isRecorded(partition)) this.steps.push({ ...moment, change, partition })
   }
 
-  *#newsIn({ request, body }: SeenResponse): Generator<News> {
-    const node = request.server
-    if (request.api === apis.produce) {
-      const counts = this.#recordsIn(request.body as ProduceRequest)
-      for (const { name, topicId, partitionResponses } of (body as ProduceResponse).responses) {
-        for (const { index, errorCode, baseOffset } of partitionResponses) {
-          const partition = this.#nameOf(name, topicId, index)
-          const endOffset = baseOffset + (counts.get(partition) ?? 0)
-          if (errorCode !== 0) yield [{ kind: 'refused', node, error: errorName(errorCode) }, partition]
-          else yield [{ kind: 'acknowledged', node, endOffset }, partition]
-        }
-      }
-    } else if (request.api === apis.fetch) {
-      for (const { topic, topicId, partitions } of (body as FetchResponse).responses) {
-        for (const { partitionIndex, records } of partitions) {
-          const endOffset = records === null ? -1 : endOfBatches(records)
-          if (endOffset > 0) yield [{ kind: 'consumed', node, endOffset }, this.#nameOf(topic, topicId, partitionIndex)]
-        }
-      }
-    }
+  #cargoOf({ request, body }: SeenResponse): readonly Cargo[] {
+    if (request.api === apis.fetch)
+      return isOfMetadata(request) ? [] : cargoOfFetch(body as FetchResponse, this.#nameOf)
+    if (request.api !== apis.produce) return []
+    const sent = cargoOfProduce(request.body as ProduceRequest, this.#nameOf, false)
+    return cargoOfAcknowledgement(body as ProduceResponse, this.#nameOf, sent)
   }
 
   /** Newer request versions identify topics by id instead of by name. */
-  #nameOf(topic: string, topicId: Uuid, index: number): string {
-    return `${topic === '' ? this.#topics.get(topicId) : topic}-${index}`
-  }
+  readonly #nameOf: PartitionNamer = (topic, topicId, index) =>
+    `${topic === '' ? this.#topics.get(topicId) : topic}-${index}`
 
-  /** The request's record count per partition. Producers send one batch per partition in a request. */
-  #recordsIn({ topicData }: ProduceRequest): ReadonlyMap<string, number> {
-    return new Map(
-      topicData.flatMap(({ name, topicId, partitionData }) =>
-        partitionData.map(
-          ({ index, records }) => [this.#nameOf(name, topicId, index), recordCountOf(records)] as const,
-        ),
-      ),
-    )
+  get #hasContent(): boolean {
+    return this.#options.topics !== undefined
   }
 
   #isRecorded(partition: string): boolean {
@@ -153,9 +131,24 @@ export class Recorder implements Onlooker {
 }
 
 /** What a request and its response have in common. */
-function messageOf({ atUs, event }: Moment, { api, body }: SeenRequest) {
-  const isOfMetadata = api === apis.fetch && (body as FetchRequest).topics[0]?.topicId === METADATA_TOPIC_ID
-  return { api: api.name, sentUs: atUs, sentIn: event, arrivedUs: undefined, isOfMetadata }
+function messageOf({ atUs, event }: Moment, request: SeenRequest) {
+  return {
+    api: request.api.name,
+    sentUs: atUs,
+    sentIn: event,
+    arrivedUs: undefined,
+    isOfMetadata: isOfMetadata(request),
+  }
+}
+
+function isOfMetadata({ api, body }: SeenRequest): boolean {
+  return api === apis.fetch && (body as FetchRequest).topics[0]?.topicId === METADATA_TOPIC_ID
+}
+
+/** What a client learns about a partition when a response arrives. */
+function newsIn({ api, from: node }: Message, { baseOffset = 0, count, error }: Cargo): Change {
+  if (error !== undefined) return { kind: 'refused', node, error }
+  return { kind: api === apis.fetch.name ? 'consumed' : 'acknowledged', node, endOffset: baseOffset + count }
 }
 
 function partitionOf(event: BrokerEvent): string | undefined {
@@ -210,18 +203,4 @@ function changesOf(node: number, event: BrokerEvent, hasContent: boolean): reado
     default:
       return []
   }
-}
-
-function recordCountOf(batch: Uint8Array | null): number {
-  return batch === null || batch.length < BATCH_HEADER_BYTES ? 0 : batchRecordCount(batch, 0)
-}
-
-/** The offset after the last complete batch, or −1 if there is none. */
-function endOfBatches(records: Uint8Array): number {
-  let end = -1
-  for (let at = 0; at + BATCH_HEADER_BYTES <= records.length; at += batchBytes(records, at)) {
-    if (at + batchBytes(records, at) > records.length) break
-    end = batchLastOffset(records, at) + 1
-  }
-  return end
 }

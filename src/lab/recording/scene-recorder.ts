@@ -12,7 +12,7 @@ import type { PastEvent } from './causes.ts'
 import type { Change } from './change.ts'
 import { CommittedMetadata } from './committed-metadata.ts'
 import { ownershipsIn } from './owners.ts'
-import type { Delivery, RecordedScene } from './recorded-scene.ts'
+import type { Delivery, RecordedScene, SentRecord } from './recorded-scene.ts'
 import { Recorder } from './recorder.ts'
 import { Recording } from './recording.ts'
 
@@ -24,6 +24,7 @@ export class SceneRecorder {
   readonly #arrivals = new Arrivals((message) => this.#recorder.onArrived(this.#moment, message))
   readonly #metadata = new CommittedMetadata()
   readonly #events: PastEvent[] = []
+  readonly #sends: SentRecord[] = []
   readonly #deliveries: Delivery[] = []
   /** The act of the current event. */
   #act: Act | undefined
@@ -89,6 +90,15 @@ export class SceneRecorder {
     this.note({ kind: 'act', act, isOver })
   }
 
+  /** Returns the function to call when the send has an outcome. */
+  noteSend(record: Omit<SentRecord, 'atUs'>): () => void {
+    const sent = { ...record, atUs: this.nowUs }
+    const index = this.#sends.push(sent) - 1
+    return () => {
+      this.#sends[index] = { ...sent, settledUs: this.nowUs }
+    }
+  }
+
   noteDelivery(delivery: Delivery): void {
     this.#deliveries.push(delivery)
   }
@@ -119,6 +129,7 @@ export class SceneRecorder {
       steps,
       messages,
       events: this.#events.map((event) => ({ ...event, atUs: event.atUs - zeroUs })),
+      sends: [...this.#sends],
       deliveries: [...this.#deliveries],
       ownerships: ownershipsIn(steps),
       partitions,

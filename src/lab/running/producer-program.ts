@@ -47,7 +47,9 @@ export class ProducerProgram implements Program {
     const sentUs = nowUs()
     for (let index = 0; index < count; index++) {
       const value = given === undefined ? orderText(name, ++this.#orders) : given
+      const settled = this.#around.noteSend({ client: name, key, value })
       void producer.send({ topic, key: key ?? null, value }).then((outcome) => {
+        settled()
         if (outcome.kind === 'failed') return this.#around.note({ kind: 'send-failed', error: outcome.error })
         const { partition, offset } = outcome
         noteDelivery({

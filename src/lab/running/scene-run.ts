@@ -48,6 +48,7 @@ export class SceneRun {
       nowUs: () => recorder.nowUs,
       settingsOf: (target) => settingsAfter(scene, this.#staticChanges(), target),
       note: (change, partition) => recorder.note(change, partition),
+      noteSend: (record) => recorder.noteSend(record),
       noteDelivery: (delivery) => recorder.noteDelivery(delivery),
       fail: (error) => this.#fail(error),
     })

@@ -8,7 +8,7 @@ import { BROKER_PORT } from '../../sim/devices/ports.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 import type { Change } from '../recording/change.ts'
-import type { Delivery } from '../recording/recorded-scene.ts'
+import type { Delivery, SentRecord } from '../recording/recorded-scene.ts'
 import { connectionOptionsOf } from '../scenes/client-settings.ts'
 import { nodesIn, type Scene, type Settings } from '../scenes/scene.ts'
 
@@ -19,6 +19,8 @@ export interface Surroundings {
   /** The settings that the cluster or a client would be started with now. */
   settingsOf(target: string): Settings
   note(change: Change, partition?: string): void
+  /** Returns the function to call when the send has an outcome. */
+  noteSend(record: Omit<SentRecord, 'atUs'>): () => void
   noteDelivery(delivery: Delivery): void
   /** Ends the run. */
   fail(error: unknown): void

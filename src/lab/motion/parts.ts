@@ -1,0 +1,23 @@
+/** The parts of the cluster's picture, which a lesson can introduce one at a time. */
+
+import type { Language } from '../bilingual.ts'
+
+export type Part =
+  | 'producers'
+  | 'brokers'
+  | 'topics'
+  | 'partitions'
+  | 'offsets'
+  | 'consumers'
+  | 'groups'
+  | 'controller'
+  | 'acks'
+  | 'legend'
+
+export interface PictureOptions {
+  readonly language: Language
+  /** Hidden parts keep their place. Default: all parts. */
+  readonly shows?: readonly Part[] | undefined
+  /** These parts are highlighted. */
+  readonly focus?: readonly Part[] | undefined
+}
