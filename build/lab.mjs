@@ -52,10 +52,13 @@ async function buildPage() {
     (text, [place, part]) => text.replace(place, () => part),
     read('src/lab/page/page.html'),
   )
-  const bytes = gzipSync(page).length
+  const compressed = gzipSync(page)
+  const bytes = compressed.length
   if (bytes > COMPRESSED_BYTES_MAX)
     throw new Error(`the lab has ${bytes} bytes compressed; the limit is ${COMPRESSED_BYTES_MAX}`)
   mkdirSync(new URL('.', target), { recursive: true })
+  // The package contains only the compressed page.
+  writeFileSync(new URL('lab.html.gz', target), compressed)
   writeFileSync(target, page)
   return bytes
 }

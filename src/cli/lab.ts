@@ -2,10 +2,11 @@
 
 import { spawn } from 'node:child_process'
 import { mkdtempSync } from 'node:fs'
-import { mkdir, readFile, writeFile } from 'node:fs/promises'
+import { mkdir, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { fileURLToPath, pathToFileURL } from 'node:url'
+import { pathToFileURL } from 'node:url'
+import { readLabPage } from '../reporters/html/lab-page.ts'
 import { runPage } from '../reporters/html/run-page.ts'
 import type { Address } from '../world/network.ts'
 import { messageOf, operatingFailure, wrongUsage } from './command-error.ts'
@@ -19,8 +20,6 @@ export interface LabOptions {
   readonly serve?: Address | true
 }
 
-const page = new URL('../lab/lab.html', import.meta.url)
-
 /** `shown` is a scene, or the path of a plan whose run replaces the lessons. */
 export async function lab(shown: string | undefined, { out, serve }: LabOptions): Promise<ExitCode> {
   const scene = shown !== undefined && /^#|(^|#)lesson=/.test(shown) ? await checkedScene(shown) : undefined
@@ -28,7 +27,7 @@ export async function lab(shown: string | undefined, { out, serve }: LabOptions)
     shown === undefined || scene !== undefined
       ? undefined
       : planInFile(shown, 'give the path of a plan, a scene, or nothing for the lessons')
-  const plain = await readFile(page, 'utf8')
+  const plain = readLabPage()
   const html = plan === undefined ? withScene(plain, scene ?? '') : runPage(plain, plan)
   if (serve !== undefined) {
     const { serveLab } = await import('./lab-server/serve-lab.ts')
@@ -39,10 +38,7 @@ export async function lab(shown: string | undefined, { out, serve }: LabOptions)
     return ExitCode.ok
   }
   // The browser reads the file after this process has ended.
-  const path =
-    shown === undefined
-      ? fileURLToPath(page)
-      : await writePage(join(mkdtempSync(join(tmpdir(), 'samsa-lab-')), 'lab.html'), html)
+  const path = await writePage(join(mkdtempSync(join(tmpdir(), 'samsa-lab-')), 'lab.html'), html)
   process.stdout.write(`${pathToFileURL(path).href}\n`)
   openInBrowser(path)
   return ExitCode.ok

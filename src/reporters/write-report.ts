@@ -14,6 +14,7 @@ import type { ChaosReport } from './chaos-report.ts'
 import { benchPage, benchPicture } from './html/bench-page.ts'
 import { loadCharts } from './html/count-charts.ts'
 import { imagePage } from './html/image-page.ts'
+import { isLabBuilt, readLabPage } from './html/lab-page.ts'
 import { loadD3, WITHOUT_CHARTS } from './html/load-d3.ts'
 import { chaosPage } from './html/page.ts'
 import { runPage } from './html/run-page.ts'
@@ -44,7 +45,7 @@ export async function writeReport(
   writeJson(join(folder, 'result.json'), json.length === 1 ? json[0] : json)
   for (const name of ['plan.json', FAILURE_PAGE]) rmSync(join(folder, name), { force: true })
   const failure =
-    shrunk !== undefined && (shrunk.plan.application !== undefined || existsSync(lab))
+    shrunk !== undefined && (shrunk.plan.application !== undefined || isLabBuilt())
       ? join(folder, FAILURE_PAGE)
       : undefined
   if (shrunk !== undefined) writePlan(join(folder, 'plan.json'), shrunk.plan)
@@ -61,16 +62,13 @@ export function fileInTheWay(folder: string): string | undefined {
   return isReport ? undefined : ['index.html', 'result.json', 'plan.json', FAILURE_PAGE].find(has)
 }
 
-/** The page of the lab, as `npm run build` makes it. */
-const lab = new URL('../../dist/lab/lab.html', import.meta.url)
-
 /**
  * Writes the page that runs a plan in the browser, creating parent folders if necessary. An application cannot run there,
  * so its page shows the recorded trace.
  */
 export function writeRunPage(path: string, plan: Plan, trace?: Trace): void {
   const isTrace = plan.application !== undefined && trace !== undefined
-  const page = isTrace ? tracePage(plan, trace) : runPage(readFileSync(lab, 'utf8'), plan)
+  const page = isTrace ? tracePage(plan, trace) : runPage(readLabPage(), plan)
   makeDirectories(dirname(resolve(path)))
   writeFileSync(path, page)
 }

@@ -1,0 +1,14 @@
+/** The page of the lab, as `npm run build` makes it. The package contains it compressed, at a third of its size. */
+
+import { existsSync, readFileSync } from 'node:fs'
+import { gunzipSync } from 'node:zlib'
+
+const page = new URL('../../../dist/lab/lab.html.gz', import.meta.url)
+
+export function isLabBuilt(): boolean {
+  return existsSync(page)
+}
+
+export function readLabPage(): string {
+  return gunzipSync(readFileSync(page)).toString()
+}
