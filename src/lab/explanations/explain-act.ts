@@ -81,7 +81,7 @@ export function explainAct(act: Act, isOver: boolean, scene: Scene): Explanation
   return {
     what: about(name, ...predicateOf(act)),
     ...(why && { why }),
-    isFault: !['set', 'send', 'commit', 'partitions'].includes(act.kind),
+    isFault: !['set', 'do', 'send', 'commit', 'partitions'].includes(act.kind),
   }
 }
 
@@ -99,6 +99,8 @@ function predicateOf(act: Act): readonly [en: string, ko: string] {
       return ['is isolated', '고립됩니다']
     case 'clock':
       return [`has its clock moved by ${act.byMs / 1000} s`, `시계가 ${act.byMs / 1000}초 이동합니다`]
+    case 'do':
+      return [`receives the command ${act.command}`, `${act.command} 명령을 받았습니다`]
     case 'cut':
     case 'block':
       return ['is cut', '링크가 끊깁니다']

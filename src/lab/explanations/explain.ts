@@ -276,6 +276,11 @@ const explainers: { readonly [Kind in Change['kind']]: Explainer<Kind> } = {
     code: codePlaces.refuse,
     isFault: true,
   }),
+  app: ({ client, says, tone, why }) => ({
+    what: inBoth(`${client}: ${says.en}.`, `${client}: ${says.ko}.`),
+    ...(why && { why }),
+    isFault: tone === 'bad',
+  }),
   'send-failed': ({ error }) => ({
     what: inBoth(`The producer gives up on a record: ${error}.`, `프로듀서가 레코드를 포기합니다: ${error}.`),
     isFault: true,

@@ -1,5 +1,6 @@
 /** The orders that the producers of a scene write, and what the page reads back from the bytes of a batch. */
 
+import { readEndTxnMarker } from '../../protocol/control-records.ts'
 import { type BatchHeader, readBatchHeader } from '../../protocol/record-batch.ts'
 import { decompressBatch } from '../../protocol/record-batch-compression.ts'
 import { decodeRecords } from '../../protocol/records.ts'
@@ -18,6 +19,8 @@ export interface StoredRecord {
 export interface BatchContent {
   readonly header: BatchHeader
   readonly records: readonly StoredRecord[]
+  /** The end of a transaction. Such a batch takes one offset, and has no records for applications. */
+  readonly marker?: 'commit' | 'abort'
 }
 
 const ITEMS = ['green tea', 'notebook', 'desk lamp', 'umbrella', 'headphones', 'backpack', 'rice cooker']
@@ -34,11 +37,14 @@ export function orderOf({ value }: StoredRecord): { readonly order: number; read
 
 /** Keeps no reference to the bytes. */
 export function contentOf(batch: Uint8Array): BatchContent {
+  const header = readBatchHeader(batch, 0)
+  const marker = header.isControl ? readEndTxnMarker(batch, 0) : undefined
+  if (marker !== undefined) return { header, records: [], marker: marker.isAborted ? 'abort' : 'commit' }
   const plain = decompressBatch(batch, 0, simCodecs)
   if (plain instanceof Error) throw plain
   const text = (bytes: Uint8Array | null) => (bytes === null ? undefined : decodeUtf8(bytes, 0, bytes.length))
   return {
-    header: readBatchHeader(batch, 0),
+    header,
     records: Array.from(decodeRecords(plain, 0), ({ offset, timestamp, key, value }) => ({
       offset,
       timestamp,

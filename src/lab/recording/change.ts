@@ -4,6 +4,7 @@ import type { QuorumRole, ReplicaRole } from '../../broker/observe/events.ts'
 import type { Strike } from '../../sim/plan/plan.ts'
 import type { Moment } from '../../sim/run/onlooker.ts'
 import type { Act } from '../script/act.ts'
+import type { AppNews } from './app-news.ts'
 import type { BatchContent } from './batch-content.ts'
 
 /** A record batch in a log. */
@@ -49,6 +50,7 @@ export type Change =
   /** A line of the script begins or ends. */
   | { readonly kind: 'act'; readonly act: Act; readonly isOver: boolean }
   | { readonly kind: 'act-failed'; readonly act: Act; readonly problem: string }
+  | ({ readonly kind: 'app' } & AppNews)
   /** A producer gave up on a record. */
   | { readonly kind: 'send-failed'; readonly error: string }
   | { readonly kind: 'commit-failed'; readonly client: string; readonly error: string }

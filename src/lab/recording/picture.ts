@@ -153,6 +153,7 @@ export function changed(picture: Picture, change: Change): Picture {
     case 'fenced':
     case 'act':
     case 'act-failed':
+    case 'app':
     case 'send-failed':
     case 'commit-failed':
       return picture

@@ -3,6 +3,7 @@
 import type { DiskProfile } from '../../sim/devices/sim-disk/disk-profile.ts'
 import type { NetworkProfile } from '../../sim/devices/sim-network/network-profile.ts'
 import type { Bilingual } from '../bilingual.ts'
+import type { SceneApp } from './app.ts'
 
 /** Values by Kafka's names. */
 export type Settings = Readonly<Record<string, string>>
@@ -55,6 +56,8 @@ export interface SceneProducer {
 
 export interface SceneConsumer {
   readonly name: string
+  /** A few words under its name. */
+  readonly label?: Bilingual
   /** Without `group.id` it reads the first partition and commits nothing. */
   readonly settings: Settings
   /** How long it processes the records of one poll. */
@@ -111,6 +114,7 @@ export interface Scene {
   readonly moreTopics?: readonly SceneTopic[]
   readonly producers: readonly SceneProducer[]
   readonly consumers: readonly SceneConsumer[]
+  readonly apps?: readonly SceneApp[]
   readonly view: View
   readonly switches: readonly Switch[]
   readonly knobs: readonly Knob[]
@@ -127,9 +131,9 @@ export function topicsOf({ partitions, topicSettings, moreTopics = [] }: Scene):
   return [{ name: TOPIC, partitions, settings: topicSettings }, ...moreTopics]
 }
 
-/** The names of producers, then of consumers. */
-export function clientsOf({ producers, consumers }: Scene): readonly string[] {
-  return [...producers, ...consumers].map(({ name }) => name)
+/** The names of producers, consumers and apps, in this order. */
+export function clientsOf({ producers, consumers, apps = [] }: Scene): readonly string[] {
+  return [...producers, ...consumers, ...apps].map(({ name }) => name)
 }
 
 /** Machine numbers by the names that scripts use: a node's id, or a client's name. */

@@ -61,6 +61,10 @@ const grammar: Readonly<Record<Action['kind'], readonly Parameter[]>> = {
     { ...text('key', /^[\p{L}\p{N}_-]{1,12}$/u), isOptional: true },
   ],
   commit: [oneOf('who', ({ consumers }) => consumers.map(({ name }) => name))],
+  do: [
+    oneOf('who', ({ apps = [] }) => apps.flatMap(({ name, commands }) => (commands.length > 0 ? name : []))),
+    oneOf('command', ({ apps = [] }) => [...new Set(apps.flatMap(({ commands }) => commands.map(({ id }) => id)))]),
+  ],
   set: [
     oneOf('who', (scene) => [CLUSTER, TOPIC, ...clientsOf(scene)]),
     text('name', /^[\w.]{1,80}$/),

@@ -11,6 +11,8 @@ export type Action =
   | { readonly kind: 'delay'; readonly who: string; readonly to: string; readonly byMs: number }
   /** Loses the next request or response of this API on the link. Under TCP that resets its connection. */
   | { readonly kind: 'drop'; readonly who: string; readonly to: string; readonly api: string }
+  /** `who` is an app, and `command` one of its commands. */
+  | { readonly kind: 'do'; readonly who: string; readonly command: string }
   /** `who` is the cluster, the topic or a client. */
   | { readonly kind: 'set'; readonly who: string; readonly name: string; readonly value: string }
   | { readonly kind: 'partitions'; readonly who: string; readonly count: number }

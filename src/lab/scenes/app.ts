@@ -1,0 +1,34 @@
+/** An app: a client of a scene that is more than a plain producer or consumer. `running/apps` has the programs. */
+
+import type { Bilingual } from '../bilingual.ts'
+
+export type AppProgram = 'registry' | 'avro-producer' | 'avro-consumer' | 'mirror' | 'revenue' | 'checkout'
+
+/** Something that a script can ask an app to do. */
+export interface Command {
+  /** Unique in its app, and part of addresses. */
+  readonly id: string
+  /** The text of its button. */
+  readonly name: Bilingual
+}
+
+export interface SceneApp {
+  readonly name: string
+  readonly program: AppProgram
+  /** Decides where the picture draws it. */
+  readonly role: 'producer' | 'consumer' | 'processor' | 'mirror' | 'registry'
+  /** A few words under its name. */
+  readonly label: Bilingual
+  /** Topic names. */
+  readonly reads: readonly string[]
+  readonly writes: readonly string[]
+  /** The consumer group that it joins. */
+  readonly group?: string
+  /** Default: the first cluster. */
+  readonly cluster?: string
+  /** It is off until a `start` act. */
+  readonly isSpare?: boolean
+  /** Values by Kafka's names. */
+  readonly settings: Readonly<Record<string, string>>
+  readonly commands: readonly Command[]
+}
