@@ -10,7 +10,15 @@ import { gzipSync } from 'node:zlib'
 import { build, transform } from 'esbuild'
 
 const COMPRESSED_BYTES_MAX = 700_000
-const STYLES = ['styles/base', 'styles/stage', 'styles/panels', 'picture/picture', 'failure/failure', 'styles/modes']
+const STYLES = [
+  'styles/base',
+  'styles/stage',
+  'styles/panels',
+  'styles/lesson',
+  'picture/picture',
+  'failure/failure',
+  'styles/modes',
+]
 
 const root = new URL('../', import.meta.url)
 const target = new URL('dist/lab/lab.html', root)

@@ -11,7 +11,7 @@ const buttons: ReadonlyMap<string, string> = new Map(
     ' ': 'play',
     '.': 'play',
     c: 'compare',
-    d: 'diagram-only',
+    d: 'show-messages',
     e: 'edit',
     l: 'language',
     m: 'pick-message',

@@ -164,6 +164,7 @@ export class Lab {
     void this.#branches.fork(done, atMs)
     this.player.endUs = this.scene.endMs * 1000
     this.player.goTo(atMs * 1000)
+    this.player.speed = lesson.speed ?? 1
   }
 
   /** Goes to the next or the previous lesson, if there is one. */

@@ -1,14 +1,15 @@
 /** The page with the lessons. Everything is drawn from the lab's recording and cursor, and every input goes to the lab. */
 
-import { lessons } from '../lessons/table.ts'
+import { lessonsAndFreePlay } from '../lessons/table.ts'
 import { CLUSTER } from '../scenes/scene.ts'
 import { browserHost } from './browser-host.ts'
 import { openSettingForm } from './dialogs/act-forms.ts'
-import { openHelp, openLessons, openScriptEditor } from './dialogs/page-dialogs.ts'
+import { openHelp, openScriptEditor } from './dialogs/page-dialogs.ts'
 import { acceptScenes, openShare } from './dialogs/sharing.ts'
-import { elementOf, write } from './elements.ts'
+import { elementOf, redraw, write } from './elements.ts'
 import { connectKeys } from './keys.ts'
 import { Lab } from './lab.ts'
+import { numberOf, openLessons, partOf } from './lesson-menu.ts'
 import { HandIn } from './panels/hand-in.ts'
 import { KeptAttempts } from './panels/kept-attempts.ts'
 import { drawScript } from './panels/script-list.ts'
@@ -16,6 +17,7 @@ import { drawStory } from './panels/story-list.ts'
 import { TaskCard } from './panels/task-card.ts'
 import { SPEEDS } from './player.ts'
 import { Stage } from './stage/stage.ts'
+import { connectTerms, withTerms } from './terms.ts'
 
 /** Browsers refuse to change the address more than a few times per second. */
 const ADDRESS_DELAY_MS = 350
@@ -39,6 +41,7 @@ export class LessonPage {
     this.#connectFields()
     acceptScenes(lab)
     connectKeys(lab)
+    connectTerms(lab)
     window.addEventListener('hashchange', ({ newURL }) => lab.open(newURL))
     window.addEventListener('resize', () => this.#draw())
     for (const query of ['print', '(prefers-color-scheme: dark)'])
@@ -56,10 +59,11 @@ export class LessonPage {
     }
     const actions: Readonly<Record<string, () => void>> = {
       lessons: () => openLessons(lab, this.#attempts),
+      'previous-lesson': () => lab.turnTo(-1),
+      'next-lesson': () => lab.turnTo(1),
       settings: () => openSettingForm(lab, CLUSTER),
       share: () => openShare(lab),
       present: () => toggle('present', 'presenting'),
-      'diagram-only': () => toggle('diagram-only', 'diagram-only'),
       language: () => lab.show({ language: lab.display.language === 'en' ? 'ko' : 'en' }),
       help: () => openHelp(lab),
       edit: () => openScriptEditor(lab),
@@ -94,7 +98,7 @@ export class LessonPage {
     const lab = this.#lab
     this.#translate()
     this.#drawHeader()
-    this.#drawFooter()
+    this.#drawControls()
     this.#drawNotice()
     this.#task.draw()
     this.#handIn.draw()
@@ -123,25 +127,31 @@ export class LessonPage {
   }
 
   #drawHeader(): void {
-    const { lesson, student, say, t } = this.#lab
-    const number = lessons.indexOf(lesson) + 1
+    const lab = this.#lab
+    const { lesson, student, say, t } = lab
+    const number = numberOf(lesson)
     document.title = `samsa lab: ${say(lesson.title)}`
-    write(
-      elementOf('lessons'),
-      number > 0 ? `${t('Lesson', '레슨')} ${number}/${lessons.length} ▾` : t('Lessons ▾', '레슨 ▾'),
-    )
+    document.body.dataset['part'] = partOf(lesson)
+    write(elementOf('lesson-number'), number === undefined ? t('Lessons', '레슨') : `${t('Lesson', '레슨')} ${number}`)
+    elementOf<HTMLButtonElement>('previous-lesson').disabled = lesson === lessonsAndFreePlay[0]
+    elementOf<HTMLButtonElement>('next-lesson').disabled = lesson === lessonsAndFreePlay.at(-1)
     write(elementOf('title'), say(lesson.title))
-    write(elementOf('intro'), say(lesson.intro))
+    for (const id of ['concept', 'intro'] as const) {
+      const text = lesson[id] === undefined ? '' : say(lesson[id])
+      redraw(elementOf(id), text, () => withTerms(lab, text))
+    }
     const field = elementOf<HTMLInputElement>('student')
     field.placeholder = t('Your name', '이름')
     if (field.defaultValue !== student) Object.assign(field, { defaultValue: student, value: student })
   }
 
-  #drawFooter(): void {
+  #drawControls(): void {
     const { player, scene, branches, seconds, t } = this.#lab
     const time = seconds(player.atUs)
     Object.assign(elementOf('seek'), { max: scene.endMs, value: this.#lab.atMs, ariaValueText: time })
     write(elementOf('time'), time)
+    const speed = elementOf<HTMLSelectElement>('speed')
+    if (speed.value !== String(player.speed)) speed.value = String(player.speed)
     write(elementOf('play'), player.isPlaying ? t('Pause', '일시 정지') : t('Play', '재생'))
     Object.assign(elementOf('compare'), {
       disabled: branches.other === undefined,

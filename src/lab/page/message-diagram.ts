@@ -1,5 +1,5 @@
 /**
- * The space-time diagram: a lane per machine, time from left to right up to the cursor, and a line for each message from
+ * The space-time diagram: a lane per machine, time from left to right up to the cursor, and an arrow for each message from
  * its sending to its arrival. Responses are dashed. A message that never arrives ends in a red cross.
  */
 
@@ -11,6 +11,8 @@ import { elementOf } from './elements.ts'
 const IN_FLIGHT_US = 200_000
 /** The maximum distance of a click from the line that it selects, in pixels. */
 const REACH = 8
+/** The time axis has at most this many ticks. */
+const TICKS_MAX = 8
 
 export interface Lane {
   readonly machine: number
@@ -71,17 +73,26 @@ export class MessageDiagram {
     })
     const left = em + Math.max(...lanes.map(({ name }) => context.measureText(name).width))
     const x = (us: number): number => left + (1 + (us - atUs) / windowUs) * (width - left - 4)
-    const ys = new Map(lanes.map(({ machine }, index) => [machine, ((index + 0.5) * height) / lanes.length]))
+    // The first lane has room for labels above it, and the last for labels and the time axis below it.
+    const [top, bottom] = [em, height - 2.3 * em]
+    const gap = (bottom - top) / Math.max(1, lanes.length - 1)
+    const ys = new Map(lanes.map(({ machine }, index) => [machine, top + index * gap]))
     for (const { machine, name } of lanes) context.fillText(name, 0, ys.get(machine)!)
     context.rect(left, 0, width - left, height)
     context.clip()
+    for (const us of ticksOf(moment, Math.min(TICKS_MAX, (width - left) / (5 * em)))) {
+      const text = `${us / 1_000_000} s`
+      const half = context.measureText(text).width / 2
+      this.#line([x(us), 0], [x(us), height - 1.2 * em], style.borderTopColor, 1, [2, 4])
+      if (x(us) - half > left && x(us) + half < width) context.fillText(text, x(us) - half, height - em / 2)
+    }
     for (const y of ys.values()) this.#line([left, y], [x(atUs), y], style.borderTopColor, 1)
     for (const { machine, fromUs, untilUs, isRunning } of faults) {
       const y = ys.get(machine)
       if (y === undefined || fromUs > atUs) continue
       this.#line([x(fromUs), y], [x(Math.min(atUs, untilUs)), y], style.outlineColor, em / 3, isRunning ? [3, 6] : [])
     }
-    this.#line([x(atUs), 0], [x(atUs), height], style.color, 1)
+    this.#line([x(atUs), 0], [x(atUs), height - 1.2 * em], style.color, 1)
     this.#drawn = messagesInView(moment).map((message): Drawn => {
       const { sentUs, arrivedUs } = message
       const [from, to] = [ys.get(message.from)!, ys.get(message.to)!]
@@ -104,26 +115,16 @@ export class MessageDiagram {
   }
 
   #drawMessages({ lanes, highlighted, endUs, windowUs }: DiagramMoment, em: number, faultColour: string): void {
-    // The colours are read from the legend, so that both follow the theme.
-    const colours = new Map(
-      ['produce', 'copy', 'read', 'other'].map((kind) => [
-        kind,
-        getComputedStyle(elementOf(`colour-${kind}`)).borderTopColor,
-      ]),
-    )
+    const colours = legendColours()
     for (const { message, from, to } of this.#drawn) {
       const kind = kindOf(message, lanes)
       const isLost = message.arrivedUs === undefined && message.sentUs < endUs - IN_FLIGHT_US
       // A message that a cut link holds back would otherwise look like a lane.
       const isHeld = (message.arrivedUs ?? 0) - message.sentUs > 2 * windowUs
       this.#context.globalAlpha = (highlighted === undefined ? isHeld : !highlighted.has(message)) ? 0.2 : 1
-      this.#line(
-        from,
-        to,
-        isLost ? faultColour : colours.get(kind)!,
-        em / (kind === 'other' ? 16 : 6),
-        message.isResponse ? [5, 3] : [],
-      )
+      const colour = isLost ? faultColour : colours.get(kind)!
+      this.#line(from, to, colour, em / (kind === 'other' ? 14 : 8), message.isResponse ? [5, 3] : [])
+      if (!isLost) this.#arrowhead(from, to, colour, em / 2)
       if (!isLost) continue
       const [[x, y], arm] = [to, em / 4]
       for (const side of [-arm, arm]) this.#line([x - arm, y - side], [x + arm, y + side], faultColour, 2)
@@ -131,10 +132,11 @@ export class MessageDiagram {
     this.#context.globalAlpha = 1
   }
 
-  /** Leaves out a name that would overlap another or be clipped. */
-  #drawNames({ highlighted }: DiagramMoment, em: number, [left, right]: readonly [number, number]): void {
+  /** A name stands at its arrow's tail, in its colour. One that would overlap another or be clipped is left out. */
+  #drawNames({ highlighted, lanes }: DiagramMoment, em: number, [left, right]: readonly [number, number]): void {
     const context = this.#context
     const written: { x: number; end: number; y: number }[] = []
+    const colours = legendColours().set('other', String(context.fillStyle))
     context.setLineDash([])
     Object.assign(context, {
       strokeStyle: getComputedStyle(this.canvas).backgroundColor,
@@ -144,18 +146,33 @@ export class MessageDiagram {
     // Newest first. ApiVersions is skipped because it only opens a connection.
     for (const { message, from, to } of this.#drawn.toReversed()) {
       if (message.isResponse || message.api === 'ApiVersions' || highlighted?.has(message) === false) continue
-      const [end, y] = [(from[0] + to[0]) / 2 - 5, (from[1] + to[1]) / 2]
-      const x = end - context.measureText(message.api).width
+      const half = context.measureText(message.api).width / 2
+      const [x, end, y] = [from[0] - half, from[0] + half, from[1] + (to[1] > from[1] ? -0.6 : 0.7) * em]
       if (
         x < left ||
         end > right ||
         written.some((other) => Math.abs(other.y - y) < em && x < other.end + em && other.x < end + em)
       )
         continue
+      context.fillStyle = colours.get(kindOf(message, lanes))!
+      context.fillRect(from[0] - em / 6, from[1] - em / 6, em / 3, em / 3)
       context.strokeText(message.api, x, y)
       context.fillText(message.api, x, y)
       written.push({ x, end, y })
     }
+  }
+
+  #arrowhead(from: Point, [x, y]: Point, colour: string, size: number): void {
+    const angle = Math.atan2(y - from[1], x - from[0])
+    const context = this.#context
+    context.save()
+    context.fillStyle = colour
+    context.beginPath()
+    context.moveTo(x, y)
+    for (const side of [angle - 0.45, angle + 0.45])
+      context.lineTo(x - size * Math.cos(side), y - size * Math.sin(side))
+    context.fill()
+    context.restore()
   }
 
   #line(from: Point, to: Point, strokeStyle: string, lineWidth: number, dash: number[] = []): void {
@@ -182,6 +199,23 @@ export function downTimes(steps: readonly Step[]): readonly FaultSpan[] {
     const next = changes.slice(index + 1).find((later) => later.node === node)
     return state === 'down' ? { machine: node, fromUs: atUs, untilUs: next?.atUs ?? Number.POSITIVE_INFINITY } : []
   })
+}
+
+/** The colour of each kind of message. They are read from the legend, so that both follow the theme. */
+function legendColours(): Map<string, string> {
+  const kinds = ['produce', 'copy', 'read', 'other']
+  return new Map(kinds.map((kind) => [kind, getComputedStyle(elementOf(`colour-${kind}`)).borderTopColor]))
+}
+
+/** The round times in view: multiples of 1, 2 or 5 times a power of ten. */
+function ticksOf({ atUs, windowUs }: DiagramMoment, countMax: number): readonly number[] {
+  const leastUs = Math.max(1, windowUs / Math.max(1, countMax))
+  const power = 10 ** Math.floor(Math.log10(leastUs))
+  const stepUs = power * ([1, 2, 5].find((times) => times * power >= leastUs) ?? 10)
+  const last = Math.floor(atUs / stepUs)
+  return Array.from({ length: Math.ceil(windowUs / stepUs) }, (_, index) => (last - index) * stepUs).filter(
+    (us) => us >= 0,
+  )
 }
 
 function kindOf({ api, from, to, isOfMetadata }: Message, lanes: readonly Lane[]): string {

@@ -1,21 +1,10 @@
-/** The list of lessons, the script editor, the help, and the measured benchmark. */
+/** The script editor, the help, and the measured benchmark. */
 
-import { lessonsAndFreePlay } from '../../lessons/table.ts'
 import { usagesIn } from '../../script/act-words.ts'
 import { lineOf, readScript } from '../../script/script-text.ts'
 import { element, elementOf } from '../elements.ts'
 import type { Lab } from '../lab.ts'
-import type { KeptAttempts } from '../panels/kept-attempts.ts'
-import { type MenuItem, openDialog, openForm, openMenu, table } from './dialog.ts'
-
-export function openLessons(lab: Lab, attempts: KeptAttempts): void {
-  const items = lessonsAndFreePlay.map((lesson, index): MenuItem => {
-    const solved = lesson.tasks.filter(({ id }) => attempts.isSolved({ student: lab.student, lesson, taskId: id }))
-    const number = lesson.tasks.length === 0 ? '' : `${index + 1}. `
-    return [lesson.id, `${number}${lab.say(lesson.title)} ${'✓'.repeat(solved.length)}`, () => lab.begin(lesson)]
-  })
-  openMenu(lab, lab.t('Lessons', '레슨'), items, elementOf('lessons').getBoundingClientRect())
-}
+import { openDialog, openForm, table } from './dialog.ts'
 
 export function openScriptEditor(lab: Lab): void {
   const { t, scene } = lab

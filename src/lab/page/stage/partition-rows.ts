@@ -8,6 +8,7 @@ import type { RowContent, StageMoment } from './row.ts'
 
 const OWNERS_WINDOW_US = 10_000_000
 const TICK_EVERY = 5
+const TICK_US = 2_000_000
 
 export function recordRows(moment: StageMoment, colourBy: 'key' | 'producer'): readonly RowContent[] {
   const { lab, run, other, atUs } = moment
@@ -56,7 +57,7 @@ export function recordRows(moment: StageMoment, colourBy: 'key' | 'producer'): r
 export function ownerRows(moment: StageMoment): readonly RowContent[] {
   const { run, other, atUs } = moment
   const lookOf = (client: string): string => `colour-${run.scene.consumers.findIndex(({ name }) => name === client)}`
-  return [...picturesAt(run, atUs).keys()].map((name) => {
+  const rows = [...picturesAt(run, atUs).keys()].map((name): RowContent => {
     const spansIn = (branch?: RecordedScene) => branch?.ownerships.filter(({ partition }) => partition === name) ?? []
     const owners = ownersOf(moment, name)
     return {
@@ -72,6 +73,20 @@ export function ownerRows(moment: StageMoment): readonly RowContent[] {
       },
     }
   })
+  return [...rows, timeAxis(moment)]
+}
+
+function timeAxis({ lab: { t }, atUs }: StageMoment): RowContent {
+  return {
+    name: '',
+    status: t('time →', '시간 →'),
+    look: 'axis',
+    paint: (strip) => {
+      strip.showRange(atUs - OWNERS_WINDOW_US, atUs)
+      for (let us = 0; us <= atUs; us += TICK_US) strip.tick(us, `${us / 1_000_000}${t(' s', '초')}`)
+      return t('the last ten seconds', '최근 10초')
+    },
+  }
 }
 
 function ownersOf({ lab, run, atUs }: StageMoment, partition: string): Pick<RowContent, 'status' | 'look'> {

@@ -68,7 +68,8 @@ function paintLog(strip: Strip, log: Replica, compared: Replica | undefined, { t
   const { batches, highWatermark } = log
   for (const { baseOffset, endOffset, epoch } of batches) {
     const look = `batch ${epochLook(epoch)}${endOffset > highWatermark ? ' uncommitted' : ''}`
-    strip.box([baseOffset, endOffset], look, String(baseOffset), baseOffset)
+    const offsets = endOffset - baseOffset > 1 ? `${baseOffset}–${endOffset - 1}` : String(baseOffset)
+    strip.box([baseOffset, endOffset], look, offsets, baseOffset)
     strip.notches(baseOffset, endOffset)
   }
   for (const { baseOffset, endOffset, epoch } of compared?.batches ?? [])

@@ -2,7 +2,7 @@
 
 import { messageName } from '../../explanations/explain-act.ts'
 import { machineName } from '../../explanations/explanation.ts'
-import type { RecordedScene } from '../../recording/recorded-scene.ts'
+import type { Message } from '../../recording/message.ts'
 import { ADMIN, machinesOf, nodesIn } from '../../scenes/scene.ts'
 import { endsProcess, lasts } from '../../script/act.ts'
 import { openMessageList, openMessageMenu } from '../dialogs/act-menus.ts'
@@ -18,7 +18,10 @@ import {
 } from '../message-diagram.ts'
 
 /** With more messages in view, labels would hide the lines. */
-const NAMED_MAX = 32
+const NAMED_MAX = 48
+
+/** Requests that machines send all the time, whatever happens. They are left out until the user asks for them. */
+const isHeartbeat = ({ api, isOfMetadata }: Message): boolean => isOfMetadata === true || api.endsWith('Heartbeat')
 
 export class SceneDiagram {
   readonly #lab: Lab
@@ -34,11 +37,8 @@ export class SceneDiagram {
       const message = this.#diagram.messageAt(event)
       if (message !== undefined) openMessageMenu(lab, message, new DOMRect(event.clientX, event.clientY))
     })
-    elementOf('pick-message').addEventListener(
-      'click',
-      () => this.#moment && openMessageList(lab, messagesInView(this.#moment)),
-    )
-    elementOf('window').addEventListener('change', () => lab.show({}))
+    elementOf('pick-message').addEventListener('click', () => openMessageList(lab, messagesInView(this.#atCursor())))
+    for (const id of ['window', 'heartbeats']) elementOf(id).addEventListener('change', () => lab.show({}))
   }
 
   /** Reserves the height for the lanes. */
@@ -46,18 +46,23 @@ export class SceneDiagram {
     elementOf('diagram').style.setProperty('--lanes', String(this.#lanes().length))
   }
 
-  draw({ messages, steps, endUs }: RecordedScene): void {
-    const lanes = this.#lanes()
-    const moment = {
-      messages,
+  draw(): void {
+    const moment = this.#atCursor()
+    this.#moment = { ...moment, isNamed: messagesInView(moment).length <= NAMED_MAX }
+    this.#diagram.draw(this.#moment)
+  }
+
+  #atCursor(): DiagramMoment {
+    const { messages = [], steps = [], endUs = 0 } = this.#lab.branches.shown ?? {}
+    const showsAll = elementOf<HTMLInputElement>('heartbeats').checked
+    return {
+      messages: showsAll ? messages : messages.filter((message) => !isHeartbeat(message)),
       faults: [...downTimes(steps), ...this.#faults()],
-      lanes,
+      lanes: this.#lanes(),
       atUs: this.#lab.player.atUs,
       endUs,
       windowUs: Number(elementOf<HTMLSelectElement>('window').value) * 1000,
     }
-    this.#moment = { ...moment, isNamed: messagesInView(moment).length <= NAMED_MAX }
-    this.#diagram.draw(this.#moment)
   }
 
   #point(event: MouseEvent): void {

@@ -1,10 +1,11 @@
-/** The stage, from top to bottom: metrics, machines without a log, the logs, the lesson's controls, and the messages. */
+/** The stage, from top to bottom: the picture, the lesson's controls, and the details that are open. */
 
 import { machineName } from '../../explanations/explanation.ts'
 import { clientsOf, type Scene } from '../../scenes/scene.ts'
 import { openMachineMenu } from '../dialogs/act-menus.ts'
 import { button, element, elementOf, redraw } from '../elements.ts'
 import type { Lab } from '../lab.ts'
+import { Details } from './details.ts'
 import { drawKnobs } from './knobs.ts'
 import { statusOf } from './machine-status.ts'
 import { MetricTile } from './metric-tile.ts'
@@ -16,6 +17,7 @@ import { SceneDiagram } from './scene-diagram.ts'
 export class Stage {
   readonly #lab: Lab
   readonly #diagram: SceneDiagram
+  readonly #details: Details
   readonly #rows: Row[] = []
   #tiles: readonly MetricTile[] = []
   #scene: Scene | undefined
@@ -23,6 +25,7 @@ export class Stage {
   constructor(lab: Lab) {
     this.#lab = lab
     this.#diagram = new SceneDiagram(lab)
+    this.#details = new Details(lab)
   }
 
   draw(): void {
@@ -33,14 +36,13 @@ export class Stage {
     if (run === undefined) return
     if (lab.scene !== this.#scene) this.#enter()
     const moment = { lab, run, other: isComparing ? other?.run : undefined, atUs: lab.player.atUs }
-    const contents = rowsOf(moment)
-    this.#keepRows(contents.length)
-    for (const tile of this.#tiles) tile.draw(moment)
+    const open = this.#details.draw()
+    const contents = open.has('logs') ? rowsOf(moment) : []
     drawChips(moment, contents)
     drawKnobs(moment)
-    for (const [index, row] of this.#rows.entries()) row.drawCard(contents[index]!)
-    for (const row of this.#rows) row.drawStrip()
-    this.#diagram.draw(run)
+    if (open.has('metrics')) for (const tile of this.#tiles) tile.draw(moment)
+    this.#drawRows(contents)
+    if (open.has('messages')) this.#diagram.draw()
   }
 
   #enter(): void {
@@ -52,14 +54,16 @@ export class Stage {
     this.#diagram.enter()
   }
 
-  #keepRows(count: number): void {
+  #drawRows(contents: readonly RowContent[]): void {
+    const count = contents.length
     for (const row of this.#rows.splice(count)) row.element.remove()
     while (this.#rows.length < count) {
       const row = new Row(this.#lab)
       this.#rows.push(row)
       elementOf('rows').append(row.element)
     }
-    elementOf('rows').style.setProperty('--rows', String(count))
+    for (const [index, row] of this.#rows.entries()) row.drawCard(contents[index]!)
+    for (const row of this.#rows) row.drawStrip()
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * One drawing of a strip: boxes and markers along an axis, with a line of labels above and one below. A label that would
- * overlap an earlier one or leave the strip is left out. One unit is 1/14 rem, so strips grow with the page's text.
+ * overlap an earlier one or leave the strip is left out. One unit is 1/14 of the small text size, so strips grow with the page's text.
  */
 
 import { drawShapes, type Shape } from '../svg.ts'
@@ -27,12 +27,12 @@ export class Strip {
 
   /** `ruler` measures text. */
   constructor(svg: SVGSVGElement, ruler: CanvasRenderingContext2D, wantsLabels: boolean) {
-    const root = getComputedStyle(document.documentElement)
-    const scale = FONT / Number.parseFloat(root.fontSize)
+    const style = getComputedStyle(svg)
+    const scale = FONT / Number.parseFloat(style.fontSize)
     const box = svg.getBoundingClientRect()
     const height = box.height * scale
     this.#svg = svg
-    this.#ruler = Object.assign(ruler, { font: `${FONT}px ${root.fontFamily}` })
+    this.#ruler = Object.assign(ruler, { font: `${FONT}px ${style.fontFamily}` })
     this.#width = box.width * scale
     this.#hasLabels = wantsLabels && height >= 3 * LABEL
     this.#bar = Math.min(40, height - (this.#hasLabels ? 2 * LABEL + 2 : 8))
@@ -92,6 +92,15 @@ export class Strip {
       y2: this.#top + this.#bar + reach('below'),
       class: look,
     })
+  }
+
+  /** A label of an axis that is a strip of its own. */
+  tick(at: number, text: string): void {
+    const x = this.#x(at)
+    const width = this.#ruler.measureText(text).width
+    if (at < this.#first || x - width - 4 < 0) return
+    this.#add('line', { x1: x, x2: x, y1: 0, y2: this.#top + this.#bar, class: 'end' })
+    this.#add('text', { x: x - width - 4, y: this.#top + this.#bar / 2 + 5, class: 'axis-name' }, text)
   }
 
   /** Notches between the records of a batch. */
