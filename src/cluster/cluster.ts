@@ -6,7 +6,6 @@
  * own requests go over the network like any client's, with a client id that scripts ignore.
  */
 
-import { inspect } from 'node:util'
 import type { LogLevel } from '../broker/observe/observer.ts'
 import { Client } from '../client/client.ts'
 import type { ConsumedRecord } from '../client/fetched-records.ts'
@@ -14,20 +13,19 @@ import { readFields } from '../client/option-fields.ts'
 import type { ClientOptions, ReadOptions } from '../client/options.ts'
 import { createRealWorld, type RealWorld } from '../real/world.ts'
 import type { World } from '../world/world.ts'
-import { checkFields, WAIT_MS } from './checked-fields.ts'
+import { checkFields } from './checked-fields.ts'
 import { type ApiName, type ClientRequests, OWN_CLIENT_ID, type RequestCounts } from './client-requests.ts'
 import { type ClusterBroker, STOP_MS_MAX } from './cluster-broker.ts'
 import { ClusterError } from './cluster-error.ts'
 import { type ClusterGroup, clusterGroups } from './cluster-groups.ts'
-import { clusterStatus, type StatusSubject, suggestion } from './cluster-status.ts'
+import { clusterStatus, type StatusSubject } from './cluster-status.ts'
 import type { ClusterRegistry, ClusterTopic } from './cluster-view.ts'
-import { compareTopic, equalsDeeply } from './compare-topic.ts'
+import { ClusterWaits, PAUSED_MS } from './cluster-waits.ts'
 import { createTopics, type TopicsToCreate } from './create-topics.ts'
 import { type Duration, millisecondsOf } from './duration.ts'
 import { endpointOf } from './endpoint.ts'
 import type { ExpectedRecord } from './expected-record.ts'
-import { type AssignedMember, type AssignmentOptions, assignmentOf, checkAssignmentWait } from './group-assignment.ts'
-import { groupLag } from './group-lag.ts'
+import type { AssignedMember, AssignmentOptions } from './group-assignment.ts'
 import type { BrokerGroup, NetworkCuts } from './network-cuts.ts'
 import { waitForMarkers } from './pending-markers.ts'
 import { type NewRecord, produceRecords } from './produce-records.ts'
@@ -35,18 +33,13 @@ import { readTopic } from './read-topic.ts'
 import type { Script, ScriptedAnswer } from './script.ts'
 import type { ScriptedAnswers } from './scripted-answers.ts'
 import { ShiftedClock, type WallShift } from './shifted-clock.ts'
+import { suggestingTopic, suggestTopic } from './suggest-topic.ts'
 import { OUTSIDE } from './two-listeners.ts'
 
-/** The polling interval of a wait, in ms. */
-const LOOK_AGAIN_MS = 20
 /** The timeout of each request that `status` sends, in ms. */
 const STATUS_MS = 1000
 /** The timeout of a call of the cluster's own client, in ms. */
 const CALL_MS = 10_000
-/** While a broker is paused, a request is sent again after this many ms, and a wait takes at most this much longer. */
-const PAUSED_MS = 1000
-/** A member sends two JoinGroup requests to join a group. Many more in one wait mean a rebalance loop. */
-const JOINS_OF_A_LOOP = 6
 
 /** The parts that `startCluster` assembles. */
 export interface ClusterParts {
@@ -66,20 +59,28 @@ export interface ClusterParts {
 /** A Kafka cluster in this process. `startCluster` creates it. */
 export class Cluster {
   readonly #parts: ClusterParts
-  readonly #clientLife: RealWorld
+  readonly #realWorld: RealWorld
   /** The world of the clients that the cluster creates. Its wall clock is the cluster's. */
   readonly #clientWorld: World
   /** The clients for the cluster's own requests, by the ids of the brokers that were paused when they were created. */
   readonly #ownClients = new Map<string, Client>()
   readonly #clients = new Set<Client>()
   readonly #onClose = new AbortController()
+  readonly #waits: ClusterWaits
   #registry: Promise<ClusterRegistry> | undefined
   #closing: Promise<void> | undefined
 
   constructor(parts: ClusterParts) {
     this.#parts = parts
-    this.#clientLife = createRealWorld({ directory: 'memory', onHalt: () => undefined })
-    this.#clientWorld = { ...this.#clientLife, clock: new ShiftedClock(this.#clientLife.clock, parts.shift) }
+    this.#realWorld = createRealWorld({ directory: 'memory', onHalt: () => undefined })
+    this.#clientWorld = { ...this.#realWorld, clock: new ShiftedClock(this.#realWorld.clock, parts.shift) }
+    this.#waits = new ClusterWaits(this, {
+      clock: this.#realWorld.clock,
+      requests: parts.requests,
+      client: () => this.#ownClient,
+      pause: (ms) => this.#pause(ms),
+      assertUsable: () => this.#assertUsable(),
+    })
   }
 
   /** `HOST:PORT` of every broker, in a new array. `.join(',')` turns it into Kafka's `bootstrap.servers`. */
@@ -156,7 +157,7 @@ export class Cluster {
     const leader = found?.partitions.find((each) => each.partition === partition)?.leader
     const broker = this.brokers.find(({ id }) => id === leader)
     if (broker !== undefined) return broker
-    const missing = found === undefined ? this.#suggestTopic(topic) : ''
+    const missing = found === undefined ? suggestTopic(this, topic) : ''
     const why = leader === undefined ? `there is no such partition${missing}` : 'it has no leader at the moment'
     throw new ClusterError(`the leader of ${topic}-${partition} is not known: ${why}`)
   }
@@ -169,7 +170,7 @@ export class Cluster {
     const isThere = (await this.topics()).some(({ name }) => name === topic)
     if (!isThere && !this.#parts.createsTopics) {
       throw new ClusterError(
-        `there is no topic ${topic}; create it first: cluster.createTopics(['${topic}'])${this.#suggestTopic(topic)}`,
+        `there is no topic ${topic}; create it first: cluster.createTopics(['${topic}'])${suggestTopic(this, topic)}`,
       )
     }
     if (!isThere) await this.createTopics([topic])
@@ -185,7 +186,7 @@ export class Cluster {
     checkFields(options, 'the options object of records', readFields)
     this.#assertUsable()
     if (options.isolationLevel === 'read_committed') await waitForMarkers(this, this.#ownClient)
-    return this.#suggestingTopic(topic, readTopic(this.#ownClient, topic, options.isolationLevel))
+    return suggestingTopic(this, topic, readTopic(this.#ownClient, topic, options.isolationLevel))
   }
 
   /**
@@ -198,18 +199,7 @@ export class Cluster {
     expected: readonly ExpectedRecord[],
     options: ReadOptions & { readonly withinMs?: number } = {},
   ): Promise<void> {
-    checkFields(options, 'the options object of waitForRecords', { withinMs: 'a number', ...readFields })
-    const { withinMs = WAIT_MS, ...reading } = options
-    const problem = await this.#waitUntil(withinMs, async () => {
-      const { isAsExpected, sight, actual } = await compareTopic(this, topic, expected, {
-        ...reading,
-        equals: equalsDeeply,
-      })
-      if (isAsExpected) return undefined
-      const shown = inspect(actual, { depth: 5, maxArrayLength: 20 })
-      return `the topic ${topic} did not get these ${expected.length} records within ${withinMs} ms; ${sight}: ${shown}`
-    })
-    if (problem !== undefined) throw new ClusterError([problem, ...(await this.status({ topic }))].join('\n'))
+    return this.#waits.forRecords(topic, expected, options)
   }
 
   /**
@@ -218,23 +208,7 @@ export class Cluster {
    * @throws {ClusterError} on a timeout, with the group's lag, state and members
    */
   async waitForGroup(group: string, topic: string, options: { readonly withinMs?: number } = {}): Promise<void> {
-    checkFields(options, 'the options object of waitForGroup', { withinMs: 'a number' })
-    const { withinMs = WAIT_MS } = options
-    const { requests } = this.#parts
-    const joinsBefore = requests.joinsOf(group)
-    const lag = await this.#waitUntil(withinMs, () =>
-      this.#suggestingTopic(topic, groupLag(this.#ownClient, group, topic)),
-    )
-    if (lag === undefined) return
-    const joins = requests.joinsOf(group) - joinsBefore
-    const lines = [
-      `the group ${group} did not commit all of the topic ${topic} within ${withinMs} ms: ${lag}`,
-      ...(await this.status({ group, topic })),
-      ...(joins < JOINS_OF_A_LOOP
-        ? []
-        : [`It got ${joins} JoinGroup requests during the wait, so it may be in a rebalance loop.`]),
-    ]
-    throw new ClusterError(lines.join('\n'))
+    return this.#waits.forGroup(group, topic, options)
   }
 
   /**
@@ -246,23 +220,7 @@ export class Cluster {
     topic: string,
     options: AssignmentOptions = {},
   ): Promise<readonly AssignedMember[]> {
-    checkAssignmentWait(group, topic, options)
-    const { withinMs = WAIT_MS } = options
-    let members: readonly AssignedMember[] = []
-    const problem = await this.#waitUntil(withinMs, async () => {
-      // A consumer may create the topic when it subscribes.
-      const found = (await this.topics()).find(({ name }) => name === topic)
-      if (found === undefined) return 'the topic does not exist'
-      const described = await this.#ownClient.describeGroup(group)
-      if (described.kind === 'failed') return described.message
-      const assignment = assignmentOf(described.value, found, this.#parts.requests, options)
-      if (typeof assignment === 'string') return assignment
-      members = assignment
-      return undefined
-    })
-    if (problem === undefined) return members
-    const headline = `the group ${group} was not assigned the topic ${topic} within ${withinMs} ms: ${problem}`
-    throw new ClusterError([headline, ...(await this.status({ group, topic }))].join('\n'))
+    return this.#waits.forAssignment(group, topic, options)
   }
 
   /**
@@ -397,54 +355,13 @@ export class Cluster {
       // Node releases closed sockets and listeners in later turns of the event loop.
       for (let turn = 0; turn < 3; turn++) await this.#pause(0)
     } finally {
-      this.#clientLife.close()
+      this.#realWorld.close()
     }
-  }
-
-  #suggestTopic(topic: string): string {
-    const names = this.brokers.flatMap(({ image }) => Array.from(image?.topics() ?? [], ({ name }) => name))
-    return suggestion(topic, names)
-  }
-
-  /** If reading a topic fails, adds the name that was probably meant to the error. */
-  async #suggestingTopic<T>(topic: string, reading: Promise<T>): Promise<T> {
-    try {
-      return await reading
-    } catch (error) {
-      if (error instanceof ClusterError) throw new ClusterError(error.message + this.#suggestTopic(topic))
-      throw error
-    }
-  }
-
-  /** Polls until `look` returns undefined. Returns the last problem that it reported if the time runs out. */
-  async #waitUntil(withinMs: number, look: () => Promise<string | undefined>): Promise<string | undefined> {
-    const { clock } = this.#clientLife
-    const untilUs = clock.monotonicUs() + withinMs * 1000
-    for (;;) {
-      this.#assertUsable()
-      const missing = await this.#unlessPaused(look(), untilUs + PAUSED_MS * 1000)
-      if (missing === undefined || clock.monotonicUs() >= untilUs) return missing
-      await this.#pause(LOOK_AGAIN_MS)
-    }
-  }
-
-  /** Gives up a look that has not ended by `untilUs` while a broker is paused. */
-  #unlessPaused(looking: Promise<string | undefined>, untilUs: number): Promise<string | undefined> {
-    const { clock } = this.#clientLife
-    return new Promise((resolve, reject) => {
-      const timer = clock.setTimer(
-        Math.min(Math.max(0, Math.ceil(untilUs - clock.monotonicUs())), Number.MAX_SAFE_INTEGER),
-        () => {
-          if (this.brokers.some(({ isPaused }) => isPaused)) resolve('the cluster did not respond in time')
-        },
-      )
-      looking.then(resolve, reject).finally(() => timer.cancel())
-    })
   }
 
   #pause(ms: number): Promise<void> {
     return new Promise((resolve) => {
-      this.#clientLife.clock.setTimer(ms * 1000, resolve)
+      this.#realWorld.clock.setTimer(ms * 1000, resolve)
     })
   }
 
