@@ -15,6 +15,7 @@ const STYLES = [
   'styles/stage',
   'styles/panels',
   'styles/lesson',
+  'styles/task',
   'picture/picture',
   'failure/failure',
   'styles/modes',

@@ -125,12 +125,12 @@ export class Page {
   }
 
   /** Presses a key: `ArrowRight`, ` `, `l`. */
-  async press(key: string, shift = false): Promise<void> {
+  async press(key: string, shift = false, ctrl = false): Promise<void> {
     const text = key === 'Enter' ? { text: '\r' } : key.length === 1 ? { text: key } : {}
     const about = {
       key,
       code: key === ' ' ? 'Space' : key,
-      modifiers: shift ? 8 : 0,
+      modifiers: (shift ? 8 : 0) + (ctrl ? 2 : 0),
       windowsVirtualKeyCode: keyCodes[key] ?? 0,
     }
     await this.#call('Input.dispatchKeyEvent', { type: 'keyDown', ...about, ...text })

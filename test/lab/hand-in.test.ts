@@ -27,7 +27,15 @@ afterAll(async () => {
 })
 
 const says = (text: string): Promise<void> =>
-  page.until(`document.querySelector('#handed-in').textContent.startsWith(${JSON.stringify(text)})`)
+  page.until(`document.querySelector('#handed-in')?.textContent.startsWith(${JSON.stringify(text)})`)
+
+const textOf = (selector: string): Promise<string> => page.read(`document.querySelector('${selector}').textContent`)
+
+async function fill(selector: string, text: string): Promise<void> {
+  await page.click(selector)
+  await page.edit('selectAll')
+  await page.type(text)
+}
 
 async function answer(value: number): Promise<void> {
   await page.until(`!document.querySelector('#answer').disabled`)
@@ -48,14 +56,16 @@ async function handedIn(file: string): Promise<string[]> {
 
 test('what was tried is handed in, the best attempt at each task, also after the page was closed', async ({ skip }) => {
   skip(whyNoChromium !== undefined, whyNoChromium)
-  await says('To hand in, enter your name first.')
-  expect(await page.read(`document.querySelector('#hand-in').disabled`)).toBe(true)
-  await page.click('#student')
-  await page.type('민지 Kim')
+  await page.until(`document.querySelector('#welcome form')`)
+  expect(await page.read(`document.querySelector('#goal').checkVisibility()`)).toBe(false)
+  await fill('[name=name]', '민지 Kin')
+  await page.press('Enter')
+  expect(await textOf('#welcome [role=alert]')).toContain('student number')
+  await page.type('2024-0001')
   await page.press('Enter')
   await says('0 of ')
   const lesson = lessonNamed('offsets')!
-  const scene = lesson.sceneOf(seedOf('민지 Kim'))
+  const scene = lesson.sceneOf(seedOf('', '20240001'))
   const question = await (lesson.tasks[0] as Prediction).ask(questionRuns(scene, nodeHost()))
   await answer(question.answer)
   await says('1 of ')
@@ -65,27 +75,48 @@ test('what was tried is handed in, the best attempt at each task, also after the
   await page.press('k')
   await page.until(`document.querySelector('#script code') !== null`)
   await page.until(`/run [0-9a-f]{16}/.test(document.querySelector('#run').textContent)`)
-  const [name, ...lines] = await handedIn('samsa-lab-민지-Kim.txt')
-  expect(name).toBe('samsa lab: 민지 Kim')
+  // A corrected name costs no points.
+  await page.click('#student')
+  await fill('dialog [name=name]', '민지 Kim')
+  await page.press('Enter')
+  await says('1 of ')
+  const [name, ...lines] = await handedIn('samsa-lab-20240001-민지-Kim.txt')
+  expect(name).toBe('samsa lab: 20240001 민지 Kim')
   expect(lines.pop()).toBe('')
   expect(lines.map(addressOfText)).toMatchObject([
-    { student: '민지 Kim', lesson, task: 'goes-on', answer: question.answer, hash: expect.any(String) },
+    { student: '민지 Kim', number: '20240001', lesson, task: 'goes-on', answer: question.answer, hash: expect.any(String) },
     { student: '민지 Kim', lesson, task: 'twice', answer: undefined, done: { acts: [{ kind: 'kill' }] } },
   ])
-  await page.until(`location.hash.includes('kill=')`)
-  await page.read('void (window.isClosed = true, location.reload())')
+  await page.read(`void (window.isClosed = true, history.replaceState(null, '', '#lesson=offsets'), location.reload())`)
   await page.until(`document.readyState === 'complete' && !window.isClosed`)
-  expect(await page.read(`document.querySelector('#student').value`)).toBe('민지 Kim')
   await says('1 of ')
-  expect(await handedIn('samsa-lab-민지-Kim.txt')).toEqual([name, ...lines, ''])
+  expect(await textOf('#student')).toBe('20240001 민지 Kim')
+  expect(await handedIn('samsa-lab-20240001-민지-Kim.txt')).toEqual([name, ...lines, ''])
+  await page.click('#tasks [name=twice]')
+  expect(await textOf('#script code')).toMatch(/kill billing/)
   expect(page.errors).toEqual([])
+})
+
+test("the lecturer's scene says that it does not count, and leads back to the student's own", async ({ skip }) => {
+  skip(whyNoChromium !== undefined, whyNoChromium)
+  await page.read(`location.hash = 'lesson=high-watermark&task=stall&kill=3@8000&at=14000'`)
+  await page.until(`document.querySelector('#task').className === 'solved'`)
+  expect(await textOf('#account')).toContain('does not count for you')
+  await page.click('#mine')
+  await says('1 of ')
+  expect(await page.read(`document.querySelector('#script code')`)).toBe(null)
 })
 
 test('a browser that keeps nothing for pages from files lets one hand in all the same', async ({ skip }) => {
   skip(whyNoChromium !== undefined, whyNoChromium)
+  await page.read(`void (localStorage.clear(), window.isClosed = true, location.reload())`)
+  await page.until(`document.readyState === 'complete' && !window.isClosed`)
   await page.read(`void Object.defineProperty(window, 'localStorage', { get: () => { throw new Error('denied') } })`)
   await page.read(`location.hash = 'lesson=high-watermark&student=Ada&task=stall&kill=3@8000&at=14000'`)
+  await page.until(`document.querySelector('#claim')`)
+  await page.click('#claim')
   await says('1 of ')
+  expect(await textOf('#handed-in')).toContain('hand in before you close the page')
   const [name, line, ...rest] = await handedIn('samsa-lab-Ada.txt')
   expect([name, rest]).toEqual(['samsa lab: Ada', ['']])
   expect(addressOfText(line!)).toMatchObject({ task: 'stall', done: { acts: [{ kind: 'kill', who: '3' }] } })

@@ -78,7 +78,12 @@ test('a prediction is graded wrong, then right, and shown', async () => {
     await page.press('Enter')
     expect(await textOf('#verdict')).toBe(says)
   }
+  await page.press(' ')
+  expect(await textOf('#play'), 'Space works after Check').toBe('Pause')
   await click('#show')
+  expect([await textOf('#play'), await textOf('#verdict')]).toEqual(['Pause', expect.stringMatching(/^Watch/)])
+  await click('#onward button')
+  expect(await textOf('#verdict')).toBe(`The answer is ${answer}. ${why.en}`)
   expect(await textOf('article:last-child svg')).toContain('2×')
 })
 
@@ -91,18 +96,40 @@ test('a click on a response drops it: graded wrong with idempotence, right witho
   await page.clickAt(right - 5, top + 0.38 * height)
   expect(await textOf('dialog h2')).toBe('Produce response, Broker 1 → shop')
   await click('dialog [name=drop]')
+  expect(await textOf('#verdict')).toBe('Play on and watch what happens.')
+  await page.press('End')
   expect(await textOf('#verdict')).toContain('recognised the retry')
   await goTo(3)
   await tabTo('#knobs select')
   await page.press('ArrowDown')
   await click('#title')
   expect(await script()).toEqual([
-    '3 set shop enable.idempotence false',
+    '0 set shop enable.idempotence false',
     expect.stringMatching(/^8\.0\d+ drop 1 shop Produce$/),
   ])
   expect(await textOf('#verdict')).toBe('Play on and watch what happens.')
   await page.press('End')
   expect(await textOf('#verdict')).toMatch(/^✓ The batch was stored/)
+})
+
+test('each task has its own script, and every change can be undone', async () => {
+  await open('lesson=batching&task=few-requests&kill=1@9000-9500&at=15000')
+  await click('#tasks [name=few-bytes]')
+  expect(await script()).toEqual([])
+  await page.press('End')
+  await tabTo('#knobs [name="compression.type"]')
+  await page.press('ArrowDown')
+  await click('#title')
+  expect(await script(), 'a setting holds for the whole run').toEqual(['0 set shop compression.type gzip'])
+  expect(await textOf('#verdict')).toContain('small batch')
+  await click('#clear', '#undo')
+  expect(await script()).toHaveLength(1)
+  await page.press('z', false, true)
+  expect(await script()).toEqual([])
+  await page.press('y', false, true)
+  expect(await script()).toHaveLength(1)
+  await click('#tasks [name=few-requests]')
+  expect(await script()).toEqual(['9-9.5 kill 1'])
 })
 
 test('the menus of nodes and clients write the script', async () => {
@@ -131,6 +158,8 @@ test('the menus of nodes and clients write the script', async () => {
 test('a setting says whether it restarts the nodes, and refuses a bad value', async () => {
   await open('lesson=log&at=5000')
   await click('#settings')
+  await tabTo('[name=when]')
+  await page.press('ArrowDown')
   await fill('dialog [name=setting]', 'log.retention.ms')
   expect(await textOf('dialog [role=status]')).toContain('without a restart')
   await fill('dialog [name=setting]', 'replica.lag.time.max.ms')
@@ -168,8 +197,8 @@ test('a scene that is copied and pasted, or dropped as a file, gives the same pi
   await page.edit('paste')
   await page.until(`document.querySelector('#script code')`)
   expect([await untilRun(), await textOf('#stage'), await textOf('#notice')]).toEqual([hash, picture, ''])
-  expect(await page.read(`[document.querySelector('#student').value, document.images.length]`)).toEqual([
-    '<img src=x>',
+  expect(await page.read(`[document.querySelector('#account p').textContent, document.images.length]`)).toEqual([
+    expect.stringContaining('the scene of <img src=x>'),
     0,
   ])
   expect(await open('a shopping list')).toBe(hash)

@@ -61,7 +61,7 @@ export async function gradeStudent(
   })
   const grades: TaskGrade[] = []
   for (const lesson of lessons) {
-    const scene = lesson.sceneOf(seedOf(handed[0]?.address.student ?? ''))
+    const scene = lesson.sceneOf(seedOf(handed[0]?.address.student ?? '', handed[0]?.address.number))
     for (const task of lesson.tasks) {
       const attempts = handed.filter(({ address }) => address.lesson === lesson && address.task === task.id)
       grades.push({ lesson: lesson.id, task: task.id, ...(await gradeTask(task, attempts, scene, host)) })

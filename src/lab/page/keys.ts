@@ -45,11 +45,15 @@ export function connectKeys(lab: Lab): void {
 
 /** Undefined if the key is no shortcut, or belongs to the control that has the focus. */
 function keyAction(event: KeyboardEvent, lab: Lab): (() => void) | undefined {
-  if (isForControl(event) || event.ctrlKey || event.metaKey || event.altKey) return undefined
+  if (isForControl(event) || event.altKey) return undefined
   const { player, scene } = lab
   // With a Korean layout, the letter keys produce jamo.
   const isJamo = /^([ㄱ-ㅣ]|Process)$/.test(event.key)
   const key = (isJamo ? event.code.replace('Key', '') : event.key).toLowerCase()
+  if (event.ctrlKey || event.metaKey) {
+    if (key === 'z' && !event.shiftKey) return () => lab.undo()
+    return key === 'z' || key === 'y' ? () => lab.redo() : undefined
+  }
   const id = buttons.get(key)
   if (id !== undefined) return () => elementOf(id).click()
   const who = key === 'k' ? scene.consumers[0]?.name : scene.nodes.find((node) => String(node.id) === key)?.id
@@ -68,6 +72,8 @@ function keyAction(event: KeyboardEvent, lab: Lab): (() => void) | undefined {
 function isForControl({ target, key }: KeyboardEvent): boolean {
   if (document.querySelector('dialog[open]') !== null) return true
   if (!(target instanceof Element)) return false
+  // A presentation remote must work wherever the focus is.
+  if (key === 'PageUp' || key === 'PageDown' || (key === ' ' && target.matches('[type="number"]'))) return false
   if (target.matches('select, input:not([type="range"], [type="checkbox"])')) return true
   return key === ' ' && target.matches('button, [type="checkbox"]')
 }

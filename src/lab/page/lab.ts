@@ -19,11 +19,13 @@ import {
 } from '../script/act.ts'
 import { tooManyActs } from '../script/script-text.ts'
 import { valueAfter } from '../script/settings.ts'
-import { type Address, addressOfText, textOfAddress } from '../sharing/address.ts'
-import { seedOf } from '../sharing/student.ts'
+import { type Address, addressOfText, studentIn, textOfAddress } from '../sharing/address.ts'
+import { anonymous, identityOf, type Student, seedOf } from '../sharing/student.ts'
 import { changesIn } from '../tasks/findings.ts'
 import { Branches } from './branches.ts'
 import { Player } from './player.ts'
+import { Draft } from './work/draft.ts'
+import { StudentWork } from './work/student-work.ts'
 
 /** By then the cluster has something to show. */
 const FIRST_MS = 5400
@@ -34,19 +36,30 @@ export interface Display {
   readonly taskId: string | undefined
   /** The most recent prediction. */
   readonly answer: number | undefined
+  /** The moment that shows the answer, after "Show me". */
+  readonly revealedAtUs?: number | undefined
   /** The index of the partition whose replicas are shown. */
   readonly partition: number
   /** Why the user's last request was refused. */
   readonly notice: Bilingual | undefined
 }
 
+/** What is open. `shared` is the address, if the scene came from one. */
+interface Opened {
+  readonly lesson: Lesson
+  readonly student: Student
+  readonly shared?: Address
+}
+
 export class Lab {
+  readonly work = new StudentWork()
   readonly player: Player
   readonly host: Host
   readonly build: string
   readonly #onChanged: () => void
   readonly #stories = new WeakMap<RecordedScene, readonly StoryEntry[]>()
-  #opened: Pick<Address, 'lesson' | 'student'> & Partial<Address> = { lesson: lessonsAndFreePlay[0]!, student: '' }
+  #opened: Opened = { lesson: lessonsAndFreePlay[0]!, student: anonymous }
+  #draft = new Draft(untouched)
   #branches: Branches
   #display: Display
 
@@ -68,8 +81,23 @@ export class Lab {
     return this.#opened.lesson
   }
 
-  get student(): string {
+  /** Whose scene is shown. A shared scene may belong to someone other than the user. */
+  get student(): Student {
     return this.#opened.student
+  }
+
+  get isOwnScene(): boolean {
+    return identityOf(this.student) === identityOf(this.work.user)
+  }
+
+  /** A new user is asked before the first task, but not while looking at what someone else has prepared. */
+  get asksForName(): boolean {
+    const { shared } = this.#opened
+    return !this.work.isUserKnown && (shared === undefined || isBlank(shared))
+  }
+
+  get canUndo(): boolean {
+    return this.#draft.canUndo
   }
 
   get branches(): Branches {
@@ -107,7 +135,7 @@ export class Lab {
 
   /** The build that created the opened scene, if the run had a different hash there. */
   get otherBuild(): string | undefined {
-    const { hash, build = '?', done } = this.#opened
+    const { hash, build = '?', done } = this.#opened.shared ?? {}
     const { complete } = this.#branches
     return hash !== undefined && complete !== undefined && complete.done === done && complete.run.hash !== hash
       ? build
@@ -115,10 +143,11 @@ export class Lab {
   }
 
   addressAt(atUs: number): string {
-    const { lesson, student, done, build } = this
+    const { lesson, done, build } = this
+    const { name: student, number } = this.student
     const { taskId: task, answer } = this.#display
     const hash = this.#branches.complete?.run.hash
-    return textOfAddress({ lesson, student, task, answer, done, atMs: Math.ceil(atUs / 1000), build, hash })
+    return textOfAddress({ lesson, student, number, task, answer, done, atMs: Math.ceil(atUs / 1000), build, hash })
   }
 
   /** The value of a setting at the cursor, without changes that the cluster refuses. */
@@ -130,6 +159,7 @@ export class Lab {
 
   show(change: Partial<Display>): void {
     this.#display = { ...this.#display, ...change }
+    this.#draft.answer = this.#display.answer
     this.#onChanged()
   }
 
@@ -144,8 +174,10 @@ export class Lab {
         ),
       })
     }
-    const { lesson, student, ignored } = address
-    this.begin(lesson, student, address)
+    const { lesson, task = lesson.tasks[0]?.id, ignored } = address
+    // A plain link to a lesson opens the user's own scene.
+    const student = isBlank(address) && address.hash === undefined ? this.work.user : studentIn(address)
+    this.#enter({ lesson, student, shared: address }, task)
     if (ignored > 0)
       this.show({
         notice: inBoth(
@@ -155,16 +187,29 @@ export class Lab {
       })
   }
 
-  begin(lesson: Lesson, student = this.student, address: Partial<Address> = {}): void {
-    const { done = untouched, atMs = FIRST_MS, task: taskId = lesson.tasks[0]?.id, answer } = address
-    this.#opened = { ...address, lesson, student }
-    this.#display = { ...this.#display, taskId, answer, partition: 0, notice: undefined }
-    this.#branches.cancel()
-    this.#branches = new Branches(lesson.sceneOf(seedOf(student)), this.host, this.#onChanged)
-    void this.#branches.fork(done, atMs)
-    this.player.endUs = this.scene.endMs * 1000
-    this.player.goTo(atMs * 1000)
-    this.player.speed = lesson.speed ?? 1
+  /** Opens the user's own scene of a lesson. */
+  begin(lesson: Lesson, taskId = lesson.tasks[0]?.id): void {
+    this.#enter({ lesson, student: this.work.user }, taskId)
+  }
+
+  /** Each task has its own script, so that work on one task neither solves nor blocks another. */
+  selectTask(taskId: string): void {
+    if (taskId !== this.#display.taskId) this.#enter({ lesson: this.lesson, student: this.student }, taskId)
+  }
+
+  /** If the scene that is shown belongs to this student, it stays open as it is. */
+  signIn(student: Student): void {
+    const isShown = identityOf(student) === identityOf(this.student)
+    const shared = isShown ? addressOfText(this.addressAt(this.player.atUs)) : undefined
+    this.work.signIn(student)
+    this.#enter({ lesson: this.lesson, student, ...(shared && { shared }) }, this.#display.taskId)
+  }
+
+  /** Keeps the present script and answer for the submission, unless the scene is someone else's. */
+  keepAttempt(isSolved: boolean, atUs = this.player.atUs): void {
+    const { taskId } = this.#display
+    if (!this.isOwnScene || taskId === undefined) return
+    this.work.keep(this.lesson, taskId, { isSolved, line: this.addressAt(atUs) })
   }
 
   /** Goes to the next or the previous lesson, if there is one. */
@@ -177,9 +222,35 @@ export class Lab {
   change(change: Partial<Interventions>): void {
     const { acts, switches } = { ...this.done, ...change }
     if (acts.length > ACTS_MAX) return this.show({ notice: tooManyActs })
-    void this.#branches.fork({ acts: inTimeOrder(acts), switches }, this.atMs)
-    if (!this.player.isPlaying) this.player.goTo(this.atMs * 1000)
-    this.show({ notice: undefined })
+    this.#draft.change({ acts: inTimeOrder(acts), switches })
+    this.#runDraft()
+  }
+
+  undo(): void {
+    if (!this.#draft.canUndo) return
+    this.#draft.undo()
+    this.#runDraft()
+  }
+
+  redo(): void {
+    if (!this.#draft.canRedo) return
+    this.#draft.redo()
+    this.#runDraft()
+  }
+
+  /** Shows the other branch. */
+  swap(): void {
+    this.#branches.swap()
+    this.#draft.change(this.done)
+    this.show({ revealedAtUs: undefined })
+  }
+
+  /** Gives a setting one value for the whole run, wherever the cursor is. The scene's own value needs no line. */
+  set(who: string, name: string, value: string): void {
+    const others = this.done.acts.filter((act) => !(act.kind === 'set' && act.who === who && act.name === name))
+    const atStart = others.filter(({ atMs }) => atMs === 0)
+    const isUnchanged = valueAfter(switched(this.scene, this.done.switches), atStart, who, name) === value
+    this.change({ acts: isUnchanged ? others : [...others, { kind: 'set', who, name, value, atMs: 0 }] })
   }
 
   /** Adds a line to the script. A setting replaces another value for it at the same time. */
@@ -218,4 +289,39 @@ export class Lab {
       by > 0 ? this.story.find((entry) => entry.atUs > atUs) : this.story.findLast((entry) => entry.atUs < atUs)
     this.player.goTo(next?.atUs ?? (by > 0 ? endUs : 0))
   }
+
+  #enter(opened: Opened, taskId: string | undefined): void {
+    const { lesson, student, shared } = opened
+    const seed = seedOf(student.name, student.number)
+    const isSameScene = lesson === this.lesson && identityOf(student) === identityOf(this.student)
+    const scene = isSameScene ? this.scene : lesson.sceneOf(seed)
+    if (this.#branches.shown !== undefined) this.#draft.atMs = this.atMs
+    this.#opened = opened
+    const draft = this.isOwnScene ? this.work.draftOf(lesson, taskId) : new Draft(untouched)
+    this.#draft = draft
+    if (shared !== undefined) {
+      draft.change(shared.done)
+      Object.assign(draft, { answer: shared.answer, atMs: shared.atMs })
+    }
+    const { done, answer, atMs = FIRST_MS } = draft
+    this.#display = { ...this.#display, taskId, answer, revealedAtUs: undefined, partition: 0, notice: undefined }
+    this.#branches.cancel()
+    this.#branches = new Branches(scene, this.host, this.#onChanged)
+    void this.#branches.fork(done, atMs)
+    this.player.endUs = scene.endMs * 1000
+    this.player.goTo(atMs * 1000)
+    this.player.speed = lesson.speed ?? 1
+  }
+
+  #runDraft(): void {
+    void this.#branches.fork(this.#draft.done, this.atMs)
+    if (!this.player.isPlaying) this.player.goTo(this.atMs * 1000)
+    this.show({ notice: undefined, revealedAtUs: undefined })
+  }
+}
+
+/** Whether an address has nothing of a particular person's work. */
+function isBlank(address: Address): boolean {
+  const { done, answer } = address
+  return identityOf(studentIn(address)) === '' && done.acts.length + done.switches.length === 0 && answer === undefined
 }

@@ -5,7 +5,6 @@ import { lessons, lessonsAndFreePlay } from '../lessons/table.ts'
 import { closeDialog, openDialog } from './dialogs/dialog.ts'
 import { button, element } from './elements.ts'
 import type { Lab } from './lab.ts'
-import type { KeptAttempts } from './panels/kept-attempts.ts'
 
 /** The graded lessons count from 1. Free play has no number. */
 export function numberOf(lesson: Lesson): number | undefined {
@@ -16,7 +15,7 @@ export function partOf(lesson: Lesson): 'chapter' | 'advanced' {
   return lesson.part ?? (numberOf(lesson) === undefined ? 'advanced' : 'chapter')
 }
 
-export function openLessons(lab: Lab, attempts: KeptAttempts): void {
+export function openLessons(lab: Lab): void {
   const { t } = lab
   const section = (part: string, title: string): HTMLElement => {
     const items = lessonsAndFreePlay.filter((each) => partOf(each) === part).map((each) => itemOf(lab, each, attempts))
@@ -40,7 +39,7 @@ export function openLessons(lab: Lab, attempts: KeptAttempts): void {
 }
 
 function itemOf(lab: Lab, lesson: Lesson, attempts: KeptAttempts): HTMLElement {
-  const solved = lesson.tasks.filter(({ id }) => attempts.isSolved({ student: lab.student, lesson, taskId: id })).length
+  const solved = lesson.tasks.filter(({ id }) => lab.work.isSolved(lesson, id)).length
   const choose = (): void => {
     closeDialog()
     lab.begin(lesson)

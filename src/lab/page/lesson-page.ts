@@ -10,11 +10,9 @@ import { elementOf, redraw, write } from './elements.ts'
 import { connectKeys } from './keys.ts'
 import { Lab } from './lab.ts'
 import { numberOf, openLessons, partOf } from './lesson-menu.ts'
-import { HandIn } from './panels/hand-in.ts'
-import { KeptAttempts } from './panels/kept-attempts.ts'
 import { drawScript } from './panels/script-list.ts'
 import { drawStory } from './panels/story-list.ts'
-import { TaskCard } from './panels/task-card.ts'
+import { TaskPanel } from './panels/task-panel.ts'
 import { SPEEDS } from './player.ts'
 import { Stage } from './stage/stage.ts'
 import { connectTerms, withTerms } from './terms.ts'
@@ -29,9 +27,7 @@ export class LessonPage {
     navigator.language.startsWith('ko') ? 'ko' : 'en',
     () => this.#draw(),
   )
-  readonly #attempts = new KeptAttempts()
-  readonly #task = new TaskCard(this.#lab, this.#attempts, () => this.#draw())
-  readonly #handIn = new HandIn(this.#lab, this.#attempts, () => this.#draw())
+  readonly #task = new TaskPanel(this.#lab, () => this.#draw())
   readonly #stage = new Stage(this.#lab)
   #addressTimer: number | undefined
 
@@ -58,7 +54,7 @@ export class LessonPage {
       this.#draw()
     }
     const actions: Readonly<Record<string, () => void>> = {
-      lessons: () => openLessons(lab, this.#attempts),
+      lessons: () => openLessons(lab),
       'previous-lesson': () => lab.turnTo(-1),
       'next-lesson': () => lab.turnTo(1),
       settings: () => openSettingForm(lab, CLUSTER),
@@ -68,7 +64,8 @@ export class LessonPage {
       help: () => openHelp(lab),
       edit: () => openScriptEditor(lab),
       clear: () => lab.change({ acts: [], switches: [] }),
-      swap: () => lab.branches.swap(),
+      undo: () => lab.undo(),
+      swap: () => lab.swap(),
       compare: () => {
         lab.branches.isComparing = !lab.branches.isComparing
         this.#draw()
@@ -89,8 +86,6 @@ export class LessonPage {
     speed.addEventListener('change', () => {
       lab.player.speed = Number(speed.value)
     })
-    const student = elementOf<HTMLInputElement>('student')
-    student.addEventListener('change', () => lab.begin(lab.lesson, student.value.trim()))
   }
 
   /** The stage comes last, because it fills the room that the rest leaves. */
@@ -101,7 +96,6 @@ export class LessonPage {
     this.#drawControls()
     this.#drawNotice()
     this.#task.draw()
-    this.#handIn.draw()
     drawScript(lab)
     drawStory(lab)
     this.#stage.draw()
@@ -128,7 +122,7 @@ export class LessonPage {
 
   #drawHeader(): void {
     const lab = this.#lab
-    const { lesson, student, say, t } = lab
+    const { lesson, say, t } = lab
     const number = numberOf(lesson)
     document.title = `samsa lab: ${say(lesson.title)}`
     document.body.dataset['part'] = partOf(lesson)
@@ -140,9 +134,6 @@ export class LessonPage {
       const text = lesson[id] === undefined ? '' : say(lesson[id])
       redraw(elementOf(id), text, () => withTerms(lab, text))
     }
-    const field = elementOf<HTMLInputElement>('student')
-    field.placeholder = t('Your name', '이름')
-    if (field.defaultValue !== student) Object.assign(field, { defaultValue: student, value: student })
   }
 
   #drawControls(): void {

@@ -12,6 +12,9 @@ export class Player {
   #speed = 1
   #isPlaying = false
   #drawnMs = 0
+  /** Where playback pauses. */
+  #stopUs = 0
+  #frameRequest = 0
 
   /** `onMoved` is called when the cursor moves, and when playback starts or stops. */
   constructor(endUs: number, onMoved: () => void) {
@@ -49,9 +52,16 @@ export class Player {
   toggle(): void {
     if (this.#isPlaying) return this.pause()
     if (this.#atUs >= this.#endUs) this.#atUs = 0
+    this.playUntil(Number.POSITIVE_INFINITY)
+  }
+
+  /** Plays from the cursor, and pauses at that time or at the end. */
+  playUntil(stopUs: number): void {
+    this.#stopUs = Math.max(stopUs, this.#atUs)
     this.#isPlaying = true
     this.#drawnMs = performance.now()
-    requestAnimationFrame((nowMs) => this.#frame(nowMs))
+    cancelAnimationFrame(this.#frameRequest)
+    this.#frameRequest = requestAnimationFrame((nowMs) => this.#frame(nowMs))
     this.#onMoved()
   }
 
@@ -68,10 +78,11 @@ export class Player {
 
   #frame(nowMs: number): void {
     if (!this.#isPlaying) return
-    this.#atUs = Math.min(this.#endUs, this.pace(this.#atUs, Math.max(0, nowMs - this.#drawnMs) * 1000 * this.#speed))
+    const stopUs = Math.min(this.#stopUs, this.#endUs)
+    this.#atUs = Math.min(stopUs, this.pace(this.#atUs, Math.max(0, nowMs - this.#drawnMs) * 1000 * this.#speed))
     this.#drawnMs = nowMs
-    if (this.#atUs >= this.#endUs) return this.pause()
+    if (this.#atUs >= stopUs) return this.pause()
+    this.#frameRequest = requestAnimationFrame((nextMs) => this.#frame(nextMs))
     this.#onMoved()
-    requestAnimationFrame((nextMs) => this.#frame(nextMs))
   }
 }

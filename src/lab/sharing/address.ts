@@ -13,12 +13,14 @@ import { lessonNamed } from '../lessons/table.ts'
 import type { Scene } from '../scenes/scene.ts'
 import { ACTS_MAX, type Act, type Interventions, inTimeOrder } from '../script/act.ts'
 import { isActKind, readAct, wordsOf } from '../script/act-words.ts'
-import { seedOf } from './student.ts'
+import { NAME_LENGTH_MAX, type Student, seedOf, studentNumberOf } from './student.ts'
 
 export interface Address {
   readonly lesson: Lesson
-  /** Determines the seed. Empty for the scene of a whole class. */
+  /** The student's name. Empty for the scene of a whole class. */
   readonly student: string
+  /** The student number. It determines the seed; without it, the name does. */
+  readonly number?: string | undefined
   /** The id of one of the lesson's tasks. */
   readonly task: string | undefined
   /** The predicted number. */
@@ -34,16 +36,21 @@ export interface Address {
 
 /** More than the longest address that the page writes. */
 export const ADDRESS_LENGTH_MAX = 16_000
-const STUDENT_MAX = 100
 const ACT = /^([^@]*)@(\d{1,8})(?:-(\d{1,8}))?$/
 const WHOLE = /^-?\d{1,15}$/
 
+export function studentIn({ student, number = '' }: Address): Student {
+  return { name: student, number }
+}
+
 /** Without the `#`. */
-export function textOfAddress({ lesson, student, task, answer, done, atMs, build, hash }: Address): string {
+export function textOfAddress(address: Address): string {
+  const { lesson, student, number, task, answer, done, atMs, build, hash } = address
   const fields: readonly (readonly [string, string | number | undefined])[] = [
     ['lesson', lesson.id],
     // Half a surrogate pair cannot be encoded.
     ['student', student === '' ? undefined : encodeURIComponent(student.replace(/\p{Cs}/gu, ''))],
+    ['number', number || undefined],
     ['task', task],
     ['answer', answer],
     ...done.switches.map((id) => ['with', id] as const),
@@ -71,9 +78,10 @@ export function addressOfText(text: string): (Address & { readonly ignored: numb
   const lesson = lessonNamed(first('lesson') ?? '')
   if (lesson === undefined) return undefined
   const student = decoded(first('student') ?? '')
-    .slice(0, STUDENT_MAX)
+    .slice(0, NAME_LENGTH_MAX)
     .replace(/\p{Cs}/gu, '')
-  const scene = lesson.sceneOf(seedOf(student))
+  const number = studentNumberOf(decoded(first('number') ?? ''))
+  const scene = lesson.sceneOf(seedOf(student, number))
   const written = fields.filter(([kind]) => isActKind(kind))
   const acts = written.slice(0, ACTS_MAX).flatMap(([kind, value]) => actOf(kind, value, scene) ?? [])
   const on = fields.flatMap(([key, value]) => (key === 'with' ? value : []))
@@ -81,6 +89,7 @@ export function addressOfText(text: string): (Address & { readonly ignored: numb
   return {
     lesson,
     student,
+    number,
     task: lesson.tasks.find(({ id }) => id === first('task'))?.id,
     answer: answer === undefined ? undefined : Number(answer),
     done: { acts: inTimeOrder(acts), switches: scene.switches.map(({ id }) => id).filter((id) => on.includes(id)) },

@@ -25,7 +25,9 @@ export interface Challenge {
   readonly goal: Bilingual
   /** The settings that a solution may change. Default: none. */
   readonly settings?: readonly string[]
-  /** Call `judgeAttempt`, which first applies the rules of all challenges. */
+  /** Whether a switch is enough. Default: a solution has at least one act. */
+  readonly isSolvedBySwitch?: boolean
+  /** Call `judgeAttempt`, which first applies the rules of all challenges. `run` may be cut off at any time. */
   judge(run: RecordedScene, done: Interventions): Verdict
 }
 
@@ -69,19 +71,28 @@ export type Attempt =
 export function judgeAttempt(attempt: Attempt): Verdict {
   if (!('run' in attempt)) return judgeAnswer(attempt.question, attempt.answer)
   const { task, run, done } = attempt
-  if (done.acts.length === 0) {
-    return missed('You have not done anything to the cluster yet.', '아직 클러스터에 아무것도 하지 않았습니다.')
-  }
-  for (const act of done.acts) {
-    if (act.kind !== 'set' || task.settings?.includes(act.name)) continue
-    return missed(
-      `This task leaves ${act.name} as it is. Remove that line from the script.`,
-      `이 과제에서는 ${act.name} 설정을 바꾸지 않습니다. 스크립트에서 그 줄을 지우세요.`,
-    )
-  }
+  const violation = ruleViolation(task, done)
+  if (violation !== undefined) return violation
   if (run.problem !== undefined)
     return missed(`The run stopped: ${run.problem}`, `실행이 중단되었습니다: ${run.problem}`)
   return task.judge(run, done)
+}
+
+export function isAttempted(task: Challenge, { acts, switches }: Interventions): boolean {
+  return acts.length > 0 || (task.isSolvedBySwitch === true && switches.length > 0)
+}
+
+/** The verdict on a script that cannot count, whatever happens in its run. */
+export function ruleViolation(task: Challenge, done: Interventions): Verdict | undefined {
+  if (!isAttempted(task, done)) {
+    return missed('You have not done anything to the cluster yet.', '아직 클러스터에 아무것도 하지 않았습니다.')
+  }
+  const changed = done.acts.filter((act) => act.kind === 'set').find(({ name }) => !task.settings?.includes(name))
+  if (changed === undefined) return undefined
+  return missed(
+    `This task leaves ${changed.name} as it is. Remove that line from the script.`,
+    `이 과제에서는 ${changed.name} 설정을 바꿀 수 없습니다. 장애 시나리오에서 그 줄을 지우세요.`,
+  )
 }
 
 const wrongNumber = inBoth('That is not it. Try it out on the page.', '정답이 아닙니다. 페이지에서 직접 해 보세요.')
@@ -94,7 +105,7 @@ export function judgeAnswer({ answer, why, mistakes }: Question, given: number):
 /** When the run reaches the goal, or undefined if it never does. The page uses this to avoid revealing the result early. */
 export function solvedAtUs(task: Challenge, run: RecordedScene, done: Interventions): number | undefined {
   if (!judgeAttempt({ task, run, done }).isSolved) return undefined
-  const firstUs = done.acts[0]!.atMs * 1000
+  const firstUs = (done.acts[0]?.atMs ?? 0) * 1000
   const times = run.steps.map(({ atUs }) => atUs).filter((atUs) => atUs >= firstUs && atUs <= run.endUs)
   return times[countUntil(times, (atUs) => !task.judge(recordedUntil(run, atUs), done).isSolved)] ?? run.endUs
 }

@@ -7,7 +7,7 @@ import { lessonNamed, lessons } from '../../../src/lab/lessons/table.ts'
 import { questionRuns } from '../../../src/lab/running/question-runs.ts'
 import { recordScene } from '../../../src/lab/running/scene-run.ts'
 import { untouched } from '../../../src/lab/script/act.ts'
-import { seedOf } from '../../../src/lab/sharing/student.ts'
+import { seedOf, studentNumberOf } from '../../../src/lab/sharing/student.ts'
 import { type Challenge, judgeAnswer, judgeAttempt, solvedAtUs } from '../../../src/lab/tasks/task.ts'
 import { amount } from '../../support/amount.ts'
 import { misses, sceneOf, scripted, solutions } from '../../support/lab/attempts.ts'
@@ -82,5 +82,10 @@ describe.each(lessons)('$id', (lesson) => {
 test('everybody has a seed of their own, however they write their name', () => {
   expect(seedOf('Ada')).toBe(seedOf(' ada '))
   expect(seedOf('민지')).toBe(seedOf('민지'.normalize('NFD')))
-  expect(new Set(['', 'ada', 'kim', '민지'].map(seedOf)).size).toBe(4)
+  expect(new Set(['', 'ada', 'kim', '민지'].map((name) => seedOf(name))).size).toBe(4)
+})
+
+test('with a student number, the seed does not depend on the name', () => {
+  expect(seedOf('Kim', '20240001')).toBe(seedOf('김민지', studentNumberOf('２０２４-0001 ')))
+  expect(seedOf('Kim', '20240001')).not.toBe(seedOf('Kim', '20240002'))
 })

@@ -2,6 +2,7 @@
 
 import { linkName, settingEffects } from '../../explanations/explain-act.ts'
 import { CLUSTER, clientsOf, TOPIC } from '../../scenes/scene.ts'
+import type { Act } from '../../script/act.ts'
 import { readAct } from '../../script/act-words.ts'
 import { effectOf, settingsFor } from '../../script/settings.ts'
 import { element, write } from '../elements.ts'
@@ -10,7 +11,13 @@ import { openForm } from './dialog.ts'
 
 const field = (name: string, control: Node): HTMLElement => element('label', {}, element('span', {}, name), control)
 
-function openActForm(lab: Lab, title: string, fields: readonly Node[], words: () => readonly string[]): void {
+function openActForm(
+  lab: Lab,
+  title: string,
+  fields: readonly Node[],
+  words: () => readonly string[],
+  apply = (act: Act): void => lab.act(act),
+): void {
   openForm(lab, `${title} · ${lab.seconds(lab.player.atUs)}`, fields, () => {
     const read = readAct(
       words().flatMap((word) => word.trim() || []),
@@ -18,7 +25,7 @@ function openActForm(lab: Lab, title: string, fields: readonly Node[], words: ()
       lab.atMs,
     )
     if ('problem' in read) return read.problem
-    lab.act(read.act)
+    apply(read.act)
     return undefined
   })
 }
@@ -85,15 +92,23 @@ export function openSettingForm(lab: Lab, firstTarget: string): void {
   })
   name.setAttribute('list', names.id)
   const value = element('input', { name: 'value', required: true, autocomplete: 'off' })
+  const when = element(
+    'select',
+    { name: 'when' },
+    new Option(t('For the whole run', '처음부터 끝까지'), '0'),
+    new Option(t(`From ${lab.seconds(lab.player.atUs)} on`, `${lab.seconds(lab.player.atUs)}부터`), String(lab.atMs)),
+  )
   const [meaning, effect] = [element('p', { lang: 'en' }), element('p', { role: 'status' })]
-  const describe = (): void => {
+  const describe = (): string | undefined => {
     const setting = settingsFor(scene, target.value).find((each) => each.name === name.value.trim())
     write(meaning, [setting?.doc, setting?.oneOf?.join(' | ')].join(' ').trim())
-    write(
-      effect,
-      setting ? lab.say(settingEffects[effectOf({ who: target.value, name: setting.name, atMs: lab.atMs })]) : '',
-    )
-    if (setting !== undefined) value.value = lab.settingOf(target.value, setting.name)
+    const change = setting && { who: target.value, name: setting.name, atMs: Number(when.value) }
+    write(effect, change ? lab.say(settingEffects[effectOf(change)]) : '')
+    return setting?.name
+  }
+  const fill = (): void => {
+    const known = describe()
+    if (known !== undefined) value.value = lab.settingOf(target.value, known)
   }
   const list = (): void => {
     names.replaceChildren(
@@ -102,18 +117,23 @@ export function openSettingForm(lab: Lab, firstTarget: string): void {
         .sort()
         .map((each) => new Option(each)),
     )
-    describe()
+    fill()
   }
   target.addEventListener('change', list)
-  name.addEventListener('input', describe)
+  name.addEventListener('input', fill)
+  when.addEventListener('change', describe)
   list()
   const fields = [
     field(t('Of', '대상'), target),
     field(t('Setting', '설정'), name),
     names,
     field(t('Value', '값'), value),
+    field(t('When', '적용 시점'), when),
     meaning,
     effect,
   ]
-  openActForm(lab, t('Change a setting', '설정 바꾸기'), fields, () => ['set', target.value, name.value, value.value])
+  const words = () => ['set', target.value, name.value, value.value]
+  openActForm(lab, t('Change a setting', '설정 변경'), fields, words, (act) =>
+    act.kind === 'set' && when.value === '0' ? lab.set(act.who, act.name, act.value) : lab.act(act),
+  )
 }

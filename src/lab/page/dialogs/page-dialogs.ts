@@ -36,6 +36,7 @@ export function openHelp(lab: Lab): void {
     ['1 … 6, K', t('kill or start a node, the first consumer', '노드, 첫 컨슈머 종료 또는 시작')],
     ['M, D', t('list the messages, enlarge the diagram', '메시지 목록, 다이어그램 확대')],
     ['E, C, S', t('edit the script, compare, share', '스크립트 편집, 비교, 공유')],
+    ['Ctrl+Z, Ctrl+Y', t('undo, redo', '실행 취소, 다시 실행')],
     ['P, L', t('present, language', '발표, 언어')],
     ['Page Up, Down', t('previous, next lesson', '이전, 다음 레슨')],
   ])

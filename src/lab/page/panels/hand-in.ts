@@ -1,71 +1,118 @@
 /**
- * The "Hand in" button. It saves the student's attempts as a text file, and copies them to the clipboard if the browser
- * allows that.
+ * The foot of the task panel: whom the work counts for, the score, and "Hand in". That button saves the attempts as a
+ * text file, and copies them to the clipboard if the browser allows that.
  */
 
 import { handInText } from '../../grading/hand-in-text.ts'
 import { lessons } from '../../lessons/table.ts'
-import { elementOf, write } from '../elements.ts'
+import { identityOf, labelOf } from '../../sharing/student.ts'
+import { button, element, redraw } from '../elements.ts'
 import type { Lab } from '../lab.ts'
-import type { KeptAttempts } from './kept-attempts.ts'
+import { openStudentDialog } from './student-form.ts'
 
 /** The most recent submission. */
 interface HandedIn {
-  readonly text: string
+  /** What `#state` was at that time. */
+  readonly state: string
   readonly file: string
   readonly isCopied: boolean
 }
 
 export class HandIn {
+  readonly element = element('div', { id: 'account' })
   readonly #lab: Lab
-  readonly #attempts: KeptAttempts
   readonly #onChanged: () => void
   #last: HandedIn | undefined
 
-  constructor(lab: Lab, attempts: KeptAttempts, onChanged: () => void) {
+  constructor(lab: Lab, onChanged: () => void) {
     this.#lab = lab
-    this.#attempts = attempts
     this.#onChanged = onChanged
-    elementOf('hand-in').addEventListener('click', () => void this.#handIn())
   }
 
   draw(): void {
-    write(elementOf('handed-in'), this.#says())
-    const isReady = this.#lab.student !== '' && this.#attempts.of(this.#lab.student).length > 0
-    elementOf<HTMLButtonElement>('hand-in').disabled = !isReady
+    const { display, student, isOwnScene, work } = this.#lab
+    const status = this.#status()
+    this.element.className = isOwnScene ? '' : 'foreign'
+    redraw(this.element, [display.language, student, work.user, work.attempts.length, status], () => {
+      if (!isOwnScene) return this.#ofForeignScene()
+      return identityOf(student) === '' ? this.#ofPractice() : this.#ofStudent(status)
+    })
   }
 
-  #says(): string {
-    const { student, t } = this.#lab
-    if (student === '') return t('To hand in, enter your name first.', '제출하려면 먼저 이름을 입력하세요.')
-    if (this.#last?.text === this.#text) {
+  #ofStudent(status: string): readonly Node[] {
+    const lab = this.#lab
+    const { work, t } = lab
+    const title = t('Change the name or student number', '이름이나 학번 변경')
+    const name = button(labelOf(work.user), () => openStudentDialog(lab), { id: 'student', className: 'link', title })
+    return [
+      element('p', {}, name, element('span', { id: 'handed-in', role: 'status' }, status)),
+      button(t('Hand in', '제출'), () => void this.#handIn(), { id: 'hand-in', disabled: work.attempts.length === 0 }),
+    ]
+  }
+
+  #ofPractice(): readonly Node[] {
+    const { t } = this.#lab
+    return [element('p', {}, t('Practice: nothing is graded.', '연습 중에는 채점되지 않습니다.')), this.#signIn()]
+  }
+
+  /** A shared scene has another seed, so solving it proves nothing about the user's own. */
+  #ofForeignScene(): readonly Node[] {
+    const lab = this.#lab
+    const { student, work, t } = lab
+    const [en, ko] =
+      identityOf(student) === '' ? ['the whole class', '수업용'] : [labelOf(student), `${labelOf(student)} 님의`]
+    const note = element(
+      'p',
+      {},
+      t(`This is the scene of ${en}. It does not count for you.`, `${ko} 장면입니다. 내 점수에는 반영되지 않습니다.`),
+    )
+    if (identityOf(work.user) !== '') {
+      const back = () => lab.begin(lab.lesson, lab.display.taskId)
+      return [note, button(t('Back to mine', '내 장면으로'), back, { id: 'mine' })]
+    }
+    return [note, button(t('That’s me', '본인입니다'), () => lab.signIn(student), { id: 'claim' }), this.#signIn()]
+  }
+
+  #signIn(): HTMLElement {
+    const lab = this.#lab
+    return button(lab.t('Enter your name', '이름 입력'), () => openStudentDialog(lab), {
+      id: 'student',
+      className: 'link',
+    })
+  }
+
+  #status(): string {
+    const { work, t } = this.#lab
+    if (this.#last !== undefined && this.#last.state === this.#state) {
       const { file, isCopied } = this.#last
       return t(
-        `Saved as ${file}${isCopied ? ', and copied' : ''}`,
-        `${isCopied ? '저장하고 복사함' : '저장함'}: ${file}`,
+        `Saved as ${file}${isCopied ? ' and copied' : ''}. Upload it to your course.`,
+        `${file} 파일로 저장${isCopied ? '하고 복사' : ''}했습니다. 과제 게시판에 올리세요.`,
       )
     }
-    const solved = this.#attempts.of(student).filter(({ isSolved }) => isSolved).length
+    const solved = work.attempts.filter(({ isSolved }) => isSolved).length
     const all = lessons.flatMap(({ tasks }) => tasks).length
-    return t(`${solved} of ${all} tasks solved`, `과제 ${all}개 중 ${solved}개 해결`)
+    const score = t(`${solved} of ${all} tasks solved`, `과제 ${all}개 중 ${solved}개 해결`)
+    const warning = t(
+      'This browser saves nothing: hand in before you close the page.',
+      '이 브라우저에는 기록이 저장되지 않습니다. 페이지를 닫기 전에 제출하세요.',
+    )
+    return work.isUnsaved ? `${score}. ${warning}` : score
   }
 
-  get #text(): string {
-    const { student } = this.#lab
-    return handInText(
-      student,
-      this.#attempts.of(student).map(({ line }) => line),
-    )
+  get #state(): string {
+    return JSON.stringify([this.#lab.work.user, this.#lab.work.attempts])
   }
 
   async #handIn(): Promise<void> {
-    const text = this.#text
-    const name = this.#lab.student.replace(/[^\p{L}\p{M}\p{N}]+/gu, '-').replace(/^-|-$/g, '')
-    const file = `samsa-lab-${name}.txt`
+    const { work } = this.#lab
+    const [state, text] = [this.#state, handInText(labelOf(work.user), work.lines())]
+    const label = labelOf(work.user).replace(/[^\p{L}\p{M}\p{N}]+/gu, '-')
+    const file = `samsa-lab-${label.replace(/^-|-$/g, '')}.txt`
     download(file, text)
-    this.#note({ text, file, isCopied: false })
+    this.#note({ state, file, isCopied: false })
     // The browser may ask for permission first.
-    if (await isCopied(text)) this.#note({ text, file, isCopied: true })
+    if (await isCopied(text)) this.#note({ state, file, isCopied: true })
   }
 
   #note(last: HandedIn): void {

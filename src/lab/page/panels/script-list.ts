@@ -24,15 +24,24 @@ export function drawScript(lab: Lab): void {
       : acts.map((act, index) => itemOf(lab, act, index)),
   )
   elementOf<HTMLButtonElement>('clear').disabled = acts.length + switches.length === 0
-  redraw(elementOf('flags'), state, () =>
-    acts.map((act) => {
+  elementOf<HTMLButtonElement>('undo').disabled = !lab.canUndo
+  redraw(elementOf('flags'), [state, display.revealedAtUs], () => [
+    ...answerMark(lab),
+    ...acts.map((act) => {
       const untilMs = lasts(act) ? Math.min(scene.endMs, act.untilMs ?? scene.endMs) : act.atMs
       const mark = element('span', { title: lineOf(act) })
       mark.style.left = `${(100 * act.atMs) / scene.endMs}%`
       mark.style.width = `${(100 * (untilMs - act.atMs)) / scene.endMs}%`
       return mark
     }),
-  )
+  ])
+}
+
+function answerMark({ display: { revealedAtUs }, scene, t }: Lab): readonly HTMLElement[] {
+  if (revealedAtUs === undefined) return []
+  const mark = element('span', { className: 'answer', title: t('The answer', '정답') })
+  mark.style.left = `${revealedAtUs / 10 / scene.endMs}%`
+  return [mark]
 }
 
 function itemOf(lab: Lab, act: Act, index: number): HTMLElement {

@@ -39,7 +39,7 @@ export function drawKnobs({ lab, run, atUs }: StageMoment): void {
 function knobOf(lab: Lab, { target, name, values }: Knob, value: string): HTMLElement {
   const options = [...new Set([...values, value])].map((each) => new Option(each === NEVER ? '∞' : each, each))
   const select = element('select', { name, value }, ...options)
-  select.addEventListener('change', () => lab.act({ kind: 'set', who: target, name, value: select.value }))
+  select.addEventListener('change', () => lab.set(target, name, select.value))
   const isAmbiguous = lab.scene.knobs.some((other) => other.name === name && other.target !== target)
   return element('label', {}, isAmbiguous ? `${target}: ${name}` : name, select)
 }

@@ -1,0 +1,58 @@
+/** Asks for a name and a student number: in the task panel before the first task, and in a dialog to change them. */
+
+import { anonymous, identityOf, labelOf, NAME_LENGTH_MAX, studentNumberOf } from '../../sharing/student.ts'
+import { closeDialog, openDialog } from '../dialogs/dialog.ts'
+import { button, element, write } from '../elements.ts'
+import type { Lab } from '../lab.ts'
+
+export function studentForm(lab: Lab): HTMLFormElement {
+  const { work, t } = lab
+  const field = (name: string, value: string) => element('input', { name, value, maxLength: NAME_LENGTH_MAX })
+  const [name, number] = [field('name', work.user.name), field('number', work.user.number)]
+  const alert = element('p', { role: 'alert' })
+  const practise = (): void => {
+    closeDialog()
+    lab.signIn(anonymous)
+  }
+  const form = element(
+    'form',
+    { className: 'student-form', autocomplete: 'off' },
+    element('label', {}, t('Name', '이름'), name),
+    element('label', {}, t('Student number', '학번'), number),
+    alert,
+    element('button', { type: 'submit', className: 'primary' }, t('Start', '시작')),
+    button(t('Practise without a name', '이름 없이 연습'), practise, { name: 'practise', className: 'link' }),
+  )
+  form.addEventListener('submit', (event) => {
+    event.preventDefault()
+    const student = { name: name.value.normalize('NFC').trim(), number: studentNumberOf(number.value) }
+    if (student.name === '' || !/\d/.test(student.number)) {
+      write(alert, t('Enter your name, and your student number with its digits.', '이름과 학번을 모두 입력하세요.'))
+      return (student.name === '' ? name : number).focus()
+    }
+    closeDialog()
+    lab.signIn(student)
+  })
+  return form
+}
+
+/** Says beforehand what a change does to the tasks that are already solved. */
+export function openStudentDialog(lab: Lab): void {
+  const { work, t } = lab
+  const warning =
+    identityOf(work.user) === ''
+      ? t(
+          'Your student number gives you your own numbers in every task. Tasks that you solved as practice must be solved again; your scripts stay.',
+          '학번에 따라 과제의 수치가 달라지므로, 연습으로 푼 과제는 다시 풀어야 합니다. 작성한 장애 시나리오는 그대로 남습니다.',
+        )
+      : t(
+          `With another student number, the tasks start again. The work of ${labelOf(work.user)} stays in this browser.`,
+          `학번을 바꾸면 과제를 처음부터 다시 시작합니다. ${labelOf(work.user)} 님의 기록은 이 브라우저에 남습니다.`,
+        )
+  openDialog(
+    lab,
+    t('Name and student number', '이름과 학번'),
+    element('p', {}, warning),
+    studentForm(lab),
+  ).classList.add('narrow')
+}
