@@ -84,7 +84,14 @@ test('what was tried is handed in, the best attempt at each task, also after the
   expect(name).toBe('samsa lab: 20240001 민지 Kim')
   expect(lines.pop()).toBe('')
   expect(lines.map(addressOfText)).toMatchObject([
-    { student: '민지 Kim', number: '20240001', lesson, task: 'goes-on', answer: question.answer, hash: expect.any(String) },
+    {
+      student: '민지 Kim',
+      number: '20240001',
+      lesson,
+      task: 'goes-on',
+      answer: question.answer,
+      hash: expect.any(String),
+    },
     { student: '민지 Kim', lesson, task: 'twice', answer: undefined, done: { acts: [{ kind: 'kill' }] } },
   ])
   await page.read(`void (window.isClosed = true, history.replaceState(null, '', '#lesson=offsets'), location.reload())`)
@@ -103,7 +110,7 @@ test("the lecturer's scene says that it does not count, and leads back to the st
   await page.until(`document.querySelector('#task').className === 'solved'`)
   expect(await textOf('#account')).toContain('does not count for you')
   await page.click('#mine')
-  await says('1 of ')
+  expect([await textOf('#student'), await textOf('#tasks [name=stall]')]).toEqual(['20240001 민지 Kim', '2'])
   expect(await page.read(`document.querySelector('#script code')`)).toBe(null)
 })
 

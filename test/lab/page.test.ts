@@ -80,9 +80,12 @@ test('a prediction is graded wrong, then right, and shown', async () => {
   }
   await page.press(' ')
   expect(await textOf('#play'), 'Space works after Check').toBe('Pause')
-  await click('#show')
-  expect([await textOf('#play'), await textOf('#verdict')]).toEqual(['Pause', expect.stringMatching(/^Watch/)])
-  await click('#onward button')
+  const shown = await page.read(
+    `(document.querySelector('#show').click(), document.querySelector('#verdict').textContent)`,
+  )
+  expect(shown).toMatch(/^Watch/)
+  await page.until(`document.querySelector('#task').className === 'revealed'`)
+  expect(await textOf('#play')).toBe('Play')
   expect(await textOf('#verdict')).toBe(`The answer is ${answer}. ${why.en}`)
   expect(await textOf('article:last-child svg')).toContain('2×')
 })
