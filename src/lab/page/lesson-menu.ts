@@ -18,7 +18,7 @@ export function partOf(lesson: Lesson): 'chapter' | 'advanced' {
 export function openLessons(lab: Lab): void {
   const { t } = lab
   const section = (part: string, title: string): HTMLElement => {
-    const items = lessonsAndFreePlay.filter((each) => partOf(each) === part).map((each) => itemOf(lab, each, attempts))
+    const items = lessonsAndFreePlay.filter((each) => partOf(each) === part).map((each) => itemOf(lab, each))
     return element('section', {}, element('h3', {}, title), element('ol', {}, ...items))
   }
   const dialog = openDialog(
@@ -38,7 +38,7 @@ export function openLessons(lab: Lab): void {
   })
 }
 
-function itemOf(lab: Lab, lesson: Lesson, attempts: KeptAttempts): HTMLElement {
+function itemOf(lab: Lab, lesson: Lesson): HTMLElement {
   const solved = lesson.tasks.filter(({ id }) => lab.work.isSolved(lesson, id)).length
   const choose = (): void => {
     closeDialog()
