@@ -46,6 +46,7 @@ export const producerFields: FieldKinds<ProducerOptions> = {
   idempotent: 'true or false',
   lingerMs: 'a number',
   batchBytes: 'a number',
+  stickyBytes: 'a number',
   deliveryTimeoutMs: 'a number',
   maxInFlight: 'a number',
   bufferBytes: 'a number',

@@ -60,6 +60,11 @@ export interface ProducerOptions {
   readonly lingerMs?: number
   /** A batch is closed at this size, in bytes. A larger record gets its own batch. Default 16384. Since 0.1. */
   readonly batchBytes?: number
+  /**
+   * Records without a key stay on one partition until a batch is sent after about this many bytes, or until twice as many.
+   * Java's producer uses its `batch.size` (KIP-794). Default 0: they may move with every batch (KIP-480). Since 0.1.
+   */
+  readonly stickyBytes?: number
   /** The maximum time from `send` to its outcome, in ms. Default 120000. Since 0.1. */
   readonly deliveryTimeoutMs?: number
   /**
@@ -173,6 +178,7 @@ export function producerSettings(options: ProducerOptions): ProducerSettings {
   const settings: ProducerSettings = {
     lingerMs: 5,
     batchBytes: 16_384,
+    stickyBytes: 0,
     deliveryTimeoutMs: 120_000,
     maxInFlight: idempotent ? REMEMBERED_BATCHES : 1,
     bufferBytes: 33_554_432,

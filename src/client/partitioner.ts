@@ -3,7 +3,7 @@
  *
  * A record with a key goes to `murmur2(key) mod partitions`, so equal keys share a partition whichever client wrote
  * them. This holds even if that partition has no leader. A record without a key goes to the topic's sticky partition,
- * which is chosen at random and kept until its batch is closed, so that batches fill up.
+ * which is chosen at random and kept until a batch is closed after `stickyBytes`, so that batches fill up.
  *
  * Source: MurmurHash 2 (32 bits, seed 0x9747b28c) as in Kafka's default partitioner; KIP-480, KIP-794 (sticky).
  */
@@ -42,10 +42,13 @@ export function partitionOfKey(key: Uint8Array, partitionCount: number): number 
 /** The current sticky partition of each topic. */
 export class StickyPartitions {
   readonly #random: Random
-  readonly #chosen = new Map<string, number>()
+  readonly #stickyBytes: number
+  /** By topic, with the bytes of the keyless records that the partition has got since it was chosen. */
+  readonly #chosen = new Map<string, { readonly partition: number; bytes: number }>()
 
-  constructor(random: Random) {
+  constructor(random: Random, stickyBytes = 0) {
     this.#random = random
+    this.#stickyBytes = stickyBytes
   }
 
   /**
@@ -53,17 +56,26 @@ export class StickyPartitions {
    * partitions with a leader. `partitions` is indexed by number and not empty.
    */
   choose(topic: string, partitions: readonly { readonly leader: number }[]): number {
-    const kept = this.#chosen.get(topic)
+    const kept = this.#chosen.get(topic)?.partition
     if (kept !== undefined && kept < partitions.length) return kept
     const led = [...partitions.keys()].filter((partition) => partitions[partition]!.leader >= 0)
     const drawn =
       led.length > 0 ? led[drawBelow(this.#random, led.length)]! : drawBelow(this.#random, partitions.length)
-    this.#chosen.set(topic, drawn)
+    this.#chosen.set(topic, { partition: drawn, bytes: 0 })
     return drawn
+  }
+
+  /** Counts a record that went to the partition from `choose`. */
+  count(topic: string, bytes: number): void {
+    const chosen = this.#chosen.get(topic)
+    if (chosen === undefined || this.#stickyBytes <= 0) return
+    chosen.bytes += bytes
+    if (chosen.bytes >= 2 * this.#stickyBytes) this.#chosen.delete(topic)
   }
 
   /** Called when this partition's batch is closed, so that the topic's next keyless record may go to another partition. */
   release(topic: string, partition: number): void {
-    if (this.#chosen.get(topic) === partition) this.#chosen.delete(topic)
+    const chosen = this.#chosen.get(topic)
+    if (chosen?.partition === partition && chosen.bytes >= this.#stickyBytes) this.#chosen.delete(topic)
   }
 }

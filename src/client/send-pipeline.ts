@@ -5,6 +5,7 @@
  * sends and retries the batches.
  */
 
+import { BATCH_HEADER_BYTES } from '../protocol/record-batch.ts'
 import { assert } from '../world/assert.ts'
 import { Accumulator, type Incoming } from './accumulator.ts'
 import { type ProducerOptions, type ProducerSettings, producerSettings } from './options.ts'
@@ -30,7 +31,7 @@ export class SendPipeline {
     this.#services = services
     this.#settings = producerSettings(options)
     this.#accumulator = new Accumulator(this.#settings, services.rules)
-    this.#sticky = new StickyPartitions(services.world.random)
+    this.#sticky = new StickyPartitions(services.world.random, this.#settings.stickyBytes)
     this.#sender = new Sender(services, this.#settings, this.#accumulator, {
       batchClosed: (topic, partition) => this.#sticky.release(topic, partition),
       transaction,
@@ -104,6 +105,9 @@ export class SendPipeline {
     const chosen = partition ?? this.#choose(topic, incoming.record.key)
     const nowUs = this.#services.world.clock.monotonicUs()
     const added = this.#accumulator.add(topic, chosen, incoming, nowUs)
+    if (partition === undefined && incoming.record.key === null) {
+      this.#sticky.count(topic, incoming.size - (added === 'to-open' ? BATCH_HEADER_BYTES : 0))
+    }
     if (added === 'to-open') return
     this.#services.metadata.want(topic, wantedUntilUs(this.#services, nowUs))
     if (added === 'closed-and-began') this.#sender.drain()

@@ -22,6 +22,7 @@ export const codePlaces = {
   roll: { file: 'src/broker/log/segments/roll.ts', name: 'shouldRoll' },
   flush: { file: 'src/broker/log/log-flusher.ts', name: 'flushTo' },
   retain: { file: 'src/broker/log/segments/retention.ts', name: 'retainedStart' },
+  compact: { file: 'src/broker/log/cleaner/batch-filter.ts', name: '#isLast' },
   commit: { file: 'src/broker/handlers/08-offset-commit.ts', name: 'handleOffsetCommit' },
   followGroup: { file: 'src/client/group/group-consumer.ts', name: '#followGroup' },
 } as const satisfies Readonly<Record<string, CodePlace>>

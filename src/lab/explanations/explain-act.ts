@@ -1,13 +1,12 @@
-/** Describes the acts of a script and the causes of events in words. */
+/** Describes the acts of a script and the messages between machines in words. */
 
 import { type Bilingual, inBoth } from '../bilingual.ts'
-import type { Cause } from '../recording/causes.ts'
 import type { Message } from '../recording/message.ts'
 import { clientsOf, type Scene } from '../scenes/scene.ts'
 import { type Act, endsProcess } from '../script/act.ts'
-import { lineOf } from '../script/script-text.ts'
 import { effectOf, type SettingEffect } from '../script/settings.ts'
 import { about, type Explanation, machineName } from './explanation.ts'
+import { asObject } from './particles.ts'
 
 export const settingEffects: Readonly<Record<SettingEffect, Bilingual>> = {
   'from-start': inBoth(
@@ -34,12 +33,12 @@ const silence = inBoth(
 )
 
 const nodeRules: Readonly<Partial<Record<Act['kind'], Bilingual>>> = {
-  kill: inBoth('What it wrote survives in the page cache.', '기록한 것은 페이지 캐시에 남습니다.'),
+  kill: inBoth('What it wrote survives in the page cache.', '이미 쓴 데이터는 운영체제의 페이지 캐시에 남습니다.'),
   stop: inBoth(
     'It hands over its leadership and flushes its logs first.',
-    '먼저 리더 역할을 넘기고 로그를 플러시합니다.',
+    '먼저 리더 역할을 넘기고 로그를 디스크에 기록합니다.',
   ),
-  power: inBoth('What was not flushed may be lost or torn.', '플러시되지 않은 것은 유실되거나 찢길 수 있습니다.'),
+  power: inBoth('What was not flushed may be lost or torn.', '디스크에 기록되지 않은 데이터는 유실되거나 일부만 기록될 수 있습니다.'),
   isolate: inBoth(
     'Only its peers are cut off. Everybody else still reaches it.',
     '같은 역할의 노드와만 끊깁니다. 나머지는 여전히 접속할 수 있습니다.',
@@ -53,13 +52,18 @@ const rules: Readonly<Partial<Record<Act['kind'], Bilingual>>> = {
   ),
   clock: inBoth(
     'Timestamps and retention follow the wall clock. Timeouts do not.',
-    '타임스탬프와 보존은 벽시계를 따르지만 타임아웃은 그렇지 않습니다.',
+    '타임스탬프와 보존 기간은 시스템 시각을 따르지만 타임아웃은 영향을 받지 않습니다.',
   ),
   cut: silence,
   block: silence,
   drop: inBoth(
     'TCP loses no single message: the connection is reset with it.',
-    'TCP는 메시지 하나만 잃지 않습니다. 연결이 함께 끊어집니다.',
+    'TCP에서는 요청이나 응답 하나만 사라지는 일이 없습니다. 연결이 함께 끊어집니다.',
+  ),
+  delete: inBoth('A tombstone is a record with a key and a null value.', '툼스톤은 키만 있고 값이 null인 레코드입니다.'),
+  move: inBoth(
+    'The new broker copies the partition as a follower, and then takes over (KIP-455).',
+    '새 브로커가 팔로워로서 파티션을 복제한 뒤 리더를 넘겨받습니다 (KIP-455).',
   ),
   partitions: inBoth('Existing records stay where they are (KIP-195).', '기존 레코드는 그 자리에 남습니다 (KIP-195).'),
 }
@@ -68,12 +72,12 @@ export function explainAct(act: Act, isOver: boolean, scene: Scene): Explanation
   const name =
     'to' in act ? linkName(scene, act.who, act.to, act.kind === 'cut' ? '↔' : '→') : machineName(scene, act.who)
   if (isOver) {
-    if (endsProcess(act)) return { what: about(name, 'is started again', '다시 시작합니다') }
+    if (endsProcess(act)) return { what: about(name, 'is started again', '다시 시작되었습니다') }
     return {
       what:
         act.kind === 'pause'
-          ? about(name, 'resumes', '다시 움직입니다')
-          : about(name, 'is back to normal', '연결이 정상으로 돌아옵니다'),
+          ? about(name, 'resumes', '실행을 재개했습니다')
+          : about(name, 'is back to normal', '의 연결이 복구되었습니다'),
     }
   }
   const ofNode = clientsOf(scene).includes(act.who) ? undefined : nodeRules[act.kind]
@@ -81,41 +85,47 @@ export function explainAct(act: Act, isOver: boolean, scene: Scene): Explanation
   return {
     what: about(name, ...predicateOf(act)),
     ...(why && { why }),
-    isFault: !['set', 'do', 'send', 'commit', 'partitions'].includes(act.kind),
+    isFault: !['start', 'delete', 'move', 'set', 'do', 'send', 'commit', 'partitions'].includes(act.kind),
   }
 }
 
 function predicateOf(act: Act): readonly [en: string, ko: string] {
   switch (act.kind) {
+    case 'start':
+      return ['is started', '시작되었습니다']
     case 'kill':
-      return ['is killed', '강제 종료됩니다']
+      return ['is killed', '강제 종료되었습니다']
     case 'stop':
-      return ['shuts down cleanly', '정상 종료합니다']
+      return ['shuts down cleanly', '정상 종료를 시작했습니다']
     case 'power':
-      return ['loses power', '정전됩니다']
+      return ['loses power', '의 전원이 꺼졌습니다']
     case 'pause':
-      return ['is paused', '일시 정지됩니다']
+      return ['is paused', '일시 정지되었습니다']
     case 'isolate':
-      return ['is isolated', '고립됩니다']
+      return ['is isolated', '네트워크에서 고립되었습니다']
     case 'clock':
-      return [`has its clock moved by ${act.byMs / 1000} s`, `시계가 ${act.byMs / 1000}초 이동합니다`]
+      return [`has its clock moved by ${act.byMs / 1000} s`, `의 시계가 ${act.byMs / 1000}초 바뀌었습니다`]
     case 'do':
       return [`receives the command ${act.command}`, `${act.command} 명령을 받았습니다`]
     case 'cut':
     case 'block':
-      return ['is cut', '링크가 끊깁니다']
+      return ['is cut', '의 연결이 끊겼습니다']
     case 'delay':
-      return [`is delayed by ${act.byMs} ms`, `${act.byMs} ms 지연됩니다`]
+      return [`is delayed by ${act.byMs} ms`, `에 ${act.byMs} ms 지연이 생겼습니다`]
     case 'drop':
-      return [`drops the next ${act.api}`, `다음 ${act.api} 메시지가 버려집니다`]
+      return [`drops the next ${act.api}`, `에서 다음 ${act.api} 전송이 유실됩니다`]
     case 'send':
-      return [`sends ${act.count === 1 ? 'a record' : `${act.count} records`}`, `레코드 ${act.count}개를 보냅니다`]
+      return [`sends ${act.count === 1 ? 'a record' : `${act.count} records`}`, `레코드 ${act.count}개를 보냈습니다`]
+    case 'delete':
+      return [`sends a tombstone for the key ${act.key}`, `키 ${act.key}의 툼스톤을 보냈습니다`]
+    case 'move':
+      return [`is to move partition ${act.partition} to broker ${act.broker}`, `의 파티션 ${asObject(act.partition)} 브로커 ${act.broker}에 재할당했습니다`]
     case 'commit':
-      return ['commits its position', '현재 위치를 커밋합니다']
+      return ['commits its position', '현재 위치의 커밋을 요청했습니다']
     case 'set':
-      return [`gets ${act.name}=${act.value}`, `${act.name}=${act.value} 설정`]
+      return [`gets ${act.name}=${act.value}`, `의 설정을 바꿨습니다(${act.name}=${act.value})`]
     case 'partitions':
-      return [`is to have ${act.count} partitions`, `파티션을 ${act.count}개로 요청합니다`]
+      return [`is to have ${act.count} partitions`, `의 파티션 수를 ${act.count}개로 바꾸도록 요청했습니다`]
   }
 }
 
@@ -126,15 +136,5 @@ export function linkName(scene: Scene, from: string | number, to: string | numbe
 
 export function messageName({ api, from, to, isResponse }: Message, scene: Scene): Bilingual {
   const { en, ko } = linkName(scene, from, to)
-  return isResponse ? inBoth(`${api} response, ${en}`, `${api} 응답, ${ko}`) : inBoth(`${api}, ${en}`, `${api}, ${ko}`)
-}
-
-export function explainCause(cause: Cause, scene: Scene): Bilingual {
-  if (cause.kind === 'message') return messageName(cause.message, scene)
-  if (cause.kind === 'act') return inBoth(`your script: ${lineOf(cause.act)}`, `내 스크립트: ${lineOf(cause.act)}`)
-  const { en, ko } = machineName(scene, cause.machine)
-  if (cause.kind === 'connection')
-    return inBoth(`a connection of ${en} opens or closes`, `${ko}의 연결이 열리거나 닫힘`)
-  const ms = Math.round(cause.afterUs / 1000)
-  return inBoth(`a timer of ${ms} ms on ${en}`, `${ko}의 ${ms} ms 타이머`)
+  return isResponse ? inBoth(`${api} response, ${en}`, `${api} 응답, ${ko}`) : inBoth(`${api}, ${en}`, `${api} 요청, ${ko}`)
 }

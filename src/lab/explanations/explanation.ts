@@ -3,6 +3,7 @@
 import { type Bilingual, inBoth } from '../bilingual.ts'
 import { machinesOf, nodesIn, type Scene } from '../scenes/scene.ts'
 import type { CodePlace } from './code-places.ts'
+import { asSubject } from './particles.ts'
 
 export interface Explanation {
   readonly what: Bilingual
@@ -22,7 +23,7 @@ export function machineName(scene: Scene, who: string | number): Bilingual {
   return inBoth(name, name)
 }
 
-/** A sentence about a machine. Korean sets the name apart, because its particle would depend on how the name is read. */
+/** A sentence about a machine. In Korean the name is the subject, unless `ko` starts with another particle, such as 의. */
 export function about(name: Bilingual, en: string, ko: string): Bilingual {
-  return inBoth(`${name.en} ${en}.`, `${name.ko}: ${ko}.`)
+  return inBoth(`${name.en} ${en}.`, /^(의|에|에서) /.test(ko) ? `${name.ko}${ko}.` : `${asSubject(name.ko)} ${ko}.`)
 }

@@ -140,6 +140,6 @@ export const groups: Lesson = {
     view: { kind: 'owners' },
     switches: [cooperative, newProtocol],
   }),
-  metrics: [metrics.unowned, groupLag('billing'), metrics.processed],
+  metrics: [metrics.unread, groupLag('billing'), metrics.processed],
   tasks: [unread, everybodyStops, nobodyElse],
 }

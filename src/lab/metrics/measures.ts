@@ -14,14 +14,19 @@ export function sumOverPartitions(
   return sum([...picturesAt(run, atUs)].map(([name, picture]) => count(picture, name)))
 }
 
-/** Acknowledged records that the leader does not have, unless retention deleted them. With acks=0 nothing is acknowledged. */
+/** Acknowledged records that the leader does not have, unless retention or compaction deleted them. With acks=0 nothing is acknowledged. */
 export function lostRecords(run: RecordedScene, atUs: number): number {
   return sumOverPartitions(run, atUs, (picture, name) => {
     const log = leadingReplica(picture)
     if (log === undefined) return 0
     const stored = new Set(recordsOf(log).map(({ value }) => value))
     return run.deliveries.filter(({ partition, acknowledgedUs, offset = -1, value }) => {
-      return partition === name && acknowledgedUs <= atUs && offset >= log.startOffset && !stored.has(value)
+      return (
+        partition === name &&
+        acknowledgedUs <= atUs &&
+        offset >= Math.max(log.startOffset, log.cleanedEnd) &&
+        !stored.has(value)
+      )
     }).length
   })
 }

@@ -47,13 +47,13 @@ export function groupLag(group: string): Metric {
 
 export const metrics = {
   activeControllers: {
-    name: inBoth('Active controller', '활성 컨트롤러 수'),
+    name: inBoth('Active controller', '액티브 컨트롤러'),
     inKafka: 'ActiveControllerCount',
     at: ({ recording }, atUs) => (recording.pictureAt(atUs).controller < 0 ? 0 : 1),
     isAlarming: (value) => value === 0,
   },
   underReplicated: {
-    name: inBoth('Under-replicated', '복제 부족 파티션'),
+    name: inBoth('Under-replicated', '복제가 부족한 파티션'),
     inKafka: 'UnderReplicatedPartitions',
     at: summed(({ isr, replicas }) => (isr.length < replicas.size ? 1 : 0)),
     isAlarming,
@@ -70,13 +70,13 @@ export const metrics = {
     isAlarming,
   },
   acknowledged: {
-    name: inBoth('Acknowledged', '확인 응답됨'),
+    name: inBoth('Acknowledged', 'ack 받은 레코드'),
     at: ({ deliveries }, atUs) => countUntil(deliveries, ({ acknowledgedUs }) => acknowledgedUs <= atUs),
   },
   lost: { name: inBoth('Lost records', '유실된 레코드'), at: lostRecords, isAlarming },
   duplicates: { name: inBoth('Duplicates', '중복 레코드'), at: duplicateRecords, isAlarming },
   unflushed: {
-    name: inBoth('Not flushed', '플러시 안 됨'),
+    name: inBoth('Not flushed', '디스크 미기록'),
     at: ofLeaders(({ endOffset, flushedEnd }) => endOffset - flushedEnd),
   },
   logStart: {
@@ -89,15 +89,19 @@ export const metrics = {
     inKafka: 'records-lag',
     at: (run, atUs) => lagOf(run, atUs, undefined),
   },
-  processed: { name: inBoth('Processed', '처리됨'), at: processedRecords },
+  processed: { name: inBoth('Processed', '처리한 레코드'), at: processedRecords },
   repeated: {
-    name: inBoth('Delivered again', '다시 전달됨'),
+    name: inBoth('Delivered again', '다시 받은 레코드'),
     at: summed(({ begun }) => begun.filter((times) => times > 1).length),
     isAlarming,
   },
-  skipped: { name: inBoth('Skipped', '건너뜀'), at: summed((picture) => skippedOffsets(picture).length), isAlarming },
-  unowned: {
-    name: inBoth('Partitions without owner', '소유자 없는 파티션'),
+  skipped: {
+    name: inBoth('Skipped', '건너뛴 레코드'),
+    at: summed((picture) => skippedOffsets(picture).length),
+    isAlarming,
+  },
+  unread: {
+    name: inBoth('Partitions without reader', '아무도 읽지 않는 파티션'),
     at: (run, atUs) => picturesAt(run, atUs).size - ownersAt(run.ownerships, atUs).size,
     isAlarming,
   },
@@ -118,7 +122,7 @@ export const metrics = {
     at: cost('recordsPerRequest'),
   },
   bytesPerRecord: { name: inBoth('Wire bytes per record', '레코드당 전송 바이트'), at: cost('bytesPerRecord') },
-  wait: { name: inBoth('Wait per record, ms', '레코드당 대기 (ms)'), at: cost('waitMs') },
+  wait: { name: inBoth('Wait per record, ms', '레코드당 대기 시간(ms)'), at: cost('waitMs') },
 } as const satisfies Readonly<Record<string, Metric>>
 
 export const replicationMetrics: readonly Metric[] = [

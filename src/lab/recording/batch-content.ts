@@ -1,7 +1,7 @@
 /** The orders that the producers of a scene write, and what the page reads back from the bytes of a batch. */
 
 import { readEndTxnMarker } from '../../protocol/control-records.ts'
-import { type BatchHeader, readBatchHeader } from '../../protocol/record-batch.ts'
+import { type BatchHeader, batchBytes, readBatchHeader } from '../../protocol/record-batch.ts'
 import { decompressBatch } from '../../protocol/record-batch-compression.ts'
 import { decodeRecords } from '../../protocol/records.ts'
 import { decodeUtf8 } from '../../protocol/utf8.ts'
@@ -12,6 +12,8 @@ export interface StoredRecord {
   readonly key: string | undefined
   /** Unique per order. */
   readonly value: string
+  /** Its value is null, which `value` shows as an empty text. */
+  readonly isTombstone?: boolean
   /** Milliseconds since the Unix epoch. A retry does not change it. */
   readonly timestamp: number
 }
@@ -35,6 +37,16 @@ export function orderOf({ value }: StoredRecord): { readonly order: number; read
   return JSON.parse(value)
 }
 
+/** The offsets of all records in a segment file. */
+export function offsetsIn(segment: Uint8Array): readonly number[] {
+  const offsets: number[] = []
+  for (let at = 0; at < segment.length; at += batchBytes(segment, at)) {
+    const { records } = contentOf(segment.subarray(at, at + batchBytes(segment, at)))
+    offsets.push(...records.map(({ offset }) => offset))
+  }
+  return offsets
+}
+
 /** Keeps no reference to the bytes. */
 export function contentOf(batch: Uint8Array): BatchContent {
   const header = readBatchHeader(batch, 0)
@@ -49,7 +61,8 @@ export function contentOf(batch: Uint8Array): BatchContent {
       offset,
       timestamp,
       key: text(key),
-      value: text(value)!,
+      value: text(value) ?? '',
+      ...(value === null && { isTombstone: true }),
     })),
   }
 }

@@ -37,6 +37,16 @@ export type Change =
   | { readonly kind: 'start-moved'; readonly node: number; readonly startOffset: number }
   | { readonly kind: 'flushed'; readonly node: number; readonly endOffset: number }
   | { readonly kind: 'rolled'; readonly node: number; readonly baseOffset: number }
+  /** The cleaner has left only the records at the offsets `kept` in `[baseOffset, endOffset)`. */
+  | {
+      readonly kind: 'compacted'
+      readonly node: number
+      readonly baseOffset: number
+      readonly endOffset: number
+      readonly kept: readonly number[]
+    }
+  /** The partition was reassigned, and this node has deleted its replica. */
+  | { readonly kind: 'removed'; readonly node: number }
   | { readonly kind: 'watermark'; readonly node: number; readonly offset: number }
   /** The leader and ISR in the committed metadata. The leader is −1 if there is none. */
   | { readonly kind: 'committed'; readonly leader: number; readonly epoch: number; readonly isr: readonly number[] }

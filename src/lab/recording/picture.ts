@@ -19,6 +19,8 @@ export interface Replica {
   readonly highWatermark: number
   /** Records from here on are only in the page cache. */
   readonly flushedEnd: number
+  /** Compaction may have removed records below this offset. They are missing from `batches`, but are not lost. */
+  readonly cleanedEnd: number
   /** The base offsets of its segment files. */
   readonly segments: readonly number[]
 }
@@ -87,6 +89,7 @@ const newReplica = (node: number): Replica => ({
   endOffset: 0,
   highWatermark: 0,
   flushedEnd: 0,
+  cleanedEnd: 0,
   segments: [0],
 })
 
@@ -112,6 +115,10 @@ export function changed(picture: Picture, change: Change): Picture {
     case 'flushed':
     case 'rolled':
       return withReplica(picture, change.node, (replica) => changedLog(replica, change))
+    case 'compacted':
+      return withReplica(picture, change.node, (replica) => compacted(replica, change))
+    case 'removed':
+      return { ...picture, replicas: new Map([...picture.replicas].filter(([node]) => node !== change.node)) }
     case 'watermark':
       return withReplica(picture, change.node, () => ({ highWatermark: change.offset }))
     case 'committed':
@@ -204,6 +211,20 @@ function changedLog({ batches, highWatermark, flushedEnd, segments }: Replica, c
       return { flushedEnd: change.endOffset }
     case 'rolled':
       return { segments: [...segments.filter((base) => base < change.baseOffset), change.baseOffset] }
+  }
+}
+
+function compacted(
+  log: Replica,
+  { baseOffset, endOffset, kept }: Extract<Change, { kind: 'compacted' }>,
+): Partial<Replica> {
+  const isKept = ({ offset }: StoredRecord) => offset < baseOffset || offset >= endOffset || kept.includes(offset)
+  return {
+    batches: log.batches.map(({ content, ...batch }) =>
+      content === undefined ? batch : { ...batch, content: { ...content, records: content.records.filter(isKept) } },
+    ),
+    cleanedEnd: Math.max(log.cleanedEnd, endOffset),
+    segments: log.segments.filter((base) => base <= baseOffset || base >= endOffset),
   }
 }
 

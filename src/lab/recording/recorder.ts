@@ -192,6 +192,7 @@ function changesOf(node: number, event: BrokerEvent, hasContent: boolean): reado
     case 'HighWatermarkMoved':
       return [{ kind: 'watermark', node, offset: event.highWatermark }]
     case 'ReplicaRoleChanged':
+      if (hasContent && event.role === 'none') return [{ kind: 'removed', node }]
       return [
         { kind: 'role', node, role: event.role, epoch: event.leaderEpoch },
         { kind: 'watermark', node, offset: event.highWatermark },

@@ -1,4 +1,4 @@
-/** The administrator of a scene: creates the topics, adds partitions and changes dynamic settings, all over the wire. */
+/** The administrator of a scene: creates the topics, adds and moves partitions and changes dynamic settings, all over the wire. */
 
 import { createTopics } from '../../client/admin.ts'
 import { callApi } from '../../client/api-call.ts'
@@ -9,6 +9,7 @@ import { createPartitions } from '../../client/topic-changes.ts'
 import { apis } from '../../protocol/apis.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import type { IncrementalAlterConfigsResponse } from '../../protocol/messages/44-incremental-alter-configs.ts'
+import type { AlterPartitionReassignmentsResponse } from '../../protocol/messages/45-alter-partition-reassignments.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 import { ADMIN, type SceneTopic, TOPIC } from '../scenes/scene.ts'
@@ -43,6 +44,24 @@ export class Admin {
     return outcome.kind === 'failed' ? outcome.message : undefined
   }
 
+  /** Starts to reassign a partition. Resolves with the reason if the cluster refuses. */
+  move(partitionIndex: number, broker: number): Promise<string | undefined> {
+    const { connections, world } = this.#services
+    const topics = [{ name: TOPIC, partitions: [{ partitionIndex, replicas: [broker] }] }]
+    const call = {
+      api: apis.alterPartitionReassignments,
+      body: { topics, timeoutMs: TIMEOUT_MS },
+      isFinal: (response: AlterPartitionReassignmentsResponse) => response.errorCode !== errorCode.NOT_CONTROLLER,
+      pickNode: () => connections.pickNode(),
+      timeoutMs: TIMEOUT_MS,
+    }
+    return promised(world.promises, (done) =>
+      callApi(this.#services, call, (failure, response) =>
+        done(undefined, response ? problemIn(response.responses[0]?.partitions[0] ?? response) : failure!.message),
+      ),
+    )
+  }
+
   /** Changes a setting of the topic or of all brokers. Resolves with the reason if the cluster refuses. */
   set(target: string, name: string, value: string): Promise<string | undefined> {
     const { connections, world } = this.#services
@@ -56,11 +75,13 @@ export class Admin {
       timeoutMs: TIMEOUT_MS,
     }
     return promised(world.promises, (done) =>
-      callApi(this.#services, call, (failure, response) => {
-        if (response === undefined) return done(undefined, failure!.message)
-        const { errorCode: code, errorMessage } = response.responses[0]!
-        done(undefined, code === errorCode.NONE ? undefined : (errorMessage ?? errorName(code)))
-      }),
+      callApi(this.#services, call, (failure, response) =>
+        done(undefined, response ? problemIn(response.responses[0]!) : failure!.message),
+      ),
     )
   }
+}
+
+function problemIn(result: { readonly errorCode: number; readonly errorMessage: string | null }): string | undefined {
+  return result.errorCode === errorCode.NONE ? undefined : (result.errorMessage ?? errorName(result.errorCode))
 }

@@ -1,7 +1,8 @@
 /** The processes of a running scene, and what each act does to them. */
 
+import { offsetFileName } from '../../broker/log/files.ts'
 import type { SimulatedMachines } from '../../sim/devices/simulated-machines.ts'
-import { ADMIN, clientsOf, machinesOf, nodesIn, topicsOf } from '../scenes/scene.ts'
+import { ADMIN, clientsOf, machinesOf, nodesIn, type Send, sparesOf, topicsOf } from '../scenes/scene.ts'
 import { type Act, endsProcess } from '../script/act.ts'
 import { effectOf } from '../script/settings.ts'
 import { Admin } from './admin.ts'
@@ -20,6 +21,8 @@ export class Cast {
   readonly #processes = new Map<string, SceneProcess>()
   readonly #producers: ReadonlyMap<string, ProducerProgram>
   readonly #consumers: ReadonlyMap<string, ConsumerProgram>
+  /** The spare machines that have not been started yet. */
+  readonly #spares: Set<string>
   readonly #admin: Admin
   /** Rolling restarts run one after another. */
   #rolling = Promise.resolve()
@@ -33,6 +36,8 @@ export class Cast {
     this.#consumers = new Map(scene.consumers.map((each) => [each.name, new ConsumerProgram(each, around)]))
     for (const node of scene.nodes) this.#add(String(node.id), hostNameOf(node.id), nodeProgram(node, around))
     for (const [name, program] of [...this.#producers, ...this.#consumers]) this.#add(name, name, program)
+    this.#spares = new Set(sparesOf(scene))
+    for (const name of this.#spares) this.#process(name).reserve()
     this.#admin = new Admin(machines.addNode({ id: this.#numbers.get(ADMIN)!, hostName: ADMIN }).startProcess(), around)
   }
 
@@ -52,6 +57,8 @@ export class Cast {
     const untilUs = loop.nowUs + ((act.untilMs ?? 2 * this.#around.scene.endMs) - act.atMs) * 1000
     const from = this.#numbers.get(act.who)!
     switch (act.kind) {
+      case 'start':
+        return this.#spares.delete(act.who) ? this.#process(act.who).release() : undefined
       case 'kill':
       case 'stop':
       case 'power':
@@ -71,11 +78,15 @@ export class Cast {
       case 'drop':
         return this.links.dropNext({ from, to: this.#numbers.get(act.to)! }, act.api)
       case 'send':
-        return this.#report(act, this.#producers.get(act.who)!.send(act) ? undefined : 'the producer is not running')
+        return this.#send(act, act)
+      case 'delete':
+        return this.#send(act, { count: 1, key: act.key, value: null })
       case 'commit':
         return this.#report(act, this.#consumers.get(act.who)!.commit() ? undefined : 'the consumer is in no group')
       case 'partitions':
         return void this.#admin.growTopic(act.count).then((problem) => this.#report(act, problem))
+      case 'move':
+        return void this.#admin.move(act.partition, Number(act.broker)).then((problem) => this.#report(act, problem))
       case 'set':
         return this.#set(act)
     }
@@ -84,6 +95,15 @@ export class Cast {
   /** Pauses and link faults end by themselves. */
   end(act: Act): void {
     if (endsProcess(act)) this.#process(act.who).release()
+  }
+
+  /** The content of a segment file as a node has it now. */
+  segmentOf(node: number, partition: string, baseOffset: number): Uint8Array {
+    return this.#process(String(node)).machine.disk.peek(`${partition}/${offsetFileName(baseOffset, 'log')}`)
+  }
+
+  #send(act: Act, records: Omit<Send, 'atMs'>): void {
+    this.#report(act, this.#producers.get(act.who)!.send(records) ? undefined : 'the producer is not running')
   }
 
   #set(act: Extract<Act, { kind: 'set' }>): void {

@@ -17,6 +17,8 @@ import { clientOptionsOf, type Surroundings, sleep } from './surroundings.ts'
 
 const POLL_MS = 500
 const RETRY_MS = 200
+/** Kafka's default for `auto.commit.interval.ms`. */
+const AUTO_COMMIT_US = 5_000_000
 
 /** One incarnation of a group member. */
 interface Member {
@@ -62,6 +64,7 @@ export class ConsumerProgram implements Program {
     await serve()
     member.isStopping = true
     await member.work
+    if (this.#planned.commits === 'auto') await this.#commit(member)
     await consumer.leave()
   }
 
@@ -79,11 +82,18 @@ export class ConsumerProgram implements Program {
   }
 
   async #poll(member: Member): Promise<void> {
+    const isAuto = this.#planned.commits === 'auto'
+    let committedUs = this.#around.nowUs()
     while (!member.isStopping) {
+      if (isAuto && this.#around.nowUs() >= committedUs + AUTO_COMMIT_US) {
+        committedUs = this.#around.nowUs()
+        this.commit()
+      }
       const outcome = await member.consumer.poll(POLL_MS)
       if (member.isStopping) return
       if (outcome.kind === 'failed') await sleep(member.world, RETRY_MS)
       else if (outcome.kind !== 'records') {
+        if (isAuto && outcome.kind === 'revoking') await this.#commit(member)
         const partitions = outcome.partitions.map(nameOf)
         const state = outcome.kind === 'assigned' ? 'reading' : 'idle'
         this.#around.note({ kind: 'member', client: this.#planned.name, state, partitions })

@@ -1,4 +1,4 @@
-/** Runs the unchanged broker or controller in a scene, with the scene's historical bugs enabled. */
+/** Runs the unchanged broker or controller in a scene, with the scene's bugs enabled. */
 
 import { Broker } from '../../broker/broker.ts'
 import { BROKER_PORT, CONTROLLER_PORT } from '../../sim/devices/ports.ts'

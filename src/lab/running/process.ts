@@ -54,6 +54,11 @@ export class SceneProcess {
     this.#supervisor.crash('process-kill')
   }
 
+  /** Keeps a process that has not started yet down until `release`. */
+  reserve(): void {
+    this.#holds++
+  }
+
   release(): void {
     this.#holds--
     this.#startUnlessHeld()

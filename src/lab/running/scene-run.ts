@@ -10,6 +10,7 @@ import { createSimulatedMachines, type SimulatedMachines } from '../../sim/devic
 import { EventKind } from '../../sim/loop/event-kinds.ts'
 import { nobody } from '../../sim/loop/event-queue.ts'
 import type { Host } from '../../sim/loop/host.ts'
+import { offsetsIn } from '../recording/batch-content.ts'
 import type { RecordedScene } from '../recording/recorded-scene.ts'
 import { SceneRecorder } from '../recording/scene-recorder.ts'
 import { type Scene, switched } from '../scenes/scene.ts'
@@ -38,7 +39,7 @@ export class SceneRun {
       network: scene.network,
       onNodeError: (_node, error) => this.#fail(error),
       onHalt: (_node, reason) => this.#fail(reason),
-      onTrace: (node, _life, event) => this.#recorder.onBroker(node, event as BrokerEvent),
+      onTrace: (node, _life, event) => this.#onBroker(node, event as BrokerEvent),
     })
     const { loop, network } = this.#machines
     const recorder = new SceneRecorder(scene, loop)
@@ -92,6 +93,15 @@ export class SceneRun {
       })
     }
     this.#cast.startClients()
+  }
+
+  /** No event says which records the cleaner has kept, so they are read from its new segment file. */
+  #onBroker(node: number, event: BrokerEvent): void {
+    this.#recorder.onBroker(node, event)
+    if (event.type !== 'SegmentsCleaned' || event.partition.startsWith('__')) return
+    const { partition, baseOffset, endOffset } = event
+    const kept = offsetsIn(this.#cast.segmentOf(node, partition, baseOffset))
+    this.#recorder.note({ kind: 'compacted', node, baseOffset, endOffset, kept }, partition)
   }
 
   /** The changes so far to settings that a process reads at startup. Dynamic settings are stored in the metadata log. */

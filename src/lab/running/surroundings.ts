@@ -10,7 +10,7 @@ import type { World } from '../../world/world.ts'
 import type { Change } from '../recording/change.ts'
 import type { Delivery, SentRecord } from '../recording/recorded-scene.ts'
 import { connectionOptionsOf } from '../scenes/client-settings.ts'
-import { nodesIn, type Scene, type Settings } from '../scenes/scene.ts'
+import { nodesIn, type Scene, type Settings, sparesOf } from '../scenes/scene.ts'
 
 export interface Surroundings {
   readonly scene: Scene
@@ -29,7 +29,9 @@ export interface Surroundings {
 export const hostNameOf = (node: number): string => `node-${node}`
 
 export function clientOptionsOf(name: string, { scene, settingsOf }: Surroundings): ClientOptions {
-  const bootstrap = nodesIn(scene, 'broker').map((id) => ({ host: hostNameOf(id), port: BROKER_PORT }))
+  const bootstrap = nodesIn(scene, 'broker')
+    .filter((id) => !sparesOf(scene).includes(String(id)))
+    .map((id) => ({ host: hostNameOf(id), port: BROKER_PORT }))
   return { ...connectionOptionsOf(settingsOf(name)), bootstrap, clientId: name }
 }
 

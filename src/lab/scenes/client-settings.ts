@@ -1,4 +1,7 @@
-/** The client settings that a script can change, under Kafka's names, and the options of samsa's client that they become. */
+/**
+ * The client settings that a script can change, under Kafka's names, and the options of samsa's client that they become.
+ * The defaults are those of Java's clients, except for timeouts and counts that would not fit into a scene of 30 s.
+ */
 
 import type { Setting } from '../../broker/config/setting.ts'
 import type { AssignorName } from '../../client/group/assignors.ts'
@@ -23,7 +26,7 @@ function word(name: string, doc: string): Setting {
 const TIMEOUT = [100, 600_000] as const
 
 const common: readonly Setting[] = [
-  integer('request.timeout.ms', 5000, TIMEOUT, 'How long a request waits for its response.'),
+  integer('request.timeout.ms', 5000, TIMEOUT, 'How long a request waits for its response. Kafka’s default is 30000.'),
   integer('retry.backoff.ms', 100, [10, 1000], 'The first pause before a retry.'),
   integer('metadata.max.age.ms', 300_000, TIMEOUT, 'Metadata older than this is fetched again.'),
 ]
@@ -44,11 +47,26 @@ export const consumerSettings: readonly Setting[] = [
   word('group.instance.id', 'Makes it a static member, which keeps its partitions over a restart (KIP-345).'),
   choice('group.protocol', ['classic', 'consumer'], 'Who assigns partitions: a member, or the broker (KIP-848).'),
   choice('partition.assignment.strategy', ['range', 'cooperative-sticky'], 'The assignor of the classic protocol.'),
-  integer('session.timeout.ms', 3000, [1000, 600_000], 'A silent member is removed after this time.'),
-  integer('heartbeat.interval.ms', 750, [100, 999], 'Time between heartbeats in the classic protocol.'),
-  integer('max.poll.interval.ms', 10_000, TIMEOUT, 'A member that does not poll for this long leaves its group.'),
-  integer('max.poll.records', 20, [1, 500], 'The most records that one poll returns.'),
-  choice('auto.offset.reset', ['earliest', 'latest'], 'Where to start without a valid committed offset.'),
+  integer(
+    'session.timeout.ms',
+    3000,
+    [1000, 600_000],
+    'A silent member is removed after this time. Kafka’s default is 45000.',
+  ),
+  integer(
+    'heartbeat.interval.ms',
+    750,
+    [100, 999],
+    'Time between heartbeats in the classic protocol. Kafka’s default is 3000.',
+  ),
+  integer(
+    'max.poll.interval.ms',
+    10_000,
+    TIMEOUT,
+    'A member that does not poll for this long leaves its group. Kafka’s default is 300000.',
+  ),
+  integer('max.poll.records', 20, [1, 500], 'The most records that one poll returns. Kafka’s default is 500.'),
+  choice('auto.offset.reset', ['latest', 'earliest'], 'Where to start without a valid committed offset.'),
   integer('fetch.min.bytes', 1, [1, 1_048_576], 'The broker holds a fetch until it has this many bytes.'),
   integer('fetch.max.wait.ms', 500, [10, 4000], 'How long the broker holds a fetch at most.'),
   ...common,
@@ -77,6 +95,7 @@ export function producerOptionsOf(settings: Settings): ProducerOptions {
     idempotent: acks === 'all' && read('enable.idempotence') === 'true',
     lingerMs: Number(read('linger.ms')),
     batchBytes: Number(read('batch.size')),
+    stickyBytes: Number(read('batch.size')),
     compression: read('compression.type') as Compression,
     maxInFlight: Number(read('max.in.flight.requests.per.connection')),
     deliveryTimeoutMs: Number(read('delivery.timeout.ms')),

@@ -3,8 +3,9 @@
  * delays.
  */
 
+import { partitionOfKey } from '../../client/partitioner.ts'
 import { KeyedDraws } from '../../sim/draws/keyed-draws.ts'
-import type { Scene, SceneConsumer, Send } from './scene.ts'
+import type { Scene, SceneConsumer, Send, Settings } from './scene.ts'
 
 const END_MS = 30_000
 
@@ -43,8 +44,21 @@ export function sendsOf(seed: number, traffic: Traffic): readonly Send[] {
   }))
 }
 
+export const asciiBytes = (ascii: string): Uint8Array => Uint8Array.from(ascii, (letter) => letter.charCodeAt(0))
+
+/** Single letters that spread evenly over that many partitions, ordered by partition. */
+export function balancedKeys(partitions: number, keysEach = 1): readonly string[] {
+  const letters = [...'ABCDEFGHJKLMNPQRSTUVWXYZ']
+  return Array.from({ length: partitions }, (_, partition) =>
+    letters.filter((key) => partitionOfKey(asciiBytes(key), partitions) === partition).slice(0, keysEach),
+  ).flat()
+}
+
+/** Kafka's default is `latest`, with which a consumer would miss the records that are sent while it starts. */
+export const fromEarliest: Settings = { 'auto.offset.reset': 'earliest' }
+
 export function memberOf(group: string, name: string): SceneConsumer {
-  return { name, settings: { 'group.id': group }, workMs: 50, commits: 'after' }
+  return { name, settings: { ...fromEarliest, 'group.id': group }, workMs: 50, commits: 'after' }
 }
 
 /** One node, one partition and a producer. */
@@ -70,7 +84,7 @@ export function oneBroker(seed: number, traffic: Traffic): Scene {
 
 /** One node, and one group member that is slow enough to be killed while it processes records. */
 export function oneConsumer(seed: number): Scene {
-  const settings = { 'group.id': 'billing', 'session.timeout.ms': '2000' }
+  const settings = { ...fromEarliest, 'group.id': 'billing', 'session.timeout.ms': '2000' }
   return {
     ...oneBroker(seed, { everyMs: 1000, counts: [2, 4] }),
     consumers: [{ name: 'billing', settings, workMs: 600, commits: 'after' }],
@@ -94,6 +108,6 @@ export function threeBrokers(seed: number, controllers: readonly number[] = [4])
     },
     // Slow enough to see the followers fetch.
     network: { latencyMinUs: 20_000, latencyMeanUs: 30_000 },
-    consumers: [{ name: 'billing', settings: {}, workMs: 0, commits: 'by-hand' }],
+    consumers: [{ name: 'billing', settings: fromEarliest, workMs: 0, commits: 'by-hand' }],
   }
 }

@@ -62,7 +62,8 @@ export interface SceneConsumer {
   readonly settings: Settings
   /** How long it processes the records of one poll. */
   readonly workMs: number
-  readonly commits: 'after' | 'before' | 'by-hand'
+  /** `auto` is Kafka's default: a poll commits the records of earlier polls if 5 s have passed since the last commit. */
+  readonly commits: 'after' | 'before' | 'auto' | 'by-hand'
   /** Default: `TOPIC` alone. */
   readonly topics?: readonly string[]
   /** Default: the first cluster. */
@@ -71,7 +72,7 @@ export interface SceneConsumer {
   readonly isSpare?: boolean
 }
 
-/** A variation that applies from the start: a bug that Kafka had, or a different client. */
+/** A variation that applies from the start: a bug, a setting or a different client. */
 export interface Switch {
   /** Unique in its scene, and part of addresses. */
   readonly id: string
@@ -105,7 +106,7 @@ export interface Scene {
   readonly settings: Settings
   readonly network: Partial<NetworkProfile>
   readonly disk: Partial<DiskProfile>
-  /** Names of the historical bugs that the brokers run with. */
+  /** Names of the bugs that the brokers run with. */
   readonly mutants: readonly string[]
   /** The partition count and the settings of `TOPIC`. */
   readonly partitions: number
@@ -134,6 +135,13 @@ export function topicsOf({ partitions, topicSettings, moreTopics = [] }: Scene):
 /** The names of producers, consumers and apps, in this order. */
 export function clientsOf({ producers, consumers, apps = [] }: Scene): readonly string[] {
   return [...producers, ...consumers, ...apps].map(({ name }) => name)
+}
+
+/** The names of the machines that are off until a `start` act. */
+export function sparesOf({ nodes, consumers }: Scene): readonly string[] {
+  return [...nodes, ...consumers]
+    .filter(({ isSpare }) => isSpare)
+    .map((each) => ('id' in each ? String(each.id) : each.name))
 }
 
 /** Machine numbers by the names that scripts use: a node's id, or a client's name. */

@@ -6,7 +6,7 @@
 import { apis } from '../../protocol/apis.ts'
 import type { StrikeKind } from '../../sim/faults/kinds/table.ts'
 import { type Bilingual, inBoth } from '../bilingual.ts'
-import { CLUSTER, clientsOf, type Scene, TOPIC } from '../scenes/scene.ts'
+import { CLUSTER, clientsOf, nodesIn, type Scene, sparesOf, TOPIC } from '../scenes/scene.ts'
 import { type Act, type Action, lasts, PARTITIONS_MAX } from './act.ts'
 import { settingProblem } from './settings.ts'
 
@@ -39,9 +39,11 @@ const MONTH_MS = 2_592_000_000
 const nodeNames = ({ nodes }: Scene): readonly string[] => nodes.map(({ id }) => String(id))
 const node = oneOf('who', nodeNames)
 const machine = oneOf('who', (scene) => [...nodeNames(scene), ...clientsOf(scene)])
+const key = text('key', /^[\p{L}\p{N}_-]{1,12}$/u)
 const link = [machine, { ...machine, field: 'to' }]
 
 const grammar: Readonly<Record<Action['kind'], readonly Parameter[]>> = {
+  start: [oneOf('who', sparesOf)],
   kill: [machine],
   stop: [machine],
   pause: [machine],
@@ -58,8 +60,9 @@ const grammar: Readonly<Record<Action['kind'], readonly Parameter[]>> = {
   send: [
     oneOf('who', ({ producers }) => producers.map(({ name }) => name)),
     integer('count', 1, 20),
-    { ...text('key', /^[\p{L}\p{N}_-]{1,12}$/u), isOptional: true },
+    { ...key, isOptional: true },
   ],
+  delete: [oneOf('who', deletingProducers), key],
   commit: [oneOf('who', ({ consumers }) => consumers.map(({ name }) => name))],
   do: [
     oneOf('who', ({ apps = [] }) => apps.flatMap(({ name, commands }) => (commands.length > 0 ? name : []))),
@@ -71,6 +74,17 @@ const grammar: Readonly<Record<Action['kind'], readonly Parameter[]>> = {
     text('value', /^[\w.,:*+-]{1,40}$/),
   ],
   partitions: [oneOf('who', () => [TOPIC]), integer('count', 1, PARTITIONS_MAX)],
+  move: [oneOf('who', () => [TOPIC]), integer('partition', 0, PARTITIONS_MAX - 1), oneOf('broker', moveTargets)],
+}
+
+/** Only a scene in which the cleanup policy is a knob has tombstones. */
+export function deletingProducers({ knobs, producers }: Scene): readonly string[] {
+  return knobs.some(({ name }) => name === 'cleanup.policy') ? producers.map(({ name }) => name) : []
+}
+
+/** Only a scene with a spare broker has reassignments. Its partitions have one replica each. */
+export function moveTargets(scene: Scene): readonly string[] {
+  return scene.nodes.some(({ isSpare }) => isSpare) ? nodesIn(scene, 'broker').map(String) : []
 }
 
 /** The names that the same faults have in plans. A script accepts them too. */
@@ -94,10 +108,13 @@ export function wordsOf(action: Action): readonly string[] {
 
 /** The syntax of each action that the scene allows. */
 export function usagesIn(scene: Scene): readonly string[] {
+  return kindsIn(scene).map((kind) => usageOf(kind, scene))
+}
+
+function kindsIn(scene: Scene): readonly Action['kind'][] {
   return Object.keys(grammar)
     .filter(isActKind)
     .filter((kind) => grammar[kind].every(({ takes }) => takes(scene) !== ''))
-    .map((kind) => usageOf(kind, scene))
 }
 
 function usageOf(kind: Action['kind'], scene: Scene): string {
@@ -112,8 +129,8 @@ export type ReadAct = { readonly act: Act } | { readonly problem: Bilingual }
 export function readAct(words: readonly string[], scene: Scene, atMs: number, untilMs?: number): ReadAct {
   const [name = '', ...rest] = words
   const kind = planNames.get(name) ?? name
-  if (!isActKind(kind)) {
-    const kinds = Object.keys(grammar).join(', ')
+  if (!isActKind(kind) || !kindsIn(scene).includes(kind)) {
+    const kinds = kindsIn(scene).join(', ')
     return { problem: inBoth(`Unknown action. Use one of: ${kinds}.`, `알 수 없는 동작입니다. 가능한 동작: ${kinds}.`) }
   }
   const parameters = grammar[kind].filter(({ isOptional }, index) => !isOptional || index < rest.length)
@@ -128,15 +145,15 @@ export function readAct(words: readonly string[], scene: Scene, atMs: number, un
 
 function problemOf(act: Act, scene: Scene): Bilingual | undefined {
   const end = scene.endMs / 1000
-  if (act.atMs > scene.endMs) return inBoth(`The scene ends at ${end} s.`, `장면은 ${end}초에 끝납니다.`)
+  if (act.atMs > scene.endMs) return inBoth(`The scene ends at ${end} s.`, `이 실행은 ${end}초에 끝납니다.`)
   if (act.untilMs !== undefined && !lasts(act)) {
-    return inBoth(`${act.kind} takes one time, not a range.`, `${act.kind}에는 구간이 아닌 시각 하나를 씁니다.`)
+    return inBoth(`${act.kind} takes one time, not a range.`, `${act.kind}에는 구간이 아닌 시각 하나만 쓰세요.`)
   }
   if (act.untilMs !== undefined && act.untilMs <= act.atMs) {
-    return inBoth('The end must come after the start.', '끝은 시작보다 뒤여야 합니다.')
+    return inBoth('The end must come after the start.', '종료 시각은 시작 시각보다 늦어야 합니다.')
   }
   if ('to' in act && act.to === act.who) {
-    return inBoth('A link needs two different machines.', '링크에는 서로 다른 두 머신이 필요합니다.')
+    return inBoth('A link needs two different machines.', '서로 다른 두 머신을 지정하세요.')
   }
   return act.kind === 'set' ? settingProblem(scene, act.who, act.name, act.value) : undefined
 }

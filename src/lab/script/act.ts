@@ -2,10 +2,14 @@
 
 /** Machines are named by a node's id or a client's name. */
 export type Action =
+  /** Turns a spare machine on. */
+  | { readonly kind: 'start'; readonly who: string }
   /** `stop` is a clean shutdown, in which a consumer leaves its group. `isolate` cuts a node off from its peers. */
   | { readonly kind: 'kill' | 'stop' | 'power' | 'pause' | 'isolate' | 'commit'; readonly who: string }
   | { readonly kind: 'clock'; readonly who: string; readonly byMs: number }
   | { readonly kind: 'send'; readonly who: string; readonly count: number; readonly key?: string }
+  /** Sends a tombstone. */
+  | { readonly kind: 'delete'; readonly who: string; readonly key: string }
   /** `cut` closes a link in both directions, `block` only from `who` to `to`. */
   | { readonly kind: 'cut' | 'block'; readonly who: string; readonly to: string }
   | { readonly kind: 'delay'; readonly who: string; readonly to: string; readonly byMs: number }
@@ -16,6 +20,8 @@ export type Action =
   /** `who` is the cluster, the topic or a client. */
   | { readonly kind: 'set'; readonly who: string; readonly name: string; readonly value: string }
   | { readonly kind: 'partitions'; readonly who: string; readonly count: number }
+  /** Reassigns a partition of the topic `who` to one broker. */
+  | { readonly kind: 'move'; readonly who: string; readonly partition: number; readonly broker: string }
 
 /** An action with its time. An action that has a duration lasts to the end of the run if `untilMs` is absent. */
 export type Act = Action & { readonly atMs: number; readonly untilMs?: number }
@@ -33,7 +39,7 @@ export const untouched: Interventions = { acts: [], switches: [] }
 /** More acts than anyone enters by hand. */
 export const ACTS_MAX = 50
 /** As many as the stage can show. */
-export const PARTITIONS_MAX = 5
+export const PARTITIONS_MAX = 6
 
 /** Whether the process is down while the action lasts. */
 export function endsProcess({ kind }: Pick<Action, 'kind'>): boolean {

@@ -9,7 +9,7 @@ const TIMES = /^(\d{1,5}(?:\.\d{1,3})?)(?:-(\d{1,5}(?:\.\d{1,3})?))?$/
 
 export const tooManyActs = inBoth(
   `A script has at most ${ACTS_MAX} lines. Remove some first.`,
-  `스크립트는 최대 ${ACTS_MAX}줄입니다. 먼저 몇 줄을 지우세요.`,
+  `장애 시나리오는 최대 ${ACTS_MAX}줄입니다. 먼저 몇 줄을 지우세요.`,
 )
 
 export function lineOf(act: Act): string {

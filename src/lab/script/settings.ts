@@ -34,7 +34,7 @@ export function settingProblem(scene: Scene, target: string, name: string, value
     const nearest = nearestName(name, known.keys())
     return inBoth(
       `${target} has no setting ${name} that the lab can change.${nearest ? ` Did you mean ${nearest}?` : ''}`,
-      `${target}에는 바꿀 수 있는 ${name} 설정이 없습니다.${nearest ? ` ${nearest} 아닌가요?` : ''}`,
+      `${target}에서 ${name} 설정은 바꿀 수 없습니다.${nearest ? ` ${nearest} 설정을 찾으시나요?` : ''}`,
     )
   }
   const parsed = parseAsked(setting, value)

@@ -2,9 +2,8 @@
 
 import { expect, test } from 'vitest'
 import { nodeHost } from '../../../src/campaign/node-host.ts'
-import { explainCause } from '../../../src/lab/explanations/explain-act.ts'
+import { reasonsFor } from '../../../src/lab/explanations/explain-causes.ts'
 import { lostRecords } from '../../../src/lab/metrics/measures.ts'
-import { causesOf } from '../../../src/lab/recording/causes.ts'
 import { ownersAt } from '../../../src/lab/recording/owners.ts'
 import { leadingReplica, recordsOf } from '../../../src/lab/recording/picture.ts'
 import { type RecordedScene, recordedUntil } from '../../../src/lab/recording/recorded-scene.ts'
@@ -118,12 +117,12 @@ test('replicas that ignore epochs keep different records at one offset', async (
 
 test('the causes of an acknowledgement lead back through a follower to the Produce request', async () => {
   const recorded = await run('in-sync', '', 4)
-  const { event } = recorded.steps.findLast(({ change }) => change.kind === 'acknowledged')!
-  expect(causesOf(event, recorded, 9).map((cause) => explainCause(cause, recorded.scene).en)).toEqual([
+  const step = recorded.steps.findLast(({ change }) => change.kind === 'acknowledged')!
+  expect(reasonsFor(step, recorded).map(({ says }) => says.en)).toEqual([
     'Produce response, Broker 2 → shop',
     expect.stringMatching(/^Fetch, Broker [13] → Broker 2$/),
     expect.stringMatching(/^Fetch response, Broker 2 → Broker [13]$/),
     'Produce, shop → Broker 2',
-    'a timer of 5 ms on shop',
+    'linger.ms=5 ended on shop',
   ])
 })

@@ -38,6 +38,16 @@ export function openSendForm(lab: Lab, who: string): void {
   openActForm(lab, t('Send records', '레코드 보내기'), fields, () => ['send', who, count.value, key.value])
 }
 
+export function openDeleteForm(lab: Lab, who: string): void {
+  const { t } = lab
+  const key = element('input', { name: 'key', maxLength: 12, required: true })
+  openActForm(lab, t('Send a tombstone', '툼스톤 보내기'), [field(t('Key', '키'), key)], () => [
+    'delete',
+    who,
+    key.value,
+  ])
+}
+
 export function openClockForm(lab: Lab, who: string): void {
   const { t } = lab
   const seconds = element('input', { type: 'number', value: '60', required: true })

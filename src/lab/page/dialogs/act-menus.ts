@@ -3,11 +3,12 @@
 import { messageName } from '../../explanations/explain-act.ts'
 import { machineName } from '../../explanations/explanation.ts'
 import type { Message } from '../../recording/message.ts'
-import { CLUSTER, clientsOf, machinesOf, nodesIn } from '../../scenes/scene.ts'
+import { picturesAt } from '../../recording/recorded-scene.ts'
+import { CLUSTER, clientsOf, machinesOf, nodesIn, partitionName, sparesOf, TOPIC } from '../../scenes/scene.ts'
 import { type Act, type Action, endsProcess } from '../../script/act.ts'
-import { wordsOf } from '../../script/act-words.ts'
+import { deletingProducers, moveTargets, wordsOf } from '../../script/act-words.ts'
 import type { Lab } from '../lab.ts'
-import { openClockForm, openLinkForm, openSendForm, openSettingForm } from './act-forms.ts'
+import { openClockForm, openDeleteForm, openLinkForm, openSendForm, openSettingForm } from './act-forms.ts'
 import { type MenuItem, openMenu } from './dialog.ts'
 
 const DELAY_MS = 500
@@ -22,13 +23,18 @@ export function openMachineMenu(lab: Lab, who: string, anchor: Element): void {
     item(lab, { kind: 'kill', who }, t('Kill the process', '프로세스 강제 종료')),
     item(lab, { kind: 'pause', who }, t('Pause the process', '프로세스 일시 정지')),
   ]
-  const items: readonly MenuItem[] = [
-    ...active.map((act) => ending(lab, act)),
-    ...(lab.holdsOn(who).length > 0 ? [] : running.filter(([name]) => !active.some(({ kind }) => kind === name))),
-    ['link', t('Cut or delay a link …', '링크 끊기 또는 지연…'), () => openLinkForm(lab, who)],
-    ['clock', t('Move its clock …', '시계 옮기기…'), () => openClockForm(lab, who)],
-    ['set', t('Change a setting …', '설정 바꾸기…'), () => openSettingForm(lab, isClient ? who : CLUSTER)],
-  ]
+  const isOff =
+    sparesOf(scene).includes(who) &&
+    !lab.done.acts.some((act) => act.kind === 'start' && act.who === who && act.atMs <= lab.atMs)
+  const items: readonly MenuItem[] = isOff
+    ? [item(lab, { kind: 'start', who }, t('Start', '시작'))]
+    : [
+        ...active.map((act) => ending(lab, act)),
+        ...(lab.holdsOn(who).length > 0 ? [] : running.filter(([name]) => !active.some(({ kind }) => kind === name))),
+        ['link', t('Cut or delay a link …', '링크 끊기 또는 지연…'), () => openLinkForm(lab, who)],
+        ['clock', t('Move its clock …', '시계 옮기기…'), () => openClockForm(lab, who)],
+        ['set', t('Change a setting …', '설정 바꾸기…'), () => openSettingForm(lab, isClient ? who : CLUSTER)],
+      ]
   openMenu(
     lab,
     `${lab.say(machineName(scene, who))} · ${lab.seconds(lab.player.atUs)}`,
@@ -45,16 +51,30 @@ function nodeItems(lab: Lab, who: string): readonly MenuItem[] {
     ? t('Isolate from the other brokers', '다른 브로커들로부터 고립')
     : t('Isolate from the other controllers', '다른 컨트롤러들로부터 고립')
   return [
+    ...(moveTargets(scene).includes(who) ? moveItems(lab, who) : []),
     ...(hasPeers ? [item(lab, { kind: 'isolate', who }, isolate)] : []),
     item(lab, { kind: 'power', who }, t('Cut the power', '전원 차단')),
     item(lab, { kind: 'stop', who }, t('Shut down cleanly', '정상 종료')),
   ]
 }
 
+/** One item for each partition that is on another broker. */
+function moveItems(lab: Lab, broker: string): readonly MenuItem[] {
+  const pictures = picturesAt(lab.branches.shown!, lab.player.atUs)
+  return Array.from(pictures, (_, partition) => partition)
+    .filter((partition) => pictures.get(partitionName(partition))?.leader !== Number(broker))
+    .map((partition) => {
+      const text = lab.t(`Move partition ${partition} here`, `파티션 ${partition} 여기로 옮기기`)
+      return item(lab, { kind: 'move', who: TOPIC, partition, broker }, text)
+    })
+}
+
 function clientItems(lab: Lab, who: string): readonly MenuItem[] {
   const { t, scene } = lab
-  if (scene.producers.some(({ name }) => name === who))
-    return [['send', t('Send records …', '레코드 보내기…'), () => openSendForm(lab, who)]]
+  const send: MenuItem = ['send', t('Send records …', '레코드 보내기…'), () => openSendForm(lab, who)]
+  const erase: MenuItem = ['delete', t('Send a tombstone …', '툼스톤 보내기…'), () => openDeleteForm(lab, who)]
+  if (deletingProducers(scene).includes(who)) return [send, erase]
+  if (scene.producers.some(({ name }) => name === who)) return [send]
   if (lab.settingOf(who, 'group.id') === '') return []
   return [
     item(lab, { kind: 'commit', who }, t('Commit now', '지금 커밋')),

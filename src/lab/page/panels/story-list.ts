@@ -1,8 +1,7 @@
 /** What happened up to the cursor, newest first. The first entry also says why, what caused it, and where the code is. */
 
-import { explainCause } from '../../explanations/explain-act.ts'
+import { reasonsFor } from '../../explanations/explain-causes.ts'
 import type { StoryEntry } from '../../explanations/story.ts'
-import { causesOf } from '../../recording/causes.ts'
 import { button, element, elementOf, redraw, write } from '../elements.ts'
 import type { Lab } from '../lab.ts'
 
@@ -31,7 +30,7 @@ export function drawStory(lab: Lab): void {
 }
 
 function itemOf(lab: Lab, entry: StoryEntry, isFirst: boolean): HTMLElement {
-  const { atUs, what, why, code, partition, isFault, event, change } = entry
+  const { atUs, what, why, code, partition, isFault } = entry
   const run = lab.branches.shown!
   const link = (text: string, us: number) => button(text, () => lab.player.goTo(us), { className: 'link' })
   const where = partition !== undefined && run.partitions.size > 1 ? `[${partition}] ` : ''
@@ -42,9 +41,9 @@ function itemOf(lab: Lab, entry: StoryEntry, isFirst: boolean): HTMLElement {
   )
   if (!isFirst) return item
   if (why !== undefined) item.append(element('p', { className: 'why' }, lab.say(why)))
-  const causes = change.kind === 'act' ? [] : causesOf(event, run, CAUSES_MAX).filter((cause) => cause.atUs >= 0)
+  const causes = reasonsFor(entry, run).slice(0, CAUSES_MAX)
   if (causes.length > 0) {
-    const links = causes.map((cause) => link(`↳ ${lab.say(explainCause(cause, run.scene))}`, cause.atUs))
+    const links = causes.map((cause) => link(`↳ ${lab.say(cause.says)}`, cause.atUs))
     item.append(element('p', { className: 'causes' }, lab.t('Caused by', '원인'), ...links))
   }
   if (code !== undefined)
