@@ -38,7 +38,10 @@ const nodeRules: Readonly<Partial<Record<Act['kind'], Bilingual>>> = {
     'It hands over its leadership and flushes its logs first.',
     '먼저 리더 역할을 넘기고 로그를 디스크에 기록합니다.',
   ),
-  power: inBoth('What was not flushed may be lost or torn.', '디스크에 기록되지 않은 데이터는 유실되거나 일부만 기록될 수 있습니다.'),
+  power: inBoth(
+    'What was not flushed may be lost or torn.',
+    '디스크에 기록되지 않은 데이터는 유실되거나 일부만 기록될 수 있습니다.',
+  ),
   isolate: inBoth(
     'Only its peers are cut off. Everybody else still reaches it.',
     '같은 역할의 노드와만 끊깁니다. 나머지는 여전히 접속할 수 있습니다.',
@@ -60,7 +63,10 @@ const rules: Readonly<Partial<Record<Act['kind'], Bilingual>>> = {
     'TCP loses no single message: the connection is reset with it.',
     'TCP에서는 요청이나 응답 하나만 사라지는 일이 없습니다. 연결이 함께 끊어집니다.',
   ),
-  delete: inBoth('A tombstone is a record with a key and a null value.', '툼스톤은 키만 있고 값이 null인 레코드입니다.'),
+  delete: inBoth(
+    'A tombstone is a record with a key and a null value.',
+    '툼스톤은 키만 있고 값이 null인 레코드입니다.',
+  ),
   move: inBoth(
     'The new broker copies the partition as a follower, and then takes over (KIP-455).',
     '새 브로커가 팔로워로서 파티션을 복제한 뒤 리더를 넘겨받습니다 (KIP-455).',
@@ -119,7 +125,10 @@ function predicateOf(act: Act): readonly [en: string, ko: string] {
     case 'delete':
       return [`sends a tombstone for the key ${act.key}`, `키 ${act.key}의 툼스톤을 보냈습니다`]
     case 'move':
-      return [`is to move partition ${act.partition} to broker ${act.broker}`, `의 파티션 ${asObject(act.partition)} 브로커 ${act.broker}에 재할당했습니다`]
+      return [
+        `is to move partition ${act.partition} to broker ${act.broker}`,
+        `의 파티션 ${asObject(act.partition)} 브로커 ${act.broker}에 재할당했습니다`,
+      ]
     case 'commit':
       return ['commits its position', '현재 위치의 커밋을 요청했습니다']
     case 'set':
@@ -136,5 +145,7 @@ export function linkName(scene: Scene, from: string | number, to: string | numbe
 
 export function messageName({ api, from, to, isResponse }: Message, scene: Scene): Bilingual {
   const { en, ko } = linkName(scene, from, to)
-  return isResponse ? inBoth(`${api} response, ${en}`, `${api} 응답, ${ko}`) : inBoth(`${api}, ${en}`, `${api} 요청, ${ko}`)
+  return isResponse
+    ? inBoth(`${api} response, ${en}`, `${api} 응답, ${ko}`)
+    : inBoth(`${api}, ${en}`, `${api} 요청, ${ko}`)
 }

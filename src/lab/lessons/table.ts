@@ -1,18 +1,18 @@
 /** All lessons, in the order in which they are taught. */
 
-import { batching } from './batching.ts'
+import { highWatermark } from './advanced/high-watermark.ts'
+import { inSync } from './advanced/in-sync.ts'
+import { leaderEpochs } from './advanced/leader-epochs.ts'
+import { quorum } from './advanced/quorum.ts'
+import { batching } from './chapter/batching.ts'
+import { groups } from './chapter/groups.ts'
+import { keys } from './chapter/keys.ts'
+import { log } from './chapter/log.ts'
+import { manyClients } from './chapter/many-clients.ts'
+import { offsets } from './chapter/offsets.ts'
+import { retention } from './chapter/retention.ts'
 import { freePlay } from './free-play.ts'
-import { groups } from './groups.ts'
-import { highWatermark } from './high-watermark.ts'
-import { inSync } from './in-sync.ts'
-import { keys } from './keys.ts'
-import { leaderEpochs } from './leader-epochs.ts'
 import type { Lesson } from './lesson.ts'
-import { log } from './log.ts'
-import { manyClients } from './many-clients.ts'
-import { offsets } from './offsets.ts'
-import { quorum } from './quorum.ts'
-import { retention } from './retention.ts'
 
 /** The graded lessons. */
 export const lessons: readonly Lesson[] = [

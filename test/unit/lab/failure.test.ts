@@ -22,6 +22,7 @@ const replica = (node: number, ...epochs: readonly number[]): Replica => ({
     startOffset: 0,
     endOffset: epochs.length,
     flushedEnd: 0,
+    cleanedEnd: 0,
     segments: [0],
     highWatermark: 0,
   },

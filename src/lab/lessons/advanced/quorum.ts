@@ -1,12 +1,12 @@
 /** The quorum: the controllers elect a leader, and only a majority can commit a change. */
 
-import { inBoth } from '../bilingual.ts'
-import { metrics } from '../metrics/table.ts'
-import type { RecordedScene } from '../recording/recorded-scene.ts'
-import { threeBrokers } from '../scenes/clusters.ts'
-import { changesIn, followersIn, kill, leaderChanged, leadersIn } from '../tasks/findings.ts'
-import { type Challenge, missed, mistake, type Prediction, solved } from '../tasks/task.ts'
-import type { Lesson } from './lesson.ts'
+import { inBoth } from '../../bilingual.ts'
+import { metrics } from '../../metrics/table.ts'
+import type { RecordedScene } from '../../recording/recorded-scene.ts'
+import { threeBrokers } from '../../scenes/clusters.ts'
+import { changesIn, followersIn, kill, leaderChanged, leadersIn } from '../../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
+import type { Lesson } from '../lesson.ts'
 
 const CONTROLLERS: readonly number[] = [4, 5, 6]
 /** Longer than a controller election plus a broker's session timeout. */

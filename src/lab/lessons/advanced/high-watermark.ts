@@ -1,13 +1,13 @@
 /** What is committed: the high watermark, and what it waits for. */
 
-import { inBoth } from '../bilingual.ts'
-import { replicationMetrics } from '../metrics/table.ts'
-import { leadingReplica } from '../recording/picture.ts'
-import type { Recording } from '../recording/recording.ts'
-import { threeBrokers } from '../scenes/clusters.ts'
-import { followersIn, kill, leaderChanged, leadersIn } from '../tasks/findings.ts'
-import { type Challenge, missed, mistake, type Prediction, solved } from '../tasks/task.ts'
-import type { Lesson } from './lesson.ts'
+import { inBoth } from '../../bilingual.ts'
+import { replicationMetrics } from '../../metrics/table.ts'
+import { leadingReplica } from '../../recording/picture.ts'
+import type { Recording } from '../../recording/recording.ts'
+import { threeBrokers } from '../../scenes/clusters.ts'
+import { followersIn, kill, leaderChanged, leadersIn } from '../../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
+import type { Lesson } from '../lesson.ts'
 
 const STALL_US = 2_000_000
 

@@ -3,17 +3,17 @@
  * not shown.
  */
 
-import { COMPRESSIONS } from '../../protocol/record-batch.ts'
-import { inBoth } from '../bilingual.ts'
-import { producerCost, WINDOW_US } from '../metrics/measures.ts'
-import { metrics } from '../metrics/table.ts'
-import type { RecordedScene } from '../recording/recorded-scene.ts'
-import { oneBroker } from '../scenes/clusters.ts'
-import type { Knob } from '../scenes/scene.ts'
-import type { Act } from '../script/act.ts'
-import { changesIn } from '../tasks/findings.ts'
-import { type Challenge, missed, mistake, type Prediction, solved } from '../tasks/task.ts'
-import type { Lesson } from './lesson.ts'
+import { COMPRESSIONS } from '../../../protocol/record-batch.ts'
+import { inBoth } from '../../bilingual.ts'
+import { producerCost, WINDOW_US } from '../../metrics/measures.ts'
+import { metrics } from '../../metrics/table.ts'
+import type { RecordedScene } from '../../recording/recorded-scene.ts'
+import { oneBroker } from '../../scenes/clusters.ts'
+import type { Knob } from '../../scenes/scene.ts'
+import type { Act } from '../../script/act.ts'
+import { changesIn } from '../../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
+import type { Lesson } from '../lesson.ts'
 
 const END_MS = 15_000
 /** None of these divides the question's linger, so no record arrives just as its batch is sent. */

@@ -1,15 +1,15 @@
 /** What a log keeps: segments are deleted by age, whether or not anybody has read them. */
 
-import { inBoth } from '../bilingual.ts'
-import { groupLag, metrics } from '../metrics/table.ts'
-import { leadingReplica, skippedOffsets } from '../recording/picture.ts'
-import type { RecordedScene } from '../recording/recorded-scene.ts'
-import { oneConsumer } from '../scenes/clusters.ts'
-import { TOPIC } from '../scenes/scene.ts'
-import type { Act } from '../script/act.ts'
-import { absencesOf, changesIn, lastPicture, workAfter } from '../tasks/findings.ts'
-import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../tasks/task.ts'
-import type { Lesson } from './lesson.ts'
+import { inBoth } from '../../bilingual.ts'
+import { groupLag, metrics } from '../../metrics/table.ts'
+import { leadingReplica, skippedOffsets } from '../../recording/picture.ts'
+import type { RecordedScene } from '../../recording/recorded-scene.ts'
+import { oneConsumer } from '../../scenes/clusters.ts'
+import { TOPIC } from '../../scenes/scene.ts'
+import type { Act } from '../../script/act.ts'
+import { absencesOf, changesIn, lastPicture, workAfter } from '../../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../../tasks/task.ts'
+import type { Lesson } from '../lesson.ts'
 
 const AWAY_MS_MIN = 10_000
 

@@ -1,14 +1,14 @@
 /** Which replicas must have a record, and which may become leader: the ISR, min.insync.replicas and acks. */
 
-import { inBoth } from '../bilingual.ts'
-import { lostRecords } from '../metrics/measures.ts'
-import { replicationMetrics } from '../metrics/table.ts'
-import { threeBrokers } from '../scenes/clusters.ts'
-import { TOPIC } from '../scenes/scene.ts'
-import { anyReplicaMayLead } from '../scenes/switches.ts'
-import { changesIn, followersIn, kill, lastPicture, leaderChanged, leadersIn } from '../tasks/findings.ts'
-import { type Challenge, missed, mistake, type Prediction, solved } from '../tasks/task.ts'
-import type { Lesson } from './lesson.ts'
+import { inBoth } from '../../bilingual.ts'
+import { lostRecords } from '../../metrics/measures.ts'
+import { replicationMetrics } from '../../metrics/table.ts'
+import { threeBrokers } from '../../scenes/clusters.ts'
+import { TOPIC } from '../../scenes/scene.ts'
+import { anyReplicaMayLead } from '../../scenes/switches.ts'
+import { changesIn, followersIn, kill, lastPicture, leaderChanged, leadersIn } from '../../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
+import type { Lesson } from '../lesson.ts'
 
 const left: Prediction = {
   kind: 'prediction',

@@ -1,16 +1,16 @@
 /** Why every batch carries its leader's epoch: a follower uses it to find where its log has diverged. */
 
-import { inBoth } from '../bilingual.ts'
-import { firstDifference } from '../explanations/failure.ts'
-import { replicationMetrics } from '../metrics/table.ts'
-import { leadingReplica } from '../recording/picture.ts'
-import type { RecordedScene } from '../recording/recorded-scene.ts'
-import { sendsOf, threeBrokers } from '../scenes/clusters.ts'
-import { ignoreEpochs } from '../scenes/switches.ts'
-import { type Act, lasts } from '../script/act.ts'
-import { kill, lastPicture, leadersIn } from '../tasks/findings.ts'
-import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../tasks/task.ts'
-import type { Lesson } from './lesson.ts'
+import { inBoth } from '../../bilingual.ts'
+import { firstDifference } from '../../explanations/failure.ts'
+import { replicationMetrics } from '../../metrics/table.ts'
+import { leadingReplica } from '../../recording/picture.ts'
+import type { RecordedScene } from '../../recording/recorded-scene.ts'
+import { sendsOf, threeBrokers } from '../../scenes/clusters.ts'
+import { ignoreEpochs } from '../../scenes/switches.ts'
+import { type Act, lasts } from '../../script/act.ts'
+import { kill, lastPicture, leadersIn } from '../../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../../tasks/task.ts'
+import type { Lesson } from '../lesson.ts'
 
 function whyNotDiverged(run: RecordedScene, acts: readonly Act[]): Verdict {
   if (leadersIn(run).size < 2)

@@ -1,16 +1,16 @@
 /** Topics, partitions and keys: the hash of the key picks the partition, so order per key holds until partitions are added. */
 
-import { murmur2, partitionOfKey } from '../../client/partitioner.ts'
-import { inBoth } from '../bilingual.ts'
-import { splitKeys } from '../metrics/measures.ts'
-import { metrics } from '../metrics/table.ts'
-import { picturesAt } from '../recording/recorded-scene.ts'
-import { oneBroker } from '../scenes/clusters.ts'
-import { TOPIC } from '../scenes/scene.ts'
-import type { Act } from '../script/act.ts'
-import { hasDone } from '../tasks/findings.ts'
-import { type Challenge, missed, mistake, type Prediction, solved } from '../tasks/task.ts'
-import type { Lesson } from './lesson.ts'
+import { murmur2, partitionOfKey } from '../../../client/partitioner.ts'
+import { inBoth } from '../../bilingual.ts'
+import { splitKeys } from '../../metrics/measures.ts'
+import { metrics } from '../../metrics/table.ts'
+import { picturesAt } from '../../recording/recorded-scene.ts'
+import { oneBroker } from '../../scenes/clusters.ts'
+import { TOPIC } from '../../scenes/scene.ts'
+import type { Act } from '../../script/act.ts'
+import { hasDone } from '../../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
+import type { Lesson } from '../lesson.ts'
 
 const PARTITIONS = 3
 const GROWN = 5

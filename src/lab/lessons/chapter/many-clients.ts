@@ -1,13 +1,13 @@
 /** Many producers and many consumers: producers share a log, each group reads all of it, and members share the partitions. */
 
-import { inBoth } from '../bilingual.ts'
-import { lagOf, processedRecords } from '../metrics/measures.ts'
-import { groupLag, metrics } from '../metrics/table.ts'
-import { ownedBy, ownersAt } from '../recording/owners.ts'
-import { memberOf, oneBroker, sendsOf } from '../scenes/clusters.ts'
-import { changesIn, lastPicture } from '../tasks/findings.ts'
-import { type Challenge, missed, mistake, type Prediction, solved } from '../tasks/task.ts'
-import type { Lesson } from './lesson.ts'
+import { inBoth } from '../../bilingual.ts'
+import { lagOf, processedRecords } from '../../metrics/measures.ts'
+import { groupLag, metrics } from '../../metrics/table.ts'
+import { ownedBy, ownersAt } from '../../recording/owners.ts'
+import { memberOf, oneBroker, sendsOf } from '../../scenes/clusters.ts'
+import { changesIn, lastPicture } from '../../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
+import type { Lesson } from '../lesson.ts'
 
 const PARTITIONS = 2
 /** The producers stop early, so that the consumers finish. */

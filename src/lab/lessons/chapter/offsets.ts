@@ -1,15 +1,15 @@
 /** Where a consumer resumes, and the consequences of committing before or after processing. */
 
-import { inBoth } from '../bilingual.ts'
-import { groupLag, metrics } from '../metrics/table.ts'
-import { skippedOffsets } from '../recording/picture.ts'
-import type { RecordedScene } from '../recording/recorded-scene.ts'
-import { oneConsumer } from '../scenes/clusters.ts'
-import { commitByHand, commitFirst } from '../scenes/switches.ts'
-import type { Act } from '../script/act.ts'
-import { absencesOf, lastPicture, workAfter } from '../tasks/findings.ts'
-import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../tasks/task.ts'
-import type { Lesson } from './lesson.ts'
+import { inBoth } from '../../bilingual.ts'
+import { groupLag, metrics } from '../../metrics/table.ts'
+import { skippedOffsets } from '../../recording/picture.ts'
+import type { RecordedScene } from '../../recording/recorded-scene.ts'
+import { oneConsumer } from '../../scenes/clusters.ts'
+import { commitByHand, commitFirst } from '../../scenes/switches.ts'
+import type { Act } from '../../script/act.ts'
+import { absencesOf, lastPicture, workAfter } from '../../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../../tasks/task.ts'
+import type { Lesson } from '../lesson.ts'
 
 const KILLED_MS = 9300
 

@@ -1,15 +1,15 @@
 /** How a group shares partitions, and what a rebalance costs in each protocol. */
 
-import { inBoth } from '../bilingual.ts'
-import { groupLag, metrics } from '../metrics/table.ts'
-import { ownedBy, ownersAt } from '../recording/owners.ts'
-import type { RecordedScene } from '../recording/recorded-scene.ts'
-import { memberOf, oneBroker } from '../scenes/clusters.ts'
-import { cooperative, newProtocol } from '../scenes/switches.ts'
-import type { Act } from '../script/act.ts'
-import { absencesOf } from '../tasks/findings.ts'
-import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../tasks/task.ts'
-import type { Lesson } from './lesson.ts'
+import { inBoth } from '../../bilingual.ts'
+import { groupLag, metrics } from '../../metrics/table.ts'
+import { ownedBy, ownersAt } from '../../recording/owners.ts'
+import type { RecordedScene } from '../../recording/recorded-scene.ts'
+import { memberOf, oneBroker } from '../../scenes/clusters.ts'
+import { cooperative, newProtocol } from '../../scenes/switches.ts'
+import type { Act } from '../../script/act.ts'
+import { absencesOf } from '../../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../../tasks/task.ts'
+import type { Lesson } from '../lesson.ts'
 
 const PARTITIONS = 4
 const MEMBERS = ['ann', 'bob', 'cho']

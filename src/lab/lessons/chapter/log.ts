@@ -3,14 +3,14 @@
  * retries.
  */
 
-import { inBoth } from '../bilingual.ts'
-import { duplicateRecords, lostRecords } from '../metrics/measures.ts'
-import { metrics } from '../metrics/table.ts'
-import { oneBroker } from '../scenes/clusters.ts'
-import { TOPIC } from '../scenes/scene.ts'
-import { changesIn, hasDone, lastPicture } from '../tasks/findings.ts'
-import { type Challenge, missed, mistake, type Prediction, solved } from '../tasks/task.ts'
-import type { Lesson } from './lesson.ts'
+import { inBoth } from '../../bilingual.ts'
+import { duplicateRecords, lostRecords } from '../../metrics/measures.ts'
+import { metrics } from '../../metrics/table.ts'
+import { oneBroker } from '../../scenes/clusters.ts'
+import { TOPIC } from '../../scenes/scene.ts'
+import { changesIn, hasDone, lastPicture } from '../../tasks/findings.ts'
+import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
+import type { Lesson } from '../lesson.ts'
 
 const ASKED_AT_US = 8_500_000
 
