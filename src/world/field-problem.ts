@@ -21,7 +21,7 @@ const kinds = {
 } as const
 
 /** The allowed values of a field: a kind, or a list of literals. */
-type FieldKind = keyof typeof kinds | readonly (string | number)[]
+type FieldKind = keyof typeof kinds | readonly (string | number | boolean)[]
 
 /** The allowed values of each field. */
 export type FieldKinds<T> = Readonly<Record<keyof T, FieldKind>>

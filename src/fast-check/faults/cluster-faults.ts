@@ -22,8 +22,8 @@ export interface LeaderFault {
   readonly fault: 'failover' | 'isolate-leader' | 'move-leader'
   /** The fault hits the leader of this topic's fullest partition. Default: any topic. */
   readonly topic?: string
-  /** The fault hits the coordinator of the first consumer group instead. */
-  readonly coordinator?: boolean
+  /** The fault hits the coordinator of the first consumer group instead, or with `transactions` that of the first transactional id. */
+  readonly coordinator?: boolean | 'transactions'
 }
 
 /** A fault of a cluster. A fault with an `api` affects the next request of that API from a client. */
@@ -116,7 +116,7 @@ export const FAILOVER_BROKERS = 3
 /** The longest delay before a broker is killed, in ms. It is about the duration of a request. */
 const KILL_AFTER_MS_MAX = 10
 
-const ofLeaders = { topic: 'text', coordinator: 'true or false' } as const
+const ofLeaders = { topic: 'text', coordinator: [true, false, 'transactions'] } as const
 const ofRestarts = { broker: 'a number', afterMs: 'a number', downMs: 'a number' } as const
 const fieldsOfFaults: Readonly<Record<ClusterFaultKind, FieldKinds<Record<string, unknown>>>> = {
   'lost-answer': { api: 'text' },
@@ -263,9 +263,17 @@ function leaderFaults({ kinds, topics, brokers = 1, apis = [] }: FaultOptions): 
   if (brokers < FAILOVER_BROKERS || chosen.length === 0) return []
   const targets = [
     ...(topics === undefined || topics.length === 0 ? [{}] : topics.map((topic) => ({ topic }))),
-    ...(apis.includes('FindCoordinator') ? [{ coordinator: true }] : []),
+    ...coordinatorsOf(apis),
   ]
   return [fc.constantFrom(...chosen.flatMap((fault) => targets.map((target) => ({ fault, ...target }))))]
+}
+
+/** The coordinators that an application with these APIs uses, as targets of leader faults. */
+export function coordinatorsOf(apis: readonly ApiName[]): readonly Pick<LeaderFault, 'coordinator'>[] {
+  return [
+    ...(apis.includes('FindCoordinator') ? [{ coordinator: true }] : []),
+    ...(apis.includes('EndTxn') ? [{ coordinator: 'transactions' as const }] : []),
+  ]
 }
 
 function upTo(max: number): fc.Arbitrary<number> {

@@ -5,6 +5,7 @@
  * nothing, and can always continue on the remaining brokers.
  */
 
+import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
 import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
 import type { Client } from '../../client/client.ts'
 import { OWN_CLIENT_ID } from '../../cluster/client-requests.ts'
@@ -15,7 +16,6 @@ import type { ClusterTopic } from '../../cluster/cluster-view.ts'
 import { becomesTrue } from '../polling.ts'
 import { FAILOVER_BROKERS, type LeaderFault } from './cluster-faults.ts'
 
-const OFFSETS_TOPIC = '__consumer_offsets'
 /** How long an election or the catching up of a replica may take, in ms. */
 const SETTLING_MS_MAX = 30_000
 
@@ -106,22 +106,34 @@ export class LeaderFaults {
   /** The leader that the fault names, once all replicas are in sync. */
   async #leaderFor({ topic, coordinator }: LeaderFault): Promise<ClusterBroker | undefined> {
     await this.whenInSync()
-    const partition = coordinator === true ? await this.#partitionOfGroup() : await this.#fullestPartition(topic)
+    const partition = await (coordinator ? this.#partitionOfCoordinator(coordinator) : this.#fullestPartition(topic))
     if (partition === undefined || partition.replicas.length === 1) return undefined
     return this.#cluster.brokers.find(({ id }) => id === partition.leader)
   }
 
-  async #partitionOfGroup(): Promise<Partition | undefined> {
+  async #partitionOfCoordinator(kind: true | 'transactions'): Promise<Partition | undefined> {
+    const topic = kind === true ? OFFSETS_TOPIC : TRANSACTIONS_TOPIC
+    const id = await (kind === true ? this.#firstGroupId() : this.#firstTransactionalId())
+    const partitions = (await this.#cluster.topics()).find(({ name }) => name === topic)?.partitions
+    return id === undefined ? undefined : partitions?.[partitionOfId(id, partitions.length)]
+  }
+
+  async #firstGroupId(): Promise<string | undefined> {
     const listed = await this.#admin.groups()
-    const group = listed.kind === 'ok' ? listed.value[0] : undefined
-    const partitions = (await this.#cluster.topics()).find(({ name }) => name === OFFSETS_TOPIC)?.partitions
-    return group && partitions?.[partitionOfId(group.groupId, partitions.length)]
+    return listed.kind === 'ok' ? listed.value[0]?.groupId : undefined
+  }
+
+  async #firstTransactionalId(): Promise<string | undefined> {
+    const listed = await this.#admin.transactions()
+    return listed.kind === 'ok' ? listed.value[0]?.transactionalId : undefined
   }
 
   /** The partition with the most records is the one that the application is likeliest to use again. */
   async #fullestPartition(topic: string | undefined): Promise<Partition | undefined> {
     const partitions = (await this.#cluster.topics())
-      .filter(({ name }) => (topic === undefined ? name !== OFFSETS_TOPIC : name === topic))
+      .filter(({ name }) =>
+        topic === undefined ? name !== OFFSETS_TOPIC && name !== TRANSACTIONS_TOPIC : name === topic,
+      )
       .flatMap(({ name, partitions }) => partitions.map((partition) => ({ topic: name, ...partition })))
     if (partitions.length <= 1) return partitions[0]
     const ends = await this.#admin.offsets(partitions, 'latest')

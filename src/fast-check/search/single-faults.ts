@@ -6,6 +6,7 @@
 import type { ApiName, RequestCounts } from '../../cluster/client-requests.ts'
 import {
   type ClusterFault,
+  coordinatorsOf,
   FAILOVER_BROKERS,
   type FaultOptions,
   faultDefaults,
@@ -72,7 +73,7 @@ export function singleBrokerFaults(
 ): readonly (readonly ClusterFault[])[] {
   const { topics = [], brokers = 1, brokersMax } = options
   const { downMsMax: downMs = OUTAGE_MS, minutesMax: minutes = faultDefaults.minutesMax } = options
-  const coordinators = used.all.includes('FindCoordinator') ? [{ coordinator: true }] : []
+  const coordinators = coordinatorsOf(used.all)
   const targets = brokersMax < FAILOVER_BROKERS ? [] : [...topics.map((topic) => ({ topic })), ...coordinators]
   const [failover, ...failovers] = targets.map((target): ClusterFault[] => [{ fault: 'failover', ...target }])
   const ofTopics = (fault: 'isolate-leader' | 'move-leader') =>

@@ -3,6 +3,7 @@ import { startCluster } from '../../../src/cluster/start-cluster.ts'
 import { assertUnderFaults, Trouble } from '../../../src/fast-check/index.ts'
 import { runCluster } from '../../../src/fast-check/run/run-cluster.ts'
 import { smallProducerTest } from '../../examples/applications/small-producer.ts'
+import { fewPartitions, openTransaction } from '../../support/transactions.ts'
 
 const short = { numRuns: 0, recoverWithinMs: 0, onReport: () => undefined }
 
@@ -43,4 +44,19 @@ test('a crashed leader stays down only if the other brokers can do without it', 
   expect(running()).toBe(3)
   await trouble.strike({ fault: 'failover', topic: 'single' })
   expect(trouble.injected).toHaveLength(2)
+})
+
+test('a fault can move the transaction coordinator, and the open transaction still commits', async () => {
+  await using cluster = await startCluster({ brokers: 3, topics: ['orders'], settings: fewPartitions })
+  const trouble = new Trouble(cluster)
+  const fault = { fault: 'move-leader', coordinator: 'transactions' } as const
+  await trouble.strike(fault)
+  expect(trouble.injected).toEqual([])
+  const producer = await openTransaction(cluster, 'billing', 'orders', 'a')
+  const before = await cluster.leaderOf('__transaction_state', 0)
+  await trouble.strike(fault)
+  expect(trouble.injected).toEqual([fault])
+  expect(await cluster.leaderOf('__transaction_state', 0)).not.toBe(before)
+  expect(await producer.commit()).toMatchObject({ kind: 'ok' })
+  await cluster.waitForRecords('orders', [{ key: 'a' }], { isolationLevel: 'read_committed' })
 })
