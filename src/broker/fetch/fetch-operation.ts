@@ -284,6 +284,8 @@ export class FetchOperation implements DelayedOperation {
       }
       if (error === undefined) this.#gathered.push({ ...fetched, aborted })
       else {
+        // The records are not sent, so they must not keep the next partition from returning its first batch.
+        this.#bytes -= records.length
         this.#forget(records)
         this.#gathered.push(failed(target, readProblem(target, partition)))
       }

@@ -8,27 +8,39 @@ import type { FetchServices } from '../../../../src/broker/fetch/fetch-services.
 import type { FetchTarget } from '../../../../src/broker/fetch/fetch-sessions.ts'
 import type { Fetched } from '../../../../src/broker/fetch/fetched.ts'
 import type { LogRead, ReadDone } from '../../../../src/broker/log/segments/log-read.ts'
+import type { Reader } from '../../../../src/broker/replication/partition.ts'
+import { crc32c } from '../../../../src/protocol/crc32c.ts'
+import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { BufferPool } from '../../../../src/world/buffer-pool.ts'
+import { DiskError } from '../../../../src/world/disk.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 let machine: SimulatedMachine
 let budget: ByteBudget
 let reads: { readonly read: LogRead; readonly done: ReadDone }[]
+let indexReads: ((error: DiskError | undefined, aborted: readonly never[]) => void)[]
 
 beforeEach(() => {
   machine = new SimulatedMachine()
   budget = new ByteBudget(1000)
   reads = []
+  indexReads = []
 })
 
 /** A fetch of so many partitions with so many bytes each at most; `answers` gets the bytes of each partition. */
-function fetch(partitions: number, answers: number[][], maxBytes = 600): FetchOperation {
+function fetch(
+  partitions: number,
+  answers: number[][],
+  maxBytes = 600,
+  reader: Reader = 'uncommitted',
+): FetchOperation {
   const log = {
     ...{ startOffset: 0, endOffset: 10, config: { compressionType: 'producer' } },
     // Less than what would be read while it is sent.
     segments: [{ baseOffset: 0, endOffset: 10, bytes: 1000, positionOf: () => ({ from: 0, until: 1000 }) }],
     read: (read: LogRead, done: ReadDone) => reads.push({ read, done }),
+    abortedTransactions: (_from: number, _end: number, done: (typeof indexReads)[number]) => indexReads.push(done),
   }
   const led = () => ({
     log,
@@ -58,8 +70,8 @@ function fetch(partitions: number, answers: number[][], maxBytes = 600): FetchOp
       logStartOffset: -1,
     }
   })
-  const reader = { reader: 'uncommitted', asksAnyReplica: false, replicaId: -1, rack: '' } as const
-  const limits = { maxWaitMs: 0, minBytes: 1, maxBytes: 100 * maxBytes, usesTopicIds: false, ...reader }
+  const consumer = { reader, asksAnyReplica: false, replicaId: -1, rack: '' } as const
+  const limits = { maxWaitMs: 0, minBytes: 1, maxBytes: 100 * maxBytes, usesTopicIds: false, ...consumer }
   const done = (fetched: readonly Fetched[]): void => void answers.push(fetched.map(({ records }) => records.length))
   const operation = new FetchOperation(services, targets, limits, new Map(), done)
   operation.start()
@@ -67,6 +79,18 @@ function fetch(partitions: number, answers: number[][], maxBytes = 600): FetchOp
 }
 
 const finishRead = (bytes: number): void => reads.shift()!.done(undefined, new Uint8Array(bytes))
+
+it('a partition whose transaction index cannot be read leaves the first batch to the next partition', () => {
+  const answers: number[][] = []
+  const batch = encodeBatch({ baseOffset: 0, records: [{ timestamp: 0, key: null, value: null }] }, crc32c)
+  fetch(2, answers, 10, 'committed')
+  reads.shift()!.done(undefined, batch)
+  indexReads.shift()!(new DiskError('IO', 't-0/0.txnindex', 'the disk reports an error'), [])
+  expect(reads[0]?.read.atLeastOne).toBe(true)
+  reads.shift()!.done(undefined, batch)
+  indexReads.shift()!(undefined, [])
+  expect(answers).toEqual([[0, batch.length]])
+})
 
 describe('a fetch that finds too few bytes left', () => {
   it('is answered with what it has read', () => {
