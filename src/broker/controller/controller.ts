@@ -99,9 +99,16 @@ export class Controller implements Decider {
 
   /**
    * Runs an operation atomically, from reading the state to deciding. It waits for an operation in progress, which may
-   * have written half a transaction.
+   * have written half a transaction, and for those that already wait. A response may start the next request of its
+   * connection synchronously, so a busy connection could otherwise delay heartbeats until their sessions expire.
    */
   perform(operation: () => void): void {
+    if (this.#postponed.length === 0) this.proceed(operation)
+    else this.#postponed.push(operation)
+  }
+
+  /** Like `perform`, for a step that may be part of the current operation. It does not queue behind later requests. */
+  proceed(operation: () => void): void {
     if (this.#underWay === undefined) operation()
     else this.#postponed.push(operation)
   }

@@ -44,6 +44,8 @@ export interface Decider {
   retryElections(): void
   /** Runs an operation atomically, from reading the state to deciding. */
   perform(operation: () => void): void
+  /** Like `perform`, for a step that may be part of the current operation. */
+  proceed(operation: () => void): void
   /** Appends and applies records, and calls `done` when they are committed. Call it inside `perform`. */
   decide(records: readonly MetadataRecord[], done: Decided): void
 }

@@ -149,7 +149,7 @@ function inSlices(
     controller.options.observer.enter('change-in-slices')
     controller.options.world.clock.setTimer(0, () => controller.perform(step))
   }
-  controller.perform(step)
+  controller.proceed(step)
 }
 
 function changesOnLeave(

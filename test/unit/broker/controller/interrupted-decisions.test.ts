@@ -197,6 +197,36 @@ it('a broker that is unregistered while its heartbeat waits for a commit is not 
   expect(responses).toEqual([false])
 })
 
+it('a heartbeat is not overtaken by requests that each start when the previous one is answered', async () => {
+  const { brokerEpoch } = controller.state.broker(2)!
+  const wants = { wantFence: false, wantShutDown: false, offlineLogDirs: [] }
+  const answered: string[] = []
+  const validate = (count: number): void =>
+    createTopics(controller, { topics: [newTopic('clicks', { numPartitions: 3 })], validateOnly: true }, () => {
+      answered.push('topics')
+      if (count > 1) validate(count - 1)
+    })
+  validate(3)
+  heartbeat(controller, { brokerId: 2, brokerEpoch, currentMetadataOffset: 100, ...wants }, () =>
+    answered.push('heartbeat'),
+  )
+  await pass(100)
+  expect(answered).toEqual(['topics', 'heartbeat', 'topics', 'topics'])
+})
+
+it('a heartbeat that had to wait takes effect before the operations behind it', async () => {
+  const { brokerEpoch } = controller.state.broker(2)!
+  const wants = { wantFence: true, wantShutDown: false, offlineLogDirs: [] }
+  let seen: readonly number[] = []
+  createTopics(controller, { topics: [newTopic('clicks', { numPartitions: 3 })], validateOnly: true }, ignore)
+  heartbeat(controller, { brokerId: 2, brokerEpoch, currentMetadataOffset: 100, ...wants }, ignore)
+  controller.perform(() => {
+    seen = leaders()
+  })
+  await pass(100)
+  expect(seen).toEqual([-1, 2, 2])
+})
+
 it('an error that follows from a decision which is rolled back is not reported', () => {
   const errors: string[] = []
   const request = { topics: [newTopic('new')], validateOnly: false }
