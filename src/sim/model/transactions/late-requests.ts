@@ -3,7 +3,7 @@
  *
  * Consecutive transactions of such a producer have the same epoch, so only the order in which it sent its requests tells them apart:
  * it begins a new one when it adds a partition after an EndTxn. A client's transaction is torn if its records
- * - are ended by an EndTxn that it has not sent,
+ * - are ended by an earlier EndTxn that had no response when it began,
  * - are ended by a repeated marker of an earlier transaction, or
  * - arrive after it has ended, and join a later transaction or none.
  *
@@ -13,6 +13,7 @@
 import { BATCH_HEADER_BYTES, readBatchHeader } from '../../../protocol/record-batch.ts'
 import type { TornTransaction } from '../../../workloads/checker/torn-transactions.ts'
 import { Batch, sameBytes } from '../../facts/batch.ts'
+import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf } from '../facts.ts'
 import { commitsIn } from '../groups/stored-group.ts'
@@ -31,6 +32,13 @@ interface ClientTransaction {
   readonly askedUs: { PrepareCommit?: number; PrepareAbort?: number }
 }
 
+interface SentEnd {
+  readonly status: 'PrepareCommit' | 'PrepareAbort'
+  readonly sentUs: number
+  /** Infinite while there is no response. */
+  respondedUs: number
+}
+
 /** A committed batch of a client's transaction. */
 interface Landed {
   readonly sender: ClientTransaction
@@ -44,6 +52,8 @@ export class LateRequests {
   readonly #bus: FactBus
   /** By producer id and epoch, oldest first. */
   readonly #sent = new Map<string, ClientTransaction[]>()
+  /** The EndTxn requests, by producer id and epoch. A client may send one before it has added any partition. */
+  readonly #ends = new Map<string, Map<SeenRequest, SentEnd>>()
   readonly #landed = new WeakMap<Placement, Landed>()
   readonly #undecided = new Map<Transaction, Landed[]>()
   readonly #torn = new Map<ClientTransaction, Omit<TornTransaction, 'values' | 'offsets'>>()
@@ -57,10 +67,10 @@ export class LateRequests {
         version < BATCHED_SINCE && this.#begin(addCommands(version, body)[0]!),
       AddOffsetsToTxnRequest: ({ body }) => this.#begin(body),
       TransactionalWriteSent: ({ write }) => write.isVersion2 || this.#sentBy(write).at(-1)?.writes.push(write),
-      EndTxnRequest: ({ request, body }) => {
-        const { askedUs } = this.#sentBy(body).at(-1) ?? {}
-        const { isCommitted } = endCommand(request.version, body)
-        if (askedUs !== undefined) askedUs[isCommitted ? 'PrepareCommit' : 'PrepareAbort'] ??= model.nowUs
+      EndTxnRequest: (fact) => this.#end(fact),
+      EndTxnResponse: ({ request }) => {
+        const end = this.#ends.get(keyOf(request.body))?.get(request)
+        if (end !== undefined) end.respondedUs = model.nowUs
       },
       TransactionalBatchCommitted: (fact) => (fact.placement.marker ? this.#mark(fact.placement) : this.#land(fact)),
       TransactionStateCommitted: ({ record }) => {
@@ -97,6 +107,15 @@ export class LateRequests {
     this.#sent.set(keyOf(producer), [...sent, { beganUs: this.#model.nowUs, writes: [], askedUs: {} }])
   }
 
+  #end({ request, body }: FactOf<'EndTxnRequest'>): void {
+    const status = endCommand(request.version, body).isCommitted ? 'PrepareCommit' : 'PrepareAbort'
+    const { nowUs } = this.#model
+    const { askedUs } = this.#sentBy(body).at(-1) ?? {}
+    if (askedUs !== undefined) askedUs[status] ??= nowUs
+    const ends = this.#ends.get(keyOf(body)) ?? new Map<SeenRequest, SentEnd>()
+    this.#ends.set(keyOf(body), ends.set(request, { status, sentUs: nowUs, respondedUs: Infinity }))
+  }
+
   #land({ log, batch, placement }: FactOf<'TransactionalBatchCommitted'>): void {
     const sent = this.#sentBy(batch.header)
     const landed = sent.length === 0 ? undefined : originOf(sent, log.name, batch)
@@ -120,8 +139,12 @@ export class LateRequests {
     if (hasAsked(landed.sender)) return
     const sent = this.#sentBy(landed.write)
     const position = sent.indexOf(landed.sender)
-    if (sent.slice(position + 1).some(hasAsked)) this.#tear(landed, apiOf(landed))
-    else this.#tear(landed, 'EndTxn')
+    if (sent.slice(position + 1).some(hasAsked)) return this.#tear(landed, apiOf(landed))
+    const { beganUs } = landed.sender
+    const isLate = ({ status, sentUs, respondedUs }: SentEnd) =>
+      status === state.status && sentUs <= beganUs && respondedUs > beganUs
+    const ends = this.#ends.get(keyOf(landed.write))?.values() ?? []
+    if ([...ends].some(isLate)) this.#tear(landed, 'EndTxn')
   }
 
   #mark({ transaction, open }: Placement): void {

@@ -5,7 +5,7 @@ import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
 import { joined } from '../../../../../src/sim/facts/wire-tap.ts'
-import { producerId, TransactionScene } from './transaction-scene.ts'
+import { producerId, STATE, TransactionScene } from './transaction-scene.ts'
 
 const version2 = { transactionVersion: 2 }
 
@@ -119,6 +119,19 @@ describe('orphans', () => {
     expect(scene.cluster.model.lateRequests.torn).toMatchObject([{ cause: 'Produce' }])
     expect(opened(unverified).produce('second', 1, 12).append().violation).toContain('no marker will end')
   })
+
+  test.each([
+    ['is excused while a deposed coordinator may confirm its transaction', false],
+    ['is an orphan if that coordinator had resigned before the decision', true],
+  ])('a late batch of the old protocol %s', (_, hasResigned) => {
+    const scene = new TransactionScene('S14 no orphaned transactions', { nodes: [1, 2] }).opened()
+    scene.addDeposedCoordinator()
+    if (hasResigned) scene.cluster.trace(2, { type: 'CoordinatorResigned', partition: STATE })
+    const late = scene.produce('late')
+    scene.finish('abort')
+    expect(late.append().violation).toEqual(hasResigned ? expect.stringContaining('no marker will end') : undefined)
+    expect(scene.cluster.model.lateRequests.torn).toMatchObject(hasResigned ? [] : [{ cause: 'Produce' }])
+  })
 })
 
 describe('late requests of the old protocol', () => {
@@ -151,6 +164,45 @@ describe('late requests of the old protocol', () => {
     ])
     expect(strict!.violation).toMatch(/: billing, producer 7 in epoch 0, with records in orders-0$/)
     expect(strict!.cluster.model.lateRequests.torn).toEqual([])
+  })
+
+  test('a late TxnOffsetCommit tears the transaction that sent it', () => {
+    const scene = new TransactionScene('S12 late requests').opened()
+    const appendLate = scene.commitOffset(5)
+    scene.finish('abort').begin('second').store('Ongoing', 0, { hasOffsets: true })
+    expect(appendLate().cluster.model.lateRequests.torn).toMatchObject([
+      { cause: 'TxnOffsetCommit', offsets: [{ group: 'readers', key: 'orders-1', offset: 5 }] },
+    ])
+  })
+
+  test('a TxnOffsetCommit that arrives in time tears nothing', () => {
+    const scene = new TransactionScene('S12 late requests').opened().store('Ongoing', 0, { hasOffsets: true })
+    scene.commitOffset(5)().end('commit')
+    expect(scene.store('PrepareCommit', 0, { hasOffsets: true }).cluster.model.lateRequests.torn).toEqual([])
+  })
+
+  test.each<[string, (scene: TransactionScene) => unknown]>([
+    ['no EndTxn was sent', () => undefined],
+    ['the earlier EndTxn had its response', (scene) => scene.finish('commit').begin('second')],
+    [
+      'the late EndTxn asks for the other decision',
+      (scene) => {
+        scene.end('abort')
+        scene.finish('abort').begin('second')
+      },
+    ],
+  ])('a commit that the client has not asked for is not excused if %s', (_, before) => {
+    const scene = new TransactionScene('S12 late requests').opened()
+    before(scene)
+    expect(scene.store('PrepareCommit').cluster.model.lateRequests.torn).toEqual([])
+  })
+
+  test('an EndTxn that was sent before any partition was added may tear the first transaction', () => {
+    const scene = new TransactionScene('S12 late requests').store('Empty')
+    scene.end('abort')
+    expect(scene.begin('first').store('PrepareAbort').cluster.model.lateRequests.torn).toMatchObject([
+      { cause: 'EndTxn' },
+    ])
   })
 
   test('a late request that finds no records of a later transaction tears nothing', () => {

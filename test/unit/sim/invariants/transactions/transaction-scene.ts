@@ -6,6 +6,7 @@
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { encodeEndTxnMarker } from '../../../../../src/protocol/control-records.ts'
 import { crc32c } from '../../../../../src/protocol/crc32c.ts'
+import { encodeGroupRecord } from '../../../../../src/protocol/group-records/table.ts'
 import { readBatchHeader } from '../../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import { assignOffsets } from '../../../../../src/protocol/record-batch-patch.ts'
@@ -26,6 +27,8 @@ const topics = { __transaction_state: 1, __consumer_offsets: 1, orders: 2 } as c
 export interface Stored {
   /** The indexes of partitions of `orders`. Default: 0 while there is a transaction. */
   readonly partitions?: readonly number[]
+  /** Whether the transaction also has `__consumer_offsets-0`. Default: no. */
+  readonly hasOffsets?: boolean
   /** Default: 0. */
   readonly transactionVersion?: number
   /** Default: yes. */
@@ -82,7 +85,10 @@ export class TransactionScene {
       ...{ version: 1, producerId, producerEpoch, clientTransactionVersion: transactionVersion },
       ...{ transactionTimeoutMs: TIMEOUT_MS, transactionStatus: TRANSACTION_STATUSES.indexOf(this.#status) },
       ...{ transactionStartTimestampMs: this.#startMs, transactionLastUpdateTimestampMs: updatedMs },
-      transactionPartitions: [{ topic: 'orders', partitionIds: partitions }],
+      transactionPartitions: [
+        { topic: 'orders', partitionIds: partitions },
+        ...(stored.hasOffsets ? [{ topic: '__consumer_offsets', partitionIds: [0] }] : []),
+      ],
     }
     const record = encodeTransactionRecord({ transactionalId, value: status === 'deleted' ? null : value })
     return this.append(
@@ -153,6 +159,34 @@ export class TransactionScene {
       refuse: (errorCode: number) =>
         respond({ responses: [{ ...topic, partitionResponses: [{ index: 0, errorCode }] }] }),
     }
+  }
+
+  /** Sends TxnOffsetCommit of the old protocol for `orders-1`. Returns the function that appends it. */
+  commitOffset(offset: number): () => this {
+    const producer = { producerId, producerEpoch: 0 }
+    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 1, committedOffset: offset }] }]
+    this.#send(apis.txnOffsetCommit, { transactionalId, groupId: 'readers', ...producer, topics }, 4)
+    const record = encodeGroupRecord({
+      type: 'OffsetCommit',
+      key: { group: 'readers', topic: 'orders', partition: 1 },
+      value: { version: 3, offset, leaderEpoch: -1, metadata: '', commitTimestamp: 0 },
+    })
+    const records = [{ timestamp: 0, ...record }]
+    const batch = encodeBatch({ baseOffset: 0, ...producer, isTransactional: true, records }, crc32c)
+    return () => this.append('__consumer_offsets-0', batch)
+  }
+
+  /** Node 2 becomes a coordinator with the states so far, and sees no later ones. */
+  addDeposedCoordinator(): this {
+    const { cluster } = this
+    const { batches, endOffset } = cluster.model.node(1).replicas.get(STATE)!
+    const role = { type: 'ReplicaRoleChanged', partition: STATE, topicId: topicIdOf(1), leaderEpoch: 0 } as const
+    cluster.trace(2, { ...role, role: 'follower', highWatermark: 0 })
+    for (const { bytes } of batches) cluster.appendBatch(2, STATE, bytes)
+    cluster.trace(2, { type: 'HighWatermarkMoved', partition: STATE, highWatermark: endOffset })
+    cluster.trace(2, { type: 'CoordinatorLoading', partition: STATE })
+    cluster.trace(2, { type: 'CoordinatorLoaded', partition: STATE, endOffset })
+    return this.pass(1)
   }
 
   /** A producer gets epoch 0, adds `orders-0` with the old protocol, and writes to it. */
