@@ -62,8 +62,8 @@ export type MachineFact = AtNode &
     | { readonly type: 'ProcessEnded'; readonly how: ProcessEnd }
     /** The broker could not start or stop, or halted because of its directory. */
     | { readonly type: 'ProcessFailed'; readonly message: string; readonly cause: 'full-disk' | 'other' }
-    /** The broker has halted for another reason, and not because of an injected failure. */
-    | { readonly type: 'ProcessHalted'; readonly message: string }
+    /** The broker has halted for another reason, and not because it failed to apply a metadata record. */
+    | { readonly type: 'ProcessHalted'; readonly message: string; readonly isDiskError?: boolean }
     /** The node could not apply a metadata record to its controller's state or to its image. */
     | { readonly type: 'ApplyFailed'; readonly to: 'controller' | 'image'; readonly recordType: string }
     /** The disk is empty now. `isCovered`: the durability contract allows this loss. */

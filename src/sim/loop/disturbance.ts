@@ -16,6 +16,8 @@ export interface Disturbance {
   /** The other machine, for `network`. */
   readonly peer?: number
   readonly untilUs: number
+  /** For `disk`: the operation fails or returns wrong bytes. Otherwise it is only slow, or the process crashes at it. */
+  readonly isFailure?: boolean
   /** The disturbance ends at `untilUs`, even if it was reported to last longer. */
   readonly isLifted?: boolean
 }

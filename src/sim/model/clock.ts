@@ -15,6 +15,7 @@ const SPACE_RETRY_US = 3_000_000
 interface Machine extends Record<Resource, number> {
   /** By peer for outgoing traffic, and by −1 − peer for incoming traffic. `network` is the latest of them. */
   readonly links: Map<number, number>
+  diskFailedUs: number
   busyUs: number
   busyUntilUs: number
 }
@@ -41,14 +42,20 @@ export class UndisturbedClock {
     return Math.max(ends[0] ?? 0, ends[1] ?? 0)
   }
 
+  /** When a disk operation of a machine was last made to fail, or −1. */
+  diskFailedUs(node: number): number {
+    return this.#machine(node).diskFailedUs
+  }
+
   /** The total time for which a machine's disk has been busy. Operations that overlap count once. */
   diskBusyUs(node: number): number {
     const { busyUs, busyUntilUs } = this.#machine(node)
     return busyUs - Math.max(0, busyUntilUs - this.#nowUs())
   }
 
-  apply({ node, resource, peer = node, untilUs, isLifted }: Disturbance): void {
+  apply({ node, resource, peer = node, untilUs, isLifted, isFailure }: Disturbance): void {
     const machine = this.#machine(node)
+    if (isFailure) machine.diskFailedUs = this.#nowUs()
     if (resource === 'busy') {
       machine.busyUs += Math.max(0, untilUs - Math.max(machine.busyUntilUs, this.#nowUs()))
       machine.busyUntilUs = Math.max(machine.busyUntilUs, untilUs)
@@ -64,7 +71,17 @@ export class UndisturbedClock {
   #machine(node: number): Machine {
     let machine = this.#machines.get(node)
     if (machine === undefined) {
-      machine = { process: 0, disk: 0, space: 0, clock: 0, network: 0, links: new Map(), busyUs: 0, busyUntilUs: 0 }
+      machine = {
+        process: 0,
+        disk: 0,
+        space: 0,
+        clock: 0,
+        network: 0,
+        links: new Map(),
+        diskFailedUs: -1,
+        busyUs: 0,
+        busyUntilUs: 0,
+      }
       this.#machines.set(node, machine)
     }
     return machine

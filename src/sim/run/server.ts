@@ -83,12 +83,16 @@ export class Server {
 
   /** A broker that halts because of its directory would do so after every restart. */
   onHalted(reason: Error): void {
-    const isInjected = this.process.hasFailedToApply || (reason instanceof DiskError && reason.code === 'IO')
+    const isDiskError = reason instanceof DiskError && reason.code === 'IO'
+    const fact = { type: 'ProcessHalted', node: this.id, message: String(reason), isDiskError } as const
+    const { hasFailedToApply } = this.process
+    // The model must see a disk error while the process that met it is still the current one.
+    if (isDiskError) this.#options.model.apply(fact)
     this.process.halted()
     if (isDiskFull(reason)) this.#failed(`the broker halts: ${reason.message}`, reason)
     else if (reason instanceof DirectoryError || reason instanceof SnapshotError)
       this.#failed(`the broker halts: ${reason}`, reason)
-    else if (!isInjected) this.#options.model.apply({ type: 'ProcessHalted', node: this.id, message: String(reason) })
+    else if (!isDiskError && !hasFailedToApply) this.#options.model.apply(fact)
   }
 
   #failed(message: string, error: unknown): void {

@@ -45,7 +45,7 @@ export class DiskGate {
    */
   admit(verdict: DiskVerdict, path: string): boolean {
     const { counters, loop, node } = this.#disk
-    loop.onDisturbance?.({ node, resource: 'disk', untilUs: loop.nowUs })
+    loop.onDisturbance?.({ node, resource: 'disk', untilUs: loop.nowUs, isFailure: isFailure(verdict) })
     switch (verdict.kind) {
       case 'delay':
       case 'stall':
@@ -101,6 +101,7 @@ export class DiskGate {
       node: this.#disk.node,
       resource: 'disk',
       untilUs: loop.nowOf(this.incarnation) + latencyUs + extraUs,
+      isFailure: isFailure(verdict),
     })
     loop.schedule(latencyUs + extraUs, event, this.incarnation, () => {
       const notify = complete(this.#failureOf(verdict, path))
@@ -123,4 +124,8 @@ export class DiskGate {
     this.#disk.counters.crashes++
     this.#disk.crash(how)
   }
+}
+
+function isFailure({ kind }: DiskVerdict): boolean {
+  return kind === 'error' || kind === 'torn' || kind === 'full'
 }

@@ -133,7 +133,7 @@ export class SimFile implements DiskFile {
   #admitAppend(verdict: DiskVerdict, parts: readonly Uint8Array[], bytes: number): boolean {
     if (verdict.kind === 'torn') {
       this.#torn = true
-      this.#disk.counters.errors++
+      this.#noteError()
       this.#write(parts, this.#partOf(bytes))
       throw new DiskError('IO', this.path, `${this.path}: an append failed part-way`, { torn: true })
     }
@@ -155,8 +155,14 @@ export class SimFile implements DiskFile {
     const affected = this.#inode.unreadable.find(({ from, to }) => position < to && from < end)
     if (affected === undefined) return undefined
     if (affected.once) this.#inode.unreadable = this.#inode.unreadable.filter((range) => range !== affected)
-    this.#disk.counters.errors++
+    this.#noteError()
     return new DiskError('IO', this.path, `${this.path}: bytes ${affected.from} to ${affected.to} cannot be read`)
+  }
+
+  #noteError(): void {
+    const { counters, loop, node } = this.#disk
+    counters.errors++
+    loop.onDisturbance?.({ node, resource: 'disk', untilUs: loop.nowUs, isFailure: true })
   }
 
   #checkWritable(): void {

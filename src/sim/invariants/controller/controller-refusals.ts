@@ -27,7 +27,7 @@ export const controllerRefusals: Invariant = {
         return isSteppingDown || `${refuses}, although it is active in epoch ${term.epoch}`
       }
       if (code === errorCode.KAFKA_STORAGE_ERROR)
-        return term.node.hadDiskTrouble || `${refuses}, although its disk works`
+        return term.node.hasDiskFailed || `${refuses}, although its disk works`
       if (code === errorCode.REQUEST_TIMED_OUT) {
         const { timeoutMs = Infinity } = request.body as { readonly timeoutMs?: number }
         const isDue = term.node.mayHaveWaited(request.arrivedUs, timeoutMs * 1000)

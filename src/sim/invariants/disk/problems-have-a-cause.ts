@@ -13,8 +13,9 @@ export const problemsHaveACause: Invariant<Map<number, number>> = {
   on: {
     BrokerStarting: (startedUs, { node }, { nowUs }) => void startedUs.set(node, nowUs),
     ProcessReady: (startedUs, { node }) => void startedUs.delete(node),
-    ProcessHalted(startedUs, { node: id, message }, model) {
+    ProcessHalted(startedUs, { node: id, message, isDiskError }, model) {
       const node = model.node(id)
+      if (isDiskError) return node.hasDiskFailed || `${node.name} halts, although its disk works: ${message}`
       const timeoutUs = node.setting('initial.broker.registration.timeout.ms') * 1000
       const hasTimedOut = node.mayHaveWaited(startedUs.get(id) ?? Infinity, timeoutUs)
       return hasTimedOut || `${node.name} halts without a cause: ${message}`
@@ -30,7 +31,7 @@ export const problemsHaveACause: Invariant<Map<number, number>> = {
 
 /** Corruption is damage, which the model excuses for the partition that it affects. */
 function isConfirmed(node: Node, cause: Diagnosis['cause']): boolean {
-  if (cause === 'disk') return node.hadDiskTrouble
+  if (cause === 'disk') return node.hasDiskFailed
   // A stop on a full disk leaves the same files as a crash.
   return cause === 'crash' && (node.hadFullDisk || (node.lastEnd !== 'clean' && node.lastEnd !== 'none'))
 }

@@ -11,7 +11,7 @@ export const survivesFullDisk: Invariant = {
   scope: 'node',
   on: {
     DiskFilled: (_, { node }, model) =>
-      model.node(node).hadDiskTrouble || 'the broker refuses records, but its disk is not full',
+      model.node(node).hasDiskFailed || 'the broker refuses records, but its disk is not full',
     DiskHasRoom: (_, { node }, model) => checkReserve(model.node(node)),
     ProcessReady: (_, { node }, model) =>
       model.node(node).hadDiskTrouble ? undefined : checkReserve(model.node(node)),

@@ -60,6 +60,8 @@ export class NodeState {
   readonly slackUs: number
   readonly #model: Model
   readonly #disk: DiskView
+  /** When the previous process ended. */
+  #previousEndUs = 0
   /** The ends of the earlier images that work in progress may be using, and when each was replaced. */
   #earlierImages: { readonly endOffset: number; readonly untilUs: number }[] = []
 
@@ -90,6 +92,12 @@ export class NodeState {
   /** Whether its disk has ever been full, or has failed or delayed an operation. */
   get hadDiskTrouble(): boolean {
     return this.quietSinceUs(['disk', 'space']) > 0
+  }
+
+  /** Whether a disk operation of the current process has failed, or its disk has been full. */
+  get hasDiskFailed(): boolean {
+    const fullUs = this.hadFullDisk ? this.quietSinceUs(['space']) : -1
+    return Math.max(fullUs, this.#model.clock.diskFailedUs(this.id)) >= this.#previousEndUs
   }
 
   /** The disk is full and the broker's reserve is used up, so not even a checkpoint or a producer snapshot may fit. */
@@ -174,6 +182,7 @@ export class NodeState {
     const isWorse = how === 'power-loss' || (how === 'failed-sync' && this.lastEnd !== 'power-loss')
     if (isWorse || this.lastEnd === 'none' || this.lastEnd === 'clean') this.lastEnd = how
     if (isWorse) this.lastLossUs = this.#model.nowUs
+    this.#previousEndUs = this.#model.nowUs
     this.isServing = false
     this.#earlierImages = []
   }

@@ -27,7 +27,10 @@ export const damagedDownload: FaultKind<DamagedDownload> = {
   weight: 0,
   draw: (choose) => ({ at: choose.between('at', 0, 39) }),
   onDisk: ({ at }, { machines, node }, { path }) => {
-    if (path.endsWith(DOWNLOAD)) machines.node(node).disk.rot(path, positions[at % positions.length]!, at % 8)
+    if (path.endsWith(DOWNLOAD)) {
+      machines.node(node).disk.rot(path, positions[at % positions.length]!, at % 8)
+      machines.loop.onDisturbance?.({ node, resource: 'disk', untilUs: machines.loop.nowUs, isFailure: true })
+    }
     return { kind: 'delay', us: 0 }
   },
   describe: (_strike, victim) => `a bit flips in a snapshot that ${victim.name} has downloaded`,

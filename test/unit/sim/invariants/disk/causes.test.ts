@@ -25,6 +25,22 @@ describe('a broker', () => {
     expect(cluster.violations).toEqual([expect.stringContaining('a problem that nothing has caused: before')])
   })
 
+  test('may blame its disk only if an operation of the same process has failed', () => {
+    const cluster = new ObservedCluster({ invariants: [problemsHaveACause] })
+    const blame = (message: string) => {
+      cluster.pass(1)
+      cluster.trace(1, { type: 'ProblemLogged', cause: 'disk', message })
+      cluster.model.apply({ type: 'ProcessHalted', node: 1, message, isDiskError: true })
+    }
+    cluster.clock.apply({ node: 1, resource: 'disk', untilUs: 1 })
+    blame('slow')
+    cluster.clock.apply({ node: 1, resource: 'disk', untilUs: cluster.nowUs, isFailure: true })
+    blame('failed')
+    cluster.model.apply({ type: 'ProcessEnded', node: 1, how: 'process-kill' })
+    blame('restarted')
+    expect(cluster.violations.map((one) => one.split(': ').at(-1))).toEqual(['slow', 'slow', 'restarted', 'restarted'])
+  })
+
   test('may halt by itself only when its registration has timed out', () => {
     const settings = { 'initial.broker.registration.timeout.ms': '1000' }
     const cluster = new ObservedCluster({ invariants: [problemsHaveACause], settings })
