@@ -2,11 +2,24 @@
 
 import type { Bilingual } from '../bilingual.ts'
 import type { Metric } from '../metrics/table.ts'
+import type { Part } from '../motion/parts.ts'
 import type { Scene } from '../scenes/scene.ts'
 import type { Task } from '../tasks/task.ts'
 
 /** A view under the picture. `logs` is the scene's `view`, and `metadata` is the controllers' metadata log. */
 export type Detail = 'metrics' | 'logs' | 'messages' | 'metadata'
+
+/** Captioned steps and a Send button, which replace the lesson's controls. */
+export interface Guide {
+  /** The keys of the records that the button sends, in turn. */
+  readonly keys: readonly string[]
+  readonly steps: readonly {
+    readonly term: Bilingual
+    readonly caption: Bilingual
+    /** The parts of the picture that appear in this step. The first is highlighted. */
+    readonly adds: readonly Part[]
+  }[]
+}
 
 export interface Lesson {
   /** Unique, and part of addresses. */
@@ -26,6 +39,7 @@ export interface Lesson {
   readonly sceneOf: (seed: number) => Scene
   readonly metrics: readonly Metric[]
   readonly tasks: readonly Task[]
+  readonly guide?: Guide
   /** Offers the chart of the measured benchmark, because virtual time says nothing about throughput. */
   readonly showsBenchmark?: boolean
 }

@@ -11,6 +11,7 @@ import { log } from './chapter/log.ts'
 import { manyClients } from './chapter/many-clients.ts'
 import { offsets } from './chapter/offsets.ts'
 import { retention } from './chapter/retention.ts'
+import { firstSteps } from './chapter/first-steps.ts'
 import { freePlay } from './free-play.ts'
 import type { Lesson } from './lesson.ts'
 
@@ -30,7 +31,7 @@ export const lessons: readonly Lesson[] = [
 ]
 
 /** Everything that the page offers. */
-export const lessonsAndFreePlay: readonly Lesson[] = [...lessons, freePlay]
+export const lessonsAndFreePlay: readonly Lesson[] = [firstSteps, ...lessons, freePlay]
 
 export function lessonNamed(id: string): Lesson | undefined {
   return lessonsAndFreePlay.find((lesson) => lesson.id === id)

@@ -6,8 +6,9 @@ import { closeDialog, openDialog } from './dialogs/dialog.ts'
 import { button, element } from './elements.ts'
 import type { Lab } from './lab.ts'
 
-/** The graded lessons count from 1. Free play has no number. */
+/** The guided lesson is 0, and the graded lessons count from 1. Free play has no number. */
 export function numberOf(lesson: Lesson): number | undefined {
+  if (lesson.guide !== undefined) return 0
   return lessons.includes(lesson) ? lessons.indexOf(lesson) + 1 : undefined
 }
 

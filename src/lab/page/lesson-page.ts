@@ -7,6 +7,7 @@ import { openSettingForm } from './dialogs/act-forms.ts'
 import { openHelp, openScriptEditor } from './dialogs/page-dialogs.ts'
 import { acceptScenes, openShare } from './dialogs/sharing.ts'
 import { elementOf, redraw, write } from './elements.ts'
+import { Guide } from './guide.ts'
 import { connectKeys } from './keys.ts'
 import { Lab } from './lab.ts'
 import { numberOf, openLessons, partOf } from './lesson-menu.ts'
@@ -28,6 +29,7 @@ export class LessonPage {
     () => this.#draw(),
   )
   readonly #task = new TaskPanel(this.#lab, () => this.#draw())
+  readonly #guide = new Guide(this.#lab)
   readonly #stage = new Stage(this.#lab)
   #addressTimer: number | undefined
 
@@ -98,7 +100,8 @@ export class LessonPage {
     this.#task.draw()
     drawScript(lab)
     drawStory(lab)
-    this.#stage.draw()
+    this.#guide.draw()
+    this.#stage.draw(this.#guide.parts)
     clearTimeout(this.#addressTimer)
     if (lab.branches.complete === undefined) return
     this.#addressTimer = setTimeout(

@@ -5,12 +5,18 @@ import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { Batch } from '../../sim/facts/batch.ts'
 import { ClusterState } from '../../sim/model/metadata/cluster-state.ts'
 import { changedPartitions, type NamedPartition } from '../../sim/story/changed-partitions.ts'
+import { entriesOf, type MetadataEntry } from './metadata-entries.ts'
 
 export class CommittedMetadata {
   readonly #state = new ClusterState()
   /** The batch that each node appended last at each offset, by `node/offset`. */
   readonly #appended = new Map<string, Uint8Array>()
+  readonly #onEntry: (entry: MetadataEntry) => void
   #endOffset = 0
+
+  constructor(onEntry: (entry: MetadataEntry) => void) {
+    this.#onEntry = onEntry
+  }
 
   /** The brokers that are registered and not fenced. */
   get unfenced(): readonly number[] {
@@ -27,7 +33,9 @@ export class CommittedMetadata {
       // The first node to commit a batch is the leader, which has it in its log.
       const batch = new Batch(this.#appended.get(`${node}/${this.#endOffset}`)!)
       this.#endOffset = batch.header.lastOffset + 1
-      changed.push(...changedPartitions(this.#state, this.#state.apply(batch)))
+      const records = this.#state.apply(batch)
+      changed.push(...changedPartitions(this.#state, records))
+      for (const entry of entriesOf(records, batch.header.leaderEpoch, this.#state)) this.#onEntry(entry)
     }
     return changed
   }

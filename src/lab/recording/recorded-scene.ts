@@ -4,6 +4,7 @@ import type { Scene } from '../scenes/scene.ts'
 import type { PastEvent } from './causes.ts'
 import type { Step } from './change.ts'
 import type { Message } from './message.ts'
+import type { MetadataEntry } from './metadata-entries.ts'
 import { type Ownership, ownershipsIn } from './owners.ts'
 import type { Picture } from './picture.ts'
 import type { Recording } from './recording.ts'
@@ -46,6 +47,8 @@ export interface RecordedScene {
   readonly sends: readonly SentRecord[]
   /** In the order of their acknowledgements. */
   readonly deliveries: readonly Delivery[]
+  /** With the times at which they were committed. */
+  readonly metadata: readonly (MetadataEntry & { readonly atUs: number })[]
   readonly ownerships: readonly Ownership[]
   /** By name, including those that are added later. */
   readonly partitions: ReadonlyMap<string, Recording>
@@ -64,6 +67,7 @@ export function recordedUntil(run: RecordedScene, endUs: number): RecordedScene 
     messages: run.messages.filter(({ sentUs }) => sentUs <= endUs),
     sends: run.sends.filter(({ atUs }) => atUs <= endUs),
     deliveries: run.deliveries.filter(({ acknowledgedUs }) => acknowledgedUs <= endUs),
+    metadata: run.metadata.filter(({ atUs }) => atUs <= endUs),
     ownerships: ownershipsIn(steps),
     partitions: new Map([...run.partitions].map(([name, recording]) => [name, cut(recording)])),
     recording: cut(run.recording),

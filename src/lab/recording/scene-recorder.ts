@@ -22,7 +22,8 @@ export class SceneRecorder {
   readonly #recorder: Recorder
   readonly #tap: WireTap
   readonly #arrivals = new Arrivals((message) => this.#recorder.onArrived(this.#moment, message))
-  readonly #metadata = new CommittedMetadata()
+  readonly #entries: RecordedScene['metadata'][number][] = []
+  readonly #metadata = new CommittedMetadata((entry) => this.#entries.push({ ...entry, atUs: this.#loop.nowUs }))
   readonly #events: PastEvent[] = []
   readonly #sends: SentRecord[] = []
   readonly #deliveries: Delivery[] = []
@@ -130,6 +131,7 @@ export class SceneRecorder {
       messages,
       events: this.#events.map((event) => ({ ...event, atUs: event.atUs - zeroUs })),
       sends: [...this.#sends],
+      metadata: this.#entries.map((entry) => ({ ...entry, atUs: entry.atUs - zeroUs })),
       deliveries: [...this.#deliveries],
       ownerships: ownershipsIn(steps),
       partitions,

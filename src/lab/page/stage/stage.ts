@@ -1,13 +1,16 @@
 /** The stage, from top to bottom: the picture, the lesson's controls, and the details that are open. */
 
 import { machineName } from '../../explanations/explanation.ts'
+import type { PictureOptions } from '../../motion/parts.ts'
 import { clientsOf, type Scene } from '../../scenes/scene.ts'
 import { openMachineMenu } from '../dialogs/act-menus.ts'
 import { button, element, elementOf, redraw } from '../elements.ts'
 import type { Lab } from '../lab.ts'
+import { ClusterPicture } from '../picture/cluster-picture.ts'
 import { Details } from './details.ts'
 import { drawKnobs } from './knobs.ts'
 import { statusOf } from './machine-status.ts'
+import { drawMetadata } from './metadata-table.ts'
 import { MetricTile } from './metric-tile.ts'
 import { ownerRows, recordRows } from './partition-rows.ts'
 import { replicaRows } from './replica-rows.ts'
@@ -16,6 +19,7 @@ import { SceneDiagram } from './scene-diagram.ts'
 
 export class Stage {
   readonly #lab: Lab
+  readonly #picture: ClusterPicture
   readonly #diagram: SceneDiagram
   readonly #details: Details
   readonly #rows: Row[] = []
@@ -24,11 +28,14 @@ export class Stage {
 
   constructor(lab: Lab) {
     this.#lab = lab
+    this.#picture = new ClusterPicture(elementOf('picture'), (who, anchor) => openMachineMenu(lab, who, anchor))
+    lab.player.pace = (atUs, elapsedUs) => this.#picture.advance(atUs, elapsedUs)
     this.#diagram = new SceneDiagram(lab)
     this.#details = new Details(lab)
   }
 
-  draw(): void {
+  /** `parts` says which parts of the picture are shown and highlighted. */
+  draw(parts: Pick<PictureOptions, 'shows' | 'focus'>): void {
     const lab = this.#lab
     const { shown: run, other, isComparing } = lab.branches
     // Until the new scene has a picture, the stage shows the machines of the old one.
@@ -43,6 +50,8 @@ export class Stage {
     if (open.has('metrics')) for (const tile of this.#tiles) tile.draw(moment)
     this.#drawRows(contents)
     if (open.has('messages')) this.#diagram.draw()
+    if (open.has('metadata')) drawMetadata(moment)
+    this.#picture.draw(run, moment.atUs, { language: lab.display.language, ...parts })
   }
 
   #enter(): void {
