@@ -31,7 +31,7 @@ export class Guide {
   /** What the picture shows in this step. */
   get parts(): Pick<PictureOptions, 'shows' | 'focus'> {
     const steps = this.#plan?.steps.slice(0, this.#step + 1)
-    return { shows: steps?.flatMap(({ adds }) => adds), focus: steps?.at(-1)!.adds.slice(0, 1) }
+    return { shows: steps?.flatMap(({ adds }) => adds), focus: steps?.at(-1)?.adds.slice(0, 1) }
   }
 
   draw(): void {
