@@ -220,11 +220,11 @@ function addGrade(program: Command, done: (code: ExitCode) => void): void {
   program
     .command('grade')
     .description('grade lab submissions by running every attempt again')
-    .argument('<file|folder...>', 'text files that the page has saved, or folders of them')
+    .argument('<file|folder...>', 'text files that the page has saved, or folders or zip archives of them')
     .option('--lessons <list>', 'only these lessons, such as offsets,in-sync (default: all)', words)
     .option('--csv <file>', 'write the results as CSV')
     .option('--gradescope <file>', 'write the results.json of one submission for Gradescope')
-    .addOption(new Option('--lang <language>', 'the language of the reasons').choices(['en', 'ko']).default('en'))
+    .addOption(new Option('--lang <language>', 'the language of the report').choices(['en', 'ko']).default('en'))
     .action(async (paths: readonly string[], options: GradeOptions) => {
       const { grade } = await import('./grade/grade.ts')
       done(await grade(paths, options))

@@ -40,7 +40,7 @@ export function readTextFile(path: string, advice: string, options: TextFileOpti
 }
 
 /** Reads until the end or the limit. It does not rely on the file's size, because pipes and devices have none. */
-function readAtMost(path: string, bytesMax: number): Uint8Array {
+export function readAtMost(path: string | Buffer, bytesMax: number): Uint8Array {
   const file = openSync(path, 'r')
   try {
     const buffer = Buffer.allocUnsafe(bytesMax)
@@ -67,7 +67,7 @@ function reasonOf(error: unknown): string {
 }
 
 /** Detects the encoding from the byte-order mark, or from the zero byte that UTF-16 adds to a leading ASCII character. */
-function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
+export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if (first === 0xff && second === 0xfe) return 'utf-16le'
   if (first === 0xfe && second === 0xff) return 'utf-16be'
   if (second === 0 && first !== 0) return 'utf-16le'

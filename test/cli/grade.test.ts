@@ -2,6 +2,7 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { zipOf } from '../support/lab/zip.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { run, path } = samsaInTests()
@@ -27,9 +28,33 @@ test('a class: who has solved what, why not, and the line that shows it; as a ta
     `\nAda\n  offsets 2: It was idle when it went down. Kill it while it processes records.\n    ${tried('Ada', idle)}\n  Not tried: offsets 1\n`,
   )
   expect(readFileSync(path('grades.csv'), 'utf8').split('\r\n')).toEqual([
-    '\ufeffstudent,files,solved,offsets 1,offsets 2,offsets 3',
-    "'=민지,class/Kim_1234_file/samsa-lab-민지.txt,0,,0,",
-    'Ada,class/ada.txt,1,,0,1',
+    '\ufeffnumber,student,files,solved,note,offsets 1,offsets 2,offsets 3',
+    ",'=민지,class/Kim_1234_file/samsa-lab-민지.txt,0,,,0,",
+    ',Ada,class/ada.txt,1,,,0,1',
+    '',
+  ])
+})
+
+test('the archive of a class, in Korean: two students of one name, and a row for each unreadable file', async () => {
+  const attempt = (number: string) => `${tried('김민지', `number=${number}&${idle}`)}\n`
+  const inCp949 = Buffer.concat([Buffer.from('b1e8b9cec1f6', 'hex'), Buffer.from('_2\\lab.txt')])
+  const archive = zipOf([
+    [`${'김민지'.normalize('NFD')}_1/mine.zip`, zipOf([['lab.txt', attempt('20240010')]])],
+    [inCp949, attempt('020240002')],
+    ['이수_3/보고서.hwp', 'no text'],
+    ['__MACOSX/._lab.txt', 'metadata'],
+  ])
+  writeFileSync(path('lms.zip'), archive)
+  const { code, stderr } = await run('grade', 'lms.zip', '--lessons', 'offsets', '--csv', 'grades.csv', '--lang', 'ko')
+  expect([code, stderr]).toEqual([
+    1,
+    expect.stringMatching(/^lms.zip\/이수_3\/보고서.hwp: 풀이가 들어 있지 않습니다.*\n$/),
+  ])
+  expect(readFileSync(path('grades.csv'), 'utf8').split('\r\n')).toEqual([
+    '\ufeff학번,이름,파일,점수,비고,offsets 1,offsets 2,offsets 3',
+    '"=""020240002""",김민지,lms.zip/김민지_2/lab.txt,0,,,0,',
+    '20240010,김민지,lms.zip/김민지_1/mine.zip/lab.txt,0,,,0,',
+    expect.stringMatching(/^,,lms.zip\/이수_3\/보고서.hwp,,풀이가 [^,]*,,,$/),
     '',
   ])
 })
@@ -58,8 +83,11 @@ test('what cannot be graded is named with the reason, and Gradescope has its res
     handIn('old.txt', 'lesson=magic&task=x'),
   ]
   const { code, stdout, stderr } = await run('grade', 'class', '--lessons', 'in-sync', '--gradescope', 'results.json')
-  expect([code, stdout]).toEqual([1, ''])
-  for (const file of files) expect(stderr).toContain(`${file}: `)
+  expect(code).toBe(1)
+  for (const file of files) {
+    expect(stdout).toMatch(new RegExp(`^\\? +${file}$`, 'm'))
+    expect(stderr).toContain(`${file}: `)
+  }
   expect(stderr).toMatch(
     /report\.pdf: there is no attempt in it; ask for the text file that "Hand in" on the page saves/,
   )

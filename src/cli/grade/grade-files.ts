@@ -2,48 +2,67 @@
 
 import type { Language } from '../../lab/bilingual.ts'
 import { gradesOfNobody, type TaskGrade } from '../../lab/grading/student-grades.ts'
-import type { Lesson } from '../../lab/lessons/lesson.ts'
-import { type Graded, nameOf, taskLabel } from './grade-report.ts'
+import { printable } from '../../reporters/printable.ts'
+import { nameOf, type Report, taskLabel, unreadableIn } from './grade-report.ts'
+import { problems } from './problems.ts'
+
+const HEADS = {
+  en: ['number', 'student', 'files', 'solved', 'note'],
+  ko: ['학번', '이름', '파일', '점수', '비고'],
+} as const
 
 /**
- * One row per student. A task is 1 if it is solved, 0 if it is not, and empty if it was not attempted. The text begins
- * with a byte-order mark, which Excel needs to recognise UTF-8.
+ * One row per student, then one per unreadable file. A task is 1 if it is solved, 0 if it is not, and empty if it was not
+ * attempted. The text begins with a byte-order mark, which Excel needs to recognise UTF-8.
  */
-export function csvOf(graded: readonly Graded[], counted: readonly Lesson[]): string {
-  const heads = gradesOfNobody(counted).map(taskLabel)
-  const rows = graded.map(({ student, files, grades }) => [
-    ...[student, files.join(' '), String(grades.filter(({ isSolved }) => isSolved).length)],
-    ...grades.map(({ isSolved, line }) => (line === undefined ? '' : String(Number(isSolved)))),
-  ])
-  const lines = [['student', 'files', 'solved', ...heads], ...rows].map((cells) => cells.map(csvCell).join(','))
-  return `\ufeff${lines.join('\r\n')}\r\n`
+export function csvOf(report: Report): string {
+  const { graded, ungraded, counted, language } = report
+  const tasks = gradesOfNobody(counted).map(taskLabel)
+  const students = graded.map(({ student, files, grades, doubt }) => {
+    const notes = [doubt, ...ungraded.filter(({ path }) => files.includes(path)).map(({ problem }) => problem)]
+    return [
+      numberCell(student.number),
+      ...[student.name, files.join(' | ')].map(textCell),
+      String(grades.filter(({ isSolved }) => isSolved).length),
+      textCell(notes.flatMap((note) => note?.[language] ?? []).join(' | ')),
+      ...grades.map(({ isSolved, line }) => (line === undefined ? '' : String(Number(isSolved)))),
+    ]
+  })
+  const unreadable = unreadableIn(report).map(({ path, problem }) =>
+    ['', '', path, '', problem[language], ...tasks.map(() => '')].map(textCell),
+  )
+  const rows = [[...HEADS[language], ...tasks], ...students, ...unreadable]
+  return `\ufeff${rows.map((cells) => cells.join(',')).join('\r\n')}\r\n`
 }
 
-/** A leading apostrophe keeps spreadsheets from evaluating a name that looks like a formula. */
-function csvCell(text: string): string {
-  const safe = /^[=+\-@\t\r]/.test(text) ? `'${text}` : text
-  return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe
+/**
+ * An apostrophe keeps spreadsheets from evaluating text that looks like a formula. One also follows a semicolon, at which
+ * Excel splits cells in some countries.
+ */
+function textCell(text: string): string {
+  const safe = printable(text).replace(/(^|;)(?=[\s"]*[=+\-@＝＋－＠])/g, "$1'")
+  return /[",;]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe
 }
 
-export interface GradescopeOptions {
-  readonly graded: readonly Graded[]
-  readonly problems: readonly string[]
-  /** The lessons that are graded. */
-  readonly counted: readonly Lesson[]
-  readonly language: Language
+/**
+ * Spreadsheets drop leading zeros, round long numbers and read `12E3` as 12000. Such a student number is written as a
+ * text constant, which is safe because it has only digits and letters.
+ */
+function numberCell(number: string): string {
+  return /^(0\d+|\d{12,}|\d+E\d+)$/.test(number) ? `"=""${number}"""` : number
 }
 
 /**
  * The `results.json` of one submission, with one point per task. Gradescope always requires this file, so a submission
  * with no attempts, or with those of several students, gets zero points and the reason.
  */
-export function gradescopeOf({ graded, problems, counted, language }: GradescopeOptions): string {
+export function gradescopeOf({ graded, ungraded, counted, language }: Report): string {
   const [first, ...others] = graded
   const isOne = first !== undefined && others.length === 0
   const output = [
     ...graded.map((each) => nameOf(each, language)),
-    ...(others.length > 0 ? ['A submission must come from one student; hand in only your own attempts.'] : []),
-    ...problems,
+    ...(others.length > 0 ? [problems.notOwnAttempts[language]] : []),
+    ...ungraded.map(({ path, problem }) => `${path}: ${problem[language]}`),
   ]
   const tests = (isOne ? first.grades : gradesOfNobody(counted)).map((grade) => ({
     name: taskLabel(grade),

@@ -2,22 +2,35 @@
 
 import type { Bilingual, Language } from '../../lab/bilingual.ts'
 import type { TaskGrade } from '../../lab/grading/student-grades.ts'
-import { lessonNamed } from '../../lab/lessons/table.ts'
+import type { Lesson } from '../../lab/lessons/lesson.ts'
+import { lessonNamed, lessons } from '../../lab/lessons/table.ts'
+import { labelOf } from '../../lab/sharing/student.ts'
 import { printable } from '../../reporters/printable.ts'
 import { printColumns } from '../kafka/columns.ts'
-import type { Submission } from './submitted-files.ts'
+import type { Submission, Ungraded } from './submissions.ts'
 
 export interface Graded extends Submission {
   readonly grades: readonly TaskGrade[]
 }
+
+export interface Report {
+  readonly graded: readonly Graded[]
+  readonly ungraded: readonly Ungraded[]
+  /** The lessons that are graded. */
+  readonly counted: readonly Lesson[]
+  readonly language: Language
+}
+
+/** With more lessons, their ids would make the table too wide, so it shows their numbers. */
+const NAMED_COLUMNS_MAX = 6
 
 const words = {
   student: { en: 'student', ko: '학생' },
   noName: { en: '(no name)', ko: '(이름 없음)' },
   notTried: { en: 'Not tried', ko: '시도하지 않음' },
   legend: {
-    en: '✓ solved, ✗ not solved, - not tried. To see an attempt, put its line after the # in the page address.',
-    ko: '✓ 해결, ✗ 미해결, - 시도하지 않음. 시도한 내용을 보려면 해당 줄을 페이지 주소의 # 뒤에 붙이세요.',
+    en: '✓ solved, ✗ not solved, - not tried, ? unreadable. To see an attempt, put its line after the # in the page address.',
+    ko: '✓ 해결, ✗ 미해결, - 시도하지 않음, ? 읽을 수 없음. 풀이를 보려면 해당 줄을 페이지 주소의 # 뒤에 붙이세요.',
   },
 } satisfies Readonly<Record<string, Bilingual>>
 
@@ -27,18 +40,27 @@ export function taskLabel({ lesson, task }: TaskGrade): string {
 }
 
 export function nameOf({ student }: Submission, language: Language): string {
-  return student === '' ? words.noName[language] : student
+  return labelOf(student) || words.noName[language]
 }
 
-export function printGrades(graded: readonly Graded[], language: Language): void {
-  if (graded.length === 0) return
-  const ids = [...new Set(graded[0]!.grades.map(({ lesson }) => lesson))]
+/** The files of which nothing was graded. Each gets a row, so that no student is overlooked. */
+export function unreadableIn({ graded, ungraded }: Report): readonly Ungraded[] {
+  const read = new Set(graded.flatMap(({ files }) => files))
+  return ungraded.filter(({ path }) => !read.has(path))
+}
+
+export function printGrades(report: Report): void {
+  const { graded, counted, language } = report
+  const heads = counted.map((lesson) =>
+    counted.length > NAMED_COLUMNS_MAX ? String(lessons.indexOf(lesson) + 1) : lesson.id,
+  )
   const rows = graded.map((each) => [
     `${each.grades.filter(({ isSolved }) => isSolved).length}/${each.grades.length}`,
-    ...ids.map((id) => each.grades.map((grade) => (grade.lesson === id ? markOf(grade) : '')).join('')),
+    ...counted.map(({ id }) => each.grades.map((grade) => (grade.lesson === id ? markOf(grade) : '')).join('')),
     nameOf(each, language),
   ])
-  printColumns(['✓', ...ids, words.student[language]], rows)
+  const unreadable = unreadableIn(report).map(({ path }) => ['?', ...heads.map(() => ''), path])
+  printColumns(['✓', ...heads, words.student[language]], [...rows, ...unreadable])
   process.stdout.write(`\n${words.legend[language]}\n`)
   for (const each of graded) printReasons(each, language)
 }

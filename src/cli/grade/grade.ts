@@ -12,9 +12,11 @@ import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { checkWritable } from '../option-values.ts'
 import { csvOf, gradescopeOf } from './grade-files.ts'
-import { type Graded, printGrades } from './grade-report.ts'
+import { type Graded, nameOf, printGrades, type Report } from './grade-report.ts'
 import { gradeAll } from './graders.ts'
-import { submissionsIn } from './submitted-files.ts'
+import { problems } from './problems.ts'
+import { submissionsIn } from './submissions.ts'
+import { submittedFiles } from './submitted-files.ts'
 
 export interface GradeOptions {
   /** The path of the CSV file to write. */
@@ -28,26 +30,28 @@ export interface GradeOptions {
 
 export async function grade(paths: readonly string[], options: GradeOptions): Promise<ExitCode> {
   const { csv, gradescope, lang } = options
-  const counted = countedLessons(options.lessons)
+  const counted = countedLessons(options.lessons, lang)
   for (const file of [csv, gradescope]) if (file !== undefined) checkWritable(file)
-  const { submissions, problems } = submissionsIn(paths)
+  const { submissions, ungraded } = submissionsIn(submittedFiles(paths, lang))
   const grades = await gradeAll(submissions.map(({ lines }) => ({ lines, lessons: counted.map(({ id }) => id) })))
   const graded: readonly Graded[] = submissions.map((submission, index) => ({ ...submission, grades: grades[index]! }))
-  printGrades(graded, lang)
-  for (const problem of problems) process.stderr.write(`${printable(problem)}\n`)
-  if (csv !== undefined) writeFileSync(csv, csvOf(graded, counted))
-  if (gradescope !== undefined) {
-    writeFileSync(gradescope, gradescopeOf({ graded, problems, counted, language: lang }))
-  }
+  const report: Report = { graded, ungraded, counted, language: lang }
   const isMixed = gradescope !== undefined && graded.length > 1
-  if (isMixed) process.stderr.write('--gradescope takes one submission, but these files are from several students\n')
-  return problems.length > 0 || isMixed ? ExitCode.failed : ExitCode.ok
+  printGrades(report)
+  const warnings = [
+    ...ungraded.map(({ path, problem }) => `${path}: ${problem[lang]}`),
+    ...graded.flatMap((each) => (each.doubt === undefined ? [] : `${nameOf(each, lang)}: ${each.doubt[lang]}`)),
+    ...(isMixed ? [problems.severalStudents[lang]] : []),
+  ]
+  for (const warning of warnings) process.stderr.write(`${printable(warning)}\n`)
+  if (csv !== undefined) writeFileSync(csv, csvOf(report))
+  if (gradescope !== undefined) writeFileSync(gradescope, gradescopeOf(report))
+  return ungraded.length > 0 || isMixed ? ExitCode.failed : ExitCode.ok
 }
 
-function countedLessons(asked: readonly string[] | undefined): readonly Lesson[] {
+function countedLessons(asked: readonly string[] | undefined, language: Language): readonly Lesson[] {
   const ids = lessons.map(({ id }) => id)
   const unknown = asked?.find((id) => !ids.includes(id))
-  if (unknown !== undefined)
-    throw wrongUsage(`there is no lesson ${unknown}; --lessons takes a list of ${ids.join(', ')}`)
+  if (unknown !== undefined) throw wrongUsage(problems.unknownLessonOption(unknown, ids.join(', '))[language])
   return lessons.filter(({ id }) => asked?.includes(id) ?? true)
 }

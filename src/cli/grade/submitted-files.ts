@@ -1,119 +1,132 @@
-/**
- * Collects submissions from files and folders. An unreadable file is reported with the reason, and the others are still
- * graded.
- */
+/** Finds the texts in files, folders and zip archives. A file that cannot be read is reported with the reason. */
 
-import { type Dirent, readdirSync, type Stats, statSync } from 'node:fs'
-import { join } from 'node:path'
-import { attemptLinesIn } from '../../lab/grading/hand-in-text.ts'
-import { addressOfText } from '../../lab/sharing/address.ts'
-import { seedOf } from '../../lab/sharing/student.ts'
+import { closeSync, fstatSync, lstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs'
+import { join, normalize, sep } from 'node:path'
+import type { Bilingual, Language } from '../../lab/bilingual.ts'
 import { messageOf, systemCodeOf, wrongUsage } from '../command-error.ts'
-import { readTextFile } from '../text-file.ts'
+import { encodingOf, readAtMost } from '../text-file.ts'
+import { decodeFileName, isSystemFile } from './file-names.ts'
+import { problems, UnreadableFile } from './problems.ts'
+import { type ByteSource, isZip, type ZipEntry, zipEntriesOf } from './zip.ts'
 
-/** All attempts of one student. */
-export interface Submission {
-  /** The name in the first attempt. Empty if the student entered none. */
-  readonly student: string
-  readonly files: readonly string[]
-  readonly lines: readonly string[]
-}
+/** The path of a file in an archive continues the archive's path. */
+export type SubmittedFile = { readonly path: string } & ({ readonly text: string } | { readonly problem: Bilingual })
 
-export interface Submissions {
-  /** Sorted by student name. */
-  readonly submissions: readonly Submission[]
-  /** One message, with the path, for each file or line that was not graded. */
-  readonly problems: readonly string[]
-}
-
-const ADVICE = 'give files that students have handed in, or folders of them'
-const BYTES_MAX = 1_000_000
-/** Far more than there are tasks. The limit bounds the work, because each line needs a simulation run. */
-const LINES_MAX = 2000
+const TEXT_BYTES_MAX = 1_000_000
 const FILES_MAX = 5000
+/** An archive of the class may hold a student's archive, which may hold another. */
+const ARCHIVE_DEPTH_MAX = 3
+const INNER_ARCHIVE_BYTES_MAX = 64 * 2 ** 20
+/** For all entries of one archive on disk, including those of its inner archives. */
+const INFLATED_BYTES_MAX = 2 ** 30
 
-/** @throws {CommandError} if a path does not exist. */
-export function submissionsIn(paths: readonly string[]): Submissions {
-  const files = new Set<string>()
+/** Zip archives that are documents. Their parts are not files that a student has handed in. */
+const DOCUMENT = /\.(docx|xlsx|pptx|hwpx|od[tsp]|pages)$/i
+const OTHER_ARCHIVE = /\.(7z|alz|egg|rar|gz|tgz|bz2|xz)$/i
+
+/** A place on disk. Its bytes are kept, because a name need not be valid UTF-8. */
+interface Place {
+  readonly path: string
+  readonly bytes: Buffer
+}
+
+/** How much more one archive on disk may inflate. */
+interface Budget {
+  bytes: number
+}
+
+/** Yields each file once, and reads it only then. @throws {CommandError} if a path does not exist. */
+export function* submittedFiles(paths: readonly string[], language: Language): Generator<SubmittedFile> {
+  let count = 0
+  const seen = new Set<string>()
   for (const path of paths) {
-    for (const file of filesAt(path)) {
+    const place = { path, bytes: Buffer.from(path) }
+    for (const file of guarded(path, () => (isFolder(path, language) ? inFolder(place, seen) : onDisk(place, seen)))) {
       // Stop at once, because a wrong folder may hold millions of files.
-      if (files.add(file).size > FILES_MAX)
-        throw wrongUsage(`at most ${FILES_MAX} files are graded at a time; ${ADVICE}`)
+      if (++count > FILES_MAX) throw wrongUsage(problems.tooManyFiles(FILES_MAX)[language])
+      yield file
     }
   }
-  const problems: string[] = []
-  const students = new Map<number, { student: string; files: Set<string>; lines: Set<string> }>()
-  for (const path of files) {
-    const read = linesOf(path)
-    if ('problem' in read) {
-      problems.push(read.problem)
-      continue
-    }
-    for (const line of read.lines) {
-      const student = addressOfText(line)?.student
-      if (student === undefined) {
-        problems.push(`${path}: this version of samsa has no such lesson: ${line}`)
-        continue
-      }
-      const key = seedOf(student)
-      const known = students.get(key) ?? { student, files: new Set(), lines: new Set() }
-      students.set(key, known)
-      known.files.add(path)
-      known.lines.add(line)
-    }
+  if (count === 0) yield* paths.map((path) => ({ path, problem: problems.noFiles }))
+}
+
+function isFolder(path: string, language: Language): boolean {
+  try {
+    return statSync(path).isDirectory()
+  } catch (error) {
+    throw systemCodeOf(error) === 'ENOENT' ? wrongUsage(problems.missing(path)[language]) : error
   }
-  const submissions = [...students.values()].map(({ student, files: from, lines }) => {
-    return { student, files: [...from], lines: [...lines] }
+}
+
+/** Turns a failure to read this path into its problem. */
+function* guarded(path: string, read: () => Iterable<SubmittedFile>): Generator<SubmittedFile> {
+  try {
+    yield* read()
+  } catch (error) {
+    if (error instanceof UnreadableFile) yield { path, problem: error.reason }
+    else if (systemCodeOf(error) !== '') yield { path, problem: problems.systemError(messageOf(error)) }
+    else throw error
+  }
+}
+
+/** Does not follow symbolic links. */
+function* inFolder(folder: Place, seen: Set<string>): Generator<SubmittedFile> {
+  const places = readdirSync(folder.bytes, 'buffer').flatMap((bytes) => {
+    const name = decodeFileName(bytes)
+    if (isSystemFile(name)) return []
+    return { path: join(folder.path, name), bytes: Buffer.concat([folder.bytes, Buffer.from(sep), bytes]) }
   })
-  return { submissions: submissions.sort((a, b) => a.student.localeCompare(b.student)), problems }
-}
-
-/** The file itself, or all files below a folder except hidden ones and macOS metadata. */
-function* filesAt(path: string): Generator<string> {
-  if (!statsOf(path).isDirectory()) {
-    yield path
-    return
-  }
-  const entries = entriesOf(path).filter(({ name }) => !/^(\.|__MACOSX$)/.test(name))
-  for (const entry of entries.sort((a, b) => a.name.localeCompare(b.name))) {
-    if (entry.isDirectory() || entry.isFile()) yield* filesAt(join(path, entry.name))
+  for (const place of places.sort((a, b) => a.path.localeCompare(b.path))) {
+    yield* guarded(place.path, () => {
+      const stats = lstatSync(place.bytes)
+      if (stats.isDirectory()) return inFolder(place, seen)
+      return stats.isFile() ? onDisk(place, seen) : []
+    })
   }
 }
 
-function entriesOf(folder: string): readonly Dirent[] {
+function* onDisk({ path, bytes }: Place, seen: Set<string>): Generator<SubmittedFile> {
+  const key = normalize(bytes.toString('latin1'))
+  if (seen.has(key)) return
+  seen.add(key)
+  // A pipe has no size, and can be read only once.
+  if (!statSync(bytes).isFile()) return yield textOf(path, readAtMost(bytes, TEXT_BYTES_MAX + 1))
+  const file = openSync(bytes, 'r')
   try {
-    return readdirSync(folder, { withFileTypes: true })
-  } catch (error) {
-    throw wrongUsage(`cannot read ${folder}: ${messageOf(error)}; ${ADVICE}`)
-  }
-}
-
-function statsOf(path: string): Stats {
-  try {
-    return statSync(path)
-  } catch (error) {
-    const isMissing = systemCodeOf(error) === 'ENOENT'
-    throw wrongUsage(`cannot read ${path}: ${isMissing ? 'there is no such file' : messageOf(error)}; ${ADVICE}`)
-  }
-}
-
-function linesOf(path: string): { readonly lines: readonly string[] } | { readonly problem: string } {
-  const { size } = statsOf(path)
-  if (size > BYTES_MAX) {
-    return { problem: `${path}: it has ${size} bytes, but a submission has at most ${BYTES_MAX}` }
-  }
-  try {
-    // Attempt lines are ASCII, so Latin-1 reads them correctly from any other single-byte encoding.
-    const lines = attemptLinesIn(readTextFile(path, ADVICE, { otherwise: 'latin1' }))
-    if (lines.length === 0) {
-      return { problem: `${path}: there is no attempt in it; ask for the text file that "Hand in" on the page saves` }
+    const read = (position: number, length: number): Buffer => {
+      const buffer = Buffer.allocUnsafe(length)
+      return buffer.subarray(0, readSync(file, buffer, 0, length, position))
     }
-    if (lines.length > LINES_MAX) {
-      return { problem: `${path}: it has ${lines.length} attempts, but at most ${LINES_MAX} are graded; split it` }
-    }
-    return { lines }
-  } catch (error) {
-    return { problem: messageOf(error) }
+    yield* inSource(path, { size: fstatSync(file).size, read }, { bytes: INFLATED_BYTES_MAX }, 0)
+  } finally {
+    closeSync(file)
   }
+}
+
+function* inSource(path: string, source: ByteSource, budget: Budget, depth: number): Generator<SubmittedFile> {
+  if (OTHER_ARCHIVE.test(path)) throw new UnreadableFile(problems.otherArchive)
+  if (!isZip(source) || DOCUMENT.test(path)) return yield textOf(path, source.read(0, TEXT_BYTES_MAX + 1))
+  if (depth === ARCHIVE_DEPTH_MAX) throw new UnreadableFile(problems.archiveTooLarge)
+  const entries = zipEntriesOf(source).filter(({ name }) => !name.split('/').some(isSystemFile))
+  if (entries.length === 0) throw new UnreadableFile(problems.noFiles)
+  if (entries.length > FILES_MAX) throw new UnreadableFile(problems.tooManyEntries)
+  for (const entry of entries) {
+    const inner = `${path}/${entry.name}`
+    yield* guarded(inner, () => inSource(inner, inflated(entry, budget), budget, depth + 1))
+  }
+}
+
+function inflated(entry: ZipEntry, budget: Budget): ByteSource {
+  const isArchive = /\.zip$/i.test(entry.name)
+  if (!isArchive && entry.size > TEXT_BYTES_MAX) throw new UnreadableFile(problems.tooLarge(TEXT_BYTES_MAX))
+  if (entry.size > Math.min(INNER_ARCHIVE_BYTES_MAX, budget.bytes)) throw new UnreadableFile(problems.archiveTooLarge)
+  budget.bytes -= entry.size
+  const bytes = entry.read()
+  return { size: bytes.length, read: (position, length) => bytes.subarray(position, position + length) }
+}
+
+/** Attempt lines are ASCII, so they survive being read as UTF-8 from any other single-byte or Korean encoding. */
+function textOf(path: string, bytes: Uint8Array): SubmittedFile {
+  if (bytes.length > TEXT_BYTES_MAX) return { path, problem: problems.tooLarge(TEXT_BYTES_MAX) }
+  return { path, text: new TextDecoder(encodingOf(bytes)).decode(bytes) }
 }

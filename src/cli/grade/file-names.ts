@@ -1,0 +1,16 @@
+/** File names in archives and on disks, which often do not declare their encoding. */
+
+import { isUtf8 } from 'node:buffer'
+
+/**
+ * Reads a name as UTF-8, or else as EUC-KR, which has the common syllables of Korean Windows. macOS stores Hangul as
+ * separate letters, which are composed again.
+ */
+export function decodeFileName(bytes: Uint8Array): string {
+  return new TextDecoder(isUtf8(bytes) ? 'utf-8' : 'euc-kr').decode(bytes).normalize('NFC')
+}
+
+/** Hidden files, and what macOS and Windows add to folders. */
+export function isSystemFile(name: string): boolean {
+  return /^(\.(?!\.?$)|__MACOSX$|Thumbs\.db$|desktop\.ini$)/i.test(name)
+}
