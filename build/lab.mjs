@@ -13,6 +13,7 @@ const COMPRESSED_BYTES_MAX = 700_000
 const STYLES = [
   'styles/base',
   'styles/stage',
+  'styles/exhibit',
   'styles/panels',
   'styles/lesson',
   'styles/task',

@@ -5,6 +5,7 @@ import type { Metric } from '../metrics/table.ts'
 import type { Part } from '../motion/parts.ts'
 import type { Scene } from '../scenes/scene.ts'
 import type { Task } from '../tasks/task.ts'
+import type { Exhibit } from './exhibit.ts'
 
 /** A view under the picture. `logs` is the scene's `view`, and `metadata` is the controllers' metadata log. */
 export type Detail = 'metrics' | 'logs' | 'messages' | 'metadata'
@@ -37,6 +38,7 @@ export interface Lesson {
   readonly speed?: number
   /** Each student has their own seed. */
   readonly sceneOf: (seed: number) => Scene
+  readonly exhibit?: Exhibit
   readonly metrics: readonly Metric[]
   readonly tasks: readonly Task[]
   readonly guide?: Guide

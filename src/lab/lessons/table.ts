@@ -14,11 +14,16 @@ import { offsets } from './chapter/offsets.ts'
 import { retention } from './chapter/retention.ts'
 import { freePlay } from './free-play.ts'
 import type { Lesson } from './lesson.ts'
+import { mirroring } from './services/mirroring.ts'
+import { schemas } from './services/schemas.ts'
+import { transactions } from './services/transactions.ts'
+import { uses } from './services/uses.ts'
 
 /** The graded lessons. */
 export const lessons: readonly Lesson[] = [
   log,
   batching,
+  schemas,
   keys,
   offsets,
   groups,
@@ -26,8 +31,11 @@ export const lessons: readonly Lesson[] = [
   inSync,
   leaderEpochs,
   quorum,
+  transactions,
   retention,
+  mirroring,
   manyClients,
+  uses,
 ]
 
 /** Everything that the page offers. */

@@ -1,13 +1,26 @@
 /** What an app reports about itself, because it cannot be seen on the wire. */
 
 import type { Bilingual } from '../bilingual.ts'
+import type { Field } from '../schemas/avro.ts'
 
-/** The part of a report that tasks and exhibits read. `change` is the id of a schema change. */
+/** The part of a report that tasks and exhibits read. `change` is the command that changed the schema, if any. */
 export type AppFact =
-  | { readonly kind: 'registered'; readonly change: string; readonly id: number }
-  | { readonly kind: 'incompatible'; readonly change: string; readonly message: string }
-  | { readonly kind: 'unreadable'; readonly offset: number; readonly field: string }
+  | {
+      readonly kind: 'registered'
+      readonly change: string | undefined
+      readonly id: number
+      readonly fields: readonly Field[]
+    }
+  | { readonly kind: 'incompatible'; readonly change: string | undefined }
+  | { readonly kind: 'unreadable' }
   | { readonly kind: 'fenced' }
+
+/** A record that the processor writes: the sum of the prices at the offsets from `first` to `last`, inclusive. */
+export interface Revenue {
+  readonly first: number
+  readonly last: number
+  readonly won: number
+}
 
 export interface AppNews {
   readonly client: string

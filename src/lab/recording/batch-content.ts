@@ -47,6 +47,17 @@ export function offsetsIn(segment: Uint8Array): readonly number[] {
   return offsets
 }
 
+/** A value as text. One that starts with a zero byte, as Avro from a registry's client does, is shown in hexadecimal. */
+export function valueText(bytes: Uint8Array): string {
+  const text = bytes[0] === 0 ? undefined : decodeUtf8(bytes, 0, bytes.length)
+  return text ?? Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join(' ')
+}
+
+/** The inverse of `valueText` for a value in hexadecimal. */
+export function bytesOfValue(text: string): Uint8Array {
+  return Uint8Array.from(text.split(' '), (digits) => Number.parseInt(digits, 16))
+}
+
 /** Keeps no reference to the bytes. */
 export function contentOf(batch: Uint8Array): BatchContent {
   const header = readBatchHeader(batch, 0)
@@ -61,7 +72,7 @@ export function contentOf(batch: Uint8Array): BatchContent {
       offset,
       timestamp,
       key: text(key),
-      value: text(value) ?? '',
+      value: value === null ? '' : valueText(value),
       ...(value === null && { isTombstone: true }),
     })),
   }

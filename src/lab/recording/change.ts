@@ -77,7 +77,14 @@ export type Change =
       readonly hasLeft?: boolean
     }
   /** A member started to process records of the partition. */
-  | { readonly kind: 'processing'; readonly client: string; readonly baseOffset: number; readonly endOffset: number }
+  | {
+      readonly kind: 'processing'
+      readonly client: string
+      readonly baseOffset: number
+      readonly endOffset: number
+      /** Its records, without the gaps that compaction, markers and aborted records leave. Default: the whole range. */
+      readonly offsets?: readonly number[]
+    }
   /** The member finished processing, or was killed before it finished. */
   | { readonly kind: 'processed'; readonly client: string; readonly isWhole: boolean }
   /** The group's committed offset, where the next reader of the partition resumes. */

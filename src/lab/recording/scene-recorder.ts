@@ -6,7 +6,7 @@ import { type WireListener, WireTap } from '../../sim/facts/wire-tap.ts'
 import type { EventLoop } from '../../sim/loop/event-loop.ts'
 import { Arrivals } from '../../sim/run/arrivals.ts'
 import type { Moment } from '../../sim/run/onlooker.ts'
-import { partitionName, type Scene, topicsOf } from '../scenes/scene.ts'
+import { clusterOf, partitionName, type Scene, topicsOf } from '../scenes/scene.ts'
 import type { Act } from '../script/act.ts'
 import type { PastEvent } from './causes.ts'
 import type { Change } from './change.ts'
@@ -15,6 +15,7 @@ import { ownershipsIn } from './owners.ts'
 import type { Delivery, RecordedScene, SentRecord } from './recorded-scene.ts'
 import { Recorder } from './recorder.ts'
 import { Recording } from './recording.ts'
+import { isRegistryCall, RegistryCalls } from './registry-calls.ts'
 
 export class SceneRecorder {
   readonly #scene: Scene
@@ -23,7 +24,9 @@ export class SceneRecorder {
   readonly #tap: WireTap
   readonly #arrivals = new Arrivals((message) => this.#recorder.onArrived(this.#moment, message))
   readonly #entries: RecordedScene['metadata'][number][] = []
-  readonly #metadata = new CommittedMetadata((entry) => this.#entries.push({ ...entry, atUs: this.#loop.nowUs }))
+  readonly #registryCalls: RegistryCalls
+  /** By cluster. Only the first cluster's entries are kept. */
+  readonly #metadata: ReadonlyMap<string | undefined, CommittedMetadata>
   readonly #events: PastEvent[] = []
   readonly #sends: SentRecord[] = []
   readonly #deliveries: Delivery[] = []
@@ -36,6 +39,15 @@ export class SceneRecorder {
     this.#loop = loop
     const topics = topicsOf(scene).map(({ name }) => name)
     this.#recorder = new Recorder({ topics, nodes: new Set(scene.nodes.map(({ id }) => id)) })
+    this.#registryCalls = new RegistryCalls(this.#recorder.messages)
+    this.#metadata = new Map(
+      scene.nodes.map(({ cluster }) => [
+        cluster,
+        new CommittedMetadata((entry) => {
+          if (cluster === scene.nodes[0]!.cluster) this.#entries.push({ ...entry, atUs: loop.nowUs })
+        }),
+      ]),
+    )
     const listener: WireListener = {
       onRequest: (request, bytes) => {
         this.#recorder.onRequest(this.#moment, request, bytes)
@@ -63,9 +75,10 @@ export class SceneRecorder {
 
   onBroker(node: number, event: BrokerEvent): void {
     this.#recorder.onBroker(this.#moment, node, event)
-    const unfenced = event.type === 'MetadataCommitted' ? this.#metadata.unfenced : []
-    const partitions = this.#metadata.onEvent(node, event)
-    for (const id of unfenced) if (!this.#metadata.unfenced.includes(id)) this.note({ kind: 'fenced', node: id })
+    const metadata = this.#metadata.get(clusterOf(this.#scene, String(node)))!
+    const unfenced = event.type === 'MetadataCommitted' ? metadata.unfenced : []
+    const partitions = metadata.onEvent(node, event)
+    for (const id of unfenced) if (!metadata.unfenced.includes(id)) this.note({ kind: 'fenced', node: id })
     this.#recorder.onPartitions(this.#moment, partitions)
   }
 
@@ -73,12 +86,14 @@ export class SceneRecorder {
   onSend(flow: Flow, parts: readonly Uint8Array[]): readonly string[] {
     const { messages } = this.#recorder
     const count = messages.length
-    this.#tap.onSend(flow, parts)
+    if (isRegistryCall(flow)) this.#registryCalls.onSend(this.#moment, flow)
+    else this.#tap.onSend(flow, parts)
     this.#arrivals.onSend(flow, parts)
     return messages.slice(count).map(({ api }) => api)
   }
 
   onDelivered(flow: Flow): void {
+    this.#registryCalls.onDelivered(this.#moment, flow)
     this.#arrivals.onDelivered(flow)
   }
 

@@ -3,6 +3,8 @@
 import { createTopics } from '../../client/admin.ts'
 import { callApi } from '../../client/api-call.ts'
 import { clientSettings } from '../../client/options.ts'
+import { Producer } from '../../client/producer.ts'
+import { deleteRecords } from '../../client/record-deletion.ts'
 import { clientRules } from '../../client/rules.ts'
 import { openServices, type Services } from '../../client/services.ts'
 import { createPartitions } from '../../client/topic-changes.ts'
@@ -36,6 +38,15 @@ export class Admin {
     for (const outcome of await createTopics(this.#services, wanted, {})) {
       if (outcome.kind === 'failed') throw new Error(outcome.message)
     }
+  }
+
+  /** Writes this many records to the first partition and deletes them, so that its log starts at that offset. */
+  async skipOffsets(count: number): Promise<void> {
+    const place = { topic: TOPIC, partition: 0 }
+    const producer = new Producer(this.#services, {})
+    await Promise.all(Array.from({ length: count }, () => producer.send({ ...place, value: '' })))
+    const outcome = await deleteRecords(this.#services, { ...place, below: count })
+    if (outcome.kind === 'failed') throw new Error(outcome.message)
   }
 
   /** Resolves with the reason if the cluster refuses. */

@@ -2,16 +2,32 @@
 
 import { offsetFileName } from '../../broker/log/files.ts'
 import type { SimulatedMachines } from '../../sim/devices/simulated-machines.ts'
-import { ADMIN, clientsOf, machinesOf, nodesIn, type Send, sparesOf, topicsOf } from '../scenes/scene.ts'
+import type { SceneApp } from '../scenes/app.ts'
+import {
+  ADMIN,
+  clientsOf,
+  clusterOf,
+  inCluster,
+  machinesOf,
+  nodesIn,
+  type Send,
+  sparesOf,
+  topicsOf,
+} from '../scenes/scene.ts'
 import { type Act, endsProcess } from '../script/act.ts'
 import { effectOf } from '../script/settings.ts'
 import { Admin } from './admin.ts'
+import type { App } from './apps/app.ts'
+import { appPrograms } from './apps/table.ts'
 import { ConsumerProgram } from './consumer-program.ts'
 import { LinkFaults } from './link-faults.ts'
 import { nodeProgram } from './node-program.ts'
 import { type Program, SceneProcess } from './process.ts'
 import { ProducerProgram } from './producer-program.ts'
 import { hostNameOf, type Surroundings } from './surroundings.ts'
+
+/** The delay in each direction between a mirror and its source cluster. It is exaggerated, so that a class can see it. */
+const DISTANCE_US = 300_000
 
 export class Cast {
   readonly links = new LinkFaults()
@@ -21,6 +37,7 @@ export class Cast {
   readonly #processes = new Map<string, SceneProcess>()
   readonly #producers: ReadonlyMap<string, ProducerProgram>
   readonly #consumers: ReadonlyMap<string, ConsumerProgram>
+  readonly #apps: ReadonlyMap<string, App>
   /** The spare machines that have not been started yet. */
   readonly #spares: Set<string>
   readonly #admin: Admin
@@ -34,22 +51,33 @@ export class Cast {
     this.#numbers = machinesOf(scene)
     this.#producers = new Map(scene.producers.map((each) => [each.name, new ProducerProgram(each, around)]))
     this.#consumers = new Map(scene.consumers.map((each) => [each.name, new ConsumerProgram(each, around)]))
+    this.#apps = new Map(scene.apps?.map((each) => [each.name, appPrograms[each.program](each, around)]))
     for (const node of scene.nodes) this.#add(String(node.id), hostNameOf(node.id), nodeProgram(node, around))
-    for (const [name, program] of [...this.#producers, ...this.#consumers]) this.#add(name, name, program)
+    for (const [name, program] of [...this.#producers, ...this.#consumers, ...this.#apps])
+      this.#add(name, name, program)
     this.#spares = new Set(sparesOf(scene))
     for (const name of this.#spares) this.#process(name).reserve()
     this.#admin = new Admin(machines.addNode({ id: this.#numbers.get(ADMIN)!, hostName: ADMIN }).startProcess(), around)
   }
 
-  /** Resolves when all nodes serve and the topics exist. */
+  /** Resolves when the topics exist, and all nodes, registries and mirrors serve. */
   async startCluster(): Promise<void> {
     const { scene } = this.#around
     await Promise.all(scene.nodes.map(({ id }) => this.#process(String(id)).restart()))
-    await this.#admin.createTopics(topicsOf(scene))
+    await this.#admin.createTopics(topicsOf(scene).filter(({ cluster }) => cluster === undefined))
+    if (scene.firstOffset !== undefined) await this.#admin.skipOffsets(scene.firstOffset)
+    for (const name of this.#appsIn('registry', 'mirror')) await this.#process(name).restart()
   }
 
   startClients(): void {
-    for (const name of clientsOf(this.#around.scene)) void this.#process(name).restart()
+    const { scene } = this.#around
+    const running = this.#appsIn('registry', 'mirror')
+    for (const name of clientsOf(scene)) if (!running.includes(name)) void this.#process(name).restart()
+    for (const name of this.#appsIn('mirror')) {
+      const [mirror, source] = [this.#numbers.get(name)!, scene.nodes[0]!.id]
+      this.links.delay({ from: mirror, to: source }, DISTANCE_US, Number.POSITIVE_INFINITY)
+      this.links.delay({ from: source, to: mirror }, DISTANCE_US, Number.POSITIVE_INFINITY)
+    }
   }
 
   begin(act: Act): void {
@@ -83,6 +111,11 @@ export class Cast {
         return this.#send(act, { count: 1, key: act.key, value: null })
       case 'commit':
         return this.#report(act, this.#consumers.get(act.who)!.commit() ? undefined : 'the consumer is in no group')
+      case 'do':
+        return this.#report(
+          act,
+          this.#apps.get(act.who)!.command!(act.command) ? undefined : `${act.who} is not running`,
+        )
       case 'partitions':
         return void this.#admin.growTopic(act.count).then((problem) => this.#report(act, problem))
       case 'move':
@@ -121,9 +154,13 @@ export class Cast {
 
   /** The other brokers if the node is a broker, or the other controllers if it is a controller. */
   #peersOf(node: number): readonly number[] {
-    const { scene } = this.#around
+    const scene = inCluster(this.#around.scene, clusterOf(this.#around.scene, String(node)))
     const brokers = nodesIn(scene, 'broker')
     return (brokers.includes(node) ? brokers : nodesIn(scene, 'controller')).filter((id) => id !== node)
+  }
+
+  #appsIn(...roles: readonly SceneApp['role'][]): readonly string[] {
+    return (this.#around.scene.apps ?? []).flatMap(({ name, role }) => (roles.includes(role) ? name : []))
   }
 
   #report(act: Act, problem: string | undefined): void {

@@ -32,14 +32,19 @@ interface Member {
   isStopping: boolean
 }
 
+/** An application's own work on a record. */
+type Handler = (world: World, record: ConsumedRecord) => Promise<void>
+
 export class ConsumerProgram implements Program {
   readonly #planned: SceneConsumer
   readonly #around: Surroundings
+  readonly #handle: Handler | undefined
   #member: Member | undefined
 
-  constructor(planned: SceneConsumer, around: Surroundings) {
+  constructor(planned: SceneConsumer, around: Surroundings, handle?: Handler) {
     this.#planned = planned
     this.#around = around
+    this.#handle = handle
   }
 
   async main({ world, serve }: Process): Promise<void> {
@@ -110,8 +115,12 @@ export class ConsumerProgram implements Program {
     member.busyWith = [...new Set(records.map(nameOf))]
     for (const name of member.busyWith) {
       const offsets = records.filter((record) => nameOf(record) === name).map(({ offset }) => offset)
-      this.#around.note({ kind: 'processing', client, baseOffset: offsets[0]!, endOffset: offsets.at(-1)! + 1 }, name)
+      this.#around.note(
+        { kind: 'processing', client, baseOffset: offsets[0]!, endOffset: offsets.at(-1)! + 1, offsets },
+        name,
+      )
     }
+    if (this.#handle !== undefined) for (const record of records) await this.#handle(member.world, record)
     await sleep(member.world, workMs)
     this.#finish(member, true)
     if (commits === 'after') await this.#commit(member)

@@ -4,21 +4,23 @@ import { Broker } from '../../broker/broker.ts'
 import { BROKER_PORT, CONTROLLER_PORT } from '../../sim/devices/ports.ts'
 import { allRules } from '../../sim/mutants/rules.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
-import { CLUSTER, nodesIn, type SceneNode } from '../scenes/scene.ts'
+import { CLUSTER, inCluster, nodesIn, type SceneNode } from '../scenes/scene.ts'
 import type { Program } from './process.ts'
 import { hostNameOf, type Surroundings } from './surroundings.ts'
 
-const CLUSTER_ID = 'c2ltdWxhdGVkLWNsdXN0ZQ'
+const CLUSTER_IDS = ['c2ltdWxhdGVkLWNsdXN0ZQ', 'c2Vjb25kLWNsdXN0ZXItMg'] as const
 
-export function nodeProgram({ id, roles }: SceneNode, { scene, settingsOf, note }: Surroundings): Program {
+export function nodeProgram({ id, roles, cluster }: SceneNode, { scene, settingsOf, note }: Surroundings): Program {
   const host = hostNameOf(id)
-  const voters = nodesIn(scene, 'controller').map((voter) => `${voter}@${hostNameOf(voter)}:${CONTROLLER_PORT}`)
+  const voters = nodesIn(inCluster(scene, cluster), 'controller').map(
+    (voter) => `${voter}@${hostNameOf(voter)}:${CONTROLLER_PORT}`,
+  )
   return {
     main: async ({ world, serve }) => {
       const broker = await Broker.start(world, {
         listen: { host, port: BROKER_PORT },
         controllerListen: { host, port: CONTROLLER_PORT },
-        clusterId: CLUSTER_ID,
+        clusterId: CLUSTER_IDS[cluster === scene.nodes[0]!.cluster ? 0 : 1],
         rules: scene.mutants.reduce((rules, name) => mutantNamed(name)!.replace(rules), allRules),
         settings: {
           ...settingsOf(CLUSTER),

@@ -10,7 +10,7 @@ import type { World } from '../../world/world.ts'
 import type { Change } from '../recording/change.ts'
 import type { Delivery, SentRecord } from '../recording/recorded-scene.ts'
 import { connectionOptionsOf } from '../scenes/client-settings.ts'
-import { nodesIn, type Scene, type Settings, sparesOf } from '../scenes/scene.ts'
+import { clusterOf, inCluster, nodesIn, type Scene, type Settings, sparesOf } from '../scenes/scene.ts'
 
 export interface Surroundings {
   readonly scene: Scene
@@ -28,8 +28,13 @@ export interface Surroundings {
 
 export const hostNameOf = (node: number): string => `node-${node}`
 
-export function clientOptionsOf(name: string, { scene, settingsOf }: Surroundings): ClientOptions {
-  const bootstrap = nodesIn(scene, 'broker')
+/** Options for a client of the machine's own cluster, unless another is given. */
+export function clientOptionsOf(
+  name: string,
+  { scene, settingsOf }: Surroundings,
+  cluster = clusterOf(scene, name),
+): ClientOptions {
+  const bootstrap = nodesIn(inCluster(scene, cluster), 'broker')
     .filter((id) => !sparesOf(scene).includes(String(id)))
     .map((id) => ({ host: hostNameOf(id), port: BROKER_PORT }))
   return { ...connectionOptionsOf(settingsOf(name)), bootstrap, clientId: name }

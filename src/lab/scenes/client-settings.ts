@@ -67,6 +67,7 @@ export const consumerSettings: readonly Setting[] = [
   ),
   integer('max.poll.records', 20, [1, 500], 'The most records that one poll returns. Kafka’s default is 500.'),
   choice('auto.offset.reset', ['latest', 'earliest'], 'Where to start without a valid committed offset.'),
+  choice('isolation.level', ['read_uncommitted', 'read_committed'], 'Whether open and aborted transactions are read.'),
   integer('fetch.min.bytes', 1, [1, 1_048_576], 'The broker holds a fetch until it has this many bytes.'),
   integer('fetch.max.wait.ms', 500, [10, 4000], 'How long the broker holds a fetch at most.'),
   ...common,
@@ -107,6 +108,7 @@ export function consumerOptionsOf(settings: Settings) {
   return {
     maxPollRecords: Number(read('max.poll.records')),
     autoOffsetReset: read('auto.offset.reset') as 'earliest' | 'latest',
+    isolationLevel: read('isolation.level') as 'read_uncommitted' | 'read_committed',
     fetchMinBytes: Number(read('fetch.min.bytes')),
     fetchMaxWaitMs: Number(read('fetch.max.wait.ms')),
   } satisfies ConsumerOptions

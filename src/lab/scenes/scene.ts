@@ -19,7 +19,7 @@ export interface SceneNode {
   /** 1 to 9. */
   readonly id: number
   readonly roles: readonly ('broker' | 'controller')[]
-  /** Default: the scene's first cluster, which has no name. */
+  /** The name of its cluster, if the scene has two. The first node's cluster is the first cluster. */
   readonly cluster?: string
   /** It is off until a `start` act. */
   readonly isSpare?: boolean
@@ -30,7 +30,7 @@ export interface SceneTopic {
   readonly name: string
   readonly partitions: number
   readonly settings: Settings
-  /** Default: the first cluster. */
+  /** Default: the first cluster. In any other, a mirror creates the topic. */
   readonly cluster?: string
 }
 
@@ -111,6 +111,8 @@ export interface Scene {
   /** The partition count and the settings of `TOPIC`. */
   readonly partitions: number
   readonly topicSettings: Settings
+  /** The log start offset of `TOPIC`'s first partition, whose earlier records were deleted. Default: 0. */
+  readonly firstOffset?: number
   /** The topics besides `TOPIC`. `topicsOf` returns all. */
   readonly moreTopics?: readonly SceneTopic[]
   readonly producers: readonly SceneProducer[]
@@ -127,6 +129,17 @@ export function nodesIn({ nodes }: Scene, role: 'broker' | 'controller'): readon
   return nodes.filter(({ roles }) => roles.includes(role)).map(({ id }) => id)
 }
 
+/** The cluster of a machine, which is named as in scripts. Undefined if the scene has only one. */
+export function clusterOf({ nodes, producers, consumers, apps = [] }: Scene, who: string): string | undefined {
+  const client = [...producers, ...consumers, ...apps].find(({ name }) => name === who)
+  return (client ?? nodes.find(({ id }) => String(id) === who))?.cluster ?? nodes[0]?.cluster
+}
+
+/** The scene with only the nodes of one cluster. */
+export function inCluster(scene: Scene, cluster: string | undefined): Scene {
+  return { ...scene, nodes: scene.nodes.filter((node) => node.cluster === cluster) }
+}
+
 /** All topics, `TOPIC` first. */
 export function topicsOf({ partitions, topicSettings, moreTopics = [] }: Scene): readonly SceneTopic[] {
   return [{ name: TOPIC, partitions, settings: topicSettings }, ...moreTopics]
@@ -138,8 +151,8 @@ export function clientsOf({ producers, consumers, apps = [] }: Scene): readonly 
 }
 
 /** The names of the machines that are off until a `start` act. */
-export function sparesOf({ nodes, consumers }: Scene): readonly string[] {
-  return [...nodes, ...consumers]
+export function sparesOf({ nodes, consumers, apps = [] }: Scene): readonly string[] {
+  return [...nodes, ...consumers, ...apps]
     .filter(({ isSpare }) => isSpare)
     .map((each) => ('id' in each ? String(each.id) : each.name))
 }

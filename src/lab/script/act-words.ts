@@ -155,5 +155,9 @@ function problemOf(act: Act, scene: Scene): Bilingual | undefined {
   if ('to' in act && act.to === act.who) {
     return inBoth('A link needs two different machines.', '서로 다른 두 머신을 지정하세요.')
   }
+  const commands = scene.apps?.find(({ name }) => name === act.who)?.commands
+  if (act.kind === 'do' && !commands?.some(({ id }) => id === act.command)) {
+    return inBoth(`${act.who} has no command ${act.command}.`, `${act.who}에는 ${act.command} 명령이 없습니다.`)
+  }
   return act.kind === 'set' ? settingProblem(scene, act.who, act.name, act.value) : undefined
 }

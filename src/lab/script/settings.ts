@@ -8,6 +8,7 @@ import { nearestName } from '../../broker/config/nearest-name.ts'
 import { parseAsked, type Setting, settingText } from '../../broker/config/setting.ts'
 import { topicSetting, topicSettings } from '../../broker/config/topic-settings.ts'
 import { type Bilingual, inBoth } from '../bilingual.ts'
+import { appSettings } from '../scenes/app-settings.ts'
 import { consumerSettings, producerSettings } from '../scenes/client-settings.ts'
 import { CLUSTER, type Scene, type Settings, TOPIC } from '../scenes/scene.ts'
 import { type Act, PARTITIONS_MAX } from './act.ts'
@@ -18,6 +19,8 @@ const OF_TOPOLOGY = /^(internal\..*|node\.id|process\.roles|controller\.quorum\.
 /** The settings of the cluster, the topic or a client. */
 export function settingsFor(scene: Scene, target: string): readonly Setting[] {
   if (target === TOPIC) return topicSettings().filter(({ name }) => !OF_TOPOLOGY.test(name))
+  const app = scene.apps?.find(({ name }) => name === target)
+  if (app !== undefined) return appSettings[app.program]
   if (target !== CLUSTER) {
     return scene.producers.some(({ name }) => name === target) ? producerSettings : consumerSettings
   }
@@ -43,7 +46,7 @@ export function settingProblem(scene: Scene, target: string, name: string, value
 
 /** What the scene and these acts set for a target. */
 export function settingsAfter(scene: Scene, acts: readonly Act[], target: string): Settings {
-  const client = [...scene.producers, ...scene.consumers].find(({ name }) => name === target)
+  const client = [...scene.producers, ...scene.consumers, ...(scene.apps ?? [])].find(({ name }) => name === target)
   const initial = target === CLUSTER ? scene.settings : target === TOPIC ? scene.topicSettings : client?.settings
   const changes = acts.flatMap((act) => (act.kind === 'set' && act.who === target ? [[act.name, act.value]] : []))
   return { ...initial, ...Object.fromEntries(changes) }

@@ -9,6 +9,7 @@ import type { Scene } from '../../../src/lab/scenes/scene.ts'
 import type { Interventions } from '../../../src/lab/script/act.ts'
 import { readScript } from '../../../src/lab/script/script-text.ts'
 import { seedOf } from '../../../src/lab/sharing/student.ts'
+import { serviceMisses, serviceSolutions } from './service-attempts.ts'
 
 export const sceneOf = (lesson: string): Scene => lessonNamed(lesson)!.sceneOf(seedOf(''))
 
@@ -23,6 +24,7 @@ const diverge = '8-14 isolate 2; 9-14 kill 2'
 const unclean = '5-14 kill 3; 11 kill 1; 11 kill 2'
 
 export const solutions: readonly (readonly [lesson: string, task: string, script: string])[] = [
+  ...serviceSolutions,
   ['log', 'lose', '14.5-16 power 1'],
   ['log', 'duplicate', '5.5 set shop enable.idempotence false; 8 drop 1 shop Produce'],
   ['batching', 'few-requests', '5 set shop linger.ms 100'],
@@ -51,6 +53,7 @@ export const solutions: readonly (readonly [lesson: string, task: string, script
 ]
 
 export const misses: readonly (readonly [lesson: string, task: string, script: string, reason: RegExp])[] = [
+  ...serviceMisses,
   ['log', 'lose', '14.5-16 kill 1', /outlives the process/],
   ['log', 'lose', '14.5 power 1', /Start the broker/],
   ['log', 'lose', '5 set orders flush.messages 1; 14.5-16 power 1', /had reached the disk/],

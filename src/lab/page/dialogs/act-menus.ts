@@ -4,7 +4,17 @@ import { messageName } from '../../explanations/explain-act.ts'
 import { machineName } from '../../explanations/explanation.ts'
 import type { Message } from '../../recording/message.ts'
 import { picturesAt } from '../../recording/recorded-scene.ts'
-import { CLUSTER, clientsOf, machinesOf, nodesIn, partitionName, sparesOf, TOPIC } from '../../scenes/scene.ts'
+import {
+  CLUSTER,
+  clientsOf,
+  clusterOf,
+  inCluster,
+  machinesOf,
+  nodesIn,
+  partitionName,
+  sparesOf,
+  TOPIC,
+} from '../../scenes/scene.ts'
 import { type Act, type Action, endsProcess } from '../../script/act.ts'
 import { deletingProducers, moveTargets, wordsOf } from '../../script/act-words.ts'
 import type { Lab } from '../lab.ts'
@@ -46,7 +56,7 @@ export function openMachineMenu(lab: Lab, who: string, anchor: Element): void {
 function nodeItems(lab: Lab, who: string): readonly MenuItem[] {
   const { t, scene } = lab
   const isBroker = nodesIn(scene, 'broker').includes(Number(who))
-  const hasPeers = nodesIn(scene, isBroker ? 'broker' : 'controller').length > 1
+  const hasPeers = nodesIn(inCluster(scene, clusterOf(scene, who)), isBroker ? 'broker' : 'controller').length > 1
   const isolate = isBroker
     ? t('Isolate from the other brokers', '다른 브로커들로부터 고립')
     : t('Isolate from the other controllers', '다른 컨트롤러들로부터 고립')

@@ -19,6 +19,11 @@ export function drawKnobs({ lab, run, atUs }: StageMoment): void {
   const partitions = [...picturesAt(run, atUs).keys()]
   redraw(elementOf('knobs'), [lesson.id, display, values, done.switches, count, partitions], () => {
     const controls = [
+      ...(scene.apps ?? []).flatMap(({ name: who, commands }) =>
+        commands.map(({ id, name }) =>
+          button(lab.say(name), () => lab.act({ kind: 'do', who, command: id }), { name: id }),
+        ),
+      ),
       ...scene.knobs.map((knob, index) => knobOf(lab, knob, values[index]!)),
       ...scene.switches.map((each) => switchOf(lab, each)),
     ]

@@ -8,6 +8,7 @@ import { button, element, elementOf, redraw } from '../elements.ts'
 import type { Lab } from '../lab.ts'
 import { ClusterPicture } from '../picture/cluster-picture.ts'
 import { Details } from './details.ts'
+import { drawExhibit } from './exhibit.ts'
 import { drawKnobs } from './knobs.ts'
 import { statusOf } from './machine-status.ts'
 import { drawMetadata } from './metadata-table.ts'
@@ -46,6 +47,7 @@ export class Stage {
     const open = this.#details.draw()
     const contents = open.has('logs') ? rowsOf(moment) : []
     drawChips(moment, contents)
+    drawExhibit(moment)
     drawKnobs(moment)
     if (open.has('metrics')) for (const tile of this.#tiles) tile.draw(moment)
     this.#drawRows(contents)
