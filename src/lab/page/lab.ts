@@ -6,7 +6,7 @@ import { type StoryEntry, storyOf } from '../explanations/story.ts'
 import type { Lesson } from '../lessons/lesson.ts'
 import { lessonsAndFreePlay } from '../lessons/table.ts'
 import type { RecordedScene } from '../recording/recorded-scene.ts'
-import { type Scene, switched } from '../scenes/scene.ts'
+import { type Scene, sparesOf, switched } from '../scenes/scene.ts'
 import {
   ACTS_MAX,
   type Act,
@@ -170,7 +170,7 @@ export class Lab {
       return this.show({
         notice: inBoth(
           'That is no scene of this lab. A scene starts with #lesson= and a lesson’s name.',
-          '이 실습의 장면이 아닙니다. 장면은 #lesson=과 레슨 이름으로 시작합니다.',
+          '장면을 찾을 수 없습니다. 장면 텍스트는 #lesson=으로 시작해야 합니다.',
         ),
       })
     }
@@ -182,7 +182,7 @@ export class Lab {
       this.show({
         notice: inBoth(
           `Invalid lines left out of this scene: ${ignored}.`,
-          `이 장면에서 잘못된 줄 ${ignored}개를 뺐습니다.`,
+          `잘못된 줄 ${ignored}개를 제외하고 장면을 열었습니다.`,
         ),
       })
   }
@@ -276,7 +276,13 @@ export class Lab {
     return this.activeActs.filter((act) => act.who === who && endsProcess(act))
   }
 
+  isUnstartedSpare(who: string): boolean {
+    const isStarted = this.done.acts.some((act) => act.kind === 'start' && act.who === who && act.atMs <= this.atMs)
+    return sparesOf(this.scene).includes(who) && !isStarted
+  }
+
   killOrStart(who: string): void {
+    if (this.isUnstartedSpare(who)) return this.act({ kind: 'start', who })
     const holds = this.holdsOn(who)
     if (holds.length > 0) this.end(holds)
     else this.act({ kind: 'kill', who })

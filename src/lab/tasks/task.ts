@@ -95,7 +95,7 @@ export function ruleViolation(task: Challenge, done: Interventions): Verdict | u
   )
 }
 
-const wrongNumber = inBoth('That is not it. Try it out on the page.', '정답이 아닙니다. 페이지에서 직접 해 보세요.')
+const wrongNumber = inBoth('That is not it. Try it out on the page.', '정답이 아닙니다. 직접 실행해서 확인해 보세요.')
 
 export function judgeAnswer({ answer, why, mistakes }: Question, given: number): Verdict {
   if (given === answer) return { isSolved: true, says: why }

@@ -52,7 +52,7 @@ export function openClockForm(lab: Lab, who: string): void {
   const { t } = lab
   const seconds = element('input', { type: 'number', value: '60', required: true })
   const words = () => ['clock', who, String(Number(seconds.value) * 1000)]
-  openActForm(lab, t('Move the clock', '시계 옮기기'), [field(t('By seconds', '옮길 시간 (초)'), seconds)], words)
+  openActForm(lab, t('Move the clock', '시스템 시각 변경'), [field(t('By seconds', '변경할 시간(초)'), seconds)], words)
 }
 
 export function openLinkForm(lab: Lab, who: string): void {
@@ -70,15 +70,15 @@ export function openLinkForm(lab: Lab, who: string): void {
   const fault = element(
     'select',
     { name: 'fault' },
-    new Option(t('Cut this direction', '이 방향 끊기'), 'block'),
-    new Option(t('Cut both directions', '양방향 끊기'), 'cut'),
+    new Option(t('Cut this direction', '이 방향만 차단'), 'block'),
+    new Option(t('Cut both directions', '양방향 차단'), 'cut'),
     ...[100, 500, 2000].map((ms) => new Option(t(`Delay by ${ms} ms`, `${ms} ms 지연`), `delay ${ms}`)),
   )
   const words = () => fault.value.split(' ').toSpliced(1, 0, ...link.value.split(' '))
   openActForm(
     lab,
-    t('Break a link', '링크 결함'),
-    [field(t('Link', '링크'), link), field(t('Fault', '결함'), fault)],
+    t('Break a link', '네트워크 장애'),
+    [field(t('Link', '구간'), link), field(t('Fault', '장애'), fault)],
     words,
   )
 }
@@ -98,7 +98,7 @@ export function openSettingForm(lab: Lab, firstTarget: string): void {
     required: true,
     autofocus: true,
     autocomplete: 'off',
-    placeholder: t('Type to search', '입력해서 검색'),
+    placeholder: t('Type to search', '설정 이름 검색'),
   })
   name.setAttribute('list', names.id)
   const value = element('input', { name: 'value', required: true, autocomplete: 'off' })

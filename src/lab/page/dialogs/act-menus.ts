@@ -12,7 +12,6 @@ import {
   machinesOf,
   nodesIn,
   partitionName,
-  sparesOf,
   TOPIC,
 } from '../../scenes/scene.ts'
 import { type Act, type Action, endsProcess } from '../../script/act.ts'
@@ -33,17 +32,14 @@ export function openMachineMenu(lab: Lab, who: string, anchor: Element): void {
     item(lab, { kind: 'kill', who }, t('Kill the process', '프로세스 강제 종료')),
     item(lab, { kind: 'pause', who }, t('Pause the process', '프로세스 일시 정지')),
   ]
-  const isOff =
-    sparesOf(scene).includes(who) &&
-    !lab.done.acts.some((act) => act.kind === 'start' && act.who === who && act.atMs <= lab.atMs)
-  const items: readonly MenuItem[] = isOff
+  const items: readonly MenuItem[] = lab.isUnstartedSpare(who)
     ? [item(lab, { kind: 'start', who }, t('Start', '시작'))]
     : [
         ...active.map((act) => ending(lab, act)),
         ...(lab.holdsOn(who).length > 0 ? [] : running.filter(([name]) => !active.some(({ kind }) => kind === name))),
-        ['link', t('Cut or delay a link …', '링크 끊기 또는 지연…'), () => openLinkForm(lab, who)],
-        ['clock', t('Move its clock …', '시계 옮기기…'), () => openClockForm(lab, who)],
-        ['set', t('Change a setting …', '설정 바꾸기…'), () => openSettingForm(lab, isClient ? who : CLUSTER)],
+        ['link', t('Cut or delay a link …', '네트워크 차단·지연…'), () => openLinkForm(lab, who)],
+        ['clock', t('Move its clock …', '시스템 시각 변경…'), () => openClockForm(lab, who)],
+        ['set', t('Change a setting …', '설정 변경…'), () => openSettingForm(lab, isClient ? who : CLUSTER)],
       ]
   openMenu(
     lab,
@@ -58,8 +54,8 @@ function nodeItems(lab: Lab, who: string): readonly MenuItem[] {
   const isBroker = nodesIn(scene, 'broker').includes(Number(who))
   const hasPeers = nodesIn(inCluster(scene, clusterOf(scene, who)), isBroker ? 'broker' : 'controller').length > 1
   const isolate = isBroker
-    ? t('Isolate from the other brokers', '다른 브로커들로부터 고립')
-    : t('Isolate from the other controllers', '다른 컨트롤러들로부터 고립')
+    ? t('Isolate from the other brokers', '다른 브로커와 통신 차단')
+    : t('Isolate from the other controllers', '다른 컨트롤러와 통신 차단')
   return [
     ...(moveTargets(scene).includes(who) ? moveItems(lab, who) : []),
     ...(hasPeers ? [item(lab, { kind: 'isolate', who }, isolate)] : []),
@@ -88,7 +84,7 @@ function clientItems(lab: Lab, who: string): readonly MenuItem[] {
   if (lab.settingOf(who, 'group.id') === '') return []
   return [
     item(lab, { kind: 'commit', who }, t('Commit now', '지금 커밋')),
-    item(lab, { kind: 'stop', who }, t('Leave the group', '그룹 떠나기')),
+    item(lab, { kind: 'stop', who }, t('Leave the group', '그룹에서 나가기')),
   ]
 }
 
@@ -99,15 +95,15 @@ export function openMessageMenu(lab: Lab, message: Message, anchor?: DOMRect): v
   const link = { who: nameOf(message.from), to: nameOf(message.to) }
   const atMs = Math.max(0, Math.floor(message.sentUs / 1000))
   const items = [
-    item(lab, { kind: 'drop', ...link, api: message.api }, t('Drop this message', '이 메시지 버리기'), atMs),
+    item(lab, { kind: 'drop', ...link, api: message.api }, t('Drop this message', '전송 중에 유실시키기'), atMs),
     item(
       lab,
       { kind: 'delay', ...link, byMs: DELAY_MS },
       t(`Delay this direction by ${DELAY_MS} ms`, `이 방향을 ${DELAY_MS} ms 지연`),
       atMs,
     ),
-    item(lab, { kind: 'block', ...link }, t('Cut this direction', '이 방향 끊기'), atMs),
-    item(lab, { kind: 'cut', ...link }, t('Cut both directions', '양방향 끊기'), atMs),
+    item(lab, { kind: 'block', ...link }, t('Cut this direction', '이 방향만 차단'), atMs),
+    item(lab, { kind: 'cut', ...link }, t('Cut both directions', '양방향 차단'), atMs),
   ]
   openMenu(lab, lab.say(messageName(message, scene)), items, anchor)
 }
@@ -119,7 +115,11 @@ export function openMessageList(lab: Lab, messages: readonly Message[]): void {
     `${lab.seconds(message.sentUs)} · ${lab.say(messageName(message, lab.scene))}`,
     () => openMessageMenu(lab, message),
   ]
-  openMenu(lab, lab.t('Latest messages', '최근 메시지'), messages.slice(-LISTED_MAX).reverse().map(itemOf))
+  openMenu(
+    lab,
+    lab.t('Latest requests and responses', '최근 요청과 응답'),
+    messages.slice(-LISTED_MAX).reverse().map(itemOf),
+  )
 }
 
 function item(lab: Lab, action: Action, text: string, atMs?: number): MenuItem {
@@ -129,5 +129,5 @@ function item(lab: Lab, action: Action, text: string, atMs?: number): MenuItem {
 function ending(lab: Lab, act: Act): MenuItem {
   const { t } = lab
   const ofRunning = act.kind === 'pause' ? t('Resume', '재개') : `${t('Repair', '복구')}: ${wordsOf(act).join(' ')}`
-  return ['end', endsProcess(act) ? t('Start again', '다시 시작') : ofRunning, () => lab.end([act])]
+  return ['end', endsProcess(act) ? t('Start again', '재시작') : ofRunning, () => lab.end([act])]
 }

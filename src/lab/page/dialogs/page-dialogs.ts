@@ -8,12 +8,12 @@ import { openDialog, openForm, table } from './dialog.ts'
 
 export function openScriptEditor(lab: Lab): void {
   const { t, scene } = lab
-  const title = t('Fault script', '결함 스크립트')
+  const title = t('Script', '장애 시나리오')
   const value = lab.done.acts.map((act) => `${lineOf(act)}\n`).join('')
   const text = element('textarea', { value, rows: 7, spellcheck: false, placeholder: '8-14 kill 1', ariaLabel: title })
   const hint = t(
     'Each line: a time or a range in seconds, then an action. Delays and clocks are in ms.',
-    '한 줄에 초 단위 시각이나 구간, 그리고 동작을 씁니다. 지연과 시계는 ms 단위입니다.',
+    '한 줄에 하나씩, 시각이나 구간(초) 뒤에 동작을 적습니다. delay와 clock의 값은 ms 단위입니다.',
   )
   openForm(lab, title, [text, element('p', {}, hint), element('pre', {}, usagesIn(scene).join('\n'))], () => {
     const read = readScript(text.value, scene)
@@ -25,22 +25,28 @@ export function openScriptEditor(lab: Lab): void {
 
 export function openHelp(lab: Lab): void {
   const { t } = lab
-  const stage = t(
-    'The real broker runs in this page, in virtual time. A box is a batch with its first offset, coloured by leader epoch, and dashed until it is committed. Acting in the past forks the run; Compare draws the other branch as thin boxes.',
-    '이 페이지에서는 실제 브로커가 가상 시간으로 실행됩니다. 상자는 첫 오프셋이 적힌 배치이고, 색은 리더 에포크이며, 커밋 전에는 점선입니다. 과거에 개입하면 실행이 분기되고, 비교를 켜면 다른 분기가 얇은 상자로 그려집니다.',
-  )
+  const about = [
+    t(
+      'Real brokers and clients run in this page, in virtual time. Each dot is a record, coloured by its key. Click a machine to stop it or cut it off. If you rewind and act in the past, the run continues differently from there.',
+      '이 페이지에서는 실제 브로커와 클라이언트가 가상 시간으로 동작합니다. 점 하나가 레코드 하나이고, 색은 키를 나타냅니다. 머신을 클릭하면 장애를 일으킬 수 있습니다. 되감은 뒤 다른 동작을 하면 그 시점부터 결과가 달라집니다.',
+    ),
+    t(
+      'Books often call a record a message. Here, what machines send each other is a request or a response.',
+      '책에서 메시지라고 부르는 것이 이 실습의 레코드입니다. 머신끼리 주고받는 것은 요청과 응답이라고 부릅니다.',
+    ),
+  ]
   const keys = table([
     ['Space', t('play or pause', '재생, 일시 정지')],
-    ['← →', t('one event; with Shift one second', '이벤트 하나 이동, Shift와 함께 1초')],
+    ['← →', t('one event; with Shift one second', '이전, 다음 이벤트(Shift를 누르면 1초씩)')],
     ['Home, End', t('start, end', '처음, 끝')],
-    ['1 … 6, K', t('kill or start a node, the first consumer', '노드, 첫 컨슈머 종료 또는 시작')],
-    ['M, D', t('list the messages, enlarge the diagram', '메시지 목록, 다이어그램 확대')],
-    ['E, C, S', t('edit the script, compare, share', '스크립트 편집, 비교, 공유')],
+    ['1 … 6, K', t('kill or start a node, the first consumer', '해당 노드나 첫 번째 컨슈머를 강제 종료, 재시작')],
+    ['M, D', t('list the requests, show their diagram', '요청 목록, 요청 다이어그램')],
+    ['E, C, S', t('edit the script, compare, share', '시나리오 편집, 비교, 공유')],
     ['Ctrl+Z, Ctrl+Y', t('undo, redo', '실행 취소, 다시 실행')],
-    ['P, L', t('present, language', '발표, 언어')],
+    ['P, L', t('present, language', '발표 모드, 언어 전환')],
     ['Page Up, Down', t('previous, next lesson', '이전, 다음 레슨')],
   ])
-  openDialog(lab, `samsa lab ${lab.build}`, element('p', {}, stage), keys)
+  openDialog(lab, `samsa lab ${lab.build}`, ...about.map((text) => element('p', {}, text)), keys)
 }
 
 export function openBenchmark(lab: Lab): void {
@@ -49,7 +55,7 @@ export function openBenchmark(lab: Lab): void {
   const src = `data:image/svg+xml,${elementOf('benchmark').textContent}`
   const note = t(
     'Virtual time has no processor cost, so this lesson cannot show throughput. docs/performance.md has the setup of this chart; “npx samsa bench” measures your own machine.',
-    '가상 시간에는 프로세서 비용이 없어 이 레슨은 처리량을 보여 줄 수 없습니다. 측정 환경은 docs/performance.md에 있고, “npx samsa bench”로 직접 측정할 수 있습니다.',
+    '가상 시간에서는 CPU 시간이 들지 않으므로 처리량은 이 레슨에서 잴 수 없습니다. 측정 환경은 docs/performance.md에 있고, “npx samsa bench”로 직접 측정할 수 있습니다.',
   )
   openDialog(lab, title, element('img', { src, alt: title }), element('p', {}, note))
 }

@@ -16,9 +16,10 @@ export function openShare(lab: Lab): void {
   const text = element('textarea', { value: `${page}#${lab.addressAt(lab.player.atUs)}`, rows: 4, ariaLabel: title })
   const hint = t(
     'Copy this text. Paste or drop it on any copy of the page to get the same picture.',
-    '이 텍스트를 복사하세요. 어느 실습 페이지에든 붙여 넣거나 끌어다 놓으면 같은 화면이 나옵니다.',
+    '이 텍스트를 복사해 다른 실습 페이지에 붙여 넣으면 같은 화면이 열립니다.',
   )
-  openDialog(lab, title, text, element('p', {}, hint))
+  const personal = t('It contains the name and the student number.', '이름과 학번이 포함되어 있습니다.')
+  openDialog(lab, title, text, element('p', {}, lab.student.number === '' ? hint : `${hint} ${personal}`))
   text.select()
 }
 

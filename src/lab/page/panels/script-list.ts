@@ -16,7 +16,7 @@ export function drawScript(lab: Lab): void {
   const state = [display.language, lab.lesson.id, acts]
   const empty = t(
     'Empty. What you do to a node, client or message appears here.',
-    '비어 있습니다. 노드, 클라이언트, 메시지에 한 일이 여기에 적힙니다.',
+    '아직 비어 있습니다. 장애를 일으키거나 설정을 바꾸면 여기에 기록됩니다.',
   )
   redraw(elementOf('script'), state, () =>
     acts.length === 0
