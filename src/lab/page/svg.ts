@@ -1,12 +1,6 @@
 /** Draws SVG from data. Elements are reused by key, and only differences are written to the document. */
 
-export interface Shape {
-  /** Unique among its siblings. */
-  readonly key: string
-  readonly tag: 'rect' | 'line' | 'text' | 'path'
-  readonly attributes: Readonly<Record<string, string | number>>
-  readonly text?: string
-}
+import type { Shape } from '../motion/shape.ts'
 
 const NAMESPACE = 'http://www.w3.org/2000/svg'
 
@@ -17,11 +11,14 @@ export function newSvg(): SVGSVGElement {
 /** Updates an element's children to match these shapes, in this order. */
 export function drawShapes(parent: SVGElement, shapes: readonly Shape[]): void {
   const present = new Map(Array.from(parent.children, (child) => [(child as SVGElement).dataset['key'], child]))
+  const keys = new Set<string | undefined>(shapes.map(({ key }) => key))
+  // Removing comes first, so that the other elements stay in place and keep the focus.
+  for (const [key, child] of present) if (!keys.has(key)) child.remove()
   let before: Element | null = parent.firstElementChild
   for (const shape of shapes) {
     let element = present.get(shape.key)
-    present.delete(shape.key)
     if (element === undefined || element.localName !== shape.tag) {
+      if (element === before) before = element.nextElementSibling
       element?.remove()
       element = document.createElementNS(NAMESPACE, shape.tag)
       element.setAttribute('data-key', shape.key)
@@ -33,5 +30,4 @@ export function drawShapes(parent: SVGElement, shapes: readonly Shape[]): void {
     if (element === before) before = element.nextElementSibling
     else parent.insertBefore(element, before)
   }
-  for (const left of present.values()) left.remove()
 }

@@ -1,0 +1,135 @@
+/**
+ * Where everything is. In a wide picture the producers are on the left, the brokers in the middle and the consumers on
+ * the right. In a narrow one they follow each other from top to bottom, and the lines run along the margins.
+ */
+
+import type { Film } from '../film/film.ts'
+import { isNode, type Machine } from '../film/subject.ts'
+import type { Box } from '../shape.ts'
+import { type ClusterPlaces, clusterColumn, columnHeightOf, ROW_HEIGHT_MIN } from './cluster-column.ts'
+
+export interface Size {
+  readonly width: number
+  readonly height: number
+}
+
+export interface Card {
+  readonly machine: Machine
+  readonly box: Box
+  /** Relative to the brokers. `column` is above, between or below them. */
+  readonly side: 'left' | 'right' | 'column'
+}
+
+export interface Layout extends ClusterPlaces, Size {
+  readonly isNarrow: boolean
+  /** The clients. */
+  readonly cards: readonly Card[]
+  readonly groups: readonly { readonly name: string; readonly box: Box }[]
+  readonly footer: Box
+}
+
+/** In pixels. A place that is narrower gets the vertical arrangement, and the picture chooses its own height. */
+const NARROW_PX = 560
+/** The picture is scaled so that it is at least this wide in its own units. */
+const WIDE = 840
+const NARROW = 360
+const MARGIN = 10
+const LEFT_WIDTH = 128
+const RIGHT_WIDTH = 176
+const FOOTER_HEIGHT = 28
+const GROUP_TITLE = 26
+const GROUP_PADDING = 6
+const CARD_GAP = 6
+/** Three lines, two lines and one line. */
+const CARD_HEIGHTS = [82, 50, 32] as const
+
+/** Clients that are drawn together: the members of a group, or one client that has no group. */
+interface Bunch {
+  readonly group: string
+  readonly members: Machine[]
+}
+
+export function layoutOf(film: Film, place: Size, atUs: number): Layout {
+  const clients = film.machines.filter((machine) => !isNode(machine))
+  const left = clients.flatMap((machine): Bunch[] => (machine.role === 'producer' ? [{ group: '', members: [machine] }] : []))
+  const right: Bunch[] = []
+  for (const machine of clients.filter(({ role }) => role === 'consumer' || role === 'processor')) {
+    const group = film.groupOf(machine, atUs)
+    const bunch = right.find((each) => group !== '' && each.group === group)
+    if (bunch === undefined) right.push({ group, members: [machine] })
+    else bunch.members.push(machine)
+  }
+  return place.width < NARROW_PX ? narrowLayout(film, place, left, right) : wideLayout(film, place, left, right)
+}
+
+function wideLayout(film: Film, place: Size, left: readonly Bunch[], right: readonly Bunch[]): Layout {
+  const heightMin = Math.max(columnHeightOf(film, ROW_HEIGHT_MIN), ...[left, right].map((side) => heightOf(side, CARD_HEIGHTS[2])))
+  const scale = Math.min(place.width / WIDE, Math.max(1, place.height) / (heightMin + 2 * MARGIN + FOOTER_HEIGHT))
+  const [width, height] = [place.width / scale, Math.max(1, place.height) / scale]
+  const room = { y: MARGIN, height: height - 2 * MARGIN - FOOTER_HEIGHT }
+  const gap = 48 + Math.min(60, (width - WIDE) / 6)
+  const columnX = MARGIN + LEFT_WIDTH + gap
+  const rightX = width - MARGIN - RIGHT_WIDTH
+  const column = clusterColumn(film, { ...room, x: columnX, width: rightX - gap - columnX }, false)
+  const sideOf = (bunches: readonly Bunch[], side: Card['side'], box: Box) => {
+    const cardHeight = CARD_HEIGHTS.find((each) => heightOf(bunches, each) <= box.height) ?? CARD_HEIGHTS[2]
+    const spare = box.height - heightOf(bunches, cardHeight)
+    const spacing = Math.min(column.clusters.length > 1 ? spare : 24, spare / Math.max(1, bunches.length))
+    return stacked(bunches, { ...box, y: box.y + (spare - spacing * (bunches.length - 1)) / 2, height: cardHeight }, side, spacing)
+  }
+  const producers = sideOf(left, 'left', { ...room, x: MARGIN, width: LEFT_WIDTH })
+  const consumers = sideOf(right, 'right', { ...room, x: rightX, width: RIGHT_WIDTH })
+  return {
+    ...column,
+    width,
+    height,
+    isNarrow: false,
+    cards: [...producers.cards, ...column.cards, ...consumers.cards],
+    groups: consumers.groups,
+    footer: { x: MARGIN + 4, y: height - FOOTER_HEIGHT - 4, width: width - 2 * MARGIN - 8, height: FOOTER_HEIGHT },
+  }
+}
+
+function narrowLayout(film: Film, place: Size, left: readonly Bunch[], right: readonly Bunch[]): Layout {
+  const width = Math.max(NARROW, place.width)
+  const cardHeight = CARD_HEIGHTS[left.length + right.flatMap(({ members }) => members).length > 5 ? 2 : 1]
+  const across = { x: 20, width: width - 46 }
+  const cardsAt = (y: number): Box => ({ x: across.x + 16, y, width: across.width - 32, height: cardHeight })
+  const columnY = MARGIN + heightOf(left, cardHeight) + 14
+  const columnHeight = columnHeightOf(film, 46, true)
+  const column = clusterColumn(film, { ...across, y: columnY, height: columnHeight }, true)
+  const consumers = stacked(right, cardsAt(columnY + columnHeight + 14), 'column', 0)
+  const footerY = columnY + columnHeight + 18 + heightOf(right, cardHeight)
+  return {
+    ...column,
+    width,
+    height: footerY + FOOTER_HEIGHT + 4,
+    isNarrow: true,
+    cards: [...stacked(left, cardsAt(MARGIN), 'column', 0).cards, ...column.cards, ...consumers.cards],
+    groups: consumers.groups,
+    footer: { x: MARGIN, y: footerY, width: width - 2 * MARGIN, height: FOOTER_HEIGHT },
+  }
+}
+
+function heightOf(bunches: readonly Bunch[], cardHeight: number): number {
+  const heights = bunches.map(({ group, members }) => members.length * (cardHeight + CARD_GAP) + (group === '' ? 0 : GROUP_TITLE + GROUP_PADDING))
+  return Math.max(0, heights.reduce((sum, each) => sum + each, -CARD_GAP))
+}
+
+/** `first` is where the first bunch starts, and has the height of a card. */
+function stacked(bunches: readonly Bunch[], first: Box, side: Card['side'], spacing: number): Pick<Layout, 'cards' | 'groups'> {
+  const cards: Card[] = []
+  const groups: Layout['groups'][number][] = []
+  let { y } = first
+  for (const bunch of bunches) {
+    const height = heightOf([bunch], first.height)
+    const [top, padding] = bunch.group === '' ? [0, 0] : [GROUP_TITLE, GROUP_PADDING]
+    if (bunch.group !== '') groups.push({ name: bunch.group, box: { ...first, y, height } })
+    for (const [index, machine] of bunch.members.entries()) {
+      const box = { x: first.x + padding, y: y + top + index * (first.height + CARD_GAP), width: first.width - 2 * padding, height: first.height }
+      cards.push({ machine, box, side })
+    }
+    y += height + CARD_GAP + spacing
+  }
+  return { cards, groups }
+}

@@ -1,0 +1,92 @@
+/** The messages that are on the network: batches of records, acknowledgements, and calls to the schema registry. */
+
+import { type Flight, progressOf } from '../film/flights.ts'
+import { centreOf, circle, clamp, eased, faded, glyph, type Point, rect, type Shape, text, widthOf } from '../shape.ts'
+import { trayOf } from './clients.ts'
+import type { Row } from './cluster-column.ts'
+import { CHECK, CROSS, type Dot, dotAt, dotOfRecord, dotShapes } from './dots.ts'
+import { bow, pointOn, type Route, routeOf } from './routes.ts'
+import type { Shot } from './shot.ts'
+
+type Carrying = Exclude<Flight, { kind: 'call' }>
+
+/** A larger batch shows fewer dots, and the number of the others. */
+const DOTS_MAX = 4
+const FLIGHTS_MAX = 40
+
+/** The key of each shape starts with the key of its flight. */
+export function trafficShapes(shot: Shot): readonly Shape[] {
+  const { film, atUs, options } = shot
+  const flying = film.flights.filter(({ message }) => progressOf(message, atUs, film.usualUs) !== undefined)
+  return flying.slice(-FLIGHTS_MAX).flatMap((flight) => {
+    const { share, opacity } = progressOf(flight.message, atUs, film.usualUs)!
+    const placeOn = (route: Route): Point => pointOn(route, options.isStill ? 0.5 : eased(share))
+    const shapes = flight.kind === 'call' ? callShapes(shot, flight, placeOn) : carriedShapes(shot, flight, placeOn)
+    return faded(shapes, options.isStill ? 1 : opacity)
+  })
+}
+
+function callShapes(shot: Shot, { key, message }: Flight, placeOn: (route: Route) => Point): readonly Shape[] {
+  const [from, to] = [shot.cardOf(message.from), shot.cardOf(message.to)]
+  if (from === undefined || to === undefined) return []
+  const at = placeOn([centreOf(from.box), centreOf(to.box)])
+  return [circle(key, 'token', at, 14), text(`${key} sign`, 'on-token middle passing', at, '{ }')]
+}
+
+function carriedShapes(shot: Shot, flight: Carrying, placeOn: (route: Route) => Point): readonly Shape[] {
+  const { key, kind, message, cargo } = flight
+  const isToNode = kind === 'produce' || kind === 'copy'
+  const row = shot.rowOf(cargo.partition, isToNode ? message.to : message.from)
+  const route = row && wayOf(shot, flight, row)
+  if (row === undefined || route === undefined) return []
+  const at = placeOn(route)
+  if (kind !== 'acknowledge') return batchShapes(key, dotsOf(shot, flight), cargo.count, { ...at, row })
+  const isRefused = cargo.error !== undefined
+  return [circle(key, isRefused ? 'refusal' : 'ack', at, 10), glyph(`${key} sign`, 'sign on-token', at, isRefused ? CROSS : CHECK)]
+}
+
+/** The way of the message's centre. Returns undefined if one of its ends is hidden. */
+function wayOf(shot: Shot, { kind, message, cargo }: Carrying, row: Row): Route | undefined {
+  const { from, to, arrivedUs = shot.atUs } = message
+  const history = shot.film.histories.get(cargo.partition)!
+  const baseOffset = cargo.baseOffset ?? history.recording.pictureAt(arrivedUs - 1).replicas.get(to)?.endOffset ?? 0
+  const half = (Math.min(cargo.count, DOTS_MAX) - 1) / 2
+  const placeIn = (each: Row): Point => {
+    if (!shot.shows('topics')) return centreOf(shot.layout.nodes.find(({ machine }) => machine.id === each.node)!.box)
+    const { x, y } = shot.slotOf(each, baseOffset + half)
+    return { x: clamp(x, each.slotsX + (half + 0.5) * each.pitch, each.slotsX + (each.slots - 0.5) * each.pitch), y }
+  }
+  if (kind === 'copy') {
+    const source = shot.rowOf(cargo.partition, from)
+    return source && bow(placeIn(source), placeIn(row), Math.min(60, Math.abs(row.slotsY - source.slotsY) / 4))
+  }
+  const card = shot.cardOf(kind === 'produce' ? from : to)
+  if (card === undefined || (kind === 'acknowledge' && !shot.shows('acks'))) return undefined
+  const route = routeOf(shot, card, row, kind === 'fetch' ? 'read' : 'write')
+  if (kind === 'acknowledge') return route.toReversed()
+  const way = [centreOf(trayOf(card)), ...route, placeIn(row)]
+  return kind === 'produce' ? way : way.toReversed()
+}
+
+function dotsOf({ film }: Shot, { cargo, message }: Carrying): readonly Dot[] {
+  const { count, records, baseOffset, partition } = cargo
+  const history = film.histories.get(partition)!
+  return Array.from({ length: count > DOTS_MAX ? DOTS_MAX - 1 : count }, (_, index): Dot => {
+    if (baseOffset !== undefined) return dotAt(film, history.locate(message.from, baseOffset + index, message.sentUs))
+    const record = records?.[index]
+    return { ...dotOfRecord(film, record?.key, record && film.authors.get(record.value)), mark: record?.isTombstone ? 'tombstone' : undefined }
+  })
+}
+
+/** The dots of one batch, in a capsule. */
+function batchShapes(key: string, dots: readonly Dot[], count: number, at: Point & { row: Row }): readonly Shape[] {
+  const { radius, pitch } = at.row
+  const more = count > dots.length ? `+${count - dots.length}` : ''
+  const width = (dots.length - 1) * pitch + 2 * radius + 8 + (more === '' ? 0 : widthOf(more) + 8)
+  const left = at.x - width / 2
+  return [
+    rect(`${key} capsule`, 'capsule', { x: left, y: at.y - radius - 4, width, height: 2 * radius + 8 }, radius + 4),
+    ...dots.flatMap((dot, index) => dotShapes(`${key} ${index}`, dot, { x: left + 4 + radius + index * pitch, y: at.y, radius }, 'passing')),
+    ...(more === '' ? [] : [text(`${key} more`, 'right passing', { x: left + width - 8, y: at.y }, more)]),
+  ]
+}
