@@ -40,7 +40,14 @@ export function inset({ x, y, width, height }: Box, by: number): Box {
 
 export function rect(key: string, look: string, box: Box, radius: number): Shape {
   const { x, y, width, height } = box
-  const attributes = { class: look, x: rounded(x), y: rounded(y), width: rounded(Math.max(0, width)), height: rounded(height), rx: rounded(radius) }
+  const attributes = {
+    class: look,
+    x: rounded(x),
+    y: rounded(y),
+    width: rounded(Math.max(0, width)),
+    height: rounded(height),
+    rx: rounded(radius),
+  }
   return { key, tag: 'rect', attributes }
 }
 
@@ -59,11 +66,18 @@ export function glyph(key: string, look: string, { x, y }: Point, path: string):
 }
 
 export function line(key: string, look: string, points: readonly Point[]): Shape {
-  return { key, tag: 'path', attributes: { class: look, d: `M${points.map(({ x, y }) => `${rounded(x)} ${rounded(y)}`).join(' ')}` } }
+  return {
+    key,
+    tag: 'path',
+    attributes: { class: look, d: `M${points.map(({ x, y }) => `${rounded(x)} ${rounded(y)}`).join(' ')}` },
+  }
 }
 
 export function faded(shapes: readonly Shape[], opacity: number): readonly Shape[] {
-  return shapes.map((shape) => ({ ...shape, attributes: { ...shape.attributes, opacity: Math.round(clamp(opacity, 0, 1) * 100) / 100 } }))
+  return shapes.map((shape) => ({
+    ...shape,
+    attributes: { ...shape.attributes, opacity: Math.round(clamp(opacity, 0, 1) * 100) / 100 },
+  }))
 }
 
 /** An estimate that holds for wide fonts, so that frames do not depend on a document. */

@@ -25,7 +25,9 @@ const DOWN: readonly Trouble['kind'][] = ['power', 'kill', 'stop']
 
 export function conditionOf(film: Film, machine: Machine, atUs: number): Condition {
   const { heartbeatsUs, firstUs } = film.machineHistories.get(machine)!
-  const troubles = film.troubles.filter(({ name, fromUs, untilUs }) => name === machine.name && fromUs <= atUs && atUs < untilUs)
+  const troubles = film.troubles.filter(
+    ({ name, fromUs, untilUs }) => name === machine.name && fromUs <= atUs && atUs < untilUs,
+  )
   const trouble = (troubles.find(({ kind }) => DOWN.includes(kind)) ?? troubles[0])?.kind
   const node = lastStep(film, machine, 'node', atUs)?.change.state
   const member = lastStep(film, machine, 'member', atUs)?.change
@@ -39,13 +41,17 @@ export function conditionOf(film: Film, machine: Machine, atUs: number): Conditi
     trouble,
     isActiveController: activeSinceUs(film, machine, atUs) !== undefined,
     isFenced,
-    session: hasSession ? sessionOf(film, machine, { atUs, heardUs, isSilent: isDown || trouble === 'pause' }) : undefined,
+    session: hasSession
+      ? sessionOf(film, machine, { atUs, heardUs, isSilent: isDown || trouble === 'pause' })
+      : undefined,
   }
 }
 
 /** The machine's last step of that kind up to that time. */
 export function lastStep<Kind extends Change['kind']>(film: Film, machine: Machine, kind: Kind, atUs: number) {
-  const step = film.machineHistories.get(machine)!.steps.findLast((each) => each.atUs <= atUs && each.change.kind === kind)
+  const step = film.machineHistories
+    .get(machine)!
+    .steps.findLast((each) => each.atUs <= atUs && each.change.kind === kind)
   return step as { readonly atUs: number; readonly change: Extract<Change, { kind: Kind }> } | undefined
 }
 
@@ -53,11 +59,17 @@ function activeSinceUs(film: Film, node: Machine, atUs: number): number | undefi
   const elected = lastStep(film, node, 'controller', atUs)
   if (elected?.change.isActive !== true) return undefined
   const isDown = ({ change }: { change: Change }): boolean => change.kind === 'node' && change.state === 'down'
-  const hasDied = film.machineHistories.get(node)!.steps.some((step) => isDown(step) && step.atUs > elected.atUs && step.atUs <= atUs)
+  const hasDied = film.machineHistories
+    .get(node)!
+    .steps.some((step) => isDown(step) && step.atUs > elected.atUs && step.atUs <= atUs)
   return hasDied ? undefined : elected.atUs
 }
 
-function sessionOf(film: Film, machine: Machine, at: { atUs: number; heardUs: number; isSilent: boolean }): Session | undefined {
+function sessionOf(
+  film: Film,
+  machine: Machine,
+  at: { atUs: number; heardUs: number; isSilent: boolean },
+): Session | undefined {
   const { atUs, isSilent } = at
   let { heardUs } = at
   if (machine.role === 'broker') {
@@ -66,7 +78,10 @@ function sessionOf(film: Film, machine: Machine, at: { atUs: number; heardUs: nu
     const electionsUs = peers.flatMap((other) => activeSinceUs(film, other, atUs) ?? [])
     if (electionsUs.length === 0) return undefined
     heardUs = Math.max(heardUs, ...electionsUs)
-  } else if (!isSilent && !film.troubles.some(({ name, fromUs, untilUs }) => name === machine.name && fromUs <= atUs && atUs < untilUs)) {
+  } else if (
+    !isSilent &&
+    !film.troubles.some(({ name, fromUs, untilUs }) => name === machine.name && fromUs <= atUs && atUs < untilUs)
+  ) {
     // A healthy member sends no heartbeats while it waits to join.
     return undefined
   }

@@ -8,7 +8,13 @@ import { type Reading, readingsOf } from './readings.ts'
 import { type Machine, type Subject, topicOf } from './subject.ts'
 
 /** The requests that keep a session alive. */
-const HEARTBEATS = new Set(['BrokerRegistration', 'BrokerHeartbeat', 'Heartbeat', 'SyncGroup', 'ConsumerGroupHeartbeat'])
+const HEARTBEATS = new Set([
+  'BrokerRegistration',
+  'BrokerHeartbeat',
+  'Heartbeat',
+  'SyncGroup',
+  'ConsumerGroupHeartbeat',
+])
 const OF_MACHINES = new Set(['node', 'controller', 'fenced', 'member', 'app'])
 
 export interface MachineHistory {
@@ -67,9 +73,14 @@ function historyOf({ id, name }: Machine, { steps, messages }: Subject, flights:
   }
   return {
     steps: steps.filter(({ change }) => {
-      return OF_MACHINES.has(change.kind) && ('node' in change ? change.node === id : 'client' in change && change.client === name)
+      return (
+        OF_MACHINES.has(change.kind) &&
+        ('node' in change ? change.node === id : 'client' in change && change.client === name)
+      )
     }),
-    heartbeatsUs: requests.flatMap(({ api, arrivedUs }) => (HEARTBEATS.has(api) ? (arrivedUs ?? []) : [])).sort((one, other) => one - other),
+    heartbeatsUs: requests
+      .flatMap(({ api, arrivedUs }) => (HEARTBEATS.has(api) ? (arrivedUs ?? []) : []))
+      .sort((one, other) => one - other),
     firstUs: requests[0]?.sentUs ?? Number.POSITIVE_INFINITY,
     writes,
     reads,

@@ -36,7 +36,9 @@ export function flightsOf({ messages, machines, partitions }: Subject): readonly
 
 /** The median time on the network. Returns undefined if nothing has arrived. */
 export function usualUsOf(flights: readonly Flight[]): number | undefined {
-  const times = flights.flatMap(({ message: { sentUs, arrivedUs } }) => (arrivedUs === undefined ? [] : arrivedUs - sentUs))
+  const times = flights.flatMap(({ message: { sentUs, arrivedUs } }) =>
+    arrivedUs === undefined ? [] : arrivedUs - sentUs,
+  )
   return times.sort((one, other) => one - other)[times.length >> 1]
 }
 

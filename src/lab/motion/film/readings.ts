@@ -18,7 +18,11 @@ export interface Reading extends Located {
 }
 
 /** In time order. Clients that do not report their processing have read what they fetched. */
-export function readingsOf(subject: Subject, histories: readonly PartitionHistory[], flights: readonly Flight[]): readonly Reading[] {
+export function readingsOf(
+  subject: Subject,
+  histories: readonly PartitionHistory[],
+  flights: readonly Flight[],
+): readonly Reading[] {
   const processed = histories.flatMap((history) => processedIn(subject, history))
   const reporting = new Set([...processed, ...subject.ownerships].map(({ client }) => client))
   const fetched = flights.flatMap(({ kind, cargo, message: { from, to, sentUs, arrivedUs } }): readonly Reading[] => {
@@ -38,14 +42,19 @@ function processedIn({ machines, groupOf }: Subject, history: PartitionHistory):
   const all: Reading[] = []
   const inWork = new Map<string, readonly Reading[]>()
   const latest = new Map<string, Reading>()
-  const readerOf = (client: Machine | undefined, atUs: number): string => (client === undefined ? '' : groupOf(client, atUs))
+  const readerOf = (client: Machine | undefined, atUs: number): string =>
+    client === undefined ? '' : groupOf(client, atUs)
   for (const { atUs, change } of history.recording.steps) {
     if (change.kind === 'processed' && !change.isWhole) {
       for (const reading of inWork.get(change.client) ?? []) reading.interruptedUs = atUs
     }
     if (change.kind !== 'processing') continue
     const { client } = change
-    const reader = readerOf(machines.find(({ name }) => name === client), atUs) || client
+    const reader =
+      readerOf(
+        machines.find(({ name }) => name === client),
+        atUs,
+      ) || client
     const readings = offsetsIn(change).map((offset): Reading => {
       const located = history.locate(history.lastLeaderAt(atUs) ?? -1, offset, atUs)
       const key = `${reader} ${offset} ${located.batch?.epoch}`

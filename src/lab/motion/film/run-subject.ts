@@ -50,5 +50,10 @@ function troublesOf({ atUs, change }: Step): readonly Trouble[] {
   const disturbance = kindOf(change.strike).disturbs?.(change.strike, change.node)
   if (disturbance === undefined || disturbance.process === 'down') return []
   const kind = disturbance.process === 'running' ? 'other' : 'pause'
-  return disturbance.nodes.map((node) => ({ name: String(node), kind, fromUs: atUs, untilUs: atUs + disturbance.forMs * 1000 }))
+  return disturbance.nodes.map((node) => ({
+    name: String(node),
+    kind,
+    fromUs: atUs,
+    untilUs: atUs + disturbance.forMs * 1000,
+  }))
 }

@@ -18,18 +18,30 @@ export function subjectOfScene(run: RecordedScene): Subject {
   const isByProducer = scene.view.kind === 'partitions' && scene.view.colourBy === 'producer'
   const appOf = (client: Machine) => scene.apps?.find(({ name }) => name === client.name)
   return {
-    steps, messages, sends, ownerships, endUs,
+    steps,
+    messages,
+    sends,
+    ownerships,
+    endUs,
     machines: machinesIn(scene),
     partitions: new Map([...run.partitions].sort(([one], [other]) => rankOf(one) - rankOf(other))),
     troubles: acts.flatMap(troubleOf),
     keys: isByProducer ? [] : keysOf(run),
-    groupOf: (client, atUs) => settingsAfter(scene, actsUntil(atUs), client.name)['group.id'] ?? appOf(client)?.group ?? '',
+    groupOf: (client, atUs) =>
+      settingsAfter(scene, actsUntil(atUs), client.name)['group.id'] ?? appOf(client)?.group ?? '',
     sessionUs: (machine, atUs) => {
       const setting = (target: string, name: string): string => valueAfter(scene, actsUntil(atUs), target, name)
       if (machine.role === 'broker') return 1000 * Number(setting(CLUSTER, 'broker.session.timeout.ms'))
       if (appOf(machine) !== undefined || machine.role !== 'consumer') return undefined
       const isClassic = setting(machine.name, 'group.protocol') === 'classic'
-      return 1000 * Number(isClassic ? setting(machine.name, 'session.timeout.ms') : setting(CLUSTER, 'group.consumer.session.timeout.ms'))
+      return (
+        1000 *
+        Number(
+          isClassic
+            ? setting(machine.name, 'session.timeout.ms')
+            : setting(CLUSTER, 'group.consumer.session.timeout.ms'),
+        )
+      )
     },
   }
 }

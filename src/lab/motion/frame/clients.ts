@@ -31,18 +31,27 @@ export function trayOf({ box, machine }: Card): Box {
   const isFlat = width > 220
   const textWidth = isFlat ? Math.max(130, widthOf(machine.name, true) + 16) : widthOf(machine.name, true) + 14
   const trayWidth = Math.max(0, Math.floor((width - textWidth - 6) / PITCH)) * PITCH
-  return { x: x + width - 6 - trayWidth, y: isFlat || height < 40 ? y + (height - PITCH) / 2 : y + 3, width: trayWidth, height: PITCH }
+  return {
+    x: x + width - 6 - trayWidth,
+    y: isFlat || height < 40 ? y + (height - PITCH) / 2 : y + 3,
+    width: trayWidth,
+    height: PITCH,
+  }
 }
 
 export function groupShapes(shot: Shot): readonly Shape[] {
   const { layout, t, shows } = shot
   return (shows('groups') ? layout.groups : []).flatMap(({ name, box }) => {
     const titles = [t(`consumer group ${name}`, `컨슈머 그룹 ${name}`), t(`group ${name}`, `그룹 ${name}`), name]
-    const hasCaret = shows('offsets') && [...shot.film.partitions.values()].some((each) => each.pictureAt(shot.atUs).positions.has(name))
+    const hasCaret =
+      shows('offsets') &&
+      [...shot.film.partitions.values()].some((each) => each.pictureAt(shot.atUs).positions.has(name))
     return [
       rect(`group ${name}`, `frame${shot.focus('groups')}`, box, 16),
       text(`group ${name} name`, 'quiet', { x: box.x + 12, y: box.y + 14 }, fitting(titles, box.width - 34)),
-      ...(hasCaret ? [glyph(`group ${name} caret`, groupLook(shot, name), { x: box.x + box.width - 15, y: box.y + 14 }, CARET)] : []),
+      ...(hasCaret
+        ? [glyph(`group ${name} caret`, groupLook(shot, name), { x: box.x + box.width - 15, y: box.y + 14 }, CARET)]
+        : []),
     ]
   })
 }
@@ -63,16 +72,30 @@ export function cardShapes(shot: Shot, card: Card, condition: Condition): readon
     text(`${key} name`, `name${state === 'down' ? ' dark' : ''}`, { x, y: nameY }, name),
     ...(session ? [sessionBar(machine, box, session)] : []),
   ]
-  const showsTray = (state === 'running' && !(isOneLine && problem)) && machine.role !== 'registry'
+  const showsTray = state === 'running' && !(isOneLine && problem) && machine.role !== 'registry'
   if (!isOneLine) {
     const room = (showsTray && box.width > 220 ? tray.x : box.x + box.width) - x - 4
-    shapes.push(text(`${key} status`, statusLook(condition), { x, y: box.y + (box.height > 70 ? 33 : box.height - 14) }, fitting(statuses, room)))
+    shapes.push(
+      text(
+        `${key} status`,
+        statusLook(condition),
+        { x, y: box.y + (box.height > 70 ? 33 : box.height - 14) },
+        fitting(statuses, room),
+      ),
+    )
   } else if (problem !== undefined) {
     const words = fitting(statuses, box.width - widthOf(name, true) - 24)
     shapes.push(text(`${key} status`, `${statusLook(condition)} right`, { x: box.x + box.width - 8, y: nameY }, words))
   }
   if (!showsTray) return shapes
-  return [...shapes, ...trayShapes(key, tray, machine.role === 'producer' ? heldBy(shot, machine) : readBy(shot, machine, Math.floor(tray.width / PITCH)))]
+  return [
+    ...shapes,
+    ...trayShapes(
+      key,
+      tray,
+      machine.role === 'producer' ? heldBy(shot, machine) : readBy(shot, machine, Math.floor(tray.width / PITCH)),
+    ),
+  ]
 }
 
 /** What an application has just reported, in a bubble above its card. */
@@ -84,11 +107,21 @@ export function bubbleShapes(shot: Shot, { machine, box }: Card): readonly Shape
   const width = widthOf(words) + 20
   const { x } = centreOf(box)
   const isAbove = box.y >= 36
-  const bubble = { x: clamp(x - width / 2, 4, shot.layout.width - width - 4), y: isAbove ? box.y - 34 : box.y + box.height + 6, width, height: 28 }
+  const bubble = {
+    x: clamp(x - width / 2, 4, shot.layout.width - width - 4),
+    y: isAbove ? box.y - 34 : box.y + box.height + 6,
+    width,
+    height: 28,
+  }
   const key = `bubble ${machine.name}`
   return [
     rect(key, `bubble ${tone}`, bubble, 10),
-    glyph(`${key} tip`, `bubble ${tone}`, { x, y: isAbove ? box.y - 7 : bubble.y + 1 }, isAbove ? 'M-7 0l7 8 7-8z' : 'M-7 0l7-8 7 8z'),
+    glyph(
+      `${key} tip`,
+      `bubble ${tone}`,
+      { x, y: isAbove ? box.y - 7 : bubble.y + 1 },
+      isAbove ? 'M-7 0l7 8 7-8z' : 'M-7 0l7-8 7 8z',
+    ),
     text(`${key} words`, 'countdown-words middle plain passing', centreOf(bubble), words),
   ]
 }
@@ -96,11 +129,17 @@ export function bubbleShapes(shot: Shot, { machine, box }: Card): readonly Shape
 function usualStatusOf({ film, atUs, t, shows, options }: Shot, machine: Machine): readonly string[] {
   const role = t(...roleWords[machine.role]!)
   if (machine.label !== undefined) return [machine.label[options.language], role]
-  if (film.histories.size === 1 || film.topics.length > 1 || !shows('partitions') || options.shows !== undefined) return [role]
+  if (film.histories.size === 1 || film.topics.length > 1 || !shows('partitions') || options.shows !== undefined)
+    return [role]
   const member = lastStep(film, machine, 'member', atUs)
   if (member === undefined) return [role]
   const owned = ownedBy(film.ownerships, machine.name, atUs).map(indexOf)
-  if (owned.length === 0) return [member.change.state === 'joining' && !film.ownerships.some(({ fromUs }) => fromUs <= atUs) ? t('joining', '참여 중') : t('no partition', '담당 파티션 없음')]
+  if (owned.length === 0)
+    return [
+      member.change.state === 'joining' && !film.ownerships.some(({ fromUs }) => fromUs <= atUs)
+        ? t('joining', '참여 중')
+        : t('no partition', '담당 파티션 없음'),
+    ]
   const list = owned.join(', ')
   return [t(`reads ${list}`, `파티션 ${list} 담당`), t(`reads ${owned.join(' ')}`, `${owned.join(' ')} 담당`)]
 }
@@ -112,16 +151,24 @@ interface Held {
 
 /** The records whose outcome a producer does not know yet. Those that it has sent are hollow. */
 function heldBy({ film, atUs }: Shot, { name, id }: Machine): readonly Held[] {
-  const diedUs = Math.max(Number.NEGATIVE_INFINITY, ...film.troubles.flatMap((each) => each.name === name && each.fromUs <= atUs && (each.kind === 'kill' || each.kind === 'power') ? each.fromUs : []))
+  const diedUs = Math.max(
+    Number.NEGATIVE_INFINITY,
+    ...film.troubles.flatMap((each) =>
+      each.name === name && each.fromUs <= atUs && (each.kind === 'kill' || each.kind === 'power') ? each.fromUs : [],
+    ),
+  )
   const held = film.sends.flatMap((send, index) => {
     const { client, settledUs = Number.POSITIVE_INFINITY } = send
     return client === name && send.atUs >= diedUs && send.atUs <= atUs && atUs < settledUs ? { ...send, index } : []
   })
   if (held.length === 0) return []
   const sentUs = new Map<string | null, number>()
-  const [from, until] = [held[0]!.atUs - 1, atUs].map((us) => countUntil(film.flights, ({ message }) => message.sentUs <= us))
+  const [from, until] = [held[0]!.atUs - 1, atUs].map((us) =>
+    countUntil(film.flights, ({ message }) => message.sentUs <= us),
+  )
   for (const { message, cargo } of film.flights.slice(from, until)) {
-    for (const { value, isTombstone } of message.from === id ? (cargo?.records ?? []) : []) sentUs.set(isTombstone ? null : value, message.sentUs)
+    for (const { value, isTombstone } of message.from === id ? (cargo?.records ?? []) : [])
+      sentUs.set(isTombstone ? null : value, message.sentUs)
   }
   return held.map(({ key, value, index, atUs: heldUs }) => {
     const isSent = (sentUs.get(value) ?? Number.NEGATIVE_INFINITY) >= heldUs
@@ -132,7 +179,11 @@ function heldBy({ film, atUs }: Shot, { name, id }: Machine): readonly Held[] {
 /** The last records that a consumer has read. */
 function readBy({ film, atUs }: Shot, { name }: Machine, count: number): readonly Held[] {
   const held: Held[] = []
-  for (let index = countUntil(film.readings, (each) => each.atUs <= atUs) - 1; index >= 0 && held.length < count; index--) {
+  for (
+    let index = countUntil(film.readings, (each) => each.atUs <= atUs) - 1;
+    index >= 0 && held.length < count;
+    index--
+  ) {
     const reading = film.readings[index]!
     if (reading.client !== name) continue
     const dot = dotAt(film, reading)

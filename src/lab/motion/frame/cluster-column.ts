@@ -72,13 +72,22 @@ export function isNamedByTopic({ topics }: Film): boolean {
 
 function arranged(film: Film, box: Box, rowHeight: number, hasTopHeadings: boolean): Column {
   const names = clustersOf(film)
-  const column = { clusters: [] as Column['clusters'][number][], nodes: [] as NodePlace[], rows: [] as Row[], cards: [] as Column['cards'][number][] }
+  const column = {
+    clusters: [] as Column['clusters'][number][],
+    nodes: [] as NodePlace[],
+    rows: [] as Row[],
+    cards: [] as Column['cards'][number][],
+  }
   let topicBox: Box | undefined
   let { y } = box
   const addCards = (role: Machine['role']): void => {
     for (const machine of film.machines.filter((each) => each.role === role)) {
       const width = Math.min(250, box.width - 32)
-      column.cards.push({ machine, side: 'column', box: { x: box.x + (box.width - width) / 2, y, width, height: CHIP_HEIGHT + 2 } })
+      column.cards.push({
+        machine,
+        side: 'column',
+        box: { x: box.x + (box.width - width) / 2, y, width, height: CHIP_HEIGHT + 2 },
+      })
       y += CHIP_HEIGHT + 2 + GAP
     }
   }
@@ -109,7 +118,11 @@ function arranged(film: Film, box: Box, rowHeight: number, hasTopHeadings: boole
 function chipsIn(box: Box, machines: readonly Machine[]): readonly NodePlace[] {
   const width = Math.min(150, (box.width + PADDING) / machines.length - PADDING)
   const x = box.x + (box.width - machines.length * (width + PADDING) + PADDING) / 2
-  return machines.map((machine, index) => ({ machine, heading: 'alone', box: { ...box, x: x + index * (width + PADDING), width } }))
+  return machines.map((machine, index) => ({
+    machine,
+    heading: 'alone',
+    box: { ...box, x: x + index * (width + PADDING), width },
+  }))
 }
 
 /** `at` has the position and width of the node, and the height of one row. */
@@ -117,14 +130,27 @@ function hostAt(film: Film, machine: Machine, at: Box, hasTopHeading: boolean) {
   const partitions = [...film.histories.values()].filter(({ hosts }) => hosts.has(machine.id)).map(({ name }) => name)
   const hasFrame = hostsOf(film).length === 1 && !isNamedByTopic(film)
   const left = hasTopHeading ? PADDING : HEADING_WIDTH
-  const inner = { x: at.x + left, y: at.y + PADDING + (hasTopHeading ? HEADING_HEIGHT : 0), width: at.width - left - PADDING }
+  const inner = {
+    x: at.x + left,
+    y: at.y + PADDING + (hasTopHeading ? HEADING_HEIGHT : 0),
+    width: at.width - left - PADDING,
+  }
   const [title, padding] = hasFrame ? [TOPIC_TITLE, PADDING] : [0, 0]
   const height = title + Math.max(1, partitions.length) * (at.height + ROW_GAP) - ROW_GAP + padding
   const rows = partitions.map((partition, index) => {
-    const box = { x: inner.x + padding, y: inner.y + title + index * (at.height + ROW_GAP), width: inner.width - 2 * padding, height: at.height }
+    const box = {
+      x: inner.x + padding,
+      y: inner.y + title + index * (at.height + ROW_GAP),
+      width: inner.width - 2 * padding,
+      height: at.height,
+    }
     return rowIn(box, labelWidthOf(film), partition, machine.id)
   })
-  const place: NodePlace = { machine, heading: hasTopHeading ? 'top' : 'left', box: { ...at, height: inner.y + height + PADDING - at.y } }
+  const place: NodePlace = {
+    machine,
+    heading: hasTopHeading ? 'top' : 'left',
+    box: { ...at, height: inner.y + height + PADDING - at.y },
+  }
   return { place, rows, topicBox: hasFrame ? { ...inner, height } : undefined }
 }
 
@@ -138,7 +164,9 @@ function rowIn(box: Box, labelWidth: number, partition: string, node: number): R
 }
 
 function labelWidthOf(film: Film): number {
-  const names = isNamedByTopic(film) ? [...film.histories.keys()].map((name) => widthOf(`${topicOf(name)}-0`, true) + 14) : []
+  const names = isNamedByTopic(film)
+    ? [...film.histories.keys()].map((name) => widthOf(`${topicOf(name)}-0`, true) + 14)
+    : []
   return clamp(Math.max(0, ...names), 108, 140)
 }
 
@@ -148,5 +176,7 @@ function clustersOf({ machines }: Film): readonly string[] {
 
 /** The brokers, and the controllers too if their metadata log is shown. */
 function hostsOf({ machines, histories }: Film): readonly Machine[] {
-  return machines.filter(({ id, role }) => role === 'broker' || [...histories.values()].some(({ hosts }) => hosts.has(id)))
+  return machines.filter(
+    ({ id, role }) => role === 'broker' || [...histories.values()].some(({ hosts }) => hosts.has(id)),
+  )
 }

@@ -55,13 +55,20 @@ export function dotAt(film: Film, located: Located, isNumbered = true): Dot {
 }
 
 /** `look` is added to the class of every shape. */
-export function dotShapes(key: string, { colour, letter, mark }: Dot, at: Point & { radius: number }, look = ''): readonly Shape[] {
+export function dotShapes(
+  key: string,
+  { colour, letter, mark }: Dot,
+  at: Point & { radius: number },
+  look = '',
+): readonly Shape[] {
   const { x, y, radius } = at
   const marked = `${mark ?? ''} ${look}`.trim()
   const shapes = [circle(key, `dot ${colour} ${marked}`.trim(), at, mark === 'removed' ? 3 : radius)]
-  if (mark === 'commit' || mark === 'abort') shapes.push(glyph(`${key} sign`, 'sign', at, mark === 'commit' ? CHECK : CROSS))
+  if (mark === 'commit' || mark === 'abort')
+    shapes.push(glyph(`${key} sign`, 'sign', at, mark === 'commit' ? CHECK : CROSS))
   if (letter !== '') shapes.push(text(`${key} letter`, `letter ${marked}`.trim(), at, letter))
   if (mark === 'aborted' || mark === 'tombstone') shapes.push(glyph(`${key} slash`, 'slash', at, SLASH))
-  if (mark === 'duplicate') shapes.unshift(circle(`${key} twin`, `dot ${colour} duplicate`, { x: x + 3, y: y - 4 }, radius))
+  if (mark === 'duplicate')
+    shapes.unshift(circle(`${key} twin`, `dot ${colour} duplicate`, { x: x + 3, y: y - 4 }, radius))
   return shapes
 }

@@ -25,21 +25,28 @@ export function footerShapes(shot: Shot, lost: readonly Located[], drawn: readon
   const { footer } = shot.layout
   const y = footer.y + footer.height / 2
   let { x } = footer
-  return [...mishapsOf(shot, lost), ...(shot.shows('legend') ? legendOf(shot, drawn) : [])].flatMap(({ key, words, isBad, slots, draw }) => {
-    const [left, wordsX] = [x, x + slots * PITCH + (slots > 0 ? 3 : 0)]
-    const right = wordsX + widthOf(words, isBad)
-    if (right > footer.x + footer.width) return []
-    x = right + SPACING
-    return [...draw(`footer ${key} symbol`, { x: left + PITCH / 2, y }), text(`footer ${key}`, isBad ? 'bad name' : 'quiet', { x: wordsX, y }, words)]
-  })
+  return [...mishapsOf(shot, lost), ...(shot.shows('legend') ? legendOf(shot, drawn) : [])].flatMap(
+    ({ key, words, isBad, slots, draw }) => {
+      const [left, wordsX] = [x, x + slots * PITCH + (slots > 0 ? 3 : 0)]
+      const right = wordsX + widthOf(words, isBad)
+      if (right > footer.x + footer.width) return []
+      x = right + SPACING
+      return [
+        ...draw(`footer ${key} symbol`, { x: left + PITCH / 2, y }),
+        text(`footer ${key}`, isBad ? 'bad name' : 'quiet', { x: wordsX, y }, words),
+      ]
+    },
+  )
 }
 
 function mishapsOf({ film, atUs, t, layout }: Shot, lost: readonly Located[]): readonly Entry[] {
   const repeated = film.readings.filter((each) => each.isRepeated && each.atUs <= atUs)
-  const skipped = film.readings.filter(({ interruptedUs, repeatedUs = Number.POSITIVE_INFINITY, partition, reader, offset }) => {
-    if (interruptedUs === undefined || interruptedUs > atUs || repeatedUs <= atUs) return false
-    return (film.partitions.get(partition)!.pictureAt(atUs).positions.get(reader) ?? 0) > offset
-  })
+  const skipped = film.readings.filter(
+    ({ interruptedUs, repeatedUs = Number.POSITIVE_INFINITY, partition, reader, offset }) => {
+      if (interruptedUs === undefined || interruptedUs > atUs || repeatedUs <= atUs) return false
+      return (film.partitions.get(partition)!.pictureAt(atUs).positions.get(reader) ?? 0) > offset
+    },
+  )
   const entry = (key: string, records: readonly Located[], mark: Dot['mark'], words: string): readonly Entry[] => {
     const dots = records.slice(0, layout.isNarrow ? 3 : GHOSTS_MAX).map((each) => ({ ...dotAt(film, each), mark }))
     return records.length === 0 ? [] : [{ ...dotsEntry(key, dots, words), isBad: true }]
@@ -54,26 +61,42 @@ function mishapsOf({ film, atUs, t, layout }: Shot, lost: readonly Located[]): r
 /** Entries depend on the whole run where possible, so that the legend does not flicker. */
 function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): readonly Entry[] {
   const has = (look: string): boolean => drawn.some(({ attributes }) => String(attributes['class']).includes(look))
-  const dot = (key: string, mark: Dot['mark'], words: string): Entry => dotsEntry(key, [{ colour: 'key-0', letter: '', mark }], words, 8)
+  const dot = (key: string, mark: Dot['mark'], words: string): Entry =>
+    dotsEntry(key, [{ colour: 'key-0', letter: '', mark }], words, 8)
   const symbol = (key: string, words: string, draw: Entry['draw']): Entry => ({ key, words, slots: 1, draw })
   const { factor } = film.pace
   const [topic = ''] = film.topics
   const entries: readonly (Entry | false)[] = [
-    has('duplicate') && !film.readings.some(({ isRepeated }) => isRepeated) && dot('duplicate', 'duplicate', t('duplicate', '중복')),
-    layout.topicBox === undefined && film.topics.length === 1 &&
-      symbol('topic', t(`topic ${topic}`, `토픽 ${topic}`), (key, { x, y }) => [rect(key, 'row topic-0 leads', { x: x - 9, y: y - 7, width: 18, height: 14 }, 4)]),
+    has('duplicate') &&
+      !film.readings.some(({ isRepeated }) => isRepeated) &&
+      dot('duplicate', 'duplicate', t('duplicate', '중복')),
+    layout.topicBox === undefined &&
+      film.topics.length === 1 &&
+      symbol('topic', t(`topic ${topic}`, `토픽 ${topic}`), (key, { x, y }) => [
+        rect(key, 'row topic-0 leads', { x: x - 9, y: y - 7, width: 18, height: 14 }, 4),
+      ]),
     dot('record', undefined, t('record', '레코드')),
     has('aborted') && dot('aborted', 'aborted', t('aborted', '중단된 트랜잭션')),
     has('tombstone') && dot('tombstone', 'tombstone', t('tombstone', '툼스톤')),
-    shows('acks') && symbol('ack', 'ack', (key, at) => [circle(key, 'ack', at, 9), glyph(`${key} sign`, 'sign on-token', at, CHECK)]),
-    has('crown') && layout.rows.some(({ box }) => box.height < 38) && symbol('leader', t('leader', '리더'), (key, at) => [glyph(key, 'crown', at, CROWN)]),
-    has('caret') && symbol('position', t('committed offset', '커밋된 오프셋'), (key, at) => [glyph(key, 'caret group-0', at, CARET)]),
-    factor > 1 && { key: 'pace', words: t(`time slows ${factor}× while records travel`, `레코드 이동 중에는 ${factor}배 느리게 재생`), slots: 0, draw: () => [] },
+    shows('acks') &&
+      symbol('ack', 'ack', (key, at) => [circle(key, 'ack', at, 9), glyph(`${key} sign`, 'sign on-token', at, CHECK)]),
+    has('crown') &&
+      layout.rows.some(({ box }) => box.height < 38) &&
+      symbol('leader', t('leader', '리더'), (key, at) => [glyph(key, 'crown', at, CROWN)]),
+    has('caret') &&
+      symbol('position', t('committed offset', '커밋된 오프셋'), (key, at) => [glyph(key, 'caret group-0', at, CARET)]),
+    factor > 1 && {
+      key: 'pace',
+      words: t(`time slows ${factor}× while records travel`, `레코드 이동 중에는 ${factor}배 느리게 재생`),
+      slots: 0,
+      draw: () => [],
+    },
   ]
   return entries.filter((entry) => entry !== false)
 }
 
 function dotsEntry(key: string, dots: readonly Dot[], words: string, radius = 10.5): Entry {
-  const draw: Entry['draw'] = (prefix, { x, y }) => dots.flatMap((dot, index) => dotShapes(`${prefix} ${index}`, dot, { x: x + index * PITCH, y, radius }))
+  const draw: Entry['draw'] = (prefix, { x, y }) =>
+    dots.flatMap((dot, index) => dotShapes(`${prefix} ${index}`, dot, { x: x + index * PITCH, y, radius }))
   return { key, words, slots: dots.length, draw }
 }

@@ -33,12 +33,16 @@ export function frameOf(film: Film, atUs: number, options: FrameOptions): Frame 
   const still = [
     ...clusterShapes(shot),
     ...groupShapes(shot),
-    ...cards.filter(({ machine }) => machine.role === 'producer').flatMap((card) => cardShapes(shot, card, conditions.get(card.machine.id)!)),
+    ...cards
+      .filter(({ machine }) => machine.role === 'producer')
+      .flatMap((card) => cardShapes(shot, card, conditions.get(card.machine.id)!)),
     ...nodes.flatMap((place) => nodeShapes(shot, place, conditions.get(place.machine.id)!)),
     ...topicShapes(shot, isDown(rows[0]?.node)),
     ...cards.flatMap((card) => wireShapes(shot, card, conditions.get(card.machine.id)!)),
     ...rows.flatMap((row) => logShapes(shot, row, lost, isDown(row.node))),
-    ...cards.filter(({ machine }) => machine.role !== 'producer').flatMap((card) => cardShapes(shot, card, conditions.get(card.machine.id)!)),
+    ...cards
+      .filter(({ machine }) => machine.role !== 'producer')
+      .flatMap((card) => cardShapes(shot, card, conditions.get(card.machine.id)!)),
   ]
   const shapes = [
     ...still,

@@ -51,7 +51,9 @@ interface Bunch {
 
 export function layoutOf(film: Film, place: Size, atUs: number): Layout {
   const clients = film.machines.filter((machine) => !isNode(machine))
-  const left = clients.flatMap((machine): Bunch[] => (machine.role === 'producer' ? [{ group: '', members: [machine] }] : []))
+  const left = clients.flatMap((machine): Bunch[] =>
+    machine.role === 'producer' ? [{ group: '', members: [machine] }] : [],
+  )
   const right: Bunch[] = []
   for (const machine of clients.filter(({ role }) => role === 'consumer' || role === 'processor')) {
     const group = film.groupOf(machine, atUs)
@@ -63,7 +65,10 @@ export function layoutOf(film: Film, place: Size, atUs: number): Layout {
 }
 
 function wideLayout(film: Film, place: Size, left: readonly Bunch[], right: readonly Bunch[]): Layout {
-  const heightMin = Math.max(columnHeightOf(film, ROW_HEIGHT_MIN), ...[left, right].map((side) => heightOf(side, CARD_HEIGHTS[2])))
+  const heightMin = Math.max(
+    columnHeightOf(film, ROW_HEIGHT_MIN),
+    ...[left, right].map((side) => heightOf(side, CARD_HEIGHTS[2])),
+  )
   const scale = Math.min(place.width / WIDE, Math.max(1, place.height) / (heightMin + 2 * MARGIN + FOOTER_HEIGHT))
   const [width, height] = [place.width / scale, Math.max(1, place.height) / scale]
   const room = { y: MARGIN, height: height - 2 * MARGIN - FOOTER_HEIGHT }
@@ -75,7 +80,12 @@ function wideLayout(film: Film, place: Size, left: readonly Bunch[], right: read
     const cardHeight = CARD_HEIGHTS.find((each) => heightOf(bunches, each) <= box.height) ?? CARD_HEIGHTS[2]
     const spare = box.height - heightOf(bunches, cardHeight)
     const spacing = Math.min(column.clusters.length > 1 ? spare : 24, spare / Math.max(1, bunches.length))
-    return stacked(bunches, { ...box, y: box.y + (spare - spacing * (bunches.length - 1)) / 2, height: cardHeight }, side, spacing)
+    return stacked(
+      bunches,
+      { ...box, y: box.y + (spare - spacing * (bunches.length - 1)) / 2, height: cardHeight },
+      side,
+      spacing,
+    )
   }
   const producers = sideOf(left, 'left', { ...room, x: MARGIN, width: LEFT_WIDTH })
   const consumers = sideOf(right, 'right', { ...room, x: rightX, width: RIGHT_WIDTH })
@@ -112,12 +122,22 @@ function narrowLayout(film: Film, place: Size, left: readonly Bunch[], right: re
 }
 
 function heightOf(bunches: readonly Bunch[], cardHeight: number): number {
-  const heights = bunches.map(({ group, members }) => members.length * (cardHeight + CARD_GAP) + (group === '' ? 0 : GROUP_TITLE + GROUP_PADDING))
-  return Math.max(0, heights.reduce((sum, each) => sum + each, -CARD_GAP))
+  const heights = bunches.map(
+    ({ group, members }) => members.length * (cardHeight + CARD_GAP) + (group === '' ? 0 : GROUP_TITLE + GROUP_PADDING),
+  )
+  return Math.max(
+    0,
+    heights.reduce((sum, each) => sum + each, -CARD_GAP),
+  )
 }
 
 /** `first` is where the first bunch starts, and has the height of a card. */
-function stacked(bunches: readonly Bunch[], first: Box, side: Card['side'], spacing: number): Pick<Layout, 'cards' | 'groups'> {
+function stacked(
+  bunches: readonly Bunch[],
+  first: Box,
+  side: Card['side'],
+  spacing: number,
+): Pick<Layout, 'cards' | 'groups'> {
   const cards: Card[] = []
   const groups: Layout['groups'][number][] = []
   let { y } = first
@@ -126,7 +146,12 @@ function stacked(bunches: readonly Bunch[], first: Box, side: Card['side'], spac
     const [top, padding] = bunch.group === '' ? [0, 0] : [GROUP_TITLE, GROUP_PADDING]
     if (bunch.group !== '') groups.push({ name: bunch.group, box: { ...first, y, height } })
     for (const [index, machine] of bunch.members.entries()) {
-      const box = { x: first.x + padding, y: y + top + index * (first.height + CARD_GAP), width: first.width - 2 * padding, height: first.height }
+      const box = {
+        x: first.x + padding,
+        y: y + top + index * (first.height + CARD_GAP),
+        width: first.width - 2 * padding,
+        height: first.height,
+      }
       cards.push({ machine, box, side })
     }
     y += height + CARD_GAP + spacing

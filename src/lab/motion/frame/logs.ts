@@ -30,17 +30,26 @@ export function logShapes(shot: Shot, row: Row, ghosts: readonly Located[], isDo
   return [
     rect(key, look, row.box, 8),
     ...labelShapes(shot, row, picture, isDown),
-    ...records.map((shape) => (isDown ? { ...shape, attributes: { ...shape.attributes, class: `${shape.attributes['class']} dark` } } : shape)),
+    ...records.map((shape) =>
+      isDown ? { ...shape, attributes: { ...shape.attributes, class: `${shape.attributes['class']} dark` } } : shape,
+    ),
     ...(isLeader && shows('groups') && shows('offsets') ? positionShapes(shot, row, picture) : []),
   ]
 }
 
 export const groupLook = ({ layout }: Shot, group: string): string =>
-  `caret group-${Math.max(0, layout.groups.findIndex(({ name }) => name === group)) % GROUP_COLOURS}`
+  `caret group-${
+    Math.max(
+      0,
+      layout.groups.findIndex(({ name }) => name === group),
+    ) % GROUP_COLOURS
+  }`
 
 /** Where a leader has its crown. */
 export function crownPlaceOf({ box }: Row) {
-  return box.height >= TWO_LINES_HEIGHT ? { x: box.x + 17, y: box.y + box.height / 2 + 9 } : { x: box.x + 16, y: box.y + box.height / 2 }
+  return box.height >= TWO_LINES_HEIGHT
+    ? { x: box.x + 17, y: box.y + box.height / 2 + 9 }
+    : { x: box.x + 16, y: box.y + box.height / 2 }
 }
 
 function labelShapes(shot: Shot, row: Row, picture: Picture, isDown: boolean): readonly Shape[] {
@@ -52,13 +61,22 @@ function labelShapes(shot: Shot, row: Row, picture: Picture, isDown: boolean): r
   const hasCrown = isReplicated && leaderIn(picture) === node
   const isAlone = [...film.histories.keys()].filter((name) => topicOf(name) === topicOf(partition)).length === 1
   const index = indexOf(partition)
-  const names = isNamedByTopic(film) ? [isAlone ? topicOf(partition) : partition] : [t(`partition ${index}`, `파티션 ${index}`), `P${index}`]
+  const names = isNamedByTopic(film)
+    ? [isAlone ? topicOf(partition) : partition]
+    : [t(`partition ${index}`, `파티션 ${index}`), `P${index}`]
   const [x, y, dark] = [box.x + 10, box.y + box.height / 2, isDown ? ' dark' : '']
   const indent = hasTwoLines || !isReplicated ? 0 : 17
   const room = row.slotsX - x - 2
   const [status, isBad] = statusOf(shot, picture, picture.replicas.get(node)!)
   const tone = isBad && !hasTwoLines ? 'bad' : shot.topicLook(partition)
-  const shapes = [text(`${key} name`, `${indent > 0 ? '' : 'name '}${tone}${dark}`, { x: x + indent, y: hasTwoLines ? y - 9 : y }, fitting(names, room - indent, indent === 0))]
+  const shapes = [
+    text(
+      `${key} name`,
+      `${indent > 0 ? '' : 'name '}${tone}${dark}`,
+      { x: x + indent, y: hasTwoLines ? y - 9 : y },
+      fitting(names, room - indent, indent === 0),
+    ),
+  ]
   if (hasCrown) shapes.push(glyph(`${key} crown`, `crown${dark}`, crownPlaceOf(row), CROWN))
   if (hasTwoLines) {
     const look = `${isBad ? 'bad' : hasCrown ? 'leader' : 'quiet'}${dark}`
@@ -72,7 +90,10 @@ function statusOf({ t }: Shot, picture: Picture, log: Replica): readonly [words:
   const hasIsr = picture.leaderEpoch >= 0
   if (leader < 0 && hasIsr) return [t('no leader', '리더 없음'), true]
   if (picture.replicas.size === 1) {
-    const count = log.batches.reduce((sum, { content, baseOffset, endOffset }) => sum + (content?.records.length ?? endOffset - baseOffset), 0)
+    const count = log.batches.reduce(
+      (sum, { content, baseOffset, endOffset }) => sum + (content?.records.length ?? endOffset - baseOffset),
+      0,
+    )
     return [t(count === 1 ? '1 record' : `${count} records`, `레코드 ${count}개`), false]
   }
   if (leader === log.node) return [t('leader', '리더'), false]
@@ -81,7 +102,11 @@ function statusOf({ t }: Shot, picture: Picture, log: Replica): readonly [words:
   return [t('follower', '팔로워'), false]
 }
 
-function recordShapes(shot: Shot, row: Row, of: { log: Replica; ghosts: readonly Located[]; isLeader: boolean }): readonly Shape[] {
+function recordShapes(
+  shot: Shot,
+  row: Row,
+  of: { log: Replica; ghosts: readonly Located[]; isLeader: boolean },
+): readonly Shape[] {
   const { log, ghosts } = of
   const { partition, radius } = row
   const first = shot.firstOffsetOf(row)
@@ -93,22 +118,40 @@ function recordShapes(shot: Shot, row: Row, of: { log: Replica; ghosts: readonly
     if (isDuplicate(log, located)) return 'duplicate'
     return of.isLeader && located.offset >= log.highWatermark ? 'uncommitted' : undefined
   }
-  const shapes = offsetsIn({ baseOffset: Math.floor(first), endOffset: Math.floor(first + row.slots) }).flatMap((offset) => {
-    const ghost = offset >= log.endOffset ? ghosts.find((each) => each.offset === offset) : undefined
-    if (offset >= log.endOffset && ghost === undefined) return []
-    const key = `${partition}@${row.node}:${offset}`
-    const located = ghost ?? { partition, offset, batch: offset < log.startOffset ? undefined : batchAt(log, offset) }
-    const dot = dotAt(shot.film, located, !row.hasOffsets && shot.shows('offsets'))
-    const at = shot.slotOf(row, offset)
-    const parts = [...dotShapes(key, { ...dot, mark: ghost ? 'lost' : (dot.mark ?? markOf(located)) }, { ...at, radius }, offset < first ? 'passing' : '')]
-    if (hasOffsets && (offset < 100 || offset % 2 === 0)) {
-      parts.push(text(`${key} offset`, `offset${shot.focus('offsets')}${offset < first ? ' passing' : ''}`, { x: at.x, y: at.y + radius + 10 }, String(offset)))
-    }
-    return faded(parts, 1 - 2 * (first - offset))
-  })
+  const shapes = offsetsIn({ baseOffset: Math.floor(first), endOffset: Math.floor(first + row.slots) }).flatMap(
+    (offset) => {
+      const ghost = offset >= log.endOffset ? ghosts.find((each) => each.offset === offset) : undefined
+      if (offset >= log.endOffset && ghost === undefined) return []
+      const key = `${partition}@${row.node}:${offset}`
+      const located = ghost ?? { partition, offset, batch: offset < log.startOffset ? undefined : batchAt(log, offset) }
+      const dot = dotAt(shot.film, located, !row.hasOffsets && shot.shows('offsets'))
+      const at = shot.slotOf(row, offset)
+      const parts = [
+        ...dotShapes(
+          key,
+          { ...dot, mark: ghost ? 'lost' : (dot.mark ?? markOf(located)) },
+          { ...at, radius },
+          offset < first ? 'passing' : '',
+        ),
+      ]
+      if (hasOffsets && (offset < 100 || offset % 2 === 0)) {
+        parts.push(
+          text(
+            `${key} offset`,
+            `offset${shot.focus('offsets')}${offset < first ? ' passing' : ''}`,
+            { x: at.x, y: at.y + radius + 10 },
+            String(offset),
+          ),
+        )
+      }
+      return faded(parts, 1 - 2 * (first - offset))
+    },
+  )
   if (shapes.length > 0 || log.endOffset >= first) return shapes
   const words = shot.t(`← ends at ${log.endOffset}`, `← 로그 끝 ${log.endOffset}`)
-  return [text(`${partition}@${row.node} behind`, 'quiet', { x: row.slotsX + 4, y: row.box.y + row.box.height / 2 }, words)]
+  return [
+    text(`${partition}@${row.node} behind`, 'quiet', { x: row.slotsX + 4, y: row.box.y + row.box.height / 2 }, words),
+  ]
 }
 
 /** A retry repeats the key, the value and the timestamp of a record in an earlier batch. */
@@ -117,17 +160,24 @@ function isDuplicate({ batches }: Replica, located: Located): boolean {
   if (record === undefined) return false
   const { key, value, timestamp } = record
   return batches.some(({ endOffset, content }) => {
-    if (endOffset > located.batch!.baseOffset || content === undefined || content.header.maxTimestamp < timestamp) return false
+    if (endOffset > located.batch!.baseOffset || content === undefined || content.header.maxTimestamp < timestamp)
+      return false
     return content.records.some((other) => other.timestamp === timestamp && other.value === value && other.key === key)
   })
 }
 
 /** A caret above the place where each group continues. It stays at the left edge if that is out of view. */
 function positionShapes(shot: Shot, row: Row, { positions }: Picture): readonly Shape[] {
-  const all = [...positions].map(([group, offset]) => ({ group, x: Math.max(row.slotsX, shot.slotOf(row, offset - 0.5).x) }))
+  const all = [...positions].map(([group, offset]) => ({
+    group,
+    x: Math.max(row.slotsX, shot.slotOf(row, offset - 0.5).x),
+  }))
   return all.map(({ group, x }, index) => {
     const shift = 7 * all.slice(0, index).filter((other) => other.x === x).length
-    const at = { x: Math.min(x, row.box.x + row.box.width - 6) + shift, y: Math.max(row.box.y + 2, row.slotsY - row.radius - 3) }
+    const at = {
+      x: Math.min(x, row.box.x + row.box.width - 6) + shift,
+      y: Math.max(row.box.y + 2, row.slotsY - row.radius - 3),
+    }
     return glyph(`${row.partition} position ${group}`, groupLook(shot, group), at, CARET)
   })
 }

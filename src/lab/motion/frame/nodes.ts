@@ -32,20 +32,39 @@ export function statusLook({ state, trouble, isFenced }: Condition): string {
   return trouble !== undefined || isFenced ? 'bad' : 'quiet'
 }
 
-export function machineShape(machine: Machine, box: Box, condition: Condition, about: { label: string; look: string }): Shape {
-  const shape = rect(`machine ${machine.name}`, `machine ${condition.state}${condition.trouble ? ' troubled' : ''}${about.look}`, box, 12)
+export function machineShape(
+  machine: Machine,
+  box: Box,
+  condition: Condition,
+  about: { label: string; look: string },
+): Shape {
+  const shape = rect(
+    `machine ${machine.name}`,
+    `machine ${condition.state}${condition.trouble ? ' troubled' : ''}${about.look}`,
+    box,
+    12,
+  )
   return { ...shape, attributes: { ...shape.attributes, 'data-machine': machine.name, 'aria-label': about.label } }
 }
 
 /** A bar along the bottom of the box, which shrinks until the session expires. */
 export function sessionBar(machine: Machine, { x, y, width, height }: Box, { leftUs, wholeUs }: Session): Shape {
-  return rect(`session ${machine.name}`, 'session', { x: x + 10, y: y + height - 5, width: ((width - 20) * leftUs) / wholeUs, height: 4 }, 2)
+  return rect(
+    `session ${machine.name}`,
+    'session',
+    { x: x + 10, y: y + height - 5, width: ((width - 20) * leftUs) / wholeUs, height: 4 },
+    2,
+  )
 }
 
 /** From the longest wording to the shortest. */
 export function sessionWords({ t }: Shot, { leftUs }: Session): readonly string[] {
   const seconds = (Math.ceil(leftUs / 100_000) / 10).toFixed(1)
-  return [t(`session ends in ${seconds} s`, `세션 만료까지 ${seconds}초`), t(`session ${seconds} s`, `세션 ${seconds}초`), t(`${seconds} s`, `${seconds}초`)]
+  return [
+    t(`session ends in ${seconds} s`, `세션 만료까지 ${seconds}초`),
+    t(`session ${seconds} s`, `세션 ${seconds}초`),
+    t(`${seconds} s`, `${seconds}초`),
+  ]
 }
 
 export function clusterShapes({ layout: { clusters }, t }: Shot): readonly Shape[] {
@@ -60,10 +79,18 @@ export function nodeShapes(shot: Shot, { machine, box, heading }: NodePlace, con
   const isBroker = machine.role === 'broker'
   if (!isBroker && !shows('controller')) return []
   const key = `machine ${machine.name}`
-  const full = isBroker ? t(`Broker ${machine.id}`, `브로커 ${machine.id}`) : t(`Controller ${machine.id}`, `컨트롤러 ${machine.id}`)
+  const full = isBroker
+    ? t(`Broker ${machine.id}`, `브로커 ${machine.id}`)
+    : t(`Controller ${machine.id}`, `컨트롤러 ${machine.id}`)
   const name = shows('brokers') ? full : 'Kafka'
   const isActive = condition.isActiveController && shows('controller') && layout.nodes.length > layout.clusters.length
-  const usual = isBroker ? (isActive ? t('controller', '컨트롤러') : '') : isActive ? t('active', '활성') : t('standby', '대기')
+  const usual = isBroker
+    ? isActive
+      ? t('controller', '컨트롤러')
+      : ''
+    : isActive
+      ? t('active', '활성')
+      : t('standby', '대기')
   const problem = problemOf(shot, condition)
   const isFenced = condition.isFenced && condition.trouble !== undefined
   const statuses = [...(isFenced ? [`${problem} · ${t('fenced', '차단됨')}`] : []), problem ?? usual]
@@ -78,16 +105,28 @@ export function nodeShapes(shot: Shot, { machine, box, heading }: NodePlace, con
     shapes.push(text(`${key} name`, `${nameLook} large`, { x: box.x + 12, y: box.y + 16 }, name))
     shapes.push(text(`${key} status`, tone, { x, y: box.y + 16 }, fitting(statuses, box.x + box.width - x - 8)))
   } else {
-    const [x, width, align] = heading === 'left' ? [box.x + 10, HEADING_WIDTH - 12, ''] : [centre.x, box.width - 6, ' middle']
+    const [x, width, align] =
+      heading === 'left' ? [box.x + 10, HEADING_WIDTH - 12, ''] : [centre.x, box.width - 6, ' middle']
     const names = isBroker ? [name] : [name, t(`Ctrl ${machine.id}`, `노드 ${machine.id}`)]
-    shapes.push(text(`${key} name`, nameLook + align, { x, y: centre.y - (statuses[0] === '' ? 0 : 9) }, fitting(names, width, true)))
+    shapes.push(
+      text(
+        `${key} name`,
+        nameLook + align,
+        { x, y: centre.y - (statuses[0] === '' ? 0 : 9) },
+        fitting(names, width, true),
+      ),
+    )
     shapes.push(text(`${key} status`, tone + align, { x, y: centre.y + 9 }, fitting(statuses, width)))
   }
   return shapes
 }
 
 /** The countdown of a broker's session, drawn over everything else. */
-export function countdownShapes(shot: Shot, { machine, box, heading }: NodePlace, { session }: Condition): readonly Shape[] {
+export function countdownShapes(
+  shot: Shot,
+  { machine, box, heading }: NodePlace,
+  { session }: Condition,
+): readonly Shape[] {
   if (session === undefined) return []
   const words = fitting(sessionWords(shot, session), box.width - 210, true)
   const width = widthOf(words, true) + 16
@@ -101,11 +140,22 @@ export function countdownShapes(shot: Shot, { machine, box, heading }: NodePlace
 
 /** The frame around the partitions of a scene's only topic. */
 export function topicShapes(shot: Shot, isDown: boolean): readonly Shape[] {
-  const { layout: { topicBox: box }, film: { topics: [topic] }, t } = shot
+  const {
+    layout: { topicBox: box },
+    film: {
+      topics: [topic],
+    },
+    t,
+  } = shot
   if (box === undefined || topic === undefined || !shot.shows('topics')) return []
   const dark = isDown ? ' dark' : ''
   return [
     rect('topic', `topic topic-0${dark}${shot.focus('topics')}`, box, 10),
-    text('topic name', `name topic-0${dark}`, { x: box.x + 16, y: box.y + 15 }, fitting([t(`topic ${topic}`, `토픽 ${topic}`)], box.width - 24, true)),
+    text(
+      'topic name',
+      `name topic-0${dark}`,
+      { x: box.x + 16, y: box.y + 15 },
+      fitting([t(`topic ${topic}`, `토픽 ${topic}`)], box.width - 24, true),
+    ),
   ]
 }

@@ -29,8 +29,12 @@ export function routeOf({ layout, shows }: Shot, card: Card, row: Row, purpose: 
     return [...curve(start, { x, y: start.y }, { x, y: gate.y }, gate), ...inside]
   }
   const start = edgeOf(card.box)
-  const neighbours = layout.cards.filter(({ machine, side }) => side === 'column' && (machine.role === 'producer') === (card.machine.role === 'producer'))
-  const lane = layout.isNarrow ? 7 + (neighbours.indexOf(card) * (isLeft ? 9 : 15)) / Math.max(2, neighbours.length - 1) : 22
+  const neighbours = layout.cards.filter(
+    ({ machine, side }) => side === 'column' && (machine.role === 'producer') === (card.machine.role === 'producer'),
+  )
+  const lane = layout.isNarrow
+    ? 7 + (neighbours.indexOf(card) * (isLeft ? 9 : 15)) / Math.max(2, neighbours.length - 1)
+    : 22
   const x = gate.x + (isLeft ? -lane : lane)
   const turn = Math.sign(gate.y - start.y) * CORNER
   const inward = Math.min(CORNER, lane) * (isLeft ? 1 : -1)
@@ -42,7 +46,8 @@ export function routeOf({ layout, shows }: Shot, card: Card, row: Row, purpose: 
 export function curve(from: Point, first: Point, second: Point, to: Point, count = CURVE_POINTS): Route {
   return Array.from({ length: count + 1 }, (_, index) => {
     const [t, u] = [index / count, 1 - index / count]
-    const along = (axis: 'x' | 'y'): number => u * u * u * from[axis] + 3 * u * t * (u * first[axis] + t * second[axis]) + t * t * t * to[axis]
+    const along = (axis: 'x' | 'y'): number =>
+      u * u * u * from[axis] + 3 * u * t * (u * first[axis] + t * second[axis]) + t * t * t * to[axis]
     return { x: along('x'), y: along('y') }
   })
 }
@@ -58,7 +63,8 @@ export function pointOn(route: Route, share: number): Point {
   let left = share * lengths.reduce((sum, length) => sum + length, 0)
   for (const [index, length] of lengths.entries()) {
     const [from, to] = [route[index]!, route[index + 1]!]
-    if (left < length) return { x: from.x + ((to.x - from.x) * left) / length, y: from.y + ((to.y - from.y) * left) / length }
+    if (left < length)
+      return { x: from.x + ((to.x - from.x) * left) / length, y: from.y + ((to.y - from.y) * left) / length }
     left -= length
   }
   return route.at(-1)!

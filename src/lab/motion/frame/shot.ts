@@ -57,7 +57,9 @@ export class Shot {
   /** Returns undefined if the client is hidden. */
   cardOf(client: number | string): Card | undefined {
     const card = this.layout.cards.find(({ machine }) => machine.id === client || machine.name === client)
-    return card !== undefined && this.shows(card.machine.role === 'producer' ? 'producers' : 'consumers') ? card : undefined
+    return card !== undefined && this.shows(card.machine.role === 'producer' ? 'producers' : 'consumers')
+      ? card
+      : undefined
   }
 
   /** The offset in the first slot, which is fractional while the log scrolls. All replicas of a partition share it. */

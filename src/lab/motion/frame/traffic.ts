@@ -42,7 +42,10 @@ function carriedShapes(shot: Shot, flight: Carrying, placeOn: (route: Route) => 
   const at = placeOn(route)
   if (kind !== 'acknowledge') return batchShapes(key, dotsOf(shot, flight), cargo.count, { ...at, row })
   const isRefused = cargo.error !== undefined
-  return [circle(key, isRefused ? 'refusal' : 'ack', at, 10), glyph(`${key} sign`, 'sign on-token', at, isRefused ? CROSS : CHECK)]
+  return [
+    circle(key, isRefused ? 'refusal' : 'ack', at, 10),
+    glyph(`${key} sign`, 'sign on-token', at, isRefused ? CROSS : CHECK),
+  ]
 }
 
 /** The way of the message's centre. Returns undefined if one of its ends is hidden. */
@@ -74,7 +77,10 @@ function dotsOf({ film }: Shot, { cargo, message }: Carrying): readonly Dot[] {
   return Array.from({ length: count > DOTS_MAX ? DOTS_MAX - 1 : count }, (_, index): Dot => {
     if (baseOffset !== undefined) return dotAt(film, history.locate(message.from, baseOffset + index, message.sentUs))
     const record = records?.[index]
-    return { ...dotOfRecord(film, record?.key, record && film.authors.get(record.value)), mark: record?.isTombstone ? 'tombstone' : undefined }
+    return {
+      ...dotOfRecord(film, record?.key, record && film.authors.get(record.value)),
+      mark: record?.isTombstone ? 'tombstone' : undefined,
+    }
   })
 }
 
@@ -86,7 +92,9 @@ function batchShapes(key: string, dots: readonly Dot[], count: number, at: Point
   const left = at.x - width / 2
   return [
     rect(`${key} capsule`, 'capsule', { x: left, y: at.y - radius - 4, width, height: 2 * radius + 8 }, radius + 4),
-    ...dots.flatMap((dot, index) => dotShapes(`${key} ${index}`, dot, { x: left + 4 + radius + index * pitch, y: at.y, radius }, 'passing')),
+    ...dots.flatMap((dot, index) =>
+      dotShapes(`${key} ${index}`, dot, { x: left + 4 + radius + index * pitch, y: at.y, radius }, 'passing'),
+    ),
     ...(more === '' ? [] : [text(`${key} more`, 'right passing', { x: left + width - 8, y: at.y }, more)]),
   ]
 }

@@ -28,17 +28,25 @@ export function wireShapes(shot: Shot, card: Card, condition: Condition): readon
     const isRunning = condition.state === 'running'
     const isWriter = isRunning && (topicOf(partition) === machine.topic || isUsed(writes.get(topicOf(partition))))
     const last = owned.findLast((each) => each.partition === partition && each.fromUs <= atUs)
-    const isReader = owned.length > 0 ? last !== undefined && atUs < last.untilUs : isRunning && isUsed(reads.get(partition))
+    const isReader =
+      owned.length > 0 ? last !== undefined && atUs < last.untilUs : isRunning && isUsed(reads.get(partition))
     return [
       ...(isWriter ? [wire('write', 'writes')] : []),
       ...(isReader ? [wire('read', `reads ${shot.topicLook(partition)}`)] : []),
-      ...(!isReader && last !== undefined && isStillOwned(shot, machine, condition, last) ? [wire('read', 'stalled')] : []),
+      ...(!isReader && last !== undefined && isStillOwned(shot, machine, condition, last)
+        ? [wire('read', 'stalled')]
+        : []),
     ]
   })
 }
 
 /** A dead member owns its partitions until its session expires. */
-function isStillOwned({ film, atUs }: Shot, { name }: Machine, { session, state }: Condition, { untilUs }: Ownership): boolean {
+function isStillOwned(
+  { film, atUs }: Shot,
+  { name }: Machine,
+  { session, state }: Condition,
+  { untilUs }: Ownership,
+): boolean {
   const killed = film.troubles.findLast((each) => each.name === name && each.fromUs <= atUs)
   return state === 'down' && session !== undefined && killed !== undefined && untilUs >= killed.fromUs
 }
@@ -69,23 +77,39 @@ export function ownerMoveShapes(shot: Shot): readonly Shape[] {
       const other = shot.cardOf(name)
       return other !== undefined && film.groupOf(other.machine, atUs) === film.groupOf(to.machine, atUs)
     }
-    const before = film.ownerships.findLast((each, at) => at < index && each.partition === partition && isPeer(each.client))
+    const before = film.ownerships.findLast(
+      (each, at) => at < index && each.partition === partition && isPeer(each.client),
+    )
     if (before === undefined || before.client === client || !film.histories.has(partition)) return []
     // Partitions that move together keep their distance.
-    const dockOf = ({ box }: Card): Point => ({ x: box.x + box.width - 20 - 30 * (indexOf(partition) % 4), y: centreOf(box).y })
+    const dockOf = ({ box }: Card): Point => ({
+      x: box.x + box.width - 20 - 30 * (indexOf(partition) % 4),
+      y: centreOf(box).y,
+    })
     const key = `${partition} ownership ${client}`
-    return moveShapes(shot, { key, atUs: fromUs, route: bow(dockOf(shot.cardOf(before.client)!), dockOf(to), -30) }, (at) => [
-      rect(`${key} target`, 'target', to.box, 12),
-      circle(`${key} token`, 'token', at, 14),
-      text(`${key} number`, 'on-token name middle passing', at, `P${indexOf(partition)}`),
-    ])
+    return moveShapes(
+      shot,
+      { key, atUs: fromUs, route: bow(dockOf(shot.cardOf(before.client)!), dockOf(to), -30) },
+      (at) => [
+        rect(`${key} target`, 'target', to.box, 12),
+        circle(`${key} token`, 'token', at, 14),
+        text(`${key} number`, 'on-token name middle passing', at, `P${indexOf(partition)}`),
+      ],
+    )
   })
 }
 
-function moveShapes(shot: Shot, move: { key: string; atUs: number; route: Route }, tokenAt: (at: Point) => readonly Shape[]): readonly Shape[] {
+function moveShapes(
+  shot: Shot,
+  move: { key: string; atUs: number; route: Route },
+  tokenAt: (at: Point) => readonly Shape[],
+): readonly Shape[] {
   const sinceUs = shot.sinceUs(move.atUs)
   if (sinceUs > TRAVEL_US + FADE_US) return []
   const { isStill } = shot.options
   const at = pointOn(move.route, isStill ? 1 : eased(sinceUs / TRAVEL_US))
-  return faded([line(`${move.key} trail`, 'trail', move.route), ...tokenAt(at)], isStill ? 1 : 1 - (sinceUs - TRAVEL_US) / FADE_US)
+  return faded(
+    [line(`${move.key} trail`, 'trail', move.route), ...tokenAt(at)],
+    isStill ? 1 : 1 - (sinceUs - TRAVEL_US) / FADE_US,
+  )
 }

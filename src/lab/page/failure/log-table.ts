@@ -5,8 +5,8 @@
  * The lines are thin, so that nine nodes fit. The details that a lesson shows beside its strips are in columns here.
  */
 
+import type { Shape } from '../../motion/shape.ts'
 import type { Member, Picture, Replica } from '../../recording/picture.ts'
-import type { Shape } from '../svg.ts'
 
 /** The subject of a line: a node, or a client that is a group member. */
 export interface TableLine {

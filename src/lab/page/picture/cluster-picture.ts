@@ -14,7 +14,14 @@ export class ClusterPicture {
   readonly #place: HTMLElement
   readonly #hasButtons: boolean
   readonly #reducedMotion = matchMedia('(prefers-reduced-motion: reduce)')
-  #shown: { readonly run: RecordedScene | Subject; readonly film: Film; readonly atUs: number; readonly options: PictureOptions } | undefined
+  #shown:
+    | {
+        readonly run: RecordedScene | Subject
+        readonly film: Film
+        readonly atUs: number
+        readonly options: PictureOptions
+      }
+    | undefined
   /** Kept by an observer, because measuring in each frame would force a layout. */
   #size: { readonly width: number; readonly height: number } | undefined
 
@@ -61,7 +68,11 @@ export class ClusterPicture {
     this.#size ??= { width: this.#place.clientWidth, height: this.#place.clientHeight }
     if (this.#shown === undefined || this.#size.width === 0) return
     const { film, atUs, options } = this.#shown
-    const { width, height, isNarrow, shapes } = frameOf(film, atUs, { ...options, ...this.#size, isStill: this.#reducedMotion.matches })
+    const { width, height, isNarrow, shapes } = frameOf(film, atUs, {
+      ...options,
+      ...this.#size,
+      isStill: this.#reducedMotion.matches,
+    })
     const svg = this.#svg
     const viewBox = `0 0 ${rounded(width)} ${rounded(height)}`
     if (svg.getAttribute('viewBox') !== viewBox) svg.setAttribute('viewBox', viewBox)

@@ -4,9 +4,10 @@
  */
 
 import type { Metric } from '../../metrics/table.ts'
+import type { Shape } from '../../motion/shape.ts'
 import type { RecordedScene } from '../../recording/recorded-scene.ts'
 import { element, write } from '../elements.ts'
-import { drawShapes, newSvg, type Shape } from '../svg.ts'
+import { drawShapes, newSvg } from '../svg.ts'
 import type { StageMoment } from './row.ts'
 
 const SAMPLES = 100

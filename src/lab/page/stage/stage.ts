@@ -1,16 +1,14 @@
 /** The stage, from top to bottom: the picture, the lesson's controls, and the details that are open. */
 
-import { machineName } from '../../explanations/explanation.ts'
 import type { PictureOptions } from '../../motion/parts.ts'
-import { clientsOf, type Scene } from '../../scenes/scene.ts'
+import type { Scene } from '../../scenes/scene.ts'
 import { openMachineMenu } from '../dialogs/act-menus.ts'
-import { button, element, elementOf, redraw } from '../elements.ts'
+import { elementOf } from '../elements.ts'
 import type { Lab } from '../lab.ts'
 import { ClusterPicture } from '../picture/cluster-picture.ts'
 import { Details } from './details.ts'
 import { drawExhibit } from './exhibit.ts'
 import { drawKnobs } from './knobs.ts'
-import { statusOf } from './machine-status.ts'
 import { drawMetadata } from './metadata-table.ts'
 import { MetricTile } from './metric-tile.ts'
 import { ownerRows, recordRows } from './partition-rows.ts'
@@ -46,7 +44,6 @@ export class Stage {
     const moment = { lab, run, other: isComparing ? other?.run : undefined, atUs: lab.player.atUs }
     const open = this.#details.draw()
     const contents = open.has('logs') ? rowsOf(moment) : []
-    drawChips(moment, contents)
     drawExhibit(moment)
     drawKnobs(moment)
     if (open.has('metrics')) for (const tile of this.#tiles) tile.draw(moment)
@@ -82,24 +79,4 @@ function rowsOf(moment: StageMoment): readonly RowContent[] {
   const { view } = moment.run.scene
   if (view.kind === 'replicas') return replicaRows(moment, view)
   return view.kind === 'partitions' ? recordRows(moment, view.colourBy) : ownerRows(moment)
-}
-
-/** A button for each machine that has no row. */
-function drawChips(moment: StageMoment, rows: readonly RowContent[]): void {
-  const { lab, run, atUs } = moment
-  const picture = run.recording.pictureAt(atUs)
-  const chips = [...run.scene.nodes.map(({ id }) => String(id)), ...clientsOf(run.scene)]
-    .filter((who) => !rows.some((row) => row.who === who))
-    .map((who) => ({ who, name: lab.say(machineName(run.scene, who)), ...statusOf(moment, who, picture) }))
-  redraw(elementOf('machines'), chips, () =>
-    chips.map(({ who, name, status, look }) => {
-      const chip = button('', () => openMachineMenu(lab, who, chip), {
-        className: look,
-        name: who,
-        ariaHasPopup: 'dialog',
-      })
-      chip.append(element('b', {}, name), ' ', element('span', { className: 'status' }, status), ' ▾')
-      return chip
-    }),
-  )
 }

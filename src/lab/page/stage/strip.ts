@@ -3,7 +3,8 @@
  * overlap an earlier one or leave the strip is left out. One unit is 1/14 of the small text size, so strips grow with the page's text.
  */
 
-import { drawShapes, type Shape } from '../svg.ts'
+import type { Shape } from '../../motion/shape.ts'
+import { drawShapes } from '../svg.ts'
 
 const FONT = 14
 const LABEL = 18
