@@ -137,7 +137,7 @@ test('each task has its own script, and every change can be undone', async () =>
 
 test('the menus of nodes and clients write the script', async () => {
   await open('lesson=offsets&task=twice&at=5000')
-  await click('#machines [name=shop]', 'dialog [name=send]')
+  await click('#picture [data-machine=shop]', 'dialog [name=send]')
   await fill('dialog [name=key]', '민지')
   await click('dialog [type=submit]')
   await click('article:last-child .more', 'dialog [name=commit]')

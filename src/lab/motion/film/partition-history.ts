@@ -66,7 +66,11 @@ export class PartitionHistory {
     return this.#acknowledged.flatMap(({ atUs: acknowledgedUs, batch }) => {
       const { baseOffset, endOffset, epoch, content } = batch
       // Plans may delete a topic and create it again, which starts the epochs over.
-      if (acknowledgedUs > atUs || baseOffset < log.startOffset || (content === undefined && log.epoch <= epoch))
+      if (
+        acknowledgedUs > atUs ||
+        baseOffset < Math.max(log.startOffset, log.cleanedEnd) ||
+        (content === undefined && log.epoch <= epoch)
+      )
         return []
       if (endOffset <= log.endOffset && (batchAt(log, baseOffset)?.epoch ?? epoch) === epoch) return []
       return offsetsIn(batch).map((offset) => ({ partition: this.name, offset, batch }))

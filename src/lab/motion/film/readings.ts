@@ -55,7 +55,7 @@ function processedIn({ machines, groupOf }: Subject, history: PartitionHistory):
         machines.find(({ name }) => name === client),
         atUs,
       ) || client
-    const readings = offsetsIn(change).map((offset): Reading => {
+    const readings = (change.offsets ?? offsetsIn(change)).map((offset): Reading => {
       const located = history.locate(history.lastLeaderAt(atUs) ?? -1, offset, atUs)
       const key = `${reader} ${offset} ${located.batch?.epoch}`
       const earlier = latest.get(key)

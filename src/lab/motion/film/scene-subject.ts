@@ -54,7 +54,9 @@ function machinesIn(scene: Scene): readonly Machine[] {
       return { id, name: String(id), role: roles.includes('broker') ? 'broker' : 'controller', cluster, isSpare }
     }),
     ...scene.producers.map(({ name, topic = TOPIC }): Machine => ({ ...client(name), role: 'producer', topic })),
-    ...scene.consumers.map(({ name, isSpare }): Machine => ({ ...client(name), role: 'consumer', isSpare })),
+    ...scene.consumers.map(
+      ({ name, isSpare, label }): Machine => ({ ...client(name), role: 'consumer', isSpare, label }),
+    ),
     ...(scene.apps ?? []).map(({ name, role, label }): Machine => ({ ...client(name), role, label })),
   ]
 }

@@ -196,7 +196,7 @@ function readBy({ film, atUs }: Shot, { name }: Machine, count: number): readonl
 /** If the records do not fit, the last slots have their number. */
 function trayShapes(owner: string, tray: Box, held: readonly Held[]): readonly Shape[] {
   const slots = Math.floor(tray.width / PITCH)
-  const shown = held.length > slots ? held.slice(0, Math.max(0, slots - 2)) : held
+  const shown = held.length > slots ? held.slice(0, Math.max(0, slots - (held.length - slots < 9 ? 1 : 2))) : held
   const at = (index: number) => ({ x: tray.x + (index + 0.5) * PITCH, y: centreOf(tray).y, radius: RADIUS })
   const shapes = shown.flatMap(({ key, dot }, index) => dotShapes(`${owner} holds ${key}`, dot, at(index)))
   if (shown.length === held.length || slots < 2) return shapes

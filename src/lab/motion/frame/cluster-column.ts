@@ -38,6 +38,8 @@ type Column = ClusterPlaces & { readonly cards: readonly { machine: Machine; box
 
 export const ROW_HEIGHT_MIN = 30
 export const HEADING_WIDTH = 96
+/** A row of this height has its role below its name. */
+export const TWO_LINES_HEIGHT = 38
 const ROW_HEIGHT_MAX = 72
 const HEADING_HEIGHT = 26
 const CHIP_HEIGHT = 44
@@ -144,7 +146,7 @@ function hostAt(film: Film, machine: Machine, at: Box, hasTopHeading: boolean) {
       width: inner.width - 2 * padding,
       height: at.height,
     }
-    return rowIn(box, labelWidthOf(film), partition, machine.id)
+    return rowIn(box, labelWidthOf(film, !hasTopHeading && at.height < TWO_LINES_HEIGHT), partition, machine.id)
   })
   const place: NodePlace = {
     machine,
@@ -163,11 +165,11 @@ function rowIn(box: Box, labelWidth: number, partition: string, node: number): R
   return { partition, node, box, slotsX: box.x + labelWidth, slotsY, slots, pitch: room / slots, radius, hasOffsets }
 }
 
-function labelWidthOf(film: Film): number {
+function labelWidthOf(film: Film, isCramped: boolean): number {
   const names = isNamedByTopic(film)
     ? [...film.histories.keys()].map((name) => widthOf(`${topicOf(name)}-0`, true) + 14)
     : []
-  return clamp(Math.max(0, ...names), 108, 140)
+  return clamp(Math.max(0, ...names), isCramped ? 60 : 108, 140)
 }
 
 function clustersOf({ machines }: Film): readonly string[] {

@@ -2,6 +2,7 @@
 
 import type { Located } from '../film/partition-history.ts'
 import { circle, glyph, type Point, rect, type Shape, text, widthOf } from '../shape.ts'
+import { TWO_LINES_HEIGHT } from './cluster-column.ts'
 import { CHECK, type Dot, dotAt, dotShapes } from './dots.ts'
 import { CARET, CROWN } from './logs.ts'
 import type { Shot } from './shot.ts'
@@ -72,7 +73,7 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
       dot('duplicate', 'duplicate', t('duplicate', '중복')),
     layout.topicBox === undefined &&
       film.topics.length === 1 &&
-      symbol('topic', t(`topic ${topic}`, `토픽 ${topic}`), (key, { x, y }) => [
+      symbol('topic', t(`partition of topic ${topic}`, `${topic} 토픽의 파티션`), (key, { x, y }) => [
         rect(key, 'row topic-0 leads', { x: x - 9, y: y - 7, width: 18, height: 14 }, 4),
       ]),
     dot('record', undefined, t('record', '레코드')),
@@ -81,13 +82,13 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
     shows('acks') &&
       symbol('ack', 'ack', (key, at) => [circle(key, 'ack', at, 9), glyph(`${key} sign`, 'sign on-token', at, CHECK)]),
     has('crown') &&
-      layout.rows.some(({ box }) => box.height < 38) &&
+      layout.rows.some(({ box }) => box.height < TWO_LINES_HEIGHT) &&
       symbol('leader', t('leader', '리더'), (key, at) => [glyph(key, 'crown', at, CROWN)]),
     has('caret') &&
       symbol('position', t('committed offset', '커밋된 오프셋'), (key, at) => [glyph(key, 'caret group-0', at, CARET)]),
     factor > 1 && {
       key: 'pace',
-      words: t(`time slows ${factor}× while records travel`, `레코드 이동 중에는 ${factor}배 느리게 재생`),
+      words: t(`records travel in slow motion, 1:${factor}`, `레코드 이동은 ${factor}배 느리게 재생`),
       slots: 0,
       draw: () => [],
     },

@@ -36,6 +36,8 @@ const NARROW = 360
 const MARGIN = 10
 const LEFT_WIDTH = 128
 const RIGHT_WIDTH = 176
+/** The least room for the lines between clients and brokers. */
+const GAP = 48
 const FOOTER_HEIGHT = 28
 const GROUP_TITLE = 26
 const GROUP_PADDING = 6
@@ -69,13 +71,19 @@ function wideLayout(film: Film, place: Size, left: readonly Bunch[], right: read
     columnHeightOf(film, ROW_HEIGHT_MIN),
     ...[left, right].map((side) => heightOf(side, CARD_HEIGHTS[2])),
   )
-  const scale = Math.min(place.width / WIDE, Math.max(1, place.height) / (heightMin + 2 * MARGIN + FOOTER_HEIGHT))
+  const rightWidth = right.length > 0 ? RIGHT_WIDTH + GAP : 0
+  const widthMin = WIDE - (right.length > 0 ? 0 : RIGHT_WIDTH)
+  const scale = Math.min(place.width / widthMin, Math.max(1, place.height) / (heightMin + 2 * MARGIN + FOOTER_HEIGHT))
   const [width, height] = [place.width / scale, Math.max(1, place.height) / scale]
   const room = { y: MARGIN, height: height - 2 * MARGIN - FOOTER_HEIGHT }
-  const gap = 48 + Math.min(60, (width - WIDE) / 6)
-  const columnX = MARGIN + LEFT_WIDTH + gap
+  const extraGap = Math.min(60, (width - widthMin) / 6)
+  const columnX = MARGIN + LEFT_WIDTH + GAP + extraGap
   const rightX = width - MARGIN - RIGHT_WIDTH
-  const column = clusterColumn(film, { ...room, x: columnX, width: rightX - gap - columnX }, false)
+  const column = clusterColumn(
+    film,
+    { ...room, x: columnX, width: width - MARGIN - rightWidth - extraGap - columnX },
+    false,
+  )
   const sideOf = (bunches: readonly Bunch[], side: Card['side'], box: Box) => {
     const cardHeight = CARD_HEIGHTS.find((each) => heightOf(bunches, each) <= box.height) ?? CARD_HEIGHTS[2]
     const spare = box.height - heightOf(bunches, cardHeight)

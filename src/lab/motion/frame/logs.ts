@@ -5,13 +5,12 @@ import { transactionStates } from '../../recording/transactions.ts'
 import { batchAt, type Located, leaderIn, offsetsIn, recordAt } from '../film/partition-history.ts'
 import { indexOf, topicOf } from '../film/subject.ts'
 import { faded, fitting, glyph, rect, type Shape, text } from '../shape.ts'
-import { isNamedByTopic, type Row } from './cluster-column.ts'
+import { isNamedByTopic, type Row, TWO_LINES_HEIGHT } from './cluster-column.ts'
 import { dotAt, dotShapes, type Mark } from './dots.ts'
 import type { Shot } from './shot.ts'
 
 export const CROWN = 'M-7 5v-9l4 3.5 3-5.5 3 5.5 4-3.5v9z'
 export const CARET = 'M-5-4h10l-5 8z'
-const TWO_LINES_HEIGHT = 38
 const GROUP_COLOURS = 3
 
 /** `ghosts` are the lost records of all partitions. */

@@ -5,7 +5,7 @@ import { centreOf, circle, clamp, eased, faded, glyph, type Point, rect, type Sh
 import { trayOf } from './clients.ts'
 import type { Row } from './cluster-column.ts'
 import { CHECK, CROSS, type Dot, dotAt, dotOfRecord, dotShapes } from './dots.ts'
-import { bow, pointOn, type Route, routeOf } from './routes.ts'
+import { bow, curve, pointOn, type Route, routeOf } from './routes.ts'
 import type { Shot } from './shot.ts'
 
 type Carrying = Exclude<Flight, { kind: 'call' }>
@@ -67,8 +67,12 @@ function wayOf(shot: Shot, { kind, message, cargo }: Carrying, row: Row): Route 
   if (card === undefined || (kind === 'acknowledge' && !shot.shows('acks'))) return undefined
   const route = routeOf(shot, card, row, kind === 'fetch' ? 'read' : 'write')
   if (kind === 'acknowledge') return route.toReversed()
-  const way = [centreOf(trayOf(card)), ...route, placeIn(row)]
-  return kind === 'produce' ? way : way.toReversed()
+  const [tray, slot] = [centreOf(trayOf(card)), placeIn(row)]
+  if (kind === 'fetch') return [tray, ...route, slot].toReversed()
+  // New records jump over the log to its end.
+  const edge = route.at(-1)!
+  const y = edge.y - (shot.shows('topics') ? Math.min(2.8 * row.radius + 8, Math.abs(slot.x - edge.x) / 4) : 0)
+  return [tray, ...route, ...curve(edge, { x: edge.x + (slot.x - edge.x) / 4, y }, { x: slot.x, y: y - 10 }, slot)]
 }
 
 function dotsOf({ film }: Shot, { cargo, message }: Carrying): readonly Dot[] {
