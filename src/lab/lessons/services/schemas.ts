@@ -23,7 +23,8 @@ function sceneOf(seed: number): Scene {
   const app = { reads: [], writes: [], settings: {}, commands: [] }
   return {
     ...oneBroker(seed, { everyMs: 1000 }),
-    moreTopics: [{ name: SCHEMAS, partitions: 1, settings: { 'cleanup.policy': 'compact' } }],
+    // With one replica, only a flush keeps a power loss from freeing a schema's id for another schema.
+    moreTopics: [{ name: SCHEMAS, partitions: 1, settings: { 'cleanup.policy': 'compact', 'flush.messages': '1' } }],
     producers: [],
     apps: [
       {
