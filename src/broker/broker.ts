@@ -243,7 +243,24 @@ export class Broker {
     quorumPeers.close()
     for (const connections of [peers, ...replicaPeers]) connections.close()
     await this.#directory.stop(lifecycle.epoch)
+    if (world.checksState) this.#checkStopped()
     observer.tell({ type: 'BrokerStopped' })
+  }
+
+  /**
+   * Asserts what must hold between the components when no step is in progress. A simulation calls it between two events, from the end
+   * of `start` to the end of `stop`. @throws {AssertionFailed}
+   */
+  checkBetweenEvents(): void {
+    const { quorum, controller, partitions, groups, transactions, verifier, producerIds } = this.#parts
+    for (const part of [quorum, controller, partitions, groups, transactions, verifier, producerIds])
+      part.checkBetweenEvents()
+  }
+
+  /** Asserts that no component still runs or has a request without a response. */
+  #checkStopped(): void {
+    const { quorum, controller, partitions, groups, transactions, verifier } = this.#parts
+    for (const part of [quorum, controller, partitions, groups, transactions, verifier]) part.checkStopped()
   }
 
   async #controlledShutdown(): Promise<void> {

@@ -9,6 +9,7 @@
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import { assert } from '../../world/assert.ts'
 import type { BrokerImage } from '../metadata/broker-image.ts'
 import { BROKER_RESOURCE, type ResourceSettings } from '../metadata/config-table.ts'
 import { noListener } from '../metadata/delta.ts'
@@ -161,6 +162,21 @@ export class ClusterState {
         refuseUnsupported(record)
     }
     this.#metadata.apply(record, noListener)
+  }
+
+  /** Asserts that the indexes agree with the metadata. */
+  check(): void {
+    const [brokers, topics] = [[...this.brokers()], [...this.topics()]]
+    const registrations = [...this.#registrationOffsets.values()].length
+    assert(registrations === brokers.length, 'exactly the registered brokers have the offset of a registration')
+    const alike = [...this.#collisions.values()]
+    assert(
+      alike.every(({ length }) => length > 0),
+      'a collision key is removed with its last topic',
+    )
+    const isIndexed =
+      alike.flat().length === topics.length && topics.every(({ name }) => this.#alike(name).includes(name))
+    assert(isIndexed, 'exactly the existing topics have a collision key')
   }
 
   #forgetName(name: string): void {

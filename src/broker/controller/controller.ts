@@ -249,6 +249,16 @@ export class Controller implements Decider {
     this.#term?.fencing.arm()
   }
 
+  checkBetweenEvents(): void {
+    if (this.#isHalted) return
+    this.#check()
+    this.state.check()
+  }
+
+  checkStopped(): void {
+    assert(!this.isActive && this.#waiting.length === 0, 'the controller resigns when its node stops')
+  }
+
   /** A new controller does not know when the last heartbeats were, so every unfenced broker gets a full session. */
   #startSessions(): void {
     const nowUs = this.options.world.clock.monotonicUs()

@@ -3,6 +3,7 @@
  * at a restart, so no id is used twice. KIP-730.
  */
 
+import { assert } from '../../world/assert.ts'
 import type { ProducerIdBlock } from './producer-id-blocks.ts'
 import { Refusal } from './refusal.ts'
 
@@ -34,6 +35,11 @@ export class ProducerIds {
     this.#waiting.push(done)
     if (!this.#asked) this.#ask()
     return true
+  }
+
+  checkBetweenEvents(): void {
+    assert(this.#asked === this.#waiting.length > 0, 'a block is requested exactly while producers wait for one')
+    assert(this.#next >= this.#block.first && this.#next <= this.#block.end, 'producer ids come from the current block')
   }
 
   #ask(): void {

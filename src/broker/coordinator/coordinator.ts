@@ -8,6 +8,7 @@
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import { assert } from '../../world/assert.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -78,6 +79,14 @@ export class Coordinator<S extends Shard> {
   stop(): void {
     this.#isStopped = true
     for (const partition of [...this.#terms.keys()]) this.#end(partition)
+  }
+
+  checkBetweenEvents(): void {
+    for (const term of this.#terms.values()) term.checkBetweenEvents()
+  }
+
+  checkStopped(): void {
+    assert(this.#isStopped && this.#terms.size === 0, 'all terms end when the broker stops')
   }
 
   #shardIn(partition: Partition | undefined): S | ErrorCode {

@@ -42,6 +42,10 @@ export interface Shard {
   stopped(): void
   /** Asserts what must hold between the shard's fields. Called after loading and after each write, if the world checks state. */
   check(): void
+  /** Asserts what holds only when no step is in progress. See `Broker.checkBetweenEvents`. */
+  checkBetweenEvents?(): void
+  /** Asserts that nothing waits or runs. Called after `stopped`, if the world checks state. */
+  checkStopped?(): void
 }
 
 export interface NewRecord {

@@ -143,6 +143,14 @@ export class Term<S extends Shard> implements ShardLog {
     this.#deadline?.cancel()
     while (this.#waiting.size > 0) this.#waiting.shift()!.done(errorCode.NOT_COORDINATOR)
     if (wasServing) this.shard.stopped()
+    if (wasServing && this.#options.world.checksState) this.shard.checkStopped?.()
+  }
+
+  checkBetweenEvents(): void {
+    assert(this.isLasting, 'a term ends in the event in which its broker stops leading')
+    const { first } = this.#waiting
+    assert(first === undefined || this.#deadline !== undefined, 'a waiting write has a deadline')
+    if (this.#state === 'serving') this.shard.checkBetweenEvents?.()
   }
 
   #loaded(): void {

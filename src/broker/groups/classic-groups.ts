@@ -133,6 +133,16 @@ export class ClassicGroups implements GroupKind {
     for (const { group } of this.#groups.values()) group.members.check()
   }
 
+  checkBetweenEvents(): void {
+    assert(this.#responses.size === 0 && !this.#isResponding, 'responses are sent in the event that decides them')
+    assert(!this.#isWriting, 'a write is applied within its event')
+  }
+
+  checkStopped(): void {
+    assert(this.#isOver, 'a shard that has stopped takes no more steps')
+    assert(this.#responses.size === 0 || this.#isResponding, 'a shard that stops sends its last responses')
+  }
+
   /** Applies a GroupMetadata record, or its tombstone if `metadata` is null. Its bytes are borrowed. */
   apply(groupId: string, metadata: LoadedMetadata | null): void {
     // A record that this class writes describes state that it already has.

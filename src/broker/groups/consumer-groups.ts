@@ -184,6 +184,15 @@ export class ConsumerGroups implements GroupKind {
     for (const { group } of this.#groups.values()) group.check()
   }
 
+  checkBetweenEvents(): void {
+    this.#matching.check()
+  }
+
+  checkStopped(): void {
+    assert(this.#isOver, 'a shard that has stopped sets no more timers')
+    this.#matching.checkStopped()
+  }
+
   /** Applies a record. Its bytes are borrowed. */
   apply(record: ConsumerGroupRecord): void {
     const { groupId } = record.key

@@ -6,6 +6,7 @@
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import { assert } from '../../world/assert.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { LoggedRecord, Shard, ShardLog } from '../coordinator/shard.ts'
@@ -115,6 +116,18 @@ export class GroupShard implements Shard {
     this.offsets.check()
     this.replicatedOffsets.check()
     for (const kind of this.#kinds) kind.check()
+  }
+
+  checkBetweenEvents(): void {
+    this.classic.checkBetweenEvents()
+    this.consumers.checkBetweenEvents()
+  }
+
+  checkStopped(): void {
+    assert(this.ids().next().done === true, 'a shard that stops drops its groups')
+    this.classic.checkStopped()
+    this.consumers.checkStopped()
+    this.upkeep.checkStopped()
   }
 
   /** The id of every group, each once. */

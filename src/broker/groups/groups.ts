@@ -114,6 +114,14 @@ export class Groups {
     this.#coordinator.stop()
   }
 
+  checkBetweenEvents(): void {
+    this.#coordinator.checkBetweenEvents()
+  }
+
+  checkStopped(): void {
+    this.#coordinator.checkStopped()
+  }
+
   #topicsRemoved(names: ReadonlySet<string>): void {
     // A shard that is still loading checks for deleted topics when it starts.
     for (const { upkeep } of this.#coordinator.shards()) upkeep.topicsRemoved(names)

@@ -7,6 +7,7 @@
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import { assert } from '../../world/assert.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { Written } from '../coordinator/shard.ts'
@@ -64,6 +65,17 @@ export class TopicMatching {
 
   stop(): void {
     this.#isOver = true
+  }
+
+  check(): void {
+    for (const groupId of this.#refreshes.keys()) {
+      const isKnown = this.#options.groupOf(groupId) !== undefined || this.#waiting.has(groupId)
+      assert(isKnown, 'the last refresh of a group is forgotten with it')
+    }
+  }
+
+  checkStopped(): void {
+    assert(this.#isOver, 'the matching of patterns ends with its shard')
   }
 
   #isDue({ id, patterns, matches }: ConsumerGroup): boolean {

@@ -102,6 +102,10 @@ export class Delivery {
     assert(this.#end >= this.#wanted || this.#isWaiting || this.#hasFailed, 'committed records are delivered at once')
   }
 
+  checkStopped(): void {
+    assert(this.#isStopped, 'a stopped node delivers no records')
+  }
+
   /** Returns the next batch if it is available without a disk read. */
   #nextInMemory(): CommittedBatch | undefined {
     const read = this.#read?.next()

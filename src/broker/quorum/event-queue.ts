@@ -5,6 +5,7 @@
  * the number of connections, because each has one request in flight. See docs/decisions/0010.
  */
 
+import { assert } from '../../world/assert.ts'
 import type { RaftEvent } from './raft/raft-events.ts'
 
 export class EventQueue {
@@ -69,6 +70,10 @@ export class EventQueue {
     this.#events.length = 0
     this.#whenIdle = done
     if (!this.#isHeld) done()
+  }
+
+  check(): void {
+    assert(this.#isHeld || this.#isClosed || this.#events.length === 0, 'an event waits only for the one before it')
   }
 
   #run(): void {

@@ -7,6 +7,7 @@
  * called. A full disk does not: a failed append is abandoned, and a vote is retried.
  */
 
+import { assert } from '../../world/assert.ts'
 import type { World } from '../../world/world.ts'
 import { type LogDirectory, METADATA_DIRECTORY } from '../log/directory/log-directory.ts'
 import { asDiskError } from '../log/files.ts'
@@ -99,6 +100,10 @@ export class LogEffects {
       this.#whenRetained = undefined
       done()
     }
+  }
+
+  checkStopped(): void {
+    assert(this.#whenRetained === undefined && this.#retentions >= 0, 'a stop waits for each retention pass once')
   }
 
   /**

@@ -8,6 +8,7 @@
 
 import { errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
+import { assert } from '../../world/assert.ts'
 import { EventQueue } from './event-queue.ts'
 import { Leadership } from './leadership.ts'
 import { type MetadataLimits, MetadataLog } from './metadata-log.ts'
@@ -148,6 +149,17 @@ export class QuorumNode implements Quorum {
       this.#desk.answerAll(this.#refusal)
       done()
     })
+  }
+
+  checkBetweenEvents(): void {
+    this.#queue.check()
+    if (!this.#queue.isHeld && !this.#queue.isClosed) this.#runner?.checkBetweenEvents()
+  }
+
+  checkStopped(): void {
+    assert(this.#queue.isClosed, 'a stopped node handles no events')
+    assert(this.#desk.size === 0 && !this.#desk.isHolding, 'a node that stops responds to all pending requests')
+    this.#runner?.checkStopped()
   }
 
   /** The response of a stopped node. */

@@ -33,6 +33,10 @@ export class RoleDeadline {
     assert(this.#hasEnded || firesUs <= atUs, "a timer runs for the role's deadline")
   }
 
+  checkStopped(): void {
+    assert(this.#hasEnded, 'a stopped node starts no election')
+  }
+
   cancel(): void {
     this.#armed?.timer.cancel()
   }

@@ -7,6 +7,7 @@
  * States: idle → downloading → downloaded → idle. A download that fails or is abandoned returns to idle directly.
  */
 
+import { assert } from '../../world/assert.ts'
 import { DiskError } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
 import { type LogDirectory, METADATA_DIRECTORY } from '../log/directory/log-directory.ts'
@@ -93,6 +94,10 @@ export class SnapshotReplacement {
     if (this.#phase !== 'downloading') return done()
     this.#whenStopped = done
     this.#interrupt()
+  }
+
+  checkStopped(): void {
+    assert(this.#phase !== 'downloading', 'a stopped node downloads no snapshot')
   }
 
   /** A damaged download may succeed on retry. Unknown or unsupported records are fatal. */

@@ -137,6 +137,18 @@ export class StepRunner {
     this.#effects.retain(limits, this.deliveredEnd)
   }
 
+  /** No step may be waiting for the disk. */
+  checkBetweenEvents(): void {
+    this.#check(this.#state!)
+  }
+
+  checkStopped(): void {
+    this.#deadline.checkStopped()
+    this.#delivery.checkStopped()
+    this.#effects.checkStopped()
+    this.#replacement.checkStopped()
+  }
+
   #close(done: () => void): void {
     const { queue, leadership } = this.#options
     if (queue.isClosed) return

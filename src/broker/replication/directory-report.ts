@@ -7,6 +7,7 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
+import { assert } from '../../world/assert.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
@@ -48,6 +49,10 @@ export class DirectoryReport {
 
   stop(): void {
     this.#isStopped = true
+  }
+
+  checkStopped(): void {
+    assert(this.#isStopped, 'a stopped broker reports no directories')
   }
 
   #report(): void {

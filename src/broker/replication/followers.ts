@@ -51,6 +51,18 @@ export class Followers {
     }
   }
 
+  checkBetweenEvents(): void {
+    const followed = new Set(this.#leaders.values())
+    for (const [partition, leader] of this.#leaders) {
+      assert(partition.leaderToFollow === leader, 'only a follower is assigned to a leader')
+    }
+    for (const leader of this.#fetchers.keys()) assert(followed.has(leader), 'a fetcher ends with its last partition')
+  }
+
+  checkStopped(): void {
+    assert(this.#state === 'over' && this.#fetchers.size + this.#leaders.size === 0, 'a stopped broker follows nobody')
+  }
+
   #leave(partition: Partition, leader: number): void {
     this.#leaders.delete(partition)
     const fetcher = this.#fetchers.get(leader)

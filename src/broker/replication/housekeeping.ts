@@ -22,6 +22,8 @@ const FIRST_AFTER_MS = 30_000
 
 /** The retention interval while the disk is full, because retention frees space. */
 const FULL_DISK_CHECK_MS = 5000
+/** The number of periodic tasks that `start` begins. */
+const TASKS = 4
 
 export interface HousekeepingOptions {
   readonly world: World
@@ -124,6 +126,19 @@ export class Housekeeping {
     }
     for (const { log } of undurable) log.flush(flushed)
     this.#options.world.clock.setTimer(0, flushed)
+  }
+
+  check(): void {
+    assert(this.#flushesDue >= 0, 'each flush of a retention pass ends once')
+    assert(
+      this.#flushesDue > 0 || this.#removalAwaited.length === 0,
+      'a retention pass waits only for the previous one',
+    )
+    assert(this.#timers.size <= TASKS, 'each periodic task has one timer')
+  }
+
+  checkStopped(): void {
+    assert(this.#isStopped && this.#timers.size === 0, 'the periodic tasks end when the broker stops')
   }
 
   /** Runs `act` immediately, or after the pending file removal. */

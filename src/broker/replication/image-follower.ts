@@ -5,6 +5,7 @@
  * During a large delta the image is ahead of the partitions. Code that reads both must allow for that.
  */
 
+import { assert } from '../../world/assert.ts'
 import type { Clock } from '../../world/clock.ts'
 import { inSlices } from '../delayed/slices.ts'
 import type { MetadataDelta } from '../metadata/delta.ts'
@@ -44,6 +45,15 @@ export class ImageFollower {
     this.#deltas = []
   }
 
+  check(): void {
+    assert(this.#state !== 'held', 'a broker that has started follows its image')
+    assert(this.#state === 'following' || this.#deltas.length === 0, 'a delta waits only for an earlier one')
+  }
+
+  checkStopped(): void {
+    assert(this.#state === 'over', 'a stopped broker does not follow its image')
+  }
+
   #followAll(): void {
     this.#state = 'following'
     const goesOn = (): boolean => this.#state !== 'over'
@@ -55,6 +65,7 @@ export class ImageFollower {
 
   *#steps(): Generator<void, void> {
     for (let delta = this.#deltas.shift(); delta !== undefined; delta = this.#deltas.shift()) {
+      assert(this.#state === 'following', 'deltas are applied one at a time')
       yield* this.#options.follow(delta)
     }
   }

@@ -93,6 +93,10 @@ export class IsrChanges {
     assert(this.#state !== 'idle' || this.#waiting.size === 0, 'a queued ISR change is going to be sent')
   }
 
+  checkStopped(): void {
+    assert(this.#state === 'over', 'a stopped broker proposes no ISR')
+  }
+
   #askSoon(delayUs: number): void {
     if (this.#state !== 'idle' || this.#waiting.size === 0) return
     this.#state = 'pausing'

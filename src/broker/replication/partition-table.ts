@@ -32,6 +32,11 @@ export class PartitionTable {
     else siblings.set(index, partition)
   }
 
+  check(): void {
+    for (const { size } of this.#byTopic.values())
+      assert(size > 0, 'a topic is listed only while it has a partition here')
+  }
+
   remove({ topic, index }: Partition): void {
     const siblings = this.#byTopic.get(topic)
     siblings?.delete(index)

@@ -224,6 +224,28 @@ export class Partitions {
     this.#lifecycle.retryFailedLogs()
   }
 
+  checkBetweenEvents(): void {
+    for (const partition of this.all()) {
+      partition.check()
+      this.#followers.check(partition)
+    }
+    this.#table.check()
+    this.#followers.checkBetweenEvents()
+    this.#isrChanges.check()
+    this.#lifecycle.check()
+    this.#housekeeping.check()
+  }
+
+  checkStopped(): void {
+    assert(this.#lagTimer === undefined, 'no ISR shrinks after the broker has stopped')
+    this.#housekeeping.checkStopped()
+    this.#cleaner.checkStopped()
+    this.#lifecycle.checkStopped()
+    this.#followers.checkStopped()
+    this.#isrChanges.checkStopped()
+    this.#directoryReport.checkStopped()
+  }
+
   /** Asserts what must hold for a partition that has changed. */
   #check(partition: Partition): void {
     const isInTable = this.#table.get(partition.topic, partition.index) === partition
@@ -238,6 +260,7 @@ export class Partitions {
     const { world, settings } = this.#options
     const pauseUs = Math.max(1, Math.floor(settings.value('replica.lag.time.max.ms') / 2)) * 1000
     this.#lagTimer = world.clock.setTimer(pauseUs, () => {
+      assert(this.#lagTimer !== undefined, 'the timer for lagging followers ends when the broker stops')
       for (const partition of this.#table.all()) partition.shrinkIsr()
       this.completeWaiting()
       this.#watchFollowers()

@@ -7,6 +7,7 @@
  */
 
 import type { Uuid } from '../../protocol/uuid.ts'
+import { assert } from '../../world/assert.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { type LogConfig, logConfigOf } from '../config/topic-settings.ts'
@@ -107,6 +108,20 @@ export class ReplicaLifecycle {
   /** Retries creating the logs that could not be created. */
   retryFailedLogs(): void {
     for (const directory of [...this.#uncreated.keys()]) this.#retryCreation(directory)
+  }
+
+  check(): void {
+    const { image } = this.#options
+    this.#follower.check()
+    for (const { topicId, index } of this.#uncreated.values()) {
+      const partition = this.#table.get(image.topicById(topicId)?.name ?? '', index)
+      assert(partition?.topicId !== topicId, 'a log that exists is not created again')
+    }
+  }
+
+  checkStopped(): void {
+    assert(!this.#isRunning && this.#uncreated.size === 0, 'a stopped broker creates no replicas')
+    this.#follower.checkStopped()
   }
 
   /** Applies a metadata delta, yielding after each partition. The image may already be newer. */

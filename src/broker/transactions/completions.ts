@@ -1,5 +1,6 @@
 /** Completes the prepared transactions of one shard: first all markers are written, and then the record that says so. */
 
+import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { ShardLog } from '../coordinator/shard.ts'
@@ -7,7 +8,7 @@ import type { Observer } from '../observe/observer.ts'
 import type { MarkerSender } from './marker-sender.ts'
 import type { StateTable } from './state-table.ts'
 import { completed } from './steps.ts'
-import type { TransactionState } from './transaction-state.ts'
+import { isPrepared, type TransactionState } from './transaction-state.ts'
 
 export interface CompletionsOptions {
   readonly world: World
@@ -56,6 +57,19 @@ export class Completions {
     for (const cancel of this.#running.values()) cancel()
     this.#running.clear()
     this.#retry?.cancel()
+  }
+
+  /** Asserts that only prepared transactions are being completed, and that a refused record is written again. */
+  check(): void {
+    const { table } = this.#options
+    for (const id of this.#running.keys()) {
+      const state = table.states.get(id)
+      assert(state !== undefined && isPrepared(state), 'only a prepared transaction is being completed')
+    }
+    for (const [id, state] of this.#refused) {
+      assert(table.states.get(id) === state && !table.isPending(id), 'a refused completion has not been written')
+    }
+    assert(this.#refused.size > 0 === (this.#retry !== undefined), 'a refused completion is retried')
   }
 
   #complete(id: string, state: TransactionState): void {

@@ -4,6 +4,7 @@
  * CONCURRENT_TRANSACTIONS, and the sender retries after a pause. Holding the request for a moment saves that pause.
  */
 
+import { assert } from '../../world/assert.ts'
 import type { Clock, Timer } from '../../world/clock.ts'
 
 /** How long a request is held. Later requests on its connection wait behind it. */
@@ -45,6 +46,16 @@ export class HeldRequests {
 
   releaseAll(): void {
     for (const id of [...this.#byId.keys()]) this.#release(id)
+  }
+
+  check(): void {
+    for (const [id, { resumes }] of this.#byId) {
+      assert(resumes.length > 0 && this.#isBusy(id), 'requests are held only while their id is busy')
+    }
+  }
+
+  checkStopped(): void {
+    assert(this.#byId.size === 0, 'a shard that stops responds to all held requests')
   }
 
   #release(id: string): void {

@@ -9,6 +9,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { WriteTxnMarkersResponse } from '../../protocol/messages/27-write-txn-markers.ts'
+import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import { type BrokerChannel, REQUEST_TIMEOUT_MS } from '../membership/broker-channel.ts'
@@ -77,6 +78,28 @@ export class MarkerSender {
       this.#jobs.delete(job)
       for (const marker of job.markers) this.#drop(marker)
     }
+  }
+
+  /** Asserts that every marker is on its way to the current leader of its partition, and that no other is. */
+  check(): void {
+    for (const marker of [...this.#jobs].flatMap(({ markers }) => [...markers])) {
+      const { topic, index, leader } = marker
+      assert(leader === this.#leaderOf(topic, index), 'a marker goes to the current leader')
+      const isWaiting = this.#queues.get(leader)?.has(marker) === true || this.#failed.includes(marker)
+      assert(leader < 0 || isWaiting || this.#busyLeaders.has(leader), 'a marker is queued, in flight, or retried')
+    }
+    for (const [leader, queue] of this.#queues) {
+      const isDue = this.#flush !== undefined || this.#busyLeaders.has(leader)
+      assert(leader >= 0 && isDue, 'queued markers wait only for the end of the event, or for a response')
+      for (const marker of queue) {
+        assert(this.#jobs.has(marker.job) && marker.job.markers.has(marker), 'a marker that was cancelled is not sent')
+      }
+    }
+    assert(this.#failed.length > 0 === (this.#retry !== undefined), 'a marker that failed is retried')
+  }
+
+  checkStopped(): void {
+    assert(this.#jobs.size === 0, 'the markers of a coordinator end with it')
   }
 
   #leaderOf(topic: string, index: number): number | undefined {

@@ -6,6 +6,7 @@
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import { assert } from '../../world/assert.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { ProducerIds } from '../controller/producer-ids.ts'
@@ -126,6 +127,23 @@ export class TransactionShard implements Shard {
 
   check(): void {
     this.#table.check()
+  }
+
+  checkBetweenEvents(): void {
+    this.#table.check()
+    this.#completions.check()
+    this.#held.check()
+    if (!this.isServing) return
+    this.upkeep.check()
+    const prepared = [...this.states.values()].filter(isPrepared).length
+    const isResumed = this.#options.rules.resumesPrepared
+    assert(!isResumed || this.#completions.size === prepared, 'every prepared transaction is being completed')
+  }
+
+  checkStopped(): void {
+    assert(!this.isServing && this.#completions.size === 0, 'a shard that stops completes no more transactions')
+    this.upkeep.checkStopped()
+    this.#held.checkStopped()
   }
 
   #isBusy(id: string): boolean {

@@ -36,12 +36,14 @@ export class Transactions {
   readonly topic: InternalTopic
   readonly #options: TransactionsOptions
   readonly #coordinator: Coordinator<TransactionShard>
+  readonly #markers: MarkerSender
 
   /** Must be constructed before the partitions are loaded. */
   constructor(options: TransactionsOptions) {
     const { rules, image } = options
     const level = (): number => image.features().get(TRANSACTION_VERSION) ?? 0
-    const shardOptions = { ...options, rules: rules.transactions, markers: new MarkerSender(options), level }
+    this.#markers = new MarkerSender(options)
+    const shardOptions = { ...options, rules: rules.transactions, markers: this.#markers, level }
     this.#options = options
     this.topic = new InternalTopic(internalTopics.transactions, options)
     this.#coordinator = new Coordinator({
@@ -83,6 +85,16 @@ export class Transactions {
   stop(): void {
     this.#coordinator.stop()
     this.#options.channel.close()
+  }
+
+  checkBetweenEvents(): void {
+    this.#coordinator.checkBetweenEvents()
+    this.#markers.check()
+  }
+
+  checkStopped(): void {
+    this.#coordinator.checkStopped()
+    this.#markers.checkStopped()
   }
 
   #whenSettled(done: () => void, polls = 0): void {

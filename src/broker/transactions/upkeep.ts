@@ -3,6 +3,7 @@
  * used. Both go by wall time, because the timestamps may come from another broker. A check runs only while it has something to check.
  */
 
+import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
@@ -51,6 +52,20 @@ export class Upkeep {
     this.#expiry?.cancel()
   }
 
+  /** Asserts that every open transaction can time out, and that every id can expire. */
+  check(): void {
+    const { states } = this.#options.table
+    const open = [...states].filter(([, { status }]) => status === 'Ongoing')
+    const isTracked = open.length === this.#open.size && open.every(([id, state]) => this.#open.get(id) === state)
+    assert(isTracked, 'exactly the open transactions are checked for timeouts')
+    assert(open.length === 0 || this.#timeouts !== undefined, 'a timer runs while a transaction is open')
+    assert(states.size === 0 || this.#expiry !== undefined, 'a timer runs while there are transactional ids')
+  }
+
+  checkStopped(): void {
+    assert(this.#isStopped, 'the periodic checks end with their shard')
+  }
+
   #schedule(): void {
     const { world, settings, table } = this.#options
     if (this.#isStopped) return
@@ -74,6 +89,7 @@ export class Upkeep {
   }
 
   #abortTimedOut(): void {
+    assert(!this.#isStopped, 'no transaction times out after its shard has stopped')
     const { world, table, abort } = this.#options
     const nowMs = world.clock.wallMs()
     for (const [id, state] of this.#open) {

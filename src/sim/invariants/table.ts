@@ -20,6 +20,7 @@ import { cleanStop } from './disk/clean-stop.ts'
 import { compaction } from './disk/compaction.ts'
 import { compactionRemoves } from './disk/compaction-removes.ts'
 import { directoryIsLocked } from './disk/directory-is-locked.ts'
+import { filesAreDurable } from './disk/files-are-durable.ts'
 import { flushedIsDurable } from './disk/flushed-is-durable.ts'
 import { indexesAreComplete } from './disk/indexes-are-complete.ts'
 import { lossIsNoticed } from './disk/loss-is-noticed.ts'
@@ -149,6 +150,7 @@ import { fencing } from './transactions/fencing.ts'
 import { firstBatches } from './transactions/first-batches.ts'
 import { lateRequests } from './transactions/late-requests.ts'
 import { noOrphans } from './transactions/no-orphans.ts'
+import { postponedWrites } from './transactions/postponed-writes.ts'
 import { readCommitted } from './transactions/read-committed.ts'
 import { refusedMarkers } from './transactions/refused-markers.ts'
 import { refusedWrites } from './transactions/refused-writes.ts'
@@ -181,6 +183,7 @@ const disk: readonly AnyInvariant[] = [
   cleanStop,
   directoryIsLocked,
   flushedIsDurable,
+  filesAreDurable,
   checkpointsAreTrue,
   segmentsRollWhenFull,
   indexesAreComplete,
@@ -299,6 +302,7 @@ const transactions: readonly AnyInvariant[] = [
   refusedMarkers,
   truncatedTransactions,
   refusedWrites,
+  postponedWrites,
   describedTransactions,
   transactionsEnd,
   coordinatorsRespond,

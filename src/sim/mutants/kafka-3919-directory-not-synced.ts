@@ -8,6 +8,6 @@ export const directoryNotSynced: Mutant = {
     'A flush syncs a new segment file but not its directory. After a power loss the file is gone, with records that were flushed and acknowledged.',
   source: 'KAFKA-3919; fsync(2)',
   fault: 'a power loss after a segment was rolled and flushed',
-  invariants: ['S1 acknowledged records survive', 'S20 storage refinement'],
+  invariants: ['S20 files are durable when they count', 'S1 acknowledged records survive', 'S20 storage refinement'],
   replace: (rules) => ({ ...rules, log: { ...rules.log, flushSteps: ['sync-segments', 'checkpoint-epochs'] } }),
 }

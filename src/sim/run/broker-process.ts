@@ -22,6 +22,8 @@ import { type Crash, type Process, Supervisor } from '../programs/supervisor.ts'
 
 const CLUSTER_ID = 'c2ltdWxhdGVkLWNsdXN0ZQ'
 const SECOND_CLUSTER_ID = 'c2Vjb25kLWNsdXN0ZXItMg'
+/** The state of a broker is checked after one in this many of its events. It is prime, so that it follows no rhythm of the broker. */
+const EVENTS_PER_CHECK = 31
 
 export interface BrokerProcessOptions {
   readonly machines: SimulatedMachines
@@ -48,6 +50,7 @@ export class BrokerProcess implements Victim {
   readonly #options: BrokerProcessOptions
   readonly #supervisor: Supervisor
   #broker: Broker | undefined
+  #events = 0
   #hasSyncFailed = false
   #hasFailedToApply = false
   /** The metadata record that will fail to apply: where, and of which type. */
@@ -104,6 +107,11 @@ export class BrokerProcess implements Victim {
 
   start(): void {
     this.#supervisor.start()
+  }
+
+  /** Runs retention, compaction and every expiry now, as an application that embeds the broker can. It must be ready. */
+  retainNow(): Promise<void> {
+    return this.#broker!.retainNow()
   }
 
   /** Stops cleanly and starts again at once. Must be called inside an event. */
@@ -171,6 +179,15 @@ export class BrokerProcess implements Victim {
 
   afterEvent(): void {
     this.#supervisor.afterEvent()
+    const { machines, node, plan } = this.#options
+    const owner = machines.loop.current?.owner
+    if (owner === undefined || owner !== node.incarnation || plan.application !== undefined) return
+    if (++this.#events % EVENTS_PER_CHECK !== 0) return
+    try {
+      this.#broker?.checkBetweenEvents()
+    } catch (error) {
+      machines.loop.threw(owner, error)
+    }
   }
 
   async #main({ world, serve }: Process): Promise<void> {

@@ -6,7 +6,7 @@
 import ts from 'typescript'
 
 const DIAGNOSTIC_FILE = /(-lines|-reporter|-check|\/check-[\w-]+)\.ts$/
-const DIAGNOSTIC_FUNCTION = /^#?(tellRole|warn\w*)$/
+const DIAGNOSTIC_FUNCTION = /^#?(tellRole|warn\w*|say\w*|whyDeleted)$/
 const DIAGNOSTIC_CALLS = [
   /^(assert|reported)\(/,
   /^[\w.#?]*(observer|reporter|lines|complaints)\??\.(tell|enter|report|info|warn|error|written)\(/i,
@@ -21,7 +21,9 @@ export function isDiagnostic(node: ts.Node): boolean {
     const name = node.name?.getText() ?? ''
     // Other functions of this name validate input, or notify operations that wait.
     const isCheck =
-      /^#?check/.test(name) && node.type?.getText() === 'void' && /\bassert\(|\.check\(\)/.test(node.getText())
+      /^#?check/.test(name) &&
+      node.type?.getText() === 'void' &&
+      /\bassert\(|\.#?check(BetweenEvents|Stopped)?(\?\.)?\(/.test(node.getText())
     return isCheck || DIAGNOSTIC_FUNCTION.test(name) || onlyDiagnoses(node.body)
   }
   if (ts.isCallExpression(node)) return DIAGNOSTIC_CALLS.some((call) => call.test(node.getText()))

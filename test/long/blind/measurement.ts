@@ -8,8 +8,10 @@
  * Changes that rarely alter a run are tried together. If that run has the normal hash and no violation, it counts for
  * all of them; otherwise the group is halved. So a change is only ever caught in a run of its own.
  *
- * Most of the cost is survivors that alter every run. With `attempts`, a change that has altered that many runs without a
- * violation is given up and counts as missed, so the result is a lower bound.
+ * Most of the cost is survivors that alter every run. Two options reduce it, and each makes the result a lower bound:
+ * - With `attempts`, a change that has altered that many runs without a violation is given up and counts as missed.
+ * - With `together`, changes that have survived their first runs share the later ones, even if they alter them. Such a
+ *   group is halved only after a violation, so one change can hide what another would have shown alone.
  */
 
 import type { Change } from './changes.ts'
@@ -19,9 +21,11 @@ import type { RunSeed, SeedRun } from './seed-runner.ts'
 const RUN_SECONDS_MAX = 15
 /** A change runs alone until it has been in this many runs for each one that it altered, and this many more. */
 const RUNS_PER_ALTERED = 3
+/** With `together`, a change runs alone only this often. Most changes that are caught at all are caught by then. */
+const RUNS_ALONE = 2
 
 export interface Trial extends Change {
-  /** How many seeds have reached the change, and how many of them had another hash because of it. */
+  /** How many seeds have reached the change, and how many of its own runs had another hash. */
   reached: number
   altered: number
   /** What the altered runs cost beyond the normal ones. If it is negative, it is not credited. */
@@ -38,6 +42,8 @@ export interface Measurement {
   readonly sites: number
   /** How many runs a change may alter before it is given up. Default: no limit. */
   readonly attempts?: number
+  /** How many changes may share a run that they alter. Default: 1. */
+  readonly together?: number
   /** Seeds 1 to `seeds` are done, and cost `seconds` on the normal build. */
   seeds: number
   seconds: number
@@ -64,10 +70,8 @@ export async function measureNextSeed(measurement: Measurement, builds: Builds):
   if (probe?.hash !== normal.hash)
     throw new Error(`Seed ${seed} has another hash on the planted build with all switches off.`)
 
-  const { trials } = measurement
+  const { trials, together = 1 } = measurement
   const open = probe.reached.filter((index) => isOpen(measurement, trials[index]!)).sort((a, b) => a - b)
-  const isQuiet = (index: number) => trials[index]!.reached >= RUNS_PER_ALTERED * (trials[index]!.altered + 1)
-  const groups = [open.filter(isQuiet), ...open.filter((index) => !isQuiet(index)).map((index) => [index])]
   const secondsMax = Math.max(RUN_SECONDS_MAX, 10 * normal.seconds)
   const tryGroup = async (on: readonly number[]): Promise<void> => {
     if (on.length === 0) return
@@ -76,22 +80,42 @@ export async function measureNextSeed(measurement: Measurement, builds: Builds):
     const isNormal =
       run?.hash === normal.hash && run.violation === null && on.every((index) => run.reached.includes(index))
     if (isNormal) for (const index of on) trials[index]!.reached++
-    else if (on.length > 1) await Promise.all([on.slice(0, on.length >> 1), on.slice(on.length >> 1)].map(tryGroup))
-    else noteRun(measurement, trials[on[0]!]!, normal, run)
+    else if (on.length === 1) noteRun(measurement, trials[on[0]!]!, normal, run)
+    else if (together > 1 && run?.violation === null) for (const index of on) charge(trials[index]!, normal, run)
+    else await Promise.all([on.slice(0, on.length >> 1), on.slice(on.length >> 1)].map(tryGroup))
   }
-  await Promise.all(groups.map(tryGroup))
+  await Promise.all(groupsOf(measurement, open).map(tryGroup))
   measurement.seeds = seed
   measurement.seconds += normal.seconds
 }
 
-function noteRun(measurement: Measurement, trial: Trial, normal: SeedRun, run: SeedRun | undefined): void {
+/** Divides the changes that a seed reaches into those that share a run. */
+function groupsOf({ trials, together = 1 }: Measurement, open: readonly number[]): readonly (readonly number[])[] {
+  const isShared = ({ reached, altered }: Trial) =>
+    reached >= (together > 1 ? RUNS_ALONE : RUNS_PER_ALTERED * (altered + 1))
+  const alone = open.filter((index) => !isShared(trials[index]!)).map((index) => [index])
+  const shared = open.filter((index) => isShared(trials[index]!))
+  if (together === 1) return [shared, ...alone]
+  // Changes that alter nothing are kept apart from the others, so that their run is the one that each would have alone.
+  const quiet = shared.filter((index) => trials[index]!.altered === 0)
+  const others = shared.filter((index) => trials[index]!.altered > 0)
+  return [...chunksOf(quiet, 2 * together), ...chunksOf(others, together), ...alone]
+}
+
+function chunksOf(items: readonly number[], size: number): readonly (readonly number[])[] {
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size))
+}
+
+function charge(trial: Trial, normal: SeedRun, run: SeedRun | undefined): void {
   trial.reached++
+  if (run === undefined) return
+  // The measured time is too high if the process was cold, and the estimate by events if the run spun on cheap ones.
+  trial.extraSeconds += Math.min(run.seconds, (normal.seconds * run.events) / normal.events) - normal.seconds
+}
+
+function noteRun(measurement: Measurement, trial: Trial, normal: SeedRun, run: SeedRun | undefined): void {
+  charge(trial, normal, run)
   trial.altered++
-  if (run !== undefined) {
-    // The measured time is too high if the process was cold, and the estimate by events if the run spun on cheap ones.
-    const seconds = Math.min(run.seconds, (normal.seconds * run.events) / normal.events)
-    trial.extraSeconds += seconds - normal.seconds
-  }
   if (run?.violation === null) return
   const seconds = measurement.seconds + normal.seconds + Math.max(trial.extraSeconds, 0)
   trial.end = { seed: measurement.seeds + 1, seconds, violation: run?.violation ?? null }

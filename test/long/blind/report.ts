@@ -57,6 +57,9 @@ export function reportOf(measurement: Measurement, labels: Labels, budgetSeconds
     ),
     row('without harmless ones as well', without('equivalent', 'harmless')),
     `The classes are model-labelled. ${unlabelled} of ${survivors.length} survivors have no label and count as missed bugs.`,
+    ...((measurement.together ?? 1) === 1
+      ? []
+      : ['Survivors shared their later runs, so the figures are lower bounds.']),
     ...(givenUp === 0
       ? []
       : [
@@ -81,5 +84,5 @@ function survivorLines(trial: Trial, labels: Labels): readonly string[] {
 function observed({ reached, altered, end }: Trial): string {
   if (end?.violation === null) return `seed ${end.seed} runs out of time or memory`
   if (end !== undefined) return `caught too late, by seed ${end.seed} after ${end.seconds.toFixed(1)} s`
-  return reached === 0 ? 'no seed reaches it' : `it alters ${altered} of the ${reached} runs that reach it`
+  return reached === 0 ? 'no seed reaches it' : `${reached} runs reach it, and it alters at least ${altered}`
 }

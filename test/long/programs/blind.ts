@@ -24,6 +24,7 @@ const command = program('blind', 'Plants random small bugs, and measures how man
   .addOption(new Option('--folder <name>', 'plant changes only in this folder of src/broker').choices(FOLDERS))
   .option('--seconds <count>', 'the CPU time within which a change must be caught', count, 60)
   .option('--attempts <count>', 'give up a change that has altered this many runs (default: never)', count)
+  .option('--together <count>', 'let this many survivors share a run that they alter', count, 1)
   .option('--jobs <count>', 'how many processes run the changes', count, 1)
   .option('--out <folder>', 'where to keep the builds and results.json', 'reports/blind')
   .option('--resume', 'continue the measurement in that folder, on its builds, or report it again')
@@ -34,6 +35,7 @@ const options = command.opts<{
   folder?: string
   seconds: number
   attempts?: number
+  together: number
   jobs: number
   out: string
   resume?: true
@@ -62,6 +64,7 @@ function prepare(): Measurement {
     sampleSeed: options.sample,
     sites: sites.length,
     ...(options.attempts === undefined ? {} : { attempts: options.attempts }),
+    together: options.together,
     seeds: 0,
     seconds: 0,
     trials: sample.map(({ plant: _, ...change }) => ({ ...change, reached: 0, altered: 0, extraSeconds: 0 })),

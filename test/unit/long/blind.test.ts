@@ -47,6 +47,7 @@ describe('planted changes', () => {
   test('assertions, checks, trace events and messages are not changed', () => {
     const diagnostics = sourceOf(`class Log {
       check(): void { if (this.a < 0) return; assert(this.a > 1, 'a is large') }
+      checkStopped(): void { for (const part of this.parts) if (part.isUsed) part.checkStopped() }
       append(count: number) {
         assert(count > 0, 'a batch has records')
         if (world.checksState) this.check()
@@ -119,6 +120,20 @@ describe('a measurement', () => {
     while (measurement.seeds < 8) await measureNextSeed(measurement, { normal: run, planted: altering })
     expect(measurement.trials.map(({ end }) => end?.seed)).toEqual([undefined, undefined, 8, 1])
     expect(reportOf(measurement, {}, 8).lines.at(-1)).toMatch(/^1 survivors were given up after 3 altered runs/)
+  })
+
+  test('lets survivors share the runs that they alter, and still blames only the one that fails alone', async () => {
+    const runs: (readonly number[])[] = []
+    const altering: RunSeed = async (request) => {
+      const result = await run(request)
+      if (request.seed === 5) runs.push(request.on)
+      return result && request.on.length > 0 ? { ...result, hash: 'b' } : result
+    }
+    const measurement = { ...started(), together: 2 }
+    while (measurement.seeds < 8) await measureNextSeed(measurement, { normal: run, planted: altering })
+    expect(runs).toEqual([[], [0, 1]])
+    expect(measurement.trials.map(({ end }) => end?.seed)).toEqual([undefined, 6, 8, 1])
+    expect(reportOf(measurement, {}, 8).lines.at(-1)).toContain('lower bounds')
   })
 
   test('charges a run that spins for its measured time, not for its events', async () => {

@@ -84,6 +84,10 @@ export class OffsetUpkeep {
     this.#run(this.#deleteOffsets(({ topic }, { recordOffset }) => names.has(topic) && recordOffset <= before))
   }
 
+  checkStopped(): void {
+    assert(this.#isOver && this.#awaited.size === 0, 'nobody waits for a retention check after its shard has stopped')
+  }
+
   get #sliceCost(): number {
     return this.#options.settings.value('internal.coordinator.slice.records')
   }

@@ -84,6 +84,10 @@ export class Cleaner {
     this.#startOver()
   }
 
+  checkStopped(): void {
+    assert(this.#isStopped, 'a stopped broker cleans no logs')
+  }
+
   /** Looks for dirty logs after the backoff. */
   #pause(): void {
     if (this.#isPausing) return

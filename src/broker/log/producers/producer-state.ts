@@ -243,8 +243,12 @@ export class ProducerState {
         previousOffset = lastOffset
       }
       assert(previousOffset < endOffset, 'a cached batch is below the log end')
+      if (this.#transactions.firstOffsetOf(id) === undefined) continue
+      const guard = this.verifications.get(id, this.#entries.get(id)?.epoch ?? NONE)
+      assert(guard === undefined, 'the verification of a transaction ends with its first batch')
     }
     this.#transactions.check(endOffset, this.#entries)
+    if (producerId === undefined) this.verifications.check()
   }
 
   /** Checks the first batch of a producer that has no state here. */

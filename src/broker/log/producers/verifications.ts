@@ -11,6 +11,7 @@
  * fail the current transaction. Source: KIP-890, Kafka's `VerificationStateEntry`.
  */
 
+import { assert } from '../../../world/assert.ts'
 import type { LogRules } from '../rules.ts'
 import { hasBumpedEpoch, type TransactionMarker } from './transaction-marker.ts'
 
@@ -89,6 +90,16 @@ export class Verifications {
   /** Called after a truncation, because the log may then skip a marker. */
   clear(): void {
     this.#guards.clear()
+  }
+
+  check(): void {
+    for (const guards of this.#guards.values()) {
+      const epochs = new Set(guards.map(({ producerEpoch }) => producerEpoch))
+      assert(
+        guards.length > 0 && guards.length === epochs.size,
+        'a listed producer has one guard for each of its epochs',
+      )
+    }
   }
 
   #find(producerId: number, producerEpoch: number): Guard | undefined {

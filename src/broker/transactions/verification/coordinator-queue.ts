@@ -13,6 +13,7 @@ import type {
   AddPartitionsToTxnRequestInput,
   AddPartitionsToTxnResponse,
 } from '../../../protocol/messages/24-add-partitions-to-txn.ts'
+import { assert } from '../../../world/assert.ts'
 
 /** Further queries fail with COORDINATOR_NOT_AVAILABLE, which producers retry. */
 const WAITING_MAX = 10_000
@@ -54,6 +55,12 @@ export class CoordinatorQueue {
     if (this.#waiting.length >= WAITING_MAX) return fail(query, errorCode.COORDINATOR_NOT_AVAILABLE)
     this.#waiting.push(query)
     this.#sendWaiting()
+  }
+
+  check(): void {
+    const inFlight = this.#requestsInFlight
+    assert(inFlight >= 0 && inFlight <= this.#requestsInFlightMax, 'the requests in flight are bounded')
+    assert(inFlight > 0 || this.#waiting.length === 0, 'a query waits only for a request in flight')
   }
 
   #sendWaiting(): void {

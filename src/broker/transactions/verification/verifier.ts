@@ -96,6 +96,14 @@ export class TransactionVerifier {
     this.#options.channel.close()
   }
 
+  checkBetweenEvents(): void {
+    for (const queue of this.#queues.values()) queue.check()
+  }
+
+  checkStopped(): void {
+    assert(this.#isStopped, 'no transaction is verified after the broker has stopped')
+  }
+
   #attempt(verification: Verification): void {
     const { producer, mode, appends } = verification.request
     const { rules, settings, observer } = this.#options

@@ -16,6 +16,8 @@ import type { SimDisk } from './sim-disk.ts'
  */
 const POISON = 0xdb
 const POISONED_BYTES_MAX = 64
+/** A read that repeats itself this often, each time as soon as it has completed, is an endless loop. */
+const REPEATED_READS_MAX = 5000
 
 export class SimFile implements DiskFile {
   readonly path: string
@@ -27,6 +29,8 @@ export class SimFile implements DiskFile {
   #torn = false
   /** The size of the file when its process died. */
   #finalSize: number | undefined
+  /** The last read that completed: its position, the number of that event, and how often it had repeated itself. */
+  #lastRead = { position: -1, event: -1, repeats: 0 }
 
   constructor(disk: SimDisk, gate: DiskGate, inode: FileInode, path: string) {
     this.#disk = disk
@@ -69,6 +73,9 @@ export class SimFile implements DiskFile {
   read(position: number, into: Uint8Array, done: (error: DiskError | undefined, count: number) => void): void {
     assert(Number.isSafeInteger(position) && position >= 0, 'a position in a file is an integer of at least 0')
     if (!this.#gate.incarnation.alive) return
+    const last = this.#lastRead
+    const repeats = last.event === this.#disk.loop.events && last.position === position ? last.repeats + 1 : 0
+    assert(repeats < REPEATED_READS_MAX, 'a process does not read the same bytes in an endless loop')
     const closed = this.#closedError()
     into.fill(POISON, 0, Math.min(into.length, POISONED_BYTES_MAX))
     const latencyUs = this.#disk.latencyUs('read')
@@ -83,6 +90,7 @@ export class SimFile implements DiskFile {
       const error = closed ?? failed ?? this.#readFailure(position, into.length)
       const count = error === undefined ? this.#inode.read(position, into) : 0
       this.#disk.loop.hash.note(count)
+      this.#lastRead = { position, event: this.#disk.loop.events, repeats }
       return () => done(error, count)
     })
   }

@@ -65,7 +65,7 @@ export const refusedWrites: Invariant<Map<string, number>> = {
 }
 
 /** What the leader must ask the coordinator. Undefined unless all batches of the request are of one producer. */
-function commandOf({ replica, request, sent }: FactOf<'Produced'>): AddCommand | undefined {
+export function commandOf({ replica, request, sent }: FactOf<'Produced'>): AddCommand | undefined {
   const { transactionalId, topicData } = request.body as FactOf<'ProduceRequest'>['body']
   if (transactionalId === null || sent.length < BATCH_HEADER_BYTES) return undefined
   const { producerId, producerEpoch, isTransactional } = readBatchHeader(sent, 0)

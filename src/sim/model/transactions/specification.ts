@@ -58,7 +58,12 @@ export function decide(state: KnownState | undefined, command: Command, level: n
 /** The coordinator aborts an ongoing transaction itself, and raises the epoch so that its producer cannot continue. */
 export function fenced(state: KnownState, level: number): KnownState {
   const { producerEpoch } = state
-  const aborted = { ...state, status: 'PrepareAbort', producerEpoch: producerEpoch + 1 } as const
+  const aborted = {
+    ...state,
+    status: 'PrepareAbort',
+    producerEpoch: producerEpoch + 1,
+    previousProducerId: -1,
+  } as const
   if (level < 2) return { ...aborted, transactionVersion: 0, lastEpoch: -1 }
   const nextProducerId = producerEpoch >= EPOCH_MAX ? NEW_ID : -1
   return { ...aborted, transactionVersion: 2, lastEpoch: producerEpoch, nextProducerId }
@@ -73,7 +78,7 @@ export function completed(state: KnownState): KnownState {
     previousProducerId: producerId,
   }
   const complete = status === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort'
-  return { ...state, ...rotation, status: complete, partitions: [], nextProducerId: -1 }
+  return { ...state, previousProducerId: -1, ...rotation, status: complete, partitions: [], nextProducerId: -1 }
 }
 
 /** The first field in which a stored state differs from the expected one, or undefined if there is none. */
@@ -85,6 +90,7 @@ export function differenceOf(expected: KnownState, actual: StoredState): keyof S
   if (actual.partitions.join() !== expected.partitions.join()) return 'partitions'
   if (actual.timeoutMs !== expected.timeoutMs) return 'timeoutMs'
   if (actual.startMs !== (expected.startMs === NOW ? actual.updatedMs : expected.startMs)) return 'startMs'
+  if (actual.format > 0 && actual.previousProducerId !== expected.previousProducerId) return 'previousProducerId'
   if (actual.format === 0 || actual.status === 'Empty' || actual.status === 'Ongoing') return undefined
   if (!isId(expected.nextProducerId, actual.nextProducerId)) return 'nextProducerId'
   return actual.transactionVersion === expected.transactionVersion ? undefined : 'transactionVersion'
@@ -102,7 +108,8 @@ function init(state: KnownState, command: InitCommand, level: number): Decision 
     return command.producerEpoch === state.lastEpoch ? granting(empty) : FENCED
   }
   const lastEpoch = continues ? producerEpoch : -1
-  if (producerEpoch < EPOCH_MAX) return granting({ ...empty, producerEpoch: producerEpoch + 1, lastEpoch })
+  if (producerEpoch < EPOCH_MAX)
+    return granting({ ...empty, producerEpoch: producerEpoch + 1, previousProducerId: -1, lastEpoch })
   return granting({ ...empty, producerId: NEW_ID, producerEpoch: 0, previousProducerId: producerId, lastEpoch })
 }
 
@@ -119,14 +126,18 @@ function add(state: KnownState, { kind, producerId, producerEpoch, partitions }:
   if (kind === 'verify') return { code: errorCode.TRANSACTION_ABORTABLE }
   const all = [...new Set([...state.partitions, ...partitions])].sort()
   const startMs = isOngoing ? state.startMs : NOW
-  return { code: errorCode.NONE, next: { ...state, status: 'Ongoing', partitions: all, startMs } }
+  return {
+    code: errorCode.NONE,
+    next: { ...state, status: 'Ongoing', partitions: all, startMs, previousProducerId: -1 },
+  }
 }
 
 function endInSameEpoch(state: KnownState, { producerId, producerEpoch, isCommitted }: EndCommand): Decision {
   if (producerId !== state.producerId) return UNMAPPED
   if (producerEpoch !== state.producerEpoch) return FENCED
   const status = isCommitted ? 'PrepareCommit' : 'PrepareAbort'
-  if (state.status === 'Ongoing') return { code: errorCode.NONE, next: { ...state, status, transactionVersion: 0 } }
+  if (state.status === 'Ongoing')
+    return { code: errorCode.NONE, next: { ...state, status, transactionVersion: 0, previousProducerId: -1 } }
   return repeated(state, isCommitted)
 }
 
@@ -145,7 +156,7 @@ function endWithNewEpoch(state: KnownState, { producerId, producerEpoch, isCommi
     ...state,
     status: isCommitted ? 'PrepareCommit' : 'PrepareAbort',
     ...{ producerEpoch: producerEpoch + 1, lastEpoch: producerEpoch, nextProducerId: isExhausted ? NEW_ID : -1 },
-    ...{ transactionVersion: 2, startMs: state.status === 'Ongoing' ? state.startMs : NOW },
+    ...{ transactionVersion: 2, previousProducerId: -1, startMs: state.status === 'Ongoing' ? state.startMs : NOW },
   }
   return { code: errorCode.NONE, next, granted: isExhausted ? { producerId: NEW_ID, producerEpoch: 0 } : next }
 }

@@ -4,7 +4,8 @@
  * 1. Boot: the nodes start, and the topics are created.
  * 2. Safety: faults are injected while the programs work.
  * 3. Liveness: the core is healed (`core.ts`). It must recover, and the programs must finish.
- * 4. The programs run their final checks and close. The idle cluster is observed, and some of its nodes restart cleanly.
+ * 4. The programs run their final checks and close. The idle cluster is observed, one broker applies retention on demand,
+ *    and some nodes restart cleanly.
  * 5. The histories are checked.
  *
  * Idle time costs events, so every wait ends as soon as its condition holds, and waits overlap where they can.
@@ -72,6 +73,7 @@ async function runPhases(run: Run): Promise<void> {
   // The idle time must not have undone the recovery.
   await recover(recoveries)
   const core = healed.filter((server) => sites[0].servers.includes(server))
+  await retainNow(run, core)
   await checkLeaks(run, core)
   await restartCleanly(run, core)
   for (const { servers, model } of sites) {
@@ -130,6 +132,15 @@ function extraStepsUs({ operations }: Plan): number {
   const steps = new Map<string, number>()
   for (const { actor, count } of operations) steps.set(actor, (steps.get(actor) ?? 0) + count)
   return (Math.max(STEPS_COVERED, ...steps.values()) - STEPS_COVERED) * SECOND_US
+}
+
+/** The tasks that depend on wall time can also be run on demand, beside their periodic runs. */
+async function retainNow({ plan, machines }: Run, core: readonly Server[]): Promise<void> {
+  const brokers = core.filter(({ planned, process }) => planned.roles.includes('broker') && process.isReady)
+  const server = brokers[plan.seed % brokers.length]
+  if (server === undefined) return
+  const problem = () => `${server.name} does not finish the retention that was requested`
+  await within(machines.loop, FINAL_CHECK_US, server.process.retainNow(), problem)
 }
 
 /** A start after a clean stop trusts the disk without recovery. The seed selects a different node for each role. */

@@ -41,6 +41,16 @@ describe('a simulated disk', () => {
     expect(node.disk.files()).toEqual(['data/Z'])
   })
 
+  test('stops a process that reads the same bytes in an endless loop', () => {
+    const { machines, world } = machine()
+    const file = world.disk.open('f', { create: true })
+    const read = (): void => file.read(0, bytes(1), read)
+    read()
+    expect(() => {
+      while (machines.loop.step());
+    }).toThrow('endless loop')
+  })
+
   test('says what is wrong with a path', () => {
     const { disk } = machine().world
     disk.makeDirectory('d')

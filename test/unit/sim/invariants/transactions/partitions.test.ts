@@ -268,3 +268,34 @@ describe('refused batches', () => {
     )
   })
 })
+
+describe('a transactional batch that must be retried', () => {
+  const { NOT_ENOUGH_REPLICAS, CONCURRENT_TRANSACTIONS } = errorCode
+  function opened(): TransactionScene {
+    const scene = new TransactionScene('S30 transactional produces are postponed for a cause')
+    const { cluster } = scene
+    cluster.trace(1, { type: 'ImageApplied', endOffset: cluster.model.metadataHistory.latest.endOffset, hash: '' })
+    cluster.trace(1, { type: 'IsrAdopted', partition: 'orders-0', partitionEpoch: 0, isr: [1] })
+    return scene.pass(1).opened()
+  }
+
+  test('has a cause only while its transactional id is in transition', () => {
+    expect(opened().produce('second').refuse(NOT_ENOUGH_REPLICAS).violation).toContain('nothing is pending')
+    expect(opened().store('PrepareAbort').produce('second').refuse(NOT_ENOUGH_REPLICAS).violation).toBeUndefined()
+  })
+
+  test('has a cause if a later coordinator has written a marker', () => {
+    const scene = opened().mark('ABORT', 0, { coordinatorEpoch: 1 })
+    expect(scene.produce('second').refuse(NOT_ENOUGH_REPLICAS).violation).toBeUndefined()
+  })
+
+  test.each([
+    [10, expect.stringContaining('had retried for 100 ms')],
+    [100, undefined],
+  ])('is first retried by its leader (%i ms)', (waitedMs, violation) => {
+    const scene = opened().store('PrepareAbort')
+    const { refuse } = scene.produce('second', 0, 12)
+    scene.pass(waitedMs)
+    expect(refuse(CONCURRENT_TRANSACTIONS).violation).toEqual(violation)
+  })
+})
