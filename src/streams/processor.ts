@@ -132,7 +132,7 @@ export class Processor<Value = unknown> {
     const topic = changelogTopicOf(this.#settings)
     const groupOffset = member.position(input, partition) ?? 0
     const changelog = exactlyOnce
-      ? await TransactionalChangelog.restore(services.client, { topic, partition }, transactionTimeoutMs)
+      ? await TransactionalChangelog.restore(services, { topic, partition }, transactionTimeoutMs)
       : await Changelog.restore(services, { topic, partition })
     if (groupOffset > changelog.inputOffset) {
       throw new ProcessorError(

@@ -10,6 +10,8 @@ export interface StreamRules {
   readonly isProcessed: (offset: number, checkpointedOffset: number) => boolean
   /** Whether output is acknowledged before the checkpoint is written. Otherwise a crash loses it. */
   readonly awaitsOutput: boolean
+  /** With `exactlyOnce`: whether the output and its checkpoint share a transaction. Otherwise a crash repeats the output. */
+  readonly commitsAtomically: boolean
 }
 
 /** The correct rules. */
@@ -17,4 +19,5 @@ export const streamRules: StreamRules = {
   isUninterrupted: (expectedOffset, offset) => offset === expectedOffset,
   isProcessed: (offset, checkpointedOffset) => offset < checkpointedOffset,
   awaitsOutput: true,
+  commitsAtomically: true,
 }

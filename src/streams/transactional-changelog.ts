@@ -13,13 +13,14 @@
  * Source: KIP-129.
  */
 
-import type { Client } from '../client/client.ts'
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import type { ProducerRecord } from '../client/record-to-send.ts'
 import type { TopicPartition } from '../client/topic-partition.ts'
 import type { TransactionalProducer } from '../client/transactions/transactional-producer.ts'
+import type { TaskServices } from './changelog.ts'
 import { fenceRecord, foreignRecord, isCount, parseList, textOf } from './changelog-records.ts'
 import { succeeded } from './processor-error.ts'
+import type { StreamRules } from './rules.ts'
 import { sendAll } from './send-all.ts'
 import { checksumMismatch, type ProcessedBatch, readChangelog, type TableStore } from './table-store.ts'
 
@@ -27,26 +28,29 @@ const CHECKPOINT_KEY = '["position"]'
 
 export class TransactionalChangelog implements TableStore {
   readonly #producer: TransactionalProducer
+  readonly #rules: StreamRules
   readonly #place: TopicPartition
   readonly #rows = new Map<string, { readonly json: string }>()
   #inputOffset = 0
   /** The sum of the hashes of all rows, modulo 2^32. */
   #checksum = 0
 
-  private constructor(producer: TransactionalProducer, place: TopicPartition) {
+  private constructor(producer: TransactionalProducer, rules: StreamRules, place: TopicPartition) {
     this.#producer = producer
+    this.#rules = rules
     this.#place = place
   }
 
   /** Takes over the partition and loads its committed records. @throws {ProcessorError} */
   static async restore(
-    client: Client,
+    { client, rules }: Pick<TaskServices, 'client' | 'rules'>,
     place: TopicPartition,
     transactionTimeoutMs: number,
   ): Promise<TransactionalChangelog> {
     const transactionalId = `${place.topic}-${place.partition}`
     const changelog = new TransactionalChangelog(
       client.transactionalProducer({ transactionalId, transactionTimeoutMs }),
+      rules,
       place,
     )
     // The fence's offset is above all records of earlier owners. A deposed leader could report a lower end offset.
@@ -69,6 +73,7 @@ export class TransactionalChangelog implements TableStore {
 
   async write({ output, changes, inputOffset }: ProcessedBatch): Promise<void> {
     const records = [...output]
+    if (!this.#rules.commitsAtomically && records.length > 0) await this.#commit(records.splice(0))
     let checksum = this.#checksum
     for (const [key, json] of changes) {
       const previous = this.#rows.get(key)?.json

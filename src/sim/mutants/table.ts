@@ -94,6 +94,7 @@ import { oldWriterNotFenced } from './registry-old-writer-not-fenced.ts'
 import { onlyLatestVersionCompared } from './registry-only-latest-version-compared.ts'
 import { checkpointBeforeOutput } from './streams-checkpoint-before-output.ts'
 import { inputCountedTwice } from './streams-input-counted-twice.ts'
+import { outputCommittedAlone } from './streams-output-committed-alone.ts'
 import { zombieWritesState } from './streams-zombie-writes-state.ts'
 
 export const mutants: readonly Mutant[] = [
@@ -184,6 +185,7 @@ export const mutants: readonly Mutant[] = [
   zombieWritesState,
   inputCountedTwice,
   checkpointBeforeOutput,
+  outputCommittedAlone,
   aCheckpointBeforeItsRecords,
   translatedOneTooFar,
   resumedByCounting,

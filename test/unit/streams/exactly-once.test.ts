@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { type StartProcessorOptions, startProcessor } from '../../../src/cluster/start-processor.ts'
 import type { Process } from '../../../src/streams/process.ts'
+import { streamRules } from '../../../src/streams/rules.ts'
 import { TransactionalChangelog } from '../../../src/streams/transactional-changelog.ts'
 import { record, TransactionFixture } from '../client/transactions/transaction-fixture.ts'
 
@@ -36,7 +37,7 @@ const batch = (value: string, inputOffset: number, changes: Record<string, strin
 
 async function restore(): Promise<TransactionalChangelog> {
   await fixture.client().createTopics([{ name: 'state' }])
-  return TransactionalChangelog.restore(fixture.client(), { ...place, topic: 'state' }, 10_000)
+  return TransactionalChangelog.restore({ client: fixture.client(), rules: streamRules }, { ...place, topic: 'state' }, 10_000)
 }
 
 test.for([true, false])(

@@ -7,7 +7,7 @@ import { type Application, INPUT, type LoggedEvent, textOf } from './application
 
 export const TABLE_IS_FOLD = 'a table equals the fold of its log'
 export const OUTPUT_AT_LEAST_ONCE = 'output is produced at least once'
-const OUTPUT_ONCE = 'output is committed exactly once'
+export const OUTPUT_ONCE = 'output is committed exactly once'
 export const OUTPUT_FOLLOWS = 'output follows from the input'
 
 /** A table as an instance held it after a restore or a checkpoint. */

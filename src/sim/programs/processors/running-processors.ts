@@ -189,7 +189,11 @@ export class RunningProcessors implements RunningProgram {
     const place = { topic, partition }
     const { rows, inputOffset: offset } =
       this.#settings.exactlyOnce === true
-        ? await TransactionalChangelog.restore(client, place, TRANSACTION_TIMEOUT_MS)
+        ? await TransactionalChangelog.restore(
+            { client, rules: this.#context.rules.streams },
+            place,
+            TRANSACTION_TIMEOUT_MS,
+          )
         : await Changelog.restore({ client, producer: client.producer(), rules: this.#context.rules.streams }, place)
     const table = new Map([...rows].map(([key, { json }]) => [key, JSON.parse(json!)]))
     this.#tables.push({ node: machine.name, partition, offset, table })

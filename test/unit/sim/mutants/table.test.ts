@@ -8,6 +8,7 @@ import { checkpointsFollowOutput } from '../../../../src/sim/programs/processors
 import {
   OUTPUT_AT_LEAST_ONCE,
   OUTPUT_FOLLOWS,
+  OUTPUT_ONCE,
   TABLE_IS_FOLD,
 } from '../../../../src/sim/programs/processors/invariants.ts'
 import {
@@ -57,7 +58,7 @@ describe('mutants', () => {
     expect([mutant.source, mutant.fault].every((text) => text.length > 5)).toBe(true)
     const watched = invariants.map(({ name }) => name)
     watched.push(
-      ...[SERVICES_DO_NOT_THROW, TABLE_IS_FOLD, OUTPUT_AT_LEAST_ONCE, OUTPUT_FOLLOWS],
+      ...[SERVICES_DO_NOT_THROW, TABLE_IS_FOLD, OUTPUT_AT_LEAST_ONCE, OUTPUT_ONCE, OUTPUT_FOLLOWS],
       ...[ONE_SCHEMA_PER_ID, ONLY_COMPATIBLE, REGISTRATIONS_STAY],
       'L2 everything is answered',
       'assertions of the broker hold',
