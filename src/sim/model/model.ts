@@ -265,6 +265,7 @@ export class ModelState {
         if (this.nodes.length === 1) this.#forgetMetadata()
       },
       FileCorrupted: (fact) => at(fact).damage.applyCorruption(fact.path),
+      ReplicaRoleChanged: (fact) => fact.role === 'leader' && at(fact).damage.applyLeadership(fact.partition),
       MetadataCommitted: (fact) => Object.assign(at(fact), { deliveredEnd: fact.endOffset }),
       SnapshotLoaded: (fact) => Object.assign(at(fact), { deliveredEnd: fact.endOffset }),
       ImageApplied: (fact) => at(fact).applyImage(fact.endOffset),

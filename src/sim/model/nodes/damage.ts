@@ -7,7 +7,8 @@
  * | corrupt metadata on a node                              | that node, and the metadata log                             |
  * | a voter's corrupt or wiped metadata, once it has any    | the cluster, because everything depends on the quorum       |
  *
- * A lack of progress that names no partition is excused at the nodes that have a damaged one.
+ * A lack of progress that names no partition is excused at the nodes that have a damaged one. Only a leader passes its corrupt
+ * data on, so until it has led, the safety invariants that depend on one node alone still hold at all other nodes.
  */
 
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
@@ -33,7 +34,8 @@ export function isExcused({ nodes, isCluster }: Model, { partition, node, isLoca
     // A single broker on a new disk is a new cluster, which must be correct in itself.
     if (isLocal && !isCluster && !isLiveness) return false
     if (damage.harmsQuorum) return true
-    return partition === undefined ? isLiveness && damage.mayHoldUp(node) : damage.affectsReplicasOf(partition)
+    if (partition === undefined) return isLiveness && damage.mayHoldUp(node)
+    return damage.affectsReplicasOf(partition) && !(isLocal && !isLiveness && damage.isConfined(partition))
   })
 }
 
@@ -48,6 +50,8 @@ export class Damage {
   readonly #directories = new Map<string, PartitionLog | undefined>()
   /** The partitions whose committed records may have changed because of this node. */
   readonly #logs = new Set<PartitionLog>()
+  /** Those of them that are only corrupt here, and that this node has not led since. */
+  readonly #confined = new Set<PartitionLog>()
 
   constructor(model: Model, node: Node) {
     this.#model = model
@@ -68,6 +72,12 @@ export class Damage {
     return [...this.#logs].some((log) => log.name === partition && isInUse(log))
   }
 
+  /** Whether no other replica of a partition can have copied the damage yet. */
+  isConfined(partition: string): boolean {
+    const logs = [...this.#logs].filter((log) => log.name === partition && isInUse(log))
+    return logs.length > 0 && logs.every((log) => this.#confined.has(log))
+  }
+
   /** Whether the damage may delay the work of a node, or without one, the convergence of the metadata. */
   mayHoldUp(node: number | undefined): boolean {
     if (node === undefined) return this.#directories.has(METADATA_DIRECTORY)
@@ -76,14 +86,20 @@ export class Damage {
 
   applyCorruption(path: string): void {
     const directory = path.slice(0, Math.max(0, path.indexOf('/')))
-    const log = this.#node.replicas.get(directory)?.log
+    const { log, role } = this.#node.replicas.get(directory) ?? {}
+    if (log !== undefined && role !== 'leader' && !this.#logs.has(log)) this.#confined.add(log)
     this.#directories.set(directory, log)
     if (log !== undefined) this.#logs.add(log)
     this.hasOccurred = true
     this.harmsQuorum ||= directory === METADATA_DIRECTORY && this.#isVoter
   }
 
+  applyLeadership(partition: string): void {
+    for (const log of this.#confined) if (log.name === partition) this.#confined.delete(log)
+  }
+
   applyExcessLoss(log: PartitionLog): void {
+    this.#confined.delete(log)
     this.#directories.set(log.name, log)
     this.#logs.add(log)
     this.hasOccurred = true
@@ -94,6 +110,7 @@ export class Damage {
     const { metadataLog, replicas, id } = this.#node
     const hadPromised = metadataLog.endOffset > 0 || this.#model.quorum.voteOf(id) !== undefined
     this.#directories.clear()
+    this.#confined.clear()
     this.harmsQuorum ||= this.#isVoter && (hadPromised || !this.#model.isCluster)
     for (const { log } of replicas.values()) if (log?.replicationFactor === 1) this.#logs.add(log)
     this.hasOccurred ||= this.harmsQuorum || this.#logs.size > 0

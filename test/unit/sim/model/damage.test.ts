@@ -6,7 +6,7 @@ import { ClusterScript, topicId } from '../invariants/cluster-script.ts'
 
 const orders = 'orders-0'
 
-function setRole(cluster: ObservedCluster, node: number, role: 'follower' | 'none'): void {
+function setRole(cluster: ObservedCluster, node: number, role: 'leader' | 'follower' | 'none'): void {
   cluster.trace(node, {
     type: 'ReplicaRoleChanged',
     partition: orders,
@@ -38,6 +38,14 @@ test.each<[string, Partial<Subject>, boolean]>([
   ['nothing in the metadata log', { partition: METADATA, node: 2 }, false],
 ])('a corrupt replica excuses %s', (_, subject, isExcused) => {
   expect(excuses(corrupted(), subject)).toBe(isExcused)
+})
+
+test('a corrupt follower excuses nothing that depends on another node alone, until it leads', () => {
+  const cluster = corrupted()
+  const isExcusedAt = (node: number) => excuses(cluster, { partition: orders, node, isLocal: true })
+  expect([1, 2].map(isExcusedAt)).toEqual([false, true])
+  for (const role of ['leader', 'follower'] as const) setRole(cluster, 2, role)
+  expect([1, 2].map(isExcusedAt)).toEqual([true, true])
 })
 
 test('the excuse ends when the topic and its replicas are gone', () => {
