@@ -37,7 +37,11 @@ const batch = (value: string, inputOffset: number, changes: Record<string, strin
 
 async function restore(): Promise<TransactionalChangelog> {
   await fixture.client().createTopics([{ name: 'state' }])
-  return TransactionalChangelog.restore({ client: fixture.client(), rules: streamRules }, { ...place, topic: 'state' }, 10_000)
+  return TransactionalChangelog.restore(
+    { client: fixture.client(), rules: streamRules },
+    { ...place, topic: 'state' },
+    10_000,
+  )
 }
 
 test.for([true, false])(

@@ -71,6 +71,40 @@ describe('the model of a replica', () => {
     expect(judge.replica().batches).toHaveLength(3)
   })
 
+  test('may still name the epochs of the batches that a restart of its log has removed', () => {
+    const judge = new Judge()
+    judge.append(batch({ at: 0, leaderEpoch: 3 }))
+    expect([...judge.replica().epochsLost]).toEqual([])
+    judge.event({ type: 'LogBegunAnew', partition: orders, offset: 9 })
+    expect([...judge.replica().epochsLost]).toEqual([3])
+  })
+
+  test.each([
+    ['may still name its epochs if a crash interrupts its removal', true, [3]],
+    ['names no epoch of a log that was removed completely', false, []],
+  ])('%s', (_, isLoaded, epochs) => {
+    const judge = new Judge()
+    const role = { type: 'ReplicaRoleChanged', partition: orders, topicId: 'id' as Uuid, highWatermark: 0 } as const
+    judge.event({ ...role, role: 'leader', leaderEpoch: 3 })
+    judge.event({ ...role, role: 'none', leaderEpoch: 3 })
+    judge.restart('power-loss')
+    if (isLoaded) judge.loaded(0)
+    judge.event({ ...role, role: 'follower', leaderEpoch: 4 })
+    expect([...judge.replica().epochsLost]).toEqual(epochs)
+  })
+
+  test('does not count a young batch that the cleaner has removed against retention', () => {
+    const judge = new Judge()
+    judge.retention = { retentionMs: 1000, retentionBytes: -1 }
+    const [young, old] = [batch({ at: 0, timestamp: judge.nowMs }), batch({ at: 1, timestamp: 0 })]
+    for (const one of [young, old]) judge.append(one)
+    expect(judge.model.deletionReasons.of(judge.replica(), 2)).toBeUndefined()
+    judge.files.set(logName(orders, 0), old.slice())
+    judge.replica().applySwap(false)
+    judge.afterEvents(1)
+    expect(judge.model.deletionReasons.of(judge.replica(), 2)).toBe('retention')
+  })
+
   test('that is loaded shorter has lost a suffix', () => {
     const judge = written()
     judge.restart('power-loss')

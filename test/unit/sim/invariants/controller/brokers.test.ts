@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
+import type { MetadataRecordInput } from '../../../../../src/protocol/metadata-records/table.ts'
 import { brokerChanges } from '../../../../../src/sim/invariants/controller/broker-changes.ts'
 import { controllerRefusals } from '../../../../../src/sim/invariants/controller/controller-refusals.ts'
 import { heartbeatResponses } from '../../../../../src/sim/invariants/controller/heartbeat-responses.ts'
@@ -129,6 +130,15 @@ function cancel(cluster: ClusterScript, code: number): void {
   cluster.ask(apis.alterPartitionReassignments, { topics })({ responses: [{ partitions: [{ errorCode: code }] }] })
 }
 
+/** The controller refuses to elect broker 1, after it has appended these records. */
+function refuseElection(it: ClusterScript, ...records: readonly MetadataRecordInput[]): void {
+  it.commitMetadata(change({ leader: 2 }))
+  const respond = it.ask(apis.electLeaders, { electionType: 0, topicPartitions: null })
+  if (records.length > 0) it.append(1, { at: it.model.metadata.endOffset, epoch: 1, records })
+  const partitionResult = [{ partitionId: 0, errorCode: errorCode.PREFERRED_LEADER_NOT_AVAILABLE }]
+  respond({ replicaElectionResults: [{ topic: 'orders', partitionResult }] })
+}
+
 describeCases(operatorResponses, create, [
   [
     'without a reassignment there is nothing to cancel',
@@ -139,6 +149,16 @@ describeCases(operatorResponses, create, [
     'a cancellation without a reassignment does not succeed',
     (it) => cancel(it, errorCode.NONE),
     'instead of NO_REASSIGNMENT_IN_PROGRESS',
+  ],
+  [
+    'an election does not refuse an available preferred replica',
+    (it) => refuseElection(it),
+    'PREFERRED_LEADER_NOT_AVAILABLE',
+  ],
+  [
+    'it may refuse one that is fenced before the response',
+    (it) => refuseElection(it, brokerChange(1, { fenced: 1 })),
+    null,
   ],
   [
     'an election of all preferred leaders omits none',
@@ -268,5 +288,16 @@ describeCases(membership, create, [
       it.ask(apis.brokerRegistration, { ...newProcess, previousBrokerEpoch: -1 })
     },
     'but it was in epoch 2',
+  ],
+  [
+    'it may report no epoch if the controller has refused its epoch',
+    (it) => {
+      it.trace(3, { type: 'BrokerRegistered', brokerId: 3, brokerEpoch: 2 })
+      it.heartbeat(3)({ errorCode: errorCode.STALE_BROKER_EPOCH })
+      it.trace(3, { type: 'BrokerStarting', clean: true })
+      it.trace(3, { type: 'BrokerRegistering', incarnationId: newProcess.incarnationId })
+      it.ask(apis.brokerRegistration, { ...newProcess, previousBrokerEpoch: -1 })
+    },
+    null,
   ],
 ])
