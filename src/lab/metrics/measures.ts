@@ -2,6 +2,7 @@
 
 import { leadingReplica, type Picture, recordsOf } from '../recording/picture.ts'
 import { picturesAt, type RecordedScene } from '../recording/recorded-scene.ts'
+import { machinesOf } from '../scenes/scene.ts'
 
 /** Rates and averages cover this much time before the moment. */
 export const WINDOW_US = 3_000_000
@@ -62,6 +63,46 @@ export function lagOf(run: RecordedScene, atUs: number, group: string | undefine
 /** How many times consumers finished processing a record. */
 export function processedRecords(run: RecordedScene, atUs: number): number {
   return sumOverPartitions(run, atUs, ({ finished }) => sum(finished))
+}
+
+/** The records that a group member has received, as `partition:offset`. */
+export function receivedBy({ steps }: RecordedScene, atUs: number, client: string): ReadonlySet<string> {
+  const places = steps.flatMap(({ change, partition, atUs: thenUs }) => {
+    if (change.kind !== 'processing' || change.client !== client || thenUs > atUs) return []
+    return Array.from(
+      { length: change.endOffset - change.baseOffset },
+      (_, index) => `${partition}:${change.baseOffset + index}`,
+    )
+  })
+  return new Set(places)
+}
+
+/** How many partitions a broker leads. */
+export function partitionsLedBy(run: RecordedScene, atUs: number, broker: number): number {
+  return sumOverPartitions(run, atUs, ({ leader }) => (leader === broker ? 1 : 0))
+}
+
+export interface ProducerTotals {
+  readonly requests: number
+  /** The records that have an outcome. */
+  readonly records: number
+  /** The time from `send` to the outcome. */
+  readonly meanWaitMs: number
+  readonly longestWaitMs: number
+}
+
+/** What one producer has sent since the start. */
+export function totalsOf({ scene, messages, sends }: RecordedScene, atUs: number, producer: string): ProducerTotals {
+  const machine = machinesOf(scene).get(producer)
+  const waitsMs = sends.flatMap(({ client, atUs: sentUs, settledUs = Number.POSITIVE_INFINITY }) =>
+    client === producer && settledUs <= atUs ? (settledUs - sentUs) / 1000 : [],
+  )
+  return {
+    requests: messages.filter(({ from, produced, sentUs }) => from === machine && produced && sentUs <= atUs).length,
+    records: waitsMs.length,
+    meanWaitMs: ratio(sum(waitsMs), waitsMs.length),
+    longestWaitMs: Math.round(Math.max(0, ...waitsMs)),
+  }
 }
 
 export interface ProducerCost {

@@ -2,7 +2,7 @@
 
 import { type Bilingual, inBoth } from '../bilingual.ts'
 import { ownersAt } from '../recording/owners.ts'
-import { leadingReplica, type Picture, type Replica, skippedOffsets } from '../recording/picture.ts'
+import { leadingReplica, type Picture, type Replica, recordsOf, skippedOffsets } from '../recording/picture.ts'
 import { picturesAt, type RecordedScene } from '../recording/recorded-scene.ts'
 import { countUntil } from '../recording/recording.ts'
 import {
@@ -10,10 +10,13 @@ import {
   lagOf,
   lostRecords,
   type ProducerCost,
+  partitionsLedBy,
   processedRecords,
   producerCost,
+  receivedBy,
   splitKeys,
   sumOverPartitions,
+  totalsOf,
 } from './measures.ts'
 
 export interface Metric {
@@ -45,7 +48,47 @@ export function groupLag(group: string): Metric {
   return { name: inBoth(`Lag of ${group}`, `${group}의 랙`), at: (run, atUs) => lagOf(run, atUs, group) }
 }
 
+export function received(client: string): Metric {
+  return {
+    name: inBoth(`Received by ${client}`, `${client} 수신`),
+    at: (run, atUs) => receivedBy(run, atUs, client).size,
+  }
+}
+
+export function leaderCount(broker: number): Metric {
+  return {
+    name: inBoth(`Leaders on broker ${broker}`, `브로커 ${broker}의 리더 수`),
+    inKafka: 'LeaderCount',
+    at: (run, atUs) => partitionsLedBy(run, atUs, broker),
+  }
+}
+
+/** The two sides of the trade-off, for one producer. */
+export function requestsAndWait(producer: string): readonly Metric[] {
+  return [
+    {
+      name: inBoth(`${producer}: requests`, `${producer} 요청 수`),
+      at: (run, atUs) => totalsOf(run, atUs, producer).requests,
+    },
+    {
+      name: inBoth(`${producer}: mean wait, ms`, `${producer} 평균 대기(ms)`),
+      at: (run, atUs) => totalsOf(run, atUs, producer).meanWaitMs,
+    },
+  ]
+}
+
 export const metrics = {
+  leaderless: {
+    name: inBoth('Partitions without leader', '리더 없는 파티션'),
+    inKafka: 'OfflinePartitionsCount',
+    at: summed(({ leader }) => (leader < 0 ? 1 : 0)),
+    isAlarming,
+  },
+  stored: { name: inBoth('Records in the log', '로그의 레코드'), at: ofLeaders((log) => recordsOf(log).length) },
+  storedKeys: {
+    name: inBoth('Keys in the log', '로그의 키'),
+    at: ofLeaders((log) => new Set(recordsOf(log).map(({ key }) => key)).size),
+  },
   activeControllers: {
     name: inBoth('Active controller', '액티브 컨트롤러'),
     inKafka: 'ActiveControllerCount',

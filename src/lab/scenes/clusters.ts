@@ -44,6 +44,15 @@ export function sendsOf(seed: number, traffic: Traffic): readonly Send[] {
   }))
 }
 
+/** `count` single records at a steady pace, which take the keys in turn. The first leaves time for the clients to connect. */
+export function steadySends(count: number, everyMs: number, keys: readonly string[] = []): readonly Send[] {
+  return Array.from({ length: count }, (_, index) => ({
+    atMs: 1000 + index * everyMs,
+    count: 1,
+    ...(keys.length > 0 && { key: keys[index % keys.length]! }),
+  }))
+}
+
 export const asciiBytes = (ascii: string): Uint8Array => Uint8Array.from(ascii, (letter) => letter.charCodeAt(0))
 
 /** Single letters that spread evenly over that many partitions, ordered by partition. */

@@ -11,6 +11,16 @@ export const leaderChanged: Verdict = missed(
   '이제 다른 브로커가 리더입니다. 리더는 그대로 두세요.',
 )
 
+/** Undefined once all records that the scene's producers planned are acknowledged. A goal about the end of a run needs this. */
+export function unsent({ scene, deliveries }: RecordedScene): Verdict | undefined {
+  const planned = scene.producers.flatMap(({ sends }) => sends).reduce((sum, { count }) => sum + count, 0)
+  if (deliveries.length >= planned) return undefined
+  return missed(
+    'Not all records have reached Kafka. The goal counts only if they all do before the run ends.',
+    '아직 Kafka에 도착하지 않은 레코드가 있습니다. 실행이 끝나기 전에 모두 도착해야 합니다.',
+  )
+}
+
 /** The changes of one kind, each with its time. */
 export function changesIn<Kind extends Change['kind']>({ steps }: Pick<RecordedScene, 'steps'>, kind: Kind) {
   return steps.flatMap(({ atUs, change }) =>

@@ -41,13 +41,13 @@ const visible: Prediction = {
       answer: log.highWatermark,
       why: inBoth(
         'The follower is still in the ISR, so only what it had fetched is committed.',
-        '그 팔로워는 아직 ISR에 있으므로, 그때까지 가져간 것만 커밋됩니다.',
+        '아직 ISR에 남아 있으므로 그 팔로워가 복제한 레코드까지만 커밋됩니다.',
       ),
       mistakes: [
         mistake(
           log.endOffset,
           'That is the leader’s log end. Two copies are not enough while a third replica is in the ISR.',
-          '리더의 로그 끝입니다. 셋째 복제본이 ISR에 있는 동안에는 둘만으로 부족합니다.',
+          '리더의 로그 끝입니다. 셋째 레플리카가 ISR에 있는 동안에는 둘만으로 부족합니다.',
         ),
         mistake(
           log.highWatermark - 1,
@@ -57,7 +57,7 @@ const visible: Prediction = {
         mistake(
           0,
           'What was committed stays committed when a replica fails.',
-          '복제본이 죽어도 커밋된 것은 커밋된 채로 남습니다.',
+          '레플리카에 장애가 나도 이미 커밋된 레코드는 취소되지 않습니다.',
         ),
       ],
       acts,
@@ -77,25 +77,31 @@ const stall: Challenge = {
     if (longestStallUs(run.recording) >= STALL_US) {
       return solved(
         'While an in-sync replica is missing, nothing new is committed. That ends when it returns or leaves the ISR.',
-        '동기화된 복제본이 하나라도 없으면 새로 커밋되는 것이 없습니다. 그 복제본이 돌아오거나 ISR에서 빠지면 다시 진행됩니다.',
+        'ISR의 레플리카가 하나라도 응답하지 않으면 새 레코드는 커밋되지 않습니다. 그 레플리카가 돌아오거나 ISR에서 빠지면 다시 진행됩니다.',
       )
     }
     if (leadersIn(run).size > 1) return leaderChanged
     return missed(
       'It waited for less than two seconds. Keep a follower from fetching for longer.',
-      '2초보다 짧게 멈췄습니다. 팔로워가 더 오래 페치하지 못하게 하세요.',
+      '2초보다 짧게 멈췄습니다. 팔로워가 더 오래 복제하지 못하게 하세요.',
     )
   },
 }
 
 export const highWatermark: Lesson = {
   id: 'high-watermark',
-  title: inBoth('The high watermark: what is committed', '하이 워터마크: 무엇이 커밋되었는가'),
+  part: 'advanced',
+  title: inBoth('The high watermark: what is committed', '하이 워터마크와 커밋된 레코드'),
+  concept: inBoth(
+    'A record is committed when every replica in the ISR has it. The high watermark marks that point in the log. Consumers read only below it, so they do not see a record that a failover could take back.',
+    '레코드는 ISR의 모든 레플리카에 복제되어야 커밋됩니다. 하이 워터마크는 로그에서 그 경계를 가리킵니다. 컨슈머는 그 앞까지만 읽으므로, 페일오버로 사라질 수 있는 레코드는 보지 않습니다.',
+  ),
   intro: inBoth(
-    'Three brokers keep the same partition. A record is committed when every in-sync replica has it.',
-    '세 브로커가 같은 파티션을 보관합니다. 동기화된 모든 복제본이 가진 레코드만 커밋됩니다.',
+    'Three brokers keep the same partition. Stop a follower and watch the consumer.',
+    '세 브로커가 같은 파티션을 복제합니다. 팔로워를 멈추고 컨슈머를 지켜보세요.',
   ),
   sceneOf: (seed) => threeBrokers(seed),
   metrics: replicationMetrics,
+  details: ['logs'],
   tasks: [visible, stall],
 }

@@ -5,7 +5,8 @@ import { lostRecords } from '../../metrics/measures.ts'
 import { replicationMetrics } from '../../metrics/table.ts'
 import { threeBrokers } from '../../scenes/clusters.ts'
 import { TOPIC } from '../../scenes/scene.ts'
-import { anyReplicaMayLead } from '../../scenes/switches.ts'
+import { anyReplicaMayLead, UNCLEAN_ELECTION } from '../../scenes/switches.ts'
+import { valueAfter } from '../../script/settings.ts'
 import { changesIn, followersIn, kill, lastPicture, leaderChanged, leadersIn } from '../../tasks/findings.ts'
 import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
 import type { Lesson } from '../lesson.ts'
@@ -19,23 +20,23 @@ const left: Prediction = {
     return {
       text: inBoth(
         'Both followers are killed at 8 s. How many replicas are in sync at 15 s?',
-        '8초에 두 팔로워가 모두 강제 종료됩니다. 15초에 동기화된 복제본은 몇 개일까요?',
+        '8초에 두 팔로워가 모두 강제 종료됩니다. 15초에 ISR에는 레플리카가 몇 개 있을까요?',
       ),
       answer: (await run(acts)).recording.pictureAt(shownAtUs).isr.length,
       why: inBoth(
         'Only the leader. That is below min.insync.replicas, so it refuses records.',
-        '리더뿐입니다. min.insync.replicas보다 적으므로 레코드를 거절합니다.',
+        '리더뿐입니다. min.insync.replicas보다 적으므로 쓰기를 거부합니다.',
       ),
       mistakes: [
         mistake(
           3,
           'There are three replicas, but the controller removes two from the ISR when their sessions expire.',
-          '복제본은 셋이지만, 세션이 만료되면 컨트롤러가 둘을 ISR에서 뺍니다.',
+          '레플리카는 셋이지만, 세션이 만료되면 컨트롤러가 둘을 ISR에서 뺍니다.',
         ),
         mistake(
           2,
           'min.insync.replicas keeps nobody in the ISR. It decides what the leader accepts.',
-          'min.insync.replicas는 누구도 ISR에 붙잡아 두지 않습니다. 리더가 무엇을 받을지 정할 뿐입니다.',
+          'min.insync.replicas는 ISR의 크기를 유지해 주지 않습니다. 리더가 쓰기를 받을지 정할 뿐입니다.',
         ),
         mistake(0, 'The leader counts too.', '리더도 포함됩니다.'),
       ],
@@ -58,7 +59,7 @@ const refused: Challenge = {
     return changesIn(run, 'refused').some(({ error }) => error === 'NOT_ENOUGH_REPLICAS')
       ? solved(
           'The ISR is smaller than min.insync.replicas: the leader prefers safety to availability.',
-          'ISR이 min.insync.replicas보다 작습니다. 리더는 가용성보다 안전을 택합니다.',
+          'ISR이 min.insync.replicas보다 작습니다. 리더는 가용성보다 내구성을 우선합니다.',
         )
       : missed(
           'Every request found at least min.insync.replicas in sync.',
@@ -72,20 +73,23 @@ const everybodyLeads: Challenge = {
   id: 'everybody-leads',
   goal: inBoth(
     'Let each broker lead once, and have all three in sync at the end.',
-    '세 브로커가 한 번씩 리더가 되고, 끝에는 모두 동기화되게 하세요.',
+    '세 브로커가 한 번씩 리더가 되고, 실행이 끝날 때는 모두 ISR에 있게 하세요.',
   ),
   judge: (run) => {
     const leaders = [...leadersIn(run)]
     if (leaders.length < 3)
-      return missed(`Only these have led: ${leaders.join(', ')}.`, `지금까지의 리더: ${leaders.join(', ')}.`)
+      return missed(
+        `Only these have led: ${leaders.join(', ')}.`,
+        `지금까지 리더였던 브로커는 ${leaders.join(', ')}뿐입니다.`,
+      )
     return lastPicture(run).isr.length < 3
       ? missed(
           'At the end not all are in sync. Start them early enough to catch up.',
-          '끝날 때 모두 동기화되어 있지 않습니다. 따라잡을 수 있게 일찍 시작하세요.',
+          '실행이 끝날 때 ISR에 없는 브로커가 있습니다. 따라잡을 수 있게 일찍 시작하세요.',
         )
       : solved(
           'Each broker that came back fetched what it had missed, and rejoined the ISR.',
-          '돌아온 브로커는 놓친 것을 페치하고 ISR에 다시 들어갔습니다.',
+          '돌아온 브로커는 놓친 레코드를 복제하고 ISR에 다시 들어갔습니다.',
         )
   },
 }
@@ -95,7 +99,7 @@ const acksOne: Challenge = {
   id: 'acks-one',
   goal: inBoth(
     'Set acks=1 and lose acknowledged records, with the switch off.',
-    '스위치는 끈 채 acks=1로 바꾸고, 확인 응답된 레코드를 잃어 보세요.',
+    '스위치는 끈 채 acks=1로 바꾸고, ack를 받은 레코드를 유실시켜 보세요.',
   ),
   settings: ['acks'],
   judge: (run, { acts, switches }) => {
@@ -109,17 +113,17 @@ const acksOne: Challenge = {
     if (lostRecords(run, run.endUs) > 0) {
       return solved(
         'The leader acknowledged records that only it had. Its successor never saw them.',
-        '리더가 자기만 가진 레코드에 확인 응답했고, 다음 리더는 그것을 본 적이 없습니다.',
+        '리더가 복제되지 않은 레코드에 ack를 보냈고, 새 리더에는 그 레코드가 없습니다.',
       )
     }
     return leadersIn(run).size > 1
       ? missed(
           'The followers had copied everything. Isolate the leader shortly before you kill it.',
-          '팔로워가 모두 복사해 갔습니다. 리더를 종료하기 직전에 고립시키세요.',
+          '팔로워가 이미 모두 복제했습니다. 리더를 강제 종료하기 직전에 고립시키세요.',
         )
       : missed(
           'The first leader still has everything. Another broker must take over.',
-          '처음 리더가 여전히 모두 가지고 있습니다. 다른 브로커가 이어받아야 합니다.',
+          '기존 리더가 레코드를 모두 가지고 있습니다. 다른 브로커가 이어받아야 합니다.',
         )
   },
 }
@@ -128,34 +132,40 @@ const lost: Challenge = {
   kind: 'challenge',
   id: 'lost',
   goal: inBoth(
-    'Let any replica lead, and lose records that were acknowledged with acks=all.',
-    '어느 복제본이든 리더가 될 수 있게 하고, acks=all로 확인 응답된 레코드를 잃어 보세요.',
+    'Allow unclean leader elections, and lose records that were acknowledged with acks=all.',
+    '언클린 리더 선출을 허용하고, acks=all로 ack를 받은 레코드를 유실시켜 보세요.',
   ),
-  judge: (run, { switches }) => {
-    if (!switches.includes(anyReplicaMayLead.id)) {
+  settings: [UNCLEAN_ELECTION],
+  judge: (run, { acts }) => {
+    if (valueAfter(run.scene, acts, TOPIC, UNCLEAN_ELECTION).toLowerCase() !== 'true') {
       return missed(
-        'Turn the switch on. Without it, a replica that lacks committed records does not lead.',
-        '스위치를 켜세요. 꺼져 있으면 커밋된 레코드가 빠진 복제본은 리더가 되지 않습니다.',
+        'Turn the switch on, or set unclean.leader.election.enable. Without it, a replica that lacks committed records does not lead.',
+        '스위치나 unclean.leader.election.enable 설정을 켜세요. 꺼져 있으면 커밋된 레코드가 빠진 레플리카는 리더가 되지 않습니다.',
       )
     }
     return lostRecords(run, run.endUs) > 0
       ? solved(
-          'A replica that had missed records leads. Turn the switch off: the same script leaves no leader, but loses nothing.',
-          '레코드를 놓친 복제본이 리더가 되었습니다. 스위치를 끄면 같은 스크립트에서 리더는 없어도 잃는 것은 없습니다.',
+          'A replica that had missed records leads. The setting trades records for availability, and is off by default since Kafka 0.11 (KIP-106).',
+          '레코드를 놓친 레플리카가 리더가 되었습니다. 가용성을 위해 유실을 감수하는 설정이며, Kafka 0.11부터 기본값은 false입니다 (KIP-106).',
         )
       : missed(
           'Every leader had been in sync. Leave only a replica that has missed records.',
-          '모든 리더가 동기화되어 있었습니다. 레코드를 놓친 복제본만 남겨 보세요.',
+          '리더가 된 레플리카는 모두 ISR에 있었습니다. 레코드를 놓친 레플리카만 남겨 보세요.',
         )
   },
 }
 
 export const inSync: Lesson = {
   id: 'in-sync',
-  title: inBoth('In-sync replicas and acks', '동기화된 복제본(ISR)과 acks'),
+  part: 'advanced',
+  title: inBoth('In-sync replicas and acks', '인-싱크 레플리카(ISR)와 acks'),
+  concept: inBoth(
+    'The ISR is the set of replicas that keep up with the leader. With acks=all the leader answers when all of them have the record, and refuses it if they are fewer than min.insync.replicas. By default only a replica with every committed record may lead.',
+    'ISR은 리더를 제때 따라가는 레플리카의 집합입니다. acks=all이면 리더는 ISR 전체에 복제된 뒤 응답하고, ISR이 min.insync.replicas보다 작으면 쓰기를 거부합니다. 기본적으로 커밋된 레코드를 모두 가진 레플리카만 리더가 됩니다.',
+  ),
   intro: inBoth(
     'How much can fail before the producer is refused, and before a record is lost?',
-    '얼마나 고장 나야 프로듀서가 거절당하고, 레코드가 유실될까요?',
+    '장애가 어디까지 번지면 쓰기가 거부되고, 레코드가 유실될까요?',
   ),
   sceneOf: (seed) => ({
     ...threeBrokers(seed),
@@ -166,5 +176,6 @@ export const inSync: Lesson = {
     ],
   }),
   metrics: replicationMetrics,
+  details: ['metrics'],
   tasks: [left, refused, everybodyLeads, acksOne, lost],
 }

@@ -6,9 +6,9 @@ import { replicationMetrics } from '../../metrics/table.ts'
 import { leadingReplica } from '../../recording/picture.ts'
 import type { RecordedScene } from '../../recording/recorded-scene.ts'
 import { sendsOf, threeBrokers } from '../../scenes/clusters.ts'
-import { ignoreEpochs } from '../../scenes/switches.ts'
+import { ignoreEpochs, truncateToWatermark } from '../../scenes/switches.ts'
 import { type Act, lasts } from '../../script/act.ts'
-import { kill, lastPicture, leadersIn } from '../../tasks/findings.ts'
+import { changesIn, kill, lastPicture, leadersIn } from '../../tasks/findings.ts'
 import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../../tasks/task.ts'
 import type { Lesson } from '../lesson.ts'
 
@@ -91,18 +91,52 @@ const cut: Challenge = {
   },
 }
 
+const tooMuch: Challenge = {
+  kind: 'challenge',
+  id: 'too-much',
+  goal: inBoth(
+    'Use the rule from before KIP-101, and make a follower truncate records that were committed.',
+    'KIP-101 이전의 규칙을 켜고, 팔로워가 이미 커밋된 레코드까지 잘라 내게 하세요.',
+  ),
+  judge: (run, { acts, switches }) => {
+    if (!switches.includes(truncateToWatermark.id) || switches.includes(ignoreEpochs.id)) {
+      return missed(
+        'With epochs a follower removes only what has diverged. Turn on the old rule, and only that.',
+        '에포크가 있으면 갈라진 부분만 잘라 냅니다. 이전 규칙의 스위치만 켜세요.',
+      )
+    }
+    const hasCutCommitted = run.recording.steps.some(({ change }, index) => {
+      if (change.kind !== 'truncated') return false
+      const log = run.recording.pictureAfter(index).replicas.get(change.node)
+      // A restart resets a replica's high watermark to its last checkpoint, so this takes the highest that it ever had.
+      const committedEnd = Math.max(
+        0,
+        ...changesIn({ steps: run.recording.steps.slice(0, index) }, 'watermark').flatMap(({ node, offset }) =>
+          node === change.node ? offset : [],
+        ),
+      )
+      return log?.role === 'follower' && change.endOffset < Math.min(log.endOffset, committedEnd)
+    })
+    if (!hasCutCommitted) return whyNotDiverged(run, acts)
+    return solved(
+      'Its own high watermark was out of date. It copies those records again, but had it become leader first, they would be lost. Epochs fixed that in Kafka 0.11.',
+      '팔로워의 하이 워터마크가 오래된 값이었습니다. 곧 다시 복제하지만, 그 전에 리더가 되었다면 유실되었을 것입니다. Kafka 0.11의 리더 에포크가 이 문제를 해결했습니다.',
+    )
+  },
+}
+
 const twoRecords: Challenge = {
   kind: 'challenge',
   id: 'two-records',
   goal: inBoth(
-    'Let followers ignore epochs, and make two in-sync replicas disagree at one offset.',
-    '팔로워가 에포크를 무시하게 하고, 동기화된 두 복제본이 같은 오프셋에서 서로 다르게 하세요.',
+    'Let followers never truncate, and make two in-sync replicas disagree at one offset.',
+    '팔로워가 로그를 잘라 내지 않게 하고, ISR의 두 레플리카가 같은 오프셋에 서로 다른 레코드를 갖게 하세요.',
   ),
   judge: (run, { acts, switches }) => {
     if (!switches.includes(ignoreEpochs.id)) {
       return missed(
-        'With epochs a follower truncates before it copies anything. Turn the switch on.',
-        '에포크가 있으면 팔로워는 복사하기 전에 먼저 잘라 냅니다. 스위치를 켜세요.',
+        'With epochs a follower truncates before it copies anything. Turn on the planted bug.',
+        '에포크가 있으면 팔로워는 복제하기 전에 먼저 잘라 냅니다. 일부러 넣은 버그의 스위치를 켜세요.',
       )
     }
     const { isr, replicas } = lastPicture(run)
@@ -117,15 +151,20 @@ const twoRecords: Challenge = {
 
 export const leaderEpochs: Lesson = {
   id: 'leader-epochs',
-  title: inBoth('Leader epochs: whose log is right', '리더 에포크: 누구의 로그가 맞는가'),
+  part: 'advanced',
+  title: inBoth('Leader epochs: whose log is right', '리더 에포크와 로그 잘라 내기'),
+  concept: inBoth(
+    'A leader that fails may hold records that nobody copied, and its successor gives the same offsets to other records. Each batch therefore carries its leader epoch. A replica that returns uses it to find where the logs diverge, and truncates the rest.',
+    '장애가 난 리더에는 복제되지 않은 레코드가 남을 수 있고, 새 리더는 같은 오프셋에 다른 레코드를 씁니다. 그래서 배치마다 리더 에포크를 기록합니다. 돌아온 레플리카는 이를 보고 로그가 갈라진 지점부터 잘라 냅니다.',
+  ),
   intro: inBoth(
-    'A batch has the colour of its leader’s epoch. The producer uses acks=1. Make a leader write what nobody copies.',
-    '배치의 색은 그것을 쓴 리더의 에포크이고, 프로듀서는 acks=1입니다. 아무도 복사하지 못하는 레코드를 리더가 쓰게 해 보세요.',
+    'The producer uses acks=1. Isolate the leader, so that it writes what nobody copies.',
+    '프로듀서는 acks=1입니다. 리더를 고립시켜 복제되지 않는 레코드를 만들어 보세요.',
   ),
   sceneOf: (seed) => ({
     ...threeBrokers(seed),
     // With acks=all the producer would retry the same records at the same offsets, and the logs would differ only in epochs.
-    // With one record per batch, a follower that ignores epochs never fetches from the middle of a batch.
+    // With one record per batch, a follower that never truncates never fetches from the middle of a batch.
     producers: [
       {
         name: 'shop',
@@ -133,8 +172,9 @@ export const leaderEpochs: Lesson = {
         sends: sendsOf(seed, { everyMs: 500, counts: [1, 2] }),
       },
     ],
-    switches: [ignoreEpochs],
+    switches: [truncateToWatermark, ignoreEpochs],
   }),
   metrics: replicationMetrics,
-  tasks: [begins, cut, twoRecords],
+  details: ['logs'],
+  tasks: [begins, cut, tooMuch, twoRecords],
 }

@@ -70,13 +70,13 @@ const noSuccessor: Challenge = {
   id: 'no-successor',
   goal: inBoth(
     'Kill the leader so that nobody replaces it for ten seconds, although both followers are up.',
-    '두 팔로워가 살아 있는데도 10초 동안 아무도 이어받지 못하도록 리더를 종료하세요.',
+    '두 팔로워가 살아 있는데도 10초 동안 아무도 이어받지 못하도록 리더를 강제 종료하세요.',
   ),
   judge: (run, { acts }) => {
     if (wasOrphaned(run)) {
       return solved(
         'A new leader is a record in the metadata log, and only a majority of controllers can commit it.',
-        '새 리더는 메타데이터 로그의 레코드이며, 컨트롤러 과반수만이 그것을 커밋할 수 있습니다.',
+        '리더 변경은 메타데이터 로그에 기록되며, 컨트롤러의 과반수가 있어야 커밋됩니다.',
       )
     }
     if (leadersIn(run).size < 2) {
@@ -102,7 +102,7 @@ const threeInTurn: Challenge = {
   id: 'three-in-turn',
   goal: inBoth(
     'Make each controller active once, while the partition keeps its leader.',
-    '파티션 리더는 그대로 둔 채, 세 컨트롤러가 한 번씩 활성화되게 하세요.',
+    '파티션 리더는 그대로 둔 채, 세 컨트롤러가 한 번씩 액티브 컨트롤러가 되게 하세요.',
   ),
   judge: (run) => {
     if (leadersIn(run).size > 1) return leaderChanged
@@ -110,21 +110,26 @@ const threeInTurn: Challenge = {
     return active.length < 3
       ? missed(
           `Only these were active: ${active.join(', ')}. An election needs two controllers.`,
-          `지금까지 활성화된 컨트롤러: ${active.join(', ')}. 선출에는 컨트롤러 둘이 필요합니다.`,
+          `지금까지 액티브였던 컨트롤러는 ${active.join(', ')}뿐입니다. 선출에는 컨트롤러 둘이 필요합니다.`,
         )
       : solved(
           'Records do not pass through the controllers, so the brokers kept working.',
-          '레코드는 컨트롤러를 거치지 않으므로 브로커는 계속 일했습니다.',
+          '레코드는 컨트롤러를 거치지 않으므로 브로커는 계속 동작했습니다.',
         )
   },
 }
 
 export const quorum: Lesson = {
   id: 'quorum',
-  title: inBoth('Controllers: who picks the leader', '컨트롤러: 누가 리더를 정하는가'),
+  part: 'advanced',
+  title: inBoth('Controllers: who picks the leader', '컨트롤러 쿼럼과 메타데이터 로그'),
+  concept: inBoth(
+    'The controllers keep the metadata log, which says who leads each partition. They elect one active controller, and a change counts only when a majority of the quorum has stored it. Records of topics never pass through them.',
+    '컨트롤러들은 각 파티션의 리더가 누구인지를 메타데이터 로그에 기록합니다. 그중 하나가 액티브 컨트롤러로 선출되고, 변경은 쿼럼의 과반수가 저장해야 확정됩니다. 토픽의 레코드는 컨트롤러를 거치지 않습니다.',
+  ),
   intro: inBoth(
-    'Three controllers keep the metadata log, which says who leads. What works without them?',
-    '세 컨트롤러가 누가 리더인지 적힌 메타데이터 로그를 보관합니다. 이들 없이 무엇이 동작할까요?',
+    'Kill controllers one by one. What still works without a majority?',
+    '컨트롤러를 하나씩 강제 종료해 보세요. 과반수가 없어도 되는 일은 무엇일까요?',
   ),
   sceneOf: (seed) => threeBrokers(seed, CONTROLLERS),
   metrics: [
@@ -134,5 +139,6 @@ export const quorum: Lesson = {
     metrics.acknowledged,
     metrics.lag,
   ],
+  details: ['metadata'],
   tasks: [whoLeads, noSuccessor, threeInTurn],
 }

@@ -55,14 +55,14 @@ const perBatch: Prediction = {
       answer,
       why: inBoth(
         'The first record opens the batch, and all that follow within 500 ms join it.',
-        '첫 레코드가 배치를 열고, 500 ms 안에 오는 레코드가 모두 합류합니다.',
+        '첫 레코드가 배치를 열고, 500 ms 안에 오는 레코드가 모두 같은 배치에 담깁니다.',
       ),
       mistakes: [
         mistake(answer - 1, 'Count the record that opens the batch too.', '배치를 여는 첫 레코드도 세어야 합니다.'),
         mistake(
           1,
           'linger.ms delays the batch, not each record: later records join it.',
-          'linger.ms는 레코드가 아니라 배치를 기다리게 하며, 뒤의 레코드가 합류합니다.',
+          'linger.ms는 레코드가 아니라 배치를 기다리게 하며, 뒤에 오는 레코드도 그 배치에 담깁니다.',
         ),
         mistake(
           163,
@@ -81,7 +81,7 @@ const fewRequests: Challenge = {
   id: 'few-requests',
   goal: inBoth(
     'End the run with at most 10 requests per second and at most 100 ms of wait per record.',
-    '초당 요청 10개 이하, 레코드당 대기 100 ms 이하로 실행을 끝내세요.',
+    '실행이 끝날 때 초당 요청은 10개 이하, 레코드당 대기 시간은 100 ms 이하가 되게 하세요.',
   ),
   settings,
   judge: (run) => {
@@ -91,7 +91,7 @@ const fewRequests: Challenge = {
     if (rate > 10) {
       return missed(
         `Still ${rate} requests per second. A batch leaves when linger.ms ends or batch.size is full, whichever is first.`,
-        `아직 초당 요청이 ${rate}개입니다. 배치는 linger.ms가 끝나거나 batch.size가 차면 바로 떠납니다.`,
+        `아직 초당 요청이 ${rate}개입니다. 배치는 linger.ms가 끝나거나 batch.size가 차면 바로 전송됩니다.`,
       )
     }
     return waitMs > 100
@@ -101,7 +101,7 @@ const fewRequests: Challenge = {
         )
       : solved(
           'A short wait lets several records share the cost of one request.',
-          '조금 기다리면 여러 레코드가 요청 하나의 비용을 나눕니다.',
+          '조금 기다리면 여러 레코드가 요청 하나의 비용을 분담합니다.',
         )
   },
 }
@@ -111,7 +111,7 @@ const fewBytes: Challenge = {
   id: 'few-bytes',
   goal: inBoth(
     'End the run with at most 40 bytes on the wire per record.',
-    '레코드당 전송 바이트 40 이하로 실행을 끝내세요.',
+    '실행이 끝날 때 레코드당 전송량이 40바이트 이하가 되게 하세요.',
   ),
   settings,
   judge: (run) => {
@@ -126,7 +126,7 @@ const fewBytes: Challenge = {
     return changesIn(run, 'appended').at(-1)?.batch.content?.header.compression === 'none'
       ? missed(
           `${bytes} bytes. Batching shares the headers, but only compression shrinks the records.`,
-          `${bytes}바이트입니다. 배치는 헤더를 나눌 뿐, 레코드를 줄이는 것은 압축입니다.`,
+          `${bytes}바이트입니다. 배치는 헤더를 공유할 뿐, 레코드를 줄이는 것은 압축입니다.`,
         )
       : missed(
           `${bytes} bytes. A codec finds little to save in a small batch.`,
@@ -137,10 +137,14 @@ const fewBytes: Challenge = {
 
 export const batching: Lesson = {
   id: 'batching',
-  title: inBoth('Batch size, linger and compression', '배치 크기, linger, 압축'),
+  title: inBoth('Batch size and compression', '배치 크기와 압축'),
+  concept: inBoth(
+    'A batch is sent when it has waited linger.ms or has reached batch.size, whichever is first. The producer can compress the whole batch, which saves network and disk for some processor time. Records resemble each other, so large batches compress best.',
+    '배치는 linger.ms가 지나거나 batch.size가 차면 전송됩니다. 프로듀서가 배치 전체를 압축하면 CPU를 조금 더 쓰는 대신 네트워크와 디스크를 아낍니다. 레코드는 서로 비슷하므로 배치가 클수록 잘 압축됩니다.',
+  ),
   intro: inBoth(
-    'Each record travels alone here. Change a setting and play on: the numbers cover the last 3 s.',
-    '지금은 레코드가 하나씩 전송됩니다. 설정을 바꾸고 재생해 보세요. 수치는 최근 3초 기준입니다.',
+    'Each record travels alone here. Change a setting: the numbers cover the last 3 s.',
+    '지금은 레코드가 하나씩 전송됩니다. 설정을 바꿔 보세요(수치는 최근 3초 기준).',
   ),
   sceneOf: (seed) => ({
     ...oneBroker(seed, { everyMs: intervalMsOf(seed), untilMs: END_MS }),
@@ -149,6 +153,7 @@ export const batching: Lesson = {
     knobs,
   }),
   metrics: [metrics.requestRate, metrics.recordsPerRequest, metrics.bytesPerRecord, metrics.wait],
+  details: ['metrics'],
   tasks: [perBatch, fewRequests, fewBytes],
   showsBenchmark: true,
 }

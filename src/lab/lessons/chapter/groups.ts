@@ -4,7 +4,7 @@ import { inBoth } from '../../bilingual.ts'
 import { groupLag, metrics } from '../../metrics/table.ts'
 import { ownedBy, ownersAt } from '../../recording/owners.ts'
 import type { RecordedScene } from '../../recording/recorded-scene.ts'
-import { memberOf, oneBroker } from '../../scenes/clusters.ts'
+import { balancedKeys, memberOf, oneBroker } from '../../scenes/clusters.ts'
 import { cooperative, newProtocol } from '../../scenes/switches.ts'
 import type { Act } from '../../script/act.ts'
 import { absencesOf } from '../../tasks/findings.ts'
@@ -17,15 +17,19 @@ const MEMBERS = ['ann', 'bob', 'cho']
 /** Undefined if exactly one member went down and the group has rebalanced since. */
 function noRebalance(run: RecordedScene, absences: readonly Act[]): Verdict | undefined {
   const [first] = absences
-  if (first === undefined) return missed('No member has been killed yet.', '아직 종료한 멤버가 없습니다.')
-  if (absences.some(({ who }) => who !== first.who)) return missed('Kill only one member.', '멤버를 하나만 종료하세요.')
+  if (first === undefined) return missed('No member has been killed yet.', '아직 강제 종료한 멤버가 없습니다.')
+  if (absences.some(({ who }) => who !== first.who))
+    return missed('Kill only one member.', '멤버를 하나만 강제 종료하세요.')
   if (ownedBy(run.ownerships, first.who, first.atMs * 1000 - 1).length === 0) {
-    return missed('It owned no partition yet. Kill it later.', '아직 파티션이 없는 멤버였습니다. 더 늦게 종료하세요.')
+    return missed(
+      'It owned no partition yet. Kill it later.',
+      '아직 파티션이 없는 멤버였습니다. 더 늦게 강제 종료하세요.',
+    )
   }
   if (run.ownerships.some(({ fromUs }) => fromUs > first.atMs * 1000)) return undefined
   return missed(
     'The group has not noticed yet: the session lasts 3 s. Kill it earlier.',
-    '그룹이 아직 모릅니다. 세션은 3초입니다. 더 일찍 종료하세요.',
+    '세션 시간인 3초가 지나지 않아 그룹이 아직 모릅니다. 더 일찍 강제 종료하세요.',
   )
 }
 
@@ -50,8 +54,8 @@ const unread: Prediction = {
       ),
       answer: PARTITIONS - ownersAt((await run(acts)).ownerships, shownAtUs).size,
       why: inBoth(
-        `Those that ${who} owned. The group waits until its session expires.`,
-        `${who}의 파티션입니다. 그룹은 세션이 만료될 때까지 기다립니다.`,
+        `Those of ${who}, which still owns them until its session expires.`,
+        `${who}의 파티션입니다. 세션이 만료될 때까지는 담당이 바뀌지 않습니다.`,
       ),
       mistakes: [
         mistake(
@@ -62,12 +66,12 @@ const unread: Prediction = {
         mistake(
           PARTITIONS,
           'That comes later, in the rebalance. So far the others keep reading.',
-          '그것은 나중에 리밸런스할 때입니다. 아직 다른 멤버들은 계속 읽습니다.',
+          '모두 멈추는 것은 리밸런스가 시작된 뒤입니다. 지금은 다른 멤버들이 계속 읽습니다.',
         ),
         mistake(
           owned === 1 ? 2 : 1,
           'Count its partitions: four do not divide evenly among three.',
-          '그 멤버의 파티션을 세어 보세요. 넷은 셋에게 고르게 나뉘지 않습니다.',
+          '그 멤버의 파티션을 세어 보세요. 파티션 4개는 세 멤버에게 똑같이 나눌 수 없습니다.',
         ),
       ],
       acts,
@@ -81,7 +85,7 @@ const everybodyStops: Challenge = {
   id: 'everybody-stops',
   goal: inBoth(
     'Kill one member so that, for a moment, nobody reads anything.',
-    '멤버 하나를 종료해, 잠시 아무도 읽지 못하게 하세요.',
+    '멤버 하나를 강제 종료해, 잠시 아무도 읽지 못하게 하세요.',
   ),
   judge: (run, { acts }) => {
     const absences = absencesOf(run, acts).filter(({ kind }) => kind !== 'pause')
@@ -90,7 +94,7 @@ const everybodyStops: Challenge = {
     return revokedAfter(run, absences[0]!).some(({ untilUs }) => ownersAt(run.ownerships, untilUs).size === 0)
       ? solved(
           'In an eager rebalance every member gives up all its partitions first.',
-          '즉시(eager) 리밸런스에서는 모든 멤버가 먼저 파티션을 전부 내놓습니다.',
+          '조급한(eager) 리밸런스에서는 모든 멤버가 먼저 파티션을 전부 반납합니다.',
         )
       : missed(
           'These members keep their partitions during a rebalance. Turn the switch off.',
@@ -104,7 +108,7 @@ const nobodyElse: Challenge = {
   id: 'nobody-else',
   goal: inBoth(
     'Kill one member without making any other member give up a partition.',
-    '다른 멤버가 파티션을 내놓는 일 없이 멤버 하나를 종료하세요.',
+    '다른 멤버가 파티션을 반납하는 일 없이 멤버 하나를 강제 종료하세요.',
   ),
   settings: ['group.protocol', 'partition.assignment.strategy', 'group.instance.id'],
   judge: (run, { acts }) => {
@@ -119,20 +123,24 @@ const nobodyElse: Challenge = {
         )
       : missed(
           `These gave up partitions too: ${names}. Try a switch, and leave the member down.`,
-          `파티션을 함께 내놓은 멤버: ${names}. 스위치를 켜고, 종료한 멤버는 그대로 두세요.`,
+          `다른 멤버(${names})도 파티션을 반납했습니다. 스위치를 켜고, 종료한 멤버는 그대로 두세요.`,
         )
   },
 }
 
 export const groups: Lesson = {
   id: 'groups',
-  title: inBoth('Groups: who reads what', '그룹: 누가 무엇을 읽는가'),
+  title: inBoth('Consumer groups and rebalances', '컨슈머 그룹과 리밸런스'),
+  concept: inBoth(
+    'The members of a consumer group share a topic: each partition is owned by exactly one of them. If a member fails, it keeps its partitions until its session expires. Then a rebalance gives them to the others.',
+    '컨슈머 그룹의 멤버들은 토픽을 나눠 읽고, 파티션 하나는 멤버 하나만 담당합니다. 멤버에 장애가 나도 세션이 만료될 때까지는 담당이 그대로입니다. 그 뒤 리밸런스로 다른 멤버가 넘겨받습니다.',
+  ),
   intro: inBoth(
-    'Three consumers share four partitions. Kill one and watch the others.',
-    '세 컨슈머가 네 파티션을 나눕니다. 하나를 종료하고 나머지를 지켜보세요.',
+    'Three consumers share four partitions. Kill one and watch the lines move.',
+    '세 컨슈머가 네 파티션을 나눠 읽습니다. 하나를 강제 종료해 보세요.',
   ),
   sceneOf: (seed) => ({
-    ...oneBroker(seed, { everyMs: 400, counts: [1, 3] }),
+    ...oneBroker(seed, { everyMs: 800, counts: [1, 2], keys: balancedKeys(PARTITIONS) }),
     // Slow enough to see the pause of an eager rebalance.
     network: { latencyMinUs: 30_000, latencyMeanUs: 40_000 },
     partitions: PARTITIONS,

@@ -5,7 +5,7 @@ import { inBoth } from '../../bilingual.ts'
 import { splitKeys } from '../../metrics/measures.ts'
 import { metrics } from '../../metrics/table.ts'
 import { picturesAt } from '../../recording/recorded-scene.ts'
-import { oneBroker } from '../../scenes/clusters.ts'
+import { asciiBytes, balancedKeys, oneBroker } from '../../scenes/clusters.ts'
 import { TOPIC } from '../../scenes/scene.ts'
 import type { Act } from '../../script/act.ts'
 import { hasDone } from '../../tasks/findings.ts'
@@ -16,19 +16,12 @@ const PARTITIONS = 3
 const GROWN = 5
 const HOT_LEAD = 25
 
-const bytesOf = (ascii: string): Uint8Array => Uint8Array.from(ascii, (letter) => letter.charCodeAt(0))
-
-/** Two letters for each partition. */
-function balancedKeys(): readonly string[] {
-  const lettersOf = (partition: number) =>
-    [...'ABCDEFGHJKLMNPQR'].filter((key) => partitionOfKey(bytesOf(key), PARTITIONS) === partition)
-  return [0, 1, 2].flatMap((partition) => lettersOf(partition).slice(0, 2))
-}
-
 /** A key, specific to the student, that moves to another partition when partitions are added. */
 function movingKey(number: number): string {
   const key = `X${number}`
-  return partitionOfKey(bytesOf(key), PARTITIONS) === partitionOfKey(bytesOf(key), GROWN) ? movingKey(number + 1) : key
+  return partitionOfKey(asciiBytes(key), PARTITIONS) === partitionOfKey(asciiBytes(key), GROWN)
+    ? movingKey(number + 1)
+    : key
 }
 
 const whichPartition: Prediction = {
@@ -36,7 +29,7 @@ const whichPartition: Prediction = {
   id: 'which-partition',
   ask: async (run) => {
     const key = movingKey((await run([])).scene.seed % 1000)
-    const hash = murmur2(bytesOf(key)) & 0x7fffffff
+    const hash = murmur2(asciiBytes(key)) & 0x7fffffff
     const send = (atMs: number): Act => ({ kind: 'send', who: 'shop', count: 1, key, atMs })
     const acts: readonly Act[] = [
       send(6200),
@@ -59,14 +52,14 @@ const whichPartition: Prediction = {
         mistake(
           before,
           'Nobody remembers where a key went. The producer computes it for each record.',
-          '키가 어디로 갔는지는 아무도 기억하지 않습니다. 프로듀서가 매번 계산합니다.',
+          '키가 어느 파티션으로 갔는지는 어디에도 저장되지 않습니다. 프로듀서가 매번 계산합니다.',
         ),
         mistake(GROWN, 'Five partitions have the numbers 0 to 4.', '파티션 5개의 번호는 0부터 4까지입니다.'),
         ...[3, 4].map((empty) =>
           mistake(
             empty,
             'A key does not prefer an empty partition. Only its hash counts.',
-            '키는 빈 파티션을 선호하지 않습니다. 해시만이 결정합니다.',
+            '파티션이 비어 있는지는 상관없습니다. 해시로만 정해집니다.',
           ),
         ),
       ],
@@ -85,7 +78,7 @@ const split: Challenge = {
     if (moved !== '') {
       return solved(
         `These keys moved: ${moved}. Order holds only within a partition, so a consumer may now see their records out of order.`,
-        `옮겨 간 키: ${moved}. 순서는 파티션 안에서만 보장되므로 컨슈머가 이 키의 레코드를 뒤바뀐 순서로 볼 수 있습니다.`,
+        `파티션이 바뀐 키는 ${moved}입니다. 순서는 파티션 안에서만 보장되므로 컨슈머가 이 키의 레코드를 뒤바뀐 순서로 볼 수 있습니다.`,
       )
     }
     if (picturesAt(run, run.endUs).size > PARTITIONS) {
@@ -121,8 +114,8 @@ const hot: Challenge = {
       )
     if (!acts.some((act) => act.kind === 'send' && act.key !== undefined)) {
       return missed(
-        'Records without a key go to any partition, a batch at a time (KIP-480).',
-        '키 없는 레코드는 배치 단위로 아무 파티션에나 갑니다 (KIP-480).',
+        'Records without a key stay on a random partition for batch.size bytes, then move on (KIP-794). Use a key.',
+        '키 없는 레코드는 batch.size 바이트마다 임의의 파티션으로 옮겨 갑니다 (KIP-794). 키를 붙여 보내세요.',
       )
     }
     const countOf = (name: string) =>
@@ -130,8 +123,8 @@ const hot: Challenge = {
     const [most = 0, next = 0] = [...partitions.keys()].map(countOf).sort((one, other) => other - one)
     return most - next >= HOT_LEAD
       ? solved(
-          'A busy key loads one partition, and so one consumer. More partitions do not help.',
-          '바쁜 키는 파티션 하나와 컨슈머 하나에 몰립니다. 파티션을 늘려도 소용없습니다.',
+          'A hot key loads one partition, and so one consumer. More partitions do not help.',
+          '핫 키의 부하는 파티션 하나와 컨슈머 하나에 몰립니다. 파티션을 늘려도 소용없습니다.',
         )
       : missed(
           `The lead is only ${most - next}. Send more, all with the same key.`,
@@ -142,13 +135,17 @@ const hot: Challenge = {
 
 export const keys: Lesson = {
   id: 'keys',
-  title: inBoth('Topics, partitions and keys', '토픽, 파티션, 키'),
+  title: inBoth('Topics, partitions and keys', '토픽과 파티션'),
+  concept: inBoth(
+    'A topic is divided into partitions, and each partition is a log of its own. Records are in order within a partition, but not across the topic. The producer picks the partition by the hash of the key, so records with the same key stay in order.',
+    '토픽은 여러 파티션으로 나뉘고, 파티션 하나가 로그 하나입니다. 순서는 파티션 안에서만 보장됩니다. 프로듀서가 키의 해시로 파티션을 정하므로, 키가 같은 레코드는 순서가 유지됩니다.',
+  ),
   intro: inBoth(
-    'A topic is several logs. The letter in a record is its key, and the key picks the partition.',
-    '토픽은 여러 로그로 이루어집니다. 레코드의 글자가 키이고, 키가 파티션을 정합니다.',
+    'The letter in a record is its key. The same key always flies to the same partition.',
+    '레코드의 글자가 키입니다. 같은 키는 늘 같은 파티션으로 갑니다.',
   ),
   sceneOf: (seed) => {
-    const scene = oneBroker(seed, { everyMs: 500, keys: balancedKeys() })
+    const scene = oneBroker(seed, { everyMs: 500, keys: balancedKeys(PARTITIONS, 2) })
     return {
       ...scene,
       partitions: PARTITIONS,

@@ -27,7 +27,7 @@ const thirdBatch: Prediction = {
     return {
       text: inBoth(
         `At 8.5 s the log end offset is ${end}. The next three batches hold ${counts} records. What is the first offset of the third?`,
-        `8.5초에 로그 끝 오프셋은 ${end}입니다. 다음 세 배치에는 레코드가 각각 ${counts}개 있습니다. 세 번째 배치의 첫 오프셋은?`,
+        `8.5초에 로그 끝 오프셋은 ${end}입니다. 다음 세 배치에는 레코드가 각각 ${counts}개 있습니다. 세 번째 배치의 첫 오프셋은 얼마일까요?`,
       ),
       answer: batch.baseOffset,
       why: inBoth(
@@ -44,7 +44,7 @@ const thirdBatch: Prediction = {
         mistake(
           batch.baseOffset + 1,
           'The log end offset is still free: the next record gets it.',
-          '로그 끝 오프셋은 아직 비어 있어 다음 레코드가 받습니다.',
+          '로그 끝 오프셋은 다음에 들어올 레코드가 받을 번호입니다.',
         ),
         mistake(
           batch.baseOffset - 1,
@@ -63,7 +63,7 @@ const lose: Challenge = {
   id: 'lose',
   goal: inBoth(
     'Make the broker lose records that it has acknowledged.',
-    '브로커가 이미 확인 응답한 레코드를 잃게 하세요.',
+    '브로커가 이미 ack를 보낸 레코드를 유실시켜 보세요.',
   ),
   settings: ['flush.messages'],
   judge: (run, { acts }) => {
@@ -71,13 +71,13 @@ const lose: Challenge = {
     if (count > 0) {
       return solved(
         `${count} records were only in the page cache. Kafka acknowledges before it flushes, and relies on replicas.`,
-        `레코드 ${count}개가 페이지 캐시에만 있었습니다. Kafka는 플러시 전에 확인 응답하고 복제본에 의존합니다.`,
+        `레코드 ${count}개가 페이지 캐시에만 있었습니다. Kafka는 디스크에 기록하기 전에 ack를 보내고, 내구성은 복제로 확보합니다.`,
       )
     }
     if (!hasDone(acts, 'power')) {
       return missed(
         'Nothing is lost: the page cache outlives the process. What does it not outlive?',
-        '잃은 것이 없습니다. 프로세스가 죽어도 페이지 캐시는 남습니다. 언제 사라질까요?',
+        '유실된 레코드가 없습니다. 프로세스가 죽어도 페이지 캐시는 남습니다. 언제 사라질까요?',
       )
     }
     if (lastPicture(run).nodes.get(1) !== 'ready') {
@@ -88,7 +88,7 @@ const lose: Challenge = {
     }
     return missed(
       'Everything had reached the disk, by a flush or by luck. Try a moment with unflushed records.',
-      '플러시 덕분이든 우연이든 모두 디스크에 있었습니다. 플러시되지 않은 레코드가 있을 때 해 보세요.',
+      '레코드가 모두 디스크에 기록된 뒤였습니다. 디스크 미기록 레코드가 있을 때 해 보세요.',
     )
   },
 }
@@ -97,43 +97,47 @@ const duplicate: Challenge = {
   kind: 'challenge',
   id: 'duplicate',
   goal: inBoth(
-    'Get one order into the log twice. Click a message in the diagram to drop it.',
-    '같은 주문이 로그에 두 번 들어가게 하세요. 다이어그램의 메시지를 클릭하면 버릴 수 있습니다.',
+    'Get one order into the log twice. Open the messages and click one to drop it.',
+    '같은 주문이 로그에 두 번 들어가게 하세요. 다이어그램을 열어 요청이나 응답을 클릭하면 유실시킬 수 있습니다.',
   ),
   settings: ['enable.idempotence', 'acks'],
   judge: (run, { acts }) => {
     if (duplicateRecords(run, run.endUs) > 0) {
       return solved(
         'The batch was stored but its response was lost, so the producer sent it again. Without sequence numbers the broker cannot tell.',
-        '배치는 저장되었지만 응답이 사라져 프로듀서가 다시 보냈습니다. 순번이 없으면 브로커는 이를 알 수 없습니다.',
+        '배치는 저장되었지만 응답이 사라져 프로듀서가 다시 보냈습니다. 시퀀스 번호가 없으면 브로커는 이를 알 수 없습니다.',
       )
     }
     const drops = acts.filter((act) => act.kind === 'drop' && act.api === 'Produce')
     if (drops.length === 0) {
       return missed(
         'The producer has no reason to retry a stored batch. Drop a Produce message.',
-        '프로듀서가 저장된 배치를 다시 보낼 이유가 없습니다. Produce 메시지를 버려 보세요.',
+        '프로듀서가 저장된 배치를 다시 보낼 이유가 없습니다. Produce 요청이나 응답을 유실시켜 보세요.',
       )
     }
     if (drops.every(({ who }) => who === 'shop')) {
       return missed(
         'The request never arrived, so the retry is the only copy. Drop the response.',
-        '요청이 도착하지 않았으므로 재시도가 유일한 사본입니다. 응답을 버려 보세요.',
+        '요청이 도착하지 않았으므로 재시도한 배치만 저장되었습니다. 응답을 유실시켜 보세요.',
       )
     }
     return missed(
-      'The broker recognised the retry by its sequence number (KIP-98). Turn idempotence off before the drop.',
-      '브로커가 순번으로 재시도를 알아챘습니다 (KIP-98). 버리기 전에 멱등성을 끄세요.',
+      'The broker recognised the retry by its sequence number (KIP-98). Turn enable.idempotence off first.',
+      '브로커가 시퀀스 번호로 재시도를 알아챘습니다 (KIP-98). 먼저 멱등성(enable.idempotence)을 끄세요.',
     )
   },
 }
 
 export const log: Lesson = {
   id: 'log',
-  title: inBoth('The log: batches in files', '로그: 파일 속의 배치'),
+  title: inBoth('Records and the log', '메시지와 로그'),
+  concept: inBoth(
+    'A record, also called a message, is just bytes to Kafka, with an optional key. Records travel in batches, and the broker appends each batch to a log on its disk. Every record gets the next offset, and is never changed afterwards.',
+    '레코드(책에서 말하는 메시지)는 Kafka에게 바이트 배열일 뿐이며, 키를 붙일 수 있습니다. 레코드는 배치로 전송되고, 브로커는 배치를 디스크의 로그 끝에 추가합니다. 레코드는 차례로 오프셋을 받고 그 뒤로 바뀌지 않습니다.',
+  ),
   intro: inBoth(
-    'The broker appends each batch to a segment file. Click a batch to look inside.',
-    '브로커는 배치를 세그먼트 파일 끝에 추가합니다. 배치를 클릭해 안을 보세요.',
+    'Each batch lands at the end of the log, and then the broker acknowledges it.',
+    '배치가 로그 끝에 추가되면 브로커가 ack를 보냅니다.',
   ),
   sceneOf: (seed) => ({
     ...oneBroker(seed, { everyMs: 1000, counts: [2, 4] }),

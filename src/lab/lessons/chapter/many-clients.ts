@@ -32,13 +32,13 @@ const howOften: Prediction = {
       answer: processedRecords(plain, plain.endUs),
       why: inBoth(
         'Each group gets every record once. Its members share the partitions.',
-        '각 그룹은 모든 레코드를 한 번씩 받고, 멤버들은 파티션을 나눕니다.',
+        '각 그룹은 모든 레코드를 한 번씩 받고, 멤버들은 파티션을 나눠 읽습니다.',
       ),
       mistakes: [
         mistake(
           all,
           'A queue would do that. Reading removes nothing from a log.',
-          '큐라면 그렇습니다. 로그는 읽어도 사라지지 않습니다.',
+          '큐라면 그렇습니다. 로그의 레코드는 읽어도 사라지지 않습니다.',
         ),
         mistake(
           3 * all,
@@ -48,7 +48,7 @@ const howOften: Prediction = {
         mistake(
           4 * all,
           'Partitions are not copies: each record is in only one.',
-          '파티션은 사본이 아닙니다. 레코드는 한 파티션에만 있습니다.',
+          '파티션은 복제본이 아닙니다. 레코드는 한 파티션에만 있습니다.',
         ),
       ],
       acts: [],
@@ -85,11 +85,11 @@ const idle: Challenge = {
     return isSettled && members.some(({ client }) => ownedBy(ownerships, client, endUs).length === 0)
       ? solved(
           'A partition has one owner per group, so the partition count limits how many members can work.',
-          '파티션의 소유자는 그룹당 하나이므로, 일할 수 있는 멤버 수는 파티션 수로 제한됩니다.',
+          '파티션은 그룹마다 멤버 하나만 담당하므로, 일할 수 있는 멤버 수는 파티션 수로 제한됩니다.',
         )
       : missed(
           'The group has not finished sharing out two partitions. Change it earlier.',
-          '그룹이 두 파티션의 분배를 끝내지 못했습니다. 더 일찍 바꾸세요.',
+          '그룹이 리밸런스를 끝내지 못했습니다. 더 일찍 바꾸세요.',
         )
   },
 }
@@ -109,7 +109,7 @@ const independent: Challenge = {
       return gapAt(run.endUs) > LAG_MIN / 4
         ? missed(
             'audit is still behind at the end. Bring cho back.',
-            '끝날 때까지 audit이 뒤처져 있습니다. cho를 되돌려 놓으세요.',
+            '끝날 때까지 audit이 뒤처져 있습니다. cho를 다시 시작하세요.',
           )
         : solved(
             'Each group has its own offsets. A slow reader holds up neither producers nor other groups.',
@@ -127,15 +127,20 @@ const independent: Challenge = {
 
 export const manyClients: Lesson = {
   id: 'many-clients',
-  title: inBoth('Many producers, many consumers', '여러 프로듀서, 여러 컨슈머'),
+  title: inBoth('Many producers, many consumers', '다중 프로듀서, 다중 컨슈머'),
+  concept: inBoth(
+    'Any number of producers can write to one topic, so their records become a single stream. Any number of consumer groups can read it without disturbing each other, because each group has its own offsets.',
+    '여러 프로듀서가 한 토픽에 쓰면 레코드가 하나의 스트림으로 모입니다. 컨슈머 그룹마다 오프셋이 따로 있으므로, 여러 그룹이 서로 방해하지 않고 같은 스트림을 읽을 수 있습니다.',
+  ),
   intro: inBoth(
-    'web (w) and app (a) write to one topic. Two groups read it, each at its own offsets.',
-    'web(w)과 app(a)이 한 토픽에 씁니다. 두 그룹이 각자의 오프셋에서 읽습니다.',
+    'web and app write to one topic. Two groups read it, each at its own pace.',
+    'web과 app이 한 토픽에 쓰고, 두 그룹이 각자의 속도로 읽습니다.',
   ),
   sceneOf: (seed) => {
     const producer = (name: string, everyMs: number) => ({
       name,
-      settings: {},
+      // Records without a key change partition after batch.size bytes (KIP-794). The default would hardly ever do so here.
+      settings: { 'batch.size': '512' },
       sends: sendsOf(seed, { everyMs, counts: [1, 2], untilMs: SENDING_MS }),
     })
     return {
@@ -148,5 +153,6 @@ export const manyClients: Lesson = {
     }
   },
   metrics: [metrics.acknowledged, metrics.processed, groupLag('billing'), groupLag('audit')],
+  details: ['metrics'],
   tasks: [howOften, idle, independent],
 }

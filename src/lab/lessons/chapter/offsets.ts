@@ -5,13 +5,15 @@ import { groupLag, metrics } from '../../metrics/table.ts'
 import { skippedOffsets } from '../../recording/picture.ts'
 import type { RecordedScene } from '../../recording/recorded-scene.ts'
 import { oneConsumer } from '../../scenes/clusters.ts'
-import { commitByHand, commitFirst } from '../../scenes/switches.ts'
+import { autoCommit, commitByHand, commitFirst } from '../../scenes/switches.ts'
 import type { Act } from '../../script/act.ts'
 import { absencesOf, lastPicture, workAfter } from '../../tasks/findings.ts'
 import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../../tasks/task.ts'
 import type { Lesson } from '../lesson.ts'
 
 const KILLED_MS = 9300
+/** More than two polls return. */
+const REPEATED_MIN = 9
 
 const wasIdle = missed(
   'It was idle when it went down. Kill it while it processes records.',
@@ -22,7 +24,7 @@ const wasIdle = missed(
 function notRestarted(run: RecordedScene, acts: readonly Act[]): Verdict | undefined {
   const absences = absencesOf(run, acts).filter(({ kind }) => kind !== 'pause')
   if (absences.length === 0)
-    return missed('The consumer has not been killed yet.', '컨슈머를 아직 종료하지 않았습니다.')
+    return missed('The consumer has not been killed yet.', '컨슈머를 아직 강제 종료하지 않았습니다.')
   if (absences.some(({ untilMs }) => untilMs !== undefined)) return undefined
   return missed('Nobody has taken its place. Start it again.', '그 자리를 이어받은 컨슈머가 없습니다. 다시 시작하세요.')
 }
@@ -58,8 +60,8 @@ const resumes: Prediction = {
         ),
         mistake(
           0,
-          'Only a group without a committed offset starts at the beginning.',
-          '커밋한 오프셋이 없는 그룹만 처음부터 시작합니다.',
+          'Only a group without a committed offset follows auto.offset.reset, whose default is the end of the log.',
+          '커밋한 오프셋이 없을 때만 auto.offset.reset을 따르며, 그 기본값도 처음이 아니라 로그의 끝입니다.',
         ),
       ],
       acts,
@@ -76,7 +78,7 @@ const twice: Challenge = {
     if (lastPicture(run).begun.some((times) => times > 1)) {
       return solved(
         'It had not committed those records, so it resumed before them. That is “at least once”.',
-        '그 레코드를 커밋하지 않았으므로 그 앞에서 다시 시작했습니다. 이것이 “적어도 한 번”입니다.',
+        '그 레코드를 커밋하지 않았으므로 그 앞에서 다시 시작했습니다. 이것이 “최소 한 번(at least once)”입니다.',
       )
     }
     if (switches.includes(commitFirst.id)) {
@@ -100,7 +102,7 @@ const never: Challenge = {
     if (skippedOffsets(lastPicture(run)).length > 0) {
       return solved(
         'It committed and then went down before it finished, so the group resumes after the record. That is “at most once”.',
-        '커밋한 뒤 처리를 마치기 전에 종료되어, 그룹은 그 레코드 다음부터 이어 갑니다. 이것이 “최대 한 번”입니다.',
+        '커밋한 뒤 처리를 마치기 전에 종료되어, 그룹은 그 레코드 다음부터 이어 갑니다. 이것이 “최대 한 번(at most once)”입니다.',
       )
     }
     const commitsLast = missed(
@@ -111,14 +113,45 @@ const never: Challenge = {
   },
 }
 
+const automatic: Challenge = {
+  kind: 'challenge',
+  id: 'automatic',
+  goal: inBoth(
+    `Turn auto-commit on, and make the consumer receive ${REPEATED_MIN} records or more a second time.`,
+    `자동 커밋을 켜고, 컨슈머가 레코드 ${REPEATED_MIN}개 이상을 다시 받게 하세요.`,
+  ),
+  judge: (run, { acts, switches }) => {
+    if (!switches.includes(autoCommit.id)) return missed('Turn auto-commit on first.', '먼저 자동 커밋을 켜세요.')
+    const count = metrics.repeated.at(run, run.endUs)
+    if (count >= REPEATED_MIN) {
+      return solved(
+        'After a crash, everything since the last commit comes again: by default up to 5 s of records.',
+        '장애가 나면 마지막 커밋 이후의 레코드를 모두 다시 받습니다. 기본 설정에서는 최대 5초 분량입니다.',
+      )
+    }
+    return (
+      notRestarted(run, acts) ??
+      missed(
+        `Only ${count} came again. Kill it just before a commit, not just after one.`,
+        `다시 받은 레코드가 ${count}개뿐입니다. 커밋 직후가 아니라 직전에 강제 종료하세요.`,
+      )
+    )
+  },
+}
+
 export const offsets: Lesson = {
   id: 'offsets',
-  title: inBoth('Offsets: where a consumer resumes', '오프셋: 컨슈머가 이어 읽는 위치'),
-  intro: inBoth(
-    'A consumer reads orders, processes them and commits its offset. Kill it at the wrong moment.',
-    '컨슈머가 주문을 읽고 처리한 뒤 오프셋을 커밋합니다. 곤란한 순간에 종료해 보세요.',
+  title: inBoth('Consumers and offsets', '컨슈머와 오프셋'),
+  concept: inBoth(
+    'A consumer reads a partition in order and commits the offset of the next record, so that it can resume there after a restart. By default it commits automatically every 5 s. This one commits after each poll, once it has processed the records.',
+    '컨슈머는 파티션을 순서대로 읽고, 재시작해도 이어 읽을 수 있게 다음에 읽을 오프셋을 커밋합니다. 기본 설정은 5초마다 자동 커밋이지만, 이 컨슈머는 받은 레코드를 처리할 때마다 직접 커밋합니다.',
   ),
-  sceneOf: (seed) => ({ ...oneConsumer(seed), switches: [commitFirst, commitByHand] }),
-  metrics: [metrics.acknowledged, metrics.processed, metrics.repeated, metrics.skipped, groupLag('billing')],
-  tasks: [resumes, twice, never],
+  intro: inBoth(
+    'The consumer reads, processes and commits. Click it and kill it while it works.',
+    '컨슈머가 읽고, 처리하고, 커밋합니다. 처리하는 도중에 강제 종료해 보세요.',
+  ),
+  sceneOf: (seed) => ({ ...oneConsumer(seed), switches: [commitFirst, commitByHand, autoCommit] }),
+  metrics: [metrics.processed, metrics.repeated, metrics.skipped, groupLag('billing')],
+  details: ['metrics'],
+  tasks: [resumes, twice, never, automatic],
 }

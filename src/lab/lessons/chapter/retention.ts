@@ -1,6 +1,7 @@
 /** What a log keeps: segments are deleted by age, whether or not anybody has read them. */
 
 import { inBoth } from '../../bilingual.ts'
+import { asObject } from '../../explanations/particles.ts'
 import { groupLag, metrics } from '../../metrics/table.ts'
 import { leadingReplica, skippedOffsets } from '../../recording/picture.ts'
 import type { RecordedScene } from '../../recording/recorded-scene.ts'
@@ -16,13 +17,12 @@ const AWAY_MS_MIN = 10_000
 /** Undefined if the consumer was away and has processed records since. */
 function notBack(run: RecordedScene, acts: readonly Act[]): Verdict | undefined {
   const absences = absencesOf(run, acts)
-  if (absences.length === 0)
-    return missed('The consumer has not been away yet.', '컨슈머가 아직 자리를 비운 적이 없습니다.')
+  if (absences.length === 0) return missed('The consumer has not been away yet.', '아직 컨슈머를 멈춘 적이 없습니다.')
   const backUs = 1000 * Math.max(...absences.map(({ untilMs = Number.POSITIVE_INFINITY }) => untilMs))
   if (changesIn(run, 'processing').some(({ atUs }) => atUs > backUs)) return undefined
   return missed(
     'Start the consumer again, early enough to read something.',
-    '무언가 읽을 수 있도록 컨슈머를 늦지 않게 다시 시작하세요.',
+    '실행이 끝나기 전에 읽을 수 있도록 컨슈머를 다시 시작하세요.',
   )
 }
 
@@ -38,23 +38,23 @@ const begins: Prediction = {
     return {
       text: inBoth(
         `The consumer commits ${committedOffset}, is killed at 9 s and returns at 20 s. Look at the log at 20.5 s. At which offset does it resume?`,
-        `컨슈머가 오프셋 ${committedOffset}까지 커밋하고 9초에 종료되었다가 20초에 돌아옵니다. 20.5초의 로그를 보세요. 어느 오프셋부터 읽을까요?`,
+        `컨슈머가 오프셋 ${asObject(committedOffset)} 커밋하고 9초에 강제 종료되었다가 20초에 돌아옵니다. 20.5초의 로그를 보세요. 어느 오프셋부터 읽을까요?`,
       ),
       answer: next.baseOffset,
       why: inBoth(
-        'Its committed offset has been deleted, so it resumes at the log start offset.',
-        '커밋한 오프셋이 삭제되었으므로 로그 시작 오프셋부터 읽습니다.',
+        'The record at its committed offset has been deleted. With auto.offset.reset=earliest it resumes at the log start offset.',
+        '커밋한 오프셋의 레코드가 삭제되었으므로 auto.offset.reset=earliest에 따라 로그 시작 오프셋부터 읽습니다.',
       ),
       mistakes: [
         mistake(
           committedOffset,
           'It asks for that offset, but the log no longer has it.',
-          '그 오프셋을 요청하지만 로그에 더는 없습니다.',
+          '그 오프셋을 요청하지만 이미 삭제되었습니다.',
         ),
         mistake(
           leadingReplica(picture)!.endOffset,
-          'That would be auto.offset.reset=latest. Here it is earliest.',
-          'auto.offset.reset=latest일 때의 답입니다. 여기서는 earliest입니다.',
+          'That would be auto.offset.reset=latest, the default. Here it is earliest.',
+          '기본값인 auto.offset.reset=latest일 때의 답입니다. 여기서는 earliest입니다.',
         ),
         mistake(
           0,
@@ -71,7 +71,10 @@ const begins: Prediction = {
 const late: Challenge = {
   kind: 'challenge',
   id: 'late',
-  goal: inBoth('Make the group miss records because they expired.', '레코드가 만료되어 그룹이 그것을 놓치게 하세요.'),
+  goal: inBoth(
+    'Make the group miss records because they expired.',
+    '그룹이 읽기 전에 레코드의 보존 기간이 끝나게 하세요.',
+  ),
   settings: ['retention.ms'],
   judge: (run, { acts }) => {
     const count = skippedOffsets(lastPicture(run)).length
@@ -84,7 +87,7 @@ const late: Challenge = {
       notBack(run, acts) ??
       missed(
         'It came back in time: a segment stays until its newest record has expired.',
-        '제때 돌아왔습니다. 세그먼트는 가장 새 레코드가 만료될 때까지 남습니다.',
+        '제때 돌아왔습니다. 세그먼트는 가장 최근 레코드가 만료될 때까지 남습니다.',
       )
     )
   },
@@ -95,7 +98,7 @@ const inTime: Challenge = {
   id: 'in-time',
   goal: inBoth(
     'Keep the consumer away for ten seconds without letting it miss anything.',
-    '컨슈머가 10초 동안 자리를 비우고도 아무것도 놓치지 않게 하세요.',
+    '컨슈머를 10초 동안 멈추되, 레코드는 하나도 놓치지 않게 하세요.',
   ),
   settings: ['retention.ms', 'segment.ms'],
   judge: (run, { acts }) => {
@@ -104,23 +107,27 @@ const inTime: Challenge = {
     if (skippedOffsets(lastPicture(run)).length > 0)
       return missed(
         'It was away for longer than the log keeps records. Change that first.',
-        '로그의 보존 기간보다 오래 자리를 비웠습니다. 먼저 그것을 바꾸세요.',
+        '보존 기간보다 오래 멈춰 있었습니다. 먼저 보존 기간을 늘리세요.',
       )
     return absencesOf(run, acts).some(({ atMs, untilMs = 0 }) => untilMs - atMs >= AWAY_MS_MIN)
       ? solved(
           'The log is the buffer: retention must cover the longest outage of any consumer.',
-          '로그가 버퍼입니다. 보존 기간은 컨슈머의 가장 긴 중단보다 길어야 합니다.',
+          '로그가 버퍼 역할을 합니다. 보존 기간은 컨슈머가 가장 오래 멈출 수 있는 시간보다 길어야 합니다.',
         )
-      : missed('It was away for less than ten seconds.', '자리를 비운 시간이 10초보다 짧습니다.')
+      : missed('It was away for less than ten seconds.', '멈춘 시간이 10초보다 짧습니다.')
   },
 }
 
 export const retention: Lesson = {
   id: 'retention',
-  title: inBoth('Retention: the late consumer', '보존 기간: 너무 늦게 온 컨슈머'),
+  title: inBoth('Retention on disk, by time', '디스크 기반 보존: 기간'),
+  concept: inBoth(
+    'Kafka keeps records on disk whether or not they were read, so a consumer can stop and catch up later. Retention sets the limit: seven days by default. A segment is deleted when its newest record is older than that, even if a consumer still needs it.',
+    'Kafka는 읽었는지와 상관없이 레코드를 디스크에 보존하므로, 컨슈머는 멈췄다가 나중에 따라잡을 수 있습니다. 보존 기간의 기본값은 7일입니다. 기간이 지난 세그먼트는 아직 읽지 않은 컨슈머가 있어도 삭제됩니다.',
+  ),
   intro: inBoth(
-    'The log keeps records for four seconds, read or not. Keep the consumer away for longer.',
-    '로그는 읽혔든 아니든 레코드를 4초 동안 보관합니다. 컨슈머를 더 오래 멈춰 보세요.',
+    'Here the log keeps records for 4 s. Keep the consumer away for longer.',
+    '여기서는 레코드를 4초만 보존합니다. 컨슈머를 그보다 오래 멈춰 보세요.',
   ),
   sceneOf: (seed) => ({
     ...oneConsumer(seed),
@@ -131,6 +138,7 @@ export const retention: Lesson = {
       { target: 'billing', name: 'auto.offset.reset', values: ['earliest', 'latest'] },
     ],
   }),
-  metrics: [metrics.logStart, metrics.acknowledged, metrics.processed, metrics.skipped, groupLag('billing')],
+  metrics: [metrics.logStart, metrics.processed, metrics.skipped, groupLag('billing')],
+  details: ['metrics'],
   tasks: [begins, late, inTime],
 }
