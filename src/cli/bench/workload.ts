@@ -1,12 +1,12 @@
 /** The options and the table of `samsa bench --workload`. */
 
-import type { Percentile } from '../bench/figures/histogram.ts'
-import type { WorkloadBenchmark, WorkloadBenchmarkOptions } from '../bench/workload/run-workload-benchmark.ts'
-import { trafficProfiles } from '../workloads/traffic/profiles.ts'
-import type { BenchOptions } from './bench-options.ts'
-import { wrongUsage } from './command-error.ts'
-import { printColumns } from './kafka/columns.ts'
-import { namesIn } from './plan-options.ts'
+import type { Percentile } from '../../bench/figures/histogram.ts'
+import type { WorkloadBenchmark, WorkloadBenchmarkOptions } from '../../bench/workload/run-workload-benchmark.ts'
+import { trafficProfiles } from '../../workloads/traffic/profiles.ts'
+import { wrongUsage } from '../command-error.ts'
+import { printColumns } from '../kafka/columns.ts'
+import { namesIn } from '../plan-options.ts'
+import type { BenchOptions } from './options.ts'
 
 /** @throws {CommandError} on an unknown workload or several partition counts */
 export function workloadChoice(options: BenchOptions): Pick<WorkloadBenchmarkOptions, 'profiles' | 'settings'> {

@@ -1,7 +1,7 @@
 /** The options of `samsa bench`. */
 
-import type { LoadCodec } from '../bench/load/load-jobs.ts'
-import type { Address } from '../world/network.ts'
+import type { LoadCodec } from '../../bench/load/load-jobs.ts'
+import type { Address } from '../../world/network.ts'
 
 export interface BenchOptions {
   readonly bootstrap?: Address

@@ -5,32 +5,32 @@
  */
 
 import { join } from 'node:path'
-import type { BenchWatcher } from '../bench/cluster/bench-session.ts'
-import type { BenchSettings, ClusterBenchmark } from '../bench/cluster/cluster-benchmark.ts'
-import { runClusterBenchmark } from '../bench/cluster/run-cluster-benchmark.ts'
-import { quickSettings, usualSettings } from '../bench/cluster/settings.ts'
-import type { ImageBenchmark } from '../bench/image/image-benchmark.ts'
-import { quickImageSettings, usualImageSettings } from '../bench/image/image-settings.ts'
-import { runImageBenchmark } from '../bench/image/run-image-benchmark.ts'
-import { runWorkloadBenchmark } from '../bench/workload/run-workload-benchmark.ts'
-import { benchFindings } from '../reporters/bench-findings.ts'
-import { startBenchProgress } from '../reporters/bench-progress.ts'
-import { benchTableLines } from '../reporters/bench-table.ts'
-import { imageFindings } from '../reporters/image-findings.ts'
-import { imageTableLines } from '../reporters/image-table.ts'
+import type { BenchWatcher } from '../../bench/cluster/bench-session.ts'
+import type { BenchSettings, ClusterBenchmark } from '../../bench/cluster/cluster-benchmark.ts'
+import { runClusterBenchmark } from '../../bench/cluster/run-cluster-benchmark.ts'
+import { quickSettings, usualSettings } from '../../bench/cluster/settings.ts'
+import type { ImageBenchmark } from '../../bench/image/image-benchmark.ts'
+import { quickImageSettings, usualImageSettings } from '../../bench/image/image-settings.ts'
+import { runImageBenchmark } from '../../bench/image/run-image-benchmark.ts'
+import { runWorkloadBenchmark } from '../../bench/workload/run-workload-benchmark.ts'
+import { benchFindings } from '../../reporters/bench-findings.ts'
+import { startBenchProgress } from '../../reporters/bench-progress.ts'
+import { benchTableLines } from '../../reporters/bench-table.ts'
+import { imageFindings } from '../../reporters/image-findings.ts'
+import { imageTableLines } from '../../reporters/image-table.ts'
 import {
   withoutCharts,
   writeBenchPicture,
   writeBenchReport,
   writeImageReport,
   writeJson,
-} from '../reporters/write-report.ts'
-import type { BenchOptions } from './bench-options.ts'
-import { printWorkloadRuns, workloadChoice } from './bench-workload.ts'
-import { messageOf, operatingFailure, wrongUsage } from './command-error.ts'
-import { ExitCode } from './exit-codes.ts'
-import { Interruption } from './interruption.ts'
-import { checkWritable } from './option-values.ts'
+} from '../../reporters/write-report.ts'
+import { messageOf, operatingFailure, wrongUsage } from '../command-error.ts'
+import { ExitCode } from '../exit-codes.ts'
+import { Interruption } from '../interruption.ts'
+import { checkWritable } from '../option-values.ts'
+import type { BenchOptions } from './options.ts'
+import { printWorkloadRuns, workloadChoice } from './workload.ts'
 
 /** Runs the command and returns its exit code. `command` is the command line, for the report. */
 export async function bench(options: BenchOptions, command: string): Promise<ExitCode> {
