@@ -18,7 +18,7 @@ const withoutOtherCommands = {
   name: 'without other commands',
   setup({ onResolve }) {
     onResolve(
-      { filter: /\/(bench|chaos|demo|grade|lab|merge|mutants|replay|verify)\.js$/ },
+      { filter: /\/(bench|chaos|compare|demo|grade|lab|merge|mutants|replay|verify)\.js$/ },
       ({ kind, path, resolveDir }) => {
         if (kind !== 'dynamic-import') return undefined
         return { path: fromOutdir(join(resolveDir, path)), external: true }

@@ -23,6 +23,21 @@ export function integersIn(min: number, max: number): (text: string) => readonly
   return (text) => text.split(',').map((part) => parse(part.trim()))
 }
 
+const BYTES_OF_UNIT: Readonly<Record<string, number>> = { k: 1024, m: 1024 * 1024 }
+
+/** A parser of comma-separated sizes in `[min, max]` bytes. `16k` and `16KiB` are 16 384 bytes, and `1m` is 1 048 576. */
+export function sizesIn(min: number, max: number): (text: string) => readonly number[] {
+  return (text) =>
+    words(text).map((word) => {
+      const [, digits, unit = ''] = /^(\d{1,16}) ?(?:([km])(?:i?b)?|b)?$/.exec(word.toLowerCase()) ?? []
+      const bytes = Number(digits) * (BYTES_OF_UNIT[unit] ?? 1)
+      if (bytes >= min && bytes <= max) return bytes
+      throw new InvalidArgumentError(
+        `It takes sizes from ${min} to ${max} bytes, such as 100,16k; k is 1024 and m is 1048576.`,
+      )
+    })
+}
+
 /**
  * Parses a list of partition counts. They must be multiples of 10, because the benchmark's topics have 10 partitions
  * each.

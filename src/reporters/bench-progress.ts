@@ -25,9 +25,15 @@ export function startBenchProgress(options: BenchProgressOptions): BenchProgress
   return options.stream.isTTY ? startBar(options) : startLines(options)
 }
 
-function startBar({ stream }: BenchProgressOptions): BenchProgress {
+/** Assumes that the remaining runs take as long as the finished ones. Empty until one has finished. */
+function timeLeft(elapsedMs: number, done: number, total: number): string {
+  return done === 0 ? '' : `, about ${duration((elapsedMs / done) * (total - done))} left`
+}
+
+function startBar({ stream, nowMs }: BenchProgressOptions): BenchProgress {
+  const startedMs = nowMs()
   const bar = new SingleBar({
-    format: '{bar} {value}/{total} runs  {label}',
+    format: '{bar} {value}/{total} runs{left}  {label}',
     stream,
     barsize: 30,
     hideCursor: true,
@@ -35,11 +41,11 @@ function startBar({ stream }: BenchProgressOptions): BenchProgress {
     stopOnComplete: false,
     fps: 8,
   })
-  bar.start(1, 0, { label: 'starting' })
+  bar.start(1, 0, { left: '', label: 'starting' })
   return {
     update: (done, total, label) => {
       bar.setTotal(total)
-      bar.update(done, { label })
+      bar.update(done, { left: timeLeft(nowMs() - startedMs, done, total), label })
     },
     stop: () => bar.stop(),
   }
@@ -53,7 +59,8 @@ function startLines({ stream, nowMs }: BenchProgressOptions): BenchProgress {
     update: (done, total, label) => {
       if (nowMs() - lastMs < LINE_EVERY_MS) return
       lastMs = nowMs()
-      stream.write(`${duration(lastMs - startedMs)}: ${done} of ${total} runs, ${label}\n`)
+      const elapsedMs = lastMs - startedMs
+      stream.write(`${duration(elapsedMs)}: ${done} of ${total} runs${timeLeft(elapsedMs, done, total)}, ${label}\n`)
     },
     stop: () => undefined,
   }

@@ -9,7 +9,7 @@ const { start, run, path } = samsaInTests()
 
 test('a quick benchmark has a figure for each point, a page and JSON, and leaves nothing behind', async () => {
   const { code, stdout, stderr } = await run(
-    ...['bench', '--quick', '--json', 'bench.json', '--report', 'report', '--svg', 'picture.svg'],
+    ...['bench', '--quick', '--json', 'bench.json', '--report', 'report', '--svg', 'picture.svg', '--csv', 'bench.csv'],
   )
   expect(stderr).not.toContain('not measured')
   expect(code).toBe(0)
@@ -34,7 +34,9 @@ test('a quick benchmark has a figure for each point, a page and JSON, and leaves
   expect(page.replaceAll('\u00a0', ' ')).toContain(`<h1>${stdout.split('\n')[0]}</h1>`)
   expect(readFileSync(path('picture.svg'), 'utf8')).toMatch(/^<svg [^>]*xmlns="/)
   expect(page).not.toMatch(/<script|<link|<img|src=|@import|url\(/)
-  expect(readdirSync(path('.')).sort()).toEqual(['bench.json', 'picture.svg', 'report'])
+  expect(readdirSync(path('.')).sort()).toEqual(['bench.csv', 'bench.json', 'picture.svg', 'report'])
+  expect(readFileSync(path('bench.csv'), 'utf8').match(/,produce_records_per_s,/g)).toHaveLength(6)
+  expect(new Set(stderr.match(/ of \d+ runs/g)).size).toBe(1)
 })
 
 test('a benchmark of replicated partitions measures a cluster of so many brokers', async () => {

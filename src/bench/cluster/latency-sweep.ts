@@ -25,13 +25,17 @@ interface LoadRun {
   readonly outcome: OfferedLoadOutcome
 }
 
+/** The number of runs in the sweep. */
+export function latencyRuns({ settings: { loadPercents, repeats }, targets }: BenchSession): number {
+  return loadPercents.length === 0 ? 0 : targets.length * (1 + loadPercents.length * repeats)
+}
+
 /** Measures every load in the settings. */
 export async function sweepLatency(session: BenchSession): Promise<readonly LatencyResult[]> {
   const { loadPercents, repeats } = session.settings
   if (loadPercents.length === 0) return []
   const base = basePoint(session.settings)
   const point: SweepPoint = { ...base, acks: 'all', shape: { ...base.shape, batchBytes: 0 } }
-  session.expect(session.targets.length * (1 + loadPercents.length * repeats))
   const highest = await highestRate(session, point)
   const runs: LoadRun[] = []
   for (let repeat = 0; repeat < repeats; repeat++) {

@@ -10,8 +10,8 @@ import { type OpenTargets, type TargetChoice, withTargets } from '../targets/wit
 import { BenchSession, type BenchWatcher } from './bench-session.ts'
 import type { BenchSettings, ClusterBenchmark } from './cluster-benchmark.ts'
 import { compareTargets } from './compare-targets.ts'
-import { sweepLatency } from './latency-sweep.ts'
-import { sweepTail } from './tail-sweep.ts'
+import { latencyRuns, sweepLatency } from './latency-sweep.ts'
+import { sweepTail, tailRuns } from './tail-sweep.ts'
 import { sweepThroughput } from './throughput-sweep.ts'
 
 /** The targets and settings of a benchmark. */
@@ -37,6 +37,8 @@ async function measure(
   const floor = hasFloor ? opened(await startMinimalPath(join(directory, 'minimal-path'))) : undefined
   const generator = opened(new LoadGenerator())
   const session = opened(new BenchSession(world, settings, targets, generator, watcher))
+  // The first sweep adds its own runs, so the total is known before the first run.
+  session.expect(tailRuns(session) + latencyRuns(session))
   const { results, rates } = await sweepThroughput(session, floor)
   const tail = await sweepTail(session)
   const latency = await sweepLatency(session)

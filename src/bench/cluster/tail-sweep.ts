@@ -17,12 +17,16 @@ interface TailRun {
   readonly measured: MeasuredPart
 }
 
+/** The number of runs in the sweep. */
+export function tailRuns({ settings, targets }: BenchSession): number {
+  return settings.tailBatchBytes.length * targets.length * settings.repeats
+}
+
 /** Measures every batch size in the settings, with the repeats interleaved. */
 export async function sweepTail(session: BenchSession): Promise<readonly TailResult[]> {
   const { settings, targets } = session
   const base = basePoint(settings)
   const points = settings.tailBatchBytes.map((batchBytes) => ({ ...base, shape: { ...base.shape, batchBytes } }))
-  session.expect(points.length * targets.length * settings.repeats)
   const runs: TailRun[] = []
   for (let repeat = 0; repeat < settings.repeats; repeat++) {
     for (const [index, point] of points.entries()) {

@@ -4,6 +4,7 @@
  * second Ctrl-C ends it at once. In both cases it stops every process that it started.
  */
 
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { BenchWatcher } from '../../bench/cluster/bench-session.ts'
 import type { BenchSettings, ClusterBenchmark } from '../../bench/cluster/cluster-benchmark.ts'
@@ -13,6 +14,7 @@ import type { ImageBenchmark } from '../../bench/image/image-benchmark.ts'
 import { quickImageSettings, usualImageSettings } from '../../bench/image/image-settings.ts'
 import { runImageBenchmark } from '../../bench/image/run-image-benchmark.ts'
 import { runWorkloadBenchmark } from '../../bench/workload/run-workload-benchmark.ts'
+import { benchCsv } from '../../reporters/bench-csv.ts'
 import { benchFindings } from '../../reporters/bench-findings.ts'
 import { startBenchProgress } from '../../reporters/bench-progress.ts'
 import { benchTableLines } from '../../reporters/bench-table.ts'
@@ -34,19 +36,19 @@ import { printWorkloadRuns, workloadChoice } from './workload.ts'
 
 /** Runs the command and returns its exit code. `command` is the command line, for the report. */
 export async function bench(options: BenchOptions, command: string): Promise<ExitCode> {
-  if (options.json !== undefined) checkWritable(options.json)
-  if (options.svg !== undefined) checkWritable(options.svg)
+  for (const path of [options.json, options.csv, options.svg]) if (path !== undefined) checkWritable(path)
   if (options.workload !== undefined) return benchWorkloads(options, command)
   if (options.rate !== undefined) throw wrongUsage('--rate needs --workload; without it, use --loads')
   return options.image === undefined ? benchBroker(options, command) : benchImage(options, options.image, command)
 }
 
 async function benchBroker(options: BenchOptions, command: string): Promise<ExitCode> {
-  const { bootstrap, against, againstName, svg } = options
+  const { bootstrap, against, againstName, csv, svg } = options
   const result = await withProgress((watcher) =>
     runClusterBenchmark({ settings: settingsOf(options), bootstrap, against, againstName, command, watcher }),
   )
   const page = await writeBenchReport(folderOf(options, result), result)
+  if (csv !== undefined) writeFileSync(csv, benchCsv(result))
   if (svg !== undefined && !(await writeBenchPicture(svg, result))) {
     process.stderr.write(`${svg} was not written: there is no chart to draw\n`)
   }

@@ -2,9 +2,9 @@
 
 import { type Command, Option } from 'commander'
 import type { ExitCode } from '../exit-codes.ts'
-import { codecs, hostAndPort, integerIn, integersIn, partitionCounts, secondsUpTo } from '../option-values.ts'
+import { codecs, hostAndPort, integerIn, integersIn, partitionCounts, secondsUpTo, sizesIn } from '../option-values.ts'
 import { provenanceOf } from '../provenance.ts'
-import type { BenchOptions } from './options.ts'
+import { type BenchOptions, type CompareOptions, REPEATS_MAX } from './options.ts'
 
 /** Options of `samsa bench` that do not apply to `--workload`. */
 const sweepOptions = [
@@ -13,21 +13,17 @@ const sweepOptions = [
 ]
 
 export function addBench(program: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
-  program
+  const command = program
     .command('bench')
     .description('measure a broker: throughput against batch size, acks, codec and more, latency against offered load')
     .option('--bootstrap <host:port>', 'a running broker (default: start samsa for the measurement)', hostAndPort)
     .option('--against <host:port>', 'another broker, measured in turns with the first in the same run', hostAndPort)
     .option('--against-name <name>', 'the name of the other broker in the report (default: its address)')
-    .option('--batch-bytes <list>', 'batch sizes; 0 is a batch of one record', integersIn(0, 1_048_576))
+    .option('--batch-bytes <list>', 'batch sizes, such as 1k,16k,1m; 0 is a batch of one record', sizesIn(0, 1_048_576))
     .addOption(new Option('--acks <which>', 'the acks setting (default: both)').choices(['1', 'all']))
-    .option(
-      '--tail-batch-bytes <list>',
-      'batch sizes at which reading at the tail is measured',
-      integersIn(0, 1_048_576),
-    )
+    .option('--tail-batch-bytes <list>', 'batch sizes at which reading at the tail is measured', sizesIn(0, 1_048_576))
     .option('--codecs <list>', 'none, gzip, snappy, lz4, zstd; other sweeps use the first (default: all)', codecs)
-    .option('--record-bytes <list>', 'bytes of each record; other sweeps use the first', integersIn(1, 1_000_000))
+    .option('--record-bytes <list>', 'bytes of each record; other sweeps use the first', sizesIn(1, 1_000_000))
     .option('--partitions <list>', 'partitions; other sweeps use the first', integersIn(1, 64))
     .option('--producers <list>', 'producer connections; other sweeps use the first', integersIn(1, 64))
     .option(
@@ -36,7 +32,7 @@ export function addBench(program: Command, argv: readonly string[], done: (code:
       integerIn(1, 9),
     )
     .option('--in-flight <n>', 'requests in flight per connection', integerIn(1, 100))
-    .option('--repeats <n>', 'how many times each point is measured', integerIn(1, 100))
+    .option('--repeats <n>', 'how many times each point is measured', integerIn(1, REPEATS_MAX))
     .option('--seconds <n>', 'how long each point is measured; may be fractional', secondsUpTo(600))
     .option('--loads <list>', 'offered loads in percent of the highest rate', integersIn(1, 1_000))
     .option('--no-latency', 'skip the latency measurement')
@@ -59,10 +55,29 @@ export function addBench(program: Command, argv: readonly string[], done: (code:
     )
     .option('--quick', 'a smoke test of a few seconds; its figures are not reliable')
     .option('--json <file>', 'also write the result as JSON')
+    .addOption(new Option('--csv <file>', 'also write the figures as CSV').conflicts(['image', 'workload']))
     .option('--svg <file>', 'write the first chart as SVG')
     .option('--report <folder>', 'the folder for the report (default: reports/benchmarks/<date>)')
     .action(async (options: BenchOptions) => {
       const { bench } = await import('./bench.ts')
       done(await bench(options, provenanceOf(argv).command))
+    })
+  addCompare(command, done)
+}
+
+function addCompare(bench: Command, done: (code: ExitCode) => void): void {
+  const command = bench
+    .command('compare')
+    .description('compare two saved benchmarks; exits with 10 on a regression')
+    .argument('<before>', "a result as JSON, or a report's folder")
+    .argument('<after>', 'the result to compare with it')
+    .option('--threshold <percent>', 'how much worse a figure may be', integerIn(0, 99), 10)
+    .option('--target <name>', 'the broker to compare (default: the first of each result)')
+    .action(async (before: string, after: string, options: CompareOptions) => {
+      // The parent command takes its options from anywhere in the line.
+      const misplaced = bench.options.find((option) => bench.getOptionValueSource(option.attributeName()) === 'cli')
+      if (misplaced !== undefined) command.error(`error: ${misplaced.long} applies to a measurement, not to compare`)
+      const { compare } = await import('./compare.ts')
+      done(compare(before, after, options))
     })
 }

@@ -3,6 +3,14 @@
 import type { LoadCodec } from '../../bench/load/load-jobs.ts'
 import type { Address } from '../../world/network.ts'
 
+export const REPEATS_MAX = 100
+
+export interface CompareOptions {
+  /** In percent. */
+  readonly threshold: number
+  readonly target?: string
+}
+
 export interface BenchOptions {
   readonly bootstrap?: Address
   readonly against?: Address
@@ -29,6 +37,7 @@ export interface BenchOptions {
   readonly rate?: number
   readonly quick?: boolean
   readonly json?: string
+  readonly csv?: string
   readonly report?: string
   readonly svg?: string
 }

@@ -8,6 +8,7 @@ import {
   integerIn,
   keyValue,
   positiveMinutes,
+  sizesIn,
 } from '../../../src/cli/option-values.ts'
 import { mutants } from '../../../src/sim/mutants/table.ts'
 
@@ -43,4 +44,11 @@ test('settings gather by key; a value may hold an equals sign, or be empty', () 
 test('an unknown mutant is rejected with the nearest name', () => {
   expect(() => knownMutant(mutants[0]!.name.slice(0, -1))).toThrow(`did you mean ${mutants[0]!.name}`)
   expect(knownMutant(mutants[0]!.name)).toBe(mutants[0])
+})
+
+test('sizes are bytes, or have a binary suffix', () => {
+  const parse = sizesIn(0, 1_048_576)
+  expect(parse('0,100, 16k,16KiB,64 kB,1m,7b')).toEqual([0, 100, 16_384, 16_384, 65_536, 1_048_576, 7])
+  for (const text of ['', '2m', '1g', 'k', '1.5k', '-1', '1k,'])
+    expect(() => parse(text)).toThrow(/It takes sizes from 0/)
 })

@@ -1,0 +1,36 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { expect, test } from 'vitest'
+import { samsaInTests } from '../support/processes/samsa.ts'
+
+const { run, path } = samsaInTests()
+const report = resolve('reports/samples/benchmark')
+
+/** Writes the sample result with other runs for producing. */
+function sampleWith(change: (runs: number[]) => unknown, fields = {}): string {
+  const sample = JSON.parse(readFileSync(`${report}/result.json`, 'utf8'))
+  for (const { produceRecords } of sample.throughput) produceRecords.runs = change(produceRecords.runs)
+  writeFileSync(path('after.json'), JSON.stringify({ ...sample, ...fields }, null, 2))
+  return 'after.json'
+}
+
+test('a result that is 20 % slower is a regression, unless the threshold allows it', async () => {
+  const slower = sampleWith((runs) => runs.map((rate) => rate * 0.8))
+  const strict = await run('bench', 'compare', report, slower)
+  expect(strict.stdout).toMatch(/produce +1 KiB +all +lz4 .* 0\.80 .* REGRESSION/)
+  expect(strict.code).toBe(10)
+  const lenient = await run('bench', 'compare', report, slower, '--threshold', '30')
+  expect(lenient.stdout).toMatch(/No proven regression beyond 30 % in \d+ figures: 0 improved/)
+  expect(lenient.code).toBe(0)
+})
+
+test.for([
+  [/line \d+: throughput\[0\]\.produceRecords\.runs\[0\] .*must be a number/, () => ['fast'], {}, []],
+  [/have no point in common/, () => [], { throughput: [], tail: [] }, []],
+  [/differ in --replicas \(1 and 3\)/, () => [], { settings: { replicas: 3, inFlight: 5 } }, []],
+  [/--repeats applies to a measurement/, () => [], {}, ['--repeats', '4']],
+] as const)('a comparison is refused: %s', async ([reason, change, fields, options]) => {
+  const { code, stderr } = await run('bench', 'compare', report, sampleWith(change, fields), ...options)
+  expect(stderr).toMatch(reason)
+  expect(code).toBe(64)
+})
