@@ -19,7 +19,7 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   if (topology.services !== undefined) return generateServicePlan(choose, head, topology)
   const theme = themeOf(seed)
   const themed = theme?.topology(choose.within('theme')) ?? {}
-  const nodes = drawNodes(choose.within('nodes'), { ...themed, ...definedIn(topology) }, theme?.separatesRoles)
+  const nodes = drawNodes(choose.within('nodes'), { ...themed, ...definedIn(topology) }, theme?.isAboutReplicas)
   const brokers = nodesIn({ nodes }, 'broker').length
   const workload = drawWorkload(seed, brokers, topology.workloads ?? themed.workloads)
   const plan = generateWorkloadPlan(choose, head, { nodes, workload, theme })

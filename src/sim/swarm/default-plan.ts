@@ -5,10 +5,11 @@ import { serviceKinds } from '../programs/table.ts'
 import { generateClusterPlan } from './cluster-plan.ts'
 import { type GenerateOptions, generatePlan } from './single-broker-plan.ts'
 
-/** Consecutive seeds take these in turn. A single broker costs less than half of a cluster, and has the same logs and groups. */
+/** Consecutive seeds take these in turn. A single broker costs a third of a cluster, and has the same logs and coordinators. */
 const rotation = [
   ...(['single', 'cluster', 'cluster', 'cluster', 'single', 'cluster', 'single', 'services'] as const),
   ...(['single', 'cluster', 'cluster', 'services', 'single', 'cluster', 'cluster', 'services'] as const),
+  ...(['single', 'single', 'services', 'single'] as const),
 ]
 
 /** `seed` is a safe integer ≥ 0. A mutant that names no topology is one of a single broker. */

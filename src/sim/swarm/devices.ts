@@ -12,12 +12,21 @@ const pageOutcomes = [
   { pageKeptPerMillion: 0, pageTornPerMillion: 1_000_000 },
 ] as const
 
-export function drawDevices(choose: Chooser): Pick<Plan, 'network' | 'disk' | 'clock'> {
+/** The mean durations of a message and of a sync, in microseconds. */
+const usualSpeeds = { latency: [300, 500, 2000, 15_000], sync: [700, 1500, 8000, 40_000] }
+/** If every append waits for a sync on each replica, slow devices leave time for few operations, so they are rarer. */
+const durableSpeeds = {
+  latency: [300, 300, 500, 500, 500, 2000, 2000, 15_000],
+  sync: [700, 700, 1500, 1500, 1500, 8000, 8000, 40_000],
+}
+
+export function drawDevices(choose: Chooser, syncsEveryAppend = false): Pick<Plan, 'network' | 'disk' | 'clock'> {
+  const speeds = syncsEveryAppend ? durableSpeeds : usualSpeeds
   // The timers of a busy process fire late, so deferred work meets the messages that arrive meanwhile.
   const timersLateUs = choose.pick('timers-late', [0, 0, 1000, 10_000])
   return {
     network: {
-      latencyMeanUs: choose.pick('latency', [300, 500, 2000, 15_000]),
+      latencyMeanUs: choose.pick('latency', speeds.latency),
       // Every piece of a message is an event, so small pieces are rare.
       splitPerMillion: choose.pick('split', [0, 0, 0, 0, 20_000, 20_000, 20_000, 300_000]),
       segmentBytesMax: choose.oneIn('small-segments', 3)
@@ -27,11 +36,11 @@ export function drawDevices(choose: Chooser): Pick<Plan, 'network' | 'disk' | 'c
       sendBufferBytes: choose.pick('send-buffer', [65_536, 65_536, 2048]),
     },
     disk: {
-      syncMeanUs: choose.pick('sync', [700, 1500, 8000, 40_000]),
+      syncMeanUs: choose.pick('sync', speeds.sync),
       ...choose.pick('pages', pageOutcomes),
       tornInOrderPerMillion: choose.pick('torn-in-order', [0, 500_000, 1_000_000]),
       sizeKeptPerMillion: choose.pick('size-kept', [0, 500_000, 1_000_000]),
-      oneSectorLostPerMillion: choose.pick('one-sector', [0, 500_000, 500_000, 900_000]),
+      oneSectorLostPerMillion: choose.pick('one-sector', [100_000, 500_000, 500_000, 900_000, 900_000]),
       // No recovery can cope with a kernel that still shows pages that it failed to write (docs/decisions/0004-failed-sync.md).
       droppedRevertsPerMillion: 1_000_000,
       // Only a probability strictly between 0 and 1 reorders the changes of a directory.
@@ -48,8 +57,8 @@ export function drawWallClock(choose: Chooser): Plan['clock'] {
   }
 }
 
-/** Lost packets are sent again later. They matter most to producers with a short delivery timeout. */
+/** Lost packets are sent again later. They matter most to producers with a short delivery timeout, and only slow the others down. */
 export function drawPacketLoss(choose: Chooser, { deliveryTimeoutMs }: PlannedProducers): Plan['network'] {
-  const isLossy = deliveryTimeoutMs === undefined ? choose.oneIn('lossy', 8) : !choose.oneIn('lossy', 4)
-  return isLossy ? { resentPerMillion: choose.pick('rate', [40_000, 120_000, 300_000]) } : {}
+  if (deliveryTimeoutMs === undefined) return choose.oneIn('lossy', 8) ? { resentPerMillion: 40_000 } : {}
+  return choose.oneIn('lossy', 4) ? {} : { resentPerMillion: choose.pick('rate', [40_000, 120_000, 300_000]) }
 }

@@ -16,6 +16,8 @@ export interface Draft extends Pick<Plan, 'profile' | 'seed' | 'nodes' | 'topics
   /** When the last operation begins, in milliseconds. */
   readonly lastMs: number
   readonly disk?: Plan['disk']
+  /** Whether partitions must be replicated if there are several brokers. Default: false. */
+  readonly needsReplicas?: boolean
 }
 
 /** The source of all choices for the plan of a seed. */
@@ -24,12 +26,15 @@ export function chooserOf(seed: number): Chooser {
   return new Chooser((purpose, ordinal, below) => draws.of(`plan.${purpose}`, 0, 0).below(below, ordinal))
 }
 
-/** For each rotating choice, the fraction of 2^32 by which it advances with every seed. They differ, so that all pairs occur. */
-const steps = { workload: 0x93c6ef37, tour: 0x6a09e667 } as const
+/**
+ * For each rotating choice, the fraction of 2^32 by which it advances with every seed. They differ, so that all pairs occur. Each
+ * also spreads the seeds of one theme evenly, and those that the rotation of default plans gives a single broker.
+ */
+const steps = { workload: 0xc79d0c4b, tour: 0x59576edb } as const
 
 /**
  * A chooser for one choice whose outcomes are spread evenly over consecutive seeds, so that even a short campaign has each
- * in about its share. Every seed advances by the same fraction of the range, which also spreads every eighth seed evenly.
+ * in about its share.
  */
 export function rotatingChooserOf(seed: number, choice: keyof typeof steps): Chooser {
   const position = Math.imul(seed % 2 ** 32, steps[choice]) >>> 0

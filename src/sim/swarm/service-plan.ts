@@ -26,7 +26,7 @@ const OPERATION_IDS_PER_KIND = 10_000
 export function generateServicePlan(choose: Chooser, head: PlanHead, topology: Topology): Plan {
   const nodes = drawNodes(choose.within('nodes'), {
     controllers: topology.controllers ?? 1,
-    brokers: topology.brokers ?? choose.pick('brokers', [1, 1, 2, 3]),
+    brokers: topology.brokers ?? choose.pick('brokers', [1, 1, 1, 1, 2, 3]),
   })
   const kinds = serviceKinds.filter(({ name }) => topology.services?.includes(name))
   const services = kinds.map(({ name, slot, generate }): PlannedService => {
@@ -59,7 +59,7 @@ export function generateServicePlan(choose: Chooser, head: PlanHead, topology: T
     ...head,
     nodes,
     settings,
-    ...drawDevices(choose.within('devices')),
+    ...drawDevices(choose.within('devices'), true),
     workload: messaging.name,
     topics: [],
     operations: [],

@@ -1,5 +1,5 @@
 /**
- * Clusters have so many scenarios that independent draws leave many of them out of a short campaign. Two of three cluster plans
+ * Clusters have so many scenarios that independent draws leave many of them out of a short campaign. Five of seven cluster plans
  * therefore have a theme: nodes and settings that suit one part of the broker, and a tour through the scenarios of that part.
  */
 
@@ -46,8 +46,11 @@ import { always } from './settings/values.ts'
 export interface Theme {
   /** The defaults for what the caller's topology leaves open. */
   topology(choose: Chooser): Topology
-  /** Whether brokers never share a process with a controller. */
-  readonly separatesRoles: boolean
+  /**
+   * If so, partitions are replicated and brokers never share a process with a controller. Every ISR change then crosses the
+   * network, and the controller survives the faults of the brokers.
+   */
+  readonly isAboutReplicas: boolean
   /** They override the drawn settings. Short timeouts make rounds short. */
   settings(choose: Chooser, draft: Draft): Settings
   /** The scenarios of the tour. A plan runs as many consecutive ones as fit into it. */
@@ -63,7 +66,7 @@ const quorum: Theme = {
     // This workload keeps the controller busy.
     ...(choose.oneIn('any-workload', 4) ? {} : { workloads: [topicAdministration.name] }),
   }),
-  separatesRoles: false,
+  isAboutReplicas: false,
   settings: (choose, { nodes }) =>
     nodes.length === 1
       ? {}
@@ -93,10 +96,7 @@ const quorum: Theme = {
   spanMs: 27_000,
 }
 
-const writers = [
-  ...[messaging, changingTables, bankTransfers, changingTopics, transactionProtocol, expiringEvents, producerFencing],
-  ...[changingTables, messaging, consumeTransformProduce, activityTracking, transactionProtocol],
-]
+const writers = [messaging, changingTables, changingTopics, expiringEvents, changingTables, messaging, activityTracking]
 
 const replication: Theme = {
   topology: (choose) => ({
@@ -104,34 +104,20 @@ const replication: Theme = {
     brokers: choose.pick('brokers', [3, 3, 3, 3, 3, 3, 3, 4]),
     workloads: writers.map(({ name }) => name),
   }),
-  // Every ISR change crosses the network, and the controller survives the faults of the brokers.
-  separatesRoles: true,
-  settings: (choose, { settings }) =>
-    'default.replication.factor' in settings
-      ? {
-          ...drawBrokerSession(choose, [1500, 2000]),
-          ...always(choose, { 'replica.lag.time.max.ms': [600, 600, 2000, 10_000] }),
-        }
-      : {},
+  isAboutReplicas: true,
+  settings: drawQuickFailovers,
   tour: [
     handoversWithoutReplication,
-    lateTransactionMessages,
     flappingFollower,
-    markerOutlivesLeader,
     failingPartitionLeaders,
-    interruptedCoordinator,
     longAbsence,
+    handoversWithoutReplication,
     leadershipRoundTrip,
-    markerOutlivesCoordinator,
     requestOutlivesSender,
-    markerOutlivesLeader,
     handoversDuringSplit,
-    lateTransactionMessages,
     flappingFollower,
     partitionMove,
-    interruptedCoordinator,
     handoversWithoutReplication,
-    markerOutlivesLeader,
     failingReplicas,
     throttledReplica,
     faultsInStates,
@@ -139,7 +125,49 @@ const replication: Theme = {
   spanMs: 20_000,
 }
 
+/** The raw protocol takes half the events of the applications, and sends more kinds of request. */
+const transactors = [
+  ...[transactionProtocol, transactionProtocol, bankTransfers],
+  ...[transactionProtocol, transactionProtocol, consumeTransformProduce],
+  ...[transactionProtocol, transactionProtocol, producerFencing],
+]
+
+const transactions: Theme = {
+  topology: (choose) => ({
+    controllers: 1,
+    // Two brokers already separate coordinators from leaders, and each append is fetched only once.
+    brokers: choose.pick('brokers', [2, 2, 3]),
+    workloads: transactors.map(({ name }) => name),
+  }),
+  isAboutReplicas: true,
+  settings: drawQuickFailovers,
+  tour: [
+    lateTransactionMessages,
+    markerOutlivesLeader,
+    interruptedCoordinator,
+    handoversWithoutReplication,
+    markerOutlivesLeader,
+    markerOutlivesCoordinator,
+    lateTransactionMessages,
+    interruptedCoordinator,
+    markerOutlivesLeader,
+    faultsInStates,
+  ],
+  spanMs: 14_000,
+}
+
+/** The number of turns has no factor in common with the rotation of default plans, so that all pairs occur. */
+const turns = [undefined, quorum, replication, transactions, quorum, replication, undefined]
+
 /** Consecutive seeds take the themes in turn. Returns undefined for a plan in which everything is drawn freely. */
 export function themeOf(seed: number): Theme | undefined {
-  return [undefined, quorum, replication][seed % 3]
+  return turns[seed % turns.length]
+}
+
+function drawQuickFailovers(choose: Chooser, { settings }: Draft): Settings {
+  if (!('default.replication.factor' in settings)) return {}
+  return {
+    ...drawBrokerSession(choose, [1500, 2000]),
+    ...always(choose, { 'replica.lag.time.max.ms': [600, 600, 2000, 10_000] }),
+  }
 }

@@ -24,19 +24,20 @@ interface Share {
   readonly severalBrokers: number
 }
 
+/** Clusters mostly run groups, because the themes bring the other workloads. */
 export const workloadMix: readonly Share[] = [
   { workload: activityTracking, oneBroker: 2, severalBrokers: 1 },
-  { workload: messaging, oneBroker: 2, severalBrokers: 2 },
+  { workload: messaging, oneBroker: 2, severalBrokers: 1 },
   { workload: expiringEvents, oneBroker: 3, severalBrokers: 2 },
-  { workload: changingTables, oneBroker: 4, severalBrokers: 3 },
-  { workload: changingTopics, oneBroker: 3, severalBrokers: 3 },
+  { workload: changingTables, oneBroker: 4, severalBrokers: 2 },
+  { workload: changingTopics, oneBroker: 2, severalBrokers: 3 },
   { workload: orderProcessing, oneBroker: 3, severalBrokers: 6 },
-  { workload: groupMembership, oneBroker: 6, severalBrokers: 10 },
+  { workload: groupMembership, oneBroker: 10, severalBrokers: 12 },
   { workload: topicAdministration, oneBroker: 1, severalBrokers: 1 },
-  { workload: consumeTransformProduce, oneBroker: 3, severalBrokers: 5 },
-  { workload: bankTransfers, oneBroker: 3, severalBrokers: 4 },
-  { workload: producerFencing, oneBroker: 3, severalBrokers: 3 },
-  { workload: transactionProtocol, oneBroker: 6, severalBrokers: 8 },
+  { workload: consumeTransformProduce, oneBroker: 2, severalBrokers: 2 },
+  { workload: bankTransfers, oneBroker: 2, severalBrokers: 1 },
+  { workload: producerFencing, oneBroker: 2, severalBrokers: 1 },
+  { workload: transactionProtocol, oneBroker: 8, severalBrokers: 6 },
 ]
 
 /** Draws one of the `named` workloads, or one of the mix if no names are given. */

@@ -3,6 +3,7 @@
  * step sees what the earlier ones have drawn.
  */
 
+import { transactionProtocol } from '../../workloads/transactions/transaction-protocol/transaction-protocol.ts'
 import type { PlannedOperation, Workload } from '../../workloads/workload.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import { PLAN_VERSION, type Plan, type PlannedNode } from '../plan/plan.ts'
@@ -37,13 +38,17 @@ export interface Outline {
 
 export function generateWorkloadPlan(choose: Chooser, head: PlanHead, { nodes, workload, theme }: Outline): Plan {
   const producers = drawProducers(choose.within('producers'))
-  const size = theme === undefined ? choose.between('size', OPERATIONS_MIN, OPERATIONS_MAX) : OPERATIONS_MAX
-  const hasBrokers = nodesIn({ nodes }, 'broker').length > 0
+  const brokers = nodesIn({ nodes }, 'broker').length
+  const hasBrokers = brokers > 0
+  const usualSize = theme === undefined ? choose.between('size', OPERATIONS_MIN, OPERATIONS_MAX) : OPERATIONS_MAX
+  // One transaction of an application takes several appends, and every follower fetches each of them.
+  const isCostly = brokers > 1 && workload.needsDurableCluster === true && workload !== transactionProtocol
+  const size = isCostly ? Math.max(OPERATIONS_MIN, usualSize >> 1) : usualSize
   const drawn = hasBrokers ? workload.generate(choose.within('workload').draw, size) : { topics: [], operations: [] }
   const operations = theme === undefined ? drawn.operations : stretched(drawn.operations, theme.spanMs)
   const topics = producers.batchBytes === undefined ? drawn.topics : drawn.topics.map(withSmallBatches)
   const lastMs = hasBrokers ? Math.max(0, ...operations.map(({ atMs }) => atMs)) : IDLE_MS
-  const { network, disk, clock } = drawDevices(choose.within('devices'))
+  const { network, disk, clock } = drawDevices(choose.within('devices'), workload.needsDurableCluster)
   const free = withSettings(choose.within('settings'), {
     ...head,
     nodes,
@@ -52,15 +57,17 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, { nodes, w
     operations,
     lastMs,
     disk,
+    needsReplicas: theme?.isAboutReplicas ?? false,
     settings: {},
   })
   const draft = { ...free, settings: { ...free.settings, ...theme?.settings(choose.within('theme'), free) } }
+  const hasProducers = workload.writesRecords && workload !== transactionProtocol
   return {
     version: PLAN_VERSION,
     ...head,
     nodes,
     settings: draft.settings,
-    network: nodes.length === 1 ? { ...network, ...drawPacketLoss(choose.within('packet-loss'), producers) } : network,
+    network: nodes.length === 1 ? { ...network, ...drawPacketLoss(choose.within('packet-loss'), hasProducers ? producers : {}) } : network,
     disk,
     clock,
     workload: workload.name,

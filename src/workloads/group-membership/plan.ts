@@ -162,7 +162,7 @@ function chooseMembers(choose: Choose, ordinal: number, group: string) {
     // Now and then two members have the same instance id.
     const instance =
       choose('is-static', 100 * ordinal + index, staticOneIn) === 0
-        ? { instance: `desk-${pick('desk', index, [index, index, index, index, 0])}` }
+        ? { instance: `desk-${pick('desk', index, [index, index, 0])}` }
         : {}
     const timeouts = {
       sessionMs: pick('session', index, [600, 1000, 1600]),

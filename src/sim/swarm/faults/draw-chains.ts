@@ -15,6 +15,7 @@ import { faultsInStates } from '../scenarios/named-states.ts'
 import { operatorRoutine } from '../scenarios/operator-routine.ts'
 import { randomFaults } from '../scenarios/random-faults.ts'
 import { rarePaths } from '../scenarios/rare-paths.ts'
+import { repeatedRecoveries } from '../scenarios/recoveries.ts'
 import { scenarios } from '../scenarios/table.ts'
 import { lateVerifications, transactionVersions } from '../scenarios/transactions.ts'
 import { type Chain, delayedBy } from './chain.ts'
@@ -51,6 +52,7 @@ export function drawChains(choose: Chooser, draft: Draft, { serviceApis, tour = 
     ...chains,
     ...operatorRoutine(choose.within('operator'), scope),
     ...rarePaths(choose.within('rare'), scope),
+    ...repeatedRecoveries(choose.within('recoveries'), scope),
     ...lateVerifications(choose.within('verifications'), scope),
     ...transactionVersions(choose.within('versions'), scope),
   ]

@@ -83,7 +83,7 @@ export function faultScopeOf(choose: Chooser, draft: Draft, serviceApis: readonl
     sessionMs: Number(settings['broker.session.timeout.ms'] ?? 9000),
     lagMs: Number(settings['replica.lag.time.max.ms'] ?? 30_000),
     electionMs: fetchTimeoutMs(settings),
-    cutsPower: !choose.oneIn('keeps-power', 5),
+    cutsPower: !choose.oneIn('keeps-power', 8),
     compacts: Number(settings['log.cleaner.backoff.ms'] ?? 15_000) <= 1000,
   }
   return { ...scope, kinds: drawKinds(choose.within('kinds'), scope) }

@@ -53,7 +53,7 @@ export function drawServiceFaults(choose: Chooser, scope: FaultScope, service: P
 /** Kills a machine several times in the middle of its writes. Each time, its last write has either arrived or is lost. */
 function drawCrashes(choose: Chooser, client: string, calls: readonly Api[]): Chain {
   const writes = [apis.produce, apis.offsetCommit, apis.offsetCommit].filter((api) => calls.includes(api))
-  const crashes = choose.several('crashes', 2, 3, (each): Chain => {
+  const crashes = choose.several('crashes', 3, 4, (each): Chain => {
     const kill = { client, strike: { kind: 'process-kill', downMs: each.pick('down', [1, 50, 300]) } } as const
     const nth = each.between('nth', 1, WRITES_MAX)
     if (each.oneIn('has-arrived', 3)) return [{ trigger: { ...atRequest(apis.produce, nth), client }, ...kill }]

@@ -30,6 +30,7 @@ import {
   unansweredRequest,
 } from './quorum.ts'
 import { randomFaults } from './random-faults.ts'
+import { retriesMeetRecovery, unsyncedFiles } from './recoveries.ts'
 import {
   failingPartitionLeaders,
   failingReplicas,
@@ -54,6 +55,8 @@ export const scenarios: readonly Scenario[] = [
   crashesWhileCleaning,
   restartsOnFullDisk,
   failedRead,
+  unsyncedFiles,
+  retriesMeetRecovery,
   failingLeaders,
   deposedLeader,
   interruptedDecisions,

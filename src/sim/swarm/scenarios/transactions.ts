@@ -5,7 +5,7 @@
 
 import { apis } from '../../../protocol/apis.ts'
 import type { Chooser } from '../../draws/chooser.ts'
-import { afterMs, aroundRequest, type Chain, type Link } from '../faults/chain.ts'
+import { afterMs, aroundRequest, type Chain, delayedBy, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
 import {
   crashes,
@@ -17,7 +17,15 @@ import {
   transactionApis,
 } from '../faults/scope.ts'
 
-const withTransactions = (weight: number) => (scope: FaultScope) => (scope.transactions.length > 0 ? weight : 0)
+const LATE_VERIFICATIONS_MAX = 20
+
+/** If transactions are only a small part of a workload, their scenarios must not displace those of its main part. */
+function withTransactions(weight: number): Scenario['weight'] {
+  return ({ transactions, draft }) => {
+    if (transactions.length === 0) return 0
+    return 4 * transactions.length < draft.operations.length ? weight >> 3 : weight
+  }
+}
 
 /** Some messages are late, and their senders retry on new connections. The originals arrive during later transactions. */
 export const lateTransactionMessages: Scenario = {
@@ -96,30 +104,23 @@ export const markerOutlivesLeader: Scenario = {
   ],
 }
 
-/** In most clusters with transactions, some responses to verifications are late, so that markers can overtake them. */
-export function lateVerifications(choose: Chooser, { transactions, brokers }: FaultScope): readonly Chain[] {
-  if (transactions.length === 0 || brokers.length < 2 || choose.oneIn('none', 4)) return []
-  return brokers.map((broker) =>
-    choose.within(`${broker}`).several(
-      'responses',
-      2,
-      4,
-      (each): Link => ({
-        trigger: {
-          on: 'response',
-          api: apis.addPartitionsToTxn.key,
-          client: `node-${broker}`,
-          nth: each.upTo('nth', 3),
-        },
-        strike: { kind: 'late-message', byMs: each.pick('by', [200, 300, 500]) },
-      }),
-    ),
-  )
+/** Throughout the runs of clusters with transactions, responses to verifications are late, so that markers can overtake them. */
+export function lateVerifications(choose: Chooser, { transactions, brokers, draft }: FaultScope): readonly Chain[] {
+  if (transactions.length === 0 || brokers.length < 2) return []
+  const count = Math.min(LATE_VERIFICATIONS_MAX, transactions.length >> 2)
+  return choose.several('responses', count >> 1, count, (each) => {
+    const client = `node-${each.pick('broker', brokers)}`
+    const late: Link = {
+      trigger: { on: 'response', api: apis.addPartitionsToTxn.key, client, nth: 1 },
+      strike: { kind: 'late-message', byMs: each.pick('by', [300, 500, 800]) },
+    }
+    return delayedBy(each.between('when', 0, draft.lastMs), [late])
+  })
 }
 
-/** In one of three plans with transactions, the cluster has a lower `transaction.version`, and may be upgraded while they run. */
+/** In one of four plans with transactions, the cluster has a lower `transaction.version`, and may be upgraded while they run. */
 export function transactionVersions(choose: Chooser, { transactions, draft }: FaultScope): readonly Chain[] {
-  if (transactions.length === 0 || !choose.oneIn('lowered', 3)) return []
+  if (transactions.length === 0 || !choose.oneIn('lowered', 4)) return []
   const lowered: Link = {
     trigger: afterMs(0),
     strike: { kind: 'transaction-version', level: choose.between('level', 0, 1) },

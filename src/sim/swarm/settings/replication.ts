@@ -11,10 +11,10 @@ import { always, byCost, sometimes } from './values.ts'
 
 const FACTOR_MAX = 3
 
-/** One in eight plans with several brokers has no replication. */
-export function drawReplicationSettings(choose: Chooser, draft: Pick<Draft, 'nodes'>): Settings {
+/** One in eight plans with several brokers has no replication, unless its theme needs it. */
+export function drawReplicationSettings(choose: Chooser, draft: Pick<Draft, 'nodes' | 'needsReplicas'>): Settings {
   const brokers = nodesIn(draft, 'broker').length
-  if (brokers < 2 || choose.oneIn('none', 8)) return {}
+  if (brokers < 2 || (draft.needsReplicas !== true && choose.oneIn('none', 8))) return {}
   const factor = choose.oneIn('two-replicas', 3) ? 2 : Math.min(brokers, FACTOR_MAX)
   return {
     ...always(choose, {

@@ -7,12 +7,13 @@ import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { defaultPlan } from '../../../../src/sim/swarm/default-plan.ts'
 import { hasCompactedTopics, membersOf } from '../../../../src/sim/swarm/draft.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
+import { themeOf } from '../../../../src/sim/swarm/themes.ts'
 import { workloadMix } from '../../../../src/sim/swarm/workload-mix.ts'
 
 const seeds = Array.from({ length: 200 }, (_, seed) => seed)
 const plans: readonly Plan[] = seeds.map((seed) => generateClusterPlan(seed, {}))
-/** Every third seed has no theme. */
-const free: readonly Plan[] = seeds.map((seed) => generateClusterPlan(3 * seed, {}))
+/** Every seventh seed has no theme. */
+const free: readonly Plan[] = seeds.map((seed) => generateClusterPlan(7 * seed, {}))
 const counts = (of: (plan: Plan) => number | string) => new Set(free.map(of))
 
 describe('the plan of a cluster', () => {
@@ -129,19 +130,29 @@ describe('the plan of a cluster', () => {
     }
   })
 
-  test('has the typical faults of both themes, and seven plans with services, within any 40 consecutive default plans', () => {
+  test('has the typical faults of the themes, and seven plans with services, within any 40 consecutive default plans', () => {
     const marks: readonly ((fault: Plan['faults'][number]) => boolean)[] = [
       ({ strike }) => strike.kind === 'blocked-port',
       ({ strike }) => strike.kind === 'failed-apply',
       ({ strike, trigger }) => strike.kind === 'lost-message' && trigger.on === 'response',
       ({ trigger }) => trigger.on === 'state' && trigger.state === 'metadata-transaction',
       ({ trigger }) => trigger.on === 'disk' && trigger.afterState === 'persisting-vote',
+      ({ trigger }) => trigger.on === 'state' && trigger.state === 'marker-unreplicated',
     ]
     const defaults = seeds.map((seed) => defaultPlan(seed))
     for (let from = 0; from + 40 <= defaults.length; from++) {
       const window = defaults.slice(from, from + 40)
       expect(window.filter(({ services }) => services !== undefined).length).toBeGreaterThanOrEqual(7)
       for (const mark of marks) expect(window.filter(({ faults }) => faults.some(mark)).length).toBeGreaterThan(1)
+    }
+  })
+
+  test('has replicas and separate brokers if its theme is about replicas', () => {
+    const themed = plans.filter(({ seed }) => themeOf(seed)?.isAboutReplicas)
+    expect(themed.length).toBeGreaterThan(plans.length / 3)
+    for (const { settings, nodes } of themed) {
+      expect(Number(settings['default.replication.factor'])).toBeGreaterThan(1)
+      expect(nodes.every(({ roles }) => roles.length === 1)).toBe(true)
     }
   })
 

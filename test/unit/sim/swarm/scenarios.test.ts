@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
+import type { Topology } from '../../../../src/sim/plan/topology.ts'
 import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { chooserOf } from '../../../../src/sim/swarm/draft.ts'
 import { afterMs, type Chain, delayedBy, numberChains } from '../../../../src/sim/swarm/faults/chain.ts'
@@ -8,6 +9,7 @@ import type { Scenario } from '../../../../src/sim/swarm/faults/scenario.ts'
 import { type FaultScope, faultScopeOf } from '../../../../src/sim/swarm/faults/scope.ts'
 import { crashAfterSlowSync, restartsOnFullDisk } from '../../../../src/sim/swarm/scenarios/disks.ts'
 import { absentMember, slowCoordinatorFailover } from '../../../../src/sim/swarm/scenarios/groups.ts'
+import { repeatedRecoveries, retriesMeetRecovery } from '../../../../src/sim/swarm/scenarios/recoveries.ts'
 import { failingPartitionLeaders } from '../../../../src/sim/swarm/scenarios/replicas.ts'
 import { scenarios } from '../../../../src/sim/swarm/scenarios/table.ts'
 import { workloadNamed } from '../../../../src/workloads/table.ts'
@@ -20,11 +22,17 @@ interface Round {
 
 const plans = Array.from({ length: 60 }, (_, seed) => generateClusterPlan(seed, {}))
 
+const single: Plan['nodes'] = [{ id: 1, roles: ['controller', 'broker'] }]
+
+function scopeOf(plan: Plan): FaultScope {
+  return faultScopeOf(chooserOf(plan.seed), { ...plan, workload: workloadNamed(plan.workload)!, lastMs: 10_000 })
+}
+
 /** One round of the scenario for each plan that it suits. */
 function roundsOf({ weight, draw }: Scenario): readonly Round[] {
   const rounds = plans.flatMap((plan) => {
     const choose = chooserOf(plan.seed)
-    const scope = faultScopeOf(choose, { ...plan, workload: workloadNamed(plan.workload)!, lastMs: 10_000 })
+    const scope = scopeOf(plan)
     return weight(scope) > 0 ? [{ plan, scope, chain: draw(choose, scope) }] : []
   })
   expect(rounds.length).toBeGreaterThan(0)
@@ -50,6 +58,7 @@ describe('chains', () => {
     const counting = { ...link, trigger: { on: 'disk', operation: 'sync', nth: 1 } } as const
     expect(delayedBy(10, [link, link])).toEqual([{ ...link, trigger: afterMs(15) }, link])
     expect(delayedBy(10, [counting, link])).toEqual([{ ...counting, waitMs: 10 }, link])
+    expect(delayedBy(10, [{ ...counting, waitMs: 3 }])).toEqual([{ ...counting, waitMs: 13 }])
   })
 })
 
@@ -71,6 +80,26 @@ describe('scenarios', () => {
     expect(Math.abs(chains.filter(({ length }) => length === 3).length - chains.length / 2)).toBeLessThan(
       chains.length / 5,
     )
+  })
+
+  test('a broker restarts after the responses to its writes were lost, in more than half of the rounds cleanly', () => {
+    const rounds = roundsOf(retriesMeetRecovery).map(({ chain }) => kindsOf(chain).join(' '))
+    for (const kinds of rounds) {
+      expect(kinds).toMatch(/^late-message reset-connections (clean-restart|process-kill|power-loss)$/)
+    }
+    const clean = rounds.filter((kinds) => kinds.endsWith('clean-restart'))
+    expect(clean.length).toBeGreaterThan(rounds.length / 2)
+    expect(clean.length).toBeLessThan(rounds.length)
+  })
+
+  test('recoveries are repeated on most single brokers without groups and transactions, and nowhere else', () => {
+    const share = (topology: Topology): number =>
+      Array.from({ length: 16 }, (_, seed) => generateClusterPlan(7 * seed, topology))
+        .map((plan) => ({ ...plan, nodes: topology.brokers === 1 ? single : plan.nodes }))
+        .filter((plan) => repeatedRecoveries(chooserOf(plan.seed), scopeOf(plan)).length > 0).length / 16
+    expect(share({ brokers: 1, workloads: ['messaging'] })).toBeGreaterThan(0.5)
+    expect(share({ brokers: 3, workloads: ['messaging'] })).toBe(0)
+    expect(share({ brokers: 1, workloads: ['order-processing', 'bank-transfers'] })).toBe(0)
   })
 
   test('a node with a full disk is stopped and crashed', () => {
