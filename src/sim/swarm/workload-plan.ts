@@ -67,7 +67,10 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, { nodes, w
     ...head,
     nodes,
     settings: draft.settings,
-    network: nodes.length === 1 ? { ...network, ...drawPacketLoss(choose.within('packet-loss'), hasProducers ? producers : {}) } : network,
+    network:
+      nodes.length === 1
+        ? { ...network, ...drawPacketLoss(choose.within('packet-loss'), hasProducers ? producers : {}) }
+        : network,
     disk,
     clock,
     workload: workload.name,

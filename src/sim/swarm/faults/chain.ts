@@ -29,7 +29,10 @@ export function delayedBy(ms: number, chain: Chain): Chain {
   const [first, ...rest] = chain
   if (first === undefined || ms === 0) return chain
   const { trigger, waitMs = 0 } = first
-  return [trigger.on === 'time' ? { ...first, trigger: afterMs(trigger.atMs + ms) } : { ...first, waitMs: waitMs + ms }, ...rest]
+  return [
+    trigger.on === 'time' ? { ...first, trigger: afterMs(trigger.atMs + ms) } : { ...first, waitMs: waitMs + ms },
+    ...rest,
+  ]
 }
 
 /** Fires that long after the link before, or after the start of the chain. */
