@@ -5,11 +5,14 @@ import { serviceKinds } from '../programs/table.ts'
 import { generateClusterPlan } from './cluster-plan.ts'
 import { type GenerateOptions, generatePlan } from './single-broker-plan.ts'
 
-/** Consecutive seeds take these in turn. A single broker costs a third of a cluster, and has the same logs and coordinators. */
+/**
+ * Consecutive seeds take these in turn. A single broker costs a third of a cluster, and has the same logs and coordinators. Each
+ * row is one turn of the themes (`themes.ts`), so the column of a cluster decides its theme.
+ */
 const rotation = [
-  ...(['single', 'cluster', 'cluster', 'cluster', 'single', 'cluster', 'single', 'services'] as const),
-  ...(['single', 'cluster', 'cluster', 'services', 'single', 'cluster', 'cluster', 'services'] as const),
-  ...(['single', 'single', 'services', 'single'] as const),
+  ...(['single', 'cluster', 'services', 'cluster', 'single', 'cluster', 'single'] as const),
+  ...(['services', 'cluster', 'cluster', 'single', 'single', 'services', 'cluster'] as const),
+  ...(['single', 'cluster', 'cluster', 'cluster', 'services', 'single', 'cluster'] as const),
 ]
 
 /** `seed` is a safe integer ≥ 0. A mutant that names no topology is one of a single broker. */

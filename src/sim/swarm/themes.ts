@@ -1,5 +1,5 @@
 /**
- * Clusters have so many scenarios that independent draws leave many of them out of a short campaign. Five of seven cluster plans
+ * Clusters have so many scenarios that independent draws leave many of them out of a short campaign. Most cluster plans
  * therefore have a theme: nodes and settings that suit one part of the broker, and a tour through the scenarios of that part.
  */
 
@@ -90,7 +90,8 @@ const quorum: Theme = {
     flappingFollower,
     deposedLeader,
     responsesOutliveLeader,
-    responsesOfOldLeaders,
+    interruptedDecisions,
+    lostResponses,
     faultsInStates,
   ],
   spanMs: 27_000,
@@ -119,6 +120,7 @@ const replication: Theme = {
     partitionMove,
     handoversWithoutReplication,
     failingReplicas,
+    requestOutlivesSender,
     throttledReplica,
     faultsInStates,
   ],
@@ -156,7 +158,6 @@ const transactions: Theme = {
   spanMs: 14_000,
 }
 
-/** The number of turns has no factor in common with the rotation of default plans, so that all pairs occur. */
 const turns = [undefined, quorum, replication, transactions, quorum, replication, undefined]
 
 /** Consecutive seeds take the themes in turn. Returns undefined for a plan in which everything is drawn freely. */

@@ -64,7 +64,7 @@ export function generateMirror(draw: PlanDraw): Omit<PlannedService, 'kind'> {
   const kinds = ['send', 'send', 'send', 'send', 'process', 'process', 'process', ...rare, ...intrusions]
   const sends = oneOf(draw, 'send-mix', SEND_MIXES)
   const compression = oneOf(draw, 'user-codec', COMPRESSIONS)
-  const operations = Array.from({ length: 15 + draw('size', 0, 20) }, (_, id): PlannedOperation => {
+  const operations = Array.from({ length: 25 + draw('size', 0, 20) }, (_, id): PlannedOperation => {
     const [kind, atMs] = [oneOf(draw, 'kind', kinds, id), draw('time', id, LAST_MS)]
     const isInWest =
       kind === 'intrude' ||

@@ -45,10 +45,10 @@ export const processors: Service = {
   },
   generate(draw) {
     const partitions = 1 + draw('partitions', 0, 3)
-    const spanMs = oneOf(draw, 'span', [4000, 6500, 6500])
+    const spanMs = oneOf(draw, 'span', [6500, 6500, 8000])
     const kinds = oneOf(draw, 'kinds', [['send'], ['send'], ['send', 'send', 'send', 'transact']])
     const compression = oneOf(draw, 'codec', COMPRESSIONS)
-    const sends = Array.from({ length: 16 + draw('sends', 0, 20) }, (_, ordinal) => ({
+    const sends = Array.from({ length: 36 + draw('sends', 0, 30) }, (_, ordinal) => ({
       atMs: draw('when', ordinal, spanMs),
       actor: `stream-user-${draw('who', ordinal, 2)}`,
       kind: oneOf(draw, 'kind', kinds, ordinal),

@@ -53,7 +53,7 @@ export function drawServiceFaults(choose: Chooser, scope: FaultScope, service: P
 /** Kills a machine several times in the middle of its writes. Each time, its last write has either arrived or is lost. */
 function drawCrashes(choose: Chooser, client: string, calls: readonly Api[]): Chain {
   const writes = [apis.produce, apis.offsetCommit, apis.offsetCommit].filter((api) => calls.includes(api))
-  const crashes = choose.several('crashes', 3, 4, (each): Chain => {
+  const crashes = choose.several('crashes', 2, 3, (each): Chain => {
     const kill = { client, strike: { kind: 'process-kill', downMs: each.pick('down', [1, 50, 300]) } } as const
     const nth = each.between('nth', 1, WRITES_MAX)
     if (each.oneIn('has-arrived', 3)) return [{ trigger: { ...atRequest(apis.produce, nth), client }, ...kill }]
@@ -71,7 +71,7 @@ function drawCrashes(choose: Chooser, client: string, calls: readonly Api[]): Ch
 
 /** Delays what a machine reads, so that it falls behind while its other requests succeed. */
 function drawLag(choose: Chooser, client: string): Chain {
-  return choose.several('delays', 2, 3, (each) => ({
+  return choose.several('delays', 3, 4, (each) => ({
     trigger: { on: 'response', api: apis.fetch.key, nth: each.upTo('nth', 4), client },
     strike: { kind: 'late-message', byMs: each.pick('by', [700, 1500]) },
   }))

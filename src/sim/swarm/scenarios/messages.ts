@@ -89,7 +89,8 @@ export const lostResponses: Scenario = {
       .map(
         ({ key }): Link => ({
           follows: 0,
-          trigger: { on: 'response', api: key, nth: 1 },
+          // The other controllers execute nothing.
+          trigger: { on: 'response', api: key, nth: 1, node: 'leader' },
           strike: { kind: 'lost-message' },
         }),
       ),

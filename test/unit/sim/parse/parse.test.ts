@@ -5,7 +5,7 @@ import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 
-const plan = Array.from({ length: 20 }, (_, seed) => generatePlan(seed)).find(
+const plan = Array.from({ length: 50 }, (_, seed) => generatePlan(seed)).find(
   ({ workload }) => workload === 'messaging',
 )!
 const node = { id: 1, roles: ['controller', 'broker'] }

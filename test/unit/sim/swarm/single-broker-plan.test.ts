@@ -86,7 +86,9 @@ describe('the plan of a seed', () => {
     const impatient = plans.filter(({ producers }) => producers?.deliveryTimeoutMs !== undefined)
     expect(impatient.length).toBeGreaterThan(seeds.length / 6)
     expect(impatient.length).toBeLessThan(seeds.length / 2)
-    expect(lossy(impatient)).toBeGreaterThan(impatient.length / 2)
+    // These two workloads send their requests without producers.
+    const used = impatient.filter(({ workload }) => !['group-membership', 'transaction-protocol'].includes(workload))
+    expect(lossy(used)).toBeGreaterThan(used.length / 2)
     expect(lossy(plans) - lossy(impatient)).toBeGreaterThan(0)
   })
 
