@@ -15,7 +15,7 @@ export interface Place extends Difference {
   readonly version: number
   /** The whole sequence, as JSON. */
   readonly sequence: string
-  /** Whether an earlier Produce with the request's transactional id was refused, or repeated a sequence number. */
+  /** Whether an earlier transactional Produce of the same producer was refused, or repeated a sequence number. */
   readonly followsUnappendedWrite: boolean
 }
 

@@ -65,12 +65,13 @@ async function follow(
   observed: Observed,
 ): Promise<Parting | undefined> {
   const text = JSON.stringify(sequence)
-  const unappendedWriters = new Set<unknown>()
+  const unappendedWriters = new Set<string>()
   for (const [at, request] of sequence.entries()) {
     const [ours, theirs] = await Promise.all([samsa.send(request), apache.send(request)])
     observed.outcome(request, ours, theirs)
     const { transactionalId = null } = request.body as { readonly transactionalId?: string | null }
-    const followsUnappendedWrite = unappendedWriters.has(transactionalId)
+    const writers = writersIn(request)
+    const followsUnappendedWrite = writers.some((writer) => unappendedWriters.has(writer))
     const places = placesOf(ours, theirs, {
       api: request.api,
       version: request.version,
@@ -83,7 +84,7 @@ async function follow(
       return undefined
     }
     if (request.api === 'produce' && transactionalId !== null && isUnappended(request, theirs)) {
-      unappendedWriters.add(transactionalId)
+      for (const writer of writers) unappendedWriters.add(writer)
     }
     const unexplained = unexplainedOf(places, observed)
     if (unexplained.length > 0) return { at, samsa: ours, apache: theirs, unexplained }
@@ -92,6 +93,11 @@ async function follow(
   const where = { api: 'state' as const, version: 0, sequence: text, followsUnappendedWrite: false }
   const unexplained = unexplainedOf(placesOf(ours, theirs, where), observed)
   return unexplained.length > 0 ? { at: undefined, samsa: ours, apache: theirs, unexplained } : undefined
+}
+
+/** The transactional ids whose producer ids are in the request's batches. The request itself may name another id. */
+function writersIn({ body }: DrawnRequest): readonly string[] {
+  return [...JSON.stringify(body).matchAll(/"\$":"transactional batch","of":"([^"]*)"/g)].map(([, id]) => id!)
 }
 
 function isUnappended({ body }: DrawnRequest, outcome: Outcome): boolean {
