@@ -10,6 +10,7 @@ import { gzipSync } from 'node:zlib'
 import { build, transform } from 'esbuild'
 
 const COMPRESSED_BYTES_MAX = 700_000
+const OUTPUT = { minify: true, target: 'es2023', charset: 'utf8', logLevel: 'warning' }
 const STYLES = [
   'styles/base',
   'styles/stage',
@@ -36,40 +37,56 @@ async function checkCodePlaces() {
   }
 }
 
+/** A module as a classic script, because browsers load no modules from a file. It can import only the shared module. */
+async function classicScript({ text }) {
+  const { code } = await transform(text, { ...OUTPUT, format: 'cjs' })
+  const script = `((module,require)=>{"use strict";${code};return module.exports})({},()=>samsaShared)`
+  return script.replaceAll('</script', '<\\/script')
+}
+
+/** The code of the lessons, that of failure pages, and what they share, which is mostly the broker. */
+async function buildScripts() {
+  const { outputFiles } = await build({
+    ...OUTPUT,
+    absWorkingDir: fileURLToPath(root),
+    entryPoints: { lessons: 'src/lab/page/main.ts', failure: 'src/lab/page/failure/main.ts' },
+    chunkNames: 'shared',
+    outdir: 'dist/lab',
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    write: false,
+  })
+  const scriptOf = (name) => classicScript(outputFiles.find(({ path }) => path.endsWith(`${name}.js`)))
+  const [shared, lessons, failure] = await Promise.all(['shared', 'lessons', 'failure'].map(scriptOf))
+  return { shared: `const samsaShared=${shared}`, lessons, failure }
+}
+
 async function buildPage() {
   await checkCodePlaces()
-  const { outputFiles } = await build({
-    entryPoints: [fileURLToPath(new URL('src/lab/page/main.ts', root))],
-    bundle: true,
-    minify: true,
-    write: false,
-    // A classic script: browsers load no modules from a file.
-    format: 'iife',
-    target: 'es2023',
-    charset: 'utf8',
-    logLevel: 'warning',
-  })
-  const script = outputFiles[0].text.replaceAll('</script', '<\\/script')
-  const digest = createHash('sha256').update(script).digest('hex').slice(0, 8)
+  const { shared, lessons, failure } = await buildScripts()
+  const digest = createHash('sha256').update(shared).update(lessons).digest('hex').slice(0, 8)
   const parts = {
     '{build}': `${JSON.parse(read('package.json')).version}-${digest}`,
     '{benchmark}': encodeURIComponent(read('docs/images/benchmark.svg')),
     '/* styles */': STYLES.map((name) => read(`src/lab/page/${name}.css`)).join(''),
     '<!-- failure.html -->': read('src/lab/page/failure/failure.html'),
-    '/* main.js */': script,
+    '/* shared.js */': shared,
+    '/* lessons.js */': lessons,
+    '/* failure.js */': failure,
   }
   const page = Object.entries(parts).reduce(
     (text, [place, part]) => text.replace(place, () => part),
     read('src/lab/page/page.html'),
   )
-  const compressed = gzipSync(page)
-  const bytes = compressed.length
+  const without = (name) => page.replace(new RegExp(`<script id="${name}-script">.*?</script>`, 's'), '')
+  const bytes = Math.max(gzipSync(without('failure')).length, gzipSync(without('lessons')).length)
   if (bytes > COMPRESSED_BYTES_MAX)
     throw new Error(`the lab has ${bytes} bytes compressed; the limit is ${COMPRESSED_BYTES_MAX}`)
   mkdirSync(new URL('.', target), { recursive: true })
-  // The package contains only the compressed page.
-  writeFileSync(new URL('lab.html.gz', target), compressed)
-  writeFileSync(target, page)
+  // The package contains only this file. It has both scripts, of which `readLabPage` keeps one.
+  writeFileSync(new URL('lab.html.gz', target), gzipSync(page))
+  writeFileSync(target, without('failure'))
   return bytes
 }
 

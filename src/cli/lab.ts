@@ -27,8 +27,8 @@ export async function lab(shown: string | undefined, { out, serve }: LabOptions)
     shown === undefined || scene !== undefined
       ? undefined
       : planInFile(shown, 'give the path of a plan, a scene, or nothing for the lessons')
-  const plain = readLabPage()
-  const html = plan === undefined ? withScene(plain, scene ?? '') : runPage(plain, plan)
+  const html =
+    plan === undefined ? withScene(readLabPage('lessons'), scene ?? '') : runPage(readLabPage('failure'), plan)
   if (serve !== undefined) {
     const { serveLab } = await import('./lab-server/serve-lab.ts')
     return serveLab(html, serve === true ? undefined : serve)

@@ -68,7 +68,7 @@ export function fileInTheWay(folder: string): string | undefined {
  */
 export function writeRunPage(path: string, plan: Plan, trace?: Trace): void {
   const isTrace = plan.application !== undefined && trace !== undefined
-  const page = isTrace ? tracePage(plan, trace) : runPage(readLabPage(), plan)
+  const page = isTrace ? tracePage(plan, trace) : runPage(readLabPage('failure'), plan)
   makeDirectories(dirname(resolve(path)))
   writeFileSync(path, page)
 }

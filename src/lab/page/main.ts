@@ -1,26 +1,5 @@
-/** The page's entry point. It shows the lessons, or one run if a plan is embedded in the page. */
+/** The entry point of the page with the lessons. */
 
-import { parsePlan } from '../../sim/parse/parse.ts'
-import { elementOf } from './elements.ts'
-import { FailurePage } from './failure/failure-page.ts'
 import { LessonPage } from './lesson-page.ts'
 
-const text = elementOf('plan').textContent
-if (text === '') new LessonPage()
-else showRun(text)
-
-function showRun(text: string): void {
-  document.body.replaceChildren(elementOf<HTMLTemplateElement>('failure').content)
-  document.body.className = 'failure'
-  const parsed = planIn(text)
-  if ('plan' in parsed) new FailurePage(parsed.plan)
-  else elementOf('title').textContent = `This page has no plan that can be run: ${parsed.problem}`
-}
-
-function planIn(text: string): ReturnType<typeof parsePlan> | { readonly problem: string } {
-  try {
-    return parsePlan(JSON.parse(text))
-  } catch (error) {
-    return { problem: error instanceof Error ? error.message : String(error) }
-  }
-}
+new LessonPage()

@@ -9,6 +9,8 @@ export function isLabBuilt(): boolean {
   return existsSync(page)
 }
 
-export function readLabPage(): string {
-  return gunzipSync(readFileSync(page)).toString()
+/** The page with the script of the lessons or that of failure pages. */
+export function readLabPage(kind: 'lessons' | 'failure'): string {
+  const other = new RegExp(`<script id="${kind === 'lessons' ? 'failure' : 'lessons'}-script">.*?</script>`, 's')
+  return gunzipSync(readFileSync(page)).toString().replace(other, '')
 }
