@@ -2,7 +2,7 @@
 
 import type { Language } from '../../lab/bilingual.ts'
 import { gradesOfNobody, type TaskGrade } from '../../lab/grading/student-grades.ts'
-import { printable } from '../../reporters/printable.ts'
+import { csvText, textCell } from '../../reporters/csv.ts'
 import { nameOf, type Report, taskLabel, unreadableIn } from './grade-report.ts'
 import { problems } from './problems.ts'
 
@@ -13,7 +13,7 @@ const HEADS = {
 
 /**
  * One row per student, then one per unreadable file. A task is 1 if it is solved, 0 if it is not, and empty if it was not
- * attempted. The text begins with a byte-order mark, which Excel needs to recognise UTF-8.
+ * attempted.
  */
 export function csvOf(report: Report): string {
   const { graded, ungraded, counted, language } = report
@@ -31,17 +31,7 @@ export function csvOf(report: Report): string {
   const unreadable = unreadableIn(report).map(({ path, problem }) =>
     ['', '', path, '', problem[language], ...tasks.map(() => '')].map(textCell),
   )
-  const rows = [[...HEADS[language], ...tasks], ...students, ...unreadable]
-  return `\ufeff${rows.map((cells) => cells.join(',')).join('\r\n')}\r\n`
-}
-
-/**
- * An apostrophe keeps spreadsheets from evaluating text that looks like a formula. One also follows a semicolon, at which
- * Excel splits cells in some countries.
- */
-function textCell(text: string): string {
-  const safe = printable(text).replace(/(^|;)(?=[\s"]*[=+\-@＝＋－＠])/g, "$1'")
-  return /[",;]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe
+  return csvText([[...HEADS[language], ...tasks], ...students, ...unreadable])
 }
 
 /**

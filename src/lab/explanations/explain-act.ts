@@ -15,21 +15,21 @@ export const settingEffects: Readonly<Record<SettingEffect, Bilingual>> = {
   ),
   dynamic: inBoth(
     'A dynamic setting: it applies without a restart (KIP-226).',
-    '동적 설정이므로 재시작 없이 적용됩니다 (KIP-226).',
+    '동적 설정이므로 재시작 없이 적용됩니다(KIP-226).',
   ),
   'rolling-restart': inBoth(
     'A static setting: the nodes restart, one after the other.',
-    '정적 설정이므로 노드가 하나씩 재시작합니다.',
+    '정적 설정이므로 노드를 하나씩 재시작합니다(롤링 재시작).',
   ),
   'client-restart': inBoth(
     'A client reads its settings once, so it restarts.',
-    '클라이언트는 설정을 한 번만 읽으므로 재시작합니다.',
+    '클라이언트는 시작할 때만 설정을 읽으므로 재시작합니다.',
   ),
 }
 
 const silence = inBoth(
   'Nobody gets an error. Only a timeout reveals it.',
-  '아무도 오류를 받지 않습니다. 타임아웃으로만 알 수 있습니다.',
+  '양쪽 모두 오류를 받지 못하므로 타임아웃으로만 알 수 있습니다.',
 )
 
 const nodeRules: Readonly<Partial<Record<Act['kind'], Bilingual>>> = {
@@ -44,14 +44,14 @@ const nodeRules: Readonly<Partial<Record<Act['kind'], Bilingual>>> = {
   ),
   isolate: inBoth(
     'Only its peers are cut off. Everybody else still reaches it.',
-    '같은 역할의 노드와만 끊깁니다. 나머지는 여전히 접속할 수 있습니다.',
+    '같은 역할의 노드와만 연결이 끊기고, 다른 머신과는 계속 통신합니다.',
   ),
 }
 
 const rules: Readonly<Partial<Record<Act['kind'], Bilingual>>> = {
   pause: inBoth(
     'As in a long garbage collection, its connections stay open.',
-    '긴 가비지 컬렉션처럼 연결은 열린 채로 남습니다.',
+    'GC가 오래 걸릴 때처럼, 연결은 유지된 채 프로세스만 멈춥니다.',
   ),
   clock: inBoth(
     'Timestamps and retention follow the wall clock. Timeouts do not.',
@@ -69,9 +69,9 @@ const rules: Readonly<Partial<Record<Act['kind'], Bilingual>>> = {
   ),
   move: inBoth(
     'The new broker copies the partition as a follower, and then takes over (KIP-455).',
-    '새 브로커가 팔로워로서 파티션을 복제한 뒤 리더를 넘겨받습니다 (KIP-455).',
+    '새 브로커가 팔로워로서 파티션을 복제한 뒤 리더를 넘겨받습니다(KIP-455).',
   ),
-  partitions: inBoth('Existing records stay where they are (KIP-195).', '기존 레코드는 그 자리에 남습니다 (KIP-195).'),
+  partitions: inBoth('Existing records stay where they are (KIP-195).', '기존 레코드는 그 자리에 남습니다(KIP-195).'),
 }
 
 export function explainAct(act: Act, isOver: boolean, scene: Scene): Explanation {
@@ -108,7 +108,7 @@ function predicateOf(act: Act): readonly [en: string, ko: string] {
     case 'pause':
       return ['is paused', '일시 정지되었습니다']
     case 'isolate':
-      return ['is isolated', '네트워크에서 고립되었습니다']
+      return ['is isolated', '네트워크에서 격리되었습니다']
     case 'clock':
       return [`has its clock moved by ${act.byMs / 1000} s`, `의 시계가 ${act.byMs / 1000}초 바뀌었습니다`]
     case 'do':

@@ -126,7 +126,7 @@ function ofRebalance({ atUs }: Step, client: string, run: RecordedScene): readon
     const name = inBoth(change.client, change.client)
     if (change.state === 'joining') return [{ atUs: thenUs, says: about(name, 'joined', '그룹에 참여했습니다') }]
     const says = change.hasLeft
-      ? about(name, 'left the group', '그룹을 떠났습니다')
+      ? about(name, 'left the group', '그룹에서 나갔습니다')
       : inBoth(`The session of ${name.en} expired.`, `${name.ko}의 세션이 만료되었습니다.`)
     return [{ atUs: thenUs, says }]
   }

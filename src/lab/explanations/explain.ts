@@ -40,7 +40,7 @@ const ofPartition: Explainer<'committed'> = ({ leader, epoch, isr }, { before })
   if (leader < 0) {
     const why = inBoth(
       'No live replica is known to have every committed record (KIP-966).',
-      '커밋된 레코드를 모두 가진 레플리카가 하나도 살아 있지 않습니다 (KIP-966).',
+      '커밋된 레코드를 모두 가진 레플리카가 하나도 살아 있지 않습니다(KIP-966).',
     )
     return before.leader < 0
       ? undefined
@@ -64,7 +64,7 @@ const ofPartition: Explainer<'committed'> = ({ leader, epoch, isr }, { before })
       why: isFromIsr
         ? inBoth(
             'The controller picks a leader from the ISR, whose members have every committed record (KIP-631).',
-            '컨트롤러는 커밋된 레코드를 모두 가진 ISR에서 리더를 고릅니다 (KIP-631).',
+            '컨트롤러는 커밋된 레코드를 모두 가진 ISR에서 리더를 고릅니다(KIP-631).',
           )
         : inBoth(
             'It was not in the ISR. It may lead if it is known to have every committed record (KIP-966), if it has just received the partition, or with unclean.leader.election.enable.',
@@ -76,18 +76,18 @@ const ofPartition: Explainer<'committed'> = ({ leader, epoch, isr }, { before })
   if (isr.length === before.isr.length) return undefined
   return isr.length < before.isr.length
     ? {
-        what: inBoth(`The ISR shrinks to ${names}.`, `ISR이 줄었습니다(${names}).`),
+        what: inBoth(`The ISR shrinks to ${names}.`, `ISR이 축소되었습니다(브로커 ${names}).`),
         why: inBoth(
           'A replica leaves the ISR when its broker is fenced, or it lags for replica.lag.time.max.ms (KIP-497).',
-          '브로커가 차단(fence)되거나 replica.lag.time.max.ms 동안 리더를 따라잡지 못한 레플리카는 ISR에서 빠집니다 (KIP-497).',
+          '브로커가 차단(fence)되거나 replica.lag.time.max.ms 동안 리더를 따라잡지 못한 레플리카는 ISR에서 빠집니다(KIP-497).',
         ),
         code,
       }
     : {
-        what: inBoth(`The ISR grows to ${names}.`, `ISR이 늘었습니다(${names}).`),
+        what: inBoth(`The ISR grows to ${names}.`, `ISR이 확장되었습니다(브로커 ${names}).`),
         why: inBoth(
           'When a follower has caught up, the leader asks the controller to add it (KIP-497).',
-          '팔로워가 따라잡으면 리더가 컨트롤러에 ISR 추가를 요청합니다 (KIP-497).',
+          '팔로워가 따라잡으면 리더가 컨트롤러에 ISR 추가를 요청합니다(KIP-497).',
         ),
         code: codePlaces.noteFetch,
       }
@@ -116,7 +116,7 @@ const ofTruncation: Explainer<'truncated'> = ({ node, endOffset }, { scene, befo
             )
           : inBoth(
               'The leader says where that epoch ended in its log. The follower deletes the rest (KIP-101).',
-              '리더가 그 에포크가 끝난 곳을 알려 주면 팔로워는 그 뒤를 지웁니다 (KIP-101).',
+              '리더가 그 에포크가 끝난 곳을 알려 주면 팔로워는 그 뒤를 지웁니다(KIP-101).',
             ),
         code: codePlaces.truncate,
       }
@@ -128,15 +128,15 @@ const ofMember: Explainer<'member'> = ({ state, partitions = [], group, hasLeft 
   if (state === 'joining') return { what: it(`joins the group ${group}`, `${group} 그룹에 참여했습니다`), code }
   if (state === 'gone') {
     return {
-      what: hasLeft ? it('leaves its group', '그룹을 떠났습니다') : it('stops reading', '읽기를 멈췄습니다'),
+      what: hasLeft ? it('leaves its group', '그룹에서 나갔습니다') : it('stops reading', '읽기를 멈췄습니다'),
       why: hasLeft
         ? inBoth(
             'It told the coordinator, so the group need not wait, unless it is a static member (KIP-345).',
-            '코디네이터에 알렸으므로, 정적 멤버가 아니라면 그룹은 기다리지 않습니다 (KIP-345).',
+            '코디네이터에 알렸으므로, 정적 멤버가 아니라면 그룹은 기다리지 않습니다(KIP-345).',
           )
         : inBoth(
             'It still owns its partitions. The group finds out only when its session expires (KIP-62).',
-            '파티션은 여전히 이 멤버의 담당입니다. 그룹은 세션이 만료되어야 알 수 있습니다 (KIP-62).',
+            '파티션은 여전히 이 멤버의 담당입니다. 그룹은 세션이 만료되어야 알 수 있습니다(KIP-62).',
           ),
     }
   }
@@ -145,7 +145,7 @@ const ofMember: Explainer<'member'> = ({ state, partitions = [], group, hasLeft 
         what: it(`gives up ${names}`, `${asObject(names)} 반납했습니다`),
         why: inBoth(
           'An eager rebalance revokes all partitions, an incremental one only those that move (KIP-429, KIP-848).',
-          '조급한(eager) 리밸런스는 모든 파티션을, 협력적 리밸런스는 옮겨 갈 파티션만 회수합니다 (KIP-429, KIP-848).',
+          '조급한(eager) 리밸런스는 모든 파티션을, 협력적 리밸런스는 옮겨 갈 파티션만 회수합니다(KIP-429, KIP-848).',
         ),
         code,
       }
@@ -167,7 +167,7 @@ const explainers: { readonly [Kind in Change['kind']]: Explainer<Kind> } = {
     what: inBoth(`The controller fences broker ${node}.`, `컨트롤러가 브로커 ${asObject(node)} 차단(fence)했습니다.`),
     why: inBoth(
       'The controller fences a broker that shuts down, or sends no heartbeat for broker.session.timeout.ms (KIP-631).',
-      '컨트롤러는 종료하거나 broker.session.timeout.ms 동안 하트비트가 없는 브로커를 차단합니다 (KIP-631).',
+      '컨트롤러는 종료하거나 broker.session.timeout.ms 동안 하트비트가 없는 브로커를 차단합니다(KIP-631).',
     ),
     code: codePlaces.fence,
   }),
@@ -191,7 +191,7 @@ const explainers: { readonly [Kind in Change['kind']]: Explainer<Kind> } = {
     what: it('deletes its replica', '레플리카를 삭제했습니다'),
     why: inBoth(
       'A reassignment removes the old replica after the new one has caught up (KIP-455).',
-      '파티션 재할당은 새 레플리카가 따라잡은 뒤에 이전 레플리카를 지웁니다 (KIP-455).',
+      '파티션 재할당은 새 레플리카가 따라잡은 뒤에 이전 레플리카를 지웁니다(KIP-455).',
     ),
   }),
   role: () => undefined,
@@ -211,7 +211,7 @@ const explainers: { readonly [Kind in Change['kind']]: Explainer<Kind> } = {
       : it('is no longer the active controller', '액티브 컨트롤러에서 물러났습니다'),
     why: inBoth(
       'The active controller needs a majority of the quorum behind it (KIP-595).',
-      '액티브 컨트롤러는 쿼럼의 과반수가 따라야 유지됩니다 (KIP-595).',
+      '액티브 컨트롤러는 쿼럼의 과반수와 통신할 수 있어야 유지됩니다(KIP-595).',
     ),
     code: codePlaces.elect,
   }),
@@ -222,7 +222,7 @@ const explainers: { readonly [Kind in Change['kind']]: Explainer<Kind> } = {
       why: isLeader
         ? inBoth(
             'The leader stamps the batch with the next offset and its epoch (KIP-101).',
-            '리더는 배치에 다음 오프셋과 자신의 에포크를 붙입니다 (KIP-101).',
+            '리더는 배치에 다음 오프셋과 자신의 에포크를 붙입니다(KIP-101).',
           )
         : inBoth(
             'A follower fetches the leader’s batches and appends them unchanged.',
@@ -268,7 +268,7 @@ const explainers: { readonly [Kind in Change['kind']]: Explainer<Kind> } = {
     what: it(`starts a segment at ${baseOffset}`, `오프셋 ${baseOffset}부터 새 세그먼트를 열었습니다`),
     why: inBoth(
       'A segment is closed and flushed at segment.bytes or segment.ms (KIP-33).',
-      '세그먼트는 segment.bytes나 segment.ms에 이르면 닫히고 디스크에 기록됩니다 (KIP-33).',
+      '세그먼트는 segment.bytes나 segment.ms에 이르면 닫히고 디스크에 기록됩니다(KIP-33).',
     ),
     code: codePlaces.roll,
   }),
@@ -278,7 +278,7 @@ const explainers: { readonly [Kind in Change['kind']]: Explainer<Kind> } = {
       what: it(`deletes everything below ${startOffset}`, `오프셋 ${startOffset} 앞의 레코드를 모두 삭제했습니다`),
       why: inBoth(
         'Retention deletes whole segments, by size or by their newest timestamp (KIP-33).',
-        '보존 정책은 크기나 가장 최근 타임스탬프를 기준으로 세그먼트를 통째로 지웁니다 (KIP-33).',
+        '보존 정책은 크기나 가장 최근 타임스탬프를 기준으로 세그먼트를 통째로 지웁니다(KIP-33).',
       ),
       code: codePlaces.retain,
     }
@@ -304,7 +304,7 @@ const explainers: { readonly [Kind in Change['kind']]: Explainer<Kind> } = {
         )
       : inBoth(
           'The producer retries a temporary error until delivery.timeout.ms ends (KIP-91).',
-          '프로듀서는 일시적 오류를 delivery.timeout.ms까지 재시도합니다 (KIP-91).',
+          '프로듀서는 일시적 오류를 delivery.timeout.ms까지 재시도합니다(KIP-91).',
         ),
     code: codePlaces.refuse,
     isFault: true,
@@ -337,7 +337,7 @@ const explainers: { readonly [Kind in Change['kind']]: Explainer<Kind> } = {
   processed: ({ isWhole }, { it }) =>
     isWhole
       ? undefined
-      : { what: it('leaves records half processed', '레코드를 처리하던 중에 중단되었습니다'), isFault: true },
+      : { what: it('leaves records half processed', '레코드를 처리하던 중에 멈췄습니다'), isFault: true },
   position: ({ offset }, { it }) => ({
     what: it(`commits offset ${offset}`, `오프셋 ${asObject(offset)} 커밋했습니다`),
     why: inBoth(

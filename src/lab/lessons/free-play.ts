@@ -13,7 +13,7 @@ export const freePlay: Lesson = {
     'A whole cluster, and no task: three controllers, three brokers, two partitions and a consumer group. Break anything and change any setting. Then rewind, try something else, and compare.',
     '과제 없이 클러스터 전체를 다룹니다. 컨트롤러 셋, 브로커 셋, 파티션 둘, 컨슈머 그룹 하나가 있습니다. 장애를 내고 설정을 바꿔 본 뒤, 되감아서 다르게 해 보고 비교하세요.',
   ),
-  intro: inBoth('Click any machine to see what you can do to it.', '아무 머신이나 클릭하면 할 수 있는 일이 나옵니다.'),
+  intro: inBoth('Click any machine to see what you can do to it.', '머신을 클릭하면 일으킬 수 있는 장애가 나옵니다.'),
   sceneOf: (seed) => ({
     ...threeBrokers(seed, [4, 5, 6]),
     partitions: 2,

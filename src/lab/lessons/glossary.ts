@@ -38,7 +38,7 @@ const rows: readonly (readonly [string, string, string, string])[] = [
     'topic',
     'A named stream of records, divided into partitions.',
     '토픽',
-    '이름이 붙은 레코드의 흐름으로, 파티션으로 나뉩니다.',
+    '레코드를 종류별로 모아 두는 단위로, 여러 파티션으로 나뉩니다.',
   ],
   [
     'partition',
@@ -46,7 +46,7 @@ const rows: readonly (readonly [string, string, string, string])[] = [
     '파티션',
     '토픽을 이루는 로그 하나입니다. 순서는 파티션 안에서만 보장됩니다.',
   ],
-  ['log', 'A sequence of records that grows only at its end.', '로그', '끝에만 추가할 수 있는 레코드의 나열입니다.'],
+  ['log', 'A sequence of records that grows only at its end.', '로그', '끝에만 추가할 수 있는 레코드의 목록입니다.'],
   [
     'offset',
     'The position of a record in its partition, counted from 0.',
@@ -124,7 +124,7 @@ const rows: readonly (readonly [string, string, string, string])[] = [
     'acks',
     'What a producer waits for: nothing (0), the leader (1), or all in-sync replicas (all).',
     'acks',
-    '프로듀서가 기다릴 범위입니다. 0은 기다리지 않고, 1은 리더를, all은 ISR 전체를 기다립니다.',
+    '프로듀서가 어디까지 기록되기를 기다릴지 정합니다. 0은 기다리지 않고, 1은 리더를, all은 ISR 전체를 기다립니다.',
   ],
   [
     'idempotence',
@@ -136,7 +136,7 @@ const rows: readonly (readonly [string, string, string, string])[] = [
     'rebalance',
     'The reassignment of partitions when members join or leave a group.',
     '리밸런스',
-    '그룹에 멤버가 들어오거나 나갈 때 파티션을 다시 배정하는 과정입니다.',
+    '그룹에 멤버가 들어오거나 나갈 때 파티션을 다시 할당하는 과정입니다.',
   ],
   [
     'heartbeat',
@@ -173,7 +173,7 @@ const rows: readonly (readonly [string, string, string, string])[] = [
     'tombstone',
     'A record with a key and no value. In a compacted topic it deletes the key.',
     '툼스톤',
-    '키만 있고 값이 없는 레코드입니다. 컴팩션하는 토픽에서 그 키를 삭제합니다.',
+    '키만 있고 값이 없는 레코드입니다. 컴팩션 토픽에서 그 키를 삭제합니다.',
   ],
   [
     'schema',
@@ -221,7 +221,7 @@ const rows: readonly (readonly [string, string, string, string])[] = [
     'transaction',
     'Writes to several partitions that are committed or aborted together.',
     '트랜잭션',
-    '함께 커밋되거나 함께 중단되는, 여러 파티션에 대한 쓰기입니다.',
+    '여러 파티션에 대한 쓰기를 묶어 한꺼번에 커밋하거나 중단하는 단위입니다.',
   ],
 ]
 

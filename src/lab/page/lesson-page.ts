@@ -165,7 +165,7 @@ export class LessonPage {
       problem &&
         t(
           `The run stops at ${seconds(endUs)}: ${problem}. Change the script.`,
-          `실행이 ${seconds(endUs)}에 중단됩니다: ${problem}. 스크립트를 바꾸세요.`,
+          `실행이 ${seconds(endUs)}에 멈췄습니다(${problem}). 장애 시나리오를 바꾸세요.`,
         ),
       otherBuild &&
         t(

@@ -20,7 +20,7 @@ export const UNCLEAN_ELECTION = 'unclean.leader.election.enable'
 
 export const anyReplicaMayLead: Switch = {
   id: 'any-replica-may-lead',
-  name: inBoth(`Any replica may lead (${UNCLEAN_ELECTION})`, `언클린 리더 선출 (${UNCLEAN_ELECTION})`),
+  name: inBoth(`Any replica may lead (${UNCLEAN_ELECTION})`, `언클린 리더 선출(${UNCLEAN_ELECTION})`),
   change: (scene) => ({ ...scene, topicSettings: { ...scene.topicSettings, [UNCLEAN_ELECTION]: 'true' } }),
 }
 
@@ -28,7 +28,7 @@ export const anyReplicaMayLead: Switch = {
 export const ignoreEpochs = bug(
   'ignore-epochs',
   'kip-101-one-offset-two-records',
-  inBoth('Followers never truncate (a planted bug)', '로그를 잘라 내지 않음 (일부러 넣은 버그)'),
+  inBoth('Followers never truncate (a planted bug)', '로그를 잘라 내지 않음(일부러 넣은 버그)'),
 )
 
 export const TRUNCATES_TO_WATERMARK = 'kip-101-cut-to-the-high-watermark'
@@ -37,13 +37,13 @@ export const TRUNCATES_TO_WATERMARK = 'kip-101-cut-to-the-high-watermark'
 export const truncateToWatermark = bug(
   'truncate-to-watermark',
   TRUNCATES_TO_WATERMARK,
-  inBoth('Truncate to the high watermark (before KIP-101)', '하이 워터마크까지 잘라 냄 (KIP-101 이전)'),
+  inBoth('Truncate to the high watermark (before KIP-101)', '하이 워터마크까지 잘라 냄(KIP-101 이전)'),
 )
 
 export const autoCommit = consumers(
   'auto-commit',
   (consumer) => ({ ...consumer, commits: 'auto' }),
-  inBoth('Auto-commit every 5 s (Kafka’s default)', '5초마다 자동 커밋 (Kafka 기본값)'),
+  inBoth('Auto-commit every 5 s (Kafka’s default)', '5초마다 자동 커밋(Kafka 기본값)'),
 )
 
 export const commitFirst = consumers(
@@ -61,11 +61,11 @@ export const commitByHand = consumers(
 export const cooperative = consumers(
   'cooperative',
   configured({ 'partition.assignment.strategy': 'cooperative-sticky' }),
-  inBoth('Cooperative rebalancing (KIP-429)', '협력적 리밸런스 (KIP-429)'),
+  inBoth('Cooperative rebalancing (KIP-429)', '협력적 리밸런스(KIP-429)'),
 )
 
 export const newProtocol = consumers(
   'new-protocol',
   configured({ 'group.protocol': 'consumer' }),
-  inBoth('The broker assigns (KIP-848)', '브로커가 파티션 할당 (KIP-848)'),
+  inBoth('The broker assigns (KIP-848)', '브로커가 파티션 할당(KIP-848)'),
 )

@@ -41,9 +41,9 @@ export class ChallengeProgress {
     }
     const soFar = (): Verdict => task.judge(recordedUntil(run, atUs), done)
     if (solvedUs !== undefined) {
-      if (atUs < solvedUs) return { state: 'open' }
-      const verdict = soFar()
-      return { state: 'solved', verdict: verdict.isSolved ? verdict : final }
+      // A goal about the end of the run may hold for a while, and then not hold until later.
+      const verdict = atUs < solvedUs ? undefined : soFar()
+      return verdict?.isSolved ? { state: 'solved', verdict } : { state: 'open' }
     }
     const lastActMs = Math.max(0, ...done.acts.map(({ atMs, untilMs = atMs }) => untilMs))
     if (atUs < lastActMs * 1000 + HINT_DELAY_US) return { state: 'open' }

@@ -74,7 +74,7 @@ export function judgeAttempt(attempt: Attempt): Verdict {
   const violation = ruleViolation(task, done)
   if (violation !== undefined) return violation
   if (run.problem !== undefined)
-    return missed(`The run stopped: ${run.problem}`, `실행이 중단되었습니다: ${run.problem}`)
+    return missed(`The run stopped: ${run.problem}`, `실행이 도중에 멈췄습니다(${run.problem}).`)
   return task.judge(run, done)
 }
 

@@ -24,6 +24,8 @@ test.for(solutions)('%s: %s is solved by %s, and explained in both languages', a
   const attempt = await attemptAt(lesson, task, script)
   const { isSolved, says } = judgeAttempt(attempt)
   expect(isSolved, says.en).toBe(true)
+  // The page judges runs that are cut off at the cursor.
+  expect(solvedAtUs(attempt.task, attempt.run, attempt.done)).toBeGreaterThan(0)
   const texts = [says, ...storyOf(attempt.run).flatMap(({ what, why }) => [what, why ?? what])]
   expect(texts.filter(({ en, ko }) => /undefined|NaN/.test(en + ko) || !/[가-힣]/.test(ko))).toEqual([])
 })

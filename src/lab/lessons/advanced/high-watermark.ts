@@ -41,13 +41,13 @@ const visible: Prediction = {
       answer: log.highWatermark,
       why: inBoth(
         'The follower is still in the ISR, so only what it had fetched is committed.',
-        '아직 ISR에 남아 있으므로 그 팔로워가 복제한 레코드까지만 커밋됩니다.',
+        '그 팔로워가 아직 ISR에 남아 있으므로, 그 팔로워가 복제한 레코드까지만 커밋됩니다.',
       ),
       mistakes: [
         mistake(
           log.endOffset,
           'That is the leader’s log end. Two copies are not enough while a third replica is in the ISR.',
-          '리더의 로그 끝입니다. 셋째 레플리카가 ISR에 있는 동안에는 둘만으로 부족합니다.',
+          '리더의 로그 끝입니다. 세 번째 레플리카가 ISR에 있는 동안에는 둘만으로 부족합니다.',
         ),
         mistake(
           log.highWatermark - 1,
@@ -94,7 +94,7 @@ export const highWatermark: Lesson = {
   title: inBoth('The high watermark: what is committed', '하이 워터마크와 커밋된 레코드'),
   concept: inBoth(
     'A record is committed when every replica in the ISR has it. The high watermark marks that point in the log. Consumers read only below it, so they do not see a record that a failover could take back.',
-    '레코드는 ISR의 모든 레플리카에 복제되어야 커밋됩니다. 하이 워터마크는 로그에서 그 경계를 가리킵니다. 컨슈머는 그 앞까지만 읽으므로, 페일오버로 사라질 수 있는 레코드는 보지 않습니다.',
+    '레코드는 ISR의 모든 레플리카에 복제되어야 커밋됩니다. 하이 워터마크는 로그에서 그 경계를 가리킵니다. 컨슈머는 그 앞까지만 읽으므로, 페일오버로 사라질 수 있는 레코드는 읽지 않습니다.',
   ),
   intro: inBoth(
     'Three brokers keep the same partition. Stop a follower and watch the consumer.',

@@ -63,7 +63,7 @@ const refused: Challenge = {
         )
       : missed(
           'Every request found at least min.insync.replicas in sync.',
-          '모든 요청이 도착했을 때 ISR은 min.insync.replicas 이상이었습니다.',
+          '지금까지 요청이 올 때마다 ISR의 크기가 min.insync.replicas 이상이었습니다.',
         )
   },
 }
@@ -119,7 +119,7 @@ const acksOne: Challenge = {
     return leadersIn(run).size > 1
       ? missed(
           'The followers had copied everything. Isolate the leader shortly before you kill it.',
-          '팔로워가 이미 모두 복제했습니다. 리더를 강제 종료하기 직전에 고립시키세요.',
+          '팔로워가 이미 모두 복제했습니다. 리더를 강제 종료하기 직전에 격리시키세요.',
         )
       : missed(
           'The first leader still has everything. Another broker must take over.',
@@ -146,7 +146,7 @@ const lost: Challenge = {
     return lostRecords(run, run.endUs) > 0
       ? solved(
           'A replica that had missed records leads. The setting trades records for availability, and is off by default since Kafka 0.11 (KIP-106).',
-          '레코드를 놓친 레플리카가 리더가 되었습니다. 가용성을 위해 유실을 감수하는 설정이며, Kafka 0.11부터 기본값은 false입니다 (KIP-106).',
+          '레코드를 놓친 레플리카가 리더가 되었습니다. 가용성을 위해 유실을 감수하는 설정이며, Kafka 0.11부터 기본값은 false입니다(KIP-106).',
         )
       : missed(
           'Every leader had been in sync. Leave only a replica that has missed records.',

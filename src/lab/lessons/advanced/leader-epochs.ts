@@ -16,7 +16,7 @@ function whyNotDiverged(run: RecordedScene, acts: readonly Act[]): Verdict {
   if (leadersIn(run).size < 2)
     return missed(
       'The same broker leads all the time. Another one must take over.',
-      '계속 같은 브로커가 리더입니다. 다른 브로커가 이어받아야 합니다.',
+      '리더가 바뀌지 않았습니다. 다른 브로커가 이어받아야 합니다.',
     )
   return acts.some((act) => lasts(act) && act.untilMs === undefined)
     ? missed(
@@ -25,7 +25,7 @@ function whyNotDiverged(run: RecordedScene, acts: readonly Act[]): Verdict {
       )
     : missed(
         'The old leader had nothing that the others lacked. Isolate it first, and let it take records.',
-        '이전 리더만 가진 레코드가 없었습니다. 먼저 고립시키고 레코드를 받게 하세요.',
+        '이전 리더만 가진 레코드가 없었습니다. 먼저 격리시키고 레코드를 받게 하세요.',
       )
 }
 
@@ -43,7 +43,7 @@ const begins: Prediction = {
     return {
       text: inBoth(
         `The leader is isolated at 8 s and killed at 9.4 s, when its log ends at ${oldEnd}. Look at the logs at 8 s. At which offset does the next epoch start?`,
-        `리더가 8초에 고립되고, 로그 끝이 ${oldEnd}인 9.4초에 강제 종료됩니다. 8초의 로그를 보세요. 다음 에포크는 어느 오프셋에서 시작할까요?`,
+        `리더가 8초에 격리되고, 로그 끝이 ${oldEnd}인 9.4초에 강제 종료됩니다. 8초의 로그를 보세요. 다음 에포크는 어느 오프셋에서 시작할까요?`,
       ),
       answer,
       why: inBoth(
@@ -54,13 +54,13 @@ const begins: Prediction = {
         mistake(
           0,
           'Offsets continue: an epoch numbers leaderships, not records.',
-          '오프셋은 이어집니다. 에포크는 레코드가 아니라 리더의 임기를 셉니다.',
+          '오프셋은 이어집니다. 에포크는 오프셋과 별개로, 리더가 바뀔 때마다 올라가는 번호입니다.',
         ),
         mistake(answer - 1, 'That is the last record of the old epoch.', '이전 에포크의 마지막 레코드입니다.'),
         mistake(
           oldEnd,
           'Only the old leader got that far. The new one reuses those offsets.',
-          '거기까지 간 것은 이전 리더뿐입니다. 새 리더는 그 오프셋들을 다시 씁니다.',
+          '그 레코드는 이전 리더에만 있습니다. 새 리더는 같은 오프셋을 다시 사용합니다.',
         ),
       ],
       acts,
@@ -159,7 +159,7 @@ export const leaderEpochs: Lesson = {
   ),
   intro: inBoth(
     'The producer uses acks=1. Isolate the leader, so that it writes what nobody copies.',
-    '프로듀서는 acks=1입니다. 리더를 고립시켜 복제되지 않는 레코드를 만들어 보세요.',
+    '프로듀서는 acks=1입니다. 리더를 격리시켜 복제되지 않는 레코드를 만들어 보세요.',
   ),
   sceneOf: (seed) => ({
     ...threeBrokers(seed),

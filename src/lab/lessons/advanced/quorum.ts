@@ -40,13 +40,13 @@ const whoLeads: Prediction = {
       answer: [...replicas.values()].filter(({ role }) => role === 'leader').length,
       why: inBoth(
         'One controller of three cannot commit anything, so no broker becomes leader.',
-        '셋 중 하나뿐인 컨트롤러는 아무것도 커밋하지 못하므로 누구도 리더가 되지 못합니다.',
+        '컨트롤러가 셋 중 하나만 남으면 메타데이터를 커밋할 수 없어 새 리더를 정하지 못합니다.',
       ),
       mistakes: [
         mistake(
           1,
           'Brokers do not elect a leader. That takes a majority of the controllers.',
-          '브로커들은 리더를 선출하지 않습니다. 컨트롤러의 과반수가 필요합니다.',
+          '리더는 브로커끼리 선출하는 것이 아닙니다. 컨트롤러의 과반수가 필요합니다.',
         ),
         mistake(
           2,
@@ -70,7 +70,7 @@ const noSuccessor: Challenge = {
   id: 'no-successor',
   goal: inBoth(
     'Kill the leader so that nobody replaces it for ten seconds, although both followers are up.',
-    '두 팔로워가 살아 있는데도 10초 동안 아무도 이어받지 못하도록 리더를 강제 종료하세요.',
+    '리더를 강제 종료하되, 두 팔로워가 살아 있는데도 10초 동안 새 리더가 나오지 않게 하세요.',
   ),
   judge: (run, { acts }) => {
     if (wasOrphaned(run)) {
@@ -82,7 +82,7 @@ const noSuccessor: Challenge = {
     if (leadersIn(run).size < 2) {
       return missed(
         'The leader was not down for ten seconds with both followers up.',
-        '두 팔로워가 살아 있는 채로 리더가 10초 동안 중단된 적이 없습니다.',
+        '두 팔로워가 살아 있는 채로 리더가 10초 동안 다운된 적이 없습니다.',
       )
     }
     return acts.some(({ who }) => CONTROLLERS.includes(Number(who)))
@@ -129,7 +129,7 @@ export const quorum: Lesson = {
   ),
   intro: inBoth(
     'Kill controllers one by one. What still works without a majority?',
-    '컨트롤러를 하나씩 강제 종료해 보세요. 과반수가 없어도 되는 일은 무엇일까요?',
+    '컨트롤러를 하나씩 강제 종료해 보세요. 과반수가 무너져도 계속되는 것은 무엇일까요?',
   ),
   sceneOf: (seed) => threeBrokers(seed, CONTROLLERS),
   metrics: [

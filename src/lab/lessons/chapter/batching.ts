@@ -55,10 +55,10 @@ const perBatch: Prediction = {
       answer,
       why: inBoth(
         'The first record opens the batch, and all that follow within 500 ms join it.',
-        '첫 레코드가 배치를 열고, 500 ms 안에 오는 레코드가 모두 같은 배치에 담깁니다.',
+        '첫 레코드가 들어오면 배치가 만들어지고, 그 뒤 500 ms 안에 오는 레코드가 모두 같은 배치에 담깁니다.',
       ),
       mistakes: [
-        mistake(answer - 1, 'Count the record that opens the batch too.', '배치를 여는 첫 레코드도 세어야 합니다.'),
+        mistake(answer - 1, 'Count the record that opens the batch too.', '배치의 첫 레코드도 세어야 합니다.'),
         mistake(
           1,
           'linger.ms delays the batch, not each record: later records join it.',
@@ -101,7 +101,7 @@ const fewRequests: Challenge = {
         )
       : solved(
           'A short wait lets several records share the cost of one request.',
-          '조금 기다리면 여러 레코드가 요청 하나의 비용을 분담합니다.',
+          '조금만 기다려도 요청 하나에 여러 레코드를 보낼 수 있습니다.',
         )
   },
 }
@@ -130,7 +130,7 @@ const fewBytes: Challenge = {
         )
       : missed(
           `${bytes} bytes. A codec finds little to save in a small batch.`,
-          `${bytes}바이트입니다. 작은 배치에서는 코덱이 줄일 것이 거의 없습니다.`,
+          `${bytes}바이트입니다. 작은 배치에서는 압축 효과가 거의 없습니다.`,
         )
   },
 }

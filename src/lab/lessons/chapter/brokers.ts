@@ -46,7 +46,7 @@ const successor: Prediction = {
         mistake(
           before.leader,
           'It is down, and its session has expired after 3 s.',
-          '그 브로커는 꺼졌고, 3초 뒤에 세션도 만료되었습니다.',
+          '그 브로커는 다운되었고, 3초 뒤에 세션도 만료되었습니다.',
         ),
         mistake(
           bystander,

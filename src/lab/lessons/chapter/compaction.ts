@@ -83,7 +83,7 @@ const burst: Challenge = {
     if (isShortLived) {
       return solved(
         'A size limit protects the disk, not the consumers: the more traffic, the shorter the history.',
-        '크기 제한이 지키는 것은 컨슈머가 아니라 디스크입니다. 트래픽이 몰릴수록 보존되는 기간은 짧아집니다.',
+        '크기 제한은 디스크를 보호할 뿐, 컨슈머를 기다려 주지 않습니다. 트래픽이 몰릴수록 보존되는 기간은 짧아집니다.',
       )
     }
     return hasDone(acts, 'send')
@@ -156,7 +156,7 @@ const forget: Challenge = {
     return has(LEAVES) || !run.deliveries.some(({ key }) => key === LEAVES)
       ? missed(
           'The order is still there. The cleaner works only on compacted topics, and never on the newest segment.',
-          '주문이 아직 남아 있습니다. 클리너는 컴팩션하는 토픽만 정리하며, 쓰고 있는 세그먼트는 건드리지 않습니다.',
+          '주문이 아직 남아 있습니다. 클리너는 컴팩션 토픽만 정리하며, 액티브 세그먼트는 건드리지 않습니다.',
         )
       : solved(
           'The tombstone replaced the order. It stays for delete.retention.ms, so that consumers learn of the deletion.',

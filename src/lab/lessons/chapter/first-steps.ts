@@ -37,7 +37,7 @@ export const firstSteps: Lesson = {
         term: inBoth('Topic', '토픽'),
         caption: inBoth(
           'A named stream of records that Kafka stores. The shop writes to “orders” without knowing who reads.',
-          'Kafka가 저장하는, 이름 붙은 레코드의 흐름입니다. 프로듀서는 누가 읽는지 모른 채 orders에 씁니다.',
+          '레코드를 종류별로 모아 저장하는 곳입니다. 프로듀서는 누가 읽는지 모른 채 orders에 씁니다.',
         ),
         adds: ['topics'],
       },
@@ -53,7 +53,7 @@ export const firstSteps: Lesson = {
         term: inBoth('Consumer group', '컨슈머 그룹'),
         caption: inBoth(
           'Readers that share a topic: each partition has one reader in the group. Reading deletes nothing.',
-          '토픽을 나눠 읽는 컨슈머들입니다. 파티션마다 담당은 하나이고, 읽어도 레코드는 남습니다.',
+          '토픽을 나눠 읽는 컨슈머들입니다. 파티션 하나는 컨슈머 하나가 맡고, 읽어도 레코드는 남습니다.',
         ),
         adds: ['groups', 'consumers'],
       },

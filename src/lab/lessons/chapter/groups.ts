@@ -108,7 +108,7 @@ const nobodyElse: Challenge = {
   id: 'nobody-else',
   goal: inBoth(
     'Kill one member without making any other member give up a partition.',
-    '다른 멤버가 파티션을 반납하는 일 없이 멤버 하나를 강제 종료하세요.',
+    '멤버 하나를 강제 종료하되, 다른 멤버는 파티션을 반납하지 않게 하세요.',
   ),
   settings: ['group.protocol', 'partition.assignment.strategy', 'group.instance.id'],
   judge: (run, { acts }) => {

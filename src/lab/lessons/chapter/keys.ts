@@ -78,7 +78,7 @@ const split: Challenge = {
     if (moved !== '') {
       return solved(
         `These keys moved: ${moved}. Order holds only within a partition, so a consumer may now see their records out of order.`,
-        `파티션이 바뀐 키는 ${moved}입니다. 순서는 파티션 안에서만 보장되므로 컨슈머가 이 키의 레코드를 뒤바뀐 순서로 볼 수 있습니다.`,
+        `파티션이 바뀐 키는 ${moved}입니다. 순서는 파티션 안에서만 보장되므로 컨슈머가 이 키의 레코드를 뒤바뀐 순서로 받을 수 있습니다.`,
       )
     }
     if (picturesAt(run, run.endUs).size > PARTITIONS) {
@@ -110,12 +110,12 @@ const hot: Challenge = {
     if (!hasDone(acts, 'send'))
       return missed(
         'The usual keys spread evenly. Send records of your own.',
-        '기본 키들은 고르게 퍼집니다. 직접 레코드를 보내세요.',
+        'shop이 원래 보내는 키는 고르게 분산됩니다. 직접 레코드를 보내세요.',
       )
     if (!acts.some((act) => act.kind === 'send' && act.key !== undefined)) {
       return missed(
         'Records without a key stay on a random partition for batch.size bytes, then move on (KIP-794). Use a key.',
-        '키 없는 레코드는 batch.size 바이트마다 임의의 파티션으로 옮겨 갑니다 (KIP-794). 키를 붙여 보내세요.',
+        '키 없는 레코드는 batch.size 바이트마다 임의의 파티션으로 옮겨 갑니다(KIP-794). 키를 붙여 보내세요.',
       )
     }
     const countOf = (name: string) =>

@@ -35,7 +35,7 @@ const thirdBatch: Prediction = {
         '레코드마다 오프셋을 하나씩 받고, 각 배치는 로그 끝 오프셋에서 시작합니다.',
       ),
       mistakes: [
-        mistake(end + 2, 'Offsets count records, not batches.', '오프셋은 배치가 아니라 레코드를 셉니다.'),
+        mistake(end + 2, 'Offsets count records, not batches.', '오프셋은 배치가 아니라 레코드마다 하나씩 붙습니다.'),
         mistake(
           batch.endOffset,
           'That is the log end offset after the third batch.',
@@ -88,7 +88,7 @@ const lose: Challenge = {
     }
     return missed(
       'Everything had reached the disk, by a flush or by luck. Try a moment with unflushed records.',
-      '레코드가 모두 디스크에 기록된 뒤였습니다. 디스크 미기록 레코드가 있을 때 해 보세요.',
+      '레코드가 모두 디스크에 기록된 뒤였습니다. 아직 디스크에 기록되지 않은 레코드가 있을 때 해 보세요.',
     )
   },
 }
@@ -105,7 +105,7 @@ const duplicate: Challenge = {
     if (duplicateRecords(run, run.endUs) > 0) {
       return solved(
         'The batch was stored but its response was lost, so the producer sent it again. Without sequence numbers the broker cannot tell.',
-        '배치는 저장되었지만 응답이 사라져 프로듀서가 다시 보냈습니다. 시퀀스 번호가 없으면 브로커는 이를 알 수 없습니다.',
+        '배치는 저장되었지만 응답이 유실되어 프로듀서가 다시 보냈습니다. 시퀀스 번호가 없으면 브로커는 중복인지 알 수 없습니다.',
       )
     }
     const drops = acts.filter((act) => act.kind === 'drop' && act.api === 'Produce')
@@ -123,7 +123,7 @@ const duplicate: Challenge = {
     }
     return missed(
       'The broker recognised the retry by its sequence number (KIP-98). Turn enable.idempotence off first.',
-      '브로커가 시퀀스 번호로 재시도를 알아챘습니다 (KIP-98). 먼저 멱등성(enable.idempotence)을 끄세요.',
+      '브로커가 시퀀스 번호를 보고 중복을 걸러 냈습니다(KIP-98). 먼저 멱등성(enable.idempotence)을 끄세요.',
     )
   },
 }
@@ -133,7 +133,7 @@ export const log: Lesson = {
   title: inBoth('Records and the log', '메시지와 로그'),
   concept: inBoth(
     'A record, also called a message, is just bytes to Kafka, with an optional key. Records travel in batches, and the broker appends each batch to a log on its disk. Every record gets the next offset, and is never changed afterwards.',
-    '레코드(책에서 말하는 메시지)는 Kafka에게 바이트 배열일 뿐이며, 키를 붙일 수 있습니다. 레코드는 배치로 전송되고, 브로커는 배치를 디스크의 로그 끝에 추가합니다. 레코드는 차례로 오프셋을 받고 그 뒤로 바뀌지 않습니다.',
+    '레코드(책에서 말하는 메시지)는 Kafka 입장에서 단순한 바이트 배열이며, 키를 붙일 수 있습니다. 레코드는 배치로 전송되고, 브로커는 배치를 디스크의 로그 끝에 추가합니다. 레코드는 차례로 오프셋을 받고 그 뒤로 바뀌지 않습니다.',
   ),
   intro: inBoth(
     'Each batch lands at the end of the log, and then the broker acknowledges it.',

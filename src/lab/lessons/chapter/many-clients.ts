@@ -68,7 +68,7 @@ const idle: Challenge = {
   judge: (run) => {
     const members = [...lastPicture(run).members.values()]
     if (members.some(({ state }) => state === 'gone'))
-      return missed('A consumer is down. Start it again.', '중단된 컨슈머가 있습니다. 다시 시작하세요.')
+      return missed('A consumer is down. Start it again.', '꺼져 있는 컨슈머가 있습니다. 다시 시작하세요.')
     if (new Set(members.map(({ group }) => group)).size > 1) {
       return missed(
         'Each group gets both partitions, and no group has more than two members.',
@@ -85,7 +85,7 @@ const idle: Challenge = {
     return isSettled && members.some(({ client }) => ownedBy(ownerships, client, endUs).length === 0)
       ? solved(
           'A partition has one owner per group, so the partition count limits how many members can work.',
-          '파티션은 그룹마다 멤버 하나만 담당하므로, 일할 수 있는 멤버 수는 파티션 수로 제한됩니다.',
+          '파티션은 그룹마다 멤버 하나만 담당하므로, 파티션 수보다 많은 멤버는 놀게 됩니다.',
         )
       : missed(
           'The group has not finished sharing out two partitions. Change it earlier.',

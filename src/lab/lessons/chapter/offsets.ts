@@ -26,7 +26,7 @@ function notRestarted(run: RecordedScene, acts: readonly Act[]): Verdict | undef
   if (absences.length === 0)
     return missed('The consumer has not been killed yet.', '컨슈머를 아직 강제 종료하지 않았습니다.')
   if (absences.some(({ untilMs }) => untilMs !== undefined)) return undefined
-  return missed('Nobody has taken its place. Start it again.', '그 자리를 이어받은 컨슈머가 없습니다. 다시 시작하세요.')
+  return missed('Nobody has taken its place. Start it again.', '이어서 읽을 컨슈머가 없습니다. 다시 시작하세요.')
 }
 
 const resumes: Prediction = {
@@ -51,12 +51,12 @@ const resumes: Prediction = {
         mistake(
           work.endOffset,
           'That was its position, which it had not committed.',
-          '읽은 위치일 뿐, 커밋하지는 않았습니다.',
+          '거기까지 읽기는 했지만 커밋하지는 않았습니다.',
         ),
         mistake(
           next.baseOffset - 1,
           'The committed offset is the next one to read, not the last one read.',
-          '커밋된 오프셋은 마지막으로 읽은 것이 아니라 다음에 읽을 것입니다.',
+          '커밋하는 값은 마지막으로 읽은 오프셋이 아니라 다음에 읽을 오프셋입니다.',
         ),
         mistake(
           0,
@@ -84,7 +84,7 @@ const twice: Challenge = {
     if (switches.includes(commitFirst.id)) {
       return missed(
         'A consumer that commits first never sees a record again. Turn the switch off.',
-        '먼저 커밋하는 컨슈머는 같은 레코드를 다시 보지 않습니다. 스위치를 끄세요.',
+        '먼저 커밋하는 컨슈머는 같은 레코드를 다시 받지 않습니다. 스위치를 끄세요.',
       )
     }
     return notRestarted(run, acts) ?? wasIdle

@@ -24,7 +24,7 @@ const howMany: Prediction = {
     return {
       text: inBoth(
         `The shop publishes ${count} orders. ann subscribes for billing, and bob for shipping. How many orders does bob receive?`,
-        `shop이 주문 ${count}개를 발행합니다. ann은 결제(billing)를 위해, bob은 배송(shipping)을 위해 구독합니다. bob은 주문을 몇 개 받을까요?`,
+        `shop이 주문 ${count}건을 발행합니다. ann은 결제(billing)를 위해, bob은 배송(shipping)을 위해 구독합니다. bob은 주문을 몇 건 받을까요?`,
       ),
       answer: receivedBy(plain, plain.endUs, 'bob').size,
       why: inBoth(
@@ -75,11 +75,11 @@ const likeAQueue: Challenge = {
     return ofAnn.length > 0 && ofBob.length > 0 && ofAnn.length + ofBob.length === last.length
       ? solved(
           'Members of one group share the partitions, as workers share a queue. Different groups are subscribers: each gets everything.',
-          '한 그룹의 멤버는 큐의 작업자처럼 파티션을 나눠 읽습니다. 그룹이 다르면 각각 구독자가 되어 전부 받습니다.',
+          '한 그룹의 멤버는 큐의 워커처럼 파티션을 나눠 읽습니다. 그룹이 다르면 각각 구독자가 되어 전부 받습니다.',
         )
       : missed(
           'Both must work, and together they must get every order.',
-          '둘 다 일해야 하고, 둘이 합쳐 모든 주문을 받아야 합니다.',
+          '둘 다 주문을 처리해야 하고, 둘이 합쳐 모든 주문을 받아야 합니다.',
         )
   },
 }
@@ -96,7 +96,10 @@ const lateSubscriber: Challenge = {
     const start = acts.find(({ kind }) => kind === 'start')
     if (start === undefined) return missed('cho has not been started yet.', '아직 cho를 시작하지 않았습니다.')
     if (start.atMs < LATE_MS)
-      return missed('cho started before 10 s. Start it later.', 'cho가 10초 전에 시작했습니다. 더 늦게 시작하세요.')
+      return missed(
+        'cho started before 10 s. Start it later.',
+        '10초가 되기 전에 cho를 시작했습니다. 더 늦게 시작하세요.',
+      )
     const places = receivedBy(run, run.endUs, 'cho')
     const earlier = run.deliveries.filter(({ sentUs }) => sentUs < start.atMs * 1000)
     if (earlier.length === 0 || earlier.some((order) => !places.has(placeOf(order)))) {
@@ -114,7 +117,7 @@ const lateSubscriber: Challenge = {
 
 export const pubSub: Lesson = {
   id: 'pub-sub',
-  title: inBoth('Publish/subscribe, and how it differs from a queue', '메시지 발행과 구독: 큐와 무엇이 다른가'),
+  title: inBoth('Publish/subscribe, and how it differs from a queue', '메시지 발행과 구독: 큐와의 차이'),
   concept: inBoth(
     'A producer does not address its records to anybody. It publishes them to a topic, and whoever needs them subscribes. A queue gives each record to one reader and then deletes it. Kafka keeps it, and every consumer group reads it.',
     '프로듀서는 받을 상대를 정하지 않고 토픽에 레코드를 발행하며, 필요한 쪽이 구독합니다. 큐는 레코드를 한 곳에 전달한 뒤 지웁니다. Kafka는 레코드를 남겨 두므로 모든 컨슈머 그룹이 읽을 수 있습니다.',

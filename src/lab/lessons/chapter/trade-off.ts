@@ -46,12 +46,12 @@ const requests: Prediction = {
         mistake(
           Math.ceil(count / (perBatch - 1)),
           'The record that opens a batch is in it too.',
-          '배치를 여는 첫 레코드도 그 배치에 담깁니다.',
+          '배치의 첫 레코드도 세어야 합니다.',
         ),
         mistake(
           1,
           'A batch does not wait for all records, only for linger.ms.',
-          '배치는 모든 레코드가 아니라 linger.ms만큼만 기다립니다.',
+          '배치는 레코드가 다 모일 때까지가 아니라 linger.ms만큼만 기다립니다.',
         ),
       ],
       acts: [],
@@ -117,14 +117,14 @@ const balance: Challenge = {
         )
       : solved(
           'No setting is best at both. Real producers get thousands of records a second, so the default of 5 ms already fills batches.',
-          '둘 다 가장 좋은 설정은 없습니다. 레코드가 초당 수천 개씩 들어오는 프로듀서라면 기본값인 5 ms로도 배치가 만들어집니다.',
+          '처리량과 지연 시간을 모두 잡는 설정은 없습니다. 레코드가 초당 수천 개씩 들어오는 프로듀서라면 기본값인 5 ms로도 배치가 만들어집니다.',
         )
   },
 }
 
 export const tradeOff: Lesson = {
   id: 'trade-off',
-  title: inBoth('Batches: fewer requests, longer waits', '배치: 요청은 줄고 대기는 늘어난다'),
+  title: inBoth('Batches: fewer requests, longer waits', '배치: 처리량과 지연 시간의 트레이드오프'),
   concept: inBoth(
     'A request for every record is expensive, so a producer gathers records in a batch. The larger the batches, the fewer the requests, and the more records a broker can take per second. But each record waits longer before it is sent.',
     '레코드마다 요청을 보내면 비용이 크므로 프로듀서는 레코드를 배치로 모읍니다. 배치가 클수록 요청이 줄어 시간당 처리량이 늘어납니다. 대신 레코드 하나하나는 더 오래 기다립니다.',

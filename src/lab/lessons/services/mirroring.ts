@@ -124,7 +124,7 @@ const failOver: Challenge = {
   id: 'fail-over',
   goal: inBoth(
     'Fail over: lose Seoul, and let standby take over in Busan.',
-    '페일오버해 보세요. 서울 클러스터를 잃은 뒤 부산의 standby가 이어받게 하세요.',
+    '페일오버해 보세요. 서울 클러스터에 장애를 낸 뒤 부산의 standby가 이어받게 하세요.',
   ),
   settings: [SYNC_OFFSETS],
   judge: (run, { acts }) => {
@@ -145,7 +145,7 @@ const lose: Challenge = {
   id: 'lose',
   goal: inBoth(
     `Lose Seoul together with at least ${LOST_MIN} acknowledged orders that never reach Busan.`,
-    `ack까지 받은 주문 ${LOST_MIN}건 이상이 부산에 복사되지 못한 채 서울 클러스터를 잃게 하세요.`,
+    `ack까지 받은 주문 ${LOST_MIN}건 이상이 부산에 복사되기 전에 서울 클러스터에 장애를 내세요.`,
   ),
   judge: (run, { acts }) => {
     if (!isSeoulLost(run)) return seoulIsUp
@@ -198,7 +198,7 @@ const planned: Challenge = {
     }
     return solved(
       'billing stopped, the mirror translated its last offset, and standby resumed exactly there. Only a planned move has time for that.',
-      'billing이 멈추고, 미러가 마지막 오프셋을 변환하고, standby가 정확히 그 자리에서 이어 읽었습니다. 계획된 이전에서만 이렇게 기다릴 수 있습니다.',
+      'billing이 멈추고, 미러가 마지막 오프셋을 변환하고, standby가 정확히 그 자리에서 이어 읽었습니다. 계획된 전환일 때만 이렇게 기다릴 수 있습니다.',
     )
   },
 }

@@ -187,7 +187,7 @@ const breaks: Challenge = {
     if (factsIn(run, 'unreadable').length > 0) {
       return solved(
         'BACKWARD checks only that the new schema reads old records. billing still has the old schema, which needs price. At this level, upgrade the consumers first.',
-        'BACKWARD는 새 스키마로 예전 레코드를 읽을 수 있는지만 검사합니다. billing은 price가 필요한 예전 스키마를 쓰고 있습니다. 이 수준에서는 컨슈머를 먼저 업그레이드해야 합니다.',
+        'BACKWARD는 새 스키마로 예전 레코드를 읽을 수 있는지만 검사합니다. billing은 price가 필요한 예전 스키마를 쓰고 있습니다. 이 호환성 모드에서는 컨슈머를 먼저 업그레이드해야 합니다.',
       )
     }
     if (acceptedIn(run).includes(removePrice.id)) {
@@ -215,14 +215,14 @@ const protects: Challenge = {
   id: 'protects',
   goal: inBoth(
     'Protect billing: choose a compatibility level at which removing price is refused, and try it.',
-    'billing을 보호하세요. price 삭제가 거부되는 호환성 수준을 고른 뒤 삭제를 시도해 보세요.',
+    'billing을 보호하세요. price 삭제가 거부되는 호환성 모드를 고른 뒤 삭제를 시도해 보세요.',
   ),
   settings: [COMPATIBILITY],
   judge: (run, { acts }) => {
     if (acceptedIn(run).includes(removePrice.id)) {
       return missed(
         'It was accepted. At which level must the old schema be able to read new records?',
-        '삭제가 허용되었습니다. 예전 스키마로 새 레코드를 읽을 수 있어야 하는 수준은 무엇일까요?',
+        '삭제가 허용되었습니다. 예전 스키마로 새 레코드를 읽을 수 있어야 하는 모드는 무엇일까요?',
       )
     }
     if (refusedIn(run).includes(removePrice.id)) {
@@ -248,7 +248,7 @@ export const schemas: Lesson = {
   title: inBoth('Schemas', '스키마'),
   concept: inBoth(
     'To Kafka a record is only bytes, so producers and consumers must agree on a schema. JSON and XML repeat the field names in every record. Avro writes only the values and the id of a schema, which a schema registry stores and checks whenever it changes.',
-    'Kafka에게 레코드는 바이트일 뿐이므로 프로듀서와 컨슈머가 스키마를 약속해야 합니다. JSON과 XML은 레코드마다 필드 이름을 반복합니다. Avro는 값과 스키마 ID만 기록하고, 스키마는 스키마 레지스트리가 보관하며 바뀔 때마다 검사합니다.',
+    'Kafka는 레코드를 바이트로만 다루므로 프로듀서와 컨슈머가 스키마를 맞춰야 합니다. JSON과 XML은 레코드마다 필드 이름을 반복합니다. Avro는 값과 스키마 ID만 기록하고, 스키마는 스키마 레지스트리가 보관하며 바뀔 때마다 검사합니다.',
   ),
   intro: inBoth(
     'Below is the newest order in three formats. Change its schema while billing reads.',

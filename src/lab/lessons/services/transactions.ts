@@ -155,7 +155,7 @@ const dirty: Challenge = {
   id: 'dirty-read',
   goal: inBoth(
     'Make audit process a record that billing will never see.',
-    'billing은 영영 받지 못할 레코드를 audit이 처리하게 하세요.',
+    'billing은 끝내 받지 못할 레코드를 audit이 처리하게 하세요.',
   ),
   judge: (run, { acts }) => {
     if (abortedReadBy(run, 'audit', run.endUs) > 0) {
@@ -212,7 +212,7 @@ const fence: Challenge = {
   id: 'fence',
   goal: inBoth(
     'Get the shop fenced by a second instance while it is still alive.',
-    'shop이 살아 있는 채로 두 번째 인스턴스에 의해 차단(fence)되게 하세요.',
+    'shop은 살려 둔 채, 두 번째 인스턴스로 shop을 차단(fence)하세요.',
   ),
   judge: (run, { acts }) => {
     const started = acts.find(({ kind, who }) => kind === 'start' && who === 'shop2')
@@ -221,7 +221,7 @@ const fence: Challenge = {
     if (factsIn(run, 'fenced').some(({ client, atUs }) => client === 'shop' && atUs > started.atMs * 1000)) {
       return solved(
         'shop2 took over the transactional id with a higher epoch. The broker refuses the older instance, so a zombie cannot write beside its successor.',
-        'shop2가 더 높은 에포크로 트랜잭션 ID를 넘겨받았습니다. 브로커가 이전 인스턴스를 거부하므로 좀비가 후임과 함께 쓰는 일은 없습니다.',
+        'shop2가 더 높은 에포크로 트랜잭션 ID를 넘겨받았습니다. 브로커가 이전 인스턴스를 거부하므로 좀비 인스턴스가 중복으로 쓰는 일은 없습니다.',
       )
     }
     return lastOutage(acts, 'shop') === undefined
@@ -251,7 +251,7 @@ export const transactions: Lesson = {
   title: inBoth('Transactions', '트랜잭션'),
   concept: inBoth(
     'A transaction writes to several partitions, all or nothing. Its records enter the logs at once, and a marker later says whether they were committed or aborted. A consumer with read_committed waits for that marker; one with read_uncommitted does not.',
-    '트랜잭션은 여러 파티션에 전부 쓰거나 하나도 쓰지 않은 것으로 만듭니다. 레코드는 곧바로 로그에 들어가고, 커밋인지 중단인지는 나중에 마커가 알려 줍니다. read_committed 컨슈머는 마커를 기다리고, read_uncommitted 컨슈머는 기다리지 않습니다.',
+    '트랜잭션은 여러 파티션에 대한 쓰기를 원자적으로, 즉 전부 반영하거나 전부 취소합니다. 레코드는 곧바로 로그에 들어가고, 커밋인지 중단인지는 나중에 마커가 알려 줍니다. read_committed 컨슈머는 마커를 기다리고, read_uncommitted 컨슈머는 기다리지 않습니다.',
   ),
   intro: inBoth(
     'The shop writes an order and its payment in one transaction. Abort one, and compare the consumers.',

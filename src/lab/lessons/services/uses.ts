@@ -120,7 +120,7 @@ const rebuild: Challenge = {
   id: 'rebuild',
   goal: inBoth(
     'database keeps its table in memory. Make it lose the table, and get all of it back from the log.',
-    'database는 테이블을 메모리에만 둡니다. 테이블을 잃게 한 뒤 로그에서 모두 복구하게 하세요.',
+    'database는 테이블을 메모리에만 둡니다. 테이블이 사라지게 한 뒤 로그에서 모두 복구하게 하세요.',
   ),
   judge: (run, { acts }) => {
     const problem = notRestarted(acts, 'database')
@@ -151,7 +151,7 @@ const resumeWindow: Challenge = {
   id: 'window',
   goal: inBoth(
     'Kill totals while it adds up a window, and get that window’s correct revenue all the same.',
-    'totals가 윈도를 집계하는 도중에 강제 종료하고도, 그 윈도의 매출이 정확히 나오게 하세요.',
+    'totals가 윈도우를 집계하는 도중에 강제 종료하고도, 그 윈도우의 매출이 정확히 나오게 하세요.',
   ),
   judge: (run, { acts }) => {
     const problem = notRestarted(acts, 'totals')
@@ -167,7 +167,7 @@ const resumeWindow: Challenge = {
     if (window?.won !== orders.reduce((sum, { value }) => sum + JSON.parse(value).price, 0)) {
       return missed(
         'That window’s result is not in revenue yet. A later order closes it.',
-        '그 윈도의 결과가 아직 revenue 토픽에 없습니다. 다음 윈도의 주문이 와야 윈도가 닫힙니다.',
+        '그 윈도우의 결과가 아직 revenue 토픽에 없습니다. 다음 윈도우의 주문이 와야 윈도우가 닫힙니다.',
       )
     }
     return solved(

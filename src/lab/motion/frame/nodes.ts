@@ -11,10 +11,10 @@ const troubleWords: Readonly<Record<Trouble['kind'], readonly [en: string, ko: s
   kill: ['killed', '강제 종료'],
   stop: ['stopped', '정상 종료'],
   pause: ['paused', '일시 정지'],
-  isolate: ['isolated', '고립됨'],
-  cut: ['link cut', '링크 끊김'],
-  block: ['link cut', '링크 끊김'],
-  delay: ['slow link', '링크 지연'],
+  isolate: ['isolated', '격리됨'],
+  cut: ['link cut', '연결 끊김'],
+  block: ['link cut', '연결 끊김'],
+  delay: ['slow link', '연결 지연'],
   other: ['fault', '장애'],
 }
 
@@ -22,7 +22,7 @@ const troubleWords: Readonly<Record<Trouble['kind'], readonly [en: string, ko: s
 export function problemOf({ t }: Shot, { state, trouble, isFenced }: Condition): string | undefined {
   if (state === 'off') return t('not started', '시작 전')
   if (trouble !== undefined) return t(...troubleWords[trouble])
-  if (state !== 'running') return state === 'down' ? t('down', '중단됨') : t('starting', '시작 중')
+  if (state !== 'running') return state === 'down' ? t('down', '다운') : t('starting', '시작 중')
   return isFenced ? t('fenced', '차단됨') : undefined
 }
 
@@ -89,7 +89,7 @@ export function nodeShapes(shot: Shot, { machine, box, heading }: NodePlace, con
       ? t('controller', '컨트롤러')
       : ''
     : isActive
-      ? t('active', '활성')
+      ? t('active', '액티브')
       : t('standby', '대기')
   const problem = problemOf(shot, condition)
   const isFenced = condition.isFenced && condition.trouble !== undefined

@@ -70,8 +70,8 @@ export function openLinkForm(lab: Lab, who: string): void {
   const fault = element(
     'select',
     { name: 'fault' },
-    new Option(t('Cut this direction', '이 방향만 차단'), 'block'),
-    new Option(t('Cut both directions', '양방향 차단'), 'cut'),
+    new Option(t('Cut this direction', '이 방향만 끊기'), 'block'),
+    new Option(t('Cut both directions', '양방향 끊기'), 'cut'),
     ...[100, 500, 2000].map((ms) => new Option(t(`Delay by ${ms} ms`, `${ms} ms 지연`), `delay ${ms}`)),
   )
   const words = () => fault.value.split(' ').toSpliced(1, 0, ...link.value.split(' '))

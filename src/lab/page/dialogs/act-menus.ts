@@ -37,7 +37,7 @@ export function openMachineMenu(lab: Lab, who: string, anchor: Element): void {
     : [
         ...active.map((act) => ending(lab, act)),
         ...(lab.holdsOn(who).length > 0 ? [] : running.filter(([name]) => !active.some(({ kind }) => kind === name))),
-        ['link', t('Cut or delay a link …', '네트워크 차단·지연…'), () => openLinkForm(lab, who)],
+        ['link', t('Cut or delay a link …', '네트워크 끊기·지연…'), () => openLinkForm(lab, who)],
         ['clock', t('Move its clock …', '시스템 시각 변경…'), () => openClockForm(lab, who)],
         ['set', t('Change a setting …', '설정 변경…'), () => openSettingForm(lab, isClient ? who : CLUSTER)],
       ]
@@ -54,8 +54,8 @@ function nodeItems(lab: Lab, who: string): readonly MenuItem[] {
   const isBroker = nodesIn(scene, 'broker').includes(Number(who))
   const hasPeers = nodesIn(inCluster(scene, clusterOf(scene, who)), isBroker ? 'broker' : 'controller').length > 1
   const isolate = isBroker
-    ? t('Isolate from the other brokers', '다른 브로커와 통신 차단')
-    : t('Isolate from the other controllers', '다른 컨트롤러와 통신 차단')
+    ? t('Isolate from the other brokers', '다른 브로커로부터 격리')
+    : t('Isolate from the other controllers', '다른 컨트롤러로부터 격리')
   return [
     ...(moveTargets(scene).includes(who) ? moveItems(lab, who) : []),
     ...(hasPeers ? [item(lab, { kind: 'isolate', who }, isolate)] : []),
@@ -102,8 +102,8 @@ export function openMessageMenu(lab: Lab, message: Message, anchor?: DOMRect): v
       t(`Delay this direction by ${DELAY_MS} ms`, `이 방향을 ${DELAY_MS} ms 지연`),
       atMs,
     ),
-    item(lab, { kind: 'block', ...link }, t('Cut this direction', '이 방향만 차단'), atMs),
-    item(lab, { kind: 'cut', ...link }, t('Cut both directions', '양방향 차단'), atMs),
+    item(lab, { kind: 'block', ...link }, t('Cut this direction', '이 방향만 끊기'), atMs),
+    item(lab, { kind: 'cut', ...link }, t('Cut both directions', '양방향 끊기'), atMs),
   ]
   openMenu(lab, lab.say(messageName(message, scene)), items, anchor)
 }
@@ -129,5 +129,5 @@ function item(lab: Lab, action: Action, text: string, atMs?: number): MenuItem {
 function ending(lab: Lab, act: Act): MenuItem {
   const { t } = lab
   const ofRunning = act.kind === 'pause' ? t('Resume', '재개') : `${t('Repair', '복구')}: ${wordsOf(act).join(' ')}`
-  return ['end', endsProcess(act) ? t('Start again', '재시작') : ofRunning, () => lab.end([act])]
+  return ['end', endsProcess(act) ? t('Start again', '다시 시작') : ofRunning, () => lab.end([act])]
 }

@@ -35,7 +35,8 @@ export class ChallengeOutcome {
       return { look: '', text }
     }
     const progress = this.#progressAt(player.isPlaying ? player.atUs - (player.atUs % JUDGED_EVERY_US) : player.atUs)
-    const decidedAtUs = this.#progress.solvedUs ?? this.branch.run.endUs
+    const { solvedUs = 0 } = this.#progress
+    const decidedAtUs = solvedUs > player.atUs ? solvedUs : this.branch.run.endUs
     switch (progress.state) {
       case 'open':
         return { look: '', text: t('Play on and watch what happens.', '계속 재생하며 지켜보세요.'), decidedAtUs }

@@ -8,14 +8,14 @@ import { type Act, endsProcess } from '../../script/act.ts'
 import type { RowContent, StageMoment } from './row.ts'
 
 const faultNames: readonly (readonly [Act['kind'], Bilingual])[] = [
-  ['power', inBoth('no power', '정전')],
+  ['power', inBoth('no power', '전원 꺼짐')],
   ['kill', inBoth('killed', '강제 종료됨')],
   ['stop', inBoth('stopped', '정상 종료')],
   ['pause', inBoth('paused', '일시 정지')],
-  ['isolate', inBoth('isolated', '고립됨')],
-  ['cut', inBoth('link cut', '링크 끊김')],
-  ['block', inBoth('link cut', '링크 끊김')],
-  ['delay', inBoth('slow link', '느린 링크')],
+  ['isolate', inBoth('isolated', '격리됨')],
+  ['cut', inBoth('link cut', '연결 끊김')],
+  ['block', inBoth('link cut', '연결 끊김')],
+  ['delay', inBoth('slow link', '연결 지연')],
 ]
 
 export function statusOf(moment: StageMoment, who: string, picture: Picture): Pick<RowContent, 'status' | 'look'> {
@@ -38,7 +38,7 @@ function ofNode(
   if (picture.nodes.get(node) !== 'ready') return { status: t('starting', '시작 중'), look: 'troubled' }
   if (!nodesIn(scene, 'broker').includes(node)) {
     return picture.controller === node
-      ? { status: t('active', '활성'), look: 'leads' }
+      ? { status: t('active', '액티브'), look: 'leads' }
       : { status: t('standby', '대기'), look: '' }
   }
   const log = picture.replicas.get(node)
@@ -54,5 +54,5 @@ function ofClient({ lab: { t, scene }, run, atUs }: StageMoment, who: string, { 
     .map((name) => name.slice(TOPIC.length + 1))
     .join(', ')
   if (owned === '') return t('no partition', '파티션 없음')
-  return scene.consumers.length === 1 ? t('consumer', '컨슈머') : t(`reads ${owned}`, `${owned}번 읽음`)
+  return scene.consumers.length === 1 ? t('consumer', '컨슈머') : t(`reads ${owned}`, `파티션 ${owned} 담당`)
 }

@@ -95,5 +95,5 @@ function ownersOf({ lab, run, atUs }: StageMoment, partition: string): Pick<RowC
     .filter((name) => ownedBy(run.ownerships, name, atUs).includes(partition))
   return owners.length > 0
     ? { status: owners.join(', '), look: '' }
-    : { status: lab.t('no owner', '소유자 없음'), look: 'troubled' }
+    : { status: lab.t('no owner', '담당 없음'), look: 'troubled' }
 }

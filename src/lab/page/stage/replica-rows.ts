@@ -33,7 +33,7 @@ export function replicaRows(moment: StageMoment, view: Extract<View, { kind: 're
     const log = picture.replicas.get(node)
     const badge = picture.isr.includes(node)
       ? { text: '● ISR', look: 'in-sync' }
-      : { text: t('○ not in ISR', '○ ISR 아님'), look: 'out-of-sync' }
+      : { text: t('○ not in ISR', '○ ISR 제외'), look: 'out-of-sync' }
     return {
       name: say(machineName(scene, node)),
       who: String(node),
@@ -44,9 +44,9 @@ export function replicaRows(moment: StageMoment, view: Extract<View, { kind: 're
         if (log === undefined) return ''
         strip.showOffsets(offsets, view.offsets)
         const description = paintLog(strip, log, compared?.replicas.get(node), lab)
-        if (diverged !== undefined) strip.marker(diverged, 'diverged', t('logs diverge', '로그가 갈라짐'), 'below')
+        if (diverged !== undefined) strip.marker(diverged, 'diverged', t('logs diverge', '로그 불일치'), 'below')
         if (view.showsFiles && log.flushedEnd > 0)
-          strip.marker(log.flushedEnd, 'position', `${t('flushed', '플러시')} ${log.flushedEnd}`, 'below')
+          strip.marker(log.flushedEnd, 'position', `${t('flushed', '디스크 기록')} ${log.flushedEnd}`, 'below')
         if (brokers.length > 1 && node === picture.leader) {
           for (const [group, offset] of picture.positions)
             strip.marker(offset, 'position', `${group} ${offset}`, 'below')

@@ -75,7 +75,7 @@ export class Row {
     write(this.#status, status)
     write(this.#badge, badge?.text ?? '')
     this.#badge.className = badge?.look ?? ''
-    const action = this.#lab.holdsOn(who ?? '').length > 0 ? t('Start', '시작') : t('Kill', '종료')
+    const action = this.#lab.holdsOn(who ?? '').length > 0 ? t('Start', '시작') : t('Kill', '강제 종료')
     write(this.#kill, action)
     Object.assign(this.#kill, { hidden: who === undefined, ariaLabel: `${action}: ${name}` })
     Object.assign(this.#more, { hidden: who === undefined, ariaLabel: `${t('More actions', '다른 동작')}: ${name}` })

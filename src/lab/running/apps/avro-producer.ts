@@ -91,7 +91,7 @@ export class AvroProducer implements App {
         why: inBoth(`The registry responds with 409: ${message}`, `레지스트리의 409 응답입니다. ${message}`),
         fact: { kind: 'incompatible', change },
       })
-    } else this.#report({ says: inBoth('the registry is unavailable', '레지스트리를 쓸 수 없습니다'), tone: 'bad' })
+    } else this.#report({ says: inBoth('the registry is unavailable', '레지스트리에 연결할 수 없습니다'), tone: 'bad' })
     return false
   }
 

@@ -94,7 +94,7 @@ export class Checkout implements App {
       tone: 'bad',
       why: inBoth(
         'The coordinator has raised the epoch of its transactional id, so it can never write again (KIP-98).',
-        '코디네이터가 이 transactional.id의 에포크를 올렸으므로 이 프로듀서는 더 이상 쓸 수 없습니다 (KIP-98).',
+        '코디네이터가 이 transactional.id의 에포크를 올렸으므로 이 프로듀서의 쓰기는 거부됩니다(KIP-98).',
       ),
       fact: { kind: 'fenced' },
     })
