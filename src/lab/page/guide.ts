@@ -24,7 +24,7 @@ export class Guide {
     this.#lab = lab
     elementOf('send').addEventListener('click', () => this.#send())
     elementOf('next-step').addEventListener('click', () => this.#next())
-    // This runs before the shortcuts of the other lessons.
+    // This runs before the usual shortcuts, so that a key that opens the next lesson does not also act there.
     window.addEventListener('keydown', (event) => this.#onKey(event), { capture: true })
   }
 
@@ -94,8 +94,7 @@ export class Guide {
     if (key === ' ' || key === '.') this.#send()
     else if (key === 'ArrowLeft' || key === 'PageUp') this.#goTo(this.#step - 1)
     else if (key === 'ArrowRight' || key === 'PageDown') this.#hasSentInStep ? this.#next() : this.#send()
-    // Only the language, presenter mode and help apply here. The other shortcuts would act on what is hidden.
-    else return /^([1-9cdekms]|Home|End)$/i.test(key) ? event.stopPropagation() : undefined
+    else return
     event.preventDefault()
     event.stopPropagation()
   }

@@ -50,6 +50,8 @@ function keyAction(event: KeyboardEvent, lab: Lab): (() => void) | undefined {
   // With a Korean layout, the letter keys produce jamo.
   const isJamo = /^([ㄱ-ㅣ]|Process)$/.test(event.key)
   const key = (isJamo ? event.code.replace('Key', '') : event.key).toLowerCase()
+  // A guided lesson hides what the other shortcuts act on.
+  if (lab.lesson.guide !== undefined && !['l', 'p', '?'].includes(key)) return undefined
   if (event.ctrlKey || event.metaKey) {
     if (key === 'z' && !event.shiftKey) return () => lab.undo()
     return key === 'z' || key === 'y' ? () => lab.redo() : undefined

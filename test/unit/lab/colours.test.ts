@@ -38,15 +38,17 @@ describe.for(['light', 'dark'])('the %s theme', (theme) => {
     )
   }
   const fills = [0, 1, 2, 3, 4, 5].map((index) => `colour-${index}`)
+  const keys = [0, 1, 2, 3, 4, 5].map((index) => `key-${index}`)
+  const topics = [0, 1, 2, 3, 4].map((index) => `topic-${index}`)
 
   test('has a contrast of 4.5 for all text', () => {
-    const texts = ['text', 'quiet', 'accent', 'fault', 'leader']
+    const texts = ['text', 'quiet', 'accent', 'fault', 'leader', ...topics]
     for (const pair of [
       ...texts.flatMap((text) => [
         [text, 'panel'],
         [text, 'ground'],
       ]),
-      ...fills.map((fill) => ['ink', fill]),
+      ...[...fills, ...keys].map((fill) => ['ink', fill]),
     ]) {
       const luminances = pair.map((name) => times(toXyz, colourOf(name))[1]! + 0.05)
       expect.soft(Math.max(...luminances) / Math.min(...luminances), pair.join(' on ')).toBeGreaterThanOrEqual(4.5)
@@ -54,8 +56,8 @@ describe.for(['light', 'dark'])('the %s theme', (theme) => {
   })
 
   // A distance of about 2 in CIELAB is just noticeable.
-  test.for(Object.keys(visions))('keeps epochs, and kinds of messages, 15 apart with %s', (vision) => {
-    for (const names of [fills.slice(0, 4), ['text', 'accent', 'read', 'fault']]) {
+  test.for(Object.keys(visions))('keeps keys, epochs, and kinds of messages, 15 apart with %s', (vision) => {
+    for (const names of [keys, fills.slice(0, 4), ['text', 'accent', 'read', 'fault']]) {
       for (const pair of names.flatMap((one, index) => names.slice(index + 1).map((other) => [one, other]))) {
         const [one, other] = pair.map((name) => cielab(times(visions[vision]!, colourOf(name))))
         expect

@@ -1,5 +1,6 @@
 /** One row per partition: either its records with the committed offsets of the groups, or its owners over time. */
 
+import { keysOf } from '../../motion/keys.ts'
 import { orderOf, type StoredRecord } from '../../recording/batch-content.ts'
 import { ownedBy } from '../../recording/owners.ts'
 import { leadingReplica, recordsOf } from '../../recording/picture.ts'
@@ -15,11 +16,9 @@ export function recordRows(moment: StageMoment, colourBy: 'key' | 'producer'): r
   const { producers, consumers } = run.scene
   const pictures = picturesAt(run, atUs)
   const nameOf = (record: StoredRecord): string => (colourBy === 'key' ? (record.key ?? '') : orderOf(record).from)
-  const names = [
-    ...new Set(producers.flatMap(({ name, sends }) => (colourBy === 'key' ? sends.map(({ key }) => key) : name))),
-  ]
+  const names = colourBy === 'key' ? keysOf(run) : producers.map(({ name }) => name)
   const lookOf = (record: StoredRecord): string =>
-    names.includes(nameOf(record)) ? `colour-${names.indexOf(nameOf(record))}` : 'file'
+    names.includes(nameOf(record)) ? `key-${names.indexOf(nameOf(record)) % 6}` : 'file'
   return [...pictures].map(([name, picture]) => {
     const log = leadingReplica(picture)
     const end = log?.endOffset ?? 0
