@@ -27,7 +27,7 @@ export const badTexts = `(() => {
       lines.push({ text, line })
       if (!isInside(line, new DOMRect(0, 0, innerWidth, innerHeight))) bad.push('outside: ' + text)
       for (let box = parent; box !== document.body; box = box.parentElement) {
-        if (getComputedStyle(box).display !== 'inline' && !isInside(line, box.getBoundingClientRect())) bad.push('cut off: ' + text)
+        if (!['inline', 'contents'].includes(getComputedStyle(box).display) && !isInside(line, box.getBoundingClientRect())) bad.push('cut off: ' + text)
       }
     }
   }

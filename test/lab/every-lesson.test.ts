@@ -22,6 +22,7 @@ const looks: readonly Look[] = [projector, { width: 1920, height: 1080 }].flatMa
 ])
 
 const moreScenes = [
+  ['start', undefined, '6 send shop 1 D; 7 send shop 1 A; 8 send shop 1 F'],
   ['keys', 'which-partition', '8 partitions orders 5'],
   ['free-play', undefined, '4 power 1; 6 pause ann; 7 delay 2 3 100; 9 isolate 4; +ignore-epochs'],
 ] as const
@@ -41,7 +42,9 @@ const seekMs = `(() => {
 })()`
 
 describe.each(lessonsAndFreePlay)('$id', (lesson) => {
-  const scenes = [...solutions, ...moreScenes, [lesson.id, undefined, ''] as const].filter(([id]) => id === lesson.id)
+  // The guided lesson has no records without a script.
+  const plain = lesson.guide === undefined ? [[lesson.id, undefined, ''] as const] : []
+  const scenes = [...solutions, ...moreScenes, ...plain].filter(([id]) => id === lesson.id)
 
   test.for(scenes.slice(0, amount(scenes.length, 1)))(
     '%s, %s, "%s" runs as in Node and can be read',
@@ -53,7 +56,8 @@ describe.each(lessonsAndFreePlay)('$id', (lesson) => {
       )
       expect(hash).toBe((await recordScene(sceneOf(id), done, nodeHost())).hash)
       expect(await textOf('#title')).toBe(lesson.title.en)
-      expect(await page.read(`document.querySelectorAll('#rows .batch').length`)).toBeGreaterThan(2)
+      if (lesson.guide !== undefined) await page.click('#guide-steps li:last-child button')
+      expect(await page.read(`document.querySelectorAll('#picture .dot').length`)).toBeGreaterThan(2)
       for (const look of looks.slice(0, amount(looks.length, 1))) {
         await page.look(look)
         for (const [key, mode] of [

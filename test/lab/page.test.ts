@@ -28,6 +28,11 @@ async function click(...selectors: readonly string[]): Promise<string> {
   return untilRun()
 }
 
+/** Opens a detail under the picture, unless it is open. */
+async function show(detail: string): Promise<void> {
+  await page.read(`document.querySelector('#show-${detail}[aria-pressed=false]')?.click()`)
+}
+
 async function fill(selector: string, text: string): Promise<void> {
   await page.click(selector)
   await page.edit('selectAll')
@@ -57,6 +62,7 @@ test('kill the leader, see the next one and why, compare the branches, take it b
     /Broker 3 leads in epoch 1.*KIP-631.*Caused by.*timer.*Controller 4.*changeTowards/,
   )
   await page.press('c')
+  await show('metrics')
   expect(await textOf('#metrics')).toContain('Under-replicated 1 vs 0')
   expect(await page.read(badTexts)).toEqual([])
   expect([await click('#swap'), await click('#swap')]).toEqual([untouched, forked])
@@ -87,16 +93,18 @@ test('a prediction is graded wrong, then right, and shown', async () => {
   await page.until(`document.querySelector('#task').className === 'revealed'`)
   expect(await textOf('#play')).toBe('Play')
   expect(await textOf('#verdict')).toBe(`The answer is ${answer}. ${why.en}`)
+  await show('logs')
   expect(await textOf('article:last-child svg')).toContain('2×')
 })
 
 test('a click on a response drops it: graded wrong with idempotence, right without', async () => {
   await open('lesson=log&task=duplicate&at=8075')
-  // The response is halfway between the two lanes, at the cursor.
+  await show('messages')
+  // The response is on its way between the two lanes, at the cursor.
   const { right, top, height } = await page.read<Record<'right' | 'top' | 'height', number>>(
     `document.querySelector('#messages').getBoundingClientRect().toJSON()`,
   )
-  await page.clickAt(right - 5, top + 0.38 * height)
+  await page.clickAt(right - 5, top + 0.28 * height)
   expect(await textOf('dialog h2')).toBe('Produce response, Broker 1 → shop')
   await click('dialog [name=drop]')
   expect(await textOf('#verdict')).toBe('Play on and watch what happens.')
@@ -137,6 +145,7 @@ test('each task has its own script, and every change can be undone', async () =>
 
 test('the menus of nodes and clients write the script', async () => {
   await open('lesson=offsets&task=twice&at=5000')
+  await show('logs')
   await click('#picture [data-machine=shop]', 'dialog [name=send]')
   await fill('dialog [name=key]', '민지')
   await click('dialog [type=submit]')
@@ -235,6 +244,7 @@ test('it plays, stops, and steps from event to event', async () => {
 
 test('the keyboard alone reaches menus, batches and messages, and a screen reader gets text', async () => {
   await open('lesson=log&at=5500')
+  await show('logs')
   await tabTo('.strip svg')
   await page.press('Enter')
   expect(await textOf('dialog')).toMatch(/baseOffset.*crc.*"from":"shop"/)

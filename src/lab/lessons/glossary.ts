@@ -235,7 +235,7 @@ export function splitAtTerms(text: string, language: Language): readonly Piece[]
   const terms = glossary.toSorted((one, other) => other.name[language].length - one.name[language].length)
   const names = terms.map(({ name }) => `(${name[language]})`).join('|')
   // An English term may be a plural. A Korean term may be followed by a particle, but not by the rest of another word.
-  const ending = language === 'en' ? '(?:e?s)?(?![\\w-]|\\.\\w)' : '(?![a-z]|\\.[a-z]|[우워웁운울]|인[하할])'
+  const ending = language === 'en' ? '(?:e?s)?(?![\\w-]|\\.\\w)' : '(?![a-z]|\\.[a-z]|[우워웁운울]|인[하할합])'
   const pattern = new RegExp(`(?<![\\p{L}_-]|\\w\\.)(?:${names})${ending}`, 'giu')
   const pieces: Piece[] = []
   let from = 0

@@ -29,7 +29,7 @@ export interface Lesson {
   /** Where the menu lists it. Default: `chapter`. */
   readonly part?: 'chapter' | 'advanced'
   /** The idea in two or three sentences of plain text. The page finds the glossary's terms in it and explains them. */
-  readonly concept?: Bilingual
+  readonly concept: Bilingual
   /** One sentence under the picture: what to watch or try in this scene. */
   readonly intro: Bilingual
   /** The details that are open at first. Default: none. */

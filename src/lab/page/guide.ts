@@ -45,8 +45,9 @@ export class Guide {
     const next = steps[this.#step + 1]
     const nextName = next === undefined ? t('Next lesson', '다음 레슨') : `${t('Next', '다음')}: ${say(next.term)}`
     write(elementOf('next-step'), `${nextName} →`)
-    elementOf('send').className = this.#hasSentInStep ? '' : 'primary'
-    elementOf('next-step').className = this.#hasSentInStep ? 'primary' : ''
+    const hasArrived = this.#hasSentInStep && !this.#isWaiting && !player.isPlaying
+    elementOf('send').className = hasArrived ? '' : 'primary'
+    elementOf('next-step').className = hasArrived ? 'primary' : ''
     redraw(elementOf('guide-steps'), [display.language, this.#step], () =>
       steps.map(({ term, caption }, index) => {
         const title = button(say(term), () => this.#goTo(index))

@@ -134,7 +134,7 @@ export class LessonPage {
     elementOf<HTMLButtonElement>('next-lesson').disabled = lesson === lessonsAndFreePlay.at(-1)
     write(elementOf('title'), say(lesson.title))
     for (const id of ['concept', 'intro'] as const) {
-      const text = lesson[id] === undefined ? '' : say(lesson[id])
+      const text = say(lesson[id])
       redraw(elementOf(id), text, () => withTerms(lab, text))
     }
   }

@@ -12,9 +12,9 @@ import { skip } from './program.ts'
 const LIMIT_MS = 1000
 const url = new URL('../../../dist/lab/lab.html', import.meta.url).href
 
-/** Resolves in the first frame that has a batch, with the time since the navigation began. */
+/** Resolves in the first frame that shows a machine, with the time since the navigation began. */
 const firstPictureMs = `new Promise((resolve) => {
-  const look = () => (document.querySelector('#rows .batch') ? resolve(performance.now()) : requestAnimationFrame(look))
+  const look = () => (document.querySelector('#picture [data-machine]') ? resolve(performance.now()) : requestAnimationFrame(look))
   requestAnimationFrame(look)
 })`
 

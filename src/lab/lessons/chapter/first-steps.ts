@@ -8,8 +8,8 @@ export const firstSteps: Lesson = {
   id: 'start',
   title: inBoth('Kafka in four words', '네 단어로 보는 Kafka'),
   concept: inBoth(
-    'Producers publish records to topics, and consumer groups subscribe to them.',
-    '프로듀서는 토픽에 레코드를 발행하고, 컨슈머 그룹은 토픽을 구독합니다.',
+    'Kafka carries data from the applications that publish it to the applications that subscribe to it.',
+    'Kafka는 데이터를 발행하는 애플리케이션과 구독하는 애플리케이션을 이어 줍니다.',
   ),
   intro: inBoth('Send an order and follow it.', '주문을 보내고 어디로 가는지 따라가 보세요.'),
   sceneOf: (seed) => ({
@@ -36,7 +36,7 @@ export const firstSteps: Lesson = {
       {
         term: inBoth('Topic', '토픽'),
         caption: inBoth(
-          'A named stream of records that Kafka stores. The shop writes to “orders” without knowing who reads.',
+          'A named stream of records that Kafka stores. The producer need not know who reads it.',
           '레코드를 종류별로 모아 저장하는 곳입니다. 프로듀서는 누가 읽는지 모른 채 orders에 씁니다.',
         ),
         adds: ['topics'],
@@ -44,8 +44,8 @@ export const firstSteps: Lesson = {
       {
         term: inBoth('Partition', '파티션'),
         caption: inBoth(
-          'A part of a topic that keeps its records in order. Records with the same letter go to the same one.',
-          '토픽을 나눈 조각으로, 레코드를 순서대로 쌓습니다. 글자가 같은 레코드는 같은 파티션으로 갑니다.',
+          'One ordered part of a topic. Records with the same key (the letter) go to the same one.',
+          '토픽을 나눈 조각으로, 레코드를 순서대로 쌓습니다. 키(글자)가 같은 레코드는 같은 파티션으로 갑니다.',
         ),
         adds: ['partitions'],
       },

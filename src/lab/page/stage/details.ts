@@ -35,6 +35,8 @@ export class Details {
       elementOf(id).hidden = !this.#open.has(detail)
       elementOf(`show-${detail}`).ariaPressed = String(this.#open.has(detail))
     }
+    // On a single node, nothing happens in the metadata log.
+    elementOf('show-metadata').hidden = scene.nodes.length === 1
     write(elementOf('show-logs'), scene.view.kind === 'owners' ? t('Owners', '담당 기록') : t('Logs', '로그'))
     return this.#open
   }

@@ -1,4 +1,4 @@
-/** The controls under the logs: the lesson's settings, its switches, and the topic's partitions. */
+/** The controls under the picture: the lesson's settings, its switches, and the topic's partitions. */
 
 import { picturesAt } from '../../recording/recorded-scene.ts'
 import { type Knob, type Switch, TOPIC } from '../../scenes/scene.ts'
@@ -11,12 +11,12 @@ import type { StageMoment } from './row.ts'
 /** Kafka's largest long means "never". */
 const NEVER = '9223372036854775807'
 
-export function drawKnobs({ lab, run, atUs }: StageMoment): void {
+export function drawKnobs({ lab, run, atUs }: StageMoment, showsLogs: boolean): void {
   const { scene, lesson, display, done, t } = lab
   const values = scene.knobs.map(({ target, name }) => lab.settingOf(target, name))
   const asked = done.acts.flatMap((act) => (act.kind === 'partitions' && act.atMs <= lab.atMs ? act.count : []))
   const count = Math.max(scene.partitions, ...asked) + 1
-  const partitions = [...picturesAt(run, atUs).keys()]
+  const partitions = showsLogs ? [...picturesAt(run, atUs).keys()] : []
   redraw(elementOf('knobs'), [lesson.id, display, values, done.switches, count, partitions], () => {
     const controls = [
       ...(scene.apps ?? []).flatMap(({ name: who, commands }) =>

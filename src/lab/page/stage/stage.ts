@@ -45,7 +45,7 @@ export class Stage {
     const open = this.#details.draw()
     const contents = open.has('logs') ? rowsOf(moment) : []
     drawExhibit(moment)
-    drawKnobs(moment)
+    drawKnobs(moment, open.has('logs'))
     if (open.has('metrics')) for (const tile of this.#tiles) tile.draw(moment)
     this.#drawRows(contents)
     if (open.has('messages')) this.#diagram.draw()
