@@ -11,7 +11,9 @@ const { textOf, untilRun, open } = labInTests((opened) => {
 })
 
 const visible = (selector: string): Promise<string[]> =>
-  page.read(`[...document.querySelectorAll('${selector}')].filter((each) => each.checkVisibility()).map(({ id }) => id)`)
+  page.read(
+    `[...document.querySelectorAll('${selector}')].filter((each) => each.checkVisibility()).map(({ id }) => id)`,
+  )
 
 test('the page opens with one Send button, and a remote leads through four terms to the next lesson', async () => {
   const empty = await untilRun()
@@ -69,7 +71,7 @@ test('on a phone the question is on the first screen, the slider is wide, and bu
   await page.look({ width: 390, height: 844 })
   onTestFinished(() => page.look(projector))
   await open('lesson=offsets&answer=1')
-  const boxOf = (id: string) => page.read<DOMRect>(`document.querySelector('${id}').getBoundingClientRect().toJSON()`)
+  const boxOf = (id: string) => page.read<{ bottom: number; width: number }>(`document.querySelector('${id}').getBoundingClientRect().toJSON()`)
   expect((await boxOf('#goal')).bottom).toBeLessThanOrEqual(844)
   expect((await boxOf('#seek')).width).toBeGreaterThan(330)
   const heights = await page.read<number[]>(
