@@ -34,10 +34,11 @@ test('a failure is run in the browser as in Node, and told', async ({ skip }) =>
   const { hash, violations } = await simulate(twoRecordsAtOneOffset, nodeHost())
   await page.until(`/run [0-9a-f]{16}/.test(document.querySelector('#run').textContent)`)
   expect(await textOf('#run')).toBe(`seed 1, run ${hash}`)
-  expect(await textOf('#title')).toBe(
-    'Invariant violated: below its high watermark, every replica has exactly the committed records. No replica truncates a committed record',
+  expect((await textOf('#title')).toLowerCase()).toBe(violations[0]!.message)
+  expect(await textOf('#expected')).toContain(
+    `This violates ${violations[0]!.invariant}: below its high watermark, every replica has exactly the committed records`,
   )
-  expect((await textOf('#seen')).toLowerCase()).toContain(violations[0]!.message)
+  expect(await textOf('#picture')).toMatch(/Broker \d.*leader/)
   expect(await textOf('#logs .marked-name')).toBe('offset 7')
   expect(await page.read(badTexts)).toEqual([])
   expect(page.errors).toEqual([])
@@ -48,6 +49,7 @@ test('the story leads to each moment of it', async ({ skip }) => {
   await page.click('#story .fault button')
   expect(await textOf('#story .current')).toContain('the power of node-3 fails')
   expect(await textOf('#logs')).toContain('down')
+  expect(await page.read(`document.querySelector('#picture .machine.down').dataset.machine`)).toBe('3')
   await page.click('#story .violation button')
   expect(await textOf('#time')).toBe('11.164 s')
   expect(await page.read(badTexts)).toEqual([])
@@ -67,7 +69,7 @@ test('the correct broker keeps the promise with the same plan', async ({ skip })
 
 test('only a run with groups has a chart of who owned each partition', async ({ skip, onTestFinished }) => {
   skip(whyNoChromium !== undefined, whyNoChromium)
-  expect(await page.read(`document.querySelector('#owners').hidden`)).toBe(true)
+  expect(await page.read(`document.querySelector('#show-owners').hidden`)).toBe(true)
   const path = join(folder, 'groups.html')
   const plans = Array.from({ length: 50 }, (_, seed) => generatePlan(seed))
   writeRunPage(path, { ...plans.find(({ workload }) => workload === 'order-processing')!, faults: [] })

@@ -29,12 +29,15 @@ export function conditionOf(film: Film, machine: Machine, atUs: number): Conditi
     ({ name, fromUs, untilUs }) => name === machine.name && fromUs <= atUs && atUs < untilUs,
   )
   const trouble = (troubles.find(({ kind }) => DOWN.includes(kind)) ?? troubles[0])?.kind
-  const node = lastStep(film, machine, 'node', atUs)?.change.state
+  const started = lastStep(film, machine, 'node', atUs)
+  const node = started?.change.state
   const member = lastStep(film, machine, 'member', atUs)?.change
   const isDown = (trouble !== undefined && DOWN.includes(trouble)) || node === 'down' || member?.state === 'gone'
   const isOff = machine.isSpare === true && node === undefined && member === undefined && atUs < firstUs
   const heardUs = heartbeatsUs[countUntil(heartbeatsUs, (us) => us <= atUs) - 1]
-  const isFenced = (lastStep(film, machine, 'fenced', atUs)?.atUs ?? Number.NEGATIVE_INFINITY) >= (heardUs ?? 0)
+  const fencedUs = lastStep(film, machine, 'fenced', atUs)?.atUs ?? Number.NEGATIVE_INFINITY
+  // A broker that is its own controller sends no heartbeats over the network.
+  const isFenced = fencedUs >= Math.max(heardUs ?? 0, node === 'ready' ? started!.atUs : 0)
   const hasSession = heardUs !== undefined && !isFenced && trouble !== 'stop' && member?.hasLeft !== true
   return {
     state: isOff ? 'off' : isDown ? 'down' : node === 'starting' ? 'starting' : 'running',

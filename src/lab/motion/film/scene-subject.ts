@@ -57,7 +57,7 @@ function machinesIn(scene: Scene): readonly Machine[] {
     ...scene.consumers.map(
       ({ name, isSpare, label }): Machine => ({ ...client(name), role: 'consumer', isSpare, label }),
     ),
-    ...(scene.apps ?? []).map(({ name, role, label }): Machine => ({ ...client(name), role, label })),
+    ...(scene.apps ?? []).map(({ name, role, label, isSpare }): Machine => ({ ...client(name), role, label, isSpare })),
   ]
 }
 

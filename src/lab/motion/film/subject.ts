@@ -57,3 +57,6 @@ export const isNode = ({ role }: Machine): boolean => role === 'broker' || role 
 export const topicOf = (partition: string): string => partition.slice(0, partition.lastIndexOf('-'))
 
 export const indexOf = (partition: string): number => Number(partition.slice(partition.lastIndexOf('-') + 1))
+
+/** Whether a service keeps its own state there, as the registry does in `_schemas`. Such keys get no colour. */
+export const isInternal = (partition: string): boolean => partition.startsWith('_')

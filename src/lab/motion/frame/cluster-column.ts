@@ -37,7 +37,7 @@ export interface ClusterPlaces {
 type Column = ClusterPlaces & { readonly cards: readonly { machine: Machine; box: Box; side: 'column' }[] }
 
 export const ROW_HEIGHT_MIN = 30
-export const HEADING_WIDTH = 96
+export const HEADING_WIDTH = 88
 /** A row of this height has its role below its name. */
 export const TWO_LINES_HEIGHT = 38
 const ROW_HEIGHT_MAX = 72

@@ -2,6 +2,7 @@
 
 import type { Film } from '../film/film.ts'
 import { type Located, recordAt } from '../film/partition-history.ts'
+import { isInternal } from '../film/subject.ts'
 import { circle, glyph, type Point, type Shape, text } from '../shape.ts'
 
 export type Mark =
@@ -50,6 +51,7 @@ export function dotAt(film: Film, located: Located, isNumbered = true): Dot {
   if (batch.content === undefined) return { colour: `key-${Math.max(0, batch.epoch) % EPOCH_COLOURS}`, letter: number }
   const record = recordAt(located)
   if (record === undefined) return { colour: 'key-none', letter: '', mark: batch.content.marker ?? 'removed' }
+  if (isInternal(located.partition)) return { colour: 'key-none', letter: '' }
   const { colour, letter } = dotOfRecord(film, record.key, film.authors.get(record.value))
   return { colour, letter: letter || number, mark: record.isTombstone ? 'tombstone' : undefined }
 }

@@ -63,7 +63,11 @@ export function layoutOf(film: Film, place: Size, atUs: number): Layout {
     if (bunch === undefined) right.push({ group, members: [machine] })
     else bunch.members.push(machine)
   }
-  return place.width < NARROW_PX ? narrowLayout(film, place, left, right) : wideLayout(film, place, left, right)
+  // Many frames would take the room that the cards need, and one that is named after its only member adds little.
+  const isPlain = ({ group, members }: Bunch): boolean =>
+    right.length > 3 && members.every(({ name }) => name === group)
+  const framed = right.map((bunch) => (isPlain(bunch) ? { ...bunch, group: '' } : bunch))
+  return place.width < NARROW_PX ? narrowLayout(film, place, left, framed) : wideLayout(film, place, left, framed)
 }
 
 function wideLayout(film: Film, place: Size, left: readonly Bunch[], right: readonly Bunch[]): Layout {

@@ -167,7 +167,8 @@ function isDuplicate({ batches }: Replica, located: Located): boolean {
 
 /** A caret above the place where each group continues. It stays at the left edge if that is out of view. */
 function positionShapes(shot: Shot, row: Row, { positions }: Picture): readonly Shape[] {
-  const all = [...positions].map(([group, offset]) => ({
+  const framed = [...positions].filter(([group]) => shot.layout.groups.some(({ name }) => name === group))
+  const all = framed.map(([group, offset]) => ({
     group,
     x: Math.max(row.slotsX, shot.slotOf(row, offset - 0.5).x),
   }))

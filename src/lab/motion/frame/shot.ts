@@ -67,14 +67,15 @@ export class Shot {
     const known = this.#firstOffsets.get(partition)
     if (known !== undefined) return known
     const ends = turnsUntil(this.film.histories.get(partition)!.ends, this.atUs, SCROLLS_MAX)
-    const firstFor = (end = 0): number => Math.max(0, end - slots + FREE_SLOTS)
+    const free = slots < 8 ? 1 : FREE_SLOTS
+    const firstFor = (end = 0): number => Math.max(0, end - slots + free)
     const settled = firstFor(ends[0]?.value)
     let first = settled
     for (const [index, { atUs, value }] of this.options.isStill ? [] : ends.slice(0, -1).entries()) {
       first -= (firstFor(value) - firstFor(ends[index + 1]!.value)) * (1 - eased(this.sinceUs(atUs) / SCROLL_US))
     }
     // The newest record is always in view.
-    first = clamp(first, settled - FREE_SLOTS, settled)
+    first = clamp(first, settled - free, settled)
     this.#firstOffsets.set(partition, first)
     return first
   }

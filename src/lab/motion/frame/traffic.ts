@@ -1,6 +1,7 @@
 /** The messages that are on the network: batches of records, acknowledgements, and calls to the schema registry. */
 
 import { type Flight, progressOf } from '../film/flights.ts'
+import { isInternal } from '../film/subject.ts'
 import { centreOf, circle, clamp, eased, faded, glyph, type Point, rect, type Shape, text, widthOf } from '../shape.ts'
 import { trayOf } from './clients.ts'
 import type { Row } from './cluster-column.ts'
@@ -80,7 +81,7 @@ function dotsOf({ film }: Shot, { cargo, message }: Carrying): readonly Dot[] {
   const history = film.histories.get(partition)!
   return Array.from({ length: count > DOTS_MAX ? DOTS_MAX - 1 : count }, (_, index): Dot => {
     if (baseOffset !== undefined) return dotAt(film, history.locate(message.from, baseOffset + index, message.sentUs))
-    const record = records?.[index]
+    const record = isInternal(partition) ? undefined : records?.[index]
     return {
       ...dotOfRecord(film, record?.key, record && film.authors.get(record.value)),
       mark: record?.isTombstone ? 'tombstone' : undefined,

@@ -1,17 +1,19 @@
 /**
- * The page that shows one run: the invariant, how it was violated, the events that led there, and the logs and messages
+ * The page that shows one run: what went wrong, the events that led there, and the cluster with its logs and messages
  * at any moment.
  *
  * The brokers run in the page, so this is the same run that the simulator checked, and the same plan can be run on the
  * correct broker.
  */
 
-import { asClause, sentence, storyEntries, violationHeadline, whatIsWrong } from '../../../reporters/story.ts'
+import { asClause, sentence, storyEntries, whatIsWrong } from '../../../reporters/story.ts'
 import { mutantNamed } from '../../../sim/mutants/table.ts'
 import type { Plan } from '../../../sim/plan/plan.ts'
 import { hostNameOf } from '../../../sim/plan/topology.ts'
 import type { TimelineEntry, Violation } from '../../../sim/run/verdict.ts'
 import { influencedAt, offsetConcerned, partitionConcerned } from '../../explanations/failure.ts'
+import { subjectOfRun } from '../../motion/film/run-subject.ts'
+import type { Subject } from '../../motion/film/subject.ts'
 import { messagesInfluencing } from '../../recording/influence.ts'
 import type { Picture } from '../../recording/picture.ts'
 import { type RecordedRun, recordRun } from '../../recording/record-run.ts'
@@ -19,14 +21,17 @@ import type { Recording } from '../../recording/recording.ts'
 import { browserHost } from '../browser-host.ts'
 import { elementOf } from '../elements.ts'
 import { downTimes, type Lane, MessageDiagram } from '../message-diagram.ts'
+import { ClusterPicture } from '../picture/cluster-picture.ts'
 import { Player } from '../player.ts'
 import { drawShapes } from '../svg.ts'
 import { drawFaultMarks, lastingFaults } from './fault-marks.ts'
 import { logTable, type TableLine, tableHeightOf } from './log-table.ts'
-import { drawOwners } from './owners-chart.ts'
+import { drawOwners, shareOf } from './owners-chart.ts'
 import { drawEntries, drawSteps } from './run-lists.ts'
 
-const SPEEDS = [0.001, 0.01, 0.1, 1, 5] as const
+const SPEEDS = [0.01, 0.1, 0.5, 1, 5, 25] as const
+/** The ids of the panels under the picture, of which one is shown. */
+const DETAILS = ['replicas', 'owners', 'traffic'] as const
 /** In milliseconds. */
 const WINDOWS = [1, 5, 20, 100, 500, 2000, 10_000] as const
 /** The most messages that the diagram can show legibly. */
@@ -42,6 +47,7 @@ interface Shown {
   readonly run: RecordedRun
   readonly partition: string | undefined
   readonly recording: Recording
+  readonly subject: Subject
   readonly lines: readonly TableLine[]
   readonly lanes: readonly Lane[]
   readonly marked: number | undefined
@@ -52,6 +58,7 @@ export class FailurePage {
   readonly #plan: Plan
   readonly #host = browserHost()
   readonly #diagram = new MessageDiagram()
+  readonly #picture = new ClusterPicture(elementOf('picture'))
   readonly #player = new Player(0, () => this.#draw())
   #runs: { readonly failing: RecordedRun; correct?: RecordedRun } | undefined
   #shown: Shown | undefined
@@ -62,10 +69,9 @@ export class FailurePage {
     const seek = elementOf<HTMLInputElement>('seek')
     seek.addEventListener('input', () => player.goTo(Number(seek.value)))
     const speed = elementOf<HTMLSelectElement>('speed')
-    speed.replaceChildren(
-      ...SPEEDS.map((times) => new Option(`${times}×`, String(times), times === 0.1, times === 0.1)),
-    )
-    player.speed = Number(speed.value)
+    speed.replaceChildren(...SPEEDS.map((times) => new Option(`${times}×`, String(times), times === 1, times === 1)))
+    player.pace = (atUs, elapsedUs) => this.#picture.advance(atUs, elapsedUs)
+    for (const id of DETAILS) elementOf(`show-${id}`).addEventListener('click', () => this.#open(id))
     speed.addEventListener('change', () => {
       player.speed = Number(speed.value)
     })
@@ -90,12 +96,22 @@ export class FailurePage {
       const { violation } = failing
       this.#player.endUs = failing.endUs
       this.#show(failing, partitionConcerned(failing))
+      const isOfMembers = failing.ownerships.some(({ client }) => violation?.message.includes(client))
+      this.#open(isOfMembers ? 'owners' : 'replicas')
       this.#chooseWindow(failing.endUs)
       this.#player.goTo(violation === undefined ? 0 : violation.atUs - 1)
     } catch (error) {
       elementOf('title').textContent = 'The run failed'
-      elementOf('seen').textContent = error instanceof Error ? error.message : String(error)
+      elementOf('expected').textContent = error instanceof Error ? error.message : String(error)
     }
+  }
+
+  #open(detail: (typeof DETAILS)[number]): void {
+    for (const id of DETAILS) {
+      elementOf(id).hidden = id !== detail
+      elementOf(`show-${id}`).ariaPressed = String(id === detail)
+    }
+    this.#draw()
   }
 
   /** Switches between the correct broker and the one with the bug, and keeps the cursor. */
@@ -115,7 +131,8 @@ export class FailurePage {
 
   #show(run: RecordedRun, partition: string | undefined): void {
     const violation = this.#runs?.failing.violation
-    const recording = run.recordingOf(partition ?? '')
+    const subject = subjectOfRun(run, partition ?? '')
+    const recording = subject.partitions.get(partition ?? '')!
     const atEnd = recording.pictureAt(run.endUs)
     const name = (node: number): string => hostNameOf(this.#plan, node)
     const replicas = this.#plan.nodes
@@ -129,6 +146,7 @@ export class FailurePage {
       run,
       partition,
       recording,
+      subject,
       lines: [...replicas, ...members],
       lanes: [...this.#plan.nodes.map(({ id }) => ({ machine: id, name: name(id), isClient: false })), ...clients],
       marked: violation && offsetConcerned(violation, partition ?? '', atEnd),
@@ -140,19 +158,7 @@ export class FailurePage {
 
   /** Writes the parts of the page that do not depend on the cursor. */
   #write(run: RecordedRun, partition: string | undefined): void {
-    const expected = this.#runs?.failing.violation
-    const { violation } = run
-    const title =
-      violation !== undefined
-        ? violationHeadline(violation)
-        : expected === undefined
-          ? 'No invariant was violated'
-          : `The correct broker does not break it: ${asClause(whatIsWrong(expected))}`
-    document.title = `samsa: ${title}`
-    elementOf('title').textContent = title
-    elementOf('title').className = violation === undefined ? 'fine' : 'broken'
-    elementOf('seen').textContent =
-      violation === undefined ? '' : `${sentence(violation.message)} (${violation.invariant})`
+    writeFinding(run.violation, this.#runs?.failing.violation)
     const select = elementOf<HTMLSelectElement>('partition')
     select.replaceChildren(
       ...run.partitions.map((name) => new Option(name, name, name === partition, name === partition)),
@@ -162,6 +168,7 @@ export class FailurePage {
     elementOf('bug-story').textContent = mutant?.story ?? ''
     elementOf('run').textContent = `seed ${run.plan.seed}, run ${run.hash}`
     const { recording } = this.#shown!
+    elementOf('show-owners').hidden = run.ownerships.length === 0
     drawOwners(elementOf('owners'), run)
     drawEpochs(elementOf('epochs'), recording.pictureAt(run.endUs))
     const goTo = (atUs: number): void => this.#player.goTo(atUs)
@@ -171,10 +178,10 @@ export class FailurePage {
   #draw(): void {
     const shown = this.#shown
     if (shown === undefined) return
-    const { run, recording, lines, lanes, marked, story } = shown
+    const { run, recording, subject, lines, marked, story } = shown
     const { atUs, endUs, isPlaying } = this.#player
     const seek = elementOf<HTMLInputElement>('seek')
-    elementOf('owners').style.setProperty('--at', `${(100 * atUs) / endUs}%`)
+    elementOf('owners').style.setProperty('--at', `${100 * shareOf(run, atUs)}%`)
     seek.max = String(endUs)
     seek.value = String(Math.round(atUs))
     elementOf('time').textContent = `${(atUs / 1_000_000).toFixed(3)} s`
@@ -183,6 +190,21 @@ export class FailurePage {
     logs.style.height = `${tableHeightOf(lines)}px`
     const { width } = logs.getBoundingClientRect()
     drawShapes(logs, logTable({ picture: recording.pictureAt(atUs), lines, marked, width }))
+    if (!elementOf('traffic').hidden) this.#drawDiagram(shown)
+    this.#picture.draw(subject, atUs, { language: 'en' })
+    const goTo = (us: number): void => this.#player.goTo(us)
+    const last = run.violation && {
+      atUs: run.violation.atUs,
+      event: run.violation.event,
+      who: '',
+      what: 'the invariant is violated',
+    }
+    drawEntries(elementOf('story'), { entries: story, atUs, goTo, last })
+    drawSteps(elementOf('steps'), { entries: run.timeline, atUs, goTo })
+  }
+
+  #drawDiagram({ run, recording, lanes }: Shown): void {
+    const { atUs, endUs } = this.#player
     const { messages } = recording
     const highlighted = elementOf<HTMLInputElement>('influence').checked
       ? messagesInfluencing(messages, influencedAt(run, recording, atUs))
@@ -198,15 +220,6 @@ export class FailurePage {
       highlighted,
       isNamed: true,
     })
-    const goTo = (us: number): void => this.#player.goTo(us)
-    const last = run.violation && {
-      atUs: run.violation.atUs,
-      event: run.violation.event,
-      who: '',
-      what: 'the invariant is violated',
-    }
-    drawEntries(elementOf('story'), { entries: story, atUs, goTo, last })
-    drawSteps(elementOf('steps'), { entries: run.timeline, atUs, goTo })
   }
 
   /** Chooses the time window that shows the most distinguishable messages. */
@@ -244,6 +257,23 @@ export class FailurePage {
     event.preventDefault()
     actions[key]!()
   }
+}
+
+/** The headline says what happened, and the line below it what should have. `expected` is the violation of the plan. */
+function writeFinding(violation: Violation | undefined, expected: Violation | undefined): void {
+  const fine = expected === undefined ? 'No invariant was violated' : 'The correct broker passes this plan'
+  const title = violation === undefined ? fine : sentence(violation.message).replace(/\.$/, '')
+  document.title = `samsa: ${title}`
+  Object.assign(elementOf('title'), { textContent: title, className: violation === undefined ? 'fine' : 'broken' })
+  const about = violation ?? expected
+  const verdict =
+    violation === undefined
+      ? 'It does not violate'
+      : violation.kind === 'liveness'
+        ? 'No progress. This violates'
+        : 'This violates'
+  elementOf('expected').textContent =
+    about === undefined ? '' : `${verdict} ${about.invariant}: ${asClause(whatIsWrong(about))}`
 }
 
 /** Draws the legend of epoch colours. */
