@@ -35,6 +35,22 @@ export const behaviours: Readonly<Record<string, (step: Step) => Promise<void>>>
     await transact(step)
   },
 
+  /** Starts as a new instance while a transaction is open, which the coordinator must abort first. */
+  async 'restart-midway'(step) {
+    await writeAll(step)
+    await step.producer.init(step.transaction, true)
+    await transact(step)
+  },
+
+  /** Gets the next epoch and runs a transaction, and retries every request of both. */
+  async 'lose-responses'(step) {
+    const { producer, transaction } = step
+    producer.losesResponses = true
+    await producer.init(transaction, false)
+    await transact(step)
+    producer.losesResponses = false
+  },
+
   /** Reads what the leader knows during the transaction and after it. */
   inspect: (step) => transact(step, () => inspect(step)),
 

@@ -34,6 +34,8 @@ export class RawProducer {
   sender: Sender
   /** False after a request that the producer relies on has failed. It then needs a new epoch. */
   isReady = false
+  /** While true, it ignores the first response to each request and retries, as if that response had been lost. */
+  losesResponses = false
   lastWrite: Write | undefined
   readonly #sent: Request<Result>[] = []
   /** A sequence number is never used for two different batches. */
@@ -98,6 +100,7 @@ export class RawProducer {
   async send<R extends Result>(request: Request<R>): Promise<R | undefined> {
     this.#sent.push(request)
     if (this.#sent.length > REMEMBERED_MAX) this.#sent.shift()
+    if (this.losesResponses) await request()
     let result = await request()
     for (const backoffMs of BACKOFFS_MS) {
       if (result === undefined || !notReadyCodes.includes(result.errorCode)) break
