@@ -185,7 +185,7 @@ test('a killed member keeps its partition until its session expires, and then an
   const killMs = Math.ceil(work.atUs / 1000) + 100
   const film = await filmed({ ...scene, consumers }, `${killMs / 1000} kill ${work.client}`, 9)
   const wire = `${work.client} reads orders-0`
-  expect(keysWith(shapesAt(film, work.atUs), 'reads')).toEqual([wire])
+  expect(keysWith(shapesAt(film, work.atUs), 'reads')).toEqual([wire, `${wire} head`])
   expect(keysWith(shapesAt(film, killMs * 1000 + 1_000_000), 'stalled')).toEqual([wire])
   const taken = film.ownerships.at(-1)!
   expect(keysWith(shapesAt(film, taken.fromUs), 'wire')).toEqual([

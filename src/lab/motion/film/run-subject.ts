@@ -39,6 +39,7 @@ export function subjectOfRun(run: RecordedRun, partition: string): Subject {
     troubles: steps.flatMap(troublesOf),
     endUs,
     keys: [],
+    removesRecords: false,
     groupOf: () => '',
     sessionUs: () => undefined,
   }

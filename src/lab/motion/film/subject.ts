@@ -46,6 +46,8 @@ export interface Subject {
   readonly endUs: number
   /** The keys in the order of their colours. If there are none, records are coloured by producer. */
   readonly keys: readonly string[]
+  /** Whether the run is about retention or compaction, which work at the old end of a log. */
+  readonly removesRecords: boolean
   /** Returns an empty string if the client is in no group. */
   groupOf(client: Machine, atUs: number): string
   /** How long a broker or group member may be silent. Returns undefined if that is unknown. */

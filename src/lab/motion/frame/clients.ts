@@ -7,8 +7,8 @@ import { indexOf, type Machine, type MachineRole } from '../film/subject.ts'
 import { type Box, centreOf, clamp, fitting, glyph, rect, type Shape, text, widthOf } from '../shape.ts'
 import { type Dot, dotAt, dotOfRecord, dotShapes } from './dots.ts'
 import type { Card } from './layout.ts'
-import { CARET, groupLook } from './logs.ts'
 import { machineShape, problemOf, sessionBar, sessionWords, statusLook } from './nodes.ts'
+import { CARET, caretLook } from './records.ts'
 import type { Shot } from './shot.ts'
 
 const RADIUS = 11
@@ -41,16 +41,24 @@ export function trayOf({ box, machine }: Card): Box {
 
 export function groupShapes(shot: Shot): readonly Shape[] {
   const { layout, t, shows } = shot
-  return (shows('groups') ? layout.groups : []).flatMap(({ name, box }) => {
+  return (shows('groups') ? layout.groups : []).flatMap(({ name, box, hasTwoLines }) => {
     const titles = [t(`consumer group ${name}`, `컨슈머 그룹 ${name}`), t(`group ${name}`, `그룹 ${name}`), name]
     const hasCaret =
       shows('offsets') &&
       [...shot.film.partitions.values()].some((each) => each.pictureAt(shot.atUs).positions.has(name))
     return [
       rect(`group ${name}`, `frame${shot.focus('groups')}`, box, 16),
-      text(`group ${name} name`, 'quiet', { x: box.x + 12, y: box.y + 14 }, fitting(titles, box.width - 34)),
+      text(
+        `group ${name} title`,
+        'quiet',
+        { x: box.x + 14, y: box.y + 15 },
+        hasTwoLines ? t('consumer group', '컨슈머 그룹') : fitting(titles, box.width - 36),
+      ),
+      ...(hasTwoLines
+        ? [text(`group ${name} name`, 'name', { x: box.x + 14, y: box.y + 32 }, fitting([name], box.width - 28, true))]
+        : []),
       ...(hasCaret
-        ? [glyph(`group ${name} caret`, groupLook(shot, name), { x: box.x + box.width - 15, y: box.y + 14 }, CARET)]
+        ? [glyph(`group ${name} caret`, caretLook(shot, name), { x: box.x + box.width - 15, y: box.y + 14 }, CARET)]
         : []),
     ]
   })
@@ -141,7 +149,12 @@ function usualStatusOf({ film, atUs, t, shows, options }: Shot, machine: Machine
         : t('no partition', '담당 파티션 없음'),
     ]
   const list = owned.join(', ')
-  return [t(`reads ${list}`, `파티션 ${list} 담당`), t(`reads ${owned.join(' ')}`, `${owned.join(' ')} 담당`)]
+  const noun = owned.length === 1 ? 'partition' : 'partitions'
+  return [
+    t(`${noun} ${list}`, `파티션 ${list} 담당`),
+    owned.map((index) => `P${index}`).join(' '),
+    `P ${owned.join(' ')}`,
+  ]
 }
 
 interface Held {
@@ -150,7 +163,7 @@ interface Held {
 }
 
 /** The records whose outcome a producer does not know yet. Those that it has sent are hollow. */
-function heldBy({ film, atUs }: Shot, { name, id }: Machine): readonly Held[] {
+function heldBy({ film, atUs, shows }: Shot, { name, id }: Machine): readonly Held[] {
   const diedUs = Math.max(
     Number.NEGATIVE_INFINITY,
     ...film.troubles.flatMap((each) =>
@@ -170,8 +183,9 @@ function heldBy({ film, atUs }: Shot, { name, id }: Machine): readonly Held[] {
     for (const { value, isTombstone } of message.from === id ? (cargo?.records ?? []) : [])
       sentUs.set(isTombstone ? null : value, message.sentUs)
   }
-  return held.map(({ key, value, index, atUs: heldUs }) => {
+  return held.flatMap(({ key, value, index, atUs: heldUs }) => {
     const isSent = (sentUs.get(value) ?? Number.NEGATIVE_INFINITY) >= heldUs
+    if (isSent && !shows('acks')) return []
     return { key: String(index), dot: { ...dotOfRecord(film, key, name), mark: isSent ? 'open' : undefined } }
   })
 }

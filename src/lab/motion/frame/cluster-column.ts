@@ -12,11 +12,15 @@ export interface Row {
   /** The left edge of the first slot, and the height of the slots' centres. */
   readonly slotsX: number
   readonly slotsY: number
+  /** The number of slots on a line. */
   readonly slots: number
+  readonly lines: number
   readonly pitch: number
   readonly radius: number
   /** Whether there is room for offsets below the records. */
   readonly hasOffsets: boolean
+  /** Whether its name is above the records instead of left of them. */
+  readonly hasTopLabel: boolean
 }
 
 export interface NodePlace {
@@ -40,7 +44,11 @@ export const ROW_HEIGHT_MIN = 30
 export const HEADING_WIDTH = 88
 /** A row of this height has its role below its name. */
 export const TWO_LINES_HEIGHT = 38
+/** The distance between the lines of a row that has several. */
+export const LINE_HEIGHT = 48
 const ROW_HEIGHT_MAX = 72
+const TOP_LABEL = 28
+const LINES_MAX = 5
 const HEADING_HEIGHT = 26
 const CHIP_HEIGHT = 44
 const TOPIC_TITLE = 28
@@ -59,12 +67,24 @@ export function columnHeightOf(film: Film, rowHeight: number, hasTopHeadings = h
 export function clusterColumn(film: Film, box: Box, isNarrow: boolean): Column {
   const rowHeightWith = (hasTopHeadings: boolean): number => {
     const fixed = columnHeightOf(film, 0, hasTopHeadings)
-    return Math.min(ROW_HEIGHT_MAX, (box.height - fixed) / Math.max(1, columnHeightOf(film, 1, hasTopHeadings) - fixed))
+    return Math.min(
+      rowHeightMaxOf(film),
+      (box.height - fixed) / Math.max(1, columnHeightOf(film, 1, hasTopHeadings) - fixed),
+    )
   }
   const hasTopHeadings = isNarrow || hostsOf(film).length < 2 || rowHeightWith(true) >= 40
   const rowHeight = rowHeightWith(hasTopHeadings)
   const y = box.y + (box.height - columnHeightOf(film, rowHeight, hasTopHeadings)) / 2
   return arranged(film, { ...box, y }, rowHeight, hasTopHeadings)
+}
+
+/** The only row of a picture is higher. It has several lines if its oldest records matter, because they get removed. */
+export function rowHeightMaxOf(film: Film): number {
+  return hasOneRow(film) ? TOP_LABEL + LINE_HEIGHT * (film.removesRecords ? LINES_MAX : 1) + 2 : ROW_HEIGHT_MAX
+}
+
+export function hasOneRow(film: Film): boolean {
+  return film.histories.size === 1 && hostsOf(film).length === 1
 }
 
 /** Whether rows are named after their topics. A single topic is named elsewhere in the picture. */
@@ -146,6 +166,7 @@ function hostAt(film: Film, machine: Machine, at: Box, hasTopHeading: boolean) {
       width: inner.width - 2 * padding,
       height: at.height,
     }
+    if (hasOneRow(film) && at.height >= TOP_LABEL + LINE_HEIGHT - 4) return onlyRowIn(box, partition, machine.id)
     return rowIn(box, labelWidthOf(film, !hasTopHeading && at.height < TWO_LINES_HEIGHT), partition, machine.id)
   })
   const place: NodePlace = {
@@ -160,9 +181,32 @@ function rowIn(box: Box, labelWidth: number, partition: string, node: number): R
   const hasOffsets = box.height >= 46
   const radius = hasOffsets ? clamp((box.height - 26) / 2, 11, 14) : clamp((box.height - 6) / 2, 11, 12)
   const room = box.width - labelWidth - 6
-  const slots = Math.max(3, Math.floor(room / (2 * radius + 4)))
+  const slots = Math.max(3, Math.floor(room / (2 * radius + 5)))
   const slotsY = box.y + box.height / 2 - (hasOffsets ? 8 : 0)
-  return { partition, node, box, slotsX: box.x + labelWidth, slotsY, slots, pitch: room / slots, radius, hasOffsets }
+  return {
+    partition,
+    node,
+    box,
+    slotsX: box.x + labelWidth,
+    slotsY,
+    slots,
+    lines: 1,
+    pitch: room / slots,
+    radius,
+    hasOffsets,
+    hasTopLabel: false,
+  }
+}
+
+function onlyRowIn(box: Box, partition: string, node: number): Row {
+  const height = box.height - TOP_LABEL
+  const lines = Math.max(1, Math.floor(height / LINE_HEIGHT))
+  return {
+    ...rowIn({ ...box, y: box.y + TOP_LABEL, height: LINE_HEIGHT }, 8, partition, node),
+    box,
+    lines,
+    hasTopLabel: true,
+  }
 }
 
 function labelWidthOf(film: Film, isCramped: boolean): number {

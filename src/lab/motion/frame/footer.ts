@@ -4,7 +4,8 @@ import type { Located } from '../film/partition-history.ts'
 import { circle, glyph, type Point, rect, type Shape, text, widthOf } from '../shape.ts'
 import { TWO_LINES_HEIGHT } from './cluster-column.ts'
 import { CHECK, type Dot, dotAt, dotShapes } from './dots.ts'
-import { CARET, CROWN } from './logs.ts'
+import { CARET } from './records.ts'
+import { CROWN } from './rows.ts'
 import type { Shot } from './shot.ts'
 
 interface Entry {
@@ -26,9 +27,9 @@ export function footerShapes(shot: Shot, lost: readonly Located[], drawn: readon
   const { footer } = shot.layout
   const y = footer.y + footer.height / 2
   let { x } = footer
-  return [...mishapsOf(shot, lost), ...(shot.shows('legend') ? legendOf(shot, drawn) : [])].flatMap(
+  return (shot.shows('legend') ? [...mishapsOf(shot, lost), ...legendOf(shot, drawn)] : []).flatMap(
     ({ key, words, isBad, slots, draw }) => {
-      const [left, wordsX] = [x, x + slots * PITCH + (slots > 0 ? 3 : 0)]
+      const [left, wordsX] = [x, x + slots * PITCH + (slots > 0 ? (isBad ? 9 : 3) : 0)]
       const right = wordsX + widthOf(words, isBad)
       if (right > footer.x + footer.width) return []
       x = right + SPACING
@@ -77,6 +78,15 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
         rect(key, 'row topic-0 leads', { x: x - 9, y: y - 7, width: 18, height: 14 }, 4),
       ]),
     dot('record', undefined, t('record', '레코드')),
+    film.flights.some(({ kind, cargo }) => kind === 'produce' && cargo.count > 1) && {
+      key: 'batch',
+      words: t('batch', '배치'),
+      slots: 1.6,
+      draw: (key, { x, y }) => [
+        rect(key, 'band', { x: x - 10, y: y - 9, width: 33, height: 18 }, 9),
+        ...[-1, 14].map((by) => circle(`${key} ${by}`, 'dot key-0', { x: x + by, y }, 6.5)),
+      ],
+    },
     has('aborted') && dot('aborted', 'aborted', t('aborted', '중단된 트랜잭션')),
     has('tombstone') && dot('tombstone', 'tombstone', t('tombstone', '툼스톤')),
     shows('acks') &&
@@ -88,7 +98,7 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
       symbol('position', t('committed offset', '커밋된 오프셋'), (key, at) => [glyph(key, 'caret group-0', at, CARET)]),
     factor > 1 && {
       key: 'pace',
-      words: t(`records travel in slow motion, 1:${factor}`, `레코드 이동은 ${factor}배 느리게 재생`),
+      words: t(`${factor}× slower while records travel`, `레코드 이동은 ${factor}배 느리게 재생`),
       slots: 0,
       draw: () => [],
     },

@@ -9,8 +9,8 @@ import type { Shape } from '../shape.ts'
 import { bubbleShapes, cardShapes, groupShapes } from './clients.ts'
 import { footerShapes } from './footer.ts'
 import type { Size } from './layout.ts'
-import { logShapes } from './logs.ts'
 import { clusterShapes, countdownShapes, nodeShapes, topicShapes } from './nodes.ts'
+import { rowShapes } from './rows.ts'
 import { type FrameOptions, Shot } from './shot.ts'
 import { trafficShapes } from './traffic.ts'
 import { leaderMoveShapes, ownerMoveShapes, wireShapes } from './wires.ts'
@@ -39,7 +39,7 @@ export function frameOf(film: Film, atUs: number, options: FrameOptions): Frame 
     ...nodes.flatMap((place) => nodeShapes(shot, place, conditions.get(place.machine.id)!)),
     ...topicShapes(shot, isDown(rows[0]?.node)),
     ...cards.flatMap((card) => wireShapes(shot, card, conditions.get(card.machine.id)!)),
-    ...rows.flatMap((row) => logShapes(shot, row, lost, isDown(row.node))),
+    ...rows.flatMap((row) => rowShapes(shot, row, lost, isDown(row.node))),
     ...cards
       .filter(({ machine }) => machine.role !== 'producer')
       .flatMap((card) => cardShapes(shot, card, conditions.get(card.machine.id)!)),

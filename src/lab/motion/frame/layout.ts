@@ -5,12 +5,24 @@
 
 import type { Film } from '../film/film.ts'
 import { isNode, type Machine } from '../film/subject.ts'
-import type { Box } from '../shape.ts'
-import { type ClusterPlaces, clusterColumn, columnHeightOf, ROW_HEIGHT_MIN } from './cluster-column.ts'
+import { type Box, centreOf } from '../shape.ts'
+import {
+  type ClusterPlaces,
+  clusterColumn,
+  columnHeightOf,
+  hasOneRow,
+  ROW_HEIGHT_MIN,
+  rowHeightMaxOf,
+} from './cluster-column.ts'
 
 export interface Size {
   readonly width: number
   readonly height: number
+}
+
+export interface Place extends Size {
+  readonly hasFooter: boolean
+  readonly hasOffsets: boolean
 }
 
 export interface Card {
@@ -24,7 +36,7 @@ export interface Layout extends ClusterPlaces, Size {
   readonly isNarrow: boolean
   /** The clients. */
   readonly cards: readonly Card[]
-  readonly groups: readonly { readonly name: string; readonly box: Box }[]
+  readonly groups: readonly { readonly name: string; readonly box: Box; readonly hasTwoLines: boolean }[]
   readonly footer: Box
 }
 
@@ -39,7 +51,6 @@ const RIGHT_WIDTH = 176
 /** The least room for the lines between clients and brokers. */
 const GAP = 48
 const FOOTER_HEIGHT = 28
-const GROUP_TITLE = 26
 const GROUP_PADDING = 6
 const CARD_GAP = 6
 /** Three lines, two lines and one line. */
@@ -51,7 +62,7 @@ interface Bunch {
   readonly members: Machine[]
 }
 
-export function layoutOf(film: Film, place: Size, atUs: number): Layout {
+export function layoutOf(film: Film, place: Place, atUs: number): Layout {
   const clients = film.machines.filter((machine) => !isNode(machine))
   const left = clients.flatMap((machine): Bunch[] =>
     machine.role === 'producer' ? [{ group: '', members: [machine] }] : [],
@@ -67,19 +78,29 @@ export function layoutOf(film: Film, place: Size, atUs: number): Layout {
   const isPlain = ({ group, members }: Bunch): boolean =>
     right.length > 3 && members.every(({ name }) => name === group)
   const framed = right.map((bunch) => (isPlain(bunch) ? { ...bunch, group: '' } : bunch))
-  return place.width < NARROW_PX ? narrowLayout(film, place, left, framed) : wideLayout(film, place, left, framed)
+  const layout = (place.width < NARROW_PX ? narrowLayout : wideLayout)(film, place, left, framed)
+  if (place.hasOffsets) return layout
+  return {
+    ...layout,
+    rows: layout.rows.map((row) => ({
+      ...row,
+      hasOffsets: false,
+      slotsY: row.hasTopLabel ? row.slotsY : centreOf(row.box).y,
+    })),
+  }
 }
 
-function wideLayout(film: Film, place: Size, left: readonly Bunch[], right: readonly Bunch[]): Layout {
+function wideLayout(film: Film, place: Place, left: readonly Bunch[], right: readonly Bunch[]): Layout {
   const heightMin = Math.max(
     columnHeightOf(film, ROW_HEIGHT_MIN),
     ...[left, right].map((side) => heightOf(side, CARD_HEIGHTS[2])),
   )
+  const edges = 2 * MARGIN + (place.hasFooter ? FOOTER_HEIGHT : 0)
   const rightWidth = right.length > 0 ? RIGHT_WIDTH + GAP : 0
   const widthMin = WIDE - (right.length > 0 ? 0 : RIGHT_WIDTH)
-  const scale = Math.min(place.width / widthMin, Math.max(1, place.height) / (heightMin + 2 * MARGIN + FOOTER_HEIGHT))
+  const scale = Math.min(place.width / widthMin, Math.max(1, place.height) / (heightMin + edges))
   const [width, height] = [place.width / scale, Math.max(1, place.height) / scale]
-  const room = { y: MARGIN, height: height - 2 * MARGIN - FOOTER_HEIGHT }
+  const room = { y: MARGIN, height: height - edges }
   const extraGap = Math.min(60, (width - widthMin) / 6)
   const columnX = MARGIN + LEFT_WIDTH + GAP + extraGap
   const rightX = width - MARGIN - RIGHT_WIDTH
@@ -112,20 +133,24 @@ function wideLayout(film: Film, place: Size, left: readonly Bunch[], right: read
   }
 }
 
-function narrowLayout(film: Film, place: Size, left: readonly Bunch[], right: readonly Bunch[]): Layout {
+function narrowLayout(film: Film, place: Place, left: readonly Bunch[], right: readonly Bunch[]): Layout {
   const width = Math.max(NARROW, place.width)
   const cardHeight = CARD_HEIGHTS[left.length + right.flatMap(({ members }) => members).length > 5 ? 2 : 1]
   const across = { x: 20, width: width - 46 }
   const cardsAt = (y: number): Box => ({ x: across.x + 16, y, width: across.width - 32, height: cardHeight })
   const columnY = MARGIN + heightOf(left, cardHeight) + 14
-  const columnHeight = columnHeightOf(film, 46, true)
+  const columnHeight = columnHeightOf(
+    film,
+    hasOneRow(film) ? rowHeightMaxOf(film) : film.histories.size > 3 ? 40 : 48,
+    true,
+  )
   const column = clusterColumn(film, { ...across, y: columnY, height: columnHeight }, true)
   const consumers = stacked(right, cardsAt(columnY + columnHeight + 14), 'column', 0)
   const footerY = columnY + columnHeight + 18 + heightOf(right, cardHeight)
   return {
     ...column,
     width,
-    height: footerY + FOOTER_HEIGHT + 4,
+    height: footerY + (place.hasFooter ? FOOTER_HEIGHT : 0) + 4,
     isNarrow: true,
     cards: [...stacked(left, cardsAt(MARGIN), 'column', 0).cards, ...column.cards, ...consumers.cards],
     groups: consumers.groups,
@@ -133,9 +158,13 @@ function narrowLayout(film: Film, place: Size, left: readonly Bunch[], right: re
   }
 }
 
+/** The title of a group has two lines if its cards have their full height. */
+const titleHeightOf = (cardHeight: number): number => (cardHeight === CARD_HEIGHTS[0] ? 44 : 28)
+
 function heightOf(bunches: readonly Bunch[], cardHeight: number): number {
   const heights = bunches.map(
-    ({ group, members }) => members.length * (cardHeight + CARD_GAP) + (group === '' ? 0 : GROUP_TITLE + GROUP_PADDING),
+    ({ group, members }) =>
+      members.length * (cardHeight + CARD_GAP) + (group === '' ? 0 : titleHeightOf(cardHeight) + GROUP_PADDING),
   )
   return Math.max(
     0,
@@ -155,8 +184,9 @@ function stacked(
   let { y } = first
   for (const bunch of bunches) {
     const height = heightOf([bunch], first.height)
-    const [top, padding] = bunch.group === '' ? [0, 0] : [GROUP_TITLE, GROUP_PADDING]
-    if (bunch.group !== '') groups.push({ name: bunch.group, box: { ...first, y, height } })
+    const [top, padding] = bunch.group === '' ? [0, 0] : [titleHeightOf(first.height), GROUP_PADDING]
+    if (bunch.group !== '')
+      groups.push({ name: bunch.group, box: { ...first, y, height }, hasTwoLines: first.height === CARD_HEIGHTS[0] })
     for (const [index, machine] of bunch.members.entries()) {
       const box = {
         x: first.x + padding,

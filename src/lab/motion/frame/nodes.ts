@@ -82,7 +82,7 @@ export function nodeShapes(shot: Shot, { machine, box, heading }: NodePlace, con
   const full = isBroker
     ? t(`Broker ${machine.id}`, `브로커 ${machine.id}`)
     : t(`Controller ${machine.id}`, `컨트롤러 ${machine.id}`)
-  const name = shows('brokers') ? full : 'Kafka'
+  const name = shot.options.shows === undefined ? full : 'Kafka'
   const isActive = condition.isActiveController && shows('controller') && layout.nodes.length > layout.clusters.length
   const usual = isBroker
     ? isActive
@@ -130,10 +130,10 @@ export function countdownShapes(
   if (session === undefined) return []
   const words = fitting(sessionWords(shot, session), box.width - 210, true)
   const width = widthOf(words, true) + 16
-  const pill = { x: box.x + box.width - width - 8, y: box.y + (heading === 'top' ? 5 : -12), width, height: 22 }
+  const pill = { x: box.x + box.width - width - 8, y: box.y + (heading === 'top' ? 6 : -14), width, height: 20 }
   return [
     sessionBar(machine, box, session),
-    rect(`countdown ${machine.name}`, 'countdown', pill, 11),
+    rect(`countdown ${machine.name}`, 'countdown', pill, 10),
     text(`countdown ${machine.name} words`, 'countdown-words middle passing', centreOf(pill), words),
   ]
 }
@@ -155,7 +155,7 @@ export function topicShapes(shot: Shot, isDown: boolean): readonly Shape[] {
       'topic name',
       `name topic-0${dark}`,
       { x: box.x + 16, y: box.y + 15 },
-      fitting([t(`topic ${topic}`, `토픽 ${topic}`)], box.width - 24, true),
+      fitting([t(`topic “${topic}”`, `토픽 “${topic}”`)], box.width - 24, true),
     ),
   ]
 }

@@ -9,6 +9,7 @@ export type Route = readonly Point[]
 
 const CURVE_POINTS = 16
 const CORNER = 10
+const ARROW = 8
 
 const leftOf = (box: Box): Point => ({ x: box.x, y: centreOf(box).y })
 const rightOf = (box: Box): Point => ({ x: box.x + box.width, y: centreOf(box).y })
@@ -19,14 +20,22 @@ export function routeOf({ layout, shows }: Shot, card: Card, row: Row, purpose: 
   const isLeft = card.side === 'column' ? purpose === 'write' : card.side === 'left'
   const edgeOf = isLeft ? leftOf : rightOf
   const box = shows('partitions') ? row.box : (shows('topics') && layout.topicBox) || node
-  const end = shows('partitions') ? { x: edgeOf(box).x, y: row.slotsY } : edgeOf(box)
+  const end = shows('partitions') ? { x: edgeOf(box).x, y: row.lines > 1 ? centreOf(box).y : row.slotsY } : edgeOf(box)
   const gate = { x: edgeOf(node).x, y: end.y }
   // A line to the left of a row would cross the name of a broker that is written there.
   const inside = isLeft && row.box.x - node.x > 40 ? [] : [end]
   if (card.side !== 'column') {
     const start = isLeft ? rightOf(card.box) : leftOf(card.box)
     const x = (start.x + gate.x) / 2
-    return [...curve(start, { x, y: start.y }, { x, y: gate.y }, gate), ...inside]
+    // Both ends are straight, for the arrowheads.
+    const by = isLeft ? ARROW : -ARROW
+    const bend = curve(
+      { ...start, x: start.x + (isLeft ? 0 : by) },
+      { x, y: start.y },
+      { x, y: gate.y },
+      { ...gate, x: gate.x - (inside.length > 0 ? 0 : by) },
+    )
+    return [start, ...bend, gate, ...inside]
   }
   const start = edgeOf(card.box)
   const neighbours = layout.cards.filter(

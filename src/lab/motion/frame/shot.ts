@@ -1,11 +1,11 @@
 /** Everything that one frame is drawn from. */
 
 import type { Film } from '../film/film.ts'
-import { turnsUntil } from '../film/partition-history.ts'
+import { offsetsIn, turnsUntil } from '../film/partition-history.ts'
 import { topicOf } from '../film/subject.ts'
 import type { Part, PictureOptions } from '../parts.ts'
-import { clamp, eased, type Point } from '../shape.ts'
-import type { Row } from './cluster-column.ts'
+import { type Box, centreOf, clamp, eased, type Point } from '../shape.ts'
+import { LINE_HEIGHT, type Row } from './cluster-column.ts'
 import { type Card, type Layout, layoutOf, type Size } from './layout.ts'
 
 export interface FrameOptions extends PictureOptions, Size {
@@ -32,7 +32,11 @@ export class Shot {
     this.film = film
     this.atUs = atUs
     this.options = options
-    this.layout = layoutOf(film, options, atUs)
+    this.layout = layoutOf(
+      film,
+      { ...options, hasFooter: this.shows('legend'), hasOffsets: this.shows('offsets') },
+      atUs,
+    )
   }
 
   /** The text in the picture's language. */
@@ -63,10 +67,11 @@ export class Shot {
   }
 
   /** The offset in the first slot, which is fractional while the log scrolls. All replicas of a partition share it. */
-  firstOffsetOf({ partition, slots }: Row): number {
+  firstOffsetOf({ partition, slots, lines }: Row): number {
     const known = this.#firstOffsets.get(partition)
     if (known !== undefined) return known
     const ends = turnsUntil(this.film.histories.get(partition)!.ends, this.atUs, SCROLLS_MAX)
+    if (lines > 1) return slots * Math.max(0, Math.floor((ends[0]?.value ?? 0) / slots) - lines + 1)
     const free = slots < 8 ? 1 : FREE_SLOTS
     const firstFor = (end = 0): number => Math.max(0, end - slots + free)
     const settled = firstFor(ends[0]?.value)
@@ -80,8 +85,28 @@ export class Shot {
     return first
   }
 
-  /** The centre of an offset's slot, which may be outside the row. */
-  slotOf(row: Row, offset: number): Point {
-    return { x: row.slotsX + (offset - this.firstOffsetOf(row) + 0.5) * row.pitch, y: row.slotsY }
+  /** The centre of an offset's slot. Returns undefined if the topic is shown as one box, and the record has left it. */
+  slotOf(row: Row, offset: number): Point | undefined {
+    const { topicBox } = this.layout
+    if (topicBox !== undefined && !this.shows('partitions')) return this.#placeInTopic(topicBox, row, offset)
+    const index = offset - this.firstOffsetOf(row)
+    const line = row.lines > 1 ? Math.floor(index / row.slots) : 0
+    return { x: row.slotsX + (index - line * row.slots + 0.5) * row.pitch, y: row.slotsY + line * LINE_HEIGHT }
+  }
+
+  /** Without partitions, the newest records of the topic stand in one line, in the order of their arrival. */
+  #placeInTopic(box: Box, { partition, pitch, slots }: Row, offset: number): Point | undefined {
+    const arrivals = [...this.film.histories.values()].flatMap(({ name, ends }) =>
+      turnsUntil(ends, this.atUs, slots + 1).flatMap(({ atUs, value }, index, turns) => {
+        const offsets = offsetsIn({ baseOffset: turns[index + 1]?.value ?? value, endOffset: value })
+        return offsets.map((each) => ({ atUs, offset: each, isOwn: name === partition }))
+      }),
+    )
+    const shown = arrivals
+      .sort((one, other) => one.atUs - other.atUs || one.offset - other.offset)
+      .slice(FREE_SLOTS - slots)
+    const index = shown.findIndex((each) => each.isOwn && each.offset === offset)
+    if (index < 0 && arrivals.some((each) => each.isOwn && each.offset >= offset)) return undefined
+    return { x: box.x + 16 + ((index < 0 ? shown.length : index) + 0.5) * pitch, y: centreOf(box).y }
   }
 }

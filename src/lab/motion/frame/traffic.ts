@@ -57,8 +57,10 @@ function wayOf(shot: Shot, { kind, message, cargo }: Carrying, row: Row): Route 
   const half = (Math.min(cargo.count, DOTS_MAX) - 1) / 2
   const placeIn = (each: Row): Point => {
     if (!shot.shows('topics')) return centreOf(shot.layout.nodes.find(({ machine }) => machine.id === each.node)!.box)
-    const { x, y } = shot.slotOf(each, baseOffset + half)
-    return { x: clamp(x, each.slotsX + (half + 0.5) * each.pitch, each.slotsX + (each.slots - 0.5) * each.pitch), y }
+    const first = shot.firstOffsetOf(each)
+    const { x, y } =
+      shot.slotOf(each, clamp(baseOffset, first, first + each.slots * each.lines - 1)) ?? centreOf(each.box)
+    return { x: Math.min(x + half * each.pitch, each.box.x + each.box.width - each.pitch / 2), y }
   }
   if (kind === 'copy') {
     const source = shot.rowOf(cargo.partition, from)

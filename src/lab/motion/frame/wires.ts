@@ -6,8 +6,8 @@ import { turnsUntil } from '../film/partition-history.ts'
 import { indexOf, type Machine, topicOf } from '../film/subject.ts'
 import { centreOf, circle, eased, faded, glyph, line, type Point, rect, type Shape, text } from '../shape.ts'
 import type { Card } from './layout.ts'
-import { CROWN, crownPlaceOf } from './logs.ts'
 import { bow, pointOn, type Route, routeOf } from './routes.ts'
+import { CROWN, crownPlaceOf } from './rows.ts'
 import type { Shot } from './shot.ts'
 
 /** Playing time: a token travels first, and then its trail fades. */
@@ -23,18 +23,23 @@ export function wireShapes(shot: Shot, card: Card, condition: Condition): readon
   return [...film.histories].flatMap(([partition, history]) => {
     const row = shot.rowOf(partition, history.lastLeaderAt(atUs))
     if (row === undefined) return []
-    const wire = (purpose: 'write' | 'read', look: string): Shape =>
-      line(`${machine.name} ${purpose}s ${partition}`, `wire ${look}`, routeOf(shot, card, row, purpose))
+    const wire = (purpose: 'write' | 'read', look: string): readonly Shape[] => {
+      const key = `${machine.name} ${purpose}s ${partition}`
+      const route = routeOf(shot, card, row, purpose)
+      const [tip, before] = purpose === 'write' ? route.toReversed() : route
+      const head = glyph(`${key} head`, `head ${look}`, tip!, tip!.x > before!.x ? 'M0 0l-9-5v10z' : 'M0 0l9-5v10z')
+      return [line(key, `wire ${look}`, route), ...(look === 'stalled' ? [] : [head])]
+    }
     const isRunning = condition.state === 'running'
     const isWriter = isRunning && (topicOf(partition) === machine.topic || isUsed(writes.get(topicOf(partition))))
     const last = owned.findLast((each) => each.partition === partition && each.fromUs <= atUs)
     const isReader =
       owned.length > 0 ? last !== undefined && atUs < last.untilUs : isRunning && isUsed(reads.get(partition))
     return [
-      ...(isWriter ? [wire('write', 'writes')] : []),
-      ...(isReader ? [wire('read', `reads ${shot.topicLook(partition)}`)] : []),
+      ...(isWriter ? wire('write', 'writes') : []),
+      ...(isReader ? wire('read', `reads ${shot.topicLook(partition)}`) : []),
       ...(!isReader && last !== undefined && isStillOwned(shot, machine, condition, last)
-        ? [wire('read', 'stalled')]
+        ? wire('read', 'stalled')
         : []),
     ]
   })
