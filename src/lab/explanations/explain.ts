@@ -93,20 +93,24 @@ const ofPartition: Explainer<'committed'> = ({ leader, epoch, isr }, { before })
       }
 }
 
+function lossOf(range: string, it: Context['it']): Explanation {
+  return {
+    what: it(`has lost ${range}`, `에서 오프셋 ${asSubject(range)} 유실되었습니다`),
+    why: inBoth(
+      'Recovery keeps the log up to the first batch that is missing or fails its CRC.',
+      '복구할 때 누락되었거나 CRC가 맞지 않는 배치를 만나면 그 앞까지만 남깁니다.',
+    ),
+    code: codePlaces.recover,
+    isFault: true,
+  }
+}
+
 const ofTruncation: Explainer<'truncated'> = ({ node, endOffset }, { scene, before, it }) => {
   const log = before.replicas.get(node)
   if (log === undefined || log.endOffset <= endOffset) return undefined
   const range = rangeOf({ baseOffset: endOffset, endOffset: log.endOffset })
   return log.role === 'none'
-    ? {
-        what: it(`has lost ${range}`, `에서 오프셋 ${asSubject(range)} 유실되었습니다`),
-        why: inBoth(
-          'Recovery keeps the log up to the first batch that is missing or fails its CRC.',
-          '복구할 때 누락되었거나 CRC가 맞지 않는 배치를 만나면 그 앞까지만 남깁니다.',
-        ),
-        code: codePlaces.recover,
-        isFault: true,
-      }
+    ? lossOf(range, it)
     : {
         what: it(`truncates ${range}`, `오프셋 ${asObject(range)} 잘라 냈습니다(truncate)`),
         why: scene.mutants.includes(TRUNCATES_TO_WATERMARK)
@@ -216,7 +220,12 @@ const explainers: { readonly [Kind in Change['kind']]: Explainer<Kind> } = {
     code: codePlaces.elect,
   }),
   appended: ({ node, batch }, { before, it }) => {
-    const isLeader = before.replicas.get(node)?.role === 'leader'
+    const log = before.replicas.get(node)
+    const isLeader = log?.role === 'leader'
+    // If a power loss takes the partition's whole directory, no recovery reports it: the log just starts again.
+    if (isLeader && batch.baseOffset < log.endOffset) {
+      return lossOf(rangeOf({ baseOffset: batch.baseOffset, endOffset: log.endOffset }), it)
+    }
     return {
       what: it(`appends ${rangeOf(batch)}`, `오프셋 ${asObject(rangeOf(batch))} 기록했습니다`),
       why: isLeader

@@ -53,6 +53,11 @@ export function steadySends(count: number, everyMs: number, keys: readonly strin
   }))
 }
 
+/** `count` rounds of one record for each key at once, which the picture shows fanning out. */
+export function roundsOf(count: number, everyMs: number, keys: readonly string[]): readonly Send[] {
+  return steadySends(count, everyMs).flatMap((send) => keys.map((key) => ({ ...send, key })))
+}
+
 export const asciiBytes = (ascii: string): Uint8Array => Uint8Array.from(ascii, (letter) => letter.charCodeAt(0))
 
 /** Single letters that spread evenly over that many partitions, ordered by partition. */

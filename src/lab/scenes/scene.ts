@@ -93,8 +93,8 @@ export type View =
    * labelled.
    */
   | { readonly kind: 'replicas'; readonly showsFiles?: boolean; readonly offsets?: number }
-  /** One strip per partition, with a cell per record. */
-  | { readonly kind: 'partitions'; readonly colourBy: 'key' | 'producer' }
+  /** One strip per partition, with a cell per record. `offersGrowth` shows a button that adds a partition. */
+  | { readonly kind: 'partitions'; readonly colourBy: 'key' | 'producer'; readonly offersGrowth?: boolean }
   /** Which member of a group owns which partition, over time. */
   | { readonly kind: 'owners' }
 

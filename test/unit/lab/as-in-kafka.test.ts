@@ -29,6 +29,11 @@ test('after the broker has lost records, the producer bumps its epoch and gives 
   expect(leadingReplica(lastPicture(recorded))!.batches.at(-1)!.content!.header.producerEpoch).toBe(1)
 })
 
+test('a log that a power loss has taken entirely is reported as lost', async () => {
+  const story = storyOf(await run('log', '7-9 power 1', 12))
+  expect(story.map(({ what }) => what.en)).toContain('Broker 1 has lost 0–22.')
+})
+
 test('records without a key change partition after batch.size bytes, not with every batch', async () => {
   const partitionsWith = async (batchSize: number) => {
     const { deliveries } = await run('many-clients', `0 kill app; 0 set web batch.size ${batchSize}`, 15)
@@ -64,7 +69,7 @@ test('a rebalance is caused by the member whose session expired, or that left', 
 test('compaction leaves gaps and loses nothing, and a tombstone disappears in the end', async () => {
   const recorded = await run('compaction', '0 set orders cleanup.policy compact; 5.5 delete shop F', 30)
   const recordsAt = (seconds: number) => recordsOf(leadingReplica(recorded.recording.pictureAt(seconds * 1_000_000)))
-  expect(recordsAt(10).filter(({ key }) => key === 'F')).toMatchObject([{ isTombstone: true }])
+  expect(recordsAt(9).filter(({ key }) => key === 'F')).toMatchObject([{ isTombstone: true }])
   expect(recordsAt(30).map(({ key }) => key)).not.toContain('F')
   expect(recordsAt(30)[0]).toMatchObject({ key: 'E', offset: 0 })
   expect(recordsAt(30)[1]!.offset).toBeGreaterThan(2)

@@ -143,8 +143,8 @@ export const batching: Lesson = {
     '배치는 linger.ms가 지나거나 batch.size가 차면 전송됩니다. 프로듀서가 배치 전체를 압축하면 CPU를 조금 더 쓰는 대신 네트워크와 디스크를 아낍니다. 레코드는 서로 비슷하므로 배치가 클수록 잘 압축됩니다.',
   ),
   intro: inBoth(
-    'Each record travels alone here. Change a setting: the numbers cover the last 3 s.',
-    '지금은 레코드가 하나씩 전송됩니다. 설정을 바꿔 보세요(수치는 최근 3초 기준).',
+    'At first each record travels alone. Change a setting: the numbers cover the last 3 s.',
+    '처음에는 레코드가 하나씩 전송됩니다. 설정을 바꿔 보세요(수치는 최근 3초 기준).',
   ),
   sceneOf: (seed) => ({
     ...oneBroker(seed, { everyMs: intervalMsOf(seed), untilMs: END_MS }),
@@ -153,7 +153,7 @@ export const batching: Lesson = {
     knobs,
   }),
   metrics: [metrics.requestRate, metrics.recordsPerRequest, metrics.bytesPerRecord, metrics.wait],
-  details: ['metrics'],
+  details: ['metrics', 'logs'],
   tasks: [perBatch, fewRequests, fewBytes],
   showsBenchmark: true,
 }

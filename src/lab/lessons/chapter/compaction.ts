@@ -13,8 +13,8 @@ import type { Lesson } from '../lesson.ts'
 
 /** The customers who order once, at the start. */
 const [STAYS, LEAVES] = ['E', 'F']
-const RECORDS_MAX = 15
-/** Half the time for which `retention.bytes` keeps a record under the usual traffic. */
+const RECORDS_MAX = 12
+/** Under the usual traffic, `retention.bytes` keeps a record for 6 s or more. */
 const SHORT_LIFE_US = 4_000_000
 
 const lastRecords = (run: RecordedScene) => recordsOf(leadingReplica(lastPicture(run)))
@@ -177,7 +177,8 @@ export const compaction: Lesson = {
     `키는 고객입니다. 한 번만 주문한 ${STAYS}와 ${LEAVES}가 어떻게 되는지 보세요.`,
   ),
   sceneOf: (seed) => {
-    const traffic = { everyMs: 1000, keys: [...'ABCD'].slice(0, 2 + (seed % 3)), untilMs: 26_000 }
+    // Twenty records, so that the strip shows the whole log.
+    const traffic = { everyMs: 1200, keys: [...'ABCD'].slice(0, 2 + (seed % 3)), untilMs: 24_000 }
     const scene = oneBroker(seed, traffic)
     const sends = sendsOf(seed, traffic).map((send, index) => ({ ...send, key: [STAYS, LEAVES][index] ?? send.key! }))
     return {
@@ -185,8 +186,8 @@ export const compaction: Lesson = {
       settings: { ...scene.settings, 'log.cleaner.backoff.ms': '500' },
       network: { latencyMinUs: 30_000, latencyMeanUs: 32_000 },
       topicSettings: {
-        'retention.bytes': '1200',
-        'segment.ms': '3500',
+        'retention.bytes': '700',
+        'segment.ms': '3000',
         'min.cleanable.dirty.ratio': '0.1',
         'delete.retention.ms': '6000',
       },
@@ -194,11 +195,11 @@ export const compaction: Lesson = {
       view: { kind: 'partitions', colourBy: 'key' },
       knobs: [
         { target: TOPIC, name: 'cleanup.policy', values: ['delete', 'compact'] },
-        { target: TOPIC, name: 'retention.bytes', values: ['600', '1200', '-1'] },
+        { target: TOPIC, name: 'retention.bytes', values: ['700', '1500', '-1'] },
       ],
     }
   },
   metrics: [metrics.acknowledged, metrics.stored, metrics.storedKeys, metrics.logStart],
-  details: ['metrics'],
+  details: ['metrics', 'logs'],
   tasks: [survivors, burst, everyKey, forget],
 }

@@ -4,7 +4,7 @@ import { inBoth } from '../../bilingual.ts'
 import { groupLag, metrics } from '../../metrics/table.ts'
 import { ownedBy, ownersAt } from '../../recording/owners.ts'
 import type { RecordedScene } from '../../recording/recorded-scene.ts'
-import { balancedKeys, memberOf, oneBroker } from '../../scenes/clusters.ts'
+import { balancedKeys, memberOf, oneBroker, roundsOf } from '../../scenes/clusters.ts'
 import { cooperative, newProtocol } from '../../scenes/switches.ts'
 import type { Act } from '../../script/act.ts'
 import { absencesOf } from '../../tasks/findings.ts'
@@ -140,10 +140,11 @@ export const groups: Lesson = {
     '세 컨슈머가 네 파티션을 나눠 읽습니다. 하나를 강제 종료해 보세요.',
   ),
   sceneOf: (seed) => ({
-    ...oneBroker(seed, { everyMs: 800, counts: [1, 2], keys: balancedKeys(PARTITIONS) }),
+    ...oneBroker(seed, { everyMs: 1500 }),
     // Slow enough to see the pause of an eager rebalance.
     network: { latencyMinUs: 30_000, latencyMeanUs: 40_000 },
     partitions: PARTITIONS,
+    producers: [{ name: 'shop', settings: {}, sends: roundsOf(19, 1500, balancedKeys(PARTITIONS)) }],
     consumers: MEMBERS.map((name) => memberOf('billing', name)),
     view: { kind: 'owners' },
     switches: [cooperative, newProtocol],

@@ -150,7 +150,7 @@ export const keys: Lesson = {
       ...scene,
       partitions: PARTITIONS,
       producers: scene.producers.map((producer) => ({ ...producer, settings: { 'metadata.max.age.ms': '1000' } })),
-      view: { kind: 'partitions', colourBy: 'key' },
+      view: { kind: 'partitions', colourBy: 'key', offersGrowth: true },
     }
   },
   metrics: [metrics.partitions, metrics.acknowledged, metrics.splitKeys],

@@ -151,5 +151,6 @@ export const log: Lesson = {
     ],
   }),
   metrics: [metrics.acknowledged, metrics.unflushed, metrics.lost, metrics.duplicates],
+  details: ['logs'],
   tasks: [thirdBatch, lose, duplicate],
 }

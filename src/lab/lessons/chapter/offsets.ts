@@ -152,6 +152,6 @@ export const offsets: Lesson = {
   ),
   sceneOf: (seed) => ({ ...oneConsumer(seed), switches: [commitFirst, commitByHand, autoCommit] }),
   metrics: [metrics.processed, metrics.repeated, metrics.skipped, groupLag('billing')],
-  details: ['metrics'],
+  details: ['logs'],
   tasks: [resumes, twice, never, automatic],
 }

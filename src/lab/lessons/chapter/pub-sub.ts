@@ -123,8 +123,8 @@ export const pubSub: Lesson = {
     '프로듀서는 받을 상대를 정하지 않고 토픽에 레코드를 발행하며, 필요한 쪽이 구독합니다. 큐는 레코드를 한 곳에 전달한 뒤 지웁니다. Kafka는 레코드를 남겨 두므로 모든 컨슈머 그룹이 읽을 수 있습니다.',
   ),
   intro: inBoth(
-    'Follow one order: it goes to ann and to bob, and it stays in the log.',
-    '주문 하나를 따라가 보세요. ann과 bob이 모두 받고, 로그에도 남습니다.',
+    'Press Play and follow one order. Who gets it, and what stays in the log?',
+    '재생하고 주문 하나를 따라가 보세요. 누가 받고, 로그에는 무엇이 남나요?',
   ),
   sceneOf: (seed) => ({
     ...oneBroker(seed, { everyMs: 1000 }),

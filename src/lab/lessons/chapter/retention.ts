@@ -139,6 +139,6 @@ export const retention: Lesson = {
     ],
   }),
   metrics: [metrics.logStart, metrics.processed, metrics.skipped, groupLag('billing')],
-  details: ['metrics'],
+  details: ['logs'],
   tasks: [begins, late, inTime],
 }

@@ -3,7 +3,7 @@
 import { inBoth } from '../../bilingual.ts'
 import { lagOf, partitionsLedBy } from '../../metrics/measures.ts'
 import { groupLag, leaderCount } from '../../metrics/table.ts'
-import { balancedKeys, memberOf, oneBroker, steadySends } from '../../scenes/clusters.ts'
+import { balancedKeys, memberOf, oneBroker, roundsOf } from '../../scenes/clusters.ts'
 import type { SceneConsumer } from '../../scenes/scene.ts'
 import type { Act } from '../../script/act.ts'
 import { hasDone, unsent } from '../../tasks/findings.ts'
@@ -141,8 +141,7 @@ export const scaling: Lesson = {
       {
         name: 'shop',
         settings: {},
-        // One record for each partition at once, so that the picture shows them fan out.
-        sends: steadySends(14, 2000).flatMap((send) => balancedKeys(PARTITIONS).map((key) => ({ ...send, key }))),
+        sends: roundsOf(14, 2000, balancedKeys(PARTITIONS)),
       },
     ],
     consumers: [slowMember('ann', false), slowMember('bob', true), slowMember('cho', true)],

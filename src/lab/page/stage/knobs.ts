@@ -28,7 +28,7 @@ export function drawKnobs({ lab, run, atUs }: StageMoment, showsLogs: boolean): 
       ...scene.switches.map((each) => switchOf(lab, each)),
     ]
     if (scene.view.kind === 'replicas' && partitions.length > 1) controls.unshift(partitionChoice(lab, partitions))
-    if (scene.view.kind === 'partitions' && scene.view.colourBy === 'key') {
+    if (scene.view.kind === 'partitions' && scene.view.offersGrowth) {
       controls.push(
         button(t('Add a partition', '파티션 추가'), () => lab.act({ kind: 'partitions', who: TOPIC, count }), {
           disabled: count > PARTITIONS_MAX,
@@ -45,7 +45,9 @@ function knobOf(lab: Lab, { target, name, values }: Knob, value: string): HTMLEl
   const options = [...new Set([...values, value])].map((each) => new Option(each === NEVER ? '∞' : each, each))
   const select = element('select', { name, value }, ...options)
   select.addEventListener('change', () => lab.set(target, name, select.value))
-  const isAmbiguous = lab.scene.knobs.some((other) => other.name === name && other.target !== target)
+  const isAmbiguous = [lab.scene.producers, lab.scene.consumers].some(
+    (clients) => clients.length > 1 && clients.some((client) => client.name === target),
+  )
   return element('label', {}, isAmbiguous ? `${target}: ${name}` : name, select)
 }
 
