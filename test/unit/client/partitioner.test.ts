@@ -49,3 +49,16 @@ test('records without a key avoid partitions without a leader while there is ano
   expect(sticky.choose('a', [{ leader: -1 }, { leader: 3 }])).toBe(1)
   expect(sticky.choose('b', [{ leader: -1 }, { leader: -1 }])).toBe(1)
 })
+
+test('with stickyBytes, records without a key move at the first closed batch after that many bytes, or after twice as many', () => {
+  let drawn = 0
+  const sticky = new StickyPartitions({ u32: () => drawn++ }, 100)
+  const partitions = [{ leader: 1 }, { leader: 1 }, { leader: 1 }]
+  const send = (bytes: number, closesBatch: boolean): number => {
+    const partition = sticky.choose('t', partitions)
+    sticky.count('t', bytes)
+    if (closesBatch) sticky.release('t', partition)
+    return partition
+  }
+  expect([send(60, true), send(60, true), send(150, false), send(50, false), send(1, false)]).toEqual([0, 0, 1, 1, 2])
+})

@@ -72,3 +72,32 @@ test('a script runs to the end; with acks=all and at most one power loss nothing
   })
   await fc.assert(property, { numRuns: amount(200, 3), seed: 1 })
 })
+
+const fault = (machines: readonly string[]) =>
+  words(range, fc.constantFrom('kill', 'stop', 'pause'), fc.constantFrom(...machines))
+const ownLines = {
+  scaling: fc.oneof(
+    words(time, fc.constant('start'), fc.constantFrom('3', 'bob', 'cho')),
+    words(time, fc.constant('move orders'), fc.nat(5), fc.integer({ min: 1, max: 3 })),
+    fault(['1', '2', '3', '4', 'bob']),
+  ),
+  compaction: fc.oneof(
+    words(time, fc.constantFrom('delete shop E', 'send shop 20', 'send shop 5 A', 'partitions orders 2')),
+    words(time, fc.constant('set orders cleanup.policy'), fc.constantFrom('compact', 'compact,delete')),
+    words(time, fc.constant('set shop compression.type gzip')),
+    fault(['1', 'shop']),
+  ),
+}
+
+test.for(Object.entries(ownLines))(
+  'a script with the acts of %s runs to the end and loses nothing',
+  async ([id, own]) => {
+    const property = fc.asyncProperty(fc.array(own, { minLength: 6, maxLength: 12 }), async (lines) => {
+      const run = await recordScene(sceneOf(id), scripted(sceneOf(id), lines.join('; ')), nodeHost())
+      expect(run.problem).toBeUndefined()
+      expect(storyOf(run).filter(({ what }) => /undefined|NaN/.test(what.en + what.ko))).toEqual([])
+      expect(lostRecords(run, run.endUs)).toBe(0)
+    })
+    await fc.assert(property, { numRuns: amount(40, 2), seed: 1 })
+  },
+)

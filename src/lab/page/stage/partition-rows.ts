@@ -52,7 +52,7 @@ export function recordRows(moment: StageMoment, colourBy: 'key' | 'producer'): r
   })
 }
 
-/** The last ten seconds, up to the cursor at the right edge. A gap is a time without an owner. */
+/** The last ten seconds, up to the cursor at the right edge. A gap is a time without a reader. */
 export function ownerRows(moment: StageMoment): readonly RowContent[] {
   const { run, other, atUs } = moment
   const lookOf = (client: string): string => `colour-${run.scene.consumers.findIndex(({ name }) => name === client)}`
@@ -94,5 +94,5 @@ function ownersOf({ lab, run, atUs }: StageMoment, partition: string): Pick<RowC
     .filter((name) => ownedBy(run.ownerships, name, atUs).includes(partition))
   return owners.length > 0
     ? { status: owners.join(', '), look: '' }
-    : { status: lab.t('no owner', '담당 없음'), look: 'troubled' }
+    : { status: lab.t('no reader', '읽는 멤버 없음'), look: 'troubled' }
 }
