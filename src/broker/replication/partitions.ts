@@ -225,10 +225,7 @@ export class Partitions {
   }
 
   checkBetweenEvents(): void {
-    for (const partition of this.all()) {
-      partition.check()
-      this.#followers.check(partition)
-    }
+    for (const partition of this.all()) this.#check(partition)
     this.#table.check()
     this.#followers.checkBetweenEvents()
     this.#isrChanges.check()

@@ -44,10 +44,16 @@ export class CoordinatorQueue {
   readonly #requestsInFlightMax: number
   #waiting: Query[] = []
   #requestsInFlight = 0
+  #queriesInFlight = 0
 
   constructor(send: SendQueries, requestsInFlightMax: number) {
     this.#send = send
     this.#requestsInFlightMax = requestsInFlightMax
+  }
+
+  /** The number of queries that have no result yet. */
+  get size(): number {
+    return this.#waiting.length + this.#queriesInFlight
   }
 
   /** Calls the query's `done` once, and within this call only if the queue is full. */
@@ -74,11 +80,13 @@ export class CoordinatorQueue {
     this.#waiting = later
     this.#requestsInFlight++
     const sent = [...byId.values()]
+    this.#queriesInFlight += sent.length
     this.#send({ transactions: sent.map(transactionOf) }, (response) => this.#received(sent, response))
   }
 
   #received(sent: readonly Query[], response: AddPartitionsToTxnResponse | undefined): void {
     this.#requestsInFlight--
+    this.#queriesInFlight -= sent.length
     if (response === undefined) {
       for (const query of [...sent, ...this.#waiting.splice(0)]) fail(query, errorCode.NETWORK_EXCEPTION)
       return

@@ -76,6 +76,8 @@ export class TransactionVerifier {
   readonly #options: VerifierOptions
   /** By broker id. */
   readonly #queues = new Map<number, CoordinatorQueue>()
+  /** The number of queries that wait for a coordinator. */
+  #queries = 0
   #isStopped = false
 
   constructor(options: VerifierOptions) {
@@ -98,6 +100,8 @@ export class TransactionVerifier {
 
   checkBetweenEvents(): void {
     for (const queue of this.#queues.values()) queue.check()
+    const queued = [...this.#queues.values()].reduce((sum, { size }) => sum + size, 0)
+    assert(queued === this.#queries, 'every query is queued, in flight, or has had one result')
   }
 
   checkStopped(): void {
@@ -115,7 +119,12 @@ export class TransactionVerifier {
     const coordinator = this.#coordinatorFor(producer, partitions)
     if (coordinator < 0) return done(partitions.map(() => errorCode.COORDINATOR_NOT_AVAILABLE))
     for (const { log } of partitions) observer.enter('verifying-transaction', { partition: log.directory })
-    this.#queueOf(coordinator).add({ ...producer, verifyOnly: mode !== 'add', partitions, done })
+    const answered = (errors: readonly ErrorCode[]): void => {
+      this.#queries--
+      done(errors)
+    }
+    this.#queries++
+    this.#queueOf(coordinator).add({ ...producer, verifyOnly: mode !== 'add', partitions, done: answered })
   }
 
   #attempted(verification: Verification, results: readonly Verified[]): void {
