@@ -5,8 +5,8 @@ import type { RecordedScene } from '../recording/recorded-scene.ts'
 
 export interface Phrase {
   readonly text: Bilingual
-  /** `code` is literal content. `bad` is a fault or a loss, and `undone` is struck out. */
-  readonly look?: 'code' | 'bad' | 'undone'
+  /** `code` is literal content, and a `note` explains the code before it. `bad` is a fault or a loss, and `undone` is struck out. */
+  readonly look?: 'code' | 'note' | 'bad' | 'undone'
 }
 
 export interface ExhibitItem {

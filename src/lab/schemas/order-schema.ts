@@ -1,7 +1,6 @@
 /** The schema of an order, the changes that a student can make to it, and an order in the two text formats. */
 
 import { inBoth } from '../bilingual.ts'
-import { orderText } from '../recording/batch-content.ts'
 import type { Command } from '../scenes/app.ts'
 import type { Datum, Field } from './avro.ts'
 
@@ -11,7 +10,7 @@ export interface SchemaChange extends Command {
 }
 
 export const firstFields: readonly Field[] = [
-  { name: 'order', type: 'int' },
+  { name: 'id', type: 'int' },
   { name: 'item', type: 'string' },
   { name: 'price', type: 'int' },
 ]
@@ -21,7 +20,7 @@ const adding = (added: Field) => (fields: readonly Field[]) =>
 
 export const addCoupon: SchemaChange = {
   id: 'add-coupon',
-  name: inBoth('Add coupon, with a default', 'coupon 추가(기본값 있음)'),
+  name: inBoth('Add coupon (has default)', 'coupon 추가(기본값 있음)'),
   apply: adding({ name: 'coupon', type: 'string', default: '' }),
 }
 
@@ -35,7 +34,7 @@ export const schemaChanges: readonly SchemaChange[] = [
   addCoupon,
   {
     id: 'add-city',
-    name: inBoth('Add city, without a default', 'city 추가(기본값 없음)'),
+    name: inBoth('Add city (no default)', 'city 추가(기본값 없음)'),
     apply: adding({ name: 'city', type: 'string' }),
   },
   {
@@ -46,12 +45,20 @@ export const schemaChanges: readonly SchemaChange[] = [
   removePrice,
 ]
 
-const COUPONS = ['VIP', 'WELCOME', 'SALE', 'NEWYEAR27', 'AUTUMN']
+/** The words are short, so that an order in XML fits on one line. */
+const ITEMS = ['tea', 'hat', 'pen', 'bag', 'ink', 'cup']
+const COUPONS = ['VIP', 'LUCKY', 'SALE', 'HELLO', 'GIFT']
 
 /** The order with this number, as a datum of these fields. */
 export function orderDatum(fields: readonly Field[], order: number): Datum {
-  const all = { ...JSON.parse(orderText('', order)), coupon: COUPONS[order % COUPONS.length], city: 'Seoul' }
-  return Object.fromEntries(fields.map(({ name, type }) => [name, type === 'int' ? all[name] : String(all[name])]))
+  const all: Datum = {
+    id: order,
+    item: ITEMS[order % ITEMS.length]!,
+    price: 1000 * (1 + ((order * 7) % 40)),
+    coupon: COUPONS[order % COUPONS.length]!,
+    city: 'Seoul',
+  }
+  return Object.fromEntries(fields.map(({ name, type }) => [name, type === 'int' ? all[name]! : String(all[name])]))
 }
 
 /** The text that is registered. */

@@ -15,8 +15,11 @@ import { clientsOf, type Scene, sparesOf } from '../../../src/lab/scenes/scene.t
 import { decodeAvro, schemaIdOf } from '../../../src/lab/schemas/avro.ts'
 import { orderDatum } from '../../../src/lab/schemas/order-schema.ts'
 import { readScript } from '../../../src/lab/script/script-text.ts'
+import { seedOf } from '../../../src/lab/sharing/student.ts'
+import { type Challenge, judgeAttempt } from '../../../src/lab/tasks/task.ts'
 import { amount } from '../../support/amount.ts'
 import { sceneOf, scripted } from '../../support/lab/attempts.ts'
+import { serviceSolutions } from '../../support/lab/service-attempts.ts'
 
 function runUntil(lesson: string, script: string, seconds: number): Promise<RecordedScene> {
   return new SceneRun(sceneOf(lesson), scripted(sceneOf(lesson), script)).advanceTo(seconds * 1000, nodeHost())
@@ -114,7 +117,7 @@ const claims: Readonly<Record<string, (run: RecordedScene) => void>> = {
     for (const bytes of recordsAt(run, 'orders', run.endUs).map(({ value }) => bytesOfValue(value))) {
       const fields = schemas.get(schemaIdOf(bytes))!
       const datum = decodeAvro(bytes, fields)
-      expect(datum).toEqual(orderDatum(fields, Number(datum['order'])))
+      expect(datum).toEqual(orderDatum(fields, Number(datum['id'])))
     }
   },
   mirroring: (run) => {
@@ -155,3 +158,15 @@ test.for(Object.keys(claims))(
     await fc.assert(property, { numRuns: amount(25, 1), seed: 1, endOnFailure: true })
   },
 )
+
+const students = Array.from({ length: amount(3, 1) }, (_, index) => `student ${index}`)
+
+test.for(students)('the solutions also work in the scenes of %s', { timeout: 120_000 }, async (student) => {
+  for (const [id, taskId, script] of serviceSolutions) {
+    const { sceneOf: sceneFor, tasks } = lessonNamed(id)!
+    const scene = sceneFor(seedOf(student))
+    const [task, done] = [tasks.find((each) => each.id === taskId) as Challenge, scripted(scene, script)]
+    const { isSolved, says } = judgeAttempt({ task, done, run: await recordScene(scene, done, nodeHost()) })
+    expect(isSolved, `${id} ${taskId}: ${says.en}`).toBe(true)
+  }
+})

@@ -4,20 +4,21 @@ import { inBoth } from '../../bilingual.ts'
 import type { Metric } from '../../metrics/table.ts'
 import type { RecordedScene } from '../../recording/recorded-scene.ts'
 import { SYNC_OFFSETS } from '../../scenes/app-settings.ts'
-import { memberOf, oneBroker } from '../../scenes/clusters.ts'
+import { memberOf } from '../../scenes/clusters.ts'
 import { partitionName, type Scene, TOPIC } from '../../scenes/scene.ts'
 import type { Act } from '../../script/act.ts'
 import { changesIn } from '../../tasks/findings.ts'
 import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../../tasks/task.ts'
 import type { Lesson } from '../lesson.ts'
 import { lastOutage, processedBy, recordsAt } from './findings.ts'
+import { shopWithCustomers } from './shop.ts'
 
 const COPY = `seoul.${TOPIC}`
 const GROUP = 'billing'
 const LOST_MIN = 3
 
 function sceneOf(seed: number): Scene {
-  const scene = oneBroker(seed, { everyMs: 1200, keys: ['A', 'B', 'C', 'D'] })
+  const scene = shopWithCustomers(seed, { everyMs: 1200 }, 'EABCD')
   const roles = ['broker', 'controller'] as const
   return {
     ...scene,
@@ -207,8 +208,8 @@ export const mirroring: Lesson = {
   id: 'mirroring',
   title: inBoth('Multiple clusters: mirroring and failover', '다중 클러스터: 미러링과 페일오버'),
   concept: inBoth(
-    'Replication works only within one cluster. Between data centres, a mirror such as MirrorMaker consumes from one cluster and produces to the other. The copy is always a little behind and has its own offsets, so the mirror also translates the offsets of consumer groups.',
-    '복제는 한 클러스터 안에서만 동작합니다. 데이터센터 사이에서는 MirrorMaker 같은 미러가 한 클러스터에서 읽어 다른 클러스터에 씁니다. 복사본은 늘 조금 늦고 오프셋도 다르므로, 미러는 컨슈머 그룹의 오프셋도 변환해 줍니다.',
+    'Replication works only within one cluster. Mirroring, as MirrorMaker does it, consumes from one cluster and produces to another. The copy is always a little behind and has its own offsets, so a failover can lose some records and repeat others.',
+    '복제는 한 클러스터 안에서만 동작합니다. 클러스터 사이에서는 MirrorMaker 같은 도구가 한쪽에서 읽어 다른 쪽에 쓰는데, 이를 미러링이라고 합니다. 복사본은 늘 조금 늦고 오프셋도 달라서, 페일오버할 때 레코드가 유실되거나 중복될 수 있습니다.',
   ),
   intro: inBoth(
     'The mirror copies Seoul’s orders to Busan over a slow link. Kill broker 1, then start standby.',

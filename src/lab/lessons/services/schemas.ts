@@ -3,28 +3,24 @@
 import { utf8Length } from '../../../protocol/utf8.ts'
 import { inBoth } from '../../bilingual.ts'
 import { type Metric, metrics } from '../../metrics/table.ts'
-import { bytesOfValue, type StoredRecord } from '../../recording/batch-content.ts'
+import { bytesOfValue, type StoredRecord, valueText } from '../../recording/batch-content.ts'
 import type { RecordedScene } from '../../recording/recorded-scene.ts'
 import { COMPATIBILITY, LEVELS } from '../../scenes/app-settings.ts'
 import { memberOf, oneBroker } from '../../scenes/clusters.ts'
 import { type Scene, TOPIC } from '../../scenes/scene.ts'
-import { decodeAvro, type Field, schemaIdOf } from '../../schemas/avro.ts'
+import { decodeAvro, encodeAvro, type Field, schemaIdOf } from '../../schemas/avro.ts'
 import { addCoupon, removePrice, schemaChanges, xmlOf } from '../../schemas/order-schema.ts'
 import type { Act } from '../../script/act.ts'
 import { hasDone } from '../../tasks/findings.ts'
 import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
-import { type ExhibitItem, literal, phrase } from '../exhibit.ts'
+import { type ExhibitItem, literal, type Phrase, phrase } from '../exhibit.ts'
 import type { Lesson } from '../lesson.ts'
 import { factsIn, isCommanded, recordsAt } from './findings.ts'
-
-const SCHEMAS = '_schemas'
 
 function sceneOf(seed: number): Scene {
   const app = { reads: [], writes: [], settings: {}, commands: [] }
   return {
     ...oneBroker(seed, { everyMs: 1000 }),
-    // With one replica, only a flush keeps a power loss from freeing a schema's id for another schema.
-    moreTopics: [{ name: SCHEMAS, partitions: 1, settings: { 'cleanup.policy': 'compact', 'flush.messages': '1' } }],
     producers: [],
     apps: [
       {
@@ -52,8 +48,6 @@ function sceneOf(seed: number): Scene {
         program: 'registry',
         role: 'registry',
         label: inBoth('schema registry', '스키마 레지스트리'),
-        reads: [SCHEMAS],
-        writes: [SCHEMAS],
         settings: { [COMPATIBILITY]: 'BACKWARD' },
       },
     ],
@@ -65,22 +59,41 @@ function sceneOf(seed: number): Scene {
 function orderIn(run: RecordedScene, { value }: StoredRecord) {
   const bytes = bytesOfValue(value)
   const id = schemaIdOf(bytes)
-  const datum = decodeAvro(bytes, factsIn(run, 'registered').find((each) => each.id === id)!.fields)
-  return { id, datum, avroBytes: bytes.length, jsonBytes: utf8Length(JSON.stringify(datum)) }
+  const { fields } = factsIn(run, 'registered').find((each) => each.id === id)!
+  const datum = decodeAvro(bytes, fields)
+  return { id, fields, datum, avroBytes: bytes.length, jsonBytes: utf8Length(JSON.stringify(datum)) }
+}
+
+/** Each part of an Avro record in hexadecimal, followed by its meaning. */
+function avroPhrases({ id, fields, datum }: ReturnType<typeof orderIn>): readonly Phrase[] {
+  const hexOf = (some: readonly Field[]): string =>
+    valueText(encodeAvro({ id, fields: some }, datum)).replaceAll(' ', '')
+  const header = hexOf([])
+  return [
+    literal(header, 'code'),
+    phrase(`(schema ${id})`, `(${id}번 스키마)`, 'note'),
+    ...fields.flatMap((field) => [
+      literal(hexOf([field]).slice(header.length), 'code'),
+      literal(`(${datum[field.name]})`, 'note'),
+    ]),
+  ]
 }
 
 function formatsAt(run: RecordedScene, atUs: number): readonly ExhibitItem[] {
   const record = recordsAt(run, TOPIC, atUs).at(-1)
-  const order = record && orderIn(run, record)
-  const item = (name: string, text: string | undefined, bytes = utf8Length(text ?? '')): ExhibitItem => ({
+  if (record === undefined)
+    return ['XML', 'JSON', 'Avro'].map((name) => ({ name: inBoth(name, name), figure: literal('–'), phrases: [] }))
+  const order = orderIn(run, record)
+  const item = (name: string, bytes: number, phrases: readonly Phrase[]): ExhibitItem => ({
     name: inBoth(name, name),
-    figure: text === undefined ? literal('–') : phrase(`${bytes} bytes`, `${bytes}바이트`),
-    phrases: [literal(text ?? '', 'code')],
+    figure: phrase(`${bytes} bytes`, `${bytes}바이트`),
+    phrases,
   })
+  const asText = (name: string, text: string): ExhibitItem => item(name, utf8Length(text), [literal(text, 'code')])
   return [
-    item('XML', order && xmlOf(order.datum)),
-    item('JSON', order && JSON.stringify(order.datum)),
-    item('Avro', record?.value, order?.avroBytes),
+    asText('XML', xmlOf(order.datum)),
+    asText('JSON', JSON.stringify(order.datum)),
+    item('Avro', order.avroBytes, avroPhrases(order)),
   ]
 }
 
@@ -91,8 +104,8 @@ function registryAt(run: RecordedScene, atUs: number): ExhibitItem {
   const change = schemaChanges.find(({ id }) => id === refused?.change)
   const isRefusedLast = change !== undefined && refused!.atUs > (accepted?.atUs ?? 0)
   return {
-    name: inBoth('Schema', '스키마'),
-    figure: literal(accepted === undefined ? '–' : `id ${accepted.id}`),
+    name: inBoth('In use', '사용 중'),
+    figure: accepted === undefined ? literal('–') : phrase(`schema ${accepted.id}`, `${accepted.id}번 스키마`),
     phrases: [
       literal(textOf(accepted?.fields ?? []), 'code'),
       ...(isRefusedLast ? [phrase(`Refused: ${change.name.en}`, `거부됨: ${change.name.ko}`, 'bad')] : []),

@@ -59,7 +59,7 @@ function sceneOf(seed: number): Scene {
       {
         ...shop,
         name: 'shop2',
-        label: inBoth('same transactional id', '같은 트랜잭션 ID'),
+        label: inBoth('same id', '같은 ID'),
         isSpare: true,
         commands: [],
       },
@@ -92,14 +92,12 @@ function blockedAt(run: RecordedScene, atUs: number): number {
   return blocked?.length ?? 0
 }
 
-/** The numbers of the last few transactions that a consumer has records of. */
+/** The keys of the last few transactions that a consumer has records of. */
 function seenBy(run: RecordedScene, client: string, level: string, atUs: number): ExhibitItem {
   const ofTopic = (topic: string): Phrase[] => {
     const aborted = abortedAt(run, topic, atUs)
     const records = processedBy(run, client, topic, atUs).filter((record) => orderOf(record).from !== 'kiosk')
-    return records
-      .slice(-9)
-      .map((record) => literal(`#${orderOf(record).order}`, aborted.has(record.offset) ? 'undone' : 'code'))
+    return records.slice(-9).map((record) => literal(record.key!, aborted.has(record.offset) ? 'undone' : 'code'))
   }
   return {
     name: inBoth(level, level),
@@ -115,12 +113,14 @@ const markers: Prediction = {
     const acts: readonly Act[] = [{ kind: 'do', who: 'shop', command: 'abort', atMs: 7500 }]
     const aborted = await run(acts)
     const number = 4 + (aborted.scene.seed % 3)
-    const { offset } = recordsAt(aborted, PAYMENTS, aborted.endUs).find((record) => orderOf(record).order === number)!
+    const { offset, key } = recordsAt(aborted, PAYMENTS, aborted.endUs).find(
+      (record) => orderOf(record).order === number,
+    )!
     const appended = changesIn(aborted.partitions.get(partitionName(0, PAYMENTS))!, 'appended')
     return {
       text: inBoth(
-        `Each transaction writes one record to the empty topic payments. The second is aborted after it has written its record, and all others commit. Which offset does the record of transaction ${number} get?`,
-        `트랜잭션마다 payments 토픽에 레코드를 하나씩 씁니다(처음에는 비어 있습니다). 두 번째 트랜잭션은 레코드를 쓴 뒤 중단되고 나머지는 커밋됩니다. ${number}번째 트랜잭션의 레코드는 몇 번 오프셋을 받을까요?`,
+        `Each transaction writes one record to the empty topic payments. The second is aborted after it has written its record, and all others commit. Which offset does the record of transaction ${number} (key ${key}) get?`,
+        `트랜잭션마다 payments 토픽에 레코드를 하나씩 씁니다(처음에는 비어 있습니다). 두 번째 트랜잭션은 레코드를 쓴 뒤 중단되고 나머지는 커밋됩니다. ${number}번째 트랜잭션(키 ${key})의 레코드는 몇 번 오프셋을 받을까요?`,
       ),
       answer: offset,
       why: inBoth(

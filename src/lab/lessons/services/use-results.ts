@@ -51,30 +51,34 @@ export function resultsAt(run: RecordedScene, atUs: number): readonly ExhibitIte
   const [top] = rankingAt(run, atUs)
   const mails = processedBy(run, 'mailer', TOPIC, atUs).length
   const rate = rateAt(processedBy(run, 'monitor', TOPIC, atUs), atUs)
-  const table = new Map(appliedAt(run, atUs).flatMap(({ key, offset }) => (key === undefined ? [] : [[key, offset]])))
-  const rows = [...table].sort().map(([key, offset]) => `${key}:${offset}`)
+  const applied = appliedAt(run, atUs)
+  const rows = new Set(applied.flatMap(({ key }) => key ?? [])).size
   const won = revenuesAt(run, atUs).at(-1)?.won
   return [
     {
       name: useNames.tracker,
       figure: literal(top === undefined ? '–' : `${top[0]} × ${top[1]}`),
-      phrases: [phrase('most active customer', '주문이 가장 많은 고객')],
+      phrases: [phrase('tracker: top customer', 'tracker: 최다 주문 고객')],
     },
-    { name: useNames.mailer, figure: literal(mails), phrases: [phrase('receipts sent', '발송한 영수증')] },
+    {
+      name: useNames.mailer,
+      figure: literal(mails),
+      phrases: [phrase('mailer: receipts sent', 'mailer: 보낸 영수증')],
+    },
     {
       name: useNames.monitor,
       figure: rate >= ALARM_ORDERS ? phrase(`${rate}: alarm`, `${rate}: 경보`, 'bad') : literal(rate),
-      phrases: [phrase('orders in the last 3 s', '최근 3초의 주문')],
+      phrases: [phrase('monitor: orders in 3 s', 'monitor: 3초간 주문')],
     },
     {
       name: useNames.database,
-      figure: literal(rows.join(' ') || '–'),
-      phrases: [phrase('last offset per customer', '고객별 마지막 오프셋')],
+      figure: phrase(`${applied.length} → ${rows}`, `${applied.length}건 → ${rows}행`),
+      phrases: [phrase('database: log → rows', 'database: 로그 → 테이블')],
     },
     {
       name: useNames.totals,
       figure: literal(won === undefined ? '–' : `₩${String(won).replace(/\B(?=(\d{3})+$)/g, ',')}`),
-      phrases: [phrase('revenue per 5 s', '5초 단위 매출')],
+      phrases: [phrase('totals: revenue in 5 s', 'totals: 5초간 매출')],
     },
   ]
 }

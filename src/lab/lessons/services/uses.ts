@@ -2,13 +2,14 @@
 
 import { inBoth } from '../../bilingual.ts'
 import { groupLag, metrics } from '../../metrics/table.ts'
-import { memberOf, oneBroker } from '../../scenes/clusters.ts'
+import { memberOf } from '../../scenes/clusters.ts'
 import { type Scene, type SceneConsumer, TOPIC } from '../../scenes/scene.ts'
 import type { Act } from '../../script/act.ts'
 import { changesIn } from '../../tasks/findings.ts'
 import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../../tasks/task.ts'
 import type { Lesson } from '../lesson.ts'
 import { lastOutage, processedBy, recordsAt } from './findings.ts'
+import { shopWithCustomers } from './shop.ts'
 import { ALARM_ORDERS, appliedAt, REVENUE, rankingAt, rateAt, resultsAt, revenuesAt, useNames } from './use-results.ts'
 
 const CUSTOMERS = ['A', 'B', 'C', 'D']
@@ -16,7 +17,7 @@ const CUSTOMERS = ['A', 'B', 'C', 'D']
 function sceneOf(seed: number): Scene {
   const reader = (name: keyof typeof useNames): SceneConsumer => ({ ...memberOf(name, name), label: useNames[name] })
   return {
-    ...oneBroker(seed, { everyMs: 1500, counts: [1, 2], keys: CUSTOMERS }),
+    ...shopWithCustomers(seed, { everyMs: 1500, counts: [1, 2] }, 'DABCAB'),
     moreTopics: [{ name: REVENUE, partitions: 1, settings: {} }],
     consumers: [reader('tracker'), reader('mailer'), reader('monitor'), { ...reader('database'), commits: 'by-hand' }],
     apps: [
@@ -109,7 +110,7 @@ const rush: Challenge = {
       return missed('tracker does not rank the new customer first.', 'tracker에서 새 고객이 아직 1위가 아닙니다.')
     }
     return solved(
-      'The shop wrote each order once and knows none of its readers. Every group received all of them, and used them in its own way.',
+      'The shop wrote each order once and knows none of its readers. Each group gets all of them, and uses them in its own way.',
       'shop은 주문을 한 번씩만 썼고 누가 읽는지도 모릅니다. 그룹마다 모든 주문을 받아 각자의 용도로 썼습니다.',
     )
   },
@@ -140,8 +141,8 @@ const rebuild: Challenge = {
       return missed('It has not replayed the log yet.', '아직 로그를 끝까지 다시 읽지 못했습니다.')
     }
     return solved(
-      'It replayed the log from offset 0. The same changes in the same order give the same table.',
-      '오프셋 0부터 로그를 다시 읽었습니다. 같은 변경을 같은 순서로 적용하면 같은 테이블이 됩니다.',
+      'It read the log again from offset 0, on purpose. The same changes in the same order give the same table.',
+      '오프셋 0부터 로그를 다시 읽었습니다. 여기서는 의도한 중복입니다. 같은 변경을 같은 순서로 적용하면 같은 테이블이 됩니다.',
     )
   },
 }
@@ -181,8 +182,8 @@ export const uses: Lesson = {
   id: 'uses',
   title: inBoth('Five uses of one log', '로그 하나, 다섯 가지 이용 사례'),
   concept: inBoth(
-    'Kafka is used to track what users do, to send messages, to collect metrics and logs, to replay the changes of a database, and to process streams. All five do the same thing: a consumer group reads a log at its own pace. Here they even read the same topic.',
-    'Kafka는 사용자 활동 추적, 메시지 교환, 지표와 로그 수집, 데이터베이스 변경의 커밋 로그, 스트림 처리에 쓰입니다. 다섯 가지 모두 원리는 같습니다. 컨슈머 그룹이 자기 속도로 로그를 읽는 것입니다. 여기서는 토픽까지 같습니다.',
+    'Kafka has five common uses: activity tracking, messaging, metrics and logging, replaying the changes of a database, and stream processing. In each, a consumer group reads a log at its own pace. Usually each has its own topic; here all five share one.',
+    'Kafka의 대표적인 이용 사례는 활동 추적, 메시지 교환, 지표 및 로깅, 데이터베이스 변경 재적용, 스트림 처리입니다. 어느 경우든 컨슈머 그룹이 자기 속도로 로그를 읽습니다. 보통은 토픽을 따로 두지만 여기서는 하나를 함께 읽습니다.',
   ),
   intro: inBoth(
     'Five applications read the same orders. Kill one, and watch the other four.',

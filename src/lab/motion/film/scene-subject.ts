@@ -1,7 +1,7 @@
 /** A lesson's recorded scene, as the subject of the picture. */
 
 import type { RecordedScene } from '../../recording/recorded-scene.ts'
-import { CLUSTER, machinesOf, type Scene, TOPIC, topicsOf } from '../../scenes/scene.ts'
+import { CLUSTER, clusterOf, machinesOf, type Scene, TOPIC, topicsOf } from '../../scenes/scene.ts'
 import type { Act } from '../../script/act.ts'
 import { settingsAfter, valueAfter } from '../../script/settings.ts'
 import { keysOf } from '../keys.ts'
@@ -49,7 +49,7 @@ export function subjectOfScene(run: RecordedScene): Subject {
 
 function machinesIn(scene: Scene): readonly Machine[] {
   const numbers = machinesOf(scene)
-  const client = (name: string) => ({ id: numbers.get(name)!, name, cluster: '' })
+  const client = (name: string) => ({ id: numbers.get(name)!, name, cluster: clusterOf(scene, name) ?? '' })
   return [
     ...scene.nodes.map(({ id, roles, cluster = '', isSpare }): Machine => {
       return { id, name: String(id), role: roles.includes('broker') ? 'broker' : 'controller', cluster, isSpare }

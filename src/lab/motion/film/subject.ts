@@ -16,7 +16,7 @@ export interface Machine {
   /** A node's id or a client's name, as in scripts. */
   readonly name: string
   readonly role: MachineRole
-  /** Empty for clients, and if the cluster has no name. */
+  /** Empty if there is only one cluster. */
   readonly cluster: string
   /** Shown instead of its role. */
   readonly label?: Bilingual | undefined

@@ -41,24 +41,26 @@ export function trayOf({ box, machine }: Card): Box {
 
 export function groupShapes(shot: Shot): readonly Shape[] {
   const { layout, t, shows } = shot
-  return (shows('groups') ? layout.groups : []).flatMap(({ name, box, hasTwoLines }) => {
-    const titles = [t(`consumer group ${name}`, `컨슈머 그룹 ${name}`), t(`group ${name}`, `그룹 ${name}`), name]
+  return (shows('groups') ? layout.groups : []).flatMap(({ name, cluster, box, hasTwoLines }) => {
+    const shown = cluster === '' ? name : t(`${name} in ${cluster}`, `${name}(${cluster})`)
+    const titles = [t(`consumer group ${shown}`, `컨슈머 그룹 ${shown}`), t(`group ${shown}`, `그룹 ${shown}`), shown]
+    const key = `group ${name} ${cluster}`.trim()
     const hasCaret =
       shows('offsets') &&
       [...shot.film.partitions.values()].some((each) => each.pictureAt(shot.atUs).positions.has(name))
     return [
-      rect(`group ${name}`, `frame${shot.focus('groups')}`, box, 16),
+      rect(key, `frame${shot.focus('groups')}`, box, 16),
       text(
-        `group ${name} title`,
+        `${key} title`,
         'quiet',
         { x: box.x + 14, y: box.y + 15 },
         hasTwoLines ? t('consumer group', '컨슈머 그룹') : fitting(titles, box.width - 36),
       ),
       ...(hasTwoLines
-        ? [text(`group ${name} name`, 'name', { x: box.x + 14, y: box.y + 32 }, fitting([name], box.width - 28, true))]
+        ? [text(`${key} name`, 'name', { x: box.x + 14, y: box.y + 32 }, fitting([shown], box.width - 28, true))]
         : []),
       ...(hasCaret
-        ? [glyph(`group ${name} caret`, caretLook(shot, name), { x: box.x + box.width - 15, y: box.y + 14 }, CARET)]
+        ? [glyph(`${key} caret`, caretLook(shot, name), { x: box.x + box.width - 15, y: box.y + 14 }, CARET)]
         : []),
     ]
   })
@@ -136,6 +138,8 @@ export function bubbleShapes(shot: Shot, { machine, box }: Card): readonly Shape
 
 function usualStatusOf({ film, atUs, t, shows, options }: Shot, machine: Machine): readonly string[] {
   const role = t(...roleWords[machine.role]!)
+  const news = lastStep(film, machine, 'app', atUs)?.change
+  if (news?.fact?.kind === 'fenced') return [t('fenced', '차단됨')]
   if (machine.label !== undefined) return [machine.label[options.language], role]
   if (film.histories.size === 1 || film.topics.length > 1 || !shows('partitions') || options.shows !== undefined)
     return [role]

@@ -68,6 +68,12 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
   const symbol = (key: string, words: string, draw: Entry['draw']): Entry => ({ key, words, slots: 1, draw })
   const { factor } = film.pace
   const [topic = ''] = film.topics
+  const markers = (['commit', 'abort'] as const).map((mark): Dot => ({ colour: 'key-none', letter: '', mark }))
+  const transactionEntries = [
+    dot('open', 'open', t('in an open transaction', '진행 중인 트랜잭션')),
+    dot('aborted', 'aborted', t('aborted', '중단됨')),
+    dotsEntry('markers', markers, t('commit and abort markers', '커밋·중단 마커'), 9),
+  ]
   const entries: readonly (Entry | false)[] = [
     has('duplicate') &&
       !film.readings.some(({ isRepeated }) => isRepeated) &&
@@ -78,6 +84,7 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
         rect(key, 'row topic-0 leads', { x: x - 9, y: y - 7, width: 18, height: 14 }, 4),
       ]),
     dot('record', undefined, t('record', '레코드')),
+    ...(hasTransactions(film) ? transactionEntries : []),
     film.flights.some(({ kind, cargo }) => kind === 'produce' && cargo.count > 1) && {
       key: 'batch',
       words: t('batch', '배치'),
@@ -87,7 +94,6 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
         ...[-1, 14].map((by) => circle(`${key} ${by}`, 'dot key-0', { x: x + by, y }, 6.5)),
       ],
     },
-    has('aborted') && dot('aborted', 'aborted', t('aborted', '중단된 트랜잭션')),
     has('tombstone') && dot('tombstone', 'tombstone', t('tombstone', '툼스톤')),
     shows('acks') &&
       symbol('ack', 'ack', (key, at) => [circle(key, 'ack', at, 9), glyph(`${key} sign`, 'sign on-token', at, CHECK)]),
@@ -104,6 +110,11 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
     },
   ]
   return entries.filter((entry) => entry !== false)
+}
+
+function hasTransactions({ partitions, endUs }: Shot['film']): boolean {
+  const logs = [...partitions.values()].flatMap((recording) => [...recording.pictureAt(endUs).replicas.values()])
+  return logs.some(({ batches }) => batches.some(({ content }) => content?.header.isTransactional === true))
 }
 
 function dotsEntry(key: string, dots: readonly Dot[], words: string, radius = 10.5): Entry {

@@ -13,7 +13,7 @@ import { clusterShapes, countdownShapes, nodeShapes, topicShapes } from './nodes
 import { rowShapes } from './rows.ts'
 import { type FrameOptions, Shot } from './shot.ts'
 import { trafficShapes } from './traffic.ts'
-import { leaderMoveShapes, ownerMoveShapes, wireShapes } from './wires.ts'
+import { leaderMoveShapes, ownerMoveShapes, registryWireShapes, wireShapes } from './wires.ts'
 
 /** The size is in the picture's own units. */
 export interface Frame extends Size {
@@ -33,6 +33,7 @@ export function frameOf(film: Film, atUs: number, options: FrameOptions): Frame 
   const still = [
     ...clusterShapes(shot),
     ...groupShapes(shot),
+    ...registryWireShapes(shot),
     ...cards
       .filter(({ machine }) => machine.role === 'producer')
       .flatMap((card) => cardShapes(shot, card, conditions.get(card.machine.id)!)),

@@ -36,7 +36,8 @@ export interface Layout extends ClusterPlaces, Size {
   readonly isNarrow: boolean
   /** The clients. */
   readonly cards: readonly Card[]
-  readonly groups: readonly { readonly name: string; readonly box: Box; readonly hasTwoLines: boolean }[]
+  /** Groups of two clusters may have the same name, and share nothing else. */
+  readonly groups: readonly { readonly name: string; readonly cluster: string; readonly box: Box; readonly hasTwoLines: boolean }[]
   readonly footer: Box
 }
 
@@ -70,7 +71,9 @@ export function layoutOf(film: Film, place: Place, atUs: number): Layout {
   const right: Bunch[] = []
   for (const machine of clients.filter(({ role }) => role === 'consumer' || role === 'processor')) {
     const group = film.groupOf(machine, atUs)
-    const bunch = right.find((each) => group !== '' && each.group === group)
+    const bunch = right.find(
+      (each) => group !== '' && each.group === group && each.members[0]!.cluster === machine.cluster,
+    )
     if (bunch === undefined) right.push({ group, members: [machine] })
     else bunch.members.push(machine)
   }
@@ -186,7 +189,7 @@ function stacked(
     const height = heightOf([bunch], first.height)
     const [top, padding] = bunch.group === '' ? [0, 0] : [titleHeightOf(first.height), GROUP_PADDING]
     if (bunch.group !== '')
-      groups.push({ name: bunch.group, box: { ...first, y, height }, hasTwoLines: first.height === CARD_HEIGHTS[0] })
+      groups.push({ name: bunch.group, cluster: bunch.members[0]!.cluster, box: { ...first, y, height }, hasTwoLines: first.height === CARD_HEIGHTS[0] })
     for (const [index, machine] of bunch.members.entries()) {
       const box = {
         x: first.x + padding,

@@ -51,6 +51,18 @@ export function routeOf({ layout, shows }: Shot, card: Card, row: Row, purpose: 
   return [start, ...corner(start.y, turn), ...corner(gate.y, -turn).toReversed(), ...inside]
 }
 
+/** From the top of a client, or of its group, to the nearer side of the registry. In a narrow picture it is straight. */
+export function registryRouteOf({ layout }: Shot, { box, side }: Card, registry: Card): Route {
+  if (side === 'column') return [centreOf(box), centreOf(registry.box)]
+  const group = layout.groups.find(
+    (each) => side === 'right' && each.box.y <= box.y && box.y < each.box.y + each.box.height,
+  )
+  const start = { x: centreOf(box).x, y: (group?.box ?? box).y }
+  const end = side === 'left' ? leftOf(registry.box) : rightOf(registry.box)
+  const corner = { x: start.x, y: end.y }
+  return curve(start, corner, corner, end)
+}
+
 /** A cubic Bézier curve, as points. */
 export function curve(from: Point, first: Point, second: Point, to: Point, count = CURVE_POINTS): Route {
   return Array.from({ length: count + 1 }, (_, index) => {

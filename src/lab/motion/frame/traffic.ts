@@ -6,7 +6,7 @@ import { centreOf, circle, clamp, eased, faded, glyph, type Point, rect, type Sh
 import { trayOf } from './clients.ts'
 import type { Row } from './cluster-column.ts'
 import { CHECK, CROSS, type Dot, dotAt, dotOfRecord, dotShapes } from './dots.ts'
-import { bow, curve, pointOn, type Route, routeOf } from './routes.ts'
+import { bow, curve, pointOn, type Route, registryRouteOf, routeOf } from './routes.ts'
 import type { Shot } from './shot.ts'
 
 type Carrying = Exclude<Flight, { kind: 'call' }>
@@ -30,7 +30,9 @@ export function trafficShapes(shot: Shot): readonly Shape[] {
 function callShapes(shot: Shot, { key, message }: Flight, placeOn: (route: Route) => Point): readonly Shape[] {
   const [from, to] = [shot.cardOf(message.from), shot.cardOf(message.to)]
   if (from === undefined || to === undefined) return []
-  const at = placeOn([centreOf(from.box), centreOf(to.box)])
+  const at = placeOn(
+    message.isResponse ? registryRouteOf(shot, to, from).toReversed() : registryRouteOf(shot, from, to),
+  )
   return [circle(key, 'token', at, 14), text(`${key} sign`, 'on-token middle passing', at, '{ }')]
 }
 

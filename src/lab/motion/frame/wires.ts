@@ -6,7 +6,7 @@ import { turnsUntil } from '../film/partition-history.ts'
 import { indexOf, type Machine, topicOf } from '../film/subject.ts'
 import { centreOf, circle, eased, faded, glyph, line, type Point, rect, type Shape, text } from '../shape.ts'
 import type { Card } from './layout.ts'
-import { bow, pointOn, type Route, routeOf } from './routes.ts'
+import { bow, pointOn, type Route, registryRouteOf, routeOf } from './routes.ts'
 import { CROWN, crownPlaceOf } from './rows.ts'
 import type { Shot } from './shot.ts'
 
@@ -43,6 +43,19 @@ export function wireShapes(shot: Shot, card: Card, condition: Condition): readon
         : []),
     ]
   })
+}
+
+/** The lines between a schema registry and the clients that call it. A narrow picture has no room for them. */
+export function registryWireShapes(shot: Shot): readonly Shape[] {
+  const { cards, isNarrow } = shot.layout
+  const registry = cards.find(({ machine }) => machine.role === 'registry')
+  if (registry === undefined || isNarrow) return []
+  return cards
+    .filter(({ machine }) =>
+      shot.film.flights.some(({ kind, message }) => kind === 'call' && message.from === machine.id),
+    )
+    .filter((card) => card !== registry)
+    .map((card) => line(`${card.machine.name} calls`, 'wire calls', registryRouteOf(shot, card, registry)))
 }
 
 /** A dead member owns its partitions until its session expires. */

@@ -6,7 +6,7 @@
 import { machineName } from '../../explanations/explanation.ts'
 import { firstDifference } from '../../explanations/failure.ts'
 import { type Picture, type Replica, skippedOffsets } from '../../recording/picture.ts'
-import { nodesIn, partitionName, type View } from '../../scenes/scene.ts'
+import { clusterOf, inCluster, nodesIn, partitionName, type View } from '../../scenes/scene.ts'
 import type { Lab } from '../lab.ts'
 import { statusOf } from './machine-status.ts'
 import type { RowContent, StageMoment } from './row.ts'
@@ -17,11 +17,11 @@ const epochLook = (epoch: number): string => `colour-${Math.max(0, epoch) % 4}`
 export function replicaRows(moment: StageMoment, view: Extract<View, { kind: 'replicas' }>): readonly RowContent[] {
   const { lab, run, other, atUs } = moment
   const { t, say, scene } = lab
-  const name = partitionName(lab.display.partition)
+  const name = [...run.partitions.keys()][lab.display.partition] ?? ''
   const picture = (run.partitions.get(name) ?? run.recording).pictureAt(atUs)
   const compared = other?.partitions.get(name)?.pictureAt(atUs)
-  const brokers = nodesIn(scene, 'broker')
   const logs = [...picture.replicas.values()]
+  const brokers = nodesIn(inCluster(scene, clusterOf(scene, String(logs[0]?.node))), 'broker')
   const diverged = firstDifference(logs)
   const offsets = [
     ...[...logs, ...(compared?.replicas.values() ?? [])].map(({ endOffset }) => endOffset),
@@ -47,7 +47,7 @@ export function replicaRows(moment: StageMoment, view: Extract<View, { kind: 're
         if (diverged !== undefined) strip.marker(diverged, 'diverged', t('logs diverge', '로그 불일치'), 'below')
         if (view.showsFiles && log.flushedEnd > 0)
           strip.marker(log.flushedEnd, 'position', `${t('flushed', '디스크 기록')} ${log.flushedEnd}`, 'below')
-        if (brokers.length > 1 && node === picture.leader) {
+        if ((brokers.length > 1 || scene.consumers.length > 1) && node === picture.leader) {
           for (const [group, offset] of picture.positions)
             strip.marker(offset, 'position', `${group} ${offset}`, 'below')
         }
@@ -57,10 +57,12 @@ export function replicaRows(moment: StageMoment, view: Extract<View, { kind: 're
   })
   if (brokers.length > 1) return ofBrokers
   const files = view.showsFiles && logs[0] !== undefined ? [filesRow(logs[0], offsets, lab)] : []
+  // A picture counts the work on a record over all consumers, so it cannot tell several apart.
+  const readers = scene.consumers.length === 1 ? scene.consumers : []
   return [
     ...ofBrokers,
     ...files,
-    ...scene.consumers.map((consumer) => consumerRow(moment, consumer.name, picture, offsets)),
+    ...readers.map((consumer) => consumerRow(moment, consumer.name, picture, offsets)),
   ]
 }
 

@@ -42,6 +42,3 @@ export async function nextPeriod(world: World, { nowUs }: Surroundings, periodMs
   await sleep(world, period * periodMs - nowMs)
   return period
 }
-
-/** The customer of an order, as its key. */
-export const customerOf = (order: number): string => 'ABCD'[order % 4]!

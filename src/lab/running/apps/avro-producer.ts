@@ -16,7 +16,7 @@ import { TOPIC } from '../../scenes/scene.ts'
 import { encodeAvro, type Field, type RegisteredSchema } from '../../schemas/avro.ts'
 import { firstFields, orderDatum, schemaChanges, schemaText } from '../../schemas/order-schema.ts'
 import { clientOptionsOf, type Surroundings, sleep } from '../surroundings.ts'
-import { type App, customerOf, nextPeriod, sendAndReport } from './app.ts'
+import { type App, nextPeriod, sendAndReport } from './app.ts'
 import { callRegistry, RETRY_MS } from './registry.ts'
 
 const ORDER_EVERY_MS = 1500
@@ -68,7 +68,7 @@ export class AvroProducer implements App {
       const order = await nextPeriod(world, this.#around, ORDER_EVERY_MS)
       if (this.#running === undefined) return
       const value = encodeAvro(this.#schema, orderDatum(this.#schema.fields, order))
-      void sendAndReport(this.#name, producer, { topic: TOPIC, key: customerOf(order), value }, this.#around)
+      void sendAndReport(this.#name, producer, { topic: TOPIC, key: 'DABC'[order % 4]!, value }, this.#around)
     }
   }
 

@@ -15,7 +15,7 @@ import { orderText } from '../../recording/batch-content.ts'
 import type { SceneApp } from '../../scenes/app.ts'
 import { TRANSACTION_TIMEOUT } from '../../scenes/app-settings.ts'
 import { clientOptionsOf, type Surroundings, sleep } from '../surroundings.ts'
-import { type App, customerOf, nextPeriod, sendAndReport } from './app.ts'
+import { type App, nextPeriod, sendAndReport } from './app.ts'
 
 const TRANSACTION_EVERY_MS = 3000
 /** The pause after each record. */
@@ -78,6 +78,10 @@ export class Checkout implements App {
 
   async #work(instance: Instance): Promise<void> {
     let outcome = await untilKnown(() => instance.producer.init())
+    const epoch = instance.producer.identity?.epoch
+    if (epoch !== undefined && epoch > 0) {
+      this.#report({ says: inBoth(`took over, in epoch ${epoch}`, `넘겨받았습니다(에포크 ${epoch})`), tone: 'plain' })
+    }
     while (outcome.kind === 'ok' || outcome.recovery !== 'close') {
       const order = await nextPeriod(instance.world, this.#around, TRANSACTION_EVERY_MS)
       if (this.#instance !== instance) return
@@ -90,7 +94,7 @@ export class Checkout implements App {
     if (error !== 'PRODUCER_FENCED')
       return this.#report({ says: inBoth(`stops: ${error}`, `멈췄습니다(${error})`), tone: 'bad' })
     this.#report({
-      says: inBoth('is fenced', '차단(fence)되었습니다'),
+      says: inBoth('fenced', '차단(fence)되었습니다'),
       tone: 'bad',
       why: inBoth(
         'The coordinator has raised the epoch of its transactional id, so it can never write again (KIP-98).',
@@ -119,7 +123,7 @@ export class Checkout implements App {
   async #write(instance: Instance, order: number): Promise<boolean> {
     const { name, writes } = this.#planned
     for (const topic of writes) {
-      const record = { topic, key: customerOf(order), value: bytesOf(orderText(name, order)) }
+      const record = { topic, key: 'ABCDEFGHIJ'[(order - 1) % 10]!, value: bytesOf(orderText(name, order)) }
       const sent = sendAndReport(name, instance.producer, record, this.#around)
       const woken = new Promise<void>((resolve) => {
         instance.wake = resolve

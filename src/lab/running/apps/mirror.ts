@@ -53,6 +53,8 @@ export function mirrorApp({ name, cluster }: SceneApp, around: Surroundings): Ap
         const mirror = mirrorIn(world, clients)
         if ((await failureOf(mirror.start())) !== undefined) continue
         mirror.failed.catch(around.fail)
+        // The scene begins when the mirror serves, and its copier should be fetching by then.
+        await sleep(world, RETRY_MS)
         await serve()
         return void (await failureOf(mirror.stop()))
       }

@@ -13,12 +13,15 @@ import type { App } from './app.ts'
 
 const TIMEOUT_MS = 3000
 export const RETRY_MS = 500
+/** With one replica, only a flush keeps a power loss from freeing a schema's id for another schema. */
+const SCHEMAS = { name: '_schemas', numPartitions: 1, configs: { 'cleanup.policy': 'compact', 'flush.messages': '1' } }
 
 export function registryApp({ name }: SceneApp, around: Surroundings): App {
   const address = addressOf(name)
 
   /** Returns undefined if the cluster is not available. */
   async function start(world: World, client: Client): Promise<Registry | undefined> {
+    await client.createTopics([SCHEMAS])
     const started = await Registry.start(world, client, {
       address,
       formats: coreFormats,
