@@ -37,7 +37,12 @@ export interface Layout extends ClusterPlaces, Size {
   /** The clients. */
   readonly cards: readonly Card[]
   /** Groups of two clusters may have the same name, and share nothing else. */
-  readonly groups: readonly { readonly name: string; readonly cluster: string; readonly box: Box; readonly hasTwoLines: boolean }[]
+  readonly groups: readonly {
+    readonly name: string
+    readonly cluster: string
+    readonly box: Box
+    readonly hasTwoLines: boolean
+  }[]
   readonly footer: Box
 }
 
@@ -189,7 +194,12 @@ function stacked(
     const height = heightOf([bunch], first.height)
     const [top, padding] = bunch.group === '' ? [0, 0] : [titleHeightOf(first.height), GROUP_PADDING]
     if (bunch.group !== '')
-      groups.push({ name: bunch.group, cluster: bunch.members[0]!.cluster, box: { ...first, y, height }, hasTwoLines: first.height === CARD_HEIGHTS[0] })
+      groups.push({
+        name: bunch.group,
+        cluster: bunch.members[0]!.cluster,
+        box: { ...first, y, height },
+        hasTwoLines: first.height === CARD_HEIGHTS[0],
+      })
     for (const [index, machine] of bunch.members.entries()) {
       const box = {
         x: first.x + padding,

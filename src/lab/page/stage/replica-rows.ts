@@ -59,11 +59,7 @@ export function replicaRows(moment: StageMoment, view: Extract<View, { kind: 're
   const files = view.showsFiles && logs[0] !== undefined ? [filesRow(logs[0], offsets, lab)] : []
   // A picture counts the work on a record over all consumers, so it cannot tell several apart.
   const readers = scene.consumers.length === 1 ? scene.consumers : []
-  return [
-    ...ofBrokers,
-    ...files,
-    ...readers.map((consumer) => consumerRow(moment, consumer.name, picture, offsets)),
-  ]
+  return [...ofBrokers, ...files, ...readers.map((consumer) => consumerRow(moment, consumer.name, picture, offsets))]
 }
 
 function paintLog(strip: Strip, log: Replica, compared: Replica | undefined, { t, scene }: Lab): string {
