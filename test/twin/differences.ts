@@ -37,8 +37,21 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
       api === 'produce' &&
       followsUnappendedWrite &&
       path.endsWith('.errorCode') &&
-      [samsa, apache].includes(errorCode.NONE) &&
-      [samsa, apache].includes(errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER),
+      [samsa, apache].includes(errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) &&
+      // The transaction's state is checked after the sequence number.
+      ([samsa, apache].includes(errorCode.NONE) || samsa === errorCode.INVALID_TXN_STATE),
+  },
+  {
+    name: 'a new group whose offsets were all too large',
+    reason:
+      'Kafka keeps an empty group in memory until its next failover, and can delete it. samsa has only groups that are in the log.',
+    endsSequence: true,
+    covers: ({ api, path, samsa, apache, sequence }) =>
+      (api === 'deleteGroups' || api === 'offsetDelete') &&
+      path.endsWith('errorCode') &&
+      samsa === errorCode.GROUP_ID_NOT_FOUND &&
+      apache === errorCode.NONE &&
+      /"committedMetadata":"[^"]{4097}/.test(sequence),
   },
   {
     name: 'the last stable offset after a deletion inside a batch',
