@@ -114,6 +114,20 @@ test("the lecturer's scene says that it does not count, and leads back to the st
   expect(await page.read(`document.querySelector('#script code')`)).toBe(null)
 })
 
+test('a submission that is dropped on the page on another computer restores its attempts', async ({ skip }) => {
+  skip(whyNoChromium !== undefined, whyNoChromium)
+  const file = 'samsa-lab-20240001-민지-Kim.txt'
+  const lines = readFileSync(join(folder, file), 'utf8').split('\n')
+  await page.read(`localStorage.clear(), localStorage.setItem('samsa lab student', '20240001 민지 Kim')`)
+  await page.read(`void (window.isClosed = true, location.reload())`)
+  await page.until(`document.readyState === 'complete' && !window.isClosed`)
+  await page.read(`location.hash = 'lesson=offsets'`)
+  await says('0 of ')
+  await page.drop({ file: join(folder, file) })
+  await says('1 of ')
+  expect(await handedIn(file)).toEqual(lines)
+})
+
 test('a browser that keeps nothing for pages from files lets one hand in all the same', async ({ skip }) => {
   skip(whyNoChromium !== undefined, whyNoChromium)
   await page.read(`void (localStorage.clear(), window.isClosed = true, location.reload())`)

@@ -8,8 +8,14 @@
 
 import { ADDRESS_LENGTH_MAX } from '../sharing/address.ts'
 
+const TITLE = 'samsa lab: '
+
 export function handInText(student: string, lines: readonly string[]): string {
-  return [`samsa lab: ${student}`, ...lines, ''].join('\n')
+  return [TITLE + student, ...lines, ''].join('\n')
+}
+
+export function isHandInText(text: string): boolean {
+  return text.trimStart().startsWith(TITLE)
 }
 
 /** The attempt lines in a text, in order and without duplicates. */

@@ -25,6 +25,7 @@ import { changesIn } from '../tasks/findings.ts'
 import { Branches } from './branches.ts'
 import { Player } from './player.ts'
 import { Draft } from './work/draft.ts'
+import { attemptsOf, restore } from './work/restore.ts'
 import { StudentWork } from './work/student-work.ts'
 
 /** By then the cluster has something to show. */
@@ -38,6 +39,8 @@ export interface Display {
   readonly answer: number | undefined
   /** The moment that shows the answer, after "Show me". */
   readonly revealedAtUs?: number | undefined
+  /** Whether the attempts of a submission are being graded again. */
+  readonly isRestoring?: boolean
   /** The index of the partition whose replicas are shown. */
   readonly partition: number
   /** Why the user's last request was refused. */
@@ -203,6 +206,17 @@ export class Lab {
     const shared = isShown ? addressOfText(this.addressAt(this.player.atUs)) : undefined
     this.work.signIn(student)
     this.#enter({ lesson: this.lesson, student, ...(shared && { shared }) }, this.#display.taskId)
+  }
+
+  /** Takes over the user's own attempts from a submission. Of someone else's, it only shows the first. */
+  async openSubmission(lines: readonly string[]): Promise<void> {
+    const own = identityOf(this.work.user) === '' ? [] : attemptsOf(this.work.user, lines)
+    if (own.length === 0) return this.open(lines[0] ?? '')
+    this.show({ isRestoring: true })
+    // The task panel shows the progress.
+    if (this.lesson.tasks.length === 0 || !this.isOwnScene) this.begin(addressOfText(own[0]!)!.lesson)
+    await restore(this.work, own, this.host, this.#onChanged)
+    this.show({ isRestoring: false })
   }
 
   /** Keeps the present script and answer for the submission, unless the scene is someone else's. */

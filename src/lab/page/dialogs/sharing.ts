@@ -1,6 +1,6 @@
 /** Exports and imports scenes. Nothing here needs the clipboard API, which pages served over plain HTTP lack. */
 
-import { attemptLinesIn } from '../../grading/hand-in-text.ts'
+import { attemptLinesIn, isHandInText } from '../../grading/hand-in-text.ts'
 import { element } from '../elements.ts'
 import type { Lab } from '../lab.ts'
 import { closeDialog, openDialog } from './dialog.ts'
@@ -23,7 +23,7 @@ export function openShare(lab: Lab): void {
   text.select()
 }
 
-/** Opens the first scene in a text or file that is pasted or dropped on the page. */
+/** Opens the submission, or the first scene, in a text or file that is pasted or dropped on the page. */
 export function acceptScenes(lab: Lab): void {
   const take = async (event: Event, data: DataTransfer | null): Promise<void> => {
     const [file] = data?.files ?? []
@@ -39,9 +39,10 @@ export function acceptScenes(lab: Lab): void {
             .slice(0, TEXT_MAX)
             .text()
             .catch(() => '')
-    const [scene] = attemptLinesIn(text)
-    if (scene !== undefined) closeDialog()
-    lab.open(scene ?? '')
+    const lines = attemptLinesIn(text)
+    if (lines.length > 0) closeDialog()
+    if (isHandInText(text)) await lab.openSubmission(lines)
+    else lab.open(lines[0] ?? '')
   }
   document.addEventListener('paste', (event) => void take(event, event.clipboardData))
   document.addEventListener('drop', (event) => void take(event, event.dataTransfer))

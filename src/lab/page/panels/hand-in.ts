@@ -46,7 +46,7 @@ export class HandIn {
     const name = button(labelOf(work.user), () => openStudentDialog(lab), { id: 'student', className: 'link', title })
     return [
       element('p', {}, name, element('span', { id: 'handed-in', role: 'status' }, status)),
-      button(t('Hand in', '제출'), () => void this.#handIn(), { id: 'hand-in', disabled: work.attempts.length === 0 }),
+      button(t('Hand in', '제출'), () => void this.#handIn(), { id: 'hand-in', disabled: work.attempts.length === 0 || lab.display.isRestoring === true }),
     ]
   }
 
@@ -82,7 +82,8 @@ export class HandIn {
   }
 
   #status(): string {
-    const { work, t } = this.#lab
+    const { work, display, t } = this.#lab
+    if (display.isRestoring) return t('Checking the attempts in your file …', '제출 파일의 풀이를 확인하는 중…')
     if (this.#last !== undefined && this.#last.state === this.#state) {
       const { file, isCopied } = this.#last
       return t(

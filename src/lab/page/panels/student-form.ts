@@ -49,10 +49,15 @@ export function openStudentDialog(lab: Lab): void {
           `With another student number, the tasks start again. The work of ${labelOf(work.user)} stays in this browser.`,
           `학번을 바꾸면 과제를 처음부터 다시 시작합니다. ${labelOf(work.user)} 님의 기록은 이 브라우저에 남습니다.`,
         )
+  const moving = t(
+    'To continue on another computer, hand in here. Then enter the same number there, and drop the file on the page.',
+    '다른 컴퓨터에서 이어서 하려면 여기서 제출 파일을 저장한 뒤, 그 컴퓨터에서 같은 학번을 입력하고 파일을 페이지에 끌어다 놓으세요.',
+  )
   openDialog(
     lab,
     t('Name and student number', '이름과 학번'),
     element('p', {}, warning),
     studentForm(lab),
+    element('p', { className: 'quiet' }, moving),
   ).classList.add('narrow')
 }

@@ -79,6 +79,13 @@ export class StudentWork {
     this.#attempts.set(key, attempt)
   }
 
+  /** Keeps an attempt from another computer. It becomes the task's draft, unless the student has begun one here. */
+  adopt(lesson: Lesson, taskId: string, attempt: Attempt): void {
+    this.keep(lesson, taskId, attempt)
+    const key = `${lesson.id} ${taskId}`
+    if (this.#drafts.get(key)?.canUndo === false) this.#drafts.delete(key)
+  }
+
   isSolved(lesson: Lesson, taskId: string): boolean {
     return this.#best(lesson, taskId)?.isSolved ?? false
   }
