@@ -46,7 +46,10 @@ export class HandIn {
     const name = button(labelOf(work.user), () => openStudentDialog(lab), { id: 'student', className: 'link', title })
     return [
       element('p', {}, name, element('span', { id: 'handed-in', role: 'status' }, status)),
-      button(t('Hand in', '제출'), () => void this.#handIn(), { id: 'hand-in', disabled: work.attempts.length === 0 || lab.display.isRestoring === true }),
+      button(t('Hand in', '제출'), () => void this.#handIn(), {
+        id: 'hand-in',
+        disabled: work.attempts.length === 0 || lab.display.isRestoring === true,
+      }),
     ]
   }
 
