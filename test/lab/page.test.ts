@@ -31,6 +31,8 @@ async function click(...selectors: readonly string[]): Promise<string> {
 /** Opens a detail under the picture, unless it is open. */
 async function show(detail: string): Promise<void> {
   await page.read(`document.querySelector('#show-${detail}[aria-pressed=false]')?.click()`)
+  // The picture follows its new size in the next frame.
+  await page.read('new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))')
 }
 
 async function fill(selector: string, text: string): Promise<void> {
@@ -59,7 +61,7 @@ test('kill the leader, see the next one and why, compare the branches, take it b
   await goTo(14)
   expect([await textOf('article.down h3'), await textOf('article.leads h3')]).toEqual(['Broker 2', 'Broker 3'])
   expect(await textOf('#story li')).toMatch(
-    /Broker 3 leads in epoch 1.*KIP-631.*Caused by.*timer.*Controller 4.*changeTowards/,
+    /Broker 3 leads in epoch 1.*KIP-631.*Caused by.*session of broker 2 expired.*changeTowards/,
   )
   await page.press('c')
   await show('metrics')
