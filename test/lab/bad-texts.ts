@@ -1,6 +1,7 @@
 /**
  * An expression for a page: its lines of text that are clipped, leave their box or the window, overlap another, or are
- * under 20 px in presenter mode. Lists may scroll, except in presenter mode. With a dialog open, only the dialog counts.
+ * under 20 px in presenter mode (12 px in the picture, which scales to its room and can be enlarged).
+ * Lists may scroll, except in presenter mode. With a dialog open, only the dialog counts.
  * Text that passes over the picture of the cluster, such as the letter of a travelling record, may cover other text.
  */
 
@@ -16,7 +17,8 @@ export const badTexts = `(() => {
     const parent = walker.currentNode.parentElement
     if (text === '' || parent.matches('.passing') || !parent.checkVisibility({ opacityProperty: true })) continue
     const scale = parent.localName === 'text' ? parent.getScreenCTM().a : 1
-    if (isPresenting && parseFloat(getComputedStyle(parent).fontSize) * scale < 19.95) bad.push('small: ' + text)
+    const leastPx = parent.closest('#picture') ? 12 : 19.95
+    if (isPresenting && parseFloat(getComputedStyle(parent).fontSize) * scale < leastPx) bad.push('small: ' + text)
     const range = document.createRange()
     range.selectNode(walker.currentNode)
     for (const line of range.getClientRects()) {

@@ -57,6 +57,17 @@ test('the metadata log shows a failover only up to the cursor, and gives way to 
   expect(await visible('#rows, #diagram, #metadata')).toEqual(['rows'])
 })
 
+test('F gives the picture the whole window', async () => {
+  await open('lesson=high-watermark')
+  await page.press('f')
+  onTestFinished(() => page.press('f'))
+  const size = await page.read<number[]>(
+    `['offsetWidth', 'offsetHeight'].map((side) => document.querySelector('#picture')[side])`,
+  )
+  expect(size[0]).toBeGreaterThan(1200)
+  expect(size[1]).toBeGreaterThan(550)
+})
+
 test('the menu lists the chapter before the advanced part', async () => {
   await page.click('#lessons')
   const parts = await page.read<string[][]>(
@@ -71,7 +82,8 @@ test('on a phone the question is on the first screen, the slider is wide, and bu
   await page.look({ width: 390, height: 844 })
   onTestFinished(() => page.look(projector))
   await open('lesson=offsets&answer=1')
-  const boxOf = (id: string) => page.read<{ bottom: number; width: number }>(`document.querySelector('${id}').getBoundingClientRect().toJSON()`)
+  const boxOf = (id: string) =>
+    page.read<{ bottom: number; width: number }>(`document.querySelector('${id}').getBoundingClientRect().toJSON()`)
   expect((await boxOf('#goal')).bottom).toBeLessThanOrEqual(844)
   expect((await boxOf('#seek')).width).toBeGreaterThan(330)
   const heights = await page.read<number[]>(

@@ -13,6 +13,7 @@ const buttons: ReadonlyMap<string, string> = new Map(
     c: 'compare',
     d: 'show-messages',
     e: 'edit',
+    f: 'enlarge',
     l: 'language',
     m: 'pick-message',
     p: 'present',

@@ -62,6 +62,7 @@ export class LessonPage {
       settings: () => openSettingForm(lab, CLUSTER),
       share: () => openShare(lab),
       present: () => toggle('present', 'presenting'),
+      enlarge: () => toggle('enlarge', 'enlarged'),
       language: () => lab.show({ language: lab.display.language === 'en' ? 'ko' : 'en' }),
       help: () => openHelp(lab),
       edit: () => openScriptEditor(lab),
