@@ -58,6 +58,7 @@ const nodeAllowed = [
   'vitest',
   'jest',
   'matchers',
+  'reporters/lab-file',
   'reporters/write-report',
 ]
 

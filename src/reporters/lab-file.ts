@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 
-const page = new URL('../../../dist/lab/lab.html.gz', import.meta.url)
+const page = new URL('../../dist/lab/lab.html.gz', import.meta.url)
 
 export function isLabBuilt(): boolean {
   return existsSync(page)
