@@ -194,6 +194,12 @@ const rows: readonly (readonly [string, string, string, string])[] = [
     '간결한 바이너리 형식입니다. 필드 이름은 레코드가 아니라 스키마에 들어 있습니다.',
   ],
   [
+    'marker',
+    'An entry that ends a transaction in a partition, as committed or aborted. It takes an offset, and applications never receive it.',
+    '마커',
+    '파티션에서 트랜잭션이 커밋 또는 중단으로 끝났음을 알리는 기록입니다. 오프셋을 하나 차지하지만 애플리케이션에는 전달되지 않습니다.',
+  ],
+  [
     'mirroring',
     'Copying topics to another cluster, by consuming from one and producing to the other.',
     '미러링',

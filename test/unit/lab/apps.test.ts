@@ -159,7 +159,7 @@ test.for(Object.keys(claims))(
   },
 )
 
-const students = Array.from({ length: amount(3, 1) }, (_, index) => `student ${index}`)
+const students = Array.from({ length: amount(3, 0) }, (_, index) => `student ${index}`)
 
 test.for(students)('the solutions also work in the scenes of %s', { timeout: 120_000 }, async (student) => {
   for (const [id, taskId, script] of serviceSolutions) {

@@ -127,15 +127,14 @@ const failOver: Challenge = {
     'Fail over: lose Seoul, and let standby take over in Busan.',
     '페일오버해 보세요. 서울 클러스터에 장애를 낸 뒤 부산의 standby가 이어받게 하세요.',
   ),
-  settings: [SYNC_OFFSETS],
   judge: (run, { acts }) => {
     if (!isSeoulLost(run)) return seoulIsUp
     const count = repeated(run, run.endUs)
     return (
       standbyMissing(run, acts) ??
       solved(
-        `standby resumes at the last offset that the mirror had translated, and repeats what billing processed after it (orders so far: ${count}).`,
-        `standby는 미러가 마지막으로 변환해 둔 오프셋부터 읽으므로, 그 뒤에 billing이 처리한 주문을 다시 처리합니다(지금까지 ${count}건).`,
+        `standby resumes at the last offset that the mirror had translated, if any, and repeats what billing processed after it (orders so far: ${count}).`,
+        `standby는 미러가 마지막으로 변환해 둔 오프셋부터(없으면 처음부터) 읽으므로, 그 뒤에 billing이 처리한 주문을 다시 처리합니다(지금까지 ${count}건).`,
       )
     )
   },

@@ -97,6 +97,7 @@ function seenBy(run: RecordedScene, client: string, level: string, atUs: number)
   const ofTopic = (topic: string): Phrase[] => {
     const aborted = abortedAt(run, topic, atUs)
     const records = processedBy(run, client, topic, atUs).filter((record) => orderOf(record).from !== 'kiosk')
+    if (records.length === 0) return [literal('–')]
     return records.slice(-9).map((record) => literal(record.key!, aborted.has(record.offset) ? 'undone' : 'code'))
   }
   return {
@@ -183,7 +184,7 @@ const block: Challenge = {
   kind: 'challenge',
   id: 'block',
   goal: inBoth(
-    `The kiosk uses no transactions. Touch only the shop, and make ${BLOCKED_MIN} of the kiosk’s orders wait for billing at once.`,
+    `The kiosk uses no transactions. Touch only the shop, and make billing fall ${BLOCKED_MIN} of the kiosk’s orders behind.`,
     `kiosk는 트랜잭션을 쓰지 않습니다. shop만 건드려서, billing이 kiosk의 주문 ${BLOCKED_MIN}건을 받지 못하고 기다리게 하세요.`,
   ),
   judge: (run, { acts }) => {
