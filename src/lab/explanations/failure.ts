@@ -13,6 +13,9 @@ export function partitionConcerned({
   partitions,
 }: Pick<RecordedRun, 'violation' | 'partitions'>): string | undefined {
   const { partition, message = '', invariant = '' } = violation ?? {}
+  const mentioned = partitions.find((name) => !name.startsWith('__') && mentions(message, name))
+  // A group's log says less than the partition that its members disagree about.
+  if (mentioned !== undefined && partition?.startsWith('__consumer_offsets')) return mentioned
   const named = partitions.find((name) => name === partition) ?? partitions.find((name) => mentions(message, name))
   if (named !== undefined) return named
   const isOfQuorum =

@@ -1,10 +1,14 @@
 /** Runs a plan until it ends or violates an invariant, and records all of its partitions. */
 
+import type { BrokerEvent } from '../../broker/observe/events.ts'
+import type { SeenResponse } from '../../sim/facts/wire-tap.ts'
 import type { Host } from '../../sim/loop/host.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
 import { actorOf, actorsOf } from '../../sim/programs/actors.ts'
+import type { Moment } from '../../sim/run/onlooker.ts'
 import { simulate } from '../../sim/run/simulate.ts'
 import type { TimelineEntry, Violation } from '../../sim/run/verdict.ts'
+import { Assignments } from './assignments.ts'
 import { mergedSteps, stepsOfMembers } from './members.ts'
 import { type Ownership, ownershipsIn } from './owners.ts'
 import { Recorder } from './recorder.ts'
@@ -32,7 +36,7 @@ export interface RecordedRun {
 
 /** `untilUs` ends the run early, for comparison with a run that ended at that time. */
 export async function recordRun(plan: Plan, host: Host, untilUs = Number.MAX_SAFE_INTEGER): Promise<RecordedRun> {
-  const recorder = new Recorder({ nodes: new Set(plan.nodes.map(({ id }) => id)) })
+  const recorder = new PlanRecorder({ nodes: new Set(plan.nodes.map(({ id }) => id)) })
   const result = await simulate(plan, host, { record: true, onlooker: recorder, untilUs })
   const { hash, violations, virtualUs, timeline, history } = result
   const { steps, messages, begunUs } = recorder
@@ -44,8 +48,11 @@ export async function recordRun(plan: Plan, host: Host, untilUs = Number.MAX_SAF
   for (const { partition } of steps) {
     if (partition !== undefined) counts.set(partition, (counts.get(partition) ?? 0) + 1)
   }
+  const hasReports = history.some(({ f }) => f === 'subscribe')
   const membersAt = (partition: string) =>
-    stepsOfMembers(history, { partition, clientOf: (process) => actorOf(process, actors) })
+    hasReports
+      ? stepsOfMembers(history, { partition, clientOf: (process) => actorOf(process, actors) })
+      : recorder.assignments.steps.filter((step) => step.partition === partition)
   return {
     plan,
     hash,
@@ -59,5 +66,19 @@ export async function recordRun(plan: Plan, host: Host, untilUs = Number.MAX_SAF
       const ofPartition = steps.filter((step) => (step.partition ?? partition) === partition)
       return new Recording(mergedSteps(ofPartition, membersAt(partition)), messages)
     },
+  }
+}
+
+class PlanRecorder extends Recorder {
+  readonly assignments = new Assignments()
+
+  override onBroker(moment: Moment, node: number, event: BrokerEvent): void {
+    super.onBroker(moment, node, event)
+    this.assignments.onBroker(moment, event)
+  }
+
+  override onResponse(moment: Moment, response: SeenResponse): void {
+    super.onResponse(moment, response)
+    this.assignments.onResponse(moment, response)
   }
 }

@@ -9,6 +9,7 @@ import {
 import { emptyPicture, type Replica } from '../../../src/lab/recording/picture.ts'
 import { recordRun } from '../../../src/lab/recording/record-run.ts'
 import type { Violation } from '../../../src/sim/run/verdict.ts'
+import { generatePlan } from '../../../src/sim/swarm/single-broker-plan.ts'
 import { twoRecordsAtOneOffset } from '../../support/lab/plans.ts'
 
 const violation: Violation = { kind: 'safety', invariant: 'S2', message: '', atUs: 1, event: 1 }
@@ -35,6 +36,7 @@ test('the partition that the violation names is shown, or the one of users in wh
   expect(shown({ message: 'node 2 has lost offset 3 of orders-0.' })).toBe('orders-0')
   expect(shown({ message: 'operations have not ended' })).toBe('orders-1')
   expect(shown({ message: 'node 1 and node 2 lead the quorum in epoch 3' })).toBe('__cluster_metadata-0')
+  expect(shown({ partition: '__consumer_offsets-0', message: 'ann and bob both own orders-0' })).toBe('orders-0')
   expect(partitionConcerned({ partitions: [], violation })).toBeUndefined()
 })
 
@@ -62,4 +64,18 @@ test('a recorded run ends where the promise breaks, and has every partition', as
   expect([...quorum.replicas.values()].map(({ role }) => role).sort()).toEqual(['follower', 'follower', 'leader'])
   const correct = await recordRun({ ...twoRecordsAtOneOffset, mutant: null }, nodeHost(), run.endUs)
   expect(correct).toMatchObject({ violation: undefined, endUs: run.endUs })
+})
+
+test('members that keep no history get their partitions from the responses of their coordinator', async () => {
+  const plans = Array.from({ length: 100 }, (_, seed) => generatePlan(seed))
+  const plan = plans.find(({ workload }) => workload === 'group-membership')!
+  const run = await recordRun({ ...plan, faults: [] }, nodeHost(), 3_000_000)
+  expect(run.ownerships.length).toBeGreaterThan(0)
+  for (const { client, partition, fromUs } of run.ownerships) {
+    expect(run.partitions).toContain(partition)
+    const responses = run
+      .recordingOf(partition)
+      .messages.filter(({ sentUs, to }) => sentUs === fromUs && run.clients.get(to) === client)
+    expect(responses.some(({ api }) => api === 'SyncGroup' || api === 'ConsumerGroupHeartbeat')).toBe(true)
+  }
 })

@@ -3,10 +3,12 @@
 import { kindOf } from '../../../sim/faults/kinds/table.ts'
 import type { Step } from '../../recording/change.ts'
 import type { RecordedRun } from '../../recording/record-run.ts'
+import { clamp } from '../shape.ts'
 import { type Machine, type Subject, type Trouble, topicOf } from './subject.ts'
 
 /** More would make the picture too small to read. */
 const REPLICAS_MAX = 6
+const PARTITIONS_MAX = 4
 const CLIENTS_PER_SIDE_MAX = 4
 
 export function subjectOfRun(run: RecordedRun, partition: string): Subject {
@@ -14,8 +16,11 @@ export function subjectOfRun(run: RecordedRun, partition: string): Subject {
   const recording = run.recordingOf(partition)
   const { steps, messages } = recording
   const othersMax = Math.floor(REPLICAS_MAX / Math.max(1, recording.pictureAt(endUs).replicas.size)) - 1
-  const others = run.partitions.filter((name) => name !== partition && topicOf(name) === topicOf(partition))
-  const names = [partition, ...others.slice(0, Math.max(0, othersMax))].sort()
+  const used = new Set([...messages.flatMap(({ cargo = [] }) => cargo), ...ownerships].map((each) => each.partition))
+  const others = run.partitions.filter(
+    (name) => name !== partition && topicOf(name) === topicOf(partition) && used.has(name),
+  )
+  const names = [partition, ...others.slice(0, clamp(othersMax, 0, PARTITIONS_MAX - 1))].sort()
   const nodes = plan.nodes.map(({ id, roles }): Machine => {
     return { id, name: String(id), role: roles.includes('broker') ? 'broker' : 'controller', cluster: '' }
   })
@@ -39,6 +44,7 @@ export function subjectOfRun(run: RecordedRun, partition: string): Subject {
     troubles: steps.flatMap(troublesOf),
     endUs,
     keys: [],
+    hasContent: false,
     removesRecords: false,
     groupOf: () => '',
     sessionUs: () => undefined,

@@ -27,6 +27,7 @@ export function subjectOfScene(run: RecordedScene): Subject {
     partitions: new Map([...run.partitions].sort(([one], [other]) => rankOf(one) - rankOf(other))),
     troubles: acts.flatMap(troubleOf),
     keys: isByProducer ? [] : keysOf(run),
+    hasContent: true,
     removesRecords: Object.keys(scene.topicSettings).some((name) => /^(retention|cleanup)\./.test(name)),
     groupOf: (client, atUs) =>
       settingsAfter(scene, actsUntil(atUs), client.name)['group.id'] ?? appOf(client)?.group ?? '',

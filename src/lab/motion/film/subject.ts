@@ -46,6 +46,8 @@ export interface Subject {
   readonly endUs: number
   /** The keys in the order of their colours. If there are none, records are coloured by producer. */
   readonly keys: readonly string[]
+  /** Whether the records' keys and values were recorded. If not, records are coloured by leader epoch. */
+  readonly hasContent: boolean
   /** Whether the run is about retention or compaction, which work at the old end of a log. */
   readonly removesRecords: boolean
   /** Returns an empty string if the client is in no group. */

@@ -1,4 +1,4 @@
-/** The line below the picture: the records that went wrong, and then as much of the legend as fits. */
+/** The line below the picture: the records that went wrong, the playing speed, and as much of the legend as fits. */
 
 import type { Located } from '../film/partition-history.ts'
 import { circle, glyph, type Point, rect, type Shape, text, widthOf } from '../shape.ts'
@@ -20,25 +20,37 @@ interface Entry {
 
 const PITCH = 23
 const GHOSTS_MAX = 8
-const SPACING = 18
+const SPACING = 10
 
 /** `drawn` are the other shapes of the frame. */
 export function footerShapes(shot: Shot, lost: readonly Located[], drawn: readonly Shape[]): readonly Shape[] {
-  const { footer } = shot.layout
-  const y = footer.y + footer.height / 2
-  let { x } = footer
-  return (shot.shows('legend') ? [...mishapsOf(shot, lost), ...legendOf(shot, drawn)] : []).flatMap(
-    ({ key, words, isBad, slots, draw }) => {
-      const [left, wordsX] = [x, x + slots * PITCH + (slots > 0 ? (isBad ? 9 : 3) : 0)]
-      const right = wordsX + widthOf(words, isBad)
-      if (right > footer.x + footer.width) return []
-      x = right + SPACING
-      return [
-        ...draw(`footer ${key} symbol`, { x: left + PITCH / 2, y }),
-        text(`footer ${key}`, isBad ? 'bad name' : 'quiet', { x: wordsX, y }, words),
-      ]
+  const {
+    layout: { footer },
+    film: {
+      pace: { factor },
     },
-  )
+    t,
+  } = shot
+  if (!shot.shows('legend')) return []
+  const y = footer.y + footer.height / 2
+  let [x, end] = [footer.x, footer.x + footer.width]
+  const place = ({ key, words, isBad, slots, draw }: Entry): readonly Shape[] => {
+    const [left, wordsX] = [x, x + slots * PITCH + (isBad ? 9 : 3)]
+    const right = wordsX + widthOf(words, isBad)
+    if (right > end) return []
+    x = right + SPACING
+    return [
+      ...draw(`footer ${key} symbol`, { x: left + PITCH / 2, y }),
+      text(`footer ${key}`, isBad ? 'bad name' : 'quiet', { x: wordsX, y }, words),
+    ]
+  }
+  const shapes = mishapsOf(shot, lost).flatMap(place)
+  const pace = t(`slow motion up to ${factor}×`, `최대 ${factor}배 느리게 재생`)
+  if (factor > 1 && x + widthOf(pace) <= end) {
+    shapes.push(text('footer pace', 'quiet right', { x: end, y }, pace))
+    end -= widthOf(pace)
+  }
+  return [...shapes, ...legendOf(shot, drawn).flatMap(place)]
 }
 
 function mishapsOf({ film, atUs, t, layout }: Shot, lost: readonly Located[]): readonly Entry[] {
@@ -66,7 +78,6 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
   const dot = (key: string, mark: Dot['mark'], words: string): Entry =>
     dotsEntry(key, [{ colour: 'key-0', letter: '', mark }], words, 8)
   const symbol = (key: string, words: string, draw: Entry['draw']): Entry => ({ key, words, slots: 1, draw })
-  const { factor } = film.pace
   const [topic = ''] = film.topics
   const markers = (['commit', 'abort'] as const).map((mark): Dot => ({ colour: 'key-none', letter: '', mark }))
   const transactionEntries = [
@@ -83,7 +94,7 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
       symbol('topic', t(`partition of topic ${topic}`, `${topic} 토픽의 파티션`), (key, { x, y }) => [
         rect(key, 'row topic-0 leads', { x: x - 9, y: y - 7, width: 18, height: 14 }, 4),
       ]),
-    dot('record', undefined, t('record', '레코드')),
+    dot('record', undefined, film.hasContent ? t('record', '레코드') : t('record, coloured by epoch', '레코드(에포크별 색)')),
     ...(hasTransactions(film) ? transactionEntries : []),
     film.flights.some(({ kind, cargo }) => kind === 'produce' && cargo.count > 1) && {
       key: 'batch',
@@ -94,20 +105,16 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
         ...[-1, 14].map((by) => circle(`${key} ${by}`, 'dot key-0', { x: x + by, y }, 6.5)),
       ],
     },
+    has('removed') && dot('removed', 'removed', t('deleted', '삭제됨')),
     has('tombstone') && dot('tombstone', 'tombstone', t('tombstone', '툼스톤')),
     shows('acks') &&
       symbol('ack', 'ack', (key, at) => [circle(key, 'ack', at, 9), glyph(`${key} sign`, 'sign on-token', at, CHECK)]),
+    film.histories.size < layout.rows.length && dot('uncommitted', 'uncommitted', t('being copied', '복제 중')),
     has('crown') &&
       layout.rows.some(({ box }) => box.height < TWO_LINES_HEIGHT) &&
       symbol('leader', t('leader', '리더'), (key, at) => [glyph(key, 'crown', at, CROWN)]),
     has('caret') &&
       symbol('position', t('committed offset', '커밋된 오프셋'), (key, at) => [glyph(key, 'caret group-0', at, CARET)]),
-    factor > 1 && {
-      key: 'pace',
-      words: t(`${factor}× slower while records travel`, `레코드 이동은 ${factor}배 느리게 재생`),
-      slots: 0,
-      draw: () => [],
-    },
   ]
   return entries.filter((entry) => entry !== false)
 }

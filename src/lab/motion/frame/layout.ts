@@ -104,13 +104,14 @@ function wideLayout(film: Film, place: Place, left: readonly Bunch[], right: rea
     ...[left, right].map((side) => heightOf(side, CARD_HEIGHTS[2])),
   )
   const edges = 2 * MARGIN + (place.hasFooter ? FOOTER_HEIGHT : 0)
+  const leftWidth = left.length > 0 ? LEFT_WIDTH + GAP : 0
   const rightWidth = right.length > 0 ? RIGHT_WIDTH + GAP : 0
   const widthMin = WIDE - (right.length > 0 ? 0 : RIGHT_WIDTH)
   const scale = Math.min(place.width / widthMin, Math.max(1, place.height) / (heightMin + edges))
   const [width, height] = [place.width / scale, Math.max(1, place.height) / scale]
   const room = { y: MARGIN, height: height - edges }
   const extraGap = Math.min(60, (width - widthMin) / 6)
-  const columnX = MARGIN + LEFT_WIDTH + GAP + extraGap
+  const columnX = MARGIN + leftWidth + extraGap
   const rightX = width - MARGIN - RIGHT_WIDTH
   const column = clusterColumn(
     film,
@@ -143,7 +144,7 @@ function wideLayout(film: Film, place: Place, left: readonly Bunch[], right: rea
 
 function narrowLayout(film: Film, place: Place, left: readonly Bunch[], right: readonly Bunch[]): Layout {
   const width = Math.max(NARROW, place.width)
-  const cardHeight = CARD_HEIGHTS[left.length + right.flatMap(({ members }) => members).length > 5 ? 2 : 1]
+  const cardHeight = CARD_HEIGHTS[left.length + right.flatMap(({ members }) => members).length > 7 ? 2 : 1]
   const across = { x: 20, width: width - 46 }
   const cardsAt = (y: number): Box => ({ x: across.x + 16, y, width: across.width - 32, height: cardHeight })
   const columnY = MARGIN + heightOf(left, cardHeight) + 14

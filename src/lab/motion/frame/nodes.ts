@@ -20,7 +20,7 @@ const troubleWords: Readonly<Record<Trouble['kind'], readonly [en: string, ko: s
 
 /** What is wrong with a machine. Returns undefined if it runs normally. */
 export function problemOf({ t }: Shot, { state, trouble, isFenced }: Condition): string | undefined {
-  if (state === 'off') return t('not started', '시작 전')
+  if (state === 'off') return t('off', '시작 전')
   if (trouble !== undefined) return t(...troubleWords[trouble])
   if (state !== 'running') return state === 'down' ? t('down', '다운') : t('starting', '시작 중')
   return isFenced ? t('fenced', '차단됨') : undefined

@@ -20,7 +20,9 @@ export function routeOf({ layout, shows }: Shot, card: Card, row: Row, purpose: 
   const isLeft = card.side === 'column' ? purpose === 'write' : card.side === 'left'
   const edgeOf = isLeft ? leftOf : rightOf
   const box = shows('partitions') ? row.box : (shows('topics') && layout.topicBox) || node
-  const end = shows('partitions') ? { x: edgeOf(box).x, y: row.lines > 1 ? centreOf(box).y : row.slotsY } : edgeOf(box)
+  const end = shows('partitions')
+    ? { x: edgeOf(box).x, y: row.lines > 1 ? centreOf(box).y : row.slotsY }
+    : { x: edgeOf(box).x, y: centreOf(node).y }
   const gate = { x: edgeOf(node).x, y: end.y }
   // A line to the left of a row would cross the name of a broker that is written there.
   const inside = isLeft && row.box.x - node.x > 40 ? [] : [end]

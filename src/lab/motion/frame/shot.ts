@@ -107,6 +107,9 @@ export class Shot {
       .slice(FREE_SLOTS - slots)
     const index = shown.findIndex((each) => each.isOwn && each.offset === offset)
     if (index < 0 && arrivals.some((each) => each.isOwn && each.offset >= offset)) return undefined
-    return { x: box.x + 16 + ((index < 0 ? shown.length : index) + 0.5) * pitch, y: centreOf(box).y }
+    return {
+      x: box.x + 16 + ((index < 0 ? shown.length : index) + 0.5) * pitch,
+      y: centreOf(this.layout.nodes[0]!.box).y,
+    }
   }
 }

@@ -43,7 +43,7 @@ function carriedShapes(shot: Shot, flight: Carrying, placeOn: (route: Route) => 
   const route = row && wayOf(shot, flight, row)
   if (row === undefined || route === undefined) return []
   const at = placeOn(route)
-  if (kind !== 'acknowledge') return batchShapes(key, dotsOf(shot, flight), cargo.count, { ...at, row })
+  if (kind !== 'acknowledge') return batchShapes(shot, flight, at, row)
   const isRefused = cargo.error !== undefined
   return [
     circle(key, isRefused ? 'refusal' : 'ack', at, 10),
@@ -94,11 +94,15 @@ function dotsOf({ film }: Shot, { cargo, message }: Carrying): readonly Dot[] {
 }
 
 /** The dots of one batch, in a capsule. */
-function batchShapes(key: string, dots: readonly Dot[], count: number, at: Point & { row: Row }): readonly Shape[] {
-  const { radius, pitch } = at.row
+function batchShapes(shot: Shot, flight: Carrying, at: Point, { radius, pitch }: Row): readonly Shape[] {
+  const {
+    key,
+    cargo: { count },
+  } = flight
+  const dots = dotsOf(shot, flight)
   const more = count > dots.length ? `+${count - dots.length}` : ''
   const width = (dots.length - 1) * pitch + 2 * radius + 8 + (more === '' ? 0 : widthOf(more) + 8)
-  const left = at.x - width / 2
+  const left = clamp(at.x - width / 2, 1, shot.layout.width - width - 1)
   return [
     rect(`${key} capsule`, 'capsule', { x: left, y: at.y - radius - 4, width, height: 2 * radius + 8 }, radius + 4),
     ...dots.flatMap((dot, index) =>

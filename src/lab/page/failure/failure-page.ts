@@ -169,7 +169,7 @@ export class FailurePage {
     elementOf('run').textContent = `seed ${run.plan.seed}, run ${run.hash}`
     const { recording } = this.#shown!
     elementOf('show-owners').hidden = run.ownerships.length === 0
-    drawOwners(elementOf('owners'), run)
+    drawOwners(elementOf('owners'), run, partition)
     drawEpochs(elementOf('epochs'), recording.pictureAt(run.endUs))
     const goTo = (atUs: number): void => this.#player.goTo(atUs)
     drawFaultMarks(elementOf('flags'), { recording, timeline: run.timeline, endUs: run.endUs, goTo })

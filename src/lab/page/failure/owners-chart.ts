@@ -1,5 +1,5 @@
 /**
- * Charts the owners of each partition over time, as the members saw it. Each partition has a row, which has more than
+ * Charts the owners of each partition over time. Each partition has a row, which has more than
  * one line only if members owned it at the same time.
  */
 
@@ -19,8 +19,8 @@ export function shareOf({ ownerships, endUs }: RecordedRun, atUs: number): numbe
   return Math.min(1, Math.max(0, 1 - (endUs - atUs) / (1.02 * (endUs - firstUs))))
 }
 
-/** The cursor is at `--at`, which the caller sets on `place`. */
-export function drawOwners(place: HTMLElement, run: RecordedRun): void {
+/** The row of the `shown` partition comes first. The cursor is at `--at`, which the caller sets on `place`. */
+export function drawOwners(place: HTMLElement, run: RecordedRun, shown: string | undefined): void {
   const { ownerships, endUs } = run
   const members = [...new Set(ownerships.map(({ client }) => client))].sort()
   const colourOf = (member: string): string => `var(--key-${members.indexOf(member) % COLOURS})`
@@ -40,14 +40,15 @@ export function drawOwners(place: HTMLElement, run: RecordedRun): void {
     chip.style.background = colourOf(member)
     return chip
   })
-  const rows = [...new Set(ownerships.map(({ partition }) => partition))].flatMap((name) =>
+  const names = new Set([shown, ...ownerships.map(({ partition }) => partition)])
+  const rows = [...names].flatMap((name) =>
     linesOf(ownerships.filter(({ partition }) => partition === name)).flatMap((line, index) => [
-      element('span', {}, index === 0 ? name : ''),
+      element('span', {}, index === 0 ? line[0]!.partition : ''),
       element('div', {}, ...line.map(barOf)),
     ]),
   )
   const firstUs = Math.min(endUs, ...ownerships.map(({ fromUs }) => fromUs))
-  const range = ` ${seconds(firstUs)} to ${seconds(endUs)}; hatched: no reader`
+  const range = ` ${seconds(firstUs)} to ${seconds(endUs)}; hatched: no member`
   place.replaceChildren(element('span', {}, 'Members'), element('p', {}, ...legend, range), ...rows)
 }
 
