@@ -70,7 +70,7 @@ function visibilityOf({ first, shapes }, count, seconds) {
   ].filter(([at], index) => at < count && (index > 0 || first > 0))
   if (turns.length === 1) return ''
   const [times, values] = [turns.map(([at]) => short(at / count, 4)), turns.map(([, value]) => value)]
-  return `<animate attributeName="display" dur="${seconds}" repeatCount="indefinite" keyTimes="${times.join(';')}" values="${values.join(';')}"/>`
+  return `<animate attributeName="display" calcMode="discrete" dur="${seconds}" repeatCount="indefinite" keyTimes="${times.join(';')}" values="${values.join(';')}"/>`
 }
 
 function animator({ first, shapes }, count, seconds) {

@@ -73,6 +73,14 @@ export function line(key: string, look: string, points: readonly Point[]): Shape
   }
 }
 
+/** Adds a class to each shape. */
+export function withLook(shapes: readonly Shape[], look: string): readonly Shape[] {
+  return shapes.map((shape) => ({
+    ...shape,
+    attributes: { ...shape.attributes, class: `${shape.attributes['class']} ${look}` },
+  }))
+}
+
 export function faded(shapes: readonly Shape[], opacity: number): readonly Shape[] {
   return shapes.map((shape) => ({
     ...shape,

@@ -26,6 +26,8 @@ export interface RecordedRun {
   readonly timeline: readonly TimelineEntry[]
   /** Client names by machine number. */
   readonly clients: ReadonlyMap<number, string>
+  /** The consumer group of each client that is in one, by the client's name. */
+  readonly groups: ReadonlyMap<string, string>
   /** The partitions' directory names, with the most active first. */
   readonly partitions: readonly string[]
   /** Which member of a group read which partition, and when. */
@@ -57,6 +59,7 @@ export async function recordRun(plan: Plan, host: Host, untilUs = Number.MAX_SAF
     plan,
     hash,
     clients,
+    groups: new Map(plan.operations.flatMap(({ actor, member }) => (member ? [[actor, member.group] as const] : []))),
     violation: violations[0],
     endUs: violations[0]?.atUs ?? Math.min(untilUs, virtualUs),
     timeline: timeline.filter(({ who }) => who !== 'verdict'),

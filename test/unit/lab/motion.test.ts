@@ -140,7 +140,7 @@ describe('a leader that is killed', () => {
   )
 
   test('hidden parts are left out, and the others keep their places', () => {
-    const some = shapesAt(film, 2_000_000, { ...projector, shows: ['producers', 'brokers'] })
+    const some = shapesAt(film, 2_000_000, { ...projector, shows: ['producers', 'brokers', 'legend'] })
     const machines = (shapes: readonly Shape[]) => shapes.filter((shape) => hasLook(shape, 'machine'))
     expect(machines(some).map(({ attributes }) => attributes['data-machine'])).toEqual(['shop', '1', '2', '3'])
     expect(machines(shapesAt(film, 2_000_000))).toEqual(expect.arrayContaining(machines(some)))

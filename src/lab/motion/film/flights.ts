@@ -13,6 +13,8 @@ export interface Progress {
   /** From 0 at the sender to 1 at the receiver. */
   readonly share: number
   readonly opacity: number
+  /** Whether it waits halfway, because its link is cut or slow. */
+  readonly isHeld: boolean
 }
 
 /** A message that takes this many times longer than usual is held up by a fault. */
@@ -58,6 +60,7 @@ export function progressOf(message: Message, atUs: number, usualUs: number): Pro
   const moves = movesOf(message, usualUs)
   const shares = moves.map(([fromUs, untilUs]) => Math.min(1, Math.max(0, (atUs - fromUs) / (untilUs - fromUs))))
   const share = shares.reduce((sum, each) => sum + each) / moves.length
-  if (message.arrivedUs !== undefined || share < 0.5) return { share, opacity: 1 }
-  return { share: 0.5, opacity: 2 - 2 * share }
+  if (message.arrivedUs !== undefined || share < 0.5)
+    return { share, opacity: 1, isHeld: share === 0.5 && moves.length > 1 }
+  return { share: 0.5, opacity: 2 - 2 * share, isHeld: true }
 }

@@ -40,13 +40,13 @@ export function subjectOfRun(run: RecordedRun, partition: string): Subject {
     steps,
     messages,
     sends: [],
-    ownerships,
+    ownerships: ownerships.filter((each) => names.includes(each.partition)),
     troubles: steps.flatMap(troublesOf),
     endUs,
     keys: [],
     hasContent: false,
     removesRecords: false,
-    groupOf: () => '',
+    groupOf: ({ name }) => run.groups.get(name) ?? '',
     sessionUs: () => undefined,
   }
 }

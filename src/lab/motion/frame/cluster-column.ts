@@ -213,7 +213,7 @@ function labelWidthOf(film: Film, isCramped: boolean): number {
   const names = isNamedByTopic(film)
     ? [...film.histories.keys()].map((name) => widthOf(`${topicOf(name)}-0`, true) + 14)
     : []
-  return clamp(Math.max(0, ...names), isCramped ? 60 : 108, 140)
+  return clamp(Math.max(0, ...names), isCramped ? 64 : 108, 140)
 }
 
 function clustersOf({ machines }: Film): readonly string[] {

@@ -94,7 +94,11 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
       symbol('topic', t(`partition of topic ${topic}`, `${topic} 토픽의 파티션`), (key, { x, y }) => [
         rect(key, 'row topic-0 leads', { x: x - 9, y: y - 7, width: 18, height: 14 }, 4),
       ]),
-    dot('record', undefined, film.hasContent ? t('record', '레코드') : t('record, coloured by epoch', '레코드(에포크별 색)')),
+    dot(
+      'record',
+      undefined,
+      film.hasContent ? t('record', '레코드') : t('record, coloured by epoch', '레코드(에포크별 색)'),
+    ),
     ...(hasTransactions(film) ? transactionEntries : []),
     film.flights.some(({ kind, cargo }) => kind === 'produce' && cargo.count > 1) && {
       key: 'batch',

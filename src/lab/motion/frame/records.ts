@@ -22,7 +22,9 @@ interface Slot extends Located {
   readonly opacity: number
 }
 
-export const CARET = 'M-6-5h12l-6 9z'
+export const CARET = 'M-7-6h14l-7 10z'
+/** Points to older records that have scrolled out of the row. */
+const OLDER = 'M2-5l-4 5 4 5'
 const GROUP_COLOURS = 3
 
 export function recordShapes(shot: Shot, row: Row, shown: ShownLog): readonly Shape[] {
@@ -63,7 +65,12 @@ export function recordShapes(shot: Shot, row: Row, shown: ShownLog): readonly Sh
       opacity,
     )
   })
-  return [...(shot.shows('partitions') ? bandShapes(row, slots) : []), ...dots]
+  if (!shot.shows('partitions')) return dots
+  const older =
+    first > log.startOffset
+      ? [glyph(`${partition}@${node} older`, 'older', { x: row.slotsX - 3, y: row.slotsY }, OLDER)]
+      : []
+  return [...bandShapes(row, slots), ...older, ...dots]
 }
 
 /** A caret above the place where each group continues. It stays at the start of the row if that is out of view. */
@@ -74,9 +81,11 @@ export function positionShapes(shot: Shot, row: Row, { positions }: Picture): re
     if (slot === undefined || !shot.layout.groups.some(({ name }) => name === group)) return []
     return { group, x: slot.x - row.pitch / 2, y: Math.max(row.box.y + 2, slot.y - row.radius - 3) }
   })
-  return carets.map(({ group, x, y }, index) => {
-    const shift = 8 * carets.slice(0, index).filter((other) => other.x === x && other.y === y).length
-    return glyph(`${row.partition} position ${group}`, caretLook(shot, group), { x: x + shift, y }, CARET)
+  return carets.flatMap(({ group, x, y }, index) => {
+    const shift = 10 * carets.slice(0, index).filter((other) => other.x === x && other.y === y).length
+    const [key, look] = [`${row.partition} position ${group}`, caretLook(shot, group)]
+    const bar = rect(`${key} bar`, look, { x: x - 2, y, width: 4, height: 2 * row.radius + 5 }, 2)
+    return [...(shift === 0 ? [bar] : []), glyph(key, look, { x: x + shift, y }, CARET)]
   })
 }
 

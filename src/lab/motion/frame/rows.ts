@@ -3,7 +3,7 @@
 import type { Picture, Replica } from '../../recording/picture.ts'
 import { type Located, leaderIn } from '../film/partition-history.ts'
 import { indexOf, topicOf } from '../film/subject.ts'
-import { fitting, glyph, rect, type Shape, text } from '../shape.ts'
+import { fitting, glyph, rect, type Shape, text, withLook } from '../shape.ts'
 import { isNamedByTopic, type Row, TWO_LINES_HEIGHT } from './cluster-column.ts'
 import { positionShapes, recordShapes } from './records.ts'
 import type { Shot } from './shot.ts'
@@ -26,9 +26,7 @@ export function rowShapes(shot: Shot, row: Row, ghosts: readonly Located[], isDo
   return [
     rect(key, look, row.box, 8),
     ...labelShapes(shot, row, picture, isDown),
-    ...records.map((shape) =>
-      isDown ? { ...shape, attributes: { ...shape.attributes, class: `${shape.attributes['class']} dark` } } : shape,
-    ),
+    ...(isDown ? withLook(records, 'dark') : records),
     ...(isLeader && shows('groups') && shows('offsets') ? positionShapes(shot, row, picture) : []),
   ]
 }

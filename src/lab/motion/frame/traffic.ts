@@ -2,7 +2,20 @@
 
 import { type Flight, progressOf } from '../film/flights.ts'
 import { isInternal } from '../film/subject.ts'
-import { centreOf, circle, clamp, eased, faded, glyph, type Point, rect, type Shape, text, widthOf } from '../shape.ts'
+import {
+  centreOf,
+  circle,
+  clamp,
+  eased,
+  faded,
+  glyph,
+  type Point,
+  rect,
+  type Shape,
+  text,
+  widthOf,
+  withLook,
+} from '../shape.ts'
 import { trayOf } from './clients.ts'
 import type { Row } from './cluster-column.ts'
 import { CHECK, CROSS, type Dot, dotAt, dotOfRecord, dotShapes } from './dots.ts'
@@ -20,10 +33,10 @@ export function trafficShapes(shot: Shot): readonly Shape[] {
   const { film, atUs, options } = shot
   const flying = film.flights.filter(({ message }) => progressOf(message, atUs, film.usualUs) !== undefined)
   return flying.slice(-FLIGHTS_MAX).flatMap((flight) => {
-    const { share, opacity } = progressOf(flight.message, atUs, film.usualUs)!
+    const { share, opacity, isHeld } = progressOf(flight.message, atUs, film.usualUs)!
     const placeOn = (route: Route): Point => pointOn(route, options.isStill ? 0.5 : eased(share))
     const shapes = flight.kind === 'call' ? callShapes(shot, flight, placeOn) : carriedShapes(shot, flight, placeOn)
-    return faded(shapes, options.isStill ? 1 : opacity)
+    return faded(isHeld ? withLook(shapes, 'held') : shapes, options.isStill ? 1 : opacity)
   })
 }
 

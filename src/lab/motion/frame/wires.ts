@@ -26,8 +26,13 @@ export function wireShapes(shot: Shot, card: Card, condition: Condition): readon
     const wire = (purpose: 'write' | 'read', look: string): readonly Shape[] => {
       const key = `${machine.name} ${purpose}s ${partition}`
       const route = routeOf(shot, card, row, purpose)
-      const [tip, before] = purpose === 'write' ? route.toReversed() : route
-      const head = glyph(`${key} head`, `head ${look}`, tip!, tip!.x > before!.x ? 'M0 0l-9-5v10z' : 'M0 0l9-5v10z')
+      const [tip, target] = purpose === 'write' ? [route.at(-1)!, row.box] : [route[0]!, card.box]
+      const head = glyph(
+        `${key} head`,
+        `head ${look}`,
+        tip,
+        tip.x < centreOf(target).x ? 'M0 0l-9-5v10z' : 'M0 0l9-5v10z',
+      )
       return [line(key, `wire ${look}`, route), ...(look === 'stalled' ? [] : [head])]
     }
     const isRunning = condition.state === 'running'
@@ -98,7 +103,8 @@ export function ownerMoveShapes(shot: Shot): readonly Shape[] {
     const before = film.ownerships.findLast(
       (each, at) => at < index && each.partition === partition && isPeer(each.client),
     )
-    if (before === undefined || before.client === client || !film.histories.has(partition)) return []
+    if (before === undefined || before.client === client || before.untilUs > fromUs || !film.histories.has(partition))
+      return []
     // Partitions that move together keep their distance.
     const dockOf = ({ box }: Card): Point => ({
       x: box.x + box.width - 20 - 30 * (indexOf(partition) % 4),

@@ -1,6 +1,6 @@
 /**
- * Charts the owners of each partition over time. Each partition has a row, which has more than
- * one line only if members owned it at the same time.
+ * Charts the owners of each partition over time. A partition has a row for each group, which has more than one line
+ * only if members owned it at the same time.
  */
 
 import type { Ownership } from '../../recording/owners.ts'
@@ -41,11 +41,18 @@ export function drawOwners(place: HTMLElement, run: RecordedRun, shown: string |
     return chip
   })
   const names = new Set([shown, ...ownerships.map(({ partition }) => partition)])
+  const groups = [...new Set(members.map((member) => run.groups.get(member)))]
   const rows = [...names].flatMap((name) =>
-    linesOf(ownerships.filter(({ partition }) => partition === name)).flatMap((line, index) => [
-      element('span', {}, index === 0 ? line[0]!.partition : ''),
-      element('div', {}, ...line.map(barOf)),
-    ]),
+    groups.flatMap((group) => {
+      const lines = linesOf(
+        ownerships.filter(({ partition, client }) => partition === name && run.groups.get(client) === group),
+      )
+      const label = groups.length > 1 && group !== undefined ? `${name} in ${group}` : `${name}`
+      return lines.flatMap((line, index) => [
+        element('span', {}, index === 0 ? label : ''),
+        element('div', {}, ...line.map(barOf)),
+      ])
+    }),
   )
   const firstUs = Math.min(endUs, ...ownerships.map(({ fromUs }) => fromUs))
   const range = ` ${seconds(firstUs)} to ${seconds(endUs)}; hatched: no member`
