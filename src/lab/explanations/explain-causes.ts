@@ -69,21 +69,26 @@ function ofFencing({ atUs }: Step, node: number, run: RecordedScene): readonly R
   )
   const sinceUs = last?.arrivedUs ?? 0
   const timeoutMs = Number(valueAfter(run.scene, actsUntil(run, atUs), CLUSTER, 'broker.session.timeout.ms'))
-  // A broker that is fenced within its session has asked for it in a heartbeat.
-  if (atUs - sinceUs < timeoutMs * 1000) {
-    return [
-      {
-        atUs: Math.max(0, sinceUs),
-        says: about(machineName(run.scene, node), 'asked to shut down', '종료를 요청했습니다'),
-      },
-    ]
-  }
+  // A node that is its own controller sends no heartbeats over the network.
+  if (last === undefined || atUs - sinceUs < timeoutMs * 1000) return ofEarlyFencing(atUs, node, run)
   const seconds = ((atUs - sinceUs) / 1_000_000).toFixed(1)
   const says = inBoth(
     `The session of broker ${node} expired: no heartbeat for ${seconds} s.`,
     `브로커 ${node}의 하트비트가 ${seconds}초 동안 없어 세션이 만료되었습니다.`,
   )
   return [{ atUs: Math.max(0, sinceUs), says }]
+}
+
+/** A broker is fenced within its session if it shuts down cleanly, or if it registers again after a crash. */
+function ofEarlyFencing(atUs: number, node: number, run: RecordedScene): readonly Reason[] {
+  const act = actsUntil(run, atUs).findLast(({ who }) => who === CLUSTER || who === String(node))
+  if (act === undefined || (act.kind !== 'set' && !endsProcess(act))) return []
+  const name = machineName(run.scene, node)
+  const says =
+    act.kind === 'kill' || act.kind === 'power'
+      ? about(name, 'registered again after a crash', '비정상 종료 뒤에 다시 등록했습니다')
+      : about(name, 'asked to shut down', '종료를 요청했습니다')
+  return [{ atUs: act.atMs * 1000, says }]
 }
 
 function ofPartitionChange(step: Step, run: RecordedScene): readonly Reason[] {

@@ -69,7 +69,7 @@ export function balancedKeys(partitions: number, keysEach = 1): readonly string[
 }
 
 /** Kafka's default is `latest`, with which a consumer would miss the records that are sent while it starts. */
-export const fromEarliest: Settings = { 'auto.offset.reset': 'earliest' }
+const fromEarliest: Settings = { 'auto.offset.reset': 'earliest' }
 
 export function memberOf(group: string, name: string): SceneConsumer {
   return { name, settings: { ...fromEarliest, 'group.id': group }, workMs: 50, commits: 'after' }

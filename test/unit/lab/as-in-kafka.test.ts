@@ -56,6 +56,11 @@ test('a failover is caused by an expired session, and a handover by a shutdown',
   expect(reasons(await run('in-sync', '3 stop 2', 8), /fences broker 2/)).toEqual(['Broker 2 asked to shut down.'])
 })
 
+test('a broker that is back within its session is fenced because it registers again', async () => {
+  const recorded = await run('log', '7-8 power 1', 10)
+  expect(reasons(recorded, /fences broker 1/)).toEqual(['Broker 1 registered again after a crash.'])
+})
+
 test('an election is caused by votes', async () => {
   const recorded = await run('quorum', '2 kill 5', 9)
   expect(reasons(recorded, /becomes the active/)).toEqual([expect.stringMatching(/^Controller [46] asked for votes/)])

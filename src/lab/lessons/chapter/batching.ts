@@ -153,7 +153,7 @@ export const batching: Lesson = {
     knobs,
   }),
   metrics: [metrics.requestRate, metrics.recordsPerRequest, metrics.bytesPerRecord, metrics.wait],
-  details: ['metrics', 'logs'],
+  details: ['metrics'],
   tasks: [perBatch, fewRequests, fewBytes],
   showsBenchmark: true,
 }

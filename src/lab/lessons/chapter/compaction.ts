@@ -177,7 +177,7 @@ export const compaction: Lesson = {
     `키는 고객입니다. 한 번만 주문한 ${STAYS}와 ${LEAVES}가 어떻게 되는지 보세요.`,
   ),
   sceneOf: (seed) => {
-    // Twenty records, so that the strip shows the whole log.
+    // Twenty records, so that the picture shows the whole log.
     const traffic = { everyMs: 1200, keys: [...'ABCD'].slice(0, 2 + (seed % 3)), untilMs: 24_000 }
     const scene = oneBroker(seed, traffic)
     const sends = sendsOf(seed, traffic).map((send, index) => ({ ...send, key: [STAYS, LEAVES][index] ?? send.key! }))
@@ -200,6 +200,6 @@ export const compaction: Lesson = {
     }
   },
   metrics: [metrics.acknowledged, metrics.stored, metrics.storedKeys, metrics.logStart],
-  details: ['metrics', 'logs'],
+  details: ['metrics'],
   tasks: [survivors, burst, everyKey, forget],
 }

@@ -70,8 +70,8 @@ const lose: Challenge = {
     const count = lostRecords(run, run.endUs)
     if (count > 0) {
       return solved(
-        `${count} records were only in the page cache. Kafka acknowledges before it flushes, and relies on replicas.`,
-        `레코드 ${count}개가 페이지 캐시에만 있었습니다. Kafka는 디스크에 기록하기 전에 ack를 보내고, 내구성은 복제로 확보합니다.`,
+        `${count} records were only in the page cache. Kafka acknowledges before it flushes, and relies on replicas. With flush.messages=1 it would flush first.`,
+        `레코드 ${count}개가 페이지 캐시에만 있었습니다. Kafka는 디스크에 기록하기 전에 ack를 보내고, 내구성은 복제로 확보합니다. flush.messages=1이면 디스크에 먼저 기록합니다.`,
       )
     }
     if (!hasDone(acts, 'power')) {

@@ -133,8 +133,8 @@ export const manyClients: Lesson = {
     '여러 프로듀서가 한 토픽에 쓰면 레코드가 하나의 스트림으로 모입니다. 컨슈머 그룹마다 오프셋이 따로 있으므로, 여러 그룹이 서로 방해하지 않고 같은 스트림을 읽을 수 있습니다.',
   ),
   intro: inBoth(
-    'web and app write to one topic. Two groups read it, each at its own pace.',
-    'web과 app이 한 토픽에 쓰고, 두 그룹이 각자의 속도로 읽습니다.',
+    'A record has the colour of its producer. Two groups read all of them, each at its own pace.',
+    '레코드의 색은 프로듀서를 나타냅니다. 두 그룹이 각자의 속도로 전부 읽습니다.',
   ),
   sceneOf: (seed) => {
     const producer = (name: string, everyMs: number) => ({

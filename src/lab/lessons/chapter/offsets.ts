@@ -125,8 +125,8 @@ const automatic: Challenge = {
     const count = metrics.repeated.at(run, run.endUs)
     if (count >= REPEATED_MIN) {
       return solved(
-        'After a crash, everything since the last commit comes again: by default up to 5 s of records.',
-        '장애가 나면 마지막 커밋 이후의 레코드를 모두 다시 받습니다. 기본 설정에서는 최대 5초 분량입니다.',
+        'After a crash, everything since the last commit comes again: by default up to about 5 s of records.',
+        '장애가 나면 마지막 커밋 이후의 레코드를 모두 다시 받습니다. 기본 설정에서는 길면 5초쯤의 분량입니다.',
       )
     }
     return (

@@ -116,7 +116,7 @@ const balance: Challenge = {
           `레코드가 평균 ${meanWaitMs} ms 기다립니다. 배치를 더 작게 해 보세요.`,
         )
       : solved(
-          'No setting is best at both. Real producers get thousands of records a second, so the default of 5 ms already fills batches.',
+          'No setting is best at both. At thousands of records a second, the default of 5 ms is enough to form batches.',
           '처리량과 지연 시간을 모두 잡는 설정은 없습니다. 레코드가 초당 수천 개씩 들어오는 프로듀서라면 기본값인 5 ms로도 배치가 만들어집니다.',
         )
   },
