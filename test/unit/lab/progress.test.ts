@@ -29,6 +29,13 @@ test('a solution gets no hint on the way, and is solved from the moment that sho
   ])
 })
 
+test('a truncation that spares the committed records is not reported as a log without divergence', async () => {
+  const task = lessonNamed('leader-epochs')!.tasks.find(({ id }) => id === 'too-much') as Challenge
+  const done = scripted(sceneOf('leader-epochs'), '8-15 isolate 2; 9.8-15 kill 2; +truncate-to-watermark')
+  const { final } = new ChallengeProgress(task, await recordScene(sceneOf('leader-epochs'), done, nodeHost()), done)
+  expect(final).toMatchObject({ isSolved: false, says: { en: expect.stringContaining('was up to date') } })
+})
+
 test('a setting that the task forbids is reported at once', async () => {
   expect(await statesOf('log', 'lose', '20 set shop linger.ms 7', [0])).toEqual(['missed'])
 })

@@ -117,7 +117,18 @@ const tooMuch: Challenge = {
       )
       return log?.role === 'follower' && change.endOffset < Math.min(log.endOffset, committedEnd)
     })
-    if (!hasCutCommitted) return whyNotDiverged(run, acts)
+    if (!hasCutCommitted) {
+      const hasCut = run.recording.steps.some(
+        ({ change }, index) =>
+          change.kind === 'truncated' &&
+          run.recording.pictureAfter(index).replicas.get(change.node)?.role === 'follower',
+      )
+      if (!hasCut) return whyNotDiverged(run, acts)
+      return missed(
+        'It truncated, but the high watermark that it had saved was up to date. Kill it sooner after you isolate it.',
+        '잘라 내기는 했지만 저장해 둔 하이 워터마크가 최신 값이었습니다. 격리한 뒤 더 빨리 강제 종료하세요.',
+      )
+    }
     return solved(
       'Its own high watermark was out of date. It copies those records again, but had it become leader first, they would be lost. Epochs fixed that in Kafka 0.11.',
       '팔로워의 하이 워터마크가 오래된 값이었습니다. 곧 다시 복제하지만, 그 전에 리더가 되었다면 유실되었을 것입니다. Kafka 0.11의 리더 에포크가 이 문제를 해결했습니다.',

@@ -1,4 +1,4 @@
-/** Who uses this page, their best attempt at each task, and their drafts. Only the drafts are lost with the page. */
+/** The user of this page, with the best attempt and the draft for each task. Only the drafts are lost with the page. */
 
 import type { Lesson } from '../../lessons/lesson.ts'
 import { lessons } from '../../lessons/table.ts'
