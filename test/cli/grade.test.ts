@@ -99,7 +99,7 @@ test('what cannot be graded is named with the reason, and Gradescope has its res
 
 test.each([
   [['nowhere'], /cannot read nowhere: there is no such file; give files that students have handed in, or folders/],
-  [['.', '--lessons', 'offsets,magic'], /there is no lesson magic; --lessons takes a list of log, /],
+  [['.', '--lessons', 'offsets,magic'], /there is no lesson magic; --lessons takes a list of pub-sub, log, /],
   [['.', '--csv', 'no/such/folder.csv'], /cannot write no\/such\/folder\.csv/],
 ])('samsa grade %j is refused, with what to do', async (args, reason) => {
   const { code, stderr } = await run('grade', ...args)

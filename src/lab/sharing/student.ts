@@ -12,7 +12,7 @@ export interface Student {
 export const anonymous: Student = { name: '', number: '' }
 
 export const NAME_LENGTH_MAX = 100
-export const NUMBER_LENGTH_MAX = 30
+const NUMBER_LENGTH_MAX = 30
 
 /** The seed of the scene that is shown to a whole class. */
 const CLASS_SEED = 1

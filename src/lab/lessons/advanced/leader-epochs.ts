@@ -187,5 +187,5 @@ export const leaderEpochs: Lesson = {
   }),
   metrics: replicationMetrics,
   details: ['logs'],
-  tasks: [begins, cut, tooMuch, twoRecords],
+  tasks: [begins, cut, twoRecords, tooMuch],
 }
