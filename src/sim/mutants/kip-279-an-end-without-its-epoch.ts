@@ -12,6 +12,7 @@ export const anEndWithoutItsEpoch: Mutant = {
   invariants: [
     'S30 fetches',
     'S2 committed records stay',
+    'S4 acknowledged by enough replicas',
     'S8 monotone epochs',
     'S20 storage refinement',
     'S20 problems have a cause',

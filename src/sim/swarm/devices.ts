@@ -13,15 +13,21 @@ const pageOutcomes = [
 ] as const
 
 /** The mean durations of a message and of a sync, in microseconds. */
-const usualSpeeds = { latency: [300, 500, 2000, 15_000], sync: [700, 1500, 8000, 40_000] }
-/** If every append waits for a sync on each replica, slow devices leave time for few operations, so they are rarer. */
-const durableSpeeds = {
-  latency: [300, 300, 500, 500, 500, 2000, 2000, 15_000],
-  sync: [700, 700, 1500, 1500, 1500, 8000, 8000, 40_000],
+const speedsFor = {
+  'any-client': { latency: [300, 500, 2000, 15_000], sync: [700, 1500, 8000, 40_000] },
+  // Every append waits for a sync on each replica, so slow devices leave time for few operations.
+  'durable-writes': {
+    latency: [300, 300, 500, 500, 500, 2000, 2000, 15_000],
+    sync: [700, 700, 1500, 1500, 1500, 8000, 8000, 40_000],
+  },
+  // These clients give up within a fraction of a second, so they would complete nothing on slow devices.
+  'impatient-writes': { latency: [300, 500, 500, 2000], sync: [700, 1500, 1500, 8000] },
 }
 
-export function drawDevices(choose: Chooser, syncsEveryAppend = false): Pick<Plan, 'network' | 'disk' | 'clock'> {
-  const speeds = syncsEveryAppend ? durableSpeeds : usualSpeeds
+export type DeviceUse = keyof typeof speedsFor
+
+export function drawDevices(choose: Chooser, use: DeviceUse = 'any-client'): Pick<Plan, 'network' | 'disk' | 'clock'> {
+  const speeds = speedsFor[use]
   // The timers of a busy process fire late, so deferred work meets the messages that arrive meanwhile.
   const timersLateUs = choose.pick('timers-late', [0, 0, 1000, 10_000])
   return {

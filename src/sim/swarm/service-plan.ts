@@ -59,7 +59,7 @@ export function generateServicePlan(choose: Chooser, head: PlanHead, topology: T
     ...head,
     nodes,
     settings,
-    ...drawDevices(choose.within('devices'), true),
+    ...drawDevices(choose.within('devices'), 'durable-writes'),
     workload: messaging.name,
     topics: [],
     operations: [],

@@ -15,9 +15,9 @@ import { producerFencing } from '../../workloads/transactions/producer-fencing/p
 import { transactionProtocol } from '../../workloads/transactions/transaction-protocol/transaction-protocol.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import type { Topology } from '../plan/topology.ts'
-import type { Draft, Settings } from './draft.ts'
+import { type Draft, replicationFactorOf, type Settings } from './draft.ts'
 import type { Scenario } from './faults/scenario.ts'
-import { leadershipRoundTrip, partitionMove, throttledReplica } from './scenarios/maintenance.ts'
+import { leadershipRoundTrip, leadersReturn, partitionMove, throttledReplica } from './scenarios/maintenance.ts'
 import { flappingFollower, lostResponses, requestOutlivesSender, responsesOutliveLeader } from './scenarios/messages.ts'
 import { faultsInStates } from './scenarios/named-states.ts'
 import {
@@ -25,6 +25,7 @@ import {
   failingLeaders,
   failoverAfterFailedApply,
   interruptedDecisions,
+  isolatedLeader,
   responsesOfOldLeaders,
 } from './scenarios/quorum.ts'
 import {
@@ -86,6 +87,7 @@ const quorum: Theme = {
     responsesOfOldLeaders,
     failoverAfterFailedApply,
     requestOutlivesSender,
+    isolatedLeader,
     failingLeaders,
     flappingFollower,
     deposedLeader,
@@ -138,21 +140,29 @@ const transactions: Theme = {
   topology: (choose) => ({
     controllers: 1,
     // Two brokers already separate coordinators from leaders, and each append is fetched only once.
-    brokers: choose.pick('brokers', [2, 2, 3]),
+    brokers: choose.pick('brokers', [2, 3]),
     workloads: transactors.map(({ name }) => name),
   }),
   isAboutReplicas: true,
-  settings: drawQuickFailovers,
+  settings: (choose, draft) => ({
+    ...drawQuickFailovers(choose, draft),
+    // Transactions must go on while a broker is away.
+    ...(replicationFactorOf(draft) > 1 && { 'min.insync.replicas': String(replicationFactorOf(draft) - 1) }),
+  }),
   tour: [
     lateTransactionMessages,
     markerOutlivesLeader,
+    leadersReturn,
     interruptedCoordinator,
     handoversWithoutReplication,
     markerOutlivesLeader,
+    leadersReturn,
     markerOutlivesCoordinator,
     lateTransactionMessages,
+    leadersReturn,
     interruptedCoordinator,
     markerOutlivesLeader,
+    leadersReturn,
     faultsInStates,
   ],
   spanMs: 14_000,

@@ -9,7 +9,7 @@ import type { Chooser } from '../draws/chooser.ts'
 import { PLAN_VERSION, type Plan, type PlannedNode } from '../plan/plan.ts'
 import { nodesIn } from '../plan/topology.ts'
 import { drawClients } from './clients.ts'
-import { drawDevices, drawPacketLoss } from './devices.ts'
+import { type DeviceUse, drawDevices, drawPacketLoss } from './devices.ts'
 import { membersOf, type PlanHead } from './draft.ts'
 import { drawEnding } from './ending.ts'
 import { numberChains } from './faults/chain.ts'
@@ -48,7 +48,7 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, { nodes, w
   const operations = theme === undefined ? drawn.operations : stretched(drawn.operations, theme.spanMs)
   const topics = producers.batchBytes === undefined ? drawn.topics : drawn.topics.map(withSmallBatches)
   const lastMs = hasBrokers ? Math.max(0, ...operations.map(({ atMs }) => atMs)) : IDLE_MS
-  const { network, disk, clock } = drawDevices(choose.within('devices'), workload.needsDurableCluster)
+  const { network, disk, clock } = drawDevices(choose.within('devices'), deviceUseOf(workload))
   const free = withSettings(choose.within('settings'), {
     ...head,
     nodes,
@@ -81,6 +81,11 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, { nodes, w
     faults: numberChains(drawChains(choose.within('faults'), draft, { tour: theme?.tour })),
     ...drawEnding(choose.within('ending'), draft),
   }
+}
+
+function deviceUseOf(workload: Workload): DeviceUse {
+  if (workload === transactionProtocol) return 'impatient-writes'
+  return workload.needsDurableCluster === true ? 'durable-writes' : 'any-client'
 }
 
 /** Members of groups keep their times, which are matched to their timeouts. */

@@ -64,7 +64,7 @@ export const processors: Service = {
       batchRecords: oneOf(draw, 'batch', [3, 10, 500, 500, 500]),
       tombstoneMs: oneOf(draw, 'tombstones', [0, 500, KEPT_MS, KEPT_MS]),
       redeployMs: oneOf(draw, 'redeploys', [0, draw('redeploy', 0, spanMs)]),
-      exactlyOnce: draw('exactly once', 0, 4) === 0,
+      exactlyOnce: draw('exactly once', 0, 5) < 2,
     } satisfies ProcessorsSettings
     return {
       nodes: Array.from({ length: oneOf(draw, 'nodes', [1, 2, 2, 2, 3]) }, (_, index) => `processor-${index + 1}`),

@@ -24,6 +24,16 @@ export const partitionMove: Scenario = {
   },
 }
 
+/**
+ * Nothing fails for a while, and the preferred leaders are elected. After failovers one broker leads every partition, so its
+ * coordinators would send no requests to other brokers.
+ */
+export const leadersReturn: Scenario = {
+  weight: withReplicas(1),
+  roundMs: 4000,
+  draw: () => [0, 700, 700].map((ms) => ({ trigger: afterMs(ms), strike: { kind: 'preferred-election' } })),
+}
+
 /** A topic is throttled, and a broker then has to catch up. */
 export const throttledReplica: Scenario = {
   weight: withReplicas(4),

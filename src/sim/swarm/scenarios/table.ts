@@ -10,7 +10,14 @@ import {
   restartsOnFullDisk,
 } from './disks.ts'
 import { absentMember, failedCoordinatorLoad, slowCoordinatorFailover } from './groups.ts'
-import { diskReplacement, leadershipRoundTrip, partitionMove, rollingRestart, throttledReplica } from './maintenance.ts'
+import {
+  diskReplacement,
+  leadershipRoundTrip,
+  leadersReturn,
+  partitionMove,
+  rollingRestart,
+  throttledReplica,
+} from './maintenance.ts'
 import {
   flappingFollower,
   lostResponses,
@@ -26,6 +33,7 @@ import {
   failingLeaders,
   failoverAfterFailedApply,
   interruptedDecisions,
+  isolatedLeader,
   responsesOfOldLeaders,
   unansweredRequest,
 } from './quorum.ts'
@@ -59,6 +67,7 @@ export const scenarios: readonly Scenario[] = [
   retriesMeetRecovery,
   failingLeaders,
   deposedLeader,
+  isolatedLeader,
   interruptedDecisions,
   unansweredRequest,
   failoverAfterFailedApply,
@@ -80,6 +89,7 @@ export const scenarios: readonly Scenario[] = [
   rollingRestart,
   diskReplacement,
   leadershipRoundTrip,
+  leadersReturn,
   absentMember,
   slowCoordinatorFailover,
   failedCoordinatorLoad,

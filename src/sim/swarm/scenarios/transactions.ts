@@ -4,6 +4,7 @@
  */
 
 import { apis } from '../../../protocol/apis.ts'
+import type { PlannedOperation } from '../../../workloads/workload.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import { afterMs, aroundRequest, type Chain, delayedBy, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
@@ -17,7 +18,7 @@ import {
   transactionApis,
 } from '../faults/scope.ts'
 
-const LATE_VERIFICATIONS_MAX = 20
+const LATE_VERIFICATIONS_MAX = 12
 
 /** If transactions are only a small part of a workload, their scenarios must not displace those of its main part. */
 function withTransactions(weight: number): Scenario['weight'] {
@@ -104,18 +105,28 @@ export const markerOutlivesLeader: Scenario = {
   ],
 }
 
-/** Throughout the runs of clusters with transactions, responses to verifications are late, so that markers can overtake them. */
+/**
+ * In clusters, the responses to the verifications of some transactions are late, so that markers can overtake them. Transactions
+ * that end without waiting for their writes are preferred. The leader is not known in advance, so each broker gets a fault.
+ */
 export function lateVerifications(choose: Chooser, { transactions, brokers, draft }: FaultScope): readonly Chain[] {
-  if (transactions.length === 0 || brokers.length < 2) return []
-  const count = Math.min(LATE_VERIFICATIONS_MAX, transactions.length >> 2)
-  return choose.several('responses', count >> 1, count, (each) => {
-    const client = `node-${each.pick('broker', brokers)}`
-    const late: Link = {
-      trigger: { on: 'response', api: apis.addPartitionsToTxn.key, client, nth: 1 },
-      strike: { kind: 'late-message', byMs: each.pick('by', [300, 500, 800]) },
-    }
-    return delayedBy(each.between('when', 0, draft.lastMs), [late])
-  })
+  if (brokers.length < 2) return []
+  const all = choose.shuffled(
+    'transactions',
+    draft.operations.filter(({ transaction }) => transaction !== undefined),
+  )
+  // In version 2 the marker has a new epoch, which fences a late batch whatever its verification says.
+  const risk = ({ kind, transaction }: PlannedOperation) =>
+    2 * Number(kind === 'end-early') + Number(transaction?.protocol === 'old')
+  const count = Math.min(LATE_VERIFICATIONS_MAX, transactions.length >> 3)
+  const chosen = all.toSorted((a, b) => risk(b) - risk(a)).slice(0, count)
+  return chosen.flatMap(({ id, atMs }) =>
+    brokers.map((broker): Chain => {
+      const trigger = { on: 'response', api: apis.addPartitionsToTxn.key, client: `node-${broker}`, nth: 1 } as const
+      const byMs = choose.within(id).pick('by', [60, 120, 120, 200])
+      return delayedBy(atMs, [{ trigger, strike: { kind: 'late-message', byMs } }])
+    }),
+  )
 }
 
 /** In one of four plans with transactions, the cluster has a lower `transaction.version`, and may be upgraded while they run. */

@@ -16,7 +16,14 @@ const IDS_PER_OWNER = 3
 const STRAYS_ONE_IN = 16
 
 /** These have the most variants. */
-const commonKinds = ['repeat-markers', 'repeat-markers', 'repeat-requests', 'commit-offsets']
+const commonKinds = [
+  'repeat-markers',
+  'repeat-markers',
+  'repeat-requests',
+  'commit-offsets',
+  'commit-offsets',
+  'end-early',
+]
 const firstKinds = ['skip-batch', 'write-unadded', 'write-unadded', 'end-early'] as const
 const ends = ['commit', 'commit', 'commit', 'commit', 'commit', 'abort', 'abort', 'abort', 'abandon'] as const
 const pausesMs = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 10, 10, 10, 50, 50, 150, 700] as const
