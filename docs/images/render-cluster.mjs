@@ -15,7 +15,7 @@ import { animated, elementOf } from './animated-svg.mjs'
 
 const BYTES_MAX = 150_000
 const FRAMES_PER_SECOND = 20
-const size = { width: 860, height: 540 }
+const size = { width: 860, height: 570 }
 /** By then the group has formed. */
 const FROM_MS = 3000
 
@@ -47,13 +47,14 @@ const styles = `${/:root \{[^}]*\}/.exec(read('styles/base.css'))[0]}${read('pic
   :root { background: none } .panel { fill: var(--panel); stroke: var(--line) } .still { display: none }
   @media (prefers-reduced-motion: reduce) { .still { display: inline } .moving { display: none } }`
 
-for (const [language, name] of [
-  ['en', 'cluster.svg'],
-  ['ko', 'cluster.ko.svg'],
+for (const [language, name, title] of [
+  ['en', 'cluster.svg', 'A Kafka cluster in motion'],
+  ['ko', 'cluster.ko.svg', '움직이는 Kafka 클러스터'],
 ]) {
   const frames = times.map((atUs) => frameOf(film, atUs, { ...size, language }))
   const { width, height, shapes } = frames.at(-1)
   const image = `<svg xmlns="http://www.w3.org/2000/svg" width="${size.width}" height="${size.height}" viewBox="0 0 ${Math.round(width)} ${Math.round(height)}">
+<title>${title}</title>
 <style>${transformSync(styles, { loader: 'css', minify: true }).code}</style>
 <rect class="panel" width="100%" height="100%" rx="12"/>
 <g class="cluster still">${shapes.map((shape) => elementOf(shape)).join('')}</g>

@@ -1,9 +1,9 @@
 /** Finds the partition, offset and nodes that an invariant violation concerns, using only the recording. */
 
 import type { Violation } from '../../sim/run/verdict.ts'
-import type { Influenced } from '../recording/influence.ts'
 import type { Picture, Replica } from '../recording/picture.ts'
-import type { RecordedRun } from '../recording/record-run.ts'
+import type { Influenced } from '../recording/plans/influence.ts'
+import type { RecordedRun } from '../recording/plans/record-run.ts'
 import { METADATA_LOG } from '../recording/recorder.ts'
 import type { Recording } from '../recording/recording.ts'
 

@@ -11,6 +11,7 @@ import { lineOf, readScript } from '../../../src/lab/script/script-text.ts'
 import { addressOfText, textOfAddress } from '../../../src/lab/sharing/address.ts'
 import { amount } from '../../support/amount.ts'
 import { sceneOf, scripted } from '../../support/lab/attempts.ts'
+import { expectDrawable } from '../../support/lab/frames.ts'
 
 const scene = sceneOf('free-play')
 const words = (...parts: fc.Arbitrary<string | number>[]) => fc.tuple(...parts).map((all) => all.join(' '))
@@ -66,6 +67,7 @@ test('a script runs to the end; with acks=all and at most one power loss nothing
   const property = fc.asyncProperty(interventions, async (done) => {
     const run = await recordScene(scene, done, nodeHost())
     expect(run.problem).toBeUndefined()
+    expectDrawable(run)
     expect(storyOf(run).filter(({ what }) => /undefined|NaN/.test(what.en + what.ko))).toEqual([])
     if (done.acts.filter(({ kind }) => kind === 'power').length > 1) return
     expect([lostRecords(run, run.endUs), duplicateRecords(run, run.endUs)]).toEqual([0, 0])
@@ -95,6 +97,7 @@ test.for(Object.entries(ownLines))(
     const property = fc.asyncProperty(fc.array(own, { minLength: 6, maxLength: 12 }), async (lines) => {
       const run = await recordScene(sceneOf(id), scripted(sceneOf(id), lines.join('; ')), nodeHost())
       expect(run.problem).toBeUndefined()
+      expectDrawable(run)
       expect(storyOf(run).filter(({ what }) => /undefined|NaN/.test(what.en + what.ko))).toEqual([])
       expect(lostRecords(run, run.endUs)).toBe(0)
     })

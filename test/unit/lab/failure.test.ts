@@ -7,7 +7,7 @@ import {
   partitionConcerned,
 } from '../../../src/lab/explanations/failure.ts'
 import { emptyPicture, type Replica } from '../../../src/lab/recording/picture.ts'
-import { recordRun } from '../../../src/lab/recording/record-run.ts'
+import { recordRun } from '../../../src/lab/recording/plans/record-run.ts'
 import type { Violation } from '../../../src/sim/run/verdict.ts'
 import { generatePlan } from '../../../src/sim/swarm/single-broker-plan.ts'
 import { twoRecordsAtOneOffset } from '../../support/lab/plans.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { messagesInfluencing } from '../../../src/lab/recording/influence.ts'
 import type { Message } from '../../../src/lab/recording/message.ts'
+import { messagesInfluencing } from '../../../src/lab/recording/plans/influence.ts'
 
 const message = (from: number, to: number, sentUs: number, arrivedUs: number | undefined): Message => ({
   ...{ from, to, sentUs, arrivedUs, api: 'Fetch', isResponse: false },

@@ -11,6 +11,7 @@ import { seedOf, studentNumberOf } from '../../../src/lab/sharing/student.ts'
 import { type Challenge, judgeAnswer, judgeAttempt, solvedAtUs } from '../../../src/lab/tasks/task.ts'
 import { amount } from '../../support/amount.ts'
 import { misses, sceneOf, scripted, solutions } from '../../support/lab/attempts.ts'
+import { expectDrawable } from '../../support/lab/frames.ts'
 
 const host = nodeHost()
 
@@ -24,6 +25,7 @@ test.for(solutions)('%s: %s is solved by %s, and explained in both languages', a
   const attempt = await attemptAt(lesson, task, script)
   const { isSolved, says } = judgeAttempt(attempt)
   expect(isSolved, says.en).toBe(true)
+  expectDrawable(attempt.run)
   // The page judges runs that are cut off at the cursor.
   expect(solvedAtUs(attempt.task, attempt.run, attempt.done)).toBeGreaterThan(0)
   const texts = [says, ...storyOf(attempt.run).flatMap(({ what, why }) => [what, why ?? what])]

@@ -2,7 +2,7 @@
 
 import { kindOf } from '../../../sim/faults/kinds/table.ts'
 import type { Step } from '../../recording/change.ts'
-import type { RecordedRun } from '../../recording/record-run.ts'
+import type { RecordedRun } from '../../recording/plans/record-run.ts'
 import { clamp } from '../shape.ts'
 import { type Machine, type Subject, type Trouble, topicOf } from './subject.ts'
 

@@ -4,7 +4,7 @@
  */
 
 import type { Ownership } from '../../recording/owners.ts'
-import type { RecordedRun } from '../../recording/record-run.ts'
+import type { RecordedRun } from '../../recording/plans/record-run.ts'
 import { element } from '../elements.ts'
 
 const COLOURS = 6

@@ -3,15 +3,15 @@
  * own reports in runs whose clients speak the group protocols directly, and keep no history.
  */
 
-import type { BrokerEvent } from '../../broker/observe/events.ts'
-import { apis } from '../../protocol/apis.ts'
-import { consumerProtocolAssignment, decodeConsumerProtocol } from '../../protocol/consumer-protocol.ts'
-import { errorCode } from '../../protocol/errors.ts'
-import type { Uuid } from '../../protocol/uuid.ts'
-import type { SeenResponse } from '../../sim/facts/wire-tap.ts'
-import type { RequestOf, ResponseOf } from '../../sim/model/groups/call.ts'
-import type { Moment } from '../../sim/run/onlooker.ts'
-import type { Step } from './change.ts'
+import type { BrokerEvent } from '../../../broker/observe/events.ts'
+import { apis } from '../../../protocol/apis.ts'
+import { consumerProtocolAssignment, decodeConsumerProtocol } from '../../../protocol/consumer-protocol.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { Uuid } from '../../../protocol/uuid.ts'
+import type { SeenResponse } from '../../../sim/facts/wire-tap.ts'
+import type { RequestOf, ResponseOf } from '../../../sim/model/groups/call.ts'
+import type { Moment } from '../../../sim/run/onlooker.ts'
+import type { Step } from '../change.ts'
 
 export class Assignments {
   /** One step for each partition that a client gains or loses, in time order. */

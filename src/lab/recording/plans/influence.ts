@@ -5,7 +5,7 @@
  * so on. Machines share nothing but messages, so there is no other influence.
  */
 
-import type { Message } from './message.ts'
+import type { Message } from '../message.ts'
 
 export interface Influenced {
   /** One machine number, or several if their states are compared. */

@@ -1,18 +1,18 @@
 /** Runs a plan until it ends or violates an invariant, and records all of its partitions. */
 
-import type { BrokerEvent } from '../../broker/observe/events.ts'
-import type { SeenResponse } from '../../sim/facts/wire-tap.ts'
-import type { Host } from '../../sim/loop/host.ts'
-import type { Plan } from '../../sim/plan/plan.ts'
-import { actorOf, actorsOf } from '../../sim/programs/actors.ts'
-import type { Moment } from '../../sim/run/onlooker.ts'
-import { simulate } from '../../sim/run/simulate.ts'
-import type { TimelineEntry, Violation } from '../../sim/run/verdict.ts'
+import type { BrokerEvent } from '../../../broker/observe/events.ts'
+import type { SeenResponse } from '../../../sim/facts/wire-tap.ts'
+import type { Host } from '../../../sim/loop/host.ts'
+import type { Plan } from '../../../sim/plan/plan.ts'
+import { actorOf, actorsOf } from '../../../sim/programs/actors.ts'
+import type { Moment } from '../../../sim/run/onlooker.ts'
+import { simulate } from '../../../sim/run/simulate.ts'
+import type { TimelineEntry, Violation } from '../../../sim/run/verdict.ts'
+import { type Ownership, ownershipsIn } from '../owners.ts'
+import { Recorder } from '../recorder.ts'
+import { Recording } from '../recording.ts'
 import { Assignments } from './assignments.ts'
 import { mergedSteps, stepsOfMembers } from './members.ts'
-import { type Ownership, ownershipsIn } from './owners.ts'
-import { Recorder } from './recorder.ts'
-import { Recording } from './recording.ts'
 
 export interface RecordedRun {
   readonly plan: Plan

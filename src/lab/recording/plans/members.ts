@@ -3,9 +3,9 @@
  * not visible on the wire.
  */
 
-import type { GroupNews, Operation } from '../../workloads/history/operation.ts'
-import type { Change, Step } from './change.ts'
-import { countUntil } from './recording.ts'
+import type { GroupNews, Operation } from '../../../workloads/history/operation.ts'
+import type { Change, Step } from '../change.ts'
+import { countUntil } from '../recording.ts'
 
 export interface MembersOptions {
   /** The partition's name in the history, such as `orders-0`. */
