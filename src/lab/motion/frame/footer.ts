@@ -89,7 +89,8 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
     has('duplicate') &&
       !film.readings.some(({ isRepeated }) => isRepeated) &&
       dot('duplicate', 'duplicate', t('duplicate', '중복')),
-    layout.topicBox === undefined &&
+    shows('partitions') &&
+      layout.topicBox === undefined &&
       film.topics.length === 1 &&
       symbol('topic', t(`partition of topic ${topic}`, `${topic} 토픽의 파티션`), (key, { x, y }) => [
         rect(key, 'row topic-0 leads', { x: x - 9, y: y - 7, width: 18, height: 14 }, 4),
