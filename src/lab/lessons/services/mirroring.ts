@@ -218,8 +218,8 @@ export const mirroring: Lesson = {
   sceneOf,
   metrics: [
     { name: inBoth('Not yet in Busan', '부산에 없는 주문'), at: uncopied, isAlarming: (value) => value >= LOST_MIN },
-    { name: inBoth('Group’s offset, Seoul', '서울의 그룹 오프셋'), at: committedOffset(TOPIC) },
-    { name: inBoth('Group’s offset, Busan', '부산의 그룹 오프셋'), at: committedOffset(COPY) },
+    { name: inBoth('Commit in Seoul', '서울 커밋 위치'), at: committedOffset(TOPIC) },
+    { name: inBoth('Commit in Busan', '부산 커밋 위치'), at: committedOffset(COPY) },
     { name: inBoth('Processed twice', '중복 처리'), at: repeated, isAlarming: (value) => value > 0 },
   ],
   tasks: [copyOffset, failOver, lose, planned],
