@@ -23,14 +23,14 @@ test('a class: who has solved what, why not, and the line that shows it; as a ta
   handIn('.DS_Store', 'nothing')
   const { code, stdout, stderr } = await run('grade', 'class', '--lessons', 'offsets', '--csv', 'grades.csv')
   expect([code, stderr]).toEqual([0, ''])
-  expect(stdout).toMatch(/^✓ +offsets +student\n0\/3 +-✗- +=민지\n1\/3 +-✗✓ +Ada\n/)
+  expect(stdout).toMatch(/^✓ +offsets +student\n0\/4 +-✗-- +=민지\n1\/4 +-✗✓- +Ada\n/)
   expect(stdout).toContain(
-    `\nAda\n  offsets 2: It was idle when it went down. Kill it while it processes records.\n    ${tried('Ada', idle)}\n  Not tried: offsets 1\n`,
+    `\nAda\n  offsets 2: It was idle when it went down. Kill it while it processes records.\n    ${tried('Ada', idle)}\n  Not tried: offsets 1, offsets 4\n`,
   )
   expect(readFileSync(path('grades.csv'), 'utf8').split('\r\n')).toEqual([
-    '\ufeffnumber,student,files,solved,note,offsets 1,offsets 2,offsets 3',
-    ",'=민지,class/Kim_1234_file/samsa-lab-민지.txt,0,,,0,",
-    ',Ada,class/ada.txt,1,,,0,1',
+    '\ufeffnumber,student,files,solved,note,offsets 1,offsets 2,offsets 3,offsets 4',
+    ",'=민지,class/Kim_1234_file/samsa-lab-민지.txt,0,,,0,,",
+    ',Ada,class/ada.txt,1,,,0,1,',
     '',
   ])
 })
@@ -51,10 +51,10 @@ test('the archive of a class, in Korean: two students of one name, and a row for
     expect.stringMatching(/^lms.zip\/이수_3\/보고서.hwp: 풀이가 들어 있지 않습니다.*\n$/),
   ])
   expect(readFileSync(path('grades.csv'), 'utf8').split('\r\n')).toEqual([
-    '\ufeff학번,이름,파일,점수,비고,offsets 1,offsets 2,offsets 3',
-    '"=""020240002""",김민지,lms.zip/김민지_2/lab.txt,0,,,0,',
-    '20240010,김민지,lms.zip/김민지_1/mine.zip/lab.txt,0,,,0,',
-    expect.stringMatching(/^,,lms.zip\/이수_3\/보고서.hwp,,풀이가 [^,]*,,,$/),
+    '\ufeff학번,이름,파일,점수,비고,offsets 1,offsets 2,offsets 3,offsets 4',
+    '"=""020240002""",김민지,lms.zip/김민지_2/lab.txt,0,,,0,,',
+    '20240010,김민지,lms.zip/김민지_1/mine.zip/lab.txt,0,,,0,,',
+    expect.stringMatching(/^,,lms.zip\/이수_3\/보고서.hwp,,풀이가 [^,]*,,,,$/),
     '',
   ])
 })
@@ -72,6 +72,7 @@ test('one submission for Gradescope, in Korean', async () => {
       test(1, '시도하지 않았습니다.'),
       test(2, expect.stringMatching(`^종료되었을 때 .*\n${tried('Ada', idle).replaceAll('.', '\\.')}$`)),
       test(3, '시도하지 않았습니다.'),
+      test(4, '시도하지 않았습니다.'),
     ],
   })
 })
