@@ -37,6 +37,7 @@ export class Page {
   readonly #waiting = new Map<number, (answer: Answer) => void>()
   #session: string | undefined
   #calls = 0
+  #onLoaded: (() => void) | undefined
   /** What the page wrote to its console as an error, and what it did not catch. */
   readonly errors: string[] = []
 
@@ -185,6 +186,16 @@ export class Page {
     return Buffer.from(data, 'base64')
   }
 
+  /** Evaluates the expression, and loads the page again. Nothing can be read until the new page is there. */
+  async reloadAfter(expression: string): Promise<void> {
+    const loaded = new Promise<void>((resolve) => {
+      this.#onLoaded = resolve
+    })
+    await this.read(`void (${expression})`)
+    await this.#call('Page.reload', {})
+    await loaded
+  }
+
   async close(): Promise<void> {
     const hasEnded = this.#child.exitCode !== null || this.#child.signalCode !== null
     if (!hasEnded && this.#child.pid !== undefined) {
@@ -210,7 +221,8 @@ export class Page {
     if (answer.id !== undefined) {
       this.#waiting.get(answer.id)?.(answer)
       this.#waiting.delete(answer.id)
-    } else if (answer.method === 'Runtime.exceptionThrown') this.errors.push(JSON.stringify(answer.params))
+    } else if (answer.method === 'Page.loadEventFired') this.#onLoaded?.()
+    else if (answer.method === 'Runtime.exceptionThrown') this.errors.push(JSON.stringify(answer.params))
     else if (answer.method === 'Log.entryAdded' || answer.method === 'Runtime.consoleAPICalled') {
       const text = JSON.stringify(answer.params)
       if (/"(level|type)":"error"/.test(text)) this.errors.push(text)

@@ -94,8 +94,8 @@ test('what was tried is handed in, the best attempt at each task, also after the
     },
     { student: '민지 Kim', lesson, task: 'twice', answer: undefined, done: { acts: [{ kind: 'kill' }] } },
   ])
-  await page.read(`void (window.isClosed = true, history.replaceState(null, '', '#lesson=offsets'), location.reload())`)
-  await page.until(`document.readyState === 'complete' && !window.isClosed`)
+  // The address has no name, and the page is kept from writing it again.
+  await page.reloadAfter(`history.replaceState(null, '', '#lesson=offsets'), history.replaceState = () => {}`)
   await says('1 of ')
   expect(await textOf('#student')).toBe('20240001 민지 Kim')
   expect(await handedIn('samsa-lab-20240001-민지-Kim.txt')).toEqual([name, ...lines, ''])
@@ -118,9 +118,7 @@ test('a submission that is dropped on the page on another computer restores its 
   skip(whyNoChromium !== undefined, whyNoChromium)
   const file = 'samsa-lab-20240001-민지-Kim.txt'
   const lines = readFileSync(join(folder, file), 'utf8').split('\n')
-  await page.read(`localStorage.clear(), localStorage.setItem('samsa lab student', '20240001 민지 Kim')`)
-  await page.read(`void (window.isClosed = true, location.reload())`)
-  await page.until(`document.readyState === 'complete' && !window.isClosed`)
+  await page.reloadAfter(`localStorage.clear(), localStorage.setItem('samsa lab student', '20240001 민지 Kim')`)
   await page.read(`location.hash = 'lesson=offsets'`)
   await says('0 of ')
   await page.drop({ file: join(folder, file) })
@@ -130,8 +128,7 @@ test('a submission that is dropped on the page on another computer restores its 
 
 test('a browser that keeps nothing for pages from files lets one hand in all the same', async ({ skip }) => {
   skip(whyNoChromium !== undefined, whyNoChromium)
-  await page.read(`void (localStorage.clear(), window.isClosed = true, location.reload())`)
-  await page.until(`document.readyState === 'complete' && !window.isClosed`)
+  await page.reloadAfter('localStorage.clear()')
   await page.read(`void Object.defineProperty(window, 'localStorage', { get: () => { throw new Error('denied') } })`)
   await page.read(`location.hash = 'lesson=high-watermark&student=Ada&task=stall&kill=3@8000&at=14000'`)
   await page.until(`document.querySelector('#claim')`)

@@ -12,8 +12,7 @@ export function labInTests(onOpened: (page: Page) => void) {
     if (whyNoChromium !== undefined) return
     page = await Page.open(labUrl, projector)
     // The tests of the name form open their own page.
-    await page.read(`void (localStorage.setItem('samsa lab student', ' '), (window.isOld = true), location.reload())`)
-    await page.until(`document.readyState === 'complete' && !window.isOld`)
+    await page.reloadAfter(`localStorage.setItem('samsa lab student', ' ')`)
     onOpened(page)
   })
   beforeEach(({ skip }) => skip(whyNoChromium !== undefined, whyNoChromium))
