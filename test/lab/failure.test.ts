@@ -76,8 +76,9 @@ test('only a run with groups has a chart of who owned each partition', async ({ 
   const groups = await Page.open(pathToFileURL(path).href, { width: 1280, height: 720 })
   onTestFinished(() => groups.close())
   await groups.until(`document.querySelector('#owners i') !== null`)
+  const shown = await groups.read<string>(`document.querySelector('#partition').value`)
   expect(await groups.read(`document.querySelector('#owners i').title`)).toMatch(
-    /^\S+ owns orders-0 from [\d.]+ s to [\d.]+ s$/,
+    new RegExp(`^\\S+ owns ${shown} from [\\d.]+ s to [\\d.]+ s$`),
   )
   expect(groups.errors).toEqual([])
 })

@@ -13,8 +13,14 @@ const LIMIT_MS = 16
 
 const options = program('lab-frames', 'Measures the script time of each frame while the lab plays.')
   .option('--frames <count>', 'frames per lesson', count, 120)
+  .option('--lessons <ids...>', 'only these lessons')
   .parse()
-  .opts<{ frames: number }>()
+  .opts<{ frames: number; lessons?: string[] }>()
+const chosen = lessonsAndFreePlay.filter(({ id }) => options.lessons?.includes(id) ?? true)
+if (chosen.length < new Set(options.lessons).size) {
+  print(`Some of these lessons do not exist. The lessons are: ${lessonsAndFreePlay.map(({ id }) => id).join(', ')}.`)
+  process.exit(2)
+}
 
 /** Adds up the callbacks of each frame, which all receive the same time. */
 const installTimer = `{
@@ -33,7 +39,7 @@ const page = await Page.open(new URL('../../../dist/lab/lab.html', import.meta.u
 try {
   if (await page.read(`document.documentElement.lang !== 'en'`)) await page.press('l')
   await page.read(installTimer)
-  for (const { id, title, guide } of lessonsAndFreePlay) {
+  for (const { id, title, guide } of chosen) {
     await page.read(`location.hash = 'lesson=${id}'`)
     await page.until(`document.querySelector('#title').textContent === ${JSON.stringify(title.en)}`)
     await page.until(`/[0-9a-f]{16}/.test(document.querySelector('#run').textContent)`)

@@ -7,7 +7,7 @@ import { openBatch } from '../dialogs/batch-dialog.ts'
 import { button, element, write } from '../elements.ts'
 import type { Lab } from '../lab.ts'
 import { newSvg } from '../svg.ts'
-import { Strip } from './strip.ts'
+import { roomOf, Strip, type StripRoom } from './strip.ts'
 
 export interface StageMoment {
   readonly lab: Lab
@@ -45,6 +45,8 @@ export class Row {
   readonly #svg = newSvg()
   readonly #ruler = element('canvas').getContext('2d')!
   #content: RowContent | undefined
+  /** While the lab plays, the strip is measured again only after its size has changed. */
+  #room: StripRoom | undefined
 
   constructor(lab: Lab) {
     this.#lab = lab
@@ -55,6 +57,9 @@ export class Row {
       element('div', {}, this.#status, this.#badge),
     )
     this.element = element('article', {}, card, element('div', { className: 'strip' }, this.#svg))
+    new ResizeObserver(() => {
+      this.#room = undefined
+    }).observe(this.#svg.parentElement!)
     this.#svg.addEventListener('click', ({ target }) => {
       const { offset } = (target as SVGElement).dataset
       this.#inspect((batch) => String(batch.baseOffset) === offset)
@@ -84,7 +89,8 @@ export class Row {
 
   /** Call this after all cards are drawn, when the strip's size is known. */
   drawStrip(): void {
-    const strip = new Strip(this.#svg, this.#ruler, this.#lab.scene.view.kind !== 'owners')
+    if (this.#room === undefined || !this.#lab.player.isPlaying) this.#room = roomOf(this.#svg)
+    const strip = new Strip(this.#svg, this.#ruler, this.#room, this.#lab.scene.view.kind !== 'owners')
     strip.finish(`${this.#content!.name}: ${this.#content!.paint(strip)}`)
   }
 

@@ -14,6 +14,21 @@ const STEP = 31
 /** To keep a lagging or diverged log in view, the axis zooms out by at most this factor. */
 const ZOOM_MAX = 4
 
+/** A strip's size in its own units, and its font. */
+export interface StripRoom {
+  readonly width: number
+  readonly height: number
+  readonly font: string
+}
+
+/** Forces a layout of the page. */
+export function roomOf(svg: SVGSVGElement): StripRoom {
+  const style = getComputedStyle(svg)
+  const scale = FONT / Number.parseFloat(style.fontSize)
+  const { width, height } = svg.getBoundingClientRect()
+  return { width: width * scale, height: height * scale, font: `${FONT}px ${style.fontFamily}` }
+}
+
 export class Strip {
   readonly #svg: SVGSVGElement
   readonly #ruler: CanvasRenderingContext2D
@@ -27,18 +42,20 @@ export class Strip {
   #end = 1
 
   /** `ruler` measures text. */
-  constructor(svg: SVGSVGElement, ruler: CanvasRenderingContext2D, wantsLabels: boolean) {
-    const style = getComputedStyle(svg)
-    const scale = FONT / Number.parseFloat(style.fontSize)
-    const box = svg.getBoundingClientRect()
-    const height = box.height * scale
+  constructor(
+    svg: SVGSVGElement,
+    ruler: CanvasRenderingContext2D,
+    { width, height, font }: StripRoom,
+    wantsLabels: boolean,
+  ) {
     this.#svg = svg
-    this.#ruler = Object.assign(ruler, { font: `${FONT}px ${style.fontFamily}` })
-    this.#width = box.width * scale
+    this.#ruler = Object.assign(ruler, { font })
+    this.#width = width
     this.#hasLabels = wantsLabels && height >= 3 * LABEL
     this.#bar = Math.min(40, height - (this.#hasLabels ? 2 * LABEL + 2 : 8))
     this.#top = (height - this.#bar) / 2
-    svg.setAttribute('viewBox', `0 0 ${this.#width} ${height}`)
+    const viewBox = `0 0 ${width} ${height}`
+    if (svg.getAttribute('viewBox') !== viewBox) svg.setAttribute('viewBox', viewBox)
   }
 
   /** Shows `[first, end)`. */
