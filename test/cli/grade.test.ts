@@ -28,9 +28,9 @@ test('a class: who has solved what, why not, and the line that shows it; as a ta
     `\nAda\n  offsets 2: It was idle when it went down. Kill it while it processes records.\n    ${tried('Ada', idle)}\n  Not tried: offsets 1, offsets 4\n`,
   )
   expect(readFileSync(path('grades.csv'), 'utf8').split('\r\n')).toEqual([
-    '\ufeffnumber,student,files,solved,note,offsets 1,offsets 2,offsets 3,offsets 4',
-    ",'=민지,class/Kim_1234_file/samsa-lab-민지.txt,0,,,0,,",
-    ',Ada,class/ada.txt,1,,,0,1,',
+    '\ufeffstudent,files,solved,offsets 1,offsets 2,offsets 3,offsets 4,number,note',
+    "'=민지,class/Kim_1234_file/samsa-lab-민지.txt,0,,0,,,,",
+    'Ada,class/ada.txt,1,,0,1,,,',
     '',
   ])
 })
@@ -51,10 +51,10 @@ test('the archive of a class, in Korean: two students of one name, and a row for
     expect.stringMatching(/^lms.zip\/이수_3\/보고서.hwp: 풀이가 들어 있지 않습니다.*\n$/),
   ])
   expect(readFileSync(path('grades.csv'), 'utf8').split('\r\n')).toEqual([
-    '\ufeff학번,이름,파일,점수,비고,offsets 1,offsets 2,offsets 3,offsets 4',
-    '"=""020240002""",김민지,lms.zip/김민지_2/lab.txt,0,,,0,,',
-    '20240010,김민지,lms.zip/김민지_1/mine.zip/lab.txt,0,,,0,,',
-    expect.stringMatching(/^,,lms.zip\/이수_3\/보고서.hwp,,풀이가 [^,]*,,,,$/),
+    '\ufeffstudent,files,solved,offsets 1,offsets 2,offsets 3,offsets 4,number,note',
+    '김민지,lms.zip/김민지_2/lab.txt,0,,0,,,"=""020240002""",',
+    '김민지,lms.zip/김민지_1/mine.zip/lab.txt,0,,0,,,20240010,',
+    expect.stringMatching(/^,lms.zip\/이수_3\/보고서.hwp,,,,,,,풀이가 [^,]*$/),
     '',
   ])
 })

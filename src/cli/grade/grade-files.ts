@@ -6,14 +6,9 @@ import { csvText, textCell } from '../../reporters/csv.ts'
 import { nameOf, type Report, taskLabel, unreadableIn } from './grade-report.ts'
 import { problems } from './problems.ts'
 
-const HEADS = {
-  en: ['number', 'student', 'files', 'solved', 'note'],
-  ko: ['학번', '이름', '파일', '점수', '비고'],
-} as const
-
 /**
  * One row per student, then one per unreadable file. A task is 1 if it is solved, 0 if it is not, and empty if it was not
- * attempted.
+ * attempted. Scripts read the columns, so their names are the same in every language, and `number` and `note` come last.
  */
 export function csvOf(report: Report): string {
   const { graded, ungraded, counted, language } = report
@@ -21,17 +16,17 @@ export function csvOf(report: Report): string {
   const students = graded.map(({ student, files, grades, doubt }) => {
     const notes = [doubt, ...ungraded.filter(({ path }) => files.includes(path)).map(({ problem }) => problem)]
     return [
-      numberCell(student.number),
-      ...[student.name, files.join(' | ')].map(textCell),
+      ...[student.name, files.join(' ')].map(textCell),
       String(grades.filter(({ isSolved }) => isSolved).length),
-      textCell(notes.flatMap((note) => note?.[language] ?? []).join(' | ')),
       ...grades.map(({ isSolved, line }) => (line === undefined ? '' : String(Number(isSolved)))),
+      numberCell(student.number),
+      textCell(notes.flatMap((note) => note?.[language] ?? []).join(' | ')),
     ]
   })
   const unreadable = unreadableIn(report).map(({ path, problem }) =>
-    ['', '', path, '', problem[language], ...tasks.map(() => '')].map(textCell),
+    ['', path, '', ...tasks.map(() => ''), '', problem[language]].map(textCell),
   )
-  return csvText([[...HEADS[language], ...tasks], ...students, ...unreadable])
+  return csvText([['student', 'files', 'solved', ...tasks, 'number', 'note'], ...students, ...unreadable])
 }
 
 /**
