@@ -33,11 +33,6 @@ export function eased(share: number): number {
 
 export const centreOf = ({ x, y, width, height }: Box): Point => ({ x: x + width / 2, y: y + height / 2 })
 
-/** A negative distance gives a larger box. */
-export function inset({ x, y, width, height }: Box, by: number): Box {
-  return { x: x + by, y: y + by, width: width - 2 * by, height: height - 2 * by }
-}
-
 export function rect(key: string, look: string, box: Box, radius: number): Shape {
   const { x, y, width, height } = box
   const attributes = {
