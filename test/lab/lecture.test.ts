@@ -33,6 +33,13 @@ test('the page opens with one Send button, and a remote leads through four terms
   expect(await textOf('[aria-current=step] button')).toContain('Producer')
 })
 
+test('at the end of its run, Send starts again with an empty topic', async () => {
+  await open('lesson=start&send=shop:1:D@6000&at=29900')
+  await page.click('#send')
+  await untilRun()
+  expect(await textOf('#script')).toMatch(/^3\.001 send shop 1 D×$/)
+})
+
 test('a term explains itself on a click and with the focus, in the language of the page', async () => {
   await open('lesson=keys')
   const term = await textOf('#concept .term')

@@ -11,6 +11,8 @@ import type { Lab } from './lab.ts'
 
 /** The virtual time in which a record reaches its consumer, even if the producer must connect first. */
 const JOURNEY_MS = 500
+/** By then the consumer group has formed. */
+const RESTART_US = 3_000_000
 
 export class Guide {
   readonly #lab: Lab
@@ -67,7 +69,7 @@ export class Guide {
     lab.player.pause()
     if (lab.done.acts.length >= ACTS_MAX || lab.atMs + JOURNEY_MS > lab.scene.endMs) {
       // The run is full, so it starts again with an empty topic.
-      lab.player.goTo(lab.scene.endMs * 100)
+      lab.player.goTo(RESTART_US)
       lab.change({ acts: [] })
     }
     const key = keys[lab.done.acts.length % keys.length]!

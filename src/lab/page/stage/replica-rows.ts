@@ -64,8 +64,10 @@ export function replicaRows(moment: StageMoment, view: Extract<View, { kind: 're
 
 function paintLog(strip: Strip, log: Replica, compared: Replica | undefined, { t, scene }: Lab): string {
   const { batches, highWatermark } = log
+  // With one replica, epochs and the high watermark teach nothing.
+  const isAlone = nodesIn(scene, 'broker').length === 1
   for (const { baseOffset, endOffset, epoch } of batches) {
-    const look = `batch ${epochLook(epoch)}${endOffset > highWatermark ? ' uncommitted' : ''}`
+    const look = `batch ${epochLook(isAlone ? 0 : epoch)}${endOffset > highWatermark ? ' uncommitted' : ''}`
     const offsets = endOffset - baseOffset > 1 ? `${baseOffset}–${endOffset - 1}` : String(baseOffset)
     strip.box([baseOffset, endOffset], look, offsets, baseOffset)
     strip.notches(baseOffset, endOffset)
@@ -77,8 +79,7 @@ function paintLog(strip: Strip, log: Replica, compared: Replica | undefined, { t
   strip.marker(log.endOffset, 'end', end, 'below')
   if (log.startOffset > 0)
     strip.marker(log.startOffset, 'end', `${t('log start', '로그 시작')} ${log.startOffset}`, 'below')
-  // With one replica, epochs and the high watermark teach nothing.
-  if (nodesIn(scene, 'broker').length === 1) return end
+  if (isAlone) return end
   strip.marker(highWatermark, 'watermark', watermark, 'above')
   for (const epoch of new Set(batches.map((batch) => batch.epoch).reverse())) {
     const band = batches.filter((batch) => batch.epoch === epoch)
