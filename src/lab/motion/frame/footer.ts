@@ -18,8 +18,8 @@ interface Entry {
   readonly draw: (key: string, at: Point) => readonly Shape[]
 }
 
-const PITCH = 23
-const GHOSTS_MAX = 8
+const PITCH = 25
+const GHOSTS_MAX = 6
 const SPACING = 10
 
 /** `drawn` are the other shapes of the frame. */
@@ -89,6 +89,12 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
     has('duplicate') &&
       !film.readings.some(({ isRepeated }) => isRepeated) &&
       dot('duplicate', 'duplicate', t('duplicate', '중복')),
+    has('caret') &&
+      symbol('position', t('committed offset', '커밋된 오프셋'), (key, at) => [glyph(key, 'caret group-0', at, CARET)]),
+    has('watermark') &&
+      symbol('watermark', t('high watermark', '하이 워터마크'), (key, { x, y }) => [
+        rect(key, 'watermark', { x: x + 2, y: y - 10, width: 4, height: 20 }, 2),
+      ]),
     shows('partitions') &&
       layout.topicBox === undefined &&
       film.topics.length === 1 &&
@@ -104,7 +110,7 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
     film.flights.some(({ kind, cargo }) => kind === 'produce' && cargo.count > 1) && {
       key: 'batch',
       words: t('batch', '배치'),
-      slots: 1.6,
+      slots: 1.45,
       draw: (key, { x, y }) => [
         rect(key, 'band', { x: x - 10, y: y - 9, width: 33, height: 18 }, 9),
         ...[-1, 14].map((by) => circle(`${key} ${by}`, 'dot key-0', { x: x + by, y }, 6.5)),
@@ -118,8 +124,6 @@ function legendOf({ film, layout, t, shows }: Shot, drawn: readonly Shape[]): re
     has('crown') &&
       layout.rows.some(({ box }) => box.height < TWO_LINES_HEIGHT) &&
       symbol('leader', t('leader', '리더'), (key, at) => [glyph(key, 'crown', at, CROWN)]),
-    has('caret') &&
-      symbol('position', t('committed offset', '커밋된 오프셋'), (key, at) => [glyph(key, 'caret group-0', at, CARET)]),
   ]
   return entries.filter((entry) => entry !== false)
 }

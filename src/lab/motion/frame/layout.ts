@@ -56,6 +56,7 @@ const LEFT_WIDTH = 128
 const RIGHT_WIDTH = 176
 /** The least room for the lines between clients and brokers. */
 const GAP = 48
+const DETAILED_ROW_HEIGHT = 48
 const FOOTER_HEIGHT = 28
 const GROUP_PADDING = 6
 const CARD_GAP = 6
@@ -107,7 +108,13 @@ function wideLayout(film: Film, place: Place, left: readonly Bunch[], right: rea
   const leftWidth = left.length > 0 ? LEFT_WIDTH + GAP : 0
   const rightWidth = right.length > 0 ? RIGHT_WIDTH + GAP : 0
   const widthMin = WIDE - (right.length > 0 ? 0 : RIGHT_WIDTH)
-  const scale = Math.min(place.width / widthMin, Math.max(1, place.height) / (heightMin + edges))
+  const scaleFor = (needed: number): number => Math.max(1, place.height) / (needed + edges)
+  // The picture grows beyond its natural size only as far as the rows keep their offsets and roles.
+  const scale = Math.min(
+    place.width / widthMin,
+    scaleFor(heightMin),
+    Math.max(1, scaleFor(columnHeightOf(film, DETAILED_ROW_HEIGHT))),
+  )
   const [width, height] = [place.width / scale, Math.max(1, place.height) / scale]
   const room = { y: MARGIN, height: height - edges }
   const extraGap = Math.min(60, (width - widthMin) / 6)
@@ -150,7 +157,7 @@ function narrowLayout(film: Film, place: Place, left: readonly Bunch[], right: r
   const columnY = MARGIN + heightOf(left, cardHeight) + 14
   const columnHeight = columnHeightOf(
     film,
-    hasOneRow(film) ? rowHeightMaxOf(film) : film.histories.size > 3 ? 40 : 48,
+    hasOneRow(film) ? rowHeightMaxOf(film) : film.histories.size > 3 ? 40 : DETAILED_ROW_HEIGHT,
     true,
   )
   const column = clusterColumn(film, { ...across, y: columnY, height: columnHeight }, true)

@@ -89,6 +89,14 @@ export function positionShapes(shot: Shot, row: Row, { positions }: Picture): re
   })
 }
 
+/** A bar after the last record that the replica knows to be committed. */
+export function watermarkShapes(shot: Shot, row: Row, { highWatermark }: Replica): readonly Shape[] {
+  const slot = highWatermark < shot.firstOffsetOf(row) ? undefined : shot.slotOf(row, highWatermark)
+  if (slot === undefined) return []
+  const box = { x: slot.x - row.pitch / 2 - 2, y: slot.y - row.radius - 3, width: 4, height: 2 * row.radius + 6 }
+  return [rect(`${row.partition}@${row.node} watermark`, 'watermark', box, 2)]
+}
+
 export function caretLook({ layout }: Shot, group: string): string {
   return `caret group-${layout.groups.findIndex(({ name }) => name === group) % GROUP_COLOURS}`
 }

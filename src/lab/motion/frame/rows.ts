@@ -5,7 +5,7 @@ import { type Located, leaderIn } from '../film/partition-history.ts'
 import { indexOf, topicOf } from '../film/subject.ts'
 import { fitting, glyph, rect, type Shape, text, withLook } from '../shape.ts'
 import { isNamedByTopic, type Row, TWO_LINES_HEIGHT } from './cluster-column.ts'
-import { positionShapes, recordShapes } from './records.ts'
+import { positionShapes, recordShapes, watermarkShapes } from './records.ts'
 import type { Shot } from './shot.ts'
 
 export const CROWN = 'M-7 5v-9l4 3.5 3-5.5 3 5.5 4-3.5v9z'
@@ -27,6 +27,8 @@ export function rowShapes(shot: Shot, row: Row, ghosts: readonly Located[], isDo
     rect(key, look, row.box, 8),
     ...labelShapes(shot, row, picture, isDown),
     ...(isDown ? withLook(records, 'dark') : records),
+    // With groups, the bars mark their committed offsets instead.
+    ...(picture.replicas.size > 1 && shot.layout.groups.length === 0 ? watermarkShapes(shot, row, log) : []),
     ...(isLeader && shows('groups') && shows('offsets') ? positionShapes(shot, row, picture) : []),
   ]
 }
