@@ -11,6 +11,7 @@ import type { WorkPool } from '../../src/campaign/work-pool.ts'
 import { counted } from '../../src/reporters/figures.ts'
 import { mutants } from '../../src/sim/mutants/table.ts'
 import { parsePlan } from '../../src/sim/parse/parse.ts'
+import type { Topology } from '../../src/sim/plan/topology.ts'
 
 /** A mutant that survives this many seeds counts as missed. */
 const seedsMax = 500
@@ -20,6 +21,14 @@ const sample: readonly string[] = [
   'kafka-10533-a-majority-in-page-caches',
   'kip-32-append-time-told-and-not-given',
 ]
+/** Few workloads delete records, so the hunt would take many seeds to draw one. */
+const sampleTopologies: Readonly<Record<string, Topology>> = {
+  'kip-107-deletion-answered-before-it-is-on-record': {
+    controllers: 1,
+    brokers: 1,
+    workloads: ['expiring-events', 'changing-topics'],
+  },
+}
 const pattern = process.env['SAMSA_MUTANTS']
 const hunted = mutants.filter(({ name }) =>
   pattern === undefined ? sample.includes(name) : new RegExp(pattern).test(name),
@@ -31,7 +40,8 @@ const pool: WorkPool =
   pattern !== undefined ? (await import(built)).openWorkPool(availableParallelism()) : openWorkPool(1)
 const simulator = realSimulator()
 const hunts = new Map(
-  hunted.map(({ name, topology }) => {
+  hunted.map(({ name, topology: own }) => {
+    const topology = (pattern === undefined ? sampleTopologies[name] : undefined) ?? own
     const outcome = pool.hunt({ mutant: name, from: 0, seeds: seedsMax, topology })
     outcome.catch(() => undefined)
     return [name, outcome]
