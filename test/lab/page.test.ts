@@ -216,7 +216,7 @@ test('a scene that is copied and pasted, or dropped as a file, gives the same pi
     0,
   ])
   expect(await open('a shopping list')).toBe(hash)
-  expect(await textOf('#notice')).toContain('That is no scene')
+  expect(await textOf('#notice')).toContain('That is not a scene')
   const folder = mkdtempSync(join(tmpdir(), 'samsa-scene-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const file = join(folder, 'scene.txt')

@@ -13,10 +13,7 @@ export const settingEffects: Readonly<Record<SettingEffect, Bilingual>> = {
     'At 0 s it applies from the start, without a restart.',
     '0초에 바꾸면 재시작 없이 처음부터 적용됩니다.',
   ),
-  dynamic: inBoth(
-    'A dynamic setting: it applies without a restart (KIP-226).',
-    '동적 설정이므로 재시작 없이 적용됩니다(KIP-226).',
-  ),
+  dynamic: inBoth('A dynamic setting: it applies without a restart.', '동적 설정이므로 재시작 없이 적용됩니다.'),
   'rolling-restart': inBoth(
     'A static setting: the nodes restart, one after the other.',
     '정적 설정이므로 노드를 하나씩 재시작합니다(롤링 재시작).',
@@ -54,13 +51,13 @@ const rules: Readonly<Partial<Record<Act['kind'], Bilingual>>> = {
     'GC가 오래 걸릴 때처럼, 연결은 유지된 채 프로세스만 멈춥니다.',
   ),
   clock: inBoth(
-    'Timestamps and retention follow the wall clock. Timeouts do not.',
-    '타임스탬프와 보존 기간은 시스템 시각을 따르지만 타임아웃은 영향을 받지 않습니다.',
+    'Timestamps and retention follow the wall clock. In Kafka, many timeouts do too.',
+    '타임스탬프와 보존 기간은 시스템 시각을 따릅니다. Kafka에서는 여러 타임아웃도 그렇습니다.',
   ),
   cut: silence,
   block: silence,
   drop: inBoth(
-    'TCP loses no single message: the connection is reset with it.',
+    'TCP cannot lose just one message, so the connection is reset.',
     'TCP에서는 요청이나 응답 하나만 사라지는 일이 없습니다. 연결이 함께 끊어집니다.',
   ),
   delete: inBoth(

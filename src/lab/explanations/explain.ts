@@ -40,7 +40,7 @@ const ofPartition: Explainer<'committed'> = ({ leader, epoch, isr }, { before })
   if (leader < 0) {
     const why = inBoth(
       'No live replica is known to have every committed record (KIP-966).',
-      '커밋된 레코드를 모두 가진 레플리카가 하나도 살아 있지 않습니다(KIP-966).',
+      '커밋된 레코드를 모두 가졌다고 확인된 레플리카가 살아 있지 않습니다(KIP-966).',
     )
     return before.leader < 0
       ? undefined
@@ -135,12 +135,12 @@ const ofMember: Explainer<'member'> = ({ state, partitions = [], group, hasLeft 
       what: hasLeft ? it('leaves its group', '그룹에서 나갔습니다') : it('stops reading', '읽기를 멈췄습니다'),
       why: hasLeft
         ? inBoth(
-            'It told the coordinator, so the group need not wait, unless it is a static member (KIP-345).',
-            '코디네이터에 알렸으므로, 정적 멤버가 아니라면 그룹은 기다리지 않습니다(KIP-345).',
+            'It tells the coordinator, so the group need not wait. A static member keeps its place (KIP-345).',
+            '코디네이터에 알리므로 그룹은 기다리지 않습니다. 정적 멤버는 자리가 유지됩니다(KIP-345).',
           )
         : inBoth(
-            'It still owns its partitions. The group finds out only when its session expires (KIP-62).',
-            '파티션은 여전히 이 멤버의 담당입니다. 그룹은 세션이 만료되어야 알 수 있습니다(KIP-62).',
+            'It still owns its partitions. The group finds out only when its session expires.',
+            '파티션은 여전히 이 멤버의 담당입니다. 그룹은 세션이 만료되어야 알 수 있습니다.',
           ),
     }
   }
@@ -149,7 +149,7 @@ const ofMember: Explainer<'member'> = ({ state, partitions = [], group, hasLeft 
         what: it(`gives up ${names}`, `${asObject(names)} 반납했습니다`),
         why: inBoth(
           'An eager rebalance revokes all partitions, an incremental one only those that move (KIP-429, KIP-848).',
-          '조급한(eager) 리밸런스는 모든 파티션을, 협력적 리밸런스는 옮겨 갈 파티션만 회수합니다(KIP-429, KIP-848).',
+          '조급한(eager) 리밸런스는 모든 파티션을, 점진적 리밸런스는 옮겨 갈 파티션만 회수합니다(KIP-429, KIP-848).',
         ),
         code,
       }

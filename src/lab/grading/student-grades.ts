@@ -28,7 +28,7 @@ export interface TaskGrade extends Judged {
 const notTried = inBoth('Not tried.', '시도하지 않았습니다.')
 const notAnswered = inBoth('No number was given.', '답을 입력하지 않았습니다.')
 const otherVersion = inBoth(
-  'The page was of another version of samsa, whose brokers behave differently here.',
+  'The page was from another version of samsa, whose brokers behave differently here.',
   '다른 버전의 samsa 페이지에서 푼 과제라서 실행 결과가 학생이 본 것과 다를 수 있습니다.',
 )
 

@@ -172,7 +172,7 @@ export class Lab {
     if (address === undefined) {
       return this.show({
         notice: inBoth(
-          'That is no scene of this lab. A scene starts with #lesson= and a lesson’s name.',
+          'That is not a scene of this lab. A scene starts with #lesson= and a lesson’s name.',
           '장면을 찾을 수 없습니다. 장면 텍스트는 #lesson=으로 시작해야 합니다.',
         ),
       })

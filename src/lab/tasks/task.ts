@@ -90,7 +90,7 @@ export function ruleViolation(task: Challenge, done: Interventions): Verdict | u
   const changed = done.acts.filter((act) => act.kind === 'set').find(({ name }) => !task.settings?.includes(name))
   if (changed === undefined) return undefined
   return missed(
-    `This task leaves ${changed.name} as it is. Remove that line from the script.`,
+    `This task does not let you change ${changed.name}. Remove that line from the script.`,
     `이 과제에서는 ${changed.name} 설정을 바꿀 수 없습니다. 장애 시나리오에서 그 줄을 지우세요.`,
   )
 }

@@ -93,8 +93,8 @@ export const highWatermark: Lesson = {
   part: 'advanced',
   title: inBoth('The high watermark: what is committed', '하이 워터마크와 커밋된 레코드'),
   concept: inBoth(
-    'A record is committed when every replica in the ISR has it. The high watermark marks that point in the log. Consumers read only below it, so they do not see a record that a failover could take back.',
-    '레코드는 ISR의 모든 레플리카에 복제되어야 커밋됩니다. 하이 워터마크는 로그에서 그 경계를 가리킵니다. 컨슈머는 그 앞까지만 읽으므로, 페일오버로 사라질 수 있는 레코드는 읽지 않습니다.',
+    'A record is committed when all of the ISR, at least min.insync.replicas, have it. The high watermark marks that point. Consumers read only below it, so they see nothing that a failover could take back.',
+    '레코드는 ISR 전체(min.insync.replicas개 이상)에 복제되어야 커밋됩니다. 그 경계가 하이 워터마크입니다. 컨슈머는 그 앞까지만 읽으므로 페일오버로 사라질 레코드는 읽지 않습니다.',
   ),
   intro: inBoth(
     'Three brokers keep the same partition. Stop a follower and watch the consumer.',

@@ -58,7 +58,7 @@ const refused: Challenge = {
     if (leadersIn(run).size > 1) return leaderChanged
     return changesIn(run, 'refused').some(({ error }) => error === 'NOT_ENOUGH_REPLICAS')
       ? solved(
-          'The ISR is smaller than min.insync.replicas: the leader prefers safety to availability.',
+          'The ISR is smaller than min.insync.replicas: the leader prefers durability to availability.',
           'ISR이 min.insync.replicas보다 작습니다. 리더는 가용성보다 내구성을 우선합니다.',
         )
       : missed(

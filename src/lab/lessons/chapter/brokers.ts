@@ -132,8 +132,8 @@ export const brokers: Lesson = {
   id: 'brokers',
   title: inBoth('Brokers and clusters', '브로커와 클러스터'),
   concept: inBoth(
-    'A cluster spreads the partitions over its brokers, and keeps each partition on more than one. One replica is the leader and takes the writes, and the followers copy it. If a broker fails, the controller makes a follower the leader.',
-    '클러스터는 파티션을 여러 브로커에 나누고, 각 파티션을 둘 이상의 브로커에 복제합니다. 레플리카 중 리더가 쓰기를 받고 팔로워는 이를 복제합니다. 브로커에 장애가 나면 컨트롤러가 팔로워를 리더로 정합니다.',
+    'A cluster spreads the partitions over its brokers, and usually keeps several replicas of each. One replica is the leader and takes the writes, and the followers copy it. If a broker fails, the controller makes a follower the leader.',
+    '클러스터는 파티션을 여러 브로커에 나누고, 보통 파티션마다 레플리카를 여럿 둡니다. 레플리카 중 리더가 쓰기를 받고 팔로워는 이를 복제합니다. 브로커에 장애가 나면 컨트롤러가 팔로워를 리더로 정합니다.',
   ),
   intro: inBoth(
     'Each record goes to its leader and is copied. Click a broker and kill it.',

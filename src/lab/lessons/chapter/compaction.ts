@@ -169,8 +169,8 @@ export const compaction: Lesson = {
   id: 'compaction',
   title: inBoth('Retention by size, and compaction', '크기 기준 보존과 로그 컴팩션'),
   concept: inBoth(
-    'Retention can also go by size: when a partition outgrows retention.bytes, its oldest segment is deleted. Compaction keeps the latest record of each key instead, however old it is. That suits a topic of states, in which only the last value counts.',
-    '보존은 크기로도 정할 수 있습니다. 파티션이 retention.bytes보다 커지면 오래된 세그먼트부터 삭제합니다. 컴팩션은 아무리 오래되어도 키마다 최신 레코드를 남기므로, 마지막 값만 중요한 데이터에 알맞습니다.',
+    'Retention can also go by size: the oldest segment is deleted if the rest still fills retention.bytes. Compaction keeps the latest record of each key instead, however old it is. That suits a topic of states, in which only the last value counts.',
+    '보존은 크기로도 정할 수 있습니다. retention.bytes만큼은 남기고 오래된 세그먼트부터 삭제합니다. 컴팩션은 아무리 오래되어도 키마다 최신 레코드를 남기므로, 마지막 값만 중요한 데이터에 알맞습니다.',
   ),
   intro: inBoth(
     `The key is the customer. ${STAYS} and ${LEAVES} order only once: watch what happens to them.`,

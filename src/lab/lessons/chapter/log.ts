@@ -97,8 +97,8 @@ const duplicate: Challenge = {
   kind: 'challenge',
   id: 'duplicate',
   goal: inBoth(
-    'Get one order into the log twice. Open the messages and click one to drop it.',
-    '같은 주문이 로그에 두 번 들어가게 하세요. 다이어그램을 열어 요청이나 응답을 클릭하면 유실시킬 수 있습니다.',
+    'Get one order into the log twice. Open Requests and click one to drop it.',
+    '같은 주문이 로그에 두 번 들어가게 하세요. “요청”을 열어 요청이나 응답을 클릭하면 유실시킬 수 있습니다.',
   ),
   settings: ['enable.idempotence', 'acks'],
   judge: (run, { acts }) => {
@@ -111,7 +111,7 @@ const duplicate: Challenge = {
     const drops = acts.filter((act) => act.kind === 'drop' && act.api === 'Produce')
     if (drops.length === 0) {
       return missed(
-        'The producer has no reason to retry a stored batch. Drop a Produce message.',
+        'The producer has no reason to retry a stored batch. Drop a Produce request or response.',
         '프로듀서가 저장된 배치를 다시 보낼 이유가 없습니다. Produce 요청이나 응답을 유실시켜 보세요.',
       )
     }

@@ -60,8 +60,8 @@ const resumes: Prediction = {
         ),
         mistake(
           0,
-          'Only a group without a committed offset follows auto.offset.reset, whose default is the end of the log.',
-          '커밋한 오프셋이 없을 때만 auto.offset.reset을 따르며, 그 기본값도 처음이 아니라 로그의 끝입니다.',
+          'Only a group without a valid offset follows auto.offset.reset, whose default is the end of the log.',
+          '유효한 오프셋이 없을 때만 auto.offset.reset을 따르며, 그 기본값도 처음이 아니라 로그의 끝입니다.',
         ),
       ],
       acts,
@@ -144,7 +144,7 @@ export const offsets: Lesson = {
   title: inBoth('Consumers and offsets', '컨슈머와 오프셋'),
   concept: inBoth(
     'A consumer reads a partition in order and commits the offset of the next record, so that it can resume there after a restart. By default it commits automatically every 5 s. This one commits after each poll, once it has processed the records.',
-    '컨슈머는 파티션을 순서대로 읽고, 재시작해도 이어 읽을 수 있게 다음에 읽을 오프셋을 커밋합니다. 기본 설정은 5초마다 자동 커밋이지만, 이 컨슈머는 받은 레코드를 처리할 때마다 직접 커밋합니다.',
+    '컨슈머는 파티션을 순서대로 읽고, 재시작해도 이어 읽을 수 있게 다음에 읽을 오프셋을 커밋합니다. 기본 설정은 5초마다 자동 커밋이지만, 이 컨슈머는 poll한 레코드를 다 처리한 뒤 커밋합니다.',
   ),
   intro: inBoth(
     'The consumer reads, processes and commits. Click it and kill it while it works.',

@@ -122,7 +122,7 @@ export const scaling: Lesson = {
   id: 'scaling',
   title: inBoth('Scaling out', '확장성: 브로커와 컨슈머 늘리기'),
   concept: inBoth(
-    'Partitions are what lets Kafka grow. Each can be on another broker, so more brokers store and serve more. Each can go to another member of a consumer group, so more consumers process more. Both can be added while the cluster runs.',
+    'Partitions let Kafka grow. Each can be on a different broker, so more brokers store and serve more. Each can go to a different member of a consumer group, so more consumers process more. Both can be added while the cluster runs.',
     'Kafka는 파티션 단위로 확장합니다. 파티션을 여러 브로커에 나누면 더 많이 저장하고, 컨슈머 그룹의 여러 멤버에게 나누면 더 많이 처리합니다. 둘 다 클러스터를 멈추지 않고 늘릴 수 있습니다.',
   ),
   intro: inBoth(

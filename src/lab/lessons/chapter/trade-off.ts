@@ -127,7 +127,7 @@ export const tradeOff: Lesson = {
   title: inBoth('Batches: fewer requests, longer waits', '배치: 처리량과 지연 시간의 트레이드오프'),
   concept: inBoth(
     'A request for every record is expensive, so a producer gathers records in a batch. The larger the batches, the fewer the requests, and the more records a broker can take per second. But each record waits longer before it is sent.',
-    '레코드마다 요청을 보내면 비용이 크므로 프로듀서는 레코드를 배치로 모읍니다. 배치가 클수록 요청이 줄어 시간당 처리량이 늘어납니다. 대신 레코드 하나하나는 더 오래 기다립니다.',
+    '레코드마다 요청을 보내면 비용이 크므로 프로듀서는 레코드를 배치로 모읍니다. 배치가 클수록 요청이 줄어 초당 처리량이 늘어납니다. 대신 레코드 하나하나는 더 오래 기다립니다.',
   ),
   intro: inBoth(
     'Both send the same. web sends at once, and app gathers records for 2 s.',

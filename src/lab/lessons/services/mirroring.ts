@@ -197,8 +197,8 @@ const planned: Challenge = {
       return missed('Each of the two consumers must process some orders.', '두 컨슈머 모두 주문을 처리해야 합니다.')
     }
     return solved(
-      'billing stopped, the mirror translated its last offset, and standby resumed exactly there. Only a planned move has time for that.',
-      'billing이 멈추고, 미러가 마지막 오프셋을 변환하고, standby가 정확히 그 자리에서 이어 읽었습니다. 계획된 전환일 때만 이렇게 기다릴 수 있습니다.',
+      'billing stopped, the mirror translated its last offset, and standby resumed there. MirrorMaker 2 may repeat records even then.',
+      'billing이 멈추고, 미러가 마지막 오프셋을 변환하고, standby가 그 자리에서 이어 읽었습니다. MirrorMaker 2에서는 이때도 중복이 생길 수 있습니다.',
     )
   },
 }

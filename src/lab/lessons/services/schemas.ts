@@ -260,8 +260,8 @@ export const schemas: Lesson = {
   id: 'schemas',
   title: inBoth('Schemas', '스키마'),
   concept: inBoth(
-    'To Kafka a record is only bytes, so producers and consumers must agree on a schema. JSON and XML repeat the field names in every record. Avro writes only the values and the id of a schema, which a schema registry stores and checks whenever it changes.',
-    'Kafka는 레코드를 바이트로만 다루므로 프로듀서와 컨슈머가 스키마를 맞춰야 합니다. JSON과 XML은 레코드마다 필드 이름을 반복합니다. Avro는 값과 스키마 ID만 기록하고, 스키마는 스키마 레지스트리가 보관하며 바뀔 때마다 검사합니다.',
+    'To Kafka a record is only bytes, so producers and consumers must agree on a schema. JSON and XML repeat the field names in every record. Avro writes only values. The producer adds the id of the schema, which a schema registry stores and checks.',
+    'Kafka는 레코드를 바이트로만 다루므로 프로듀서와 컨슈머가 스키마를 맞춰야 합니다. JSON과 XML은 레코드마다 필드 이름을 반복합니다. Avro는 값만 쓰고 프로듀서가 스키마 ID를 붙입니다. 스키마는 스키마 레지스트리가 보관하고 검사합니다.',
   ),
   intro: inBoth(
     'Below is the newest order in three formats. Change its schema while billing reads.',

@@ -192,8 +192,8 @@ const block: Challenge = {
       return missed('Leave everything but the shop alone.', 'shop 말고는 건드리지 마세요.')
     if (changesIn(run.recording, 'appended').some(({ atUs }) => blockedAt(run, atUs) >= BLOCKED_MIN)) {
       return solved(
-        'read_committed stops at the first open transaction, the last stable offset. Everything behind it waits until transaction.timeout.ms ends: 10 s here, 60 s by default.',
-        'read_committed는 열려 있는 첫 트랜잭션, 즉 마지막 안정 오프셋(LSO)에서 멈춥니다. 그 뒤의 레코드는 transaction.timeout.ms(여기서는 10초, 기본값 60초)가 지날 때까지 모두 기다립니다.',
+        'read_committed stops at the first open transaction, the last stable offset. Later records wait until it ends or transaction.timeout.ms expires: 10 s here, 60 s by default.',
+        'read_committed는 열려 있는 첫 트랜잭션, 즉 마지막 안정 오프셋(LSO)에서 멈춥니다. 그 뒤의 레코드는 트랜잭션이 끝나거나 transaction.timeout.ms(여기서는 10초, 기본값 60초)가 지나야 전달됩니다.',
       )
     }
     return lastOutage(acts, 'shop')?.untilMs === undefined
@@ -222,7 +222,7 @@ const fence: Challenge = {
     if (factsIn(run, 'fenced').some(({ client, atUs }) => client === 'shop' && atUs > started.atMs * 1000)) {
       return solved(
         'shop2 took over the transactional id with a higher epoch. The broker refuses the older instance, so a zombie cannot write beside its successor.',
-        'shop2가 더 높은 에포크로 트랜잭션 ID를 넘겨받았습니다. 브로커가 이전 인스턴스를 거부하므로 좀비 인스턴스가 중복으로 쓰는 일은 없습니다.',
+        'shop2가 더 높은 에포크로 트랜잭션 ID를 넘겨받았습니다. 브로커가 이전 인스턴스를 거부하므로 좀비 인스턴스는 더 이상 쓸 수 없습니다.',
       )
     }
     return lastOutage(acts, 'shop') === undefined

@@ -151,7 +151,7 @@ const resumeWindow: Challenge = {
   kind: 'challenge',
   id: 'window',
   goal: inBoth(
-    'Kill totals while it adds up a window, and get that window’s correct revenue all the same.',
+    'Kill totals while it adds up a window, and still get the correct revenue for it.',
     'totals가 윈도우를 집계하는 도중에 강제 종료하고도, 그 윈도우의 매출이 정확히 나오게 하세요.',
   ),
   judge: (run, { acts }) => {

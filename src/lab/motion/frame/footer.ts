@@ -68,7 +68,7 @@ function mishapsOf({ film, atUs, t, layout }: Shot, lost: readonly Located[]): r
   return [
     ...entry('lost', lost, 'lost', t(`${lost.length} acknowledged, but lost`, `ack 받고 유실 ${lost.length}개`)),
     ...entry('skipped', skipped, 'lost', t(`${skipped.length} never processed`, `처리 누락 ${skipped.length}개`)),
-    ...entry('repeated', repeated, 'duplicate', t(`${repeated.length} read again`, `중복 처리 ${repeated.length}개`)),
+    ...entry('repeated', repeated, 'duplicate', t(`${repeated.length} read again`, `다시 읽음 ${repeated.length}개`)),
   ]
 }
 

@@ -134,7 +134,7 @@ export function openSettingForm(lab: Lab, firstTarget: string): void {
   when.addEventListener('change', describe)
   list()
   const fields = [
-    field(t('Of', '대상'), target),
+    field(t('Target', '대상'), target),
     field(t('Setting', '설정'), name),
     names,
     field(t('Value', '값'), value),
