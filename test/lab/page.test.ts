@@ -169,6 +169,19 @@ test('the menus of nodes and clients write the script', async () => {
   ])
 })
 
+test('the menu of an app offers its commands, and none of those of a consumer', async () => {
+  const menuOf = (who: string): Promise<string[]> =>
+    page.read(`(
+      document.querySelector('#picture [data-machine=${who}]').dispatchEvent(new MouseEvent('click', { bubbles: true })),
+      [...document.querySelectorAll('dialog button[name]')].map(({ name }) => name)
+    )`)
+  await open('lesson=transactions&at=5000')
+  expect(await menuOf('shop')).toEqual(['do', 'stop', 'kill', 'pause', 'link', 'clock', 'set'])
+  expect(await menuOf('shop2')).toEqual(['start'])
+  await click('dialog [name=start]')
+  expect(await script()).toEqual(['5 start shop2'])
+})
+
 test('a setting says whether it restarts the nodes, and refuses a bad value', async () => {
   await open('lesson=log&at=5000')
   await click('#settings')

@@ -77,6 +77,13 @@ function moveItems(lab: Lab, broker: string): readonly MenuItem[] {
 
 function clientItems(lab: Lab, who: string): readonly MenuItem[] {
   const { t, scene } = lab
+  const app = scene.apps?.find(({ name }) => name === who)
+  if (app !== undefined) {
+    return [
+      ...app.commands.map(({ id, name }) => item(lab, { kind: 'do', who, command: id }, lab.say(name))),
+      item(lab, { kind: 'stop', who }, t('Shut down cleanly', '정상 종료')),
+    ]
+  }
   const send: MenuItem = ['send', t('Send records …', '레코드 보내기…'), () => openSendForm(lab, who)]
   const erase: MenuItem = ['delete', t('Send a tombstone …', '툼스톤 보내기…'), () => openDeleteForm(lab, who)]
   if (deletingProducers(scene).includes(who)) return [send, erase]
