@@ -2,6 +2,9 @@
 
 import type { StoredRecord } from './batch-content.ts'
 
+/** Stands in for the API of a call to the schema registry, which is not part of Kafka's protocol. */
+export const REGISTRY_API = 'Registry'
+
 /** The records of one partition that a message carries or acknowledges. */
 export interface Cargo {
   readonly partition: string

@@ -3,7 +3,7 @@
 import type { Flow } from '../../sim/devices/sim-network/network-faults.ts'
 import { addressOf } from '../../sim/programs/registry/transport.ts'
 import type { Moment } from '../../sim/run/onlooker.ts'
-import type { Message } from './message.ts'
+import { type Message, REGISTRY_API } from './message.ts'
 
 export const isRegistryCall = ({ port }: Flow): boolean => port === addressOf('').port
 
@@ -22,7 +22,7 @@ export class RegistryCalls {
     this.#messages.push({
       from,
       to,
-      api: 'Registry',
+      api: REGISTRY_API,
       isResponse: !byOpener,
       sentUs: atUs,
       sentIn: event,

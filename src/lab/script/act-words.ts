@@ -6,6 +6,7 @@
 import { apis } from '../../protocol/apis.ts'
 import type { StrikeKind } from '../../sim/faults/kinds/table.ts'
 import { type Bilingual, inBoth } from '../bilingual.ts'
+import { REGISTRY_API } from '../recording/message.ts'
 import { CLUSTER, clientsOf, nodesIn, type Scene, sparesOf, TOPIC } from '../scenes/scene.ts'
 import { type Act, type Action, lasts, PARTITIONS_MAX } from './act.ts'
 import { settingProblem } from './settings.ts'
@@ -53,10 +54,7 @@ const grammar: Readonly<Record<Action['kind'], readonly Parameter[]>> = {
   cut: link,
   block: link,
   delay: [...link, integer('byMs', 1, 10_000)],
-  drop: [
-    ...link,
-    { ...oneOf('api', () => Object.values(apis).map(({ name }) => name)), takes: () => 'Produce|Fetch|…' },
-  ],
+  drop: [...link, { ...oneOf('api', apiNames), takes: () => 'Produce|Fetch|…' }],
   send: [
     oneOf('who', ({ producers }) => producers.map(({ name }) => name)),
     integer('count', 1, 20),
@@ -75,6 +73,11 @@ const grammar: Readonly<Record<Action['kind'], readonly Parameter[]>> = {
   ],
   partitions: [oneOf('who', () => [TOPIC]), integer('count', 1, PARTITIONS_MAX)],
   move: [oneOf('who', () => [TOPIC]), integer('partition', 0, PARTITIONS_MAX - 1), oneOf('broker', moveTargets)],
+}
+
+function apiNames({ apps = [] }: Scene): readonly string[] {
+  const names = Object.values(apis).map(({ name }) => name)
+  return apps.some(({ role }) => role === 'registry') ? [...names, REGISTRY_API] : names
 }
 
 /** Only a scene in which the cleanup policy is a knob has tombstones. */

@@ -170,3 +170,8 @@ test.for(students)('the solutions also work in the scenes of %s', { timeout: 120
     expect(isSolved, `${id} ${taskId}: ${says.en}`).toBe(true)
   }
 })
+
+test('a script can drop a call to the registry, as the menu of that message does', () => {
+  expect(scripted(sceneOf('schemas'), '5 drop shop registry Registry').acts).toMatchObject([{ api: 'Registry' }])
+  expect(readScript('5 drop shop 1 Registry', sceneOf('log'))).toHaveProperty('problem')
+})

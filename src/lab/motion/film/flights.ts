@@ -1,6 +1,6 @@
 /** The recorded messages that the picture shows, and how far each has travelled at a moment. */
 
-import type { Cargo, Message } from '../../recording/message.ts'
+import { type Cargo, type Message, REGISTRY_API } from '../../recording/message.ts'
 import { isNode, type Subject } from './subject.ts'
 
 /** One partition's share of a message. A call to the schema registry has no cargo. */
@@ -27,7 +27,7 @@ export function flightsOf({ messages, machines, partitions }: Subject): readonly
     const { api, isResponse, cargo = [] } = message
     const receiver = byId.get(message.to)
     if (receiver === undefined || !byId.has(message.from)) return []
-    if (api === 'Registry') return [{ key: `flight-${index}`, kind: 'call', message }]
+    if (api === REGISTRY_API) return [{ key: `flight-${index}`, kind: 'call', message }]
     const ofFetch = isNode(receiver) ? 'copy' : 'fetch'
     const kind = api === 'Fetch' ? ofFetch : isResponse ? 'acknowledge' : 'produce'
     return cargo
