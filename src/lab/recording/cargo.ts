@@ -59,11 +59,12 @@ export function cargoOfFetch({ responses }: FetchResponse, nameOf: PartitionName
   )
 }
 
-/** The offset after the last complete batch, or −1 if there is none. */
+/** The offset after the last complete batch, or −1 if there is none. A broker sends damaged bytes of its log unchecked. */
 function endOfBatches(records: Uint8Array): number {
   let end = -1
   for (let at = 0; at + BATCH_HEADER_BYTES <= records.length; at += batchBytes(records, at)) {
-    if (at + batchBytes(records, at) > records.length) break
+    const size = batchBytes(records, at)
+    if (size < BATCH_HEADER_BYTES || at + size > records.length) break
     end = batchLastOffset(records, at) + 1
   }
   return end

@@ -29,6 +29,8 @@ export class PartitionHistory {
   readonly leaders: Turn[] = []
   /** The greatest end offset of any replica. */
   readonly ends: Turn[] = []
+  /** The greatest of `ends`. */
+  readonly endOffsetMax: number
   readonly #acknowledged: { readonly atUs: number; readonly batch: Batch }[]
 
   constructor(name: string, recording: Recording, flights: readonly Flight[]) {
@@ -42,6 +44,7 @@ export class PartitionHistory {
       const end = Math.max(0, ...Array.from(picture.replicas.values(), ({ endOffset }) => endOffset))
       if (end !== this.ends.at(-1)?.value) this.ends.push({ atUs, value: end })
     }
+    this.endOffsetMax = this.ends.reduce((max, { value }) => Math.max(max, value), 0)
     this.#acknowledged = flights.flatMap(({ kind, message: { from, sentUs, arrivedUs }, cargo }) => {
       if (kind !== 'acknowledge' || cargo.partition !== name || cargo.baseOffset === undefined) return []
       const { batch } = this.locate(from, cargo.baseOffset, sentUs)

@@ -31,7 +31,9 @@ export function readingsOf(
     if (reporting.has(client)) return []
     const history = histories.find(({ name }) => name === cargo.partition)!
     const { baseOffset = 0, count } = cargo
-    return offsetsIn({ baseOffset, endOffset: baseOffset + count }).map((offset) => {
+    // A damaged batch can claim billions of offsets.
+    const endOffset = Math.min(baseOffset + count, history.endOffsetMax)
+    return offsetsIn({ baseOffset: Math.max(0, baseOffset), endOffset }).map((offset) => {
       return { ...history.locate(from, offset, sentUs), client, reader: client, atUs: arrivedUs, isRepeated: false }
     })
   })
