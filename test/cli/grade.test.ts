@@ -68,6 +68,8 @@ test('one submission for Gradescope, in Korean', async () => {
   }
   expect(JSON.parse(readFileSync(path('results.json'), 'utf8'))).toEqual({
     output: 'Ada',
+    output_format: 'text',
+    test_output_format: 'text',
     tests: [
       test(1, '시도하지 않았습니다.'),
       test(2, expect.stringMatching(`^종료되었을 때 .*\n${tried('Ada', idle).replaceAll('.', '\\.')}$`)),

@@ -56,7 +56,9 @@ export function gradescopeOf({ graded, ungraded, counted, language }: Report): s
     output: outputOf(grade, language),
     visibility: 'visible',
   }))
-  return `${JSON.stringify({ output: output.join('\n'), tests }, null, 2)}\n`
+  // Names and file names come from students, and Gradescope's other formats interpret HTML.
+  const formats = { output_format: 'text', test_output_format: 'text' }
+  return `${JSON.stringify({ output: output.join('\n'), ...formats, tests }, null, 2)}\n`
 }
 
 /** The reason for the grade. An unsolved task also shows the attempt. */
