@@ -11,10 +11,15 @@ export const leaderChanged: Verdict = missed(
   '이제 다른 브로커가 리더입니다. 리더는 그대로 두세요.',
 )
 
-/** Undefined once all records that the scene's producers planned are acknowledged. A goal about the end of a run needs this. */
-export function unsent({ scene, deliveries }: RecordedScene): Verdict | undefined {
-  const planned = scene.producers.flatMap(({ sends }) => sends).reduce((sum, { count }) => sum + count, 0)
-  if (deliveries.length >= planned) return undefined
+/**
+ * Undefined once all records that the scene's producers planned are acknowledged. A goal about the end of a run needs
+ * this. Records that the script sends are required too, so that they cannot stand in for planned ones.
+ */
+export function unsent(run: RecordedScene): Verdict | undefined {
+  const planned = run.scene.producers.flatMap(({ sends }) => sends).reduce((sum, { count }) => sum + count, 0)
+  const recordsOf = (kind: 'act' | 'act-failed'): number =>
+    changesIn(run, kind).reduce((sum, { act }) => sum + (act.kind === 'send' ? act.count : Number(act.kind === 'delete')), 0)
+  if (run.deliveries.length >= planned + recordsOf('act') - recordsOf('act-failed')) return undefined
   return missed(
     'Not all records have reached Kafka. The goal counts only if they all do before the run ends.',
     '아직 Kafka에 도착하지 않은 레코드가 있습니다. 실행이 끝나기 전에 모두 도착해야 합니다.',

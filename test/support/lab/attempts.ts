@@ -145,7 +145,7 @@ export const misses: readonly (readonly [lesson: string, task: string, script: s
   ['pub-sub', 'late-subscriber', '0 set cho auto.offset.reset earliest', /not been started/],
   ['trade-off', 'fewest', '0 set app linger.ms 1000', /must be larger/],
   ['trade-off', 'fewest', '0 set app linger.ms 10000', /A record waited/],
-  ['trade-off', 'fewest', '4 kill app', /Not all records/],
+  ['trade-off', 'fewest', '4 kill app; 5 send web 20; 6 send web 20', /Not all records/],
   ['trade-off', 'balance', '0 set app linger.ms 0', /wait longer/],
   ['trade-off', 'balance', '0 set app linger.ms 5000', /smaller batches/],
   ['trade-off', 'balance', '0 set app linger.ms 1000; 4 kill app', /Not all records/],
