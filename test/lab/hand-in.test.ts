@@ -123,6 +123,7 @@ test('a submission that is dropped on the page on another computer restores its 
   await says('0 of ')
   await page.drop({ file: join(folder, file) })
   await says('1 of ')
+  await page.until(`document.querySelector('#task').className === 'solved'`)
   expect(await handedIn(file)).toEqual(lines)
 })
 

@@ -215,8 +215,15 @@ export class Lab {
     this.show({ isRestoring: true })
     // The task panel shows the progress.
     if (this.lesson.tasks.length === 0 || !this.isOwnScene) this.begin(addressOfText(own[0]!)!.lesson)
-    await restore(this.work, own, this.host, this.#onChanged)
-    this.show({ isRestoring: false })
+    try {
+      await restore(this.work, own, this.host, this.#onChanged)
+    } finally {
+      this.show({ isRestoring: false })
+    }
+    // The restored attempt may have replaced the draft of the task that is open.
+    const { lesson, display } = this
+    if (this.isOwnScene && !this.canUndo && this.#draft !== this.work.draftOf(lesson, display.taskId))
+      this.begin(lesson, display.taskId)
   }
 
   /** Keeps the present script and answer for the submission, unless the scene is someone else's. */
