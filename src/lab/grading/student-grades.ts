@@ -20,8 +20,9 @@ interface Judged extends Verdict {
 
 /** The grade of one task. It is plain data, so that it can be passed between threads. */
 export interface TaskGrade extends Judged {
-  /** The task's id. The next field has its lesson's id. */
+  /** The task's id. */
   readonly task: string
+  /** The id of its lesson. */
   readonly lesson: string
 }
 

@@ -38,7 +38,7 @@ export function orderOf({ value }: StoredRecord): { readonly order: number; read
 }
 
 /** The offsets of all records in a segment file. */
-export function offsetsIn(segment: Uint8Array): readonly number[] {
+export function offsetsInSegment(segment: Uint8Array): readonly number[] {
   const offsets: number[] = []
   for (let at = 0; at < segment.length; at += batchBytes(segment, at)) {
     const { records } = contentOf(segment.subarray(at, at + batchBytes(segment, at)))

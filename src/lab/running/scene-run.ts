@@ -10,7 +10,7 @@ import { createSimulatedMachines, type SimulatedMachines } from '../../sim/devic
 import { EventKind } from '../../sim/loop/event-kinds.ts'
 import { nobody } from '../../sim/loop/event-queue.ts'
 import type { Host } from '../../sim/loop/host.ts'
-import { offsetsIn } from '../recording/batch-content.ts'
+import { offsetsInSegment } from '../recording/batch-content.ts'
 import type { RecordedScene } from '../recording/recorded-scene.ts'
 import { SceneRecorder } from '../recording/scene-recorder.ts'
 import { type Scene, switched } from '../scenes/scene.ts'
@@ -100,7 +100,7 @@ export class SceneRun {
     this.#recorder.onBroker(node, event)
     if (event.type !== 'SegmentsCleaned' || event.partition.startsWith('__')) return
     const { partition, baseOffset, endOffset } = event
-    const kept = offsetsIn(this.#cast.segmentOf(node, partition, baseOffset))
+    const kept = offsetsInSegment(this.#cast.segmentOf(node, partition, baseOffset))
     this.#recorder.note({ kind: 'compacted', node, baseOffset, endOffset, kept }, partition)
   }
 

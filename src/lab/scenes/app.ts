@@ -19,8 +19,7 @@ export interface SceneApp {
   readonly role: 'producer' | 'consumer' | 'processor' | 'mirror' | 'registry'
   /** A few words under its name. */
   readonly label: Bilingual
-  /** Topic names. */
-  readonly reads: readonly string[]
+  /** The names of the topics that it writes to. */
   readonly writes: readonly string[]
   /** The consumer group that it joins. */
   readonly group?: string

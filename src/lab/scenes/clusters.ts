@@ -4,6 +4,7 @@
  */
 
 import { partitionOfKey } from '../../client/partitioner.ts'
+import { bytesOf } from '../../registry/text.ts'
 import { KeyedDraws } from '../../sim/draws/keyed-draws.ts'
 import type { Scene, SceneConsumer, Send, Settings } from './scene.ts'
 
@@ -58,13 +59,11 @@ export function roundsOf(count: number, everyMs: number, keys: readonly string[]
   return steadySends(count, everyMs).flatMap((send) => keys.map((key) => ({ ...send, key })))
 }
 
-export const asciiBytes = (ascii: string): Uint8Array => Uint8Array.from(ascii, (letter) => letter.charCodeAt(0))
-
 /** Single letters that spread evenly over that many partitions, ordered by partition. */
 export function balancedKeys(partitions: number, keysEach = 1): readonly string[] {
   const letters = [...'ABCDEFGHJKLMNPQRSTUVWXYZ']
   return Array.from({ length: partitions }, (_, partition) =>
-    letters.filter((key) => partitionOfKey(asciiBytes(key), partitions) === partition).slice(0, keysEach),
+    letters.filter((key) => partitionOfKey(bytesOf(key), partitions) === partition).slice(0, keysEach),
   ).flat()
 }
 

@@ -50,6 +50,11 @@ export function hasDone(acts: readonly Act[], kind: Act['kind']): boolean {
   return acts.some((act) => act.kind === kind)
 }
 
+/** The act that turns this spare machine on. */
+export function startOf(acts: readonly Act[], who: string): Act | undefined {
+  return acts.find((act) => act.kind === 'start' && act.who === who)
+}
+
 /** The acts that take a consumer down or pause it. */
 export function absencesOf({ scene }: RecordedScene, acts: readonly Act[]): readonly Act[] {
   const isConsumer = (who: string): boolean => scene.consumers.some(({ name }) => name === who)

@@ -1,11 +1,12 @@
 /** Topics, partitions and keys: the hash of the key picks the partition, so order per key holds until partitions are added. */
 
 import { murmur2, partitionOfKey } from '../../../client/partitioner.ts'
+import { bytesOf } from '../../../registry/text.ts'
 import { inBoth } from '../../bilingual.ts'
 import { splitKeys } from '../../metrics/measures.ts'
 import { metrics } from '../../metrics/table.ts'
 import { picturesAt } from '../../recording/recorded-scene.ts'
-import { asciiBytes, balancedKeys, oneBroker } from '../../scenes/clusters.ts'
+import { balancedKeys, oneBroker } from '../../scenes/clusters.ts'
 import { TOPIC } from '../../scenes/scene.ts'
 import type { Act } from '../../script/act.ts'
 import { hasDone } from '../../tasks/findings.ts'
@@ -19,7 +20,7 @@ const HOT_LEAD = 25
 /** A key, specific to the student, that moves to another partition when partitions are added. */
 function movingKey(number: number): string {
   const key = `X${number}`
-  return partitionOfKey(asciiBytes(key), PARTITIONS) === partitionOfKey(asciiBytes(key), GROWN)
+  return partitionOfKey(bytesOf(key), PARTITIONS) === partitionOfKey(bytesOf(key), GROWN)
     ? movingKey(number + 1)
     : key
 }
@@ -29,7 +30,7 @@ const whichPartition: Prediction = {
   id: 'which-partition',
   ask: async (run) => {
     const key = movingKey((await run([])).scene.seed % 1000)
-    const hash = murmur2(asciiBytes(key)) & 0x7fffffff
+    const hash = murmur2(bytesOf(key)) & 0x7fffffff
     const send = (atMs: number): Act => ({ kind: 'send', who: 'shop', count: 1, key, atMs })
     const acts: readonly Act[] = [
       send(6200),

@@ -5,7 +5,7 @@ import { receivedBy } from '../../metrics/measures.ts'
 import { metrics, received } from '../../metrics/table.ts'
 import type { Delivery } from '../../recording/recorded-scene.ts'
 import { balancedKeys, memberOf, oneBroker, steadySends } from '../../scenes/clusters.ts'
-import { unsent } from '../../tasks/findings.ts'
+import { startOf, unsent } from '../../tasks/findings.ts'
 import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
 import type { Lesson } from '../lesson.ts'
 
@@ -93,7 +93,7 @@ const lateSubscriber: Challenge = {
   ),
   settings: ['auto.offset.reset'],
   judge: (run, { acts }) => {
-    const start = acts.find(({ kind }) => kind === 'start')
+    const start = startOf(acts, 'cho')
     if (start === undefined) return missed('cho has not been started yet.', '아직 cho를 시작하지 않았습니다.')
     if (start.atMs < LATE_MS)
       return missed(

@@ -6,7 +6,7 @@ import { groupLag, leaderCount } from '../../metrics/table.ts'
 import { balancedKeys, memberOf, oneBroker, roundsOf } from '../../scenes/clusters.ts'
 import type { SceneConsumer } from '../../scenes/scene.ts'
 import type { Act } from '../../script/act.ts'
-import { hasDone, unsent } from '../../tasks/findings.ts'
+import { hasDone, startOf, unsent } from '../../tasks/findings.ts'
 import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
 import type { Lesson } from '../lesson.ts'
 
@@ -14,9 +14,6 @@ const BROKERS = [1, 2, 3]
 const SPARE = 3
 const PARTITIONS = 6
 const LAG_MAX = 3
-
-const isStarted = (acts: readonly Act[], name: string): boolean =>
-  acts.some(({ kind, who }) => kind === 'start' && who === name)
 
 /** It manages 1.3 records a second, and the shop sends 3. */
 function slowMember(name: string, isSpare: boolean): SceneConsumer {
@@ -78,7 +75,7 @@ const spread: Challenge = {
         'shop이 계속 보내는 동안 브로커 3이 파티션을 복제해 넘겨받았습니다. 이제 브로커마다 부하의 3분의 1을 맡습니다.',
       )
     }
-    if (!isStarted(acts, String(SPARE)))
+    if (!startOf(acts, String(SPARE)))
       return missed('Broker 3 has not been started yet.', '아직 브로커 3을 시작하지 않았습니다.')
     return hasDone(acts, 'move')
       ? missed(
@@ -109,7 +106,7 @@ const keepUp: Challenge = {
         '그룹이 알아서 파티션을 나눴습니다. 멤버는 파티션 수와 같은 여섯까지 늘릴 수 있습니다.',
       )
     }
-    return isStarted(acts, 'bob') && isStarted(acts, 'cho')
+    return startOf(acts, 'bob') && startOf(acts, 'cho')
       ? missed(`The lag is still ${lag}. Start them earlier.`, `아직 랙이 ${lag}입니다. 더 일찍 시작하세요.`)
       : missed(
           `The lag is ${lag}. More brokers do not make a consumer faster: start more members.`,

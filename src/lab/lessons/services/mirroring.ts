@@ -7,7 +7,7 @@ import { SYNC_OFFSETS } from '../../scenes/app-settings.ts'
 import { memberOf } from '../../scenes/clusters.ts'
 import { partitionName, type Scene, TOPIC } from '../../scenes/scene.ts'
 import type { Act } from '../../script/act.ts'
-import { changesIn } from '../../tasks/findings.ts'
+import { changesIn, startOf } from '../../tasks/findings.ts'
 import { type Challenge, missed, mistake, type Prediction, solved, type Verdict } from '../../tasks/task.ts'
 import type { Lesson } from '../lesson.ts'
 import { lastOutage, processedBy, recordsAt } from './findings.ts'
@@ -39,7 +39,6 @@ function sceneOf(seed: number): Scene {
         program: 'mirror',
         role: 'mirror',
         label: inBoth('Seoul → Busan', '서울 → 부산'),
-        reads: [TOPIC],
         writes: [COPY],
         cluster: 'busan',
         settings: { [SYNC_OFFSETS]: 'true' },
@@ -77,7 +76,7 @@ const seoulIsUp = missed(
 function standbyMissing(run: RecordedScene, acts: readonly Act[]): Verdict | undefined {
   if (changesIn(run, 'member').some(({ client, state }) => client === 'standby' && state === 'reading'))
     return undefined
-  return acts.some(({ kind, who }) => kind === 'start' && who === 'standby')
+  return startOf(acts, 'standby')
     ? missed('standby has not joined its group in Busan yet.', 'standby가 아직 부산에서 그룹에 참여하지 못했습니다.')
     : missed('Nobody reads in Busan. Start standby.', '부산에서 읽는 컨슈머가 없습니다. standby를 시작하세요.')
 }

@@ -18,7 +18,7 @@ import type { Lesson } from '../lesson.ts'
 import { factsIn, isCommanded, recordsAt } from './findings.ts'
 
 function sceneOf(seed: number): Scene {
-  const app = { reads: [], writes: [], settings: {}, commands: [] }
+  const app = { writes: [], settings: {}, commands: [] }
   return {
     ...oneBroker(seed, { everyMs: 1000 }),
     producers: [],
@@ -38,7 +38,6 @@ function sceneOf(seed: number): Scene {
         program: 'avro-consumer',
         role: 'consumer',
         label: inBoth('expects schema 1', '1번 스키마 사용'),
-        reads: [TOPIC],
         group: 'billing',
         settings: memberOf('billing', 'billing').settings,
       },

@@ -10,7 +10,7 @@ import { TRANSACTION_TIMEOUT } from '../../scenes/app-settings.ts'
 import { memberOf, oneBroker, sendsOf } from '../../scenes/clusters.ts'
 import { partitionName, type Scene, type SceneConsumer, TOPIC } from '../../scenes/scene.ts'
 import type { Act } from '../../script/act.ts'
-import { changesIn } from '../../tasks/findings.ts'
+import { changesIn, startOf } from '../../tasks/findings.ts'
 import { type Challenge, missed, mistake, type Prediction, solved } from '../../tasks/task.ts'
 import { type ExhibitItem, literal, type Phrase, phrase } from '../exhibit.ts'
 import type { Lesson } from '../lesson.ts'
@@ -35,7 +35,6 @@ function sceneOf(seed: number): Scene {
     program: 'checkout',
     role: 'producer',
     label: inBoth('transactional', '트랜잭션 사용'),
-    reads: [],
     writes: [TOPIC, PAYMENTS],
     settings: { [TRANSACTION_TIMEOUT]: '10000' },
     commands: [{ id: 'abort', name: inBoth('Abort the transaction', '트랜잭션 중단(abort)') }],
@@ -216,7 +215,7 @@ const fence: Challenge = {
     'shop은 살려 둔 채, 두 번째 인스턴스로 shop을 차단(fence)하세요.',
   ),
   judge: (run, { acts }) => {
-    const started = acts.find(({ kind, who }) => kind === 'start' && who === 'shop2')
+    const started = startOf(acts, 'shop2')
     if (started === undefined)
       return missed('Only one instance has run. Start shop2.', '인스턴스가 하나뿐입니다. shop2를 시작하세요.')
     if (factsIn(run, 'fenced').some(({ client, atUs }) => client === 'shop' && atUs > started.atMs * 1000)) {

@@ -26,7 +26,6 @@ function sceneOf(seed: number): Scene {
         program: 'revenue',
         role: 'processor',
         label: useNames.totals,
-        reads: [TOPIC],
         writes: [REVENUE],
         group: 'totals',
         settings: { 'session.timeout.ms': '3000' },
