@@ -18,7 +18,10 @@ export const leaderChanged: Verdict = missed(
 export function unsent(run: RecordedScene): Verdict | undefined {
   const planned = run.scene.producers.flatMap(({ sends }) => sends).reduce((sum, { count }) => sum + count, 0)
   const recordsOf = (kind: 'act' | 'act-failed'): number =>
-    changesIn(run, kind).reduce((sum, { act }) => sum + (act.kind === 'send' ? act.count : Number(act.kind === 'delete')), 0)
+    changesIn(run, kind).reduce(
+      (sum, { act }) => sum + (act.kind === 'send' ? act.count : Number(act.kind === 'delete')),
+      0,
+    )
   if (run.deliveries.length >= planned + recordsOf('act') - recordsOf('act-failed')) return undefined
   return missed(
     'Not all records have reached Kafka. The goal counts only if they all do before the run ends.',

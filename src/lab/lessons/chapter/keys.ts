@@ -20,9 +20,7 @@ const HOT_LEAD = 25
 /** A key, specific to the student, that moves to another partition when partitions are added. */
 function movingKey(number: number): string {
   const key = `X${number}`
-  return partitionOfKey(bytesOf(key), PARTITIONS) === partitionOfKey(bytesOf(key), GROWN)
-    ? movingKey(number + 1)
-    : key
+  return partitionOfKey(bytesOf(key), PARTITIONS) === partitionOfKey(bytesOf(key), GROWN) ? movingKey(number + 1) : key
 }
 
 const whichPartition: Prediction = {
