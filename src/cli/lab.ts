@@ -1,7 +1,7 @@
 /** `samsa lab`: opens the page that shows Kafka at work. The page is a single file that needs no server. */
 
 import { spawn } from 'node:child_process'
-import { mkdtempSync } from 'node:fs'
+import { lstatSync, mkdirSync, mkdtempSync } from 'node:fs'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
@@ -38,10 +38,25 @@ export async function lab(shown: string | undefined, { out, serve }: LabOptions)
     return ExitCode.ok
   }
   // The browser reads the file after this process has ended.
-  const path = await writePage(join(mkdtempSync(join(tmpdir(), 'samsa-lab-')), 'lab.html'), html)
+  const folder = (shown === undefined ? lastingFolder() : undefined) ?? mkdtempSync(join(tmpdir(), 'samsa-lab-'))
+  const path = await writePage(join(folder, 'lab.html'), html)
   process.stdout.write(`${pathToFileURL(path).href}\n`)
   openInBrowser(path)
   return ExitCode.ok
+}
+
+/**
+ * A temporary folder with the same path each time, because some browsers store a student's work per file. Undefined if
+ * another user could change its contents.
+ */
+function lastingFolder(): string | undefined {
+  // Windows has no user ids, and a temporary directory for each user.
+  const user = process.getuid?.()
+  const folder = join(tmpdir(), `samsa-lab-of-${user ?? 'user'}`)
+  if (lstatSync(folder, { throwIfNoEntry: false }) === undefined) mkdirSync(folder, { recursive: true, mode: 0o700 })
+  const stats = lstatSync(folder)
+  const isPrivate = user === undefined || (stats.uid === user && (stats.mode & 0o022) === 0)
+  return stats.isDirectory() && isPrivate ? folder : undefined
 }
 
 /** Validates a scene and returns its canonical form, in which all free text is percent-encoded. */

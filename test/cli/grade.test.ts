@@ -109,3 +109,8 @@ test.each([
   expect(code).toBe(64)
   expect(stderr).toMatch(reason)
 })
+
+test('an empty folder gets a warning, and is no failure', async () => {
+  const { code, stderr } = await run('grade', '.')
+  expect([code, stderr]).toEqual([0, '.: there are no files in it\n'])
+})

@@ -1,8 +1,10 @@
-import { readFileSync } from 'node:fs'
+import { chmodSync, readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { samsaInTests } from '../support/processes/samsa.ts'
 
-const { run, path } = samsaInTests()
+const { start, run, path } = samsaInTests()
 
 test('samsa lab --out writes a page that loads nothing else', async () => {
   const { code, stdout } = await run('lab', '--out', 'pages/lab.html')
@@ -35,3 +37,16 @@ test.for([
   expect(stderr).toMatch(reason)
   expect(code).toBe(64)
 })
+
+test.skipIf(process.platform === 'win32')(
+  'samsa lab opens the same file each time, unless others could replace it',
+  async () => {
+    // Without a PATH, no browser starts.
+    const opened = async () =>
+      fileURLToPath((await start(['lab'], { TMPDIR: path('.'), PATH: '' }).ended).stdout.trim())
+    const first = await opened()
+    expect(await opened()).toBe(first)
+    chmodSync(dirname(first), 0o777)
+    expect(await opened()).not.toBe(first)
+  },
+)

@@ -58,6 +58,9 @@ describe.each(lessonsAndFreePlay)('$id', (lesson) => {
       expect(await textOf('#title')).toBe(lesson.title.en)
       if (lesson.guide !== undefined) await page.click('#guide-steps li:last-child button')
       expect(await page.read(`document.querySelectorAll('#picture .dot').length`)).toBeGreaterThan(2)
+      if (lesson.details?.includes('logs')) {
+        expect(await page.read(`document.querySelectorAll('#rows .batch').length`)).toBeGreaterThan(2)
+      }
       for (const look of looks.slice(0, amount(looks.length, 1))) {
         await page.look(look)
         for (const [key, mode] of [

@@ -41,6 +41,7 @@ export async function grade(paths: readonly string[], options: GradeOptions): Pr
   const warnings = [
     ...ungraded.map(({ path, problem }) => `${path}: ${problem[lang]}`),
     ...graded.flatMap((each) => (each.doubt === undefined ? [] : `${nameOf(each, lang)}: ${each.doubt[lang]}`)),
+    ...(graded.length + ungraded.length === 0 ? paths.map((path) => `${path}: ${problems.noFiles[lang]}`) : []),
     ...(isMixed ? [problems.severalStudents[lang]] : []),
   ]
   for (const warning of warnings) process.stderr.write(`${printable(warning)}\n`)

@@ -35,7 +35,7 @@ interface Budget {
   bytes: number
 }
 
-/** Yields each file once, and reads it only then. @throws {CommandError} if a path does not exist. */
+/** Yields each file once, and reads it only then. @throws {CommandError} if a given path cannot be read. */
 export function* submittedFiles(paths: readonly string[], language: Language): Generator<SubmittedFile> {
   let count = 0
   const seen = new Set<string>()
@@ -47,14 +47,14 @@ export function* submittedFiles(paths: readonly string[], language: Language): G
       yield file
     }
   }
-  if (count === 0) yield* paths.map((path) => ({ path, problem: problems.noFiles }))
 }
 
 function isFolder(path: string, language: Language): boolean {
   try {
     return statSync(path).isDirectory()
   } catch (error) {
-    throw systemCodeOf(error) === 'ENOENT' ? wrongUsage(problems.missing(path)[language]) : error
+    if (systemCodeOf(error) === 'ENOENT') throw wrongUsage(problems.missing(path)[language])
+    throw wrongUsage(`${path}: ${problems.systemError(messageOf(error))[language]}`)
   }
 }
 

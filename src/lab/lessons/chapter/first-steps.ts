@@ -28,8 +28,8 @@ export const firstSteps: Lesson = {
       {
         term: inBoth('Producer', '프로듀서'),
         caption: inBoth(
-          'An application that sends records to Kafka. Each dot is one record: an order from the shop.',
-          'Kafka에 레코드(메시지)를 보내는 애플리케이션입니다. 점 하나가 레코드 하나, 즉 주문 한 건입니다.',
+          'An application that sends records to Kafka. Each dot is an order of customer D, A or F.',
+          'Kafka에 레코드(메시지)를 보내는 애플리케이션입니다. 점 하나가 고객 D, A, F의 주문 한 건입니다.',
         ),
         adds: ['producers', 'brokers'],
       },
@@ -44,15 +44,15 @@ export const firstSteps: Lesson = {
       {
         term: inBoth('Partition', '파티션'),
         caption: inBoth(
-          'One ordered part of a topic. Records with the same key (the letter) go to the same one.',
-          '토픽을 나눈 조각으로, 레코드를 순서대로 쌓습니다. 키(글자)가 같은 레코드는 같은 파티션으로 갑니다.',
+          'A part of a topic, oldest first. Records with the same key (the customer) go to the same one.',
+          '토픽을 나눈 조각으로, 레코드를 순서대로 쌓습니다. 키(고객)가 같은 레코드는 같은 파티션으로 갑니다.',
         ),
         adds: ['partitions'],
       },
       {
         term: inBoth('Consumer group', '컨슈머 그룹'),
         caption: inBoth(
-          'Readers that share a topic: each partition has one reader in the group. Reading deletes nothing.',
+          'Programs that share the work: one reads each partition. They get copies; the records stay.',
           '토픽을 나눠 읽는 컨슈머들입니다. 파티션 하나는 컨슈머 하나가 맡고, 읽어도 레코드는 남습니다.',
         ),
         adds: ['groups', 'consumers'],
