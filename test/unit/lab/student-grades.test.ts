@@ -52,5 +52,6 @@ test('what was not tried has no points, and says so', async () => {
     { task: 'goes-on', isSolved: false, says: { en: 'No number was given.' } },
     { task: 'twice', isSolved: false, says: { en: expect.stringMatching(/not done anything/) } },
     { task: 'never', isSolved: false, says: { en: 'Not tried.' }, line: undefined },
+    { task: 'automatic', isSolved: false, says: { en: 'Not tried.' }, line: undefined },
   ])
 })
