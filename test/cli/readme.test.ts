@@ -12,6 +12,7 @@ import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
 import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
+import { zipOf } from '../support/lab/zip.ts'
 import { isInstalled } from '../support/processes/commands.ts'
 import { freePort } from '../support/processes/free-port.ts'
 import { readmeCommands } from './readme-commands.ts'
@@ -53,7 +54,9 @@ beforeEach(() => {
   writeFileSync(join(folder, 'plan.json'), JSON.stringify(generatePlan(7)))
   symlinkSync(join(root, 'examples'), join(folder, 'examples'))
   mkdirSync(join(folder, 'submissions'))
-  writeFileSync(join(folder, 'submissions', 'ada.txt'), 'lesson=offsets&student=Ada&task=twice&kill=billing@100\n')
+  const attempt = 'lesson=offsets&student=Ada&task=twice&kill=billing@100\n'
+  writeFileSync(join(folder, 'submissions', 'ada.txt'), attempt)
+  writeFileSync(join(folder, 'submissions.zip'), zipOf([['ada/lab.txt', attempt]]))
 })
 afterEach(async () => {
   for (const child of running.splice(0)) {
