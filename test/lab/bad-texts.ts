@@ -5,7 +5,9 @@
  * Text that passes over the picture of the cluster, such as the letter of a travelling record, may cover other text.
  */
 
-export const badTexts = `(() => {
+export const badTexts = `(async () => {
+  // The picture is redrawn in the frame after the one that changes its size.
+  for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame)
   const bad = []
   const lines = []
   const dialog = document.querySelector('dialog')
