@@ -75,6 +75,15 @@ test('F gives the picture the whole window', async () => {
   expect(size[1]).toBeGreaterThan(550)
 })
 
+test('in presenter mode six metrics fit in one row', async () => {
+  await open('lesson=in-sync')
+  await page.press('p')
+  onTestFinished(() => page.press('p'))
+  const tops = await page.read<number[]>(`[...document.querySelectorAll('#metrics li')].map((each) => each.offsetTop)`)
+  expect(tops).toEqual(Array(6).fill(tops[0]))
+  expect(await page.read(`metrics.scrollWidth - metrics.clientWidth`)).toBe(0)
+})
+
 test('the menu lists the chapter before the advanced part', async () => {
   await page.click('#lessons')
   const parts = await page.read<string[][]>(
@@ -98,4 +107,14 @@ test('on a phone the question is on the first screen, the slider is wide, and bu
   )
   expect(Math.min(...heights)).toBeGreaterThanOrEqual(40)
   expect(await page.read('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390)
+})
+
+test('on a phone Compare appears in the row of Play', async () => {
+  await page.look({ width: 390, height: 844 })
+  onTestFinished(() => page.look(projector))
+  await open('lesson=pub-sub&at=15000')
+  await page.press('k')
+  await untilRun()
+  expect(await visible('#compare')).toEqual(['compare'])
+  expect(await page.read('compare.offsetTop - play.offsetTop')).toBe(0)
 })
