@@ -8,7 +8,9 @@ export const anEndWithoutItsEpoch: Mutant = {
     'After two quick leader changes, a follower asks about an epoch that the leader never had. It mistakes the end of an earlier epoch for the end of that one, and keeps records that the leader does not have.',
   source: 'KIP-279; KAFKA-6361',
   fault: 'two leader changes while a replica cannot fetch',
-  topology: { controllers: 1, brokers: 3 },
+  // Each of the leader changes takes a reassignment and an election.
+  faultCount: 5,
+  topology: { controllers: 1, brokers: 3, workloads: ['messaging'] },
   invariants: [
     'S30 fetches',
     'S2 committed records stay',
