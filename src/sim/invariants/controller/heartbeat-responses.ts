@@ -102,8 +102,9 @@ function shutdownProblem(
   }
   if (!answer.isFenced) return 'it may stop, but not that it is fenced'
   if (!wantShutDown && dueOffset < 0) return 'it must stop, although it has not asked for that'
-  const expired = states.slice(0, -1).some(({ brokers }) => brokers.get(id)?.isFenced ?? true) || states.length === 1
-  if (expired || wantFence) return undefined
+  // A fenced broker may stop at once. The last state counts only if an expired session can have caused the fencing.
+  const found = states.length === 1 || request.expired.includes(id) ? states : states.slice(0, -1)
+  if (wantFence || found.some(({ brokers }) => brokers.get(id)?.isFenced ?? true)) return undefined
   if (states.slice(0, -1).every(leads))
     return 'it may stop, although other brokers have had no time to learn of its successors'
   // A heartbeat that has to wait may be decided after those that arrived later.

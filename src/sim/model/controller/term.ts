@@ -24,6 +24,8 @@ export interface ControllerRequest<Body = unknown> {
   /** The end of the controller's log, and the sessions, when the request arrived. */
   readonly endOffset: number
   readonly sessions: ReadonlyMap<number, Session>
+  /** The brokers whose sessions may have expired by then. The controller may fence them before it handles the request. */
+  readonly expired: readonly number[]
 }
 
 export interface Session {
@@ -116,7 +118,9 @@ export class TermState {
   applyRequest({ api, version, request: body }: FactOf<'ControllerRequestStarted'>): void {
     const { nowUs } = this.#model
     const { endOffset, brokers } = this.history.current
-    this.#pending.set(body, { api, version, body, arrivedUs: nowUs, endOffset, sessions: new Map(this.sessions) })
+    const sessions = new Map(this.sessions)
+    const expired = [...sessions.keys()].filter((id) => this.mayHaveExpired(id))
+    this.#pending.set(body, { api, version, body, arrivedUs: nowUs, endOffset, sessions, expired })
     if (api !== apis.brokerHeartbeat.key) return
     const { brokerId, brokerEpoch, currentMetadataOffset: metadataOffset } = body as BrokerHeartbeatRequest
     const broker = brokers.get(brokerId)

@@ -43,6 +43,14 @@ function shutDown(cluster: ClusterScript, offset: number, shouldShutDown: boolea
   second({ shouldShutDown, isFenced: shouldShutDown })
 }
 
+/** Broker 1, a leader, asks to shut down after this much silence. The next decision fences it, and it may stop. */
+function stopAtOnce(cluster: ClusterScript, silentMs: number): void {
+  cluster.pass(silentMs)
+  const respond = cluster.heartbeat(1, { wantShutDown: true })
+  cluster.commitMetadata(brokerChange(1, { fenced: 1 }), change({ leader: 2, isr: [2, 3] }))
+  respond({ shouldShutDown: true, isFenced: true })
+}
+
 describeCases(brokerChanges, create, [
   ['a broker is fenced when its session has expired', (it) => fenceAfter(it, SESSION_MS), null],
   [
@@ -78,6 +86,8 @@ describeCases(heartbeatResponses, create, [
   ['a broker may stop when the others know its successors', (it) => shutDown(it, 8, true), null],
   ['a broker does not stop before the others know', (it) => shutDown(it, 7, true), 'broker 2 has not applied offset 8'],
   ['a broker does not wait after the others know', (it) => shutDown(it, 8, false), 'it must not stop yet'],
+  ['a leader may stop at once if its expired session gets it fenced', (it) => stopAtOnce(it, SESSION_MS), null],
+  ['a leader with a live session does not stop at once', (it) => stopAtOnce(it, SESSION_MS - 100), 'have had no time'],
   [
     'a broker that has caught up is unfenced',
     (it) => {
