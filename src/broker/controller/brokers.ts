@@ -15,7 +15,6 @@
 import { errorCode } from '../../protocol/errors.ts'
 import type { BrokerRegistrationRequest } from '../../protocol/messages/62-broker-registration.ts'
 import type { ControllerRegistrationRequest } from '../../protocol/messages/70-controller-registration.ts'
-import { ELIGIBLE_LEADER_REPLICAS } from '../metadata/features.ts'
 import type { Controller } from './controller.ts'
 import { isReservedDirectory } from './directories.ts'
 import { leave } from './partitions/leaders.ts'
@@ -54,8 +53,8 @@ function registerNow(
     return [registerBrokerRecord({ ...asked, brokerEpoch: epoch, fenced: true, inControlledShutdown: false })]
   }
   const isClean = existing !== undefined && rules.wasStoppedCleanly(existing.brokerEpoch, request.previousBrokerEpoch)
-  const isUnsafe = !isClean && controller.state.featureLevel(ELIGIBLE_LEADER_REPLICAS) > 0
-  leave(controller, [brokerId], { finish: register, isUnsafe }, (problem) => {
+  // This holds even if the ELR is disabled: it may be enabled between two slices, and leaderless partitions still use it.
+  leave(controller, [brokerId], { finish: register, isUnsafe: !isClean }, (problem) => {
     if (problem !== undefined) return done(problem, -1)
     // Another request changed the registration between two slices.
     if (epoch < 0) return registerBroker(controller, request, done)

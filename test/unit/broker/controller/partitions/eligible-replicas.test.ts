@@ -1,6 +1,7 @@
 /** What the controller does where it tracks eligible leader replicas (KIP-966). */
 
 import { beforeEach, describe, expect, it } from 'vitest'
+import { BrokerSettings } from '../../../../../src/broker/config/broker-settings.ts'
 import { type ConfigOutcome, incrementalAlterConfigs } from '../../../../../src/broker/controller/configs.ts'
 import { updateFeatures } from '../../../../../src/broker/controller/features.ts'
 import { alterIsrs } from '../../../../../src/broker/controller/partitions/isr-alterations.ts'
@@ -93,6 +94,37 @@ describe('where eligible leader replicas are tracked', () => {
     expect(cluster.partition('t')).toMatchObject({ leader: -1, isr: [], eligibleLeaderReplicas: [1] })
     await cluster.heartbeat(2)
     expect(cluster.partition('t')).toMatchObject({ leader: -1, eligibleLeaderReplicas: [1] })
+    await cluster.heartbeat(1)
+    expect(cluster.partition('t')).toMatchObject({ leader: 1, isr: [1], leaderRecoveryState: 0 })
+  })
+})
+
+describe('a broker that registers after an unclean shutdown', () => {
+  it('is in no ELR if the feature is enabled between two slices of its registration', async () => {
+    const settings = new BrokerSettings({ 'internal.controller.slice.partitions': '1' })
+    cluster = await ControllerFixture.start({ settings })
+    await cluster.join(1)
+    await cluster.create(assigned('t', [1], [1], [1]))
+    // The broker is still the leader when it registers, as it is when its session has just expired.
+    cluster.controller.sessions.end(1, stopped(1))
+    cluster.takeCommitted()
+    const update = { feature: 'eligible.leader.replicas.version', maxVersionLevel: 1, upgradeType: 1 }
+    cluster.machine.world.clock.setTimer(0, () => updateFeatures(cluster.controller, [update], false, () => undefined))
+    await cluster.register({ brokerId: 1, incarnationId: uuidOf(501) })
+    const types = cluster.takeCommitted().map(({ type }) => type)
+    expect(types.indexOf('PartitionChangeRecord')).toBe(0)
+    expect(types.slice(0, types.indexOf('RegisterBrokerRecord'))).toContain('FeatureLevelRecord')
+    for (const index of [0, 1, 2]) {
+      expect(cluster.partition('t', index)).toMatchObject({ isr: [], eligibleLeaderReplicas: [], lastKnownElr: [1] })
+    }
+  })
+
+  it('leaves the ELR that a leaderless partition still uses after the feature is disabled', async () => {
+    for (const id of [3, 2, 1]) await fence(id)
+    await track(0)
+    await restart(2, -1)
+    await cluster.heartbeat(2)
+    expect(cluster.partition('t')).toMatchObject({ leader: -1, isr: [], eligibleLeaderReplicas: [1] })
     await cluster.heartbeat(1)
     expect(cluster.partition('t')).toMatchObject({ leader: 1, isr: [1], leaderRecoveryState: 0 })
   })
