@@ -38,6 +38,7 @@ test.for([
   expect(code).toBe(64)
 })
 
+// Windows has no Unix permissions, and ignores TMPDIR.
 test.skipIf(process.platform === 'win32')(
   'samsa lab opens the same file each time, unless others could replace it',
   async () => {

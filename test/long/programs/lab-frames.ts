@@ -5,22 +5,18 @@
  * includes the layouts that they force. Fails if a lesson's median is above 16 ms. Takes about a minute.
  */
 
-import { lessonsAndFreePlay } from '../../../src/lab/lessons/table.ts'
 import { Page, whyNoChromium } from '../../lab/chromium.ts'
+import { chosenLessons, lessonsOption } from './lab-options.ts'
 import { count, print, program, skip } from './program.ts'
 
 const LIMIT_MS = 16
 
 const options = program('lab-frames', 'Measures the script time of each frame while the lab plays.')
   .option('--frames <count>', 'frames per lesson', count, 120)
-  .option('--lessons <ids...>', 'only these lessons')
+  .addOption(lessonsOption)
   .parse()
   .opts<{ frames: number; lessons?: string[] }>()
-const chosen = lessonsAndFreePlay.filter(({ id }) => options.lessons?.includes(id) ?? true)
-if (chosen.length < new Set(options.lessons).size) {
-  print(`Some of these lessons do not exist. The lessons are: ${lessonsAndFreePlay.map(({ id }) => id).join(', ')}.`)
-  process.exit(2)
-}
+const chosen = chosenLessons(options.lessons)
 
 /** Adds up the callbacks of each frame, which all receive the same time. */
 const installTimer = `{

@@ -9,8 +9,8 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { Lesson } from '../../../src/lab/lessons/lesson.ts'
-import { lessonsAndFreePlay } from '../../../src/lab/lessons/table.ts'
 import { Page, whyNoChromium } from '../../lab/chromium.ts'
+import { chosenLessons, lessonsOption } from './lab-options.ts'
 import { count, print, program, skip } from './program.ts'
 
 const sizes = { projector: { width: 1280, height: 720 }, phone: { width: 390, height: 844 } }
@@ -19,18 +19,13 @@ const FRAME_MS = 250
 
 const options = program('lab-screenshots', 'Takes screenshots of the lab.')
   .option('--out <folder>', 'where the images go', join(tmpdir(), 'samsa-lab-screenshots'))
-  .option('--lessons <ids...>', 'only these lessons')
+  .addOption(lessonsOption)
   .option('--frames <count>', 'the length of a sequence', count, 6)
   .option('--dark', 'use the dark theme')
   .parse()
   .opts<{ out: string; lessons?: string[]; frames: number; dark?: true }>()
 const scheme = options.dark ? 'dark' : 'light'
-const chosen = lessonsAndFreePlay.filter(({ id }) => options.lessons?.includes(id) ?? true)
-const unknown = options.lessons?.find((id) => !chosen.some((lesson) => lesson.id === id))
-if (unknown !== undefined) {
-  print(`There is no lesson ${unknown}. The lessons are: ${lessonsAndFreePlay.map(({ id }) => id).join(', ')}.`)
-  process.exit(2)
-}
+const chosen = chosenLessons(options.lessons)
 if (whyNoChromium !== undefined) skip(whyNoChromium)
 
 const index: string[] = []

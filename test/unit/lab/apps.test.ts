@@ -153,6 +153,7 @@ test.for(Object.keys(claims))(
         lesson.tasks.map((task) => task.kind === 'challenge' && task.judge(recordedUntil(run, atUs), done)),
       ])
       expect(JSON.stringify([shown, storyOf(run).map(({ what }) => what)])).not.toMatch(/undefined|NaN/)
+      // These acts may lose, delete or redistribute records, which the claims assume do not happen.
       if (!/power|clock|partitions|retention/.test(script)) claims[id]!(run)
     })
     await fc.assert(property, { numRuns: amount(25, 1), seed: 1, endOnFailure: true })
