@@ -2,12 +2,14 @@
 
 import { apis } from '../protocol/apis.ts'
 import { errorCode } from '../protocol/errors.ts'
+import type { PoolSettings } from '../wire/connection-pool.ts'
 import { Peers } from '../wire/peers.ts'
 import { BufferPool } from '../world/buffer-pool.ts'
 import type { Address } from '../world/network.ts'
 import type { World } from '../world/world.ts'
 import type { BrokerSettings } from './config/broker-settings.ts'
 import { type ClusterPlace, ownControllerAddress } from './config/cluster-settings.ts'
+import type { NodeSecurity } from './config/node-security.ts'
 import { Controller } from './controller/controller.ts'
 import { ProducerIds } from './controller/producer-ids.ts'
 import { Refusal } from './controller/refusal.ts'
@@ -72,8 +74,8 @@ export function makeParts(options: PartsOptions): Parts {
   const requestTimeoutMs = settings.value('controller.quorum.request.timeout.ms')
   // The quorum needs separate connections. Responses are ordered, so a registration that waits for its commit would
   // otherwise block the fetch that commits it.
-  const about = { world, clientId: `node-${nodeId}`, setupTimeoutMs: requestTimeoutMs }
-  const newPeers = (): Peers => new Peers(about)
+  const newPeers = (): Peers => new Peers(poolSettings(options, 'toControllers'))
+  const about = poolSettings(options, 'toBrokers')
   // When the broker is traced, overwrite returned buffers to expose use-after-release bugs.
   const buffers = new BufferPool({ idleBytesMax: IDLE_BUFFER_BYTES_MAX, poisons: () => observer.watching })
   const [quorumPeers, peers] = [newPeers(), newPeers()]
@@ -165,11 +167,25 @@ function coordinatorsOf(parts: Parts): Pick<Parts, 'groups' | 'transactions' | '
 }
 
 function brokerChannelOf(parts: Parts): BrokerChannel {
-  const { world, nodeId, image, place, settings } = parts
+  const { world, nodeId, image, place } = parts
   const listener = place.listeners.interBroker
-  const setupTimeoutMs = settings.value('controller.quorum.request.timeout.ms')
   const callLocally = localCalls(() => parts, handlersOf('broker'), listener)
-  return new BrokerChannel({ world, nodeId, image, listener, setupTimeoutMs, callLocally })
+  return new BrokerChannel({ world, nodeId, image, listener, pool: poolSettings(parts, 'toBrokers'), callLocally })
+}
+
+/** The settings of this node's connections to other nodes. Their users retry, so a refused handshake is logged here. */
+function poolSettings(
+  { world, observer, settings, place }: Pick<PartsOptions, 'world' | 'observer' | 'settings' | 'place'>,
+  direction: keyof NodeSecurity,
+): PoolSettings {
+  const complaints = new Complaints(world.clock, observer, 'connections to other nodes')
+  return {
+    world,
+    clientId: `node-${place.nodeId}`,
+    setupTimeoutMs: settings.value('controller.quorum.request.timeout.ms'),
+    security: place.listeners.security[direction],
+    onAuthenticationFailure: ({ message }) => complaints.warn(message),
+  }
 }
 
 /** Creates the controller's registration, if this node has a controller listener. */

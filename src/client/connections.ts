@@ -31,6 +31,7 @@ export class Connections extends ConnectionPool<number> {
     super({
       world,
       clientId,
+      security: settings.security,
       setupTimeoutMs: settings.socketConnectionSetupTimeoutMs,
       requestsInFlightMax,
       addressOf: (id) => (id < 0 ? bootstrap[-1 - id] : metadata.nodes.get(id)),

@@ -10,6 +10,7 @@ import type { RecordsToDelete } from './record-deletion.ts'
 export const clientFields: FieldKinds<ClientOptions> = {
   bootstrap: 'a list',
   clientId: 'text',
+  security: 'an object',
   requestTimeoutMs: 'a number',
   retryBackoffMs: 'a number',
   retryBackoffMaxMs: 'a number',

@@ -4,6 +4,7 @@
  */
 
 import { type Compression, REMEMBERED_BATCHES } from '../protocol/record-batch.ts'
+import type { ClientSecurity } from '../wire/client-security.ts'
 import { assert } from '../world/assert.ts'
 import type { Address } from '../world/network.ts'
 
@@ -12,6 +13,8 @@ export interface ClientOptions {
   readonly bootstrap: readonly Address[]
   /** Sent with every request, for logs and quotas. Default `samsa-client`. Since 0.1. */
   readonly clientId?: string
+  /** TLS and SASL, for all connections. Default: neither. Since 0.1. */
+  readonly security?: ClientSecurity
   /** How long one request may wait for its response, in ms. Default 30000. Since 0.1. */
   readonly requestTimeoutMs?: number
   /** The initial backoff before a retry, in ms. It doubles after each failure (KIP-580). Default 100. Since 0.1. */
@@ -155,6 +158,7 @@ export function clientSettings(options: ClientOptions): ClientSettings {
   assert(options.bootstrap.length > 0, 'a client has at least one bootstrap address')
   return {
     clientId: 'samsa-client',
+    security: {},
     requestTimeoutMs: 30_000,
     retryBackoffMs: 100,
     retryBackoffMaxMs: 1000,

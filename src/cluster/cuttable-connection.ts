@@ -8,12 +8,14 @@
 
 import type { Clock } from '../world/clock.ts'
 import type { Address, Connection, ConnectionOwner, Network, NetworkError } from '../world/network.ts'
+import type { TlsOptions } from '../world/tls.ts'
 
 export interface CuttableConnectionOptions {
   readonly network: Network
   readonly clock: Clock
   readonly address: Address
   readonly owner: ConnectionOwner
+  readonly tls?: TlsOptions | undefined
   readonly isCut: boolean
   /** Called when the connection has ended. */
   readonly onOver: () => void
@@ -131,8 +133,8 @@ export class CuttableConnection implements Connection, ConnectionOwner {
   }
 
   #connect(): void {
-    const { network, address } = this.#options
-    this.#connection = network.connect(address, this)
+    const { network, address, tls } = this.#options
+    this.#connection = network.connect(address, this, tls)
   }
 
   #hear(what: () => void): void {

@@ -37,14 +37,14 @@ export class NetworkCuts {
   networkOf(from: number, { network, clock }: Pick<World, 'network' | 'clock'>): Network {
     for (const link of this.#links) if (link.from === from) this.#links.delete(link)
     return {
-      listen: (address, accept, done) => network.listen(address, accept, done),
+      listen: (...args) => network.listen(...args),
       ownName: (done) => network.ownName(done),
-      connect: (address, owner) => {
+      connect: (address, owner, tls) => {
         const to = this.#brokerAt(address)
-        if (to === undefined || to === from) return network.connect(address, owner)
+        if (to === undefined || to === from) return network.connect(address, owner, tls)
         const onOver = (): void => void this.#links.delete(link)
         const isCut = this.#cuts.has(`${from}-${to}`)
-        const connection = new CuttableConnection({ network, clock, address, owner, isCut, onOver })
+        const connection = new CuttableConnection({ network, clock, address, owner, tls, isCut, onOver })
         const link = { from, to, connection }
         this.#links.add(link)
         return connection

@@ -26,6 +26,7 @@ import {
   type RequestDone,
   type RequestOptions,
 } from './client-call.ts'
+import type { ClientSecurity } from './client-security.ts'
 import { FRAME_BYTES_MAX, FrameReceiver } from './frame-receiver.ts'
 import { commonVersion, FIRST_API_VERSIONS_VERSION, readNegotiation } from './version-negotiation.ts'
 import { unsent, WireError, type WireErrorCode } from './wire-error.ts'
@@ -45,6 +46,8 @@ export interface ClientConnectionOptions {
   readonly address: Address
   /** Sent in every request header. */
   readonly clientId: string
+  /** Default: plaintext, without authentication. */
+  readonly security?: ClientSecurity
   /** The maximum number of in-flight requests, at least 1. Default 5. */
   readonly requestsInFlightMax?: number
   /** The maximum number of requests waiting to be sent. Default 100. */
@@ -86,6 +89,7 @@ export class ClientConnection implements ConnectionOwner {
   constructor(handler: ClientConnectionHandler, options: ClientConnectionOptions) {
     this.#handler = handler
     this.#options = {
+      security: {},
       requestsInFlightMax: 5,
       requestsQueuedMax: 100,
       setupTimeoutMs: 10_000,
@@ -99,12 +103,12 @@ export class ClientConnection implements ConnectionOwner {
       (frame) => this.#handleFrame(frame),
       this.#options.buffers,
     )
-    const { clock, network, address, setupTimeoutMs } = this.#options
+    const { clock, network, address, security, setupTimeoutMs } = this.#options
     this.#deferred = new DeferredCompletions(clock)
     this.#setupTimer = clock.setTimer(setupTimeoutMs * MICROSECONDS_PER_MS, () => {
       this.#fail('TIMED_OUT', `${this.#name} did not complete the version negotiation within ${setupTimeoutMs} ms`)
     })
-    this.#connection = network.connect(address, this)
+    this.#connection = network.connect(address, this, security.tls)
   }
 
   /** True while requests may be made. */
@@ -290,6 +294,9 @@ export class ClientConnection implements ConnectionOwner {
   }
 
   #lost(error: NetworkError | undefined): WireError {
+    if (error?.code === 'TLS_FAILED' || error?.code === 'TLS_UNUSABLE') {
+      return unsent('AUTHENTICATION_FAILED', `no TLS connection to ${this.#name}: ${error.message}`, error)
+    }
     const isEstablished = this.#state !== 'connecting'
     const code = isEstablished ? 'CLOSED' : error?.code === 'TIMED_OUT' ? 'TIMED_OUT' : 'REFUSED'
     const message = `the connection to ${this.#name} ${isEstablished ? 'was lost' : 'could not be made'}`

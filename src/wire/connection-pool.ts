@@ -16,6 +16,7 @@ import type { Address } from '../world/network.ts'
 import type { World } from '../world/world.ts'
 import type { RequestDone, RequestOptions } from './client-call.ts'
 import { ClientConnection } from './client-connection.ts'
+import type { ClientSecurity } from './client-security.ts'
 import { unsent, type WireError } from './wire-error.ts'
 
 /** The settings of a pool's connections. */
@@ -23,6 +24,10 @@ export interface PoolSettings {
   readonly world: Pick<World, 'network' | 'clock'>
   /** Sent in the header of every request. */
   readonly clientId: string
+  /** Default: plaintext, without authentication. */
+  readonly security?: ClientSecurity | undefined
+  /** Called for each connection that fails with `AUTHENTICATION_FAILED`, for callers that retry without a word. */
+  readonly onAuthenticationFailure?: ((error: WireError) => void) | undefined
   /** How long connecting and negotiating versions may take, in ms. */
   readonly setupTimeoutMs: number
   /**
@@ -154,7 +159,7 @@ export class ConnectionPool<Key extends number | string> {
   }
 
   #connect(node: Node<Key>): void {
-    const { world, clientId, setupTimeoutMs, buffers, requestsInFlightMax } = this.#options
+    const { world, clientId, security = {}, setupTimeoutMs, buffers, requestsInFlightMax } = this.#options
     const address = this.#options.addressOf(node.key)
     node.state = 'opening'
     if (address === undefined) {
@@ -170,6 +175,7 @@ export class ConnectionPool<Key extends number | string> {
         clock: world.clock,
         address,
         clientId,
+        security,
         setupTimeoutMs,
         requestsInFlightMax,
         requestsQueuedMax: requestsInFlightMax,
@@ -190,6 +196,7 @@ export class ConnectionPool<Key extends number | string> {
     node.connection = undefined
     node.state = 'paused'
     node.failures++
+    if (error.code === 'AUTHENTICATION_FAILED') this.#options.onAuthenticationFailure?.(error)
     if (hasAttemptFailed) notifyWaiters(node, error)
     if (this.#isClosed) return
     node.pause = this.#options.world.clock.setTimer(this.#options.backoffMs(node.failures) * 1000, () => {

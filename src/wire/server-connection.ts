@@ -126,6 +126,11 @@ export class ServerConnection implements ConnectionOwner {
     return this.#connection.remote
   }
 
+  /** The subject of the client's certificate. See `Connection.peerName`. */
+  get peerName(): string | undefined {
+    return this.#connection.peerName
+  }
+
   /** The total bytes received and sent. If this stops changing, the connection is idle. */
   get movedBytes(): number {
     return this.#receivedBytes + this.#outbox.leftBytes

@@ -9,6 +9,7 @@ import { StacklessError } from '../world/stackless-error.ts'
 
 /**
  * - `REFUSED`: connecting or negotiating versions failed.
+ * - `AUTHENTICATION_FAILED`: the TLS handshake or the SASL exchange was refused. Another attempt would fail too.
  * - `TIMED_OUT`: connecting or a request took too long.
  * - `CLOSED`: the connection is closed, or not ready yet.
  * - `ANSWER_LOST`: the rest of a partly sent response could not be read from disk.
@@ -19,6 +20,7 @@ import { StacklessError } from '../world/stackless-error.ts'
  */
 export type WireErrorCode =
   | 'REFUSED'
+  | 'AUTHENTICATION_FAILED'
   | 'TIMED_OUT'
   | 'CLOSED'
   | 'ANSWER_LOST'

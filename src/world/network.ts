@@ -1,26 +1,31 @@
 /** The network of a world, and its errors. */
 
 import { StacklessError } from './stackless-error.ts'
+import type { TlsListenerOptions, TlsOptions } from './tls.ts'
 
 /**
  * Connections that behave like TCP: ordered bytes without message boundaries, back-pressure, half-close, reset.
  *
  * A connection reads into buffers that its owner supplies, so a frame can be received without copying. Bytes may be
- * split at any point. Host names are resolved by the platform. There is no TLS.
+ * split at any point. Host names are resolved by the platform.
+ *
+ * With TLS options, the owner sends and receives the same bytes, and the network encrypts them. Options that cannot be
+ * used, such as a missing file, fail the call with `TLS_UNUSABLE`. The simulated network has no TLS, and always does that.
  */
 export interface Network {
   /**
    * Listens on an address. Port 0 picks a free port, and an empty host means all interfaces. `done` gets the bound
    * address or an error (`ADDRESS_IN_USE`, `ADDRESS_UNAVAILABLE`, …). `accept` is called for each connection and
-   * returns its owner.
+   * returns its owner. With `tls` it is called before the handshake, which starts when the connection is not paused.
    */
   listen(
     address: Address,
     accept: (connection: Connection) => ConnectionOwner,
     done: (error: NetworkError | undefined, bound: Address) => void,
+    tls?: TlsListenerOptions,
   ): Listener
-  /** Connects, and then calls `owner.connected()` or `owner.closed(error)`. */
-  connect(address: Address, owner: ConnectionOwner): Connection
+  /** Connects, completes the handshake if there is `tls`, and then calls `owner.connected()` or `owner.closed(error)`. */
+  connect(address: Address, owner: ConnectionOwner, tls?: TlsOptions): Connection
   /** Finds the best guess of the name under which other machines can reach this one. */
   ownName(done: (name: string) => void): void
 }
@@ -57,6 +62,11 @@ export interface ConnectionOwner {
 
 export interface Connection {
   readonly remote: Address
+  /**
+   * The subject of a TLS client's verified certificate, in the form of RFC 2253: `CN=alice,O=Example`. It is known once
+   * the first bytes are received. Undefined without such a certificate.
+   */
+  readonly peerName?: string | undefined
   /** The number of bytes that `send` accepted and that are still queued. */
   readonly unsentBytes: number
   /**
@@ -74,6 +84,7 @@ export interface Connection {
   reset(): void
 }
 
+/** `TLS_FAILED`: one side refused the other's certificate or handshake. `TLS_UNUSABLE`: this side's options are wrong. */
 export type NetworkErrorCode =
   | 'REFUSED'
   | 'RESET'
@@ -82,6 +93,8 @@ export type NetworkErrorCode =
   | 'HOST_NOT_FOUND'
   | 'ADDRESS_IN_USE'
   | 'ADDRESS_UNAVAILABLE'
+  | 'TLS_FAILED'
+  | 'TLS_UNUSABLE'
   | 'OTHER'
 
 /** An operating failure of the network. Programs should check `code`, not the message. */

@@ -18,7 +18,8 @@ export function steppingNetwork({ network, clock }: World, onStep: OnStep): Netw
   return {
     listen: (...args) => network.listen(...args),
     ownName: (done) => network.ownName(done),
-    connect: (address, owner) => new SteppingConnection(network.connect(address, owner), owner, clock, onStep),
+    connect: (address, owner, tls) =>
+      new SteppingConnection(network.connect(address, owner, tls), owner, clock, onStep),
   }
 }
 

@@ -1,6 +1,7 @@
 /** The current values of a broker's settings. Their names, types and defaults are in `broker-setting-table.ts`. */
 
 import { type BrokerSettingName, brokerSettings, type ValueOf } from './broker-setting-table.ts'
+import { perListenerName, perListenerSetting } from './per-listener.ts'
 import {
   parseSetting,
   type ReportProblem,
@@ -49,7 +50,7 @@ export class BrokerSettings {
     const values = new Map<string, SettingValue>()
     const withoutEffect = new Map<string, string[]>()
     for (const [name, text] of Object.entries(withoutAliases(set, (problem) => problems.push(problem)))) {
-      const setting = brokerSetting(name)
+      const setting = brokerSetting(name) ?? perListenerSetting(name)
       if (setting === undefined) {
         const verdict = judgeUnserved(name, text, settingNames())
         if (typeof verdict === 'string') withoutEffect.set(verdict, [...(withoutEffect.get(verdict) ?? []), name])
@@ -90,6 +91,25 @@ export class BrokerSettings {
   value<N extends BrokerSettingName>(name: N): ValueOf<N> {
     const set = this.#ofBroker.get(name) ?? this.#ofCluster.get(name) ?? this.#static.get(name)
     return (set ?? brokerSettings[name].default) as ValueOf<N>
+  }
+
+  /** The value for a listener: that with the mechanism's prefix, or with the listener's, or else the general one. */
+  ofListener<N extends BrokerSettingName>(listener: string, name: N, mechanism?: string): ValueOf<N> {
+    const own = this.#static.get(perListenerName(listener, name, mechanism))
+    return (own ?? this.#static.get(perListenerName(listener, name)) ?? this.value(name)) as ValueOf<N>
+  }
+
+  /** Whether the setting has a value with exactly this prefix. */
+  isSetForListener(listener: string, name: BrokerSettingName, mechanism?: string): boolean {
+    return this.#static.has(perListenerName(listener, name, mechanism))
+  }
+
+  /** The settings that were given with a listener's prefix, under their full names. */
+  perListenerValues(): readonly { readonly setting: Setting; readonly value: SettingValue }[] {
+    return [...this.#static].flatMap(([name, value]) => {
+      const setting = perListenerSetting(name)
+      return setting === undefined ? [] : [{ setting, value }]
+    })
   }
 
   /** The static value or the default, ignoring dynamic values. */

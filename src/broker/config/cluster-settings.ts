@@ -5,6 +5,7 @@
 
 import type { Address } from '../../world/network.ts'
 import type { BrokerSettings } from './broker-settings.ts'
+import type { SecurityProtocol } from './listener-parsing.ts'
 import {
   controllerListenerNames,
   isEveryAddress,
@@ -66,7 +67,7 @@ function resolvePlace(
   const controller =
     given.controller.length > 0 || !place.isController
       ? given.controller
-      : unlistedController(settings, controllerListen ?? address, address)
+      : unlistedController(settings, given.controllerProtocol, controllerListen ?? address, address)
   return { ...place, voters, listeners: { ...given, controller } }
 }
 
@@ -78,11 +79,12 @@ export function ownControllerAddress({ nodeId, voters }: ClusterPlace): Address 
 /** The controller listener of a node whose `listeners` does not include one. */
 function unlistedController(
   settings: BrokerSettings,
+  protocol: SecurityProtocol,
   listen: Address | undefined,
   advertised: Address | undefined,
 ): readonly NodeListener[] {
   const name = controllerListenerNames(settings)[0]!
-  return listen === undefined ? [] : [{ name, listen, advertised: advertised && { ...advertised } }]
+  return listen === undefined ? [] : [{ name, protocol, listen, advertised: advertised && { ...advertised } }]
 }
 
 /** Checks that exactly the controllers are voters. No voters at all means that this node is the only one. */

@@ -16,19 +16,21 @@ export type SettingSource = 1 | 2 | 3 | 4 | 5 | 8
 
 export interface SettingSynonym {
   readonly name: string
-  readonly value: string
+  /** Null for a secret. */
+  readonly value: string | null
   readonly source: SettingSource
 }
 
 export interface DescribedSetting {
   readonly name: string
-  /** Null if the setting is not set and Kafka reports no default for it. */
+  /** Null for a secret, and if the setting is not set and Kafka reports no default for it. */
   readonly value: string | null
   readonly source: SettingSource
   readonly isReadOnly: boolean
+  readonly isSensitive: boolean
   /** All values of the setting, in order of precedence. */
   readonly synonyms: readonly SettingSynonym[]
-  /** Kafka's number: 1 boolean, 2 string, 3 int, 4 short, 5 long, 6 double, 7 list. */
+  /** Kafka's number: 1 boolean, 2 string, 3 int, 4 short, 5 long, 6 double, 7 list, 9 password. */
   readonly type: number
   readonly doc: string
 }
@@ -42,6 +44,8 @@ const TYPE_NUMBERS: Readonly<Record<SettingType, number>> = {
   double: 6,
   list: 7,
 }
+
+const PASSWORD_TYPE = 9
 
 /** Describes every setting of a topic. `own` holds the topic's overrides. */
 export function describeTopic(broker: BrokerSettings, own: ReadonlyMap<string, string>): readonly DescribedSetting[] {
@@ -84,11 +88,16 @@ export function describeGroupResource(
 /** Describes every setting of a broker. */
 export function describeBroker(broker: BrokerSettings): readonly DescribedSetting[] {
   const listed = settingNames().filter((name) => brokerSetting(name)?.isHiddenUnlessSet !== true || broker.isSet(name))
-  return listed.map((name) => {
+  const general = listed.map((name) => {
     const synonyms = synonymsOf(broker, name)
     const counting = synonyms[0] ?? { value: null, source: 5 as const }
     return described(brokerSetting(name)!, counting, synonyms, isReportedReadOnly(name))
   })
+  const ofListeners = broker.perListenerValues().map(({ setting, value }) => {
+    const own = { name: setting.name, value: settingText(setting, value), source: 4 as const }
+    return described(setting, own, [own], true)
+  })
+  return [...general, ...ofListeners]
 }
 
 /** Describes the dynamic defaults of the cluster. */
@@ -138,12 +147,14 @@ function synonymsOf(broker: BrokerSettings, name: BrokerSettingName): readonly S
 }
 
 function described(
-  { name, type, doc }: Setting,
+  { name, type, doc, isSecret = false }: Setting,
   { value, source }: Pick<DescribedSetting, 'value' | 'source'>,
   synonyms: readonly SettingSynonym[],
   isReadOnly: boolean,
 ): DescribedSetting {
-  return { name, value, source, isReadOnly, synonyms, type: TYPE_NUMBERS[type], doc }
+  const about = { name, source, isReadOnly, isSensitive: isSecret, doc }
+  if (!isSecret) return { ...about, value, synonyms, type: TYPE_NUMBERS[type] }
+  return { ...about, value: null, synonyms: synonyms.map((each) => ({ ...each, value: null })), type: PASSWORD_TYPE }
 }
 
 function asParsed(setting: Setting, text: string): string {

@@ -3,6 +3,7 @@
 /** The default of `controller.listener.names`. Kafka has none. */
 export const CONTROLLER_LISTENER = 'CONTROLLER'
 
+/** The index of a protocol is its id in registrations. */
 export const PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 
 export const listenerSettings = {

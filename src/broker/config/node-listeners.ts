@@ -10,10 +10,12 @@ import type { BrokerSettings } from './broker-settings.ts'
 import type { SecurityProtocol } from './listener-parsing.ts'
 import { type Endpoint, endpointsIn, namesIn, protocolsOf } from './listener-parsing.ts'
 import { CONTROLLER_LISTENER } from './listener-settings.ts'
+import { type NodeSecurity, securityToward } from './node-security.ts'
 import type { ReportProblem, SettingProblem } from './setting.ts'
 
 export interface NodeListener {
   readonly name: string
+  readonly protocol: SecurityProtocol
   /** An empty host means all interfaces, and port 0 a free port. */
   readonly listen: Address
   /**
@@ -26,6 +28,7 @@ export interface NodeListener {
 /** An open listener. */
 export interface OpenListener {
   readonly name: string
+  readonly protocol: SecurityProtocol
   /** The configured host and the bound port. */
   readonly bound: Address
   /** Undefined if the listener is not advertised. */
@@ -39,6 +42,9 @@ export interface NodeListeners {
   readonly controller: readonly NodeListener[]
   /** The name of the listener that brokers use to connect to each other. */
   readonly interBroker: string
+  /** The protocol of the first controller listener, even if this node does not have that listener in `listeners`. */
+  readonly controllerProtocol: SecurityProtocol
+  readonly security: NodeSecurity
 }
 
 export interface Roles {
@@ -64,8 +70,11 @@ export function nodeListeners(
   if (endpoints === undefined || listed === undefined || protocols === undefined) return undefined
   const advertised = isAdvertised ? listed : undefined
   const isForController = ({ name }: Endpoint): boolean => controllerNames.includes(name)
+  // A listener without a protocol is reported below.
+  const protocolOf = (name: string): SecurityProtocol => protocols.get(name) ?? 'PLAINTEXT'
   const withAddress = (endpoint: Endpoint): NodeListener => ({
     name: endpoint.name,
+    protocol: protocolOf(endpoint.name),
     listen: isGiven ? { host: endpoint.host, port: endpoint.port } : listen,
     advertised: advertisedAddress(endpoint, advertised, isForController(endpoint)),
   })
@@ -85,7 +94,13 @@ export function nodeListeners(
   if (roles.isBroker && doNamesMatch && protocolProblems.every(({ kind }) => kind !== 'protocol')) {
     checkInterBroker(interBroker, broker, report)
   }
-  return { broker, controller: endpoints.filter(isForController).map(withAddress), interBroker }
+  const controllerProtocol = protocolOf(controllerNames[0]!)
+  const security = {
+    toBrokers: securityToward(settings, interBroker, protocolOf(interBroker)),
+    toControllers: securityToward(settings, controllerNames[0]!, controllerProtocol),
+  }
+  const controller = endpoints.filter(isForController).map(withAddress)
+  return { broker, controller, interBroker, controllerProtocol, security }
 }
 
 /** The names of the controller listeners. Nodes use the first one to connect to a controller. */

@@ -45,7 +45,7 @@ export function judgeUnserved(
   if (refused !== undefined) {
     return asksForNothing(refused.setting, text) ? undefined : unsupported(`${refused.because}. Remove it`)
   }
-  if (OF_LISTENER.test(name)) return unsupported('per-listener settings are not supported. Set it for all listeners')
+  if (OF_LISTENER.test(name)) return unsupported('this setting is not supported per listener. Set it for all listeners')
   const because = whyForeign(name)
   if (because !== undefined) return because
   const meant = nearestSetting(name, served)

@@ -10,6 +10,7 @@ import { ServerConnection } from '../../wire/server-connection.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { Address, Connection, ConnectionOwner, Listener } from '../../world/network.ts'
 import { promised } from '../../world/promises.ts'
+import type { NodeListener } from '../config/node-listeners.ts'
 import type { Services } from '../handlers/services.ts'
 import type { ListenerKind } from '../handlers/table.ts'
 import { Complaints } from '../observe/complaints.ts'
@@ -69,10 +70,12 @@ export class Connections {
   }
 
   /** Opens a listener and returns the address that it is bound to. @throws {NetworkError} */
-  async listen(name: string, address: Address): Promise<Address> {
+  async listen(listener: NodeListener): Promise<Address> {
     const { world } = this.#services
     return promised<Address>(world.promises, (done) => {
-      this.#listeners.push(world.network.listen(address, (connection) => this.#accept(connection, name), done))
+      this.#listeners.push(
+        world.network.listen(listener.listen, (connection) => this.#accept(connection, listener), done),
+      )
     })
   }
 
@@ -98,7 +101,7 @@ export class Connections {
     if (this.#open.size === 0) this.#onEmpty()
   }
 
-  #accept(connection: Connection, listener: string): ConnectionOwner {
+  #accept(connection: Connection, { name: listener }: NodeListener): ConnectionOwner {
     const { settings, world, buffers, fetchBytes } = this.#services
     const activity = { sinceUs: world.clock.monotonicUs(), movedBytes: 0 }
     const server = new ServerConnection(

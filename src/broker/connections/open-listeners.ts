@@ -27,10 +27,11 @@ export async function openListeners(
   listeners: readonly NodeListener[],
 ): Promise<readonly OpenListener[]> {
   const opened: OpenListener[] = []
-  for (const { name, listen, advertised } of listeners) {
-    const bound = await connections.listen(name, listen)
+  for (const listener of listeners) {
+    const { name, protocol, listen, advertised } = listener
+    const bound = await connections.listen(listener)
     if (advertised?.port === 0) advertised.port = bound.port
-    opened.push({ name, bound: { host: listen.host, port: bound.port }, advertised })
+    opened.push({ name, protocol, bound: { host: listen.host, port: bound.port }, advertised })
   }
   return opened
 }

@@ -69,12 +69,12 @@ function resultOf(request: DescribeConfigsRequest, resource: Resource, described
     ...named,
     errorCode: errorCode.NONE,
     errorMessage: '',
-    configs: asked.map(({ name, value, source, isReadOnly, synonyms, type, doc }) => ({
+    configs: asked.map(({ name, value, source, isReadOnly, isSensitive, synonyms, type, doc }) => ({
       name,
       value,
       configSource: source,
       readOnly: isReadOnly,
-      isSensitive: false,
+      isSensitive,
       configType: type,
       synonyms: request.includeSynonyms ? synonyms : [],
       documentation: request.includeDocumentation ? doc : null,

@@ -5,6 +5,7 @@
 
 import type { Api } from '../../protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
+import type { PoolSettings } from '../../wire/connection-pool.ts'
 import { Peers } from '../../wire/peers.ts'
 import type { World } from '../../world/world.ts'
 import { endpointAt } from '../metadata/broker-image.ts'
@@ -20,8 +21,7 @@ export interface BrokerChannelOptions {
   readonly image: Pick<MetadataImage, 'broker'>
   /** The name of the inter-broker listener. */
   readonly listener: string
-  /** How long connecting may take, in ms. */
-  readonly setupTimeoutMs: number
+  readonly pool: PoolSettings
   /** Handles a request as if it had arrived on a broker listener. */
   readonly callLocally: CallLocally
 }
@@ -32,9 +32,8 @@ export class BrokerChannel {
   #isClosed = false
 
   constructor(options: BrokerChannelOptions) {
-    const { world, nodeId, setupTimeoutMs } = options
     this.#options = options
-    this.#peers = new Peers({ world, clientId: `node-${nodeId}`, setupTimeoutMs })
+    this.#peers = new Peers(options.pool)
   }
 
   /**

@@ -1,5 +1,6 @@
 /** Converts a node's advertised listeners to the format of broker and controller registrations. */
 
+import { PROTOCOLS } from '../config/listener-settings.ts'
 import type { NodeListener } from '../config/node-listeners.ts'
 
 export interface RegisteredListener {
@@ -9,11 +10,8 @@ export interface RegisteredListener {
   readonly securityProtocol: number
 }
 
-/** Kafka's id of the only supported security protocol. */
-const PLAINTEXT = 0
-
 export function registeredListeners(listeners: readonly NodeListener[]): readonly RegisteredListener[] {
-  return listeners.flatMap(({ name, advertised }) =>
-    advertised === undefined ? [] : [{ name, ...advertised, securityProtocol: PLAINTEXT }],
+  return listeners.flatMap(({ name, protocol, advertised }) =>
+    advertised === undefined ? [] : [{ name, ...advertised, securityProtocol: PROTOCOLS.indexOf(protocol) }],
   )
 }

@@ -37,8 +37,8 @@ export async function withClient<T>(
 
 function throughPlaces(network: Network, placeOf: (advertised: Address) => Address): Network {
   return {
-    listen: (address, accept, done) => network.listen(address, accept, done),
-    connect: (address, owner) => network.connect(placeOf(address), owner),
+    listen: (...args) => network.listen(...args),
+    connect: (address, owner, tls) => network.connect(placeOf(address), owner, tls),
     ownName: (done) => network.ownName(done),
   }
 }

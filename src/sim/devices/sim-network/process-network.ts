@@ -1,6 +1,9 @@
 /**
  * The network as one process sees it. The process listens on its machine's names and connects to other machines by
  * name. After it has died, every method does nothing.
+ *
+ * There is no TLS: a handshake needs real keys and randomness, and the invariants read the bytes on the wire. A call with
+ * TLS options fails, because ignoring them would let in clients that a real listener refuses.
  */
 
 import type {
@@ -12,6 +15,7 @@ import type {
   NetworkErrorCode,
 } from '../../../world/network.ts'
 import { NetworkError } from '../../../world/network.ts'
+import type { TlsListenerOptions, TlsOptions } from '../../../world/tls.ts'
 import { EventKind } from '../../loop/event-kinds.ts'
 import type { Incarnation } from '../incarnation.ts'
 import type { Host, OpenListener } from './host.ts'
@@ -19,6 +23,8 @@ import type { SimNetwork } from './sim-network.ts'
 
 /** The time that opening a port takes. */
 const LISTEN_US = 10
+
+const NO_TLS = 'the simulated network has no TLS; use PLAINTEXT or SASL_PLAINTEXT in a simulation'
 
 export class ProcessNetwork implements Network {
   readonly #network: SimNetwork
@@ -35,13 +41,15 @@ export class ProcessNetwork implements Network {
     address: Address,
     accept: (connection: Connection) => ConnectionOwner,
     done: (error: NetworkError | undefined, bound: Address) => void,
+    tls?: TlsListenerOptions,
   ): Listener {
     const host = this.#host
     const incarnation = this.#incarnation
     if (!incarnation.alive) return { close: () => undefined }
-    const failure = this.#cannotBind(address)
+    const failure = tls === undefined ? this.#cannotBind(address) : 'TLS_UNUSABLE'
     if (failure !== undefined) {
-      const error = new NetworkError(failure, `cannot listen at ${address.host}:${address.port} on ${host.name}`)
+      const message = `cannot listen at ${address.host}:${address.port} on ${host.name}`
+      const error = new NetworkError(failure, tls === undefined ? message : `${message}: ${NO_TLS}`)
       this.#soon(() => done(error, address))
       return { close: () => undefined }
     }
@@ -61,9 +69,11 @@ export class ProcessNetwork implements Network {
     return { close }
   }
 
-  connect(address: Address, owner: ConnectionOwner): Connection {
+  connect(address: Address, owner: ConnectionOwner, tls?: TlsOptions): Connection {
     if (!this.#incarnation.alive) return inertConnection(address)
-    return this.#network.connect(this.#incarnation, this.#host, address, owner)
+    if (tls === undefined) return this.#network.connect(this.#incarnation, this.#host, address, owner)
+    this.#soon(() => owner.closed(new NetworkError('TLS_UNUSABLE', NO_TLS)))
+    return inertConnection(address)
   }
 
   ownName(done: (name: string) => void): void {

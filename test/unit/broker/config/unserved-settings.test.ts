@@ -43,7 +43,7 @@ describe('a setting of Kafka’s', () => {
     ['client.quota.callback.class', 'org.example.Quotas', 'Java classes cannot be loaded'],
     ['remote.log.storage.system.enable', 'true', 'tiered storage is not supported'],
     ['group.coordinator.rebalance.protocols', 'classic', 'the group protocols are always classic'],
-    ['listener.name.internal.max.connections', '5', 'per-listener settings are not supported'],
+    ['listener.name.internal.max.connections', '5', 'this setting is not supported per listener'],
   ])('somebody would rely on is refused: %s=%s', (name, value, reason) => {
     expect(() => started({ [name]: value })).toThrow(`${name} cannot be set: ${reason}`)
     expect(() => started({ [name]: value })).not.toThrow('secret')

@@ -23,7 +23,7 @@ function registering() {
     answers.push((code) => done((code === undefined ? undefined : { errorCode: code }) as never))
   }
   const address = { host: 'node-2', port: 9093 }
-  const listeners = [{ name: 'CONTROLLER', listen: address, advertised: address }]
+  const listeners = [{ name: 'CONTROLLER', protocol: 'PLAINTEXT' as const, listen: address, advertised: address }]
   const registration = new ControllerRegistration({
     ...{ world, observer: new Observer(world.trace), nodeId: 2, listeners, image },
     channel: { request: (api, body, _timeoutMs, done) => ask(api, body, (response) => done(response, 1)) },
