@@ -23,7 +23,7 @@ export const brokerLayers = [
   ['log'],
   ['quorum'],
   ['metadata'],
-  ['controller', 'replication', 'membership'],
+  ['controller', 'replication', 'membership', 'authorization'],
   ['coordinator'],
   ['groups', 'transactions', 'fetch', 'produce'],
   ['handlers'],

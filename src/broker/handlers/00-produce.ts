@@ -40,7 +40,9 @@ interface Call {
   readonly answer: Answer<ProduceResponseInput>
 }
 
-export const handleProduce = handler(apis.produce, (services, context, request, answer) => {
+const needs = { perResource: ['Topic:Write'] } as const
+
+export const handleProduce = handler(apis.produce, needs, (services, context, request, answer) => {
   const call = { services, context, request, answer }
   const refusal = requestProblem(request)
   if (refusal !== undefined) refuse(call, refusal)

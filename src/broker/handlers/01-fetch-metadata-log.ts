@@ -14,7 +14,9 @@ const WAIT_MAX_MS = 5_000
 /** Earlier versions cannot carry the leader, a diverging epoch or a snapshot id. */
 const QUORUM_FIELDS_SINCE = 12
 
-export const handleFetchMetadataLog = handler(apis.fetch, (services, { apiVersion }, request, answer) => {
+const needs = { required: ['Cluster:ClusterAction'] } as const
+
+export const handleFetchMetadataLog = handler(apis.fetch, needs, (services, { apiVersion }, request, answer) => {
   const { quorum, clusterId, voters } = services
   if (apiVersion < QUORUM_FIELDS_SINCE) return answer({ errorCode: errorCode.UNSUPPORTED_VERSION, responses: [] })
   const understood = parseFetch(request, apiVersion, clusterId)

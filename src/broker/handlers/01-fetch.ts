@@ -32,7 +32,9 @@ const DIVERGENCE_SINCE = 12
 /** The first version whose response names the current leader. */
 const HINTS_SINCE = 16
 
-export const handleFetch = handler(apis.fetch, (services, context, request, answer) => {
+const needs = { perResource: ['Topic:Read', 'Cluster:ClusterAction'] } as const
+
+export const handleFetch = handler(apis.fetch, needs, (services, context, request, answer) => {
   const { apiVersion, whenGone } = context
   const usesTopicIds = apiVersion >= 13
   const replica = apiVersion >= 15 ? request.replicaState : { replicaId: request.replicaId, replicaEpoch: -1 }

@@ -59,7 +59,9 @@ function readerOf(replicaId: number, isolationLevel: number): Reader {
   return isolationLevel === READ_COMMITTED ? 'committed' : 'uncommitted'
 }
 
-export const handleListOffsets = handler(apis.listOffsets, (services, { apiVersion }, request, answer) => {
+const needs = { perResource: ['Topic:Describe'] } as const
+
+export const handleListOffsets = handler(apis.listOffsets, needs, (services, { apiVersion }, request, answer) => {
   const { replicaId, isolationLevel } = request
   const question = { services, apiVersion, replicaId, reader: readerOf(replicaId, isolationLevel) }
   const asked = byPartition<{ name: string }, Wanted, Wanted | 'twice'>(

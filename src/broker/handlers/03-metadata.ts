@@ -25,7 +25,9 @@ const TOPIC_IDS_SINCE = 12
 /** From this version, a response can say that the leader lacks the listener on which the request arrived. */
 const LISTENER_NOT_FOUND_SINCE = 6
 
-export const handleMetadata = handler(apis.metadata, (services, context, request, answer) => {
+const needs = { perResource: ['Topic:Describe', 'Topic:Create', 'Cluster:Create', 'Cluster:Describe'] } as const
+
+export const handleMetadata = handler(apis.metadata, needs, (services, context, request, answer) => {
   const { apiVersion, listener } = context
   const { clusterId, nodeId } = services
   const refused = namedWrongly(apiVersion, request)

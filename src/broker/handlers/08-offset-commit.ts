@@ -16,7 +16,9 @@ const TOPIC_IDS_SINCE = 10
 /** The first version that supports the consumer protocol and GROUP_ID_NOT_FOUND. */
 const EPOCHS_SINCE = 9
 
-export const handleOffsetCommit = handler(apis.offsetCommit, (services, { apiVersion }, request, answer) => {
+const needs = { required: ['Group:Read'], perResource: ['Topic:Read'] } as const
+
+export const handleOffsetCommit = handler(apis.offsetCommit, needs, (services, { apiVersion }, request, answer) => {
   const { image, groups, world, settings } = services
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation, retentionTimeMs } = request
   const topics = request.topics.map(({ name, topicId, partitions }) => ({

@@ -47,7 +47,9 @@ interface AskedGroup {
   readonly memberEpoch: number
 }
 
-export const handleOffsetFetch = handler(apis.offsetFetch, (services, { apiVersion }, request, answer) => {
+const needs = { perResource: ['Group:Describe', 'Topic:Describe'] } as const
+
+export const handleOffsetFetch = handler(apis.offsetFetch, needs, (services, { apiVersion }, request, answer) => {
   const asked = groupsAsked(services, apiVersion, request)
   const answers = new Array<GroupAnswer>(asked.length)
   let open = asked.length

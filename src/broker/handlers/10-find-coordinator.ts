@@ -24,7 +24,9 @@ interface Coordinator {
   readonly port: number
 }
 
-export const handleFindCoordinator = handler(apis.findCoordinator, (services, context, request, answer) => {
+const needs = { perResource: ['Group:Describe', 'TransactionalId:Describe'] } as const
+
+export const handleFindCoordinator = handler(apis.findCoordinator, needs, (services, context, request, answer) => {
   const { key, keyType, coordinatorKeys } = request
   const find = (id: string): Coordinator => coordinatorOf(services, context.listener, keyType, id)
   if (context.apiVersion < SEVERAL_SINCE) {

@@ -18,7 +18,9 @@ const JOINS_AGAIN_SINCE = 4
 const NULL_PROTOCOL_SINCE = 7
 const SKIPS_ASSIGNMENT_SINCE = 9
 
-export const handleJoinGroup = handler(apis.joinGroup, (services, context, request, answer) => {
+const needs = { required: ['Group:Read'] } as const
+
+export const handleJoinGroup = handler(apis.joinGroup, needs, (services, context, request, answer) => {
   const { groupId, memberId } = request
   // The protocol name is not nullable before version 7.
   const noProtocol = context.apiVersion < NULL_PROTOCOL_SINCE ? '' : null

@@ -10,7 +10,9 @@ import { errorCode } from '../../protocol/errors.ts'
 import { takeClassicHeartbeat } from '../groups/protocol-change.ts'
 import { handler } from './services.ts'
 
-export const handleHeartbeat = handler(apis.heartbeat, ({ groups }, _context, request, answer) => {
+const needs = { required: ['Group:Read'] } as const
+
+export const handleHeartbeat = handler(apis.heartbeat, needs, ({ groups }, _context, request, answer) => {
   const { groupId, memberId, groupInstanceId: instanceId, generationId: generation } = request
   if (groupId === '') return answer({ errorCode: errorCode.INVALID_GROUP_ID })
   const shard = groups.shardOf(groupId)

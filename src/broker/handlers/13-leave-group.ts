@@ -13,7 +13,9 @@ import { handler } from './services.ts'
 /** The first version that names several members. */
 const SEVERAL_SINCE = 3
 
-export const handleLeaveGroup = handler(apis.leaveGroup, ({ groups }, { apiVersion }, request, answer) => {
+const needs = { required: ['Group:Read'] } as const
+
+export const handleLeaveGroup = handler(apis.leaveGroup, needs, ({ groups }, { apiVersion }, request, answer) => {
   const { groupId, memberId } = request
   const refuse = (code: ErrorCode): void => answer({ errorCode: code })
   if (groupId === '') return refuse(errorCode.INVALID_GROUP_ID)

@@ -11,7 +11,9 @@ import { handler } from './services.ts'
 /** The first version that must name the protocol. KIP-559. */
 const NAMES_PROTOCOL_SINCE = 5
 
-export const handleSyncGroup = handler(apis.syncGroup, ({ groups }, { apiVersion }, request, answer) => {
+const needs = { required: ['Group:Read'] } as const
+
+export const handleSyncGroup = handler(apis.syncGroup, needs, ({ groups }, { apiVersion }, request, answer) => {
   const { groupId, memberId, groupInstanceId: instanceId, generationId: generation } = request
   const { protocolType, protocolName: protocol } = request
   const refuse = (code: ErrorCode): void => answer({ errorCode: code, assignment: new Uint8Array(0) })

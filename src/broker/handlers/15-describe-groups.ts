@@ -19,7 +19,9 @@ const NOT_FOUND_SINCE = 6
 
 type Described = DescribeGroupsResponseInput['groups'][number]
 
-export const handleDescribeGroups = handler(apis.describeGroups, (services, { apiVersion }, request, answer) => {
+const needs = { perResource: ['Group:Describe'] } as const
+
+export const handleDescribeGroups = handler(apis.describeGroups, needs, (services, { apiVersion }, request, answer) => {
   const groups = request.groups.filter(limitRepeats()).map((groupId) => {
     const group = describe(services, groupId, apiVersion)
     const isAsked = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE

@@ -9,7 +9,9 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { GroupSummary } from '../groups/group-kind.ts'
 import { handler } from './services.ts'
 
-export const handleListGroups = handler(apis.listGroups, ({ groups }, _context, request, answer) => {
+const needs = { perResource: ['Cluster:Describe', 'Group:Describe'] } as const
+
+export const handleListGroups = handler(apis.listGroups, needs, ({ groups }, _context, request, answer) => {
   const shards = groups.shards()
   if (typeof shards === 'number') return answer({ errorCode: shards, groups: [] })
   const states = new Set(request.statesFilter.map((state) => state.trim().toLowerCase()))

@@ -16,9 +16,11 @@ import type { ApiVersionsResponseInput } from '../../protocol/messages/18-api-ve
 import { SERVED_FEATURES } from '../metadata/features.ts'
 import { type Handler, handler } from './services.ts'
 
+const needs = { openBecause: 'clients send it before they authenticate' } as const
+
 /** Creates the handler. `servedApis` returns every API that has a handler, including this one, ordered by key. */
 export function apiVersionsHandler(servedApis: () => readonly Api[]): Handler {
-  return handler(apis.apiVersions, (services, { apiVersion }, request, answer) => {
+  return handler(apis.apiVersions, needs, (services, { apiVersion }, request, answer) => {
     const { clientSoftwareName, clientSoftwareVersion } = request
     if (apiVersion >= 3 && !(isSoftwareWord(clientSoftwareName) && isSoftwareWord(clientSoftwareVersion))) {
       return answer({ errorCode: errorCode.INVALID_REQUEST, apiKeys: [] })

@@ -14,7 +14,9 @@ import { deadlineIn } from '../controller/deadline.ts'
 import { createTopics, type TopicOutcome } from '../controller/topic-creation.ts'
 import { handler, type Services } from './services.ts'
 
-export const handleCreateTopics = handler(apis.createTopics, (services, _context, request, answer) => {
+const needs = { perResource: ['Cluster:Create', 'Topic:Create', 'Topic:DescribeConfigs'] } as const
+
+export const handleCreateTopics = handler(apis.createTopics, needs, (services, _context, request, answer) => {
   const { controller } = services
   const { topics, validateOnly, timeoutMs } = request
   createTopics(controller, { topics, validateOnly, deadline: deadlineIn(controller, timeoutMs) }, (outcomes) =>

@@ -13,7 +13,9 @@ import { deadlineIn } from '../controller/deadline.ts'
 import { deleteTopics } from '../controller/topic-deletion.ts'
 import { handler } from './services.ts'
 
-export const handleDeleteTopics = handler(apis.deleteTopics, (services, { apiVersion }, request, answer) => {
+const needs = { perResource: ['Topic:Delete', 'Topic:Describe'] } as const
+
+export const handleDeleteTopics = handler(apis.deleteTopics, needs, (services, { apiVersion }, request, answer) => {
   const { controller, settings } = services
   const named = request.topicNames.map((name) => ({ name, topicId: ZERO_UUID }))
   const topics = apiVersion >= 6 ? request.topics : named

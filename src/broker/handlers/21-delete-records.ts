@@ -21,7 +21,9 @@ type Answered = DeleteRecordsResponseInput['topics'][number]['partitions'][numbe
 /** The special offset that stands for the high watermark. */
 const HIGH_WATERMARK = -1
 
-export const handleDeleteRecords = handler(apis.deleteRecords, (services, _context, request, answer) => {
+const needs = { perResource: ['Topic:Delete'] } as const
+
+export const handleDeleteRecords = handler(apis.deleteRecords, needs, (services, _context, request, answer) => {
   const { topics, timeoutMs } = request
   // If a partition is listed twice, the last entry counts.
   const asked = byPartition(

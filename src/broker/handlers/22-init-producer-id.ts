@@ -14,7 +14,9 @@ import { codeForVersion } from './transaction-replies.ts'
 
 const FENCED_SINCE = 4
 
-export const handleInitProducerId = handler(apis.initProducerId, (services, { apiVersion }, request, answer) => {
+const needs = { required: ['TransactionalId:Write'] } as const
+
+export const handleInitProducerId = handler(apis.initProducerId, needs, (services, { apiVersion }, request, answer) => {
   const { producerIds, transactions, settings } = services
   const { transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = request
   const refuse = (code: ErrorCode): void => answer(replyOf(code))

@@ -15,8 +15,11 @@ import { handler, type Services } from './services.ts'
 type Asked = OffsetForLeaderEpochRequest['topics'][number]['partitions'][number]
 type Answered = OffsetForLeaderEpochResponseInput['topics'][number]['partitions'][number]
 
+const needs = { perResource: ['Cluster:ClusterAction', 'Topic:Describe'] } as const
+
 export const handleOffsetForLeaderEpoch = handler(
   apis.offsetForLeaderEpoch,
+  needs,
   (services, _context, { topics }, answer) => {
     answer({
       throttleTimeMs: 0,

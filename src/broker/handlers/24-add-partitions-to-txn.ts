@@ -23,8 +23,11 @@ interface TopicResult {
   readonly resultsByPartition: readonly { readonly partitionIndex: number; readonly partitionErrorCode: ErrorCode }[]
 }
 
+const needs = { perResource: ['TransactionalId:Write', 'Topic:Write'] } as const
+
 export const handleAddPartitionsToTxn = handler(
   apis.addPartitionsToTxn,
+  needs,
   (services, { apiVersion }, request, answer) => {
     if (apiVersion < BROKERS_SINCE) {
       const transaction = {

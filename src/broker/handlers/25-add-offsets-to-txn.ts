@@ -11,15 +11,21 @@ import { codeForVersion } from './transaction-replies.ts'
 
 const FENCED_SINCE = 2
 
-export const handleAddOffsetsToTxn = handler(apis.addOffsetsToTxn, (services, { apiVersion }, request, answer) => {
-  const { transactions, image, settings } = services
-  const { transactionalId, producerId, producerEpoch, groupId } = request
-  const shard = transactions.shardOf(transactionalId)
-  if (typeof shard === 'number') return answer({ errorCode: shard })
-  // The topic is created when the producer looks for the group's coordinator, which may be later.
-  const count = image.topic(OFFSETS_TOPIC)?.partitions.length ?? settings.value('offsets.topic.num.partitions')
-  const partitions = new Map([[OFFSETS_TOPIC, new Set([partitionOfId(groupId, count)])]])
-  shard.addPartitions(transactionalId, { producerId, producerEpoch, partitions, protocol: 0 }, (reply) =>
-    answer({ errorCode: codeForVersion(reply.errorCode, apiVersion >= FENCED_SINCE) }),
-  )
-})
+const needs = { required: ['TransactionalId:Write', 'Group:Read'] } as const
+
+export const handleAddOffsetsToTxn = handler(
+  apis.addOffsetsToTxn,
+  needs,
+  (services, { apiVersion }, request, answer) => {
+    const { transactions, image, settings } = services
+    const { transactionalId, producerId, producerEpoch, groupId } = request
+    const shard = transactions.shardOf(transactionalId)
+    if (typeof shard === 'number') return answer({ errorCode: shard })
+    // The topic is created when the producer looks for the group's coordinator, which may be later.
+    const count = image.topic(OFFSETS_TOPIC)?.partitions.length ?? settings.value('offsets.topic.num.partitions')
+    const partitions = new Map([[OFFSETS_TOPIC, new Set([partitionOfId(groupId, count)])]])
+    shard.addPartitions(transactionalId, { producerId, producerEpoch, partitions, protocol: 0 }, (reply) =>
+      answer({ errorCode: codeForVersion(reply.errorCode, apiVersion >= FENCED_SINCE) }),
+    )
+  },
+)

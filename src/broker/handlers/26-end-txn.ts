@@ -13,7 +13,9 @@ import { codeForVersion } from './transaction-replies.ts'
 const FENCED_SINCE = 2
 const NEW_EPOCH_SINCE = 5
 
-export const handleEndTxn = handler(apis.endTxn, ({ transactions }, { apiVersion }, request, answer) => {
+const needs = { required: ['TransactionalId:Write'] } as const
+
+export const handleEndTxn = handler(apis.endTxn, needs, ({ transactions }, { apiVersion }, request, answer) => {
   const { transactionalId, producerId, producerEpoch, committed: isCommit } = request
   const shard = transactions.shardOf(transactionalId)
   if (typeof shard === 'number') return answer(replyOf(shard))

@@ -27,7 +27,9 @@ interface Write {
   outcome: { readonly errorCode: ErrorCode }
 }
 
-export const handleWriteTxnMarkers = handler(apis.writeTxnMarkers, (services, context, request, answer) => {
+const needs = { required: [{ permission: 'Cluster:ClusterAction', or: 'Cluster:Alter' }] } as const
+
+export const handleWriteTxnMarkers = handler(apis.writeTxnMarkers, needs, (services, context, request, answer) => {
   const { partitions, groups } = services
   const writes = writesOf(request)
   // The replication of all data partitions counts as one.

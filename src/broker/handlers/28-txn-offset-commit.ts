@@ -24,20 +24,26 @@ const ADDING_SINCE = 5
 
 type Request = Decoded<typeof apis.txnOffsetCommit.request>
 
-export const handleTxnOffsetCommit = handler(apis.txnOffsetCommit, (services, { apiVersion }, request, answer) => {
-  const { image, observer } = services
-  verify(services, request, modeOf(apiVersion), ({ errorCode: error, guard }) => {
-    if (observer.watching) observer.tell({ type: 'OffsetsVerified', group: request.groupId, error, request })
-    // Topics, members and the coordinator may have changed during the verification, so they are checked after it.
-    const commit = new OffsetCommit(image, request.groupId, request.topics)
-    const respond = (outcome: ErrorCode): void => {
-      commit.complete(translated(outcome, apiVersion))
-      answer({ topics: request.topics.map(({ name }, at) => ({ name, partitions: commit.results[at]! })) })
-    }
-    if (error !== errorCode.NONE || commit.isEmpty) return respond(error)
-    write(services, { request, commit, guard }, respond)
-  })
-})
+const needs = { required: ['TransactionalId:Write', 'Group:Read'], perResource: ['Topic:Read'] } as const
+
+export const handleTxnOffsetCommit = handler(
+  apis.txnOffsetCommit,
+  needs,
+  (services, { apiVersion }, request, answer) => {
+    const { image, observer } = services
+    verify(services, request, modeOf(apiVersion), ({ errorCode: error, guard }) => {
+      if (observer.watching) observer.tell({ type: 'OffsetsVerified', group: request.groupId, error, request })
+      // Topics, members and the coordinator may have changed during the verification, so they are checked after it.
+      const commit = new OffsetCommit(image, request.groupId, request.topics)
+      const respond = (outcome: ErrorCode): void => {
+        commit.complete(translated(outcome, apiVersion))
+        answer({ topics: request.topics.map(({ name }, at) => ({ name, partitions: commit.results[at]! })) })
+      }
+      if (error !== errorCode.NONE || commit.isEmpty) return respond(error)
+      write(services, { request, commit, guard }, respond)
+    })
+  },
+)
 
 function modeOf(apiVersion: number): VerificationMode {
   if (apiVersion >= ADDING_SINCE) return 'add'

@@ -10,13 +10,13 @@ import { type Handler, handler } from './services.ts'
 const disabled = { errorCode: errorCode.SECURITY_DISABLED, errorMessage: 'No Authorizer is configured.' }
 
 export const aclHandlers: readonly Handler[] = [
-  handler(apis.describeAcls, (_services, _context, _request, answer) =>
+  handler(apis.describeAcls, { required: ['Cluster:Describe'] }, (_services, _context, _request, answer) =>
     answer({ ...disabled, errorMessage: 'No Authorizer is configured on the broker', resources: [] }),
   ),
-  handler(apis.createAcls, (_services, _context, { creations }, answer) =>
+  handler(apis.createAcls, { required: ['Cluster:Alter'] }, (_services, _context, { creations }, answer) =>
     answer({ results: creations.map(() => disabled) }),
   ),
-  handler(apis.deleteAcls, (_services, _context, { filters }, answer) =>
+  handler(apis.deleteAcls, { required: ['Cluster:Alter'] }, (_services, _context, { filters }, answer) =>
     answer({ filterResults: filters.map(() => ({ ...disabled, matchingAcls: [] })) }),
   ),
 ]

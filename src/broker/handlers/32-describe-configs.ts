@@ -29,7 +29,9 @@ type Described = readonly DescribedSetting[] | { readonly code: ErrorCode; reado
 /** Topics, brokers, broker loggers, client metrics and groups. Any other type fails the whole request. */
 const RESOURCE_TYPES: readonly number[] = [TOPIC_RESOURCE, BROKER_RESOURCE, 8, 16, GROUP_RESOURCE]
 
-export const handleDescribeConfigs = handler(apis.describeConfigs, (services, _context, request, answer) => {
+const needs = { perResource: ['Topic:DescribeConfigs', 'Group:DescribeConfigs', 'Cluster:DescribeConfigs'] } as const
+
+export const handleDescribeConfigs = handler(apis.describeConfigs, needs, (services, _context, request, answer) => {
   const strange = request.resources.find(({ resourceType }) => !RESOURCE_TYPES.includes(resourceType))
   const problem: Described | undefined = strange && {
     code: errorCode.INVALID_REQUEST,

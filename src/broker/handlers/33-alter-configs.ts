@@ -11,7 +11,9 @@ import { alterConfigs } from '../controller/configs.ts'
 import { type Alter, alterResources } from './altered-resources.ts'
 import { handler } from './services.ts'
 
-export const handleAlterConfigs = handler(apis.alterConfigs, (services, context, request, answer) => {
+const needs = { perResource: ['Topic:AlterConfigs', 'Group:AlterConfigs', 'Cluster:AlterConfigs'] } as const
+
+export const handleAlterConfigs = handler(apis.alterConfigs, needs, (services, context, request, answer) => {
   const alter: Alter<AlterConfigsRequest> = ({ resources, validateOnly }, done) =>
     alterConfigs(services.controller, resources, validateOnly, done)
   alterResources(services, context, { api: apis.alterConfigs, request, alter }, answer)

@@ -10,26 +10,32 @@ import { handler, type Services } from './services.ts'
 /** The longest file name that Kafka assumes a file system to accept. */
 const NAME_LENGTH_MAX = 255
 
-export const handleAlterReplicaLogDirs = handler(apis.alterReplicaLogDirs, (services, _context, { dirs }, answer) => {
-  const paths = new Map<string, Map<number, string>>()
-  for (const { path, topics } of dirs) {
-    for (const { name, partitions } of topics) {
-      if (partitions.length === 0) continue
-      const wanted = paths.get(name) ?? new Map<number, string>()
-      paths.set(name, wanted)
-      // If a partition is listed twice, the last entry counts.
-      for (const partitionIndex of partitions) wanted.set(partitionIndex, path)
+const needs = { required: ['Cluster:Alter'] } as const
+
+export const handleAlterReplicaLogDirs = handler(
+  apis.alterReplicaLogDirs,
+  needs,
+  (services, _context, { dirs }, answer) => {
+    const paths = new Map<string, Map<number, string>>()
+    for (const { path, topics } of dirs) {
+      for (const { name, partitions } of topics) {
+        if (partitions.length === 0) continue
+        const wanted = paths.get(name) ?? new Map<number, string>()
+        paths.set(name, wanted)
+        // If a partition is listed twice, the last entry counts.
+        for (const partitionIndex of partitions) wanted.set(partitionIndex, path)
+      }
     }
-  }
-  const results = [...paths].map(([topicName, wanted]) => ({
-    topicName,
-    partitions: [...wanted].map(([partitionIndex, path]) => ({
-      partitionIndex,
-      errorCode: codeOf(services, path, topicName, partitionIndex),
-    })),
-  }))
-  answer({ results })
-})
+    const results = [...paths].map(([topicName, wanted]) => ({
+      topicName,
+      partitions: [...wanted].map(([partitionIndex, path]) => ({
+        partitionIndex,
+        errorCode: codeOf(services, path, topicName, partitionIndex),
+      })),
+    }))
+    answer({ results })
+  },
+)
 
 /** The length of a moving replica's directory name, which has the topic, the partition, an id and a suffix. */
 function futureNameLength(topic: string, index: number): number {

@@ -12,8 +12,11 @@ import type { Partition } from '../replication/partition.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import { handler } from './services.ts'
 
+const needs = { required: ['Cluster:Describe'] } as const
+
 export const handleDescribeLogDirs = handler(
   apis.describeLogDirs,
+  needs,
   ({ world, partitions, logDirectoryPath }, _context, { topics: asked }, answer) => {
     world.disk.measure((error, volume = UNKNOWN_VOLUME) => {
       const code = error === undefined ? errorCode.NONE : errorCode.KAFKA_STORAGE_ERROR

@@ -9,8 +9,14 @@ import { deadlineIn } from '../controller/deadline.ts'
 import { createPartitions } from '../controller/partition-creation.ts'
 import { handler } from './services.ts'
 
-export const handleCreatePartitions = handler(apis.createPartitions, ({ controller }, _context, request, answer) => {
-  const { topics, validateOnly, timeoutMs } = request
-  const asked = { topics, validateOnly, deadline: deadlineIn(controller, timeoutMs) }
-  createPartitions(controller, asked, (results) => answer({ results }))
-})
+const needs = { perResource: ['Topic:Alter'] } as const
+
+export const handleCreatePartitions = handler(
+  apis.createPartitions,
+  needs,
+  ({ controller }, _context, request, answer) => {
+    const { topics, validateOnly, timeoutMs } = request
+    const asked = { topics, validateOnly, deadline: deadlineIn(controller, timeoutMs) }
+    createPartitions(controller, asked, (results) => answer({ results }))
+  },
+)

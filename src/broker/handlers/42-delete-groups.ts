@@ -9,7 +9,9 @@ import { whenAll } from '../delayed/when-all.ts'
 import { deleteGroup } from '../groups/group-deletion.ts'
 import { handler } from './services.ts'
 
-export const handleDeleteGroups = handler(apis.deleteGroups, ({ groups }, _context, { groupsNames }, answer) => {
+const needs = { perResource: ['Group:Delete'] } as const
+
+export const handleDeleteGroups = handler(apis.deleteGroups, needs, ({ groups }, _context, { groupsNames }, answer) => {
   const results = [...new Set(groupsNames)].map((groupId) => ({ groupId, errorCode: errorCode.NONE as ErrorCode }))
   const remove = (result: (typeof results)[number], finished: () => void): void => {
     const done = (error: ErrorCode): void => {

@@ -6,8 +6,11 @@ import { incrementalAlterConfigs } from '../controller/configs.ts'
 import { type Alter, alterResources } from './altered-resources.ts'
 import { handler } from './services.ts'
 
+const needs = { perResource: ['Topic:AlterConfigs', 'Group:AlterConfigs', 'Cluster:AlterConfigs'] } as const
+
 export const handleIncrementalAlterConfigs = handler(
   apis.incrementalAlterConfigs,
+  needs,
   (services, context, request, answer) => {
     const alter: Alter<IncrementalAlterConfigsRequest> = ({ resources, validateOnly }, done) => {
       const alterations = resources.map(({ resourceType, resourceName, configs }) => ({

@@ -11,8 +11,11 @@ import { alterReassignments } from '../controller/partitions/reassignments.ts'
 import { Refusal } from '../controller/refusal.ts'
 import { handler } from './services.ts'
 
+const needs = { required: ['Cluster:Alter'] } as const
+
 export const handleAlterPartitionReassignments = handler(
   apis.alterPartitionReassignments,
+  needs,
   ({ controller }, _context, { topics, allowReplicationFactorChange, timeoutMs }, answer) => {
     const deadline = deadlineIn(controller, timeoutMs)
     alterReassignments(controller, { topics, mayChangeFactor: allowReplicationFactorChange, deadline }, (outcome) => {

@@ -8,8 +8,11 @@ import { errorCode } from '../../protocol/errors.ts'
 import { ongoingReassignments } from '../controller/partitions/reassignments.ts'
 import { handler } from './services.ts'
 
+const needs = { required: ['Cluster:Describe'] } as const
+
 export const handleListPartitionReassignments = handler(
   apis.listPartitionReassignments,
+  needs,
   ({ controller }, _context, { topics: asked }, answer) => {
     controller.perform(() => {
       const topics = ongoingReassignments(controller.state, asked)

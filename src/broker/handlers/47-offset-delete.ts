@@ -12,7 +12,9 @@ import { type OffsetKey, offsetTombstone } from '../groups/offsets/offset-record
 import { encoded } from '../groups/records/encoded.ts'
 import { handler, type Services } from './services.ts'
 
-export const handleOffsetDelete = handler(apis.offsetDelete, (services, _context, request, answer) => {
+const needs = { required: ['Group:Delete'], perResource: ['Topic:Read'] } as const
+
+export const handleOffsetDelete = handler(apis.offsetDelete, needs, (services, _context, request, answer) => {
   const { groupId: group } = request
   const refuse = (code: ErrorCode): void => answer({ errorCode: code, topics: [] })
   if (group === '') return refuse(errorCode.INVALID_GROUP_ID)

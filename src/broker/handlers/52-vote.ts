@@ -8,7 +8,9 @@ import { parseVote } from '../quorum/raft-wire.ts'
 import { askQuorum } from './quorum-answers.ts'
 import { handler } from './services.ts'
 
-export const handleVote = handler(apis.vote, (services, _context, request, answer) => {
+const needs = { required: ['Cluster:ClusterAction'] } as const
+
+export const handleVote = handler(apis.vote, needs, (services, _context, request, answer) => {
   const understood = parseVote(request, services.clusterId)
   askQuorum(services, understood, ({ granted }) => ({ voteGranted: granted === true }), answer)
 })

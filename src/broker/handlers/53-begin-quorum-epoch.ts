@@ -5,6 +5,8 @@ import { parseBeginEpoch } from '../quorum/raft-wire.ts'
 import { askQuorum } from './quorum-answers.ts'
 import { handler } from './services.ts'
 
-export const handleBeginQuorumEpoch = handler(apis.beginQuorumEpoch, (services, _context, request, answer) => {
+const needs = { required: ['Cluster:ClusterAction'] } as const
+
+export const handleBeginQuorumEpoch = handler(apis.beginQuorumEpoch, needs, (services, _context, request, answer) => {
   askQuorum(services, parseBeginEpoch(request, services.clusterId), () => ({}), answer)
 })

@@ -5,6 +5,8 @@ import { parseEndEpoch } from '../quorum/raft-wire.ts'
 import { askQuorum } from './quorum-answers.ts'
 import { handler } from './services.ts'
 
-export const handleEndQuorumEpoch = handler(apis.endQuorumEpoch, (services, _context, request, answer) => {
+const needs = { required: ['Cluster:ClusterAction'] } as const
+
+export const handleEndQuorumEpoch = handler(apis.endQuorumEpoch, needs, (services, _context, request, answer) => {
   askQuorum(services, parseEndEpoch(request, services.clusterId), () => ({}), answer)
 })

@@ -15,7 +15,9 @@ import { handler, type Services } from './services.ts'
 /** An observer that has not fetched for this long is left out; Kafka's `OBSERVER_SESSION_TIMEOUT_MS`. */
 const OBSERVER_SILENT_US = 300_000_000
 
-export const handleDescribeQuorum = handler(apis.describeQuorum, (services, { apiVersion }, request, answer) => {
+const needs = { required: ['Cluster:Describe'] } as const
+
+export const handleDescribeQuorum = handler(apis.describeQuorum, needs, (services, { apiVersion }, request, answer) => {
   const { quorum } = services
   const asked = request.topics[0]
   const isOurs = asked?.topicName === METADATA_TOPIC && asked.partitions[0]?.partitionIndex === 0

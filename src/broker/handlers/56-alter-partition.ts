@@ -7,10 +7,16 @@ import { apis } from '../../protocol/apis.ts'
 import { alterIsrs } from '../controller/partitions/isr-alterations.ts'
 import { handler } from './services.ts'
 
-export const handleAlterPartition = handler(apis.alterPartition, ({ controller }, { apiVersion }, request, answer) => {
-  const topics = apiVersion >= 3 ? request.topics : request.topics.map(withoutEpochs)
-  alterIsrs(controller, { ...request, topics }, answer)
-})
+const needs = { required: ['Cluster:ClusterAction'] } as const
+
+export const handleAlterPartition = handler(
+  apis.alterPartition,
+  needs,
+  ({ controller }, { apiVersion }, request, answer) => {
+    const topics = apiVersion >= 3 ? request.topics : request.topics.map(withoutEpochs)
+    alterIsrs(controller, { ...request, topics }, answer)
+  },
+)
 
 type Topic = Parameters<typeof alterIsrs>[1]['topics'][number]
 

@@ -13,8 +13,11 @@ import { handler } from './services.ts'
 const UPGRADE = 1
 const SAFE_DOWNGRADE = 2
 
+const needs = { required: ['Cluster:Alter'] } as const
+
 export const handleUpdateFeatures = handler(
   apis.updateFeatures,
+  needs,
   ({ controller }, { apiVersion }, { featureUpdates, validateOnly }, answer) => {
     const updates = featureUpdates.map(({ feature, maxVersionLevel, allowDowngrade, upgradeType }) => ({
       feature,

@@ -10,9 +10,11 @@ import { decodeRequestBody, decodeRequestHeader, encodeResponse } from '../../pr
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import { type HandlerTable, handler } from './services.ts'
 
+const needs = { required: ['Cluster:ClusterAction'] } as const
+
 /** Creates the handler. `table` returns the handlers for enclosed requests. */
 export function envelopeHandler(table: () => HandlerTable) {
-  return handler(apis.envelope, (services, context, { requestData }, answer) => {
+  return handler(apis.envelope, needs, (services, context, { requestData }, answer) => {
     if (!services.controller.isActive) return answer({ errorCode: errorCode.NOT_CONTROLLER })
     try {
       const header = decodeRequestHeader(requestData)

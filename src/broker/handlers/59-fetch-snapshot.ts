@@ -12,7 +12,9 @@ import { METADATA_TOPIC } from '../quorum/raft-wire.ts'
 import { readPiece } from '../quorum/snapshots/read-piece.ts'
 import { handler, type Services } from './services.ts'
 
-export const handleFetchSnapshot = handler(apis.fetchSnapshot, (services, _context, request, answer) => {
+const needs = { required: ['Cluster:ClusterAction'] } as const
+
+export const handleFetchSnapshot = handler(apis.fetchSnapshot, needs, (services, _context, request, answer) => {
   const { quorum, world, directory } = services
   const partition = request.topics[0]?.partitions[0]
   const problem = requestProblem(services, request)

@@ -21,9 +21,11 @@ const KIND_NAMES: Readonly<Record<number, string>> = { [BROKERS]: 'BROKER', [CON
 
 type Nodes = DescribeClusterResponseInput['brokers']
 
+const needs = { perResource: ['Cluster:Describe'] } as const
+
 /** Creates the handler for a broker listener or a controller listener. */
 export function describeClusterHandler(kind: typeof BROKERS | typeof CONTROLLERS): Handler {
-  return handler(apis.describeCluster, (services, context, request, answer) => {
+  return handler(apis.describeCluster, needs, (services, context, request, answer) => {
     const { clusterId, nodeId, controller, image } = services
     const { endpointType } = request
     const known = KIND_NAMES[endpointType] !== undefined

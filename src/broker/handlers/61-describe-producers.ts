@@ -10,14 +10,20 @@ import { handler, type Services } from './services.ts'
 
 type Answered = DescribeProducersResponseInput['topics'][number]['partitions'][number]
 
-export const handleDescribeProducers = handler(apis.describeProducers, (services, _context, { topics }, answer) => {
-  answer({
-    topics: topics.map(({ name, partitionIndexes }) => ({
-      name,
-      partitions: partitionIndexes.map((index) => describe(services, name, index)),
-    })),
-  })
-})
+const needs = { perResource: ['Topic:Read'] } as const
+
+export const handleDescribeProducers = handler(
+  apis.describeProducers,
+  needs,
+  (services, _context, { topics }, answer) => {
+    answer({
+      topics: topics.map(({ name, partitionIndexes }) => ({
+        name,
+        partitions: partitionIndexes.map((index) => describe(services, name, index)),
+      })),
+    })
+  },
+)
 
 function describe(services: Services, topic: string, index: number): Answered {
   const base = { partitionIndex: index, errorMessage: null }

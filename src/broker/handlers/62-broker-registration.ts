@@ -9,8 +9,11 @@ import { errorCode } from '../../protocol/errors.ts'
 import { registerBroker } from '../controller/brokers.ts'
 import { handler } from './services.ts'
 
+const needs = { required: ['Cluster:ClusterAction'] } as const
+
 export const handleBrokerRegistration = handler(
   apis.brokerRegistration,
+  needs,
   ({ controller }, _context, request, answer) => {
     registerBroker(controller, request, (refusal, brokerEpoch) =>
       answer(

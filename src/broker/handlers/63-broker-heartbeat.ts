@@ -8,6 +8,12 @@ import { apis } from '../../protocol/apis.ts'
 import { heartbeat } from '../controller/heartbeats.ts'
 import { handler } from './services.ts'
 
-export const handleBrokerHeartbeat = handler(apis.brokerHeartbeat, ({ controller }, _context, request, answer) => {
-  heartbeat(controller, request, answer)
-})
+const needs = { required: ['Cluster:ClusterAction'] } as const
+
+export const handleBrokerHeartbeat = handler(
+  apis.brokerHeartbeat,
+  needs,
+  ({ controller }, _context, request, answer) => {
+    heartbeat(controller, request, answer)
+  },
+)

@@ -5,8 +5,14 @@ import { errorCode } from '../../protocol/errors.ts'
 import { unregisterBroker } from '../controller/brokers.ts'
 import { handler } from './services.ts'
 
-export const handleUnregisterBroker = handler(apis.unregisterBroker, ({ controller }, _context, request, answer) => {
-  unregisterBroker(controller, request.brokerId, (refusal) =>
-    answer({ errorCode: refusal?.errorCode ?? errorCode.NONE, errorMessage: refusal?.errorMessage ?? null }),
-  )
-})
+const needs = { required: ['Cluster:Alter'] } as const
+
+export const handleUnregisterBroker = handler(
+  apis.unregisterBroker,
+  needs,
+  ({ controller }, _context, request, answer) => {
+    unregisterBroker(controller, request.brokerId, (refusal) =>
+      answer({ errorCode: refusal?.errorCode ?? errorCode.NONE, errorMessage: refusal?.errorMessage ?? null }),
+    )
+  },
+)

@@ -8,7 +8,9 @@ import { handler, type Services } from './services.ts'
 
 type Description = DescribeTransactionsResponseInput['transactionStates'][number]
 
-export const handleDescribeTransactions = handler(apis.describeTransactions, (services, _, request, answer) => {
+const needs = { perResource: ['TransactionalId:Describe', 'Topic:Describe'] } as const
+
+export const handleDescribeTransactions = handler(apis.describeTransactions, needs, (services, _, request, answer) => {
   answer({ transactionStates: request.transactionalIds.filter(limitRepeats()).map((id) => describe(services, id)) })
 })
 

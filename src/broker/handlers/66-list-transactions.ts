@@ -18,28 +18,35 @@ import { handler } from './services.ts'
 
 type Listed = ListTransactionsResponseInput['transactionStates'][number]
 
-export const handleListTransactions = handler(apis.listTransactions, ({ transactions, world }, _, request, answer) => {
-  const refuse = (code: ErrorCode): void => answer({ errorCode: code, unknownStateFilters: [], transactionStates: [] })
-  const shards = transactions.shards()
-  if (typeof shards === 'number') return refuse(shards)
-  const known: readonly string[] = TRANSACTION_STATUSES
-  const unknownStateFilters = [...new Set(request.stateFilters)].filter((name) => !known.includes(name))
-  const respond = (transactionStates: readonly Listed[]): void =>
-    answer({ errorCode: errorCode.NONE, unknownStateFilters, transactionStates })
-  const isWanted = filterOf(request, world.clock.wallMs())
-  const listed: Listed[] = []
-  for (const { states } of shards) {
-    for (const [transactionalId, state] of states) {
-      if (isWanted(state))
-        listed.push({ transactionalId, producerId: state.producerId, transactionState: state.status })
+const needs = { perResource: ['TransactionalId:Describe'] } as const
+
+export const handleListTransactions = handler(
+  apis.listTransactions,
+  needs,
+  ({ transactions, world }, _, request, answer) => {
+    const refuse = (code: ErrorCode): void =>
+      answer({ errorCode: code, unknownStateFilters: [], transactionStates: [] })
+    const shards = transactions.shards()
+    if (typeof shards === 'number') return refuse(shards)
+    const known: readonly string[] = TRANSACTION_STATUSES
+    const unknownStateFilters = [...new Set(request.stateFilters)].filter((name) => !known.includes(name))
+    const respond = (transactionStates: readonly Listed[]): void =>
+      answer({ errorCode: errorCode.NONE, unknownStateFilters, transactionStates })
+    const isWanted = filterOf(request, world.clock.wallMs())
+    const listed: Listed[] = []
+    for (const { states } of shards) {
+      for (const [transactionalId, state] of states) {
+        if (isWanted(state))
+          listed.push({ transactionalId, producerId: state.producerId, transactionState: state.status })
+      }
     }
-  }
-  const text = request.transactionalIdPattern ?? ''
-  if (text === '') return respond(listed)
-  const matching = matcherOf(text, world.patterns)?.(listed, ({ transactionalId }) => transactionalId)
-  if (matching === undefined) return refuse(errorCode.INVALID_REGULAR_EXPRESSION)
-  inSlices({ clock: world.clock, stepsMax: 1 }, matching, respond)
-})
+    const text = request.transactionalIdPattern ?? ''
+    if (text === '') return respond(listed)
+    const matching = matcherOf(text, world.patterns)?.(listed, ({ transactionalId }) => transactionalId)
+    if (matching === undefined) return refuse(errorCode.INVALID_REGULAR_EXPRESSION)
+    inSlices({ clock: world.clock, stepsMax: 1 }, matching, respond)
+  },
+)
 
 function filterOf(request: ListTransactionsRequest, nowMs: number): (state: TransactionState) => boolean {
   const statuses = new Set(request.stateFilters)

@@ -6,8 +6,11 @@ import { allocateProducerIds } from '../controller/producer-id-blocks.ts'
 import { Refusal } from '../controller/refusal.ts'
 import { handler } from './services.ts'
 
+const needs = { required: ['Cluster:ClusterAction'] } as const
+
 export const handleAllocateProducerIds = handler(
   apis.allocateProducerIds,
+  needs,
   ({ controller }, _context, request, answer) => {
     allocateProducerIds(controller, request, (block) => {
       if (block instanceof Refusal) {

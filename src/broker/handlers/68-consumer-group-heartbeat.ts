@@ -20,8 +20,11 @@ import { handler } from './services.ts'
 /** The first version in which members generate their own ids. KIP-1082. */
 const OWN_IDS_SINCE = 1
 
+const needs = { required: ['Group:Read'], perResource: ['Topic:Describe'] } as const
+
 export const handleConsumerGroupHeartbeat = handler(
   apis.consumerGroupHeartbeat,
+  needs,
   ({ image, groups, settings, world }, { apiVersion, clientId, remote }, request, answer) => {
     const refuse = (code: ErrorCode, errorMessage: string | null = null): void =>
       answer({ throttleTimeMs: 0, errorCode: code, errorMessage, memberEpoch: 0, heartbeatIntervalMs: 0 })

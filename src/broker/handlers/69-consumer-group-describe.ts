@@ -23,8 +23,11 @@ const memberType = Object.freeze({ classic: 0, consumer: 1 })
 
 type Described = ConsumerGroupDescribeResponseInput['groups'][number]
 
+const needs = { perResource: ['Group:Describe', 'Topic:Describe'] } as const
+
 export const handleConsumerGroupDescribe = handler(
   apis.consumerGroupDescribe,
+  needs,
   (services, _context, { groupIds, includeAuthorizedOperations }, answer) => {
     const groups = groupIds.filter(limitRepeats()).map((groupId) => {
       const group = describe(services, groupId)

@@ -6,8 +6,11 @@ import { assignDirectories } from '../controller/partitions/replica-directories.
 import { Refusal } from '../controller/refusal.ts'
 import { handler } from './services.ts'
 
+const needs = { required: ['Cluster:ClusterAction'] } as const
+
 export const handleAssignReplicasToDirs = handler(
   apis.assignReplicasToDirs,
+  needs,
   ({ controller }, _context, request, answer) => {
     assignDirectories(controller, request, (outcome) => {
       if (outcome instanceof Refusal) answer({ errorCode: outcome.errorCode, directories: [] })

@@ -17,8 +17,11 @@ const ALL_TYPES: readonly number[] = [
   ...[TOPIC_RESOURCE, BROKER_RESOURCE, LOGGER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE],
 ]
 
+const needs = { required: ['Cluster:DescribeConfigs'] } as const
+
 export const handleListConfigResources = handler(
   apis.listConfigResources,
+  needs,
   ({ image }, { apiVersion }, request, answer) => {
     const known = apiVersion === 0 ? [CLIENT_METRICS_RESOURCE] : ALL_TYPES
     const types = request.resourceTypes.length === 0 ? known : [...new Set(request.resourceTypes)]

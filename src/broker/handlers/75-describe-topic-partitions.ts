@@ -31,8 +31,11 @@ interface View {
 }
 type Page = Pick<DescribeTopicPartitionsResponseInput, 'topics' | 'nextCursor'>
 
+const needs = { perResource: ['Topic:Describe'] } as const
+
 export const handleDescribeTopicPartitions = handler(
   apis.describeTopicPartitions,
+  needs,
   ({ image }, { listener }, request, answer) => {
     const { cursor, topics } = request
     const isMissing = cursor !== null && topics.length > 0 && !topics.some(({ name }) => name === cursor.topicName)

@@ -1,10 +1,12 @@
 /** The interface of a handler, and what handlers can use. */
 
 import type { Api } from '../../protocol/apis.ts'
+import { errorAnswer } from '../../protocol/error-answer.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import type { BufferPool } from '../../world/buffer-pool.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
+import { type Access, type Permission, unrestricted } from '../authorization/access.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { Controller } from '../controller/controller.ts'
 import type { ProducerIds } from '../controller/producer-ids.ts'
@@ -22,6 +24,7 @@ import type { Partitions } from '../replication/partitions.ts'
 import type { Transactions } from '../transactions/transactions.ts'
 import type { TransactionVerifier } from '../transactions/verification/verifier.ts'
 import type { Interceptor } from './interceptor.ts'
+import { firstDenial, type NamedResources, type Needs } from './needs.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** The parts of a broker that handlers use. */
@@ -49,6 +52,8 @@ export interface Services {
   readonly transactions: Transactions
   readonly verifier: TransactionVerifier
   readonly fetchSessions: FetchSessions
+  /** Absent unless `authorizer.class.name` is set. */
+  readonly authorizer?: { accessOf(context: RequestContext, apiName: string): Access }
   /** Undefined unless the broker was started with an interceptor. */
   readonly intercept: Interceptor | undefined
   /** Logs clients that use unsupported features. */
@@ -62,6 +67,7 @@ export type Answer<Response> = (response: Response | 'none' | 'close') => void
 
 export interface Handler<Request extends Message = Message, Response extends Message = Message> {
   readonly api: Api<Request, Response>
+  readonly needs: Needs<NamedResources>
   /**
    * Called once for each request, and must call `answer` once, now or later. `request` and its bytes are valid until
    * then.
@@ -77,10 +83,43 @@ export interface Handler<Request extends Message = Message, Response extends Mes
 /** The handlers of one listener, by API key. */
 export type HandlerTable = ReadonlyMap<number, Handler>
 
-/** Pairs a handler with its API, which gives the request and the response their types. */
-export function handler<Request extends Message, Response extends Message>(
+/** The context of a request that has its required permissions. `Asked` are those that its handler checks per resource. */
+export interface AuthorizedContext<Asked extends Permission> extends RequestContext {
+  readonly access: Access<Asked>
+}
+
+/**
+ * Pairs a handler with its API, which gives the request and the response their types, and with the permissions that it
+ * needs. `handle` is reachable only through their check, however the request arrives.
+ */
+export function handler<Request extends Message, Response extends Message, Asked extends Permission = never>(
   api: Api<Request, Response>,
-  handle: Handler<Request, Response>['handle'],
+  needs: Needs<NoInfer<Decoded<Request>>, NoInfer<Encodable<Response>>, Asked>,
+  handle: (
+    services: Services,
+    context: AuthorizedContext<NoInfer<Asked>>,
+    request: Decoded<Request>,
+    answer: Answer<Encodable<Response>>,
+  ) => void,
 ): Handler {
-  return { api, handle } as unknown as Handler
+  const checked: Handler<Request, Response>['handle'] = (services, context, request, answer) => {
+    const { apiVersion } = context
+    const access = services.authorizer?.accessOf(context, api.name) ?? unrestricted
+    // The type of `needs` admits only permissions whose resource the request names.
+    const denial =
+      access === unrestricted
+        ? undefined
+        : firstDenial(
+            needs as unknown as Needs<NamedResources>,
+            access,
+            request as unknown as NamedResources,
+            apiVersion,
+          )
+    if (denial === undefined) return handle(services, { ...context, access }, request, answer)
+    const { errorCode, errorMessage } = denial
+    answer(
+      needs.denied?.(denial, request, apiVersion) ?? errorAnswer(api, apiVersion, request, errorCode, errorMessage),
+    )
+  }
+  return { api, needs, handle: checked } as unknown as Handler
 }

@@ -14,5 +14,5 @@ export function traced(inner: Handler): Handler {
       answer(response)
     })
   }
-  return { api: inner.api, handle }
+  return { ...inner, handle }
 }
