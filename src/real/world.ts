@@ -14,6 +14,7 @@ import { silentTrace } from '../world/trace.ts'
 import type { World } from '../world/world.ts'
 import { RealClock } from './clock.ts'
 import { nativeCodecs } from './codecs.ts'
+import { realCryptography } from './cryptography.ts'
 import { RealDisk } from './disk.ts'
 import { Life } from './life.ts'
 import { MemoryDisk } from './memory-disk.ts'
@@ -76,6 +77,7 @@ export function createRealWorld(given: RealWorldOptions): RealWorld {
     disk: createDisk(life, directory, handles.files),
     random: new RealRandom(),
     codecs: nativeCodecs,
+    cryptography: realCryptography(life),
     patterns: re2Patterns,
     trace,
     promises: realPromises,

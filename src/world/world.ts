@@ -9,6 +9,7 @@
 
 import type { Clock } from './clock.ts'
 import type { Codecs } from './codecs.ts'
+import type { Cryptography } from './cryptography.ts'
 import type { Disk } from './disk.ts'
 import type { Network } from './network.ts'
 import type { Patterns } from './patterns.ts'
@@ -22,6 +23,7 @@ export interface World {
   readonly disk: Disk
   readonly random: Random
   readonly codecs: Codecs
+  readonly cryptography: Cryptography
   readonly patterns: Patterns
   readonly trace: Trace
   readonly promises: Promises

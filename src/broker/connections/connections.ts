@@ -11,6 +11,7 @@ import type { Timer } from '../../world/clock.ts'
 import type { Address, Connection, ConnectionOwner, Listener } from '../../world/network.ts'
 import { promised } from '../../world/promises.ts'
 import type { NodeListener } from '../config/node-listeners.ts'
+import { anonymousSession } from '../handlers/request-context.ts'
 import type { Services } from '../handlers/services.ts'
 import type { ListenerKind } from '../handlers/table.ts'
 import { Complaints } from '../observe/complaints.ts'
@@ -128,7 +129,8 @@ export class Connections {
         pieceBytes: settings.value('internal.fetch.piece.bytes'),
       },
     )
-    const origin = { kind: this.#kind, listener, complaints: this.#complaints, connection: server }
+    const session = anonymousSession(connection.remote.host)
+    const origin = { kind: this.#kind, listener, complaints: this.#complaints, connection: server, session }
     this.#open.set(server, activity)
     this.#sweep ??= this.#sweepLater()
     this.#admit(server, connection.remote.host)

@@ -16,7 +16,7 @@ import type { ServerAnswer, ServerRequest } from '../../wire/exchange.ts'
 import type { ServerConnection } from '../../wire/server-connection.ts'
 import { unsupportedApiVersions } from '../handlers/18-api-versions.ts'
 import { forward } from '../handlers/forwarding.ts'
-import type { RequestContext } from '../handlers/request-context.ts'
+import type { RequestContext, Session } from '../handlers/request-context.ts'
 import type { Handler, Services } from '../handlers/services.ts'
 import { handlersOf, isForwarded, type ListenerKind } from '../handlers/table.ts'
 import { partitionsOfRequest, topicsOfRequest } from '../handlers/topics-of-request.ts'
@@ -24,14 +24,13 @@ import type { Complaints } from '../observe/complaints.ts'
 import type { TracedRequest } from '../observe/events.ts'
 import { purposeOfApi } from './unserved-apis.ts'
 
-const ANONYMOUS = 'User:ANONYMOUS'
-
 /** Where requests come from and where problems are logged. It is the same for all requests of a connection. */
 export interface Origin {
   readonly kind: ListenerKind
   /** The listener's name in the settings. */
   readonly listener: string
   readonly connection: ServerConnection
+  readonly session: Session
   readonly complaints: Complaints
 }
 
@@ -68,7 +67,7 @@ export function dispatch(services: Services, origin: Origin, request: ServerRequ
   const context: RequestContext = {
     apiVersion,
     clientId,
-    principal: ANONYMOUS,
+    session: origin.session,
     listener,
     remote: connection.remote,
     whenGone: (abandon) => request.whenAbandoned(abandon),

@@ -21,7 +21,7 @@ const FORWARD_MS = 30_000
  */
 export function forward(
   { channel }: Services,
-  { principal }: RequestContext,
+  { session: { principal } }: RequestContext,
   requestData: Uint8Array,
   done: (frame: readonly Uint8Array[] | undefined) => void,
 ): void {

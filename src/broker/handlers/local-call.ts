@@ -7,6 +7,7 @@ import { decodeMessage, encodeMessage } from '../../protocol/codec.ts'
 import type { Encodable } from '../../protocol/schema.ts'
 import { assert } from '../../world/assert.ts'
 import type { CallLocally } from '../membership/controller-channel.ts'
+import { anonymousSession } from './request-context.ts'
 import type { HandlerTable, Services } from './services.ts'
 
 /** The client id of these requests. */
@@ -22,7 +23,7 @@ export function localCalls(services: () => Services, table: HandlerTable, listen
     const context = {
       apiVersion: version,
       clientId: SELF,
-      principal: 'User:ANONYMOUS',
+      session: anonymousSession('127.0.0.1'),
       listener,
       remote: { host: 'localhost', port: 0 },
     }

@@ -1,14 +1,31 @@
-/** What a handler knows about a request. It has a principal and a listener although there is no authentication. */
+/** What a handler knows about a request. */
 
 import type { Pipeline } from '../../wire/exchange.ts'
 import type { Address } from '../../world/network.ts'
+import type { SecurityProtocol } from '../config/listener-parsing.ts'
+
+/** The principal of a client that has not authenticated. */
+export const ANONYMOUS = 'User:ANONYMOUS'
+
+/** The identity of a connection's client. */
+export interface Session {
+  /** `TYPE:NAME`, such as `User:alice`. The name may contain colons. */
+  readonly principal: string
+  readonly securityProtocol: SecurityProtocol
+  /** The client's IP address. */
+  readonly clientHost: string
+}
+
+/** The session of a client on a PLAINTEXT listener. */
+export function anonymousSession(clientHost: string): Session {
+  return { principal: ANONYMOUS, securityProtocol: 'PLAINTEXT', clientHost }
+}
 
 /** Who sent a request, and how. */
 export interface RequestContext {
   readonly apiVersion: number
   readonly clientId: string | null
-  /** Always anonymous, because there is no authentication. */
-  readonly principal: string
+  readonly session: Session
   readonly listener: string
   readonly remote: Address
   /**

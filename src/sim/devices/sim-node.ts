@@ -15,6 +15,7 @@ import { KeyedRandom } from '../draws/keyed-random.ts'
 import type { EventLoop } from '../loop/event-loop.ts'
 import { Incarnation } from './incarnation.ts'
 import { type ClockProfile, MachineClock, SimClock } from './sim-clock.ts'
+import { simCryptography } from './sim-cryptography.ts'
 import type { DiskProfile } from './sim-disk/disk-profile.ts'
 import { ProcessDisk } from './sim-disk/process-disk.ts'
 import { SimDisk } from './sim-disk/sim-disk.ts'
@@ -110,16 +111,18 @@ export class SimNode {
     const loop = this.#loop
     this.#incarnation = incarnation
     this.#network.powerOn(this.id)
+    const clock = new SimClock(loop, incarnation, this.clock, this.#draws)
     return {
       incarnation: incarnation.number,
       get alive() {
         return incarnation.alive
       },
-      clock: new SimClock(loop, incarnation, this.clock, this.#draws),
+      clock,
       network: new ProcessNetwork(this.#network, incarnation, this.#host),
       disk: new ProcessDisk(this.disk, incarnation),
       random: new KeyedRandom(this.#draws, this.id, incarnation.number),
       codecs: this.#codecs,
+      cryptography: simCryptography(clock),
       patterns: re2Patterns,
       trace: this.#traceOf(incarnation),
       promises: simPromises(loop, incarnation),

@@ -1,6 +1,6 @@
 /** A request through the codecs and its handler, and the answer back through the codecs. */
 
-import type { RequestContext } from '../../../../src/broker/handlers/request-context.ts'
+import { anonymousSession, type RequestContext } from '../../../../src/broker/handlers/request-context.ts'
 import type { Services } from '../../../../src/broker/handlers/services.ts'
 import { handlersOf, type ListenerKind } from '../../../../src/broker/handlers/table.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
@@ -28,7 +28,7 @@ export async function askHandler<Request extends Message, Response extends Messa
   const context: RequestContext = {
     apiVersion,
     clientId: 'client',
-    principal: 'User:ANONYMOUS',
+    session: anonymousSession(remote.host),
     listener: name,
     remote,
   }

@@ -1,0 +1,38 @@
+/**
+ * Stand-ins for cryptography. They are deterministic, cost about a microsecond, and are not secure: different inputs give different
+ * outputs by chance alone. Deriving a key takes virtual time instead of work.
+ */
+
+import type { Clock } from '../../world/clock.ts'
+import { type Cryptography, HASH_BYTES, type HashAlgorithm } from '../../world/cryptography.ts'
+import { absorbInteger, scramble } from '../draws/mixing.ts'
+
+/** The cryptography of one process. */
+export function simCryptography(clock: Clock): Cryptography {
+  return {
+    hash: (algorithm, bytes) => mix(algorithm, 0, [bytes]),
+    hmac: (algorithm, key, bytes) => mix(algorithm, 0, [key, bytes]),
+    areEqual: (a, b) => a.length === b.length && a.every((byte, index) => byte === b[index]),
+    deriveKey({ algorithm, password, salt, iterations }, done) {
+      const key = mix(algorithm, iterations, [password, salt])
+      clock.setTimer(Math.ceil(iterations / 4), () => done(key))
+    },
+    loadTokenKeys(_url, done) {
+      clock.setTimer(0, () => done('the simulator does not verify signed tokens; use unsecured tokens'))
+    },
+  }
+}
+
+/** Hashes into two words, and expands them to the algorithm's size. */
+function mix(algorithm: HashAlgorithm, seed: number, parts: readonly Uint8Array[]): Uint8Array {
+  let low = absorbInteger(parts.length, seed)
+  let high = scramble(low)
+  for (const part of parts) {
+    low = absorbInteger(low, part.length)
+    for (const byte of part) {
+      low = absorbInteger(low, byte)
+      high = scramble(high + low)
+    }
+  }
+  return Uint8Array.from({ length: HASH_BYTES[algorithm] }, (_, index) => scramble(absorbInteger(low + index, high)))
+}
