@@ -47,13 +47,13 @@ export class LogAccess {
     return this.#interruptions
   }
 
-  /** Flushes the log, and then runs `truncate` with appends, flushes and retention suspended. */
-  async whileTruncating(truncate: () => Promise<void>): Promise<void> {
+  /** Runs `truncate` with appends, flushes and retention suspended. `flushes` says how flushes stop; see `LogFlusher`. */
+  async whileTruncating(flushes: 'hold' | 'interrupt', truncate: () => Promise<void>): Promise<void> {
     assert(this.isOpen, 'a truncation starts in an open log')
     this.#state = 'truncating'
     this.#parts.observer.enter('truncating-log', { partition: this.#parts.directory })
     await promised<void>(this.#parts.world.promises, (done) =>
-      this.interruptCleaner(() => this.#flusher.hold(() => done(undefined, undefined))),
+      this.interruptCleaner(() => this.#flusher[flushes](() => done(undefined, undefined))),
     )
     assert(!this.isBeingCleaned, 'the cleaner has stopped before a log is truncated')
     try {

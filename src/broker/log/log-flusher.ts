@@ -3,8 +3,8 @@
  *
  * One flush runs at a time, and all requests that arrive during it share the next one (group commit). A flush covers
  * the `.log` files with unflushed records, the indexes of finished segments, producer snapshots, the leader epoch
- * checkpoint, and their directory entries. A failed flush is not retried, and fails the log directory. Flushes are held
- * during a truncation, and abandoned when the log is removed.
+ * checkpoint, and their directory entries. A failed flush is not retried, and fails the log directory. A truncation interrupts
+ * the flush in progress, which starts again afterwards. Flushes are abandoned when the log is removed.
  */
 
 import { assert } from '../../world/assert.ts'
@@ -35,6 +35,8 @@ export class LogFlusher {
   /** True while the callers of a finished flush are notified, before the next flush starts. */
   #isCompleting = false
   #held = false
+  /** Set while `interrupt` waits for the flush in progress to stop. */
+  #onInterrupted: (() => void) | undefined
   #isAbandoned = false
   #recoveryPointMax = Number.MAX_SAFE_INTEGER
   /** The flush that `flush.ms` requires, and its monotonic time. */
@@ -99,6 +101,16 @@ export class LogFlusher {
   }
 
   /**
+   * Holds further flushes without making the log durable, which can take long if many segments are unflushed. Calls `done`
+   * when no flush is running: one in progress stops after its current file, and starts again on `release`.
+   */
+  interrupt(done: () => void): void {
+    this.#held = true
+    if (this.#underWay) this.#onInterrupted = done
+    else done()
+  }
+
+  /**
    * Stops making the log durable, because it is being removed. A flush in progress syncs no further file. Those who wait
    * for a flush are still called, but the flushed end and the recovery point stay where they are.
    */
@@ -111,10 +123,17 @@ export class LogFlusher {
     this.#recoveryPointMax = offset
   }
 
-  /** Resumes flushes after a truncation, which has made the whole log durable. */
+  /** Notes that the log is durable to its end, because a restart has emptied it. Flushes must be held. */
+  restarted(): void {
+    this.#flushedEnd = this.#endOffset
+  }
+
+  /** Resumes flushes after a truncation or a restart. */
   release(): void {
     assert(this.#held, 'only held flushes are resumed')
-    this.#flushedEnd = this.#endOffset
+    const active = this.#parts.segments.at(-1)!
+    this.#finished = this.#finished.filter((segment) => segment !== active && !segment.isClosed)
+    this.#flushedEnd = Math.min(this.#flushedEnd, active.endOffset)
     this.#recoveryPointMax = Number.MAX_SAFE_INTEGER
     this.#held = false
     if (this.#waiting.length > 0) this.#start()
@@ -167,22 +186,31 @@ export class LogFlusher {
     const smallFiles = this.#smallFiles
     this.#smallFiles = []
     const finished = [...this.#finished]
-    runFlush(
-      this.#parts.rules.flushSteps,
-      this.#work(target, [...this.#indexFiles(finished), ...smallFiles]),
-      (error) => {
-        for (const file of smallFiles) file.close()
-        this.#underWay = false
-        if (error !== undefined) return this.#parts.onFailed(error)
-        this.#isCompleting = true
-        if (!this.#isAbandoned) this.#flushed(target, finished)
-        for (const request of requests) request.done()
-        this.#listener()
-        this.#isCompleting = false
-        if (this.#waiting.length > 0 && !this.#underWay && !this.#held) this.#start()
-        if (this.#parts.world.checksState) this.check()
-      },
-    )
+    const work = this.#work(target, [...this.#indexFiles(finished), ...smallFiles])
+    runFlush(this.#parts.rules.flushSteps, work, this.#isStopped, (error) => {
+      this.#underWay = false
+      if (error === undefined && this.#onInterrupted !== undefined) return this.#interrupted(requests, smallFiles)
+      for (const file of smallFiles) file.close()
+      if (error !== undefined) return this.#parts.onFailed(error)
+      this.#isCompleting = true
+      if (!this.#isAbandoned) this.#flushed(target, finished)
+      for (const request of requests) request.done()
+      this.#listener()
+      this.#isCompleting = false
+      if (this.#waiting.length > 0 && !this.#underWay && !this.#held) this.#start()
+      if (this.#parts.world.checksState) this.check()
+    })
+  }
+
+  readonly #isStopped = (): boolean => this.#isAbandoned || this.#onInterrupted !== undefined
+
+  /** Leaves the work of an interrupted flush to the next one. */
+  #interrupted(requests: readonly FlushRequest[], smallFiles: readonly DiskFile[]): void {
+    const done = this.#onInterrupted!
+    this.#onInterrupted = undefined
+    this.#waiting = [...requests, ...this.#waiting]
+    this.#smallFiles = [...smallFiles, ...this.#smallFiles]
+    done()
   }
 
   #flushed(target: number, finished: readonly Segment[]): void {
@@ -200,7 +228,7 @@ export class LogFlusher {
     const { directory } = this.#parts
     const files = [...this.#unflushedFiles(target), ...smallFiles]
     const work: { -readonly [step in keyof FlushWork]: FlushWork[step] } = {}
-    if (files.length > 0) work['sync-segments'] = (done) => syncFiles(files, () => this.#isAbandoned, done)
+    if (files.length > 0) work['sync-segments'] = (done) => syncFiles(files, this.#isStopped, done)
     if (this.#epochsDirty) {
       work['checkpoint-epochs'] = (done) => this.#checkpointEpochs(done)
     }

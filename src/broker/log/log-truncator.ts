@@ -60,7 +60,7 @@ export class LogTruncator {
       if (this.#parts.epochs.truncateFromEnd(this.#endOffset)) this.#log.flusher.epochsChanged()
       return
     }
-    await this.#log.access.whileTruncating(async () => {
+    await this.#log.access.whileTruncating('interrupt', async () => {
       const parts = { ...this.#parts, startOffset: this.#log.startOffset() }
       const cut = await findCut(parts, endOffset)
       await this.#lowerRecoveryPoint(cut.endOffset)
@@ -81,13 +81,14 @@ export class LogTruncator {
     const cutAt = Math.max(offset, this.#log.startOffset())
     if (cutAt < this.#endOffset) await this.#truncate(cutAt)
     assert(this.#log.access.isOpen, 'a log restarts only when it is idle')
-    await this.#log.access.whileTruncating(async () => {
+    await this.#log.access.whileTruncating('hold', async () => {
       if (offset < this.#endOffset) await this.#lowerRecoveryPoint(offset)
       // The old epochs do not apply to the new records, which may skip some epochs.
       this.#parts.epochs.truncateFromEnd(0)
       const cut = { endOffset: offset, kept: undefined, isRestart: true }
       const event = { type: 'LogBegunAnew', partition: this.#parts.directory, offset } as const
       await this.#cutAt({ ...this.#parts, startOffset: offset }, cut, event)
+      this.#log.flusher.restarted()
       this.#log.restartedAt(offset)
     })
     this.#log.changed()

@@ -1,8 +1,8 @@
 /**
  * Truncates a log, so that a replica can follow its leader.
  *
- * The steps are ordered so that a crash at any point leaves a prefix of the old log that is no shorter than the new
- * one:
+ * The steps are ordered so that a crash at any point leaves a prefix of the old log that has every flushed record of the
+ * new one:
  * 1. Persist a recovery point at or below the new end. With an older one, the next start would trust segments that
  *    reappeared, or unflushed records written after the truncation.
  * 2. Remove the later segments, highest first, truncate the one with the new end, and remove later producer snapshots.

@@ -104,6 +104,7 @@ describe('a truncation', () => {
     machine = new SimulatedMachine()
     log = createLog(machine, settings)
     replicate(log, [{ baseOffset: 4, values: [value(4)] }, { baseOffset: 20 }, { baseOffset: 40 }])
+    await flush(machine, log)
     await machine.run(log.truncate(30))
     expect(log.endOffset).toBe(30)
     await machine.run(log.truncate(15))
@@ -146,6 +147,7 @@ describe('a truncation', () => {
       log,
       Array.from({ length: 8 }, (_, index) => ({ values: [value(index)] })),
     )
+    await flush(machine, log)
     const before = bytesOfLog(log)
     await machine.run(log.truncate(4))
     expect(points).toEqual([4])
@@ -162,6 +164,21 @@ describe('a truncation', () => {
     await machine.runAll()
     expect(flushes).toBe(2)
     expect(log.flushedEnd).toBe(4)
+  })
+
+  it('does not wait for a backlog of flushes, which continues afterwards', async () => {
+    appendAll(
+      log,
+      values(90, 10).map((each) => ({ values: [each] })),
+      1,
+    )
+    await machine.run(log.truncate(95))
+    expect(log.flushedEnd).toBeLessThan(10)
+    await machine.runAll()
+    expect([log.flushedEnd, log.recoveryPoint]).toEqual([95, 95])
+    machine.crash('powerLoss')
+    machine.startProcess()
+    expect(await valuesOf(machine, await load(machine, { settings, recoveryPoint: 95 }))).toEqual(values(95))
   })
 
   it('admits no append and no second truncation meanwhile, and holds retention off', async () => {
