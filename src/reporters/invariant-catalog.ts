@@ -7,6 +7,7 @@
 import { invariantsByArea } from '../sim/invariants/table.ts'
 import { checkpointsFollowRecords } from '../sim/programs/mirror/checkpoints-follow-records.ts'
 import { checkpointsFollowOutput } from '../sim/programs/processors/checkpoints-follow-output.ts'
+import { outputCommitsWithCheckpoint } from '../sim/programs/processors/output-commits-with-checkpoint.ts'
 import { writersAreFenced } from '../sim/programs/registry/writers-are-fenced.ts'
 import { checkedCounter, runsCounter, serviceCounter } from '../sim/run/counters.ts'
 import { anomalies } from '../workloads/checker/anomalies.ts'
@@ -30,7 +31,7 @@ export interface CheckedInvariant extends Omit<Entry, 'counter'> {
 const invariantsOfServices = {
   'Schema registry': [writersAreFenced],
   Mirror: [checkpointsFollowRecords],
-  'Stream processors': [checkpointsFollowOutput],
+  'Stream processors': [checkpointsFollowOutput, outputCommitsWithCheckpoint],
 }
 
 const catalog: readonly Entry[] = [

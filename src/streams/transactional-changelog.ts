@@ -24,7 +24,7 @@ import type { StreamRules } from './rules.ts'
 import { sendAll } from './send-all.ts'
 import { checksumMismatch, type ProcessedBatch, readChangelog, type TableStore } from './table-store.ts'
 
-const CHECKPOINT_KEY = '["position"]'
+export const CHECKPOINT_KEY = '["position"]'
 
 export class TransactionalChangelog implements TableStore {
   readonly #producer: TransactionalProducer

@@ -9,6 +9,6 @@ export const outputCommittedAlone: Mutant = {
   source: 'KIP-129',
   fault: 'a crash or a rebalance right after a commit',
   topology: { controllers: 1, brokers: 1, services: ['processors'] },
-  invariants: ['output is committed exactly once'],
+  invariants: ['output commits with its checkpoint', 'output is committed exactly once'],
   replace: (rules) => ({ ...rules, streams: { ...rules.streams, commitsAtomically: false } }),
 }

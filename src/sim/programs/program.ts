@@ -59,6 +59,8 @@ export interface Service extends Program {
   readonly slot: number
   /** The APIs that its nodes call. Faults are triggered by these requests; a repeated entry is drawn more often. */
   readonly apis: readonly Api[]
+  /** The APIs that make its work durable, if not only Produce and OffsetCommit. Plans kill its nodes around these requests. */
+  commitApisOf?(planned: PlannedService): readonly Api[]
   /** How long a silent node keeps its work before another takes over. If present, plans also create zombies. */
   sessionMsOf?(planned: PlannedService): number
   /** Generates its part of a plan. Operation ids must be below 10 000. */

@@ -28,14 +28,7 @@ export const timestamps: Invariant = {
       // As in Kafka, a retry receives the highest timestamp of the first copy, whatever its type is.
       if (header.maxTimestamp === logAppendTimeMs || (header.timestampType === 'CreateTime' && logAppendTimeMs === -1))
         return true
-      // Kafka's producer snapshots have one timestamp, which a marker replaces. After a load, a retry receives that one.
-      const isOfLaterMarker = replica
-        .batchesFrom(offset)
-        .some(
-          ({ header: later }) =>
-            later.isControl && later.producerId === header.producerId && later.maxTimestamp === logAppendTimeMs,
-        )
-      if (isOfLaterMarker && replica.rewrites > 0) return true
+      if (replica.producers.get(header.producerId)?.snapshotTimestampsOf(header).includes(logAppendTimeMs)) return true
       const message = `the producer of the batch at ${offset} of ${replica.name} received the append time ${logAppendTimeMs}, but the batch has ${header.timestampType} ${header.maxTimestamp}`
       return { message, offset }
     },

@@ -35,6 +35,11 @@ export interface Producer {
    * before the log was loaded or truncated. An unknown producer may use any sequence and epoch (KIP-360).
    */
   readonly mayBeForgotten: boolean
+  /**
+   * The timestamps that the broker may have for one of its batches, other than the batch's own. Kafka's producer snapshots have
+   * one timestamp for the last batch, which a marker replaces. It applies once a load or a truncation has read the snapshot.
+   */
+  snapshotTimestampsOf(batch: BatchHeader): readonly number[]
 }
 
 type TransactionState = { -readonly [Field in keyof LoggedTransaction]: LoggedTransaction[Field] }
@@ -46,6 +51,8 @@ class ProducerState implements Producer {
   last: BatchHeader
   openTransaction: TransactionState | undefined
   wasRemoved = false
+  /** How many of its markers were in the log when the state was last rebuilt. */
+  rebuiltMarkers = 0
   readonly #expiredEnd: () => number
 
   constructor(first: BatchHeader, expiredEnd: () => number) {
@@ -59,6 +66,14 @@ class ProducerState implements Producer {
 
   get mayBeForgotten(): boolean {
     return this.wasRemoved || this.isBelow(this.expiredEnd)
+  }
+
+  snapshotTimestampsOf({ baseOffset }: BatchHeader): readonly number[] {
+    const nextOffset = this.headers.find((header) => header.baseOffset > baseOffset)?.baseOffset ?? Infinity
+    return this.markers
+      .slice(0, this.rebuiltMarkers)
+      .filter(({ header }) => header.baseOffset > baseOffset && header.baseOffset < nextOffset)
+      .map(({ header }) => header.maxTimestamp)
   }
 
   /** A later marker does not count, because it does not restore a forgotten sequence. */
@@ -106,6 +121,7 @@ export class Producers extends Map<number, ProducerState> {
     this.transactions.length = 0
     for (const batch of batches) this.add(batch)
     for (const producer of this.values()) {
+      producer.rebuiltMarkers = producer.markers.length
       producer.wasRemoved = producer.isBelow(startOffset) || (wasCleaned && lastInEpoch(producer) === undefined)
     }
   }

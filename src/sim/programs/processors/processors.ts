@@ -37,6 +37,7 @@ export const processors: Service = {
     exactlyOnce: optional(trueOrFalse),
   },
   apis: [apis.produce, apis.produce, apis.produce, apis.fetch, apis.offsetCommit, apis.syncGroup, apis.endTxn],
+  commitApisOf: ({ settings }) => ((settings as ProcessorsSettings).exactlyOnce === true ? [apis.endTxn] : []),
   sessionMsOf: ({ settings }) => (settings as ProcessorsSettings).sessionMs,
   problem({ topics, operations }, at) {
     const names = topics.map(({ name }) => name)

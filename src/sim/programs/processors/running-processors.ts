@@ -19,6 +19,7 @@ import type { Machine, ProgramContext, ProgramProcess, RunningProgram } from '..
 import { APPLICATION_ID, applications, eventOf, INPUT, type InputEvent, OUTPUT } from './applications.ts'
 import { checkpointsFollowOutput } from './checkpoints-follow-output.ts'
 import { checkOutput, checkOutputOnce, checkTables, type SeenTable, sourceOf, TABLE_IS_FOLD } from './invariants.ts'
+import { outputCommitsWithCheckpoint } from './output-commits-with-checkpoint.ts'
 
 export type ProcessorsSettings = {
   readonly application: keyof typeof applications
@@ -52,8 +53,7 @@ export class RunningProcessors implements RunningProgram {
   constructor(context: ProgramContext) {
     this.#context = context
     this.#settings = context.planned.settings as ProcessorsSettings
-    // Within a transaction the order of the writes does not matter.
-    this.invariants = this.#settings.exactlyOnce === true ? [] : [checkpointsFollowOutput]
+    this.invariants = [this.#settings.exactlyOnce === true ? outputCommitsWithCheckpoint : checkpointsFollowOutput]
     const main = (machine: Machine) => this.#runProcessor(machine)
     this.processes = [
       ...context.planned.nodes.map((name) => ({ name, restart: 'always', main }) as const),

@@ -39,7 +39,7 @@ export function drawServiceFaults(choose: Chooser, scope: FaultScope, service: P
   // Which machine does the work is not known in advance, so each gets its own faults.
   const aimed = service.nodes.flatMap((client) => {
     const own = choose.within(client)
-    const crashes = drawCrashes(own, client, kind.apis)
+    const crashes = drawCrashes(own, client, kind.apis, kind.commitApisOf?.(service) ?? [])
     const delay = sessionMs === undefined ? drawLag(own, client) : drawZombie(own, client, sessionMs)
     const isDelayedFirst = sessionMs === undefined || own.oneIn('is-delayed-first', 2)
     // A service needs some time to start its work.
@@ -51,11 +51,14 @@ export function drawServiceFaults(choose: Chooser, scope: FaultScope, service: P
 }
 
 /** Kills a machine several times in the middle of its writes. Each time, its last write has either arrived or is lost. */
-function drawCrashes(choose: Chooser, client: string, calls: readonly Api[]): Chain {
+function drawCrashes(choose: Chooser, client: string, calls: readonly Api[], commits: readonly Api[]): Chain {
   const writes = [apis.produce, apis.offsetCommit, apis.offsetCommit].filter((api) => calls.includes(api))
   const crashes = choose.several('crashes', 2, 3, (each): Chain => {
     const kill = { client, strike: { kind: 'process-kill', downMs: each.pick('down', [1, 50, 300]) } } as const
     const nth = each.between('nth', 1, WRITES_MAX)
+    if (commits.length > 0 && each.oneIn('at-commit', 2)) {
+      return [{ trigger: { ...aroundRequest(each, each.pick('api', commits), nth), client }, ...kill }]
+    }
     if (each.oneIn('has-arrived', 3)) return [{ trigger: { ...atRequest(apis.produce, nth), client }, ...kill }]
     const api = each.pick('api', writes)
     return [

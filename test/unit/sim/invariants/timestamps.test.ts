@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
+import { encodeEndTxnMarker } from '../../../../src/protocol/control-records.ts'
 import { crc32c } from '../../../../src/protocol/crc32c.ts'
-import { setLogAppendTime } from '../../../../src/protocol/record-batch-patch.ts'
+import { assignOffsets, setLogAppendTime } from '../../../../src/protocol/record-batch-patch.ts'
 import { type BatchOfTest, batch, Judge } from './judge.ts'
 
 /** A batch to which the broker gave that time. */
@@ -45,6 +46,29 @@ describe('S5: whose time a record has', () => {
     judge.append(batch({ at: 2 }))
     judge.append(stamped({ at: 3 }, judge.nowMs))
     expect(judge.broken).toHaveLength(1)
+  })
+
+  test("is a later marker's for a retry, only if the log was loaded with that marker after the batch", () => {
+    const judge = new Judge()
+    const marker = (offset: number, timestamp: number): Uint8Array => {
+      const ended = { type: 'ABORT', producerId: 7, producerEpoch: 0, coordinatorEpoch: 0, timestamp } as const
+      const bytes = encodeEndTxnMarker(ended, crc32c)
+      assignOffsets(bytes, 0, offset, 0)
+      return bytes
+    }
+    const accepts = (logAppendTimeMs: number): boolean => {
+      const before = judge.broken.filter((each) => each.startsWith('S5 timestamps')).length
+      judge.produced(batch({ at: 0, producer: 7 }), { baseOffset: 0, logAppendTimeMs })
+      return judge.broken.filter((each) => each.startsWith('S5 timestamps')).length === before
+    }
+    judge.append(batch({ at: 0, producer: 7 }))
+    judge.loaded(1)
+    judge.append(marker(1, 600))
+    expect(accepts(600)).toBe(false)
+    judge.append(batch({ at: 2, producer: 7, sequence: 1 }))
+    judge.append(marker(3, 700))
+    judge.loaded(4)
+    expect([accepts(600), accepts(700)]).toEqual([true, false])
   })
 
   test('is told of a repetition whatever its kind, as Kafka does', () => {

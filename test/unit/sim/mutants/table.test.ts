@@ -11,6 +11,7 @@ import {
   OUTPUT_ONCE,
   TABLE_IS_FOLD,
 } from '../../../../src/sim/programs/processors/invariants.ts'
+import { outputCommitsWithCheckpoint } from '../../../../src/sim/programs/processors/output-commits-with-checkpoint.ts'
 import {
   ONE_SCHEMA_PER_ID,
   ONLY_COMPATIBLE,
@@ -69,6 +70,7 @@ describe('mutants', () => {
         mirror.NEVER_SKIPS,
         checkpointsFollowRecords.name,
         checkpointsFollowOutput.name,
+        outputCommitsWithCheckpoint.name,
         writersAreFenced.name,
       ],
       ...Object.keys({ ...anomalies, ...oracleAnomalies }),

@@ -1,0 +1,47 @@
+/** Checks the content of an exactly-once processor's transactions when they commit, so that no crash between two is needed. */
+
+import { readEndTxnMarker } from '../../../protocol/control-records.ts'
+import { decodeRecords } from '../../../protocol/records.ts'
+import { changelogTopicOf } from '../../../streams/changelog-topic.ts'
+import { CHECKPOINT_KEY } from '../../../streams/transactional-changelog.ts'
+import { checkEach, type Invariant } from '../../invariants/invariant.ts'
+import { APPLICATION_ID, INPUT, OUTPUT, textOf } from './applications.ts'
+import { sourceOf } from './invariants.ts'
+
+const CHANGELOG = changelogTopicOf({ applicationId: APPLICATION_ID, input: INPUT })
+
+/** Its memory has the input offset of each producer's highest checkpoint. A producer serves one input partition. */
+export const outputCommitsWithCheckpoint: Invariant<Map<number, number>> = {
+  name: 'output commits with its checkpoint',
+  statement: 'An exactly-once processor commits output only together with a checkpoint that covers its input.',
+  source: 'KIP-129',
+  initial: () => new Map(),
+  on: {
+    BatchAppended(checkpoints, { replica, batch: { header, bytes } }) {
+      const { producerId, baseOffset, isControl } = header
+      if (replica.role !== 'leader') return undefined
+      if (replica.name.startsWith(CHANGELOG) && !isControl) {
+        for (const { key, value } of decodeRecords(bytes, 0)) {
+          if (textOf(key!) !== CHECKPOINT_KEY) continue
+          const [inputOffset] = JSON.parse(textOf(value!)) as readonly [number, number]
+          checkpoints.set(producerId, Math.max(checkpoints.get(producerId) ?? 0, inputOffset))
+        }
+      }
+      if (!replica.name.startsWith(OUTPUT) || !isControl) return undefined
+      const ended = replica.producers.get(producerId)?.openTransaction
+      if (ended === undefined || readEndTxnMarker(bytes, 0)?.isAborted !== false) return undefined
+      const checkpointed = checkpoints.get(producerId) ?? 0
+      const sources = replica
+        .batchesBetween(ended.firstOffset, baseOffset)
+        .filter((batch) => batch.header.producerId === producerId)
+        .flatMap((batch) => decodeRecords(batch.bytes, 0).map(sourceOf))
+      return checkEach(sources, (source) => {
+        const [, partition, offset] = source.split(':')
+        return (
+          Number(offset) < checkpointed ||
+          `the output of offset ${offset} of ${INPUT}-${partition} is committed, but its producer's last checkpoint is at ${checkpointed}`
+        )
+      })
+    },
+  },
+}
