@@ -14,8 +14,11 @@ const FLUSHES_MAX = 32
 const ACKS_LEADER = 1
 
 interface State {
-  /** When the broker began to handle each request and when its response was ready, by client, API and correlation id. */
-  readonly pending: Map<string, { readonly beganUs: number; doneUs?: number }>
+  /**
+   * When the broker began to handle each request and when its response was ready, by client, API and correlation id. Two
+   * connections may share all three, and trace events do not say which is which, so such an entry has no start.
+   */
+  readonly pending: Map<string, { readonly beganUs?: number; doneUs?: number }>
   /** When something last changed that may complete a delayed operation, by directory. */
   readonly changedUs: Map<string, number>
   /** The flushes of each log since it was last truncated or loaded. */
@@ -74,7 +77,8 @@ export const answersComeWhenTheyCan: Invariant<State> = {
     RequestStarted({ pending }, { node, api, clientId, correlationId }, model) {
       if ((api !== apis.fetch.key && api !== apis.produce.key) || !model.node(node).isServing) return
       if (pending.size >= PENDING_MAX) pending.delete(pending.keys().next().value!)
-      pending.set(`${clientId}/${api}/${correlationId}`, { beganUs: model.nowUs })
+      const key = `${clientId}/${api}/${correlationId}`
+      pending.set(key, pending.has(key) ? {} : { beganUs: model.nowUs })
     },
     RequestAnswered({ pending }, { api, clientId, correlationId }, { nowUs }) {
       if (api !== apis.fetch.key && api !== apis.produce.key) return
@@ -92,8 +96,9 @@ function checkResponse(state: State, response: Response, model: Model): Outcome 
   const { pending, changedUs, imageUs } = state
   const { api, clientId, correlationId } = response.request
   const key = `${clientId}/${api.key}/${correlationId}`
-  const { beganUs = 0, doneUs } = pending.get(key) ?? {}
+  const { beganUs, doneUs } = pending.get(key) ?? {}
   const node = model.node(response.node)
+  if (beganUs === undefined) return undefined
   pending.delete(key)
   if (doneUs === undefined || doneUs - beganUs <= node.momentUs || node.quietSinceUs() > beganUs) return undefined
   const completed = completedByCondition(response, model)

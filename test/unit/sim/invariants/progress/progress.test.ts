@@ -40,6 +40,16 @@ describe('L2: a fetch that waits', () => {
     ])
   })
 
+  test('is not timed by the request of another connection with the same client id and correlation id', () => {
+    const broker = new TimedBroker()
+    broker.pass(1000)
+    const reply = broker.asked(apis.fetch, { ...request, maxWaitMs: 100 }, 7)
+    broker.event({ type: 'RequestStarted', api: apis.fetch.key, clientId: 'reader', correlationId: 7 })
+    broker.pass(500)
+    reply(answer({}))
+    expect(broker.violations).toEqual([])
+  })
+
   test('is answered at once where the logs part, or there is an error to tell', () => {
     const diverging = { divergingEpoch: { epoch: 1, endOffset: 4 } }
     expect([answeredAfter(0, diverging), answeredAfter(0, { errorCode: 1 })]).toEqual([[], []])

@@ -75,8 +75,8 @@ export class TimedBroker extends ObservedCluster {
   }
 
   /** The broker begins to handle a request. Returns the function that responds. */
-  asked(api: Api, body: unknown): (response: unknown) => void {
-    const ids = { clientId: 'reader', correlationId: ++this.#correlationId }
+  asked(api: Api, body: unknown, correlationId = ++this.#correlationId): (response: unknown) => void {
+    const ids = { clientId: 'reader', correlationId }
     const respond = this.request(1, api, body, ids)
     this.event({ type: 'RequestStarted', api: api.key, ...ids })
     return (response) => {
