@@ -5,7 +5,7 @@ const inFolder = (folder: string, ...names: readonly string[]) => names.map((nam
 /** These run on every push, by `npm run test:long thorough -- --sample`. */
 export const slowSample: readonly string[] = [
   ...inFolder('cli', 'bench', 'chaos', 'kafka', 'leader-blows', 'merge', 'pictures', 'readme', 'replay', 'up-cluster'),
-  ...inFolder('cli', 'transactions', 'verify-outages'),
+  ...inFolder('cli', 'demo', 'full-disk', 'grade', 'hostile-frames', 'lab', 'transactions', 'verify-outages'),
   ...inFolder(
     'compatibility',
     'apache-boots',
@@ -17,8 +17,8 @@ export const slowSample: readonly string[] = [
   ),
   ...inFolder('compatibility', 'cluster', 'compression', 'doctor', 'serializers'),
   ...inFolder('examples', 'bug-your-users-will-find', 'ci-validators', 'documents', 'examples', 'invoices', 'payments'),
-  ...inFolder('compatibility', 'simulated-clients'),
-  ...inFolder('lab', 'every-lesson'),
+  ...inFolder('compatibility', 'container', 'mixed-groups', 'platformatic', 'simulated-clients'),
+  ...inFolder('lab', 'every-lesson', 'failure', 'hand-in', 'lecture'),
   ...inFolder('released', 'programs'),
   ...inFolder('package', 'installed', 'types'),
   ...inFolder('twin', 'sequences'),
