@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 
-const FOLDERS = ['src', 'build']
+const FOLDERS = ['src', 'assembly', 'build']
 const FILES = [
   'package.json',
   'package-lock.json',
@@ -18,6 +18,7 @@ const FILES = [
 ]
 /** Every build rewrites these after the compiler has succeeded. */
 const LAST_OUTPUTS = ['dist/index.d.cts', 'dist/lab/lab.html']
+const WASM = 'dist/real/codecs.wasm'
 
 // Folders are included, because their times show that a file was removed or renamed.
 const inputs = [
@@ -31,7 +32,7 @@ const compiled = inputs
   .filter((path) => /^src[/\\](?!lab[/\\]).*(?<!\.d)\.ts$/.test(path))
   .map((path) => `dist${path.slice('src'.length, -'.ts'.length)}.js`)
 
-const isComplete = [...compiled, ...LAST_OUTPUTS].every((path) => existsSync(path))
+const isComplete = [...compiled, WASM, ...LAST_OUTPUTS].every((path) => existsSync(path))
 // An incremental build does not restore outputs that were deleted.
 if (!isComplete) rmSync('dist/.tsbuildinfo', { force: true })
 if (!isComplete || isStale())

@@ -49,9 +49,9 @@ export function compressLz4(input: Uint8Array): Uint8Array {
   return output.finish()
 }
 
-/** Decompresses all frames, into `room` if it is given and large enough. Throws `CompressionError`. */
-export function decompressLz4(input: Uint8Array, outputLimit: number, room?: Uint8Array): Uint8Array {
-  const output = new Output(outputLimit, room ?? input.length * 3)
+/** Decompresses all frames. Throws `CompressionError`. */
+export function decompressLz4(input: Uint8Array, outputLimit: number): Uint8Array {
+  const output = new Output(outputLimit, input.length * 3)
   let at = 0
   do {
     const magic = readUint32(input, at)
@@ -61,7 +61,7 @@ export function decompressLz4(input: Uint8Array, outputLimit: number, room?: Uin
     } else if (magic === MAGIC) at = readFrame(input, at, output)
     else throw malformed('the bytes do not begin an LZ4 frame')
   } while (at < input.length)
-  return room === undefined ? output.finish() : output.bytes.subarray(0, output.length)
+  return output.finish()
 }
 
 /** Decompresses the frame at `start`, and returns its end position. */

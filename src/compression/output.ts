@@ -42,12 +42,11 @@ export class Output {
   length = 0
   readonly limit: number
 
-  /** `room` is the initial array, or its size, within the limit. */
-  constructor(limit: number, room: number | Uint8Array) {
+  /** `room` is the initial size, within the limit. */
+  constructor(limit: number, room: number) {
     assert(limit >= 0, 'an output limit is 0 or more')
     this.limit = limit
-    this.bytes =
-      typeof room === 'number' ? new Uint8Array(Math.min(limit, Math.max(room, 64))) : room.subarray(0, limit)
+    this.bytes = new Uint8Array(Math.min(limit, Math.max(room, 64)))
   }
 
   /** Makes room for `count` further bytes. Throws `TOO_LARGE`. */

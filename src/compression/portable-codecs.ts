@@ -31,15 +31,14 @@ export function compressPortably(codec: CompressionCodec, bytes: Uint8Array): Ui
   return compressors[codec](bytes)
 }
 
-/** See `Codecs.decompress`. LZ4 output goes into `room` if it is given and large enough. */
+/** See `Codecs.decompress`. */
 export function decompressPortably(
   codec: CompressionCodec,
   bytes: Uint8Array,
   outputLimit: number,
-  room?: Uint8Array,
 ): Uint8Array | CompressionError {
   try {
-    return decompressors[codec](bytes, outputLimit, room)
+    return decompressors[codec](bytes, outputLimit)
   } catch (error) {
     if (error instanceof CompressionError) return error
     throw error

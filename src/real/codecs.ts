@@ -1,9 +1,9 @@
 /**
- * Checksums and compression, in native code if Node has it.
+ * Checksums and compression, in native code or WebAssembly where that is faster.
  *
  * CRC-32C uses the CPU's instruction: about a quarter of a microsecond per call, plus a fifth of a nanosecond per byte.
- * gzip uses zlib. zstd compression is Node's from 22.15 on. Everything else is portable code, because Node has no
- * snappy or LZ4, and the available packages decompress without a limit or allocate for every block.
+ * Decompression tries the WebAssembly decoders first. What they decline goes to zlib or to the portable decoders.
+ * Compression uses zlib for gzip, Node's zstd from 22.15 on, and otherwise WebAssembly.
  */
 
 import * as zlib from 'node:zlib'
@@ -11,6 +11,7 @@ import { constants, gunzipSync, gzipSync } from 'node:zlib'
 import { crc32c } from '@node-rs/crc32'
 import { compressPortably, decompressPortably } from '../compression/portable-codecs.ts'
 import { type Codecs, CompressionError } from '../world/codecs.ts'
+import { WasmCodecs } from './wasm-codecs.ts'
 
 /** Node's zstd, which releases before 22.15 do not have. */
 interface NativeZstd {
@@ -20,8 +21,7 @@ interface NativeZstd {
 }
 
 const nativeZstd = findNativeZstd()
-/** Borrowed results are written here, so validating a batch allocates nothing. A larger result gets its own array. */
-const lent = new Uint8Array(2_097_152)
+const wasm = new WasmCodecs()
 
 /** Shared by all worlds, because no result depends on an earlier call. */
 export const nativeCodecs: Codecs = {
@@ -31,11 +31,12 @@ export const nativeCodecs: Codecs = {
     if (codec === 'zstd' && nativeZstd !== undefined) {
       return nativeZstd.compress(bytes, { params: { [nativeZstd.levelParameter]: level ?? 3 } })
     }
-    return compressPortably(codec, bytes)
+    return wasm.compress(codec, bytes)?.slice() ?? compressPortably(codec, bytes)
   },
   decompress(codec, bytes, outputLimit, isBorrowed) {
-    if (codec === 'gzip') return gunzip(bytes, outputLimit)
-    return decompressPortably(codec, bytes, outputLimit, isBorrowed === true ? lent : undefined)
+    const output = wasm.decompress(codec, bytes, outputLimit)
+    if (output !== undefined) return isBorrowed === true ? output : output.slice()
+    return codec === 'gzip' ? gunzip(bytes, outputLimit) : decompressPortably(codec, bytes, outputLimit)
   },
 }
 

@@ -28,13 +28,14 @@ export interface Codecs {
   /** CRC-32C (Castagnoli) of bytes `[start, end)`, as an unsigned 32-bit integer. */
   crc32c(bytes: Uint8Array, start: number, end: number): number
   /**
-   * Compresses into a new array. `level` is the codec's own (gzip 1–9, lz4 1–17, zstd -131072–22; snappy has none). LZ4
-   * and the portable compressors ignore it.
+   * Compresses into a new array. `level` is the codec's own (gzip 1–9, lz4 1–17, zstd -131072–22; snappy has none). Only
+   * Node's compressors use it: gzip, and zstd from Node 22.15 on.
    */
   compress(codec: CompressionCodec, bytes: Uint8Array, level?: number): Uint8Array
   /**
    * Decompresses into a new array of at most `outputLimit` bytes, or returns the error. Whatever size the input claims,
-   * it allocates at most twice the limit plus some tables. With `isBorrowed`, the next call may overwrite the result.
+   * it allocates at most twice the limit plus some tables. With `isBorrowed`, the next call of `compress` or
+   * `decompress` may overwrite the result.
    */
   decompress(
     codec: CompressionCodec,

@@ -20,10 +20,6 @@ describe('the decompressor of LZ4', () => {
     expect(Buffer.compare(kept, lines)).toBe(0)
   })
 
-  it('uses one array for all that it lends', () => {
-    expect(decompress(lines, lines.length, true).buffer).toBe(decompress(lines, lines.length, true).buffer)
-  })
-
   it('takes literals and matches of every length and distance, wherever they stand in a block', () => {
     let state = 1
     const noise = (count: number) =>
