@@ -140,6 +140,14 @@ export const internalSettings = {
     isHiddenUnlessSet: true,
     doc: 'How many uncommitted offset changes a coordinator tracks. Beyond that, OffsetFetch waits until they are committed.',
   },
+  'internal.transaction.first.epoch': {
+    type: 'int',
+    default: 0,
+    min: 0,
+    max: 32_766,
+    isHiddenUnlessSet: true,
+    doc: 'The producer epoch that a new transactional id gets. With a high one, it soon exhausts its epochs and needs another producer id.',
+  },
   'internal.disk.reserve.bytes': {
     type: 'int',
     default: 1_048_576,

@@ -32,6 +32,8 @@ export interface StepContext {
   readonly level: number
   /** An unused producer id. It is provided after the step has returned `needs-producer-id`. */
   readonly freshProducerId: number | undefined
+  /** The epoch of a new transactional id. Default: 0. */
+  readonly firstEpoch?: number
 }
 
 /** A response. The producer id and epoch are −1 unless the producer continues with them. */
@@ -74,7 +76,7 @@ export function initProducer(state: TransactionState | undefined, request: InitR
     }
     return { next, reply: success(next) }
   }
-  if (state === undefined) return empty(context.freshProducerId, 0, NONE)
+  if (state === undefined) return empty(context.freshProducerId, context.firstEpoch ?? 0, NONE)
   if (current !== undefined && current.producerId !== state.producerId && !wasReplaced(state, current)) {
     return refusal(errorCode.PRODUCER_FENCED)
   }

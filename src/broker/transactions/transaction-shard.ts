@@ -168,11 +168,13 @@ export class TransactionShard implements Shard {
   }
 
   #run(id: string, stepOf: StepOf, replied: Replied, freshProducerId?: number): void {
-    const { world, rules, level, producerIds } = this.#options
+    const { world, settings, rules, level, producerIds } = this.#options
     const refuse = (code: ErrorCode): void => replied(replyOf(code))
     if (!this.isServing) return refuse(errorCode.NOT_COORDINATOR)
     if (this.#table.isPending(id)) return refuse(errorCode.CONCURRENT_TRANSACTIONS)
-    const step = stepOf(this.states.get(id), { rules, nowMs: world.clock.wallMs(), level: level(), freshProducerId })
+    const firstEpoch = settings.value('internal.transaction.first.epoch')
+    const context = { rules, nowMs: world.clock.wallMs(), level: level(), freshProducerId, firstEpoch }
+    const step = stepOf(this.states.get(id), context)
     if (step === 'needs-producer-id') {
       // The state may change meanwhile, so the step runs again.
       const isAccepted = producerIds.next((refusal, producerId) =>

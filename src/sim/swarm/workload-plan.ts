@@ -3,6 +3,7 @@
  * step sees what the earlier ones have drawn.
  */
 
+import { groupMembership } from '../../workloads/group-membership/group-membership.ts'
 import { transactionProtocol } from '../../workloads/transactions/transaction-protocol/transaction-protocol.ts'
 import type { PlannedOperation, Workload } from '../../workloads/workload.ts'
 import type { Chooser } from '../draws/chooser.ts'
@@ -10,9 +11,9 @@ import { PLAN_VERSION, type Plan, type PlannedNode } from '../plan/plan.ts'
 import { nodesIn } from '../plan/topology.ts'
 import { drawClients } from './clients.ts'
 import { type DeviceUse, drawDevices, drawPacketLoss } from './devices.ts'
-import { membersOf, type PlanHead } from './draft.ts'
+import { type Draft, membersOf, type PlanHead } from './draft.ts'
 import { drawEnding } from './ending.ts'
-import { numberChains } from './faults/chain.ts'
+import { type Chain, delayedBy, numberChains } from './faults/chain.ts'
 import { drawChains } from './faults/draw-chains.ts'
 import { drawInspections } from './inspections.ts'
 import { drawProducers, withSmallBatches } from './producers.ts'
@@ -38,12 +39,8 @@ export interface Outline {
 
 export function generateWorkloadPlan(choose: Chooser, head: PlanHead, { nodes, workload, theme }: Outline): Plan {
   const producers = drawProducers(choose.within('producers'))
-  const brokers = nodesIn({ nodes }, 'broker').length
-  const hasBrokers = brokers > 0
-  const usualSize = theme === undefined ? choose.between('size', OPERATIONS_MIN, OPERATIONS_MAX) : OPERATIONS_MAX
-  // One transaction of an application takes several appends, and every follower fetches each of them.
-  const isCostly = brokers > 1 && workload.needsDurableCluster === true && workload !== transactionProtocol
-  const size = isCostly ? Math.max(OPERATIONS_MIN, usualSize >> 1) : usualSize
+  const hasBrokers = nodesIn({ nodes }, 'broker').length > 0
+  const size = drawSize(choose, { nodes, workload, theme })
   const drawn = hasBrokers ? workload.generate(choose.within('workload').draw, size) : { topics: [], operations: [] }
   const operations = theme === undefined ? drawn.operations : stretched(drawn.operations, theme.spanMs)
   const topics = producers.batchBytes === undefined ? drawn.topics : drawn.topics.map(withSmallBatches)
@@ -78,13 +75,34 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, { nodes, w
     ...drawClients(choose.within('clients'), draft),
     topics,
     operations: [...operations, ...drawInspections(choose.within('inspections'), draft)],
-    faults: numberChains(drawChains(choose.within('faults'), draft, { tour: theme?.tour })),
+    faults: numberChains(drawFaults(choose.within('faults'), draft, theme)),
     ...drawEnding(choose.within('ending'), draft),
   }
 }
 
+function drawSize(choose: Chooser, { nodes, workload, theme }: Outline): number {
+  const isReplicated = nodesIn({ nodes }, 'broker').length > 1
+  // A single broker reaches as much of the groups' code as a cluster does, with a third of the events.
+  if (workload === groupMembership) return isReplicated ? OPERATIONS_MIN : OPERATIONS_MAX
+  const usualSize = theme === undefined ? choose.between('size', OPERATIONS_MIN, OPERATIONS_MAX) : OPERATIONS_MAX
+  // One transaction of an application takes several appends, and every follower fetches each of them.
+  const isCostly = isReplicated && workload.needsDurableCluster === true && workload !== transactionProtocol
+  return isCostly ? Math.max(OPERATIONS_MIN, usualSize >> 1) : usualSize
+}
+
+/**
+ * Members that speak the protocols themselves keep their schedule while their coordinator is down, so a run with faults from
+ * start to end would waste most of their operations. In most of their plans the faults therefore begin in the middle.
+ */
+function drawFaults(choose: Chooser, draft: Draft, theme: Theme | undefined): readonly Chain[] {
+  const options = { tour: theme?.tour }
+  if (draft.workload !== groupMembership || choose.oneIn('from-the-start', 8)) return drawChains(choose, draft, options)
+  const calmMs = Math.floor((2 * draft.lastMs) / 5)
+  return drawChains(choose, { ...draft, lastMs: draft.lastMs >> 2 }, options).map((chain) => delayedBy(calmMs, chain))
+}
+
 function deviceUseOf(workload: Workload): DeviceUse {
-  if (workload === transactionProtocol) return 'impatient-writes'
+  if (workload === transactionProtocol || workload === groupMembership) return 'impatient-writes'
   return workload.needsDurableCluster === true ? 'durable-writes' : 'any-client'
 }
 

@@ -6,8 +6,13 @@ import type { ActorSession, PlannedOperation } from '../workload.ts'
 import { Channel } from './channel.ts'
 import { commit, fetchOffsets, outsider, somePartitions } from './offset-requests.ts'
 
-/** The groups that operations name by their `partition`. The last never has members. */
-export const groupIds = ['billing', 'shipping', 'audit'] as const
+export const MEMBERLESS_GROUP = 'audit'
+
+/** The groups that every plan has. A request about several groups names these. */
+const groupIds = ['billing', 'shipping', MEMBERLESS_GROUP] as const
+
+/** The groups that operations name by their `partition`. */
+export const allGroupIds = [...groupIds, 'payroll', 'returns', 'search', 'support'] as const
 
 const OFFSETS_TOPIC = '__consumer_offsets'
 /** Kafka's `ConfigResource.Type`, and its operations. */
@@ -80,7 +85,8 @@ const actions = {
       topic,
       count + (channel.topics.find(({ name }) => name === topic)?.partitions ?? 0),
     ),
-  'import-offsets': importOffsets,
+  'import-offsets': (order) => commitInTransaction(order, MEMBERLESS_GROUP),
+  'overwrite-offsets': (order) => commitInTransaction(order, order.groupId),
 } satisfies Record<string, (order: Order) => Promise<unknown>>
 
 export const administratorOperationKinds = Object.keys(actions)
@@ -98,7 +104,7 @@ export class Administrator {
     const channel = this.#channel
     // Its topics are often out of date, so that it also names some that are gone.
     if (channel.topics.length === 0 || channel.below(3) === 0) await channel.refreshTopics()
-    const groupId = groupIds[operation.partition % groupIds.length]!
+    const groupId = allGroupIds[operation.partition % allGroupIds.length]!
     await actions[operation.kind as keyof typeof actions]({ ...operation, groupId, channel, session: this.#session })
   }
 
@@ -141,8 +147,8 @@ function configure(
   })
 }
 
-/** Commits an offset of the group without members in a transaction, which is committed or aborted after `count` ms. */
-function importOffsets({ session, channel, id, actor, topic, count }: Order): Promise<void> {
+/** Commits an offset from outside the group in a transaction, which is committed or aborted after `count` ms. */
+function commitInTransaction({ session, channel, id, actor, topic, count }: Order, group: string): Promise<void> {
   const offsets = [{ topic, partition: 0, offset: channel.below(100_000) }]
-  return writeTransaction(session, { id, actor, commit: { group: groupIds[2], offsets }, openMs: count })
+  return writeTransaction(session, { id, actor, commit: { group, offsets }, openMs: count })
 }

@@ -117,13 +117,16 @@ function checkAnswer(model: Model, fact: OnWire, answer: Answer): Outcome {
   const terms = termsFor(model, fact, id)
   if (unavailabilityCodes(terms, fact).includes(answer.code)) return true
   const levels = model.transactionCoordinators.levelsAt(model.node(fact.node))
+  const firstEpoch = model.node(fact.node).setting('internal.transaction.first.epoch')
   let expected = 'it is not the coordinator'
   for (const term of terms.filter(({ loadedUs }) => loadedUs < Infinity)) {
     const versions = term.versionsSince(id, atUs)
     // A record was waiting to be committed.
     if (answer.code === errorCode.CONCURRENT_TRANSACTIONS && versions.length > 1) return true
     for (const [at, { candidates, record }] of versions.entries()) {
-      for (const decision of candidates.flatMap((state) => levels.map((level) => decide(state, command, level)))) {
+      for (const decision of candidates.flatMap((state) =>
+        levels.map((level) => decide(state, command, level, firstEpoch)),
+      )) {
         const code = decision.code === errorCode.PRODUCER_FENCED ? fencedCode : decision.code
         const problem =
           code === answer.code ? effectProblem(decision, versions.slice(at), answer) : `expected ${errorName(code)}`

@@ -149,7 +149,7 @@ export class TransactionCoordinators {
     const commands = this.#pending.leadingTo(term.node.id, record.transactionalId, record.state)
     return this.levelsAt(term.node).flatMap((level) => {
       const transitions = commands.flatMap((command): Transition[] => {
-        const { next } = decide(state, command, level)
+        const { next } = decide(state, command, level, term.node.setting('internal.transaction.first.epoch'))
         return next === undefined ? [] : [{ cause: command.kind, next }]
       })
       if (state?.status === 'Ongoing') transitions.push({ cause: 'timeout', next: fenced(state, level) })

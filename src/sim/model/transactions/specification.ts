@@ -47,9 +47,9 @@ const UNUSED: KnownState = {
   ...{ status: 'Empty', timeoutMs: 0, partitions: [], startMs: -1, updatedMs: -1, format: 0, transactionVersion: 0 },
 }
 
-/** `level` is the cluster's `transaction.version`. */
-export function decide(state: KnownState | undefined, command: Command, level: number): Decision {
-  if (command.kind === 'init') return init(state ?? UNUSED, command, level)
+/** `level` is the cluster's `transaction.version`, and `firstEpoch` the epoch that a new transactional id gets. */
+export function decide(state: KnownState | undefined, command: Command, level: number, firstEpoch = 0): Decision {
+  if (command.kind === 'init') return init(state ?? { ...UNUSED, producerEpoch: firstEpoch - 1 }, command, level)
   if (state === undefined) return UNMAPPED
   if (command.kind !== 'end') return add(state, command)
   return command.isVersion2 ? endWithNewEpoch(state, command) : endInSameEpoch(state, command)
@@ -98,7 +98,7 @@ export function differenceOf(expected: KnownState, actual: StoredState): keyof S
 
 function init(state: KnownState, command: InitCommand, level: number): Decision {
   const { producerId, producerEpoch } = state
-  const continues = command.producerId >= 0 && state !== UNUSED
+  const continues = command.producerId >= 0 && producerId !== NEW_ID
   const isOfPreviousId = command.producerId === state.previousProducerId && command.producerEpoch >= EPOCH_MAX
   if (continues && command.producerId !== producerId && !isOfPreviousId) return FENCED
   if (isPreparing(state)) return BUSY

@@ -53,19 +53,25 @@ function drawLimits(choose: Chooser): Settings {
       'offsets.retention.check.interval.ms': [200, 1000, 1000, 4000],
       'internal.offsets.retention.ms': [500, 2000, 5000, -1],
       'offsets.retention.minutes': [1],
+      'internal.group.small.members': [0, 2, 100],
+      // A segment also limits the size of a batch, and the records of a group must usually fit.
+      'offsets.topic.segment.bytes': [1500, 4096, 4096, 4096, 1_048_576, 1_048_576],
     }),
     ...sometimes(choose, 4, {
-      'group.max.size': [1, 2, 3],
-      'group.consumer.max.size': [2, 3],
-      'group.consumer.assignors': ['range,uniform', 'range', 'uniform'],
-      'offset.metadata.max.bytes': [8],
-      'internal.group.pending.members': [1],
+      'group.consumer.assignors': ['range,uniform', 'range,uniform', 'range', 'uniform'],
       'internal.group.new.member.timeout.ms': [300, 1200],
+    }),
+    // Most of these sizes limit only the larger groups of a plan.
+    ...sometimes(choose, 2, {
+      'group.max.size': [2, 3, 3, 4, 5],
+      'group.consumer.max.size': [2, 3, 3, 4, 5],
+      'offset.metadata.max.bytes': [8],
+      'internal.group.pending.members': [1, 2],
     }),
   }
 }
 
-const policies = ['bidirectional', 'bidirectional', 'bidirectional', 'upgrade', 'downgrade', 'disabled']
+const policies = [...Array<string>(9).fill('bidirectional'), 'upgrade', 'downgrade', 'disabled']
 
 /** In the consumer protocol, the brokers set the session timeout and the heartbeat interval. */
 function consumerProtocolSettings(profiles: readonly MemberProfile[]): Settings {

@@ -22,6 +22,8 @@ export function drawTransactionSettings(choose: Chooser, draft: Draft): Settings
       'internal.coordinator.slice.records': [1, 5, 50],
       'add.partitions.to.txn.retry.backoff.max.ms': [0, 30, 500],
     }),
+    // The highest epoch is 32 766, and each id goes through about ten.
+    ...sometimes(choose, 2, { 'internal.transaction.first.epoch': [32_758, 32_762, 32_764, 32_765, 32_766] }),
     ...(choose.oneIn('ids-expire', 4)
       ? always(choose, {
           'transactional.id.expiration.ms': [1000, 4000],

@@ -171,7 +171,7 @@ async function forge({ producer, targets, transaction }: Step): Promise<void> {
   const wrong = cluster.pick<Partial<Sender>>(
     { transactionalId: 'unknown' },
     { producerId: sender.producerId + UNUSED.producerIds },
-    { producerEpoch: sender.producerEpoch + UNUSED.epochs },
+    { producerEpoch: (sender.producerEpoch + UNUSED.epochs) % 2 ** 15 },
     { producerEpoch: Math.max(0, sender.producerEpoch - cluster.pick(1, 2)) },
   )
   const forged = { ...sender, ...wrong }
