@@ -23,7 +23,7 @@ export const brokerLayers = [
   ['log'],
   ['quorum'],
   ['metadata'],
-  ['controller', 'replication', 'membership', 'authorization'],
+  ['controller', 'replication', 'membership', 'authorization', 'quotas'],
   ['coordinator'],
   ['groups', 'transactions', 'fetch', 'produce'],
   ['handlers'],

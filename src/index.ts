@@ -20,6 +20,7 @@ export type { ClientOptions, ConsumerOptions, IsolationLevel, ProducerOptions, R
 export type { Failure, Outcome } from './client/outcomes.ts'
 export type { Producer } from './client/producer.ts'
 export type { SendOutcome } from './client/producer-batch.ts'
+export type { EntityQuotas, QuotaChanges, QuotaEntity } from './client/quota-admin.ts'
 export type { ProducerRecord } from './client/record-to-send.ts'
 export type { ActiveProducer, HangingTransaction } from './client/transactions/partition-producers.ts'
 export type { Transaction } from './client/transactions/run-transaction.ts'

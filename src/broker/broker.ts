@@ -38,6 +38,7 @@ import { nameUnservedFeatures } from './metadata/unserved-features.ts'
 import { type LogLine, Observer } from './observe/observer.ts'
 import { makeParts, type Parts } from './parts.ts'
 import { LeaderLines } from './quorum/leader-lines.ts'
+import { warnOfUnenforcedQuotas } from './quotas/unenforced-quotas.ts'
 import type { Partitions } from './replication/partitions.ts'
 import { correctRules, type Rules } from './rules.ts'
 
@@ -297,6 +298,7 @@ export class Broker {
     const deadline = new JoinDeadline(this.#parts)
     await this.#until((done) => quorum.whenCaughtUp(done))
     nameUnservedFeatures(image, observer)
+    warnOfUnenforcedQuotas(image, observer)
     registration?.start()
     if (place.isBroker) {
       // Listeners on port 0 must be bound now, because the registration includes their ports.

@@ -33,6 +33,7 @@ import { Unserved } from './observe/unserved.ts'
 import { QuorumNode } from './quorum/quorum-node.ts'
 import { askForPiece, sendToVoter } from './quorum/raft-wire.ts'
 import { quorumTimeouts } from './quorum/timeouts.ts'
+import { ClientQuotas } from './quotas/client-quotas.ts'
 import { Partitions, type PartitionsOptions } from './replication/partitions.ts'
 import type { Rules } from './rules.ts'
 import { Transactions } from './transactions/transactions.ts'
@@ -135,6 +136,7 @@ export function makeParts(options: PartsOptions): Parts {
     },
     producerIds: new ProducerIds((done) => allocate(parts, done)),
     unserved: new Unserved(new Complaints(world.clock, observer, 'clients')),
+    quotas: new ClientQuotas({ clock: world.clock, settings, image, rules: rules.quotas }),
     fetchBytes: new ByteBudget(FETCH_BYTES_MAX),
     fetchSessions: new FetchSessions(world.clock, world.random, sessionsMax),
   }

@@ -12,6 +12,7 @@ import { type LogRules, logRules } from './log/rules.ts'
 import { type MetadataRules, metadataRules } from './metadata/rules.ts'
 import { type QuorumRules, quorumRules } from './quorum/rules.ts'
 import { type SnapshotRules, snapshotRules } from './quorum/snapshots/rules.ts'
+import { type QuotaRules, quotaRules } from './quotas/rules.ts'
 import { type ReplicationRules, replicationRules } from './replication/rules.ts'
 import { type TransactionRules, transactionRules } from './transactions/rules.ts'
 import { type VerificationRules, verificationRules } from './transactions/verification/rules.ts'
@@ -23,6 +24,7 @@ export interface Rules {
   readonly log: LogRules
   readonly offsets: OffsetsRules
   readonly quorum: QuorumRules
+  readonly quotas: QuotaRules
   readonly snapshots: SnapshotRules
   readonly metadata: MetadataRules
   readonly replication: ReplicationRules
@@ -38,6 +40,7 @@ export const correctRules: Rules = {
   log: logRules,
   offsets: offsetsRules,
   quorum: quorumRules,
+  quotas: quotaRules,
   snapshots: snapshotRules,
   metadata: metadataRules,
   replication: replicationRules,

@@ -70,7 +70,11 @@ export function callApi<Request extends Message, Response extends Message>(
       call.pickNode(),
       api,
       (version) => (typeof body === 'function' ? body(version) : body),
-      { timeoutMs, ...(call.versionMax === undefined ? {} : { versionMax: call.versionMax }) },
+      {
+        timeoutMs,
+        throttledTimeoutMs: leftMs,
+        ...(call.versionMax === undefined ? {} : { versionMax: call.versionMax }),
+      },
       (error, response) => {
         attempts++
         if (error?.sent === true) isUnknown = true

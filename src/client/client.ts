@@ -51,6 +51,7 @@ import {
 import type { Outcome } from './outcomes.ts'
 import type { ProducerIdAndEpoch } from './partition-queue.ts'
 import { Producer } from './producer.ts'
+import { describeQuotas, type EntityQuotas, type QuotaChanges, type QuotaEntity, setQuotas } from './quota-admin.ts'
 import { deleteRecords, type RecordsToDelete } from './record-deletion.ts'
 import { type ClientRules, clientRules } from './rules.ts'
 import { openServices, type Services } from './services.ts'
@@ -231,6 +232,19 @@ export class Client {
   /** The configuration of each topic, from one broker's metadata. Fails if a topic is unknown. */
   describeTopicConfigs(names: readonly string[]): Promise<Outcome<TopicConfigs[]>> {
     return describeTopicConfigs(this.#services, names)
+  }
+
+  /**
+   * Atomically changes the quotas of a user, a client id or both. Brokers may learn of the change slightly later.
+   * @throws {TypeError} for an unknown field or a wrong type
+   */
+  setQuotas(entity: QuotaEntity, quotas: QuotaChanges): Promise<Outcome<undefined>> {
+    return setQuotas(this.#services, entity, quotas)
+  }
+
+  /** All configured quotas, from one broker's metadata. */
+  describeQuotas(): Promise<Outcome<readonly EntityQuotas[]>> {
+    return describeQuotas(this.#services)
   }
 
   /**

@@ -15,7 +15,7 @@ import { backoffMs } from './backoff.ts'
 import type { Metadata } from './metadata.ts'
 import type { ClientSettings } from './options.ts'
 
-/** Options for one request. The default timeout is `requestTimeoutMs`. */
+/** Options for one request. The default timeout is `requestTimeoutMs`, which throttling extends by up to `defaultApiTimeoutMs`. */
 export type RequestOptions = Partial<PoolRequestOptions>
 
 /** A backstop for the total. Each caller limits its own pending requests. */
@@ -49,9 +49,11 @@ export class Connections extends ConnectionPool<number> {
     options: RequestOptions,
     done: RequestDone<Response>,
   ): void {
-    const { requestTimeoutMs, apiVersionsMax } = this.#settings
+    const { requestTimeoutMs, defaultApiTimeoutMs, apiVersionsMax } = this.#settings
     const versionMax = Math.min(options.versionMax ?? api.versions.max, apiVersionsMax[api.name] ?? api.versions.max)
-    super.request(id, api, body, { ...options, versionMax, timeoutMs: options.timeoutMs ?? requestTimeoutMs }, done)
+    const { timeoutMs = requestTimeoutMs } = options
+    const { throttledTimeoutMs = options.timeoutMs ?? requestTimeoutMs + defaultApiTimeoutMs } = options
+    super.request(id, api, body, { ...options, versionMax, timeoutMs, throttledTimeoutMs }, done)
   }
 
   /**

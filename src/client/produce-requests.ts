@@ -122,6 +122,7 @@ export class ProduceRequests {
     const leftMs = Math.ceil((expiryUs - world.clock.monotonicUs()) / 1000)
     const options = {
       timeoutMs: Math.max(1, Math.min(settings.requestTimeoutMs, leftMs)),
+      throttledTimeoutMs: leftMs,
       expectsResponse: this.#settings.acks !== 0,
       // Version 13 and later identify topics by id, which an old broker may not have provided.
       ...(hasIds ? {} : { versionMax: 12 }),

@@ -53,6 +53,8 @@ import {
   listPartitionReassignmentsResponse,
 } from './messages/46-list-partition-reassignments.ts'
 import { offsetDeleteRequest, offsetDeleteResponse } from './messages/47-offset-delete.ts'
+import { describeClientQuotasRequest, describeClientQuotasResponse } from './messages/48-describe-client-quotas.ts'
+import { alterClientQuotasRequest, alterClientQuotasResponse } from './messages/49-alter-client-quotas.ts'
 import { voteRequest, voteResponse } from './messages/52-vote.ts'
 import { beginQuorumEpochRequest, beginQuorumEpochResponse } from './messages/53-begin-quorum-epoch.ts'
 import { endQuorumEpochRequest, endQuorumEpochResponse } from './messages/54-end-quorum-epoch.ts'
@@ -163,6 +165,8 @@ export const apis = {
     listPartitionReassignmentsResponse,
   ),
   offsetDelete: api(47, 'OffsetDelete', offsetDeleteRequest, offsetDeleteResponse),
+  describeClientQuotas: api(48, 'DescribeClientQuotas', describeClientQuotasRequest, describeClientQuotasResponse),
+  alterClientQuotas: api(49, 'AlterClientQuotas', alterClientQuotasRequest, alterClientQuotasResponse),
   vote: api(52, 'Vote', voteRequest, voteResponse),
   beginQuorumEpoch: api(53, 'BeginQuorumEpoch', beginQuorumEpochRequest, beginQuorumEpochResponse),
   endQuorumEpoch: api(54, 'EndQuorumEpoch', endQuorumEpochRequest, endQuorumEpochResponse),

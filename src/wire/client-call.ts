@@ -10,6 +10,7 @@ import { decodeResponse, encodeRequestParts } from '../protocol/headers.ts'
 import { ProtocolError } from '../protocol/protocol-error.ts'
 import type { Decoded, Encodable, Message } from '../protocol/schema.ts'
 import type { Clock, Timer } from '../world/clock.ts'
+import type { ClientThrottle } from './client-throttle.ts'
 import { unsent, type WireError } from './wire-error.ts'
 
 /** The callback of a request. It gets neither an error nor a response if no response was expected. */
@@ -22,6 +23,8 @@ export type RequestDone<Response extends Message> = (
 export interface RequestOptions {
   /** The maximum time from the call to the response. */
   readonly timeoutMs: number
+  /** The most to which the broker's throttling may extend that time. Default: it is not extended. */
+  readonly throttledTimeoutMs?: number
   /** False for a Produce with acks=0, which is done once it is handed to the network. Default true. */
   readonly expectsResponse?: boolean
 }
@@ -35,8 +38,11 @@ export interface ClientCall {
   /** The request's timeout, set when the connection accepts the call. */
   timer: Timer | undefined
   readonly fail: (error: WireError) => void
-  /** Completes the call with a response frame, if one is expected. Returns the error if the frame cannot be decoded. */
-  readonly succeed: (frame: Uint8Array | undefined) => ProtocolError | undefined
+  /**
+   * Completes the call with a response frame, if one is expected, after passing its throttle time to `throttle`. Returns
+   * the error if the frame cannot be decoded.
+   */
+  readonly succeed: (frame: Uint8Array | undefined, throttle?: ClientThrottle) => ProtocolError | undefined
 }
 
 /** The arguments of a request. */
@@ -61,9 +67,10 @@ export function encodeCall<Request extends Message, Response extends Message>(
       expectsResponse,
       timer: undefined,
       fail: (error) => done(error, undefined),
-      succeed: (frame) => {
+      succeed: (frame, throttle) => {
         const response = frame && readResponse(api, version, frame)
         if (response instanceof ProtocolError) return response
+        throttle?.pause((response as { readonly throttleTimeMs?: number } | undefined)?.throttleTimeMs ?? 0)
         done(undefined, response)
         return undefined
       },

@@ -27,6 +27,7 @@ import {
   type RequestOptions,
 } from './client-call.ts'
 import type { ClientSecurity } from './client-security.ts'
+import { ClientThrottle } from './client-throttle.ts'
 import { FRAME_BYTES_MAX, FrameReceiver } from './frame-receiver.ts'
 import { commonVersion, FIRST_API_VERSIONS_VERSION, readNegotiation } from './version-negotiation.ts'
 import { unsent, WireError, type WireErrorCode } from './wire-error.ts'
@@ -82,6 +83,7 @@ export class ClientConnection implements ConnectionOwner {
   readonly #queued: ClientCall[] = []
   readonly #inFlight: ClientCall[] = []
   readonly #deferred: DeferredCompletions
+  readonly #throttle: ClientThrottle
   #isBlocked = false
   /** Why the connection is closing. */
   #reason: WireError | undefined
@@ -105,6 +107,7 @@ export class ClientConnection implements ConnectionOwner {
     )
     const { clock, network, address, security, setupTimeoutMs } = this.#options
     this.#deferred = new DeferredCompletions(clock)
+    this.#throttle = new ClientThrottle(clock, () => this.#sendQueued())
     this.#setupTimer = clock.setTimer(setupTimeoutMs * MICROSECONDS_PER_MS, () => {
       this.#fail('TIMED_OUT', `${this.#name} did not complete the version negotiation within ${setupTimeoutMs} ms`)
     })
@@ -145,7 +148,7 @@ export class ClientConnection implements ConnectionOwner {
     done: RequestDone<Response>,
     options: RequestOptions,
   ): void {
-    const { timeoutMs, expectsResponse = true } = options
+    const { timeoutMs, throttledTimeoutMs = 0, expectsResponse = true } = options
     const call =
       this.#refusal() ??
       encodeCall({ api, version, body, done, expectsResponse }, this.#nextCorrelationId, this.#options.clientId)
@@ -154,7 +157,11 @@ export class ClientConnection implements ConnectionOwner {
       return
     }
     this.#nextCorrelationId = call.correlationId === CORRELATION_ID_MAX ? 0 : call.correlationId + 1
-    call.timer = this.#options.clock.setTimer(timeoutMs * MICROSECONDS_PER_MS, () => this.#timeOut(call, timeoutMs))
+    call.timer = this.#throttle.setTimeout(
+      timeoutMs * MICROSECONDS_PER_MS,
+      throttledTimeoutMs * MICROSECONDS_PER_MS,
+      () => this.#timeOut(call, timeoutMs),
+    )
     this.#queued.push(call)
     this.#sendQueued()
   }
@@ -191,6 +198,7 @@ export class ClientConnection implements ConnectionOwner {
   closed(error: NetworkError | undefined): void {
     const reason = this.#reason ?? this.#lost(error)
     this.#state = 'closed'
+    this.#throttle.stop()
     this.#setupTimer.cancel()
     this.#receiver.stop()
     // Callbacks may make new requests, but those are refused and never join these lists.
@@ -239,7 +247,7 @@ export class ClientConnection implements ConnectionOwner {
 
   #complete(call: ClientCall, frame: Uint8Array): void {
     this.#inFlight.shift()
-    const problem = call.succeed(frame)
+    const problem = call.succeed(frame, this.#throttle)
     if (problem === undefined) {
       call.timer?.cancel()
       this.#sendQueued()
@@ -250,6 +258,7 @@ export class ClientConnection implements ConnectionOwner {
   }
 
   #sendQueued(): void {
+    if (this.#throttle.isPaused) return
     while (this.#state === 'ready' && !this.#isBlocked && this.#inFlight.length < this.#options.requestsInFlightMax) {
       const call = this.#queued.shift()
       if (call === undefined) return

@@ -6,7 +6,7 @@
  * handler pauses the pipeline. Handlers may reply in any order. Responses that are ready together go out in one `send`.
  *
  * Back-pressure works both ways. No request starts while the peer is not reading. Nothing is read while too many
- * requests are queued, or after `hold`. The handler is notified of changes in the connection's memory use. If the peer
+ * requests are queued, or after `hold`. After `mute`, no request starts either. The handler is notified of changes in the connection's memory use. If the peer
  * half-closes, the connection closes after the last response.
  *
  * Decoding bodies, checking versions and idle timeouts are left to the handler.
@@ -79,6 +79,7 @@ export class ServerConnection implements ConnectionOwner {
   #isPaused = false
   /** Whether `hold` has paused reading. */
   #isHeld = false
+  #isMuted = false
   #receivedBytes = 0
   #reportedRequestBytes = 0
   #reportedUnsentBytes = 0
@@ -159,6 +160,18 @@ export class ServerConnection implements ConnectionOwner {
     if (!this.#isClosing) this.#pauseOrResume()
   }
 
+  /** Like `hold`, but no waiting request starts either, until `unmute`. Started requests still get their responses. */
+  mute(): void {
+    this.#isMuted = true
+    if (!this.#isClosing) this.#pauseOrResume()
+  }
+
+  /** Waiting requests may start within this call. */
+  unmute(): void {
+    this.#isMuted = false
+    this.#advance()
+  }
+
   /** Drops everything and closes abruptly. */
   reset(): void {
     this.#outbox.stop()
@@ -234,7 +247,7 @@ export class ServerConnection implements ConnectionOwner {
   /** Starts the next request if possible, and returns whether it did. */
   #startNext(): boolean {
     const frame = this.#waiting[0]
-    if (frame === undefined || this.#outbox.isBusy || this.#isClosing) return false
+    if (frame === undefined || this.#outbox.isBusy || this.#isMuted || this.#isClosing) return false
     this.#next ??= this.#readHeader(frame)
     const next = this.#next
     if (!this.#mayStart(next)) return false
@@ -278,7 +291,7 @@ export class ServerConnection implements ConnectionOwner {
 
   /** Reading resumes at half the limits, so that it does not pause and resume for every request. */
   #mustPause(): boolean {
-    if (this.#isHeld && this.#receiver.longFrameBytes === 0) return true
+    if ((this.#isHeld || this.#isMuted) && this.#receiver.longFrameBytes === 0) return true
     const { queuedRequestsMax, queuedBytesMax } = this.#bounds
     const share = this.#isPaused ? 2 : 1
     return this.#waiting.length * share > queuedRequestsMax || this.#waitingBytes * share > queuedBytesMax

@@ -11,6 +11,7 @@ import { limitSettings } from './limit-settings.ts'
 import { listenerSettings } from './listener-settings.ts'
 import { membershipSettings } from './membership-settings.ts'
 import { offsetsSettings } from './offsets-settings.ts'
+import { quotaSettings } from './quota-settings.ts'
 import { replicationSettings } from './replication-settings.ts'
 import type { Setting } from './setting.ts'
 import { transactionSettings } from './transaction-settings.ts'
@@ -216,6 +217,7 @@ export const brokerSettings = define({
     doc: 'How long the state of an inactive producer is kept.',
   },
   ...limitSettings,
+  ...quotaSettings,
   ...electionSettings,
   ...replicationSettings,
   ...offsetsSettings,

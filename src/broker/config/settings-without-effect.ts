@@ -60,8 +60,6 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'alter.log.dirs.replication.quota.window.size.seconds': { type: 'int', default: 1, min: 1 },
       'controller.quota.window.num': { type: 'int', default: 11, min: 1 },
       'controller.quota.window.size.seconds': { type: 'int', default: 1, min: 1 },
-      'quota.window.num': { type: 'int', default: 11, min: 1 },
-      'quota.window.size.seconds': { type: 'int', default: 1, min: 1 },
       'replication.quota.window.num': { type: 'int', default: 11, min: 1 },
       'replication.quota.window.size.seconds': { type: 'int', default: 1, min: 1 },
     },

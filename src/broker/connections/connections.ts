@@ -18,6 +18,7 @@ import { Complaints } from '../observe/complaints.ts'
 import { Admission } from './admission.ts'
 import { dispatch } from './dispatch.ts'
 import { ConnectionMemory } from './memory.ts'
+import { Throttling } from './throttling.ts'
 
 /** How long connections get to close when the broker stops. After that they are reset. */
 const CLOSE_US = 1_000_000
@@ -119,6 +120,7 @@ export class Connections {
           if (error?.code === 'MALFORMED_REQUEST') {
             this.#complaints.warn(`connection of ${server.remote.host} closed: ${error.message}`)
           }
+          throttling?.closed()
           this.#forget(server)
         },
       },
@@ -130,7 +132,8 @@ export class Connections {
       },
     )
     const session = anonymousSession(connection.remote.host)
-    const origin = { kind: this.#kind, listener, complaints: this.#complaints, connection: server, session }
+    const throttling = this.#kind === 'broker' ? new Throttling(this.#services, server) : undefined
+    const origin = { throttling, kind: this.#kind, listener, complaints: this.#complaints, connection: server, session }
     this.#open.set(server, activity)
     this.#sweep ??= this.#sweepLater()
     this.#admit(server, connection.remote.host)

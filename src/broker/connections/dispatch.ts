@@ -8,7 +8,7 @@
  */
 
 import { type Api, apis } from '../../protocol/apis.ts'
-import { decodeRequestBody, encodeAnswer, encodeResponse } from '../../protocol/headers.ts'
+import { decodeRequestBody, decodeResponse, encodeAnswer, encodeResponse } from '../../protocol/headers.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import type { Part } from '../../protocol/writer.ts'
@@ -22,6 +22,7 @@ import { handlersOf, isForwarded, type ListenerKind } from '../handlers/table.ts
 import { partitionsOfRequest, topicsOfRequest } from '../handlers/topics-of-request.ts'
 import type { Complaints } from '../observe/complaints.ts'
 import type { TracedRequest } from '../observe/events.ts'
+import type { ChargedRequest, Throttling } from './throttling.ts'
 import { purposeOfApi } from './unserved-apis.ts'
 
 /** Where requests come from and where problems are logged. It is the same for all requests of a connection. */
@@ -32,6 +33,8 @@ export interface Origin {
   readonly connection: ServerConnection
   readonly session: Session
   readonly complaints: Complaints
+  /** Undefined on a controller listener, where no quotas apply. */
+  readonly throttling: Throttling | undefined
 }
 
 /** A decoded request and its handler. */
@@ -42,6 +45,8 @@ interface Parsed {
   readonly request: ServerRequest
   readonly body: Decoded<Message>
   readonly traced: TracedRequest
+  /** Undefined unless a quota applies. */
+  readonly charged: ChargedRequest | undefined
 }
 
 /** How a request ends: with a response, or by closing the connection for the given reason. */
@@ -60,10 +65,13 @@ export function dispatch(services: Services, origin: Origin, request: ServerRequ
     }
     return request.reply(encodeResponse(apis.apiVersions, 0, correlationId, unsupportedApiVersions()))
   }
+  const isTimed = services.image.quotas.size > 0
+  const startedUs = isTimed ? services.world.clock.monotonicUs() : 0
   const body = decodeBody(api, request)
   if (body instanceof ProtocolError) {
     return refuse(origin, request, `malformed ${api.name} request: ${body.message}`)
   }
+  const charged = isTimed ? origin.throttling?.begin(origin.session, { api, request, body, startedUs }) : undefined
   const context: RequestContext = {
     apiVersion,
     clientId,
@@ -72,15 +80,17 @@ export function dispatch(services: Services, origin: Origin, request: ServerRequ
     remote: connection.remote,
     whenGone: (abandon) => request.whenAbandoned(abandon),
     pipeline: request,
+    fetchBytesMax: charged?.fetchBytesMax,
   }
   const { observer } = services
   const traced = { version: apiVersion, body }
-  const parsed = { origin, handler, context, request, body, traced }
+  const parsed = { origin, handler, context, request, body, traced, charged }
   if (observer.watching)
     observer.tell({ type: 'RequestStarted', api: apiKey, clientId, correlationId, request: traced })
   const end = (ending: Ending): void => endWith(services, parsed, ending)
   if (services.intercept === undefined || kind !== 'broker') carryOut(services, parsed, end)
   else intercept(services, parsed, end)
+  charged?.suspend()
 }
 
 function endWith({ observer }: Services, parsed: Parsed, ending: Ending): void {
@@ -130,13 +140,41 @@ function intercept(services: Services, parsed: Parsed, end: (ending: Ending) => 
 
 function carryOut(services: Services, parsed: Parsed, end: (ending: Ending) => void): void {
   const { origin, handler, context, request, body } = parsed
-  const { api } = handler
   if (origin.kind === 'broker' && isForwarded(handler) && !services.controller.isActive) {
     return forward(services, context, request.bytes.subarray(0, request.bodyEnd), (frame) =>
-      end(frame ?? { closeBecause: `no controller responded to the forwarded ${api.name} request` }),
+      end(forwardedEnding(services, parsed, frame)),
     )
   }
-  handler.handle(services, context, body, (response) => end(endingOf(services, api, request, response)))
+  handler.handle(services, context, body, (response) => end(throttledEnding(services, parsed, response)))
+}
+
+/** The controller's response is passed on as it is, unless this broker may have to add a throttle time. */
+function forwardedEnding(services: Services, parsed: Parsed, frame: readonly Uint8Array[] | undefined): Ending {
+  const { api } = parsed.handler
+  if (frame === undefined) return { closeBecause: `no controller responded to the forwarded ${api.name} request` }
+  if (parsed.charged === undefined) return frame
+  try {
+    return throttledEnding(services, parsed, decodeResponse(api, parsed.context.apiVersion, frame.at(-1)!).body)
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error
+    return { closeBecause: `the controller's ${api.name} response is malformed: ${error.message}` }
+  }
+}
+
+function throttledEnding(
+  services: Services,
+  { handler: { api }, request, charged }: Parsed,
+  response: Encodable<Message> | 'none' | 'close',
+): Ending {
+  if (charged === undefined || typeof response === 'string') return endingOf(services, api, request, response)
+  const ending = endingOf(services, api, request, charged.throttle(response))
+  charged.encoded(bytesOf(ending))
+  return ending
+}
+
+/** The size of the response, or 0 if there is none. */
+function bytesOf(ending: Ending): number {
+  return ending === 'none' || 'closeBecause' in ending ? 0 : ending.reduce((sum, part) => sum + part.length, 0)
 }
 
 function endingOf(

@@ -3,7 +3,6 @@
 const purposes: Readonly<Record<string, readonly number[]>> = {
   SASL: [17, 36],
   'delegation tokens': [38, 39, 40, 41],
-  'client quotas': [48, 49],
   'SCRAM credentials': [50, 51],
   'client metrics': [71, 72],
   'share groups': [76, 77, 78, 79, 83, 84, 85, 86, 87, 90, 91, 92],

@@ -17,6 +17,7 @@ import { refuseUnsupported } from '../metadata/features.ts'
 import { MetadataError } from '../metadata/metadata-error.ts'
 import { type ControllerImage, MetadataState } from '../metadata/metadata-state.ts'
 import type { PartitionImage } from '../metadata/partition-image.ts'
+import type { QuotaView } from '../metadata/quota-table.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
 import { TimelineMap } from '../timeline/timeline-map.ts'
 import { UndoLog } from '../timeline/undo-log.ts'
@@ -90,6 +91,10 @@ export class ClusterState {
   /** The config overrides of a resource. Empty if it has none. */
   configs(resourceType: number, resourceName: string): ReadonlyMap<string, string> {
     return this.#metadata.configs.get(resourceType, resourceName)
+  }
+
+  get quotas(): QuotaView {
+    return this.#metadata.quotas
   }
 
   /** The offset of the last change of `min.insync.replicas` on any resource, or −1. */

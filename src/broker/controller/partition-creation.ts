@@ -1,6 +1,6 @@
 /**
  * Adds partitions to existing topics, with one outcome per topic and all records in one batch. The partition count
- * never decreases. Quotas are not enforced. Source: Kafka's `ReplicationControlManager.createPartitions`.
+ * never decreases. The mutation quota is not enforced. Source: Kafka's `ReplicationControlManager.createPartitions`.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'

@@ -9,7 +9,7 @@
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
-import type { FetchRequest } from '../../protocol/messages/01-fetch.ts'
+import type { FetchRequest, FetchResponseInput } from '../../protocol/messages/01-fetch.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { Clock } from '../../world/clock.ts'
 import { drawBelow, type Random } from '../../world/random.ts'
@@ -105,6 +105,17 @@ export class FetchSessions {
       return { kind: 'refused', errorCode: errorCode.FETCH_SESSION_ID_NOT_FOUND }
     }
     return { kind: 'incremental', session, targets: [...session.partitions.values()].map(({ target }) => target) }
+  }
+
+  /**
+   * Returns the empty response to a consumer's request that is throttled. An incremental request still updates its
+   * session. A full one gets no session, because a session begins with a response that lists all partitions.
+   */
+  skip(request: FetchRequest, usesTopicIds: boolean): FetchResponseInput {
+    const isFull = request.sessionEpoch === INITIAL_EPOCH
+    const plan = this.plan(isFull ? { ...request, sessionEpoch: FINAL_EPOCH } : request, usesTopicIds)
+    if (plan.kind === 'refused') return { errorCode: plan.errorCode, responses: [] }
+    return { errorCode: errorCode.NONE, sessionId: plan.kind === 'sessionless' ? 0 : plan.session.id, responses: [] }
   }
 
   /** The current targets of a session; empty if the session does not exist. */

@@ -10,8 +10,7 @@
  * from version 12, adds it. From version 11, a failed check is TRANSACTION_ABORTABLE instead of INVALID_TXN_STATE (KIP-890).
  *
  * Versions below 7 do not accept zstd (KIP-110). From version 10, a broker that is not the leader names the leader
- * (KIP-951). Clients cannot write to internal topics; Kafka makes an exception for the client id `__admin_client`. Not
- * supported: quotas.
+ * (KIP-951). Clients cannot write to internal topics; Kafka makes an exception for the client id `__admin_client`.
  */
 
 import { apis } from '../../protocol/apis.ts'

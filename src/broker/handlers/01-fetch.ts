@@ -8,7 +8,7 @@
  *
  * Versions before 10 imply that the client cannot read zstd (KIP-110); as in Kafka 4, batches are sent as stored
  * anyway. Topics are identified by name up to version 12 and by id from 13 (KIP-516). From 16, errors name the current
- * leader (KIP-951). Not supported: observers, quotas. Sessions, waiting and reading are in `../fetch`.
+ * leader (KIP-951). Not supported: observers. Sessions, waiting and reading are in `../fetch`.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -39,11 +39,12 @@ export const handleFetch = handler(apis.fetch, needs, (services, context, reques
   const usesTopicIds = apiVersion >= 13
   const replica = apiVersion >= 15 ? request.replicaState : { replicaId: request.replicaId, replicaEpoch: -1 }
   const isFollower = replica.replicaId >= 0
+  if (context.fetchBytesMax === 0) return answer(services.fetchSessions.skip(request, usesTopicIds))
   const plan = services.fetchSessions.plan(request, usesTopicIds, isFollower)
   if (plan.kind === 'refused') return answer({ errorCode: plan.errorCode, responses: [] })
   const maxBytes = isFollower
     ? request.maxBytes
-    : Math.min(request.maxBytes, services.settings.value('fetch.max.bytes'))
+    : Math.min(request.maxBytes, services.settings.value('fetch.max.bytes'), context.fetchBytesMax ?? Infinity)
   const isCommitted = request.isolationLevel === READ_COMMITTED
   const limits = {
     maxWaitMs: request.maxWaitMs,

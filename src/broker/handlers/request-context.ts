@@ -35,4 +35,6 @@ export interface RequestContext {
   readonly whenGone?: (abandon: () => void) => void
   /** Absent for a node's requests to itself. */
   readonly pipeline?: Pipeline
+  /** For a Fetch under a quota, the most bytes of records that it may return. 0 means none, and without waiting. */
+  readonly fetchBytesMax?: number | undefined
 }

@@ -20,6 +20,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Unserved } from '../observe/unserved.ts'
 import type { QuorumNode } from '../quorum/quorum-node.ts'
+import type { ClientQuotas } from '../quotas/client-quotas.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import type { Transactions } from '../transactions/transactions.ts'
 import type { TransactionVerifier } from '../transactions/verification/verifier.ts'
@@ -52,6 +53,7 @@ export interface Services {
   readonly transactions: Transactions
   readonly verifier: TransactionVerifier
   readonly fetchSessions: FetchSessions
+  readonly quotas: ClientQuotas
   /** Absent unless `authorizer.class.name` is set. */
   readonly authorizer?: { accessOf(context: RequestContext, apiName: string): Access }
   /** Undefined unless the broker was started with an interceptor. */

@@ -42,6 +42,8 @@ import { handleIncrementalAlterConfigs } from './44-incremental-alter-configs.ts
 import { handleAlterPartitionReassignments } from './45-alter-partition-reassignments.ts'
 import { handleListPartitionReassignments } from './46-list-partition-reassignments.ts'
 import { handleOffsetDelete } from './47-offset-delete.ts'
+import { handleDescribeClientQuotas } from './48-describe-client-quotas.ts'
+import { handleAlterClientQuotas } from './49-alter-client-quotas.ts'
 import { handleVote } from './52-vote.ts'
 import { handleBeginQuorumEpoch } from './53-begin-quorum-epoch.ts'
 import { handleEndQuorumEpoch } from './54-end-quorum-epoch.ts'
@@ -81,6 +83,7 @@ const administration: ReadonlySet<Handler> = new Set([
   traced(handleElectLeaders),
   traced(handleAlterPartitionReassignments),
   traced(handleListPartitionReassignments),
+  traced(handleAlterClientQuotas),
   handleDescribeQuorum,
   traced(handleUpdateFeatures),
   traced(handleUnregisterBroker),
@@ -120,6 +123,7 @@ const brokerHandlers: HandlerTable = tableOf([
   handleDescribeLogDirs,
   describeClusterHandler(1),
   handleOffsetDelete,
+  handleDescribeClientQuotas,
   handleDescribeProducers,
   handleListConfigResources,
   handleDescribeTopicPartitions,

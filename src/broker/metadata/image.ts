@@ -17,6 +17,7 @@ import type { BrokerImage } from './broker-image.ts'
 import { TOPIC_RESOURCE } from './config-table.ts'
 import { DeltaBuilder, type MetadataDelta, noListener } from './delta.ts'
 import { type ControllerImage, MetadataState, type ReadyRecord, recordsOfState } from './metadata-state.ts'
+import type { QuotaView } from './quota-table.ts'
 import { deltaBetween } from './state-difference.ts'
 import type { TopicImage } from './topic-table.ts'
 import { isTransactionOpen, withoutTransactions } from './transactions.ts'
@@ -90,6 +91,11 @@ export class MetadataImage {
   /** A resource's dynamic settings by name, which may be empty. `type` is Kafka's `ConfigResource.Type`. */
   settings(type: number, name: string): ReadonlyMap<string, string> {
     return this.#state.configs.get(type, name)
+  }
+
+  /** The client quotas. A snapshot replaces the table, so callers must not keep it. */
+  get quotas(): QuotaView {
+    return this.#state.quotas
   }
 
   /** Names of the resources of a type that have dynamic settings. */

@@ -1,5 +1,5 @@
 /**
- * Records of unsupported features: ACLs, SCRAM credentials, quotas and delegation tokens. The image stores them by key,
+ * Records of unsupported features: ACLs, SCRAM credentials and delegation tokens. The image stores them by key,
  * so that snapshots preserve them.
  */
 
@@ -12,7 +12,6 @@ export type KeptRecord = RecordOf<
   | 'RemoveAccessControlEntryRecord'
   | 'UserScramCredentialRecord'
   | 'RemoveUserScramCredentialRecord'
-  | 'ClientQuotaRecord'
   | 'DelegationTokenRecord'
   | 'RemoveDelegationTokenRecord'
 >
@@ -42,15 +41,7 @@ export function keepingOf(record: KeptRecord): Keeping {
       const isRemoved = record.type === 'RemoveDelegationTokenRecord'
       return { key: `delegation token ${record.tokenId}`, isRemoved, mustExist: false }
     }
-    case 'ClientQuotaRecord':
-      return { key: `quota ${quotaKey(record)}`, isRemoved: record.remove, mustExist: false }
   }
-}
-
-/** A quota entity is a set of typed names, so their order in the record does not matter. */
-function quotaKey({ entity, key }: RecordOf<'ClientQuotaRecord'>): string {
-  const parts = entity.map(({ entityType, entityName }) => JSON.stringify([entityType, entityName]))
-  return `${key} of ${parts.sort().join(' ')}`
 }
 
 /** Copies the record's byte fields, because decoded ones are views of a buffer that will be reused. */

@@ -2,7 +2,7 @@
  * The state that results from applying metadata records. Both the image and the controller use it.
  *
  * Each record is applied completely or refused. Every type and version that the protocol decodes is handled, including
- * those of unsupported features (ACLs, credentials, quotas, tokens), so that snapshots lose nothing. With an undo log,
+ * those of unsupported features (ACLs, credentials, tokens), so that snapshots lose nothing. With an undo log,
  * every change can be rolled back. Offsets, transactions and subscribers are in `image.ts`. Source: Kafka's
  * `MetadataDelta` and its images; KIP-631.
  */
@@ -16,6 +16,7 @@ import { Digest } from './digest.ts'
 import { type KeptRecord, keepingOf, ownedRecord } from './kept-records.ts'
 import { found, MetadataError } from './metadata-error.ts'
 import { changedPartition, partitionOf, withoutElr } from './partition-image.ts'
+import { type EntityQuotas, QuotaTable, recordsOfQuotas } from './quota-table.ts'
 import { RecordTable } from './record-table.ts'
 import { type ReadyPartition, recordsOfTopic, type TopicImage, TopicTable } from './topic-table.ts'
 
@@ -31,6 +32,7 @@ export class MetadataState {
   readonly #digest = new Digest()
   readonly topics: TopicTable
   readonly configs: ConfigTable
+  readonly quotas: QuotaTable
   readonly features: RecordTable<string, RecordOf<'FeatureLevelRecord'>>
   readonly brokers: RecordTable<number, BrokerImage>
   readonly controllers: RecordTable<number, ControllerImage>
@@ -42,6 +44,7 @@ export class MetadataState {
   constructor(undo?: UndoLog) {
     this.topics = new TopicTable(this.#digest, undo)
     this.configs = new ConfigTable(this.#digest, undo)
+    this.quotas = new QuotaTable(this.#digest, undo)
     this.features = new RecordTable(this.#digest, undo)
     this.brokers = new RecordTable(this.#digest, undo)
     this.controllers = new RecordTable(this.#digest, undo)
@@ -85,6 +88,8 @@ export class MetadataState {
       case 'ConfigRecord':
         this.configs.set(record.resourceType, record.resourceName, record.name, record.value)
         return listener.configChanged(record.resourceType, record.resourceName)
+      case 'ClientQuotaRecord':
+        return this.quotas.set(record.entity, record.key, record.remove ? undefined : record.value)
       case 'FeatureLevelRecord':
         if (record.featureLevel === 0) this.features.delete(record.name)
         else this.features.set(record.name, record)
@@ -122,6 +127,7 @@ export class MetadataState {
       controllers: [...this.controllers.values()],
       topics: this.topics.freeze(),
       configs: [...this.configs.values()],
+      quotas: [...this.quotas.values()],
       rest: [...this.producerIds.values(), ...this.kept.values()],
     }
   }
@@ -206,6 +212,7 @@ export interface FrozenState {
   readonly controllers: readonly MetadataRecord[]
   readonly topics: readonly TopicImage[]
   readonly configs: readonly ResourceSettings[]
+  readonly quotas: readonly EntityQuotas[]
   readonly rest: readonly MetadataRecord[]
 }
 
@@ -220,5 +227,6 @@ export function* recordsOfState(state: FrozenState): Generator<MetadataRecordInp
   yield* state.controllers
   for (const topic of state.topics) yield* recordsOfTopic(topic)
   for (const resource of state.configs) yield* recordsOfResource(resource)
+  for (const entity of state.quotas) yield* recordsOfQuotas(entity)
   yield* state.rest
 }

@@ -92,6 +92,13 @@ export const adminRequests: readonly RequestMaker[] = [
   ),
   maker(apis.createAcls, 1, () => ({ body: { creations: [{ principal: 'User:ann' }] } })),
   maker(apis.deleteAcls, 1, () => ({ body: { filters: [{ principalFilter: 'User:ann' }] } })),
+  maker(apis.describeClientQuotas, 1, () => ({
+    body: { components: [{ entityType: 'user', matchType: 2, match: null }] },
+  })),
+  maker(apis.alterClientQuotas, 1, ({ dice }) => {
+    const ops = [{ key: 'producer_byte_rate', value: 1000, remove: dice.onceIn(3) }]
+    return { body: { entries: [{ entity: [{ entityType: 'user', entityName: 'ann' }], ops }] } }
+  }),
   maker(apis.listConfigResources, 1, () => ({ body: { resourceTypes: [TOPIC_RESOURCE, GROUP_RESOURCE] } })),
   maker(apis.alterPartitionReassignments, 1, (scenario) => {
     const { name, index } = scenario.partition()

@@ -5,6 +5,7 @@ import type { Partition } from '../../../src/broker/replication/partition.ts'
 import { correctRules, type Rules } from '../../../src/broker/rules.ts'
 import { nodeHost } from '../../../src/campaign/node-host.ts'
 import { Client } from '../../../src/client/client.ts'
+import type { ClientOptions } from '../../../src/client/options.ts'
 import type { Api } from '../../../src/protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.ts'
 import type { SimWorld } from '../../../src/sim/devices/sim-node.ts'
@@ -68,6 +69,12 @@ export class BrokerCluster {
 
   get ids(): number[] {
     return Array.from({ length: this.#options.brokers ?? 3 }, (_, index) => index + 1)
+  }
+
+  /** Another client on the clients' machine. */
+  clientNamed(clientId: string, options: Partial<ClientOptions> = {}): Client {
+    const bootstrap = this.ids.map((id) => ({ host: hostOf(id), port: 9092 }))
+    return new Client(this.#clientWorld, { bootstrap, clientId, ...options })
   }
 
   broker(id: number): Broker {

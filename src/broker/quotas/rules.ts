@@ -1,0 +1,41 @@
+/** The decisions of client quotas. `quotaRules` has the correct ones; a mutant replaces one of them. */
+
+import { apis } from '../../protocol/apis.ts'
+import { CLIENT_ID, type QuotaEntity, USER } from '../metadata/quota-table.ts'
+
+/** The fields by which a request shows that a broker sent it. */
+export interface ReplicaFields {
+  readonly replicaId?: number
+  readonly replicaState?: { readonly replicaId: number }
+}
+
+export interface QuotaRules {
+  /** The entities whose quota may apply to a client. For each key, the first one that has a value counts. KIP-55. */
+  precedence(user: string, clientId: string): readonly QuotaEntity[]
+  /**
+   * Whether a request is one that only brokers send. These are never charged or throttled, because a client's quota
+   * could otherwise shrink an ISR or stall other clients' transactions. KIP-124.
+   */
+  isExempt(apiKey: number, apiVersion: number, request: ReplicaFields): boolean
+  /** How long a client that used `amount` in `windowMs` must pause to get down to its quota. 0 if it is within it. KIP-13. */
+  throttleMs(amount: number, windowMs: number, quotaPerSecond: number): number
+}
+
+/** From this version on, AddPartitionsToTxn is sent only by brokers (KIP-890). */
+const BROKER_ONLY_SINCE = 4
+
+export const quotaRules: QuotaRules = {
+  precedence(user, clientId) {
+    const users = [user, null].map((entityName) => ({ entityType: USER, entityName }))
+    const clients = [clientId, null].map((entityName) => ({ entityType: CLIENT_ID, entityName }))
+    const withUser = users.flatMap((each) => [...clients.map((client) => [each, client]), [each]])
+    return [...withUser, ...clients.map((client) => [client])]
+  },
+  isExempt(apiKey, apiVersion, { replicaId = -1, replicaState }) {
+    if (apiKey === apis.writeTxnMarkers.key) return true
+    if (apiKey === apis.addPartitionsToTxn.key) return apiVersion >= BROKER_ONLY_SINCE
+    return replicaId >= 0 || (replicaState?.replicaId ?? -1) >= 0
+  },
+  throttleMs: (amount, windowMs, quotaPerSecond) =>
+    Math.max(Math.round((amount * 1000) / quotaPerSecond) - windowMs, 0),
+}
