@@ -15,7 +15,7 @@ export const slowSample: readonly string[] = [
     'avro-schemas',
     'broker-kills',
   ),
-  ...inFolder('compatibility', 'cluster', 'compression', 'doctor', 'serializers'),
+  ...inFolder('compatibility', 'cluster', 'compression', 'doctor', 'serializers', 'protobuf-serializers'),
   ...inFolder('examples', 'bug-your-users-will-find', 'ci-validators', 'documents', 'examples', 'invoices', 'payments'),
   ...inFolder('compatibility', 'container', 'mixed-groups', 'platformatic', 'simulated-clients'),
   ...inFolder('lab', 'every-lesson', 'failure', 'hand-in', 'lecture'),

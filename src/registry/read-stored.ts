@@ -59,8 +59,8 @@ export function readStored(
 /** How a schema is written. */
 export interface Spelling {
   readonly isNormalised: boolean
-  /** With its references written out. */
-  readonly isResolved: boolean
+  /** As it would be stored, with its references written out, or in its binary form. */
+  readonly form: 'plain' | 'resolved' | 'serialized'
 }
 
 /** A stored schema as this registry would write it. Returns undefined if it is invalid here, or has no such spelling. */
@@ -68,13 +68,13 @@ export function spellingOf(
   state: RegistryState,
   stored: StoredSchema,
   formats: SchemaFormats,
-  { isNormalised, isResolved }: Spelling,
+  { isNormalised, form }: Spelling,
 ): string | undefined {
-  const key = `${isNormalised} ${isResolved}`
+  const key = `${isNormalised} ${form}`
   const known = state.spellings.get(stored) ?? new Map<string, string>()
   if (known.has(key)) return known.get(key)
   const readable = readStored(state, stored, formats, isNormalised)
-  const text = isResolved ? unlessInvalid(() => readable?.resolvedText?.()) : readable?.text
+  const text = form === 'plain' ? readable?.text : unlessInvalid(() => readable?.[`${form}Text`]?.())
   // It usually equals the stored text, which need not be kept twice.
   if (text !== undefined) state.spellings.set(stored, known.set(key, text === stored.schema ? stored.schema : text))
   return text

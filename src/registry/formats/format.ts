@@ -24,6 +24,8 @@ export interface ReadableSchema {
   readonly text: string
   /** The text with all references written out. Absent if the type has no such form. */
   resolvedText?(): string
+  /** The binary form, in base64. Absent if the type has none. */
+  serializedText?(): string
   /** Why it cannot read data written with another schema of its type, one sentence each. Absent if the type has no such rules. */
   problemsReading?(writer: ReadableSchema): readonly string[]
 }

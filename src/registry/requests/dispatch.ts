@@ -45,8 +45,8 @@ export function dispatch(state: RegistryState, request: RegistryRequest, policy:
     const { body } = request
     const handle = () =>
       found.handler(state, { path: found.path, query, queryPairs, body, formats, rules, identity, group, timeLimit })
-    // Only these requests parse schemas. The limit would slow down the others.
-    return request.method === 'POST' || query.get('format') === 'resolved' ? timeLimit(handle) : handle()
+    // The limit would slow down the other requests, which apply it themselves if they convert a schema.
+    return request.method === 'POST' ? timeLimit(handle) : handle()
   } catch (error) {
     if (error instanceof Refusal) return error.answer
     if (error instanceof SchemaError) return refusal('invalidSchema', error.message)

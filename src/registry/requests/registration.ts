@@ -8,9 +8,10 @@ import type { SchemaContent, StoredSchema } from '../stored-schema.ts'
 import { type Answer, answer, type Change, type Parameters, Refusal, refusal } from './answers.ts'
 import { inherited } from './data-contract.ts'
 import { tombstone } from './deletions.ts'
+import { inFormat } from './in-format.ts'
 import { asksForLatest, flagOf, subjectOf, versionOf, versionsOf } from './parameters.ts'
 import { type GivenSchema, givenSchema, isSameSchema, sameAs } from './schema-request.ts'
-import { described, resolvedIfAsked } from './schemas.ts'
+import { described } from './schemas.ts'
 import { modeOf } from './settings.ts'
 
 /** POST /subjects/:subject/versions. If the subject already has the schema, it returns the existing id. */
@@ -52,7 +53,7 @@ export function lookUp(state: RegistryState, request: Parameters): Answer {
   const same = sameAs(state, givenSchema(state, request, subject), versions, request.formats)
   return same === undefined
     ? refusal('schemaNotFound', `the subject ${subject} has no such schema`)
-    : answer(described(resolvedIfAsked(state, request, same)))
+    : answer(described(inFormat(state, request, same)))
 }
 
 /** POST /compatibility/subjects/:subject/versions: runs the same check as `register`. */

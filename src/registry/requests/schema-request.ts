@@ -45,8 +45,8 @@ export function givenSchema(state: RegistryState, request: Parameters, subject: 
   refuseOtherFields(body, FIELDS, DESCRIPTIVE_FIELDS)
   const [id, version] = [numberOf(body, 'id'), numberOf(body, 'version')]
   const type = typeOf(fields['schemaType'])
-  const references = parseReferences(fields['references'])?.map((reference) => pinned(state, reference))
-  if (references === undefined) {
+  const listed = parseReferences(fields['references'])?.map((reference) => pinned(state, reference))
+  if (listed === undefined) {
     throw new Refusal(
       'invalidSchema',
       '"references" must be a list of objects, each with a name, a subject and a numeric version',
@@ -54,10 +54,15 @@ export function givenSchema(state: RegistryState, request: Parameters, subject: 
   }
   const config = { ...state.config(null), ...state.config(subject) }
   const isNormalised = flagOf(request, 'normalize') || config['normalize'] === true
+  const references = type === 'PROTOBUF' && isNormalised ? byName(listed) : listed
+  const given = { type, references, schema, ...contract }
+  // The topic may hold Protobuf schemas in other spellings than the canonical one. They keep their ids in every subject.
+  const isStored = type === 'PROTOBUF' && !isNormalised && state.idOf(given) !== undefined
   const format = formatOf(request.formats, type)
   try {
-    const readable = format.read(schema, { dependencies: dependenciesOf(state, references), isNormalised, isNew: true })
-    return { content: { type, references, schema: readable.text, ...contract }, readable, isNormalised, id, version }
+    const dependencies = dependenciesOf(state, references)
+    const readable = format.read(schema, { dependencies, isNormalised, isNew: !isStored })
+    return { content: isStored ? given : { ...given, schema: readable.text }, readable, isNormalised, id, version }
   } catch (error) {
     if (error instanceof SchemaError)
       throw new Refusal('invalidSchema', `the schema is not valid ${type}: ${error.message}`)
@@ -80,7 +85,8 @@ export function sameAs(
     const isResolved = content.references.length === 0 && each.references.length > 0
     if (each.type !== content.type || !(isResolved || hasSameReferences(each, content))) return false
     const isSameText = !isResolved && each.schema === content.schema
-    if (!isSameText && spellingOf(state, each, formats, { isNormalised, isResolved }) !== content.schema) return false
+    const form = isResolved ? 'resolved' : 'plain'
+    if (!isSameText && spellingOf(state, each, formats, { isNormalised, form }) !== content.schema) return false
     return hasContract(each, content)
   })
 }
@@ -90,11 +96,15 @@ export function isSameSchema(one: SchemaContent, other: SchemaContent): boolean 
   return one.type === other.type && one.schema === other.schema && hasSameReferences(one, other)
 }
 
+/** Protobuf's serializers list references in the order of the imports, but build tools in any order. */
 function hasSameReferences(one: SchemaContent, other: SchemaContent): boolean {
-  return (
-    one.references.length === other.references.length &&
-    JSON.stringify(one.references) === JSON.stringify(other.references)
-  )
+  const textOf = ({ type, references }: SchemaContent) =>
+    JSON.stringify(type === 'PROTOBUF' ? byName(references) : references)
+  return one.references.length === other.references.length && textOf(one) === textOf(other)
+}
+
+function byName(references: readonly SchemaReference[]): readonly SchemaReference[] {
+  return [...references].sort((a, b) => Number(a.name > b.name) - Number(a.name < b.name))
 }
 
 /** A request with only metadata or rules applies them to the subject's latest schema. */

@@ -1,11 +1,10 @@
 /** Requests that read schemas, by subject and by id. */
 
-import { isSerializedDescriptor } from '../formats/protobuf-descriptor.ts'
-import { spellingOf } from '../read-stored.ts'
 import type { RegistryState } from '../registry-state.ts'
 import { type StoredSchema, schemaTypes } from '../stored-schema.ts'
 import { type Answer, answer, type Parameters, Refusal } from './answers.ts'
 import { propertiesOf } from './data-contract.ts'
+import { asSource, inFormat } from './in-format.ts'
 import { countOf, flagOf, subjectOf, versionOf, versionsOf, whichOf } from './parameters.ts'
 
 /** GET /subjects */
@@ -96,7 +95,7 @@ export function listSchemas(state: RegistryState, request: Parameters): Answer {
   const subjects = state.subjects(which).filter((subject) => subject.startsWith(prefix))
   const isLatestOnly = flagOf(request, 'latestOnly')
   const found = subjects.flatMap((subject) => state.versions(subject, which).slice(isLatestOnly ? -1 : 0))
-  return answer(paged(request, found).map(described))
+  return answer(paged(request, found).map((each) => described(asSource(state, request, each))))
 }
 
 /** GET /schemas/types */
@@ -130,31 +129,6 @@ export function withId(state: RegistryState, { path }: Parameters): readonly Sto
 function usesOfId(state: RegistryState, request: Parameters): readonly StoredSchema[] {
   const wantsDeleted = flagOf(request, 'deleted')
   return withId(state, request).filter(({ isDeleted }) => wantsDeleted || !isDeleted)
-}
-
-/** `format=resolved` writes out the references of an Avro schema. As in Confluent's registry, other types stay as they are. */
-export function resolvedIfAsked(
-  state: RegistryState,
-  { query, formats }: Parameters,
-  stored: StoredSchema,
-): StoredSchema {
-  if (query.get('format') !== 'resolved' || stored.type !== 'AVRO' || stored.references.length === 0) return stored
-  const schema = spellingOf(state, stored, formats, { isNormalised: false, isResolved: true })
-  if (schema !== undefined) return { ...stored, schema }
-  const what = `the references of version ${stored.version} of ${stored.subject}`
-  throw new Refusal('invalidSchema', `${what} are missing, invalid or nested too deeply; ask without format=resolved`)
-}
-
-/** `format=serialized` concerns only Protobuf, and is served if the schema was registered in that form. */
-function inFormat(state: RegistryState, request: Parameters, stored: StoredSchema): StoredSchema {
-  const format = request.query.get('format') ?? ''
-  const isSerialized = stored.type !== 'PROTOBUF' || isSerializedDescriptor(stored.schema)
-  if (['', 'default', 'resolved'].includes(format) || (format === 'serialized' && isSerialized))
-    return resolvedIfAsked(state, request, stored)
-  throw new Refusal(
-    'badRequest',
-    `schemas are not converted to the format ${format}; leave it out, or register the schema in that format`,
-  )
 }
 
 function prefixOf({ query }: Parameters): string {

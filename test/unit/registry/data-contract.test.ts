@@ -43,7 +43,7 @@ test('the order of keys in metadata makes no new version', () => {
 
 test('a request without a schema applies its metadata to the latest one, even of a type that cannot be compared', () => {
   const registry = new InMemoryRegistry()
-  const first = { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message A {}', ruleSet }
+  const first = { schemaType: 'XML', schema: '<schema xmlns="http://www.w3.org/2001/XMLSchema"/>', ruleSet }
   registry.ok('POST /subjects/orders/versions', first)
   expect(registry.ok('POST /subjects/orders/versions', { metadata })).toEqual({ id: 2 })
   expect(latest(registry)).toMatchObject({ ...first, version: 2, metadata })

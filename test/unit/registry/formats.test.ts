@@ -8,7 +8,6 @@ const xsd = (body: string) => `<xs:schema xmlns:xs="http://www.w3.org/2001/XMLSc
 const amount = xsd('<xs:simpleType name="Amount"><xs:restriction base="xs:int"/></xs:simpleType>')
 const total = (location: string) =>
   xsd(`<xs:include schemaLocation="${location}"/><xs:element name="total" type="Amount"/>`)
-const proto = (body: string) => `syntax = "proto3"; ${body}`
 
 test('XML messages are validated against an XSD and its references', () => {
   const registry = new InMemoryRegistry()
@@ -38,29 +37,10 @@ test('an XSD cannot include files of the registry’s machine', () => {
   expect(new InMemoryRegistry().refused('POST /subjects/a/versions', body)).toMatch(/^42201 .*load/)
 })
 
-test('a Protobuf schema may import references and built-in files, and is returned as it came', () => {
-  const registry = new InMemoryRegistry()
-  registry.ok('POST /subjects/a/versions', { schemaType: 'PROTOBUF', schema: proto('package shop; message A {}') })
-  const schema = proto(
-    'import "a.proto"; import "google/protobuf/timestamp.proto"; message B { shop.A a = 1; google.protobuf.Timestamp at = 2; }',
-  )
-  const references = [{ name: 'a.proto', subject: 'a', version: 1 }]
-  registry.ok('POST /subjects/b/versions', { schemaType: 'PROTOBUF', schema, references })
-  expect(registry.ask('GET /schemas/ids/2/schema')).toEqual({ status: 200, body: schema, isVerbatim: true })
-  expect(registry.refused('GET /schemas/ids/2?format=serialized')).toMatch(/^400 .*not converted/)
-  expect(registry.refused('POST /schemas/ids/2/validate', { message: '' })).toMatch(/^42205/)
-})
-
 test.each([
   ['XML', '<a>', 'line 1'],
   ['XML', '<a/>', 'not a schema'],
   ['XML', xsd('<xs:element name="a" type="Missing"/>'), 'Missing'],
-  ['PROTOBUF', '', 'empty'],
-  ['PROTOBUF', 'hello', 'neither .proto source nor'],
-  ['PROTOBUF', proto('message A { int32 a }'), 'line 1'],
-  ['PROTOBUF', proto('message A { int32 a = 1; int32 b = 1; }'), 'duplicate id'],
-  ['PROTOBUF', proto('message A { Missing a = 1; }'), 'Missing'],
-  ['PROTOBUF', proto('import "b.proto";'), 'imports b.proto'],
 ])('the %s schema %j is invalid', (schemaType, schema, reason) => {
   const { body } = new InMemoryRegistry().ask('POST /subjects/a/versions', { schemaType, schema })
   expect(body).toEqual({ error_code: 42201, message: expect.stringContaining(reason) })

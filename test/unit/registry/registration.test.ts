@@ -89,14 +89,10 @@ test('with normalize, schemas that differ in the order of their properties are o
   expect(registry.register('c', one)).toEqual({ id: 2 })
 })
 
-test.each([
-  ['PROTOBUF', 'syntax = "proto3"; message Order { int32 id = 1; }', 'syntax = "proto3"; message Order {}'],
-  [
-    'XML',
-    '<schema xmlns="http://www.w3.org/2001/XMLSchema"/>',
-    '<schema xmlns="http://www.w3.org/2001/XMLSchema" version="2"/>',
-  ],
-])('schemas of %s are stored, and evolve only at the level NONE', (schemaType, schema, next) => {
+test('XML schemas are stored, and evolve only at the level NONE', () => {
+  const schemaType = 'XML'
+  const schema = '<schema xmlns="http://www.w3.org/2001/XMLSchema"/>'
+  const next = '<schema xmlns="http://www.w3.org/2001/XMLSchema" version="2"/>'
   const registry = new InMemoryRegistry()
   const path = 'POST /subjects/orders/versions'
   expect(registry.ok(path, { schema, schemaType })).toEqual({ id: 1 })

@@ -10,7 +10,7 @@ export async function loadFormats(): Promise<SchemaFormats> {
   return {
     ...coreFormats,
     JSON: await import('./json-schema.ts').then(({ jsonSchemaFormat }) => jsonSchemaFormat, ifMissing),
-    PROTOBUF: await import('./protobuf.ts').then(({ protobufFormat }) => protobufFormat, ifMissing),
+    PROTOBUF: await import('./protobuf/format.ts').then(({ protobufFormat }) => protobufFormat, ifMissing),
     XML: await loadXmlFormat().catch(ifMissing),
   }
 }
