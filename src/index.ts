@@ -10,6 +10,7 @@ export type { BenchSettings, ClusterBenchmark } from './bench/cluster/cluster-be
 export { Broker, type BrokerOptions } from './broker/broker.ts'
 export type { LogLevel } from './broker/observe/observer.ts'
 export { nodeHost } from './campaign/node-host.ts'
+export type { Acl, AclFilter } from './client/acl-admin.ts'
 export type { Client } from './client/client.ts'
 export type { Assignment, Consumer, PollOutcome } from './client/consumer.ts'
 export type { ConsumedRecord } from './client/fetched-records.ts'

@@ -17,6 +17,7 @@ import { type FieldKinds, fieldProblem, textsProblem } from '../world/field-prob
 import type { Address } from '../world/network.ts'
 import { promised } from '../world/promises.ts'
 import type { World } from '../world/world.ts'
+import { startsEarly } from './config/authorizer-settings.ts'
 import { BrokerSettings } from './config/broker-settings.ts'
 import { clusterPlace } from './config/cluster-settings.ts'
 import type { NodeListener, OpenListener } from './config/node-listeners.ts'
@@ -274,7 +275,7 @@ export class Broker {
   /** Joins the quorum, catches up with the committed metadata, registers, and loads the local partitions. */
   async #join(records: readonly MetadataRecord[]): Promise<void> {
     const { world, observer, settings, directory, rules, image, quorum, controller } = this.#parts
-    const { partitions, place, lifecycle, registration, beforeApply } = this.#parts
+    const { partitions, place, lifecycle, registration, beforeApply, authorizer } = this.#parts
     const toImage = (type: MetadataRecord['type']) => beforeApply('image', type)
     this.#ownName = await nameHosts(world, [...place.listeners.broker, ...place.listeners.controller])
     followQuorum(image, quorum, { world, observer, rules: rules.metadata, beforeApply: toImage })
@@ -294,9 +295,13 @@ export class Broker {
     })
     image.onPublished(() => lifecycle.applied())
     await quorum.start()
-    if (place.listeners.controller.length > 0) await this.#listenForController()
+    const early = settings.value('early.start.listeners')
+    const isEarly = ({ name }: NodeListener): boolean => authorizer === undefined || startsEarly(early, name)
+    if (place.listeners.controller.some(isEarly)) await this.#listenForController(isEarly)
     const deadline = new JoinDeadline(this.#parts)
     await this.#until((done) => quorum.whenCaughtUp(done))
+    authorizer?.loaded()
+    if (!place.listeners.controller.every(isEarly)) await this.#listenForController((each) => !isEarly(each))
     nameUnservedFeatures(image, observer)
     warnOfUnenforcedQuotas(image, observer)
     registration?.start()
@@ -310,10 +315,10 @@ export class Broker {
     await partitions.load()
   }
 
-  async #listenForController(): Promise<void> {
+  async #listenForController(which: (listener: NodeListener) => boolean): Promise<void> {
     this.#controllerListener.open()
-    const [first] = await openListeners(this.#controllerListener, this.#parts.place.listeners.controller)
-    this.#controllerAddress = first?.bound
+    const [first] = await openListeners(this.#controllerListener, this.#parts.place.listeners.controller.filter(which))
+    this.#controllerAddress ??= first?.bound
   }
 
   /** Opens the selected listeners for clients and other brokers. */

@@ -7,6 +7,7 @@ import { Peers } from '../wire/peers.ts'
 import { BufferPool } from '../world/buffer-pool.ts'
 import type { Address } from '../world/network.ts'
 import type { World } from '../world/world.ts'
+import { Authorizer } from './authorization/authorizer.ts'
 import type { BrokerSettings } from './config/broker-settings.ts'
 import { type ClusterPlace, ownControllerAddress } from './config/cluster-settings.ts'
 import type { NodeSecurity } from './config/node-security.ts'
@@ -134,6 +135,7 @@ export function makeParts(options: PartsOptions): Parts {
     get registration() {
       return registration
     },
+    authorizer: authorizerOf(options, image),
     producerIds: new ProducerIds((done) => allocate(parts, done)),
     unserved: new Unserved(new Complaints(world.clock, observer, 'clients')),
     quotas: new ClientQuotas({ clock: world.clock, settings, image, rules: rules.quotas }),
@@ -149,6 +151,14 @@ export function makeParts(options: PartsOptions): Parts {
   const registration = registrationOf(parts)
   const coordinators = coordinatorsOf(parts)
   return parts
+}
+
+function authorizerOf(
+  { world, observer, settings, rules }: PartsOptions,
+  image: MetadataImage,
+): Authorizer | undefined {
+  if (settings.value('authorizer.class.name') === '') return undefined
+  return new Authorizer({ clock: world.clock, observer, settings, image, rules: rules.authorization })
 }
 
 function coordinatorsOf(parts: Parts): Pick<Parts, 'groups' | 'transactions' | 'verifier'> {

@@ -4,6 +4,7 @@
  * `correctRules` is the default. A simulated broker may use a mutant's rules instead.
  */
 
+import { type AuthorizationRules, authorizationRules } from './authorization/rules.ts'
 import { type ControllerRules, controllerRules } from './controller/rules.ts'
 import { type CoordinatorRules, coordinatorRules } from './coordinator/rules.ts'
 import { type OffsetsRules, offsetsRules } from './groups/offsets/rules.ts'
@@ -18,6 +19,7 @@ import { type TransactionRules, transactionRules } from './transactions/rules.ts
 import { type VerificationRules, verificationRules } from './transactions/verification/rules.ts'
 
 export interface Rules {
+  readonly authorization: AuthorizationRules
   readonly controller: ControllerRules
   readonly coordinator: CoordinatorRules
   readonly groups: GroupRules
@@ -34,6 +36,7 @@ export interface Rules {
 
 /** The rules of the correct broker. */
 export const correctRules: Rules = {
+  authorization: authorizationRules,
   controller: controllerRules,
   coordinator: coordinatorRules,
   groups: groupRules,

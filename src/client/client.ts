@@ -8,6 +8,7 @@
 
 import { checkedOptions } from '../world/checked-options.ts'
 import type { World } from '../world/world.ts'
+import { type Acl, type AclFilter, createAcls, deleteAcls, listAcls } from './acl-admin.ts'
 import {
   type CreateTopicsOptions,
   createTopics,
@@ -287,6 +288,27 @@ export class Client {
    */
   abortTransaction(transaction: HangingTransaction): Promise<Outcome<undefined>> {
     return abortTransaction(this.#services, transaction)
+  }
+
+  /**
+   * Creates the ACLs that do not exist yet. Brokers may learn of them slightly later.
+   * @throws {TypeError} for a missing or unknown field, or a wrong type
+   */
+  createAcls(acls: readonly Acl[]): Promise<Outcome<undefined>> {
+    return createAcls(this.#services, acls)
+  }
+
+  /** The ACLs that match the filter, from one broker's metadata. @throws {TypeError} for an unknown field or a wrong type */
+  listAcls(filter: AclFilter = {}): Promise<Outcome<Required<Acl>[]>> {
+    return listAcls(this.#services, filter)
+  }
+
+  /**
+   * Deletes the ACLs that match the filter, and returns them. `{}` matches all. After a lost response, the retry finds fewer.
+   * @throws {TypeError} for an unknown field, because a misspelt one would delete more than was meant
+   */
+  deleteAcls(filter: AclFilter): Promise<Outcome<Required<Acl>[]>> {
+    return deleteAcls(this.#services, filter)
   }
 
   /** Closes all producers, consumers and connections. Pending calls fail with `CLOSED`. */

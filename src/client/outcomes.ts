@@ -85,6 +85,7 @@ const definiteCodes: ReadonlySet<number> = new Set([
   errorCode.TOPIC_AUTHORIZATION_FAILED,
   errorCode.GROUP_AUTHORIZATION_FAILED,
   errorCode.CLUSTER_AUTHORIZATION_FAILED,
+  errorCode.SECURITY_DISABLED,
   errorCode.INVALID_TIMESTAMP,
   errorCode.UNSUPPORTED_VERSION,
   errorCode.TOPIC_ALREADY_EXISTS,

@@ -29,5 +29,37 @@ export const aclResourceType = Object.freeze({
   User: 7,
 })
 
+export const aclPatternType = Object.freeze({ Literal: 3, Prefixed: 4 })
+
+export const aclPermissionType = Object.freeze({ Deny: 2, Allow: 3 })
+
+/** In a filter, selects every operation, resource type, pattern type or permission type. */
+export const ANY = 1
+
+/** As the pattern type of a filter, selects every pattern that applies to the named resource. */
+export const MATCH = 2
+
 /** The name of the only resource of the type `Cluster`. */
 export const CLUSTER_NAME = 'kafka-cluster'
+
+/** As a host or a literal resource name, stands for all of them. */
+export const WILDCARD = '*'
+
+/** Stands for all principals. */
+export const EVERY_PRINCIPAL = 'User:*'
+
+/** An ACL, with the numbers of the protocol. */
+export interface AclBinding {
+  readonly resourceType: number
+  readonly resourceName: string
+  readonly patternType: number
+  readonly principal: string
+  readonly host: string
+  readonly operation: number
+  readonly permissionType: number
+}
+
+/** The name of a number in one of the tables above, or undefined if it has none. */
+export function aclName<Name extends string>(table: Readonly<Record<Name, number>>, code: number): Name | undefined {
+  return (Object.keys(table) as Name[]).find((name) => table[name] === code)
+}

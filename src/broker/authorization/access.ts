@@ -1,6 +1,6 @@
 /** Permissions, and the interface through which one request asks for them. */
 
-import { aclOperation } from '../../protocol/acls.ts'
+import { aclOperation, CLUSTER_NAME } from '../../protocol/acls.ts'
 
 /** The operations that requests perform on each type of resource. */
 const operationsByType = {
@@ -12,10 +12,31 @@ const operationsByType = {
 
 export type CheckedType = keyof typeof operationsByType
 
+/** The types of resources in messages. */
+export const nouns: { readonly [Type in CheckedType]: string } = {
+  Topic: 'topic',
+  Group: 'group',
+  Cluster: 'cluster',
+  TransactionalId: 'transactional id',
+}
+
+/** Delete on the cluster allows deleting any topic, although Kafka does not list it among the operations of a cluster. */
+type OperationOn<Type extends CheckedType> =
+  | (typeof operationsByType)[Type][number]
+  | (Type extends 'Cluster' ? 'Delete' : never)
+
 /** An operation on a type of resource, such as `Topic:Read`. */
 export type Permission<Type extends CheckedType = CheckedType> = {
-  readonly [Each in Type]: `${Each}:${(typeof operationsByType)[Each][number]}`
+  readonly [Each in Type]: `${Each}:${OperationOn<Each>}`
 }[Type]
+
+export function partsOf(permission: Permission): {
+  readonly type: CheckedType
+  readonly operation: OperationOn<CheckedType>
+} {
+  const [type, operation] = permission.split(':') as [CheckedType, OperationOn<CheckedType>]
+  return { type, operation }
+}
 
 /** What the sender of one request may do. `Asked` are the permissions that its handler has declared. */
 export interface Access<Asked extends Permission = Permission> {
@@ -29,7 +50,7 @@ export interface Access<Asked extends Permission = Permission> {
   readonly operationsOn: (type: CheckedType, name: string) => number
 }
 
-/** The access of every request if there is no authorizer, and of a node's requests to itself. */
+/** The access of every request if there is no authorizer, of super users, and of a node's requests to itself. */
 export const unrestricted: Access = Object.freeze({
   allows: () => true,
   allowsQuietly: () => true,
@@ -37,8 +58,13 @@ export const unrestricted: Access = Object.freeze({
   operationsOn: (type: CheckedType) => operationBits(type, () => true),
 })
 
+/** The operations that the sender may perform on the cluster. It learns of none unless it may describe the cluster. */
+export function clusterOperations(access: Access<'Cluster:Describe'>): number {
+  return access.allows('Cluster:Describe', CLUSTER_NAME) ? access.operationsOn('Cluster', CLUSTER_NAME) : 0
+}
+
 /** The bit set of those operations on a type of resource that `isAllowed` accepts. */
-function operationBits(type: CheckedType, isAllowed: (operation: number) => boolean): number {
+export function operationBits(type: CheckedType, isAllowed: (operation: number) => boolean): number {
   let bits = 0
   for (const name of operationsByType[type]) if (isAllowed(aclOperation[name])) bits |= 1 << aclOperation[name]
   return bits

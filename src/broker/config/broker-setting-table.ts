@@ -3,6 +3,7 @@
  * `unserved-settings.ts` handles all other names.
  */
 
+import { authorizerSettings } from './authorizer-settings.ts'
 import { cleanerSettings } from './cleaner-settings.ts'
 import { electionSettings } from './election-settings.ts'
 import { groupSettings } from './group-settings.ts'
@@ -37,6 +38,7 @@ export const brokerSettings = define({
     doc: 'The voters of the quorum, as ID@HOST:PORT,… If empty, this node is the only voter.',
   },
   ...listenerSettings,
+  ...authorizerSettings,
   'metadata.log.max.record.bytes.between.snapshots': {
     type: 'long',
     default: 20_971_520,

@@ -4,6 +4,7 @@
  */
 
 import type { Address } from '../../world/network.ts'
+import { checkAuthorizer } from './authorizer-settings.ts'
 import type { BrokerSettings } from './broker-settings.ts'
 import type { SecurityProtocol } from './listener-parsing.ts'
 import {
@@ -68,6 +69,13 @@ function resolvePlace(
     given.controller.length > 0 || !place.isController
       ? given.controller
       : unlistedController(settings, given.controllerProtocol, controllerListen ?? address, address)
+  if (settings.value('authorizer.class.name') !== '') {
+    const controllerNames = controllerListenerNames(settings)
+    const [superUsers, earlyListeners] = [settings.value('super.users'), settings.value('early.start.listeners')]
+    const listeners = [...given.broker.map(({ name }) => name), ...controllerNames]
+    const quorumListener = place.isController && voters.size > 1 ? controllerNames[0] : undefined
+    checkAuthorizer({ superUsers, earlyListeners, listeners, quorumListener }, report)
+  }
   return { ...place, voters, listeners: { ...given, controller } }
 }
 

@@ -20,10 +20,6 @@ const foreignSettings: readonly { readonly names: readonly string[]; readonly be
     because: 'Kafka 4.2 ignores them too',
   },
   {
-    names: ['super.users', 'allow.everyone.if.no.acl.found'],
-    because: 'they are for an authorizer, and there is none',
-  },
-  {
     names: ['confluent.*', 'cruise.control.*', 'rsm.config.*', 'rlmm.config.*', 'client.quota.callback.*'],
     because: 'they are for plugins, and none is loaded',
   },

@@ -61,6 +61,13 @@ export const groupSettings = {
     min: 1,
     doc: 'The maximum heartbeat interval that can be set for a single group.',
   },
+  'group.consumer.regex.refresh.interval.ms': {
+    type: 'int',
+    default: 600_000,
+    min: 10_000,
+    isHiddenUnlessSet: true,
+    doc: 'With an authorizer, how often subscription patterns are matched again, so that they follow changed ACLs.',
+  },
   'group.consumer.max.size': {
     type: 'int',
     default: 2_147_483_647,

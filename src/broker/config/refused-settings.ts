@@ -103,12 +103,6 @@ export const refusedSettings: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'ACLs are not supported, so every client may do everything',
-    settings: {
-      'authorizer.class.name': { type: 'string', default: '' },
-    },
-  },
-  {
     because: 'Java classes cannot be loaded',
     settings: {
       'alter.config.policy.class.name': { type: 'string', default: null },

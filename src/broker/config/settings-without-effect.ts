@@ -164,7 +164,6 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'delegation.token.expiry.check.interval.ms': { type: 'long', default: 3_600_000, min: 1 },
       'delegation.token.expiry.time.ms': { type: 'long', default: 86_400_000, min: 1 },
       'delegation.token.max.lifetime.ms': { type: 'long', default: 604_800_000, min: 1 },
-      'early.start.listeners': { type: 'list', default: null },
     },
   },
   {
@@ -229,7 +228,6 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
   {
     because: 'the value is fixed',
     settings: {
-      'group.consumer.regex.refresh.interval.ms': { type: 'int', default: 600_000, min: 10000 },
       'log.initial.task.delay.ms': { type: 'long', default: 30_000, min: 0 },
       'max.request.partition.size.limit': { type: 'int', default: 2000, min: 1 },
       'producer.id.expiration.check.interval.ms': { type: 'int', default: 600_000, min: 1 },

@@ -10,6 +10,7 @@
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
+import type { Acls } from '../metadata/acl-table.ts'
 import type { BrokerImage } from '../metadata/broker-image.ts'
 import { BROKER_RESOURCE, type ResourceSettings } from '../metadata/config-table.ts'
 import { noListener } from '../metadata/delta.ts'
@@ -115,6 +116,10 @@ export class ClusterState {
   /** 0 if the feature is disabled. */
   featureLevel(name: string): number {
     return this.#metadata.features.get(name)?.featureLevel ?? 0
+  }
+
+  get acls(): Acls {
+    return this.#metadata.acls
   }
 
   /** The first unallocated producer id. */

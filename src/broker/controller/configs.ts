@@ -31,7 +31,13 @@ export interface ConfigOutcome extends ConfigResource {
   readonly errorMessage: string | null
 }
 
-interface Alteration extends ConfigResource {
+/** A resource of a request. */
+interface Requested extends ConfigResource {
+  /** Set if the sender may not alter it. */
+  readonly denial?: Pick<Refusal, 'errorCode' | 'errorMessage'> | undefined
+}
+
+interface Alteration extends Requested {
   readonly changes: readonly ConfigChange[]
 }
 
@@ -54,13 +60,12 @@ export function incrementalAlterConfigs(
 /** Replaces all overrides of each resource. */
 export function alterConfigs(
   controller: Controller,
-  resources: readonly (ConfigResource & { readonly configs: readonly { name: string; value: string | null }[] })[],
+  resources: readonly (Requested & { readonly configs: readonly { name: string; value: string | null }[] })[],
   validateOnly: boolean,
   done: (outcomes: readonly ConfigOutcome[]) => void,
 ): void {
-  const alterations = resources.map(({ resourceType, resourceName, configs }) => ({
-    resourceType,
-    resourceName,
+  const alterations = resources.map(({ configs, ...resource }) => ({
+    ...resource,
     changes: configs.map(({ name, value }) => ({ name, value, operation: SET })),
   }))
   const whole = (alteration: Alteration) => recordsOf(controller, withDeletions(controller, alteration))
@@ -83,7 +88,9 @@ function alter(
   const outcomes = alterations.map((alteration): ConfigOutcome => {
     if (!controller.isActive) return outcomeOf(alteration, notController())
     const isOnce = byResource.get(keyOf(alteration))!.length === 1
-    const planned = isOnce ? plan(alteration) : invalid('Each resource must appear at most once.')
+    const planned = isOnce
+      ? (denialOf(alteration) ?? plan(alteration))
+      : invalid('Each resource must appear at most once.')
     if (planned instanceof Refusal) return outcomeOf(alteration, planned)
     for (const record of planned) records.push(record)
     return outcomeOf(alteration, undefined)
@@ -94,6 +101,11 @@ function alter(
     if (refusal === undefined) return done(outcomes)
     done(outcomes.map((outcome) => outcomeOf(outcome, refusal)))
   })
+}
+
+/** As in Kafka, a malformed list of changes is reported first. Nothing that depends on the state is. */
+function denialOf({ denial, changes }: Alteration): Refusal | undefined {
+  return denial && (problemOfNames(changes) ?? new Refusal(denial.errorCode, denial.errorMessage))
 }
 
 function keyOf({ resourceType, resourceName }: ConfigResource): string {

@@ -26,6 +26,8 @@ export interface PartitionsToCreate {
   readonly topics: readonly NewPartitions[]
   readonly validateOnly: boolean
   readonly deadline?: Deadline
+  /** The topics that the sender may not alter. Default: none. */
+  readonly denied?: ReadonlySet<string>
 }
 
 export interface PartitionsOutcome {
@@ -37,22 +39,25 @@ export interface PartitionsOutcome {
 /** Creates the valid partitions. `done` gets one outcome per name, in request order, after the commit. */
 export function createPartitions(
   controller: Controller,
-  { topics, validateOnly, deadline }: PartitionsToCreate,
+  { topics, validateOnly, deadline, denied }: PartitionsToCreate,
   done: (outcomes: readonly PartitionsOutcome[]) => void,
 ): void {
-  const decision = { topics, validateOnly, deadline, mayBeAskedFor: () => true, refused: outcomeOf }
-  decideByName(controller, { ...decision, plan: (byName) => plan(controller, byName) }, done)
+  const mayBeAskedFor = (name: string): boolean => denied?.has(name) !== true
+  const decision = { topics, validateOnly, deadline, mayBeAskedFor, refused: outcomeOf }
+  decideByName(controller, { ...decision, plan: (byName) => plan(controller, byName, mayBeAskedFor) }, done)
 }
 
 /** Plans the records and outcomes. Yields after each topic or partition. */
 function* plan(
   controller: Controller,
   byName: AskedByName<NewPartitions>,
+  mayBeAskedFor: (name: string) => boolean,
 ): Generator<void, PlanByName<PartitionsOutcome> | Refusal> {
   const records: MetadataRecord[] = []
   const outcomes: PartitionsOutcome[] = []
   for (const [name, [topic, ...others]] of byName) {
-    const added = others.length > 0 ? duplicate() : yield* addRecords(controller, topic!, records)
+    const denial = mayBeAskedFor(name) ? undefined : new Refusal(errorCode.TOPIC_AUTHORIZATION_FAILED, null)
+    const added = others.length > 0 ? duplicate() : (denial ?? (yield* addRecords(controller, topic!, records)))
     outcomes.push(outcomeOf(name, added))
     if (records.length > RECORDS_MAX) return tooLarge()
     yield

@@ -35,6 +35,8 @@ export interface TopicsToCreate {
   readonly topics: readonly NewTopic[]
   readonly validateOnly: boolean
   readonly deadline?: Deadline
+  /** The topics that the sender may not create. Default: none. */
+  readonly denied?: ReadonlySet<string>
 }
 
 export interface TopicOutcome {
@@ -50,27 +52,33 @@ export interface TopicOutcome {
 /** The most records that one request may create, as in Kafka. */
 export const RECORDS_MAX = 10_000
 
+/** The name of the metadata log. */
+const RESERVED_NAME = '__cluster_metadata'
+
 /** Creates the valid topics. `done` gets one outcome per name, in request order, after the commit. */
 export function createTopics(
   controller: Controller,
-  { topics, validateOnly, deadline }: TopicsToCreate,
+  { topics, validateOnly, deadline, denied }: TopicsToCreate,
   done: (outcomes: readonly TopicOutcome[]) => void,
 ): void {
+  const mayBeAskedFor = (name: string): boolean => name !== RESERVED_NAME && denied?.has(name) !== true
   const decision = { topics, validateOnly, deadline, mayBeAskedFor, refused }
-  decideByName(controller, { ...decision, plan: (byName) => plan(controller, byName) }, done)
+  decideByName(controller, { ...decision, plan: (byName) => plan(controller, byName, mayBeAskedFor) }, done)
 }
 
 /** Plans the records and outcomes. Yields after each topic or partition. */
 function* plan(
   controller: Controller,
   byName: AskedByName<NewTopic>,
+  mayBeAskedFor: (name: string) => boolean,
 ): Generator<void, PlanByName<TopicOutcome> | Refusal> {
   const distinct = [...byName].flatMap(([name, named]) => (named.length === 1 && mayBeAskedFor(name) ? named : []))
   if (partitionsOf(controller, distinct) > RECORDS_MAX) return tooLarge()
   const batch = new Batch(controller)
   const outcomes: TopicOutcome[] = []
   for (const [name, [topic, ...others]] of byName) {
-    const outcome = others.length > 0 ? duplicate(name) : yield* batch.add(topic!)
+    const outcome =
+      others.length > 0 ? duplicate(name) : mayBeAskedFor(name) ? yield* batch.add(topic!) : forbidden(name)
     if (outcome instanceof Refusal && outcome.errorCode === errorCode.POLICY_VIOLATION) return outcome
     outcomes.push(outcome instanceof Refusal ? refused(name, outcome) : outcome)
     if (batch.records.length > RECORDS_MAX) return tooLarge()
@@ -79,9 +87,13 @@ function* plan(
   return { records: batch.records, outcomes }
 }
 
-/** The name of the metadata log is reserved. */
-function mayBeAskedFor(name: string): boolean {
-  return name !== '__cluster_metadata'
+function forbidden(name: string): Refusal {
+  return name === RESERVED_NAME
+    ? new Refusal(errorCode.INVALID_REQUEST, `Creation of internal topic ${RESERVED_NAME} is prohibited.`)
+    : new Refusal(
+        errorCode.TOPIC_AUTHORIZATION_FAILED,
+        'The request needs the Create permission on the topic or the cluster.',
+      )
 }
 
 /** The total number of partitions requested. */
@@ -137,10 +149,6 @@ class Batch {
     const invalid = (why: string): Refusal => new Refusal(errorCode.INVALID_TOPIC_EXCEPTION, why)
     const problem = topicNameProblem(name)
     if (problem !== undefined) return invalid(`Topic name is invalid: ${problem}`)
-    if (!mayBeAskedFor(name)) {
-      const why = 'Creation of internal topic __cluster_metadata is prohibited.'
-      return new Refusal(errorCode.INVALID_REQUEST, why)
-    }
     const { state } = this.#controller
     if (state.topicNamed(name) !== undefined) {
       return new Refusal(errorCode.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`)

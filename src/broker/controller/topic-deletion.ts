@@ -23,6 +23,14 @@ export interface TopicToDelete {
 export interface TopicsToDelete {
   readonly topics: readonly TopicToDelete[]
   readonly deadline?: Deadline
+  /** Default: the sender may delete every topic. */
+  readonly permissions?: DeletionPermissions | undefined
+}
+
+/** What the sender may do with a topic. It is asked when the controller has resolved the ids. */
+export interface DeletionPermissions {
+  readonly mayDelete: (name: string) => boolean
+  readonly mayDescribe: (name: string) => boolean
 }
 
 export interface DeletionOutcome {
@@ -38,7 +46,7 @@ export interface DeletionOutcome {
  */
 export function deleteTopics(
   controller: Controller,
-  { topics, deadline }: TopicsToDelete,
+  { topics, deadline, permissions }: TopicsToDelete,
   done: (outcomes: readonly DeletionOutcome[]) => void,
 ): void {
   const named = topics.map((topic, place) => [isMalformed(topic) ? String(place) : keyOf(topic), topic] as const)
@@ -47,7 +55,10 @@ export function deleteTopics(
   // Malformed and duplicate entries need no decision.
   const isMeant = topics.some((topic) => isSound(topic, times))
   controller.performInSlices(
-    () => lookInTime(controller, isMeant ? deadline : undefined, () => plan(controller.state, distinct, times)),
+    () =>
+      lookInTime(controller, isMeant ? deadline : undefined, () =>
+        plan(controller.state, distinct, times, permissions),
+      ),
     (planned = notController()) => {
       if (planned instanceof Refusal) return done(topics.map((topic) => outcomeOf(topic, planned)))
       const { records, outcomes } = planned
@@ -69,13 +80,17 @@ function* plan(
   state: ClusterState,
   distinct: readonly TopicToDelete[],
   times: ReadonlyMap<string, number>,
+  permissions: DeletionPermissions | undefined,
 ): Generator<void, Plan> {
   const found: (TopicImage | Refusal)[] = []
+  const denials: (DeletionOutcome | undefined)[] = []
   const deletions = new Map<Uuid, number>()
   for (const asked of distinct) {
     const topic = isMalformed(asked) || times.get(keyOf(asked)) === 1 ? find(state, asked) : duplicate(asked)
+    const denial = permissions && isSound(asked, times) ? denialOf(asked, topic, permissions) : undefined
     found.push(topic)
-    if (!(topic instanceof Refusal)) deletions.set(topic.id, (deletions.get(topic.id) ?? 0) + 1)
+    denials.push(denial)
+    if (denial === undefined && !(topic instanceof Refusal)) deletions.set(topic.id, (deletions.get(topic.id) ?? 0) + 1)
     // A duplicate id also blocks deleting that topic by name.
     else if (asked.name === null) deletions.set(asked.topicId, 2)
     yield
@@ -83,7 +98,7 @@ function* plan(
   const records: MetadataRecord[] = []
   const outcomes: DeletionOutcome[] = []
   for (const [index, asked] of distinct.entries()) {
-    const outcome = outcomeFor(asked, found[index]!, deletions, records)
+    const outcome = denials[index] ?? outcomeFor(asked, found[index]!, deletions, records)
     if (outcome !== undefined) outcomes.push(outcome)
     yield
   }
@@ -109,6 +124,22 @@ function outcomeFor(
   }
   records.push({ type: 'RemoveTopicRecord', version: 0, topicId: topic.id })
   return { ...named, errorCode: errorCode.NONE, errorMessage: null }
+}
+
+/** The outcome if the sender may not delete the topic. Unless it may describe it, it learns nothing that it has not sent. */
+function denialOf(
+  asked: TopicToDelete,
+  topic: TopicImage | Refusal,
+  { mayDelete, mayDescribe }: DeletionPermissions,
+): DeletionOutcome | undefined {
+  const why = 'The request needs the Delete permission on the topic.'
+  const denial = new Refusal(errorCode.TOPIC_AUTHORIZATION_FAILED, why)
+  if (asked.name !== null) {
+    if (topic instanceof Refusal && mayDescribe(asked.name)) return undefined
+    return mayDelete(asked.name) && mayDescribe(asked.name) ? undefined : outcomeOf(asked, denial)
+  }
+  if (topic instanceof Refusal || mayDelete(topic.name)) return undefined
+  return outcomeOf({ name: mayDescribe(topic.name) ? topic.name : null, topicId: topic.id }, denial)
 }
 
 function keyOf({ name, topicId }: TopicToDelete): string {

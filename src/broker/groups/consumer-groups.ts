@@ -106,6 +106,8 @@ export class ConsumerGroups implements GroupKind {
     const step =
       memberEpoch < 0 ? onLeave(group, heartbeat, around) : onHeartbeat(group, heartbeat, hasNewTopics, around)
     const isApplied = this.#perform(groupId, step, answered, (error) => refused(error).answer)
+    const current = this.get(groupId)
+    if (isApplied && memberEpoch >= 0 && current !== undefined) this.#matching.heard(current, heartbeat.mayDescribe)
     if (isApplied && memberEpoch >= 0) this.#topicsChecked(groupId)
   }
 

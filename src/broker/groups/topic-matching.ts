@@ -2,8 +2,8 @@
  * Resolves the subscription patterns of the groups of one partition, one group at a time. A heartbeat starts the
  * matching if the group has a new pattern or the cluster has new topics.
  *
- * Kafka's `group.consumer.regex.refresh.interval.ms` is not implemented, because it only serves to pick up changed
- * permissions.
+ * With an authorizer, patterns match only the topics that the member whose heartbeat started the matching may describe, as in
+ * Kafka. They are then also matched every `group.consumer.regex.refresh.interval.ms`, because ACLs change.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -35,11 +35,16 @@ interface Refresh {
   readonly hasFailed?: true
 }
 
+type MayDescribe = (topic: string) => boolean
+
+/** How many topics are checked in one slice. */
+const SLICE_TOPICS = 1000
+
 export class TopicMatching {
   readonly #options: TopicMatchingOptions
   readonly #refreshes = new Map<string, Refresh>()
   /** The groups that wait for a refresh. The first one is being refreshed. */
-  readonly #waiting = new Set<string>()
+  readonly #waiting = new Map<string, MayDescribe | undefined>()
   /** The number of metadata updates that created topics. */
   #creations = 0
   #isOver = false
@@ -48,10 +53,11 @@ export class TopicMatching {
     this.#options = options
   }
 
-  /** Called for each heartbeat of the group. */
-  heard(group: ConsumerGroup): void {
+  /** Called for each request to the group. With an authorizer, only those that come with `mayDescribe` count. */
+  heard(group: ConsumerGroup, mayDescribe?: MayDescribe): void {
+    if (this.#hasAuthorizer && mayDescribe === undefined) return
     if (!this.#isDue(group) || this.#waiting.has(group.id)) return
-    this.#waiting.add(group.id)
+    this.#waiting.set(group.id, this.#hasAuthorizer ? mayDescribe : undefined)
     if (this.#waiting.size === 1) this.#scheduleNext()
   }
 
@@ -78,6 +84,10 @@ export class TopicMatching {
     assert(this.#isOver, 'the matching of patterns ends with its shard')
   }
 
+  get #hasAuthorizer(): boolean {
+    return this.#options.settings.value('authorizer.class.name') !== ''
+  }
+
   #isDue({ id, patterns, matches }: ConsumerGroup): boolean {
     if (patterns.size === 0) this.forget(id)
     if (patterns.size === 0) return false
@@ -85,15 +95,17 @@ export class TopicMatching {
     // After loading, the coordinator does not know which topics existed at the last refresh.
     if (last === undefined) return true
     const { world, settings } = this.#options
+    const ageMs = (world.clock.monotonicUs() - last.atUs) / 1000
     // Kafka's `REGEX_BATCH_REFRESH_MIN_INTERVAL_MS`.
-    if (world.clock.monotonicUs() - last.atUs <= settings.value('internal.group.regex.interval.ms') * 1000) return false
+    if (ageMs <= settings.value('internal.group.regex.interval.ms')) return false
     if (last.hasFailed) return true
+    if (this.#hasAuthorizer && ageMs > settings.value('group.consumer.regex.refresh.interval.ms')) return true
     return last.creations < this.#creations || [...patterns.keys()].some((pattern) => !matches.has(pattern))
   }
 
   #scheduleNext(): void {
     this.#options.world.clock.setTimer(0, () => {
-      const [groupId] = this.#waiting
+      const [groupId] = this.#waiting.keys()
       if (groupId !== undefined && !this.#isOver) this.#refresh(groupId)
     })
   }
@@ -107,7 +119,11 @@ export class TopicMatching {
     this.#refreshes.set(groupId, { atUs: clock.monotonicUs(), creations: this.#creations })
     this.#options.observer.enter('matching-patterns', { group: groupId })
     const slices = { clock, stepsMax: 1, goesOn: () => !this.#isOver }
-    inSlices(slices, matchTopics(wanted, names, patterns), (found) => {
+    const mayDescribe = this.#waiting.get(groupId)
+    function* match() {
+      return yield* matchTopics(wanted, mayDescribe ? yield* describable(names, mayDescribe) : names, patterns)
+    }
+    inSlices(slices, match(), (found) => {
       this.#waiting.delete(groupId)
       const group = groupOf(groupId)
       if (group === undefined) this.#refreshes.delete(groupId)
@@ -125,4 +141,13 @@ export class TopicMatching {
     } else if (error !== errorCode.NONE && last !== undefined)
       this.#refreshes.set(groupId, { ...last, hasFailed: true })
   }
+}
+
+function* describable(names: readonly string[], mayDescribe: MayDescribe): Generator<void, readonly string[]> {
+  const found: string[] = []
+  for (let at = 0; at < names.length; at += SLICE_TOPICS) {
+    found.push(...names.slice(at, at + SLICE_TOPICS).filter((name) => mayDescribe(name)))
+    yield
+  }
+  return found
 }

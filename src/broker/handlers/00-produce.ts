@@ -14,14 +14,22 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { errorAnswer } from '../../protocol/error-answer.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { ProduceRequest, ProduceResponseInput } from '../../protocol/messages/00-produce.ts'
-import { appendedIn, appendRequest, refuseRequest, type TopicResult } from '../produce/append-request.ts'
+import {
+  appendedIn,
+  appendRequest,
+  type ProduceServices,
+  refuseRequest,
+  type TopicResult,
+} from '../produce/append-request.ts'
 import { ProduceOperation } from '../produce/produce-operation.ts'
-import { requestProblem } from '../produce/produce-validation.ts'
+import { hasTransactionalBatch, requestProblem } from '../produce/produce-validation.ts'
 import { ADDS_PARTITION_SINCE, appendVerified, transactionalBatches } from '../produce/transactional-batches.ts'
 import type { VerificationMode } from '../transactions/verification/verifier.ts'
 import { LeaderHints } from './leader-hints.ts'
+import type { Denial } from './needs.ts'
 import type { RequestContext } from './request-context.ts'
 import { type Answer, handler, type Services } from './services.ts'
 
@@ -34,19 +42,28 @@ const ABORTABLE_SINCE = 11
 /** A request that is being handled. */
 interface Call {
   readonly services: Services
+  /** Where the batches are appended, as far as this producer may write. */
+  readonly target: ProduceServices
   readonly context: RequestContext
   readonly request: ProduceRequest
   readonly answer: Answer<ProduceResponseInput>
 }
 
-const needs = { perResource: ['Topic:Write'] } as const
+const needs = {
+  required: [{ permission: 'TransactionalId:Write', when: hasTransactionalBatch }],
+  perResource: ['Topic:Write'],
+  denied: ({ errorCode: code }: Denial, request: ProduceRequest, apiVersion: number) =>
+    request.acks === 0 ? 'close' : errorAnswer(apis.produce, apiVersion, request, code),
+} as const
 
 export const handleProduce = handler(apis.produce, needs, (services, context, request, answer) => {
-  const call = { services, context, request, answer }
+  const { world, image, partitions } = services
+  const target = { world, image, partitions, mayWrite: (topic: string) => context.access.allows('Topic:Write', topic) }
+  const call = { services, target, context, request, answer }
   const refusal = requestProblem(request)
   if (refusal !== undefined) refuse(call, refusal)
   else if (request.transactionalId !== null) verifyAndAppend(call, request.transactionalId)
-  else acknowledge(call, appendRequest(services, context.apiVersion, request))
+  else acknowledge(call, appendRequest(target, context.apiVersion, request))
 })
 
 function refuse({ services, context, request, answer }: Call, code: ErrorCode): void {
@@ -55,10 +72,10 @@ function refuse({ services, context, request, answer }: Call, code: ErrorCode): 
 
 /** The connection's later requests wait until this one has appended, so that batches keep their order. */
 function verifyAndAppend(call: Call, transactionalId: string): void {
-  const { services, context, request } = call
+  const { services, target, context, request } = call
   const { apiVersion, pipeline } = context
-  const appends = transactionalBatches(services, apiVersion, request)
-  if (appends.length === 0) return acknowledge(call, appendRequest(services, apiVersion, request))
+  const appends = transactionalBatches(target, apiVersion, request)
+  if (appends.length === 0) return acknowledge(call, appendRequest(target, apiVersion, request))
   const { producerId, producerEpoch } = appends[0]!
   if (appends.some((other) => other.producerId !== producerId || other.producerEpoch !== producerEpoch)) {
     return refuse(call, errorCode.INVALID_PRODUCER_ID_MAPPING)
@@ -74,7 +91,7 @@ function verifyAndAppend(call: Call, transactionalId: string): void {
     // The producer retries on another connection, and this copy could only arrive out of order.
     if (isAbandoned) return
     const verified = new Map(appends.map(({ partition }, at) => [partition, results[at]!]))
-    acknowledge(call, appendVerified(services, apiVersion, request, verified))
+    acknowledge(call, appendVerified(target, apiVersion, request, verified))
     pipeline?.resumePipeline()
   })
 }

@@ -5,16 +5,26 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { errorAnswer } from '../../protocol/error-answer.ts'
 import { errorCode } from '../../protocol/errors.ts'
+import type { FetchRequest } from '../../protocol/messages/01-fetch.ts'
 import { fetchResponse, parseFetch } from '../quorum/raft-wire.ts'
+import type { Denial } from './needs.ts'
 import { handler } from './services.ts'
 
 /** The longest time that a fetch waits, in ms, whatever it asks for. */
 const WAIT_MAX_MS = 5_000
 /** Earlier versions cannot carry the leader, a diverging epoch or a snapshot id. */
 const QUORUM_FIELDS_SINCE = 12
+const TOPIC_IDS_SINCE = 13
 
-const needs = { required: ['Cluster:ClusterAction'] } as const
+const needs = {
+  required: ['Cluster:ClusterAction'],
+  denied: ({ errorCode: code }: Denial, request: FetchRequest, apiVersion: number) =>
+    apiVersion < TOPIC_IDS_SINCE
+      ? errorAnswer(apis.fetch, apiVersion, request, code)
+      : { errorCode: code, responses: [] },
+} as const
 
 export const handleFetchMetadataLog = handler(apis.fetch, needs, (services, { apiVersion }, request, answer) => {
   const { quorum, clusterId, voters } = services

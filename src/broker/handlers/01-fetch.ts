@@ -14,7 +14,9 @@
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { FetchRequest, FetchResponseInput } from '../../protocol/messages/01-fetch.ts'
+import { unrestricted } from '../authorization/access.ts'
 import { RACK_AWARE_SELECTOR } from '../config/replication-settings.ts'
+import { authorizedTargets } from '../fetch/authorized-targets.ts'
 import { FetchOperation } from '../fetch/fetch-operation.ts'
 import type { SessionPlan } from '../fetch/fetch-sessions.ts'
 import type { Fetched } from '../fetch/fetched.ts'
@@ -35,7 +37,7 @@ const HINTS_SINCE = 16
 const needs = { perResource: ['Topic:Read', 'Cluster:ClusterAction'] } as const
 
 export const handleFetch = handler(apis.fetch, needs, (services, context, request, answer) => {
-  const { apiVersion, whenGone } = context
+  const { apiVersion, whenGone, access } = context
   const usesTopicIds = apiVersion >= 13
   const replica = apiVersion >= 15 ? request.replicaState : { replicaId: request.replicaId, replicaEpoch: -1 }
   const isFollower = replica.replicaId >= 0
@@ -61,9 +63,15 @@ export const handleFetch = handler(apis.fetch, needs, (services, context, reques
   // A session may hold epochs from a request of a later version, but this response could not report a divergence.
   const hasForeignEpochs = apiVersion < DIVERGENCE_SINCE && plan.kind === 'incremental'
   const targets = hasForeignEpochs ? plan.targets.map((target) => ({ ...target, lastFetchedEpoch: -1 })) : plan.targets
-  const refused = isFollower ? noteFollower(services, replica, targets, usesTopicIds) : new Map()
-  const operation = new FetchOperation(services, targets, limits, refused, (fetched) =>
-    answer(respond(services, context, request, plan, fetched)),
+  const isUnchecked =
+    access === unrestricted ||
+    (plan.kind === 'incremental' && services.authorizer?.rules.checksFetchSession === 'on-creation')
+  const { allowed, denied } = isUnchecked
+    ? { allowed: targets, denied: [] }
+    : authorizedTargets(services.image, { access, isFollower, usesTopicIds }, targets)
+  const refused = isFollower ? noteFollower(services, replica, allowed, usesTopicIds) : new Map()
+  const operation = new FetchOperation(services, allowed, limits, refused, (fetched) =>
+    answer(respond(services, context, request, plan, denied.length === 0 ? fetched : [...fetched, ...denied])),
   )
   whenGone?.(() => operation.abandon())
   operation.start()
@@ -108,9 +116,10 @@ function leaderOf({ image }: Services, hints: LeaderHints | undefined, { target,
   return topic === undefined ? undefined : hints.of(topic, target.partition)
 }
 
-/** Whether the error means that the broker does not know the partition. */
-function isUnknown(code: ErrorCode): boolean {
-  return code === errorCode.UNKNOWN_TOPIC_OR_PARTITION || code === errorCode.UNKNOWN_TOPIC_ID
+/** Whether the error is found before any replica is consulted. Kafka then sends an empty list of aborted transactions. */
+function isEarlyError(code: ErrorCode): boolean {
+  const isUnknown = code === errorCode.UNKNOWN_TOPIC_OR_PARTITION || code === errorCode.UNKNOWN_TOPIC_ID
+  return isUnknown || code === errorCode.TOPIC_AUTHORIZATION_FAILED
 }
 
 function partitionResponse(request: FetchRequest, fetched: Fetched, currentLeader: LeaderHint | undefined) {
@@ -135,7 +144,7 @@ function partitionResponse(request: FetchRequest, fetched: Fetched, currentLeade
     currentLeader,
     preferredReadReplica,
     abortedTransactions:
-      isUnknown(code) || (isRead && request.isolationLevel === READ_COMMITTED) ? (fetched.aborted ?? []) : null,
+      isEarlyError(code) || (isRead && request.isolationLevel === READ_COMMITTED) ? (fetched.aborted ?? []) : null,
     // Never null, because librdkafka treats null as a protocol error.
     records,
   }

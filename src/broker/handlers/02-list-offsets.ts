@@ -61,23 +61,29 @@ function readerOf(replicaId: number, isolationLevel: number): Reader {
 
 const needs = { perResource: ['Topic:Describe'] } as const
 
-export const handleListOffsets = handler(apis.listOffsets, needs, (services, { apiVersion }, request, answer) => {
-  const { replicaId, isolationLevel } = request
-  const question = { services, apiVersion, replicaId, reader: readerOf(replicaId, isolationLevel) }
-  const asked = byPartition<{ name: string }, Wanted, Wanted | 'twice'>(
-    request.topics,
-    ({ partitionIndex }) => partitionIndex,
-    (wanted, before) => (before === undefined ? wanted : 'twice'),
-  )
-  answerEach<Wanted | 'twice', Listed>(
-    asked,
-    (topic, partitionIndex, wanted, done) => {
-      if (wanted === 'twice') done(failure({ partitionIndex }, errorCode.INVALID_REQUEST))
-      else list(question, topic, wanted, done)
-    },
-    (topics) => answer({ topics: apiVersion < 4 ? topics.map(withoutEpochs) : topics }),
-  )
-})
+export const handleListOffsets = handler(
+  apis.listOffsets,
+  needs,
+  (services, { apiVersion, access }, request, answer) => {
+    const { replicaId, isolationLevel } = request
+    const question = { services, apiVersion, replicaId, reader: readerOf(replicaId, isolationLevel) }
+    const asked = byPartition<{ name: string }, Wanted, Wanted | 'twice'>(
+      request.topics,
+      ({ partitionIndex }) => partitionIndex,
+      (wanted, before) => (before === undefined ? wanted : 'twice'),
+    )
+    answerEach<Wanted | 'twice', Listed>(
+      asked,
+      (topic, partitionIndex, wanted, done) => {
+        if (!access.allows('Topic:Describe', topic))
+          done(failure({ partitionIndex }, errorCode.TOPIC_AUTHORIZATION_FAILED))
+        else if (wanted === 'twice') done(failure({ partitionIndex }, errorCode.INVALID_REQUEST))
+        else list(question, topic, wanted, done)
+      },
+      (topics) => answer({ topics: apiVersion < 4 ? topics.map(withoutEpochs) : topics }),
+    )
+  },
+)
 
 /** Responses have leader epochs only from version 4. */
 function withoutEpochs({ name, partitions }: { readonly name: string; readonly partitions: readonly Listed[] }) {

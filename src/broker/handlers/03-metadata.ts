@@ -4,19 +4,24 @@
  * An empty list in version 0, and null from version 1, asks for all topics. Topic ids exist from version 10 (KIP-516).
  * A request for an unknown topic name creates the topic if the broker's setting and, from version 4, the request allow
  * it. The response still reports the topic as unknown, and the client retries. Not supported: racks.
+ *
+ * A client that may not describe a topic learns neither whether it exists nor, if it asks by id, its name. Creating a
+ * topic needs Create on the topic or on the cluster.
  */
 
+import { CLUSTER_NAME } from '../../protocol/acls.ts'
 import { apis } from '../../protocol/apis.ts'
-import { ALL_CLUSTER_OPERATIONS, ALL_TOPIC_OPERATIONS } from '../../protocol/authorized-operations.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { MetadataRequest, MetadataResponseInput } from '../../protocol/messages/03-metadata.ts'
 import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
+import { clusterOperations } from '../authorization/access.ts'
 import { isInternalTopic, topicNameProblem } from '../controller/topic-name.ts'
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../coordinator/internal-topics.ts'
 import { endpointAt } from '../metadata/broker-image.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
+import { forwardBody } from './forwarding.ts'
 import type { RequestContext } from './request-context.ts'
-import { handler, type Services } from './services.ts'
+import { type AuthorizedContext, handler, type Services } from './services.ts'
 
 type TopicAnswer = MetadataResponseInput['topics'][number]
 
@@ -27,25 +32,35 @@ const LISTENER_NOT_FOUND_SINCE = 6
 
 const needs = { perResource: ['Topic:Describe', 'Topic:Create', 'Cluster:Create', 'Cluster:Describe'] } as const
 
+type Context = AuthorizedContext<(typeof needs.perResource)[number]>
+
 export const handleMetadata = handler(apis.metadata, needs, (services, context, request, answer) => {
-  const { apiVersion, listener } = context
+  const { apiVersion, listener, access } = context
   const { clusterId, nodeId } = services
   const refused = namedWrongly(apiVersion, request)
   if (refused !== undefined) return answer({ brokers: [], topics: refused })
-  const topics = topicsAsked(services, context, request)
-  const unknown = topics.filter((topic): topic is string => typeof topic === 'string')
-  if (services.settings.value('auto.create.topics.enable') && (apiVersion < 4 || request.allowAutoTopicCreation)) {
-    autoCreate(services, unknown)
-  }
+  const creates =
+    services.settings.value('auto.create.topics.enable') && (apiVersion < 4 || request.allowAutoTopicCreation)
+  const topics = topicsAsked(services, context, request).map((topic) =>
+    creates && typeof topic === 'string' && !mayCreate(context, topic)
+      ? failure(errorCode.TOPIC_AUTHORIZATION_FAILED, topic, ZERO_UUID)
+      : topic,
+  )
+  if (creates)
+    autoCreate(
+      services,
+      context,
+      topics.filter((topic) => typeof topic === 'string'),
+    )
   answer({
     brokers: liveBrokers(services, listener),
     clusterId,
     controllerId: nodeId,
-    topics: topics.map((topic) =>
-      withOperations(typeof topic === 'string' ? unknownName(topic) : topic, request.includeTopicAuthorizedOperations),
-    ),
+    topics: topics
+      .map((topic) => (typeof topic === 'string' ? unknownName(topic) : topic))
+      .map((topic) => (request.includeTopicAuthorizedOperations ? withOperations(context, topic) : topic)),
     ...(apiVersion >= 8 && apiVersion <= 10 && request.includeClusterAuthorizedOperations
-      ? { clusterAuthorizedOperations: ALL_CLUSTER_OPERATIONS }
+      ? { clusterAuthorizedOperations: clusterOperations(access) }
       : {}),
   })
 })
@@ -57,16 +72,23 @@ function namedWrongly(apiVersion: number, { topics }: MetadataRequest): TopicAns
   return topics.map(({ name, topicId }) => failure(errorCode.INVALID_REQUEST, name ?? '', topicId))
 }
 
-/** There is no authorization, so all operations are reported as authorized. */
-function withOperations(topic: TopicAnswer, isAsked: boolean): TopicAnswer {
-  return isAsked && topic.name !== null ? { ...topic, topicAuthorizedOperations: ALL_TOPIC_OPERATIONS } : topic
+function withOperations({ access }: Context, topic: TopicAnswer): TopicAnswer {
+  if (topic.name === null || topic.errorCode === errorCode.TOPIC_AUTHORIZATION_FAILED) return topic
+  return { ...topic, topicAuthorizedOperations: access.operationsOn('Topic', topic.name) }
+}
+
+function mayCreate({ access }: Context, name: string): boolean {
+  return access.allowsQuietly('Cluster:Create', CLUSTER_NAME) || access.allows('Topic:Create', name)
 }
 
 /** Describes the requested topics. An unknown name is returned as a string. */
-function topicsAsked(services: Services, context: RequestContext, request: MetadataRequest): (TopicAnswer | string)[] {
+function topicsAsked(services: Services, context: Context, request: MetadataRequest): (TopicAnswer | string)[] {
   const { image } = services
   const isAll = request.topics === null || (context.apiVersion === 0 && request.topics.length === 0)
-  if (isAll) return [...image.topics()].map((topic) => known(services, context, topic))
+  if (isAll) {
+    const visible = [...image.topics()].filter(({ name }) => context.access.allowsQuietly('Topic:Describe', name))
+    return visible.map((topic) => known(services, context, topic))
+  }
   // If any topic is identified by id, all names in the request are ignored.
   const byId = request.topics!.filter(({ topicId }) => topicId !== ZERO_UUID)
   if (byId.length > 0)
@@ -74,14 +96,21 @@ function topicsAsked(services: Services, context: RequestContext, request: Metad
   const asked = new Map(request.topics!.map((topic) => [`${topic.name}/${topic.topicId}`, topic]))
   return [...asked.values()].map(({ name, topicId }) => {
     if (name === null) return unknownId(topicId)
+    if (!context.access.allows('Topic:Describe', name)) return hidden(name, ZERO_UUID)
     const topic = image.topic(name)
     return topic === undefined ? name : known(services, context, topic)
   })
 }
 
-function knownById(services: Services, context: RequestContext, topicId: Uuid): TopicAnswer {
+function knownById(services: Services, context: Context, topicId: Uuid): TopicAnswer {
   const topic = services.image.topicById(topicId)
-  return topic === undefined ? unknownId(topicId) : known(services, context, topic)
+  if (topic === undefined) return unknownId(topicId)
+  return context.access.allows('Topic:Describe', topic.name) ? known(services, context, topic) : hidden(null, topicId)
+}
+
+/** Repeats only what the client has sent. */
+function hidden(name: string | null, topicId: Uuid): TopicAnswer {
+  return { ...failure(errorCode.TOPIC_AUTHORIZATION_FAILED, name, topicId), isInternal: false }
 }
 
 function known(services: Services, context: RequestContext, topic: TopicImage): TopicAnswer {
@@ -140,7 +169,8 @@ function liveBrokers({ image }: Services, listener: string): MetadataResponseInp
 }
 
 /** Creates topics with the controller's defaults, without waiting. The client retries until they exist. */
-function autoCreate({ channel, groups, transactions }: Services, names: readonly string[]): void {
+function autoCreate(services: Services, context: RequestContext, names: readonly string[]): void {
+  const { channel, groups, transactions, authorizer } = services
   if (names.includes(OFFSETS_TOPIC)) groups.topic.create()
   if (names.includes(TRANSACTIONS_TOPIC)) transactions.topic.create()
   const creatable = names.filter(
@@ -154,12 +184,11 @@ function autoCreate({ channel, groups, transactions }: Services, names: readonly
     assignments: [],
     configs: [],
   }))
-  channel.request(
-    apis.createTopics,
-    { topics, timeoutMs: AUTO_CREATE_MS, validateOnly: false },
-    AUTO_CREATE_MS,
-    () => undefined,
-  )
+  const body = { topics, timeoutMs: AUTO_CREATE_MS, validateOnly: false }
+  if (authorizer === undefined) return channel.request(apis.createTopics, body, AUTO_CREATE_MS, () => undefined)
+  // The controller checks the client's permission, so the broker needs none to create topics.
+  const { createTopics } = apis
+  forwardBody(services, { ...context, apiVersion: createTopics.versions.max }, createTopics, body, () => undefined)
 }
 
 /** How long a broker tries to auto-create topics, in ms, and how many at a time. */

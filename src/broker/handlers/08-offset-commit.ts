@@ -18,36 +18,40 @@ const EPOCHS_SINCE = 9
 
 const needs = { required: ['Group:Read'], perResource: ['Topic:Read'] } as const
 
-export const handleOffsetCommit = handler(apis.offsetCommit, needs, (services, { apiVersion }, request, answer) => {
-  const { image, groups, world, settings } = services
-  const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation, retentionTimeMs } = request
-  const topics = request.topics.map(({ name, topicId, partitions }) => ({
-    name: apiVersion < TOPIC_IDS_SINCE ? name : image.topicById(topicId)?.name,
-    partitions,
-  }))
-  const commit = new OffsetCommit(image, groupId, topics)
-  const respond = (error: ErrorCode): void => {
-    commit.complete(error)
-    answer({
-      topics: request.topics.map(({ name, topicId }, at) => ({ name, topicId, partitions: commit.results[at]! })),
+export const handleOffsetCommit = handler(
+  apis.offsetCommit,
+  needs,
+  (services, { apiVersion, access }, request, answer) => {
+    const { image, groups, world, settings } = services
+    const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation, retentionTimeMs } = request
+    const topics = request.topics.map((topic) => {
+      const name = apiVersion < TOPIC_IDS_SINCE ? topic.name : image.topicById(topic.topicId)?.name
+      return { name, partitions: topic.partitions, isDenied: name !== undefined && !access.allows('Topic:Read', name) }
     })
-  }
-  if (commit.isEmpty) return respond(errorCode.NONE)
-  const shard = groups.shardOf(groupId)
-  if (typeof shard === 'number') return respond(shard)
-  const committer = {
-    memberId,
-    instanceId: groupInstanceId,
-    generation,
-    knowsEpochs: apiVersion >= EPOCHS_SINCE,
-    isTransactional: false,
-  }
-  const problem = shard.commitProblem(groupId, committer)
-  if (problem !== undefined) return respond(asKnown(problem, apiVersion))
-  const committedMs = world.clock.wallMs()
-  const expiresMs = retentionTimeMs < 0 ? -1 : nearestSafeInteger(committedMs + Number(retentionTimeMs))
-  shard.log.write(commit.records({ committedMs, expiresMs }, settings.value('offset.metadata.max.bytes')), respond)
-})
+    const commit = new OffsetCommit(image, groupId, topics)
+    const respond = (error: ErrorCode): void => {
+      commit.complete(error)
+      answer({
+        topics: request.topics.map(({ name, topicId }, at) => ({ name, topicId, partitions: commit.results[at]! })),
+      })
+    }
+    if (commit.isEmpty) return respond(errorCode.NONE)
+    const shard = groups.shardOf(groupId)
+    if (typeof shard === 'number') return respond(shard)
+    const committer = {
+      memberId,
+      instanceId: groupInstanceId,
+      generation,
+      knowsEpochs: apiVersion >= EPOCHS_SINCE,
+      isTransactional: false,
+    }
+    const problem = shard.commitProblem(groupId, committer)
+    if (problem !== undefined) return respond(asKnown(problem, apiVersion))
+    const committedMs = world.clock.wallMs()
+    const expiresMs = retentionTimeMs < 0 ? -1 : nearestSafeInteger(committedMs + Number(retentionTimeMs))
+    shard.log.write(commit.records({ committedMs, expiresMs }, settings.value('offset.metadata.max.bytes')), respond)
+  },
+)
 
 function asKnown(problem: ErrorCode, apiVersion: number): ErrorCode {
   return problem === errorCode.GROUP_ID_NOT_FOUND && apiVersion < EPOCHS_SINCE ? errorCode.ILLEGAL_GENERATION : problem

@@ -14,6 +14,7 @@ import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { OffsetFetchRequest, OffsetFetchResponseInput } from '../../protocol/messages/09-offset-fetch.ts'
 import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
+import type { Access } from '../authorization/access.ts'
 import type { GroupShard } from '../groups/group-shard.ts'
 import { isOfEarlierTopic, type OffsetKey } from '../groups/offsets/offset-records.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -38,6 +39,13 @@ interface AskedTopic {
   readonly partitionIndexes: readonly number[]
 }
 
+/** The parts of a request that apply to all of its groups. */
+interface Asker {
+  readonly apiVersion: number
+  readonly access: Access<'Group:Describe' | 'Topic:Describe'>
+  readonly requireStable: boolean
+}
+
 interface AskedGroup {
   readonly groupId: string
   /** Null requests all topics. */
@@ -49,28 +57,32 @@ interface AskedGroup {
 
 const needs = { perResource: ['Group:Describe', 'Topic:Describe'] } as const
 
-export const handleOffsetFetch = handler(apis.offsetFetch, needs, (services, { apiVersion }, request, answer) => {
-  const asked = groupsAsked(services, apiVersion, request)
-  const answers = new Array<GroupAnswer>(asked.length)
-  let open = asked.length
-  const respond = (): void => {
-    const [first] = answers
-    if (apiVersion >= SEVERAL_SINCE) answer({ groups: answers })
-    else
-      answer({
-        topics: first!.topics.map(({ name, partitions }) => ({ name: name!, partitions })),
-        errorCode: first!.errorCode ?? errorCode.NONE,
+export const handleOffsetFetch = handler(
+  apis.offsetFetch,
+  needs,
+  (services, { apiVersion, access }, request, answer) => {
+    const asked = groupsAsked(services, apiVersion, request)
+    const answers = new Array<GroupAnswer>(asked.length)
+    let open = asked.length
+    const respond = (): void => {
+      const [first] = answers
+      if (apiVersion >= SEVERAL_SINCE) answer({ groups: answers })
+      else
+        answer({
+          topics: first!.topics.map(({ name, partitions }) => ({ name: name!, partitions })),
+          errorCode: first!.errorCode ?? errorCode.NONE,
+        })
+    }
+    if (open === 0) return respond()
+    for (const [place, group] of asked.entries()) {
+      answerGroup(services, { apiVersion, access, requireStable: request.requireStable }, group, (found) => {
+        answers[place] = typeof found === 'number' ? failure(apiVersion, group, found) : found
+        open--
+        if (open === 0) respond()
       })
-  }
-  if (open === 0) return respond()
-  for (const [place, group] of asked.entries()) {
-    answerGroup(services, { apiVersion, requireStable: request.requireStable }, group, (found) => {
-      answers[place] = typeof found === 'number' ? failure(apiVersion, group, found) : found
-      open--
-      if (open === 0) respond()
-    })
-  }
-})
+    }
+  },
+)
 
 function groupsAsked({ image }: Services, apiVersion: number, request: OffsetFetchRequest): readonly AskedGroup[] {
   if (apiVersion < SEVERAL_SINCE) {
@@ -95,16 +107,24 @@ function groupsAsked({ image }: Services, apiVersion: number, request: OffsetFet
 /** Calls `done` with the offsets of the group, or with an error for the whole group. */
 function answerGroup(
   { groups, image }: Services,
-  { apiVersion, requireStable }: { readonly apiVersion: number; readonly requireStable: boolean },
+  { apiVersion, access, requireStable }: Asker,
   { groupId, topics, memberId, memberEpoch }: AskedGroup,
   done: (answer: GroupAnswer | ErrorCode) => void,
 ): void {
+  if (!access.allows('Group:Describe', groupId)) return done(errorCode.GROUP_AUTHORIZATION_FAILED)
   const shard = groups.shardOf(groupId)
   if (typeof shard === 'number') return done(shard)
   const problem = shard.consumers.fetchProblem(groupId, memberId, memberEpoch)
   if (problem !== undefined) return done(problem)
   const mustWait = requireStable || !shard.replicatedOffsets.isReadable
-  const source = { image, shard, groupId, requireStable, offsets: mustWait ? shard.offsets : shard.replicatedOffsets }
+  const source = {
+    image,
+    access,
+    shard,
+    groupId,
+    requireStable,
+    offsets: mustWait ? shard.offsets : shard.replicatedOffsets,
+  }
   const found = topics === null ? allOffsets(source, apiVersion) : requestedOffsets(source, topics)
   const answer = { groupId, topics: found, errorCode: errorCode.NONE }
   if (!mustWait) return done(answer)
@@ -118,6 +138,7 @@ function answerGroup(
 /** Where the offsets of one group are read. */
 interface Source {
   readonly image: MetadataImage
+  readonly access: Asker['access']
   readonly shard: GroupShard
   readonly groupId: string
   readonly requireStable: boolean
@@ -130,6 +151,10 @@ function requestedOffsets(source: Source, topics: readonly AskedTopic[]): TopicA
     if (topic === undefined) {
       const partitions = partitionIndexes.map((index) => nothing(index, errorCode.UNKNOWN_TOPIC_ID))
       return { name: '', topicId, partitions }
+    }
+    if (!source.access.allows('Topic:Describe', topic)) {
+      const partitions = partitionIndexes.map((index) => nothing(index, errorCode.TOPIC_AUTHORIZATION_FAILED))
+      return { name: topic, topicId, partitions }
     }
     const partitions = partitionIndexes
       .filter((partition) => accepts(`${partition} ${topic}`))
@@ -148,6 +173,7 @@ function allOffsets(source: Source, apiVersion: number): TopicAnswer[] {
     partitions.push(answer)
   }
   return [...byTopic]
+    .filter(([name]) => source.access.allowsQuietly('Topic:Describe', name))
     .map(([name, partitions]) => ({ name, topicId: source.image.topic(name)?.id ?? ZERO_UUID, partitions }))
     .filter(({ topicId }) => apiVersion < TOPIC_IDS_SINCE || topicId !== ZERO_UUID)
 }

@@ -8,7 +8,8 @@
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode, errorMessage } from '../../protocol/errors.ts'
 import { endpointAt } from '../metadata/broker-image.ts'
-import { handler, type Services } from './services.ts'
+import { denialOf } from './needs.ts'
+import { type AuthorizedContext, handler, type Services } from './services.ts'
 
 const GROUP = 0
 const TRANSACTION = 1
@@ -28,7 +29,7 @@ const needs = { perResource: ['Group:Describe', 'TransactionalId:Describe'] } as
 
 export const handleFindCoordinator = handler(apis.findCoordinator, needs, (services, context, request, answer) => {
   const { key, keyType, coordinatorKeys } = request
-  const find = (id: string): Coordinator => coordinatorOf(services, context.listener, keyType, id)
+  const find = (id: string): Coordinator => coordinatorOf(services, context, keyType, id)
   if (context.apiVersion < SEVERAL_SINCE) {
     const found = find(key)
     // In these versions Kafka reports success with the name of the error code.
@@ -39,11 +40,13 @@ export const handleFindCoordinator = handler(apis.findCoordinator, needs, (servi
 
 function coordinatorOf(
   { image, groups, transactions }: Services,
-  listener: string,
+  { listener, access }: AuthorizedContext<(typeof needs.perResource)[number]>,
   keyType: number,
   id: string,
 ): Coordinator {
   if (keyType !== GROUP && keyType !== TRANSACTION) return nobody(errorCode.INVALID_REQUEST)
+  const permission = keyType === GROUP ? 'Group:Describe' : 'TransactionalId:Describe'
+  if (!access.allows(permission, id)) return nobody(denialOf(permission).errorCode)
   const leader = (keyType === GROUP ? groups : transactions).topic.leaderOf(id)
   const broker = image.broker(leader)
   const endpoint = broker?.fenced === false ? endpointAt(broker, listener) : undefined

@@ -8,12 +8,13 @@ import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { LeaveAnswer } from '../groups/classic/group-events.ts'
 import { takeLeave } from '../groups/protocol-change.ts'
+import type { Denial } from './needs.ts'
 import { handler } from './services.ts'
 
 /** The first version that names several members. */
 const SEVERAL_SINCE = 3
 
-const needs = { required: ['Group:Read'] } as const
+const needs = { required: ['Group:Read'], denied: ({ errorCode: code }: Denial) => ({ errorCode: code }) } as const
 
 export const handleLeaveGroup = handler(apis.leaveGroup, needs, ({ groups }, { apiVersion }, request, answer) => {
   const { groupId, memberId } = request

@@ -5,21 +5,25 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import type { SyncGroupRequest } from '../../protocol/messages/14-sync-group.ts'
 import { takeSync } from '../groups/protocol-change.ts'
+import type { Denial } from './needs.ts'
 import { handler } from './services.ts'
 
 /** The first version that must name the protocol. KIP-559. */
 const NAMES_PROTOCOL_SINCE = 5
 
-const needs = { required: ['Group:Read'] } as const
+const needs = {
+  required: ['Group:Read'],
+  denied: ({ errorCode: code }: Denial, request: SyncGroupRequest, apiVersion: number) =>
+    failure(lacksProtocol(request, apiVersion) ? errorCode.INCONSISTENT_GROUP_PROTOCOL : code),
+} as const
 
 export const handleSyncGroup = handler(apis.syncGroup, needs, ({ groups }, { apiVersion }, request, answer) => {
   const { groupId, memberId, groupInstanceId: instanceId, generationId: generation } = request
   const { protocolType, protocolName: protocol } = request
-  const refuse = (code: ErrorCode): void => answer({ errorCode: code, assignment: new Uint8Array(0) })
-  if (apiVersion >= NAMES_PROTOCOL_SINCE && (protocolType === null || protocol === null)) {
-    return refuse(errorCode.INCONSISTENT_GROUP_PROTOCOL)
-  }
+  const refuse = (code: ErrorCode): void => answer(failure(code))
+  if (lacksProtocol(request, apiVersion)) return refuse(errorCode.INCONSISTENT_GROUP_PROTOCOL)
   if (groupId === '') return refuse(errorCode.INVALID_GROUP_ID)
   const shard = groups.shardOf(groupId)
   if (typeof shard === 'number') return refuse(shard)
@@ -30,3 +34,11 @@ export const handleSyncGroup = handler(apis.syncGroup, needs, ({ groups }, { api
     answer({ errorCode: error, protocolType: synced.protocolType, protocolName: synced.protocol, assignment })
   })
 })
+
+function lacksProtocol({ protocolType, protocolName }: SyncGroupRequest, apiVersion: number): boolean {
+  return apiVersion >= NAMES_PROTOCOL_SINCE && (protocolType === null || protocolName === null)
+}
+
+function failure(code: ErrorCode) {
+  return { errorCode: code, assignment: new Uint8Array(0) }
+}

@@ -6,13 +6,13 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
-import { ALL_GROUP_OPERATIONS, NO_AUTHORIZED_OPERATIONS } from '../../protocol/authorized-operations.ts'
+import { NO_AUTHORIZED_OPERATIONS } from '../../protocol/authorized-operations.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { DescribeGroupsResponseInput } from '../../protocol/messages/15-describe-groups.ts'
 import { describeGroup } from '../groups/classic/group-description.ts'
 import { shortened } from '../groups/members/shortened.ts'
 import { limitRepeats } from './repeats.ts'
-import { handler, type Services } from './services.ts'
+import { type AuthorizedContext, handler, type Services } from './services.ts'
 
 /** The first version that returns GROUP_ID_NOT_FOUND. */
 const NOT_FOUND_SINCE = 6
@@ -21,17 +21,25 @@ type Described = DescribeGroupsResponseInput['groups'][number]
 
 const needs = { perResource: ['Group:Describe'] } as const
 
-export const handleDescribeGroups = handler(apis.describeGroups, needs, (services, { apiVersion }, request, answer) => {
+export const handleDescribeGroups = handler(apis.describeGroups, needs, (services, context, request, answer) => {
   const groups = request.groups.filter(limitRepeats()).map((groupId) => {
-    const group = describe(services, groupId, apiVersion)
+    const group = describe(services, context, groupId)
     const isAsked = request.includeAuthorizedOperations && group.errorCode === errorCode.NONE
-    return { ...group, authorizedOperations: isAsked ? ALL_GROUP_OPERATIONS : NO_AUTHORIZED_OPERATIONS }
+    return {
+      ...group,
+      authorizedOperations: isAsked ? context.access.operationsOn('Group', groupId) : NO_AUTHORIZED_OPERATIONS,
+    }
   })
   answer({ groups })
 })
 
-function describe({ groups }: Services, groupId: string, apiVersion: number): Described {
+function describe(
+  { groups }: Services,
+  { apiVersion, access }: AuthorizedContext<'Group:Describe'>,
+  groupId: string,
+): Described {
   const unknown = { groupId, groupState: '', protocolType: '', protocolData: '', members: [] }
+  if (!access.allows('Group:Describe', groupId)) return { ...unknown, errorCode: errorCode.GROUP_AUTHORIZATION_FAILED }
   const shard = groups.shardOf(groupId)
   if (typeof shard === 'number') return { ...unknown, errorCode: shard }
   const group = shard.classic.get(groupId)

@@ -6,6 +6,7 @@
  * (KIP-599), policies.
  */
 
+import { CLUSTER_NAME } from '../../protocol/acls.ts'
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { CreateTopicsResponseInput } from '../../protocol/messages/19-create-topics.ts'
@@ -14,15 +15,36 @@ import { deadlineIn } from '../controller/deadline.ts'
 import { createTopics, type TopicOutcome } from '../controller/topic-creation.ts'
 import { handler, type Services } from './services.ts'
 
+const CONFIGS_SINCE = 5
+
 const needs = { perResource: ['Cluster:Create', 'Topic:Create', 'Topic:DescribeConfigs'] } as const
 
-export const handleCreateTopics = handler(apis.createTopics, needs, (services, _context, request, answer) => {
-  const { controller } = services
-  const { topics, validateOnly, timeoutMs } = request
-  createTopics(controller, { topics, validateOnly, deadline: deadlineIn(controller, timeoutMs) }, (outcomes) =>
-    answer({ topics: outcomes.map((outcome) => respond(services, outcome)) }),
-  )
-})
+export const handleCreateTopics = handler(
+  apis.createTopics,
+  needs,
+  (services, { apiVersion, access }, request, answer) => {
+    const { controller } = services
+    const { topics, validateOnly, timeoutMs } = request
+    const names = access.allowsQuietly('Cluster:Create', CLUSTER_NAME) ? [] : topics.map(({ name }) => name)
+    const denied = new Set(names.filter((name) => !access.allows('Topic:Create', name)))
+    const isHidden = ({ name, errorCode: code }: TopicOutcome): boolean =>
+      apiVersion >= CONFIGS_SINCE && code === errorCode.NONE && !access.allowsQuietly('Topic:DescribeConfigs', name)
+    createTopics(
+      controller,
+      { topics, validateOnly, denied, deadline: deadlineIn(controller, timeoutMs) },
+      (outcomes) =>
+        answer({
+          topics: outcomes.map((outcome) => (isHidden(outcome) ? withoutConfigs(outcome) : respond(services, outcome))),
+        }),
+    )
+  },
+)
+
+/** The result for a client that has created the topic but may not describe its configs. */
+function withoutConfigs({ name, topicId }: TopicOutcome): CreateTopicsResponseInput['topics'][number] {
+  const created = { name, topicId, errorCode: errorCode.NONE, errorMessage: null }
+  return { ...created, topicConfigErrorCode: errorCode.TOPIC_AUTHORIZATION_FAILED, configs: [] }
+}
 
 function respond({ settings }: Services, outcome: TopicOutcome): CreateTopicsResponseInput['topics'][number] {
   const { name, topicId, errorCode: code, errorMessage, numPartitions, replicationFactor, configs } = outcome

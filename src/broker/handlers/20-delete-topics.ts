@@ -6,6 +6,7 @@
  * supported: quotas (KIP-599).
  */
 
+import { CLUSTER_NAME } from '../../protocol/acls.ts'
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
@@ -13,18 +14,30 @@ import { deadlineIn } from '../controller/deadline.ts'
 import { deleteTopics } from '../controller/topic-deletion.ts'
 import { handler } from './services.ts'
 
-const needs = { perResource: ['Topic:Delete', 'Topic:Describe'] } as const
+const needs = { perResource: ['Cluster:Delete', 'Topic:Delete', 'Topic:Describe'] } as const
 
-export const handleDeleteTopics = handler(apis.deleteTopics, needs, (services, { apiVersion }, request, answer) => {
-  const { controller, settings } = services
-  const named = request.topicNames.map((name) => ({ name, topicId: ZERO_UUID }))
-  const topics = apiVersion >= 6 ? request.topics : named
-  if (!settings.value('delete.topic.enable')) {
-    const code = apiVersion < 3 ? errorCode.INVALID_REQUEST : errorCode.TOPIC_DELETION_DISABLED
-    const responses = topics.map((topic) => ({ ...topic, errorCode: code, errorMessage: null }))
-    return answer({ throttleTimeMs: 0, responses })
-  }
-  deleteTopics(controller, { topics, deadline: deadlineIn(controller, request.timeoutMs) }, (responses) =>
-    answer({ throttleTimeMs: 0, responses }),
-  )
-})
+export const handleDeleteTopics = handler(
+  apis.deleteTopics,
+  needs,
+  (services, { apiVersion, access }, request, answer) => {
+    const { controller, settings } = services
+    const named = request.topicNames.map((name) => ({ name, topicId: ZERO_UUID }))
+    const topics = apiVersion >= 6 ? request.topics : named
+    if (!settings.value('delete.topic.enable')) {
+      const code = apiVersion < 3 ? errorCode.INVALID_REQUEST : errorCode.TOPIC_DELETION_DISABLED
+      const responses = topics.map((topic) => ({ ...topic, errorCode: code, errorMessage: null }))
+      return answer({ throttleTimeMs: 0, responses })
+    }
+    const permissions = access.allowsQuietly('Cluster:Delete', CLUSTER_NAME)
+      ? undefined
+      : {
+          mayDelete: (name: string) => access.allows('Topic:Delete', name),
+          mayDescribe: (name: string) => access.allowsQuietly('Topic:Describe', name),
+        }
+    deleteTopics(
+      controller,
+      { topics, permissions, deadline: deadlineIn(controller, request.timeoutMs) },
+      (responses) => answer({ throttleTimeMs: 0, responses }),
+    )
+  },
+)

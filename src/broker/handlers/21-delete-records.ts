@@ -23,7 +23,7 @@ const HIGH_WATERMARK = -1
 
 const needs = { perResource: ['Topic:Delete'] } as const
 
-export const handleDeleteRecords = handler(apis.deleteRecords, needs, (services, _context, request, answer) => {
+export const handleDeleteRecords = handler(apis.deleteRecords, needs, (services, { access }, request, answer) => {
   const { topics, timeoutMs } = request
   // If a partition is listed twice, the last entry counts.
   const asked = byPartition(
@@ -33,7 +33,10 @@ export const handleDeleteRecords = handler(apis.deleteRecords, needs, (services,
   )
   answerEach<number, Answered>(
     asked,
-    (topic, partitionIndex, offset, done) => deleteFrom(services, { topic, partitionIndex, offset, timeoutMs }, done),
+    (topic, partitionIndex, offset, done) => {
+      if (access.allows('Topic:Delete', topic)) deleteFrom(services, { topic, partitionIndex, offset, timeoutMs }, done)
+      else done({ partitionIndex, errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED, lowWatermark: -1 })
+    },
     (answered) => answer({ topics: answered }),
   )
 })

@@ -7,6 +7,7 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import type { InitProducerIdRequest } from '../../protocol/messages/22-init-producer-id.ts'
 import { NONE } from '../../protocol/record-batch.ts'
 import { replyOf } from '../transactions/steps.ts'
 import { handler } from './services.ts'
@@ -14,7 +15,20 @@ import { codeForVersion } from './transaction-replies.ts'
 
 const FENCED_SINCE = 4
 
-const needs = { required: ['TransactionalId:Write'] } as const
+const needs = {
+  required: [
+    {
+      permission: 'TransactionalId:Write',
+      when: ({ transactionalId }: InitProducerIdRequest) => transactionalId !== null,
+    },
+    // A producer that may write to any topic may be idempotent (KIP-679).
+    {
+      permission: 'Cluster:IdempotentWrite',
+      or: 'Topic:Write',
+      when: ({ transactionalId }: InitProducerIdRequest) => transactionalId === null,
+    },
+  ],
+} as const
 
 export const handleInitProducerId = handler(apis.initProducerId, needs, (services, { apiVersion }, request, answer) => {
   const { producerIds, transactions, settings } = services

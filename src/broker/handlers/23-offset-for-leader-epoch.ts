@@ -3,6 +3,7 @@
  * KIP-279, KIP-320). For an epoch that it does not know yet, both fields are −1 and there is no error.
  */
 
+import { CLUSTER_NAME } from '../../protocol/acls.ts'
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type {
@@ -20,12 +21,17 @@ const needs = { perResource: ['Cluster:ClusterAction', 'Topic:Describe'] } as co
 export const handleOffsetForLeaderEpoch = handler(
   apis.offsetForLeaderEpoch,
   needs,
-  (services, _context, { topics }, answer) => {
+  (services, { access }, { topics }, answer) => {
+    const isNode = access.allowsQuietly('Cluster:ClusterAction', CLUSTER_NAME)
     answer({
       throttleTimeMs: 0,
       topics: topics.map(({ topic, partitions }) => ({
         topic,
-        partitions: partitions.map((asked) => endOf(services, topic, asked)),
+        partitions: partitions.map((asked) =>
+          isNode || access.allows('Topic:Describe', topic)
+            ? endOf(services, topic, asked)
+            : { partition: asked.partition, errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED },
+        ),
       })),
     })
   },

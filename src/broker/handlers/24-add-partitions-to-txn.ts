@@ -2,15 +2,18 @@
  * AddPartitionsToTxn (key 24), versions 0 to 5: adds partitions to a transaction before the producer writes to them.
  *
  * Clients of the old protocol send versions 0 to 3. From version 4, leaders send several transactions, and either add a partition
- * for a producer of protocol 2, or verify that the producer has added it (KIP-890). If one partition is unknown, none is added.
+ * for a producer of protocol 2, or verify that the producer has added it (KIP-890). If one partition is unknown or
+ * denied, none is added.
  */
 
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { AddPartitionsToTxnRequest } from '../../protocol/messages/24-add-partitions-to-txn.ts'
+import { isInternalTopic } from '../controller/topic-name.ts'
 import { writerProblem } from '../transactions/steps.ts'
 import { mergedPartitions } from '../transactions/transaction-state.ts'
-import { handler, type Services } from './services.ts'
+import type { Denial } from './needs.ts'
+import { type AuthorizedContext, handler, type Services } from './services.ts'
 import { codeForVersion } from './transaction-replies.ts'
 
 const FENCED_SINCE = 2
@@ -23,13 +26,21 @@ interface TopicResult {
   readonly resultsByPartition: readonly { readonly partitionIndex: number; readonly partitionErrorCode: ErrorCode }[]
 }
 
-const needs = { perResource: ['TransactionalId:Write', 'Topic:Write'] } as const
+const needs = {
+  required: [
+    { permission: 'Cluster:ClusterAction', when: (_: unknown, apiVersion: number) => apiVersion >= BROKERS_SINCE },
+  ],
+  perResource: ['TransactionalId:Write', 'Topic:Write'],
+  denied: ({ errorCode: code }: Denial) => ({ errorCode: code }),
+} as const
+
+type Context = AuthorizedContext<(typeof needs.perResource)[number]>
 
 export const handleAddPartitionsToTxn = handler(
   apis.addPartitionsToTxn,
   needs,
-  (services, { apiVersion }, request, answer) => {
-    if (apiVersion < BROKERS_SINCE) {
+  (services, context, request, answer) => {
+    if (context.apiVersion < BROKERS_SINCE) {
       const transaction = {
         transactionalId: request.v3AndBelowTransactionalId,
         producerId: request.v3AndBelowProducerId,
@@ -37,7 +48,7 @@ export const handleAddPartitionsToTxn = handler(
         verifyOnly: false,
         topics: request.v3AndBelowTopics,
       }
-      return addOrVerify(services, apiVersion, transaction, (results) => answer({ resultsByTopicV3AndBelow: results }))
+      return addOrVerify(services, context, transaction, (results) => answer({ resultsByTopicV3AndBelow: results }))
     }
     const results = request.transactions.map(({ transactionalId }) => ({
       transactionalId,
@@ -48,7 +59,7 @@ export const handleAddPartitionsToTxn = handler(
       if (--pending === 0) answer({ errorCode: errorCode.NONE, resultsByTransaction: results })
     }
     for (const [at, transaction] of request.transactions.entries()) {
-      addOrVerify(services, apiVersion, transaction, (topicResults) => {
+      addOrVerify(services, context, transaction, (topicResults) => {
         results[at]!.topicResults = topicResults
         finished()
       })
@@ -59,7 +70,7 @@ export const handleAddPartitionsToTxn = handler(
 
 function addOrVerify(
   { image, transactions }: Services,
-  apiVersion: number,
+  { apiVersion, access }: Context,
   transaction: Transaction,
   done: (results: readonly TopicResult[]) => void,
 ): void {
@@ -75,11 +86,17 @@ function addOrVerify(
         })),
       })),
     )
-  const exists = (topic: string, index: number): boolean => image.topic(topic)?.partitions[index] !== undefined
-  if ([...partitions].some(([topic, indexes]) => [...indexes].some((index) => !exists(topic, index)))) {
-    return respond((topic, index) =>
-      exists(topic, index) ? errorCode.OPERATION_NOT_ATTEMPTED : errorCode.UNKNOWN_TOPIC_OR_PARTITION,
-    )
+  const isClient = apiVersion < BROKERS_SINCE
+  if (isClient && !access.allows('TransactionalId:Write', transactionalId)) {
+    return respond(() => errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
+  }
+  const problemOf = (topic: string, index: number): ErrorCode | undefined => {
+    const isDenied = isClient && (isInternalTopic(topic) || !access.allows('Topic:Write', topic))
+    if (isDenied) return errorCode.TOPIC_AUTHORIZATION_FAILED
+    return image.topic(topic)?.partitions[index] === undefined ? errorCode.UNKNOWN_TOPIC_OR_PARTITION : undefined
+  }
+  if ([...partitions].some(([topic, indexes]) => [...indexes].some((index) => problemOf(topic, index) !== undefined))) {
+    return respond((topic, index) => problemOf(topic, index) ?? errorCode.OPERATION_NOT_ATTEMPTED)
   }
   const shard = transactions.shardOf(transactionalId)
   if (typeof shard === 'number') return respond(() => shard)
@@ -92,7 +109,7 @@ function addOrVerify(
       state?.partitions.get(topic)?.has(index) ? errorCode.NONE : errorCode.TRANSACTION_ABORTABLE,
     )
   }
-  const protocol = apiVersion < BROKERS_SINCE ? 0 : 2
+  const protocol = isClient ? 0 : 2
   shard.addPartitions(transactionalId, { producerId, producerEpoch, partitions, protocol }, (reply) =>
     respond(() => codeForVersion(reply.errorCode, apiVersion >= FENCED_SINCE)),
   )

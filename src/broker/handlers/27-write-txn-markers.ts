@@ -16,6 +16,7 @@ import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
 import { REQUEST_TIMEOUT_MS } from '../membership/broker-channel.ts'
 import { type Appended, ProduceOperation } from '../produce/produce-operation.ts'
 import { ACKS_ALL } from '../replication/partition.ts'
+import type { Denial } from './needs.ts'
 import { handler, type Services } from './services.ts'
 
 /** One marker for one partition. */
@@ -27,7 +28,12 @@ interface Write {
   outcome: { readonly errorCode: ErrorCode }
 }
 
-const needs = { required: [{ permission: 'Cluster:ClusterAction', or: 'Cluster:Alter' }] } as const
+const needs = {
+  required: [{ permission: 'Cluster:ClusterAction', or: 'Cluster:Alter' }],
+  denied: ({ errorCode: code }: Denial, request: WriteTxnMarkersRequest) => ({
+    markers: resultsOf(writesOf(request).map((write) => ({ ...write, outcome: { errorCode: code } }))),
+  }),
+} as const
 
 export const handleWriteTxnMarkers = handler(apis.writeTxnMarkers, needs, (services, context, request, answer) => {
   const { partitions, groups } = services

@@ -29,10 +29,14 @@ const needs = { required: ['TransactionalId:Write', 'Group:Read'], perResource: 
 export const handleTxnOffsetCommit = handler(
   apis.txnOffsetCommit,
   needs,
-  (services, { apiVersion }, request, answer) => {
+  (services, { apiVersion, access }, sent, answer) => {
+    const request = {
+      ...sent,
+      topics: sent.topics.map((topic) => ({ ...topic, isDenied: !access.allows('Topic:Read', topic.name) })),
+    }
     const { image, observer } = services
     verify(services, request, modeOf(apiVersion), ({ errorCode: error, guard }) => {
-      if (observer.watching) observer.tell({ type: 'OffsetsVerified', group: request.groupId, error, request })
+      if (observer.watching) observer.tell({ type: 'OffsetsVerified', group: request.groupId, error, request: sent })
       // Topics, members and the coordinator may have changed during the verification, so they are checked after it.
       const commit = new OffsetCommit(image, request.groupId, request.topics)
       const respond = (outcome: ErrorCode): void => {

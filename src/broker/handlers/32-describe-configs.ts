@@ -20,6 +20,7 @@ import {
 } from '../config/describe-settings.ts'
 import { topicNameProblem } from '../controller/topic-name.ts'
 import { BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from '../metadata/config-table.ts'
+import { configDenial } from './config-permissions.ts'
 import { handler, type Services } from './services.ts'
 
 type Resource = DescribeConfigsRequest['resources'][number]
@@ -31,14 +32,20 @@ const RESOURCE_TYPES: readonly number[] = [TOPIC_RESOURCE, BROKER_RESOURCE, 8, 1
 
 const needs = { perResource: ['Topic:DescribeConfigs', 'Group:DescribeConfigs', 'Cluster:DescribeConfigs'] } as const
 
-export const handleDescribeConfigs = handler(apis.describeConfigs, needs, (services, _context, request, answer) => {
+export const handleDescribeConfigs = handler(apis.describeConfigs, needs, (services, { access }, request, answer) => {
   const strange = request.resources.find(({ resourceType }) => !RESOURCE_TYPES.includes(resourceType))
   const problem: Described | undefined = strange && {
     code: errorCode.INVALID_REQUEST,
     message: `Unexpected resource type ${strange.resourceType} for resource ${strange.resourceName}`,
   }
+  const describeIfAllowed = (resource: Resource): Described => {
+    const denial = configDenial(access, 'DescribeConfigs', resource)
+    return denial === undefined
+      ? describe(services, resource)
+      : { code: denial.errorCode, message: denial.errorMessage }
+  }
   answer({
-    results: request.resources.map((resource) => resultOf(request, resource, problem ?? describe(services, resource))),
+    results: request.resources.map((resource) => resultOf(request, resource, problem ?? describeIfAllowed(resource))),
   })
 })
 

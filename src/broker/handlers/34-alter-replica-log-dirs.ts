@@ -5,12 +5,24 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import type { AlterReplicaLogDirsRequest } from '../../protocol/messages/34-alter-replica-log-dirs.ts'
+import type { Denial } from './needs.ts'
 import { handler, type Services } from './services.ts'
 
 /** The longest file name that Kafka assumes a file system to accept. */
 const NAME_LENGTH_MAX = 255
 
-const needs = { required: ['Cluster:Alter'] } as const
+const needs = {
+  required: ['Cluster:Alter'],
+  denied: ({ errorCode: code }: Denial, { dirs }: AlterReplicaLogDirsRequest) => ({
+    results: dirs
+      .flatMap(({ topics }) => topics)
+      .map(({ name: topicName, partitions }) => ({
+        topicName,
+        partitions: partitions.map((partitionIndex) => ({ partitionIndex, errorCode: code })),
+      })),
+  }),
+} as const
 
 export const handleAlterReplicaLogDirs = handler(
   apis.alterReplicaLogDirs,

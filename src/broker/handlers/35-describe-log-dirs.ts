@@ -10,9 +10,13 @@ import type { DescribeLogDirsRequest } from '../../protocol/messages/35-describe
 import type { DiskVolume } from '../../world/disk.ts'
 import type { Partition } from '../replication/partition.ts'
 import type { Partitions } from '../replication/partitions.ts'
+import type { Denial } from './needs.ts'
 import { handler } from './services.ts'
 
-const needs = { required: ['Cluster:Describe'] } as const
+const needs = {
+  required: ['Cluster:Describe'],
+  denied: ({ errorCode: code }: Denial) => ({ errorCode: code, results: [] }),
+} as const
 
 export const handleDescribeLogDirs = handler(
   apis.describeLogDirs,

@@ -14,9 +14,10 @@ const needs = { perResource: ['Topic:Alter'] } as const
 export const handleCreatePartitions = handler(
   apis.createPartitions,
   needs,
-  ({ controller }, _context, request, answer) => {
+  ({ controller }, { access }, request, answer) => {
     const { topics, validateOnly, timeoutMs } = request
-    const asked = { topics, validateOnly, deadline: deadlineIn(controller, timeoutMs) }
+    const denied = new Set(topics.map(({ name }) => name).filter((name) => !access.allows('Topic:Alter', name)))
+    const asked = { topics, validateOnly, denied, deadline: deadlineIn(controller, timeoutMs) }
     createPartitions(controller, asked, (results) => answer({ results }))
   },
 )

@@ -11,16 +11,21 @@ import { handler } from './services.ts'
 
 const needs = { perResource: ['Group:Delete'] } as const
 
-export const handleDeleteGroups = handler(apis.deleteGroups, needs, ({ groups }, _context, { groupsNames }, answer) => {
-  const results = [...new Set(groupsNames)].map((groupId) => ({ groupId, errorCode: errorCode.NONE as ErrorCode }))
-  const remove = (result: (typeof results)[number], finished: () => void): void => {
-    const done = (error: ErrorCode): void => {
-      result.errorCode = error
-      finished()
+export const handleDeleteGroups = handler(
+  apis.deleteGroups,
+  needs,
+  ({ groups }, { access }, { groupsNames }, answer) => {
+    const results = [...new Set(groupsNames)].map((groupId) => ({ groupId, errorCode: errorCode.NONE as ErrorCode }))
+    const remove = (result: (typeof results)[number], finished: () => void): void => {
+      const done = (error: ErrorCode): void => {
+        result.errorCode = error
+        finished()
+      }
+      if (!access.allows('Group:Delete', result.groupId)) return done(errorCode.GROUP_AUTHORIZATION_FAILED)
+      const shard = groups.shardOf(result.groupId)
+      if (typeof shard === 'number') done(shard)
+      else deleteGroup(shard, result.groupId, done)
     }
-    const shard = groups.shardOf(result.groupId)
-    if (typeof shard === 'number') done(shard)
-    else deleteGroup(shard, result.groupId, done)
-  }
-  whenAll(results, remove, () => answer({ throttleTimeMs: 0, results }))
-})
+    whenAll(results, remove, () => answer({ throttleTimeMs: 0, results }))
+  },
+)

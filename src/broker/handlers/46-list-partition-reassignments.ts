@@ -5,10 +5,26 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
+import type { ListPartitionReassignmentsRequest } from '../../protocol/messages/46-list-partition-reassignments.ts'
 import { ongoingReassignments } from '../controller/partitions/reassignments.ts'
+import type { Denial } from './needs.ts'
 import { handler } from './services.ts'
 
-const needs = { required: ['Cluster:Describe'] } as const
+const needs = {
+  required: ['Cluster:Describe'],
+  denied: (denial: Denial, { topics }: ListPartitionReassignmentsRequest) => ({
+    ...denial,
+    topics: (topics ?? []).map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: partitionIndexes.map((partitionIndex) => ({
+        partitionIndex,
+        replicas: [],
+        addingReplicas: [],
+        removingReplicas: [],
+      })),
+    })),
+  }),
+} as const
 
 export const handleListPartitionReassignments = handler(
   apis.listPartitionReassignments,

@@ -10,11 +10,12 @@ import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { GroupShard } from '../groups/group-shard.ts'
 import { type OffsetKey, offsetTombstone } from '../groups/offsets/offset-records.ts'
 import { encoded } from '../groups/records/encoded.ts'
+import { withoutTopics } from './needs.ts'
 import { handler, type Services } from './services.ts'
 
-const needs = { required: ['Group:Delete'], perResource: ['Topic:Read'] } as const
+const needs = { required: ['Group:Delete'], perResource: ['Topic:Read'], denied: withoutTopics } as const
 
-export const handleOffsetDelete = handler(apis.offsetDelete, needs, (services, _context, request, answer) => {
+export const handleOffsetDelete = handler(apis.offsetDelete, needs, (services, { access }, request, answer) => {
   const { groupId: group } = request
   const refuse = (code: ErrorCode): void => answer({ errorCode: code, topics: [] })
   if (group === '') return refuse(errorCode.INVALID_GROUP_ID)
@@ -28,7 +29,9 @@ export const handleOffsetDelete = handler(apis.offsetDelete, needs, (services, _
     name: topic,
     partitions: partitions.map(({ partitionIndex: partition }) => {
       const key = { group, topic, partition }
-      const code = problemOf(services, shard, key)
+      const code = access.allows('Topic:Read', topic)
+        ? problemOf(services, shard, key)
+        : errorCode.TOPIC_AUTHORIZATION_FAILED
       if (code === errorCode.NONE && isThere(shard, key)) deleted.push(key)
       return { partitionIndex: partition, errorCode: code }
     }),

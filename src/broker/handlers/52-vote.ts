@@ -5,10 +5,11 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { parseVote } from '../quorum/raft-wire.ts'
+import { withoutTopics } from './needs.ts'
 import { askQuorum } from './quorum-answers.ts'
 import { handler } from './services.ts'
 
-const needs = { required: ['Cluster:ClusterAction'] } as const
+const needs = { required: ['Cluster:ClusterAction'], denied: withoutTopics } as const
 
 export const handleVote = handler(apis.vote, needs, (services, _context, request, answer) => {
   const understood = parseVote(request, services.clusterId)

@@ -2,10 +2,11 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { parseEndEpoch } from '../quorum/raft-wire.ts'
+import { withoutTopics } from './needs.ts'
 import { askQuorum } from './quorum-answers.ts'
 import { handler } from './services.ts'
 
-const needs = { required: ['Cluster:ClusterAction'] } as const
+const needs = { required: ['Cluster:ClusterAction'], denied: withoutTopics } as const
 
 export const handleEndQuorumEpoch = handler(apis.endQuorumEpoch, needs, (services, _context, request, answer) => {
   askQuorum(services, parseEndEpoch(request, services.clusterId), () => ({}), answer)

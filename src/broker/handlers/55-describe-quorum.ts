@@ -10,12 +10,16 @@ import { ZERO_UUID } from '../../protocol/uuid.ts'
 import { controllerListenerNames } from '../config/node-listeners.ts'
 import type { Leader, ReplicaProgress } from '../quorum/raft/raft-state.ts'
 import { METADATA_TOPIC } from '../quorum/raft-wire.ts'
+import type { Denial } from './needs.ts'
 import { handler, type Services } from './services.ts'
 
 /** An observer that has not fetched for this long is left out; Kafka's `OBSERVER_SESSION_TIMEOUT_MS`. */
 const OBSERVER_SILENT_US = 300_000_000
 
-const needs = { required: ['Cluster:Describe'] } as const
+const needs = {
+  required: ['Cluster:Describe'],
+  denied: (denial: Denial) => ({ ...denial, topics: [], nodes: [] }),
+} as const
 
 export const handleDescribeQuorum = handler(apis.describeQuorum, needs, (services, { apiVersion }, request, answer) => {
   const { quorum } = services

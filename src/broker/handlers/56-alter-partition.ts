@@ -5,9 +5,10 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { alterIsrs } from '../controller/partitions/isr-alterations.ts'
+import { withoutTopics } from './needs.ts'
 import { handler } from './services.ts'
 
-const needs = { required: ['Cluster:ClusterAction'] } as const
+const needs = { required: ['Cluster:ClusterAction'], denied: withoutTopics } as const
 
 export const handleAlterPartition = handler(
   apis.alterPartition,

@@ -8,12 +8,13 @@
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import { updateFeatures } from '../controller/features.ts'
+import type { Denial } from './needs.ts'
 import { handler } from './services.ts'
 
 const UPGRADE = 1
 const SAFE_DOWNGRADE = 2
 
-const needs = { required: ['Cluster:Alter'] } as const
+const needs = { required: ['Cluster:Alter'], denied: (denial: Denial) => ({ ...denial, results: [] }) } as const
 
 export const handleUpdateFeatures = handler(
   apis.updateFeatures,

@@ -10,9 +10,10 @@ import type { FetchSnapshotRequest } from '../../protocol/messages/59-fetch-snap
 import { METADATA_DIRECTORY } from '../log/directory/log-directory.ts'
 import { METADATA_TOPIC } from '../quorum/raft-wire.ts'
 import { readPiece } from '../quorum/snapshots/read-piece.ts'
+import { withoutTopics } from './needs.ts'
 import { handler, type Services } from './services.ts'
 
-const needs = { required: ['Cluster:ClusterAction'] } as const
+const needs = { required: ['Cluster:ClusterAction'], denied: withoutTopics } as const
 
 export const handleFetchSnapshot = handler(apis.fetchSnapshot, needs, (services, _context, request, answer) => {
   const { quorum, world, directory } = services

@@ -2,14 +2,15 @@
  * DescribeCluster (key 60), versions 0 to 2: lists the nodes that have the listener on which the request arrived.
  *
  * From version 1, a client asks for either brokers or controllers, and is refused if the endpoint is of the other type
- * (KIP-919). Version 2 can include fenced brokers (KIP-1073). There is no authorization, so all operations are reported
- * as authorized.
+ * (KIP-919). Version 2 can include fenced brokers (KIP-1073). Everybody may ask a broker, but a controller
+ * requires Alter on the cluster.
  */
 
 import { apis } from '../../protocol/apis.ts'
-import { ALL_CLUSTER_OPERATIONS, NO_AUTHORIZED_OPERATIONS } from '../../protocol/authorized-operations.ts'
+import { NO_AUTHORIZED_OPERATIONS } from '../../protocol/authorized-operations.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { DescribeClusterResponseInput } from '../../protocol/messages/60-describe-cluster.ts'
+import { clusterOperations } from '../authorization/access.ts'
 import { endpointAt } from '../metadata/broker-image.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { RequestContext } from './request-context.ts'
@@ -21,10 +22,12 @@ const KIND_NAMES: Readonly<Record<number, string>> = { [BROKERS]: 'BROKER', [CON
 
 type Nodes = DescribeClusterResponseInput['brokers']
 
-const needs = { perResource: ['Cluster:Describe'] } as const
+const brokerNeeds = { perResource: ['Cluster:Describe'] } as const
+const controllerNeeds = { ...brokerNeeds, required: ['Cluster:Alter'] } as const
 
 /** Creates the handler for a broker listener or a controller listener. */
 export function describeClusterHandler(kind: typeof BROKERS | typeof CONTROLLERS): Handler {
+  const needs = kind === BROKERS ? brokerNeeds : controllerNeeds
   return handler(apis.describeCluster, needs, (services, context, request, answer) => {
     const { clusterId, nodeId, controller, image } = services
     const { endpointType } = request
@@ -46,7 +49,7 @@ export function describeClusterHandler(kind: typeof BROKERS | typeof CONTROLLERS
       clusterId,
       endpointType: kind,
       brokers: kind === BROKERS ? brokers(image, context, includeFencedBrokers) : controllers(image, context),
-      clusterAuthorizedOperations: asksOperations ? ALL_CLUSTER_OPERATIONS : NO_AUTHORIZED_OPERATIONS,
+      clusterAuthorizedOperations: asksOperations ? clusterOperations(context.access) : NO_AUTHORIZED_OPERATIONS,
       // Clients cannot reach the controllers, so the broker names itself and forwards their requests.
       controllerId: kind === BROKERS ? nodeId : controller.options.quorum.leader.leaderId,
     })

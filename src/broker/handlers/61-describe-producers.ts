@@ -3,9 +3,11 @@
 import { apis } from '../../protocol/apis.ts'
 import { errorCode, errorMessage } from '../../protocol/errors.ts'
 import type { DescribeProducersResponseInput } from '../../protocol/messages/61-describe-producers.ts'
+import type { Access } from '../authorization/access.ts'
 import { topicNameProblem } from '../controller/topic-name.ts'
 import type { ProducerEntry } from '../log/producers/producer-entry.ts'
 import { localReplica } from './local-replica.ts'
+import { denialOf } from './needs.ts'
 import { handler, type Services } from './services.ts'
 
 type Answered = DescribeProducersResponseInput['topics'][number]['partitions'][number]
@@ -15,23 +17,24 @@ const needs = { perResource: ['Topic:Read'] } as const
 export const handleDescribeProducers = handler(
   apis.describeProducers,
   needs,
-  (services, _context, { topics }, answer) => {
+  (services, { access }, { topics }, answer) => {
     answer({
       topics: topics.map(({ name, partitionIndexes }) => ({
         name,
-        partitions: partitionIndexes.map((index) => describe(services, name, index)),
+        partitions: partitionIndexes.map((index) => describe(services, access, name, index)),
       })),
     })
   },
 )
 
-function describe(services: Services, topic: string, index: number): Answered {
+function describe(services: Services, access: Access<'Topic:Read'>, topic: string, index: number): Answered {
   const base = { partitionIndex: index, errorMessage: null }
   const problem = topicNameProblem(topic)
   if (problem !== undefined) {
     const invalid = { errorCode: errorCode.INVALID_TOPIC_EXCEPTION, errorMessage: `Topic name is invalid: ${problem}` }
     return { ...base, ...invalid, activeProducers: [] }
   }
+  if (!access.allows('Topic:Read', topic)) return { ...base, ...denialOf('Topic:Read'), activeProducers: [] }
   const partition = localReplica(services, { topic, index, currentLeaderEpoch: -1 }, 'any')
   if (typeof partition === 'number') {
     const why = services.image.topic(topic) === undefined ? errorMessage(partition) : null

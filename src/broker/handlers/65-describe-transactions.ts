@@ -3,6 +3,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { DescribeTransactionsResponseInput } from '../../protocol/messages/65-describe-transactions.ts'
+import type { Access } from '../authorization/access.ts'
 import { limitRepeats } from './repeats.ts'
 import { handler, type Services } from './services.ts'
 
@@ -10,11 +11,23 @@ type Description = DescribeTransactionsResponseInput['transactionStates'][number
 
 const needs = { perResource: ['TransactionalId:Describe', 'Topic:Describe'] } as const
 
-export const handleDescribeTransactions = handler(apis.describeTransactions, needs, (services, _, request, answer) => {
-  answer({ transactionStates: request.transactionalIds.filter(limitRepeats()).map((id) => describe(services, id)) })
-})
+export const handleDescribeTransactions = handler(
+  apis.describeTransactions,
+  needs,
+  (services, { access }, request, answer) => {
+    answer({
+      transactionStates: request.transactionalIds.filter(limitRepeats()).map((id) => describe(services, access, id)),
+    })
+  },
+)
 
-function describe({ transactions }: Services, transactionalId: string): Description {
+function describe(
+  { transactions }: Services,
+  access: Access<(typeof needs.perResource)[number]>,
+  transactionalId: string,
+): Description {
+  if (!access.allows('TransactionalId:Describe', transactionalId))
+    return failure(transactionalId, errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
   const shard = transactions.shardOf(transactionalId)
   if (typeof shard === 'number') return failure(transactionalId, shard)
   const state = shard.states.get(transactionalId)
@@ -27,7 +40,9 @@ function describe({ transactions }: Services, transactionalId: string): Descript
     transactionStartTimeMs: state.startMs,
     producerId: state.producerId,
     producerEpoch: state.producerEpoch,
-    topics: [...state.partitions].map(([topic, indexes]) => ({ topic, partitions: [...indexes] })),
+    topics: [...state.partitions]
+      .filter(([topic]) => access.allowsQuietly('Topic:Describe', topic))
+      .map(([topic, indexes]) => ({ topic, partitions: [...indexes] })),
   }
 }
 

@@ -23,7 +23,7 @@ const needs = { perResource: ['TransactionalId:Describe'] } as const
 export const handleListTransactions = handler(
   apis.listTransactions,
   needs,
-  ({ transactions, world }, _, request, answer) => {
+  ({ transactions, world }, { access }, request, answer) => {
     const refuse = (code: ErrorCode): void =>
       answer({ errorCode: code, unknownStateFilters: [], transactionStates: [] })
     const shards = transactions.shards()
@@ -36,7 +36,7 @@ export const handleListTransactions = handler(
     const listed: Listed[] = []
     for (const { states } of shards) {
       for (const [transactionalId, state] of states) {
-        if (isWanted(state))
+        if (isWanted(state) && access.allowsQuietly('TransactionalId:Describe', transactionalId))
           listed.push({ transactionalId, producerId: state.producerId, transactionState: state.status })
       }
     }

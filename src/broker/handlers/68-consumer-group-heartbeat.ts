@@ -15,20 +15,32 @@ import { servedAssignors } from '../groups/consumer/assignors/table.ts'
 import { shortened } from '../groups/members/shortened.ts'
 import { takeHeartbeat } from '../groups/protocol-change.ts'
 import { GROUP_VERSION } from '../metadata/features.ts'
+import type { Denial } from './needs.ts'
 import { handler } from './services.ts'
 
 /** The first version in which members generate their own ids. KIP-1082. */
 const OWN_IDS_SINCE = 1
 
-const needs = { required: ['Group:Read'], perResource: ['Topic:Describe'] } as const
+const needs = {
+  required: ['Group:Read'],
+  perResource: ['Topic:Describe'],
+  denied: ({ errorCode: code }: Denial) => ({
+    throttleTimeMs: 0,
+    errorCode: code,
+    memberEpoch: 0,
+    heartbeatIntervalMs: 0,
+  }),
+} as const
 
 export const handleConsumerGroupHeartbeat = handler(
   apis.consumerGroupHeartbeat,
   needs,
-  ({ image, groups, settings, world }, { apiVersion, clientId, remote }, request, answer) => {
+  ({ image, groups, settings, world }, { apiVersion, clientId, remote, access }, request, answer) => {
     const refuse = (code: ErrorCode, errorMessage: string | null = null): void =>
       answer({ throttleTimeMs: 0, errorCode: code, errorMessage, memberEpoch: 0, heartbeatIntervalMs: 0 })
     if ((image.features().get(GROUP_VERSION) ?? 0) === 0) return refuse(errorCode.UNSUPPORTED_VERSION)
+    if (request.subscribedTopicNames?.some((topic) => !access.allows('Topic:Describe', topic)))
+      return refuse(errorCode.TOPIC_AUTHORIZATION_FAILED)
     const problem = problemOf(request, apiVersion, servedAssignors(settings))
     if (problem !== undefined) return refuse(...problem)
     const { groupId, memberEpoch, instanceId, rackId, rebalanceTimeoutMs } = request
@@ -47,6 +59,7 @@ export const handleConsumerGroupHeartbeat = handler(
       pattern: request.subscribedTopicRegex,
       assignor: request.serverAssignor,
       owned: request.topicPartitions,
+      mayDescribe: (topic: string) => access.allowsQuietly('Topic:Describe', topic),
     }
     takeHeartbeat(shard, groupId, heartbeat, ({ error, message, assignment, ...told }) => {
       answer({

@@ -1,12 +1,13 @@
 /**
  * ConsumerGroupDescribe (key 69), versions 0 and 1: returns consumer groups (KIP-848) with the current and target
- * assignment of each member.
+ * assignment of each member. A group is denied as a whole if the client may not describe one of its assigned topics.
  */
 
 import { apis } from '../../protocol/apis.ts'
-import { ALL_GROUP_OPERATIONS, NO_AUTHORIZED_OPERATIONS } from '../../protocol/authorized-operations.ts'
+import { NO_AUTHORIZED_OPERATIONS } from '../../protocol/authorized-operations.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { ConsumerGroupDescribeResponseInput } from '../../protocol/messages/69-consumer-group-describe.ts'
+import type { Access } from '../authorization/access.ts'
 import { type Assignment, listed } from '../groups/consumer/assignment.ts'
 import { servedAssignors } from '../groups/consumer/assignors/table.ts'
 import type { ConsumerGroup, ConsumerMember } from '../groups/consumer/consumer-group.ts'
@@ -15,6 +16,7 @@ import { assignorOf } from '../groups/consumer/target.ts'
 import { shortened } from '../groups/members/shortened.ts'
 import { GROUP_VERSION } from '../metadata/features.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import { denialOf } from './needs.ts'
 import { limitRepeats } from './repeats.ts'
 import { handler, type Services } from './services.ts'
 
@@ -28,24 +30,40 @@ const needs = { perResource: ['Group:Describe', 'Topic:Describe'] } as const
 export const handleConsumerGroupDescribe = handler(
   apis.consumerGroupDescribe,
   needs,
-  (services, _context, { groupIds, includeAuthorizedOperations }, answer) => {
+  (services, { access }, { groupIds, includeAuthorizedOperations }, answer) => {
     const groups = groupIds.filter(limitRepeats()).map((groupId) => {
-      const group = describe(services, groupId)
+      const group = describe(services, access, groupId)
       const isAsked = includeAuthorizedOperations && group.errorCode === errorCode.NONE
-      return { ...group, authorizedOperations: isAsked ? ALL_GROUP_OPERATIONS : NO_AUTHORIZED_OPERATIONS }
+      return {
+        ...group,
+        authorizedOperations: isAsked ? access.operationsOn('Group', groupId) : NO_AUTHORIZED_OPERATIONS,
+      }
     })
     answer({ throttleTimeMs: 0, groups })
   },
 )
 
-function describe({ groups, image, settings }: Services, groupId: string): Described {
+function describe(
+  { groups, image, settings }: Services,
+  access: Access<(typeof needs.perResource)[number]>,
+  groupId: string,
+): Described {
   const unknown = { groupId, groupState: '', groupEpoch: 0, assignmentEpoch: 0, assignorName: '', members: [] }
   if ((image.features().get(GROUP_VERSION) ?? 0) === 0) return { ...unknown, errorCode: errorCode.UNSUPPORTED_VERSION }
+  if (!access.allows('Group:Describe', groupId)) return { ...unknown, errorCode: errorCode.GROUP_AUTHORIZATION_FAILED }
   if (groupId === '') return { ...unknown, errorCode: errorCode.INVALID_GROUP_ID }
   const shard = groups.shardOf(groupId)
   if (typeof shard === 'number') return { ...unknown, errorCode: shard }
   const group = shard.consumers.get(groupId)
-  if (group !== undefined) return describeGroup(group, image, servedAssignors(settings))
+  if (group !== undefined) {
+    const described = describeGroup(group, image, servedAssignors(settings))
+    const assigned = described.members.flatMap(({ assignment, targetAssignment }) => [
+      ...assignment.topicPartitions,
+      ...targetAssignment.topicPartitions,
+    ])
+    const isVisible = assigned.every(({ topicName }) => access.allows('Topic:Describe', topicName))
+    return isVisible ? described : { ...unknown, ...denialOf('Topic:Describe') }
+  }
   const errorMessage = `Group ${shortened(groupId)} ${shard.has(groupId) ? 'is not a consumer group.' : 'not found.'}`
   return { ...unknown, errorCode: errorCode.GROUP_ID_NOT_FOUND, errorMessage }
 }

@@ -1,18 +1,19 @@
 /**
  * DescribeTopicPartitions (key 75), version 0: describes topics by name, in pages of partitions (KIP-966).
  *
- * Topics are sorted by name. A page may end within a topic, and its cursor says where the next page begins. There is no
- * authorization, so all operations are reported as authorized.
+ * Topics are sorted by name. A page may end within a topic, and its cursor says where the next page begins. Topics that the
+ * client may not describe are left out of a list of all topics. If it names them, they follow the page with an error.
  */
 
 import { apis } from '../../protocol/apis.ts'
-import { ALL_TOPIC_OPERATIONS, NO_AUTHORIZED_OPERATIONS } from '../../protocol/authorized-operations.ts'
+import { NO_AUTHORIZED_OPERATIONS } from '../../protocol/authorized-operations.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type {
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponseInput,
 } from '../../protocol/messages/75-describe-topic-partitions.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
+import type { Access } from '../authorization/access.ts'
 import { isInternalTopic, topicNameProblem } from '../controller/topic-name.ts'
 import { endpointAt } from '../metadata/broker-image.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -28,6 +29,7 @@ type TopicAnswer = DescribeTopicPartitionsResponseInput['topics'][number]
 interface View {
   readonly image: MetadataImage
   readonly listener: string
+  readonly access: Access<'Topic:Describe'>
 }
 type Page = Pick<DescribeTopicPartitionsResponseInput, 'topics' | 'nextCursor'>
 
@@ -36,35 +38,38 @@ const needs = { perResource: ['Topic:Describe'] } as const
 export const handleDescribeTopicPartitions = handler(
   apis.describeTopicPartitions,
   needs,
-  ({ image }, { listener }, request, answer) => {
+  ({ image }, { listener, access }, request, answer) => {
     const { cursor, topics } = request
     const isMissing = cursor !== null && topics.length > 0 && !topics.some(({ name }) => name === cursor.topicName)
     if (isMissing || (cursor !== null && cursor.partitionIndex < 0)) {
       return answer({
         throttleTimeMs: 0,
-        topics: topics.map(({ name }) => ({
-          ...failure(errorCode.INVALID_REQUEST, name),
-          topicAuthorizedOperations: NO_AUTHORIZED_OPERATIONS,
-        })),
+        topics: topics.map(({ name }) => failure(errorCode.INVALID_REQUEST, name)),
       })
     }
-    answer({ throttleTimeMs: 0, ...pageOf({ image, listener }, request) })
+    const page = pageOf({ image, listener, access }, request)
+    const denied = [...new Set(topics.map(({ name }) => name))]
+      .filter((name) => name >= (cursor?.topicName ?? '') && !access.allows('Topic:Describe', name))
+      .map((name) => ({ ...failure(errorCode.TOPIC_AUTHORIZATION_FAILED, name), isInternal: false }))
+    answer({ throttleTimeMs: 0, ...page, topics: [...page.topics, ...denied] })
   },
 )
 
 function pageOf(view: View, { topics, cursor, responsePartitionLimit }: DescribeTopicPartitionsRequest): Page {
-  const { image } = view
+  const { image, access } = view
   const isAll = topics.length === 0
   const named = isAll ? [...image.topics()] : topics
   const from = cursor?.topicName ?? ''
-  const names = [...new Set(named.map(({ name }) => name))].filter((name) => name >= from).sort(byName)
+  const names = [...new Set(named.map(({ name }) => name))]
+    .filter((name) => name >= from && access.allowsQuietly('Topic:Describe', name))
+    .sort(byName)
   const answers: TopicAnswer[] = []
   let left = Math.max(1, Math.min(responsePartitionLimit, PARTITIONS_MAX))
   for (const name of names) {
     if (left === 0) return { topics: answers, nextCursor: { topicName: name, partitionIndex: 0 } }
     const topic = image.topic(name)
     if (topic === undefined) {
-      if (!isAll) answers.push(unknown(name))
+      if (!isAll) answers.push({ ...unknown(name), topicAuthorizedOperations: access.operationsOn('Topic', name) })
       continue
     }
     const first = name === from ? (cursor?.partitionIndex ?? 0) : 0
@@ -83,7 +88,7 @@ function known(view: View, topic: TopicImage, first: number, end: number): Topic
     name,
     topicId: id,
     isInternal: isInternalTopic(name),
-    topicAuthorizedOperations: ALL_TOPIC_OPERATIONS,
+    topicAuthorizedOperations: view.access.operationsOn('Topic', name),
     partitions: partitions.slice(first, end).map((partition) => describe(view, partition)),
   }
 }
@@ -119,7 +124,7 @@ function failure(code: ErrorCode, name: string): TopicAnswer {
     topicId: ZERO_UUID,
     isInternal: isInternalTopic(name),
     partitions: [],
-    topicAuthorizedOperations: ALL_TOPIC_OPERATIONS,
+    topicAuthorizedOperations: NO_AUTHORIZED_OPERATIONS,
   }
 }
 

@@ -1,12 +1,11 @@
 /** Forwards client requests that only the active controller can handle (KIP-590). */
 
 import { type Api, apis } from '../../protocol/apis.ts'
-import { encodeMessage } from '../../protocol/codec.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import { decodeResponse, encodeRequest } from '../../protocol/headers.ts'
-import { defaultPrincipalData } from '../../protocol/messages/58-envelope.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import { Writer } from '../../protocol/writer.ts'
+import { encodeSender } from './envelope-sender.ts'
 import type { RequestContext } from './request-context.ts'
 import type { Services } from './services.ts'
 
@@ -21,18 +20,11 @@ const FORWARD_MS = 30_000
  */
 export function forward(
   { channel }: Services,
-  { session: { principal } }: RequestContext,
+  { session }: RequestContext,
   requestData: Uint8Array,
   done: (frame: readonly Uint8Array[] | undefined) => void,
 ): void {
-  const [type, name] = principal.split(':')
-  const body = {
-    requestData,
-    requestPrincipal: versioned(
-      encodeMessage(defaultPrincipalData, 0, { type: type!, name: name!, tokenAuthenticated: false }),
-    ),
-    clientHostAddress: Uint8Array.of(127, 0, 0, 1),
-  }
+  const body = { requestData, ...encodeSender(session) }
   channel.request(apis.envelope, body, FORWARD_MS, (response) => {
     if (response === undefined || response.errorCode !== errorCode.NONE || response.responseData === null) {
       return done(undefined)
@@ -56,10 +48,4 @@ export function forwardBody<Request extends Message, Response extends Message>(
     const data = answered?.at(-1)
     done(data === undefined ? undefined : decodeResponse(api, context.apiVersion, data).body)
   })
-}
-
-function versioned(body: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(2 + body.length)
-  bytes.set(body, 2)
-  return bytes
 }

@@ -9,7 +9,14 @@
 
 import { CLUSTER_NAME } from '../../protocol/acls.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
-import type { Access, CheckedType, Permission } from '../authorization/access.ts'
+import {
+  type Access,
+  type CheckedType,
+  nouns,
+  type Permission,
+  partsOf,
+  unrestricted,
+} from '../authorization/access.ts'
 
 /** What the sender of a request must be allowed to do. At least one of the first three fields must be set. */
 export interface Needs<Request = never, Response = unknown, Asked extends Permission = Permission> {
@@ -49,6 +56,18 @@ export interface NamedResources {
   readonly transactionalId: string | null
 }
 
+/** The error of the ACL APIs on a node without an authorizer. */
+export const NO_AUTHORIZER: Denial = {
+  errorCode: errorCode.SECURITY_DISABLED,
+  errorMessage: 'No Authorizer is configured.',
+}
+
+/** The error while a node does not know the sender's permissions yet. Kafka has no code for it. */
+export const NOT_LOADED: Denial = {
+  errorCode: errorCode.UNKNOWN_SERVER_ERROR,
+  errorMessage: 'This node has not loaded the ACLs yet, and serves only super users.',
+}
+
 const denialCodes: { readonly [Type in CheckedType]: ErrorCode } = {
   Topic: errorCode.TOPIC_AUTHORIZATION_FAILED,
   Group: errorCode.GROUP_AUTHORIZATION_FAILED,
@@ -63,6 +82,7 @@ export function firstDenial(
   request: NamedResources,
   apiVersion: number,
 ): Denial | undefined {
+  if (access === unrestricted) return undefined
   for (const each of required) {
     const { permission, when, or }: Requirement<NamedResources> = typeof each === 'string' ? { permission: each } : each
     if (when?.(request, apiVersion) === false) continue
@@ -74,10 +94,15 @@ export function firstDenial(
 }
 
 /** The error for a missing permission. Its message names no resource, because the sender may not know the name. */
-function denialOf(permission: Permission): Denial {
-  const [type, operation] = permission.split(':') as [CheckedType, string]
-  const errorMessage = `Not authorized: the request needs the operation ${operation} on the ${type} resource.`
+export function denialOf(permission: Permission): Denial {
+  const { type, operation } = partsOf(permission)
+  const errorMessage = `The request needs the ${operation} permission on the ${nouns[type]}.`
   return { errorCode: denialCodes[type], errorMessage }
+}
+
+/** For `denied`, if the error is only at the top level of a response that lists topics. */
+export function withoutTopics({ errorCode: code }: Denial) {
+  return { errorCode: code, topics: [] }
 }
 
 function hasAlternative(access: Access, permission: Permission<'Cluster' | 'Topic'>): boolean {

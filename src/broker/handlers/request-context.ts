@@ -14,6 +14,8 @@ export interface Session {
   readonly securityProtocol: SecurityProtocol
   /** The client's IP address. */
   readonly clientHost: string
+  /** Set for a node's requests to itself, which need no permission. */
+  readonly isThisNode?: true
 }
 
 /** The session of a client on a PLAINTEXT listener. */

@@ -7,6 +7,7 @@ import type { BufferPool } from '../../world/buffer-pool.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import { type Access, type Permission, unrestricted } from '../authorization/access.ts'
+import type { Authorizer } from '../authorization/authorizer.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { Controller } from '../controller/controller.ts'
 import type { ProducerIds } from '../controller/producer-ids.ts'
@@ -25,7 +26,7 @@ import type { Partitions } from '../replication/partitions.ts'
 import type { Transactions } from '../transactions/transactions.ts'
 import type { TransactionVerifier } from '../transactions/verification/verifier.ts'
 import type { Interceptor } from './interceptor.ts'
-import { firstDenial, type NamedResources, type Needs } from './needs.ts'
+import { firstDenial, type NamedResources, type Needs, NOT_LOADED } from './needs.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** The parts of a broker that handlers use. */
@@ -55,7 +56,7 @@ export interface Services {
   readonly fetchSessions: FetchSessions
   readonly quotas: ClientQuotas
   /** Absent unless `authorizer.class.name` is set. */
-  readonly authorizer?: { accessOf(context: RequestContext, apiName: string): Access }
+  readonly authorizer?: Authorizer | undefined
   /** Undefined unless the broker was started with an interceptor. */
   readonly intercept: Interceptor | undefined
   /** Logs clients that use unsupported features. */
@@ -104,20 +105,16 @@ export function handler<Request extends Message, Response extends Message, Asked
     answer: Answer<Encodable<Response>>,
   ) => void,
 ): Handler {
+  const declared = needs as unknown as Needs<NamedResources>
   const checked: Handler<Request, Response>['handle'] = (services, context, request, answer) => {
     const { apiVersion } = context
-    const access = services.authorizer?.accessOf(context, api.name) ?? unrestricted
+    const { authorizer } = services
+    const isOpen = authorizer === undefined || needs.openBecause !== undefined
+    const access = isOpen ? unrestricted : authorizer.accessOf(context.session, api.name)
     // The type of `needs` admits only permissions whose resource the request names.
-    const denial =
-      access === unrestricted
-        ? undefined
-        : firstDenial(
-            needs as unknown as Needs<NamedResources>,
-            access,
-            request as unknown as NamedResources,
-            apiVersion,
-          )
-    if (denial === undefined) return handle(services, { ...context, access }, request, answer)
+    const missing = access && firstDenial(declared, access, request as unknown as NamedResources, apiVersion)
+    if (access !== undefined && missing === undefined) return handle(services, { ...context, access }, request, answer)
+    const denial = missing ?? NOT_LOADED
     const { errorCode, errorMessage } = denial
     answer(
       needs.denied?.(denial, request, apiVersion) ?? errorAnswer(api, apiVersion, request, errorCode, errorMessage),

@@ -30,7 +30,9 @@ import { handleAddOffsetsToTxn } from './25-add-offsets-to-txn.ts'
 import { handleEndTxn } from './26-end-txn.ts'
 import { handleWriteTxnMarkers } from './27-write-txn-markers.ts'
 import { handleTxnOffsetCommit } from './28-txn-offset-commit.ts'
-import { aclHandlers } from './29-acls.ts'
+import { handleDescribeAcls } from './29-describe-acls.ts'
+import { handleCreateAcls } from './30-create-acls.ts'
+import { handleDeleteAcls } from './31-delete-acls.ts'
 import { handleDescribeConfigs } from './32-describe-configs.ts'
 import { handleAlterConfigs } from './33-alter-configs.ts'
 import { handleAlterReplicaLogDirs } from './34-alter-replica-log-dirs.ts'
@@ -85,9 +87,13 @@ const administration: ReadonlySet<Handler> = new Set([
   traced(handleListPartitionReassignments),
   traced(handleAlterClientQuotas),
   handleDescribeQuorum,
+  handleCreateAcls,
+  handleDeleteAcls,
   traced(handleUpdateFeatures),
   traced(handleUnregisterBroker),
 ])
+
+const allocation = traced(handleAllocateProducerIds)
 
 const brokerHandlers: HandlerTable = tableOf([
   handleProduce,
@@ -117,7 +123,7 @@ const brokerHandlers: HandlerTable = tableOf([
   handleListTransactions,
   handleOffsetForLeaderEpoch,
   handleWriteTxnMarkers,
-  ...aclHandlers,
+  handleDescribeAcls,
   handleDescribeConfigs,
   handleAlterReplicaLogDirs,
   handleDescribeLogDirs,
@@ -134,7 +140,7 @@ const brokerHandlers: HandlerTable = tableOf([
 export const controllerHandlers: HandlerTable = tableOf([
   handleFetchMetadataLog,
   apiVersionsHandler(() => apisOf(controllerHandlers)),
-  ...aclHandlers,
+  handleDescribeAcls,
   handleDescribeConfigs,
   describeClusterHandler(2),
   handleControllerRegistration,
@@ -145,10 +151,10 @@ export const controllerHandlers: HandlerTable = tableOf([
   handleFetchSnapshot,
   handleBeginQuorumEpoch,
   handleEndQuorumEpoch,
-  envelopeHandler(() => controllerHandlers),
+  envelopeHandler(tableOf([...alterations, ...administration, allocation])),
   traced(handleBrokerRegistration),
   traced(handleBrokerHeartbeat),
-  traced(handleAllocateProducerIds),
+  allocation,
   traced(handleAlterPartition),
 ])
 

@@ -13,6 +13,7 @@ import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
 import type { CommittedRecords } from '../quorum/quorum.ts'
 import type { SnapshotId } from '../quorum/snapshots/snapshot-id.ts'
+import type { Acls } from './acl-table.ts'
 import type { BrokerImage } from './broker-image.ts'
 import { TOPIC_RESOURCE } from './config-table.ts'
 import { DeltaBuilder, type MetadataDelta, noListener } from './delta.ts'
@@ -105,6 +106,11 @@ export class MetadataImage {
 
   topicSettings(name: string): ReadonlyMap<string, string> {
     return this.settings(TOPIC_RESOURCE, name)
+  }
+
+  /** The ACLs. Loading a snapshot replaces the object. */
+  get acls(): Acls {
+    return this.#state.acls
   }
 
   /** The first producer id that has not been allocated to a broker. */

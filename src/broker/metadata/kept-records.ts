@@ -1,5 +1,5 @@
 /**
- * Records of unsupported features: ACLs, SCRAM credentials and delegation tokens. The image stores them by key,
+ * Records of unsupported features: SCRAM credentials and delegation tokens. The image stores them by key,
  * so that snapshots preserve them.
  */
 
@@ -8,8 +8,6 @@ import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 type RecordOf<T extends MetadataRecord['type']> = Extract<MetadataRecord, { readonly type: T }>
 
 export type KeptRecord = RecordOf<
-  | 'AccessControlEntryRecord'
-  | 'RemoveAccessControlEntryRecord'
   | 'UserScramCredentialRecord'
   | 'RemoveUserScramCredentialRecord'
   | 'DelegationTokenRecord'
@@ -21,25 +19,19 @@ export interface Keeping {
   /** Unique across record types, and readable in error messages. */
   readonly key: string
   readonly isRemoved: boolean
-  /** Whether removing a missing key is an error, as it is in Kafka. */
-  readonly mustExist: boolean
 }
 
 export function keepingOf(record: KeptRecord): Keeping {
   switch (record.type) {
-    case 'AccessControlEntryRecord':
-      return { key: `access rule ${record.id}`, isRemoved: false, mustExist: false }
-    case 'RemoveAccessControlEntryRecord':
-      return { key: `access rule ${record.id}`, isRemoved: true, mustExist: true }
     case 'UserScramCredentialRecord':
     case 'RemoveUserScramCredentialRecord': {
       const isRemoved = record.type === 'RemoveUserScramCredentialRecord'
-      return { key: `SCRAM credential ${record.mechanism} of ${record.name}`, isRemoved, mustExist: false }
+      return { key: `SCRAM credential ${record.mechanism} of ${record.name}`, isRemoved }
     }
     case 'DelegationTokenRecord':
     case 'RemoveDelegationTokenRecord': {
       const isRemoved = record.type === 'RemoveDelegationTokenRecord'
-      return { key: `delegation token ${record.tokenId}`, isRemoved, mustExist: false }
+      return { key: `delegation token ${record.tokenId}`, isRemoved }
     }
   }
 }

@@ -2,13 +2,14 @@
  * The state that results from applying metadata records. Both the image and the controller use it.
  *
  * Each record is applied completely or refused. Every type and version that the protocol decodes is handled, including
- * those of unsupported features (ACLs, credentials, tokens), so that snapshots lose nothing. With an undo log,
+ * those of unsupported features (credentials, tokens), so that snapshots lose nothing. With an undo log,
  * every change can be rolled back. Offsets, transactions and subscribers are in `image.ts`. Source: Kafka's
  * `MetadataDelta` and its images; KIP-631.
  */
 
 import type { MetadataRecord, MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
 import type { UndoLog } from '../timeline/undo-log.ts'
+import { AclTable } from './acl-table.ts'
 import { type BrokerImage, brokerOf, changedBroker } from './broker-image.ts'
 import { ConfigTable, type ResourceSettings, recordsOfResource, TOPIC_RESOURCE } from './config-table.ts'
 import type { ChangeListener } from './delta.ts'
@@ -33,6 +34,7 @@ export class MetadataState {
   readonly topics: TopicTable
   readonly configs: ConfigTable
   readonly quotas: QuotaTable
+  readonly acls: AclTable
   readonly features: RecordTable<string, RecordOf<'FeatureLevelRecord'>>
   readonly brokers: RecordTable<number, BrokerImage>
   readonly controllers: RecordTable<number, ControllerImage>
@@ -45,6 +47,7 @@ export class MetadataState {
     this.topics = new TopicTable(this.#digest, undo)
     this.configs = new ConfigTable(this.#digest, undo)
     this.quotas = new QuotaTable(this.#digest, undo)
+    this.acls = new AclTable(this.#digest, undo)
     this.features = new RecordTable(this.#digest, undo)
     this.brokers = new RecordTable(this.#digest, undo)
     this.controllers = new RecordTable(this.#digest, undo)
@@ -94,6 +97,11 @@ export class MetadataState {
         if (record.featureLevel === 0) this.features.delete(record.name)
         else this.features.set(record.name, record)
         return listener.featureChanged(record.name)
+      case 'AccessControlEntryRecord':
+        return this.acls.set(record)
+      case 'RemoveAccessControlEntryRecord':
+        if (this.acls.delete(record.id)) return
+        throw new MetadataError(`the ACL ${record.id} is removed but does not exist`)
       case 'ProducerIdsRecord':
         return this.#allocateProducerIds(record)
       case 'RegisterControllerRecord':
@@ -128,7 +136,7 @@ export class MetadataState {
       topics: this.topics.freeze(),
       configs: [...this.configs.values()],
       quotas: [...this.quotas.values()],
-      rest: [...this.producerIds.values(), ...this.kept.values()],
+      rest: [...this.producerIds.values(), ...this.acls.values(), ...this.kept.values()],
     }
   }
 
@@ -190,9 +198,9 @@ export class MetadataState {
   }
 
   #keep(record: KeptRecord): void {
-    const { key, isRemoved, mustExist } = keepingOf(record)
-    if (!isRemoved) return this.kept.set(key, ownedRecord(record))
-    if (!this.kept.delete(key) && mustExist) throw new MetadataError(`${record.type} of ${key}, which does not exist`)
+    const { key, isRemoved } = keepingOf(record)
+    if (isRemoved) this.kept.delete(key)
+    else this.kept.set(key, ownedRecord(record))
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * A table of entities that consist of one record each, such as broker registrations or ACLs.
+ * A table of entities that consist of one record each, such as broker registrations.
  *
  * Records are immutable and replaced as a whole, so a list of them is a frozen view. They are stored as decoded, in the
  * version that snapshots write.

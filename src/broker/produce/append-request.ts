@@ -18,6 +18,8 @@ export interface ProduceServices {
   readonly world: World
   readonly image: MetadataImage
   readonly partitions: Partitions
+  /** Whether the producer may write to a topic. Default: to all. */
+  readonly mayWrite?: (topic: string) => boolean
 }
 
 export interface TopicResult {
@@ -79,8 +81,10 @@ function appendToTopic(
 ): TopicResult {
   const byId = apiVersion >= 13
   const name = byId ? services.image.topicById(topic.topicId)?.name : topic.name
+  const isDenied = name !== undefined && services.mayWrite?.(name) === false
   const partitions = topic.partitionData.map((sent) => {
     const { index } = sent
+    if (isDenied) return failure(index, errorCode.TOPIC_AUTHORIZATION_FAILED)
     const partition = name === undefined ? errorCode.UNKNOWN_TOPIC_ID : services.partitions.led(name, index)
     if (partition === errorCode.UNKNOWN_TOPIC_ID || partition === errorCode.UNKNOWN_TOPIC_OR_PARTITION) {
       return failure(index, partition)

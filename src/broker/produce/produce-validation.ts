@@ -117,6 +117,15 @@ export function requestProblem({ transactionalId, topicData }: ProduceRequest): 
   return undefined
 }
 
+/** Whether the first batch of any partition is transactional. No other batch of a partition can be appended. */
+export function hasTransactionalBatch({ topicData }: ProduceRequest): boolean {
+  const isTransactional = (records: Uint8Array): boolean =>
+    typeof batchAt(records, 0) === 'number' && batchMagic(records, 0) === MAGIC && isTransactionalBatch(records, 0)
+  return topicData.some(({ partitionData }) =>
+    partitionData.some(({ records }) => records !== null && isTransactional(records)),
+  )
+}
+
 /**
  * Checks, before the log is consulted, that the records are exactly one batch of the current format. Versions before 7
  * must not use zstd (KIP-110).

@@ -1,5 +1,7 @@
 /** Plausible requests that brokers and voters send to controllers. The hosts they name exist only in the simulation. */
 
+import { encodeSender } from '../../../src/broker/handlers/envelope-sender.ts'
+import { anonymousSession } from '../../../src/broker/handlers/request-context.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { METADATA_TOPIC_ID } from '../../../src/protocol/uuid.ts'
 import type { Body } from './encode.ts'
@@ -107,6 +109,6 @@ export const controllerRequests: readonly RequestMaker[] = [
   }),
   maker(apis.envelope, 2, (scenario, { enclosed }) => ({
     to: scenario.quorum.leader,
-    body: { requestData: enclosed(), requestPrincipal: null, clientHostAddress: Uint8Array.of(127, 0, 0, 1) },
+    body: { requestData: enclosed(), ...encodeSender(anonymousSession('127.0.0.1')) },
   })),
 ]

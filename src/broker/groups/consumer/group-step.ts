@@ -102,6 +102,8 @@ export interface Heartbeat {
   readonly assignor: string | null
   /** The partitions that the member reports as its own. */
   readonly owned: readonly TopicPartitions[] | null
+  /** Whether the member may describe a topic. Patterns match only such topics. */
+  readonly mayDescribe?: (topic: string) => boolean
 }
 
 /** A step that changes nothing and responds with an error. */

@@ -16,6 +16,8 @@ export interface RequestedTopic {
   /** Undefined if the request has an unknown topic id. */
   readonly name: string | undefined
   readonly partitions: readonly RequestedOffset[]
+  /** Set if the sender may not read the topic. It is not told whether the topic exists. */
+  readonly isDenied?: boolean
 }
 
 interface RequestedOffset {
@@ -46,7 +48,12 @@ export class OffsetCommit {
 
   constructor(image: Pick<MetadataImage, 'topic'>, groupId: string, topics: readonly RequestedTopic[]) {
     this.#groupId = groupId
-    this.results = topics.map(({ name, partitions }) => {
+    this.results = topics.map(({ name, partitions, isDenied }) => {
+      if (isDenied)
+        return partitions.map(({ partitionIndex }) => ({
+          partitionIndex,
+          errorCode: errorCode.TOPIC_AUTHORIZATION_FAILED,
+        }))
       const topic = name === undefined ? undefined : image.topic(name)
       const missing = name === undefined ? errorCode.UNKNOWN_TOPIC_ID : errorCode.UNKNOWN_TOPIC_OR_PARTITION
       return partitions.map((requested) => {

@@ -39,7 +39,6 @@ describe('a setting of Kafka’s', () => {
     ['ssl.key.password', 'secret', 'TLS is not supported'],
     ['listener.name.internal.ssl.keystore.location', '/etc/k.jks', 'TLS is not supported'],
     ['sasl.enabled.mechanisms', 'PLAIN', 'SASL and delegation tokens are not supported'],
-    ['authorizer.class.name', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'ACLs are not supported'],
     ['client.quota.callback.class', 'org.example.Quotas', 'Java classes cannot be loaded'],
     ['remote.log.storage.system.enable', 'true', 'tiered storage is not supported'],
     ['group.coordinator.rebalance.protocols', 'classic', 'the group protocols are always classic'],

@@ -1,0 +1,31 @@
+/**
+ * IP addresses as Kafka has them: as bytes in an envelope, and in Java's text form in ACLs, where hosts are compared as text.
+ * That form writes all eight groups of an IPv6 address, so `::1` is `0:0:0:0:0:0:0:1`.
+ */
+
+/** The 4 or 16 bytes of an address, or undefined for a host name. */
+export function addressBytes(host: string): Uint8Array | undefined {
+  if (/^\d{1,3}(\.\d{1,3}){3}$/.test(host)) return Uint8Array.from(host.split('.'), Number)
+  const [address = ''] = host.split('%')
+  if (!/^[\da-f]*:[\da-f:]+$/i.test(address)) return undefined
+  const [before = [], after = []] = address.split('::').map((part) => (part === '' ? [] : part.split(':')))
+  const omitted = 8 - before.length - after.length
+  if (omitted < 0) return undefined
+  const groups = [...before, ...new Array<string>(omitted).fill('0'), ...after].map((text) => Number.parseInt(text, 16))
+  return Uint8Array.from(groups.flatMap((group) => [group >> 8, group & 0xff]))
+}
+
+/** The text of an address, or undefined if it has neither 4 nor 16 bytes. */
+export function addressText(bytes: Uint8Array): string | undefined {
+  if (bytes.length === 4) return bytes.join('.')
+  if (bytes.length !== 16) return undefined
+  const groups = Array.from({ length: 8 }, (_, at) => ((bytes[2 * at]! << 8) | bytes[2 * at + 1]!).toString(16))
+  const text = groups.join(':')
+  return text.startsWith('0:0:0:0:0:ffff:') ? bytes.subarray(12).join('.') : text
+}
+
+/** The text that an ACL for this host must have. */
+export function aclHost(host: string): string {
+  const bytes = host.includes(':') ? addressBytes(host) : undefined
+  return (bytes && addressText(bytes)) ?? host
+}

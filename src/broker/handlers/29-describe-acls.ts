@@ -1,0 +1,34 @@
+/**
+ * DescribeAcls (key 29), versions 1 to 3: lists the ACLs in this node's image that match a filter, by resource pattern.
+ *
+ * Without an authorizer it fails with SECURITY_DISABLED, which tools such as MirrorMaker 2 expect. A filter with an unknown
+ * code matches nothing.
+ */
+
+import { apis } from '../../protocol/apis.ts'
+import { errorCode } from '../../protocol/errors.ts'
+import { candidatesOf, isSelected } from '../metadata/acl-filter.ts'
+import type { AclRecord } from '../metadata/acl-table.ts'
+import { handler } from './services.ts'
+
+const needs = { required: ['Cluster:Describe'] } as const
+
+export const handleDescribeAcls = handler(apis.describeAcls, needs, ({ authorizer, image }, _, filter, answer) => {
+  if (authorizer === undefined) {
+    const errorMessage = 'No Authorizer is configured on the broker'
+    return answer({ errorCode: errorCode.SECURITY_DISABLED, errorMessage, resources: [] })
+  }
+  const byPattern = new Map<string, AclRecord[]>()
+  for (const acl of candidatesOf(image.acls, filter)) {
+    if (!isSelected(filter, acl)) continue
+    const key = `${acl.resourceType}/${acl.patternType}/${acl.resourceName}`
+    const acls = byPattern.get(key)
+    if (acls === undefined) byPattern.set(key, [acl])
+    else acls.push(acl)
+  }
+  const resources = Array.from(byPattern.values(), (acls) => {
+    const { resourceType, resourceName, patternType } = acls[0]!
+    return { resourceType, resourceName, patternType, acls }
+  })
+  answer({ errorCode: errorCode.NONE, errorMessage: '', resources })
+})
