@@ -19,6 +19,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('examples', 'bug-your-users-will-find', 'ci-validators', 'documents', 'examples', 'invoices', 'payments'),
   ...inFolder('compatibility', 'container', 'mixed-groups', 'platformatic', 'simulated-clients'),
   ...inFolder('lab', 'every-lesson', 'failure', 'hand-in', 'lecture'),
+  ...inFolder('conformance', 'tls'),
   ...inFolder('released', 'programs'),
   ...inFolder('package', 'installed', 'types'),
   ...inFolder('twin', 'sequences'),
@@ -33,5 +34,6 @@ export const slowTests: readonly string[] = [
   ...inFolder('compatibility', 'apache-properties', 'apache-reassignment', 'apache-registry', 'apache-settings'),
   ...inFolder('compatibility', 'apache-snapshots', 'apache-transactions', 'apache-uses', 'joins-apache'),
   ...inFolder('compatibility', 'apache-transaction-coordinator'),
+  ...inFolder('compatibility', 'key-stores'),
   ...inFolder('compatibility', 'new-groups', 'other-machines', 'python-service', 'test-cluster'),
 ]

@@ -21,6 +21,7 @@ import { NetworkError } from '../world/network.ts'
 import { CommandError, messageOf, operatingFailure, wrongUsage } from './command-error.ts'
 import { DirectoryWatch } from './directory-watch.ts'
 import { ExitCode } from './exit-codes.ts'
+import { checkStores, openListenerWarnings } from './listener-checks.ts'
 import { MemberSupervision } from './local-cluster/member-supervision.ts'
 import { say, sayLogLine } from './log-lines.ts'
 import { createStartingTopics, reachedHere, type StartingTopics } from './starting-topics.ts'
@@ -48,11 +49,14 @@ export interface UpOptions {
 /** Runs until the broker has stopped, and returns the exit code. */
 export async function up(options: UpOptions): Promise<ExitCode> {
   checkSettings(options.set)
+  const { listeners } = clusterPlace(new BrokerSettings(options.set), { listen: options })
+  checkStores(listeners)
   const halted = new Deferred<Error>()
   const world = openWorld(options, halted.resolve)
   const supervision = options.member === true ? new MemberSupervision() : new SignalSupervision()
   try {
     say(`data in ${resolve(options.dir)}`)
+    for (const warning of openListenerWarnings(listeners)) sayLogLine('warn', warning)
     const broker = await Promise.race([
       startBroker(world, options),
       supervision.asked,

@@ -30,11 +30,18 @@ const blockBytesMax = 8192
 /** A write waits for further reads only up to this many bytes, so that the peer does not sit idle. */
 const readAheadOfWriteBytesMax = 196_608
 
+/** What lies below a socket that is not itself the TCP socket. */
+export interface Transport {
+  readonly tcp: Socket
+  errorOf(cause: Error): NetworkError
+}
+
 /** A connection over a Node socket. Call `attach` and `belongTo` before any event. */
 export class SocketConnection implements Connection, Reader {
   readonly remote: Address
   readonly #life: Life
   #socket: Socket | undefined
+  #tcp: Socket | undefined
   #owner: ConnectionOwner | undefined
   #error: NetworkError | undefined
   /** The parts sent during this event. */
@@ -60,17 +67,18 @@ export class SocketConnection implements Connection, Reader {
   }
 
   /** Subscribes to the socket's events. */
-  attach(socket: Socket, reading: Reading): void {
+  attach(socket: Socket, reading: Reading, { tcp, errorOf }: Transport = { tcp: socket, errorOf: networkError }): void {
     this.#socket = socket
+    this.#tcp = tcp
     const forget = this.#life.whenOver(() => socket.destroy())
     const detach = this.#life.pausesWith({ pause: () => socket.pause(), resume: () => this.#readOn() })
-    if (reading === 'copied') socket.on('data', (bytes: Uint8Array) => this.#deliver(bytes))
-    socket.on('connect', () => this.#notify((owner) => owner.connected()))
+    if (reading === 'copied') socket.on('data', (bytes: Uint8Array) => this.#copy(socket, bytes))
+    socket.on('connect', () => this.reportConnected())
     socket.on('drain', () => this.#notify((owner) => owner.writable()))
     socket.on('end', () => this.#life.deliver(() => this.#ended(socket)))
     socket.on('error', (error) => {
       // Errors after our own reset are expected.
-      if (!this.#isOver) this.#error ??= networkError(error)
+      if (!this.#isOver) this.#error ??= errorOf(error)
     })
     socket.on('close', () => {
       forget()
@@ -86,6 +94,10 @@ export class SocketConnection implements Connection, Reader {
     this.#owner = owner
     // An accepted socket is paused until it has an owner. Keep it paused if the owner asked for that.
     this.#readOn()
+  }
+
+  reportConnected(): void {
+    this.#notify((owner) => owner.connected())
   }
 
   get unsentBytes(): number {
@@ -124,7 +136,8 @@ export class SocketConnection implements Connection, Reader {
 
   reset(): void {
     const socket = this.#socket
-    if (socket === undefined || this.#isSilent) return
+    const tcp = this.#tcp
+    if (socket === undefined || tcp === undefined || this.#isSilent) return
     this.#isOver = true
     this.#error = undefined
     this.#held = undefined
@@ -133,8 +146,8 @@ export class SocketConnection implements Connection, Reader {
     if (socket.connecting || socket.destroyed) socket.destroy()
     // The system refuses a reset while a half-close is in progress.
     else if (this.#isEnded && socket.writableLength === 0 && !socket.writableFinished) {
-      socket.once('finish', () => socket.resetAndDestroy())
-    } else socket.resetAndDestroy()
+      socket.once('finish', () => tcp.resetAndDestroy())
+    } else tcp.resetAndDestroy()
   }
 
   /** Called by the socket for the next read buffer. */
@@ -183,6 +196,13 @@ export class SocketConnection implements Connection, Reader {
     const buffer = (this.#owner as ConnectionOwner).receiveBuffer()
     assert(buffer.length > 0, 'a buffer to receive into has room for a byte')
     return buffer
+  }
+
+  /** What a paused owner has not taken goes back into the stream, so that the end of the stream cannot overtake it. */
+  #copy(socket: Socket, bytes: Uint8Array): void {
+    this.#deliver(bytes)
+    if (this.#held !== undefined) socket.unshift(this.#held)
+    this.#held = undefined
   }
 
   /** Copies bytes into the owner's buffers, until the owner pauses or resets. */

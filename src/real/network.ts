@@ -2,18 +2,24 @@
  * TCP through `node:net`: listening, connecting, and passing connections to their owners.
  *
  * Nagle's algorithm is off, and connections may be half-open. The number of accepted connections is limited so that the
- * disk keeps its file descriptors; further ones are reset. There is no TLS and there are no Unix sockets.
+ * disk keeps its file descriptors; further ones are reset. TLS is in `tls/`. There are no Unix sockets.
  */
 
 import { lookup, lookupService } from 'node:dns'
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
+import { type AddressInfo, createServer, type Server, Socket } from 'node:net'
 import { hostname } from 'node:os'
+import type { SecureContext } from 'node:tls'
 import { assert } from '../world/assert.ts'
-import type { Address, Connection, ConnectionOwner, Listener, Network, NetworkError } from '../world/network.ts'
+import type { Address, Connection, ConnectionOwner, Listener, Network } from '../world/network.ts'
+import { NetworkError } from '../world/network.ts'
+import type { TlsListenerOptions, TlsOptions } from '../world/tls.ts'
 import { inertConnection, SocketConnection } from './connection.ts'
 import type { Life } from './life.ts'
 import { connectingSocket, type Reading, reopenIntoOwnBuffers, unsentBytesMax } from './reading.ts'
 import { networkError } from './system-errors.ts'
+import { clientHandshake, serverHandshake } from './tls/handshake.ts'
+import { secureContextOf } from './tls/secure-context.ts'
+import { TlsConnection, type TlsConnectionOptions } from './tls/tls-connection.ts'
 
 /** TCP keep-alive after two hours, the usual system default, so that a vanished peer is eventually noticed. */
 const probing = { keepAlive: true, keepAliveInitialDelay: 7_200_000 } as const
@@ -29,6 +35,14 @@ const serverOptions = {
 
 /** The listen backlog. The system may lower it. */
 const backlogMax = 511
+
+const HANDSHAKE_TIMEOUT_MS = 10_000
+
+/** How a listener treats its connections. */
+interface Acceptor {
+  accept(connection: Connection): ConnectionOwner
+  readonly tls: Pick<TlsConnectionOptions, 'handshake' | 'handshakeTimeoutMs'> | undefined
+}
 
 /** The network of one incarnation. Its listeners and connections close when the incarnation ends. */
 export class RealNetwork implements Network {
@@ -53,9 +67,17 @@ export class RealNetwork implements Network {
     address: Address,
     accept: (connection: Connection) => ConnectionOwner,
     done: (error: NetworkError | undefined, bound: Address) => void,
+    tls?: TlsListenerOptions,
   ): Listener {
     assertAddress(address)
     if (this.#life.isOver) return { close: () => undefined }
+    const context = tls && contextOrError(tls, 'server')
+    if (context instanceof NetworkError) {
+      this.#life.later(() => done(context, address))
+      return { close: () => undefined }
+    }
+    const handshakeTimeoutMs = tls?.handshakeTimeoutMs ?? HANDSHAKE_TIMEOUT_MS
+    const acceptor = { accept, tls: context && { handshake: serverHandshake(context, tls!), handshakeTimeoutMs } }
     const server = createServer(serverOptions)
     let isClosed = false
     const close = () => {
@@ -64,8 +86,8 @@ export class RealNetwork implements Network {
     }
     const forget = this.#life.whenOver(close)
     server.on('connection', (socket) => {
-      if (this.#life.isPaused) this.#acceptLater(socket, accept)
-      else this.#accept(socket, accept)
+      if (this.#life.isPaused) this.#acceptLater(socket, acceptor)
+      else this.#accept(socket, acceptor)
     })
     whenBound(server, (error) => {
       // Resolving the host name is asynchronous, so the listener may have been closed in the meantime.
@@ -85,9 +107,10 @@ export class RealNetwork implements Network {
     }
   }
 
-  connect(address: Address, owner: ConnectionOwner): Connection {
+  connect(address: Address, owner: ConnectionOwner, tls?: TlsOptions): Connection {
     assertAddress(address)
     if (this.#life.isOver) return inertConnection(address)
+    if (tls !== undefined) return this.#connectSecurely(address, owner, tls)
     const connection = new SocketConnection(this.#life, address)
     const socket = connectingSocket(this.#reading, connection)
     connection.attach(socket, this.#reading)
@@ -108,30 +131,58 @@ export class RealNetwork implements Network {
     })
   }
 
+  #connectSecurely(remote: Address, owner: ConnectionOwner, tls: TlsOptions): Connection {
+    const context = contextOrError(tls, 'client')
+    if (context instanceof NetworkError) {
+      this.#life.later(() => owner.closed(context))
+      return inertConnection(remote)
+    }
+    const tcp = new Socket({ allowHalfOpen: true })
+    const handshake = clientHandshake(context, tls, remote.host)
+    const connection = new TlsConnection({ life: this.#life, tcp, remote, peer: 'server', handshake })
+    connection.belongTo(owner)
+    tcp.connect({ host: remote.host, port: remote.port, noDelay: true, ...probing })
+    return connection
+  }
+
   /** The system completes the handshakes of a stopped process, until its backlog is full. */
-  #acceptLater(socket: Socket, accept: (connection: Connection) => ConnectionOwner): void {
+  #acceptLater(socket: Socket, acceptor: Acceptor): void {
     if (this.#life.isOver || this.#waiting >= backlogMax) return void socket.resetAndDestroy()
     this.#waiting++
     const forget = this.#life.whenOver(() => socket.destroy())
     this.#life.deliver(() => {
       forget()
       this.#waiting--
-      this.#accept(socket, accept)
+      this.#accept(socket, acceptor)
     })
   }
 
-  #accept(accepted: Socket, accept: (connection: Connection) => ConnectionOwner): void {
+  #accept(accepted: Socket, { accept, tls }: Acceptor): void {
     if (this.#life.isOver || this.#accepted >= this.#acceptedMax) {
       accepted.resetAndDestroy()
       return
     }
     const remote = { host: plainHost(accepted.remoteAddress ?? ''), port: accepted.remotePort ?? 0 }
+    this.#accepted++
+    if (tls !== undefined) {
+      accepted.on('close', () => this.#accepted--)
+      const secure = new TlsConnection({ life: this.#life, tcp: accepted, remote, peer: 'client', ...tls })
+      return secure.belongTo(accept(secure))
+    }
     const connection = new SocketConnection(this.#life, remote)
     const socket = this.#reading === 'direct' ? reopenIntoOwnBuffers(accepted, connection) : accepted
-    this.#accepted++
     socket.on('close', () => this.#accepted--)
     connection.attach(socket, socket === accepted ? 'copied' : 'direct')
     connection.belongTo(accept(connection))
+  }
+}
+
+function contextOrError(tls: TlsOptions, side: 'server' | 'client'): SecureContext | NetworkError {
+  try {
+    return secureContextOf(tls, side)
+  } catch (error) {
+    if (error instanceof NetworkError) return error
+    throw error
   }
 }
 

@@ -23,6 +23,7 @@ const GROWTH = 4
 /** Recognises other protocols by their first two bytes. */
 const otherProtocols: ReadonlyMap<number, string> = new Map([
   [0x1603, 'the other side speaks TLS, but this is a plaintext Kafka connection'],
+  [0x1503, 'the other side speaks TLS; set security.protocol to SSL or SASL_SSL'],
   [0x4745, 'the other side speaks HTTP, not the Kafka protocol'],
   [0x504f, 'the other side speaks HTTP, not the Kafka protocol'],
   [0x4854, 'the other side speaks HTTP, not the Kafka protocol'],

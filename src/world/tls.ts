@@ -3,7 +3,7 @@
  * code above it sees only bytes and the peer's name.
  */
 
-/** A file in PKCS12, JKS or PEM format. The format is recognised by the content. */
+/** A file in PKCS12 or PEM format. The format is recognised by the content. */
 export interface TlsStore {
   /** A path of the machine, not of the world's disk. */
   readonly location: string

@@ -11,6 +11,11 @@ const mebibyte = 1024 * 1024
 const moreThanFits = 48 * mebibyte
 
 export function networkSuite(kind: ArmKind): void {
+  describe('listeners', () => openingSuite(kind))
+  describe('connections', () => transferSuite(kind))
+}
+
+function openingSuite(kind: ArmKind): void {
   let arm: Arm
   beforeEach(() => {
     arm = kind.begin()
@@ -128,6 +133,15 @@ export function networkSuite(kind: ArmKind): void {
       await arm.until('the bytes', () => accepted?.receivedBytes === 5)
     })
   })
+}
+
+/** The contract of a connection that both sides have established. */
+export function transferSuite(kind: ArmKind): void {
+  let arm: Arm
+  beforeEach(() => {
+    arm = kind.begin()
+  })
+  afterEach(() => arm.end())
 
   describe('network: bytes', () => {
     it('bytes arrive in the order of the sends and of their parts, whatever their sizes', async () => {

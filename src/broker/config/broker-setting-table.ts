@@ -15,6 +15,7 @@ import { offsetsSettings } from './offsets-settings.ts'
 import { quotaSettings } from './quota-settings.ts'
 import { replicationSettings } from './replication-settings.ts'
 import type { Setting } from './setting.ts'
+import { tlsSettings } from './tls-settings.ts'
 import { transactionSettings } from './transaction-settings.ts'
 
 const forever = Number.MAX_SAFE_INTEGER
@@ -39,6 +40,7 @@ export const brokerSettings = define({
   },
   ...listenerSettings,
   ...authorizerSettings,
+  ...tlsSettings,
   'metadata.log.max.record.bytes.between.snapshots': {
     type: 'long',
     default: 20_971_520,

@@ -16,6 +16,7 @@ import {
   type Roles,
 } from './node-listeners.ts'
 import { type ReportProblem, SettingError, type SettingProblem } from './setting.ts'
+import { checkListenerTls, listenerTls } from './tls-options.ts'
 
 export interface ClusterPlace {
   readonly nodeId: number
@@ -76,6 +77,7 @@ function resolvePlace(
     const quorumListener = place.isController && voters.size > 1 ? controllerNames[0] : undefined
     checkAuthorizer({ superUsers, earlyListeners, listeners, quorumListener }, report)
   }
+  for (const listener of [...given.broker, ...controller]) checkListenerTls(settings, listener, report)
   return { ...place, voters, listeners: { ...given, controller } }
 }
 
@@ -92,7 +94,8 @@ function unlistedController(
   advertised: Address | undefined,
 ): readonly NodeListener[] {
   const name = controllerListenerNames(settings)[0]!
-  return listen === undefined ? [] : [{ name, protocol, listen, advertised: advertised && { ...advertised } }]
+  const tls = listenerTls(settings, name, protocol)
+  return listen === undefined ? [] : [{ name, protocol, tls, listen, advertised: advertised && { ...advertised } }]
 }
 
 /** Checks that exactly the controllers are voters. No voters at all means that this node is the only one. */

@@ -66,7 +66,7 @@ export function protocolsOf(
     const [name, written] = [part.slice(0, colon).trim(), part.slice(colon + 1).trim()]
     const protocol = PROTOCOLS.find((known) => known === written.toUpperCase())
     if (colon < 1) messages.push(`${part || 'an empty entry'} is not of the form NAME:PROTOCOL`)
-    else if (protocol === undefined) messages.push(`there is no protocol ${written}; only PLAINTEXT is supported`)
+    else if (protocol === undefined) messages.push(`there is no protocol ${written}; use ${PROTOCOLS.join(', ')}`)
     else protocols.set(name.toUpperCase(), protocol)
   }
   for (const message of messages) report({ kind: 'invalid', setting, message: `${setting}: ${message}` })

@@ -22,7 +22,7 @@ export const listenerSettings = {
   'listener.security.protocol.map': {
     type: 'string',
     default: 'SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT',
-    doc: 'The protocol of each listener, as NAME:PROTOCOL,…; only PLAINTEXT is supported.',
+    doc: 'The protocol of each listener, as NAME:PROTOCOL,… with PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.',
   },
   'controller.listener.names': {
     type: 'list',
@@ -40,7 +40,7 @@ export const listenerSettings = {
     type: 'string',
     default: 'PLAINTEXT',
     oneOf: PROTOCOLS,
-    doc: 'The protocol between brokers if inter.broker.listener.name is not set. Only PLAINTEXT is supported.',
+    doc: 'The protocol between brokers if inter.broker.listener.name is not set.',
   },
   'controller.quorum.bootstrap.servers': {
     type: 'list',

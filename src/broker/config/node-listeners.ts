@@ -1,21 +1,24 @@
 /**
  * The listeners of a node: the addresses that it binds, and those that it advertises. The validation follows Kafka's rules.
  *
- * A broker without `listeners` has one listener, at the address that it was started with. There are two differences from Kafka: a
- * single node needs no controller listener, and only PLAINTEXT is supported.
+ * A broker without `listeners` has one listener, at the address that it was started with. Unlike in Kafka, a single
+ * node needs no controller listener.
  */
 
 import type { Address } from '../../world/network.ts'
+import type { TlsListenerOptions } from '../../world/tls.ts'
 import type { BrokerSettings } from './broker-settings.ts'
 import type { SecurityProtocol } from './listener-parsing.ts'
 import { type Endpoint, endpointsIn, namesIn, protocolsOf } from './listener-parsing.ts'
 import { CONTROLLER_LISTENER } from './listener-settings.ts'
 import { type NodeSecurity, securityToward } from './node-security.ts'
 import type { ReportProblem, SettingProblem } from './setting.ts'
+import { listenerTls } from './tls-options.ts'
 
 export interface NodeListener {
   readonly name: string
   readonly protocol: SecurityProtocol
+  readonly tls?: TlsListenerOptions | undefined
   /** An empty host means all interfaces, and port 0 a free port. */
   readonly listen: Address
   /**
@@ -75,6 +78,7 @@ export function nodeListeners(
   const withAddress = (endpoint: Endpoint): NodeListener => ({
     name: endpoint.name,
     protocol: protocolOf(endpoint.name),
+    tls: listenerTls(settings, endpoint.name, protocolOf(endpoint.name)),
     listen: isGiven ? { host: endpoint.host, port: endpoint.port } : listen,
     advertised: advertisedAddress(endpoint, advertised, isForController(endpoint)),
   })
@@ -114,6 +118,11 @@ export function isEveryAddress(host: string): boolean {
   return host === '' || host === '0.0.0.0' || host === '::'
 }
 
+/** Whether only programs on this machine can connect to a host. */
+export function isThisMachine(host: string): boolean {
+  return host === 'localhost' || host === '::1' || /^127(\.\d+){3}$/.test(host)
+}
+
 /** The only listener of a broker without `listeners`. */
 function listenerAt({ host, port }: Address): Endpoint {
   return { name: 'PLAINTEXT', host: isEveryAddress(host) ? '' : host, port }
@@ -138,13 +147,13 @@ function familyOf(host: string): 4 | 6 | 'none' {
 
 function protocolProblem(name: string, protocols: ReadonlyMap<string, SecurityProtocol>): SettingProblem | undefined {
   const protocol = protocols.get(name)
-  if (protocol === 'PLAINTEXT') return undefined
+  if (protocol === 'PLAINTEXT' || protocol === 'SSL') return undefined
   if (protocol === undefined) {
     const setting = 'listener.security.protocol.map'
     const message = `listener ${name} has no protocol: add ${name}:PLAINTEXT to ${setting}, which must list every listener`
     return { kind: 'conflict', setting, message }
   }
-  const message = `listener ${name} uses ${protocol}, but samsa supports neither TLS nor authentication; use PLAINTEXT`
+  const message = `listener ${name} uses ${protocol}, but samsa does not support SASL; use PLAINTEXT or SSL`
   return { kind: 'protocol', message }
 }
 

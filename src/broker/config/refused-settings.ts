@@ -8,35 +8,6 @@ import type { UnservedSettings } from './setting.ts'
 /** Kafka's names and defaults. The default is null if Kafka has none. */
 export const refusedSettings: readonly UnservedSettings[] = [
   {
-    because: 'TLS is not supported',
-    settings: {
-      'ssl.allow.dn.changes': { type: 'boolean', default: false },
-      'ssl.allow.san.changes': { type: 'boolean', default: false },
-      'ssl.cipher.suites': { type: 'list', default: '' },
-      'ssl.client.auth': { type: 'string', default: 'none' },
-      'ssl.enabled.protocols': { type: 'list', default: 'TLSv1.2,TLSv1.3' },
-      'ssl.endpoint.identification.algorithm': { type: 'string', default: 'https' },
-      'ssl.engine.factory.class': { type: 'string', default: null },
-      'ssl.key.password': { type: 'string', default: null },
-      'ssl.keymanager.algorithm': { type: 'string', default: 'SunX509' },
-      'ssl.keystore.certificate.chain': { type: 'string', default: null },
-      'ssl.keystore.key': { type: 'string', default: null },
-      'ssl.keystore.location': { type: 'string', default: null },
-      'ssl.keystore.password': { type: 'string', default: null },
-      'ssl.keystore.type': { type: 'string', default: 'JKS' },
-      'ssl.principal.mapping.rules': { type: 'string', default: 'DEFAULT' },
-      'ssl.protocol': { type: 'string', default: 'TLSv1.3' },
-      'ssl.provider': { type: 'string', default: null },
-      'ssl.secure.random.implementation': { type: 'string', default: null },
-      'ssl.trustmanager.algorithm': { type: 'string', default: 'PKIX' },
-      'ssl.truststore.certificates': { type: 'string', default: null },
-      'ssl.truststore.location': { type: 'string', default: null },
-      'ssl.truststore.password': { type: 'string', default: null },
-      'ssl.truststore.type': { type: 'string', default: 'JKS' },
-      'security.providers': { type: 'string', default: null },
-    },
-  },
-  {
     because: 'SASL and delegation tokens are not supported',
     settings: {
       'sasl.client.callback.handler.class': { type: 'string', default: null },
@@ -105,6 +76,9 @@ export const refusedSettings: readonly UnservedSettings[] = [
   {
     because: 'Java classes cannot be loaded',
     settings: {
+      'ssl.engine.factory.class': { type: 'string', default: null },
+      'ssl.provider': { type: 'string', default: null },
+      'security.providers': { type: 'string', default: null },
       'alter.config.policy.class.name': { type: 'string', default: null },
       'create.topic.policy.class.name': { type: 'string', default: null },
       'client.quota.callback.class': { type: 'string', default: null },

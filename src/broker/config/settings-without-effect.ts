@@ -23,6 +23,17 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
+    because: 'OpenSSL performs TLS, and stores are read once',
+    settings: {
+      'ssl.allow.dn.changes': { type: 'boolean', default: false },
+      'ssl.allow.san.changes': { type: 'boolean', default: false },
+      'ssl.keymanager.algorithm': { type: 'string', default: 'SunX509' },
+      'ssl.protocol': { type: 'string', default: 'TLSv1.3' },
+      'ssl.secure.random.implementation': { type: 'string', default: null },
+      'ssl.trustmanager.algorithm': { type: 'string', default: 'PKIX' },
+    },
+  },
+  {
     because: 'the operating system sizes socket buffers',
     settings: {
       'replica.socket.receive.buffer.bytes': { type: 'int', default: 65_536 },

@@ -29,7 +29,7 @@ export function judgeUnserved(
   text: string,
   served: readonly string[],
 ): string | SettingProblem | undefined {
-  const ignored = found(settingsWithoutEffect, name)
+  const ignored = found(settingsWithoutEffect, name.replace(OF_LISTENER, ''))
   if (ignored !== undefined) {
     const { default: value, ...setting } = ignored.setting
     const parsed = parseSetting({ ...setting, name, default: value ?? '', doc: '' }, text)

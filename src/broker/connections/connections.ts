@@ -8,7 +8,13 @@
 
 import { ServerConnection } from '../../wire/server-connection.ts'
 import type { Timer } from '../../world/clock.ts'
-import type { Address, Connection, ConnectionOwner, Listener } from '../../world/network.ts'
+import {
+  type Address,
+  type Connection,
+  type ConnectionOwner,
+  type Listener,
+  NetworkError,
+} from '../../world/network.ts'
 import { promised } from '../../world/promises.ts'
 import type { NodeListener } from '../config/node-listeners.ts'
 import { anonymousSession } from '../handlers/request-context.ts'
@@ -16,7 +22,8 @@ import type { Services } from '../handlers/services.ts'
 import type { ListenerKind } from '../handlers/table.ts'
 import { Complaints } from '../observe/complaints.ts'
 import { Admission } from './admission.ts'
-import { dispatch } from './dispatch.ts'
+import { type CertificateSessions, certificateSessions } from './certificate-sessions.ts'
+import { dispatch, type Origin } from './dispatch.ts'
 import { ConnectionMemory } from './memory.ts'
 import { Throttling } from './throttling.ts'
 
@@ -73,11 +80,11 @@ export class Connections {
 
   /** Opens a listener and returns the address that it is bound to. @throws {NetworkError} */
   async listen(listener: NodeListener): Promise<Address> {
-    const { world } = this.#services
+    const { world, settings } = this.#services
+    const sessions = listener.protocol === 'SSL' ? certificateSessions(settings, listener.name) : undefined
+    const accept = (connection: Connection) => this.#accept(connection, listener, sessions)
     return promised<Address>(world.promises, (done) => {
-      this.#listeners.push(
-        world.network.listen(listener.listen, (connection) => this.#accept(connection, listener), done),
-      )
+      this.#listeners.push(world.network.listen(listener.listen, accept, done, listener.tls))
     })
   }
 
@@ -103,13 +110,20 @@ export class Connections {
     if (this.#open.size === 0) this.#onEmpty()
   }
 
-  #accept(connection: Connection, { name: listener }: NodeListener): ConnectionOwner {
+  #accept(
+    connection: Connection,
+    { name: listener }: NodeListener,
+    sessions: CertificateSessions | undefined,
+  ): ConnectionOwner {
     const { settings, world, buffers, fetchBytes } = this.#services
     const activity = { sinceUs: world.clock.monotonicUs(), movedBytes: 0 }
     const server = new ServerConnection(
       connection,
       {
-        request: (request) => dispatch(this.#services, origin, request),
+        request: (request) => {
+          identified ??= this.#identify(origin, sessions!)
+          if (identified !== undefined) dispatch(this.#services, identified, request)
+        },
         malformed: (error, from) => {
           this.#complaints.warn(`connection closed: malformed request header: ${error.message}`)
           from.close()
@@ -117,6 +131,11 @@ export class Connections {
         holds: (requestBytes, unsentBytes, from) => this.#noteHeld(from, requestBytes, unsentBytes),
         closed: (error) => {
           if (error?.code === 'ANSWER_LOST') this.#complaints.warn(`connection closed: ${error.message}`)
+          if (error?.cause instanceof NetworkError && error.cause.code === 'TLS_FAILED') {
+            this.#complaints.warn(
+              `authentication of ${server.remote.host} on listener ${listener} failed: ${error.cause.message}`,
+            )
+          }
           if (error?.code === 'MALFORMED_REQUEST') {
             this.#complaints.warn(`connection of ${server.remote.host} closed: ${error.message}`)
           }
@@ -134,10 +153,23 @@ export class Connections {
     const session = anonymousSession(connection.remote.host)
     const throttling = this.#kind === 'broker' ? new Throttling(this.#services, server) : undefined
     const origin = { throttling, kind: this.#kind, listener, complaints: this.#complaints, connection: server, session }
+    // A certificate is known only after the handshake.
+    let identified: Origin | undefined = sessions === undefined ? origin : undefined
     this.#open.set(server, activity)
     this.#sweep ??= this.#sweepLater()
     this.#admit(server, connection.remote.host)
     return server
+  }
+
+  /** Gives a connection the session of its certificate, or closes it. */
+  #identify(origin: Origin, sessions: CertificateSessions): Origin | undefined {
+    const { connection, listener } = origin
+    const session = sessions(connection)
+    if (session !== undefined) return { ...origin, session }
+    const why = `no rule in ssl.principal.mapping.rules matches ${JSON.stringify(connection.peerName)}`
+    this.#complaints.warn(`authentication of ${connection.remote.host} on listener ${listener} failed: ${why}`)
+    connection.close()
+    return undefined
   }
 
   #admit(server: ServerConnection, host: string): void {

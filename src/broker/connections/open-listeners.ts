@@ -5,7 +5,7 @@
 
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
-import { isEveryAddress, type NodeListener, type OpenListener } from '../config/node-listeners.ts'
+import { isEveryAddress, isThisMachine, type NodeListener, type OpenListener } from '../config/node-listeners.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Connections } from './connections.ts'
 
@@ -59,8 +59,4 @@ export function logAdvertisedAddresses(
       observer.warn(`${at}: only programs on this machine can connect; listen on 0.0.0.0 to accept others`)
     }
   }
-}
-
-function isThisMachine(host: string): boolean {
-  return host === 'localhost' || host === '::1' || host.startsWith('127.')
 }

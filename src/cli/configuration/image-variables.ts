@@ -10,6 +10,7 @@ import type { TopicOptions } from '../../cluster/create-topics.ts'
 import { messageOf } from '../command-error.ts'
 import { startingTopic } from '../option-values.ts'
 import type { StartingTopics } from '../starting-topics.ts'
+import { readImageSecrets, SECRET_VARIABLES } from './image-secrets.ts'
 import type { GivenSetting, GivenSettings } from './source.ts'
 
 export interface ImageVariables {
@@ -39,10 +40,11 @@ export function readImageVariables(
   for (const name of Object.keys(variables).sort()) {
     const setting = SETTING.exec(name)?.[1]
     const isOther = name === CREATE_TOPICS || CLUSTER_ID.includes(name) || PLATFORM_VARIABLE.test(name)
-    if (setting === undefined || isOther) continue
+    if (setting === undefined || isOther || name in SECRET_VARIABLES) continue
     if (JAVA_VARIABLE.test(name)) withoutEffect.push(name)
     else settings[settingName(setting)] = { value: variables[name]!, at: name }
   }
+  Object.assign(settings, readImageSecrets(variables, report))
   // An env file with Windows line ends leaves a carriage return in every value.
   const ids = CLUSTER_ID.map((name) => ({ value: variables[name]?.trim() ?? '', at: name }))
   const clusterId = ids.find(({ value }) => value !== '')

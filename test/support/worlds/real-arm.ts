@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Reading } from '../../../src/real/reading.ts'
 import { createRealWorld, MemoryStorage, type RealWorld } from '../../../src/real/world.ts'
+import type { Network } from '../../../src/world/network.ts'
 import type { World } from '../../../src/world/world.ts'
 import type { Arm, ArmKind, ArmOptions, Machine } from './arm.ts'
 
@@ -18,6 +19,8 @@ export interface RealArmOptions {
   readonly reading: Reading
   /** Default: as the system allows. */
   readonly fileHandlesMax?: number
+  /** Default: the network as it is. */
+  readonly wrapNetwork?: (network: Network) => Network
 }
 
 export function realArm(arm: RealArmOptions): ArmKind {
@@ -34,7 +37,7 @@ export function realArm(arm: RealArmOptions): ArmKind {
   }
 }
 
-function beginRealArm({ disk, reading, fileHandlesMax }: RealArmOptions, options: ArmOptions): Arm {
+function beginRealArm({ disk, reading, fileHandlesMax, wrapNetwork }: RealArmOptions, options: ArmOptions): Arm {
   const root = disk === 'memory' ? undefined : mkdtempSync(join(tmpdir(), 'samsa-conformance-'))
   const memory: Record<Machine, MemoryStorage> = {
     a: new MemoryStorage(options.diskBytes),
@@ -45,7 +48,8 @@ function beginRealArm({ disk, reading, fileHandlesMax }: RealArmOptions, options
     world: (machine = 'a') => {
       const directory = root === undefined ? memory[machine] : join(root, machine)
       const handles = fileHandlesMax === undefined ? {} : { handles: { files: fileHandlesMax, accepted: 1000 } }
-      const world = createRealWorld({ directory, reading, onHalt: () => undefined, ...handles })
+      const real = createRealWorld({ directory, reading, onHalt: () => undefined, ...handles })
+      const world = { ...real, network: wrapNetwork?.(real.network) ?? real.network }
       worlds.push(world)
       return world
     },

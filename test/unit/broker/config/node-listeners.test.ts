@@ -100,11 +100,16 @@ describe('listeners are refused', () => {
     ['with one port twice', { listeners: 'PLAINTEXT://a:1,CONTROLLER://b:1' }, /CONTROLLER have the same port 1/],
     ['without a protocol', { listeners: 'MINE://:1' }, /MINE has no protocol: add MINE:PLAINTEXT to/],
     ['with a protocol that is none', { 'listener.security.protocol.map': 'A:B' }, /there is no protocol B/],
-    ['with TLS', { listeners: 'SSL://:1' }, /SSL uses SSL, but samsa supports neither/],
+    ['with TLS but no key', { listeners: 'SSL://:1' }, /SSL uses SSL, so it needs ssl\.keystore\.location/],
+    [
+      'with a wrong mapping rule',
+      { listeners: 'SSL://:1', 'listener.name.ssl.ssl.principal.mapping.rules': 'RULE' },
+      /listener\.name\.ssl\.ssl\.principal\.mapping\.rules: RULE is neither/,
+    ],
     [
       'with authentication',
       { listeners: 'PLAINTEXT://:1,MINE://:2', 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,MINE:SASL_SSL' },
-      /MINE uses SASL_SSL, but samsa supports neither/,
+      /MINE uses SASL_SSL, but samsa does not support SASL/,
     ],
     [
       'where clients would be told 0.0.0.0',
@@ -130,7 +135,7 @@ describe('listeners are refused', () => {
     [
       'if brokers are to use TLS',
       { 'security.inter.broker.protocol': 'SSL' },
-      /SSL uses SSL, but samsa supports neither/,
+      /through the listener SSL, which is not advertised/,
     ],
     [
       'if brokers are given a name and a protocol',

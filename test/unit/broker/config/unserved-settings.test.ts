@@ -35,9 +35,8 @@ describe('a setting of Kafka’s', () => {
   })
 
   it.each([
-    ['ssl.keystore.location', '/etc/kafka/keystore.jks', 'TLS is not supported'],
-    ['ssl.key.password', 'secret', 'TLS is not supported'],
-    ['listener.name.internal.ssl.keystore.location', '/etc/k.jks', 'TLS is not supported'],
+    ['ssl.engine.factory.class', 'org.example.Engines', 'Java classes cannot be loaded'],
+    ['listener.name.internal.ssl.provider', 'Conscrypt', 'Java classes cannot be loaded'],
     ['sasl.enabled.mechanisms', 'PLAIN', 'SASL and delegation tokens are not supported'],
     ['client.quota.callback.class', 'org.example.Quotas', 'Java classes cannot be loaded'],
     ['remote.log.storage.system.enable', 'true', 'tiered storage is not supported'],
@@ -49,9 +48,7 @@ describe('a setting of Kafka’s', () => {
   })
 
   it.each([
-    ['ssl.client.auth', 'none'],
-    ['ssl.enabled.protocols', 'TLSv1.3, TLSv1.2'],
-    ['ssl.keystore.location', ''],
+    ['ssl.provider', ''],
     ['authorizer.class.name', ''],
     ['remote.log.storage.system.enable', 'False'],
     ['connections.max.reauth.ms', '0'],

@@ -73,14 +73,14 @@ function logged(flags: Partial<UpFlags>, given: NodeJS.ProcessEnv): string {
 describe('problems of the settings', () => {
   it('are all reported at once, with their places and the root cause first', () => {
     const lines = [
-      ...['num.partitions=many', 'ssl.keystore.location=/k.jks', 'log.retention.hours=week', 'log.dirs=a,b'],
-      ...['listeners=SASL_SSL://:9092', 'num.partions=3', 'controller.quorum.voters=7@a:9093'],
+      ...['num.partitions=many', 'ssl.provider=Conscrypt', 'log.retention.hours=week', 'log.dirs=a,b'],
+      ...['listeners=SASL_PLAINTEXT://:9092', 'num.partions=3', 'controller.quorum.voters=7@a:9093'],
     ]
     const starts = [
       'the settings have 9 problems:',
-      'listener SASL_SSL uses SASL_SSL, but samsa supports neither',
+      'listener SASL_PLAINTEXT uses SASL_PLAINTEXT, but samsa does not support SASL',
       'server.properties, line 4: a node has one data directory',
-      'server.properties, line 2: ssl.keystore.location cannot be set',
+      'server.properties, line 2: ssl.provider cannot be set',
       'KAFKA_CREATE_TOPICS: a:0 is not a valid topic',
       'server.properties, line 3: Invalid value week',
       'server.properties, line 1: Invalid value many',
