@@ -23,7 +23,7 @@ export const brokerLayers = [
   ['log'],
   ['quorum'],
   ['metadata'],
-  ['controller', 'replication', 'membership', 'authorization', 'quotas'],
+  ['controller', 'replication', 'membership', 'authentication', 'authorization', 'quotas'],
   ['coordinator'],
   ['groups', 'transactions', 'fetch', 'produce'],
   ['handlers'],

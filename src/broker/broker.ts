@@ -17,14 +17,17 @@ import { type FieldKinds, fieldProblem, textsProblem } from '../world/field-prob
 import type { Address } from '../world/network.ts'
 import { promised } from '../world/promises.ts'
 import type { World } from '../world/world.ts'
+import { loadTokenKeys } from './authentication/authenticator.ts'
 import { startsEarly } from './config/authorizer-settings.ts'
 import { BrokerSettings } from './config/broker-settings.ts'
 import { clusterPlace } from './config/cluster-settings.ts'
 import type { NodeListener, OpenListener } from './config/node-listeners.ts'
+import { nodeSasl } from './config/sasl/node-sasl.ts'
 import { sayWithoutEffect } from './config/unserved-settings.ts'
 import { Connections } from './connections/connections.ts'
 import { logAdvertisedAddresses, nameHosts, openListeners } from './connections/open-listeners.ts'
 import { bootstrap, firstRecords } from './controller/bootstrap.ts'
+import { type ScramUser, scramUserProblem, scramUserRecords } from './controller/scram-credentials.ts'
 import type { Interceptor } from './handlers/interceptor.ts'
 import { LogDirectory } from './log/directory/log-directory.ts'
 import { guardedDisk } from './log/room/guarded-disk.ts'
@@ -57,6 +60,8 @@ export interface BrokerOptions {
   readonly clusterId?: string
   /** Broker settings under Kafka's names, as strings. Default: none. */
   readonly settings?: Readonly<Record<string, string>>
+  /** SCRAM credentials that a new cluster starts with, if this node is its first active controller. Default: none. */
+  readonly scramUsers?: readonly ScramUser[]
   /** Default: `correctRules`. */
   readonly rules?: Rules
   /** Receives the log lines. Default: they are dropped. */
@@ -73,14 +78,16 @@ const fields: FieldKinds<BrokerOptions> = {
   controllerListen: 'an object',
   clusterId: 'text',
   settings: 'an object',
+  scramUsers: 'a list',
   rules: 'an object',
   onLogLine: 'a function',
   beforeApply: 'a function',
   intercept: 'a function',
 }
 
-function settingsProblem({ settings = {} }: BrokerOptions): string | undefined {
-  return textsProblem(settings, 'the settings')
+function settingsProblem({ settings = {}, scramUsers = [] }: BrokerOptions): string | undefined {
+  const ofUser = scramUsers.map(scramUserProblem).find((problem) => problem !== undefined)
+  return ofUser === undefined ? textsProblem(settings, 'the settings') : `scramUsers: ${ofUser}`
 }
 
 /** Counts of resources that could leak. All return to zero when the broker is idle. */
@@ -125,6 +132,8 @@ export class Broker {
     if (problem !== undefined) throw new TypeError(problem)
     const settings = new BrokerSettings(options.settings)
     const place = clusterPlace(settings, options)
+    const sasl = nodeSasl(settings, place)
+    const tokenKeys = sasl.listeners.size === 0 ? new Map() : await loadTokenKeys(surroundings, sasl.listeners)
     const rules = options.rules ?? correctRules
     const observer = new Observer(surroundings.trace, options.onLogLine)
     const reserveBytes = settings.value('internal.disk.reserve.bytes')
@@ -144,8 +153,9 @@ export class Broker {
       ...(clusterId === undefined ? {} : { clusterId }),
     })
     // Validate the bootstrap records before anything is written.
-    const records = place.isController ? await firstRecords(world) : []
-    const given = { logDirectoryPath, beforeApply, intercept }
+    const records = place.isController ? [...(await firstRecords(world))] : []
+    if (options.scramUsers !== undefined) records.push(...(await scramUserRecords(world, options.scramUsers)))
+    const given = { logDirectoryPath, beforeApply, intercept, sasl, tokenKeys }
     const parts = makeParts({ world, observer, settings, place, rules, directory, ...given })
     const broker = new Broker(parts, directory)
     await directory.start(() => broker.#join(records))

@@ -1,16 +1,17 @@
 /**
  * Formats a log directory for one node, as Kafka's storage tool does for static voters. It writes
- * `bootstrap.checkpoint` with the initial feature levels, and then `meta.properties`, which marks the directory as
+ * `bootstrap.checkpoint` with the initial feature levels and SCRAM credentials, and then `meta.properties`, which marks the directory as
  * formatted. After a crash in between, the directory can be formatted again.
  *
- * A formatted directory is never changed. Dynamic voters (`--standalone`, `--initial-controllers`) and SCRAM
- * credentials are not supported. KIP-631, KIP-778, KIP-785.
+ * A formatted directory is never changed. Dynamic voters (`--standalone`, `--initial-controllers`) are not
+ * supported. KIP-631, KIP-778, KIP-785, KIP-900.
  */
 
 import type { Uuid } from '../protocol/uuid.ts'
 import { promised } from '../world/promises.ts'
 import type { World } from '../world/world.ts'
 import { featureRecords } from './controller/bootstrap.ts'
+import { type ScramUser, scramUserRecords } from './controller/scram-credentials.ts'
 import { takeDirectory } from './log/directory/directory-lock.ts'
 import {
   checkBelonging,
@@ -37,6 +38,8 @@ export interface FormatOptions {
   readonly clusterId: string
   /** Default: `INITIAL_LEVELS`. */
   readonly levels?: ReadonlyMap<string, number>
+  /** Valid credentials that the cluster starts with. Default: none. */
+  readonly scramUsers?: readonly ScramUser[]
   /** Whether to accept an already formatted directory without changing it. Default: false. */
   readonly ignoreFormatted?: boolean
 }
@@ -89,8 +92,9 @@ export async function formatDirectory(world: World, options: FormatOptions): Pro
       return 'was-formatted'
     }
     refuseForeignFiles(world, [BOOTSTRAP_FILE, `${BOOTSTRAP_FILE}.part`])
+    const records = [...featureRecords(levels), ...(await scramUserRecords(world, options.scramUsers ?? []))]
     await promised<void>(world.promises, (done) =>
-      writeBootstrap(world, snapshotRules, featureRecords(levels), (error) => done(error, undefined)),
+      writeBootstrap(world, snapshotRules, records, (error) => done(error, undefined)),
     )
     await writeMetaProperties(world, { nodeId, clusterId, directoryId: newUuid(world.random) })
     return 'formatted'

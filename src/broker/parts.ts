@@ -7,10 +7,12 @@ import { Peers } from '../wire/peers.ts'
 import { BufferPool } from '../world/buffer-pool.ts'
 import type { Address } from '../world/network.ts'
 import type { World } from '../world/world.ts'
+import { Authenticator, type KeysByUrl } from './authentication/authenticator.ts'
 import { Authorizer } from './authorization/authorizer.ts'
 import type { BrokerSettings } from './config/broker-settings.ts'
 import { type ClusterPlace, ownControllerAddress } from './config/cluster-settings.ts'
 import type { NodeSecurity } from './config/node-security.ts'
+import type { NodeSasl } from './config/sasl/node-sasl.ts'
 import { Controller } from './controller/controller.ts'
 import { ProducerIds } from './controller/producer-ids.ts'
 import { Refusal } from './controller/refusal.ts'
@@ -45,6 +47,8 @@ export interface PartsOptions {
   readonly observer: Observer
   readonly settings: BrokerSettings
   readonly place: ClusterPlace
+  readonly sasl: NodeSasl
+  readonly tokenKeys: KeysByUrl
   readonly rules: Rules
   readonly directory: LogDirectory
   readonly logDirectoryPath: string
@@ -54,6 +58,7 @@ export interface PartsOptions {
 
 export interface Parts extends Services {
   readonly place: ClusterPlace
+  readonly sasl: NodeSasl
   readonly rules: Rules
   readonly beforeApply: BeforeApply
   /** The quorum's connections. Requests to the active controller use `peers`. */
@@ -69,8 +74,7 @@ export interface Parts extends Services {
 const IDLE_BUFFER_BYTES_MAX = 32 * 1024 * 1024
 
 export function makeParts(options: PartsOptions): Parts {
-  const { world, observer, settings, place, rules, directory, logDirectoryPath } = options
-  const { beforeApply, intercept } = options
+  const { world, observer, settings, place, rules, directory, logDirectoryPath, beforeApply, intercept, sasl } = options
   const { nodeId, voters } = place
   const { clusterId, directoryId } = directory.meta
   const requestTimeoutMs = settings.value('controller.quorum.request.timeout.ms')
@@ -107,7 +111,8 @@ export function makeParts(options: PartsOptions): Parts {
   const sessionsMax = settings.value('max.incremental.fetch.session.cache.slots')
   const parts: Parts = {
     ...{ world, observer, settings, place, rules, clusterId, nodeId, voters, directory, quorum, image },
-    ...{ controller, quorumPeers, peers, logDirectoryPath, beforeApply, intercept },
+    ...{ controller, quorumPeers, peers, logDirectoryPath, beforeApply, intercept, sasl },
+    authenticator: new Authenticator({ ...options, image, listeners: sasl.listeners }),
     replicaPeers: Object.values(replicaPeers),
     buffers,
     partitions: new Partitions({
@@ -187,7 +192,7 @@ function brokerChannelOf(parts: Parts): BrokerChannel {
 
 /** The settings of this node's connections to other nodes. Their users retry, so a refused handshake is logged here. */
 function poolSettings(
-  { world, observer, settings, place }: Pick<PartsOptions, 'world' | 'observer' | 'settings' | 'place'>,
+  { world, observer, settings, place, sasl }: Pick<PartsOptions, 'world' | 'observer' | 'settings' | 'place' | 'sasl'>,
   direction: keyof NodeSecurity,
 ): PoolSettings {
   const complaints = new Complaints(world.clock, observer, 'connections to other nodes')
@@ -195,7 +200,7 @@ function poolSettings(
     world,
     clientId: `node-${place.nodeId}`,
     setupTimeoutMs: settings.value('controller.quorum.request.timeout.ms'),
-    security: place.listeners.security[direction],
+    security: { ...place.listeners.security[direction], ...(sasl[direction] && { sasl: sasl[direction] }) },
     onAuthenticationFailure: ({ message }) => complaints.warn(message),
   }
 }

@@ -25,6 +25,11 @@ export function addFormatCommands(program: Command, done: (code: ExitCode) => vo
       featureLevel,
       new Map(),
     )
+    .option(
+      '-S, --add-scram <credential>',
+      'start the cluster with this user, such as SCRAM-SHA-256=[name=alice,password=secret]; may be repeated',
+      (value: string, earlier: readonly string[] = []) => [...earlier, value],
+    )
     .option('-g, --ignore-formatted', 'skip a directory that is already formatted', false)
     .action(async (values: FormatFlags, command: Command) => {
       const { format } = await import('./format.ts')

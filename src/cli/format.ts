@@ -22,6 +22,7 @@ import { DiskError } from '../world/disk.ts'
 import { messageOf, operatingFailure, wrongUsage } from './command-error.ts'
 import { configured } from './configuration/configured.ts'
 import { ExitCode } from './exit-codes.ts'
+import { scramUsers } from './scram-option.ts'
 
 /** The options that identify a node. They override the file, as in `samsa up`. */
 export interface NodeFlags {
@@ -38,6 +39,8 @@ export interface FormatFlags extends NodeFlags {
   /** A Kafka release, such as 4.0, that stands for its metadata.version. */
   readonly releaseVersion?: string
   readonly feature: ReadonlyMap<string, number>
+  /** Credentials in the syntax of `scram-option.ts`. */
+  readonly addScram?: readonly string[]
   readonly ignoreFormatted: boolean
 }
 
@@ -48,7 +51,13 @@ export async function format(flags: FormatFlags): Promise<ExitCode> {
   if (standalone === true) checkStandalone(place)
   const { nodeId } = place
   const levels = levelsOf(releaseVersion, feature)
-  const formatting: Formatting = { clusterId, nodeId, levels, ignoreFormatted }
+  const formatting: Formatting = {
+    clusterId,
+    nodeId,
+    levels,
+    ignoreFormatted,
+    scramUsers: scramUsers(flags.addScram ?? []),
+  }
   const outcome = await within(dir, (world) => formatDirectory(world, formatting))
   const names = [...levels].map(([name, level]) => `${name}=${level}`).join(', ')
   process.stdout.write(
@@ -80,7 +89,8 @@ export async function info(flags: NodeFlags): Promise<ExitCode> {
 function nodeOf({ config, dir, nodeId }: NodeFlags): { readonly dir: string; readonly place: ClusterPlace } {
   const typed = { config, dir, nodeId }
   const given = Object.fromEntries(Object.entries(typed).filter(([, value]) => value !== undefined))
-  const options = configured({ ...given, set: {} }, {})
+  // The JAAS file may be given only when the node starts.
+  const options = configured({ ...given, set: {} }, {}, { checksSasl: false })
   return { dir: options.dir, place: clusterPlace(new BrokerSettings(options.set)) }
 }
 

@@ -7,7 +7,7 @@
 import type { Api } from '../protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../protocol/schema.ts'
 import { BUSY_BACKOFF_MS, backoffMs } from './backoff.ts'
-import { afterIndefinite, clientFailure, type Failure, failureOfWire } from './outcomes.ts'
+import { afterIndefinite, authenticationFailure, clientFailure, type Failure, failureOfWire } from './outcomes.ts'
 import type { Services } from './services.ts'
 
 /** The request, where to send it, and which responses are final. */
@@ -78,7 +78,9 @@ export function callApi<Request extends Message, Response extends Message>(
       (error, response) => {
         attempts++
         if (error?.sent === true) isUnknown = true
+        const refused = authenticationFailure(error)
         if (response !== undefined && call.isFinal(response)) done(undefined, response, isUnknown)
+        else if (refused !== undefined) done(isUnknown ? afterIndefinite(refused) : refused, undefined, isUnknown)
         else if (error?.code === 'UNSUPPORTED_VERSION') done(failureOfWire(error, api.name), undefined, isUnknown)
         else {
           // A broker that asks for a retry may already have started the operation (`outcomes.ts`).

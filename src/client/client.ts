@@ -6,6 +6,7 @@
  * `World`, so the same client runs on real sockets and in a simulation.
  */
 
+import { clientSaslProblem } from '../wire/sasl/client-sasl.ts'
 import { checkedOptions } from '../world/checked-options.ts'
 import type { World } from '../world/world.ts'
 import { type Acl, type AclFilter, createAcls, deleteAcls, listAcls } from './acl-admin.ts'
@@ -100,6 +101,8 @@ export class Client {
    */
   constructor(world: World, given: ClientOptions, rules: ClientRules = clientRules) {
     const options = checkedOptions(given, 'the options object of a client', clientFields)
+    const problem = options.security?.sasl === undefined ? undefined : clientSaslProblem(options.security.sasl)
+    if (problem !== undefined) throw new TypeError(`security.${problem}`)
     this.#world = world
     this.#rules = rules
     this.#settings = clientSettings(options)

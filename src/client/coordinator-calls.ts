@@ -8,7 +8,7 @@ import { errorCode, errorName } from '../protocol/errors.ts'
 import type { FindCoordinatorResponse } from '../protocol/messages/10-find-coordinator.ts'
 import type { Decoded, Message } from '../protocol/schema.ts'
 import { type ApiCall, type ApiCallDone, callApi } from './api-call.ts'
-import { type Failure, failureOfCode } from './outcomes.ts'
+import { authenticationFailure, type Failure, failureOfCode } from './outcomes.ts'
 import type { Services } from './services.ts'
 
 /** Errors that a retry may resolve. */
@@ -84,7 +84,8 @@ export class CoordinatorCalls {
       (version) => (version >= 4 ? { keyType, coordinatorKeys: [this.#key] } : { keyType, key: this.#key }),
       {},
       (error, response) => {
-        if (response === undefined) return found(error?.message ?? 'no broker responded to FindCoordinator')
+        if (response === undefined)
+          return found(authenticationFailure(error) ?? error?.message ?? 'no broker responded to FindCoordinator')
         const { errorCode: code, nodeId, host, port } = coordinatorIn(response)
         if (code === errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED || code === errorCode.GROUP_AUTHORIZATION_FAILED) {
           return found(failureOfCode(code, `finding the coordinator of ${this.#key}`, null))

@@ -18,7 +18,7 @@ import { backoffMs } from './backoff.ts'
 import { type FetchPlan, type FetchPosition, FetchSession } from './fetch-session.ts'
 import { FetchedRecords } from './fetched-records.ts'
 import type { ConsumerSettings } from './options.ts'
-import { clientFailure, failureOfCode, nameOfWire } from './outcomes.ts'
+import { authenticationFailure, clientFailure, failureOfCode, nameOfWire } from './outcomes.ts'
 import type { Services } from './services.ts'
 
 /** The consumer that the fetcher works for. Each call is a separate event. */
@@ -44,6 +44,8 @@ export class Fetcher {
   readonly #owner: FetchOwner
   readonly #sources = new Map<number, Source>()
   readonly #crc32c: ((bytes: Uint8Array, start: number, end: number) => number) | undefined
+  /** The partitions that wait for the current refresh, and fail with it. */
+  readonly #leaderless = new Set<AssignedPartition>()
   #isRefreshing = false
 
   constructor(services: Services, settings: ConsumerSettings, owner: FetchOwner) {
@@ -66,6 +68,7 @@ export class Fetcher {
       const node = this.#nodeOf(partition, nowUs)
       if (node < 0) {
         this.#services.observer?.retrying(partition, 'LEADER_NOT_AVAILABLE')
+        this.#leaderless.add(partition)
         this.refresh()
       } else if (partition.fetched !== undefined || partition.problem !== undefined) held.add(node)
       else if (partition.seek !== undefined) {
@@ -110,8 +113,10 @@ export class Fetcher {
   refresh(): void {
     if (this.#isRefreshing || this.#services.isClosed()) return
     this.#isRefreshing = true
-    this.#services.refresher.refresh(() => {
+    this.#services.refresher.refresh((refused) => {
       this.#isRefreshing = false
+      for (const partition of this.#leaderless) partition.problem ??= refused
+      this.#leaderless.clear()
       this.#owner.progressed()
     })
   }
@@ -133,6 +138,7 @@ export class Fetcher {
         source.isFetching = false
         if (response === undefined) {
           source.session.lost()
+          for (const partition of group) partition.problem ??= authenticationFailure(error)
           this.#observeFailure(group, nameOfWire(error!))
           this.#pause(group)
         } else {

@@ -3,7 +3,7 @@
  *
  * A round tries up to `triesMax` brokers until one responds. A caller that arrives during a round waits for the next,
  * which may have newer data. Failed rounds back off. Nothing runs unless a caller waits, and each caller retries until
- * its own deadline.
+ * its own deadline, unless authentication has failed.
  */
 
 import { apis } from '../protocol/apis.ts'
@@ -12,6 +12,10 @@ import { backoffMs } from './backoff.ts'
 import type { Connections } from './connections.ts'
 import type { Metadata } from './metadata.ts'
 import type { ClientSettings } from './options.ts'
+import { authenticationFailure, type Failure } from './outcomes.ts'
+
+/** Gets a failure only if the round failed for a reason that a retry cannot resolve. */
+type Refreshed = (failure: Failure | undefined) => void
 
 /** The maximum number of brokers tried in one round. */
 const triesMax = 8
@@ -22,8 +26,8 @@ export class MetadataRefresher {
   readonly #connections: Connections
   readonly #metadata: Metadata
   /** One callback per waiting caller. A caller is in the list at most once. */
-  #waiting: (() => void)[] = []
-  #round: (() => void)[] = []
+  #waiting: Refreshed[] = []
+  #round: Refreshed[] = []
   #isBusy = false
   #failures = 0
   #tries = 0
@@ -51,7 +55,7 @@ export class MetadataRefresher {
   }
 
   /** Calls `done` when the next round to start has ended, even if it failed. Never calls it synchronously. */
-  refresh(done: () => void): void {
+  refresh(done: Refreshed): void {
     this.#waiting.push(done)
     if (!this.#isBusy) this.#pause()
   }
@@ -95,25 +99,26 @@ export class MetadataRefresher {
       apis.metadata,
       () => body,
       {},
-      (_error, response) => {
+      (error, response) => {
+        const refused = authenticationFailure(error)
         if (response !== undefined && response.errorCode === 0) {
           this.#metadata.learn(response, isOfAll)
           this.#lastLearntUs = this.#world.clock.monotonicUs()
           this.#lastSuccessfulRound = this.#roundsStarted
           this.#endRound(0)
-        } else if (this.#tries < triesMax && !connections.isClosed) this.#tryNext()
-        else this.#endRound(this.#failures + 1)
+        } else if (refused === undefined && this.#tries < triesMax && !connections.isClosed) this.#tryNext()
+        else this.#endRound(this.#failures + 1, refused)
       },
     )
   }
 
-  #endRound(failures: number): void {
+  #endRound(failures: number, refused?: Failure): void {
     this.#failures = failures
     this.#lastEndUs = this.#world.clock.monotonicUs()
     const ended = this.#round
     this.#round = []
     this.#isBusy = false
-    for (const done of ended) done()
+    for (const done of ended) done(refused)
     if (this.#waiting.length > 0 && !this.#isBusy) this.#pause()
   }
 }

@@ -13,7 +13,7 @@ import { promised } from '../world/promises.ts'
 import type { StartingPoint } from './assigned-partition.ts'
 import { backoffMs } from './backoff.ts'
 import type { IsolationLevel } from './options.ts'
-import { clientFailure, type Failure, failureOfCode, type Outcome } from './outcomes.ts'
+import { authenticationFailure, clientFailure, type Failure, failureOfCode, type Outcome } from './outcomes.ts'
 import { type Services, wantedUntilUs } from './services.ts'
 import type { EndOffset, TopicPartition } from './topic-partition.ts'
 
@@ -81,7 +81,9 @@ export class OffsetQuery {
       apis.listOffsets,
       () => this.#body(targets),
       { timeoutMs },
-      (_error, response) => {
+      (error, response) => {
+        const refused = authenticationFailure(error)
+        if (refused !== undefined) this.#fail(targets, refused)
         if (response !== undefined) this.#take(targets, response)
         if (--this.#unanswered === 0) this.#endRound()
       },
@@ -131,8 +133,15 @@ export class OffsetQuery {
     const leftUs = this.#deadlineUs - world.clock.monotonicUs()
     world.clock.setTimer(Math.max(0, Math.min(pauseMs * 1000, leftUs)), () => {
       if (world.clock.monotonicUs() >= this.#deadlineUs || this.#services.isClosed()) this.#giveUp()
-      else refresher.refresh(() => this.#startRound())
+      else
+        refresher.refresh((refused) =>
+          refused === undefined ? this.#startRound() : this.#fail([...this.#open], refused),
+        )
     })
+  }
+
+  #fail(targets: readonly OffsetTarget[], failure: Failure): void {
+    for (const target of targets) if (this.#open.delete(target)) this.#found(target, failure)
   }
 
   #giveUp(): void {

@@ -49,6 +49,7 @@ export type Outcome<T> = { readonly kind: 'ok'; readonly value: T } | Failure
  * - `INVALID_STATE`: a transactional producer cannot make this call now, or a filter names an unknown transaction state.
  * - `INVALID_OFFSETS`: the arguments of `sendOffsets` are malformed.
  * - `NO_SUCH_TRANSACTION`: no open transaction starts at the offset that `abortTransaction` was given.
+ * - `AUTHENTICATION_FAILED`: a broker refused the client's credentials, or the TLS handshake failed. It is not retried.
  * - `CLOSED`: the client was closed before the call completed.
  */
 export type ClientErrorName =
@@ -68,6 +69,7 @@ export type ClientErrorName =
   | 'INVALID_STATE'
   | 'INVALID_OFFSETS'
   | 'NO_SUCH_TRANSACTION'
+  | 'AUTHENTICATION_FAILED'
   | 'CLOSED'
 
 /** Errors that prove that the attempt had no effect and never will. All others are indefinite. */
@@ -150,7 +152,14 @@ export function failureOfCode(code: number, context: string, detail: string | nu
  * sent.
  */
 export function failureOfWire(error: WireError, context: string): Failure {
-  return failure(error.sent ? 'indefinite' : 'definite', nameOfWire(error), `${context}: ${error.message}`)
+  const name = error.code === 'AUTHENTICATION_FAILED' ? error.code : nameOfWire(error)
+  return failure(error.sent ? 'indefinite' : 'definite', name, `${context}: ${error.message}`)
+}
+
+/** The failure of a call that could not connect because authentication failed. Undefined for other errors, which a retry may resolve. */
+export function authenticationFailure(error: WireError | undefined): Failure | undefined {
+  if (error?.code !== 'AUTHENTICATION_FAILED' || error.sent) return undefined
+  return clientFailure('definite', error.code, error.message)
 }
 
 /** The name that Kafka's own clients use for this network error. */

@@ -13,7 +13,7 @@
 import { apis } from '../protocol/apis.ts'
 import { isRetriable } from '../protocol/errors.ts'
 import { backoffMs } from './backoff.ts'
-import { type Failure, failureOfCode } from './outcomes.ts'
+import { authenticationFailure, type Failure, failureOfCode } from './outcomes.ts'
 import type { ProducerIdAndEpoch } from './partition-queue.ts'
 import type { Services } from './services.ts'
 
@@ -70,12 +70,12 @@ export class ProducerIdentity {
       () => body,
       {},
       (error, response) => {
-        if (response === undefined) this.#askLater()
+        const refused = authenticationFailure(error)
+        if (refused !== undefined) this.#refused(refused)
+        else if (response === undefined) this.#askLater()
         else if (response.errorCode === 0) this.#known(response.producerId, response.producerEpoch)
         else if (isRetriable(response.errorCode)) this.#askLater()
         else this.#refused(failureOfCode(response.errorCode, 'a producer id was asked for', null))
-        // The cause does not matter, because the retry goes to the next broker.
-        void error
       },
     )
   }

@@ -50,7 +50,7 @@ class RecordDeletion {
   }
 
   start(): void {
-    this.#services.refresher.refresh(() => this.#ask())
+    this.#services.refresher.refresh((refused) => (refused === undefined ? this.#ask() : this.#fail(refused)))
   }
 
   #ask(): void {
@@ -68,7 +68,8 @@ class RecordDeletion {
       { timeoutMs },
       (error, response) => {
         if (response !== undefined) return this.#take(response)
-        if (error?.code === 'UNSUPPORTED_VERSION') return this.#fail(failureOfWire(error, this.#what))
+        if (error?.code === 'UNSUPPORTED_VERSION' || error?.code === 'AUTHENTICATION_FAILED')
+          return this.#fail(failureOfWire(error, this.#what))
         if (error?.sent === true) this.#isUnknown = true
         this.#last = error?.message ?? this.#last
         this.#again()

@@ -14,7 +14,14 @@ import type { Timer } from '../world/clock.ts'
 import type { Accumulator } from './accumulator.ts'
 import { BUSY_BACKOFF_MS, backoffMs } from './backoff.ts'
 import type { ProducerSettings } from './options.ts'
-import { afterIndefinite, clientFailure, type Failure, failureOfCode, failureOfWire } from './outcomes.ts'
+import {
+  afterIndefinite,
+  authenticationFailure,
+  clientFailure,
+  type Failure,
+  failureOfCode,
+  failureOfWire,
+} from './outcomes.ts'
 import type { PartitionQueue } from './partition-queue.ts'
 import { type AttemptAnswer, type Departure, ProduceRequests } from './produce-requests.ts'
 import { leavesFateUnknown, refusesEpoch, verdictOn } from './produce-verdict.ts'
@@ -191,6 +198,7 @@ export class Sender {
       this.#awaited.add(node)
       connections.whenOpen(node, (error) => {
         this.#awaited.delete(node)
+        this.#failUnreachable(node, authenticationFailure(error))
         if (error === undefined) this.drain()
         else this.#refresh()
       })
@@ -314,11 +322,21 @@ export class Sender {
     }
   }
 
+  /** Fails the waiting batches of a leader, or those without one (−1), if authentication has failed. */
+  #failUnreachable(leader: number, refused: Failure | undefined): void {
+    if (refused === undefined || this.#isClosed) return
+    for (const queue of [...this.#accumulator.active]) {
+      if (this.#services.metadata.leaderOf(queue.topic, queue.partition) !== leader) continue
+      for (const batch of [...queue.waiting]) this.#fail(queue, batch, refused)
+    }
+  }
+
   #refresh(): void {
     if (this.#isRefreshing || this.#isClosed) return
     this.#isRefreshing = true
-    this.#services.refresher.refresh(() => {
+    this.#services.refresher.refresh((refused) => {
       this.#isRefreshing = false
+      this.#failUnreachable(-1, refused)
       this.drain()
     })
   }

@@ -115,8 +115,9 @@ export class TopicArrivals {
   #refresh(): void {
     if (this.#isRefreshing) return
     this.#isRefreshing = true
-    this.#services.refresher.refresh(() => {
+    this.#services.refresher.refresh((refused) => {
       this.#isRefreshing = false
+      if (refused !== undefined) this.failAll(refused)
       for (const topic of [...this.#waiting.keys()]) this.#review(topic)
       if (this.#waiting.size > 0 && !this.#services.isClosed()) this.#refresh()
     })

@@ -19,6 +19,7 @@ import { leaveGroupRequest, leaveGroupResponse } from './messages/13-leave-group
 import { syncGroupRequest, syncGroupResponse } from './messages/14-sync-group.ts'
 import { describeGroupsRequest, describeGroupsResponse } from './messages/15-describe-groups.ts'
 import { listGroupsRequest, listGroupsResponse } from './messages/16-list-groups.ts'
+import { saslHandshakeRequest, saslHandshakeResponse } from './messages/17-sasl-handshake.ts'
 import { apiVersionsRequest, apiVersionsResponse } from './messages/18-api-versions.ts'
 import { createTopicsRequest, createTopicsResponse } from './messages/19-create-topics.ts'
 import { deleteTopicsRequest, deleteTopicsResponse } from './messages/20-delete-topics.ts'
@@ -37,6 +38,7 @@ import { describeConfigsRequest, describeConfigsResponse } from './messages/32-d
 import { alterConfigsRequest, alterConfigsResponse } from './messages/33-alter-configs.ts'
 import { alterReplicaLogDirsRequest, alterReplicaLogDirsResponse } from './messages/34-alter-replica-log-dirs.ts'
 import { describeLogDirsRequest, describeLogDirsResponse } from './messages/35-describe-log-dirs.ts'
+import { saslAuthenticateRequest, saslAuthenticateResponse } from './messages/36-sasl-authenticate.ts'
 import { createPartitionsRequest, createPartitionsResponse } from './messages/37-create-partitions.ts'
 import { deleteGroupsRequest, deleteGroupsResponse } from './messages/42-delete-groups.ts'
 import { electLeadersRequest, electLeadersResponse } from './messages/43-elect-leaders.ts'
@@ -55,6 +57,14 @@ import {
 import { offsetDeleteRequest, offsetDeleteResponse } from './messages/47-offset-delete.ts'
 import { describeClientQuotasRequest, describeClientQuotasResponse } from './messages/48-describe-client-quotas.ts'
 import { alterClientQuotasRequest, alterClientQuotasResponse } from './messages/49-alter-client-quotas.ts'
+import {
+  describeUserScramCredentialsRequest,
+  describeUserScramCredentialsResponse,
+} from './messages/50-describe-user-scram-credentials.ts'
+import {
+  alterUserScramCredentialsRequest,
+  alterUserScramCredentialsResponse,
+} from './messages/51-alter-user-scram-credentials.ts'
 import { voteRequest, voteResponse } from './messages/52-vote.ts'
 import { beginQuorumEpochRequest, beginQuorumEpochResponse } from './messages/53-begin-quorum-epoch.ts'
 import { endQuorumEpochRequest, endQuorumEpochResponse } from './messages/54-end-quorum-epoch.ts'
@@ -125,6 +135,7 @@ export const apis = {
   syncGroup: api(14, 'SyncGroup', syncGroupRequest, syncGroupResponse),
   describeGroups: api(15, 'DescribeGroups', describeGroupsRequest, describeGroupsResponse),
   listGroups: api(16, 'ListGroups', listGroupsRequest, listGroupsResponse),
+  saslHandshake: api(17, 'SaslHandshake', saslHandshakeRequest, saslHandshakeResponse),
   apiVersions: api(18, 'ApiVersions', apiVersionsRequest, apiVersionsResponse),
   createTopics: api(19, 'CreateTopics', createTopicsRequest, createTopicsResponse),
   deleteTopics: api(20, 'DeleteTopics', deleteTopicsRequest, deleteTopicsResponse),
@@ -143,6 +154,7 @@ export const apis = {
   alterConfigs: api(33, 'AlterConfigs', alterConfigsRequest, alterConfigsResponse),
   alterReplicaLogDirs: api(34, 'AlterReplicaLogDirs', alterReplicaLogDirsRequest, alterReplicaLogDirsResponse),
   describeLogDirs: api(35, 'DescribeLogDirs', describeLogDirsRequest, describeLogDirsResponse),
+  saslAuthenticate: api(36, 'SaslAuthenticate', saslAuthenticateRequest, saslAuthenticateResponse),
   createPartitions: api(37, 'CreatePartitions', createPartitionsRequest, createPartitionsResponse),
   deleteGroups: api(42, 'DeleteGroups', deleteGroupsRequest, deleteGroupsResponse),
   electLeaders: api(43, 'ElectLeaders', electLeadersRequest, electLeadersResponse),
@@ -167,6 +179,18 @@ export const apis = {
   offsetDelete: api(47, 'OffsetDelete', offsetDeleteRequest, offsetDeleteResponse),
   describeClientQuotas: api(48, 'DescribeClientQuotas', describeClientQuotasRequest, describeClientQuotasResponse),
   alterClientQuotas: api(49, 'AlterClientQuotas', alterClientQuotasRequest, alterClientQuotasResponse),
+  describeUserScramCredentials: api(
+    50,
+    'DescribeUserScramCredentials',
+    describeUserScramCredentialsRequest,
+    describeUserScramCredentialsResponse,
+  ),
+  alterUserScramCredentials: api(
+    51,
+    'AlterUserScramCredentials',
+    alterUserScramCredentialsRequest,
+    alterUserScramCredentialsResponse,
+  ),
   vote: api(52, 'Vote', voteRequest, voteResponse),
   beginQuorumEpoch: api(53, 'BeginQuorumEpoch', beginQuorumEpochRequest, beginQuorumEpochResponse),
   endQuorumEpoch: api(54, 'EndQuorumEpoch', endQuorumEpochRequest, endQuorumEpochResponse),

@@ -1,8 +1,9 @@
 /**
- * The client's end of one connection: it connects, negotiates versions, sends requests and delivers responses.
+ * The client's end of one connection: it connects, negotiates versions, authenticates, sends requests and delivers responses.
  *
- * States: connecting → negotiating → ready → closing → closed. A failure, a timeout or `close` leads to closing from
- * any state. A closed connection cannot be reopened.
+ * States: connecting → negotiating → authenticating (with SASL) → ready → closing → closed. A failure, a timeout or `close`
+ * leads to closing from any state. A closed connection cannot be reopened. When a SASL session nears its end, requests stay queued
+ * while the connection re-authenticates; it is still ready (KIP-368).
  *
  * A broker responds in order, so responses are matched by position and the correlation id is only verified. As in
  * Kafka's clients, a mismatch or the timeout of an in-flight request closes the connection, because later responses
@@ -29,12 +30,14 @@ import {
 import type { ClientSecurity } from './client-security.ts'
 import { ClientThrottle } from './client-throttle.ts'
 import { FRAME_BYTES_MAX, FrameReceiver } from './frame-receiver.ts'
+import { ClientLogin, type LoginChannel } from './sasl/client-login.ts'
+import type { SaslWorld } from './sasl/client-mechanisms.ts'
 import { commonVersion, FIRST_API_VERSIONS_VERSION, readNegotiation } from './version-negotiation.ts'
 import { unsent, WireError, type WireErrorCode } from './wire-error.ts'
 
 /** The callbacks of the connection's user. */
 export interface ClientConnectionHandler {
-  /** Versions are negotiated, and requests may be sent. */
+  /** Versions are negotiated, the client is authenticated, and requests may be sent. */
   ready(connection: ClientConnection): void
   /** The last call, once, after every request has been completed. */
   closed(error: WireError, connection: ClientConnection): void
@@ -49,11 +52,13 @@ export interface ClientConnectionOptions {
   readonly clientId: string
   /** Default: plaintext, without authentication. */
   readonly security?: ClientSecurity
+  /** Required with `security.sasl`. */
+  readonly saslWorld?: SaslWorld
   /** The maximum number of in-flight requests, at least 1. Default 5. */
   readonly requestsInFlightMax?: number
   /** The maximum number of requests waiting to be sent. Default 100. */
   readonly requestsQueuedMax?: number
-  /** The timeout for connecting and negotiating versions. Default 10000. */
+  /** The timeout for connecting, negotiating versions and authenticating, and for each re-authentication. Default 10000. */
   readonly setupTimeoutMs?: number
   /** The maximum size of a response. Default 104857600. */
   readonly frameBytesMax?: number
@@ -71,12 +76,12 @@ const CORRELATION_ID_MAX = 0x7fff_ffff
 
 /** A client connection. The constructor starts connecting. */
 export class ClientConnection implements ConnectionOwner {
-  readonly #options: Required<Omit<ClientConnectionOptions, 'buffers'>> & Pick<ClientConnectionOptions, 'buffers'>
+  readonly #options: Required<Omit<ClientConnectionOptions, 'buffers' | 'saslWorld'>> & ClientConnectionOptions
   readonly #handler: ClientConnectionHandler
   readonly #connection: Connection
   readonly #receiver: FrameReceiver
-  readonly #setupTimer: Timer
-  #state: 'connecting' | 'negotiating' | 'ready' | 'closing' | 'closed' = 'connecting'
+  #setupTimer: Timer
+  #state: 'connecting' | 'negotiating' | 'authenticating' | 'ready' | 'closing' | 'closed' = 'connecting'
   #versions: ApiVersionsResponse | undefined
   #askedVersion = FIRST_API_VERSIONS_VERSION
   #nextCorrelationId = 0
@@ -85,6 +90,9 @@ export class ClientConnection implements ConnectionOwner {
   readonly #deferred: DeferredCompletions
   readonly #throttle: ClientThrottle
   #isBlocked = false
+  /** The monotonic time from which requests wait for a re-authentication. Undefined if the session does not expire. */
+  #renewAtUs: number | undefined
+  #isRenewing = false
   /** Why the connection is closing. */
   #reason: WireError | undefined
 
@@ -100,17 +108,16 @@ export class ClientConnection implements ConnectionOwner {
       ...options,
     }
     assert(this.#options.requestsInFlightMax >= 1, 'one request at least may be in flight')
+    assert(options.security?.sasl === undefined || options.saslWorld !== undefined, 'SASL is given a world')
     this.#receiver = new FrameReceiver(
       this.#options.frameBytesMax,
       (frame) => this.#handleFrame(frame),
       this.#options.buffers,
     )
-    const { clock, network, address, security, setupTimeoutMs } = this.#options
+    const { clock, network, address, security } = this.#options
     this.#deferred = new DeferredCompletions(clock)
     this.#throttle = new ClientThrottle(clock, () => this.#sendQueued())
-    this.#setupTimer = clock.setTimer(setupTimeoutMs * MICROSECONDS_PER_MS, () => {
-      this.#fail('TIMED_OUT', `${this.#name} did not complete the version negotiation within ${setupTimeoutMs} ms`)
-    })
+    this.#setupTimer = this.#limitSetup()
     this.#connection = network.connect(address, this, security.tls)
   }
 
@@ -156,7 +163,7 @@ export class ClientConnection implements ConnectionOwner {
       this.#deferred.defer(() => done(call, undefined))
       return
     }
-    this.#nextCorrelationId = call.correlationId === CORRELATION_ID_MAX ? 0 : call.correlationId + 1
+    this.#useCorrelationId()
     call.timer = this.#throttle.setTimeout(
       timeoutMs * MICROSECONDS_PER_MS,
       throttledTimeoutMs * MICROSECONDS_PER_MS,
@@ -211,6 +218,18 @@ export class ClientConnection implements ConnectionOwner {
     return `${this.#options.address.host}:${this.#options.address.port}`
   }
 
+  #useCorrelationId(): void {
+    this.#nextCorrelationId = this.#nextCorrelationId === CORRELATION_ID_MAX ? 0 : this.#nextCorrelationId + 1
+  }
+
+  #limitSetup(): Timer {
+    const { clock, setupTimeoutMs } = this.#options
+    return clock.setTimer(setupTimeoutMs * MICROSECONDS_PER_MS, () => {
+      const step = this.#versions === undefined ? 'version negotiation' : 'authentication'
+      this.#fail('TIMED_OUT', `${this.#name} did not complete the ${step} within ${setupTimeoutMs} ms`)
+    })
+  }
+
   #askVersions(version: number): void {
     this.#askedVersion = version
     const { clientId, software } = this.#options
@@ -239,10 +258,52 @@ export class ClientConnection implements ConnectionOwner {
     else if (step.kind === 'failed') this.#abandon(step.error)
     else {
       this.#versions = step.response
-      this.#state = 'ready'
-      this.#setupTimer.cancel()
-      this.#handler.ready(this)
+      this.#state = 'authenticating'
+      this.#authenticate()
     }
+  }
+
+  #authenticate(): void {
+    const { security, saslWorld, clientId } = this.#options
+    if (security.sasl === undefined) return this.#authenticated(undefined)
+    const channel: LoginChannel = {
+      name: this.#name,
+      isRepeated: this.#isRenewing,
+      versionFor: (api) => this.versionFor(api),
+      send: (api, version, body, responded) => {
+        if (this.#reason !== undefined || this.#state === 'closed') return
+        const done: RequestDone<typeof api.response> = (_error, response) => response && responded(response)
+        const call = encodeCall({ api, version, body, done, expectsResponse: true }, this.#nextCorrelationId, clientId)
+        if (call instanceof WireError) return this.#abandon(call)
+        this.#useCorrelationId()
+        this.#inFlight.push(call)
+        this.#send(call.parts)
+      },
+      succeeded: (renewAtUs) => this.#authenticated(renewAtUs),
+      failed: (error) => this.#abandon(error),
+    }
+    new ClientLogin(saslWorld!, security.sasl, channel).start()
+  }
+
+  #authenticated(renewAtUs: number | undefined): void {
+    this.#setupTimer.cancel()
+    this.#renewAtUs = renewAtUs
+    this.#isRenewing = false
+    if (this.#state !== 'authenticating') return
+    this.#state = 'ready'
+    this.#handler.ready(this)
+  }
+
+  /** Whether queued requests must wait for a re-authentication. It starts once the requests before it have their responses. */
+  #awaitsRenewal(): boolean {
+    if (this.#renewAtUs === undefined || this.#queued.length === 0) return false
+    if (this.#options.clock.monotonicUs() < this.#renewAtUs) return false
+    if (!this.#isRenewing && this.#inFlight.length === 0) {
+      this.#isRenewing = true
+      this.#setupTimer = this.#limitSetup()
+      this.#authenticate()
+    }
+    return true
   }
 
   #complete(call: ClientCall, frame: Uint8Array): void {
@@ -260,6 +321,7 @@ export class ClientConnection implements ConnectionOwner {
   #sendQueued(): void {
     if (this.#throttle.isPaused) return
     while (this.#state === 'ready' && !this.#isBlocked && this.#inFlight.length < this.#options.requestsInFlightMax) {
+      if (this.#awaitsRenewal()) return
       const call = this.#queued.shift()
       if (call === undefined) return
       if (call.expectsResponse) this.#inFlight.push(call)

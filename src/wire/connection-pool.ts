@@ -17,11 +17,12 @@ import type { World } from '../world/world.ts'
 import type { RequestDone, RequestOptions } from './client-call.ts'
 import { ClientConnection } from './client-connection.ts'
 import type { ClientSecurity } from './client-security.ts'
+import type { SaslWorld } from './sasl/client-mechanisms.ts'
 import { unsent, type WireError } from './wire-error.ts'
 
 /** The settings of a pool's connections. */
 export interface PoolSettings {
-  readonly world: Pick<World, 'network' | 'clock'>
+  readonly world: Pick<World, 'network'> & SaslWorld
   /** Sent in the header of every request. */
   readonly clientId: string
   /** Default: plaintext, without authentication. */
@@ -176,6 +177,7 @@ export class ConnectionPool<Key extends number | string> {
         address,
         clientId,
         security,
+        saslWorld: world,
         setupTimeoutMs,
         requestsInFlightMax,
         requestsQueuedMax: requestsInFlightMax,

@@ -31,7 +31,8 @@ const otherProtocols: ReadonlyMap<number, string> = new Map([
 
 /** The frame parser of one connection. `receiveBuffer` and `received` match those of `ConnectionOwner`. */
 export class FrameReceiver {
-  readonly #frameBytesMax: number
+  /** The maximum frame size. A change applies to the frames whose length has not arrived yet. */
+  frameBytesMax: number
   readonly #deliver: (frame: Uint8Array) => void
   readonly #buffers: BufferPool | undefined
   /** Allocated on first use, because many connections in a cluster stay idle. */
@@ -50,7 +51,7 @@ export class FrameReceiver {
    * buffer. `frameBytesMax` is the maximum frame size.
    */
   constructor(frameBytesMax: number, deliver: (frame: Uint8Array) => void, buffers?: BufferPool) {
-    this.#frameBytesMax = frameBytesMax
+    this.frameBytesMax = frameBytesMax
     this.#deliver = deliver
     this.#buffers = buffers
   }
@@ -106,9 +107,9 @@ export class FrameReceiver {
     while (this.#to - this.#from >= LENGTH_BYTES) {
       const at = this.#from
       const length = (buffer[at]! << 24) | (buffer[at + 1]! << 16) | (buffer[at + 2]! << 8) | buffer[at + 3]!
-      if (length < 0 || length > this.#frameBytesMax) {
+      if (length < 0 || length > this.frameBytesMax) {
         this.stop()
-        const announced = `a frame of ${length} bytes was announced; ${this.#frameBytesMax} are allowed`
+        const announced = `a frame of ${length} bytes was announced; ${this.frameBytesMax} are allowed`
         return otherProtocols.get(length >>> 16) ?? announced
       }
       const start = at + LENGTH_BYTES

@@ -12,7 +12,7 @@
  * Decoding bodies, checking versions and idle timeouts are left to the handler.
  */
 
-import { decodeRequestHeader } from '../protocol/headers.ts'
+import { decodeRequestHeader, type RequestHeader } from '../protocol/headers.ts'
 import { ProtocolError } from '../protocol/protocol-error.ts'
 import { assert } from '../world/assert.ts'
 import { BufferPool } from '../world/buffer-pool.ts'
@@ -61,6 +61,16 @@ export interface ServerConnectionOptions {
 /** Gathered responses are sent when they reach this size, even if more requests could start first. */
 const GATHERED_BYTES_MAX = 262_144
 
+/** Stands in for the header that a bare frame lacks. */
+const NO_HEADER: RequestHeader = {
+  api: undefined,
+  apiKey: -1,
+  apiVersion: -1,
+  correlationId: -1,
+  clientId: null,
+  bodyStart: 0,
+}
+
 /** The owner of an accepted connection. */
 export class ServerConnection implements ConnectionOwner {
   readonly #connection: Connection
@@ -80,6 +90,8 @@ export class ServerConnection implements ConnectionOwner {
   /** Whether `hold` has paused reading. */
   #isHeld = false
   #isMuted = false
+  #isRestricted = false
+  #areFramesBare = false
   #receivedBytes = 0
   #reportedRequestBytes = 0
   #reportedUnsentBytes = 0
@@ -170,6 +182,21 @@ export class ServerConnection implements ConnectionOwner {
   unmute(): void {
     this.#isMuted = false
     this.#advance()
+  }
+
+  /**
+   * Limits a peer that is not trusted yet to frames of `frameBytesMax`, and stops reading while one waits. Its requests do not count
+   * in `holds`, so that it cannot use up the memory of others. Undefined lifts the restriction. Call it before a reply.
+   */
+  restrict(frameBytesMax: number | undefined): void {
+    this.#isRestricted = frameBytesMax !== undefined
+    this.#receiver.frameBytesMax = Math.min(frameBytesMax ?? Number.POSITIVE_INFINITY, this.#bounds.frameBytesMax)
+  }
+
+  /** Whether the frames that have not started have no header, as in the first version of SASL. Call it before a reply. */
+  expectBareFrames(areBare: boolean): void {
+    this.#areFramesBare = areBare
+    this.#next = undefined
   }
 
   /** Drops everything and closes abruptly. */
@@ -274,7 +301,7 @@ export class ServerConnection implements ConnectionOwner {
 
   #readHeader(frame: Uint8Array): Exchange | ProtocolError {
     try {
-      return new Exchange(decodeRequestHeader(frame), frame, this.#advance)
+      return new Exchange(this.#areFramesBare ? NO_HEADER : decodeRequestHeader(frame), frame, this.#advance)
     } catch (error) {
       if (error instanceof ProtocolError) return error
       throw error
@@ -292,13 +319,16 @@ export class ServerConnection implements ConnectionOwner {
   /** Reading resumes at half the limits, so that it does not pause and resume for every request. */
   #mustPause(): boolean {
     if ((this.#isHeld || this.#isMuted) && this.#receiver.longFrameBytes === 0) return true
+    if (this.#isRestricted) return this.#waiting.length > 0
     const { queuedRequestsMax, queuedBytesMax } = this.#bounds
     const share = this.#isPaused ? 2 : 1
     return this.#waiting.length * share > queuedRequestsMax || this.#waitingBytes * share > queuedBytesMax
   }
 
   #reportMemory(): void {
-    const requestBytes = this.#receiver.longFrameBytes + this.#waitingBytes + this.#startedBytes
+    const requestBytes = this.#isRestricted
+      ? 0
+      : this.#receiver.longFrameBytes + this.#waitingBytes + this.#startedBytes
     const { unsentBytes } = this.#outbox
     if (requestBytes === this.#reportedRequestBytes && unsentBytes === this.#reportedUnsentBytes) return
     this.#reportedRequestBytes = requestBytes

@@ -14,6 +14,7 @@ import { membershipSettings } from './membership-settings.ts'
 import { offsetsSettings } from './offsets-settings.ts'
 import { quotaSettings } from './quota-settings.ts'
 import { replicationSettings } from './replication-settings.ts'
+import { saslSettings } from './sasl/sasl-settings.ts'
 import type { Setting } from './setting.ts'
 import { tlsSettings } from './tls-settings.ts'
 import { transactionSettings } from './transaction-settings.ts'
@@ -221,6 +222,7 @@ export const brokerSettings = define({
     doc: 'How long the state of an inactive producer is kept.',
   },
   ...limitSettings,
+  ...saslSettings,
   ...quotaSettings,
   ...electionSettings,
   ...replicationSettings,

@@ -94,10 +94,8 @@ export function nodeListeners(
   if (isGiven) checkRoles(settings, roles, endpoints, report)
   checkHosts(advertised, forClients, report)
   if (interBroker === undefined) return undefined
-  // The fix for a wrong name or protocol usually changes the inter-broker listener too.
-  if (roles.isBroker && doNamesMatch && protocolProblems.every(({ kind }) => kind !== 'protocol')) {
-    checkInterBroker(interBroker, broker, report)
-  }
+  // The fix for a wrong name usually changes the inter-broker listener too.
+  if (roles.isBroker && doNamesMatch) checkInterBroker(interBroker, broker, report)
   const controllerProtocol = protocolOf(controllerNames[0]!)
   const security = {
     toBrokers: securityToward(settings, interBroker, protocolOf(interBroker)),
@@ -146,15 +144,10 @@ function familyOf(host: string): 4 | 6 | 'none' {
 }
 
 function protocolProblem(name: string, protocols: ReadonlyMap<string, SecurityProtocol>): SettingProblem | undefined {
-  const protocol = protocols.get(name)
-  if (protocol === 'PLAINTEXT' || protocol === 'SSL') return undefined
-  if (protocol === undefined) {
-    const setting = 'listener.security.protocol.map'
-    const message = `listener ${name} has no protocol: add ${name}:PLAINTEXT to ${setting}, which must list every listener`
-    return { kind: 'conflict', setting, message }
-  }
-  const message = `listener ${name} uses ${protocol}, but samsa does not support SASL; use PLAINTEXT or SSL`
-  return { kind: 'protocol', message }
+  if (protocols.has(name)) return undefined
+  const setting = 'listener.security.protocol.map'
+  const message = `listener ${name} has no protocol: add ${name}:PLAINTEXT to ${setting}, which must list every listener`
+  return { kind: 'conflict', setting, message }
 }
 
 /** Checks that the node has the listeners that its roles need, and no others. */

@@ -129,11 +129,11 @@ function refuse(setting: Setting, text: string, takes: string): Parsed {
 }
 
 /**
- * In the order in which they are reported, because an earlier kind often causes a later one. `protocol`: a listener uses TLS or SASL.
+ * In the order in which they are reported, because an earlier kind often causes a later one.
  * `unsupported`: the setting asks for a missing feature. `invalid`: an unknown name or a bad value. `conflict`: valid values
  * contradict each other.
  */
-const PROBLEM_KINDS = ['protocol', 'unsupported', 'invalid', 'conflict'] as const
+const PROBLEM_KINDS = ['unsupported', 'invalid', 'conflict'] as const
 
 /** One reason why a node cannot start with its settings. */
 export interface SettingProblem {

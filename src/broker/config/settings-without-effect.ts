@@ -169,9 +169,20 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'authentication is not supported',
+    because: 'the keys of a JWKS file are read when it changes, and a node makes a new token for each authentication',
     settings: {
-      'connection.failed.authentication.delay.ms': { type: 'int', default: 100, min: 0 },
+      'sasl.login.refresh.buffer.seconds': { type: 'short', default: 300 },
+      'sasl.login.refresh.min.period.seconds': { type: 'short', default: 60 },
+      'sasl.login.refresh.window.factor': { type: 'double', default: 0.8 },
+      'sasl.login.refresh.window.jitter': { type: 'double', default: 0.05 },
+      'sasl.oauthbearer.jwks.endpoint.refresh.ms': { type: 'long', default: 3_600_000 },
+      'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': { type: 'long', default: 10_000 },
+      'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': { type: 'long', default: 100 },
+    },
+  },
+  {
+    because: 'delegation tokens are not supported',
+    settings: {
       'delegation.token.expiry.check.interval.ms': { type: 'long', default: 3_600_000, min: 1 },
       'delegation.token.expiry.time.ms': { type: 'long', default: 86_400_000, min: 1 },
       'delegation.token.max.lifetime.ms': { type: 'long', default: 604_800_000, min: 1 },

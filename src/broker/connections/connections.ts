@@ -17,6 +17,7 @@ import {
 } from '../../world/network.ts'
 import { promised } from '../../world/promises.ts'
 import type { NodeListener } from '../config/node-listeners.ts'
+import { usesSasl } from '../config/sasl/node-sasl.ts'
 import { anonymousSession } from '../handlers/request-context.ts'
 import type { Services } from '../handlers/services.ts'
 import type { ListenerKind } from '../handlers/table.ts'
@@ -25,6 +26,7 @@ import { Admission } from './admission.ts'
 import { type CertificateSessions, certificateSessions } from './certificate-sessions.ts'
 import { dispatch, type Origin } from './dispatch.ts'
 import { ConnectionMemory } from './memory.ts'
+import { SaslGate } from './sasl-gate.ts'
 import { Throttling } from './throttling.ts'
 
 /** How long connections get to close when the broker stops. After that they are reset. */
@@ -112,7 +114,7 @@ export class Connections {
 
   #accept(
     connection: Connection,
-    { name: listener }: NodeListener,
+    { name: listener, protocol }: NodeListener,
     sessions: CertificateSessions | undefined,
   ): ConnectionOwner {
     const { settings, world, buffers, fetchBytes } = this.#services
@@ -121,6 +123,7 @@ export class Connections {
       connection,
       {
         request: (request) => {
+          if (gate !== undefined) return gate.request(request)
           identified ??= this.#identify(origin, sessions!)
           if (identified !== undefined) dispatch(this.#services, identified, request)
         },
@@ -140,6 +143,7 @@ export class Connections {
             this.#complaints.warn(`connection of ${server.remote.host} closed: ${error.message}`)
           }
           throttling?.closed()
+          gate?.closed()
           this.#forget(server)
         },
       },
@@ -150,11 +154,12 @@ export class Connections {
         pieceBytes: settings.value('internal.fetch.piece.bytes'),
       },
     )
-    const session = anonymousSession(connection.remote.host)
+    const session = { ...anonymousSession(connection.remote.host), securityProtocol: protocol }
     const throttling = this.#kind === 'broker' ? new Throttling(this.#services, server) : undefined
     const origin = { throttling, kind: this.#kind, listener, complaints: this.#complaints, connection: server, session }
     // A certificate is known only after the handshake.
     let identified: Origin | undefined = sessions === undefined ? origin : undefined
+    const gate = usesSasl(protocol) ? new SaslGate(this.#services, origin) : undefined
     this.#open.set(server, activity)
     this.#sweep ??= this.#sweepLater()
     this.#admit(server, connection.remote.host)

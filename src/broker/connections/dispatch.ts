@@ -24,6 +24,7 @@ import type { Complaints } from '../observe/complaints.ts'
 import type { TracedRequest } from '../observe/events.ts'
 import type { ChargedRequest, Throttling } from './throttling.ts'
 import { purposeOfApi } from './unserved-apis.ts'
+import { withoutSecrets } from './without-secrets.ts'
 
 /** Where requests come from and where problems are logged. It is the same for all requests of a connection. */
 export interface Origin {
@@ -83,7 +84,7 @@ export function dispatch(services: Services, origin: Origin, request: ServerRequ
     fetchBytesMax: charged?.fetchBytesMax,
   }
   const { observer } = services
-  const traced = { version: apiVersion, body }
+  const traced = { version: apiVersion, body: observer.watching ? withoutSecrets(api, body) : body }
   const parsed = { origin, handler, context, request, body, traced, charged }
   if (observer.watching)
     observer.tell({ type: 'RequestStarted', api: apiKey, clientId, correlationId, request: traced })

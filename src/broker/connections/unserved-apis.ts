@@ -1,16 +1,14 @@
 /** Names the feature behind each unsupported Kafka API, in terms that users know. */
 
 const purposes: Readonly<Record<string, readonly number[]>> = {
-  SASL: [17, 36],
   'delegation tokens': [38, 39, 40, 41],
-  'SCRAM credentials': [50, 51],
   'client metrics': [71, 72],
   'share groups': [76, 77, 78, 79, 83, 84, 85, 86, 87, 90, 91, 92],
   'dynamic voters': [80, 81, 82],
   'streams groups': [88, 89],
 }
 
-/** Returns a text such as `SASL (API 17)`, or only the number for an unknown key. */
+/** Returns a text such as `share groups (API 76)`, or only the number for an unknown key. */
 export function purposeOfApi(apiKey: number): string {
   const purpose = Object.entries(purposes).find(([, keys]) => keys.includes(apiKey))?.[0]
   return purpose === undefined ? `API ${apiKey}` : `${purpose} (API ${apiKey})`

@@ -19,6 +19,7 @@ import { MetadataError } from '../metadata/metadata-error.ts'
 import { type ControllerImage, MetadataState } from '../metadata/metadata-state.ts'
 import type { PartitionImage } from '../metadata/partition-image.ts'
 import type { QuotaView } from '../metadata/quota-table.ts'
+import type { ScramCredentials } from '../metadata/scram-table.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
 import { TimelineMap } from '../timeline/timeline-map.ts'
 import { UndoLog } from '../timeline/undo-log.ts'
@@ -53,6 +54,10 @@ export class ClusterState {
   /** The offset of a registered broker's latest registration. A broker that has applied it is caught up. */
   registrationOffset(brokerId: number): number {
     return this.#registrationOffsets.get(brokerId) ?? -1
+  }
+
+  get scramCredentials(): ScramCredentials {
+    return this.#metadata.scramCredentials
   }
 
   controllers(): Iterable<ControllerImage> {

@@ -6,6 +6,7 @@ import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import type { BufferPool } from '../../world/buffer-pool.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
+import type { Authenticator } from '../authentication/authenticator.ts'
 import { type Access, type Permission, unrestricted } from '../authorization/access.ts'
 import type { Authorizer } from '../authorization/authorizer.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
@@ -36,6 +37,7 @@ export interface Services {
   /** The pool for frames and fetched batches. Parts of a response that come from it are returned after they are sent. */
   readonly buffers: BufferPool
   readonly settings: BrokerSettings
+  readonly authenticator: Authenticator
   readonly clusterId: string
   readonly nodeId: number
   /** The voters of the quorum and their controller addresses. A standalone node has no such address. */

@@ -19,6 +19,7 @@ import { handleLeaveGroup } from './13-leave-group.ts'
 import { handleSyncGroup } from './14-sync-group.ts'
 import { handleDescribeGroups } from './15-describe-groups.ts'
 import { handleListGroups } from './16-list-groups.ts'
+import { saslHandlers } from './17-sasl.ts'
 import { apiVersionsHandler } from './18-api-versions.ts'
 import { handleCreateTopics } from './19-create-topics.ts'
 import { handleDeleteTopics } from './20-delete-topics.ts'
@@ -46,6 +47,8 @@ import { handleListPartitionReassignments } from './46-list-partition-reassignme
 import { handleOffsetDelete } from './47-offset-delete.ts'
 import { handleDescribeClientQuotas } from './48-describe-client-quotas.ts'
 import { handleAlterClientQuotas } from './49-alter-client-quotas.ts'
+import { handleDescribeUserScramCredentials } from './50-describe-user-scram-credentials.ts'
+import { handleAlterUserScramCredentials } from './51-alter-user-scram-credentials.ts'
 import { handleVote } from './52-vote.ts'
 import { handleBeginQuorumEpoch } from './53-begin-quorum-epoch.ts'
 import { handleEndQuorumEpoch } from './54-end-quorum-epoch.ts'
@@ -86,6 +89,7 @@ const administration: ReadonlySet<Handler> = new Set([
   traced(handleAlterPartitionReassignments),
   traced(handleListPartitionReassignments),
   traced(handleAlterClientQuotas),
+  handleAlterUserScramCredentials,
   handleDescribeQuorum,
   handleCreateAcls,
   handleDeleteAcls,
@@ -114,6 +118,8 @@ const brokerHandlers: HandlerTable = tableOf([
   handleConsumerGroupHeartbeat,
   handleConsumerGroupDescribe,
   apiVersionsHandler(() => apisOf(brokerHandlers)),
+  ...saslHandlers,
+  handleDescribeUserScramCredentials,
   handleDeleteRecords,
   handleInitProducerId,
   handleAddPartitionsToTxn,
@@ -140,6 +146,8 @@ const brokerHandlers: HandlerTable = tableOf([
 export const controllerHandlers: HandlerTable = tableOf([
   handleFetchMetadataLog,
   apiVersionsHandler(() => apisOf(controllerHandlers)),
+  ...saslHandlers,
+  handleDescribeUserScramCredentials,
   handleDescribeAcls,
   handleDescribeConfigs,
   describeClusterHandler(2),

@@ -19,6 +19,7 @@ import { TOPIC_RESOURCE } from './config-table.ts'
 import { DeltaBuilder, type MetadataDelta, noListener } from './delta.ts'
 import { type ControllerImage, MetadataState, type ReadyRecord, recordsOfState } from './metadata-state.ts'
 import type { QuotaView } from './quota-table.ts'
+import type { ScramCredentials } from './scram-table.ts'
 import { deltaBetween } from './state-difference.ts'
 import type { TopicImage } from './topic-table.ts'
 import { isTransactionOpen, withoutTransactions } from './transactions.ts'
@@ -74,6 +75,10 @@ export class MetadataImage {
 
   broker(id: number): BrokerImage | undefined {
     return this.#state.brokers.get(id)
+  }
+
+  get scramCredentials(): ScramCredentials {
+    return this.#state.scramCredentials
   }
 
   controllers(): Iterable<ControllerImage> {

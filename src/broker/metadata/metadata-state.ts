@@ -2,7 +2,7 @@
  * The state that results from applying metadata records. Both the image and the controller use it.
  *
  * Each record is applied completely or refused. Every type and version that the protocol decodes is handled, including
- * those of unsupported features (credentials, tokens), so that snapshots lose nothing. With an undo log,
+ * those of delegation tokens, which are not supported, so that snapshots lose nothing. With an undo log,
  * every change can be rolled back. Offsets, transactions and subscribers are in `image.ts`. Source: Kafka's
  * `MetadataDelta` and its images; KIP-631.
  */
@@ -14,11 +14,11 @@ import { type BrokerImage, brokerOf, changedBroker } from './broker-image.ts'
 import { ConfigTable, type ResourceSettings, recordsOfResource, TOPIC_RESOURCE } from './config-table.ts'
 import type { ChangeListener } from './delta.ts'
 import { Digest } from './digest.ts'
-import { type KeptRecord, keepingOf, ownedRecord } from './kept-records.ts'
 import { found, MetadataError } from './metadata-error.ts'
 import { changedPartition, partitionOf, withoutElr } from './partition-image.ts'
 import { type EntityQuotas, QuotaTable, recordsOfQuotas } from './quota-table.ts'
 import { RecordTable } from './record-table.ts'
+import { ScramTable } from './scram-table.ts'
 import { type ReadyPartition, recordsOfTopic, type TopicImage, TopicTable } from './topic-table.ts'
 
 type RecordOf<T extends MetadataRecord['type']> = Extract<MetadataRecord, { readonly type: T }>
@@ -38,9 +38,10 @@ export class MetadataState {
   readonly features: RecordTable<string, RecordOf<'FeatureLevelRecord'>>
   readonly brokers: RecordTable<number, BrokerImage>
   readonly controllers: RecordTable<number, ControllerImage>
+  readonly scramCredentials: ScramTable
   readonly producerIds: RecordTable<'next', RecordOf<'ProducerIdsRecord'>>
-  /** The records of unsupported features; see `kept-records.ts`. */
-  readonly kept: RecordTable<string, MetadataRecord>
+  /** By token id. They are only kept for snapshots. */
+  readonly delegationTokens: RecordTable<string, RecordOf<'DelegationTokenRecord'>>
 
   /** Changes are recorded in `undo`. Without it, they cannot be rolled back. */
   constructor(undo?: UndoLog) {
@@ -51,8 +52,9 @@ export class MetadataState {
     this.features = new RecordTable(this.#digest, undo)
     this.brokers = new RecordTable(this.#digest, undo)
     this.controllers = new RecordTable(this.#digest, undo)
+    this.scramCredentials = new ScramTable(this.#digest, undo)
     this.producerIds = new RecordTable(this.#digest, undo)
-    this.kept = new RecordTable(this.#digest, undo)
+    this.delegationTokens = new RecordTable(this.#digest, undo)
   }
 
   /** Equal for equal states, whatever the order of their changes; see `Digest`. */
@@ -104,6 +106,10 @@ export class MetadataState {
         throw new MetadataError(`the ACL ${record.id} is removed but does not exist`)
       case 'ProducerIdsRecord':
         return this.#allocateProducerIds(record)
+      case 'UserScramCredentialRecord':
+        return this.scramCredentials.set(record)
+      case 'RemoveUserScramCredentialRecord':
+        return this.scramCredentials.delete(record.name, record.mechanism)
       case 'RegisterControllerRecord':
         this.controllers.set(record.controllerId, record)
         return listener.controllerChanged(record.controllerId)
@@ -120,9 +126,11 @@ export class MetadataState {
       case 'NoOpRecord':
       case 'ZkMigrationStateRecord':
         return
+      case 'DelegationTokenRecord':
+        return this.delegationTokens.set(record.tokenId, record)
       default:
-        // The compiler checks that every remaining type is a `KeptRecord`.
-        return this.#keep(record)
+        // The compiler checks that no other type remains.
+        this.delegationTokens.delete((record satisfies RecordOf<'RemoveDelegationTokenRecord'>).tokenId)
     }
   }
 
@@ -136,7 +144,12 @@ export class MetadataState {
       topics: this.topics.freeze(),
       configs: [...this.configs.values()],
       quotas: [...this.quotas.values()],
-      rest: [...this.producerIds.values(), ...this.acls.values(), ...this.kept.values()],
+      rest: [
+        ...this.producerIds.values(),
+        ...this.acls.values(),
+        ...this.scramCredentials.values(),
+        ...this.delegationTokens.values(),
+      ],
     }
   }
 
@@ -195,12 +208,6 @@ export class MetadataState {
       throw new MetadataError(`producer ids below ${nextProducerId} are allocated twice`)
     }
     this.producerIds.set('next', record)
-  }
-
-  #keep(record: KeptRecord): void {
-    const { key, isRemoved } = keepingOf(record)
-    if (isRemoved) this.kept.delete(key)
-    else this.kept.set(key, ownedRecord(record))
   }
 }
 

@@ -15,6 +15,7 @@ import { UP_DEFAULTS } from '../option-values.ts'
 import type { UpOptions } from '../up.ts'
 import { DIRECTORY_SETTINGS, dataDirectory } from './data-directory.ts'
 import { readImageVariables } from './image-variables.ts'
+import { JAAS_FILE_SETTING, withJaasFile } from './jaas-file.ts'
 import { readPropertiesFile } from './properties-file.ts'
 import type { GivenSetting, GivenSettings } from './source.ts'
 import { withAdvertised, withTypedAddress } from './typed-address.ts'
@@ -38,7 +39,7 @@ export interface UpFlags extends Omit<UpOptions, 'dir' | 'host' | 'port'> {
 }
 
 /** Merges the options with the other sources. @throws {CommandError} with every problem of the settings, and where each was set. */
-export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv): UpOptions {
+export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv, { checksSasl = true } = {}): UpOptions {
   const { config, env, dir: named, brokers, log: _log, ...typed } = flags
   const problems: SettingProblem[] = []
   const report = (problem: SettingProblem): void => void problems.push(problem)
@@ -49,12 +50,12 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv): UpOpti
   const given = withoutUnknown(overlaid(file, image.settings))
   const isSingleNode = brokers === undefined
   const inherited = isSingleNode ? withAdvertised(withTypedAddress(given, typed), typed.advertise) : withoutPlace(given)
-  const all = overlaid(inherited, typedSettings(typed))
+  const all = withJaasFile(overlaid(inherited, typedSettings(typed)))
   if (isSingleNode) problems.push(...checkZooKeeper(all))
   const dir = named ?? dataDirectory(all, report)
   const set = valuesOf(without(all, DIRECTORY_SETTINGS))
   const topic = { ...image.topics, ...typed.topic }
-  refuse([...problems, ...settingProblems(set, { checksPlace: isSingleNode })], all)
+  refuse([...problems, ...settingProblems(set, { checksPlace: isSingleNode, checksSasl })], all)
   warnOfLiterals([...Object.values(all), ...(image.clusterId === undefined ? [] : [image.clusterId])])
   const topics = Object.keys(topic)
   if (isSingleNode && topics.length > 0 && new BrokerSettings(set).value('process.roles') === 'controller') {
@@ -104,7 +105,7 @@ function typedSettings({ nodeId, role, controllers, set }: Omit<UpFlags, 'dir'>)
 
 /** Files may contain settings for other programs. Kafka ignores them too. */
 function withoutUnknown(given: GivenSettings): GivenSettings {
-  const unknown = Object.keys(given).filter(isUnknownName)
+  const unknown = Object.keys(given).filter((name) => name !== JAAS_FILE_SETTING && isUnknownName(name))
   const places = unknown.map((name) => `${name} (${given[name]!.at})`)
   if (places.length > 0) say(`ignoring unknown settings: ${places.join(', ')}`)
   return without(given, unknown)

@@ -1,7 +1,7 @@
 /**
  * The environment variables of Kafka's container images: `KAFKA_NUM_PARTITIONS` is `num.partitions`. After the prefix,
  * `_` stands for `.`, `__` for `_` and `___` for `-`, as in Apache's and Confluent's images. Bitnami's prefix is
- * `KAFKA_CFG_`. Some variables are not settings. Those for the JVM are ignored, `CLUSTER_ID` is the id for formatting
+ * `KAFKA_CFG_`. Some variables are not settings. Those for the JVM are ignored except for the JAAS file, `CLUSTER_ID` is the id for formatting
  * an empty directory, and `KAFKA_CREATE_TOPICS` works as in wurstmeister's image.
  */
 
@@ -11,6 +11,7 @@ import { messageOf } from '../command-error.ts'
 import { startingTopic } from '../option-values.ts'
 import type { StartingTopics } from '../starting-topics.ts'
 import { readImageSecrets, SECRET_VARIABLES } from './image-secrets.ts'
+import { JAAS_FILE_SETTING, jaasFileIn } from './jaas-file.ts'
 import type { GivenSetting, GivenSettings } from './source.ts'
 
 export interface ImageVariables {
@@ -41,7 +42,9 @@ export function readImageVariables(
     const setting = SETTING.exec(name)?.[1]
     const isOther = name === CREATE_TOPICS || CLUSTER_ID.includes(name) || PLATFORM_VARIABLE.test(name)
     if (setting === undefined || isOther || name in SECRET_VARIABLES) continue
-    if (JAVA_VARIABLE.test(name)) withoutEffect.push(name)
+    const jaasFile = name === 'KAFKA_OPTS' ? jaasFileIn(variables[name] ?? '') : undefined
+    if (jaasFile !== undefined) settings[JAAS_FILE_SETTING] = { value: jaasFile, at: name }
+    else if (JAVA_VARIABLE.test(name)) withoutEffect.push(name)
     else settings[settingName(setting)] = { value: variables[name]!, at: name }
   }
   Object.assign(settings, readImageSecrets(variables, report))

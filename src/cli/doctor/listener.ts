@@ -10,7 +10,6 @@ import type { ApiVersionsResponse } from '../../protocol/messages/18-api-version
 import type { Message } from '../../protocol/schema.ts'
 import type { Address } from '../../world/network.ts'
 import { Conversation, NoResponse, type Silence, type Surroundings, type Transport } from './conversation.ts'
-import { saslHandshake } from './sasl-handshake.ts'
 
 /** A broker that requires no authentication. The caller must close the conversation. */
 export interface OpenBroker {
@@ -106,7 +105,7 @@ function withoutMetadata(versions: OpenBroker['versions'], conversation: Convers
 async function behindSasl(address: Address, around: Surroundings, transport: Transport): Promise<OtherListener> {
   const conversation = await Conversation.open(address, transport, around)
   try {
-    const { mechanisms } = await conversation.ask(saslHandshake, 1, { mechanism: 'PLAIN' })
+    const { mechanisms } = await conversation.ask(apis.saslHandshake, 1, { mechanism: 'PLAIN' })
     const protocol = transport === 'tls' ? 'SASL_SSL' : 'SASL_PLAINTEXT'
     const names = mechanisms.length === 0 ? '' : ` (${mechanisms.join(', ')})`
     const problem = `the Kafka broker there requires clients to log in with SASL${names}`

@@ -6,7 +6,7 @@ import type { Decoded, Message } from '../../protocol/schema.ts'
 import { promised } from '../../world/promises.ts'
 import { describeTopics } from '../admin.ts'
 import { type ApiCall, callApi } from '../api-call.ts'
-import { afterIndefinite, clientFailure, failureOfCode, type Outcome } from '../outcomes.ts'
+import { afterIndefinite, clientFailure, type Failure, failureOfCode, type Outcome } from '../outcomes.ts'
 import { type Services, wantedUntilUs } from '../services.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 
@@ -105,9 +105,9 @@ function callLeader<Request extends Message, Response extends Message>(
   const { world, metadata, refresher, settings } = services
   const leader = (): number => metadata.leaderOf(topic, partition)
   const codeIn = (response: Decoded<Response>): number => codeOf(response) ?? errorCode.UNKNOWN_SERVER_ERROR
-  const findNode = (found: (problem: string | undefined) => void): void => {
+  const findNode = (found: (problem: string | Failure | undefined) => void): void => {
     metadata.want(topic, wantedUntilUs(services, world.clock.monotonicUs()))
-    refresher.refresh(() => found(leader() < 0 ? `${topic}-${partition} has no leader` : undefined))
+    refresher.refresh((refused) => found(refused ?? (leader() < 0 ? `${topic}-${partition} has no leader` : undefined)))
   }
   const isFinal = (response: Decoded<Response>): boolean => !isRetriable(codeIn(response))
   const call = { api, body, findNode, pickNode: leader, isFinal, timeoutMs: settings.defaultApiTimeoutMs }

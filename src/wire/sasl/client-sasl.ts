@@ -33,3 +33,18 @@ export interface UnsecuredTokenSasl {
   readonly lifetimeSeconds?: number
   readonly extensions?: Readonly<Record<string, string>>
 }
+
+/** Checks credentials from a caller without type checking. Returns the problem, which quotes no value, or undefined. */
+export function clientSaslProblem(given: unknown): string | undefined {
+  const { mechanism, username, password, token, unsecuredClaims }: Record<string, unknown> = Object(given)
+  if (!SASL_MECHANISMS.some((known) => known === mechanism)) {
+    return `sasl.mechanism must be one of ${SASL_MECHANISMS.join(', ')}`
+  }
+  if (mechanism === 'OAUTHBEARER') {
+    const hasToken = typeof token === 'string' || typeof token === 'function'
+    const hasClaims = typeof unsecuredClaims === 'object' && unsecuredClaims !== null
+    return hasToken === hasClaims ? 'sasl needs either token or unsecuredClaims for OAUTHBEARER' : undefined
+  }
+  const isComplete = [username, password].every((text) => typeof text === 'string' && text !== '')
+  return isComplete ? undefined : `sasl needs a username and a password as non-empty text for ${mechanism}`
+}

@@ -92,6 +92,14 @@ export const adminRequests: readonly RequestMaker[] = [
   ),
   maker(apis.createAcls, 1, () => ({ body: { creations: [{ principal: 'User:ann' }] } })),
   maker(apis.deleteAcls, 1, () => ({ body: { filters: [{ principalFilter: 'User:ann' }] } })),
+  maker(apis.saslHandshake, 1, () => ({ body: { mechanism: 'PLAIN' } })),
+  maker(apis.saslAuthenticate, 1, () => ({ body: { authBytes: new Uint8Array(8) } })),
+  maker(apis.describeUserScramCredentials, 1, () => ({ body: { users: [{ name: 'ann' }] } })),
+  maker(apis.alterUserScramCredentials, 1, ({ dice }) => {
+    const user = { name: 'ann', mechanism: 1 }
+    const upsertion = { ...user, iterations: 4096, salt: new Uint8Array(16), saltedPassword: new Uint8Array(32) }
+    return { body: dice.onceIn(3) ? { deletions: [user] } : { upsertions: [upsertion] } }
+  }),
   maker(apis.describeClientQuotas, 1, () => ({
     body: { components: [{ entityType: 'user', matchType: 2, match: null }] },
   })),

@@ -1,6 +1,6 @@
 /** A few whole brokers on simulated machines, each a controller too, and a client: for tests of what replicas do together. */
 
-import { Broker } from '../../../src/broker/broker.ts'
+import { Broker, type BrokerOptions } from '../../../src/broker/broker.ts'
 import type { Partition } from '../../../src/broker/replication/partition.ts'
 import { correctRules, type Rules } from '../../../src/broker/rules.ts'
 import { nodeHost } from '../../../src/campaign/node-host.ts'
@@ -10,6 +10,7 @@ import type { Api } from '../../../src/protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.ts'
 import type { SimWorld } from '../../../src/sim/devices/sim-node.ts'
 import { createSimulatedMachines, type SimulatedMachines } from '../../../src/sim/devices/simulated-machines.ts'
+import type { ClientSecurity } from '../../../src/wire/client-security.ts'
 import { Peers } from '../../../src/wire/peers.ts'
 import type { TraceEvent } from '../../../src/world/trace.ts'
 
@@ -24,6 +25,9 @@ export interface BrokerClusterOptions {
   /** Those of one broker. */
   readonly settingsOf?: (id: number) => Readonly<Record<string, string>>
   readonly rules?: Rules
+  readonly scramUsers?: BrokerOptions['scramUsers']
+  /** For `client` and `ask`. */
+  readonly security?: ClientSecurity
 }
 
 /** Sessions end soon, so that a test need not wait for a lost broker. */
@@ -56,9 +60,10 @@ export class BrokerCluster {
     })
     for (const id of this.ids) this.machines.addNode({ id, hostName: hostOf(id) })
     this.#clientWorld = this.machines.addNode({ id: CLIENT, hostName: 'client' }).startProcess()
-    this.#peers = new Peers({ world: this.#clientWorld, clientId: 'test', setupTimeoutMs: 1000 })
+    const { security = {} } = options
+    this.#peers = new Peers({ security, world: this.#clientWorld, clientId: 'test', setupTimeoutMs: 1000 })
     const bootstrap = this.ids.map((id) => ({ host: hostOf(id), port: 9092 }))
-    this.client = new Client(this.#clientWorld, { bootstrap, clientId: 'test' })
+    this.client = new Client(this.#clientWorld, { bootstrap, clientId: 'test', security })
   }
 
   static async start(options: BrokerClusterOptions = {}): Promise<BrokerCluster> {
@@ -69,6 +74,10 @@ export class BrokerCluster {
 
   get ids(): number[] {
     return Array.from({ length: this.#options.brokers ?? 3 }, (_, index) => index + 1)
+  }
+
+  get clientWorld(): SimWorld {
+    return this.#clientWorld
   }
 
   /** Another client on the clients' machine. */
@@ -114,8 +123,8 @@ export class BrokerCluster {
     this.#brokers.delete(id)
   }
 
-  async restart(id: number): Promise<void> {
-    await this.run(this.#launch(id))
+  async restart(...ids: readonly number[]): Promise<void> {
+    await this.run(Promise.all(ids.map((id) => this.#launch(id))))
   }
 
   /** The partition of a topic as a broker has it. */
@@ -171,6 +180,7 @@ export class BrokerCluster {
     const broker = await Broker.start(world, {
       ...{ listen: { host: hostOf(id), port: 9092 }, controllerListen: { host: hostOf(id), port: 9093 } },
       ...{ clusterId: 'c2ltdWxhdGVkLWNsdXN0ZQ', settings, rules: this.#options.rules ?? correctRules },
+      scramUsers: this.#options.scramUsers ?? [],
       onLogLine: (level, message) => this.lines.push(`${id} ${level} ${message}`),
     })
     this.#brokers.set(id, broker)

@@ -107,11 +107,6 @@ describe('listeners are refused', () => {
       /listener\.name\.ssl\.ssl\.principal\.mapping\.rules: RULE is neither/,
     ],
     [
-      'with authentication',
-      { listeners: 'PLAINTEXT://:1,MINE://:2', 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,MINE:SASL_SSL' },
-      /MINE uses SASL_SSL, but samsa does not support SASL/,
-    ],
-    [
       'where clients would be told 0.0.0.0',
       { listeners: 'PLAINTEXT://0.0.0.0:9' },
       /set advertised\.listeners=PLAINTEXT/,

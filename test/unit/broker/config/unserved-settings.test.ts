@@ -37,7 +37,7 @@ describe('a setting of Kafka’s', () => {
   it.each([
     ['ssl.engine.factory.class', 'org.example.Engines', 'Java classes cannot be loaded'],
     ['listener.name.internal.ssl.provider', 'Conscrypt', 'Java classes cannot be loaded'],
-    ['sasl.enabled.mechanisms', 'PLAIN', 'SASL and delegation tokens are not supported'],
+    ['sasl.kerberos.service.name', 'kafka', 'GSSAPI (Kerberos) is not supported'],
     ['client.quota.callback.class', 'org.example.Quotas', 'Java classes cannot be loaded'],
     ['remote.log.storage.system.enable', 'true', 'tiered storage is not supported'],
     ['group.coordinator.rebalance.protocols', 'classic', 'the group protocols are always classic'],

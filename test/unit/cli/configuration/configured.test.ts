@@ -78,7 +78,6 @@ describe('problems of the settings', () => {
     ]
     const starts = [
       'the settings have 9 problems:',
-      'listener SASL_PLAINTEXT uses SASL_PLAINTEXT, but samsa does not support SASL',
       'server.properties, line 4: a node has one data directory',
       'server.properties, line 2: ssl.provider cannot be set',
       'KAFKA_CREATE_TOPICS: a:0 is not a valid topic',
@@ -87,6 +86,7 @@ describe('problems of the settings', () => {
       'server.properties, line 6: unknown setting num.partions',
       'server.properties, line 7: node 1 is a controller, but controller.quorum.voters lists only 7',
       'server.properties, line 5: listeners has no CONTROLLER',
+      'brokers connect to each other through the listener PLAINTEXT, which is not advertised',
     ]
     const reported = refusal({ config: file(lines.join('\n')), env: true }, { KAFKA_CREATE_TOPICS: 'a:0' })
     expect(reported).toEqual(starts.map((start) => expect.stringContaining(start)))

@@ -8,7 +8,6 @@ import type { Surroundings } from '../../../../src/cli/doctor/conversation.ts'
 import { Deadline } from '../../../../src/cli/doctor/deadline.ts'
 import { checkCluster } from '../../../../src/cli/doctor/doctor.ts'
 import type { Finding } from '../../../../src/cli/doctor/finding.ts'
-import { saslHandshake } from '../../../../src/cli/doctor/sasl-handshake.ts'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { decodeRequestHeader, encodeResponse } from '../../../../src/protocol/headers.ts'
@@ -121,9 +120,9 @@ class Connection {
     }
     if (apiKey === apis.apiVersions.key) return answer(apis.apiVersions, this.#versions())
     if (sasl !== undefined) {
-      if (apiKey !== saslHandshake.key) return void this.#socket.destroy()
+      if (apiKey !== apis.saslHandshake.key) return void this.#socket.destroy()
       const code = sasl.includes('PLAIN') ? 0 : errorCode.UNSUPPORTED_SASL_MECHANISM
-      return answer(saslHandshake, { errorCode: code, mechanisms: sasl })
+      return answer(apis.saslHandshake, { errorCode: code, mechanisms: sasl })
     }
     if (apiKey === apis.metadata.key) return answer(apis.metadata, cluster(this.#port()))
     if (apiKey === apis.describeQuorum.key) {

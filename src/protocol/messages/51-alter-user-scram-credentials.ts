@@ -1,0 +1,51 @@
+/**
+ * AlterUserScramCredentials (key 51): SCRAM credentials are deleted, created or replaced.
+ *
+ * Version 0; flexible. Brokers forward it to the active controller.
+ * - 0: the credentials (KIP-554).
+ */
+
+import { array, bytes, type Decoded, int8, int16, int32, message, string } from '../schema.ts'
+
+/** The request's schema. The client derives `saltedPassword`, so the password is never sent. */
+export const alterUserScramCredentialsRequest = message(
+  { name: 'AlterUserScramCredentialsRequest', apiKey: 51, versions: '0', flexible: '0+' },
+  {
+    deletions: array(
+      {
+        name: string({ versions: '0+' }),
+        mechanism: int8({ versions: '0+' }),
+      },
+      { versions: '0+' },
+    ),
+    upsertions: array(
+      {
+        name: string({ versions: '0+' }),
+        mechanism: int8({ versions: '0+' }),
+        iterations: int32({ versions: '0+' }),
+        salt: bytes({ versions: '0+' }),
+        saltedPassword: bytes({ versions: '0+' }),
+      },
+      { versions: '0+' },
+    ),
+  },
+)
+
+/** The response's schema. It has one result for each user. */
+export const alterUserScramCredentialsResponse = message(
+  { name: 'AlterUserScramCredentialsResponse', apiKey: 51, versions: '0', flexible: '0+' },
+  {
+    throttleTimeMs: int32({ versions: '0+', default: 0 }),
+    results: array(
+      {
+        user: string({ versions: '0+' }),
+        errorCode: int16({ versions: '0+' }),
+        errorMessage: string({ versions: '0+', nullable: '0+' }),
+      },
+      { versions: '0+' },
+    ),
+  },
+)
+
+/** An AlterUserScramCredentials request as decoded. */
+export type AlterUserScramCredentialsRequest = Decoded<typeof alterUserScramCredentialsRequest>
