@@ -115,7 +115,11 @@ export class Fetcher {
     this.#isRefreshing = true
     this.#services.refresher.refresh((refused) => {
       this.#isRefreshing = false
-      for (const partition of this.#leaderless) partition.problem ??= refused
+      for (const partition of this.#leaderless) {
+        // The lookup of an offset reports the denial itself.
+        const denial = partition.seek === undefined ? this.#services.metadata.denialOf(partition.topic) : undefined
+        partition.problem ??= refused ?? denial
+      }
       this.#leaderless.clear()
       this.#owner.progressed()
     })

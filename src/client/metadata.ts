@@ -9,10 +9,12 @@
  * Source: KIP-320 (leader epochs), KIP-516 (topic ids), KIP-951 (leader hints in responses).
  */
 
+import { errorCode } from '../protocol/errors.ts'
 import type { metadataResponse } from '../protocol/messages/03-metadata.ts'
 import type { Decoded } from '../protocol/schema.ts'
 import { type Uuid, ZERO_UUID } from '../protocol/uuid.ts'
 import type { Address } from '../world/network.ts'
+import { type Failure, failureOfCode } from './outcomes.ts'
 
 export interface TopicMetadata {
   readonly name: string
@@ -137,6 +139,14 @@ export class Metadata {
     return this.#nodes.has(leader) ? leader : -1
   }
 
+  /** The failure if the last response said that this client may not describe the topic. Waiting for a leader cannot help then. */
+  denialOf(topic: string): Failure | undefined {
+    const code = this.#topics.get(topic)?.errorCode
+    return code === errorCode.TOPIC_AUTHORIZATION_FAILED
+      ? failureOfCode(code, `describing topic ${topic}`, null)
+      : undefined
+  }
+
   /** Stores a broker's address from a response. */
   learnNode({ nodeId, host, port }: NodeEndpoint): void {
     this.#nodes.set(nodeId, { host, port })
@@ -191,8 +201,7 @@ export function topicOfAnswer(answer: TopicAnswer, name: string): TopicMetadata 
       offlineReplicas: partition.offlineReplicas,
     })
   }
-  const { topicId, isInternal, errorCode } = answer
-  return { name, id: topicId, isInternal, errorCode, partitions }
+  return { name, id: answer.topicId, isInternal: answer.isInternal, errorCode: answer.errorCode, partitions }
 }
 
 function mergeTopic(known: TopicMetadata | undefined, answer: TopicAnswer, name: string): TopicMetadata {

@@ -72,6 +72,14 @@ export class OffsetQuery {
     if (byLeader.size === 0) this.#endRound()
   }
 
+  #refreshed(refused: Failure | undefined): void {
+    for (const target of [...this.#open]) {
+      const failure = refused ?? this.#services.metadata.denialOf(target.topic)
+      if (failure !== undefined) this.#fail([target], failure)
+    }
+    this.#startRound()
+  }
+
   #ask(leader: number, targets: readonly OffsetTarget[]): void {
     const { connections, settings, world } = this.#services
     const leftMs = Math.ceil((this.#deadlineUs - world.clock.monotonicUs()) / 1000)
@@ -133,10 +141,7 @@ export class OffsetQuery {
     const leftUs = this.#deadlineUs - world.clock.monotonicUs()
     world.clock.setTimer(Math.max(0, Math.min(pauseMs * 1000, leftUs)), () => {
       if (world.clock.monotonicUs() >= this.#deadlineUs || this.#services.isClosed()) this.#giveUp()
-      else
-        refresher.refresh((refused) =>
-          refused === undefined ? this.#startRound() : this.#fail([...this.#open], refused),
-        )
+      else refresher.refresh((refused) => this.#refreshed(refused))
     })
   }
 

@@ -140,10 +140,13 @@ export function certaintyOf(code: number): Certainty {
 /** The failure of a call whose only attempt got this error code. */
 export function failureOfCode(code: number, context: string, detail: string | null): Failure {
   const name = errorName(code)
+  const advice = name.endsWith('AUTHORIZATION_FAILED')
+    ? "; this client's principal lacks an ACL, which the broker's log names"
+    : ''
   return failure(
     certaintyOf(code),
     name,
-    `${context}: the broker answered ${name}${detail === null ? '' : ` (${detail})`}`,
+    `${context}: the broker answered ${name}${detail === null ? '' : ` (${detail})`}${advice}`,
   )
 }
 

@@ -56,6 +56,8 @@ class RecordDeletion {
   #ask(): void {
     const { connections, metadata, settings, world } = this.#services
     const { topic, partition, below = HIGH_WATERMARK } = this.#records
+    const denial = metadata.denialOf(topic)
+    if (denial !== undefined) return this.#fail(denial)
     const leader = metadata.leaderOf(topic, partition)
     if (leader < 0) return this.#again()
     const leftMs = Math.ceil((this.#deadlineUs - world.clock.monotonicUs()) / 1000)

@@ -147,7 +147,8 @@ export class ClassicMembership implements Membership {
   #noteCode(code: number, generation: number): void {
     if (this.#state !== 'inside' || generation !== this.#generation) return
     if (code === errorCode.FENCED_INSTANCE_ID) this.#isFenced = true
-    if (code === errorCode.REBALANCE_IN_PROGRESS) this.#mustJoin = true
+    // A member that has lost its permission joins again, and that reports the error to the application.
+    if (code === errorCode.REBALANCE_IN_PROGRESS || code === errorCode.GROUP_AUTHORIZATION_FAILED) this.#mustJoin = true
     else if (outsideCodes.has(code)) {
       this.#forgetMemberId(code)
       this.#lose()

@@ -43,6 +43,11 @@ const outsideCodes: ReadonlySet<number> = new Set([
   errorCode.GROUP_ID_NOT_FOUND,
 ])
 
+const deniedCodes: ReadonlySet<number> = new Set([
+  errorCode.GROUP_AUTHORIZATION_FAILED,
+  errorCode.TOPIC_AUTHORIZATION_FAILED,
+])
+
 type Assigned = NonNullable<ConsumerGroupHeartbeatResponse['assignment']>['topicPartitions']
 
 /** Implements `Membership` with ConsumerGroupHeartbeat. */
@@ -256,6 +261,12 @@ export class ConsumerMembership implements Membership {
     if (code !== errorCode.NONE) {
       if (this.#state === 'inside' && outsideCodes.has(code)) {
         this.#lose(code)
+        this.#changed()
+      }
+      // The next poll sends a whole heartbeat, and reports the error if it persists.
+      if (this.#state === 'inside' && deniedCodes.has(code)) {
+        this.#reported = undefined
+        this.#mustJoin = true
         this.#changed()
       }
       // An attempt without a response may have taken the instance id for this member. Leaving releases it for the next

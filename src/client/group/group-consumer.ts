@@ -54,6 +54,8 @@ export class GroupConsumer {
   readonly #firstOffsets = new Map<string, number>()
   /** Whether a rewind has started and not succeeded. */
   #mustRewind = false
+  /** How many metadata rounds had started when a poll last reported a denied topic. */
+  #deniedAtRound = 0
   #isJoining = false
   /** Ends the wait of a poll that has nothing to read. */
   #wake: (() => void) | undefined
@@ -229,10 +231,25 @@ export class GroupConsumer {
       if (!this.#membership.isOutdated) return this.#take(news.added)
       this.#membership.joinAgain()
     }
-    if (this.#isJoining || !this.#membership.mustJoin) return undefined
+    if (this.#isJoining) return undefined
+    if (!this.#membership.mustJoin) return this.#topicDenial()
     if (!this.#membership.isCooperative && this.#owned.length > 0) return this.#revoke(this.#owned)
     this.#join()
     return undefined
+  }
+
+  /**
+   * The leader of a classic group assigns nothing of a topic that it may not describe, so no fetch would ever fail. The denial is
+   * reported once for each metadata refresh, which also notices when it ends.
+   */
+  #topicDenial(): Failure | undefined {
+    const { metadata, refresher } = this.#services
+    if (!refresher.hasRefreshedSince(this.#deniedAtRound)) return undefined
+    const topic = this.#settings.topics.find((name) => metadata.denialOf(name) !== undefined)
+    if (topic === undefined) return undefined
+    this.#deniedAtRound = refresher.roundsStarted
+    refresher.refresh(() => this.#interrupt())
+    return metadata.denialOf(topic)
   }
 
   #revoke(partitions: readonly TopicPartition[]): GroupPollOutcome {

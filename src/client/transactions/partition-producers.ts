@@ -107,7 +107,9 @@ function callLeader<Request extends Message, Response extends Message>(
   const codeIn = (response: Decoded<Response>): number => codeOf(response) ?? errorCode.UNKNOWN_SERVER_ERROR
   const findNode = (found: (problem: string | Failure | undefined) => void): void => {
     metadata.want(topic, wantedUntilUs(services, world.clock.monotonicUs()))
-    refresher.refresh((refused) => found(refused ?? (leader() < 0 ? `${topic}-${partition} has no leader` : undefined)))
+    refresher.refresh((refused) =>
+      found(refused ?? metadata.denialOf(topic) ?? (leader() < 0 ? `${topic}-${partition} has no leader` : undefined)),
+    )
   }
   const isFinal = (response: Decoded<Response>): boolean => !isRetriable(codeIn(response))
   const call = { api, body, findNode, pickNode: leader, isFinal, timeoutMs: settings.defaultApiTimeoutMs }
