@@ -1,7 +1,12 @@
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { decodeMetadataRecord } from '../../../protocol/metadata-records/table.ts'
-import { BATCH_HEADER_BYTES, batchProducerId, batchRecordCount } from '../../../protocol/record-batch.ts'
+import {
+  BATCH_HEADER_BYTES,
+  batchProducerId,
+  batchRecordCount,
+  readBatchHeader,
+} from '../../../protocol/record-batch.ts'
 import { decompressBatch } from '../../../protocol/record-batch-compression.ts'
 import { assignOffsets } from '../../../protocol/record-batch-patch.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
@@ -37,10 +42,15 @@ export const acknowledgedRecordsSurvive: Invariant<Acknowledged> = {
       return { message, offset: startOffset }
     },
     LogMissing: (_, { replica }) => checkEnd(replica, 0),
-    Produced(_, { replica, errorCode: code, baseOffset: offset, sent }) {
+    Produced(_, { replica, errorCode: code, baseOffset: offset, sent }, { transactions }) {
       if (code !== errorCode.NONE) return
       const batch = replica.batchAt(offset)
       if (batch?.header.baseOffset === offset && holdsRecords(batch, sent)) return true
+      if (
+        batch?.header.baseOffset === offset &&
+        transactions.mayBeTakenForRetry(readBatchHeader(sent, 0), batch.header)
+      )
+        return
       const found = batch?.header.baseOffset === offset ? 'other records are stored there' : 'no batch starts there'
       return { message: `records were acknowledged at offset ${offset} of ${replica.name}, but ${found}`, offset }
     },

@@ -116,6 +116,16 @@ export class Transactions {
     return partition === undefined || !this.#wasDeleted(partition)
   }
 
+  /**
+   * Whether a leader may take a new batch for a retry of a stored one. If a power loss has cut the only replica of an id's states,
+   * the coordinator assigns an epoch again, and the new producer's sequences are those of the old one. Kafka does the same.
+   */
+  mayBeTakenForRetry(sent: BatchHeader, stored: BatchHeader): boolean {
+    const owner = this.ownerOf(sent.producerId)
+    const fields = ['producerId', 'producerEpoch', 'baseSequence', 'recordCount'] as const
+    return owner !== undefined && fields.every((field) => sent[field] === stored[field]) && !this.isConsistent(owner)
+  }
+
   /** A topic may be deleted before it has a log. */
   #wasDeleted(partition: string): boolean {
     const topic = partition.slice(0, partition.lastIndexOf('-'))
