@@ -216,8 +216,13 @@ class LogLoader {
     }
     const last = this.#segments.at(-1)
     if (last === undefined || last.endOffset < startOffset) this.#beginAt(startOffset)
-    // Add the final time index entry, as a roll does, to every recovered segment but the last.
-    for (const segment of this.#segments.slice(0, -1)) if (this.#changed.has(segment)) segment.finish()
+    // Add the final time index entry, as a roll does, to every segment but the last. A trusted one lacks it if its indexes
+    // were deleted.
+    for (const segment of this.#segments.slice(0, -1)) {
+      const { bytes } = segment.times
+      segment.finish()
+      if (segment.times.bytes !== bytes) this.#changed.add(segment)
+    }
   }
 
   get #recoveryPoint(): number {

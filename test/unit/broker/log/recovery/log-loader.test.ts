@@ -259,6 +259,17 @@ describe('the recovery point', () => {
     expect(machine.node.disk.durable(indexFile(0))).toEqual(machine.peek(indexFile(0)))
   })
 
+  it('does not keep a segment that is too small for an offset index entry from getting its time index back', async () => {
+    await flush(machine, log)
+    const removeIndexes = () => {
+      for (const path of [indexFile(0), timeIndexFile(0)]) machine.world.disk.remove(path)
+    }
+    const sparse = { ...settings, 'index.interval.bytes': '4096' }
+    const loaded = await reloadAfter(machine, removeIndexes, { recoveryPoint: 6, settings: sparse })
+    expect(loaded.segments[0]!.times.lastKey).toBe(1002)
+    expect(machine.node.disk.durable(timeIndexFile(0)).length).toBe(12)
+  })
+
   it('that is too low costs only time', async () => {
     await flush(machine, log)
     const loaded = await reloadAfter(machine, () => undefined, { recoveryPoint: 2 })
