@@ -49,6 +49,13 @@ export const internalSettings = {
     isHiddenUnlessSet: true,
     doc: 'How many partitions the controller places or changes at a time, for example when it fences a broker.',
   },
+  'internal.snapshot.batch.records': {
+    type: 'int',
+    default: 500,
+    min: 1,
+    isHiddenUnlessSet: true,
+    doc: 'The maximum number of records in a batch of a metadata snapshot. Other work runs between the batches.',
+  },
   'internal.snapshot.piece.bytes': {
     type: 'int',
     default: 1_048_576,

@@ -3,6 +3,8 @@
  * order of the request.
  */
 
+import { assert } from '../../world/assert.ts'
+
 /** The entries of a request, by topic name and partition index. */
 export type AskedOfPartitions<Asked> = Map<string, Map<number, Asked>>
 
@@ -50,6 +52,7 @@ export function answerEach<Asked, Answered>(
     for (const [place, [index, one]] of [...partitions].entries()) {
       open++
       answer(topic, index, one, (answered) => {
+        assert(!(place in answers[at]!.partitions), 'a partition has one result')
         answers[at]!.partitions[place] = answered
         close()
       })

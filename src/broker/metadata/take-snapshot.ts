@@ -20,6 +20,8 @@ export interface SnapshotOptions {
   readonly directory: string
   /** The time of the last record in the image, in milliseconds since the Unix epoch. */
   readonly lastContainedTimestamp: number
+  /** See `SnapshotContent`. */
+  readonly batchRecords?: number
 }
 
 /**
@@ -27,7 +29,7 @@ export interface SnapshotOptions {
  * the older snapshots remain. Only one snapshot may be written at a time.
  */
 export function takeSnapshot(
-  { world, observer, rules, directory, lastContainedTimestamp }: SnapshotOptions,
+  { world, observer, rules, directory, lastContainedTimestamp, batchRecords }: SnapshotOptions,
   image: MetadataImage,
   done: (error: DiskError | undefined) => void,
 ): SnapshotId {
@@ -35,7 +37,8 @@ export function takeSnapshot(
   assert(frozen.endOffset > 0, 'a snapshot covers at least one record')
   const id = rules.idOf({ offset: frozen.endOffset - 1, epoch: frozen.epoch })
   const place = { world, rules, directory, name: snapshotFileName(id) }
-  writeSnapshot(place, { epoch: id.epoch, lastContainedTimestamp, records: frozen.records() }, (error) => {
+  const content = { epoch: id.epoch, lastContainedTimestamp, records: frozen.records(), batchRecords }
+  writeSnapshot(place, content, (error) => {
     if (error === undefined && observer.watching) observer.tell({ type: 'SnapshotWritten', ...id })
     done(error)
   })

@@ -118,6 +118,7 @@ import { followersKeepUp } from './replication/followers-keep-up.ts'
 import { highWatermark } from './replication/high-watermark.ts'
 import { highWatermarksAreKept } from './replication/high-watermarks-are-kept.ts'
 import { leadersProposeTheRightIsr } from './replication/isr-proposals.ts'
+import { isrResultsAreUsed } from './replication/isr-results-are-used.ts'
 import { laggingFollowers } from './replication/lagging-followers.ts'
 import { noNeedlessTruncation } from './replication/needless-truncation.ts'
 import { replicasFollowTheImage } from './replication/replicas-follow-the-image.ts'
@@ -207,6 +208,7 @@ const replication: readonly AnyInvariant[] = [
   highWatermark,
   highWatermarksAreKept,
   leadersProposeTheRightIsr,
+  isrResultsAreUsed,
   noNeedlessTruncation,
   replicasFollowTheImage,
   laggingFollowers,

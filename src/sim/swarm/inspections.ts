@@ -1,8 +1,9 @@
 /** Draws the operations of the inspector (`workloads/inspector`), which calls the APIs that workloads do not need. */
 
-import { inspectedApis, REQUEST_KIND } from '../../workloads/inspector/inspector.ts'
+import { inspectedApis, REQUEST_KIND, SCRATCH_LOG } from '../../workloads/inspector/inspector.ts'
 import type { PlannedOperation } from '../../workloads/workload.ts'
 import type { Chooser } from '../draws/chooser.ts'
+import { nodesIn } from '../plan/topology.ts'
 import type { Draft } from './draft.ts'
 
 /** The APIs whose responses depend on the most state. The others have the weight 1. */
@@ -22,20 +23,31 @@ const weights: Readonly<Record<string, number>> = {
 }
 
 /** The operations, numbered after those of the draft. One plan in four has none, so that clusters are also seen idle. */
-export function drawInspections(choose: Chooser, { operations, workload, lastMs }: Draft): readonly PlannedOperation[] {
+export function drawInspections(choose: Chooser, draft: Draft): readonly PlannedOperation[] {
+  const { operations, workload, lastMs } = draft
   if (operations.length === 0 || choose.oneIn('none', 4)) return []
   // If a workload writes no records, brokers may be lost together with the only replica of a partition.
-  const allowed = inspectedApis.filter((api) => workload.writesRecords || (api !== 'Produce' && api !== 'EndTxn'))
-  const drawn = choose.several('count', 15, 45, (each) => ({
+  const excluded = [SCRATCH_LOG, ...(workload.writesRecords ? [] : ['Produce', 'EndTxn'])]
+  const allowed = inspectedApis.filter((api) => !excluded.includes(api))
+  // A single broker handles a request in a few events.
+  const isAlone = nodesIn(draft, 'broker').length === 1
+  const drawRequest = (each: Chooser, actor: string, api: string) => ({
+    actor,
     atMs: each.between('when', 0, lastMs),
-    request: {
-      api: each.weighted('api', allowed, (api) => weights[api] ?? 1),
-      variant: each.between('variant', 0, 999_999),
-    },
-  }))
+    request: { api, variant: each.between('variant', 0, 999_999) },
+  })
+  const calls = choose.several('count', isAlone ? 50 : 15, isAlone ? 130 : 45, (each) =>
+    drawRequest(
+      each,
+      'inspector',
+      each.weighted('api', allowed, (api) => weights[api] ?? 1),
+    ),
+  )
+  const [logsMin, logsMax] = !workload.writesRecords ? [0, 0] : isAlone ? [2, 4] : [0, 1]
+  const logs = choose.several('logs', logsMin, logsMax, (each) => drawRequest(each, 'log-inspector', SCRATCH_LOG))
   const firstId = Math.max(...operations.map(({ id }) => id)) + 1
-  const common = { actor: 'inspector', kind: REQUEST_KIND, topic: '', partition: 0, count: 1 }
-  return drawn
+  const common = { kind: REQUEST_KIND, topic: '', partition: 0, count: 1 }
+  return [...calls, ...logs]
     .toSorted((a, b) => a.atMs - b.atMs)
-    .map(({ atMs, request }, index) => ({ id: firstId + index, atMs, ...common, request }))
+    .map(({ atMs, actor, request }, index) => ({ id: firstId + index, atMs, actor, ...common, request }))
 }

@@ -16,9 +16,13 @@ import { Dice } from './dice.ts'
 import { type Inspect, Inspection } from './inspection.ts'
 import { replicaReads } from './replica-reads.ts'
 import { replicaWrites } from './replica-writes.ts'
+import { exerciseScratchLog } from './scratch-log.ts'
 import { transactionCalls } from './transaction-calls.ts'
 
 export const REQUEST_KIND = 'request'
+
+/** An operation with this `api` calls several APIs on a topic of its own. */
+export const SCRATCH_LOG = 'scratch-log'
 
 const byApi: Readonly<Record<string, Inspect>> = {
   ...descriptions,
@@ -26,6 +30,7 @@ const byApi: Readonly<Record<string, Inspect>> = {
   ...replicaWrites,
   ...changes,
   ...transactionCalls,
+  [SCRATCH_LOG]: exerciseScratchLog,
 }
 
 /** The names of the APIs that an operation can call. */

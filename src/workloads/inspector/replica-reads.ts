@@ -5,7 +5,7 @@ import type { Inspect, Inspection, Target } from './inspection.ts'
 
 const LATEST = -1
 const EARLIEST = -2
-const MAX_TIMESTAMP = -3
+export const MAX_TIMESTAMP = -3
 /** With this replica id, ListOffsets may ask a follower and sees uncommitted records. */
 const DEBUGGING_REPLICA = -2
 
@@ -51,7 +51,7 @@ async function listOffsets(at: Inspection): Promise<void> {
   await lookUp(at, target, dice.pick([0, LATEST, LATEST, EARLIEST, EARLIEST, -4, -5, -6, -7]))
 }
 
-async function lookUp(at: Inspection, target: Target, timestamp: number) {
+export async function lookUp(at: Inspection, target: Target, timestamp: number) {
   const { dice } = at
   const wanted = { partitionIndex: target.index, currentLeaderEpoch: at.currentEpoch(target), timestamp }
   const request = (version: number) => ({

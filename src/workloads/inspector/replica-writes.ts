@@ -70,7 +70,12 @@ async function produceSequences(at: Inspection): Promise<void> {
   }
 }
 
-function produce(at: Inspection, { topic, topicId, index, node }: Target, acks: number, records: Uint8Array | null) {
+export function produce(
+  at: Inspection,
+  { topic, topicId, index, node }: Target,
+  acks: number,
+  records: Uint8Array | null,
+) {
   const topicData = [{ name: topic, topicId, partitionData: [{ index, records }] }]
   return at.send(apis.produce, () => ({ acks, timeoutMs: 500, topicData }), node)
 }

@@ -28,10 +28,11 @@ export interface SnapshotContent {
   readonly records: Iterator<MetadataRecordInput>
   /** Control records that follow the header in its batch, such as a dynamic voter set. Default: none. */
   readonly quorum?: readonly QuorumControlRecordInput[]
+  /** Records per event and per batch. Default: 500, which take about two milliseconds. */
+  readonly batchRecords?: number | undefined
 }
 
-/** Records per event and per batch, which take about two milliseconds. */
-const RECORDS_PER_SLICE = 500
+const BATCH_RECORDS = 500
 
 /** Writes a snapshot. `done` is called asynchronously, once the snapshot is durable. */
 export function writeSnapshot(
@@ -66,11 +67,12 @@ class SnapshotWriting {
 
   #writeSlice(): void {
     const { lastContainedTimestamp: timestamp, records: source, epoch: leaderEpoch } = this.#content
+    const { batchRecords = BATCH_RECORDS } = this.#content
     const records: { timestamp: number; key: null; value: Uint8Array }[] = []
     let next = source.next()
     while (next.done !== true) {
       records.push({ timestamp, key: null, value: encodeMetadataRecord(next.value) })
-      if (records.length === RECORDS_PER_SLICE) break
+      if (records.length === batchRecords) break
       next = source.next()
     }
     const { crc32c } = this.#place.world.codecs

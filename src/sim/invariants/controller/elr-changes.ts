@@ -13,7 +13,8 @@ export const elrChanges: Invariant = {
   source: 'KIP-966',
   on: {
     ControllerDecided: (state, decision) =>
-      decision.records.some(startsElrOver) ? checkCleared(decision) : eachChange(changeProblem)(state, decision),
+      needlessClearing(decision) ??
+      (decision.records.some(startsElrOver) ? checkCleared(decision) : eachChange(changeProblem)(state, decision)),
   },
 }
 
@@ -60,6 +61,16 @@ function registersUncleanly({ term, before }: Decision, id: number): boolean {
 function startsElrOver(record: MetadataRecord): boolean {
   if (record.type === 'FeatureLevelRecord') return record.name === ELR_FEATURE
   return record.type === 'ConfigRecord' && record.name === MIN_IN_SYNC
+}
+
+/** Most ELRs are empty most of the time, so their contents would rarely show a clearing without a cause. */
+function needlessClearing({ node, records, before, after }: Decision): string | undefined {
+  if (!records.some(({ type }) => type === 'ClearElrRecord')) return undefined
+  if (!before.tracksEligibleLeaders && !after.tracksEligibleLeaders)
+    return `controller ${node} clears eligible leaders, although the feature is disabled`
+  return records.some(startsElrOver)
+    ? undefined
+    : `controller ${node} clears eligible leaders, although ${MIN_IN_SYNC} is unchanged`
 }
 
 function checkCleared({ node, records, before, after }: Decision) {

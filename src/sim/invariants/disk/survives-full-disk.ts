@@ -3,18 +3,27 @@ import type { Invariant, Outcome } from '../invariant.ts'
 
 const RESERVE = '.samsa-reserve'
 
-export const survivesFullDisk: Invariant = {
+/** The state says whether the broker refuses records. */
+export const survivesFullDisk: Invariant<{ isFull: boolean }> = {
   name: 'a full disk ends no broker',
   statement:
     'A broker with a full disk keeps running and can stop cleanly, because it is needed to free space. It holds a reserve for that whenever it accepts records.',
   source: 'docs/decisions/0018-room-in-reserve.md',
   scope: 'node',
+  initial: () => ({ isFull: false }),
   on: {
-    DiskFilled: (_, { node }, model) =>
-      model.node(node).hasDiskFailed || 'the broker refuses records, but its disk is not full',
-    DiskHasRoom: (_, { node }, model) => checkReserve(model.node(node)),
-    ProcessReady: (_, { node }, model) =>
-      model.node(node).hadDiskTrouble ? undefined : checkReserve(model.node(node)),
+    DiskFilled(state, { node }, model) {
+      state.isFull = true
+      return model.node(node).hasDiskFailed || 'the broker refuses records, but its disk is not full'
+    },
+    DiskHasRoom(state, { node }, model) {
+      state.isFull = false
+      return checkReserve(model.node(node))
+    },
+    ProcessEnded: (state) => void Object.assign(state, { isFull: false }),
+    ProcessReady: ({ isFull }, { node }, model) => (isFull ? undefined : checkReserve(model.node(node))),
+    NodeTick: ({ isFull }, { node }, model) =>
+      isFull || !model.node(node).hadFullDisk ? undefined : checkReserve(model.node(node)),
     ProcessFailed: (_, { cause, message }) => (cause === 'full-disk' ? message : undefined),
   },
 }

@@ -14,7 +14,7 @@ const BACKOFFS = 4
 export const logsAreCompacted: Invariant<{ readonly waits: Waits; readonly cleanedTo: Map<Replica, number> }> = {
   name: 'L7 logs are compacted',
   statement:
-    'The cleaner makes progress while a log is dirtier than min.cleanable.dirty.ratio, or has a dirty segment that is older than max.compaction.lag.ms.',
+    'The cleaner makes progress while a log is dirtier than min.cleanable.dirty.ratio, or has a dirty segment that is older than max.compaction.lag.ms. It never runs if it is disabled.',
   source: 'Kafka documentation, min.cleanable.dirty.ratio',
   kind: 'liveness',
   scope: 'node',
@@ -24,6 +24,11 @@ export const logsAreCompacted: Invariant<{ readonly waits: Waits; readonly clean
       void cleanedTo.set(replica, Math.min(cleanedTo.get(replica) ?? 0, endOffset)),
     LogLoaded: ({ cleanedTo }, { replica, endOffset }) =>
       void cleanedTo.set(replica, Math.min(cleanedTo.get(replica) ?? 0, endOffset)),
+    CleaningBegun: (_, { replica: { name: partition, node } }) =>
+      node.isEnabled('log.cleaner.enable') || {
+        message: `${partition} is compacted, although the cleaner is disabled`,
+        partition,
+      },
     LogCleaned({ waits, cleanedTo }, { replica, endOffset }) {
       cleanedTo.set(replica, endOffset)
       waits.clear()
@@ -31,6 +36,7 @@ export const logsAreCompacted: Invariant<{ readonly waits: Waits; readonly clean
     },
     NodeTick({ waits, cleanedTo }, fact, model) {
       const node = model.node(fact.node)
+      if (!node.isEnabled('log.cleaner.enable')) return undefined
       const disk = node.disk()
       return checkEach(node.replicas.values(), (replica) => {
         const { name: partition, log } = replica

@@ -6,27 +6,40 @@ import type { Node } from '../../model/nodes/node.ts'
 import type { Invariant } from '../invariant.ts'
 import { atOffset } from './metadata-batches.ts'
 
-/** The state holds, for each node, when it wrote a snapshot after which retention has not been checked. */
-export const metadataRetention: Invariant<Map<number, number>> = {
+interface Unchecked {
+  /** For each node, when it wrote a snapshot after which retention has not been checked. */
+  readonly written: Map<number, number>
+  /** The log start offset of each node that has moved it since its last tick. */
+  readonly trimmed: Map<number, number>
+}
+
+export const metadataRetention: Invariant<Unchecked> = {
   name: 'S22 metadata is retained within its limits',
   statement:
-    'A node deletes its oldest metadata snapshot exactly if it has a newer one and a retention limit is exceeded.',
+    'A node deletes its oldest metadata snapshot exactly if it has a newer one and a retention limit is exceeded. The segments before the next snapshot go with it.',
   source: 'KIP-630',
-  initial: () => new Map(),
+  initial: () => ({ written: new Map(), trimmed: new Map() }),
   on: {
-    LogStartMoved: (_, { replica: { isMetadata, node }, startOffset }, model) => {
+    LogStartMoved: ({ trimmed }, { replica: { isMetadata, node }, startOffset }, model) => {
       if (!isMetadata) return undefined
+      trimmed.set(node.id, startOffset)
       const message = `${node.name} deletes the metadata below offset ${startOffset}, although no retention limit is exceeded`
       return isExceeded(model, node, ['checkpoint', 'log'], node.wallMs) || atOffset(startOffset, message)
     },
-    SnapshotWritten: (written, { node }, { nowUs }) => void written.set(node, nowUs),
-    SnapshotLoaded: (written, { node }) => void written.delete(node),
-    ProcessEnded: (written, { node }) => void written.delete(node),
-    StateEntered: (written, { node, state }) => {
+    SnapshotWritten: ({ written }, { node }, { nowUs }) => void written.set(node, nowUs),
+    SnapshotLoaded: ({ written }, { node }) => void written.delete(node),
+    ProcessEnded({ written, trimmed }, { node }) {
+      written.delete(node)
+      trimmed.delete(node)
+    },
+    StateEntered: ({ written }, { node, state }) => {
       if (state === 'writing-snapshot' || state === 'fetching-snapshot') written.delete(node)
     },
-    NodeTick: (written, { node: id }, model) => {
+    NodeTick: ({ written, trimmed }, { node: id }, model) => {
       const [node, sinceUs] = [model.node(id), written.get(id)]
+      const left = leftSegment(node, trimmed.get(id))
+      trimmed.delete(id)
+      if (left !== undefined) return left
       if (sinceUs === undefined || !node.hasWaited(sinceUs, node.slackUs)) return undefined
       written.delete(id)
       const ends = snapshotEndsOn(node.disk())
@@ -39,6 +52,13 @@ export const metadataRetention: Invariant<Map<number, number>> = {
       )
     },
   },
+}
+
+function leftSegment(node: Node, startOffset: number | undefined): string | undefined {
+  if (startOffset === undefined || node.hasDiskFailed) return undefined
+  const [first, second] = node.disk().numbered(METADATA_DIRECTORY, 'log')
+  if (second === undefined || second.offset > startOffset) return undefined
+  return `${node.name} keeps the metadata segment ${first!.offset}, although its log starts at ${startOffset}`
 }
 
 function isExceeded({ metadataLog }: Model, node: Node, extensions: readonly string[], wallMs: number): boolean {

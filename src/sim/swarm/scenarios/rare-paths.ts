@@ -3,6 +3,7 @@
  * because they cost few events: most disturb no node, and the others wait for a disk operation that may never come.
  */
 
+import type { StateName } from '../../../broker/observe/states.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import { DOWNLOAD } from '../../faults/kinds/disk/damaged-download.ts'
@@ -82,7 +83,37 @@ export function rarePaths(choose: Chooser, scope: FaultScope): readonly Chain[] 
     const [each, oneIn] = [choose.within('failures').within(index), failure.oneIn(scope)]
     return oneIn > 0 && each.oneIn('is-drawn', oneIn) ? [drawFailure(each, scope, failure)] : []
   })
-  return [...backups, ...strangers, ...diskFailures, ...coordinatorFailures(choose, scope)]
+  const stops = stopsDuringWork(choose.within('stops'), scope)
+  return [...backups, ...strangers, ...diskFailures, ...coordinatorFailures(choose, scope), ...stops]
+}
+
+/** The work that waits for the disk, and whether a plan can reach it. */
+const diskWork: readonly (readonly [StateName, (scope: FaultScope) => boolean])[] = [
+  ...(['persisting-vote', 'truncating-metadata', 'fetching-snapshot', 'installing-snapshot'] as const).map(
+    (state) => [state, ({ nodes }: FaultScope) => nodes.length > 1] as const,
+  ),
+  ['writing-snapshot', ({ nodes }) => nodes.length > 1],
+  ['truncating', ({ replicationFactor }) => replicationFactor > 1],
+  ['removing-log', ({ brokers }) => brokers.length > 0],
+  ['deleting-segments', ({ draft }) => !draft.workload.keepsEverything],
+  ['cleaning', ({ compacts }) => compacts],
+  ['swapping-segments', ({ compacts }) => compacts],
+]
+
+/** A node is asked to stop during work that normally ends long before a shutdown reaches it. A slow sync prolongs that work. */
+function stopsDuringWork(choose: Chooser, scope: FaultScope): readonly Chain[] {
+  const states = diskWork.filter(([, reaches]) => reaches(scope)).map(([state]) => state)
+  if (states.length === 0) return []
+  return choose.several('count', 0, 2, (each) => {
+    const operation = each.pick('operation', ['sync', 'syncDirectory'])
+    return delayedBy(each.between('start', 1, scope.draft.lastMs), [
+      {
+        trigger: { on: 'disk', operation, nth: 1, afterState: each.pick('state', states) },
+        strike: { kind: 'slow-operation', byMs: each.pick('by', [300, 1000]) },
+      },
+      { node: 'same', trigger: afterMs(0), strike: drawStrike(each, scope, ['clean-restart'], 50) },
+    ])
+  })
 }
 
 /** A broker shuts down just when `__consumer_offsets` is to be created, or a coordinator cannot load its partition. */

@@ -38,6 +38,8 @@ export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
       : {}),
     ...(draft.workload.keepsEverything ? {} : drawExpirySettings(choose)),
     ...(hasCompactedTopics(draft) ? drawCleanerSettings(choose) : {}),
+    // Only the internal topics of such a plan would be compacted.
+    ...(hasCompactedTopics(draft) ? {} : sometimes(choose, 12, { 'log.cleaner.enable': ['false'] })),
     // The clocks of machines differ by more than the default allows.
     'log.message.timestamp.after.max.ms': '9000000000',
   }

@@ -27,6 +27,7 @@ export function drawQuorumSettings(choose: Chooser, { nodes, disk }: Draft): Set
       'internal.controller.slice.partitions': [1, 3],
       'internal.metadata.slice.records': [1, 5],
       'internal.metadata.cache.bytes': [0, 400],
+      'internal.snapshot.batch.records': [7, 20],
       'internal.snapshot.piece.bytes': [300, 1000],
       'metadata.max.retention.ms': [2000],
       'unclean.leader.election.interval.ms': [700, 3000],

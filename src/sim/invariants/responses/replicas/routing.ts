@@ -1,5 +1,6 @@
 /** What all requests about a partition have in common: only the right replica serves them (KIP-320, KIP-516). */
 
+import { apis } from '../../../../protocol/apis.ts'
 import { errorCode } from '../../../../protocol/errors.ts'
 import type { OnWire } from '../../../facts/facts.ts'
 import type { Model } from '../../../model/model.ts'
@@ -36,7 +37,7 @@ export function checkRouted(
 ): Outcome {
   const interval = intervals.partition(model, fact, routed)
   if (interval === undefined) return undefined
-  if (routed.code === errorCode.KAFKA_STORAGE_ERROR && mayFailToAccess(model.node(fact.node), interval))
+  if (routed.code === errorCode.KAFKA_STORAGE_ERROR && mayFailToAccess(model.node(fact.node), fact, interval))
     return undefined
   const { name, before } = interval
   const what = `${fact.request.api.name} v${fact.request.version} for ${name}`
@@ -58,9 +59,10 @@ function misdirections({ topicId, exists, before }: PartitionInterval, routed: R
   })
 }
 
-/** A read also fails if retention, compaction or a truncation closes its segment. */
-function mayFailToAccess(node: Node, { before }: PartitionInterval): boolean {
-  if (node.hadDiskTrouble || before === undefined) return true
+/** A log is closed while it is truncated. A read also fails if retention or compaction closes its segment meanwhile. */
+function mayFailToAccess(node: Node, { request: { api } }: OnWire, { before }: PartitionInterval): boolean {
+  if (node.hasDiskFailed || before === undefined) return true
   const { startOffset, wasCleaned, isTruncated } = before.replica
-  return startOffset > 0 || wasCleaned || isTruncated
+  const isRead = api.key === apis.fetch.key || api.key === apis.listOffsets.key
+  return isTruncated || (isRead && (startOffset > 0 || wasCleaned))
 }

@@ -125,6 +125,16 @@ describeCases(elrChanges, create, [
     'none instead of 1',
   ],
   [
+    'another setting does not clear the ELR',
+    (it) =>
+      it.commitMetadata(configRecord('retention.ms', 3, 'orders'), {
+        type: 'ClearElrRecord',
+        version: 0,
+        topicName: 'orders',
+      }),
+    'although min.insync.replicas is unchanged',
+  ],
+  [
     'a new minimum clears the ELR',
     (it) => {
       fence(it, [2, 3], { isr: [1], eligibleLeaderReplicas: [2, 3] })

@@ -67,6 +67,18 @@ describe('a broker', () => {
     )
   })
 
+  test('does not release its reserve while it accepts records', () => {
+    const cluster = new ObservedCluster({ invariants: [survivesFullDisk] })
+    cluster.filesOf(1).set('.samsa-reserve', new Uint8Array(8))
+    cluster.model.apply({ type: 'ProcessReady', node: 1 })
+    fillDisk(cluster)
+    cluster.pass(500)
+    expect(cluster.violations).toEqual([])
+    cluster.filesOf(1).delete('.samsa-reserve')
+    cluster.pass(500)
+    expect(cluster.violations[0]).toContain('without a reserve')
+  })
+
   test('takes a producer snapshot when it rolls a segment', () => {
     const cluster = new ObservedCluster({ invariants: [indexesAreComplete] })
     cluster.filesOf(1).set(logName(orders, 1, 'snapshot'), new Uint8Array(10))

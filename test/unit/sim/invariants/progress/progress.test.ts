@@ -276,9 +276,9 @@ describe('L7: what a topic does not keep', () => {
 
 describe('L7: a compacted log', () => {
   /** Two segments of which the first may be cleaned. */
-  const written = (topicSettings: Readonly<Record<string, string>> = {}): TimedBroker => {
+  const written = (topicSettings: Readonly<Record<string, string>> = {}, settings = {}): TimedBroker => {
     const broker = new TimedBroker(
-      { 'log.cleaner.backoff.ms': '100' },
+      { 'log.cleaner.backoff.ms': '100', ...settings },
       { 'cleanup.policy': 'compact', ...topicSettings },
     )
     for (const at of [0, 1]) {
@@ -289,6 +289,14 @@ describe('L7: a compacted log', () => {
     return broker
   }
   const expected = 'L7 logs are compacted: orders-0 is compacted only up to 0, but could be compacted up to 1'
+
+  test('is left alone if the cleaner is disabled', () => {
+    const broker = written({}, { 'log.cleaner.enable': 'false' })
+    broker.pass(5000)
+    expect(broker.violations).toEqual([])
+    broker.event({ type: 'CleaningBegun', partition: orders, endOffset: 1 })
+    expect(broker.violations[0]).toContain('although the cleaner is disabled')
+  })
 
   test('is cleaned within a few pauses of the cleaner', () => {
     const broker = written()

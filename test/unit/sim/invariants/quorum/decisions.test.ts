@@ -107,6 +107,16 @@ describeCases(
   (invariant) => new ClusterScript(invariant, { 'metadata.max.retention.bytes': '1000' }),
   [
     ['metadata beyond the limit is deleted', (it) => trim(it, 501), null],
+    [
+      'its segments do not stay',
+      (it) => {
+        for (const offset of [0, 7])
+          it.filesOf(2).set(`${METADATA}/${String(offset).padStart(20, '0')}.log`, new Uint8Array(0))
+        trim(it, 501)
+        it.pass(500)
+      },
+      'keeps the metadata segment 0',
+    ],
     ['metadata within the limit is not', (it) => trim(it, 500), 'although no retention limit is exceeded'],
     [
       'metadata beyond the limit does not stay',

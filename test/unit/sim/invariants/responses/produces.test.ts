@@ -22,4 +22,12 @@ describeCases(produces, (invariant) => new ClusterScript(invariant), [
   ['a batch with a producer id but no epoch is invalid', (it) => produce(it, -1, errorCode.INVALID_RECORD), null],
   ['it is not accepted', (it) => produce(it, -1, errorCode.NONE), 'INVALID_RECORD'],
   ['a batch with an epoch is valid', (it) => produce(it, 0, errorCode.INVALID_RECORD), 'INVALID_RECORD'],
+  [
+    'a disk that was only slow does not explain a storage error',
+    (it) => {
+      it.clock.apply({ node: 1, resource: 'disk', untilUs: 1 })
+      produce(it, 0, errorCode.KAFKA_STORAGE_ERROR)
+    },
+    'KAFKA_STORAGE_ERROR',
+  ],
 ])

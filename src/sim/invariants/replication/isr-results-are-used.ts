@@ -1,0 +1,52 @@
+import { errorCode } from '../../../protocol/errors.ts'
+import type { FactOf } from '../../model/facts.ts'
+import { checkEach, type Invariant } from '../invariant.ts'
+
+type Body = FactOf<'AlterPartitionRequest'>['body']
+
+/**
+ * The state has the proposals that the last response on each connection has committed. A broker has one such request in flight and
+ * gives up a connection together with its request, so another request on the same connection shows that it got the response.
+ */
+export const isrResultsAreUsed: Invariant<Map<number, ReadonlySet<string>>> = {
+  name: 'S21 committed ISR changes are not repeated',
+  statement:
+    'A leader that has received the new partition epoch for its ISR change does not propose that change again.',
+  source: 'KIP-497',
+  initial: () => new Map(),
+  on: {
+    AlterPartitionResponse(committed, { request, body, isFromClient }) {
+      if (isFromClient) return
+      const results = body.topics.flatMap(({ topicId, partitions }) => partitions.map((one) => ({ topicId, ...one })))
+      const isCommitted = ({ topicId, partitionIndex, partitionEpoch }: Proposal) =>
+        results.some(
+          (result) =>
+            result.topicId === topicId &&
+            result.partitionIndex === partitionIndex &&
+            result.errorCode === errorCode.NONE &&
+            result.partitionEpoch > partitionEpoch,
+        )
+      committed.set(request.connection, new Set(proposalsIn(request.body).filter(isCommitted).map(keyOf)))
+    },
+    AlterPartitionRequest(committed, { request, body }, { topicNames }) {
+      const known = committed.get(request.connection)
+      if (known === undefined) return undefined
+      return checkEach(proposalsIn(body), (proposal) => {
+        if (!known.has(keyOf(proposal))) return true
+        const partition = `${topicNames.get(proposal.topicId)}-${proposal.partitionIndex}`
+        const message = `node ${body.brokerId} repeats its ISR change of ${partition} in partition epoch ${proposal.partitionEpoch}, although the controller has confirmed it`
+        return { message, partition }
+      })
+    },
+  },
+}
+
+type Proposal = ReturnType<typeof proposalsIn>[number]
+
+function proposalsIn({ topics }: Body) {
+  return topics.flatMap(({ topicId, partitions }) => partitions.map((partition) => ({ topicId, ...partition })))
+}
+
+function keyOf({ topicId, partitionIndex, partitionEpoch }: Proposal): string {
+  return `${topicId}/${partitionIndex}/${partitionEpoch}`
+}

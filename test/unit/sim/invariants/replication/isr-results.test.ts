@@ -1,0 +1,33 @@
+import { apis } from '../../../../../src/protocol/apis.ts'
+import { errorCode } from '../../../../../src/protocol/errors.ts'
+import { isrResultsAreUsed } from '../../../../../src/sim/invariants/replication/isr-results-are-used.ts'
+import { ClusterScript, describeCases, topicId } from '../cluster-script.ts'
+
+/** Node 2 proposes an ISR in this partition epoch, and the controller responds with this code and the next epoch. */
+function propose(cluster: ClusterScript, partitionEpoch: number, code: number = errorCode.NONE, connection = 1): void {
+  const topicsWith = (fields: object) => [{ topicId, partitions: [{ partitionIndex: 0, ...fields }] }]
+  const body = { brokerId: 2, topics: topicsWith({ partitionEpoch, newIsr: [], newIsrWithEpochs: [] }) }
+  const respond = cluster.request(1, apis.alterPartition, body, { client: 2, connection })
+  respond({ errorCode: errorCode.NONE, topics: topicsWith({ errorCode: code, partitionEpoch: partitionEpoch + 1 }) })
+}
+
+describeCases(isrResultsAreUsed, (invariant) => new ClusterScript(invariant), [
+  [
+    'a confirmed change is not sent again',
+    (it) => {
+      propose(it, 0)
+      propose(it, 0)
+    },
+    'repeats its ISR change of orders-0 in partition epoch 0',
+  ],
+  [
+    'a change is sent again after an error, and on another connection',
+    (it) => {
+      propose(it, 0, errorCode.REQUEST_TIMED_OUT)
+      propose(it, 0)
+      propose(it, 0, errorCode.NONE, 2)
+      propose(it, 1, errorCode.NONE, 2)
+    },
+    null,
+  ],
+])
