@@ -84,7 +84,8 @@ export function rarePaths(choose: Chooser, scope: FaultScope): readonly Chain[] 
     return oneIn > 0 && each.oneIn('is-drawn', oneIn) ? [drawFailure(each, scope, failure)] : []
   })
   const stops = stopsDuringWork(choose.within('stops'), scope)
-  return [...backups, ...strangers, ...diskFailures, ...coordinatorFailures(choose, scope), ...stops]
+  const shortages = shortagesDuringWork(choose.within('shortages'), scope)
+  return [...backups, ...strangers, ...diskFailures, ...coordinatorFailures(choose, scope), ...stops, ...shortages]
 }
 
 /** The work that waits for the disk, and whether a plan can reach it. */
@@ -100,9 +101,13 @@ const diskWork: readonly (readonly [StateName, (scope: FaultScope) => boolean])[
   ['swapping-segments', ({ compacts }) => compacts],
 ]
 
+function reachableWork(scope: FaultScope): readonly StateName[] {
+  return diskWork.filter(([, reaches]) => reaches(scope)).map(([state]) => state)
+}
+
 /** A node is asked to stop during work that normally ends long before a shutdown reaches it. A slow sync prolongs that work. */
 function stopsDuringWork(choose: Chooser, scope: FaultScope): readonly Chain[] {
-  const states = diskWork.filter(([, reaches]) => reaches(scope)).map(([state]) => state)
+  const states = reachableWork(scope)
   if (states.length === 0) return []
   return choose.several('count', 0, 2, (each) => {
     const operation = each.pick('operation', ['sync', 'syncDirectory'])
@@ -114,6 +119,23 @@ function stopsDuringWork(choose: Chooser, scope: FaultScope): readonly Chain[] {
       { node: 'same', trigger: afterMs(0), strike: drawStrike(each, scope, ['clean-restart'], 50) },
     ])
   })
+}
+
+/** The work that frees space or cannot be given up, and that writes a checkpoint first. */
+const checkpointedWork: readonly StateName[] = ['removing-log', 'deleting-segments', 'truncating', 'cleaning']
+
+/** The disk fills up during such work, and the space that the reserve releases is taken too. The work must wait and go on. */
+function shortagesDuringWork(choose: Chooser, scope: FaultScope): readonly Chain[] {
+  const states = reachableWork(scope).filter((state) => checkpointedWork.includes(state))
+  if (states.length === 0 || !choose.oneIn('is-drawn', scope.nodes.length > 1 ? 4 : 2)) return []
+  const forMs = choose.pick('for', [300, 1500])
+  const atCheckpoint = {
+    trigger: { on: 'disk', operation: 'append', path: 'checkpoint', nth: 1, node: 'same' },
+    strike: { kind: 'no-space', forMs },
+  } as const
+  const trigger = { on: 'state', state: choose.pick('state', states), nth: 1 } as const
+  const chain = [{ trigger, strike: { kind: 'full-disk', leftBytes: 0, forMs } } as const, atCheckpoint, atCheckpoint]
+  return [delayedBy(choose.between('start', scope.draft.lastMs >> 2, scope.draft.lastMs), chain)]
 }
 
 /** A broker shuts down just when `__consumer_offsets` is to be created, or a coordinator cannot load its partition. */
