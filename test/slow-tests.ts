@@ -28,6 +28,7 @@ export const slowSample: readonly string[] = [
 /** All of them run by `npm run test:long thorough`. */
 export const slowTests: readonly string[] = [
   ...slowSample,
+  ...inFolder('compatibility', 'apache-sasl', 'secured-clients'),
   ...inFolder('compatibility', 'apache-administration', 'apache-broker-joins', 'apache-cleaned-logs'),
   ...inFolder('compatibility', 'apache-cluster-tools', 'apache-compaction', 'apache-format', 'apache-groups-tool'),
   ...inFolder('compatibility', 'apache-listeners', 'apache-metadata', 'apache-mirror', 'apache-offsets'),

@@ -17,7 +17,7 @@ import { type FieldKinds, fieldProblem, textsProblem } from '../world/field-prob
 import type { Address } from '../world/network.ts'
 import { promised } from '../world/promises.ts'
 import type { World } from '../world/world.ts'
-import { loadTokenKeys } from './authentication/authenticator.ts'
+import { type Authenticator, loadTokenKeys } from './authentication/authenticator.ts'
 import { startsEarly } from './config/authorizer-settings.ts'
 import { BrokerSettings } from './config/broker-settings.ts'
 import { clusterPlace } from './config/cluster-settings.ts'
@@ -196,6 +196,11 @@ export class Broker {
 
   get clusterId(): string {
     return this.#parts.clusterId
+  }
+
+  /** The outcomes of SASL authentications since the start. */
+  get authentications(): Readonly<Authenticator['counts']> {
+    return this.#parts.authenticator.counts
   }
 
   get load(): BrokerLoad {

@@ -4,6 +4,7 @@ import { describe } from 'vitest'
 import type { ArmKind } from '../support/worlds/arm.ts'
 import { clockSuite } from './clock.ts'
 import { codecsSuite } from './codecs.ts'
+import { cryptographySuite } from './cryptography.ts'
 import { diskSuite } from './disk.ts'
 import { incarnationSuite } from './incarnation.ts'
 import { networkSuite } from './network.ts'
@@ -16,6 +17,7 @@ export function conformanceSuites(kind: ArmKind): void {
     diskSuite(kind)
     randomSuite(kind)
     codecsSuite(kind)
+    cryptographySuite(kind)
     incarnationSuite(kind)
   })
 }

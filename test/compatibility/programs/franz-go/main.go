@@ -1,4 +1,4 @@
-// Does with franz-go what Consume.java, Produce.java and Copy.java do. The first argument names one; its arguments follow.
+// Does with franz-go what Consume.java, Produce.java, Copy.java and Secured.java do. The first argument names one; its arguments follow.
 package main
 
 import (
@@ -11,6 +11,10 @@ func main() {
 	args := os.Args[2:]
 	if os.Args[1] == "Copy" {
 		copyNumbers(args[0], args[1])
+	}
+	if os.Args[1] == "Secured" {
+		secured(args[0], args[1:])
+		return
 	}
 	if os.Args[1] == "Consume" {
 		for _, address := range args[2:] {
