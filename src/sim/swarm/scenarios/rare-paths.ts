@@ -108,7 +108,8 @@ function reachableWork(scope: FaultScope): readonly StateName[] {
 /** A node is asked to stop during work that normally ends long before a shutdown reaches it. A slow sync prolongs that work. */
 function stopsDuringWork(choose: Chooser, scope: FaultScope): readonly Chain[] {
   const states = reachableWork(scope)
-  if (states.length === 0) return []
+  // Most plans with one node have clean restarts already, and some must have none.
+  if (states.length === 0 || (scope.nodes.length === 1 && choose.oneIn('none', 2))) return []
   return choose.several('count', 0, 2, (each) => {
     const operation = each.pick('operation', ['sync', 'syncDirectory'])
     return delayedBy(each.between('start', 1, scope.draft.lastMs), [
