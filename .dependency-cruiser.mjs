@@ -8,7 +8,7 @@ export const layers = [
   ['protocol', 'real'],
   ['wire'],
   ['client', 'broker'],
-  ['registry', 'mirror', 'streams'],
+  ['registry', 'mirror', 'streams', 'metrics'],
   ['workloads'],
   ['sim', 'bench', 'cluster'],
   ['application'],
@@ -23,6 +23,7 @@ export const brokerLayers = [
   ['log'],
   ['quorum'],
   ['metadata'],
+  ['counters'],
   ['controller', 'replication', 'membership', 'authentication', 'authorization', 'quotas'],
   ['coordinator'],
   ['groups', 'transactions', 'fetch', 'produce'],
@@ -47,6 +48,7 @@ export const simLayers = [
 
 const nodeAllowed = [
   'real',
+  'metrics',
   'bench',
   'cluster',
   'application',

@@ -20,6 +20,8 @@ export const slowSample: readonly string[] = [
   ...inFolder('compatibility', 'container', 'mixed-groups', 'platformatic', 'simulated-clients'),
   ...inFolder('lab', 'every-lesson', 'failure', 'hand-in', 'lecture'),
   ...inFolder('conformance', 'tls'),
+  ...inFolder('cli', 'metrics-port'),
+  ...inFolder('compatibility', 'prometheus'),
   ...inFolder('released', 'programs'),
   ...inFolder('package', 'installed', 'types'),
   ...inFolder('twin', 'sequences'),

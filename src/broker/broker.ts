@@ -28,10 +28,12 @@ import { Connections } from './connections/connections.ts'
 import { logAdvertisedAddresses, nameHosts, openListeners } from './connections/open-listeners.ts'
 import { bootstrap, firstRecords } from './controller/bootstrap.ts'
 import { type ScramUser, scramUserProblem, scramUserRecords } from './controller/scram-credentials.ts'
+import type { Counters } from './counters/counters.ts'
 import type { Interceptor } from './handlers/interceptor.ts'
 import { LogDirectory } from './log/directory/log-directory.ts'
 import { guardedDisk } from './log/room/guarded-disk.ts'
 import { Room } from './log/room/room.ts'
+import type { BrokerChannel } from './membership/broker-channel.ts'
 import { JoinDeadline } from './membership/join-deadline.ts'
 import { checkHeartbeats } from './membership/lifecycle.ts'
 import type { BeforeApply } from './metadata/before-apply.ts'
@@ -40,7 +42,7 @@ import type { MetadataImage } from './metadata/image.ts'
 import { SnapshotKeeper } from './metadata/snapshot-keeper.ts'
 import { nameUnservedFeatures } from './metadata/unserved-features.ts'
 import { type LogLine, Observer } from './observe/observer.ts'
-import { makeParts, type Parts } from './parts.ts'
+import { brokerChannelOf, makeParts, type Parts } from './parts.ts'
 import { LeaderLines } from './quorum/leader-lines.ts'
 import { warnOfUnenforcedQuotas } from './quotas/unenforced-quotas.ts'
 import type { Partitions } from './replication/partitions.ts'
@@ -70,6 +72,8 @@ export interface BrokerOptions {
   readonly beforeApply?: BeforeApply
   /** Can respond to client requests instead of their handlers, or delay responses. Default: none. */
   readonly intercept?: Interceptor
+  /** Whether to count requests and traffic for `monitored`. Default: false. */
+  readonly counters?: boolean
 }
 
 const fields: FieldKinds<BrokerOptions> = {
@@ -83,6 +87,7 @@ const fields: FieldKinds<BrokerOptions> = {
   onLogLine: 'a function',
   beforeApply: 'a function',
   intercept: 'a function',
+  counters: 'true or false',
 }
 
 function settingsProblem({ settings = {}, scramUsers = [] }: BrokerOptions): string | undefined {
@@ -103,7 +108,18 @@ export interface BrokerLoad {
   readonly fetchBytes: number
 }
 
+/** The parts of a node that monitoring reads. It must not modify them. */
+export interface MonitoredNode
+  extends Pick<Parts, 'world' | 'nodeId' | 'clusterId' | 'place' | 'directory' | 'image' | 'quorum' | 'controller'>,
+    Pick<Parts, 'partitions' | 'groups' | 'quotas' | 'fetchSessions' | 'authenticator'> {
+  readonly counters: Counters
+  /** For asking other brokers what this one does not know. */
+  readonly brokers: BrokerChannel
+}
+
 export class Broker {
+  /** Undefined unless the node was started with `counters`. */
+  readonly monitored: MonitoredNode | undefined
   readonly #parts: Parts
   readonly #directory: LogDirectory
   readonly #clients: Connections
@@ -119,6 +135,8 @@ export class Broker {
   private constructor(parts: Parts, directory: LogDirectory) {
     this.#parts = parts
     this.#directory = directory
+    const { counters } = parts
+    this.monitored = counters && { ...parts, counters, brokers: brokerChannelOf(parts) }
     this.#clients = new Connections(parts, 'broker')
     this.#controllerListener = new Connections(parts, 'controller')
   }
@@ -155,7 +173,7 @@ export class Broker {
     // Validate the bootstrap records before anything is written.
     const records = place.isController ? [...(await firstRecords(world))] : []
     if (options.scramUsers !== undefined) records.push(...(await scramUserRecords(world, options.scramUsers)))
-    const given = { logDirectoryPath, beforeApply, intercept, sasl, tokenKeys }
+    const given = { logDirectoryPath, beforeApply, intercept, sasl, tokenKeys, isMonitored: options.counters === true }
     const parts = makeParts({ world, observer, settings, place, rules, directory, ...given })
     const broker = new Broker(parts, directory)
     await directory.start(() => broker.#join(records))
@@ -257,6 +275,7 @@ export class Broker {
     await this.#until((done) => this.#controllerListener.close(done))
     await this.#until((done) => (this.#snapshots === undefined ? done() : this.#snapshots.stop(done)))
     channel.close()
+    this.monitored?.brokers.close()
     quorumPeers.close()
     for (const connections of [peers, ...replicaPeers]) connections.close()
     await this.#directory.stop(lifecycle.epoch)
@@ -319,6 +338,7 @@ export class Broker {
     if (!place.listeners.controller.every(isEarly)) await this.#listenForController((each) => !isEarly(each))
     nameUnservedFeatures(image, observer)
     warnOfUnenforcedQuotas(image, observer)
+    this.#parts.counters?.followImage()
     registration?.start()
     if (place.isBroker) {
       // Listeners on port 0 must be bound now, because the registration includes their ports.

@@ -16,6 +16,7 @@ import type { NodeSasl } from './config/sasl/node-sasl.ts'
 import { Controller } from './controller/controller.ts'
 import { ProducerIds } from './controller/producer-ids.ts'
 import { Refusal } from './controller/refusal.ts'
+import { Counters } from './counters/counters.ts'
 import { ByteBudget } from './delayed/byte-budget.ts'
 import { FetchSessions } from './fetch/fetch-sessions.ts'
 import { Groups } from './groups/groups.ts'
@@ -54,6 +55,7 @@ export interface PartsOptions {
   readonly logDirectoryPath: string
   readonly beforeApply: BeforeApply
   readonly intercept: Interceptor | undefined
+  readonly isMonitored: boolean
 }
 
 export interface Parts extends Services {
@@ -77,7 +79,6 @@ export function makeParts(options: PartsOptions): Parts {
   const { world, observer, settings, place, rules, directory, logDirectoryPath, beforeApply, intercept, sasl } = options
   const { nodeId, voters } = place
   const { clusterId, directoryId } = directory.meta
-  const requestTimeoutMs = settings.value('controller.quorum.request.timeout.ms')
   // The quorum needs separate connections. Responses are ordered, so a registration that waits for its commit would
   // otherwise block the fetch that commits it.
   const newPeers = (): Peers => new Peers(poolSettings(options, 'toControllers'))
@@ -86,19 +87,7 @@ export function makeParts(options: PartsOptions): Parts {
   const buffers = new BufferPool({ idleBytesMax: IDLE_BUFFER_BYTES_MAX, poisons: () => observer.watching })
   const [quorumPeers, peers] = [newPeers(), newPeers()]
   const replicaPeers = { peers: new Peers({ ...about, buffers }), peersBeside: new Peers({ ...about, buffers }) }
-  const logForeignVoter = oncePerNode((id) => observer.error(foreignText(id, voters.get(id)!, clusterId)))
-  const quorum = new QuorumNode({
-    ...{ world, observer, settings, rules: rules.quorum, directory, voters: [...voters.keys()] },
-    timeouts: quorumTimeouts(settings),
-    sliceRecords: settings.value('internal.metadata.slice.records'),
-    snapshotRules: rules.snapshots,
-    askForPiece: (to, asked, done) =>
-      askForPiece(quorumPeers, voters.get(to)!, clusterId, requestTimeoutMs, asked, done),
-    send: (to, request, done) => {
-      const call = { clusterId, timeoutMs: requestTimeoutMs, onForeign: () => logForeignVoter(to) }
-      sendToVoter(quorumPeers, voters.get(to)!, call, request, done)
-    },
-  })
+  const quorum = quorumOf(options, quorumPeers)
   const image = new MetadataImage()
   const controller = new Controller({
     ...{ world, observer, settings, rules: rules.controller, quorum, clusterId, nodeId },
@@ -108,6 +97,10 @@ export function makeParts(options: PartsOptions): Parts {
     isDiskFull: () => directory.isFull,
     beforeApply: (type) => beforeApply('controller', type),
   })
+  const isActiveController = () => controller.isActive
+  const counters = options.isMonitored
+    ? new Counters({ clock: world.clock, image, nodeId, isActiveController })
+    : undefined
   const sessionsMax = settings.value('max.incremental.fetch.session.cache.slots')
   const parts: Parts = {
     ...{ world, observer, settings, place, rules, clusterId, nodeId, voters, directory, quorum, image },
@@ -115,9 +108,11 @@ export function makeParts(options: PartsOptions): Parts {
     authenticator: new Authenticator({ ...options, image, listeners: sasl.listeners }),
     replicaPeers: Object.values(replicaPeers),
     buffers,
+    counters,
     partitions: new Partitions({
       ...{ world, observer, settings, rules: rules.replication, directory, image, ...replicaPeers },
       ...linksOf(() => parts),
+      traffic: counters?.traffic,
       interBrokerListener: place.listeners.interBroker,
     }),
     channel: new ControllerChannel({
@@ -158,6 +153,28 @@ export function makeParts(options: PartsOptions): Parts {
   return parts
 }
 
+function quorumOf(
+  { world, observer, settings, place, rules, directory }: PartsOptions,
+  quorumPeers: Peers,
+): QuorumNode {
+  const { voters } = place
+  const { clusterId } = directory.meta
+  const requestTimeoutMs = settings.value('controller.quorum.request.timeout.ms')
+  const logForeignVoter = oncePerNode((id) => observer.error(foreignText(id, voters.get(id)!, clusterId)))
+  return new QuorumNode({
+    ...{ world, observer, settings, rules: rules.quorum, directory, voters: [...voters.keys()] },
+    timeouts: quorumTimeouts(settings),
+    sliceRecords: settings.value('internal.metadata.slice.records'),
+    snapshotRules: rules.snapshots,
+    askForPiece: (to, asked, done) =>
+      askForPiece(quorumPeers, voters.get(to)!, clusterId, requestTimeoutMs, asked, done),
+    send: (to, request, done) => {
+      const call = { clusterId, timeoutMs: requestTimeoutMs, onForeign: () => logForeignVoter(to) }
+      sendToVoter(quorumPeers, voters.get(to)!, call, request, done)
+    },
+  })
+}
+
 function authorizerOf(
   { world, observer, settings, rules }: PartsOptions,
   image: MetadataImage,
@@ -183,7 +200,8 @@ function coordinatorsOf(parts: Parts): Pick<Parts, 'groups' | 'transactions' | '
   return { groups, transactions, verifier }
 }
 
-function brokerChannelOf(parts: Parts): BrokerChannel {
+/** Creates a channel with connections of its own to the other brokers. */
+export function brokerChannelOf(parts: Parts): BrokerChannel {
   const { world, nodeId, image, place } = parts
   const listener = place.listeners.interBroker
   const callLocally = localCalls(() => parts, handlersOf('broker'), listener)

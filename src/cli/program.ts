@@ -92,6 +92,12 @@ function addUp(program: Command, done: (code: ExitCode) => void): void {
       'start this many brokers on this machine (1 to 9), on consecutive ports from --port',
       integerIn(1, 9),
     )
+    .option(
+      '--metrics-port <port>',
+      'serve metrics for Prometheus on this port; with --brokers, on consecutive ones',
+      integerIn(0, 65_535),
+    )
+    .option('--metrics-host <host>', 'the address for --metrics-port (default: 127.0.0.1)')
     .addOption(
       new Option('--log <format>', 'log lines on standard error: text (default), or one JSON object each').choices(
         logFormats,

@@ -24,10 +24,11 @@ import { ExitCode } from './exit-codes.ts'
 import { checkStores, openListenerWarnings } from './listener-checks.ts'
 import { MemberSupervision } from './local-cluster/member-supervision.ts'
 import { say, sayLogLine } from './log-lines.ts'
+import { type MetricsOptions, MetricsPort } from './metrics-port.ts'
 import { createStartingTopics, reachedHere, type StartingTopics } from './starting-topics.ts'
 import { SignalSupervision, type Supervision } from './supervision.ts'
 
-export interface UpOptions {
+export interface UpOptions extends MetricsOptions {
   readonly dir: string
   readonly host: string
   /** 0 picks a free port. */
@@ -54,9 +55,11 @@ export async function up(options: UpOptions): Promise<ExitCode> {
   const halted = new Deferred<Error>()
   const world = openWorld(options, halted.resolve)
   const supervision = options.member === true ? new MemberSupervision() : new SignalSupervision()
+  const metrics = new MetricsPort()
   try {
     say(`data in ${resolve(options.dir)}`)
     for (const warning of openListenerWarnings(listeners)) sayLogLine('warn', warning)
+    await metrics.open(options)
     const broker = await Promise.race([
       startBroker(world, options),
       supervision.asked,
@@ -68,8 +71,10 @@ export async function up(options: UpOptions): Promise<ExitCode> {
       say(`${broker}: stopped during startup`)
       return ExitCode.ok
     }
+    metrics.node = broker.monitored
     return await serveWatched(broker, supervision, halted, options)
   } finally {
+    metrics.close()
     supervision.dispose()
     world.close()
   }
@@ -173,6 +178,7 @@ async function startBroker(world: RealWorld, options: UpOptions): Promise<Broker
       settings: options.set,
       ...(clusterId === undefined ? {} : { clusterId }),
       onLogLine: sayLogLine,
+      counters: options.metricsPort !== undefined,
     })
   } catch (error) {
     throw withAdvice(error, options)

@@ -11,6 +11,7 @@ import type { OpenListener } from '../broker/config/node-listeners.ts'
 import type { Interceptor } from '../broker/handlers/interceptor.ts'
 import type { MetadataImage } from '../broker/metadata/image.ts'
 import type { LogLevel } from '../broker/observe/observer.ts'
+import type { MetricsServer } from '../metrics/server.ts'
 import { createRealWorld, type MemoryStorage, type RealWorld } from '../real/world.ts'
 import type { Address } from '../world/network.ts'
 import { ClusterError } from './cluster-error.ts'
@@ -27,6 +28,7 @@ export interface ClusterBrokerOptions {
   readonly directory: string | MemoryStorage
   readonly settings: Readonly<Record<string, string>>
   readonly listen: Address
+  readonly hasMetrics: boolean
   readonly shift: WallShift
   readonly cuts: NetworkCuts
   readonly intercept: Interceptor
@@ -35,6 +37,8 @@ export interface ClusterBrokerOptions {
 
 /** A clean shutdown that takes longer ends as a kill, in ms. */
 export const STOP_MS_MAX = 3_000
+
+const METRICS_HOST = '127.0.0.1'
 
 interface Life {
   readonly world: RealWorld
@@ -53,6 +57,8 @@ export class ClusterBroker {
   /** The listeners of the last incarnation. The next one advertises the same addresses. */
   #listeners: readonly OpenListener[] = []
   #clusterId = ''
+  /** The metrics port of the last incarnation. The next one uses it again. */
+  #metricsPort = 0
   #life: Life | undefined
   /** Aborts a start that is in progress. */
   #abandon: (() => void) | undefined
@@ -78,6 +84,12 @@ export class ClusterBroker {
   addressAt(listener?: string): Address | undefined {
     const told = this.#listeners.filter(({ advertised }) => advertised !== undefined)
     return told.find(({ name }) => listener === undefined || name === listener)?.advertised
+  }
+
+  /** Where Prometheus scrapes this broker. @throws {ClusterError} unless the cluster was started with `metrics: true` */
+  get metricsUrl(): string {
+    if (!this.#options.hasMetrics) throw new ClusterError('this cluster has no metrics; start it with metrics: true')
+    return `http://${METRICS_HOST}:${this.#metricsPort}/metrics`
   }
 
   /** Empty before the first start. */
@@ -135,8 +147,10 @@ export class ClusterBroker {
       isKilled = true
       abandon(new Error('it was killed before it was ready'))
     }
-    const options = { ...this.#place(), intercept, onLogLine }
+    const options = { ...this.#place(), intercept, onLogLine, counters: this.#options.hasMetrics }
+    let metrics: MetricsServer | undefined
     try {
+      if (options.counters) metrics = await this.#serveMetrics()
       const broker = await Promise.race([
         Broker.start(world, { ...options, ...(clusterId === undefined ? {} : { clusterId }) }),
         abandoned,
@@ -145,8 +159,9 @@ export class ClusterBroker {
       if (isKilled || this.#failure !== undefined) await abandoned
       this.#listeners = broker.listeners
       this.#clusterId = broker.clusterId
-      this.#life = lifeOf(real, broker)
+      this.#life = lifeOf(real, broker, metrics)
     } catch (error) {
+      metrics?.close()
       real.close()
       throw this.#unstarted(error)
     } finally {
@@ -213,6 +228,17 @@ export class ClusterBroker {
     else this.kill()
   }
 
+  async #serveMetrics(): Promise<MetricsServer> {
+    const { MetricsServer } = await import('../metrics/server.ts')
+    const server = await MetricsServer.start({
+      listen: { host: METRICS_HOST, port: this.#metricsPort },
+      node: () => (this.isPaused ? undefined : this.#life?.broker.monitored),
+      onBug: (message) => this.#options.onLogLine('error', message),
+    })
+    this.#metricsPort = server.port
+    return server
+  }
+
   async #stopWithin(withinMs: number): Promise<void> {
     this.resume()
     const life = this.#life
@@ -261,12 +287,13 @@ function delay({ clock }: RealWorld, ms: number): Promise<void> {
   })
 }
 
-function lifeOf(world: RealWorld, broker: Broker): Life {
+function lifeOf(world: RealWorld, broker: Broker, metrics: MetricsServer | undefined): Life {
   let settle: () => void = () => undefined
   const over = new Promise<void>((resolve) => {
     settle = resolve
   })
   const end = (): void => {
+    metrics?.close()
     world.close()
     settle()
   }

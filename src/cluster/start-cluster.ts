@@ -49,6 +49,8 @@ export interface ClusterOptions extends WaitLimits {
    * `cluster.advertisedBootstrap` lists them. Default: clients run on this machine.
    */
   readonly advertise?: string
+  /** Whether each broker serves metrics for Prometheus, on a free port of 127.0.0.1: see `metricsUrl`. Default: false. */
+  readonly metrics?: boolean
   /** Receives the brokers' log lines, with the broker's id, or 0 for the schema registry. Default: they are dropped. */
   readonly onLogLine?: (level: LogLevel, message: string, broker: number) => void
 }
@@ -62,6 +64,7 @@ const fields: FieldKinds<ClusterOptions> = {
   host: 'text',
   port: 'a number',
   advertise: 'text',
+  metrics: 'true or false',
   fetchWaitMsMax: 'a number',
   rebalanceTimeoutMsMax: 'a number',
   onLogLine: 'a function',
@@ -120,6 +123,7 @@ export async function startTappedCluster(options: ClusterOptions, taps: Readonly
       cuts,
       clusterId: quorum?.clusterId,
       listen: { host, port },
+      hasMetrics: options.metrics === true,
       directory: directories[index] ?? new MemoryStorage(),
       settings: { ...clusterDefaults(count), ...quorum?.settingsOf(id), ...listeners, ...options.settings },
       intercept: tapped(id, taps, interceptor(id, { scripts, requests }, options)),

@@ -30,6 +30,8 @@ const mistakes: readonly (readonly [args: readonly string[], message: RegExp])[]
   [['replay', 'no-such-plan.json'], /cannot read/],
   [['replay', '1', '--mutant', 'xyz'], /no mutant xyz. "samsa mutants --list" shows all/],
   [['up', '--port', '65536'], /0 to 65535/],
+  [['up', '--metrics-host', '127.0.0.1'], /needs --metrics-port/],
+  [['up', '--brokers', '3', '--metrics-port', '65534'], /3 brokers need 3 ports starting at 65534/],
   [['up', '--set', 'num.partitions'], /KEY=VALUE/],
   [['up', '--set', 'no.such.setting=1'], /unknown setting no\.such\.setting/],
   [['up', '--set', 'num.partitions=none'], /num\.partitions: it takes an integer/],

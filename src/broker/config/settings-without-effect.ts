@@ -51,7 +51,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'metrics are not reported',
+    because: 'metrics are served only to Prometheus, with --metrics-port',
     settings: {
       'metric.reporters': { type: 'list', default: 'org.apache.kafka.common.metrics.JmxReporter' },
       'metrics.num.samples': { type: 'int', default: 2, min: 1 },

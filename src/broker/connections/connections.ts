@@ -144,6 +144,7 @@ export class Connections {
           }
           throttling?.closed()
           gate?.closed()
+          this.#services.counters?.connection(listener, 'closed')
           this.#forget(server)
         },
       },
@@ -161,6 +162,7 @@ export class Connections {
     let identified: Origin | undefined = sessions === undefined ? origin : undefined
     const gate = usesSasl(protocol) ? new SaslGate(this.#services, origin) : undefined
     this.#open.set(server, activity)
+    this.#services.counters?.connection(listener, 'opened')
     this.#sweep ??= this.#sweepLater()
     this.#admit(server, connection.remote.host)
     return server

@@ -14,6 +14,7 @@ import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import type { Part } from '../../protocol/writer.ts'
 import type { ServerAnswer, ServerRequest } from '../../wire/exchange.ts'
 import type { ServerConnection } from '../../wire/server-connection.ts'
+import type { TimedRequest } from '../counters/counters.ts'
 import { unsupportedApiVersions } from '../handlers/18-api-versions.ts'
 import { forward } from '../handlers/forwarding.ts'
 import type { RequestContext, Session } from '../handlers/request-context.ts'
@@ -48,6 +49,8 @@ interface Parsed {
   readonly traced: TracedRequest
   /** Undefined unless a quota applies. */
   readonly charged: ChargedRequest | undefined
+  /** Undefined unless the node has counters. */
+  readonly timed: TimedRequest | undefined
 }
 
 /** How a request ends: with a response, or by closing the connection for the given reason. */
@@ -66,13 +69,14 @@ export function dispatch(services: Services, origin: Origin, request: ServerRequ
     }
     return request.reply(encodeResponse(apis.apiVersions, 0, correlationId, unsupportedApiVersions()))
   }
-  const isTimed = services.image.quotas.size > 0
-  const startedUs = isTimed ? services.world.clock.monotonicUs() : 0
+  const hasQuotas = services.image.quotas.size > 0
+  const startedUs = hasQuotas || services.counters !== undefined ? services.world.clock.monotonicUs() : 0
   const body = decodeBody(api, request)
   if (body instanceof ProtocolError) {
     return refuse(origin, request, `malformed ${api.name} request: ${body.message}`)
   }
-  const charged = isTimed ? origin.throttling?.begin(origin.session, { api, request, body, startedUs }) : undefined
+  const timed = services.counters?.begin({ api, apiVersion, body, startedUs })
+  const charged = hasQuotas ? origin.throttling?.begin(origin.session, { api, request, body, startedUs }) : undefined
   const context: RequestContext = {
     apiVersion,
     clientId,
@@ -85,13 +89,14 @@ export function dispatch(services: Services, origin: Origin, request: ServerRequ
   }
   const { observer } = services
   const traced = { version: apiVersion, body: observer.watching ? withoutSecrets(api, body) : body }
-  const parsed = { origin, handler, context, request, body, traced, charged }
+  const parsed = { origin, handler, context, request, body, traced, charged, timed }
   if (observer.watching)
     observer.tell({ type: 'RequestStarted', api: apiKey, clientId, correlationId, request: traced })
   const end = (ending: Ending): void => endWith(services, parsed, ending)
   if (services.intercept === undefined || kind !== 'broker') carryOut(services, parsed, end)
   else intercept(services, parsed, end)
   charged?.suspend()
+  timed?.suspend()
 }
 
 function endWith({ observer }: Services, parsed: Parsed, ending: Ending): void {
@@ -101,6 +106,7 @@ function endWith({ observer }: Services, parsed: Parsed, ending: Ending): void {
     const response = Array.isArray(ending) ? ending : undefined
     observer.tell({ type: 'RequestAnswered', api: apiKey, clientId, correlationId, request: parsed.traced, response })
   }
+  parsed.timed?.end(parsed.charged?.throttleMs ?? 0)
   if (typeof ending === 'object' && 'closeBecause' in ending) refuse(origin, request, ending.closeBecause)
   else request.reply(ending)
 }
@@ -117,7 +123,7 @@ function refuseUnserved({ unserved }: Services, { connection }: Origin, { header
 
 /** Asks the interceptor whether to handle the request normally, or to change, delay or drop its response. */
 function intercept(services: Services, parsed: Parsed, end: (ending: Ending) => void): void {
-  const { handler, context, request, body } = parsed
+  const { handler, context, body } = parsed
   const { api } = handler
   const topics = (): readonly string[] => topicsOfRequest(services, api.key, body)
   const partitions = () => partitionsOfRequest(services, api.key, body)
@@ -126,8 +132,7 @@ function intercept(services: Services, parsed: Parsed, end: (ending: Ending) => 
   const { carriedOut, answer, delayUs, onAnswer } = interception
   const withoutAnswer = { closeBecause: `the interceptor dropped the ${api.name} response` }
   const endLate = (own: Ending): void => {
-    const ending =
-      answer === undefined ? own : answer === 'close' ? withoutAnswer : endingOf(services, api, request, answer)
+    const ending = answer === undefined ? own : answer === 'close' ? withoutAnswer : endingOf(services, parsed, answer)
     const respond = (): void => {
       onAnswer?.()
       end(ending)
@@ -149,11 +154,11 @@ function carryOut(services: Services, parsed: Parsed, end: (ending: Ending) => v
   handler.handle(services, context, body, (response) => end(throttledEnding(services, parsed, response)))
 }
 
-/** The controller's response is passed on as it is, unless this broker may have to add a throttle time. */
+/** The controller's response is passed on as it is, unless this broker counts its errors or may add a throttle time. */
 function forwardedEnding(services: Services, parsed: Parsed, frame: readonly Uint8Array[] | undefined): Ending {
   const { api } = parsed.handler
   if (frame === undefined) return { closeBecause: `no controller responded to the forwarded ${api.name} request` }
-  if (parsed.charged === undefined) return frame
+  if (parsed.charged === undefined && parsed.timed === undefined) return frame
   try {
     return throttledEnding(services, parsed, decodeResponse(api, parsed.context.apiVersion, frame.at(-1)!).body)
   } catch (error) {
@@ -162,13 +167,10 @@ function forwardedEnding(services: Services, parsed: Parsed, frame: readonly Uin
   }
 }
 
-function throttledEnding(
-  services: Services,
-  { handler: { api }, request, charged }: Parsed,
-  response: Encodable<Message> | 'none' | 'close',
-): Ending {
-  if (charged === undefined || typeof response === 'string') return endingOf(services, api, request, response)
-  const ending = endingOf(services, api, request, charged.throttle(response))
+function throttledEnding(services: Services, parsed: Parsed, response: Encodable<Message> | 'none' | 'close'): Ending {
+  const { charged } = parsed
+  if (charged === undefined || typeof response === 'string') return endingOf(services, parsed, response)
+  const ending = endingOf(services, parsed, charged.throttle(response))
   charged.encoded(bytesOf(ending))
   return ending
 }
@@ -180,13 +182,13 @@ function bytesOf(ending: Ending): number {
 
 function endingOf(
   { observer }: Services,
-  api: Api,
-  request: ServerRequest,
+  { handler: { api }, request, timed }: Parsed,
   response: Encodable<Message> | 'none' | 'close',
 ): Ending {
   if (response === 'none') return 'none'
   if (response === 'close')
     return { closeBecause: `the ${api.name} request failed, and has no response that could report the error` }
+  if (timed !== undefined) timed.response = response
   const { apiVersion, correlationId } = request.header
   const frame = frameOf(api, apiVersion, correlationId, response)
   if (!(frame instanceof ProtocolError)) return frame

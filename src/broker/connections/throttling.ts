@@ -9,6 +9,7 @@
  * request occupies the event loop; waiting is free.
  */
 
+import { CLUSTER_NAME } from '../../protocol/acls.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
 import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
 import type { FetchResponseInput } from '../../protocol/messages/01-fetch.ts'
@@ -47,7 +48,7 @@ interface Charged {
 
 /** The throttling of one connection. */
 export class Throttling {
-  readonly #services: Pick<Services, 'world' | 'image' | 'quotas'>
+  readonly #services: Pick<Services, 'world' | 'image' | 'quotas' | 'authorizer'>
   readonly #connection: ServerConnection
   #resolved: Resolved | undefined
   #hasNegotiated = false
@@ -55,7 +56,7 @@ export class Throttling {
   #unmuting: Timer | undefined
   #isClosed = false
 
-  constructor(services: Pick<Services, 'world' | 'image' | 'quotas'>, connection: ServerConnection) {
+  constructor(services: Pick<Services, 'world' | 'image' | 'quotas' | 'authorizer'>, connection: ServerConnection) {
     this.#services = services
     this.#connection = connection
   }
@@ -69,7 +70,11 @@ export class Throttling {
       this.#hasNegotiated = true
       return undefined
     }
-    if (quotas.rules.isExempt(apiKey, apiVersion, charged.body as ReplicaFields)) return undefined
+    if (
+      quotas.rules.isExempt(apiKey, apiVersion, charged.body as ReplicaFields) &&
+      this.#mayBeNode(session, charged.api)
+    )
+      return undefined
     const applicable = this.#quotasOf(session, clientId ?? '')
     const isProduce = apiKey === apis.produce.key
     const byteKey = isProduce ? 'producer_byte_rate' : apiKey === apis.fetch.key ? 'consumer_byte_rate' : undefined
@@ -96,6 +101,15 @@ export class Throttling {
   closed(): void {
     this.#isClosed = true
     this.#unmuting?.cancel()
+  }
+
+  /** Any client can send a broker's request. With an authorizer, that does not get it past its quotas. */
+  #mayBeNode(session: Session, { name }: Api): boolean {
+    const { authorizer } = this.#services
+    return (
+      authorizer === undefined ||
+      authorizer.accessOf(session, name)?.allowsQuietly('Cluster:ClusterAction', CLUSTER_NAME) === true
+    )
   }
 
   #quotasOf(session: Session, clientId: string): Resolved['quotas'] {

@@ -12,6 +12,7 @@ import type { Authorizer } from '../authorization/authorizer.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { Controller } from '../controller/controller.ts'
 import type { ProducerIds } from '../controller/producer-ids.ts'
+import type { Counters } from '../counters/counters.ts'
 import type { ByteBudget } from '../delayed/byte-budget.ts'
 import type { FetchSessions } from '../fetch/fetch-sessions.ts'
 import type { Groups } from '../groups/groups.ts'
@@ -57,6 +58,8 @@ export interface Services {
   readonly verifier: TransactionVerifier
   readonly fetchSessions: FetchSessions
   readonly quotas: ClientQuotas
+  /** Undefined unless the node is monitored. */
+  readonly counters: Counters | undefined
   /** Absent unless `authorizer.class.name` is set. */
   readonly authorizer?: Authorizer | undefined
   /** Undefined unless the broker was started with an interceptor. */

@@ -1,4 +1,4 @@
-/** The one outlet for a broker's log lines and trace events. There are no metrics. */
+/** The one outlet for a broker's log lines and trace events. */
 
 import type { Trace } from '../../world/trace.ts'
 import type { BrokerEvent, Diagnosis } from './events.ts'

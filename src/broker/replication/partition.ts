@@ -21,6 +21,7 @@ import {
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
 import type { DiskError } from '../../world/disk.ts'
+import type { TopicTraffic } from '../counters/topic-traffic.ts'
 import type { AppendResult } from '../log/log-appender.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
@@ -47,6 +48,8 @@ export interface PartitionHost extends PartitionSurroundings {
   readonly changed: (partition: Partition) => void
   /** Called when the partition's leader has changed or it can fetch again. */
   readonly followingChanged: (partition: Partition) => void
+  /** Counts the appended batches, except a leader's markers. */
+  readonly traffic?: Pick<TopicTraffic, 'appended'> | undefined
 }
 
 export interface PartitionOptions extends PartitionHost {
@@ -182,7 +185,9 @@ export class Partition {
       if (error !== undefined) return { kind: 'refused', error }
     }
     const result = this.log.append(batch, this.#role.epoch)
-    if (result.kind === 'appended') this.#logMoved()
+    if (result.kind !== 'appended') return result
+    this.#around.traffic?.appended(this.topic, batch, 'leader')
+    this.#logMoved()
     return result
   }
 
@@ -342,6 +347,7 @@ export class Partition {
     assert(this.#role.kind === 'follower' && !this.isCutting, 'only a follower appends replicated batches')
     const result = this.log.appendReplicated(batch)
     if (result.kind === 'failed') return result.error
+    this.#around.traffic?.appended(this.topic, batch, 'follower')
     this.#around.changed(this)
     return undefined
   }

@@ -49,6 +49,7 @@ export interface PartitionsOptions {
   readonly peersBeside: FetcherOptions['peersBeside']
   /** The listener that followers connect to. Default: `PLAINTEXT`, as in Kafka. */
   readonly interBrokerListener?: string
+  readonly traffic?: PartitionHost['traffic']
 }
 
 export class Partitions {
@@ -113,6 +114,7 @@ export class Partitions {
           done(answer)
           this.completeWaiting()
         }),
+      traffic: options.traffic,
       changed: (partition) => this.#changed.add(partition),
       followingChanged: (partition) => this.#followers.follow(partition),
     }

@@ -11,6 +11,7 @@ import { printable } from '../../reporters/printable.ts'
 import type { Address } from '../../world/network.ts'
 import { wrongUsage } from '../command-error.ts'
 import { type LogFormat, say } from '../log-lines.ts'
+import { checkMetricsOptions } from '../metrics-port.ts'
 import { UP_DEFAULTS } from '../option-values.ts'
 import type { UpOptions } from '../up.ts'
 import { DIRECTORY_SETTINGS, dataDirectory } from './data-directory.ts'
@@ -41,6 +42,7 @@ export interface UpFlags extends Omit<UpOptions, 'dir' | 'host' | 'port'> {
 /** Merges the options with the other sources. @throws {CommandError} with every problem of the settings, and where each was set. */
 export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv, { checksSasl = true } = {}): UpOptions {
   const { config, env, dir: named, brokers, log: _log, ...typed } = flags
+  checkMetricsOptions(flags)
   const problems: SettingProblem[] = []
   const report = (problem: SettingProblem): void => void problems.push(problem)
   const file = config === undefined ? {} : readConfiguration(config)

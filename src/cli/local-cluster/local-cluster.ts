@@ -14,10 +14,11 @@ import { freePorts, prepareQuorum, within } from '../../cluster/prepare-quorum.t
 import { type TwoListeners, twoListeners } from '../../cluster/two-listeners.ts'
 import type { Address } from '../../world/network.ts'
 import { promised } from '../../world/promises.ts'
+import { type MetricsOptions, metricsArguments } from '../metrics-port.ts'
 import { BrokerProcess } from './broker-process.ts'
 import { Guard } from './guard.ts'
 
-export interface LocalClusterOptions {
+export interface LocalClusterOptions extends MetricsOptions {
   /** The number of brokers, 1 to 9. */
   readonly brokers: number
   readonly dir: string
@@ -98,6 +99,7 @@ export class LocalCluster {
               )
         const settings = { ...clusterDefaults(count), ...quorum.settingsOf(id), ...set }
         const args = [...['--dir', directory, '--cluster-id', clusterId], ...place, ...asOptions(settings)]
+        args.push(...metricsArguments(options, index))
         const process = new BrokerProcess({ id, args, onChange, onLine: (line) => onLine(id, line) })
         return { id, process, address, advertised, controllerAddress }
       })

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { STANDARD_AUTHORIZER } from '../../../../src/broker/config/authorizer-settings.ts'
 import type { Client } from '../../../../src/client/client.ts'
 import type { ProducerOptions } from '../../../../src/client/options.ts'
 import type { QuotaChanges, QuotaEntity } from '../../../../src/client/quota-admin.ts'
@@ -116,6 +117,18 @@ describe('consumer_byte_rate', () => {
 })
 
 describe('request_percentage', () => {
+  it('applies to a client that poses as a follower without the permission ClusterAction', async () => {
+    const settings = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'allow.everyone.if.no.acl.found': 'true' }
+    const cluster = await BrokerCluster.start({ brokers: 1, settings })
+    await cluster.run(cluster.client.setQuotas({ user: null }, { request_percentage: 0.0001 }))
+    const ask = () => cluster.ask(1, apis.listOffsets, { replicaId: 2, topics: [], timeoutMs: 1000 })
+    expect((await ask()).throttleTimeMs).toBe(0)
+    await cluster.run(
+      cluster.client.createAcls([{ principal: 'User:admin', operation: 'All', resourceType: 'Cluster' }]),
+    )
+    expect((await ask()).throttleTimeMs).toBe(1000)
+  })
+
   it('throttles any request, also one that is forwarded to the controller', async () => {
     const cluster = await clusterWith({ clientId: 'test' }, { request_percentage: 0.001 }, 3)
     for (const id of cluster.ids) {
