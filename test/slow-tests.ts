@@ -21,6 +21,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('lab', 'every-lesson', 'failure', 'hand-in', 'lecture'),
   ...inFolder('conformance', 'tls'),
   ...inFolder('cli', 'metrics-port'),
+  ...inFolder('unit/metrics', 'server'),
   ...inFolder('compatibility', 'prometheus'),
   ...inFolder('released', 'programs'),
   ...inFolder('package', 'installed', 'types'),

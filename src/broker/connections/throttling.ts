@@ -29,6 +29,9 @@ import type { ReplicaFields } from '../quotas/rules.ts'
  */
 const REQUEST_OVERHEAD_US = 25
 
+/** How often a muted connection checks whether its quotas have changed. */
+const REVIEW_US = 1_000_000
+
 /** The quotas of one client, valid for one state of the image. */
 interface Resolved {
   readonly session: Session
@@ -89,18 +92,34 @@ export class Throttling {
   /** Mutes the connection for this long from now, unless it is already muted for longer. */
   mute(throttleMs: number): void {
     if (throttleMs === 0 || this.#isClosed) return
-    const { clock } = this.#services.world
-    const untilUs = clock.monotonicUs() + throttleMs * 1000
-    if (untilUs <= this.#mutedUntilUs) return
-    this.#mutedUntilUs = untilUs
-    this.#unmuting?.cancel()
-    this.#unmuting = clock.setTimer(throttleMs * 1000, () => this.#connection.unmute())
+    const untilUs = this.#services.world.clock.monotonicUs() + throttleMs * 1000
+    this.#mutedUntilUs = Math.max(this.#mutedUntilUs, untilUs)
+    if (this.#unmuting !== undefined) return
     this.#connection.mute()
+    this.#unmuteWhenDue()
   }
 
   closed(): void {
     this.#isClosed = true
     this.#unmuting?.cancel()
+  }
+
+  /** A mute also ends if the client's quotas change, so that an operator can undo one that was far too low. */
+  #unmuteWhenDue(): void {
+    const { clock } = this.#services.world
+    const leftUs = Math.max(this.#mutedUntilUs - clock.monotonicUs(), 0)
+    this.#unmuting = clock.setTimer(Math.min(leftUs, REVIEW_US), () => {
+      if (clock.monotonicUs() < this.#mutedUntilUs && !this.#haveQuotasChanged()) return this.#unmuteWhenDue()
+      this.#mutedUntilUs = 0
+      this.#unmuting = undefined
+      this.#connection.unmute()
+    })
+  }
+
+  #haveQuotasChanged(): boolean {
+    const { session, clientId, quotas: before } = this.#resolved!
+    const now = this.#quotasOf(session, clientId)
+    return QUOTA_KEYS.some((key) => now.get(key)?.perSecond !== before.get(key)?.perSecond)
   }
 
   /** Any client can send a broker's request. With an authorizer, that does not get it past its quotas. */

@@ -68,7 +68,11 @@ export const clientFamilies: readonly Family<Reading>[] = [
   authentications('successful_reauthentication_total', 'reauthenticated', 'Successful re-authentications.'),
   authentications('failed_reauthentication_total', 'failedReauthentications', 'Failed re-authentications.'),
   {
-    ...authentications('expired_connections_killed_count', 'expiredConnections', 'Connections closed because their session expired.'),
+    ...authentications(
+      'expired_connections_killed_count',
+      'expiredConnections',
+      'Connections closed because their session expired.',
+    ),
     type: 'untyped',
   },
   usage(

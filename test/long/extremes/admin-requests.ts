@@ -4,6 +4,7 @@ import { brokerSettings } from '../../../src/broker/config/broker-setting-table.
 import { brokerSetting } from '../../../src/broker/config/broker-settings.ts'
 import { isDynamic } from '../../../src/broker/config/describe-settings.ts'
 import { groupResourceSettings } from '../../../src/broker/config/group-resource-settings.ts'
+import { QUOTA_KEYS } from '../../../src/broker/config/quota-settings.ts'
 import { type Setting, settingText } from '../../../src/broker/config/setting.ts'
 import { topicSettings } from '../../../src/broker/config/topic-settings.ts'
 import { BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from '../../../src/broker/metadata/config-table.ts'
@@ -104,8 +105,8 @@ export const adminRequests: readonly RequestMaker[] = [
     body: { components: [{ entityType: 'user', matchType: 2, match: null }] },
   })),
   maker(apis.alterClientQuotas, 1, ({ dice }) => {
-    const ops = [{ key: 'producer_byte_rate', value: 1000, remove: dice.onceIn(3) }]
-    return { body: { entries: [{ entity: [{ entityType: 'user', entityName: 'ann' }], ops }] } }
+    const ops = [{ key: dice.oneOf(QUOTA_KEYS), value: dice.oneOf([1, 1000, 1e9]), remove: dice.onceIn(3) }]
+    return { body: { entries: [{ entity: [{ entityType: 'user', entityName: dice.oneOf(['ann', null]) }], ops }] } }
   }),
   maker(apis.listConfigResources, 1, () => ({ body: { resourceTypes: [TOPIC_RESOURCE, GROUP_RESOURCE] } })),
   maker(apis.alterPartitionReassignments, 1, (scenario) => {

@@ -5,7 +5,7 @@
  */
 
 import { Dice } from '../hostile/dice.ts'
-import { createInternalTopics, expectService, liftConnectionLimits } from './health-check.ts'
+import { createInternalTopics, expectService, liftConnectionLimits, liftQuotas } from './health-check.ts'
 import { Scenario } from './scenario.ts'
 import { storeBatch, storeGroupRecords, storeTransactionRecords } from './stored-records.ts'
 import type { Tally } from './tally.ts'
@@ -47,6 +47,7 @@ export async function runEpisode(seed: number, tally: Tally): Promise<string | u
     for (let left = EPISODE_REQUESTS - BURST_REQUESTS; left >= 0; left -= BURST_REQUESTS) {
       await traffic.send(BURST_REQUESTS)
       await liftConnectionLimits(scenario)
+      await liftQuotas(scenario)
       if (dice.onceIn(8)) tally.storedRecords += storeBatch(scenario)
       if (dice.onceIn(8)) cluster.jump(dice.oneOf([1, 25, 200]) * HOUR_MS)
       if (dice.onceIn(3)) await cluster.pass(dice.oneOf([200, 1000, 7000]))

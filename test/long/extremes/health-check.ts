@@ -36,6 +36,16 @@ export async function liftConnectionLimits(scenario: Scenario): Promise<void> {
   }
 }
 
+/** A request may have set a quota for all users, which mutes a connection for as long as its bytes take at that rate. */
+export async function liftQuotas(scenario: Scenario): Promise<void> {
+  const entries = Array.from(scenario.image.quotas.values(), ({ entity, values }) => ({
+    entity,
+    ops: Array.from(values.keys(), (key) => ({ key, remove: true })),
+  }))
+  if (entries.length === 0) return
+  await expectSuccess(scenario, scenario.cluster.ids, 'controller', [apis.alterClientQuotas, { entries }])
+}
+
 /** Removes the broker configs that requests have set, then uses a new topic on each node. @throws if that fails. */
 export async function expectService(scenario: Scenario): Promise<void> {
   const { cluster, dice } = scenario

@@ -61,6 +61,16 @@ describe('producer_byte_rate', () => {
     expect(cluster.partition(1)!.log.endOffset).toBe(8)
   })
 
+  it('no longer mutes a connection once it is removed', async () => {
+    const cluster = await clusterWith({ clientId: 'slow' }, { producer_byte_rate: 1 })
+    const producer = cluster.clientNamed('slow').producer({ acks: 0 })
+    for (let count = 0; count < 2; count++) await cluster.run(producer.send(record))
+    await cluster.pass(3000)
+    expect(cluster.partition(1)!.log.endOffset).toBe(1)
+    await cluster.run(cluster.client.setQuotas({ clientId: 'slow' }, { producer_byte_rate: null }))
+    await cluster.until('the second record is appended', () => cluster.partition(1)!.log.endOffset === 2, 1100)
+  })
+
   it('does not hold a send beyond its delivery timeout', async () => {
     const cluster = await clusterWith({ clientId: 'slow' }, { producer_byte_rate: 1 })
     const producer = cluster.clientNamed('slow', { requestTimeoutMs: 1000 }).producer({ deliveryTimeoutMs: 3000 })
