@@ -2,7 +2,7 @@
 
 import type { ImageBenchmark, ImageResult } from '../bench/image/image-benchmark.ts'
 import { imageSteps } from '../bench/image/image-benchmark.ts'
-import { digits } from './bench-words.ts'
+import { digits } from './bench/words.ts'
 import { duration, grouped } from './figures.ts'
 
 /** The longest time for which an active controller may block its event loop, in ms. */

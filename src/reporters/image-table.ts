@@ -3,8 +3,8 @@
 import type { Summary } from '../bench/figures/statistics.ts'
 import type { ImageBenchmark, ImageResult } from '../bench/image/image-benchmark.ts'
 import { imageSteps } from '../bench/image/image-benchmark.ts'
-import { aligned } from './bench-table.ts'
-import { digits } from './bench-words.ts'
+import { aligned } from './bench/tables.ts'
+import { digits } from './bench/words.ts'
 import { grouped } from './figures.ts'
 
 /** Titles of `stepRows`. */

@@ -2,7 +2,7 @@
 
 import { differenceOf, medianInterval } from '../figures/statistics.ts'
 import type { RatioResult, SweepPoint } from './cluster-benchmark.ts'
-import type { RunRates } from './throughput-sweep.ts'
+import type { RunRates } from '../sweeps/throughput-sweep.ts'
 
 /** Returns the ratios of every point for which both targets have figures. */
 export function compareTargets(rates: readonly RunRates[], first: string, second: string): readonly RatioResult[] {

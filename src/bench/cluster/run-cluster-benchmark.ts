@@ -10,9 +10,9 @@ import { type OpenTargets, type TargetChoice, withTargets } from '../targets/wit
 import { BenchSession, type BenchWatcher } from './bench-session.ts'
 import type { BenchSettings, ClusterBenchmark } from './cluster-benchmark.ts'
 import { compareTargets } from './compare-targets.ts'
-import { latencyRuns, sweepLatency } from './latency-sweep.ts'
-import { sweepTail, tailRuns } from './tail-sweep.ts'
-import { sweepThroughput } from './throughput-sweep.ts'
+import { latencyRuns, sweepLatency } from '../sweeps/latency-sweep.ts'
+import { sweepTail, tailRuns } from '../sweeps/tail-sweep.ts'
+import { sweepThroughput } from '../sweeps/throughput-sweep.ts'
 
 /** The targets and settings of a benchmark. */
 export interface ClusterBenchmarkOptions extends TargetChoice {

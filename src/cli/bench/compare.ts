@@ -1,7 +1,7 @@
 /** `samsa bench compare`: compares two saved benchmarks, and fails on a regression. */
 
 import { compareResults } from '../../bench/cluster/compare-results.ts'
-import { comparisonLines } from '../../reporters/bench-comparison.ts'
+import { comparisonLines } from '../../reporters/bench/comparison.ts'
 import { counted } from '../../reporters/figures.ts'
 import { printable } from '../../reporters/printable.ts'
 import { wrongUsage } from '../command-error.ts'

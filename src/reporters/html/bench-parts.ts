@@ -1,9 +1,9 @@
 /** The parts that all benchmark pages share: the machine, captioned charts, and tables. */
 
 import type { MachineCard } from '../../bench/cluster/cluster-benchmark.ts'
-import { milliseconds } from '../bench-words.ts'
+import { milliseconds } from '../bench/words.ts'
 import { duration } from '../figures.ts'
-import type { BenchChart } from './bench-charts.ts'
+import type { BenchChart } from '../bench/questions/question.ts'
 import { escapeHtml, prose } from './html.ts'
 import type { DrawValues } from './value-chart.ts'
 

@@ -3,10 +3,10 @@
 import type { Summary } from '../../bench/figures/statistics.ts'
 import type { ImageBenchmark, ImageResult } from '../../bench/image/image-benchmark.ts'
 import { imageSteps } from '../../bench/image/image-benchmark.ts'
-import { digits } from '../bench-words.ts'
+import { digits } from '../bench/words.ts'
 import { grouped } from '../figures.ts'
 import { HOLD_MS_MAX } from '../image-findings.ts'
-import type { BenchChart } from './bench-charts.ts'
+import type { BenchChart } from '../bench/questions/question.ts'
 import type { ChartSeries } from './chart-marks.ts'
 
 /** Returns the charts for which there are results. */

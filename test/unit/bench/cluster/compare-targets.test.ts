@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { compareTargets } from '../../../../src/bench/cluster/compare-targets.ts'
 import { quickSettings } from '../../../../src/bench/cluster/settings.ts'
 import { sweepPoints } from '../../../../src/bench/cluster/sweep-points.ts'
-import type { RunRates } from '../../../../src/bench/cluster/throughput-sweep.ts'
+import type { RunRates } from '../../../../src/bench/sweeps/throughput-sweep.ts'
 
 const [point] = sweepPoints(quickSettings)
 

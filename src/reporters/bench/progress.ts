@@ -1,9 +1,9 @@
 /** Shows the progress of a benchmark: a bar on a terminal, and otherwise a line every few seconds. */
 
-/// <reference path="./cli-progress.d.ts" />
+/// <reference path="../cli-progress.d.ts" />
 
 import { SingleBar } from 'cli-progress'
-import { duration } from './figures.ts'
+import { duration } from '../figures.ts'
 
 /** A progress display. */
 export interface BenchProgress {

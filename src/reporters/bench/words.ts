@@ -1,8 +1,8 @@
 /** Formats benchmark results with three significant digits and units. */
 
-import type { BenchSettings, SweepPoint } from '../bench/cluster/cluster-benchmark.ts'
-import { variationOf } from '../bench/cluster/sweep-points.ts'
-import { grouped } from './figures.ts'
+import type { BenchSettings, SweepPoint } from '../../bench/cluster/cluster-benchmark.ts'
+import { variationOf } from '../../bench/cluster/sweep-points.ts'
+import { grouped } from '../figures.ts'
 
 const MEBIBYTE = 1_024 * 1_024
 

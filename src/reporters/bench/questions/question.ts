@@ -8,12 +8,12 @@ import type {
   LatencyFigures,
   LatencyResult,
   ThroughputResult,
-} from '../../bench/cluster/cluster-benchmark.ts'
-import { basePoint, variationOf } from '../../bench/cluster/sweep-points.ts'
-import type { Summary } from '../../bench/figures/statistics.ts'
-import { rate, sizeName } from '../bench-words.ts'
-import type { ChartPoint, ChartSeries } from './chart-marks.ts'
-import type { ValueChart } from './value-chart.ts'
+} from '../../../bench/cluster/cluster-benchmark.ts'
+import { basePoint, variationOf } from '../../../bench/cluster/sweep-points.ts'
+import type { Summary } from '../../../bench/figures/statistics.ts'
+import { rate, sizeName } from '../words.ts'
+import type { ChartPoint, ChartSeries } from '../../html/chart-marks.ts'
+import type { ValueChart } from '../../html/value-chart.ts'
 
 /** A chart and its heading. */
 export interface BenchChart {

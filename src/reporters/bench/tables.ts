@@ -5,9 +5,9 @@ import type {
   ClusterBenchmark,
   TailResult,
   ThroughputResult,
-} from '../bench/cluster/cluster-benchmark.ts'
-import { variationOf } from '../bench/cluster/sweep-points.ts'
-import { digits, mebibytes, milliseconds, rate, sizeName } from './bench-words.ts'
+} from '../../bench/cluster/cluster-benchmark.ts'
+import { variationOf } from '../../bench/cluster/sweep-points.ts'
+import { digits, mebibytes, milliseconds, rate, sizeName } from './words.ts'
 
 /** The columns of `throughputCells`. */
 export const THROUGHPUT_TITLES = [

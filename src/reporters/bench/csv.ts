@@ -1,9 +1,9 @@
 /** A benchmark as CSV, with one row for each figure. */
 
-import type { ClusterBenchmark, LatencyResult, SweepPoint } from '../bench/cluster/cluster-benchmark.ts'
-import { basePoint } from '../bench/cluster/sweep-points.ts'
-import type { Summary } from '../bench/figures/statistics.ts'
-import { csvText, textCell } from './csv.ts'
+import type { ClusterBenchmark, LatencyResult, SweepPoint } from '../../bench/cluster/cluster-benchmark.ts'
+import { basePoint } from '../../bench/cluster/sweep-points.ts'
+import type { Summary } from '../../bench/figures/statistics.ts'
+import { csvText, textCell } from '../csv.ts'
 
 const COLUMNS = [
   ...['target', 'batch_bytes', 'codec', 'record_bytes', 'acks', 'partitions', 'producers', 'replicas', 'offered_per_s'],

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
-import type { ClusterBenchmark, LatencyResult, ThroughputResult } from '../../../src/bench/cluster/cluster-benchmark.ts'
-import { usualSettings } from '../../../src/bench/cluster/settings.ts'
-import { type Difference, medianInterval, summaryOf } from '../../../src/bench/figures/statistics.ts'
-import { benchFindings, kneeOf } from '../../../src/reporters/bench-findings.ts'
-import { furtherCharts, mainCharts } from '../../../src/reporters/html/bench-charts.ts'
-import { benchPage } from '../../../src/reporters/html/bench-page.ts'
-import { loadValueCharts } from '../../../src/reporters/html/value-chart.ts'
-import { openMessagingResults } from '../../../src/reporters/open-messaging.ts'
+import type { ClusterBenchmark, LatencyResult, ThroughputResult } from '../../../../src/bench/cluster/cluster-benchmark.ts'
+import { usualSettings } from '../../../../src/bench/cluster/settings.ts'
+import { type Difference, medianInterval, summaryOf } from '../../../../src/bench/figures/statistics.ts'
+import { benchFindings, kneeOf } from '../../../../src/reporters/bench/findings.ts'
+import { furtherCharts, mainCharts } from '../../../../src/reporters/bench/questions/question.ts'
+import { benchPage } from '../../../../src/reporters/bench/page.ts'
+import { loadValueCharts } from '../../../../src/reporters/html/value-chart.ts'
+import { openMessagingResults } from '../../../../src/reporters/open-messaging.ts'
 
 const shape = { codec: 'none', recordBytes: 1_000, batchBytes: 16_384 } as const
 const MEBIBYTE = 1_024 * 1_024

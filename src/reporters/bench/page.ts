@@ -5,17 +5,17 @@
 
 import type { ClusterBenchmark } from '../../bench/cluster/cluster-benchmark.ts'
 import { basePoint } from '../../bench/cluster/sweep-points.ts'
-import { benchFindings } from '../bench-findings.ts'
-import { percentile, TAIL_TITLES, THROUGHPUT_TITLES, tailCells, throughputCells } from '../bench-table.ts'
-import { pointName, rate, ratioText } from '../bench-words.ts'
+import { benchFindings } from './findings.ts'
+import { percentile, TAIL_TITLES, THROUGHPUT_TITLES, tailCells, throughputCells } from './tables.ts'
+import { pointName, rate, ratioText } from './words.ts'
 import { counted, duration, grouped } from '../figures.ts'
-import { furtherCharts, mainCharts } from './bench-charts.ts'
-import { chartRow, list, machineRows, table } from './bench-parts.ts'
-import { pictureStyle } from './chart-style.ts'
-import { escapeHtml, prose } from './html.ts'
-import { WITHOUT_CHARTS } from './load-d3.ts'
-import { definitions, folded, pageFrame } from './page-frame.ts'
-import type { DrawValues } from './value-chart.ts'
+import { furtherCharts, mainCharts } from './questions/question.ts'
+import { chartRow, list, machineRows, table } from '../html/bench-parts.ts'
+import { pictureStyle } from '../html/chart-style.ts'
+import { escapeHtml, prose } from '../html/html.ts'
+import { WITHOUT_CHARTS } from '../html/load-d3.ts'
+import { definitions, folded, pageFrame } from '../html/page-frame.ts'
+import type { DrawValues } from '../html/value-chart.ts'
 
 const PICTURE_WIDTH = 720
 

@@ -8,9 +8,9 @@ import { Histogram, type HistogramData } from '../figures/histogram.ts'
 import { medianOf, summaryOf } from '../figures/statistics.ts'
 import type { OfferedLoadOutcome, ProduceOutcome } from '../load/load-jobs.ts'
 import type { Target } from '../targets/target.ts'
-import { type BenchSession, mustAgree } from './bench-session.ts'
-import type { LatencyFigures, LatencyResult, SweepPoint } from './cluster-benchmark.ts'
-import { basePoint } from './sweep-points.ts'
+import { type BenchSession, mustAgree } from '../cluster/bench-session.ts'
+import type { LatencyFigures, LatencyResult, SweepPoint } from '../cluster/cluster-benchmark.ts'
+import { basePoint } from '../cluster/sweep-points.ts'
 
 /**
  * A target keeps up if, in at least half of the repeats, its last response comes this soon after the last batch was

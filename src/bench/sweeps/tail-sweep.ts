@@ -7,9 +7,9 @@
 import { summaryOf } from '../figures/statistics.ts'
 import type { MeasuredPart, ProduceOutcome } from '../load/load-jobs.ts'
 import type { Target } from '../targets/target.ts'
-import { type BenchSession, mustAgree } from './bench-session.ts'
-import type { SweepPoint, TailResult } from './cluster-benchmark.ts'
-import { basePoint, pointLabel } from './sweep-points.ts'
+import { type BenchSession, mustAgree } from '../cluster/bench-session.ts'
+import type { SweepPoint, TailResult } from '../cluster/cluster-benchmark.ts'
+import { basePoint, pointLabel } from '../cluster/sweep-points.ts'
 
 interface TailRun {
   readonly target: Target

@@ -10,10 +10,10 @@ import type {
   RatioResult,
   SweepPoint,
   ThroughputResult,
-} from '../bench/cluster/cluster-benchmark.ts'
-import { basePoint, variationOf } from '../bench/cluster/sweep-points.ts'
-import type { Difference } from '../bench/figures/statistics.ts'
-import { mebibytes, milliseconds, pointName, rate, ratioText, sizeName } from './bench-words.ts'
+} from '../../bench/cluster/cluster-benchmark.ts'
+import { basePoint, variationOf } from '../../bench/cluster/sweep-points.ts'
+import type { Difference } from '../../bench/figures/statistics.ts'
+import { mebibytes, milliseconds, pointName, rate, ratioText, sizeName } from './words.ts'
 
 /** Returns at least one finding, the most important first. */
 export function benchFindings(benchmark: ClusterBenchmark): readonly string[] {

@@ -1,10 +1,10 @@
 /** The comparison of two saved benchmarks, for a terminal. */
 
-import type { SweepPoint } from '../bench/cluster/cluster-benchmark.ts'
-import type { Change, ComparedFigure, Comparison } from '../bench/cluster/compare-results.ts'
-import { aligned } from './bench-table.ts'
-import { ratioText, sizeName } from './bench-words.ts'
-import { counted } from './figures.ts'
+import type { SweepPoint } from '../../bench/cluster/cluster-benchmark.ts'
+import type { Change, ComparedFigure, Comparison } from '../../bench/cluster/compare-results.ts'
+import { aligned } from './tables.ts'
+import { ratioText, sizeName } from './words.ts'
+import { counted } from '../figures.ts'
 
 const TITLES = [
   'measure',

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { benchCsv } from '../../../src/reporters/bench-csv.ts'
+import { benchCsv } from '../../../../src/reporters/bench/csv.ts'
 
 const sample = JSON.parse(readFileSync('reports/samples/benchmark/result.json', 'utf8'))
 

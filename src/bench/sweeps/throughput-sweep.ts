@@ -8,9 +8,9 @@ import { summaryOf } from '../figures/statistics.ts'
 import { recordsPerBatch } from '../load/batch-pool.ts'
 import type { ProduceOutcome, ReadOutcome } from '../load/load-jobs.ts'
 import type { Target } from '../targets/target.ts'
-import { type BenchSession, mustAgree, type Run } from './bench-session.ts'
-import type { SweepPoint, ThroughputResult } from './cluster-benchmark.ts'
-import { pointLabel, sweepPoints, variationOf } from './sweep-points.ts'
+import { type BenchSession, mustAgree, type Run } from '../cluster/bench-session.ts'
+import type { SweepPoint, ThroughputResult } from '../cluster/cluster-benchmark.ts'
+import { pointLabel, sweepPoints, variationOf } from '../cluster/sweep-points.ts'
 
 interface PointRun {
   readonly repeat: number
