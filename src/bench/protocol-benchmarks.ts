@@ -11,7 +11,7 @@ import { validateBatch } from '../protocol/record-batch-validation.ts'
 import { nativeCodecs } from '../real/codecs.ts'
 import type { Benchmark } from './benchmark.ts'
 import { exampleBatch, pattern } from './example-batch.ts'
-import { batchPool } from './load/batch-pool.ts'
+import { batchPool, exampleValues } from './load/batch-pool.ts'
 
 const PRODUCE_VERSION = 9
 const PARTITIONS = 10
@@ -63,7 +63,7 @@ function checksumBenchmarks(): readonly Benchmark[] {
 
 /** Measured per uncompressed byte, on the JSON events that `samsa bench` sends. */
 function codecBenchmarks(): readonly Benchmark[] {
-  const [batch] = batchPool({ codec: 'none', recordBytes: 1_000, batchBytes: BATCH_BYTES }, 0)
+  const [batch] = batchPool({ codec: 'none', recordBytes: 1_000, batchBytes: BATCH_BYTES }, exampleValues(1_000), 0)
   const plain = batch!.bytes.subarray(BATCH_HEADER_BYTES)
   return (['gzip', 'snappy', 'lz4', 'zstd'] as const).flatMap((codec): Benchmark[] => {
     const compressed = nativeCodecs.compress(codec, plain)

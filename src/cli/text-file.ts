@@ -19,12 +19,7 @@ interface TextFileOptions {
 /** Returns the text of a file without its byte-order mark. `advice` is appended to error messages. @throws {CommandError} */
 export function readTextFile(path: string, advice: string, options: TextFileOptions = {}): string {
   const { otherwise, bytesMax = TEXT_FILE_BYTES_MAX } = options
-  let bytes: Uint8Array
-  try {
-    bytes = readAtMost(path, bytesMax + 1)
-  } catch (error) {
-    throw wrongUsage(`cannot read ${path}: ${reasonOf(error)}; ${advice}`)
-  }
+  const bytes = readFileStart(path, bytesMax + 1, advice)
   if (bytes.length > bytesMax) {
     throw wrongUsage(`cannot read ${path}: it is larger than the limit of ${bytesMax / 2 ** 20} MiB; ${advice}`)
   }
@@ -36,6 +31,15 @@ export function readTextFile(path: string, advice: string, options: TextFileOpti
     if (otherwise !== undefined && encoding === 'utf-8') return new TextDecoder(otherwise).decode(bytes)
     const where = encoding === 'utf-8' ? ` (line ${lineOfInvalidByte(bytes)} has invalid bytes)` : ''
     throw wrongUsage(`${path} is not text in UTF-8 or UTF-16${where}; save it as UTF-8`)
+  }
+}
+
+/** Returns at most `bytesMax` bytes of a file. `advice` is appended to error messages. @throws {CommandError} */
+export function readFileStart(path: string, bytesMax: number, advice: string): Uint8Array {
+  try {
+    return readAtMost(path, bytesMax)
+  } catch (error) {
+    throw wrongUsage(`cannot read ${path}: ${reasonOf(error)}; ${advice}`)
   }
 }
 

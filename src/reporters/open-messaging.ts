@@ -4,7 +4,8 @@
  * of openmessaging/benchmark.
  */
 
-import type { ClusterBenchmark, LatencyFigures } from '../bench/cluster/cluster-benchmark.ts'
+import type { ClusterBenchmark } from '../bench/cluster/cluster-benchmark.ts'
+import type { LatencyFigures } from '../bench/figures/latency-figures.ts'
 
 /** One result: names and values. */
 export type OpenMessagingResult = Readonly<Record<string, string | number | readonly number[]>>

@@ -31,7 +31,16 @@ test('a quick benchmark has a figure for each point, a page and JSON, and leaves
   expect(result.latency[0].endToEnd.samples).toBeGreaterThan(0)
   expect(result.latency[0].endToEnd.meanUs).toBeGreaterThanOrEqual(result.latency[0].delay.meanUs)
   const page = readFileSync(path('report/index.html'), 'utf8')
-  expect(page.replaceAll('\u00a0', ' ')).toContain(`<h1>${stdout.split('\n')[0]}</h1>`)
+  const headline = /<h1>(.*)<\/h1>/
+    .exec(page)![1]!
+    .replace(/<\/?span>/g, '')
+    .replaceAll('\u00a0', ' ')
+  expect(stdout.split('\n')).toContain(headline)
+  expect(result.transactions[0].transactions.low).toBeGreaterThan(0)
+  expect(result.codecs[1].compressCpuSecondsPerGigabyte.low).toBeGreaterThan(0)
+  // The first of 16 records waits 3 ms for the others, at 5 000 records per second.
+  expect(result.batching[1]).toMatchObject({ recordsPerBatch: 16, isFull: true })
+  expect(result.batching[1].endToEnd.meanUs).toBeGreaterThan(1_500)
   expect(readFileSync(path('picture.svg'), 'utf8')).toMatch(/^<svg [^>]*xmlns="/)
   expect(page).not.toMatch(/<script|<link|<img|src=|@import|url\(/)
   expect(readdirSync(path('.')).sort()).toEqual(['bench.csv', 'bench.json', 'picture.svg', 'report'])
@@ -92,7 +101,7 @@ test('a program gets the same as values, and ends it when it likes', async () =>
   const enough = new AbortController()
   const labels: string[] = []
   const result = await benchmark({
-    settings: { ...quickSettings, floor: false },
+    settings: { ...quickSettings, floor: false, transactionRecords: [] },
     onProgress: (_done, _total, label) => labels.push(label) === 3 && enough.abort(),
     signal: enough.signal,
   })

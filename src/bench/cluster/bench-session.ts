@@ -1,21 +1,24 @@
 /**
- * The state that all measurements of a benchmark share: the targets, the load generator, the topics and the progress
- * display. Each measurement has its own topic. A run fails if the records that it reads back differ from the
- * acknowledged ones.
+ * The state that all measurements of a benchmark share: the targets, the load generator, the topics and the failures. Each run
+ * has its own topic. A run fails if the records that it reads back differ from the acknowledged ones.
  */
 
 import type { World } from '../../world/world.ts'
 import type { LoadGenerator } from '../load/load-generator.ts'
 import type { LoadJob, LoadOutcome, LoadPlace, Tally } from '../load/load-jobs.ts'
 import { tallyProblem } from '../load/tally-keeper.ts'
+import { Disturbances } from '../rounds/disturbances.ts'
+import { Measurement, type MeasurementPlan } from '../rounds/measurement.ts'
+import { Settling } from '../rounds/settling.ts'
 import { clusterLayout } from '../targets/cluster-layout.ts'
 import type { Target } from '../targets/target.ts'
 import { BenchTopics } from '../targets/topics.ts'
-import type { BenchSettings, SweepPoint } from './cluster-benchmark.ts'
+import { watchOtherWork } from './machine-card.ts'
+import type { FullSettings } from './settings.ts'
 
 /** Observes a running benchmark. */
 export interface BenchWatcher {
-  /** Reports that `done` of `total` steps are finished. `label` names the current step. */
+  /** Reports that `done` of `total` steps are finished. `label` names the current step. `total` may be an estimate. */
   progress(done: number, total: number, label: string): void
   /** If this returns true, the benchmark ends after the current run. */
   isInterrupted(): boolean
@@ -29,75 +32,84 @@ export interface Run<Outcome> {
   readonly residentBytes: number | undefined
 }
 
+/** The topic of a run. */
+export interface RunTopic {
+  readonly partitions: number
+  readonly acks: '1' | 'all'
+  /** Default: that of the settings. */
+  readonly replicas?: number
+}
+
+export interface SessionParts {
+  readonly world: World
+  readonly settings: FullSettings
+  readonly targets: readonly Target[]
+  readonly generator: LoadGenerator
+  /** See `BenchProgress`. */
+  readonly progress: { step(label: string): boolean; readonly isMeasuring: boolean }
+}
+
 /** Runs the jobs of one benchmark, and collects their failures. */
 export class BenchSession {
-  readonly settings: BenchSettings
+  readonly settings: FullSettings
   readonly targets: readonly Target[]
-  readonly watcher: BenchWatcher
   readonly failures: string[] = []
-  readonly #world: World
-  readonly #generator: LoadGenerator
-  readonly #topics: ReadonlyMap<Target, BenchTopics>
-  readonly #prefix: string
+  /** What was left out, and why. */
+  readonly omissions: string[] = []
+  readonly settling = new Settling()
+  readonly disturbances = new Disturbances()
+  /** The names of its topics and transactional ids begin with this. */
+  readonly prefix: string
+  readonly #parts: SessionParts
+  readonly #topics = new Map<string, BenchTopics>()
   #topicNumber = 0
-  #done = 0
-  #total = 0
+  #measurements = 0
 
-  constructor(
-    world: World,
-    settings: BenchSettings,
-    targets: readonly Target[],
-    generator: LoadGenerator,
-    watcher: BenchWatcher,
-  ) {
-    this.#world = world
-    this.settings = settings
-    this.targets = targets
-    this.watcher = watcher
-    this.#generator = generator
-    this.#topics = new Map(targets.map((target) => [target, new BenchTopics(world, target.address, settings.replicas)]))
-    this.#prefix = `samsa-bench-${world.clock.wallMs().toString(36)}`
+  constructor(parts: SessionParts) {
+    this.#parts = parts
+    this.settings = parts.settings
+    this.targets = parts.targets
+    this.prefix = `samsa-bench-${parts.world.clock.wallMs().toString(36)}`
   }
 
-  /** Adds steps to the expected total. */
-  expect(steps: number): void {
-    this.#total += steps
+  /** A new measurement. Neighbouring measurements start with different targets. */
+  measurement<Sample>(plan: MeasurementPlan<Target, Sample>): Measurement<Target, Sample> {
+    const isCompared = this.targets.length > 1 && plan.targets.length > 1
+    return new Measurement({ isCompared, startsReversed: isCompared && this.#measurements++ % 2 === 1, ...plan })
   }
 
-  /** Reports the start of a step. */
-  step(label: string): void {
-    this.watcher.progress(this.#done++, this.#total, label)
-  }
-
-  /** Calls `measure` with a topic of its own. If anything fails, records the failure and returns undefined. */
-  async withTopic<T>(
-    target: Target,
-    { partitions, acks }: SweepPoint,
-    label: string,
-    measure: (place: LoadPlace) => Promise<T>,
-  ): Promise<T | undefined> {
-    const topics = this.#topics.get(target)
-    const topic = `${this.#prefix}-${this.#topicNumber++}`
+  /** Runs one step. If it fails, records the failure and returns undefined. */
+  async step<T>(label: string, measure: () => Promise<T>): Promise<T | undefined> {
+    if (!this.#parts.progress.step(label)) return undefined
     try {
-      await topics?.create(topic, partitions)
-      const leaders =
-        this.settings.replicas === 1 || topics === undefined
-          ? Array.from({ length: partitions }, () => target.address)
-          : (await clusterLayout(this.#world, target.address, topic)).leaders
-      return await measure({ leaders, topic, acks: acks === '1' ? 1 : -1 })
+      return await measure()
     } catch (error) {
-      this.failures.push(`${target.name}, ${label}: ${error instanceof Error ? error.message : String(error)}`)
+      this.failures.push(`${label}: ${error instanceof Error ? error.message : String(error)}`)
       return undefined
-    } finally {
-      await topics?.delete(topic)
     }
   }
 
+  /** Runs one step with a topic of its own, and repeats it if other programs have disturbed it. */
+  withTopic<T>(
+    target: Target,
+    topic: RunTopic,
+    label: string,
+    measure: (place: LoadPlace) => Promise<T>,
+  ): Promise<T | undefined> {
+    const attempt = () =>
+      this.#withNewTopic(target, topic, async (place) => {
+        const otherWork = watchOtherWork([target, this.#parts.generator])
+        const result = await measure(place)
+        return { result, otherShare: this.#parts.progress.isMeasuring ? otherWork() : undefined }
+      })
+    return this.step(`${target.name}, ${label}`, () => this.disturbances.avoid(attempt))
+  }
+
   /** Runs a job in the load generator. Rejects if the job fails. */
-  async run<Outcome extends LoadOutcome>(target: Target, job: LoadJob): Promise<Run<Outcome>> {
-    const before = target.usage()
-    const outcome = await this.#generator.run(job)
-    const after = target.usage()
+  async run<Outcome extends LoadOutcome>(target: Target | undefined, job: LoadJob): Promise<Run<Outcome>> {
+    const before = target?.usage()
+    const outcome = await this.#parts.generator.run(job)
+    const after = target?.usage()
     if (outcome.kind === 'failed') throw new Error(outcome.reason)
     const cpuMs = before && after && after.cpuMs - before.cpuMs
     return { outcome: outcome as Outcome, cpuMs, residentBytes: after?.residentBytes }
@@ -105,6 +117,34 @@ export class BenchSession {
 
   close(): void {
     for (const topics of this.#topics.values()) topics.close()
+  }
+
+  /** Resolves when the topic is deleted and the machine is quiet again. */
+  async #withNewTopic<T>(
+    target: Target,
+    { partitions, acks, replicas = this.settings.replicas }: RunTopic,
+    measure: (place: LoadPlace) => Promise<T>,
+  ): Promise<T> {
+    const topics = target.brokers === 0 ? undefined : this.#topicsOf(target, replicas)
+    const topic = `${this.prefix}-${this.#topicNumber++}`
+    const settle = this.settling.begin(target)
+    try {
+      await topics?.create(topic, partitions)
+      const leaders =
+        target.brokers > 1
+          ? (await clusterLayout(this.#parts.world, target.address, topic)).leaders
+          : Array.from({ length: partitions }, () => target.address)
+      return await measure({ leaders, topic, acks: acks === '1' ? 1 : -1 })
+    } finally {
+      await settle(async () => topics?.delete(topic))
+    }
+  }
+
+  #topicsOf({ address }: Target, replicas: number): BenchTopics {
+    const key = [address.host, address.port, replicas].join()
+    const topics = this.#topics.get(key) ?? new BenchTopics(this.#parts.world, address, replicas)
+    this.#topics.set(key, topics)
+    return topics
   }
 }
 

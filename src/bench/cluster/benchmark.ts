@@ -8,8 +8,9 @@ import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
 import type { Address } from '../../world/network.ts'
 import type { BenchSettings, ClusterBenchmark } from './cluster-benchmark.ts'
+import { PAYLOAD_RECORD_BYTES_MAX, type Payload, payloadOf, sizesFilledBy } from './payload.ts'
 import { runClusterBenchmark } from './run-cluster-benchmark.ts'
-import { usualSettings } from './settings.ts'
+import { settingsWith, usualSettings } from './settings.ts'
 
 /** What is measured, and how. */
 export interface BenchmarkOptions {
@@ -19,8 +20,13 @@ export interface BenchmarkOptions {
   readonly against?: Address
   /** The second broker's name. Default: its address. */
   readonly againstName?: string
-  /** Overrides of the default settings. */
+  /**
+   * Overrides of the default settings. If there are any, linger times, transactions and replication are measured only if
+   * they are named. With `repeats` or `measureMs`, there are no extra rounds and no time limit, unless one of those is named.
+   */
   readonly settings?: Partial<BenchSettings>
+  /** The values of the records, with at least as many bytes in all as the largest batch. Default: generated JSON events. */
+  readonly payload?: readonly (string | Uint8Array)[]
   /** Called before each run, with the progress so far and the name of the next run. */
   readonly onProgress?: (done: number, total: number, label: string) => void
   /** An `AbortSignal`. It ends the benchmark after the current run, with the results so far. */
@@ -32,6 +38,7 @@ const fields: FieldKinds<BenchmarkOptions> = {
   against: 'an object',
   againstName: 'text',
   settings: 'an object',
+  payload: 'a list',
   onProgress: 'a function',
   signal: 'an object',
 }
@@ -47,12 +54,19 @@ const settingFields: FieldKinds<BenchSettings> = {
   replicas: 'a number',
   inFlight: 'a number',
   repeats: 'a number',
+  precisionPercent: 'a number',
+  budgetMs: 'a number',
   rehearses: 'true or false',
   warmUpMs: 'a number',
   measureMs: 'a number',
   bytesMax: 'a number',
   loadPercents: 'a list',
   loadMs: 'a number',
+  lingerMs: 'a list',
+  recordsPerSecond: 'a number',
+  transactionRecords: 'a list',
+  replication: 'true or false',
+  networkMegabits: 'a number',
   floor: 'true or false',
 }
 
@@ -60,13 +74,32 @@ const settingFields: FieldKinds<BenchSettings> = {
 export async function benchmark(options: BenchmarkOptions = {}): Promise<ClusterBenchmark> {
   const checked = checkedOptions(options, 'the options object of benchmark', fields)
   const { bootstrap, against, againstName, onProgress = () => undefined, signal } = checked
-  const settings = checkedOptions(checked.settings ?? {}, 'the settings object of benchmark', settingFields)
+  const chosen = checkedOptions(checked.settings ?? {}, 'the settings object of benchmark', settingFields)
+  const onlyNamed = Object.keys(chosen).length === 0 ? {} : { lingerMs: [], transactionRecords: [], replication: false }
+  const settings = settingsWith({ ...usualSettings, ...onlyNamed }, chosen)
   return runClusterBenchmark({
-    settings: { ...usualSettings, ...settings },
+    settings,
+    payload: checked.payload && checkedPayload(checked.payload, settings.batchBytes),
     bootstrap,
     against,
     againstName,
     command: 'benchmark()',
     watcher: { progress: onProgress, isInterrupted: () => signal?.aborted === true },
   })
+}
+
+function checkedPayload(given: readonly (string | Uint8Array)[], batchBytes: readonly number[]): Payload {
+  const values = given.map((value) => (typeof value === 'string' ? Buffer.from(value) : value))
+  const isValid = (value: unknown): boolean =>
+    value instanceof Uint8Array && value.length > 0 && value.length <= PAYLOAD_RECORD_BYTES_MAX
+  if (values.length === 0 || !values.every(isValid)) {
+    throw new TypeError(
+      `the payload of benchmark must be a list of texts or byte arrays of 1 to ${PAYLOAD_RECORD_BYTES_MAX} bytes`,
+    )
+  }
+  const payload = payloadOf('the given payload', values)
+  if (sizesFilledBy(payload, batchBytes).length === batchBytes.length) return payload
+  throw new TypeError(
+    `the payload of benchmark has only ${payload.totalBytes} bytes; give more records, or smaller settings.batchBytes`,
+  )
 }

@@ -1,11 +1,15 @@
 /**
  * The result of a broker benchmark as plain values: its settings, its machine, and the figures of every run. The JSON
  * file holds it, and the page is rendered from it. Rates are per second, and bytes are those of batches on the wire.
+ *
+ * The `runs` of a figure are in the order of their rounds, and those of two targets at one point line up. Fields that are
+ * marked optional are missing in results of earlier releases.
  */
 
-import type { Percentile } from '../figures/histogram.ts'
+import type { LatencyFigures } from '../figures/latency-figures.ts'
 import type { Difference, Interval, Summary } from '../figures/statistics.ts'
 import type { BatchShape, LoadCodec } from '../load/load-jobs.ts'
+import type { WarmUp } from '../rounds/warm-up.ts'
 
 /** One point of a sweep. */
 export interface SweepPoint {
@@ -36,16 +40,33 @@ export interface BenchSettings {
   readonly replicas: number
   /** Requests in flight on each connection. */
   readonly inFlight: number
+  /** The least number of rounds of each point. */
   readonly repeats: number
-  /** Whether everything runs once before it is measured, so that the JIT compiler has warmed up. */
+  /** A point gets more rounds until its 95 % confidence interval is within this many percent. 0 means no more rounds. */
+  readonly precisionPercent?: number
+  /** The time limit of the whole benchmark. 0 means none. */
+  readonly budgetMs?: number
+  /** Whether each target is warmed until its rate is steady. */
   readonly rehearses: boolean
+  /** The time at the start of each run that is not measured. */
   readonly warmUpMs: number
   readonly measureMs: number
   /** A run ends early when it has sent this many bytes. */
   readonly bytesMax: number
   /** The offered loads, in percent of the highest rate that any target reached. An empty list skips the latency sweep. */
   readonly loadPercents: readonly number[]
+  /** The measured time of each run that measures latency. */
   readonly loadMs: number
+  /** The linger times at which latency is measured, with every batch size. An empty list skips that sweep. */
+  readonly lingerMs?: readonly number[]
+  /** The fixed rate of that sweep. */
+  readonly recordsPerSecond?: number
+  /** The sizes of transactions, in records. An empty list skips them. */
+  readonly transactionRecords?: readonly number[]
+  /** Whether the cost of acks=all and of replicas is measured. */
+  readonly replication?: boolean
+  /** The speed of the network for which the report recommends a codec, in Mbit/s. It does not affect any measurement. */
+  readonly networkMegabits?: number
   /** Whether the minimal path is measured too. */
   readonly floor: boolean
 }
@@ -68,10 +89,17 @@ export interface DiskProbe {
   readonly p95Us: number
 }
 
+export interface GeneratorLoad {
+  /** The share of the measured time in which the load generator worked. Near 1, the generator was the limit. */
+  readonly generatorBusy?: number | undefined
+}
+
 /** One point of the sweep at one target. */
-export interface ThroughputResult extends SweepPoint {
+export interface ThroughputResult extends SweepPoint, GeneratorLoad {
   readonly target: string
   readonly recordsPerBatch: number
+  /** The mean size of the values that were sent. It differs from that of the shape only with a payload. */
+  readonly meanRecordBytes?: number
   /** Uncompressed bytes divided by bytes on the wire. It is 1 without compression. */
   readonly compressionRatio: number
   readonly produceRecords: Summary
@@ -85,22 +113,58 @@ export interface ThroughputResult extends SweepPoint {
   readonly consumeCpuSecondsPerGigabyte: Summary | undefined
   /** The largest resident memory after a run. */
   readonly residentBytes: number | undefined
+  /** As `generatorBusy`, for the catch-up read. */
+  readonly consumeGeneratorBusy?: number | undefined
 }
 
-/** Tailing reads while a closed loop produces as fast as it can, over all repeats. */
-export interface TailResult extends SweepPoint {
+/** The base point with a replication factor and an acks setting. The runs of one target's results line up. */
+export interface ReplicationResult extends ThroughputResult {
+  readonly replicas: number
+  /** The size of the cluster. CPU time and memory are those of all its brokers. */
+  readonly brokers: number
+}
+
+/** The CPU time that a client spends on a codec, per gigabyte of records. */
+export interface CodecResult {
+  readonly shape: BatchShape
+  readonly compressCpuSecondsPerGigabyte: Summary
+  readonly decompressCpuSecondsPerGigabyte: Summary
+}
+
+/** Transactions of one size at one target. Each producer has one open transaction at a time. */
+export interface TransactionResult extends GeneratorLoad {
+  readonly target: string
+  readonly recordsEach: number
+  readonly producers: number
+  readonly transactions: Summary
+}
+
+/** Tailing reads while a closed loop produces as fast as it can, over all rounds. */
+export interface TailResult extends SweepPoint, GeneratorLoad {
   readonly target: string
   /** The rate at which records reached the readers. */
   readonly records: Summary
   readonly bytes: Summary
 }
 
-/** The latency at one offered load, over all repeats. */
-export interface LatencyResult {
+/** The latency at one offered load, with one record per batch. */
+export interface LatencyResult extends OpenLoopResult {
+  readonly percent: number
+}
+
+/** The latency with one batch size and linger time, at the fixed rate. */
+export interface BatchingResult extends OpenLoopResult {
+  readonly lingerMs: number
+  readonly recordsPerBatch: number
+  /** Whether batches fill before the linger time ends. */
+  readonly isFull: boolean
+}
+
+/** The latency of records that are offered at a fixed rate, over all rounds. */
+export interface OpenLoopResult {
   readonly target: string
   readonly shape: BatchShape
   readonly acks: '1' | 'all'
-  readonly percent: number
   readonly offeredPerSecond: number
   readonly answeredPerSecond: Summary
   /** False if the responses did not keep up with the load. Latencies then grow with the length of the run. */
@@ -111,15 +175,22 @@ export interface LatencyResult {
   readonly delay: LatencyFigures
 }
 
-/** A distribution, without the percentiles for which there are too few samples. */
-export interface LatencyFigures {
-  readonly samples: number
-  readonly meanUs: number
-  readonly maxUs: number
-  readonly percentiles: readonly Percentile[]
+/** What a reader must know to trust the figures. */
+export interface BenchConditions {
+  readonly warmUps: readonly WarmUp[]
+  /** Whether the time limit ended the benchmark. */
+  readonly ranOutOfTime: boolean
+  /** The share of the machine's CPU time that other programs used during the rounds. Undefined if it is not visible. */
+  readonly otherCpuShare: number | undefined
+  /** The runs that were repeated because other programs had disturbed them. */
+  readonly disturbedRuns: number
+  /** The targets whose deleted topics stayed on the disk during later runs. */
+  readonly keepsDeletedTopics: readonly string[]
+  /** What a target could not be measured for, as sentences. */
+  readonly omissions: readonly string[]
 }
 
-/** The first target's rate divided by the second's, run by run. */
+/** The first target's rate divided by the second's, round by round. */
 export interface RatioResult extends SweepPoint {
   readonly what: 'produce' | 'consume'
   readonly ratio: Interval
@@ -136,12 +207,19 @@ export interface ClusterBenchmark {
   readonly wasInterrupted: boolean
   readonly machine: MachineCard
   readonly settings: BenchSettings
+  /** The user's records, if they were sent instead of generated events. */
+  readonly payload?: { readonly name: string; readonly records: number }
   /** The report's conclusion is about the first target. */
   readonly targets: readonly string[]
   readonly throughput: readonly ThroughputResult[]
   readonly tail: readonly TailResult[]
   readonly latency: readonly LatencyResult[]
+  readonly batching?: readonly BatchingResult[]
+  readonly codecs?: readonly CodecResult[]
+  readonly replication?: readonly ReplicationResult[]
+  readonly transactions?: readonly TransactionResult[]
   readonly ratios: readonly RatioResult[]
+  readonly conditions?: BenchConditions
   /** The runs that produced no figure, with the reasons. */
   readonly failures: readonly string[]
 }

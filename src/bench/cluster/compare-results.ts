@@ -2,13 +2,15 @@
  * Compares one target of two saved benchmarks, point by point and over all points.
  *
  * A regression is reported only if the whole confidence interval lies beyond the threshold, because among a hundred
- * figures some always differ by chance. The figure over all points is the more sensitive one: a repeat visits every point,
- * so the geometric mean of a repeat is one sample with little noise.
+ * figures some always differ by chance. The figure over all points is the more sensitive one: each of the first rounds visits
+ * every point, so its geometric mean is one sample with little noise.
  */
 
+import { meansOfRounds } from '../figures/estimate.ts'
 import { RatioIntervals } from '../figures/ratio-interval.ts'
 import type { Interval } from '../figures/statistics.ts'
 import type { SweepPoint } from './cluster-benchmark.ts'
+import { pointKey } from './sweep-points.ts'
 
 /** The figures that are compared. CPU time is a cost, and the others are rates. */
 const MEASURES = ['produce', 'catch-up read', 'tail read', 'produce CPU'] as const
@@ -60,9 +62,9 @@ export function compareResults(
   const figures = MEASURES.flatMap((measure): ComparedFigure[] => {
     const own = pairs.filter(([series]) => series.measure === measure)
     const points = own.map(([a, b]) => figureOf(measure, a.point, a.runs, b.runs))
-    const complete = withAllRepeats(own)
+    const complete = own.filter((_, index) => points[index]!.ratio !== undefined)
     if (complete.length < 2) return points
-    const means = (side: 0 | 1) => meansOfRepeats(complete.map((pair) => pair[side].runs))
+    const means = (side: 0 | 1) => meansOfRounds(complete.map((pair) => pair[side].runs))
     return [figureOf(measure, undefined, means(0), means(1)), ...points]
   })
   const unmatched = {
@@ -81,23 +83,10 @@ function changeOf(measure: Measure, ratio: Interval | undefined, threshold: numb
   return worstLoss <= threshold ? 'within threshold' : 'undecided'
 }
 
-/** A point with a failed run is left out, because its runs no longer line up with the repeats. */
-function withAllRepeats(pairs: readonly Pair[]): readonly Pair[] {
-  const repeats = (side: 0 | 1) => pairs.reduce((most, pair) => Math.max(most, pair[side].runs.length), 0)
-  const [before, after] = [repeats(0), repeats(1)]
-  return pairs.filter(([a, b]) => a.runs.length === before && b.runs.length === after)
-}
-
-function meansOfRepeats(points: readonly (readonly number[])[]): readonly number[] {
-  return points[0]!.map((_, repeat) =>
-    Math.exp(points.reduce((sum, runs) => sum + Math.log(runs[repeat]!), 0) / points.length),
-  )
-}
-
 function byKey(all: readonly Series[]): ReadonlyMap<string, Series> {
   return new Map(all.map((series) => [keyOf(series), series]))
 }
 
-function keyOf({ measure, point: { shape, acks, partitions, producers } }: Series): string {
-  return [measure, shape.codec, shape.batchBytes, shape.recordBytes, acks, partitions, producers].join()
+function keyOf({ measure, point }: Series): string {
+  return `${measure},${pointKey(point)}`
 }

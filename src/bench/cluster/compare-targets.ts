@@ -1,33 +1,44 @@
-/** Compares the first target with the second: the ratio of their rates in each repeat, and the verdict over all repeats. */
+/** Compares the first target with the second: the ratio of their rates in each round, and the verdict over all rounds. */
 
-import { differenceOf, medianInterval } from '../figures/statistics.ts'
-import type { RatioResult, SweepPoint } from './cluster-benchmark.ts'
-import type { RunRates } from '../sweeps/throughput-sweep.ts'
+import { estimateOf, pairedRatios } from '../figures/estimate.ts'
+import { differenceOf, type Summary } from '../figures/statistics.ts'
+import type { RatioResult, ThroughputResult } from './cluster-benchmark.ts'
+import { pointKey } from './sweep-points.ts'
 
 /** Returns the ratios of every point for which both targets have figures. */
-export function compareTargets(rates: readonly RunRates[], first: string, second: string): readonly RatioResult[] {
-  const points = [...new Set(rates.map(({ point }) => point))]
-  return points.flatMap((point) =>
-    (['produce', 'consume'] as const).flatMap((what) => ratioOf(rates, point, what, first, second)),
-  )
-}
-
-function ratioOf(
-  rates: readonly RunRates[],
-  point: SweepPoint,
-  what: 'produce' | 'consume',
+export function compareTargets(
+  results: readonly ThroughputResult[],
   first: string,
   second: string,
 ): readonly RatioResult[] {
-  const of = (target: string) => rates.filter((each) => each.point === point && each.target === target)
-  const others = of(second)
-  const ratios = of(first).flatMap((one) => {
-    const other = others.find(({ repeat }) => repeat === one.repeat)
-    const mine = one[what]
-    const theirs = other?.[what]
-    return mine === undefined || theirs === undefined || theirs === 0 ? [] : [mine / theirs]
+  return pairsOf(results, first, second).flatMap(([mine, theirs]) => {
+    const { shape, acks, partitions, producers } = mine
+    const figures = [
+      ['produce', ratiosOf(mine.produceRecords, theirs.produceRecords)],
+      ['consume', ratiosOf(mine.consumeRecords, theirs.consumeRecords)],
+    ] as const
+    return figures.flatMap(([what, ratios]): RatioResult[] => {
+      if (ratios === undefined) return []
+      const ratio = estimateOf(ratios)
+      return [{ what, shape, acks, partitions, producers, ratio, difference: differenceOf(ratio) }]
+    })
   })
-  if (ratios.length === 0) return []
-  const ratio = medianInterval(ratios)
-  return [{ what, ...point, ratio, difference: differenceOf(ratio) }]
+}
+
+/** The results of two targets at the same points. */
+export function pairsOf(
+  results: readonly ThroughputResult[],
+  first: string,
+  second: string | undefined,
+): readonly (readonly [ThroughputResult, ThroughputResult])[] {
+  return results.flatMap((mine) => {
+    const theirs = results.find((other) => other.target === second && pointKey(other) === pointKey(mine))
+    return mine.target === first && theirs !== undefined ? [[mine, theirs] as const] : []
+  })
+}
+
+/** The ratios round by round. Undefined if a figure is missing or has a run of zero, or if their rounds do not line up. */
+export function ratiosOf(mine: Summary | undefined, theirs: Summary | undefined): readonly number[] | undefined {
+  if (mine === undefined || theirs === undefined || mine.runs.length !== theirs.runs.length) return undefined
+  return mine.low > 0 && theirs.low > 0 ? pairedRatios(mine.runs, theirs.runs) : undefined
 }

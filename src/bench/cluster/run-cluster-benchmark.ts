@@ -1,61 +1,171 @@
 /**
- * Runs a whole benchmark: it starts the targets, sweeps, compares, and cleans up, also after an interrupt or a failure.
- * Start here. `src/reporters` writes the page and the file, and `src/cli` parses the options.
+ * Runs a whole benchmark: it starts the targets, warms them, runs the rounds of all sweeps, and cleans up, also after an
+ * interrupt or a failure. Start here. `src/reporters/bench` writes the page, and `src/cli/bench` parses the options.
  */
 
 import { join } from 'node:path'
 import { LoadGenerator } from '../load/load-generator.ts'
-import { startMinimalPath } from '../targets/child-target.ts'
+import { runRounds } from '../rounds/schedule.ts'
+import { type WarmUpPlan, warmUp } from '../rounds/warm-up.ts'
+import { codecSweep } from '../sweeps/codec-sweep.ts'
+import { batchingSweep, loadSweep } from '../sweeps/latency-sweep.ts'
+import { replicationSweep, USUAL_REPLICAS } from '../sweeps/replication-sweep.ts'
+import type { Sweep } from '../sweeps/sweep.ts'
+import { tailSweep } from '../sweeps/tail-sweep.ts'
+import { throughputSweep } from '../sweeps/throughput-sweep.ts'
+import { transactionSweep } from '../sweeps/transaction-sweep.ts'
+import { startMinimalPath, startSamsa } from '../targets/child-target.ts'
+import type { Target } from '../targets/target.ts'
 import { type OpenTargets, type TargetChoice, withTargets } from '../targets/with-targets.ts'
+import { BenchProgress } from './bench-progress.ts'
 import { BenchSession, type BenchWatcher } from './bench-session.ts'
-import type { BenchSettings, ClusterBenchmark } from './cluster-benchmark.ts'
+import type { BenchConditions, ClusterBenchmark } from './cluster-benchmark.ts'
 import { compareTargets } from './compare-targets.ts'
-import { latencyRuns, sweepLatency } from '../sweeps/latency-sweep.ts'
-import { sweepTail, tailRuns } from '../sweeps/tail-sweep.ts'
-import { sweepThroughput } from '../sweeps/throughput-sweep.ts'
+import { watchOtherWork } from './machine-card.ts'
+import type { Payload } from './payload.ts'
+import type { FullSettings } from './settings.ts'
 
 /** The targets and settings of a benchmark. */
 export interface ClusterBenchmarkOptions extends TargetChoice {
-  readonly settings: BenchSettings
+  readonly settings: FullSettings
+  /** Its mean size replaces the record sizes of the settings. */
+  readonly payload?: Payload | undefined
   /** Shown in the report. */
   readonly command: string
   readonly watcher: BenchWatcher
 }
 
+/** The rest of the budget is for stopping the brokers and writing the report. */
+const MEASURING_SHARE = 0.97
+const WARM_UP_SHARE = 0.25
+const UNLIMITED_WARM_UP_MS = 90_000
+
+const nowMs = (): number => performance.now()
+
 /** Runs the benchmark. Rejects if a target cannot be started. */
-export function runClusterBenchmark(options: ClusterBenchmarkOptions): Promise<ClusterBenchmark> {
+export async function runClusterBenchmark(given: ClusterBenchmarkOptions): Promise<ClusterBenchmark> {
+  const { payload, command, watcher } = given
+  const settings = payload === undefined ? given.settings : { ...given.settings, recordBytes: [payload.meanBytes] }
   const startedMs = Date.now()
-  return withTargets(options, options.settings.replicas, (open) => measure(options, open, startedMs))
+  const deadlineMs = settings.budgetMs === 0 ? Number.POSITIVE_INFINITY : nowMs() + settings.budgetMs * MEASURING_SHARE
+  return await withTargets(given, settings.replicas, async (open) => {
+    const figures = await measure({ ...given, settings }, open, deadlineMs)
+    return {
+      version: 1,
+      command,
+      startedMs,
+      tookMs: Date.now() - startedMs,
+      wasInterrupted: watcher.isInterrupted(),
+      machine: open.machine(),
+      settings,
+      ...(payload && { payload: { name: payload.name, records: payload.values.length } }),
+      targets: open.targets.map(({ name }) => name),
+      ...figures,
+    }
+  })
 }
 
-async function measure(
-  { settings, command, watcher }: ClusterBenchmarkOptions,
-  { world, targets, directory, opened, machine }: OpenTargets,
-  startedMs: number,
-): Promise<ClusterBenchmark> {
-  const hasFloor = settings.floor && settings.replicas === 1
-  const floor = hasFloor ? opened(await startMinimalPath(join(directory, 'minimal-path'))) : undefined
-  const generator = opened(new LoadGenerator())
-  const session = opened(new BenchSession(world, settings, targets, generator, watcher))
-  // The first sweep adds its own runs, so the total is known before the first run.
-  session.expect(tailRuns(session) + latencyRuns(session))
-  const { results, rates } = await sweepThroughput(session, floor)
-  const tail = await sweepTail(session)
-  const latency = await sweepLatency(session)
+async function measure(options: ClusterBenchmarkOptions, open: OpenTargets, deadlineMs: number) {
+  const { settings, watcher } = options
+  const { world, targets, opened } = open
+  const { floor, cluster } = await startFurtherTargets(options, open)
+  const generator = opened(new LoadGenerator(options.payload?.values))
+  const endsByTime = settings.precisionPercent > 0 && settings.budgetMs > 0
+  const progress = new BenchProgress(watcher, endsByTime ? deadlineMs : undefined)
+  const session = opened(new BenchSession({ world, settings, targets, generator, progress }))
+  const unprepared = {
+    throughput: throughputSweep(session, floor),
+    tail: tailSweep(session),
+    replication: replicationSweep(session, cluster),
+    codecs: codecSweep(session),
+    batching: batchingSweep(session),
+    latency: loadSweep(session),
+  }
+  progress.begin('preparing', runsOf(Object.values(unprepared), settings) + otherRuns(settings, targets))
+  const sweeps = { ...unprepared, transactions: await transactionSweep(session) }
+  const further = [generator, floor, targets.some((target) => target === cluster) ? undefined : cluster]
+  const conditions = await runSweeps(Object.values(sweeps), session, progress, { deadlineMs, further })
+  const throughput = sweeps.throughput.results()
   const [one, other] = targets
   return {
-    version: 1,
-    command,
-    startedMs,
-    tookMs: Date.now() - startedMs,
-    wasInterrupted: watcher.isInterrupted(),
-    machine: machine(),
-    settings,
-    targets: targets.map(({ name }) => name),
-    throughput: results,
-    tail,
-    latency,
+    throughput,
+    tail: sweeps.tail.results(),
+    latency: sweeps.latency.results(),
+    batching: sweeps.batching.results(),
+    codecs: sweeps.codecs.results(),
+    replication: sweeps.replication.results(),
+    transactions: sweeps.transactions.results(),
+    ratios: one !== undefined && other !== undefined ? compareTargets(throughput, one.name, other.name) : [],
+    conditions,
     failures: session.failures,
-    ratios: one !== undefined && other !== undefined ? compareTargets(rates, one.name, other.name) : [],
   }
+}
+
+/** Warms the targets, and runs the rounds. `further` are the benchmark's processes besides the session's targets. */
+async function runSweeps(
+  sweeps: readonly Sweep<unknown>[],
+  session: BenchSession,
+  progress: BenchProgress,
+  { deadlineMs, further }: { deadlineMs: number; further: readonly (Pick<Target, 'usage'> | undefined)[] },
+): Promise<BenchConditions> {
+  const { settings, targets } = session
+  const clock = { nowMs, isInterrupted: () => progress.isInterrupted }
+  const runs = runsOf(sweeps, settings) + (settings.loadPercents.length > 0 ? targets.length : 0)
+  progress.begin('warming up', runs)
+  const warmUpMs = settings.budgetMs === 0 ? UNLIMITED_WARM_UP_MS : settings.budgetMs * WARM_UP_SHARE
+  const plans = settings.rehearses ? warmUpPlans(sweeps, targets) : []
+  const warmUps = await warmUp(plans, { ...clock, deadlineMs: Math.min(deadlineMs, nowMs() + warmUpMs) })
+  progress.begin('measuring', runs)
+  const otherWork = watchOtherWork([...targets, ...further])
+  const schedule = { ...clock, deadlineMs, roundsMin: settings.repeats, margin: settings.precisionPercent / 100 }
+  const isFinished = await runRounds(
+    sweeps.flatMap(({ measurements }) => measurements),
+    schedule,
+  )
+  const keeping = session.settling.targetsWithLeftovers.filter(({ brokers }) => brokers > 0)
+  return {
+    warmUps,
+    ranOutOfTime: !isFinished,
+    otherCpuShare: otherWork(),
+    disturbedRuns: session.disturbances.repeated,
+    keepsDeletedTopics: [...new Set(keeping.map(({ name }) => name))],
+    omissions: session.omissions,
+  }
+}
+
+/** Starts the minimal path, and a cluster for the cost of replicas if the benchmark's own samsa is a single broker. */
+async function startFurtherTargets(
+  { settings, bootstrap }: ClusterBenchmarkOptions,
+  { targets, directory, opened }: OpenTargets,
+) {
+  const isSingle = settings.replicas === 1
+  const floor = settings.floor && isSingle ? opened(await startMinimalPath(join(directory, 'minimal-path'))) : undefined
+  if (!settings.replication) return { floor, cluster: undefined }
+  const needsCluster = isSingle && bootstrap === undefined
+  return {
+    floor,
+    cluster: needsCluster ? opened(await startSamsa(join(directory, 'cluster'), USUAL_REPLICAS)) : targets[0],
+  }
+}
+
+/** The runs of the minimum of rounds. */
+function runsOf(sweeps: readonly Sweep<unknown>[], { repeats }: FullSettings): number {
+  return (
+    repeats * sweeps.flatMap(({ measurements }) => measurements).reduce((sum, { targets }) => sum + targets.length, 0)
+  )
+}
+
+/** The runs of the transactions with their first attempts, and those that find the highest rate. */
+function otherRuns({ transactionRecords, loadPercents, repeats }: FullSettings, targets: readonly Target[]): number {
+  const once = [transactionRecords, loadPercents].filter(({ length }) => length > 0).length
+  return targets.length * (once + transactionRecords.length * repeats)
+}
+
+function warmUpPlans(sweeps: readonly Sweep<unknown>[], compared: readonly Target[]): readonly WarmUpPlan[] {
+  const all = sweeps.flatMap(({ warmUps }) => warmUps)
+  return [...new Set(all.map(({ target }) => target))].map((target) => ({
+    target:
+      compared.includes(target) || target.brokers === 0 ? target.name : `${target.name} with ${target.brokers} brokers`,
+    runs: all.flatMap((each) => (each.target === target ? each.run : [])),
+  }))
 }

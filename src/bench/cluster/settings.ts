@@ -2,44 +2,68 @@
 
 import type { BenchSettings } from './cluster-benchmark.ts'
 
+export type FullSettings = Required<BenchSettings>
+
 const KIB = 1_024
 
-/** These take about ten minutes for each target. */
-export const usualSettings: BenchSettings = {
-  batchBytes: [0, KIB, 4 * KIB, 16 * KIB, 64 * KIB, 256 * KIB, KIB * KIB],
-  tailBatchBytes: [0, 16 * KIB, 256 * KIB],
-  acks: ['1', 'all'],
-  codecs: ['none', 'lz4', 'zstd', 'snappy', 'gzip'],
-  recordBytes: [1_000, 100, 10_000],
-  partitions: [4, 1, 16],
-  producers: [4, 1, 16],
+/** These take five minutes at most. */
+export const usualSettings: FullSettings = {
+  batchBytes: [KIB, 16 * KIB, 128 * KIB, KIB * KIB],
+  tailBatchBytes: [16 * KIB],
+  acks: ['all'],
+  codecs: ['none', 'lz4', 'snappy', 'zstd', 'gzip'],
+  recordBytes: [1_000],
+  partitions: [4],
+  producers: [4],
   replicas: 1,
   inFlight: 5,
-  repeats: 5,
+  repeats: 4,
+  precisionPercent: 10,
+  budgetMs: 300_000,
   rehearses: true,
-  warmUpMs: 300,
-  measureMs: 1_000,
-  bytesMax: 512 * KIB * KIB,
-  loadPercents: [10, 25, 50, 70, 80, 90, 100],
-  loadMs: 2_000,
+  warmUpMs: 30,
+  measureMs: 150,
+  bytesMax: 256 * KIB * KIB,
+  loadPercents: [10, 50],
+  loadMs: 400,
+  lingerMs: [0, 5, 50, 250],
+  recordsPerSecond: 5_000,
+  transactionRecords: [1, 10, 100],
+  replication: true,
+  networkMegabits: 1_000,
   floor: true,
 }
 
 /** These take a few seconds. They show that everything works, but their figures mean little. */
-export const quickSettings: BenchSettings = {
+export const quickSettings: FullSettings = {
   ...usualSettings,
   batchBytes: [0, 16 * KIB],
-  tailBatchBytes: [16 * KIB],
-  acks: ['all'],
   codecs: ['none', 'lz4'],
-  recordBytes: [1_000],
-  partitions: [4],
-  producers: [4],
   repeats: 2,
+  precisionPercent: 0,
+  budgetMs: 27_000,
   rehearses: false,
-  warmUpMs: 50,
   measureMs: 100,
   bytesMax: 32 * KIB * KIB,
   loadPercents: [50],
   loadMs: 250,
+  lingerMs: [5],
+  transactionRecords: [10],
+  replication: false,
+}
+
+/**
+ * Applies a user's choices to `base`. A choice of the number or the length of rounds is followed exactly: it turns off the
+ * extra rounds and the time limit, unless one of those is chosen too.
+ */
+export function settingsWith(
+  base: FullSettings,
+  choices: { readonly [Name in keyof BenchSettings]?: BenchSettings[Name] | undefined },
+): FullSettings {
+  const chosen: Partial<BenchSettings> = Object.fromEntries(
+    Object.entries(choices).filter(([, value]) => value !== undefined),
+  )
+  const isExact =
+    (chosen.repeats ?? chosen.measureMs) !== undefined && (chosen.budgetMs ?? chosen.precisionPercent) === undefined
+  return { ...base, ...(isExact ? { precisionPercent: 0, budgetMs: 0 } : {}), ...chosen }
 }

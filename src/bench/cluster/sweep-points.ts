@@ -63,3 +63,8 @@ export function pointLabel(settings: BenchSettings, point: SweepPoint): string {
 function keyOf({ shape: { codec, recordBytes } }: SweepPoint): string {
   return `${codec} ${recordBytes}`
 }
+
+/** Equal for equal points. */
+export function pointKey({ shape, acks, partitions, producers }: SweepPoint): string {
+  return [shape.codec, shape.batchBytes, shape.recordBytes, acks, partitions, producers].join()
+}

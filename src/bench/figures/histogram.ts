@@ -98,6 +98,12 @@ export class Histogram {
   }
 }
 
+/** The share of the samples, in [0, 1], that are in the bucket of `us` or below it. */
+export function shareUpTo({ buckets, count }: HistogramData, us: number): number {
+  const last = bucketOf(us)
+  return buckets.reduce((sum, [bucket, samples]) => sum + (bucket <= last ? samples : 0), 0) / count
+}
+
 /** Each value below 256 has its own bucket. Above that, the seven bits after the highest one select the bucket. */
 function bucketOf(value: number): number {
   if (value < 2 * SUB_BUCKETS) return value

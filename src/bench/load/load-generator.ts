@@ -3,7 +3,8 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
-import type { LoadJob, LoadOutcome } from './load-jobs.ts'
+import { type ProcessUsage, processUsage } from '../targets/process-usage.ts'
+import type { LoadJob, LoadMessage, LoadOutcome } from './load-jobs.ts'
 
 const program = fileURLToPath(
   new URL(import.meta.url.endsWith('.ts') ? 'load-process.ts' : 'load-process.js', import.meta.url),
@@ -11,7 +12,19 @@ const program = fileURLToPath(
 
 /** Sends one job at a time to the generator's process. */
 export class LoadGenerator {
-  readonly #child: ChildProcess = fork(program, [], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] })
+  readonly #child: ChildProcess = fork(program, [], {
+    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    serialization: 'advanced',
+  })
+
+  /** `values` are sent instead of generated events. */
+  constructor(values?: readonly Uint8Array[]) {
+    if (values !== undefined) this.#child.send({ kind: 'payload', values } satisfies LoadMessage)
+  }
+
+  usage(): ProcessUsage | undefined {
+    return this.#child.pid === undefined ? undefined : processUsage(this.#child.pid)
+  }
 
   /** Runs a job. If the process dies, the outcome is a failure. */
   async run(job: LoadJob): Promise<LoadOutcome> {

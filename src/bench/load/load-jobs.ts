@@ -2,7 +2,8 @@
  * The jobs of a load generator and their outcomes. They are plain values, because the generator is a separate process.
  *
  * A job uses one topic, which starts empty and has no other users. Each reading connection reads one partition. The
- * jobs are implemented in `produce-in-turn.ts`, `offered-load.ts` and `read-everything.ts`.
+ * jobs are implemented in `produce-in-turn.ts`, `offered-load.ts`, `read-everything.ts`, `commit-in-turn.ts`
+ * and `codec-cost.ts`.
  */
 
 import type { Compression } from '../../protocol/record-batch.ts'
@@ -15,7 +16,7 @@ export type LoadCodec = Compression
 /** The batches that are sent. */
 export interface BatchShape {
   readonly codec: LoadCodec
-  /** Bytes of each record's value. */
+  /** Bytes of each record's value; for the records of a payload, their mean. */
   readonly recordBytes: number
   /** A batch has as many records as fit in this many bytes before compression, and at least one. */
   readonly batchBytes: number
@@ -51,12 +52,14 @@ export interface ProduceJob extends LoadPlace {
   readonly bytesMax: number
 }
 
-/** Produces at a fixed rate, whether responses arrive or not, while readers tail the partitions. */
+/** Produces records at a fixed rate, whether responses arrive or not, while readers tail the partitions. */
 export interface OfferedLoadJob extends LoadPlace {
   readonly kind: 'offered load'
   readonly shape: BatchShape
   /** The total over all partitions. It is an integer. */
-  readonly batchesPerSecond: number
+  readonly recordsPerSecond: number
+  /** A batch that is not full is sent this long after its first record was due. */
+  readonly lingerMs: number
   readonly warmUpMs: number
   readonly measureMs: number
 }
@@ -66,9 +69,32 @@ export interface ReadJob extends LoadPlace {
   readonly kind: 'read'
   /** The expected end offset of each partition, by partition index. */
   readonly endOffsets: readonly number[]
+  /** The topic is read again until this time has passed. */
+  readonly measureMs: number
 }
 
-export type LoadJob = ProduceJob | OfferedLoadJob | ReadJob
+/** Commits transactions one after another, with one producer for each partition. */
+export interface TransactionJob extends LoadPlace {
+  readonly kind: 'transactions'
+  /** Each producer's transactional id begins with this. */
+  readonly idPrefix: string
+  readonly recordBytes: number
+  readonly recordsEach: number
+  readonly warmUpMs: number
+  readonly measureMs: number
+}
+
+/** Compresses and decompresses batches, without a broker. */
+export interface CodecJob {
+  readonly kind: 'codec'
+  readonly shape: BatchShape
+  readonly measureMs: number
+}
+
+export type LoadJob = ProduceJob | OfferedLoadJob | ReadJob | TransactionJob | CodecJob
+
+/** A job, or the values that all later jobs send instead of generated events. */
+export type LoadMessage = LoadJob | { readonly kind: 'payload'; readonly values: readonly Uint8Array[] }
 
 /** A summary of what was acknowledged or read. The two are equal if no batch was lost, changed, duplicated or misplaced. */
 export interface Tally {
@@ -90,34 +116,38 @@ export interface ProduceOutcome {
   readonly measured: MeasuredPart
   /** Uncompressed bytes divided by bytes on the wire. It is 1 without compression. */
   readonly compressionRatio: number
-  /** Everything that the tailing readers read, and the part that they read in the measured time. */
-  readonly tail: { readonly tally: Tally; readonly measured: MeasuredPart } | undefined
+  /** The mean size of the values that were sent. */
+  readonly recordBytes: number
+  /** Everything that the tailing readers read. */
+  readonly read: Tally | undefined
 }
 
 /** What was counted between two instants. */
-export interface MeasuredPart {
+export interface MeasuredPart extends Elapsed {
   readonly batches: number
   readonly records: number
   readonly bytes: number
+}
+
+export interface Elapsed {
   readonly us: number
+  /** The share of that time, in [0, 1], in which the generator worked instead of waiting. */
+  readonly generatorBusy: number
 }
 
 export interface OfferedLoadOutcome {
   readonly kind: 'offered'
   readonly tally: Tally
   readonly read: Tally
-  /** From the intended send time to the acknowledgement. */
+  /** For each record, from when it was due to the acknowledgement. */
   readonly publish: HistogramData
-  /** From the intended send time to the arrival at the reader. */
+  /** For each record, from when it was due to the arrival at the reader. */
   readonly endToEnd: HistogramData
-  /** From the intended send time to the sending: what the generator itself adds. */
+  /** For each batch, from the intended send time to the sending: what the generator itself adds. */
   readonly delay: HistogramData
-  /**
-   * The batches that were due in the whole run, those skipped because too many were in flight, and the responses per
-   * second.
-   */
-  readonly due: number
+  /** The batches that were skipped because too many were in flight. */
   readonly unsent: number
+  /** Acknowledged records per second. */
   readonly answeredPerSecond: number
   /**
    * The time from when the last batch was due until the last response. It grows with the run if the broker does not
@@ -128,8 +158,23 @@ export interface OfferedLoadOutcome {
 
 export interface ReadOutcome {
   readonly kind: 'read'
+  /** One pass over the topic. */
   readonly tally: Tally
-  readonly us: number
+  /** All passes. */
+  readonly measured: MeasuredPart
+}
+
+export interface TransactionOutcome extends Elapsed {
+  readonly kind: 'committed'
+  /** The transactions of the measured time. */
+  readonly transactions: number
+}
+
+/** CPU time per gigabyte of uncompressed batches. */
+export interface CodecOutcome {
+  readonly kind: 'codec'
+  readonly compressSeconds: number
+  readonly decompressSeconds: number
 }
 
 /** The job produced no figure, for this reason. */
@@ -138,4 +183,10 @@ export interface FailedOutcome {
   readonly reason: string
 }
 
-export type LoadOutcome = ProduceOutcome | OfferedLoadOutcome | ReadOutcome | FailedOutcome
+export type LoadOutcome =
+  | ProduceOutcome
+  | OfferedLoadOutcome
+  | ReadOutcome
+  | TransactionOutcome
+  | CodecOutcome
+  | FailedOutcome

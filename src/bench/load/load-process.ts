@@ -4,8 +4,10 @@
  */
 
 import { createRealWorld } from '../../real/world.ts'
-import { batchPool, type LoadBatch } from './batch-pool.ts'
-import type { BatchShape, LoadJob, LoadOutcome } from './load-jobs.ts'
+import { batchPool, exampleValues, type LoadBatch, recordsInLinger } from './batch-pool.ts'
+import { measureCodec } from './codec-cost.ts'
+import { commitInTurn } from './commit-in-turn.ts'
+import type { BatchShape, LoadJob, LoadMessage, LoadOutcome } from './load-jobs.ts'
 import { offerLoad } from './offered-load.ts'
 import { produceInTurn } from './produce-in-turn.ts'
 import { readEverything } from './read-everything.ts'
@@ -17,28 +19,47 @@ const world = createRealWorld({
   },
 })
 
-/** The pools by batch shape. A benchmark has only a few shapes. */
+/** The pools by batch shape, and the generated values by size. A benchmark has only a few of each. */
 const pools = new Map<string, readonly LoadBatch[]>()
+const examples = new Map<number, readonly Uint8Array[]>()
+let payload: readonly Uint8Array[] | undefined
 
 process.on('SIGINT', () => undefined)
 process.on('disconnect', () => process.exit())
-process.on('message', (job: LoadJob) => {
-  outcomeOf(job).then((outcome) => process.send?.(outcome))
+process.on('message', (message: LoadMessage) => {
+  if (message.kind === 'payload') payload = message.values
+  else outcomeOf(message).then((outcome) => process.send?.(outcome))
 })
 
 async function outcomeOf(job: LoadJob): Promise<LoadOutcome> {
   try {
-    if (job.kind === 'read') return await readEverything(world, job)
-    const pool = poolOf(job.shape)
-    return job.kind === 'produce' ? await produceInTurn(world, job, pool) : await offerLoad(world, job, pool)
+    switch (job.kind) {
+      case 'produce':
+        return await produceInTurn(world, job, poolOf(job.shape))
+      case 'offered load':
+        return await offerLoad(world, job, poolOf(job.shape, recordsInLinger(job.recordsPerSecond, job.lingerMs)))
+      case 'read':
+        return await readEverything(world, job)
+      case 'transactions':
+        return await commitInTurn(world, job, valuesOf(job.recordBytes))
+      case 'codec':
+        return measureCodec(job, poolOf({ ...job.shape, codec: 'none' }), poolOf(job.shape))
+    }
   } catch (error) {
     return { kind: 'failed', reason: error instanceof Error ? error.message : String(error) }
   }
 }
 
-function poolOf(shape: BatchShape): readonly LoadBatch[] {
-  const key = JSON.stringify(shape)
-  const pool = pools.get(key) ?? batchPool(shape, world.clock.wallMs())
+function poolOf(shape: BatchShape, recordsMax?: number): readonly LoadBatch[] {
+  const key = [shape.codec, shape.recordBytes, shape.batchBytes, recordsMax].join()
+  const pool = pools.get(key) ?? batchPool(shape, valuesOf(shape.recordBytes), world.clock.wallMs(), recordsMax)
   pools.set(key, pool)
   return pool
+}
+
+function valuesOf(recordBytes: number): readonly Uint8Array[] {
+  if (payload !== undefined) return payload
+  const values = examples.get(recordBytes) ?? exampleValues(recordBytes)
+  examples.set(recordBytes, values)
+  return values
 }

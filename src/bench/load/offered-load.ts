@@ -1,7 +1,10 @@
 /**
- * The open loop. Batches are due at even intervals, whether earlier ones were acknowledged or not. Latency counts from
- * the time when a batch was due, so a stall shows in every batch that it delays, and there is no coordinated omission.
- * Tailing readers measure the end-to-end latency.
+ * The open loop. Records are due at even intervals, whether earlier ones were acknowledged or not. They fill one batch at a
+ * time, as records without a key do in Kafka's producer. The batch is sent when it is full, or when its first record has
+ * waited for the linger time.
+ *
+ * The latency of a record counts from the time when it was due. It includes the wait in the batch, and a stall shows in every
+ * record that it delays, so there is no coordinated omission. Tailing readers measure the end-to-end latency.
  *
  * If the next batch is due soon, the generator spins the event loop instead of using a millisecond timer. Its own
  * lateness is recorded separately.
@@ -9,8 +12,9 @@
 
 import type { World } from '../../world/world.ts'
 import { Histogram } from '../figures/histogram.ts'
-import type { LoadBatch } from './batch-pool.ts'
+import { type LoadBatch, recordsInLinger } from './batch-pool.ts'
 import { walkBatches } from './batch-walk.ts'
+import { jobFailure } from './job-failure.ts'
 import { type LoadConnection, openConnections } from './load-connection.ts'
 import type { OfferedLoadJob, OfferedLoadOutcome } from './load-jobs.ts'
 import { TallyKeeper } from './tally-keeper.ts'
@@ -18,8 +22,11 @@ import { TallyKeeper } from './tally-keeper.ts'
 /** The most batches in flight on one connection. Batches that are due beyond that count as not sent. */
 const UNANSWERED_MAX = 2_000
 /** Timers are too coarse for waits shorter than this. */
-const SPIN_US = 2_500
+const SPIN_US = 1_500
 const TAIL_WAIT_MS = 100
+const US_PER_S = 1_000_000
+/** In place of the number of a batch's first record, if the batch is not measured. */
+const UNMEASURED = -1
 
 /** Runs the job. Rejects if anything fails. */
 export async function offerLoad(
@@ -27,12 +34,7 @@ export async function offerLoad(
   job: OfferedLoadJob,
   pool: readonly LoadBatch[],
 ): Promise<OfferedLoadOutcome> {
-  let fail: (reason: string) => void = () => undefined
-  const failed = new Promise<never>((_, reject) => {
-    fail = (reason) => reject(new Error(reason))
-  })
-  failed.catch(() => undefined)
-  const onFailure = (reason: string) => fail(reason)
+  const { failed, onFailure } = jobFailure()
   const producing = { inFlight: UNANSWERED_MAX, queued: UNANSWERED_MAX }
   const producers = await openConnections(world, job, producing, onFailure)
   const readers = await openConnections(world, job, { inFlight: 1, queued: 1 }, onFailure)
@@ -40,6 +42,7 @@ export async function offerLoad(
   try {
     return await Promise.race([failed, loop.run(producers, readers)])
   } finally {
+    loop.stop()
     for (const connection of [...producers, ...readers]) connection.close()
   }
 }
@@ -51,105 +54,132 @@ class OpenLoop {
   readonly #onFailure: (reason: string) => void
   readonly #acknowledged: TallyKeeper
   readonly #read: TallyKeeper
-  /** When each batch of a partition was due, in the order of their offsets; -1 in the warm-up. */
-  readonly #dueUs: number[][]
+  /** For each partition, the number of the first record of each batch that was sent, and how many of them were read. */
+  readonly #partitions: readonly { readonly firstRecords: number[]; read: number }[]
   readonly #publish = new Histogram()
   readonly #endToEnd = new Histogram()
   readonly #delay = new Histogram()
-  readonly #beganUs: number
-  readonly #batches: number
-  readonly #warmUpBatches: number
-  #next = 0
+  #beganUs = 0
+  /** Batches are begun for the records before this one. */
+  #endRecord = 0
+  #nextRecord = 0
+  #nextBatch = 0
   #unanswered = 0
   #unsent = 0
+  #lastDueUs = 0
   #lastAnswerUs = 0
-  #finish: (outcome: OfferedLoadOutcome) => void = () => undefined
+  #onDrained: () => void = () => undefined
 
   constructor(world: World, job: OfferedLoadJob, pool: readonly LoadBatch[], onFailure: (reason: string) => void) {
     this.#world = world
     this.#job = job
     this.#pool = pool
     this.#onFailure = onFailure
-    const { batchesPerSecond, warmUpMs, measureMs, leaders } = job
-    this.#warmUpBatches = Math.floor((batchesPerSecond * warmUpMs) / 1_000)
-    this.#batches = this.#warmUpBatches + Math.floor((batchesPerSecond * measureMs) / 1_000)
-    this.#acknowledged = new TallyKeeper(leaders.length)
-    this.#read = new TallyKeeper(leaders.length)
-    this.#dueUs = leaders.map(() => [])
-    this.#beganUs = world.clock.monotonicUs()
+    this.#acknowledged = new TallyKeeper(job.leaders.length)
+    this.#read = new TallyKeeper(job.leaders.length)
+    this.#partitions = job.leaders.map(() => ({ firstRecords: [], read: 0 }))
   }
 
-  run(producers: readonly LoadConnection[], readers: readonly LoadConnection[]): Promise<OfferedLoadOutcome> {
-    return new Promise((resolve) => {
-      this.#finish = resolve
-      for (const reader of readers) this.#readTail(reader)
-      this.#pump(producers)
-    })
-  }
-
-  #pump(producers: readonly LoadConnection[]): void {
-    while (this.#next < this.#batches) {
-      const dueUs = this.#beganUs + Math.floor((this.#next * 1_000_000) / this.#job.batchesPerSecond)
-      const aheadUs = dueUs - this.#world.clock.monotonicUs()
-      if (aheadUs > SPIN_US) return void this.#world.clock.setTimer(aheadUs - SPIN_US, () => this.#pump(producers))
-      if (aheadUs > 0) return void setImmediate(() => this.#pump(producers))
-      const number = this.#next++
-      this.#send(producers[number % producers.length]!, this.#pool[number % this.#pool.length]!, number, dueUs)
-    }
-    this.#finishIfDone()
-  }
-
-  #send(producer: LoadConnection, batch: LoadBatch, number: number, dueUs: number): void {
-    if (producer.pending >= UNANSWERED_MAX) {
-      this.#unsent++
-      return
-    }
-    const isMeasured = number >= this.#warmUpBatches
-    const { partition } = producer
-    this.#dueUs[partition]!.push(isMeasured ? dueUs : -1)
-    if (isMeasured) this.#delay.record(this.#world.clock.monotonicUs() - dueUs)
-    this.#unanswered++
-    producer.produce(batch.bytes, (baseOffset) => {
-      this.#unanswered--
-      this.#lastAnswerUs = this.#world.clock.monotonicUs()
-      this.#acknowledged.count(partition, baseOffset, batch.crc, batch.records, batch.bytes.length)
-      if (isMeasured) this.#publish.record(this.#lastAnswerUs - dueUs)
-      this.#finishIfDone()
-    })
-  }
-
-  #readTail(reader: LoadConnection): void {
-    const { partition } = reader
-    reader.fetch(this.#read.endOffset(partition), TAIL_WAIT_MS, (bytes) => {
-      const nowUs = this.#world.clock.monotonicUs()
-      const problem = walkBatches(bytes, (baseOffset, crc, records, size) => {
-        this.#read.count(partition, baseOffset, crc, records, size)
-        const dueUs = this.#dueUs[partition]![baseOffset / records] ?? -1
-        if (dueUs >= 0) this.#endToEnd.record(nowUs - dueUs)
-      })
-      if (problem !== undefined) return this.#onFailure(problem)
-      this.#finishIfDone()
-      this.#readTail(reader)
-    })
-  }
-
-  #finishIfDone(): void {
-    const { batches } = this.#acknowledged
-    if (this.#next < this.#batches || this.#unanswered > 0 || this.#read.batches < batches) return
-    const scheduleUs = Math.floor((this.#batches * 1_000_000) / this.#job.batchesPerSecond)
-    const drainUs = Math.max(0, this.#lastAnswerUs - this.#beganUs - scheduleUs)
-    this.#finish({
+  async run(producers: readonly LoadConnection[], readers: readonly LoadConnection[]): Promise<OfferedLoadOutcome> {
+    for (const reader of readers) this.#readTail(reader)
+    // The first append to a partition creates files, which is not part of a running application's latency.
+    for (const producer of producers) this.#send(producer, this.#pool[0]!, UNMEASURED)
+    await this.#drained()
+    const primed = this.#acknowledged.records
+    const { recordsPerSecond, warmUpMs, measureMs } = this.#job
+    this.#endRecord = Math.ceil((recordsPerSecond * (warmUpMs + measureMs)) / 1_000)
+    this.#beganUs = this.#world.clock.monotonicUs()
+    const drained = this.#drained()
+    this.#pump(producers)
+    await drained
+    const tookUs = Math.max(this.#lastAnswerUs, this.#dueUs(this.#nextRecord)) - this.#beganUs
+    return {
       kind: 'offered',
       tally: this.#acknowledged.tally(),
       read: this.#read.tally(),
       publish: this.#publish.data(),
       endToEnd: this.#endToEnd.data(),
       delay: this.#delay.data(),
-
-      due: this.#batches,
       unsent: this.#unsent,
-      answeredPerSecond: (batches * 1_000_000) / (scheduleUs + drainUs),
-      drainUs,
+      answeredPerSecond: ((this.#acknowledged.records - primed) * US_PER_S) / tookUs,
+      drainUs: Math.max(0, this.#lastAnswerUs - this.#lastDueUs),
+    }
+  }
+
+  /** Sends nothing more. */
+  stop(): void {
+    this.#endRecord = 0
+  }
+
+  #drained(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onDrained = resolve
     })
+  }
+
+  #dueUs(record: number): number {
+    return this.#beganUs + Math.floor((record * US_PER_S) / this.#job.recordsPerSecond)
+  }
+
+  #pump(producers: readonly LoadConnection[]): void {
+    const { clock } = this.#world
+    const { recordsPerSecond, lingerMs, warmUpMs } = this.#job
+    while (this.#nextRecord < this.#endRecord) {
+      const [batch, first] = [this.#pool[this.#nextBatch % this.#pool.length]!, this.#nextRecord]
+      const lastUs = this.#dueUs(first + batch.records - 1)
+      const isFull = batch.records < recordsInLinger(recordsPerSecond, lingerMs)
+      const sendUs = isFull ? lastUs : Math.max(lastUs, this.#dueUs(first) + Math.round(lingerMs * 1_000))
+      const aheadUs = sendUs - clock.monotonicUs()
+      if (aheadUs > SPIN_US) return void clock.setTimer(aheadUs - SPIN_US, () => this.#pump(producers))
+      if (aheadUs > 0) return void setImmediate(() => this.#pump(producers))
+      const producer = producers[this.#nextBatch++ % producers.length]!
+      const isMeasured = sendUs >= this.#beganUs + warmUpMs * 1_000
+      this.#nextRecord += batch.records
+      this.#lastDueUs = sendUs
+      if (isMeasured) this.#delay.record(Math.abs(aheadUs))
+      if (producer.pending < UNANSWERED_MAX) this.#send(producer, batch, isMeasured ? first : UNMEASURED)
+      else this.#unsent++
+    }
+    this.#endIfDrained()
+  }
+
+  #send(producer: LoadConnection, batch: LoadBatch, firstRecord: number): void {
+    const { partition } = producer
+    this.#partitions[partition]!.firstRecords.push(firstRecord)
+    this.#unanswered++
+    producer.produce(batch.bytes, (baseOffset) => {
+      this.#unanswered--
+      this.#lastAnswerUs = this.#world.clock.monotonicUs()
+      this.#acknowledged.count(partition, baseOffset, batch.crc, batch.records, batch.bytes.length)
+      this.#record(this.#publish, firstRecord, batch.records, this.#lastAnswerUs)
+      this.#endIfDrained()
+    })
+  }
+
+  #readTail(reader: LoadConnection): void {
+    const { partition } = reader
+    const own = this.#partitions[partition]!
+    reader.fetch(this.#read.endOffset(partition), TAIL_WAIT_MS, (bytes) => {
+      const nowUs = this.#world.clock.monotonicUs()
+      const problem = walkBatches(bytes, (baseOffset, crc, records, size) => {
+        this.#read.count(partition, baseOffset, crc, records, size)
+        this.#record(this.#endToEnd, own.firstRecords[own.read++] ?? UNMEASURED, records, nowUs)
+      })
+      if (problem !== undefined) return this.#onFailure(problem)
+      this.#endIfDrained()
+      this.#readTail(reader)
+    })
+  }
+
+  #record(histogram: Histogram, firstRecord: number, records: number, nowUs: number): void {
+    if (firstRecord === UNMEASURED) return
+    for (let record = firstRecord; record < firstRecord + records; record++) {
+      histogram.record(Math.max(0, nowUs - this.#dueUs(record)))
+    }
+  }
+
+  #endIfDrained(): void {
+    const isSent = this.#nextRecord >= this.#endRecord
+    if (isSent && this.#unanswered === 0 && this.#read.batches >= this.#acknowledged.batches) this.#onDrained()
   }
 }

@@ -5,8 +5,10 @@
 
 import type { World } from '../../world/world.ts'
 import { walkBatches } from './batch-walk.ts'
+import { jobFailure } from './job-failure.ts'
 import { type LoadConnection, openConnections } from './load-connection.ts'
-import type { ReadJob, ReadOutcome } from './load-jobs.ts'
+import type { ReadJob, ReadOutcome, Tally } from './load-jobs.ts'
+import { Stopwatch } from './stopwatch.ts'
 import { TallyKeeper } from './tally-keeper.ts'
 
 const MAX_WAIT_MS = 500
@@ -15,19 +17,21 @@ const EMPTY_MAX = 20
 
 /** Runs the job. Rejects if anything fails. */
 export async function readEverything(world: World, job: ReadJob): Promise<ReadOutcome> {
-  const tally = new TallyKeeper(job.leaders.length)
-  let fail: (reason: string) => void = () => undefined
-  const failed = new Promise<never>((_, reject) => {
-    fail = (reason) => reject(new Error(reason))
-  })
-  failed.catch(() => undefined)
-  const options = { inFlight: 1, queued: 1 }
-  const connections = await openConnections(world, job, options, (reason) => fail(reason))
-  const beganUs = world.clock.monotonicUs()
-  try {
+  const { failed, onFailure } = jobFailure()
+  const connections = await openConnections(world, job, { inFlight: 1, queued: 1 }, onFailure)
+  const readOnce = async (): Promise<Tally> => {
+    const tally = new TallyKeeper(job.leaders.length)
     const reading = connections.map((each) => readPartition(each, job.endOffsets[each.partition]!, tally))
     await Promise.race([failed, Promise.all(reading)])
-    return { kind: 'read', tally: tally.tally(), us: world.clock.monotonicUs() - beganUs }
+    return tally.tally()
+  }
+  try {
+    const stopwatch = new Stopwatch(world.clock)
+    const tally = await readOnce()
+    let passes = 1
+    for (; stopwatch.us < job.measureMs * 1_000; passes++) await readOnce()
+    const counts = { batches: tally.batches * passes, records: tally.records * passes, bytes: tally.bytes * passes }
+    return { kind: 'read', tally, measured: { ...counts, ...stopwatch.stop() } }
   } finally {
     for (const connection of connections) connection.close()
   }

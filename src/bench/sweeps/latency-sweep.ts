@@ -1,126 +1,136 @@
 /**
- * Measures latency at several offered loads, with one record per batch and acks=all. The loads are fractions of the
- * highest rate that any target reached in a closed loop, so all targets get the same load and the knee of each curve
- * shows.
+ * The two sweeps of the open loop, both with acks=all.
+ *
+ * One varies the offered load, with one record per batch. The loads are fractions of the highest rate that any target reached
+ * in a closed loop, so all targets get the same load and the knee of each curve shows.
+ *
+ * The other varies the batch size and the linger time at a fixed rate. Settings that send the same batches at the same times
+ * share one measurement: a batch that fills in 3 ms is the same with any longer linger time.
  */
 
-import { Histogram, type HistogramData } from '../figures/histogram.ts'
-import { medianOf, summaryOf } from '../figures/statistics.ts'
-import type { OfferedLoadOutcome, ProduceOutcome } from '../load/load-jobs.ts'
-import type { Target } from '../targets/target.ts'
 import { type BenchSession, mustAgree } from '../cluster/bench-session.ts'
-import type { LatencyFigures, LatencyResult, SweepPoint } from '../cluster/cluster-benchmark.ts'
+import type { BatchingResult, LatencyResult, OpenLoopResult, SweepPoint } from '../cluster/cluster-benchmark.ts'
 import { basePoint } from '../cluster/sweep-points.ts'
+import { latencyFiguresOf } from '../figures/latency-figures.ts'
+import { medianOf } from '../figures/statistics.ts'
+import { recordsInLinger, recordsPerBatch } from '../load/batch-pool.ts'
+import type { OfferedLoadOutcome } from '../load/load-jobs.ts'
+import type { Measurement } from '../rounds/measurement.ts'
+import type { Target } from '../targets/target.ts'
+import { figureOf, produce, recordsPerSecond, type Sweep } from './sweep.ts'
 
-/**
- * A target keeps up if, in at least half of the repeats, its last response comes this soon after the last batch was
- * due.
- */
+/** A target keeps up if, in at least half of the rounds, its last response comes this soon after the last batch was due. */
 const DRAIN_US_MAX = 100_000
 
-interface LoadRun {
-  readonly target: Target
-  readonly percent: number
-  readonly offered: number
-  readonly outcome: OfferedLoadOutcome
+interface Offer extends SweepPoint {
+  readonly recordsPerSecond: number
+  readonly lingerMs: number
 }
 
-/** The number of runs in the sweep. */
-export function latencyRuns({ settings: { loadPercents, repeats }, targets }: BenchSession): number {
-  return loadPercents.length === 0 ? 0 : targets.length * (1 + loadPercents.length * repeats)
-}
-
-/** Measures every load in the settings. */
-export async function sweepLatency(session: BenchSession): Promise<readonly LatencyResult[]> {
-  const { loadPercents, repeats } = session.settings
-  if (loadPercents.length === 0) return []
-  const base = basePoint(session.settings)
-  const point: SweepPoint = { ...base, acks: 'all', shape: { ...base.shape, batchBytes: 0 } }
-  const highest = await highestRate(session, point)
-  const runs: LoadRun[] = []
-  for (let repeat = 0; repeat < repeats; repeat++) {
-    for (const [index, percent] of loadPercents.entries()) {
-      const targets = (repeat + index) % 2 === 0 ? session.targets : [...session.targets].reverse()
-      for (const target of targets) {
-        if (session.watcher.isInterrupted() || highest === 0) break
-        const offered = Math.max(1, Math.floor((highest * percent) / 100))
-        const outcome = await offer(session, target, point, percent, offered)
-        if (outcome !== undefined) runs.push({ target, percent, offered, outcome })
-      }
+export function loadSweep(session: BenchSession): Sweep<LatencyResult> {
+  const { settings, targets } = session
+  const point = pointWith(session, 0)
+  let highest: Promise<number> | undefined
+  const loads = settings.loadPercents.map((percent) => {
+    const load = { percent, offered: 0 }
+    const run = async (target: Target) => {
+      // It is measured on first use, when the targets are warm.
+      highest ??= highestRate(session, point)
+      load.offered = Math.ceil(((await highest) * percent) / 100)
+      const offer = { ...point, recordsPerSecond: load.offered, lingerMs: 0 }
+      return load.offered === 0 ? undefined : runOffer(session, target, offer, `offered load ${percent} %`)
     }
+    return { load, measurement: session.measurement({ targets, run }) }
+  })
+  const resultsOf = (target: Target) =>
+    loads.flatMap(({ load: { percent, offered }, measurement }) => {
+      const offer = { ...point, recordsPerSecond: offered, lingerMs: 0 }
+      return resultOf(measurement.samplesOf(target), target, offer).map((result) => ({ ...result, percent }))
+    })
+  return {
+    measurements: loads.map(({ measurement }) => measurement),
+    warmUps: [],
+    results: () => targets.flatMap(resultsOf),
   }
-  return session.targets.flatMap((target) => loadPercents.flatMap((percent) => resultOf(runs, target, percent, point)))
 }
 
-/** The closed-loop rate of the fastest target, in batches per second. */
+export function batchingSweep(session: BenchSession): Sweep<BatchingResult> {
+  const { settings, targets } = session
+  const shared = new Map<string, Measurement<Target, OfferedLoadOutcome>>()
+  const cells = settings.lingerMs.flatMap((lingerMs) =>
+    settings.batchBytes.map((batchBytes) => {
+      const offer = { ...pointWith(session, batchBytes), recordsPerSecond: settings.recordsPerSecond, lingerMs }
+      const [fitting, due] = [recordsPerBatch(offer.shape), recordsInLinger(offer.recordsPerSecond, lingerMs)]
+      const isFull = fitting < due
+      const key = lingerMs === 0 || fitting === 1 ? 'one record' : isFull ? `${fitting} records` : `${lingerMs} ms`
+      const run = (target: Target) => runOffer(session, target, offer, `latency, batches of ${key}`)
+      const measurement = shared.get(key) ?? session.measurement({ targets, run })
+      shared.set(key, measurement)
+      return {
+        offer,
+        measurement,
+        batch: { lingerMs, recordsPerBatch: Math.min(fitting, due), isFull: isFull || fitting === 1 },
+      }
+    }),
+  )
+  const resultsOf = (target: Target) =>
+    cells.flatMap(({ offer, measurement, batch }) =>
+      resultOf(measurement.samplesOf(target), target, offer).map((result) => ({ ...result, ...batch })),
+    )
+  return { measurements: [...shared.values()], warmUps: [], results: () => targets.flatMap(resultsOf) }
+}
+
+function pointWith({ settings }: BenchSession, batchBytes: number): SweepPoint {
+  const base = basePoint(settings)
+  return { ...base, acks: 'all', shape: { ...base.shape, batchBytes } }
+}
+
+/** The closed-loop rate of the fastest target, in records per second. */
 async function highestRate(session: BenchSession, point: SweepPoint): Promise<number> {
-  const { inFlight, warmUpMs, measureMs, bytesMax } = session.settings
   let highest = 0
   for (const target of session.targets) {
-    if (session.watcher.isInterrupted()) break
-    session.step(`${target.name}: the highest rate`)
-    const run = await session.withTopic(target, point, 'highest rate', (place) => {
-      const { shape, producers } = point
-      const rest = { shape, producers, tails: false, inFlight, warmUpMs, measureMs, bytesMax }
-      return session.run<ProduceOutcome>(target, { kind: 'produce', ...place, ...rest })
-    })
-    const measured = run?.outcome.measured
-    if (measured !== undefined && measured.us > 0) {
-      highest = Math.max(highest, (measured.batches * 1_000_000) / measured.us)
-    }
+    const run = await session.withTopic(target, point, 'highest rate', (place) =>
+      produce(session, target, place, point),
+    )
+    if (run !== undefined) highest = Math.max(highest, recordsPerSecond(run.outcome.measured))
   }
   return highest
 }
 
-async function offer(
+function runOffer(
   session: BenchSession,
   target: Target,
-  point: SweepPoint,
-  percent: number,
-  batchesPerSecond: number,
+  offer: Offer,
+  label: string,
 ): Promise<OfferedLoadOutcome | undefined> {
-  const label = `offered load ${percent} %`
-  session.step(`${target.name}: ${label}`)
   const { warmUpMs, loadMs } = session.settings
-  return await session.withTopic(target, point, label, async (place) => {
-    const rest = { shape: point.shape, batchesPerSecond, warmUpMs, measureMs: loadMs }
+  const rest = {
+    shape: offer.shape,
+    recordsPerSecond: offer.recordsPerSecond,
+    lingerMs: offer.lingerMs,
+    warmUpMs,
+    measureMs: loadMs,
+  }
+  return session.withTopic(target, offer, label, async (place) => {
     const { outcome } = await session.run<OfferedLoadOutcome>(target, { kind: 'offered load', ...place, ...rest })
     mustAgree(outcome.tally, outcome.read)
     return outcome
   })
 }
 
-function resultOf(
-  all: readonly LoadRun[],
-  target: Target,
-  percent: number,
-  { shape, acks }: SweepPoint,
-): readonly LatencyResult[] {
-  const runs = all.filter((run) => run.target === target && run.percent === percent)
+function resultOf(runs: readonly OfferedLoadOutcome[], target: Target, offer: Offer): readonly OpenLoopResult[] {
   if (runs.length === 0) return []
-  const { offered } = runs[0]!
-  const answered = summaryOf(runs.map(({ outcome }) => outcome.answeredPerSecond))
-  const drainUs = medianOf(runs.map(({ outcome }) => outcome.drainUs))
-  const unsent = runs.reduce((sum, { outcome }) => sum + outcome.unsent, 0)
   return [
     {
       target: target.name,
-      shape,
-      acks,
-      percent,
-      offeredPerSecond: offered,
-      answeredPerSecond: answered,
-      keptUp: unsent === 0 && drainUs <= DRAIN_US_MAX,
-      publish: figuresOf(runs.map(({ outcome }) => outcome.publish)),
-      endToEnd: figuresOf(runs.map(({ outcome }) => outcome.endToEnd)),
-      delay: figuresOf(runs.map(({ outcome }) => outcome.delay)),
+      shape: offer.shape,
+      acks: offer.acks,
+      offeredPerSecond: offer.recordsPerSecond,
+      answeredPerSecond: figureOf(runs.map(({ answeredPerSecond }) => answeredPerSecond)),
+      keptUp: runs.every(({ unsent }) => unsent === 0) && medianOf(runs.map(({ drainUs }) => drainUs)) <= DRAIN_US_MAX,
+      publish: latencyFiguresOf(runs.map(({ publish }) => publish)),
+      endToEnd: latencyFiguresOf(runs.map(({ endToEnd }) => endToEnd)),
+      delay: latencyFiguresOf(runs.map(({ delay }) => delay)),
     },
   ]
-}
-
-function figuresOf(parts: readonly HistogramData[]): LatencyFigures {
-  const histogram = new Histogram()
-  for (const part of parts) histogram.add(part)
-  const { count: samples, meanUs, maxUs } = histogram
-  return { samples, meanUs, maxUs, percentiles: histogram.percentiles() }
 }

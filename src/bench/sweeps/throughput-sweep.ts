@@ -1,155 +1,136 @@
-/**
- * Measures throughput at every point of the sweep: it produces as fast as responses arrive, and then reads everything
- * back. Each repeat visits all points and targets, and the order of the targets alternates, so that noise on the
- * machine affects all of them equally.
- */
+/** Measures throughput at every point of the sweep: it produces as fast as responses arrive, and then reads everything back. */
 
-import { summaryOf } from '../figures/statistics.ts'
+import { type BenchSession, mustAgree, type Run, type RunTopic } from '../cluster/bench-session.ts'
+import type { SweepPoint, ThroughputResult } from '../cluster/cluster-benchmark.ts'
+import { basePoint, pointLabel, sweepPoints, variationOf } from '../cluster/sweep-points.ts'
+import { meanOf } from '../figures/estimate.ts'
 import { recordsPerBatch } from '../load/batch-pool.ts'
 import type { ProduceOutcome, ReadOutcome } from '../load/load-jobs.ts'
 import type { Target } from '../targets/target.ts'
-import { type BenchSession, mustAgree, type Run } from '../cluster/bench-session.ts'
-import type { SweepPoint, ThroughputResult } from '../cluster/cluster-benchmark.ts'
-import { pointLabel, sweepPoints, variationOf } from '../cluster/sweep-points.ts'
+import {
+  cpuPerGigabyte,
+  figureOf,
+  figureOrNone,
+  generatorLoadOf,
+  perSecond,
+  produce,
+  recordsPerSecond,
+  type Sweep,
+} from './sweep.ts'
 
-interface PointRun {
-  readonly repeat: number
-  readonly target: Target
-  readonly point: SweepPoint
+export interface ThroughputRun {
   readonly produced: Run<ProduceOutcome>
+  /** Undefined for the minimal path, which cannot be read. */
   readonly read: Run<ReadOutcome> | undefined
 }
 
-/** The rates of one run, for comparing targets run by run. */
-export interface RunRates {
-  readonly repeat: number
-  readonly target: string
-  readonly point: SweepPoint
-  readonly produce: number
-  readonly consume: number | undefined
-}
+/** Small topics are read repeatedly, for this share of the measured time. One pass may take only milliseconds. */
+const READ_SHARE = 1 / 4
+/** The runs with the smallest batches in each cycle of the warm-up. */
+const SMALL_WARM_UPS = 2
 
 /**
- * Measures every point. `floor` is measured too, without reading, but only at uncompressed points that vary nothing
- * except batch size and acks. At other points it would skip different work, and would not be comparable.
+ * `floor` is measured too, but only at uncompressed points that vary nothing except batch size and acks. At other points it
+ * would skip different work, and would not be comparable.
  */
-export async function sweepThroughput(
-  session: BenchSession,
-  floor: Target | undefined,
-): Promise<{ readonly results: readonly ThroughputResult[]; readonly rates: readonly RunRates[] }> {
-  const points = sweepPoints(session.settings)
-  const all = floor === undefined ? session.targets : [...session.targets, floor]
-  const hasFloor = (point: SweepPoint): boolean =>
-    point.shape.codec === 'none' && variationOf(session.settings, point) === undefined
-  const targetsAt = points.map((point) => (hasFloor(point) ? all : session.targets))
-  const { repeats, rehearses } = session.settings
-  const first = rehearses ? -1 : 0
-  session.expect(targetsAt.reduce((sum, targets) => sum + targets.length, 0) * (repeats - first))
-  const runs: PointRun[] = []
-  for (let repeat = first; repeat < repeats; repeat++) {
-    for (const [index, point] of points.entries()) {
-      for (const target of rotated(targetsAt[index]!, repeat - first + index)) {
-        if (session.watcher.isInterrupted()) break
-        const run = await measurePoint(session, target, point, target !== floor)
-        if (run !== undefined && repeat >= 0) runs.push({ ...run, repeat })
-      }
+export function throughputSweep(session: BenchSession, floor: Target | undefined): Sweep<ThroughputResult> {
+  const { settings, targets } = session
+  const all = floor === undefined ? targets : [...targets, floor]
+  const isPlain = (point: SweepPoint): boolean => variationOf(settings, point) === undefined
+  const run = (target: Target, point: SweepPoint) => measurePoint(session, target, point, pointLabel(settings, point))
+  const points = sweepPoints(settings).map((point) => {
+    const own = point.shape.codec === 'none' && isPlain(point) ? all : targets
+    return {
+      point,
+      measurement: session.measurement({ targets: own, run: (target) => run(target, point), figureOf: rateOf }),
     }
+  })
+  // A compiler counts requests, which the smallest batches have the most of. Each codec has its own code.
+  const { shape, acks } = basePoint(settings)
+  const warming = [
+    ...Array.from({ length: SMALL_WARM_UPS }, () => points.slice(0, 1)).flat(),
+    ...points.filter(
+      ({ point }) => isPlain(point) && point.acks === acks && point.shape.batchBytes === shape.batchBytes,
+    ),
+  ]
+  return {
+    measurements: points.map(({ measurement }) => measurement),
+    warmUps: warming.flatMap(({ point, measurement }) =>
+      measurement.targets.map((target) => ({
+        target,
+        run: () => run(target, point).then((ran) => ran && rateOf(ran)),
+      })),
+    ),
+    results: () =>
+      all.flatMap((target) =>
+        points.flatMap(({ point, measurement }) => throughputResultOf(measurement.samplesOf(target), target, point)),
+      ),
   }
-  const results = all.flatMap((target) => points.flatMap((point) => resultOf(runs, target, point)))
-  return { results, rates: runs.map(ratesOf) }
 }
 
-async function measurePoint(
+/** Produces, and verifies by reading. */
+export function measurePoint(
   session: BenchSession,
   target: Target,
-  point: SweepPoint,
-  reads: boolean,
-): Promise<Omit<PointRun, 'repeat'> | undefined> {
-  const label = pointLabel(session.settings, point)
-  session.step(`${target.name}: ${label}`)
-  const { inFlight, warmUpMs, measureMs, bytesMax } = session.settings
-  const { shape, producers } = point
-  return await session.withTopic(target, point, label, async (place) => {
-    const produced = await session.run<ProduceOutcome>(target, {
-      kind: 'produce',
-      ...place,
-      shape,
-      producers,
-      tails: false,
-      inFlight,
-      warmUpMs,
-      measureMs,
-      bytesMax,
-    })
-    if (produced.outcome.measured.us === 0) throw new Error('nothing was acknowledged in the measured time')
-    if (!reads) return { target, point, produced, read: undefined }
+  point: SweepPoint & RunTopic,
+  label: string,
+): Promise<ThroughputRun | undefined> {
+  return session.withTopic(target, point, label, async (place) => {
+    const produced = await produce(session, target, place, point)
+    if (target.brokers === 0) return { produced, read: undefined }
     const { tally } = produced.outcome
-    const read = await session.run<ReadOutcome>(target, { kind: 'read', ...place, endOffsets: tally.endOffsets })
+    const rest = { endOffsets: tally.endOffsets, measureMs: session.settings.measureMs * READ_SHARE }
+    const read = await session.run<ReadOutcome>(target, { kind: 'read', ...place, ...rest })
     mustAgree(tally, read.outcome.tally)
-    return { target, point, produced, read }
+    return { produced, read }
   })
 }
 
-function rotated<T>(items: readonly T[], by: number): readonly T[] {
-  const cut = by % items.length
-  return [...items.slice(cut), ...items.slice(0, cut)]
+/** Records written per second. */
+export function rateOf({ produced }: ThroughputRun): number {
+  return recordsPerSecond(produced.outcome.measured)
 }
 
-const US_PER_S = 1_000_000
-const GIGABYTE = 1_000_000_000
-
-function ratesOf({ repeat, target, point, produced, read }: PointRun): RunRates {
-  const { measured } = produced.outcome
-  const consume = read && perSecond(read.outcome.tally.records, read.outcome.us)
-  return { repeat, target: target.name, point, produce: perSecond(measured.records, measured.us), consume }
-}
-
-function resultOf(all: readonly PointRun[], target: Target, point: SweepPoint): readonly ThroughputResult[] {
-  const runs = all.filter((run) => run.target === target && run.point === point)
+/** Returns no result if there are no runs. */
+export function throughputResultOf(
+  runs: readonly ThroughputRun[],
+  target: Target,
+  point: SweepPoint,
+): readonly ThroughputResult[] {
   if (runs.length === 0) return []
-  const reads = runs.flatMap(({ read }) => (read === undefined ? [] : [read]))
-  const cpu = runs.flatMap(({ produced }) =>
-    produced.cpuMs === undefined ? [] : [{ ...produced, cpuMs: produced.cpuMs }],
-  )
-  const readCpu = reads.flatMap((read) => (read.cpuMs === undefined ? [] : [{ ...read, cpuMs: read.cpuMs }]))
-  const resident = [...runs.map(({ produced }) => produced), ...reads].flatMap(
-    ({ residentBytes }) => residentBytes ?? [],
-  )
+  const writes = runs.map(({ produced }) => produced)
+  const reads = runs.flatMap(({ read }) => read ?? [])
+  const meanRecordBytes = meanOf(writes.map(({ outcome }) => outcome.recordBytes))
+  const resident = [...writes, ...reads].flatMap(({ residentBytes }) => residentBytes ?? [])
+  const ofReads = (figure: (read: Run<ReadOutcome>) => number | undefined) =>
+    reads.length === 0 ? undefined : figureOrNone(reads.map(figure))
+  const bytesPerSecond = ({ outcome: { measured } }: Run<ProduceOutcome | ReadOutcome>) =>
+    perSecond(measured.bytes, measured.us)
   return [
     {
       target: target.name,
       ...point,
       recordsPerBatch: recordsPerBatch(point.shape),
-      compressionRatio: runs[0]!.produced.outcome.compressionRatio,
-      produceRecords: summaryOf(
-        runs.map(({ produced: { outcome } }) => perSecond(outcome.measured.records, outcome.measured.us)),
+      meanRecordBytes,
+      compressionRatio: meanOf(writes.map(({ outcome }) => outcome.compressionRatio)),
+      produceRecords: figureOf(runs.map(rateOf)),
+      produceBytes: figureOf(writes.map(bytesPerSecond)),
+      consumeRecords: ofReads(({ outcome }) => recordsPerSecond(outcome.measured)),
+      consumeBytes: ofReads(bytesPerSecond),
+      cpuSecondsPerGigabyte: figureOrNone(
+        writes.map(({ cpuMs, outcome }) => cpuPerGigabyte(cpuMs, outcome.tally.records * outcome.recordBytes)),
       ),
-      produceBytes: summaryOf(
-        runs.map(({ produced: { outcome } }) => perSecond(outcome.measured.bytes, outcome.measured.us)),
+      cpuMicrosecondsPerBatch: figureOrNone(
+        writes.map(({ cpuMs, outcome }) => cpuMs && (cpuMs * 1_000) / outcome.tally.batches),
       ),
-      consumeRecords: summaryOrNone(reads.map(({ outcome }) => perSecond(outcome.tally.records, outcome.us))),
-      consumeBytes: summaryOrNone(reads.map(({ outcome }) => perSecond(outcome.tally.bytes, outcome.us))),
-      cpuSecondsPerGigabyte: summaryOrNone(
-        cpu.map(({ cpuMs, outcome }) => perGigabyte(cpuMs, outcome.tally.records * point.shape.recordBytes)),
-      ),
-      cpuMicrosecondsPerBatch: summaryOrNone(cpu.map(({ cpuMs, outcome }) => (cpuMs * 1_000) / outcome.tally.batches)),
-      consumeCpuSecondsPerGigabyte: summaryOrNone(
-        readCpu.map(({ cpuMs, outcome }) => perGigabyte(cpuMs, outcome.tally.records * point.shape.recordBytes)),
+      consumeCpuSecondsPerGigabyte: ofReads(({ cpuMs, outcome }) =>
+        cpuPerGigabyte(cpuMs, outcome.measured.records * meanRecordBytes),
       ),
       residentBytes: resident.length === 0 ? undefined : Math.max(...resident),
+      ...generatorLoadOf(writes.map(({ outcome }) => outcome.measured)),
+      ...(reads.length === 0
+        ? {}
+        : { consumeGeneratorBusy: generatorLoadOf(reads.map(({ outcome }) => outcome.measured)).generatorBusy }),
     },
   ]
-}
-
-function summaryOrNone(values: readonly number[]): ReturnType<typeof summaryOf> | undefined {
-  return values.length === 0 ? undefined : summaryOf(values)
-}
-
-/** Returns seconds per gigabyte. */
-function perGigabyte(cpuMs: number, bytes: number): number {
-  return (cpuMs * GIGABYTE) / 1_000 / bytes
-}
-
-function perSecond(count: number, us: number): number {
-  return (count * US_PER_S) / Math.max(1, us)
 }

@@ -7,7 +7,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
-import { descendantsOf, usageOfAll } from './process-usage.ts'
+import { descendantsOf, usageMeter } from './process-usage.ts'
 import type { Target } from './target.ts'
 
 const command = fileURLToPath(new URL('../../../bin/samsa.js', import.meta.url))
@@ -18,15 +18,15 @@ const READY = /^ready 127\.0\.0\.1:(\d+)(,\S+)?$/m
 /** Starts samsa brokers with their data in `directory`. If they do not start, it rejects with their output. */
 export function startSamsa(directory: string, brokers: number): Promise<Target> {
   const cluster = brokers === 1 ? [] : ['--brokers', String(brokers)]
-  return startTarget('samsa', [command, 'up', '--dir', directory, '--port', '0', ...cluster])
+  return startTarget('samsa', brokers, [command, 'up', '--dir', directory, '--port', '0', ...cluster])
 }
 
 /** Starts the minimal path, which writes to `file`. */
 export function startMinimalPath(file: string): Promise<Target> {
-  return startTarget('minimal path', [floor, file])
+  return startTarget('minimal path', 0, [floor, file])
 }
 
-async function startTarget(name: string, args: readonly string[]): Promise<Target> {
+async function startTarget(name: string, brokers: number, args: readonly string[]): Promise<Target> {
   const child = spawn(process.execPath, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
   const kill = (): void => void child.kill('SIGKILL')
   // The child must be killed before its directory is removed.
@@ -38,7 +38,8 @@ async function startTarget(name: string, args: readonly string[]): Promise<Targe
   return {
     name,
     address: { host: '127.0.0.1', port },
-    usage: () => (child.pid === undefined ? undefined : usageOfAll([child.pid, ...descendantsOf(child.pid)])),
+    brokers,
+    usage: usageMeter(() => [child.pid, ...(child.pid === undefined ? [] : descendantsOf(child.pid))]),
     close: async () => {
       process.off('exit', kill)
       if (child.exitCode !== null || child.signalCode !== null) return

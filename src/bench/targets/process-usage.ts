@@ -1,6 +1,6 @@
 /**
- * Reads the resource usage of a process from /proc, so there are figures only on Linux. CPU time has ticks of 10 ms and
- * covers all threads, including the garbage collector's.
+ * Reads the resource usage of processes and of the machine from /proc, so there are figures only on Linux. CPU time covers
+ * all threads, including the garbage collector's.
  */
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
@@ -15,6 +15,7 @@ export interface ProcessUsage {
 
 /** The length of a tick, which is fixed in Linux's user-space interface. */
 const TICK_MS = 10
+const NS_PER_MS = 1_000_000
 const PAGE_BYTES = 4_096
 /** Field indexes in `stat`, counted after the program's name, which may contain any character. */
 const USER_FIELD = 11
@@ -22,7 +23,7 @@ const SYSTEM_FIELD = 12
 const RESIDENT_FIELD = 21
 const LISTENING = '0A'
 
-/** Returns undefined if the usage cannot be read. */
+/** CPU time has ticks of 10 ms. Returns undefined if the usage cannot be read. */
 export function processUsage(pid: number): ProcessUsage | undefined {
   const text = textOf(`/proc/${pid}/stat`)
   if (text === undefined) return undefined
@@ -31,16 +32,50 @@ export function processUsage(pid: number): ProcessUsage | undefined {
   return { cpuMs, residentBytes: Number(fields[RESIDENT_FIELD]) * PAGE_BYTES }
 }
 
-/** The total usage of several processes. Returns undefined if one of them is unknown or cannot be read. */
-export function usageOfAll(pids: readonly (number | undefined)[]): ProcessUsage | undefined {
-  const sum = { cpuMs: 0, residentBytes: 0 }
-  for (const pid of pids) {
-    const usage = pid === undefined ? undefined : processUsage(pid)
-    if (usage === undefined) return undefined
-    sum.cpuMs += usage.cpuMs
-    sum.residentBytes += usage.residentBytes
+/**
+ * Returns a function that gives the total usage of the processes that `pids` lists, or undefined if one of them is unknown or
+ * cannot be read. Only differences between its CPU times are meaningful.
+ *
+ * Ticks are too coarse for short runs, so it adds up the scheduler's nanoseconds for each thread, if the kernel has them. It
+ * remembers the threads that have exited.
+ */
+export function usageMeter(pids: () => readonly (number | undefined)[]): () => ProcessUsage | undefined {
+  const threadMs = new Map<string, number>()
+  return () => {
+    const sum = { cpuMs: 0, residentBytes: 0 }
+    for (const pid of pids()) {
+      const usage = pid === undefined ? undefined : processUsage(pid)
+      if (pid === undefined || usage === undefined) return undefined
+      const threads = threadTimesOf(pid)
+      for (const [thread, ms] of threads) threadMs.set(thread, ms)
+      if (threads.length === 0) sum.cpuMs += usage.cpuMs
+      sum.residentBytes += usage.residentBytes
+    }
+    for (const ms of threadMs.values()) sum.cpuMs += ms
+    return sum
   }
-  return sum
+}
+
+function threadTimesOf(pid: number): readonly (readonly [thread: string, ms: number])[] {
+  return namesIn(`/proc/${pid}/task`).flatMap((thread) => {
+    const ns = Number.parseInt(textOf(`/proc/${pid}/task/${thread}/schedstat`) ?? '', 10)
+    return ns > 0 ? [[thread, ns / NS_PER_MS] as const] : []
+  })
+}
+
+/** The CPU time of the whole machine so far, in ms. `busyMs` includes the time that a hypervisor gave to other guests. */
+export function machineUsage(): { readonly busyMs: number; readonly totalMs: number } | undefined {
+  const fields = textOf('/proc/stat')?.split('\n', 1)[0]?.split(/ +/).slice(1, 9).map(Number)
+  if (fields === undefined) return undefined
+  const [, , , idle = 0, waiting = 0] = fields
+  const total = fields.reduce((sum, ticks) => sum + ticks, 0)
+  return { busyMs: (total - idle - waiting) * TICK_MS, totalMs: total * TICK_MS }
+}
+
+/** The bytes in the page cache that are not on the disk yet. */
+export function dirtyBytes(): number | undefined {
+  const sizes = [...(textOf('/proc/meminfo') ?? '').matchAll(/^(?:Dirty|Writeback): +(\d+) kB$/gm)]
+  return sizes.length === 0 ? undefined : sizes.reduce((sum, [, kibibytes]) => sum + Number(kibibytes) * 1_024, 0)
 }
 
 /** The children of a process, and all their descendants. */
@@ -65,8 +100,12 @@ function listeningSockets(table: string, port: number): readonly string[] {
 
 function handlesOf(pid: number): readonly string[] {
   const folder = `/proc/${pid}/fd`
+  return namesIn(folder).map((name) => linkOf(`${folder}/${name}`))
+}
+
+function namesIn(folder: string): readonly string[] {
   try {
-    return readdirSync(folder).map((name) => linkOf(`${folder}/${name}`))
+    return readdirSync(folder)
   } catch {
     // The process belongs to another user, or has just exited.
     return []

@@ -6,7 +6,7 @@
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import { clusterLayout } from './cluster-layout.ts'
-import { listenerOf, usageOfAll } from './process-usage.ts'
+import { listenerOf, usageMeter } from './process-usage.ts'
 import type { Target } from './target.ts'
 
 const THIS_MACHINE: ReadonlySet<string> = new Set(['127.0.0.1', 'localhost', '::1'])
@@ -22,5 +22,5 @@ export async function runningBroker(
 ): Promise<Target> {
   const { brokers } = await clusterLayout(world, address)
   const pids = new Set(brokers.map(({ host, port }) => (THIS_MACHINE.has(host) ? listenerOf(port) : undefined)))
-  return { name, address, usage: () => usageOfAll([...pids]), close: async () => undefined }
+  return { name, address, brokers: brokers.length, usage: usageMeter(() => [...pids]), close: async () => undefined }
 }

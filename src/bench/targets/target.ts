@@ -7,6 +7,8 @@ export interface Target {
   /** Its name in the report: `samsa`, or the address. */
   readonly name: string
   readonly address: Address
+  /** The number of brokers in its cluster. The minimal path has none, and no topics. */
+  readonly brokers: number
   /** The current CPU time and memory of all its processes. Returns undefined if they are not visible. */
   usage(): ProcessUsage | undefined
   /** Stops only what the benchmark has started. */

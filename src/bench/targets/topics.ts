@@ -6,7 +6,7 @@ import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 
 /** Deleted topics must leave the disk quickly, because a benchmark writes more than most disks hold. */
-const CONFIGS = { 'file.delete.delay.ms': '1000', 'retention.ms': '-1' }
+const CONFIGS = { 'file.delete.delay.ms': '0', 'retention.ms': '-1' }
 
 /** Creates and deletes topics on a broker. */
 export class BenchTopics {
@@ -17,7 +17,8 @@ export class BenchTopics {
   /** `replicas` is the replication factor. With three or more, at least two replicas must be in sync. */
   constructor(world: World, bootstrap: Address, replicas: number) {
     this.#replicas = replicas
-    this.#client = new Client(world, { bootstrap: [bootstrap], clientId: 'samsa-bench', defaultApiTimeoutMs: 10_000 })
+    const times = { defaultApiTimeoutMs: 10_000, retryBackoffMs: 5 }
+    this.#client = new Client(world, { bootstrap: [bootstrap], clientId: 'samsa-bench', ...times })
     this.#consumer = this.#client.consumer()
   }
 

@@ -60,7 +60,11 @@ export async function withTargets<T>(
         ? await startSamsa(join(directory, 'samsa'), replicas)
         : await runningBroker(world, bootstrap)
     const targets = [opened(first)]
-    if (against !== undefined) targets.push(await runningBroker(world, against, againstName))
+    if (against !== undefined) {
+      const second = await runningBroker(world, against, againstName)
+      // Results identify a target by its name.
+      targets.push(second.name === first.name ? { ...second, name: `${second.name} (second)` } : second)
+    }
     return await measure({ world, targets, directory, opened, machine: () => machineCard(before, disk) })
   } finally {
     for (const each of open.reverse()) await each.close()

@@ -7,9 +7,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { BenchWatcher } from '../../bench/cluster/bench-session.ts'
-import type { BenchSettings, ClusterBenchmark } from '../../bench/cluster/cluster-benchmark.ts'
+import type { ClusterBenchmark } from '../../bench/cluster/cluster-benchmark.ts'
 import { runClusterBenchmark } from '../../bench/cluster/run-cluster-benchmark.ts'
-import { quickSettings, usualSettings } from '../../bench/cluster/settings.ts'
 import type { ImageBenchmark } from '../../bench/image/image-benchmark.ts'
 import { quickImageSettings, usualImageSettings } from '../../bench/image/image-settings.ts'
 import { runImageBenchmark } from '../../bench/image/run-image-benchmark.ts'
@@ -20,6 +19,7 @@ import { startBenchProgress } from '../../reporters/bench/progress.ts'
 import { benchTableLines } from '../../reporters/bench/tables.ts'
 import { imageFindings } from '../../reporters/image-findings.ts'
 import { imageTableLines } from '../../reporters/image-table.ts'
+import { printable } from '../../reporters/printable.ts'
 import {
   withoutCharts,
   writeBenchPicture,
@@ -32,27 +32,29 @@ import { ExitCode } from '../exit-codes.ts'
 import { Interruption } from '../interruption.ts'
 import { checkWritable } from '../option-values.ts'
 import type { BenchOptions } from './options.ts'
+import { sweepChoice } from './sweep-choice.ts'
 import { printWorkloadRuns, workloadChoice } from './workload.ts'
 
 /** Runs the command and returns its exit code. `command` is the command line, for the report. */
 export async function bench(options: BenchOptions, command: string): Promise<ExitCode> {
   for (const path of [options.json, options.csv, options.svg]) if (path !== undefined) checkWritable(path)
   if (options.workload !== undefined) return benchWorkloads(options, command)
-  if (options.rate !== undefined) throw wrongUsage('--rate needs --workload; without it, use --loads')
+  if (options.rate !== undefined && options.image !== undefined) throw wrongUsage('--rate does not apply to --image')
   return options.image === undefined ? benchBroker(options, command) : benchImage(options, options.image, command)
 }
 
 async function benchBroker(options: BenchOptions, command: string): Promise<ExitCode> {
   const { bootstrap, against, againstName, csv, svg } = options
+  const choice = sweepChoice(options)
   const result = await withProgress((watcher) =>
-    runClusterBenchmark({ settings: settingsOf(options), bootstrap, against, againstName, command, watcher }),
+    runClusterBenchmark({ ...choice, bootstrap, against, againstName, command, watcher }),
   )
   const page = await writeBenchReport(folderOf(options, result), result)
   if (csv !== undefined) writeFileSync(csv, benchCsv(result))
   if (svg !== undefined && !(await writeBenchPicture(svg, result))) {
     process.stderr.write(`${svg} was not written: there is no chart to draw\n`)
   }
-  return printResults(options, result, page, [...benchFindings(result), '', ...benchTableLines(result)])
+  return printResults(options, result, page, [...benchTableLines(result), '', ...benchFindings(result).map(printable)])
 }
 
 async function benchWorkloads(options: BenchOptions, command: string): Promise<ExitCode> {
@@ -111,30 +113,6 @@ async function withProgress<T>(measure: (watcher: BenchWatcher) => Promise<T>): 
     progress.stop()
     process.off('SIGTERM', end)
     interruption.dispose()
-  }
-}
-
-function settingsOf(options: BenchOptions): BenchSettings {
-  const base = options.quick === true ? quickSettings : usualSettings
-  const { batchBytes, tailBatchBytes, acks, codecs, inFlight, repeats, seconds, loads, latency, floor } = options
-  const { recordBytes, partitions, producers } = options
-  return {
-    ...base,
-    batchBytes: batchBytes ?? base.batchBytes,
-    tailBatchBytes: tailBatchBytes ?? base.tailBatchBytes,
-    acks: acks === undefined ? base.acks : [acks],
-    codecs: codecs ?? base.codecs,
-    recordBytes: recordBytes ?? base.recordBytes,
-    partitions: partitions ?? base.partitions,
-    // By default there is one connection per partition.
-    producers: producers ?? (partitions === undefined ? base.producers : [partitions[0]!, ...base.producers.slice(1)]),
-    replicas: options.replicas ?? base.replicas,
-    inFlight: inFlight ?? base.inFlight,
-    repeats: repeats ?? base.repeats,
-    measureMs: seconds === undefined ? base.measureMs : Math.round(seconds * 1_000),
-    loadMs: seconds === undefined ? base.loadMs : Math.round(seconds * 2_000),
-    loadPercents: latency ? (loads ?? base.loadPercents) : [],
-    floor,
   }
 }
 

@@ -1,42 +1,48 @@
 /** Declares `samsa bench` and its options. */
 
 import { type Command, Option } from 'commander'
+import { ROUNDS_MAX } from '../../bench/rounds/schedule.ts'
 import type { ExitCode } from '../exit-codes.ts'
-import { codecs, hostAndPort, integerIn, integersIn, partitionCounts, secondsUpTo, sizesIn } from '../option-values.ts'
+import {
+  codecs,
+  hostAndPort,
+  integerIn,
+  integersIn,
+  partitionCounts,
+  positiveMinutes,
+  secondsUpTo,
+  sizesIn,
+} from '../option-values.ts'
 import { provenanceOf } from '../provenance.ts'
-import { type BenchOptions, type CompareOptions, REPEATS_MAX } from './options.ts'
+import type { BenchOptions, CompareOptions } from './options.ts'
 
 /** Options of `samsa bench` that do not apply to `--workload`. */
 const sweepOptions = [
   ...['batchBytes', 'tailBatchBytes', 'acks', 'codecs', 'recordBytes', 'producers', 'inFlight', 'loads'],
   ...['latency', 'floor', 'image', 'svg', 'report'],
+  ...[
+    'minutes',
+    'precision',
+    'payload',
+    'lingerMs',
+    'transactionRecords',
+    'networkMbit',
+    'replication',
+    'transactions',
+  ],
 ]
 
 export function addBench(program: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
   const command = program
     .command('bench')
-    .description('measure a broker: throughput against batch size, acks, codec and more, latency against offered load')
+    .description(
+      'measure a broker: throughput, latency and CPU time by batch size and codec, replicas, consuming, transactions',
+    )
     .option('--bootstrap <host:port>', 'a running broker (default: start samsa for the measurement)', hostAndPort)
     .option('--against <host:port>', 'another broker, measured in turns with the first in the same run', hostAndPort)
     .option('--against-name <name>', 'the name of the other broker in the report (default: its address)')
-    .option('--batch-bytes <list>', 'batch sizes, such as 1k,16k,1m; 0 is a batch of one record', sizesIn(0, 1_048_576))
-    .addOption(new Option('--acks <which>', 'the acks setting (default: both)').choices(['1', 'all']))
-    .option('--tail-batch-bytes <list>', 'batch sizes at which reading at the tail is measured', sizesIn(0, 1_048_576))
-    .option('--codecs <list>', 'none, gzip, snappy, lz4, zstd; other sweeps use the first (default: all)', codecs)
-    .option('--record-bytes <list>', 'bytes of each record; other sweeps use the first', sizesIn(1, 1_000_000))
-    .option('--partitions <list>', 'partitions; other sweeps use the first', integersIn(1, 64))
-    .option('--producers <list>', 'producer connections; other sweeps use the first', integersIn(1, 64))
-    .option(
-      '--replicas <n>',
-      'replicas of each partition; with more than one, starts that many brokers (default: 1)',
-      integerIn(1, 9),
-    )
-    .option('--in-flight <n>', 'requests in flight per connection', integerIn(1, 100))
-    .option('--repeats <n>', 'how many times each point is measured', integerIn(1, REPEATS_MAX))
-    .option('--seconds <n>', 'how long each point is measured; may be fractional', secondsUpTo(600))
-    .option('--loads <list>', 'offered loads in percent of the highest rate', integersIn(1, 1_000))
-    .option('--no-latency', 'skip the latency measurement')
-    .option('--no-floor', 'skip the baseline (the minimal path)')
+  addSweepOptions(command)
+  command
     .option(
       '--image [list]',
       'instead, measure the memory, time and event loop delay of a metadata image with this many partitions (default: 1000,3000,10000)',
@@ -50,7 +56,7 @@ export function addBench(program: Command, argv: readonly string[], done: (code:
     )
     .option(
       '--rate <n>',
-      'mean records per second of --workload (default: depends on the workload)',
+      'records per second at which linger times are compared (default: 5000), or the mean rate of --workload',
       integerIn(1, 1_000_000),
     )
     .option('--quick', 'a smoke test of a few seconds; its figures are not reliable')
@@ -63,6 +69,53 @@ export function addBench(program: Command, argv: readonly string[], done: (code:
       done(await bench(options, provenanceOf(argv).command))
     })
   addCompare(command, done)
+}
+
+function addSweepOptions(command: Command): void {
+  command
+    .option('--batch-bytes <list>', 'batch sizes, such as 1k,16k,1m; 0 is a batch of one record', sizesIn(0, 1_048_576))
+    .addOption(new Option('--acks <which>', 'the acks setting (default: all)').choices(['1', 'all']))
+    .option('--tail-batch-bytes <list>', 'batch sizes at which reading at the tail is measured', sizesIn(0, 1_048_576))
+    .option('--codecs <list>', 'none, gzip, snappy, lz4, zstd; other sweeps use the first (default: all)', codecs)
+    .option('--record-bytes <list>', 'bytes of each record; other sweeps use the first', sizesIn(1, 1_000_000))
+    .addOption(
+      new Option(
+        '--payload <file>',
+        'send the lines of this file as records (default: generated JSON events)',
+      ).conflicts(['recordBytes', 'image']),
+    )
+    .option('--partitions <list>', 'partitions; other sweeps use the first', integersIn(1, 64))
+    .option('--producers <list>', 'producer connections; other sweeps use the first', integersIn(1, 64))
+    .option(
+      '--replicas <n>',
+      'replicas of each partition; with more than one, starts that many brokers (default: 1)',
+      integerIn(1, 9),
+    )
+    .option('--in-flight <n>', 'requests in flight per connection', integerIn(1, 100))
+    .option(
+      '--repeats <n>',
+      'rounds of each point; the minimum if --minutes or --precision is given',
+      integerIn(1, ROUNDS_MAX),
+    )
+    .option('--seconds <n>', 'how long each run is measured; may be fractional', secondsUpTo(600))
+    .option('--minutes <n>', 'the time limit (default: 5, or none with --repeats or --seconds)', positiveMinutes)
+    .option(
+      '--precision <percent>',
+      'add rounds until each 95 % interval is this narrow (default: 10)',
+      integerIn(1, 100),
+    )
+    .option('--linger-ms <list>', 'linger times at which latency is measured', integersIn(0, 10_000))
+    .option('--transaction-records <list>', 'records per transaction', integersIn(1, 10_000))
+    .option(
+      '--network-mbit <n>',
+      'the network speed for which a codec is recommended (default: 1000)',
+      integerIn(1, 1_000_000),
+    )
+    .option('--loads <list>', 'offered loads in percent of the highest rate', integersIn(1, 1_000))
+    .option('--no-latency', 'skip the latency measurement')
+    .option('--no-replication', 'skip the cost of acks=all and of replicas')
+    .option('--no-transactions', 'skip the transactions')
+    .option('--no-floor', 'skip the baseline (the minimal path)')
 }
 
 function addCompare(bench: Command, done: (code: ExitCode) => void): void {

@@ -42,6 +42,7 @@ export function compare(beforePath: string, afterPath: string, { threshold, targ
 function warnings(before: SavedResult, after: SavedResult): readonly string[] {
   return [
     ...(before.machine === after.machine ? [] : [`the machines differ: ${before.machine}; ${after.machine}`]),
+    ...(before.payload === after.payload ? [] : [`the data differs: ${before.payload}; ${after.payload}`]),
     ...[before, after].flatMap(({ path, wasInterrupted, failures }) => [
       ...(wasInterrupted === true ? [`the benchmark in ${path} was interrupted`] : []),
       ...(failures.length > 0 ? [`${path} has ${counted(failures.length, 'failed run')}`] : []),

@@ -3,8 +3,6 @@
 import type { LoadCodec } from '../../bench/load/load-jobs.ts'
 import type { Address } from '../../world/network.ts'
 
-export const REPEATS_MAX = 100
-
 export interface CompareOptions {
   /** In percent. */
   readonly threshold: number
@@ -26,10 +24,19 @@ export interface BenchOptions {
   readonly inFlight?: number
   readonly repeats?: number
   readonly seconds?: number
+  readonly minutes?: number
+  /** In percent. */
+  readonly precision?: number
+  readonly payload?: string
+  readonly lingerMs?: readonly number[]
+  readonly transactionRecords?: readonly number[]
+  readonly networkMbit?: number
   readonly loads?: readonly number[]
   /** False skips the latency measurement. */
   readonly latency: boolean
   readonly floor: boolean
+  readonly replication: boolean
+  readonly transactions: boolean
   /** Measures a metadata image of these sizes instead. True selects the default sizes. */
   readonly image?: readonly number[] | true
   /** Measures these workloads instead. True selects all five. */

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { ClusterBenchmark, SweepPoint } from '../../bench/cluster/cluster-benchmark.ts'
 import type { Measure, Series } from '../../bench/cluster/compare-results.ts'
 import type { Summary } from '../../bench/figures/statistics.ts'
+import { ROUNDS_MAX } from '../../bench/rounds/schedule.ts'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
 import { printable } from '../../reporters/printable.ts'
 import {
@@ -22,7 +23,6 @@ import {
 import { wrongUsage } from '../command-error.ts'
 import { lineOfValue, parseJson } from '../json-text.ts'
 import { readTextFile } from '../text-file.ts'
-import { REPEATS_MAX } from './options.ts'
 
 const ROWS_MAX = 10_000
 const ADVICE = 'give the result.json of a report of samsa bench, or its folder'
@@ -34,6 +34,8 @@ export interface SavedResult extends Pick<ClusterBenchmark, 'wasInterrupted' | '
   readonly machine: string
   readonly replicas: number
   readonly inFlight: number
+  /** The name of the data that was sent. */
+  readonly payload: string
   readonly series: readonly Series[]
 }
 
@@ -46,7 +48,7 @@ function fields(checks: Readonly<Record<string, Check>>): Check {
 }
 
 const amount = must('a number, 0 or more', (value) => Number.isFinite(value) && (value as number) >= 0)
-const summary = fields({ runs: listOf(amount, REPEATS_MAX) })
+const summary = fields({ runs: listOf(amount, ROUNDS_MAX) })
 const point = {
   target: anyText,
   shape: fields({ codec: oneOf(...COMPRESSIONS), batchBytes: integer(0), recordBytes: integer(0) }),
@@ -63,6 +65,7 @@ const benchmark = fields({
   version: must('1; a later version needs a later samsa', (value) => value === 1),
   machine: fields({ machine: anyText }),
   settings: fields({ replicas: optional(integer(1)), inFlight: integer(1) }),
+  payload: optional(fields({ name: anyText })),
   targets: listOf(anyText, ROWS_MAX),
   throughput: listOf(fields({ ...point, ...measured }), ROWS_MAX),
   tail: listOf(fields({ ...point, records: summary }), ROWS_MAX),
@@ -82,7 +85,8 @@ export function savedResult(given: string, chosen: string | undefined): SavedRes
   // Results of commit 2582f0b have no replication factor.
   const { replicas = 1, inFlight } = settings
   const series = seriesOf(saved, target)
-  return { path, target, machine: machine.machine, replicas, inFlight, wasInterrupted, failures, series }
+  const payload = saved.payload?.name ?? 'generated events'
+  return { path, target, machine: machine.machine, payload, replicas, inFlight, wasInterrupted, failures, series }
 }
 
 function benchmarkIn(path: string): ClusterBenchmark {

@@ -2,9 +2,9 @@
 
 import type { SweepPoint } from '../../bench/cluster/cluster-benchmark.ts'
 import type { Change, ComparedFigure, Comparison } from '../../bench/cluster/compare-results.ts'
+import { counted } from '../figures.ts'
 import { aligned } from './tables.ts'
 import { ratioText, sizeName } from './words.ts'
-import { counted } from '../figures.ts'
 
 const TITLES = [
   'measure',
@@ -31,7 +31,9 @@ export function comparisonLines({ thresholdPercent, figures, unmatched }: Compar
       `${count('improvement')} improved, ${count('within threshold')} within the threshold, ${open} undecided.`,
   ]
   if (open > 0)
-    lines.push('An undecided figure may hide a regression. More --repeats or --seconds narrow its interval.')
+    lines.push(
+      'An undecided figure may hide a regression. More --minutes with a smaller --precision narrow its interval.',
+    )
   for (const [side, series] of Object.entries(unmatched)) {
     if (series.length > 0) lines.push(`Not compared: ${counted(series.length, 'figure')} measured only ${side}.`)
   }

@@ -1,74 +1,125 @@
 /** A benchmark as CSV, with one row for each figure. */
 
-import type { ClusterBenchmark, LatencyResult, SweepPoint } from '../../bench/cluster/cluster-benchmark.ts'
+import type {
+  ClusterBenchmark,
+  OpenLoopResult,
+  SweepPoint,
+  ThroughputResult,
+} from '../../bench/cluster/cluster-benchmark.ts'
 import { basePoint } from '../../bench/cluster/sweep-points.ts'
+import { estimateOf } from '../../bench/figures/estimate.ts'
 import type { Summary } from '../../bench/figures/statistics.ts'
 import { csvText, textCell } from '../csv.ts'
 
 const COLUMNS = [
   ...['target', 'batch_bytes', 'codec', 'record_bytes', 'acks', 'partitions', 'producers', 'replicas', 'offered_per_s'],
-  ...['measure', 'value', 'min', 'max', 'samples'],
+  ...[
+    'measure',
+    'value',
+    'min',
+    'max',
+    'samples',
+    'estimate',
+    'ci95_low',
+    'ci95_high',
+    'linger_ms',
+    'transaction_records',
+  ],
 ]
 
 interface Place extends SweepPoint {
   readonly target: string
+  readonly replicas?: number
   readonly offeredPerSecond?: number
+  readonly lingerMs?: number
+  readonly recordsEach?: number
 }
 
-/** A measure with its unit, its value, the smallest and largest run, and the number of samples. */
-type Figure = readonly [string, number, number | undefined, number | undefined, number | undefined]
+/** A measure with its unit, and the numbers of the columns from `value` to `ci95_high`. */
+type Figure = readonly [measure: string, ...numbers: (number | undefined)[]]
+const NUMBERS = 7
 
-export function benchCsv({ settings, throughput, tail, latency }: ClusterBenchmark): string {
-  const rowsOf = (
-    { target, shape, acks, partitions, producers, offeredPerSecond }: Place,
-    figures: readonly Figure[],
-  ) =>
-    figures.map(([measure, ...numbers]) => [
+export function benchCsv(benchmark: ClusterBenchmark): string {
+  const {
+    settings,
+    throughput,
+    tail,
+    latency,
+    batching = [],
+    replication = [],
+    transactions = [],
+    codecs = [],
+  } = benchmark
+  const rowsOf = (given: Partial<Place>, figures: readonly Figure[], prefix = '') => {
+    const place = { target: '', replicas: settings.replicas, ...basePoint(settings), ...given }
+    const { target, shape, acks, partitions, producers, replicas, offeredPerSecond, lingerMs, recordsEach } = place
+    return figures.map(([measure, ...numbers]) => [
       ...[textCell(target), numberCell(shape.batchBytes), shape.codec, numberCell(shape.recordBytes), acks],
-      ...[partitions, producers, settings.replicas, offeredPerSecond].map(numberCell),
-      ...[measure, ...numbers.map(numberCell)],
+      ...[partitions, producers, replicas, offeredPerSecond].map(numberCell),
+      prefix + measure,
+      ...[...Array.from({ length: NUMBERS }, (_, index) => numbers[index]), lingerMs, recordsEach].map(numberCell),
     ])
+  }
   return csvText([
     COLUMNS,
-    ...throughput.flatMap((result) =>
-      rowsOf(result, [
-        ...median('produce_records_per_s', result.produceRecords),
-        ...median('produce_wire_bytes_per_s', result.produceBytes),
-        ...median('consume_records_per_s', result.consumeRecords),
-        ...median('consume_wire_bytes_per_s', result.consumeBytes),
-        ...median('produce_cpu_s_per_gb', result.cpuSecondsPerGigabyte),
-        ...median('produce_cpu_us_per_batch', result.cpuMicrosecondsPerBatch),
-        ...median('consume_cpu_s_per_gb', result.consumeCpuSecondsPerGigabyte),
-        ...single('compression_ratio', result.compressionRatio),
-        ...single('resident_bytes', result.residentBytes),
-      ]),
-    ),
+    ...throughput.flatMap((result) => rowsOf(result, throughputFigures(result))),
     ...tail.flatMap((result) =>
       rowsOf(result, [
         ...median('tail_records_per_s', result.records),
         ...median('tail_wire_bytes_per_s', result.bytes),
       ]),
     ),
-    ...latency.flatMap((result) => rowsOf({ ...basePoint(settings), ...result }, latencyFigures(result))),
+    ...latency.flatMap((result) => rowsOf(result, latencyFigures(result))),
+    ...batching.flatMap((result) => rowsOf(result, latencyFigures(result), 'batching_')),
+    ...replication.flatMap((result) => rowsOf(result, throughputFigures(result), 'replication_')),
+    ...transactions.flatMap((result) =>
+      rowsOf({ ...result, acks: 'all' }, median('transactions_per_s', result.transactions)),
+    ),
+    ...codecs.flatMap((result) =>
+      rowsOf(result, [
+        ...median('compress_cpu_s_per_gb', result.compressCpuSecondsPerGigabyte),
+        ...median('decompress_cpu_s_per_gb', result.decompressCpuSecondsPerGigabyte),
+      ]),
+    ),
   ])
 }
 
-function latencyFigures({ answeredPerSecond, publish, endToEnd, delay }: LatencyResult): readonly Figure[] {
+function throughputFigures(result: ThroughputResult): readonly Figure[] {
+  return [
+    ...median('produce_records_per_s', result.produceRecords),
+    ...median('produce_wire_bytes_per_s', result.produceBytes),
+    ...median('consume_records_per_s', result.consumeRecords),
+    ...median('consume_wire_bytes_per_s', result.consumeBytes),
+    ...median('produce_cpu_s_per_gb', result.cpuSecondsPerGigabyte),
+    ...median('produce_cpu_us_per_batch', result.cpuMicrosecondsPerBatch),
+    ...median('consume_cpu_s_per_gb', result.consumeCpuSecondsPerGigabyte),
+    ...single('compression_ratio', result.compressionRatio),
+    ...single('resident_bytes', result.residentBytes),
+    ...single('generator_busy_share', result.generatorBusy),
+  ]
+}
+
+function latencyFigures({ answeredPerSecond, publish, endToEnd, delay }: OpenLoopResult): readonly Figure[] {
   const distributions = Object.entries({ publish, end_to_end: endToEnd, generator_delay: delay })
   return [
     ...median('answered_per_s', answeredPerSecond),
     ...distributions.flatMap(([kind, { percentiles, samples }]) =>
-      percentiles.flatMap(({ name, us }) => single(`${kind}_${name}_us`, us, samples)),
+      percentiles.map(({ name, us, lowUs, highUs }): Figure => {
+        return [`${kind}_${name}_us`, us, undefined, undefined, samples, us, lowUs, highUs]
+      }),
     ),
   ]
 }
 
 function median(measure: string, summary: Summary | undefined): readonly Figure[] {
-  return summary === undefined ? [] : [[measure, summary.median, summary.low, summary.high, summary.runs.length]]
+  if (summary === undefined) return []
+  const { median: estimate, low, high, confidence } = estimateOf(summary.runs)
+  const interval = confidence === 0 ? [] : [low, high]
+  return [[measure, summary.median, summary.low, summary.high, summary.runs.length, estimate, ...interval]]
 }
 
-function single(measure: string, value: number | undefined, samples?: number): readonly Figure[] {
-  return value === undefined ? [] : [[measure, value, undefined, undefined, samples]]
+function single(measure: string, value: number | undefined): readonly Figure[] {
+  return value === undefined ? [] : [[measure, value]]
 }
 
 function numberCell(value: number | undefined): string {

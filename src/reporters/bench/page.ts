@@ -1,141 +1,107 @@
 /**
- * The page of a benchmark: the main finding as its headline, three overview charts, and collapsed sections for the
- * machine, the method, more charts, tables of all results, and limitations.
+ * The page of a benchmark: the finding and the advice, then each question with its answer and its chart, then how far the
+ * figures can be trusted. The method and the tables of all results are collapsed.
  */
 
 import type { ClusterBenchmark } from '../../bench/cluster/cluster-benchmark.ts'
-import { basePoint } from '../../bench/cluster/sweep-points.ts'
-import { benchFindings } from './findings.ts'
-import { percentile, TAIL_TITLES, THROUGHPUT_TITLES, tailCells, throughputCells } from './tables.ts'
-import { pointName, rate, ratioText } from './words.ts'
-import { counted, duration, grouped } from '../figures.ts'
-import { furtherCharts, mainCharts } from './questions/question.ts'
-import { chartRow, list, machineRows, table } from '../html/bench-parts.ts'
-import { pictureStyle } from '../html/chart-style.ts'
+import { list, table } from '../html/bench-parts.ts'
+import { thingClass } from '../html/chart-style.ts'
 import { escapeHtml, prose } from '../html/html.ts'
 import { WITHOUT_CHARTS } from '../html/load-d3.ts'
-import { definitions, folded, pageFrame } from '../html/page-frame.ts'
+import { folded, pageFrame } from '../html/page-frame.ts'
 import type { DrawValues } from '../html/value-chart.ts'
-
-const PICTURE_WIDTH = 720
-
-/** Returns the first chart as a standalone SVG on white, or undefined if there is none. */
-export function benchPicture(benchmark: ClusterBenchmark, draw: DrawValues): string | undefined {
-  const [first] = mainCharts(benchmark)
-  if (first === undefined) return undefined
-  const svg = draw(first.chart, PICTURE_WIDTH)
-  const style = `<style>${pictureStyle}</style><rect width="100%" height="100%" fill="#fff"/>`
-  const named = svg.includes('xmlns=') ? svg : svg.replace('<svg ', '<svg xmlns="http://www.w3.org/2000/svg" ')
-  return `${named.replace(/<svg [^>]*>/, (start) => start + style)}\n`
-}
+import { adviceSentence, networkMegabitsOf, recommendations } from './advice.ts'
+import { mainFinding, questionsOf } from './findings.ts'
+import { limitations, methodCard, setupSentence } from './method.ts'
+import { chartOf, legendOf, markOf, type Question } from './questions/question.ts'
+import { reliabilityOf, warningsOf } from './reliability.ts'
+import { benchTables, TABLE_KEY } from './tables.ts'
+import { networkName, percent, rate, rough } from './words.ts'
 
 /** Returns the HTML. If `draw` is undefined, it has no charts and the tables are expanded. */
 export function benchPage(benchmark: ClusterBenchmark, draw: DrawValues | undefined): string {
-  const [headline = '', ...others] = benchFindings(benchmark)
-  const { settings } = benchmark
-  return pageFrame(`samsa bench: ${headline}`, [
-    `<h1>${prose(headline)}</h1>`,
-    `<p class="soft">${prose(methodSentence(benchmark))}</p>`,
-    benchmark.wasInterrupted ? '<p class="warning">Interrupted: some runs are missing.</p>' : '',
-    draw === undefined ? `<p>${escapeHtml(WITHOUT_CHARTS)}</p>` : chartRow(mainCharts(benchmark), draw),
+  const [finding, advice] = [mainFinding(benchmark), adviceSentence(benchmark)]
+  const reliability = list(reliabilityOf(benchmark))
+  const tables = benchTables(benchmark).map(({ title, titles, rows }) => table(title, titles, rows))
+  const parts = [
+    `<h1>${prose(finding)}${advice === undefined ? '' : ` <span>${prose(advice)}</span>`}</h1>`,
+    ...warningsOf(benchmark).map((warning) => `<p class="warning">${prose(warning)}</p>`),
+    `<p class="soft">${prose(setupSentence(benchmark))}</p>`,
+    draw === undefined ? `<p>${escapeHtml(WITHOUT_CHARTS)}</p>` : '',
+    `<div class="questions">${[adviceSection(benchmark), ...questionsOf(benchmark).map((each) => section(each, draw))].join('\n')}</div>`,
+    reliability === ''
+      ? ''
+      : `<section class="trust"><h2>How far can these figures be trusted?</h2>${reliability}</section>`,
     folded('Method and machine', [methodCard(benchmark)]),
-    folded('Limitations', [limits(benchmark)]),
-    folded('More findings', [list(others)]),
-    folded('More charts', [chartRow(furtherCharts(benchmark), draw)]),
-    folded(
-      'All results',
-      [
-        table(
-          'Throughput',
-          THROUGHPUT_TITLES,
-          benchmark.throughput.map((result) => throughputCells(settings, result)),
-        ),
-        tailTable(benchmark),
-        ratioTable(benchmark),
-        latencyTable(benchmark),
-      ],
-      draw === undefined,
-    ),
-  ])
+    folded('Limitations', [limitations(benchmark)], benchmark.failures.length > 0),
+    folded('All results', [`<p class="soft">${TABLE_KEY}</p>`, ...tables], draw === undefined),
+  ]
+  return pageFrame(`samsa bench: ${finding}`, parts, STYLE)
 }
 
-/** Summarises the method, for readers of the charts. */
-function methodSentence({ settings, targets, machine }: ClusterBenchmark): string {
-  const { acks, shape } = basePoint(settings)
-  const by = acks === 'all' ? 'all in-sync replicas' : 'the leader'
-  const who = targets.length > 1 ? `${targets.join(' and ')}, measured in turns on` : 'On'
-  // Omits the operating system, which the machine section names.
-  const processor = machine.machine.split(', ').slice(0, 2).join(', ')
-  const runs =
-    settings.repeats > 1
-      ? `the median of ${counted(settings.repeats, 'run')}, with lines from the slowest to the fastest`
-      : 'one run of each'
-  return `${who} one machine (${processor}) that also generates the load. Records of ${grouped(shape.recordBytes)} B, acknowledged by ${by}; ${runs}.`
-}
-
-function methodCard(benchmark: ClusterBenchmark): string {
-  const { repeats, measureMs, warmUpMs, partitions, producers, inFlight, recordBytes } = benchmark.settings
-  return definitions([
-    ...machineRows(benchmark),
-    [
-      'runs',
-      `${repeats} of each point, interleaved; ${duration(measureMs)} each after ${duration(warmUpMs)} of warm-up`,
-    ],
-    [
-      'load',
-      `${partitions[0]} partitions, ${producers[0]} producer connections, ${inFlight} single-batch requests in flight on each; records of ${grouped(recordBytes[0]!)} B, distinct JSON events of an online shop`,
-    ],
-  ])
-}
-
-function tailTable({ tail }: ClusterBenchmark): string {
-  return tail.length === 0 ? '' : table('Reading at the tail while producing', TAIL_TITLES, tail.map(tailCells))
-}
-
-function ratioTable({ ratios, targets, settings }: ClusterBenchmark): string {
-  if (ratios.length === 0) return ''
-  const rows = ratios.map((result) => [
-    ...[result.what, pointName(settings, result), ratioText(result.ratio.median)],
-    `${ratioText(result.ratio.low)}–${ratioText(result.ratio.high)} (${Math.round(result.ratio.confidence * 100)} %)`,
-    result.difference,
-  ])
-  return table(`${targets[0]} by ${targets[1]}`, ['', 'point', 'ratio', 'interval of the median', 'verdict'], rows)
-}
-
-function latencyTable({ latency }: ClusterBenchmark): string {
-  if (latency.length === 0) return ''
-  const rows = latency.map(({ target, offeredPerSecond, keptUp, publish, endToEnd, delay }) => [
-    ...[target, rate(offeredPerSecond), keptUp ? 'yes' : 'no'],
-    ...(['p50', 'p99', 'p99.9'] as const).map((name) => percentile(publish, name)),
-    ...(['p50', 'p99', 'p99.9'] as const).map((name) => percentile(endToEnd, name)),
-    percentile(delay, 'p99'),
-  ])
+function adviceSection(benchmark: ClusterBenchmark): string {
+  const rows = recommendations(benchmark).flatMap(
+    ({ budgetMs, latency, result, capacity, limit, producerCpu, brokerCpu }) => {
+      if (budgetMs === undefined || latency === undefined) return []
+      const { shape, compressionRatio } = result
+      const cells = [
+        ...[
+          `${budgetMs} ms`,
+          shape.batchBytes === 0 ? '0' : String(shape.batchBytes),
+          String(latency.lingerMs),
+          shape.codec,
+        ],
+        ...[`${rough(capacity)} MB/s`, limit, percent(Math.max(0, 1 - 1 / compressionRatio))],
+        ...[producerCpu === 0 ? '–' : rough(producerCpu), brokerCpu === undefined ? '–' : rough(brokerCpu)],
+      ]
+      return `<tr>${cells.map((cell) => `<td>${prose(cell)}</td>`).join('')}</tr>`
+    },
+  )
+  if (rows.length === 0) return ''
+  const { targets, batching = [], settings } = benchmark
   const titles = [
-    'target',
-    'offered records/s',
-    'kept up',
-    'publish p50',
-    'p99',
-    'p99.9',
-    'end to end p50',
-    'p99',
-    'p99.9',
-    'generator late p99',
+    ...['latency budget', '<code>batch.size</code>', '<code>linger.ms</code>', '<code>compression.type</code>'],
+    ...['carries up to', 'limited by', 'bytes saved', 'producer CPU s/GB', 'broker CPU s/GB'],
   ]
-  return table('Latency at offered load', titles, rows)
+  const note =
+    `The budget is for 99 % of the records, from producer to consumer at ${rate(batching[0]!.offeredPerSecond)} records per second: ` +
+    'the measured latency plus the codec’s time for one batch. Add your network’s round trip. ' +
+    `Capacity is computed as the least of the broker’s measured rate, a ${networkName(networkMegabitsOf(benchmark))} network, ` +
+    `and ${settings.producers[0]} cores for compressing. Near that capacity, records wait longer.`
+  const head = `<thead><tr>${titles.map((title) => `<th>${title}</th>`).join('')}</tr></thead>`
+  const body = `<table class="figures">${head}<tbody>${rows.join('')}</tbody></table><p class="note">${prose(note)}</p>`
+  return `<section class="full"><h2>${prose(`Which settings suit ${targets[0]}?`)}</h2>${body}</section>`
 }
 
-function limits({ failures }: ClusterBenchmark): string {
-  const lines = [
-    'If other programs compete for the processors, a multithreaded broker gets a larger share than a single-threaded one, and the ratios mostly reflect the scheduler.',
-    'The load generator and the brokers share one machine and connect over loopback, so every broker gets only the processor time that the generator leaves.',
-    'One replica, no TLS; nothing is synced before it is acknowledged, as in Kafka: the page cache takes the writes.',
-    'MiB and GB are of records before compression. The records are synthetic JSON events with few words and many numbers; other data compresses differently.',
-    'Each request has one batch, encoded before the run. Clients that combine batches of several partitions in one request do better with small batches.',
-    'Throughput is measured in a closed loop, so it says nothing about waiting times. Latency is measured in an open loop, from the time each record was due. A percentile is reported only if at least ten samples exceed it.',
-    'Acknowledged records were read back and compared by count, offset and checksum; a run with a mismatch has no result. The minimal path stores nothing and cannot be read.',
-    'Runs last about a second, so they show neither a saturated disk cache nor a heap that fills over minutes.',
-    ...failures.map((failure) => `No result: ${failure}.`),
-  ]
-  return list(lines)
+/** The width of a section on a wide page, in the units of its charts. */
+const WIDTHS = { full: 1_160, half: 570 } as const
+const PANEL_WIDTH_MAX = 400
+
+function section(question: Question, draw: DrawValues | undefined): string {
+  const { title, answer, size } = question
+  const chart = draw === undefined || question.panels.length === 0 ? '' : figure(question, draw)
+  return `<section class="${size}"><h2>${prose(title)}</h2><p class="answer">${prose(answer)}</p>${chart}</section>`
 }
+
+function figure(question: Question, draw: DrawValues): string {
+  const { panels, unit, note, size } = question
+  const width = Math.min(PANEL_WIDTH_MAX, Math.floor(WIDTHS[size] / panels.length))
+  const legend = legendOf(question).map((series) => {
+    return `<span><span class="${thingClass(series.thing)}">${markOf(series)}</span> ${escapeHtml(series.name)}</span>`
+  })
+  const key = `<p class="key">${unit === undefined ? '' : `<span class="unit">${escapeHtml(unit)}</span>`}${legend.join('')}</p>`
+  const charts = `<div class="panels" style="--panel: ${width}px">${panels.map((panel) => draw(chartOf(panel, unit), width)).join('')}</div>`
+  return `<figure>${key}${charts}<figcaption class="note">${prose(note)}</figcaption></figure>`
+}
+
+const STYLE = `
+h1 span { display: block; font-size: .8em; font-weight: 500; margin-top: .5rem; }
+.warning { margin: .3rem 0; }
+.questions { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 30rem), 1fr)); column-gap: 2.5rem; }
+.questions section, .trust { border-top: 1px solid var(--line); padding: 1.1rem 0 1.3rem; min-width: 0; break-inside: avoid; }
+.questions .full { grid-column: 1 / -1; } .questions .half { display: grid; grid-row: span 3; grid-template: subgrid / minmax(0, 1fr); }
+section h2 { margin: 0 0 .25rem; } .answer { margin: 0 0 .8rem; max-width: 62rem; } .trust ul { margin: .4rem 0 0; padding-left: 1.2rem; }
+.questions figure { max-width: none; } .note { color: var(--soft); font-size: .875rem; line-height: 1.4; margin: .3rem 0 0; max-width: 62rem; }
+.key { display: flex; flex-wrap: wrap; gap: 0 1.1rem; font-size: .875rem; margin: 0 0 .4rem; max-width: none; } .key .unit { font-weight: 600; } .half .unit { flex-basis: 100%; }
+.panels { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, calc(var(--panel) * .75)), 1fr)); } .panels svg { max-width: calc(var(--panel) * 1.25); }
+`

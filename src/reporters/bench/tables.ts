@@ -1,78 +1,177 @@
-/** A benchmark as a table for a terminal. */
+/** All results of a benchmark as tables, for the page and for a terminal. Parentheses hold 95 % confidence intervals. */
 
-import type {
-  BenchSettings,
-  ClusterBenchmark,
-  TailResult,
-  ThroughputResult,
-} from '../../bench/cluster/cluster-benchmark.ts'
+import type { ClusterBenchmark, OpenLoopResult, ThroughputResult } from '../../bench/cluster/cluster-benchmark.ts'
+import { pairsOf } from '../../bench/cluster/compare-targets.ts'
 import { variationOf } from '../../bench/cluster/sweep-points.ts'
-import { digits, mebibytes, milliseconds, rate, sizeName } from './words.ts'
+import { differenceOf, type Interval, type Summary } from '../../bench/figures/statistics.ts'
+import { printable } from '../printable.ts'
+import { isGeneratorLimit, megabytesOf, percentileOf, ratioOf, scaled, written } from './results.ts'
+import { digits, rate, ratioText, sizeName, withInterval } from './words.ts'
 
-/** The columns of `throughputCells`. */
-export const THROUGHPUT_TITLES = [
-  ...['target', 'batch', 'acks', 'codec', 'varied', 'records/s', 'MiB/s', 'spread', 'catch-up read'],
-  ...['CPU s/GB', 'CPU µs/batch', 'resident'],
-] as const
+export interface BenchTable {
+  readonly title: string
+  readonly titles: readonly string[]
+  readonly rows: readonly (readonly string[])[]
+}
 
-const BYTES_PER_MEGABYTE = 1_000_000
+export const TABLE_KEY = 'Parentheses hold the 95 % confidence interval. With *, the load generator was the limit.'
 
-/** Returns the lines without newlines: throughput first, then latency. */
+/** Returns the lines without newlines. */
 export function benchTableLines(benchmark: ClusterBenchmark): readonly string[] {
-  const { settings, throughput, tail } = benchmark
-  const lines = [
-    ...aligned([THROUGHPUT_TITLES, ...throughput.map((result) => throughputCells(settings, result))]),
-    ...(tail.length === 0 ? [] : ['', ...aligned([TAIL_TITLES, ...tail.map(tailCells)])]),
+  const lines = benchTables(benchmark).flatMap(({ title, titles, rows }) => [title, ...aligned([titles, ...rows]), ''])
+  return lines.length === 0 ? [] : [...lines.map(printable), TABLE_KEY]
+}
+
+/** The tables that have rows, without the columns that have no entries. */
+export function benchTables(benchmark: ClusterBenchmark): readonly BenchTable[] {
+  return [
+    throughputTable,
+    ratioTable,
+    tailTable,
+    replicationTable,
+    codecTable,
+    transactionTable,
+    batchingTable,
+    loadTable,
   ]
-  if (benchmark.latency.length === 0) return lines
-  const rows = benchmark.latency.map(({ target, offeredPerSecond, keptUp, publish, endToEnd, delay }) => [
-    ...[target, rate(offeredPerSecond), keptUp ? 'yes' : 'no'],
-    ...[
-      percentile(publish, 'p50'),
-      percentile(publish, 'p99'),
-      percentile(endToEnd, 'p50'),
-      percentile(endToEnd, 'p99'),
-    ],
-    percentile(delay, 'p99'),
+    .map((tableOf) => tableOf(benchmark))
+    .filter(({ rows }) => rows.length > 0)
+    .map(({ title, titles, rows }) => {
+      const isUsed = (_: string, column: number): boolean => rows.some((row) => row[column] !== '')
+      return { title, titles: titles.filter(isUsed), rows: rows.map((row) => row.filter(isUsed)) }
+    })
+}
+
+const POINT_TITLES = ['batch', 'acks', 'codec', 'varied'] as const
+
+function pointCells({ settings }: ClusterBenchmark, result: ThroughputResult): readonly string[] {
+  return [sizeName(result.shape.batchBytes), result.acks, result.shape.codec, variationOf(settings, result) ?? '']
+}
+
+function throughputTable(benchmark: ClusterBenchmark): BenchTable {
+  const rows = benchmark.throughput.map((result) => [
+    ...[result.target, ...pointCells(benchmark, result), ...writeCells(result)],
+    cell(result.consumeRecords && megabytesOf(result.consumeRecords, result), digits, result.consumeGeneratorBusy),
+    ratioText(result.compressionRatio),
   ])
-  const titles = ['', 'offered/s', 'kept up', 'publish p50', 'p99', 'end to end p50', 'p99', 'generator late p99']
-  return [...lines, '', ...aligned([titles, ...rows])]
+  return { title: 'Throughput', titles: ['target', ...POINT_TITLES, ...WRITE_TITLES, 'read MB/s', 'compression'], rows }
 }
 
-/** A percentile in ms, or a dash if there are too few samples. */
-export function percentile(
-  { percentiles }: ClusterBenchmark['latency'][number]['publish'],
-  name: 'p50' | 'p99' | 'p99.9',
-): string {
-  const found = percentiles.find((each) => each.name === name)
-  return found === undefined ? '–' : milliseconds(found.us)
-}
+const WRITE_TITLES = ['rounds', 'records/s', 'written MB/s', 'CPU s/GB', 'memory MB'] as const
 
-/** The cells of a row, for both the terminal and the page. MiB count uncompressed records. */
-export function throughputCells(settings: BenchSettings, result: ThroughputResult): readonly string[] {
-  const { target, shape, acks, produceRecords, consumeRecords, residentBytes } = result
-  const inMebibytes = (records: number): string => mebibytes(records * shape.recordBytes).replace(/ MiB\/s$/, '')
+function writeCells(result: ThroughputResult): readonly string[] {
+  const { produceRecords, cpuSecondsPerGigabyte, residentBytes, generatorBusy } = result
   return [
-    ...[target, sizeName(shape.batchBytes), acks, shape.codec, variationOf(settings, result) ?? ''],
-    ...[rate(produceRecords.median), inMebibytes(produceRecords.median)],
-    `${inMebibytes(produceRecords.low)}–${inMebibytes(produceRecords.high)}`,
-    consumeRecords === undefined ? '–' : inMebibytes(consumeRecords.median),
-    result.cpuSecondsPerGigabyte === undefined ? '–' : digits(result.cpuSecondsPerGigabyte.median),
-    result.cpuMicrosecondsPerBatch === undefined ? '–' : digits(result.cpuMicrosecondsPerBatch.median),
-    residentBytes === undefined ? '–' : `${digits(residentBytes / BYTES_PER_MEGABYTE)} MB`,
+    ...[
+      String(produceRecords.runs.length),
+      rate(scaled(produceRecords).median),
+      cell(written(result), digits, generatorBusy),
+    ],
+    ...[figureCell(cpuSecondsPerGigabyte), residentBytes === undefined ? '–' : digits(residentBytes / 1e6)],
   ]
 }
 
-/** The columns of `tailCells`. */
-export const TAIL_TITLES = ['target', 'batch', 'acks', 'records/s at the tail', 'MiB/s', 'spread'] as const
+function ratioTable(benchmark: ClusterBenchmark): BenchTable {
+  const [first = '', second] = benchmark.targets
+  const rows = pairsOf(benchmark.throughput, first, second).map(([mine, theirs]) => {
+    const [write, cpu, read] = (['produceRecords', 'cpuSecondsPerGigabyte', 'consumeRecords'] as const).map((figure) =>
+      ratioOf(mine[figure], theirs[figure]),
+    )
+    const busy = (field: 'generatorBusy' | 'consumeGeneratorBusy') => Math.max(mine[field] ?? 0, theirs[field] ?? 0)
+    return [
+      ...[
+        ...pointCells(benchmark, mine),
+        cell(write, ratioText, busy('generatorBusy')),
+        write === undefined ? '–' : differenceOf(write),
+      ],
+      ...[cell(cpu, ratioText), cell(read, ratioText, busy('consumeGeneratorBusy'))],
+    ]
+  })
+  return {
+    title: `${first} / ${second}`,
+    titles: [...POINT_TITLES, 'write rate', 'verdict', 'CPU per GB', 'read rate'],
+    rows,
+  }
+}
 
-/** The cells of a row for tail reads. */
-export function tailCells({ target, shape, acks, records }: TailResult): readonly string[] {
-  const inMebibytes = (count: number): string => mebibytes(count * shape.recordBytes).replace(/ MiB\/s$/, '')
+function tailTable({ tail }: ClusterBenchmark): BenchTable {
+  const rows = tail.map((result) => [
+    ...[result.target, sizeName(result.shape.batchBytes), result.acks, rate(scaled(result.records).median)],
+    cell(megabytesOf(result.records, result), digits, result.generatorBusy),
+  ])
+  return {
+    title: 'Reading at the tail while producing',
+    titles: ['target', 'batch', 'acks', 'records/s', 'MB/s'],
+    rows,
+  }
+}
+
+function replicationTable({ replication = [] }: ClusterBenchmark): BenchTable {
+  const rows = replication.map((each) => [
+    each.target,
+    String(each.brokers),
+    String(each.replicas),
+    each.acks,
+    ...writeCells(each),
+  ])
+  return { title: 'Replicas and acks', titles: ['target', 'brokers', 'replicas', 'acks', ...WRITE_TITLES], rows }
+}
+
+function codecTable({ codecs = [] }: ClusterBenchmark): BenchTable {
+  const rows = codecs.map((each) => [
+    ...[each.shape.codec, sizeName(each.shape.batchBytes)],
+    ...[each.compressCpuSecondsPerGigabyte, each.decompressCpuSecondsPerGigabyte].map(figureCell),
+  ])
+  return { title: 'CPU seconds per GB in the client', titles: ['codec', 'batch', 'compress', 'decompress'], rows }
+}
+
+function transactionTable({ transactions = [] }: ClusterBenchmark): BenchTable {
+  const rows = transactions.map((each) => [
+    each.target,
+    String(each.recordsEach),
+    cell(scaled(each.transactions), rate, each.generatorBusy),
+  ])
+  return { title: 'Transactions', titles: ['target', 'records each', 'transactions/s'], rows }
+}
+
+function batchingTable({ batching = [] }: ClusterBenchmark): BenchTable {
+  const rows = batching.map((each) => [
+    ...[each.target, sizeName(each.shape.batchBytes), String(each.lingerMs), String(each.recordsPerBatch)],
+    ...latencyCells(each),
+  ])
+  return {
+    title: 'Latency by batch size and linger time, in ms',
+    titles: ['target', 'batch', 'linger', 'records', ...LATENCY_TITLES],
+    rows,
+  }
+}
+
+function loadTable({ latency }: ClusterBenchmark): BenchTable {
+  const rows = latency.map((each) => [each.target, rate(each.offeredPerSecond), ...latencyCells(each)])
+  return { title: 'Latency by load, in ms', titles: ['target', 'records/s', ...LATENCY_TITLES], rows }
+}
+
+const LATENCY_TITLES = ['kept up', 'ack p50', 'p99', 'end-to-end p50', 'p99', 'generator late p99'] as const
+
+function latencyCells({ keptUp, publish, endToEnd, delay }: OpenLoopResult): readonly string[] {
+  const percentiles = [publish, endToEnd].flatMap((figures) => [
+    percentileOf(figures, 'p50'),
+    percentileOf(figures, 'p99'),
+  ])
+  const late = percentileOf(delay, 'p99')
   return [
-    ...[target, sizeName(shape.batchBytes), acks, rate(records.median), inMebibytes(records.median)],
-    `${inMebibytes(records.low)}–${inMebibytes(records.high)}`,
+    keptUp ? 'yes' : 'no',
+    ...percentiles.map((each) => cell(each, digits)),
+    late === undefined ? '–' : digits(late.median),
   ]
+}
+
+function figureCell(figure: Summary | undefined): string {
+  return cell(figure && scaled(figure), digits)
+}
+
+function cell(figure: Interval | undefined, text: (value: number) => string, generatorBusy?: number): string {
+  return figure === undefined ? '–' : `${isGeneratorLimit(generatorBusy) ? '* ' : ''}${withInterval(figure, text)}`
 }
 
 /** Rows of cells as lines, each column as wide as its widest cell. */

@@ -1,15 +1,9 @@
 /** Formats benchmark results with three significant digits and units. */
 
-import type { BenchSettings, SweepPoint } from '../../bench/cluster/cluster-benchmark.ts'
-import { variationOf } from '../../bench/cluster/sweep-points.ts'
+import type { Interval } from '../../bench/figures/statistics.ts'
 import { grouped } from '../figures.ts'
 
 const MEBIBYTE = 1_024 * 1_024
-
-/** Bytes per second: `731 MiB/s`. */
-export function mebibytes(bytesPerSecond: number): string {
-  return `${digits(bytesPerSecond / MEBIBYTE)} MiB/s`
-}
 
 /** A count per second: `84 200`. */
 export function rate(perSecond: number): string {
@@ -40,11 +34,43 @@ export function sizeName(batchBytes: number): string {
   return batchBytes % 1_024 === 0 ? `${batchBytes / 1_024} KiB` : `${grouped(batchBytes)} B`
 }
 
-/** Names a point of the sweep: `batches of 16 KiB, acks=all, lz4`, followed by any other parameter that varies. */
-export function pointName(settings: BenchSettings, point: SweepPoint): string {
-  const { shape, acks } = point
-  const size = shape.batchBytes === 0 ? 'one record per batch' : `batches of ${sizeName(shape.batchBytes)}`
-  const variation = variationOf(settings, point)
-  const others = [...(shape.codec === 'none' ? [] : [shape.codec]), ...(variation === undefined ? [] : [variation])]
-  return [`${size}, acks=${acks}`, ...others].join(', ')
+/** Rounds to two significant digits, for sentences: `0.46`, `5.0`, `1 300`. */
+export function rough(value: number): string {
+  const rounded = Number(value.toPrecision(2))
+  return rounded >= 10 ? grouped(rounded) : rounded.toPrecision(2)
+}
+
+/** A share as a percentage: `72 %`. */
+export function percent(share: number): string {
+  return `${Math.round(share * 100)} %`
+}
+
+/** An estimate with its interval, if it has one: `1.48 (1.41–1.55)`. */
+export function withInterval({ median, low, high, confidence }: Interval, text: (value: number) => string): string {
+  return confidence === 0 ? text(median) : `${text(median)} (${text(low)}–${text(high)})`
+}
+
+/** `0.66 to 2.38`, or one number if both ends read the same. */
+export function spanText(values: readonly number[], text: (value: number) => string): string {
+  return [...new Set([Math.min(...values), Math.max(...values)].map(text))].join(' to ')
+}
+
+/** `a, b and c`. */
+export function listed(items: readonly string[]): string {
+  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`
+}
+
+/** `batches of 16 KiB`. */
+export function batchesOf(batchBytes: number): string {
+  return `batches of ${sizeName(batchBytes)}`
+}
+
+/** `lz4`, or `no compression`. */
+export function codecName(codec: string): string {
+  return codec === 'none' ? 'no compression' : codec
+}
+
+/** `1 Gbit/s`, `100 Mbit/s`. */
+export function networkName(megabits: number): string {
+  return megabits >= 1_000 ? `${megabits / 1_000} Gbit/s` : `${megabits} Mbit/s`
 }

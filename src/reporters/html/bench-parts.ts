@@ -3,11 +3,16 @@
 import type { MachineCard } from '../../bench/cluster/cluster-benchmark.ts'
 import { milliseconds } from '../bench/words.ts'
 import { duration } from '../figures.ts'
-import type { BenchChart } from '../bench/questions/question.ts'
 import { escapeHtml, prose } from './html.ts'
-import type { DrawValues } from './value-chart.ts'
+import type { DrawValues, ValueChart } from './value-chart.ts'
 
 const GIBIBYTE = 1_024 ** 3
+
+/** A chart and its heading. */
+export interface BenchChart {
+  readonly title: string
+  readonly chart: ValueChart
+}
 
 /** The metadata that every benchmark result has. */
 interface Measured {

@@ -75,7 +75,9 @@ export function drawBars(plot: Plot, series: readonly ChartSeries[]): void {
         .attr('x', (middle - width / 2 + 1).toFixed(1))
         .attr('width', (width - 2).toFixed(1))
       bar.attr('y', plot.y(point.y).toFixed(1)).attr('height', (plot.bottom - plot.y(point.y)).toFixed(1))
-      nameValue(bar.attr('fill', 'currentColor').attr('fill-opacity', 0.75), one.name, point)
+      bar.attr('fill', 'currentColor').attr('fill-opacity', point.isHollow === true ? 0.15 : 0.75)
+      if (point.isHollow === true) bar.attr('stroke', 'currentColor')
+      nameValue(bar, one.name, point)
       // Uses the text colour, because it is drawn on top of the bar.
       drawWhisker(plot.svg, plot, point, middle)
     }
@@ -152,6 +154,7 @@ function drawMark(group: Selection, x: number, y: number, { thing }: ChartSeries
   return mark.attr('fill', 'currentColor').attr('stroke', 'currentColor').attr('stroke-width', 1.5)
 }
 
-function nameValue(mark: Selection, name: string, { x, y }: ChartPoint): void {
-  mark.append('title').text(`${name}, ${x}: ${Number(y.toPrecision(3))}`)
+function nameValue(mark: Selection, name: string, { x, y, low = y, high = y }: ChartPoint): void {
+  const [value, from, to] = [y, low, high].map((each) => Number(each.toPrecision(3)))
+  mark.append('title').text(`${name}, ${x}: ${value}${low === high ? '' : ` (${from} to ${to})`}`)
 }

@@ -6,7 +6,7 @@ import { imageSteps } from '../../bench/image/image-benchmark.ts'
 import { digits } from '../bench/words.ts'
 import { grouped } from '../figures.ts'
 import { HOLD_MS_MAX } from '../image-findings.ts'
-import type { BenchChart } from '../bench/questions/question.ts'
+import type { BenchChart } from './bench-parts.ts'
 import type { ChartSeries } from './chart-marks.ts'
 
 /** Returns the charts for which there are results. */

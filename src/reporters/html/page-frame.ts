@@ -6,15 +6,15 @@
 import { pageChartStyle } from './chart-style.ts'
 import { escapeHtml } from './html.ts'
 
-/** A page; the parts are HTML. */
-export function pageFrame(title: string, parts: readonly string[]): string {
+/** A page; the parts are HTML, and `style` is further CSS. */
+export function pageFrame(title: string, parts: readonly string[], style = ''): string {
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${escapeHtml(title)}</title>
-<style>${STYLE}</style>
+<style>${STYLE}${style}</style>
 </head>
 <body>
 ${parts.filter((part) => part !== '').join('\n')}

@@ -24,6 +24,10 @@ export interface ValueChart {
   readonly isLogarithmic?: boolean
   /** A horizontal reference line. */
   readonly reference?: number
+  /** Values that the vertical axis must cover too. Charts that are given each other's values share one scale. */
+  readonly covers?: readonly number[]
+  /** Default: true. */
+  readonly hasLegend?: boolean
   readonly series: readonly ChartSeries[]
 }
 
@@ -46,7 +50,7 @@ const RIGHT = 14
 const RIGHT_OF_NUMBERS = 28
 
 function draw(node: D3Node, chart: ValueChart, width: number): string {
-  const legend = legendRows(chart.series, width)
+  const legend = chart.hasLegend === false ? [] : legendRows(chart.series, width)
   const top = legend.length * LEGEND_ROW + LABEL_ROW
   const bottom = top + PLOT_HEIGHT
   const height = bottom + BOTTOM
@@ -78,8 +82,13 @@ interface VerticalScale {
   readonly ticks: readonly number[]
 }
 
+/** The values of a chart, with the ends of their whiskers. */
+export function valuesOf({ series }: ValueChart): readonly number[] {
+  return series.flatMap(({ points }) => points.flatMap(({ y, low = y, high = y }) => [y, low, high]))
+}
+
 function verticalScale(node: D3Node, chart: ValueChart): VerticalScale {
-  const values = chart.series.flatMap(({ points }) => points.flatMap(({ y, low = y, high = y }) => [y, low, high]))
+  const values = [...valuesOf(chart), ...(chart.covers ?? [])]
   const all = chart.reference === undefined ? values : [...values, chart.reference]
   const most = Math.max(...all, Number.MIN_VALUE)
   if (chart.isLogarithmic !== true) {

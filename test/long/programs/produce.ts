@@ -10,7 +10,7 @@
 
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ExampleEvents } from '../../../src/bench/load/batch-pool.ts'
+import { ExampleEvents } from '../../../src/bench/load/example-events.ts'
 import { integerIn } from '../../../src/cli/option-values.ts'
 import { Client } from '../../../src/client/client.ts'
 import { createRealWorld } from '../../../src/real/world.ts'

@@ -6,7 +6,8 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import type { ClusterBenchmark } from '../../../src/bench/cluster/cluster-benchmark.ts'
-import { benchPage, benchPicture } from '../../../src/reporters/bench/page.ts'
+import { benchPage } from '../../../src/reporters/bench/page.ts'
+import { benchPicture } from '../../../src/reporters/bench/picture.ts'
 import { loadValueCharts } from '../../../src/reporters/html/value-chart.ts'
 
 const root = new URL('../../../', import.meta.url)

@@ -9,7 +9,9 @@ const plain: BenchSettings = {
 }
 
 test('a size whose batch would be that of another size is not measured twice', () => {
-  const sizes = sweepPoints(plain).map(({ shape }) => shape.batchBytes)
+  const sizes = sweepPoints({ ...plain, batchBytes: [0, 1_024, 4_096, 16_384, 65_536, 262_144, 1_048_576] }).map(
+    ({ shape }) => shape.batchBytes,
+  )
   // With records of 1000 bytes, one fits in 1 KiB.
   expect(sizes).toEqual([0, 4_096, 16_384, 65_536, 262_144, 1_048_576])
 })

@@ -1,74 +1,55 @@
 import { expect, test } from 'vitest'
-import type { ClusterBenchmark, LatencyResult, ThroughputResult } from '../../../../src/bench/cluster/cluster-benchmark.ts'
-import { usualSettings } from '../../../../src/bench/cluster/settings.ts'
-import { type Difference, medianInterval, summaryOf } from '../../../../src/bench/figures/statistics.ts'
-import { benchFindings, kneeOf } from '../../../../src/reporters/bench/findings.ts'
-import { furtherCharts, mainCharts } from '../../../../src/reporters/bench/questions/question.ts'
+import type { ClusterBenchmark, LatencyResult } from '../../../../src/bench/cluster/cluster-benchmark.ts'
+import { benchFindings, mainFinding, questionsOf } from '../../../../src/reporters/bench/findings.ts'
 import { benchPage } from '../../../../src/reporters/bench/page.ts'
+import { kneeOf } from '../../../../src/reporters/bench/questions/latency.ts'
 import { loadValueCharts } from '../../../../src/reporters/html/value-chart.ts'
 import { openMessagingResults } from '../../../../src/reporters/open-messaging.ts'
+import { benchmarkOf, openLoopOf, throughputOf } from '../../../support/bench-results.ts'
 
-const shape = { codec: 'none', recordBytes: 1_000, batchBytes: 16_384 } as const
-const MEBIBYTE = 1_024 * 1_024
-const place = { acks: 'all', partitions: 4, producers: 4 } as const
-
-const throughput = (target: string, mebibytes: readonly number[]): ThroughputResult => ({
-  ...{ target, shape, ...place, recordsPerBatch: 16, compressionRatio: 1, residentBytes: undefined },
-  produceRecords: summaryOf(mebibytes.map((each) => each * 1_000)),
-  produceBytes: summaryOf(mebibytes.map((each) => each * MEBIBYTE)),
-  ...{ consumeRecords: undefined, consumeBytes: undefined, consumeCpuSecondsPerGigabyte: undefined },
-  cpuSecondsPerGigabyte: summaryOf([2]),
-  cpuMicrosecondsPerBatch: summaryOf([target === 'minimal path' ? 20 : 50]),
+const latency = (offeredPerSecond: number, keptUp: boolean): LatencyResult => ({
+  ...openLoopOf(offeredPerSecond, keptUp),
+  percent: 50,
 })
-
-const latency = (offeredPerSecond: number, keptUp: boolean): LatencyResult => {
-  const figures = { samples: 50, meanUs: 900, maxUs: 9_000, percentiles: [{ name: 'p50', us: 800 }] } as const
-  return {
-    ...{ target: 'samsa', shape, acks: 'all', percent: 50, offeredPerSecond, keptUp },
-    answeredPerSecond: summaryOf([offeredPerSecond]),
-    ...{ publish: figures, endToEnd: figures, delay: figures },
-  }
+const loads = [latency(1_000, true), latency(2_000, true), latency(3_000, false), latency(4_000, true)]
+const benchmark = (parts: Partial<ClusterBenchmark> = {}) => benchmarkOf({ latency: loads, ...parts })
+const conditions = {
+  warmUps: [],
+  ranOutOfTime: false,
+  otherCpuShare: 0.02,
+  disturbedRuns: 0,
+  keepsDeletedTopics: [],
+  omissions: [],
 }
 
-const benchmark = (parts: Partial<ClusterBenchmark> = {}): ClusterBenchmark => ({
-  ...{ version: 1, command: 'npx samsa bench --quick', startedMs: 0, tookMs: 9_000, wasInterrupted: false },
-  machine: {
-    ...{ machine: 'Abacus <9000>, 2 cores', memoryBytes: 2 ** 34, node: 'v20.20.2', loadBefore: 9.5, loadAfter: 8 },
-    disk: { syncs: 50, medianUs: 220, p95Us: 1_200 },
-  },
-  settings: usualSettings,
-  targets: ['samsa'],
-  throughput: [throughput('samsa', [300, 310, 290]), throughput('minimal path', [900])],
-  tail: [],
-  latency: [latency(1_000, true), latency(2_000, true), latency(3_000, false), latency(4_000, true)],
-  ratios: [],
-  failures: [],
-  ...parts,
-})
+/** samsa's runs at each batch size, beside another broker that always writes 100 MB/s. */
+const compared = (...points: readonly (readonly number[])[]) =>
+  benchmark({
+    targets: ['samsa', 'other'],
+    throughput: points.flatMap((runs, index) => {
+      const shape = { batchBytes: 16_384 << index }
+      return [
+        throughputOf('samsa', runs, shape),
+        throughputOf(
+          'other',
+          runs.map(() => 100),
+          shape,
+        ),
+      ]
+    }),
+  })
 
-const latencies = [latency(1_000, true), latency(2_000, false)]
-const other = {
-  targets: ['samsa', 'other'],
-  latency: [...latencies, ...latencies.map((each) => ({ ...each, target: 'other' }))],
-}
-const compared = (mine: number, theirs: number, difference: Difference) => {
-  const ratio = medianInterval([mine / theirs, mine / theirs])
-  const ratios = [{ what: 'produce', shape, ...place, ratio, difference }] as const
-  return benchmark({ ...other, throughput: [throughput('samsa', [mine]), throughput('other', [theirs])], ratios })
-}
-
-test('the headline is one sentence that is true whoever accepts more records', () => {
-  const headline = (report: ClusterBenchmark) => benchFindings(report)[0]
-  expect(headline(compared(230, 200, 'faster'))).toBe(
-    'At 16 KiB batches samsa accepts 1.15 times as many records as other.',
+test('the finding is true whoever is faster, and claims only what its interval supports', () => {
+  expect(mainFinding(compared([116, 114, 116, 114]))).toBe(
+    'samsa writes 1.15 times as fast as other (95 % interval: 1.13 to 1.17).',
   )
-  expect(headline(compared(100, 200, 'slower'))).toBe(
-    'At 16 KiB batches samsa accepts 0.50 times as many records as other.',
+  expect(mainFinding(compared([50, 50, 50]))).toMatch(/^samsa writes 0.50 times as fast as other \(/)
+  expect(mainFinding(compared([90, 130, 95, 120]))).toMatch(/\), which is within the noise\.$/)
+  expect(mainFinding(compared([200, 200]))).toBe('samsa writes 2.00 times as fast as other; too few runs to be sure.')
+  expect(mainFinding(compared([800, 800, 800], [50, 50, 50]))).toMatch(
+    /2.00 .* on average .*, but is slower at 1 of 2 points\.$/,
   )
-  expect(headline(compared(200, 200, 'no difference'))).toBe(
-    'At 16 KiB batches samsa accepts as many records as other, but single runs vary by as much.',
-  )
-  expect(headline(benchmark())).toBe('At 16 KiB batches samsa accepts 300 000 records of 1000 B per second.')
+  expect(mainFinding(benchmark())).toBe('samsa writes up to 300 MB/s, in batches of 16 KiB with no compression.')
 })
 
 test('the page names command, machine, disk and how busy it was', async () => {
@@ -84,35 +65,40 @@ test('the page names command, machine, disk and how busy it was', async () => {
   expect(page).toContain('Abacus &#60;9000&#62;')
 })
 
-test('the first charts have both brokers, each in the colour that it has on the whole page', () => {
-  const report = compared(230, 200, 'faster')
-  const codecs = report.throughput.map((each) => ({ ...each, shape: { ...shape, codec: 'lz4' as const } }))
-  const all = { ...report, throughput: [...report.throughput, ...codecs, throughput('minimal path', [900])] }
-  const colours = new Map<string, Set<number>>()
-  for (const { chart } of [...mainCharts(all), ...furtherCharts(all)]) {
-    for (const { name, thing } of chart.series) colours.set(name, (colours.get(name) ?? new Set()).add(thing))
+test('each broker has the same colour on the whole page', () => {
+  const report = compared([230, 220, 210])
+  const colours = new Set<string>()
+  for (const { panels } of questionsOf({
+    ...report,
+    throughput: [...report.throughput, throughputOf('minimal path', [900])],
+  })) {
+    for (const { name, thing } of panels.flatMap(({ series }) => series)) colours.add(`${name}: ${thing}`)
   }
-  expect(mainCharts(all).map(({ chart }) => chart.series.map(({ name }) => name))).toEqual([
-    ...[
-      ['samsa', 'other'],
-      ['samsa', 'other'],
-      ['samsa', 'other'],
-    ],
-  ])
-  expect([...colours.values()].map((things) => [...things])).toEqual([[0], [1], [2]])
+  expect([...colours]).toEqual(['samsa: 0', 'other: 1', 'minimal path: 2', 'samsa / other: 0'])
 })
 
 test('the page needs nothing but itself, and every chart says in words what it shows', async () => {
   const page = benchPage(benchmark(), await loadValueCharts())
-  expect(page).not.toMatch(/<script|<link|<img|src=|@import|url\(/)
+  expect(page).not.toMatch(/<script|<link|<img|src=|@import|url\(|NaN|undefined/)
   const charts = page.match(/<svg [^>]*>/g) ?? []
   expect(charts.length).toBeGreaterThan(2)
   for (const chart of charts) expect(chart).toMatch(/aria-label="[^"]{20,}"/)
 })
 
-test('rates of a thousand MiB/s and more stand in the table with all their digits', () => {
-  const page = benchPage(benchmark({ throughput: [throughput('samsa', [1_600, 1_650])] }), undefined)
-  expect(page).toMatch(/<td>1\s550<\/td>/)
+test('the names of a broker and of a payload stay text', async () => {
+  const name = '<b>"'
+  const report = benchmark({
+    targets: [name],
+    throughput: [throughputOf(name, [1, 2, 3])],
+    payload: { name, records: 5 },
+  })
+  // In an attribute, angle brackets are text.
+  expect(benchPage(report, await loadValueCharts()).replace(/aria-label="[^"]*"/g, '')).not.toContain('<b>')
+})
+
+test('rates of a thousand MB/s and more stand in the table with all their digits', () => {
+  const page = benchPage(benchmark({ throughput: [throughputOf('samsa', [1_600, 1_650])] }), undefined)
+  expect(page).toMatch(/<td>1\s625<\/td>/)
 })
 
 test('figures are in sight where there are no charts', () => {
@@ -120,22 +106,48 @@ test('figures are in sight where there are no charts', () => {
   expect(benchPage(benchmark(), () => '<svg></svg>')).toContain('<details><summary>All results</summary>')
 })
 
-test('a ratio whose interval spans 1 is told as no difference', () => {
-  const ratio = medianInterval([0.9, 1.3, 1.2, 1.1, 1.4])
-  const ratios = [{ what: 'produce', shape, ...place, ratio, difference: 'no difference' }] as const
-  const report = benchmark({ targets: ['samsa', 'other:1'], ratios })
-  expect(benchFindings(report).join()).toContain('no difference at 1')
-  expect(benchPage(report, undefined)).toContain('0.90–1.40 (94 %)')
+test('a ratio whose interval spans 1 is reported as no difference', () => {
+  const report = compared([90, 130, 95, 120])
+  expect(benchFindings(report).join()).toContain('within the noise at 1')
+  expect(benchPage(report, undefined)).toContain('<td>1.07 (0.77–1.51)</td><td>no difference</td>')
+})
+
+test('a point at which the load generator was the limit is named, and drawn hollow', () => {
+  const report = (generatorBusy: number) =>
+    benchmark({ conditions, throughput: [throughputOf('samsa', [1, 1, 1], {}, { generatorBusy })] })
+  expect(benchFindings(report(0.95)).join()).toContain(
+    'The load generator was the limit for 1 of 1 write rate of samsa.',
+  )
+  expect(questionsOf(report(0.95))[0]!.panels[0]!.series[0]!.points[0]!.isHollow).toBe(true)
+  expect(benchFindings(report(0.5)).join()).toContain('time to spare')
+})
+
+test('a missed precision, a rising rate and leftover data are reported', () => {
+  const warmUps = [{ target: 'other', tookMs: 9_000, isSteady: false, rates: [0.5, 1] }]
+  const report = {
+    ...compared([90, 130, 95, 120]),
+    conditions: { ...conditions, warmUps, ranOutOfTime: true, keepsDeletedTopics: ['other'] },
+  }
+  const text = benchFindings(report).join()
+  expect(text).toContain('1 of 1 point did not reach ±10 % before the time ended')
+  expect(text).toContain('The warm-up ended before the rate was steady for other')
+  expect(text).toContain('other keeps deleted topics')
+  expect(text).not.toContain('busy with other work')
+})
+
+test('a rate that still rises during the rounds is reported', () => {
+  const text = benchFindings(compared([100, 120, 150], [200, 260, 300], [300, 400, 450])).join()
+  expect(text.match(/The rate of \w+ \w+ by \d+ %/g)).toEqual(['The rate of samsa rose by 50 %'])
 })
 
 test('the knee is the last load before the first that answers did not keep up with', () => {
-  expect(kneeOf('samsa', benchmark().latency)?.offeredPerSecond).toBe(2_000)
+  expect(kneeOf('samsa', loads)?.offeredPerSecond).toBe(2_000)
   expect(kneeOf('samsa', [latency(1_000, false)])).toBeUndefined()
-  expect(benchFindings(benchmark()).join()).toContain('keeps up with 2 000 single records/s')
+  expect(benchFindings(benchmark()).join()).toContain('keeps up with 2 000 records per second')
 })
 
-test('a batch is compared with the minimal path by processor time', () => {
-  expect(benchFindings(benchmark()).join()).toContain('2.50 times the processor time of the minimal path')
+test('a batch is compared with the minimal path by CPU time', () => {
+  expect(benchFindings(benchmark()).join()).toContain('2.50 times the CPU time of the minimal path')
 })
 
 test('runs without a figure are named, and a benchmark with none says why', () => {

@@ -1,0 +1,43 @@
+/**
+ * The latencies of several rounds as one distribution. Percentiles come from all samples together, because a mean of
+ * percentiles is not a percentile.
+ *
+ * The samples of one round are not independent: one stall delays hundreds of records. The interval of a percentile therefore
+ * comes from how much the rounds differ in their share of samples below it. Source: Woodruff, JASA 47 (1952).
+ */
+
+import { halfWidthOf } from './estimate.ts'
+import { Histogram, type HistogramData, type Percentile, shareUpTo } from './histogram.ts'
+
+/** A distribution, without the percentiles for which there are too few samples. */
+export interface LatencyFigures {
+  readonly samples: number
+  readonly meanUs: number
+  readonly maxUs: number
+  readonly percentiles: readonly BoundedPercentile[]
+}
+
+/** A percentile with the ends of its 95 % confidence interval, if there were at least three rounds. */
+export interface BoundedPercentile extends Percentile {
+  readonly lowUs?: number
+  readonly highUs?: number
+}
+
+const ROUNDS_MIN = 3
+const WHOLE = 10_000
+
+export function latencyFiguresOf(rounds: readonly HistogramData[]): LatencyFigures {
+  const all = new Histogram()
+  for (const round of rounds) all.add(round)
+  const pooled = all.data()
+  const filled = rounds.filter(({ count }) => count > 0)
+  const percentiles = all.percentiles().map((percentile): BoundedPercentile => {
+    if (filled.length < ROUNDS_MIN) return percentile
+    const share = shareUpTo(pooled, percentile.us)
+    const half = halfWidthOf(filled.map((round) => shareUpTo(round, percentile.us)))
+    const valueAt = (at: number): number => all.valueAt(Math.min(1, Math.max(0, at)) * WHOLE)
+    const lowUs = Math.min(percentile.us, valueAt(share - half))
+    return { ...percentile, lowUs, highUs: Math.max(percentile.us, valueAt(share + half)) }
+  })
+  return { samples: all.count, meanUs: all.meanUs, maxUs: all.maxUs, percentiles }
+}

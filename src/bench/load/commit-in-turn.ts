@@ -1,0 +1,64 @@
+/**
+ * The closed loop of transactions, through samsa's client. Each producer writes to one partition, and begins its next
+ * transaction when the last has committed. Afterwards a `read_committed` consumer must find exactly the committed records.
+ */
+
+import { Client } from '../../client/client.ts'
+import type { TransactionalProducer } from '../../client/transactions/transactional-producer.ts'
+import type { World } from '../../world/world.ts'
+import type { TransactionJob, TransactionOutcome } from './load-jobs.ts'
+import { Stopwatch } from './stopwatch.ts'
+
+const TIMEOUT_MS = 15_000
+
+/** Runs the job. Rejects if anything fails. */
+export async function commitInTurn(
+  world: World,
+  job: TransactionJob,
+  values: readonly Uint8Array[],
+): Promise<TransactionOutcome> {
+  const client = new Client(world, { bootstrap: job.leaders, clientId: 'samsa-bench', defaultApiTimeoutMs: TIMEOUT_MS })
+  const producers = job.leaders.map((_, partition) =>
+    client.transactionalProducer({ transactionalId: `${job.idPrefix}-${partition}`, batchBytes: 256 * 1024 }),
+  )
+  let sent = 0
+  const commitFor = async (ms: number, producer: TransactionalProducer, partition: number): Promise<void> => {
+    const untilUs = world.clock.monotonicUs() + ms * 1_000
+    do {
+      const outcome = await producer.transaction((transaction) => {
+        for (let record = 0; record < job.recordsEach; record++) {
+          void transaction.send({ topic: job.topic, partition, value: values[sent++ % values.length]! })
+        }
+      })
+      if (outcome.kind === 'failed') throw new Error(`a transaction failed: ${outcome.message}`)
+    } while (world.clock.monotonicUs() < untilUs)
+  }
+  try {
+    await Promise.all(producers.map((producer, partition) => commitFor(job.warmUpMs, producer, partition)))
+    const [before, stopwatch] = [sent, new Stopwatch(world.clock)]
+    await Promise.all(producers.map((producer, partition) => commitFor(job.measureMs, producer, partition)))
+    const elapsed = stopwatch.stop()
+    await readCommitted(client, job, sent)
+    return { kind: 'committed', transactions: (sent - before) / job.recordsEach, ...elapsed }
+  } finally {
+    for (const producer of producers) producer.close()
+    client.close()
+  }
+}
+
+async function readCommitted(client: Client, { topic, leaders }: TransactionJob, committed: number): Promise<void> {
+  const consumer = client.consumer({ isolationLevel: 'read_committed', fetchMaxWaitMs: 10 })
+  consumer.assign(leaders.map((_, partition) => ({ topic, partition, from: 0 })))
+  let read = 0
+  try {
+    while (read < committed) {
+      const polled = await consumer.poll(TIMEOUT_MS)
+      if (polled.kind === 'failed') throw new Error(`the committed records could not be read: ${polled.message}`)
+      if (polled.records.length === 0) break
+      read += polled.records.length
+    }
+  } finally {
+    consumer.close()
+  }
+  if (read !== committed) throw new Error(`${committed} records were committed and ${read} were read`)
+}

@@ -1,0 +1,65 @@
+/** What acks=all and replicas cost. */
+
+import type { ClusterBenchmark, ReplicationResult } from '../../../bench/cluster/cluster-benchmark.ts'
+import { differenceOf } from '../../../bench/figures/statistics.ts'
+import { counted } from '../../figures.ts'
+import { isGeneratorLimit, ratioOf, scaled, written } from '../results.ts'
+import { batchesOf, percent, withInterval } from '../words.ts'
+import { byTarget, type Panel, pointOf, type Question } from './question.ts'
+
+export function replicationQuestion(benchmark: ClusterBenchmark): Question | undefined {
+  const { replication = [], targets } = benchmark
+  const own = replication.filter(({ target }) => target === targets[0])
+  const replicas = Math.max(...own.map((each) => each.replicas))
+  const find = (count: number, acks: string) => own.find((each) => each.replicas === count && each.acks === acks)
+  const [single, leaderOnly, all] = [find(1, 'all'), find(replicas, '1'), find(replicas, 'all')]
+  if (single === undefined || leaderOnly === undefined || all === undefined) return undefined
+  const acks = `acks=all ${shareText(all, leaderOnly)} acks=1`
+  const bars = {
+    xLabel: 'replicas, acks',
+    places: [...new Set((replicas > 1 ? [single, leaderOnly, all] : [leaderOnly, all]).map(placeOf))],
+    hasBars: true,
+  }
+  const panels: readonly Panel[] = [
+    {
+      ...bars,
+      yLabel: 'MB/s written',
+      series: byTarget(benchmark, replication, (each) =>
+        pointOf(placeOf(each), written(each), isGeneratorLimit(each.generatorBusy)),
+      ),
+    },
+    {
+      ...bars,
+      yLabel: 'CPU seconds per GB, all brokers',
+      series: byTarget(benchmark, replication, (each) =>
+        pointOf(placeOf(each), each.cpuSecondsPerGigabyte && scaled(each.cpuSecondsPerGigabyte)),
+      ),
+    },
+  ]
+  const setup = `A cluster of ${counted(all.brokers, 'broker')}, with ${batchesOf(all.shape.batchBytes)}.`
+  return {
+    title: 'What do replicas and acks=all cost?',
+    answer:
+      replicas > 1
+        ? `With ${replicas} replicas ${all.target} ${shareText(all, single)} one replica, and ${acks}.`
+        : `With one replica, ${acks}.`,
+    panels: panels.filter(({ series }) => series.length > 0),
+    note:
+      replicas > 1
+        ? `${setup} Brokers on one machine compete for its cores. With acks=1 the followers may fall behind, and their later work is not counted.`
+        : `${setup} The cost of replicas needs a larger cluster.`,
+    size: 'half',
+  }
+}
+
+function placeOf({ replicas, acks }: ReplicationResult): string {
+  return `${replicas}, ${acks}`
+}
+
+/** Compares two write rates; the name of the second follows. */
+function shareText(one: ReplicationResult, other: ReplicationResult): string {
+  const ratio = ratioOf(one.produceRecords, other.produceRecords)
+  if (ratio === undefined) return 'could not be compared with'
+  if (differenceOf(ratio) === 'no difference') return 'is within the noise of'
+  return `reaches ${withInterval(ratio, (share) => percent(share).slice(0, -2)).replace(/^\d+/, '$& %')} of the throughput of`
+}
