@@ -10,7 +10,7 @@ import { callApi } from './api-call.ts'
 import { afterIndefinite, failureOfCode, type Outcome } from './outcomes.ts'
 import type { Services } from './services.ts'
 
-/** Whom quotas apply to: a user, a client id, or both. Null is the default for all names that have no quota of their own. */
+/** The subject of quotas: a user, a client id, or both. Null is the default for all names that have no quota of their own. */
 export interface QuotaEntity {
   readonly user?: string | null
   readonly clientId?: string | null

@@ -82,7 +82,7 @@ export class Throttling {
     const isProduce = apiKey === apis.produce.key
     const byteKey = isProduce ? 'producer_byte_rate' : apiKey === apis.fetch.key ? 'consumer_byte_rate' : undefined
     const bytes = byteKey && applicable.get(byteKey)
-    // As in Kafka, request time does not limit a producer that cannot be told about it.
+    // As in Kafka, request time does not limit a producer that gets no responses.
     const time =
       isProduce && (charged.body as ProduceRequest).acks === 0 ? undefined : applicable.get('request_percentage')
     if (bytes === undefined && time === undefined) return undefined

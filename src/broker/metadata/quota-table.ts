@@ -7,7 +7,7 @@ import type { MetadataRecordInput } from '../../protocol/metadata-records/table.
 import type { UndoLog } from '../timeline/undo-log.ts'
 import type { Digest } from './digest.ts'
 
-/** Whom a quota applies to: a set of typed names. A null name is the default for its type. */
+/** The subject of a quota: a set of typed names. A null name is the default for its type. */
 export type QuotaEntity = readonly { readonly entityType: string; readonly entityName: string | null }[]
 
 /** An entity and its quotas by key, such as `producer_byte_rate`. */
