@@ -12,11 +12,13 @@
 
 import { CompressionError } from '../world/codecs.ts'
 import type { Crc32c } from './crc32c.ts'
+import { scanOrdinaryRecords } from './ordinary-records.ts'
 import {
   BATCH_FIELD,
   BATCH_HEADER_BYTES,
   batchBaseOffset,
   batchBaseSequence,
+  batchBaseTimestamp,
   batchBytes,
   batchCompression,
   batchCrc,
@@ -198,14 +200,28 @@ function checkFields(bytes: Uint8Array, at: number): BatchProblem | undefined {
 }
 
 function checkPlainOrCompressed(bytes: Uint8Array, at: number, limits: BatchLimits): BatchProblem | undefined {
-  if (batchCompression(bytes, at) === 'none') return checkRecords(bytes, at, limits)
+  if (batchCompression(bytes, at) === 'none') {
+    const records = bytes.subarray(at + BATCH_HEADER_BYTES, at + batchBytes(bytes, at))
+    return areSurelyValid(bytes, at, limits, records) ? undefined : checkRecords(bytes, at, limits)
+  }
   if (limits.decompressor === undefined) return undefined
   const records = decompressRecords(bytes, at, limits.decompressor, { isBorrowed: true })
   if (records instanceof CompressionError) {
     const kind = records.code === 'TOO_LARGE' ? 'TOO_LARGE' : 'INVALID_RECORD'
     return problem(kind, records.message, at + BATCH_HEADER_BYTES)
   }
-  return checkRecords(bytes, at, limits, records)
+  return areSurelyValid(bytes, at, limits, records) ? undefined : checkRecords(bytes, at, limits, records)
+}
+
+/** If this is true, `checkRecords` would find no problem. */
+function areSurelyValid(bytes: Uint8Array, at: number, limits: BatchLimits, records: Uint8Array): boolean {
+  if (batchTimestampType(bytes, at) === 'LogAppendTime') return false
+  const deltas = scanOrdinaryRecords(records, batchRecordCount(bytes, at), limits.requiresKeys === true)
+  if (deltas === undefined) return false
+  const { timestampMin = Number.MIN_SAFE_INTEGER, timestampMax = Number.MAX_SAFE_INTEGER } = limits
+  const base = batchBaseTimestamp(bytes, at)
+  const latest = base + deltas.max
+  return latest === batchMaxTimestamp(bytes, at) && latest <= timestampMax && base + deltas.min >= timestampMin
 }
 
 /** `records` has the decompressed records, if the batch is compressed. */
