@@ -1,24 +1,17 @@
 #!/usr/bin/env node
-import * as nodeModule from 'node:module'
 
 // These commands run from a bundle, which starts faster (build/command.mjs). The others run from single modules, so that
-// a stack trace from a simulation names the source files.
-const BUNDLED = [
-  'up',
-  'format',
-  'info',
-  'doctor',
-  'topics',
-  'produce',
-  'consume',
-  'groups',
-  'transactions',
-  'mirror',
-  'registry',
-]
+// a stack trace from a simulation names the source files, and because a script cannot load the registry's
+// optional packages.
+const BUNDLED = ['up', 'format', 'info', 'doctor', 'topics', 'produce', 'consume', 'groups', 'transactions', 'mirror']
 
-// From 22.8 on, Node can cache compiled code for the next start.
-nodeModule.enableCompileCache?.()
 const args = process.argv.slice(2)
-const { main } = await (BUNDLED.includes(args[0]) ? import('../dist/command/main.js') : import('../dist/cli/main.js'))
-await main(args)
+if (BUNDLED.includes(args[0])) {
+  const { runBundled } = await import('../dist/cli/cached-bundle.js')
+  await runBundled(args)
+} else {
+  // From 22.8 on, Node can cache compiled code for the next start.
+  process.getBuiltinModule('node:module').enableCompileCache?.()
+  const { main } = await import('../dist/cli/main.js')
+  await main(args)
+}

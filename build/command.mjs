@@ -1,27 +1,29 @@
 /**
- * Bundles the broker and the client commands from the compiler's output into `dist/command`, for `bin/samsa.js`. A broker
- * consists of about 600 modules, and Node takes more than twice as long to start it from single files. Each command still
- * loads only the chunks that it needs.
+ * Bundles the broker and the client commands from the compiler's output into one script, `dist/command/main.cjs`. A broker
+ * consists of about 600 modules, and Node takes several times as long to start it from single files. Each command still
+ * initialises only the modules that it needs. `src/cli/cached-bundle.ts` runs the script and caches its compiled code.
  */
 
-import { readdir, readFile, rm } from 'node:fs/promises'
-import { basename, join, relative } from 'node:path'
+import { createHash } from 'node:crypto'
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 
 const dist = fileURLToPath(new URL('../dist', import.meta.url))
 const outdir = join(dist, 'command')
-const fromOutdir = (path) => relative(outdir, path).replaceAll('\\', '/')
+/** The loader resolves paths from its own folder. */
+const fromLoader = (path) => `./${relative(join(dist, 'cli'), path).replaceAll('\\', '/')}`
 
 /** Leaves out the commands that `bin/samsa.js` never runs from the bundle, and with them the simulator. */
 const withoutOtherCommands = {
   name: 'without other commands',
   setup({ onResolve }) {
     onResolve(
-      { filter: /\/(bench|chaos|compare|demo|grade|lab|merge|mutants|replay|verify)\.js$/ },
+      { filter: /\/(bench|chaos|compare|demo|grade|lab|merge|mutants|registry|replay|verify)\.js$/ },
       ({ kind, path, resolveDir }) => {
         if (kind !== 'dynamic-import') return undefined
-        return { path: fromOutdir(join(resolveDir, path)), external: true }
+        return { path: fromLoader(join(resolveDir, path)), external: true }
       },
     )
   },
@@ -32,31 +34,49 @@ const originalUrls = {
   name: 'original URLs',
   setup({ onLoad }) {
     onLoad({ filter: /\.js$/ }, async ({ path }) => {
-      const original = JSON.stringify(fromOutdir(path))
-      const source = await readFile(path, 'utf8')
-      return { contents: source.replaceAll('import.meta.url', `(new URL(${original}, import.meta.url).href)`) }
+      const url = `(new URL(${JSON.stringify(fromLoader(path))}, __loaderUrl).href)`
+      return { contents: (await readFile(path, 'utf8')).replaceAll('import.meta.url', url) }
     })
   },
 }
 
-const { metafile } = await build({
+/** Loads these modules when one of their exports is first used, because many runs never use them. */
+const onFirstUse = {
+  name: 'on first use',
+  setup({ onResolve, onLoad }) {
+    onResolve(
+      { filter: /^(re2js|node:(child_process|crypto|dns|https?|tls|worker_threads|zlib))$/ },
+      ({ kind, path }) => (kind === 'import-statement' ? { path, namespace: 'lazy' } : { path, external: true }),
+    )
+    onLoad({ filter: /.*/, namespace: 'lazy' }, ({ path }) => ({
+      // esbuild gives its view of a CommonJS module the module's prototype, so that any name reaches the proxy.
+      contents: `let loaded
+        const get = (_, name) => name === '__esModule' ? undefined : (loaded ??= require(${JSON.stringify(path)}))[name]
+        module.exports = Object.create(new Proxy({}, { get }))`,
+    }))
+  },
+}
+
+const { outputFiles } = await build({
   entryPoints: [join(dist, 'cli/main.js')],
-  outdir,
+  write: false,
   bundle: true,
-  splitting: true,
   platform: 'node',
-  format: 'esm',
+  format: 'cjs',
   target: 'node20.19',
   packages: 'external',
   // Names stay, for stack traces.
   minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: 120,
-  metafile: true,
   logLevel: 'warning',
-  plugins: [withoutOtherCommands, originalUrls],
+  plugins: [withoutOtherCommands, originalUrls, onFirstUse],
 })
 
-// The names of chunks contain a hash, so old ones would pile up.
-const written = new Set(Object.keys(metafile.outputs).map((path) => basename(path)))
-for (const name of await readdir(outdir)) if (!written.has(name)) await rm(join(outdir, name))
+// A script that was compiled from a cache cannot import, so the loader does it.
+const code = outputFiles[0].text.replaceAll(/(?<![\w$.])import\(/g, '__import(')
+const hash = createHash('sha256').update(code).digest('hex').slice(0, 16)
+await rm(outdir, { recursive: true, force: true })
+await rm(join(dist, '.cache'), { recursive: true, force: true })
+await mkdir(outdir)
+await writeFile(join(outdir, 'main.cjs'), `// ${hash}\n(function (module, require, __import, __loaderUrl) {${code}})\n`)

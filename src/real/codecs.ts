@@ -20,7 +20,6 @@ interface NativeZstd {
   readonly levelParameter: number
 }
 
-const nativeZstd = findNativeZstd()
 const wasm = new WasmCodecs()
 
 /** Shared by all worlds, because no result depends on an earlier call. */
@@ -28,7 +27,8 @@ export const nativeCodecs: Codecs = {
   crc32c: (bytes, start, end) => crc32c(bytes.subarray(start, end)),
   compress(codec, bytes, level) {
     if (codec === 'gzip') return gzipSync(bytes, { level: level ?? constants.Z_DEFAULT_COMPRESSION })
-    if (codec === 'zstd' && nativeZstd !== undefined) {
+    const nativeZstd = codec === 'zstd' ? findNativeZstd() : undefined
+    if (nativeZstd !== undefined) {
       return nativeZstd.compress(bytes, { params: { [nativeZstd.levelParameter]: level ?? 3 } })
     }
     return wasm.compress(codec, bytes)?.slice() ?? compressPortably(codec, bytes)
