@@ -15,6 +15,7 @@ import type { World } from '../world/world.ts'
 import { RealClock } from './clock.ts'
 import { nativeCodecs } from './codecs.ts'
 import { realCryptography } from './cryptography.ts'
+import { realBackground } from './decompression-threads.ts'
 import { RealDisk } from './disk.ts'
 import { Life } from './life.ts'
 import { MemoryDisk } from './memory-disk.ts'
@@ -77,6 +78,7 @@ export function createRealWorld(given: RealWorldOptions): RealWorld {
     disk: createDisk(life, directory, handles.files),
     random: new RealRandom(),
     codecs: nativeCodecs,
+    background: realBackground(life),
     cryptography: realCryptography(life),
     patterns: re2Patterns,
     trace,

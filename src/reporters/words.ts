@@ -30,6 +30,7 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   BrokerStopped: 'a broker stopped cleanly',
   LogLoaded: 'a log was loaded',
   BatchAppended: 'a batch was appended',
+  BatchDecompressed: 'a batch was decompressed on another thread',
   LogFlushed: 'a log was flushed',
   SegmentRolled: 'a segment was rolled',
   SegmentDeleted: 'a segment was deleted',

@@ -13,7 +13,7 @@ export type ServerAnswer = readonly Part[] | 'none'
 
 /** Lets a Produce request that cannot append at once keep its place before the requests that follow it. */
 export interface Pipeline {
-  /** Starts no later request of the connection until `resumePipeline`. */
+  /** Starts no later request of the connection until `resumePipeline` has been called as often. */
   pausePipeline(): void
   /** The next request may start within this call. */
   resumePipeline(): void
@@ -43,7 +43,7 @@ export class Exchange implements ServerRequest {
   readonly header: RequestHeader
   readonly bytes: Uint8Array
   answer: ServerAnswer | undefined
-  pausesPipeline = false
+  #pauses = 0
   /** Lets the connection send responses and start requests. */
   readonly #advance: () => void
   #abandoned: (() => void) | undefined
@@ -66,6 +66,10 @@ export class Exchange implements ServerRequest {
     return this.header.apiKey === apis.produce.key
   }
 
+  get pausesPipeline(): boolean {
+    return this.#pauses > 0
+  }
+
   reply(answer: ServerAnswer): void {
     assert(this.answer === undefined, 'a request is answered once')
     this.answer = answer
@@ -74,11 +78,11 @@ export class Exchange implements ServerRequest {
   }
 
   pausePipeline(): void {
-    this.pausesPipeline = true
+    this.#pauses++
   }
 
   resumePipeline(): void {
-    this.pausesPipeline = false
+    this.#pauses--
     this.#advance()
   }
 

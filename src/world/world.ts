@@ -7,6 +7,7 @@
  * Each callback runs in a separate event, never inside the call that requested it.
  */
 
+import type { Background } from './background.ts'
 import type { Clock } from './clock.ts'
 import type { Codecs } from './codecs.ts'
 import type { Cryptography } from './cryptography.ts'
@@ -23,6 +24,7 @@ export interface World {
   readonly disk: Disk
   readonly random: Random
   readonly codecs: Codecs
+  readonly background: Background
   readonly cryptography: Cryptography
   readonly patterns: Patterns
   readonly trace: Trace

@@ -70,6 +70,13 @@ export const internalSettings = {
     isHiddenUnlessSet: true,
     doc: 'A large fetch response is read in pieces of this size while the earlier pieces are being sent. Less than a quarter of this size is read before the response begins.',
   },
+  'internal.produce.background.bytes': {
+    type: 'int',
+    default: 65_536,
+    min: 1,
+    isHiddenUnlessSet: true,
+    doc: 'A Produce request with at least this many bytes of gzip or zstd may be decompressed on another thread. Snappy needs four times as many, and LZ4 eight times.',
+  },
   'internal.replica.side.fetch.wait.ms': {
     type: 'int',
     default: 20,

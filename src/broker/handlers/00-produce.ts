@@ -24,6 +24,7 @@ import {
   refuseRequest,
   type TopicResult,
 } from '../produce/append-request.ts'
+import { decompressInBackground } from '../produce/background-decompression.ts'
 import { ProduceOperation } from '../produce/produce-operation.ts'
 import { hasTransactionalBatch, requestProblem } from '../produce/produce-validation.ts'
 import { ADDS_PARTITION_SINCE, appendVerified, transactionalBatches } from '../produce/transactional-batches.ts'
@@ -62,9 +63,33 @@ export const handleProduce = handler(apis.produce, needs, (services, context, re
   const call = { services, target, context, request, answer }
   const refusal = requestProblem(request)
   if (refusal !== undefined) refuse(call, refusal)
-  else if (request.transactionalId !== null) verifyAndAppend(call, request.transactionalId)
-  else acknowledge(call, appendRequest(target, context.apiVersion, request))
+  else decompressAndAppend(call)
 })
+
+/** The connection's later requests wait while other threads decompress, so that batches keep their order. */
+function decompressAndAppend(call: Call): void {
+  const { services, target, context, request } = call
+  const { apiVersion, pipeline } = context
+  const { settings, observer } = services
+  const bytesMin = settings.value('internal.produce.background.bytes')
+  let isAbandoned = false
+  const hasStarted = decompressInBackground(target, { apiVersion, request, bytesMin, observer }, (plain) => {
+    if (isAbandoned) return
+    append({ ...call, target: { ...target, plain } })
+    pipeline?.resumePipeline()
+  })
+  if (!hasStarted) return append(call)
+  pipeline?.pausePipeline()
+  context.whenGone?.(() => {
+    isAbandoned = true
+  })
+}
+
+function append(call: Call): void {
+  const { target, context, request } = call
+  if (request.transactionalId !== null) verifyAndAppend(call, request.transactionalId)
+  else acknowledge(call, appendRequest(target, context.apiVersion, request))
+}
 
 function refuse({ services, context, request, answer }: Call, code: ErrorCode): void {
   answer(request.acks === 0 ? 'close' : respond(services, context, refuseRequest(request, code)))

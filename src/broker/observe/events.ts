@@ -37,6 +37,8 @@ export type BrokerEvent =
       /** The batch as it is stored. It is valid only until the listener returns. */
       readonly batch: Uint8Array
     }
+  /** Another thread has finished with a produced batch, whose request now continues. */
+  | { readonly type: 'BatchDecompressed'; readonly partition: string }
   | { readonly type: 'LogFlushed'; readonly partition: string; readonly endOffset: number }
   | { readonly type: 'SegmentRolled'; readonly partition: string; readonly baseOffset: number }
   | { readonly type: 'SegmentDeleted'; readonly partition: string; readonly baseOffset: number }

@@ -9,6 +9,14 @@ import type { Partition } from '../replication/partition.ts'
 import type { Appended } from './produce-operation.ts'
 import { produceProblem, type RecordError, withTopicCompression } from './produce-validation.ts'
 
+/** The decompressed records of some of a request's batches, by the array that was sent. */
+export type PlainRecords = ReadonlyMap<Uint8Array, Uint8Array>
+
+export interface AppendServices {
+  readonly world: World
+  readonly plain?: PlainRecords
+}
+
 /** The outcome for one partition of a request. */
 export interface PartitionResult {
   readonly index: number
@@ -26,14 +34,14 @@ export interface PartitionResult {
 
 /** Appends the batch, recompressed if the topic requires it. The result does not wait for acknowledgements. */
 export function appendBatch(
-  world: World,
+  { world, plain }: AppendServices,
   partition: Partition,
   sent: Uint8Array | null,
   { acks, guard }: { readonly acks: number; readonly guard?: VerificationGuard | undefined },
 ): PartitionResult {
   const refused = partition.appendProblem(acks)
   if (refused !== undefined) return failureOf(partition, refused)
-  const problem = produceProblem(world, partition.log.config, sent)
+  const problem = produceProblem(world, partition.log.config, sent, sent === null ? undefined : plain?.get(sent))
   if (problem !== undefined || sent === null) {
     return failureOf(partition, problem?.errorCode ?? errorCode.INVALID_RECORD, problem?.message, problem?.recordErrors)
   }

@@ -3,19 +3,17 @@
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
 import { assert } from '../../world/assert.ts'
-import type { World } from '../../world/world.ts'
 import { isInternalTopic } from '../controller/topic-name.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { ACKS_ALL, type Partition } from '../replication/partition.ts'
 import type { Partitions } from '../replication/partitions.ts'
-import { appendBatch, failure, type PartitionResult } from './append-batch.ts'
+import { type AppendServices, appendBatch, failure, type PartitionResult } from './append-batch.ts'
 import { mergedTopics, type PartitionRecords, type TopicRecords } from './merged-topics.ts'
 import type { Appended } from './produce-operation.ts'
 import { formProblem, type ProduceProblem } from './produce-validation.ts'
 
 /** The parts of a broker that an append uses. */
-export interface ProduceServices {
-  readonly world: World
+export interface ProduceServices extends AppendServices {
   readonly image: MetadataImage
   readonly partitions: Partitions
   /** Whether the producer may write to a topic. Default: to all. */
@@ -36,7 +34,7 @@ export function appendRequest(
   services: ProduceServices,
   apiVersion: number,
   request: ProduceRequest,
-  appendTo: AppendTo = (partition, records) => appendBatch(services.world, partition, records, request),
+  appendTo: AppendTo = (partition, records) => appendBatch(services, partition, records, request),
 ): readonly TopicResult[] {
   const appending = { apiVersion, acks: request.acks, appendTo }
   return mergedTopics(request).map((topic) => appendToTopic(services, appending, topic))

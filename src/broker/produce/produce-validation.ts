@@ -18,12 +18,12 @@ import {
   MAGIC,
   NO_TIMESTAMP,
 } from '../../protocol/record-batch.ts'
-import { compressBatch, decompressBatch } from '../../protocol/record-batch-compression.ts'
+import { compressBatch, type Decompressor, decompressBatch } from '../../protocol/record-batch-compression.ts'
 import { correctMaxTimestamp } from '../../protocol/record-batch-patch.ts'
 import { type BatchLimits, type BatchProblemKind, validateBatch } from '../../protocol/record-batch-validation.ts'
 import { RecordCursor } from '../../protocol/records.ts'
 import { assert } from '../../world/assert.ts'
-import { type Codecs, CompressionError } from '../../world/codecs.ts'
+import { CompressionError } from '../../world/codecs.ts'
 import type { World } from '../../world/world.ts'
 import { compressionOf, isCompacted, type LogConfig } from '../config/topic-settings.ts'
 
@@ -49,11 +49,15 @@ const codes: { readonly [kind in Exclude<BatchProblemKind, 'MAX_TIMESTAMP'>]: Er
   TOO_LARGE: errorCode.MESSAGE_TOO_LARGE,
 }
 
-/** Returns why the records are refused, or undefined if they may be appended. May correct the batch's max timestamp. */
+/**
+ * Returns why the records are refused, or undefined if they may be appended. May correct the batch's max timestamp.
+ * `decompressed` has the batch's records, if they were decompressed in advance.
+ */
 export function produceProblem(
   { clock, codecs }: World,
   config: LogConfig,
   records: Uint8Array | null,
+  decompressed?: Uint8Array,
 ): ProduceProblem | undefined {
   if (records === null) return undefined
   const baseOffset = batchBaseOffset(records, 0)
@@ -64,7 +68,7 @@ export function produceProblem(
   if (records.length > config.maxMessageBytes) {
     return tooLarge(records, config)
   }
-  const asked = limits(config, clock.wallMs(), codecs)
+  const asked = limits(config, clock.wallMs(), decompressed === undefined ? codecs : { decompress: () => decompressed })
   const problem = validateBatch(records, 0, records.length, codecs.crc32c, asked)
   if (problem === undefined) return segmentProblem(config, records)
   if (problem.kind !== 'MAX_TIMESTAMP') {
@@ -192,7 +196,7 @@ function segmentProblem({ segmentBytes }: LogConfig, records: Uint8Array): Produ
   return { errorCode: errorCode.RECORD_LIST_TOO_LARGE, message }
 }
 
-function limits(config: LogConfig, nowMs: number, decompressor: Codecs): BatchLimits {
+function limits(config: LogConfig, nowMs: number, decompressor: Decompressor): BatchLimits {
   const requiresKeys = isCompacted(config)
   if (config.timestampType === 'LogAppendTime') return { isFromClient: true, requiresKeys, decompressor }
   return {

@@ -72,12 +72,12 @@ export function appendVerified(
 ): readonly TopicResult[] {
   const { acks } = request
   return appendRequest(services, apiVersion, request, (partition, records) => {
-    if (records === null || !needsVerification(records)) return appendBatch(services.world, partition, records, request)
+    if (records === null || !needsVerification(records)) return appendBatch(services, partition, records, request)
     const result = verified.get(partition)
     // This broker became the leader during the verification.
     if (result === undefined) return failure(partition.index, errorCode.NOT_LEADER_OR_FOLLOWER)
     if (result.errorCode !== errorCode.NONE) return unverified(partition.index, apiVersion, result.errorCode)
-    return appendBatch(services.world, partition, records, { acks, guard: result.guard })
+    return appendBatch(services, partition, records, { acks, guard: result.guard })
   })
 }
 

@@ -14,6 +14,7 @@ import type { KeyedDraws } from '../draws/keyed-draws.ts'
 import { KeyedRandom } from '../draws/keyed-random.ts'
 import type { EventLoop } from '../loop/event-loop.ts'
 import { Incarnation } from './incarnation.ts'
+import { simBackground } from './sim-background.ts'
 import { type ClockProfile, MachineClock, SimClock } from './sim-clock.ts'
 import { simCryptography } from './sim-cryptography.ts'
 import type { DiskProfile } from './sim-disk/disk-profile.ts'
@@ -112,6 +113,7 @@ export class SimNode {
     this.#incarnation = incarnation
     this.#network.powerOn(this.id)
     const clock = new SimClock(loop, incarnation, this.clock, this.#draws)
+    const random = new KeyedRandom(this.#draws, this.id, incarnation.number)
     return {
       incarnation: incarnation.number,
       get alive() {
@@ -120,8 +122,9 @@ export class SimNode {
       clock,
       network: new ProcessNetwork(this.#network, incarnation, this.#host),
       disk: new ProcessDisk(this.disk, incarnation),
-      random: new KeyedRandom(this.#draws, this.id, incarnation.number),
+      random,
       codecs: this.#codecs,
+      background: simBackground(clock, random, this.#codecs),
       cryptography: simCryptography(clock),
       patterns: re2Patterns,
       trace: this.#traceOf(incarnation),

@@ -40,6 +40,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   BrokerStopped: true,
   LogLoaded: true,
   BatchAppended: true,
+  BatchDecompressed: true,
   LogFlushed: true,
   SegmentRolled: true,
   SegmentDeleted: true,

@@ -25,6 +25,8 @@ interface State {
   readonly flushes: Map<string, { readonly endOffset: number; readonly atUs: number }[]>
   /** When the leader of each log last began to ask a coordinator about a transaction. */
   readonly verifyingUs: Map<string, number>
+  /** When another thread last finished decompressing a batch for each log. */
+  readonly decompressedUs: Map<string, number>
   imageUs: number
 }
 
@@ -54,7 +56,14 @@ export const answersComeWhenTheyCan: Invariant<State> = {
   source: 'Kafka’s DelayedOperationPurgatory',
   kind: 'liveness',
   scope: 'node',
-  initial: () => ({ pending: new Map(), changedUs: new Map(), flushes: new Map(), verifyingUs: new Map(), imageUs: 0 }),
+  initial: () => ({
+    pending: new Map(),
+    changedUs: new Map(),
+    flushes: new Map(),
+    verifyingUs: new Map(),
+    decompressedUs: new Map(),
+    imageUs: 0,
+  }),
   on: {
     ...{ BatchAppended: appended, HighWatermarkMoved: changed, ReplicaRoleChanged: changed },
     ...{ LogStartMoved: changed, LogTruncated: shortened, LogLoaded: shortened, IsrAdopted: changed },
@@ -70,6 +79,7 @@ export const answersComeWhenTheyCan: Invariant<State> = {
     StateEntered({ verifyingUs }, { state, partition = '' }, { nowUs }) {
       if (state === 'verifying-transaction') verifyingUs.set(partition, nowUs)
     },
+    BatchDecompressed: ({ decompressedUs }, { partition }, { nowUs }) => void decompressedUs.set(partition, nowUs),
     ImageApplied: (state, _, { nowUs }) => void Object.assign(state, { imageUs: nowUs }),
     BrokerStarting: ({ pending }) => pending.clear(),
     // A broker that stops completes what still waits.
@@ -114,7 +124,9 @@ function checkResponse(state: State, response: Response, model: Model): Outcome 
   const momentUs = node.momentUs + (partition === METADATA_DIRECTORY ? QUORUM_SYNCS * node.options.syncUs : 0)
   const readyUs = (name: string, at: number) =>
     flushedUs(state, response, node.replicas.get(name), at) ?? changedUs.get(name) ?? 0
-  const lateUs = doneUs - Math.max(beganUs, imageUs, ...partitions.map(readyUs))
+  const decompressedUs =
+    response.type === 'ProduceResponse' ? partitions.map((name) => state.decompressedUs.get(name) ?? 0) : []
+  const lateUs = doneUs - Math.max(beganUs, imageUs, ...decompressedUs, ...partitions.map(readyUs))
   const heldMs = Math.round((doneUs - beganUs) / 1000)
   // Nothing wakes a follower's fetch when the throttled rate has fallen.
   const isThrottled = (name: string) =>

@@ -14,6 +14,7 @@ export function drawLogSettings(choose: Chooser, draft: Draft): Settings {
       'internal.log.slice.logs': [1, 2],
       'log.segment.delete.delay.ms': [0, 200, 3000],
       'internal.disk.reserve.bytes': [4096, 65_536],
+      'internal.produce.background.bytes': [1, 1, 100],
     }),
     ...byCost(choose, 2, {
       'log.segment.bytes': [600, 1500, 4096],

@@ -158,7 +158,13 @@ describe('a request that waits for the coordinator', () => {
     const note = (what: string) => () => void calls.push(`${what} at ${broker.orders.log.endOffset}`)
     const pipeline = { pausePipeline: note('paused'), resumePipeline: note('resumed') }
     const context = { apiVersion: 12, listener: 'PLAINTEXT', pipeline, whenGone } as RequestContext
-    const services = { world: machine.world, image, partitions, ...broker.services } as Services
+    const services = {
+      world: machine.world,
+      image,
+      partitions,
+      settings: broker.settings,
+      ...broker.services,
+    } as Services
     handleProduce.handle(services, context, requestOf([batch(0)]) as never, note('responded'))
     return calls
   }

@@ -1,0 +1,35 @@
+/**
+ * Simulated background threads. A task takes a random time, so tasks overtake each other and other events. Some tasks
+ * are declined, some inputs are left to the caller, and outputs are overwritten when they are no longer lent.
+ */
+
+import { BACKGROUND_OUTPUT_BYTES_MAX, type Background } from '../../world/background.ts'
+import type { Clock } from '../../world/clock.ts'
+import { type Codecs, CompressionError } from '../../world/codecs.ts'
+import { drawBelow, type Random } from '../../world/random.ts'
+
+/** One in this many tasks is declined, and one in this many inputs is left out. */
+const DECLINED_ONE_IN = 8
+/** The longest time of a task is 2 to the power of a number below this, in microseconds: about 30 ms. */
+const DURATION_BITS = 16
+
+export function simBackground(clock: Clock, random: Random, codecs: Codecs): Background {
+  return {
+    decompress(inputs, done) {
+      if (drawBelow(random, DECLINED_ONE_IN) === 0) return false
+      clock.setTimer(drawBelow(random, 1 << drawBelow(random, DURATION_BITS)), () => {
+        let roomBytes = BACKGROUND_OUTPUT_BYTES_MAX
+        const outputs = inputs.map(({ codec, bytes }) => {
+          const output =
+            drawBelow(random, DECLINED_ONE_IN) === 0 ? undefined : codecs.decompress(codec, bytes, roomBytes)
+          if (output === undefined || output instanceof CompressionError) return undefined
+          roomBytes -= output.length
+          return output.slice()
+        })
+        done(outputs)
+        for (const output of outputs) output?.fill(0xdb)
+      })
+      return true
+    },
+  }
+}

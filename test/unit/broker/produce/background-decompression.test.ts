@@ -1,0 +1,92 @@
+import { describe, expect, it } from 'vitest'
+import { handleProduce } from '../../../../src/broker/handlers/00-produce.ts'
+import type { RequestContext } from '../../../../src/broker/handlers/request-context.ts'
+import type { Services } from '../../../../src/broker/handlers/services.ts'
+import { errorCode } from '../../../../src/protocol/errors.ts'
+import type { ProduceResponseInput } from '../../../../src/protocol/messages/00-produce.ts'
+import { compressBatch } from '../../../../src/protocol/record-batch-compression.ts'
+import { simCodecs } from '../../../../src/sim/devices/sim-codecs.ts'
+import type { Background } from '../../../../src/world/background.ts'
+import type { CompressionCodec } from '../../../../src/world/codecs.ts'
+import { batchOf } from '../../../support/broker/log-fixture.ts'
+import { PartitionFixture } from '../handlers/partition-fixture.ts'
+
+/** Starts a request on a broker whose background completes only when the test says so. */
+async function begin({ codec = 'gzip' as CompressionCodec, topic = 'orders', bytesMin = 60, accepts = true } = {}) {
+  const settings = { 'internal.produce.background.bytes': String(bytesMin) }
+  const broker = await PartitionFixture.start({}, { settings })
+  const calls: string[] = []
+  const note = (what: string) => calls.push(`${what} at ${broker.orders.log.endOffset}`)
+  const ends = { abandon: (): void => undefined, finish: (_change?: (plain: Uint8Array) => unknown): void => undefined }
+  const background: Background = {
+    decompress([input], done) {
+      const plain = simCodecs.decompress(input!.codec, input!.bytes, 1000) as Uint8Array
+      ends.finish = (change = (same) => same) => done([change(plain) as Uint8Array | undefined])
+      return accepts
+    },
+  }
+  const context = {
+    apiVersion: 9,
+    access: { allows: () => true },
+    pipeline: { pausePipeline: () => note('paused'), resumePipeline: () => note('resumed') },
+    whenGone: (abandon: () => void) => Object.assign(ends, { abandon }),
+  }
+  const { machine, image, partitions } = broker
+  const services = {
+    world: { ...machine.world, background },
+    image,
+    partitions,
+    settings: broker.settings,
+    observer: { watching: false },
+  } as unknown as Services
+  const partitionData = [{ index: 0, records: compressBatch(batchOf(), simCodecs, codec) }]
+  const request = { transactionalId: null, acks: 1, timeoutMs: 1000, topicData: [{ name: topic, partitionData }] }
+  handleProduce.handle(services, context as unknown as RequestContext, request as never, (response) =>
+    note(`error ${(response as ProduceResponseInput).responses![0]!.partitionResponses![0]!.errorCode}`),
+  )
+  return { broker, calls, ends }
+}
+
+describe('a request with a large compressed batch', () => {
+  it('holds back the later requests of its connection until it has appended', async () => {
+    const { calls, ends } = await begin()
+    expect(calls).toEqual(['paused at 0'])
+    ends.finish()
+    expect(calls).toEqual(['paused at 0', 'error 0 at 1', 'resumed at 1'])
+  })
+
+  it('is validated with the records that the other thread returns', async () => {
+    const { calls, ends } = await begin()
+    ends.finish((plain) => plain.subarray(1))
+    expect(calls).toContain(`error ${errorCode.INVALID_RECORD} at 0`)
+  })
+
+  it('is decompressed by the broker if the other thread returns nothing', async () => {
+    const { calls, ends } = await begin()
+    ends.finish(() => undefined)
+    expect(calls).toContain('error 0 at 1')
+  })
+
+  it('is refused if the broker has lost the leadership meanwhile', async () => {
+    const { broker, calls, ends } = await begin()
+    broker.elect(-1)
+    ends.finish()
+    expect(calls).toContain(`error ${errorCode.NOT_LEADER_OR_FOLLOWER} at 0`)
+  })
+
+  it('appends nothing after its connection has closed', async () => {
+    const { broker, ends } = await begin()
+    ends.abandon()
+    ends.finish()
+    expect(broker.orders.log.endOffset).toBe(0)
+  })
+})
+
+it.each([
+  ['the world declines it', { accepts: false }, 'error 0 at 1'],
+  ['it is small', { bytesMin: 1000 }, 'error 0 at 1'],
+  ['its codec is fast', { codec: 'lz4' }, 'error 0 at 1'],
+  ['its topic is unknown', { topic: 'other' }, `error ${errorCode.UNKNOWN_TOPIC_OR_PARTITION} at 0`],
+] as const)('a request is handled at once if %s', async (_why, options, expected) => {
+  expect((await begin(options)).calls).toEqual([expected])
+})
