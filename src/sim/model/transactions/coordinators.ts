@@ -138,8 +138,10 @@ export class TransactionCoordinators {
       const possible = before.candidates.flatMap((state) => this.#transitions(term, record, state))
       const causes = possible.filter(({ next }) => record.state && differenceOf(next, record.state) === undefined)
       this.#bus.emit({ type: 'TransactionStateWritten', node, term, record, before: before.record, possible, causes })
-      const lastEpochs = causes.map(({ next }) => next.lastEpoch)
-      term.applyRecord(record, lastEpochs.length > 0 ? [...new Set(lastEpochs)] : [-1])
+      term.applyRecord(
+        record,
+        causes.map(({ next }) => next),
+      )
     }
   }
 

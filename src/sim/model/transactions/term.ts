@@ -61,9 +61,17 @@ export class TermState {
     return versions.slice(versions.findLastIndex(({ settledUs }) => settledUs < sinceUs))
   }
 
-  applyRecord(record: StateRecord, lastEpochs: readonly number[]): void {
+  /** `expected` are the states that may have been meant. A record omits the last epoch, and in version 0 also the previous id. */
+  applyRecord(record: StateRecord, expected: readonly KnownState[]): void {
     const { transactionalId, state } = record
-    const candidates = state === undefined ? [undefined] : lastEpochs.map((lastEpoch) => ({ ...state, lastEpoch }))
+    const remembered = new Map(
+      expected.map(({ lastEpoch, previousProducerId }) => [
+        `${lastEpoch}/${previousProducerId}`,
+        { lastEpoch, previousProducerId },
+      ]),
+    )
+    const unstored = remembered.size === 0 ? [{ lastEpoch: -1 }] : [...remembered.values()]
+    const candidates = state === undefined ? [undefined] : unstored.map((fields) => ({ ...state, ...fields }))
     const version = { record, candidates, settledUs: Infinity }
     if (!this.#versions.has(transactionalId)) this.#versions.set(transactionalId, [ABSENT])
     this.#versions.get(transactionalId)!.push(version)
@@ -72,7 +80,7 @@ export class TermState {
 
   /** Takes the records of the log. The coordinator does not remember their last epochs. */
   applyLoad(records: readonly StateRecord[], nowUs: number): void {
-    for (const record of records) this.applyRecord(record, [-1])
+    for (const record of records) this.applyRecord(record, [])
     this.loadedUs = nowUs
     this.#loadedEnd = (records.at(-1)?.offset ?? -1) + 1
     this.applyHighWatermark(this.replica.highWatermark, -1)
