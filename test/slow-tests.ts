@@ -23,6 +23,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('cli', 'metrics-port'),
   ...inFolder('unit/metrics', 'server'),
   ...inFolder('compatibility', 'prometheus'),
+  ...inFolder('cli', 'secured'),
   ...inFolder('released', 'programs'),
   ...inFolder('package', 'installed', 'types'),
   ...inFolder('twin', 'sequences'),

@@ -187,7 +187,7 @@ export class Broker {
     return told?.advertised ?? { host: '', port: 0 }
   }
 
-  /** The listeners for clients and other brokers. */
+  /** The listeners for clients and other brokers, in the order of the settings. */
   get listeners(): readonly OpenListener[] {
     return this.#listeners
   }
@@ -359,7 +359,11 @@ export class Broker {
   /** Opens the selected listeners for clients and other brokers. */
   async #listen(which: (listener: NodeListener) => boolean): Promise<void> {
     const listeners = this.#parts.place.listeners.broker.filter(which)
-    if (listeners.length > 0) this.#listeners = [...this.#listeners, ...(await openListeners(this.#clients, listeners))]
+    if (listeners.length === 0) return
+    const open = [...this.#listeners, ...(await openListeners(this.#clients, listeners))]
+    this.#listeners = this.#parts.place.listeners.broker.flatMap(({ name }) =>
+      open.filter((each) => each.name === name),
+    )
   }
 
   /** Starts serving clients, and waits until the broker is unfenced. */

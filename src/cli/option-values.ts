@@ -50,10 +50,9 @@ export function partitionCounts(text: string): readonly number[] {
 
 /** The listener name before an address, as in Kafka's settings: `PLAINTEXT://`. Web addresses are not Kafka's. */
 const LISTENER_PREFIX = /^(?!https?:)([\w-]+):\/\//i
-const SECURE_PROTOCOL = /^(SSL|SASL_SSL|SASL_PLAINTEXT)$/i
 
 /** Parses `[NAME://]HOST:PORT`, whatever protocol the name stands for. An IPv6 address is written in brackets. */
-export function anyListener(text: string): Address {
+export function hostAndPort(text: string): Address {
   const parts = /^(?:\[([^\]]+)\]|([^:,/]+)):(\d{1,5})$/.exec(text.replace(LISTENER_PREFIX, ''))
   const port = Number(parts?.[3])
   const host = parts?.[1] ?? parts?.[2]
@@ -63,14 +62,9 @@ export function anyListener(text: string): Address {
   return { host, port }
 }
 
-/** As `anyListener`, but rejects a listener with TLS or SASL. */
-export function hostAndPort(text: string): Address {
-  return anyListener(withoutListenerName(text))
-}
-
 /** Parses the address to advertise, `[NAME://]HOST[:PORT]`. A missing port becomes 0. */
 export function advertisedAddress(text: string): Address {
-  const address = hostOrEndpoint(withoutListenerName(text))
+  const address = hostOrEndpoint(text.replace(LISTENER_PREFIX, ''))
   if (address !== undefined) return address
   throw new InvalidArgumentError('It takes HOST or HOST:PORT, such as host.docker.internal.')
 }
@@ -78,12 +72,6 @@ export function advertisedAddress(text: string): Address {
 /** Parses a comma-separated list of broker addresses. */
 export function hostsAndPorts(text: string): readonly Address[] {
   return words(text).map(hostAndPort)
-}
-
-function withoutListenerName(text: string): string {
-  const name = LISTENER_PREFIX.exec(text)?.[1] ?? ''
-  if (!SECURE_PROTOCOL.test(name)) return text.replace(LISTENER_PREFIX, '')
-  throw new InvalidArgumentError(`samsa does not support ${name}; use the address of a PLAINTEXT listener.`)
 }
 
 /** Parses a positive number of minutes, which may be fractional. */

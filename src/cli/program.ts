@@ -7,6 +7,7 @@ import { Command, Option } from 'commander'
 import { packageVersion } from '../real/package-version.ts'
 import type { Address } from '../world/network.ts'
 import { addBench } from './bench/command.ts'
+import { withCommandConfig } from './command-config-option.ts'
 import type { UpFlags } from './configuration/configured.ts'
 import type { DoctorOptions } from './doctor/doctor.ts'
 import type { ExitCode } from './exit-codes.ts'
@@ -18,7 +19,6 @@ import { logAs, logFormats } from './log-lines.ts'
 import { addMirror } from './mirror/command.ts'
 import {
   advertisedAddress,
-  anyListener,
   hostAndPort,
   integerIn,
   keyValue,
@@ -121,16 +121,18 @@ function addUp(program: Command, done: (code: ExitCode) => void): void {
 }
 
 function addDoctor(program: Command, done: (code: ExitCode) => void): void {
-  program
-    .command('doctor')
+  withCommandConfig(program.command('doctor'))
     .description('diagnose a Kafka cluster from here, or check that this machine can run samsa up')
-    .argument('[host:port]', 'any Kafka broker; without it this machine is checked', anyListener)
+    .argument('[host:port]', 'any Kafka broker; without it this machine is checked', hostAndPort)
     .option('--dir <dir>', 'for the local check: the data directory', './samsa-data')
     .option('--host <host>', 'for the local check: the address to listen on', '127.0.0.1')
     .option('--port <port>', 'for the local check: the port to listen on', integerIn(0, 65_535), 9092)
     .option('--json', 'print one JSON object instead')
-    .action(async (address: Address | undefined, options: DoctorOptions, command: Command) => {
+    .action(async (typed: Address | undefined, options: DoctorOptions, command: Command) => {
       const ofMachine = ['dir', 'host', 'port'].find((name) => command.getOptionValueSource(name) === 'cli')
+      const address = typed ?? options.bootstrap?.[0]
+      if (address === undefined && options.security !== undefined)
+        command.error('error: --command-config needs HOST:PORT')
       if (address !== undefined && ofMachine !== undefined) {
         command.error(`error: --${ofMachine} checks this machine, but HOST:PORT checks a cluster; use only one of them`)
       }

@@ -1,7 +1,7 @@
 /**
  * `samsa registry`: runs a schema registry on any Kafka cluster until it receives a signal.
  *
- * It prints one line to standard output, `ready http://HOST:PORT`, once clients can use it. Everything else goes to
+ * It prints one line to standard output, `ready URL`, once clients can use it. Everything else goes to
  * standard error.
  */
 
@@ -9,25 +9,34 @@ import { once } from 'node:events'
 import type { Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { hostname } from 'node:os'
+import { isThisMachine } from '../broker/config/node-listeners.ts'
 import { Client } from '../client/client.ts'
 import { endpointOf } from '../cluster/endpoint.ts'
 import { clusterIdOf } from '../cluster/registry/cluster-id.ts'
 import { INSTALL_LINE, loadFormats } from '../cluster/registry/formats/load-formats.ts'
 import { withTimeLimit } from '../cluster/registry/formats/time-limit.ts'
 import { httpForward } from '../cluster/registry/http-forward.ts'
+import type { HttpSecurity } from '../cluster/registry/http-security.ts'
 import { registryServer } from '../cluster/registry/http-server.ts'
 import { packageVersion } from '../real/package-version.ts'
 import { createRealWorld } from '../real/world.ts'
 import { Registry } from '../registry/registry.ts'
 import { refusal } from '../registry/requests/answers.ts'
+import type { ClientSecurity } from '../wire/client-security.ts'
 import type { Address } from '../world/network.ts'
 import { messageOf, operatingFailure } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
 import { resultOf } from './kafka/connection.ts'
 import { say, sayLogLine } from './log-lines.ts'
+import { readHttpSecurity } from './registry/security-files.ts'
 
 export interface RegistryCommandOptions {
   readonly bootstrap: readonly Address[]
+  /** Toward the brokers. */
+  readonly security?: ClientSecurity
+  /** The paths of the files that secure the registry's own port. */
+  readonly httpsConfig?: string
+  readonly users?: string
   readonly host: string
   /** 0 picks a free port. */
   readonly port: number
@@ -43,18 +52,22 @@ const TIMEOUT_MS = 10_000
 
 /** Runs the command until a signal ends it; returns its exit code. */
 export async function registry(options: RegistryCommandOptions): Promise<ExitCode> {
-  const { bootstrap, host, port: _, advertise, ...settings } = options
+  const { bootstrap, security = {}, host, advertise, topic, group, sessionTimeoutMs } = options
+  const settings = { topic, sessionTimeoutMs, ...(group === undefined ? {} : { group }) }
+  const http = readHttpSecurity(options)
+  warnIfExposed(host, http)
   const ended = Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')])
   const formats = await loadFormats()
   const missing = Object.entries(formats).flatMap(([type, format]) => (typeof format === 'string' ? type : []))
   if (missing.length > 0) sayLogLine('warn', `to register ${missing.join(', ')} schemas, run: ${INSTALL_LINE}`)
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
   const timeouts = { defaultApiTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS }
-  const client = new Client(world, { bootstrap, clientId: 'samsa-registry', ...timeouts })
+  const client = new Client(world, { bootstrap, security, clientId: 'samsa-registry', ...timeouts })
   let running: Registry | undefined
   const server = registryServer(
     async (request) => running?.handle(request) ?? refusal('noWriter', 'this instance is starting; try again'),
     (message) => sayLogLine('error', message),
+    http,
   )
   try {
     // The group must learn the port, so the server listens first.
@@ -65,13 +78,13 @@ export async function registry(options: RegistryCommandOptions): Promise<ExitCod
     const starting = clusterIdOf(client).then((id) => {
       if (id.kind === 'failed') return id
       const identity = { kafkaClusterId: id.value, version: packageVersion() }
-      const supplied = { formats, forward: httpForward, timeLimit: withTimeLimit, log: sayLogLine }
+      const supplied = { formats, forward: httpForward(http), timeLimit: withTimeLimit, log: sayLogLine }
       return Registry.start(world, client, { ...settings, ...supplied, address, identity })
     })
     const started = await Promise.race([starting, ended])
     if (!('kind' in started)) return ExitCode.ok
     running = resultOf(started)
-    process.stdout.write(`ready http://${endpointOf({ host, port })}\n`)
+    process.stdout.write(`ready ${http.tls === undefined ? 'http' : 'https'}://${endpointOf({ host, port })}\n`)
     await ended
     say('stopping')
     return ExitCode.ok
@@ -82,6 +95,13 @@ export async function registry(options: RegistryCommandOptions): Promise<ExitCod
     client.close()
     world.close()
   }
+}
+
+function warnIfExposed(host: string, { tls, passwords }: HttpSecurity): void {
+  if (isThisMachine(host) || tls?.requestCert === true) return
+  if (passwords === undefined) {
+    sayLogLine('warn', 'the registry has no authentication, so anyone who can reach it may change schemas; see --users')
+  } else if (tls === undefined) sayLogLine('warn', 'passwords cross the network in plain text; see --https-config')
 }
 
 /** @throws {CommandError} if the address is not available. */

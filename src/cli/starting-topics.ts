@@ -2,10 +2,14 @@
 
 import { setTimeout } from 'node:timers/promises'
 import type { Broker } from '../broker/broker.ts'
+import type { BrokerSettings } from '../broker/config/broker-settings.ts'
+import type { ClusterPlace } from '../broker/config/cluster-settings.ts'
 import { isEveryAddress } from '../broker/config/node-listeners.ts'
+import { nodeSasl } from '../broker/config/sasl/node-sasl.ts'
 import type { Client } from '../client/client.ts'
 import { ClusterError } from '../cluster/cluster-error.ts'
 import { createTopics, type TopicOptions } from '../cluster/create-topics.ts'
+import type { ClientSecurity } from '../wire/client-security.ts'
 import type { Address } from '../world/network.ts'
 import { operatingFailure } from './command-error.ts'
 import { type BootstrapOptions, withClient } from './kafka/connection.ts'
@@ -74,16 +78,32 @@ function pause(ms: number): Promise<void> {
 
 /**
  * Client options for a broker in this process. Its advertised addresses may not work from here, so they are mapped to
- * the bound ones.
+ * the bound ones. The client connects as the other brokers do, if that takes TLS or SASL.
  */
-export function reachedHere({ listeners }: Pick<Broker, 'listeners'>): BootstrapOptions {
+export function reachedHere(
+  { listeners }: Pick<Broker, 'listeners'>,
+  { interBroker, security }: { readonly interBroker: string; readonly security: ClientSecurity },
+): BootstrapOptions {
   const placeOf = (address: Address): Address => {
     const listener = listeners.find(
       ({ advertised }) => advertised?.host === address.host && advertised.port === address.port,
     )
     return listener === undefined ? address : reachableHere(listener.bound)
   }
-  return { bootstrap: listeners.flatMap(({ advertised }) => advertised ?? []), placeOf }
+  const isPlain = listeners.every(({ protocol }) => protocol === 'PLAINTEXT')
+  const usable = listeners.filter(({ name }) => isPlain || name === interBroker)
+  return { bootstrap: usable.flatMap(({ advertised }) => advertised ?? []), placeOf, security }
+}
+
+/**
+ * The node's credentials toward brokers. Its certificate is not for the address that it is bound to. A single node reaches only
+ * itself, and need not have a trust store.
+ */
+export function ownSecurity(settings: BrokerSettings, place: ClusterPlace): ClientSecurity {
+  const { tls } = place.listeners.security.toBrokers
+  const sasl = nodeSasl(settings, place).toBrokers
+  const verifiesCertificate = place.voters.size > 1 || !place.isController
+  return { ...(tls && { tls: { ...tls, verifiesHostName: false, verifiesCertificate } }), ...(sasl && { sasl }) }
 }
 
 /** Replaces a wildcard address with the loopback address. */

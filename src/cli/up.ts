@@ -25,7 +25,7 @@ import { checkStores, openListenerWarnings } from './listener-checks.ts'
 import { MemberSupervision } from './local-cluster/member-supervision.ts'
 import { say, sayLogLine } from './log-lines.ts'
 import { type MetricsOptions, MetricsPort } from './metrics-port.ts'
-import { createStartingTopics, reachedHere, type StartingTopics } from './starting-topics.ts'
+import { createStartingTopics, ownSecurity, reachedHere, type StartingTopics } from './starting-topics.ts'
 import { SignalSupervision, type Supervision } from './supervision.ts'
 
 export interface UpOptions extends MetricsOptions {
@@ -150,11 +150,13 @@ function openWorld({ dir }: UpOptions, onHalt: (reason: Error) => void): RealWor
  * created.
  */
 async function serveUntilStopped(broker: Broker, supervision: Supervision, options: UpOptions): Promise<ExitCode> {
-  const { voters, isController } = clusterPlace(new BrokerSettings(options.set))
+  const settings = new BrokerSettings(options.set)
+  const place = clusterPlace(settings)
+  const { voters, isController, listeners } = place
   try {
     const by = await createStartingTopics({
       topics: options.topic ?? {},
-      ...reachedHere(broker),
+      ...reachedHere(broker, { interBroker: listeners.interBroker, security: ownSecurity(settings, place) }),
       areBrokersToCome: voters.size > 1 || !isController,
       asked: supervision.asked,
     })

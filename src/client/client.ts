@@ -6,7 +6,6 @@
  * `World`, so the same client runs on real sockets and in a simulation.
  */
 
-import { clientSaslProblem } from '../wire/sasl/client-sasl.ts'
 import { checkedOptions } from '../world/checked-options.ts'
 import type { World } from '../world/world.ts'
 import { type Acl, type AclFilter, createAcls, deleteAcls, listAcls } from './acl-admin.ts'
@@ -56,6 +55,7 @@ import { Producer } from './producer.ts'
 import { describeQuotas, type EntityQuotas, type QuotaChanges, type QuotaEntity, setQuotas } from './quota-admin.ts'
 import { deleteRecords, type RecordsToDelete } from './record-deletion.ts'
 import { type ClientRules, clientRules } from './rules.ts'
+import { securityProblem } from './security-fields.ts'
 import { openServices, type Services } from './services.ts'
 import {
   type ChangeOutcome,
@@ -101,8 +101,8 @@ export class Client {
    */
   constructor(world: World, given: ClientOptions, rules: ClientRules = clientRules) {
     const options = checkedOptions(given, 'the options object of a client', clientFields)
-    const problem = options.security?.sasl === undefined ? undefined : clientSaslProblem(options.security.sasl)
-    if (problem !== undefined) throw new TypeError(`security.${problem}`)
+    const problem = securityProblem(options.security ?? {})
+    if (problem !== undefined) throw new TypeError(problem)
     this.#world = world
     this.#rules = rules
     this.#settings = clientSettings(options)

@@ -8,6 +8,7 @@
 
 import { Broker } from '../broker/broker.ts'
 import type { OpenListener } from '../broker/config/node-listeners.ts'
+import type { ScramUser } from '../broker/controller/scram-credentials.ts'
 import type { Interceptor } from '../broker/handlers/interceptor.ts'
 import type { MetadataImage } from '../broker/metadata/image.ts'
 import type { LogLevel } from '../broker/observe/observer.ts'
@@ -29,6 +30,7 @@ export interface ClusterBrokerOptions {
   readonly settings: Readonly<Record<string, string>>
   readonly listen: Address
   readonly hasMetrics: boolean
+  readonly scramUsers: readonly ScramUser[]
   readonly shift: WallShift
   readonly cuts: NetworkCuts
   readonly intercept: Interceptor
@@ -134,7 +136,7 @@ export class ClusterBroker {
       throw new ClusterError(`broker ${this.id} ${why}`)
     }
     this.#failure = undefined
-    const { directory, shift, cuts, clusterId, intercept, onLogLine } = this.#options
+    const { directory, shift, cuts, clusterId, scramUsers, intercept, onLogLine } = this.#options
     let abandon: (reason: Error) => void = () => undefined
     const abandoned = new Promise<never>((_, reject) => {
       abandon = reject
@@ -147,7 +149,7 @@ export class ClusterBroker {
       isKilled = true
       abandon(new Error('it was killed before it was ready'))
     }
-    const options = { ...this.#place(), intercept, onLogLine, counters: this.#options.hasMetrics }
+    const options = { ...this.#place(), scramUsers, intercept, onLogLine, counters: this.#options.hasMetrics }
     let metrics: MetricsServer | undefined
     try {
       if (options.counters) metrics = await this.#serveMetrics()

@@ -16,10 +16,20 @@ export interface ClusterTopic {
   }[]
 }
 
+/** How the registry of a cluster is secured. This does not depend on the security of the brokers. */
+export interface RegistryOptions {
+  /** Whether it serves HTTPS, with a certificate from the cluster's authority. Default false. */
+  readonly tls?: boolean
+  /** Passwords by user name, for basic authentication. Default: everybody is served. */
+  readonly users?: Readonly<Record<string, string>>
+}
+
 /** A schema registry with the REST API of Confluent's, as `registry` returns it. */
 export interface ClusterRegistry {
-  /** `http://127.0.0.1:PORT`. */
+  /** `http://127.0.0.1:PORT`, or `https://…`. */
   readonly url: string
+  /** With HTTPS, the certificate that clients must trust, as PEM text. */
+  readonly ca?: string
 }
 
 /** See the members of the same names in `Cluster`. */

@@ -7,11 +7,13 @@
  */
 
 import type { LogLevel } from '../broker/observe/observer.ts'
+import type { Acl } from '../client/acl-admin.ts'
 import { Client } from '../client/client.ts'
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import { readFields } from '../client/option-fields.ts'
 import type { ClientOptions, ReadOptions } from '../client/options.ts'
 import { createRealWorld, type RealWorld } from '../real/world.ts'
+import type { Address } from '../world/network.ts'
 import type { World } from '../world/world.ts'
 import { checkFields } from './checked-fields.ts'
 import { type ApiName, type ClientRequests, OWN_CLIENT_ID, type RequestCounts } from './client-requests.ts'
@@ -19,7 +21,7 @@ import { type ClusterBroker, STOP_MS_MAX } from './cluster-broker.ts'
 import { ClusterError } from './cluster-error.ts'
 import { type ClusterGroup, clusterGroups } from './cluster-groups.ts'
 import { clusterStatus, type StatusSubject } from './cluster-status.ts'
-import type { ClusterRegistry, ClusterTopic } from './cluster-view.ts'
+import type { ClusterRegistry, ClusterTopic, RegistryOptions } from './cluster-view.ts'
 import { ClusterWaits, PAUSED_MS } from './cluster-waits.ts'
 import { createTopics, type TopicsToCreate } from './create-topics.ts'
 import { type Duration, millisecondsOf } from './duration.ts'
@@ -32,6 +34,9 @@ import { type NewRecord, produceRecords } from './produce-records.ts'
 import { readTopic } from './read-topic.ts'
 import type { Script, ScriptedAnswer } from './script.ts'
 import type { ScriptedAnswers } from './scripted-answers.ts'
+import { type ClientConfig, type CredentialOptions, clientConfigOf } from './security/client-config.ts'
+import { type ClusterSecurity, INTERNAL } from './security/cluster-security.ts'
+import { createAcls } from './security/create-acls.ts'
 import { ShiftedClock, type WallShift } from './shifted-clock.ts'
 import { suggestingTopic, suggestTopic } from './suggest-topic.ts'
 import { OUTSIDE } from './two-listeners.ts'
@@ -48,6 +53,7 @@ export interface ClusterParts {
   readonly requests: ClientRequests
   readonly shift: WallShift
   readonly cuts: NetworkCuts
+  readonly security: ClusterSecurity
   /** Whether the data is on disk, so that a clean shutdown matters. */
   readonly stopsCleanly: boolean
   /** Whether writing to a missing topic creates it. */
@@ -117,14 +123,31 @@ export class Cluster {
 
   /**
    * Creates a client that is closed with the cluster at the latest. Its pending calls then fail with `CLOSED`. The
-   * default `clientId` is `samsa-client`. @throws {ClusterError} if the cluster is closed
+   * default `clientId` is `samsa-client`. In a secured cluster it is a super user, unless it is given `security`.
+   * @throws {ClusterError} if the cluster is closed
    */
   client(options: Partial<ClientOptions> = {}): Client {
     if (this.#closing !== undefined) throw closedError()
-    const bootstrap = this.#parts.brokers.map(({ address }) => address)
-    const client = new Client(this.#clientWorld, { bootstrap, ...options })
+    const { isOn, own } = this.#parts.security
+    const isOwn = isOn && options?.security === undefined
+    const bootstrap = this.brokers.map((broker) => (isOwn ? ownAddress(broker) : broker.address))
+    const client = new Client(this.#clientWorld, { bootstrap, ...options, ...(isOwn ? { security: own } : {}) })
     this.#clients.add(client)
     return client
+  }
+
+  /**
+   * The addresses, certificates and credentials with which a user connects, for kafkajs, librdkafka, Java and samsa's
+   * client. @throws {ClusterError} if there is no such user
+   */
+  clientConfig(options: CredentialOptions = {}): ClientConfig {
+    return clientConfigOf(this.bootstrap, this.#parts.security.credentials(options))
+  }
+
+  /** Adds ACLs, and resolves when every running broker enforces them. It needs the option `acls`. @throws {ClusterError} */
+  async createAcls(acls: readonly Acl[]): Promise<void> {
+    this.#assertUsable()
+    await createAcls(this, this.#ownClient, acls, (ms) => this.#pause(ms))
   }
 
   /** Creates the topics that do not exist yet, and resolves when all can be used. @throws {ClusterError} */
@@ -224,12 +247,13 @@ export class Cluster {
   }
 
   /**
-   * Starts a schema registry on this cluster, which is closed with it. Later calls return the same registry.
+   * Starts a schema registry on this cluster, which is closed with it. Later calls return the same registry, with the
+   * options of the first.
    * @throws {ClusterError} if it cannot create or read its topic
    */
-  async registry(): Promise<ClusterRegistry> {
+  async registry(options: RegistryOptions = {}): Promise<ClusterRegistry> {
     this.#assertUsable()
-    this.#registry ??= this.#startRegistry().catch((error: unknown) => {
+    this.#registry ??= this.#startRegistry(options).catch((error: unknown) => {
       this.#registry = undefined
       throw error
     })
@@ -317,7 +341,7 @@ export class Cluster {
   /** A paused broker never responds, so a new client avoids it and gives up on it soon. */
   get #ownOptions(): Partial<ClientOptions> {
     const options = { clientId: OWN_CLIENT_ID, defaultApiTimeoutMs: CALL_MS }
-    const bootstrap = this.brokers.filter(({ isPaused }) => !isPaused).map(({ address }) => address)
+    const bootstrap = this.brokers.filter(({ isPaused }) => !isPaused).map(ownAddress)
     if (bootstrap.length === this.brokers.length || bootstrap.length === 0) return options
     return { ...options, bootstrap, requestTimeoutMs: PAUSED_MS }
   }
@@ -329,13 +353,14 @@ export class Cluster {
     return client
   }
 
-  async #startRegistry(): Promise<ClusterRegistry> {
+  async #startRegistry(options: RegistryOptions): Promise<ClusterRegistry> {
     const client = this.client(this.#ownOptions)
     // Most tests need no registry, and loading it takes time.
     const { startRegistry } = await import('./registry/cluster-registry.ts')
     this.#assertUsable()
-    const { log } = this.#parts
-    return startRegistry({
+    const { log, security } = this.#parts
+    return startRegistry(options, {
+      security,
       world: this.#clientWorld,
       client,
       clusterId: this.clusterId,
@@ -371,6 +396,11 @@ export class Cluster {
     if (failed === undefined) return
     throw new ClusterError(`broker ${failed.id} stopped itself: ${failed.failure?.message}`, { cause: failed.failure })
   }
+}
+
+/** Where the cluster's own client connects. */
+function ownAddress(broker: ClusterBroker): Address {
+  return broker.addressAt(INTERNAL) ?? broker.address
 }
 
 function closedError(): ClusterError {

@@ -22,11 +22,14 @@ import { hostOrEndpoint } from './endpoint.ts'
 import { NetworkCuts } from './network-cuts.ts'
 import { prepareQuorum } from './prepare-quorum.ts'
 import { type ClusterFacts, ScriptedAnswers } from './scripted-answers.ts'
+import { ClusterSecurity, INTERNAL } from './security/cluster-security.ts'
+import { type BrokerAddresses, securedSettings } from './security/secured-listeners.ts'
+import { checkSecurity, type SecurityOptions, securityFields } from './security/security-options.ts'
 import { listenerSettings, OUTSIDE, type TwoListeners } from './two-listeners.ts'
 import { type WaitLimits, withWaitLimits } from './wait-limits.ts'
 
 /** The options of `startCluster`. */
-export interface ClusterOptions extends WaitLimits {
+export interface ClusterOptions extends WaitLimits, SecurityOptions {
   /** The number of brokers, from 1 to 9. Default 1. */
   readonly brokers?: number
   /**
@@ -68,6 +71,7 @@ const fields: FieldKinds<ClusterOptions> = {
   fetchWaitMsMax: 'a number',
   rebalanceTimeoutMsMax: 'a number',
   onLogLine: 'a function',
+  ...securityFields,
 }
 
 /**
@@ -87,13 +91,16 @@ export type Tap = (request: InterceptedRequest, broker: number) => Interception 
  */
 export async function startTappedCluster(options: ClusterOptions, taps: ReadonlyMap<string, Tap>): Promise<Cluster> {
   checkOptions(options)
-  const { brokers: count = 1, directory, topics = [], host = '127.0.0.1', port = 0 } = options
+  const { brokers: count = 1, directory, host = '127.0.0.1', port = 0 } = options
   const outside = outsideOf(options)
   const directories = directoriesOf(directory, count)
   // Only the brokers need to reach the controllers.
   const inside = isEveryAddress(host) ? '127.0.0.1' : host
   const quorum = count === 1 ? undefined : await prepareQuorum({ host: inside, count, directories })
-  const anyPort = { host: inside, port: 0 }
+  const security = new ClusterSecurity(
+    options,
+    [host, outside?.host ?? host].filter((each) => !isEveryAddress(each)),
+  )
   const shift = { aheadMs: 0 }
   const facts = (listener: string): ClusterFacts => ({
     brokers: brokers.flatMap((broker) => {
@@ -107,29 +114,48 @@ export async function startTappedCluster(options: ClusterOptions, taps: Readonly
   const scripts = new ScriptedAnswers(facts, requests)
   const cuts = new NetworkCuts(
     Array.from({ length: count }, (_, index) => index + 1),
-    ({ port: at }) => quorum?.controllerAt(at) ?? brokers.find(({ address }) => address.port === at)?.id,
+    ({ port: at }) =>
+      quorum?.controllerAt(at) ?? brokers.find((each) => (each.addressAt(INTERNAL) ?? each.address).port === at)?.id,
   )
   const brokers: readonly ClusterBroker[] = Array.from({ length: count }, (_, index) => {
     const id = index + 1
+    const internal = { host: inside, port: 0 }
     const further = [
       ...(outside === undefined ? [] : [{ name: OUTSIDE, ...portsFrom(outside, index) }]),
-      ...[...taps.keys()].map((name) => ({ name, listen: anyPort, advertised: anyPort })),
+      ...[...taps.keys()].map((name) => ({ name, listen: internal, advertised: internal })),
     ]
-    const listeners =
-      further.length === 0 ? {} : listenerSettings({ host: inside, port }, further, quorum?.controllerOf(id))
+    const addresses = { listen: { host, port }, further, internal, controller: quorum?.controllerOf(id) }
     return new ClusterBroker({
       id,
       shift,
       cuts,
       clusterId: quorum?.clusterId,
-      listen: { host, port },
       hasMetrics: options.metrics === true,
+      listen: addresses.listen,
+      scramUsers: security.scramUsers,
       directory: directories[index] ?? new MemoryStorage(),
-      settings: { ...clusterDefaults(count), ...quorum?.settingsOf(id), ...listeners, ...options.settings },
+      settings: { ...clusterDefaults(count), ...quorum?.settingsOf(id), ...ownSettings(security, addresses, options) },
       intercept: tapped(id, taps, interceptor(id, { scripts, requests }, options)),
       onLogLine: (level, message) => options.onLogLine?.(level, message, id),
     })
   })
+  return started({ brokers, scripts, requests, shift, cuts, security }, options)
+}
+
+/** The settings for a broker's listeners, and those of the test. */
+function ownSettings(security: ClusterSecurity, addresses: BrokerAddresses, { settings = {} }: ClusterOptions) {
+  if (security.isOn) return securedSettings(security, addresses, settings)
+  const { listen, further, internal, controller } = addresses
+  if (further.length === 0) return settings
+  return { ...listenerSettings({ host: internal.host, port: listen.port }, further, controller), ...settings }
+}
+
+async function started(
+  parts: Omit<ClusterParts, 'stopsCleanly' | 'createsTopics' | 'log'>,
+  options: ClusterOptions,
+): Promise<Cluster> {
+  const { brokers } = parts
+  const { directory, topics = [], acls = [] } = options
   const stopsCleanly = directory !== undefined
   const createsTopics = options.settings?.['auto.create.topics.enable']?.trim().toLowerCase() !== 'false'
   try {
@@ -139,9 +165,10 @@ export async function startTappedCluster(options: ClusterOptions, taps: Readonly
     throw error
   }
   const log = (level: LogLevel, message: string) => options.onLogLine?.(level, `schema registry: ${message}`, 0)
-  const cluster = new Cluster({ brokers, scripts, requests, shift, cuts, stopsCleanly, createsTopics, log })
+  const cluster = new Cluster({ ...parts, stopsCleanly, createsTopics, log })
   try {
     await cluster.createTopics(topics)
+    await cluster.createAcls(acls)
     return cluster
   } catch (error) {
     await cluster.close()
@@ -153,6 +180,7 @@ function checkOptions(options: ClusterOptions): void {
   checkFields(options, 'the options object of startCluster', fields)
   const { brokers = 1, port = 0, settings = {} } = options
   checkTexts(settings, 'the settings')
+  checkSecurity(options, settings)
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > BROKERS_MAX) {
     throw new ClusterError(`a cluster has 1 to ${BROKERS_MAX} brokers, not ${brokers}`)
   }

@@ -3,6 +3,7 @@
  * containers or on other machines. Each client receives the advertised address of the listener that it used.
  */
 
+import type { SecurityProtocol } from '../broker/config/listener-parsing.ts'
 import type { Address } from '../world/network.ts'
 import { endpointOf } from './endpoint.ts'
 
@@ -26,19 +27,39 @@ export function twoListeners({ inside, outside, controller }: TwoListeners): Rea
   return listenerSettings(inside, [{ name: OUTSIDE, ...outside }], controller)
 }
 
+export interface NamedListener {
+  readonly name: string
+  readonly listen: Address
+  readonly advertised: Address
+  /** Default: PLAINTEXT. */
+  readonly protocol?: SecurityProtocol
+}
+
 /** The same for any number of further listeners. */
 export function listenerSettings(
   inside: Address,
-  further: readonly (TwoListeners['outside'] & { readonly name: string })[],
+  further: readonly NamedListener[],
   controller: Address | undefined,
 ): Readonly<Record<string, string>> {
+  return settingsOfListeners(
+    [{ name: INSIDE, listen: inside, advertised: inside }, ...further],
+    controller,
+    'PLAINTEXT',
+  )
+}
+
+export function settingsOfListeners(
+  all: readonly NamedListener[],
+  controller: Address | undefined,
+  controllerProtocol: SecurityProtocol,
+): Readonly<Record<string, string>> {
   const at = (name: string, address: Address): string => `${name}://${endpointOf(address)}`
-  const all = [{ name: INSIDE, listen: inside, advertised: inside }, ...further]
   const controllers = controller === undefined ? [] : [at(CONTROLLER, controller)]
+  const protocols = all.map(({ name, protocol = 'PLAINTEXT' }) => `${name}:${protocol}`)
   return {
     listeners: [...all.map(({ name, listen }) => at(name, listen)), ...controllers].join(','),
     'advertised.listeners': all.map(({ name, advertised }) => at(name, advertised)).join(','),
-    'listener.security.protocol.map': [...all, { name: CONTROLLER }].map(({ name }) => `${name}:PLAINTEXT`).join(','),
+    'listener.security.protocol.map': [...protocols, `${CONTROLLER}:${controllerProtocol}`].join(','),
   }
 }
 

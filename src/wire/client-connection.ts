@@ -29,7 +29,7 @@ import {
 } from './client-call.ts'
 import type { ClientSecurity } from './client-security.ts'
 import { ClientThrottle } from './client-throttle.ts'
-import { FRAME_BYTES_MAX, FrameReceiver } from './frame-receiver.ts'
+import { FRAME_BYTES_MAX, FrameReceiver, TLS_REQUIRED } from './frame-receiver.ts'
 import { ClientLogin, type LoginChannel } from './sasl/client-login.ts'
 import type { SaslWorld } from './sasl/client-mechanisms.ts'
 import { commonVersion, FIRST_API_VERSIONS_VERSION, readNegotiation } from './version-negotiation.ts'
@@ -190,7 +190,9 @@ export class ClientConnection implements ConnectionOwner {
 
   received(count: number): void {
     const problem = this.#receiver.received(count)
-    if (problem !== undefined) this.#fail('MALFORMED_RESPONSE', `${this.#name}: ${problem}`)
+    if (problem === undefined) return
+    const isRefusal = problem === TLS_REQUIRED && this.#state === 'negotiating'
+    this.#fail(isRefusal ? 'AUTHENTICATION_FAILED' : 'MALFORMED_RESPONSE', `${this.#name}: ${problem}`)
   }
 
   writable(): void {

@@ -20,10 +20,13 @@ const LENGTH_BYTES = 4
 const FIRST_FRAME_BYTES = 65_536
 const GROWTH = 4
 
+/** The problem if the input begins with a TLS alert. */
+export const TLS_REQUIRED = 'the other side speaks TLS, so security.protocol must be SSL or SASL_SSL'
+
 /** Recognises other protocols by their first two bytes. */
 const otherProtocols: ReadonlyMap<number, string> = new Map([
   [0x1603, 'the other side speaks TLS, but this is a plaintext Kafka connection'],
-  [0x1503, 'the other side speaks TLS; set security.protocol to SSL or SASL_SSL'],
+  [0x1503, TLS_REQUIRED],
   [0x4745, 'the other side speaks HTTP, not the Kafka protocol'],
   [0x504f, 'the other side speaks HTTP, not the Kafka protocol'],
   [0x4854, 'the other side speaks HTTP, not the Kafka protocol'],

@@ -10,6 +10,7 @@ const kinds = {
   text: (value: unknown) => typeof value === 'string',
   'a number': (value: unknown) => typeof value === 'number' && !Number.isNaN(value),
   'true or false': (value: unknown) => typeof value === 'boolean',
+  'true, false or an object': (value: unknown) => typeof value === 'boolean' || isObject(value),
   'a function': (value: unknown) => typeof value === 'function',
   'a list': (value: unknown) => Array.isArray(value),
   'a list or an object': (value: unknown) => typeof value === 'object' && value !== null,

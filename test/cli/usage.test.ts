@@ -39,7 +39,7 @@ const mistakes: readonly (readonly [args: readonly string[], message: RegExp])[]
   [['verify', '-b', '127.0.0.1:1', '--during', 'true', '--duration', '5'], /cannot be used with/],
   [['verify', '-b', '127.0.0.1:1', '--warm-up', '5'], /need --during/],
   [['verify', '-b', '127.0.0.1:1', '--max-gap-ms', '200'], /less than --min-gap-ms/],
-  [['verify', '-b', 'SSL://127.0.0.1:1'], /does not support SSL/],
+  [['verify', '--command-config', 'missing.properties'], /cannot read missing.properties/],
   [['format'], /required option.*--cluster-id/],
   [['format', '-t', 'a b'], /random-uuid/],
   [['format', '-t', 'c', '-r', '4.3'], /unknown release 4\.3; supported are: 4\.0/],

@@ -73,8 +73,8 @@ describe('an address that cannot be used is explained', () => {
   const { closed, broker } = ports()
   test.each([
     ['no broker', () => closed(), /nothing listens there/],
-    ['TLS', () => broker({ tls: selfSigned() }), /expects TLS; .*PLAINTEXT listener/],
-    ['SASL', () => broker({ sasl: ['PLAIN'] }), /log in with SASL \(PLAIN\); .*PLAINTEXT listener/],
+    ['TLS', () => broker({ tls: selfSigned() }), /expects TLS; .*--command-config/],
+    ['SASL', () => broker({ sasl: ['PLAIN'] }), /log in with SASL \(PLAIN\); .*--command-config/],
   ])('%s', async (_name, listen, message) => {
     await expect(findCluster([{ host: '127.0.0.1', port: await listen() }])).rejects.toThrow(message)
   })

@@ -3,7 +3,7 @@
 import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { BrokerSettings } from './broker-settings.ts'
 import type { SecurityProtocol } from './listener-parsing.ts'
-import { listenerTls } from './tls-options.ts'
+import { hasTls, tlsOptionsOf } from './tls-options.ts'
 
 export interface NodeSecurity {
   /** For connections to the inter-broker listeners of other brokers. */
@@ -14,6 +14,5 @@ export interface NodeSecurity {
 
 /** A node connects to a listener of another node with its own settings for the listener of that name. */
 export function securityToward(settings: BrokerSettings, listener: string, protocol: SecurityProtocol): ClientSecurity {
-  const tls = listenerTls(settings, listener, protocol)
-  return tls === undefined ? {} : { tls }
+  return hasTls(protocol) ? { tls: tlsOptionsOf((name) => settings.ofListener(listener, name)) } : {}
 }

@@ -36,7 +36,7 @@ export function tlsOptionsOf(read: (name: TlsSettingName) => string): TlsOptions
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined))
 }
 
-/** The options of a listener, and of this node's connections to that listener of other nodes. Undefined without TLS. */
+/** Returns undefined for a listener without TLS. */
 export function listenerTls(
   settings: BrokerSettings,
   listener: string,

@@ -1,4 +1,4 @@
-/** Reads a `server.properties` file in any encoding that common editors and shells write. */
+/** Reads a properties file in any encoding that common editors and shells write. */
 
 import { basename } from 'node:path'
 import { wrongUsage } from '../command-error.ts'
@@ -7,10 +7,10 @@ import { PropertiesError, parseProperties } from './properties.ts'
 import type { GivenSettings } from './source.ts'
 
 /** Returns the settings of the file. If a name occurs more than once, the last line wins. @throws {CommandError} */
-export function readPropertiesFile(path: string): GivenSettings {
+export function readPropertiesFile(path: string, example = 'server.properties'): GivenSettings {
   const name = basename(path)
   // Java reads these files as ISO-8859-1.
-  const text = readTextFile(path, 'give the path of a file such as server.properties', { otherwise: 'latin1' })
+  const text = readTextFile(path, `give the path of a file such as ${example}`, { otherwise: 'latin1' })
   try {
     const properties = parseProperties(text)
     return Object.fromEntries(

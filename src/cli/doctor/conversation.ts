@@ -11,6 +11,7 @@ import type { Api } from '../../protocol/apis.ts'
 import { correlationIdOf, decodeResponse, encodeRequest } from '../../protocol/headers.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
+import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address } from '../../world/network.ts'
 import { systemCodeOf } from '../command-error.ts'
 import { type Deadline, within } from './deadline.ts'
@@ -22,6 +23,8 @@ export type LookUp = (name: string) => Promise<readonly { readonly address: stri
 export interface Surroundings {
   readonly lookUp: LookUp
   readonly deadline: Deadline
+  /** The settings of `--command-config`. Default: the protocol is found by trying. */
+  readonly security?: ClientSecurity | undefined
 }
 
 export type Transport = 'plaintext' | 'tls'
@@ -53,12 +56,15 @@ export class NoResponse extends Error {
 }
 
 const CONNECT_MS = 3000
-const RESPONSE_MS = 3000
+export const RESPONSE_MS = 3000
 /** A larger length means another protocol: `HTTP` and TLS alerts both exceed this if read as a length. */
 const FRAME_BYTES_MAX = 128 * 1024 * 1024
 
 /** The resolver of the operating system. */
 export const systemLookUp: LookUp = (name) => lookup(name, { all: true })
+
+/** What the checks need of a connection. */
+export type Conversing = Pick<Conversation, 'transport' | 'certificateProblem' | 'ask' | 'close'>
 
 /** One connection, with at most one request in flight. */
 export class Conversation {

@@ -4,6 +4,7 @@
  */
 
 import { endpointOf } from '../../cluster/endpoint.ts'
+import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address } from '../../world/network.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { checkAdvertised } from './advertised.ts'
@@ -16,6 +17,9 @@ import { checkMachine, type Place } from './machine.ts'
 
 export interface DoctorOptions extends Place {
   readonly json?: boolean
+  /** From `--command-config`. */
+  readonly security?: ClientSecurity
+  readonly bootstrap?: readonly Address[]
 }
 
 /** The deadline for all checks together. */
@@ -24,7 +28,7 @@ const TOTAL_MS = 10_000
 /** Checks the cluster at the address, or this machine if there is no address, and prints the findings. */
 export async function doctor(address: Address | undefined, options: DoctorOptions): Promise<ExitCode> {
   boundLookUps()
-  const around = { lookUp: systemLookUp, deadline: new Deadline(TOTAL_MS) }
+  const around = { lookUp: systemLookUp, deadline: new Deadline(TOTAL_MS), security: options.security }
   const findings = await (address === undefined ? checkMachine(options, around) : checkCluster(address, around))
   process.stdout.write(`${options.json === true ? jsonOf(findings) : findings.map(lineOf).join('\n')}\n`)
   return findings.some(({ result }) => result === 'wrong') ? ExitCode.failed : ExitCode.ok
@@ -43,15 +47,19 @@ export async function checkCluster(address: Address, around: Surroundings): Prom
     // connection.
     const health = async () => [...(await checkPartitions(found)), ...(await checkController(found))]
     const [advertised, state] = await Promise.all([checkAdvertised(address, found, around), health()])
-    return [bootstrapFinding(check, found), ...advertised, ...checkFencedBrokers(found.cluster), ...state]
+    return [bootstrapFinding(check, found, around), ...advertised, ...checkFencedBrokers(found.cluster), ...state]
   } finally {
     found.conversation.close()
   }
 }
 
-function bootstrapFinding(check: string, { cluster, conversation }: OpenBroker): Finding {
+function bootstrapFinding(check: string, { cluster, conversation }: OpenBroker, { security }: Surroundings): Finding {
   const { transport, certificateProblem } = conversation
   const message = `a Kafka broker${cluster.clusterId === null ? '' : ` of cluster ${cluster.clusterId}`} responds`
+  if (security?.sasl !== undefined || security?.tls !== undefined) {
+    const login = security.sasl === undefined ? '' : `, and accepts the login with ${security.sasl.mechanism}`
+    return { check, result: 'ok', message: `${message}, ${transport === 'tls' ? 'with TLS' : 'in plaintext'}${login}` }
+  }
   if (transport === 'plaintext') return { check, result: 'ok', message: `${message}, in plaintext` }
   const next = 'set security.protocol=SSL in clients'
   if (certificateProblem === undefined) return { check, result: 'ok', message: `${message}, with TLS`, next }

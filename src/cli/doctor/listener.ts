@@ -8,13 +8,23 @@ import { type Api, apis } from '../../protocol/apis.ts'
 import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
 import type { ApiVersionsResponse } from '../../protocol/messages/18-api-versions.ts'
 import type { Message } from '../../protocol/schema.ts'
+import type { ClientSecurity } from '../../wire/client-security.ts'
+import { WireError } from '../../wire/wire-error.ts'
 import type { Address } from '../../world/network.ts'
-import { Conversation, NoResponse, type Silence, type Surroundings, type Transport } from './conversation.ts'
+import {
+  Conversation,
+  type Conversing,
+  NoResponse,
+  type Silence,
+  type Surroundings,
+  type Transport,
+} from './conversation.ts'
+import { SecuredConversation } from './secured-conversation.ts'
 
-/** A broker that requires no authentication. The caller must close the conversation. */
+/** A broker that serves this command. The caller must close the conversation. */
 export interface OpenBroker {
   readonly kind: 'broker'
-  readonly conversation: Conversation
+  readonly conversation: Conversing
   readonly versions: ApiVersionsResponse['apiKeys']
   readonly cluster: MetadataResponse
 }
@@ -38,6 +48,7 @@ export async function identifyListener(
   around: Surroundings,
   transport: Transport = 'plaintext',
 ): Promise<OpenBroker | OtherListener> {
+  if (around.security !== undefined) return identifyWith(around.security, address, around)
   const first = await probe(address, around, transport)
   if (!(first instanceof NoResponse)) return first
   const mayBeTls = wasAccepted(first) && transport === 'plaintext' && !isHttp(first)
@@ -45,6 +56,47 @@ export async function identifyListener(
   if (!(secure instanceof NoResponse)) return secure
   if (!wasAccepted(secure) || (transport === 'plaintext' && !mayBeTls)) return describeFailure(address, first)
   return secure.code === 'ENDED' ? behindTls() : describeFailure(address, secure)
+}
+
+/** If the settings do not work, the listener is tried without them, to find out what it expects. */
+async function identifyWith(
+  security: ClientSecurity,
+  address: Address,
+  around: Surroundings,
+): Promise<OpenBroker | OtherListener> {
+  const wrong = (problem: string): OtherListener => ({ kind: 'other', isBroker: false, problem, next: CHECK_CONFIG })
+  const conversation = await SecuredConversation.open(address, security, around.deadline)
+  if (conversation instanceof WireError && conversation.code === 'AUTHENTICATION_FAILED')
+    return wrong(conversation.message)
+  if (!(conversation instanceof WireError)) {
+    const served = await describeBroker(conversation).catch((error: unknown) => {
+      if (error instanceof NoResponse) return undefined
+      throw error
+    })
+    if (served !== undefined) return served
+    conversation.close()
+  }
+  const found = await identifyListener(address, { ...around, security: undefined })
+  if (found.kind === 'other') return found.isBroker ? wrong(found.problem) : found
+  found.conversation.close()
+  const protocol = found.conversation.transport === 'tls' ? 'SSL' : 'PLAINTEXT'
+  return wrong(`the Kafka broker there responds with security.protocol=${protocol}, but not with the given settings`)
+}
+
+const CHECK_CONFIG = 'check the file of --command-config'
+
+/** Returns undefined if the broker closes the connection on Metadata. @throws {NoResponse} */
+async function describeBroker(conversation: Conversing): Promise<OpenBroker | OtherListener | undefined> {
+  // Every broker since Kafka 0.10 supports version 0.
+  const { apiKeys: versions } = await conversation.ask(apis.apiVersions, 0, {})
+  const version = sharedVersion(versions, apis.metadata)
+  if (version === undefined) return withoutMetadata(versions, conversation)
+  const everything = { topics: null, allowAutoTopicCreation: false }
+  const cluster = await conversation.ask(apis.metadata, version, everything).catch((error: unknown) => {
+    if (error instanceof NoResponse && error.code === 'ENDED') return undefined
+    throw error
+  })
+  return cluster && { kind: 'broker', conversation, versions, cluster }
 }
 
 /** The highest version of the API that both sides support, or undefined if there is none. */
@@ -66,16 +118,8 @@ async function probe(
   let conversation: Conversation | undefined
   try {
     conversation = await Conversation.open(address, transport, around)
-    // Every broker since Kafka 0.10 supports version 0.
-    const { apiKeys: versions } = await conversation.ask(apis.apiVersions, 0, {})
-    const version = sharedVersion(versions, apis.metadata)
-    if (version === undefined) return withoutMetadata(versions, conversation)
-    const everything = { topics: null, allowAutoTopicCreation: false }
-    const cluster = await conversation.ask(apis.metadata, version, everything).catch((error: unknown) => {
-      if (error instanceof NoResponse && error.code === 'ENDED') return undefined
-      throw error
-    })
-    if (cluster !== undefined) return { kind: 'broker', conversation, versions, cluster }
+    const served = await describeBroker(conversation)
+    if (served !== undefined) return served
     conversation.close()
     return await behindSasl(address, around, transport)
   } catch (error) {
@@ -85,7 +129,7 @@ async function probe(
   }
 }
 
-function withoutMetadata(versions: OpenBroker['versions'], conversation: Conversation): OtherListener {
+function withoutMetadata(versions: OpenBroker['versions'], conversation: Conversing): OtherListener {
   conversation.close()
   const isController = versions.some(({ apiKey }) => apiKey === apis.vote.key)
   if (!isController) {
@@ -109,7 +153,7 @@ async function behindSasl(address: Address, around: Surroundings, transport: Tra
     const protocol = transport === 'tls' ? 'SASL_SSL' : 'SASL_PLAINTEXT'
     const names = mechanisms.length === 0 ? '' : ` (${mechanisms.join(', ')})`
     const problem = `the Kafka broker there requires clients to log in with SASL${names}`
-    const next = `set security.protocol=${protocol} and credentials in clients; the cluster itself was not checked`
+    const next = `set security.protocol=${protocol} and credentials in clients; the cluster itself was not checked without --command-config`
     return { kind: 'other', isBroker: true, problem, next }
   } finally {
     conversation.close()
@@ -119,7 +163,7 @@ async function behindSasl(address: Address, around: Surroundings, transport: Tra
 function behindTls(): OtherListener {
   const problem = 'it expects TLS, and closes connections that have no client certificate'
   const next =
-    'if it is a Kafka broker, set security.protocol=SSL and a keystore in clients; the cluster itself was not checked'
+    'if it is a Kafka broker, set security.protocol=SSL and a keystore in clients; the cluster itself was not checked without --command-config'
   return { kind: 'other', isBroker: true, problem, next }
 }
 

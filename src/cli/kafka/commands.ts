@@ -2,6 +2,7 @@
 
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { printable } from '../../reporters/printable.ts'
+import { withCommandConfig } from '../command-config-option.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { hostsAndPorts, integerIn, keyValue } from '../option-values.ts'
 import type { BootstrapOptions } from './connection.ts'
@@ -33,7 +34,7 @@ export function addKafkaCommands(program: Command, done: Done): void {
 
 /** A command that needs a broker. */
 export function brokerCommand(parent: Command, name: string, description: string, isDefault = false): Command {
-  return parent
+  const command = parent
     .command(name, { isDefault })
     .description(description)
     .addOption(
@@ -42,6 +43,7 @@ export function brokerCommand(parent: Command, name: string, description: string
         .default([{ host: '127.0.0.1', port: 9092 }], '127.0.0.1:9092'),
     )
     .addOption(aliasOf('bootstrap', '--bootstrap-server <host:port,…>').argParser(hostsAndPorts))
+  return withCommandConfig(command)
 }
 
 /** The name that Kafka's own tools have for an option. It is not shown in the help. */

@@ -5,11 +5,14 @@ import type { ClientOptions } from '../../client/options.ts'
 import type { Failure, Outcome } from '../../client/outcomes.ts'
 import { createRealWorld } from '../../real/world.ts'
 import { printable } from '../../reporters/printable.ts'
+import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address, Network } from '../../world/network.ts'
 import { operatingFailure } from '../command-error.ts'
 
 export interface BootstrapOptions {
   readonly bootstrap: readonly Address[]
+  /** Default: plaintext, without authentication. */
+  readonly security?: ClientSecurity
   /** Maps an advertised address to the one to connect to. Default: the advertised address. */
   readonly placeOf?: (advertised: Address) => Address
 }
@@ -19,13 +22,13 @@ const TIMEOUT_MS = 10_000
 
 /** Runs `use` with a new client, and closes the client afterwards. */
 export async function withClient<T>(
-  { bootstrap, placeOf = (advertised) => advertised }: BootstrapOptions,
+  { bootstrap, security = {}, placeOf = (advertised) => advertised }: BootstrapOptions,
   use: (client: Client) => Promise<T>,
   options: Partial<ClientOptions> = {},
 ): Promise<T> {
   const real = createRealWorld({ directory: 'memory', onHalt: () => undefined })
   const world = { ...real, network: throughPlaces(real.network, placeOf) }
-  const usual = { bootstrap, clientId: 'samsa', defaultApiTimeoutMs: TIMEOUT_MS }
+  const usual = { bootstrap, security, clientId: 'samsa', defaultApiTimeoutMs: TIMEOUT_MS }
   const client = new Client(world, { ...usual, ...options })
   try {
     return await use(client)
@@ -49,8 +52,11 @@ export function resultOf<T>(outcome: Outcome<T>): T {
   throw failed(outcome)
 }
 
-/** The command error for a failure. A timeout gets a hint to check the address. */
+/** The command error for a failure. A timeout gets a hint to check the address, and a refusal one to the client's settings. */
 export function failed({ error, message }: Failure): Error {
+  if (error === 'AUTHENTICATION_FAILED') {
+    return operatingFailure(`${printable(message)}; the settings for TLS and SASL come from --command-config FILE`)
+  }
   const hint = TIMEOUT_ERRORS.has(error)
     ? '; check that a broker is running there, or name another with --bootstrap'
     : ''

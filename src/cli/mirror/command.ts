@@ -12,11 +12,7 @@ const DAY_MS = 86_400_000
 const interval = integerIn(10, DAY_MS)
 
 export function addMirror(program: Command, done: (code: ExitCode) => void): void {
-  program
-    .command('mirror')
-    .description('copy topics, their settings and consumer group offsets from one Kafka cluster to another')
-    .requiredOption('--source <host:port,…>', 'brokers of the cluster to copy from', hostsAndPorts)
-    .requiredOption('--target <host:port,…>', 'brokers of the cluster to copy to', hostsAndPorts)
+  mirrorCommand(program)
     .option('--source-alias <name>', "the source's name; the copy of orders is NAME.orders", alias, usual.sourceAlias)
     .option(
       '--target-alias <name>',
@@ -81,6 +77,18 @@ export function addMirror(program: Command, done: (code: ExitCode) => void): voi
       const { mirror } = await import('./mirror.ts')
       done(await mirror(options))
     })
+}
+
+/** The command, with the options that say how to reach both clusters. */
+function mirrorCommand(program: Command): Command {
+  return program
+    .command('mirror')
+    .description('copy topics, their settings and consumer group offsets from one Kafka cluster to another')
+    .requiredOption('--source <host:port,…>', 'brokers of the cluster to copy from', hostsAndPorts)
+    .requiredOption('--target <host:port,…>', 'brokers of the cluster to copy to', hostsAndPorts)
+    .option('--source-config <file>', 'a client.properties file with the TLS and SASL settings for the source')
+    .option('--target-config <file>', 'the same for the target')
+    .option('--command-config <file>', 'the same for a cluster that has no file of its own')
 }
 
 function alias(text: string): string {

@@ -18,6 +18,7 @@ import { createRealWorld } from '../../real/world.ts'
 import { printable } from '../../reporters/printable.ts'
 import type { Address } from '../../world/network.ts'
 import { operatingFailure, wrongUsage } from '../command-error.ts'
+import { readCommandConfig } from '../configuration/command-config.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { type LogFormat, logAs, say } from '../log-lines.ts'
 import { mirrorLog } from './mirror-log.ts'
@@ -26,6 +27,10 @@ import { watch } from './watch.ts'
 export interface MirrorOptions extends Partial<MirrorSettings> {
   readonly source: readonly Address[]
   readonly target: readonly Address[]
+  /** The paths of client.properties files. */
+  readonly sourceConfig?: string
+  readonly targetConfig?: string
+  readonly commandConfig?: string
   readonly statusIntervalMs: number
   readonly untilEnd?: boolean
   readonly log: LogFormat
@@ -38,12 +43,15 @@ const TIMEOUT_MS = 10_000
 export async function mirror(options: MirrorOptions): Promise<ExitCode> {
   logAs(options.log)
   const settings = checked({ ...mirrorDefaults, ...options })
+  const [ofSource, ofTarget] = [options.sourceConfig, options.targetConfig].map((path = options.commandConfig) =>
+    path === undefined ? {} : readCommandConfig(path).security,
+  )
   const signalled = Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')]).then(() => 'signal' as const)
   const interrupted = options.untilEnd === true ? ExitCode.interrupted : ExitCode.ok
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
   const usual = { clientId: 'samsa-mirror', defaultApiTimeoutMs: TIMEOUT_MS, allowAutoCreateTopics: false }
-  const source = new Client(world, { ...usual, bootstrap: options.source })
-  const target = new Client(world, { ...usual, bootstrap: options.target })
+  const source = new Client(world, { ...usual, bootstrap: options.source, security: ofSource! })
+  const target = new Client(world, { ...usual, bootstrap: options.target, security: ofTarget! })
   const watching = new AbortController()
   const log = mirrorLog(watching.signal)
   const running = new Mirror({ world, source, target, settings, rules: mirrorRules, log })
@@ -95,7 +103,10 @@ function checked(settings: MirrorSettings): MirrorSettings {
 async function reach(client: Client, side: 'source' | 'target', options: MirrorOptions): Promise<void> {
   const answer = await client.describeTopics([])
   if (answer.kind === 'ok') return
-  const next = `see whether a broker runs there, or name another with --${side}`
+  const next =
+    answer.error === 'AUTHENTICATION_FAILED'
+      ? `check the file of --${side}-config`
+      : `see whether a broker runs there, or name another with --${side}`
   throw operatingFailure(
     `cannot reach the ${side} at ${options[side].map(endpointOf)}: ${printable(answer.message)}; ${next}`,
   )

@@ -3,13 +3,13 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { hostOrEndpoint } from '../../cluster/endpoint.ts'
 import type { Address } from '../../world/network.ts'
+import { withCommandConfig } from '../command-config-option.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { hostsAndPorts, integerIn } from '../option-values.ts'
 import type { RegistryCommandOptions } from '../registry.ts'
 
 export function addRegistry(program: Command, done: (code: ExitCode) => void): void {
-  program
-    .command('registry')
+  withCommandConfig(program.command('registry'))
     .description('run a Confluent-compatible schema registry that stores its schemas in any Kafka cluster')
     .addOption(
       new Option('-b, --bootstrap <host:port,…>', 'brokers of the cluster, one or more')
@@ -18,6 +18,8 @@ export function addRegistry(program: Command, done: (code: ExitCode) => void): v
     )
     .option('--host <host>', 'the address to listen on', '127.0.0.1')
     .option('--port <port>', 'the port to listen on; 0 picks a free one', integerIn(0, 65_535), 8081)
+    .option('--https-config <file>', 'serve HTTPS, with the key store that this properties file names')
+    .option('--users <file>', 'require basic authentication; the file has lines such as alice: secret')
     .option('--topic <topic>', 'the topic that holds the schemas; created if missing', '_schemas')
     .option('--advertise <host[:port]>', 'where other instances reach this one (default: where it listens)', advertised)
     .option('--group <group>', 'the group in which instances elect their writer (default: "schema-registry")')

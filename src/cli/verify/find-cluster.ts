@@ -3,6 +3,7 @@
 import { endpointOf } from '../../cluster/endpoint.ts'
 import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
 import { printable } from '../../reporters/printable.ts'
+import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address } from '../../world/network.ts'
 import { operatingFailure } from '../command-error.ts'
 import { checkAdvertised } from '../doctor/advertised.ts'
@@ -12,24 +13,25 @@ import { identifyListener } from '../doctor/listener.ts'
 import { sayFailure } from '../log-lines.ts'
 
 const CHECK_MS = 10_000
-const PLAINTEXT_ONLY = 'samsa supports neither TLS nor SASL, so use the address of a PLAINTEXT listener'
+const NEEDS_CONFIG = 'pass the settings of a client with --command-config client.properties'
 
 /** The cluster behind the first address that works. @throws {CommandError} if none does. */
 export async function findCluster(
   bootstrap: readonly Address[],
+  security?: ClientSecurity,
 ): Promise<Pick<MetadataResponse, 'clusterId' | 'brokers'>> {
   const problems: string[] = []
   for (const address of bootstrap) {
-    const around = { lookUp: systemLookUp, deadline: new Deadline(CHECK_MS) }
+    const around = { lookUp: systemLookUp, deadline: new Deadline(CHECK_MS), security }
     const found = await identifyListener(address, around)
     const cannotUse = (problem: string) => problems.push(printable(`cannot use ${endpointOf(address)}: ${problem}`))
     if (found.kind === 'other') {
-      cannotUse(`${found.problem}; ${found.isBroker ? PLAINTEXT_ONLY : found.next}`)
+      cannotUse(`${found.problem}; ${found.isBroker ? NEEDS_CONFIG : found.next}`)
       continue
     }
     found.conversation.close()
-    if (found.conversation.transport === 'tls') {
-      cannotUse(`the Kafka broker there expects TLS; ${PLAINTEXT_ONLY}`)
+    if (found.conversation.transport === 'tls' && security === undefined) {
+      cannotUse(`the Kafka broker there expects TLS; ${NEEDS_CONFIG}`)
       continue
     }
     const { clusterId, brokers } = found.cluster

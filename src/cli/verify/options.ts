@@ -1,9 +1,13 @@
 /** The options of `samsa verify`. Times without a unit in their name are in seconds. */
 
+import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address } from '../../world/network.ts'
 
 export interface VerifyOptions {
   readonly bootstrap: readonly Address[]
+  /** The path of a client.properties file, and what it says. */
+  readonly commandConfig?: string
+  readonly security?: ClientSecurity
   readonly during?: string
   readonly duration: number
   readonly warmUp: number

@@ -150,7 +150,9 @@ export class OwnResources {
   }
 
   #removalCommand({ kind, name }: Resource): string {
-    return `npx samsa ${kind}s delete ${name} --bootstrap ${asTyped(this.#options.bootstrap.map(endpointOf).join())}`
+    const { bootstrap, commandConfig } = this.#options
+    const config = commandConfig === undefined ? '' : ` --command-config ${asTyped(commandConfig)}`
+    return `npx samsa ${kind}s delete ${name} --bootstrap ${asTyped(bootstrap.map(endpointOf).join())}${config}`
   }
 }
 

@@ -58,12 +58,13 @@ export async function verify(options: VerifyOptions, argv: readonly string[]): P
   if (maxGapMs < minGapMs)
     throw wrongUsage(`--max-gap-ms is less than --min-gap-ms, which is ${minGapMs}; lower that too`)
   prepareOutputs(options)
-  const cluster = await findCluster(options.bootstrap)
+  const cluster = await findCluster(options.bootstrap, options.security)
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
   const client = new Client(world, {
     ...PROMPT_RETRIES,
     // The given address may be that of the broker that is restarted.
     bootstrap: [...options.bootstrap, ...cluster.brokers.map(({ host, port }) => ({ host, port }))],
+    security: options.security ?? {},
     clientId: 'samsa-verify',
     requestTimeoutMs,
     socketConnectionSetupTimeoutMs: requestTimeoutMs,

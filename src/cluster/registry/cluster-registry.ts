@@ -7,17 +7,22 @@ import { packageVersion } from '../../real/package-version.ts'
 import { Registry } from '../../registry/registry.ts'
 import { refusal } from '../../registry/requests/answers.ts'
 import type { World } from '../../world/world.ts'
+import { checkFields } from '../checked-fields.ts'
 import { ClusterError } from '../cluster-error.ts'
-import type { ClusterRegistry } from '../cluster-view.ts'
+import type { ClusterRegistry, RegistryOptions } from '../cluster-view.ts'
+import type { ClusterSecurity } from '../security/cluster-security.ts'
+import { checkUsers } from '../security/security-options.ts'
 import { loadFormats } from './formats/load-formats.ts'
 import { withTimeLimit } from './formats/time-limit.ts'
 import { httpForward } from './http-forward.ts'
+import { type HttpSecurity, storedPassword } from './http-security.ts'
 import { registryServer } from './http-server.ts'
 
 export interface RegistryParts {
   readonly world: World
   readonly client: Client
   readonly clusterId: string
+  readonly security: ClusterSecurity
   /** Aborted when the cluster closes. The server then stops, and a start in progress fails. */
   readonly closing: AbortSignal
   readonly log: (level: 'info' | 'warn' | 'error', message: string) => void
@@ -26,17 +31,16 @@ export interface RegistryParts {
 const HOST = '127.0.0.1'
 
 /** Resolves when the registry serves requests. @throws {ClusterError} */
-export async function startRegistry({
-  world,
-  client,
-  clusterId,
-  closing,
-  log,
-}: RegistryParts): Promise<ClusterRegistry> {
+export async function startRegistry(
+  given: RegistryOptions,
+  { security, world, client, clusterId, closing, log }: RegistryParts,
+): Promise<ClusterRegistry> {
+  const http = httpSecurityOf(given, security)
   let running: Registry | undefined
   const server = registryServer(
     async (request) => running?.handle(request) ?? refusal('noWriter', 'the registry is starting; try again'),
     (message) => log('error', message),
+    http,
   )
   const stop = (): void => {
     server.close()
@@ -48,14 +52,27 @@ export async function startRegistry({
   await once(server.listen(0, HOST), 'listening')
   const { port } = server.address() as AddressInfo
   const identity = { kafkaClusterId: clusterId, version: packageVersion() }
-  const options = { formats, forward: httpForward, timeLimit: withTimeLimit, log, identity }
+  const options = { formats, forward: httpForward(http), timeLimit: withTimeLimit, log, identity }
   const started = await Promise.race([
     closed,
     Registry.start(world, client, { ...options, address: { host: HOST, port } }),
   ])
   if (started?.kind === 'ok') running = started.value
-  if (running !== undefined && !closing.aborted) return { url: `http://${HOST}:${port}` }
+  if (running !== undefined && !closing.aborted) {
+    return given.tls === true
+      ? { url: `https://${HOST}:${port}`, ca: security.server.ca }
+      : { url: `http://${HOST}:${port}` }
+  }
   stop()
   const why = started?.kind === 'failed' && !closing.aborted ? started.message : 'the cluster was closed'
   throw new ClusterError(`the schema registry could not be started: ${why}`)
+}
+
+/** @throws {ClusterError} */
+function httpSecurityOf(options: RegistryOptions, security: ClusterSecurity): HttpSecurity {
+  checkFields(options, 'the options object of registry', { tls: 'true or false', users: 'anything' })
+  const { tls, users } = options
+  if (users !== undefined) checkUsers(users)
+  const passwords = users && new Map(Object.entries(users).map(([name, password]) => [name, storedPassword(password)]))
+  return { ...(tls === true && { tls: security.server }), ...(passwords && { passwords }) }
 }

@@ -1,9 +1,11 @@
 /** The registry's HTTP server. It decodes and limits requests, and sends JSON with the content type that Confluent's clients expect. */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import { createServer as createHttpsServer } from 'node:https'
 import { type Answer, Refusal, refusal } from '../../registry/requests/answers.ts'
 import type { RegistryRequest } from '../../registry/requests/dispatch.ts'
 import { BODY_BYTES_MAX, bytesOf, CONTENT_TYPE, FORWARDED_HEADER } from './http-messages.ts'
+import { type HttpSecurity, isAuthenticated } from './http-security.ts'
 import { parseBody } from './json-body.ts'
 
 type Handle = (request: RegistryRequest) => Promise<Answer>
@@ -12,11 +14,17 @@ type OnBug = (message: string) => void
 /** The bodies of all requests in progress. Small bodies are always accepted. */
 const HELD_BYTES_MAX = 64 * 1024 * 1024
 const SMALL_BODY_BYTES = 65_536
+const HANDSHAKE_MS = 10_000
 
 /** A server that is not listening yet. `onBug` receives unexpected errors. */
-export function registryServer(handle: Handle, onBug: OnBug): Server {
+export function registryServer(handle: Handle, onBug: OnBug, { tls, passwords }: HttpSecurity = {}): Server {
   let heldBytes = 0
-  return createServer((request, response) => {
+  const serve = (request: IncomingMessage, response: ServerResponse): void => {
+    // The body of an unauthenticated request is not read.
+    if (passwords !== undefined && !isAuthenticated(passwords, request.headers.authorization)) {
+      response.setHeader('www-authenticate', 'Basic realm="schema-registry", charset="UTF-8"')
+      return send(response, request, refusal('unauthorized', 'a valid user name and password are required'))
+    }
     let ownBytes = 0
     const admits = (bytes: number): boolean => {
       heldBytes += bytes - ownBytes
@@ -30,7 +38,8 @@ export function registryServer(handle: Handle, onBug: OnBug): Server {
         (answer) => send(response, request, answer),
         (error: unknown) => fail(response, request, error, onBug),
       )
-  })
+  }
+  return tls === undefined ? createServer(serve) : createHttpsServer({ ...tls, handshakeTimeout: HANDSHAKE_MS }, serve)
 }
 
 function notAdmitted(bytes: number): Answer {
@@ -46,6 +55,7 @@ function decoded({ method = 'GET', url = '/', headers }: IncomingMessage, bytes:
     ...decodedUrl(url),
     body: parseBody(bytes, headers['content-type']),
     ...(typeof forwardedTo === 'string' ? { forwardedTo } : {}),
+    ...(headers.authorization === undefined ? {} : { authorization: headers.authorization }),
   }
 }
 

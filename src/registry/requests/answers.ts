@@ -28,6 +28,7 @@ export interface Change {
 
 export const errorCodes = {
   badRequest: 400,
+  unauthorized: 401,
   notFound: 404,
   methodNotAllowed: 405,
   incompatible: 409,

@@ -16,6 +16,8 @@ export interface RegistryRequest {
   readonly body: unknown
   /** Set by an instance that forwards the request: the member id of the writer it is meant for. */
   readonly forwardedTo?: string
+  /** The caller's credentials, which the HTTP server has checked. They are only passed on to the writer. */
+  readonly authorization?: string
 }
 
 const routes = Object.entries(table).map(([pattern, handlers]) => ({ pattern: pattern.split('/').slice(1), handlers }))

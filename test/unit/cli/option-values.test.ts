@@ -2,7 +2,6 @@ import { expect, test } from 'vitest'
 import { knownMutant } from '../../../src/cli/known-mutant.ts'
 import {
   advertisedAddress,
-  anyListener,
   hostAndPort,
   hostsAndPorts,
   integerIn,
@@ -23,8 +22,7 @@ test("addresses may begin with a listener name, as in Kafka's settings", () => {
   const address = { host: 'broker', port: 9092 }
   expect(hostsAndPorts('PLAINTEXT://broker:9092, internal://[::1]:1')).toEqual([address, { host: '::1', port: 1 }])
   expect(advertisedAddress('PLAINTEXT://broker:9092')).toEqual(address)
-  expect(anyListener('SASL_SSL://broker:9092')).toEqual(address)
-  expect(() => hostAndPort('SASL_SSL://broker:9092')).toThrow(/does not support SASL_SSL/)
+  expect(hostAndPort('SASL_SSL://broker:9092')).toEqual(address)
   for (const text of ['http://broker:8081', 'PLAINTEXT://:9092', 'PLAINTEXT://broker'])
     expect(() => hostAndPort(text)).toThrow(/HOST:PORT/)
 })

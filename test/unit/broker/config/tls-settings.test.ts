@@ -52,7 +52,8 @@ describe('the TLS settings', () => {
       }),
     )
     expect(listeners.controller[0]?.tls?.keyStore).toEqual({ location: 'controller.p12' })
-    expect(listeners.security).toEqual({ toBrokers: {}, toControllers: { tls: listeners.controller[0]?.tls } })
+    expect(listeners.security.toControllers.tls?.keyStore).toEqual({ location: 'controller.p12' })
+    expect(listeners.security.toBrokers).toEqual({})
   })
 })
 
