@@ -40,5 +40,7 @@ export const slowTests: readonly string[] = [
   ...inFolder('compatibility', 'apache-snapshots', 'apache-transactions', 'apache-uses', 'joins-apache'),
   ...inFolder('compatibility', 'apache-transaction-coordinator'),
   ...inFolder('compatibility', 'key-stores'),
+  ...inFolder('compatibility', 'apache-acls'),
+  ...inFolder('twin', 'authorization/authorization'),
   ...inFolder('compatibility', 'new-groups', 'other-machines', 'python-service', 'test-cluster'),
 ]

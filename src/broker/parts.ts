@@ -11,6 +11,7 @@ import { Authenticator, type KeysByUrl } from './authentication/authenticator.ts
 import { Authorizer } from './authorization/authorizer.ts'
 import type { BrokerSettings } from './config/broker-settings.ts'
 import { type ClusterPlace, ownControllerAddress } from './config/cluster-settings.ts'
+import { controllerListenerNames } from './config/node-listeners.ts'
 import type { NodeSecurity } from './config/node-security.ts'
 import type { NodeSasl } from './config/sasl/node-sasl.ts'
 import { Controller } from './controller/controller.ts'
@@ -118,7 +119,7 @@ export function makeParts(options: PartsOptions): Parts {
     channel: new ControllerChannel({
       ...{ world, nodeId, quorum, peers },
       addressOf: (id) => voters.get(id),
-      callLocally: localCalls(() => parts, controllerHandlers, 'CONTROLLER'),
+      callLocally: localCalls(() => parts, controllerHandlers, controllerListenerNames(settings)[0]!),
     }),
     get groups() {
       return coordinators.groups
@@ -160,6 +161,7 @@ function quorumOf(
   const { voters } = place
   const { clusterId } = directory.meta
   const requestTimeoutMs = settings.value('controller.quorum.request.timeout.ms')
+  const logDenial = oncePerNode((id) => observer.warn(deniedText(id)))
   const logForeignVoter = oncePerNode((id) => observer.error(foreignText(id, voters.get(id)!, clusterId)))
   return new QuorumNode({
     ...{ world, observer, settings, rules: rules.quorum, directory, voters: [...voters.keys()] },
@@ -169,7 +171,8 @@ function quorumOf(
     askForPiece: (to, asked, done) =>
       askForPiece(quorumPeers, voters.get(to)!, clusterId, requestTimeoutMs, asked, done),
     send: (to, request, done) => {
-      const call = { clusterId, timeoutMs: requestTimeoutMs, onForeign: () => logForeignVoter(to) }
+      const logs = { onForeign: () => logForeignVoter(to), onDenied: () => logDenial(to) }
+      const call = { clusterId, timeoutMs: requestTimeoutMs, ...logs }
       sendToVoter(quorumPeers, voters.get(to)!, call, request, done)
     },
   })
@@ -255,6 +258,10 @@ const FETCH_BYTES_MAX = 67_108_864
 function foreignText(id: number, { host, port }: Address, clusterId: string): string {
   const what = `controller ${id} at ${host}:${port} belongs to another cluster than this node (cluster ${clusterId})`
   return `${what}; its responses are ignored. Check controller.quorum.voters, and that this node uses the right data directory`
+}
+
+function deniedText(id: number): string {
+  return `controller ${id} denies this node's requests. Add this node's principal, which that controller logs, to its super.users`
 }
 
 /** The timeout for allocating producer ids. */

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path'
 import { ended, started } from '../support/processes/commands.ts'
-import { CLUSTER_ID, portWithPlaceAbove, type RunningBroker, SETTINGS } from './broker.ts'
+import { CLUSTER_ID, type MoreSettings, portWithPlaceAbove, type RunningBroker, SETTINGS } from './broker.ts'
 
 /**
  * What only Apache Kafka has: commits without a pause, and housekeeping that begins before there is a topic. One that begins
@@ -17,9 +17,12 @@ const OWN_SETTINGS = {
 }
 
 /** Starts it in `directory`, which must be empty. */
-export async function startApache(script: string, directory: string): Promise<RunningBroker> {
+export async function startApache(script: string, directory: string, more?: MoreSettings): Promise<RunningBroker> {
   const port = await portWithPlaceAbove()
-  const sets = Object.entries({ ...SETTINGS, ...OWN_SETTINGS }).flatMap(([key, value]) => ['--set', `${key}=${value}`])
+  const sets = Object.entries({ ...SETTINGS, ...OWN_SETTINGS, ...more?.(port) }).flatMap(([key, value]) => [
+    '--set',
+    `${key}=${value}`,
+  ])
   const broker = await started(
     script,
     ['broker', directory, '--keep', '--port', String(port), '--cluster-id', CLUSTER_ID, ...sets],

@@ -14,6 +14,7 @@ import { decodeResponse, encodeRequest } from '../../src/protocol/headers.ts'
 import type { Decoded, Encodable, Message } from '../../src/protocol/schema.ts'
 import type { BatchDescription } from '../support/protocol/batch.ts'
 import type { Reply, TwinConnection } from '../support/protocol/connection.ts'
+import { UserConnection, usersPort } from './authorization/secured.ts'
 import type { RunningBroker } from './broker.ts'
 import { normalised } from './normalise.ts'
 import { type ApiName, bodyFor, type DrawnRequest, type Known } from './request.ts'
@@ -39,7 +40,7 @@ interface TransactionalBody {
 
 const CHANGES: readonly ApiName[] = [
   ...(['createTopics', 'deleteTopics', 'createPartitions', 'alterConfigs', 'incrementalAlterConfigs'] as const),
-  ...(['electLeaders', 'alterPartitionReassignments'] as const),
+  ...(['electLeaders', 'alterPartitionReassignments', 'createAcls', 'deleteAcls'] as const),
 ]
 const TOPIC_COMES_MS = 3_000
 const MARKERS_MS_MAX = 20_000
@@ -52,6 +53,7 @@ export class Arm {
   readonly #sessionIds: number[] = []
   readonly #broker: RunningBroker
   readonly #connection: TwinConnection
+  readonly #user: UserConnection
   /** Whether the broker's image goes on by itself, so that it tells when a change was applied everywhere. */
   readonly #isApache: boolean
   #correlationId = 0
@@ -61,6 +63,7 @@ export class Arm {
     this.#isApache = broker.name !== 'samsa'
     this.#broker = broker
     this.#connection = connection
+    this.#user = new UserConnection(usersPort(broker.port), `${names.prefix}u`)
     const [topicIds, producerIds, sessionIds] = [this.#topicIds, this.#producerIds, this.#sessionIds]
     const { logDirectory } = broker
     const transactionalProducers = new TransactionalProducers()
@@ -73,8 +76,9 @@ export class Arm {
     const body = bodyFor(request, this.known)
     const frame = damaged(encodeRequest(api, request.version, this.#correlationId++, 'twin', body as never), request)
     const isUnanswered = request.api === 'produce' && body['acks'] === 0 && request.damage === undefined
-    if (isUnanswered) this.#connection.tell(frame)
-    const ask = () => this.#connection.ask(isUnanswered ? this.#probe() : frame)
+    const connection = request.isOfUser ? await this.#user.loggedIn() : this.#connection
+    if (isUnanswered) connection.tell(frame)
+    const ask = () => connection.ask(isUnanswered ? this.#probe() : frame)
     const isVerified = ['produce', 'txnOffsetCommit'].includes(request.api) && body['transactionalId'] !== null
     const reply = await (isVerified && this.#isApache ? inTurn(this.#broker, ask) : ask())
     if (isUnanswered && typeof reply !== 'string') return { without: 'an answer' }
@@ -113,6 +117,11 @@ export class Arm {
     const { topics } = await this.ask(apis.metadata, 12, { topics: null, allowAutoTopicCreation: false })
     const own = topics.filter(({ name }) => name?.startsWith(this.known.prefix))
     return own.sort((a, b) => (a.name! < b.name! ? -1 : 1))
+  }
+
+  /** Closes the user's connection. The test's own belongs to the caller. */
+  close(): void {
+    this.#user.close()
   }
 
   #probe(): Uint8Array {

@@ -34,6 +34,9 @@ export const SETTINGS: Readonly<Record<string, string>> = {
   'log.segment.delete.delay.ms': '2000',
 }
 
+/** Further settings of a broker at this port. */
+export type MoreSettings = (port: number) => Readonly<Record<string, string>>
+
 /** Where a broker at this port listens, and its controller: what the script that runs Apache Kafka sets. */
 export function listenersAt(port: number): Readonly<Record<string, string>> {
   return {

@@ -5,6 +5,7 @@
 
 import fc from 'fast-check'
 import type { Outcome } from './arm.ts'
+import { underAcls } from './authorization/acl-sequence.ts'
 import type { RunningBroker } from './broker.ts'
 import type { AcceptedDifference } from './differences.ts'
 import { codesOf } from './error-codes.ts'
@@ -34,6 +35,8 @@ export interface CampaignOptions {
   /** Findings are left as they were drawn where this is false. */
   readonly shrinks: boolean
   readonly only?: Focus
+  /** Whether the brokers have `securedSettings`, and sequences run under drawn ACLs. */
+  readonly hasAcls?: boolean
   /** Kinds of findings after which it ends. */
   readonly findingsMax: number
   readonly onFinding?: (finding: Finding) => void
@@ -84,13 +87,14 @@ async function runLane(options: CampaignOptions, lane: number, share: number, ta
   const { samsa, apache, seed, shrinks, findingsMax, onProgress } = options
   const pair = new Pair(samsa, apache, `${String.fromCharCode(97 + lane)}${(Date.now() % 1_679_616).toString(36)}`)
   const observed = { outcome: tally.outcome, accepted: tally.observeAccepted }
+  const drawn = options.hasAcls ? underAcls(sequences(options.only)) : sequences(options.only)
   let left = share
   for (let round = 0; left > 0 && tally.findings.length < findingsMax; round++) {
     let last: Parting | undefined
     let isShrinking = false
     const roundSeed = seed + lane * 1_000_003 + round * 7919
     const result = await fc.check(
-      fc.asyncProperty(sequences(options.only), async (sequence) => {
+      fc.asyncProperty(drawn, async (sequence) => {
         if (tally.findings.length >= findingsMax) return
         if (!isShrinking) {
           left--

@@ -80,6 +80,12 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
       /(^|\.)errorMessage$/.test(path) && typeof samsa === 'string' && typeof apache === 'string',
   },
   {
+    name: 'the permission that is missing',
+    reason: 'Beside the same code, samsa names the permission where Kafka has no text.',
+    covers: ({ path, samsa, apache }) =>
+      path.endsWith('errorMessage') && apache === null && String(samsa).startsWith('The request needs the'),
+  },
+  {
     name: 'what is said of a batch that is refused',
     reason: 'A text or none, beside the same code: Kafka has one for some of the wrong batches, samsa for others.',
     covers: ({ api, path, samsa, apache }) =>

@@ -17,6 +17,7 @@ const VOLUME_SIZES: ReadonlySet<string> = new Set(['totalBytes', 'usableBytes'])
 const NAMES = [
   ...['name', 'topic', 'topicName', 'topicId', 'resourceType', 'resourceName', 'index', 'partitionIndex'],
   ...['apiKey', 'feature', 'nodeId', 'brokerId', 'replicaId', 'producerId', 'groupId', 'key', 'transactionalId'],
+  ...['patternType', 'principal', 'aclHost', 'operation', 'permissionType'],
 ]
 
 /** What a name begins with that belongs to a sequence. */
@@ -31,7 +32,9 @@ export function normalised(value: unknown, known: Known, field = ''): unknown {
     if (field === 'unknownStateFilters') return value.toSorted()
     return inOrder(merged(value.filter(isOurs(known)).map((each) => normalised(each, known, field))))
   }
-  const entries = Object.entries(withPartitionNames(withNeededAborts(value))).filter(([name]) => !LEFT_OUT.has(name))
+  const entries = Object.entries(withAclHost(withPartitionNames(withNeededAborts(value)))).filter(
+    ([name]) => !LEFT_OUT.has(name),
+  )
   return Object.fromEntries(entries.map(([name, each]) => [name, normalised(each, known, name)]))
 }
 
@@ -41,6 +44,11 @@ function withPartitionNames(value: object): object {
   const topics = value.topics as readonly { readonly topic: string; readonly partitions: readonly number[] }[]
   const names = topics.flatMap(({ topic, partitions }) => partitions.map((index) => `${topic}/${index}`))
   return { ...value, topics: names.sort().join(' ') }
+}
+
+/** The host of an ACL is compared, unlike that of a broker. */
+function withAclHost(value: object): object {
+  return 'principal' in value && 'host' in value ? { ...value, aclHost: value.host } : value
 }
 
 function numberOf(value: number, known: Known, field: string): number | string {

@@ -49,6 +49,7 @@ export class Pair {
     try {
       return await follow(sequence, samsa, apache, observed)
     } finally {
+      for (const arm of arms) arm.close()
       await Promise.all([removeTopics(samsa), removeTopics(apache)])
     }
   }

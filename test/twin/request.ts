@@ -33,6 +33,8 @@ export interface DrawnRequest {
   readonly body: Drawn
   /** What happens to its bytes on the way; nothing where absent. */
   readonly damage?: Damage
+  /** Whether the user `~u` sends it, instead of the test's own principal. Only for brokers with an authorizer. */
+  readonly isOfUser?: boolean
 }
 
 /** A body that ends too early, a version or an API that nobody serves (`key` is put in place of the API's own). */

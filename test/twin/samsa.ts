@@ -2,13 +2,20 @@
 
 import { Broker } from '../../src/broker/broker.ts'
 import { createRealWorld, MemoryStorage } from '../../src/real/world.ts'
-import { CLUSTER_ID, listenersAt, portWithPlaceAbove, type RunningBroker, SETTINGS } from './broker.ts'
+import {
+  CLUSTER_ID,
+  listenersAt,
+  type MoreSettings,
+  portWithPlaceAbove,
+  type RunningBroker,
+  SETTINGS,
+} from './broker.ts'
 
 /** More than any run writes. */
 const DISK_BYTES = 2 ** 40
 
 /** Starts it. */
-export async function startSamsa(): Promise<RunningBroker> {
+export async function startSamsa(more?: MoreSettings): Promise<RunningBroker> {
   const world = createRealWorld({
     directory: new MemoryStorage(DISK_BYTES),
     onHalt: (reason) => {
@@ -16,7 +23,7 @@ export async function startSamsa(): Promise<RunningBroker> {
     },
   })
   const port = await portWithPlaceAbove()
-  const settings = { ...SETTINGS, ...listenersAt(port) }
+  const settings = { ...SETTINGS, ...listenersAt(port), ...more?.(port) }
   const logDirectory = '/logs'
   const broker = await Broker.start(world, {
     ...{ listen: { host: '127.0.0.1', port }, clusterId: CLUSTER_ID, settings, logDirectoryPath: logDirectory },

@@ -103,9 +103,17 @@ function alter(
   })
 }
 
-/** As in Kafka, a malformed list of changes is reported first. Nothing that depends on the state is. */
-function denialOf({ denial, changes }: Alteration): Refusal | undefined {
-  return denial && (problemOfNames(changes) ?? new Refusal(denial.errorCode, denial.errorMessage))
+/** Kafka's brokers validate the form of the changes, and the values of broker configs, before its controller checks the permission. */
+function denialOf(alteration: Alteration): Refusal | undefined {
+  const { denial, resourceType, changes } = alteration
+  if (denial === undefined) return undefined
+  const denied = new Refusal(denial.errorCode, denial.errorMessage)
+  if (resourceType !== BROKER_RESOURCE) return problemOfNames(changes) ?? denied
+  // The current values are left out, so that the error reveals nothing of them.
+  const wanted = valuesOf(new Map(), alteration)
+  if (wanted instanceof Refusal) return wanted
+  const problems = [...wanted].map(([name, value]) => problemOfValue(resourceType, name, value))
+  return problems.find((problem) => problem?.errorCode === errorCode.INVALID_REQUEST) ?? denied
 }
 
 function keyOf({ resourceType, resourceName }: ConfigResource): string {

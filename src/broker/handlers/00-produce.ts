@@ -51,7 +51,7 @@ interface Call {
 }
 
 const needs = {
-  required: [{ permission: 'TransactionalId:Write', when: hasTransactionalBatch }],
+  required: [{ permission: 'TransactionalId:Write', when: hasTransactionalBatch, condition: 'in a transaction' }],
   perResource: ['Topic:Write'],
   denied: ({ errorCode: code }: Denial, request: ProduceRequest, apiVersion: number) =>
     request.acks === 0 ? 'close' : errorAnswer(apis.produce, apiVersion, request, code),

@@ -67,20 +67,25 @@ export const handleListOffsets = handler(
   (services, { apiVersion, access }, request, answer) => {
     const { replicaId, isolationLevel } = request
     const question = { services, apiVersion, replicaId, reader: readerOf(replicaId, isolationLevel) }
+    const denied = request.topics
+      .filter(({ name }) => !access.allows('Topic:Describe', name))
+      .map(({ name, partitions }) => ({
+        name,
+        partitions: partitions.map((each) => failure(each, errorCode.TOPIC_AUTHORIZATION_FAILED)),
+      }))
+    const deniedNames = new Set(denied.map(({ name }) => name))
     const asked = byPartition<{ name: string }, Wanted, Wanted | 'twice'>(
-      request.topics,
+      request.topics.filter(({ name }) => !deniedNames.has(name)),
       ({ partitionIndex }) => partitionIndex,
       (wanted, before) => (before === undefined ? wanted : 'twice'),
     )
     answerEach<Wanted | 'twice', Listed>(
       asked,
       (topic, partitionIndex, wanted, done) => {
-        if (!access.allows('Topic:Describe', topic))
-          done(failure({ partitionIndex }, errorCode.TOPIC_AUTHORIZATION_FAILED))
-        else if (wanted === 'twice') done(failure({ partitionIndex }, errorCode.INVALID_REQUEST))
+        if (wanted === 'twice') done(failure({ partitionIndex }, errorCode.INVALID_REQUEST))
         else list(question, topic, wanted, done)
       },
-      (topics) => answer({ topics: apiVersion < 4 ? topics.map(withoutEpochs) : topics }),
+      (topics) => answer({ topics: [...(apiVersion < 4 ? topics.map(withoutEpochs) : topics), ...denied] }),
     )
   },
 )

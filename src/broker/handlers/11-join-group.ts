@@ -9,6 +9,7 @@ import type { JoinGroupRequest } from '../../protocol/messages/11-join-group.ts'
 import type { JoinRequest } from '../groups/classic/group-events.ts'
 import { newMemberId } from '../groups/members/member-id.ts'
 import { takeJoin } from '../groups/protocol-change.ts'
+import type { Denial } from './needs.ts'
 import type { RequestContext } from './request-context.ts'
 import { handler, type Services } from './services.ts'
 
@@ -18,14 +19,14 @@ const JOINS_AGAIN_SINCE = 4
 const NULL_PROTOCOL_SINCE = 7
 const SKIPS_ASSIGNMENT_SINCE = 9
 
-const needs = { required: ['Group:Read'] } as const
+const needs = {
+  required: ['Group:Read'],
+  denied: ({ errorCode: code }: Denial, _request: unknown, apiVersion: number) => failure(code, '', apiVersion),
+} as const
 
 export const handleJoinGroup = handler(apis.joinGroup, needs, (services, context, request, answer) => {
   const { groupId, memberId } = request
-  // The protocol name is not nullable before version 7.
-  const noProtocol = context.apiVersion < NULL_PROTOCOL_SINCE ? '' : null
-  const refuse = (code: ErrorCode, id: string): void =>
-    answer({ errorCode: code, memberId: id, protocolName: noProtocol, leader: '', members: [] })
+  const refuse = (code: ErrorCode, id: string): void => answer(failure(code, id, context.apiVersion))
   if (groupId === '') return refuse(errorCode.INVALID_GROUP_ID, memberId)
   if (!isSessionAllowed(services, request.sessionTimeoutMs)) return refuse(errorCode.INVALID_SESSION_TIMEOUT, memberId)
   const shard = services.groups.shardOf(groupId)
@@ -35,7 +36,7 @@ export const handleJoinGroup = handler(apis.joinGroup, needs, (services, context
       errorCode: joined.error,
       generationId: joined.generation,
       protocolType: joined.protocolType,
-      protocolName: joined.protocol ?? noProtocol,
+      protocolName: joined.protocol ?? noProtocol(context.apiVersion),
       leader: joined.leaderId,
       skipAssignment: joined.skipAssignment,
       memberId: joined.memberId,
@@ -47,6 +48,14 @@ export const handleJoinGroup = handler(apis.joinGroup, needs, (services, context
     })
   })
 })
+
+function failure(code: ErrorCode, memberId: string, apiVersion: number) {
+  return { errorCode: code, memberId, protocolName: noProtocol(apiVersion), leader: '', members: [] }
+}
+
+function noProtocol(apiVersion: number): '' | null {
+  return apiVersion < NULL_PROTOCOL_SINCE ? '' : null
+}
 
 function isSessionAllowed({ settings }: Services, timeoutMs: number): boolean {
   const [min, max] = [settings.value('group.min.session.timeout.ms'), settings.value('group.max.session.timeout.ms')]

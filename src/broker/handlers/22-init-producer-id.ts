@@ -20,12 +20,14 @@ const needs = {
     {
       permission: 'TransactionalId:Write',
       when: ({ transactionalId }: InitProducerIdRequest) => transactionalId !== null,
+      condition: 'with an id',
     },
     // A producer that may write to any topic may be idempotent (KIP-679).
     {
       permission: 'Cluster:IdempotentWrite',
       or: 'Topic:Write',
       when: ({ transactionalId }: InitProducerIdRequest) => transactionalId === null,
+      condition: 'without',
     },
   ],
 } as const

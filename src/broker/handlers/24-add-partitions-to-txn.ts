@@ -28,7 +28,11 @@ interface TopicResult {
 
 const needs = {
   required: [
-    { permission: 'Cluster:ClusterAction', when: (_: unknown, apiVersion: number) => apiVersion >= BROKERS_SINCE },
+    {
+      permission: 'Cluster:ClusterAction',
+      when: (_: unknown, apiVersion: number) => apiVersion >= BROKERS_SINCE,
+      condition: 'from version 4',
+    },
   ],
   perResource: ['TransactionalId:Write', 'Topic:Write'],
   denied: ({ errorCode: code }: Denial) => ({ errorCode: code }),

@@ -4,9 +4,13 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import { allocateProducerIds } from '../controller/producer-id-blocks.ts'
 import { Refusal } from '../controller/refusal.ts'
+import type { Denial } from './needs.ts'
 import { handler } from './services.ts'
 
-const needs = { required: ['Cluster:ClusterAction'] } as const
+const needs = {
+  required: ['Cluster:ClusterAction'],
+  denied: ({ errorCode: code }: Denial) => ({ errorCode: code, producerIdStart: 0, producerIdLen: 0 }),
+} as const
 
 export const handleAllocateProducerIds = handler(
   apis.allocateProducerIds,

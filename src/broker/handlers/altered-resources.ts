@@ -9,6 +9,7 @@
 import type { Api } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
+import { controllerListenerNames } from '../config/node-listeners.ts'
 import type { ConfigResource } from '../controller/config-change.ts'
 import type { ConfigOutcome } from '../controller/configs.ts'
 import { BROKER_RESOURCE } from '../metadata/config-table.ts'
@@ -41,7 +42,7 @@ export function alterResources<Request extends Message, Response extends Message
   { api, request, alter }: AlterationRequest<Request, Response>,
   answer: Answer<Altered>,
 ): void {
-  const isDirect = context.listener !== 'CONTROLLER'
+  const isDirect = !controllerListenerNames(services.settings).includes(context.listener)
   const isOfAnother = (resource: ConfigResource): boolean => isDirect && isOfOtherBroker(services.nodeId, resource)
   const refused = request.resources.filter(isOfAnother).map((resource) => refusal(services.nodeId, resource))
   const rest = { ...request, resources: request.resources.filter((resource) => !isOfAnother(resource)) }

@@ -40,6 +40,8 @@ interface Requirement<Request> {
   readonly permission: Whole<Request>
   /** Default: always. */
   readonly when?: (request: Request, apiVersion: number) => boolean
+  /** What `when` tests, for the manual. */
+  readonly condition?: string
   /** Also sufficient: another permission on the cluster, or a permission on any one topic. */
   readonly or?: Permission<'Cluster' | 'Topic'>
 }

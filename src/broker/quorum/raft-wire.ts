@@ -40,6 +40,8 @@ export interface VoterCall {
   readonly timeoutMs: number
   /** Called each time the voter responds with INCONSISTENT_CLUSTER_ID. */
   readonly onForeign: () => void
+  /** Called each time the voter responds with CLUSTER_AUTHORIZATION_FAILED. */
+  readonly onDenied: () => void
 }
 
 interface Partitioned<P> {
@@ -51,13 +53,14 @@ interface Partitioned<P> {
 export function sendToVoter(
   peers: Peers,
   address: Address,
-  { clusterId, timeoutMs, onForeign }: VoterCall,
+  { clusterId, timeoutMs, onForeign, onDenied }: VoterCall,
   request: PeerRequest,
   done: (answer: PeerAnswer | undefined) => void,
 ): void {
   const ask: Peers['request'] = (to, api, body, withinMs, answered) =>
     peers.request(to, api, body, withinMs, (error, response) => {
-      if (response !== undefined && isForeign(response)) onForeign()
+      if (hasError(response, errorCode.INCONSISTENT_CLUSTER_ID)) onForeign()
+      if (hasError(response, errorCode.CLUSTER_AUTHORIZATION_FAILED)) onDenied()
       answered(error, response)
     })
   const topics = <P>(partition: P) => [{ topicName: METADATA_TOPIC, partitions: [partition] }]
@@ -250,8 +253,8 @@ function fetchAnswer(error: WireError | undefined, response: FetchResponse | und
   }
 }
 
-function isForeign(response: object): boolean {
-  return 'errorCode' in response && response.errorCode === errorCode.INCONSISTENT_CLUSTER_ID
+function hasError(response: object | undefined, code: ErrorCode): boolean {
+  return response !== undefined && 'errorCode' in response && response.errorCode === code
 }
 
 function solePartition<P extends { readonly partitionIndex: number }>(

@@ -91,8 +91,32 @@ export const adminRequests: readonly RequestMaker[] = [
       resource(scenario, values),
     ),
   ),
-  maker(apis.createAcls, 1, () => ({ body: { creations: [{ principal: 'User:ann' }] } })),
-  maker(apis.deleteAcls, 1, () => ({ body: { filters: [{ principalFilter: 'User:ann' }] } })),
+  maker(apis.createAcls, 1, ({ dice }) => {
+    const pattern = {
+      resourceType: dice.oneOf([2, 3, 5]),
+      resourceName: 'guarded',
+      resourcePatternType: dice.oneOf([3, 4]),
+    }
+    const entry = {
+      principal: 'User:ann',
+      host: '*',
+      operation: dice.oneOf([2, 3, 4]),
+      permissionType: dice.oneOf([2, 3]),
+    }
+    return { body: { creations: [{ ...pattern, ...entry }] } }
+  }),
+  maker(apis.deleteAcls, 1, ({ dice }) => {
+    const pattern = {
+      resourceTypeFilter: 1,
+      resourceNameFilter: dice.oneOf([null, 'guarded']),
+      patternTypeFilter: dice.oneOf([1, 2, 3]),
+    }
+    return {
+      body: {
+        filters: [{ ...pattern, principalFilter: 'User:ann', hostFilter: null, operation: 1, permissionType: 1 }],
+      },
+    }
+  }),
   maker(apis.saslHandshake, 1, () => ({ body: { mechanism: 'PLAIN' } })),
   maker(apis.saslAuthenticate, 1, () => ({ body: { authBytes: new Uint8Array(8) } })),
   maker(apis.describeUserScramCredentials, 1, () => ({ body: { users: [{ name: 'ann' }] } })),

@@ -4,6 +4,7 @@
  * The seed determines everything.
  */
 
+import { STANDARD_AUTHORIZER } from '../../../src/broker/config/authorizer-settings.ts'
 import { Dice } from '../hostile/dice.ts'
 import { createInternalTopics, expectService, liftConnectionLimits, liftQuotas } from './health-check.ts'
 import { Scenario } from './scenario.ts'
@@ -34,11 +35,18 @@ const SETTINGS = {
   'broker.session.timeout.ms': '3000',
 }
 
+/** The clients are not super users, so every request is checked. The resources that they use have no ACLs, and are open. */
+const AUTHORIZER = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'allow.everyone.if.no.acl.found': 'true' }
+
 /** Returns a report of the failure, or undefined if the cluster held. */
 export async function runEpisode(seed: number, tally: Tally): Promise<string | undefined> {
   const dice = new Dice(seed, 0)
   const nodes = seed % 3 === 0 ? 3 : 1
-  const cluster = new TestCluster(seed, nodes, { ...SETTINGS, 'offsets.topic.replication.factor': String(nodes) })
+  const cluster = new TestCluster(seed, nodes, {
+    ...SETTINGS,
+    ...(seed % 4 === 1 && nodes === 1 ? AUTHORIZER : {}),
+    'offsets.topic.replication.factor': String(nodes),
+  })
   const scenario = new Scenario(cluster, dice)
   const traffic = new Traffic(scenario, tally)
   try {

@@ -3,7 +3,8 @@
  *
  * Prints what was covered and which accepted differences occurred. Any other difference fails the test and is printed
  * as the shortest sequence that shows it. `--members N` adds N sequences of members that join and leave a group, for
- * each protocol and for both in one group.
+ * each protocol and for both in one group. With `--acls` both brokers have an authorizer, a user sends most requests under
+ * drawn ACLs, and at the end every API is tried allowed, denied and not authenticated.
  *
  * Needs SAMSA_APACHE_KAFKA. 20 000 sequences take an hour or more on two cores.
  */
@@ -19,6 +20,8 @@ import { integerIn } from '../../../src/cli/option-values.ts'
 import { apis } from '../../../src/protocol/apis.ts'
 import { counted, duration, grouped } from '../../../src/reporters/figures.ts'
 import { startApache } from '../../twin/apache.ts'
+import { compareEveryApi } from '../../twin/authorization/every-api.ts'
+import { securedSettings } from '../../twin/authorization/secured.ts'
 import { type CampaignReport, runCampaign } from '../../twin/campaign.ts'
 import { runMembersCampaign } from '../../twin/members/campaign.ts'
 import { acceptedTable, coverageTable } from '../../twin/report.ts'
@@ -34,6 +37,7 @@ interface Options {
   readonly shrink: boolean
   readonly members: number
   readonly transactions?: true
+  readonly acls?: true
   readonly only?: readonly ApiName[]
 }
 
@@ -46,6 +50,7 @@ const asked = program('twin', 'Sends random request sequences to samsa and Apach
   .option('--members <n>', 'number of group membership sequences, for each of three kinds', integerIn(0, 500), 0)
   .addOption(new Option('--only <api...>', 'send only these APIs, outside transactions').choices(Object.keys(apis)))
   .addOption(new Option('--transactions', 'send only sequences about transactions').conflicts('only'))
+  .option('--acls', 'give both brokers an authorizer, and draw ACLs')
   .parse()
   .opts<Options>()
 const LINE_EVERY_MS = 10_000
@@ -53,8 +58,9 @@ const FINDINGS_MAX = 20
 
 const apacheKafka = requireApache()
 const folder = mkdtempSync(join(tmpdir(), 'samsa-twin-'))
-const apache = await startApache(apacheKafka, folder)
-const samsa = await startSamsa()
+const more = asked.acls && securedSettings
+const apache = await startApache(apacheKafka, folder, more)
+const samsa = await startSamsa(more)
 const end = async (): Promise<void> => {
   await samsa.stop()
   await apache.stop()
@@ -68,7 +74,8 @@ try {
   const report = await campaign(asked.sequences)
   tell(report, performance.now() - startedMs)
   const ofMembers = asked.members === 0 ? 0 : await members(asked.members)
-  process.exitCode = report.findings.length + ofMembers === 0 ? 0 : 1
+  const ofApis = asked.acls ? await everyApi() : 0
+  process.exitCode = report.findings.length + ofMembers + ofApis === 0 ? 0 : 1
 } finally {
   await end()
 }
@@ -80,6 +87,7 @@ async function campaign(sequences: number): Promise<CampaignReport> {
       ...{ samsa, apache, sequences, seed: asked.seed, lanes: asked.lanes, shrinks: asked.shrink },
       ...(asked.only !== undefined && { only: asked.only }),
       ...(asked.transactions && { only: 'transactions' as const }),
+      hasAcls: asked.acls === true,
       findingsMax: FINDINGS_MAX,
       onProgress: progress.update,
       onFinding: (finding) => print(`\n${storyOf(finding)}\n`),
@@ -97,6 +105,16 @@ async function members(sequences: number): Promise<number> {
     `\n${grouped(sequences)} sequences of members of each of three kinds: ${counted(stories.length, 'difference')}.`,
   )
   return stories.length
+}
+
+/** Prints the differences and returns their number. */
+async function everyApi(): Promise<number> {
+  const { requests, differences } = await compareEveryApi([samsa, apache])
+  for (const line of differences) print(line)
+  print(
+    `\n${grouped(requests)} requests of every API, version and sender: ${counted(differences.length, 'difference')}.`,
+  )
+  return differences.length
 }
 
 function bar(sequences: number) {

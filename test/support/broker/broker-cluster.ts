@@ -68,7 +68,7 @@ export class BrokerCluster {
 
   static async start(options: BrokerClusterOptions = {}): Promise<BrokerCluster> {
     const cluster = new BrokerCluster(options)
-    await cluster.run(Promise.all(cluster.ids.map((id) => cluster.#launch(id))))
+    await cluster.run(Promise.all(cluster.ids.map((id) => cluster.launch(id))))
     return cluster
   }
 
@@ -124,7 +124,7 @@ export class BrokerCluster {
   }
 
   async restart(...ids: readonly number[]): Promise<void> {
-    await this.run(Promise.all(ids.map((id) => this.#launch(id))))
+    await this.run(Promise.all(ids.map((id) => this.launch(id))))
   }
 
   /** The partition of a topic as a broker has it. */
@@ -171,7 +171,8 @@ export class BrokerCluster {
     )
   }
 
-  async #launch(id: number): Promise<void> {
+  /** Starts a node without letting time run. */
+  async launch(id: number): Promise<void> {
     const world = this.machines.node(id).startProcess()
     this.machines.loop.mark()
     const voters = this.ids.map((voter) => `${voter}@${hostOf(voter)}:9093`).join(',')

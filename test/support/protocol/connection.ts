@@ -17,6 +17,11 @@ export class TwinConnection {
     this.#port = port
   }
 
+  /** Whether the next frame goes over a connection that has carried earlier ones. */
+  get isOpen(): boolean {
+    return this.#socket !== undefined
+  }
+
   /** Sends a frame and waits for what comes of it. One at a time. */
   ask(frame: Uint8Array): Promise<Reply> {
     const socket = this.#open()

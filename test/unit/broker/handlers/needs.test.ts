@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
 import { handlersOf } from '../../../../src/broker/handlers/table.ts'
+import { expectParts, markdownTable } from '../../../support/page-parts.ts'
 
 const handlers = [...new Set([...handlersOf('broker').values(), ...handlersOf('controller').values()])]
 
@@ -14,4 +15,22 @@ it('every handler declares the permissions that it needs, or why it needs none',
 it('only the handshake is open to everybody', () => {
   const open = handlers.filter(({ needs }) => needs.openBecause !== undefined).map(({ api }) => api.name)
   expect(open.filter((name) => !/^(ApiVersions|Sasl\w+)$/.test(name))).toEqual([])
+})
+
+it('the page about ACLs has the declarations', () => {
+  const words = (permission: string): string => permission.split(':').reverse().join(' on ')
+  const rows = handlers
+    .filter(({ needs }) => needs.openBecause === undefined)
+    .sort((a, b) => a.api.key - b.api.key)
+    .map((handler) => {
+      const { api, needs } = handler
+      const required = (needs.required ?? []).map((each) => {
+        if (typeof each === 'string') return words(each)
+        return `${words(each.permission)}${each.or ? ` or ${words(each.or)}` : ''}${each.condition ? ` (${each.condition})` : ''}`
+      })
+      const isSecond = handlersOf('broker').has(api.key) && handlersOf('broker').get(api.key) !== handler
+      const name = isSecond ? `${api.name} (controller)` : api.name
+      return [name, required.join(', '), (needs.perResource ?? []).map(words).join(', ')]
+    })
+  return expectParts('acls.md', { needs: () => markdownTable(['API', 'for the request', 'for each resource'], rows) })
 })
