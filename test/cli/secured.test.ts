@@ -1,6 +1,6 @@
 /** The commands against secured clusters, and `samsa up` with TLS between its nodes. */
 
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { request } from 'node:https'
 import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
@@ -35,6 +35,31 @@ test('the terminal client, doctor and verify connect with --command-config', asy
   })
   expect(doctor.stdout).toContain('ok     partitions')
   expect(await run('verify', '--duration', '0.3', '--report', 'report', ...config)).toMatchObject({ code: 0 })
+}, 60_000)
+
+test('the benchmark connects with --command-config, and its report has no secret', async () => {
+  await using cluster = await startCluster({ tls: true, users })
+  const brief = [
+    '--quick',
+    '--batch-bytes',
+    '16k',
+    '--codecs',
+    'none',
+    '--no-latency',
+    '--no-floor',
+    '--no-replication',
+  ]
+  const { code, stdout } = await run(
+    'bench',
+    ...brief,
+    '--report',
+    'report',
+    '--json',
+    'all.json',
+    ...configOf(cluster),
+  )
+  expect(code).toBe(0)
+  expect(stdout + readFileSync(path('all.json'), 'utf8')).not.toMatch(/hunter2|BEGIN CERT/)
 }, 60_000)
 
 test('a wrong or missing configuration is explained, without the password', async () => {

@@ -132,17 +132,17 @@ export class BenchSession {
       await topics?.create(topic, partitions)
       const leaders =
         target.brokers > 1
-          ? (await clusterLayout(this.#parts.world, target.address, topic)).leaders
+          ? (await clusterLayout(this.#parts.world, target, topic)).leaders
           : Array.from({ length: partitions }, () => target.address)
-      return await measure({ leaders, topic, acks: acks === '1' ? 1 : -1 })
+      return await measure({ leaders, security: target.security, topic, acks: acks === '1' ? 1 : -1 })
     } finally {
       await settle(async () => topics?.delete(topic))
     }
   }
 
-  #topicsOf({ address }: Target, replicas: number): BenchTopics {
-    const key = [address.host, address.port, replicas].join()
-    const topics = this.#topics.get(key) ?? new BenchTopics(this.#parts.world, address, replicas)
+  #topicsOf(target: Target, replicas: number): BenchTopics {
+    const key = [target.address.host, target.address.port, replicas].join()
+    const topics = this.#topics.get(key) ?? new BenchTopics(this.#parts.world, target, replicas)
     this.#topics.set(key, topics)
     return topics
   }

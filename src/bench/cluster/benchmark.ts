@@ -4,6 +4,7 @@
  * the page.
  */
 
+import type { ClientSecurity } from '../../wire/client-security.ts'
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
 import type { Address } from '../../world/network.ts'
@@ -20,6 +21,9 @@ export interface BenchmarkOptions {
   readonly against?: Address
   /** The second broker's name. Default: its address. */
   readonly againstName?: string
+  /** TLS and SASL for `bootstrap`, and for `against`. Default: neither. */
+  readonly security?: ClientSecurity
+  readonly againstSecurity?: ClientSecurity
   /**
    * Overrides of the default settings. If there are any, linger times, transactions and replication are measured only if
    * they are named. With `repeats` or `measureMs`, there are no extra rounds and no time limit, unless one of those is named.
@@ -37,6 +41,8 @@ const fields: FieldKinds<BenchmarkOptions> = {
   bootstrap: 'an object',
   against: 'an object',
   againstName: 'text',
+  security: 'an object',
+  againstSecurity: 'an object',
   settings: 'an object',
   payload: 'a list',
   onProgress: 'a function',
@@ -73,7 +79,7 @@ const settingFields: FieldKinds<BenchSettings> = {
 /** Runs a benchmark. Rejects if a target cannot be started or reached, and with a `TypeError` if an option is invalid. */
 export async function benchmark(options: BenchmarkOptions = {}): Promise<ClusterBenchmark> {
   const checked = checkedOptions(options, 'the options object of benchmark', fields)
-  const { bootstrap, against, againstName, onProgress = () => undefined, signal } = checked
+  const { bootstrap, against, againstName, security, againstSecurity, onProgress = () => undefined, signal } = checked
   const chosen = checkedOptions(checked.settings ?? {}, 'the settings object of benchmark', settingFields)
   const onlyNamed = Object.keys(chosen).length === 0 ? {} : { lingerMs: [], transactionRecords: [], replication: false }
   const settings = settingsWith({ ...usualSettings, ...onlyNamed }, chosen)
@@ -83,6 +89,8 @@ export async function benchmark(options: BenchmarkOptions = {}): Promise<Cluster
     bootstrap,
     against,
     againstName,
+    security,
+    againstSecurity,
     command: 'benchmark()',
     watcher: { progress: onProgress, isInterrupted: () => signal?.aborted === true },
   })

@@ -17,7 +17,12 @@ export async function commitInTurn(
   job: TransactionJob,
   values: readonly Uint8Array[],
 ): Promise<TransactionOutcome> {
-  const client = new Client(world, { bootstrap: job.leaders, clientId: 'samsa-bench', defaultApiTimeoutMs: TIMEOUT_MS })
+  const client = new Client(world, {
+    bootstrap: job.leaders,
+    security: job.security ?? {},
+    clientId: 'samsa-bench',
+    defaultApiTimeoutMs: TIMEOUT_MS,
+  })
   const producers = job.leaders.map((_, partition) =>
     client.transactionalProducer({ transactionalId: `${job.idPrefix}-${partition}`, batchBytes: 256 * 1024 }),
   )

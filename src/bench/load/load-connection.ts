@@ -69,6 +69,8 @@ export class LoadConnection {
         network: world.network,
         clock: world.clock,
         address: place.leaders[partitions[0]!] as Address,
+        security: place.security ?? {},
+        saslWorld: world,
         clientId: 'samsa-bench',
         requestsInFlightMax: inFlight,
         requestsQueuedMax: queued,

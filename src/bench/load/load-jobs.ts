@@ -7,6 +7,7 @@
  */
 
 import type { Compression } from '../../protocol/record-batch.ts'
+import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address } from '../../world/network.ts'
 import type { HistogramData } from '../figures/histogram.ts'
 
@@ -26,6 +27,8 @@ export interface BatchShape {
 export interface LoadPlace {
   /** The leader of each partition, by partition index. */
   readonly leaders: readonly Address[]
+  /** Default: plaintext, without authentication. */
+  readonly security?: ClientSecurity | undefined
   readonly topic: string
   /** 1, or -1 for all in-sync replicas. */
   readonly acks: 1 | -1

@@ -7,6 +7,7 @@ import { apis } from '../../protocol/apis.ts'
 import { ClientConnection } from '../../wire/client-connection.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
+import type { TargetAccess } from './target.ts'
 
 /** The brokers by id, and the leaders of a topic's partitions in order, if a topic was given. */
 export interface ClusterLayout {
@@ -17,7 +18,11 @@ export interface ClusterLayout {
 const TIMEOUT_MS = 10_000
 
 /** Asks the broker at this address. Rejects if it does not respond, or if a partition has no leader. */
-export function clusterLayout(world: World, address: Address, topic?: string): Promise<ClusterLayout> {
+export function clusterLayout(
+  world: World,
+  { address, security = {} }: TargetAccess,
+  topic?: string,
+): Promise<ClusterLayout> {
   return new Promise((resolve, reject) => {
     const handler = {
       closed: reject,
@@ -42,6 +47,13 @@ export function clusterLayout(world: World, address: Address, topic?: string): P
         )
       },
     }
-    new ClientConnection(handler, { network: world.network, clock: world.clock, address, clientId: 'samsa-bench' })
+    new ClientConnection(handler, {
+      network: world.network,
+      clock: world.clock,
+      saslWorld: world,
+      address,
+      security,
+      clientId: 'samsa-bench',
+    })
   })
 }

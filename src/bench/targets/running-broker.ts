@@ -3,11 +3,10 @@
  * it.
  */
 
-import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import { clusterLayout } from './cluster-layout.ts'
 import { listenerOf, usageMeter } from './process-usage.ts'
-import type { Target } from './target.ts'
+import type { Target, TargetAccess } from './target.ts'
 
 const THIS_MACHINE: ReadonlySet<string> = new Set(['127.0.0.1', 'localhost', '::1'])
 
@@ -17,10 +16,10 @@ const THIS_MACHINE: ReadonlySet<string> = new Set(['127.0.0.1', 'localhost', '::
  */
 export async function runningBroker(
   world: World,
-  address: Address,
-  name = `${address.host}:${address.port}`,
+  access: TargetAccess,
+  name = `${access.address.host}:${access.address.port}`,
 ): Promise<Target> {
-  const { brokers } = await clusterLayout(world, address)
+  const { brokers } = await clusterLayout(world, access)
   const pids = new Set(brokers.map(({ host, port }) => (THIS_MACHINE.has(host) ? listenerOf(port) : undefined)))
-  return { name, address, brokers: brokers.length, usage: usageMeter(() => [...pids]), close: async () => undefined }
+  return { name, ...access, brokers: brokers.length, usage: usageMeter(() => [...pids]), close: async () => undefined }
 }

@@ -1,12 +1,19 @@
 /** What is measured: a broker, or the minimal path, at an address. */
 
+import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address } from '../../world/network.ts'
 import type { ProcessUsage } from './process-usage.ts'
 
-export interface Target {
+/** How a broker is reached. */
+export interface TargetAccess {
+  readonly address: Address
+  /** Default: plaintext, without authentication. */
+  readonly security?: ClientSecurity | undefined
+}
+
+export interface Target extends TargetAccess {
   /** Its name in the report: `samsa`, or the address. */
   readonly name: string
-  readonly address: Address
   /** The number of brokers in its cluster. The minimal path has none, and no topics. */
   readonly brokers: number
   /** The current CPU time and memory of all its processes. Returns undefined if they are not visible. */

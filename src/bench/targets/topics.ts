@@ -2,8 +2,8 @@
 
 import { Client } from '../../client/client.ts'
 import type { Consumer } from '../../client/consumer.ts'
-import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
+import type { TargetAccess } from './target.ts'
 
 /** Deleted topics must leave the disk quickly, because a benchmark writes more than most disks hold. */
 const CONFIGS = { 'file.delete.delay.ms': '0', 'retention.ms': '-1' }
@@ -15,10 +15,10 @@ export class BenchTopics {
   readonly #replicas: number
 
   /** `replicas` is the replication factor. With three or more, at least two replicas must be in sync. */
-  constructor(world: World, bootstrap: Address, replicas: number) {
+  constructor(world: World, { address, security = {} }: TargetAccess, replicas: number) {
     this.#replicas = replicas
     const times = { defaultApiTimeoutMs: 10_000, retryBackoffMs: 5 }
-    this.#client = new Client(world, { bootstrap: [bootstrap], clientId: 'samsa-bench', ...times })
+    this.#client = new Client(world, { bootstrap: [address], security, clientId: 'samsa-bench', ...times })
     this.#consumer = this.#client.consumer()
   }
 

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createRealWorld } from '../../real/world.ts'
+import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import type { MachineCard } from '../cluster/cluster-benchmark.ts'
@@ -20,6 +21,9 @@ export interface TargetChoice {
   readonly against?: Address | undefined
   /** The second broker's name. Default: its address. */
   readonly againstName?: string | undefined
+  /** TLS and SASL for `bootstrap`, and for `against`. Default: neither. */
+  readonly security?: ClientSecurity | undefined
+  readonly againstSecurity?: ClientSecurity | undefined
 }
 
 interface Closable {
@@ -39,7 +43,7 @@ export interface OpenTargets {
 
 /** Rejects if a target cannot be started or reached. */
 export async function withTargets<T>(
-  { bootstrap, against, againstName }: TargetChoice,
+  { bootstrap, against, againstName, security, againstSecurity }: TargetChoice,
   replicas: number,
   measure: (open: OpenTargets) => Promise<T>,
 ): Promise<T> {
@@ -58,10 +62,10 @@ export async function withTargets<T>(
     const first =
       bootstrap === undefined
         ? await startSamsa(join(directory, 'samsa'), replicas)
-        : await runningBroker(world, bootstrap)
+        : await runningBroker(world, { address: bootstrap, security })
     const targets = [opened(first)]
     if (against !== undefined) {
-      const second = await runningBroker(world, against, againstName)
+      const second = await runningBroker(world, { address: against, security: againstSecurity }, againstName)
       // Results identify a target by its name.
       targets.push(second.name === first.name ? { ...second, name: `${second.name} (second)` } : second)
     }

@@ -91,8 +91,13 @@ async function measure(
   const output = profile.isProcessed ? `${input}-counts` : input
   const application = { applicationId: input, input, process: countInto(output) }
   const connect = () =>
-    new Client(world, { bootstrap: [target.address], clientId: 'samsa-bench', allowAutoCreateTopics: false })
-  const topics = new BenchTopics(world, target.address, settings.replicas)
+    new Client(world, {
+      bootstrap: [target.address],
+      security: target.security ?? {},
+      clientId: 'samsa-bench',
+      allowAutoCreateTopics: false,
+    })
+  const topics = new BenchTopics(world, target, settings.replicas)
   const client = connect()
   let processor: Processor<number> | undefined
   try {

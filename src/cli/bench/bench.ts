@@ -31,12 +31,14 @@ import { messageOf, operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { Interruption } from '../interruption.ts'
 import { checkWritable } from '../option-values.ts'
+import { withClientConfigs } from './client-configs.ts'
 import type { BenchOptions } from './options.ts'
 import { sweepChoice } from './sweep-choice.ts'
 import { printWorkloadRuns, workloadChoice } from './workload.ts'
 
 /** Runs the command and returns its exit code. `command` is the command line, for the report. */
-export async function bench(options: BenchOptions, command: string): Promise<ExitCode> {
+export async function bench(typed: BenchOptions, command: string): Promise<ExitCode> {
+  const options = withClientConfigs(typed)
   for (const path of [options.json, options.csv, options.svg]) if (path !== undefined) checkWritable(path)
   if (options.workload !== undefined) return benchWorkloads(options, command)
   if (options.rate !== undefined && options.image !== undefined) throw wrongUsage('--rate does not apply to --image')
@@ -44,10 +46,10 @@ export async function bench(options: BenchOptions, command: string): Promise<Exi
 }
 
 async function benchBroker(options: BenchOptions, command: string): Promise<ExitCode> {
-  const { bootstrap, against, againstName, csv, svg } = options
+  const { bootstrap, against, againstName, security, againstSecurity, csv, svg } = options
   const choice = sweepChoice(options)
   const result = await withProgress((watcher) =>
-    runClusterBenchmark({ ...choice, bootstrap, against, againstName, command, watcher }),
+    runClusterBenchmark({ ...choice, bootstrap, against, againstName, security, againstSecurity, command, watcher }),
   )
   const page = await writeBenchReport(folderOf(options, result), result)
   if (csv !== undefined) writeFileSync(csv, benchCsv(result))

@@ -2,6 +2,7 @@
 
 import { type Command, Option } from 'commander'
 import { ROUNDS_MAX } from '../../bench/rounds/schedule.ts'
+import { COMMAND_CONFIG_HELP } from '../command-config-option.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import {
   codecs,
@@ -41,6 +42,8 @@ export function addBench(program: Command, argv: readonly string[], done: (code:
     .option('--bootstrap <host:port>', 'a running broker (default: start samsa for the measurement)', hostAndPort)
     .option('--against <host:port>', 'another broker, measured in turns with the first in the same run', hostAndPort)
     .option('--against-name <name>', 'the name of the other broker in the report (default: its address)')
+    .option('--command-config <file>', `${COMMAND_CONFIG_HELP}, for --bootstrap`)
+    .option('--against-config <file>', 'the same for --against (default: that of --command-config)')
   addSweepOptions(command)
   command
     .option(

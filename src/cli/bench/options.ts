@@ -1,6 +1,7 @@
 /** The options of `samsa bench`. */
 
 import type { LoadCodec } from '../../bench/load/load-jobs.ts'
+import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address } from '../../world/network.ts'
 
 export interface CompareOptions {
@@ -13,6 +14,11 @@ export interface BenchOptions {
   readonly bootstrap?: Address
   readonly against?: Address
   readonly againstName?: string
+  /** The paths of client.properties files, and what they say. */
+  readonly commandConfig?: string
+  readonly againstConfig?: string
+  readonly security?: ClientSecurity | undefined
+  readonly againstSecurity?: ClientSecurity | undefined
   readonly batchBytes?: readonly number[]
   readonly tailBatchBytes?: readonly number[]
   readonly acks?: '1' | 'all'

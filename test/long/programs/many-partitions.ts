@@ -103,7 +103,7 @@ async function measure(make: Make, size: number, directory: string): Promise<voi
 async function ledPartitions(port: number, size: number): Promise<number> {
   let led = 0
   for (const { name } of topicsOf(size)) {
-    const layout = await clusterLayout(world, { host: '127.0.0.1', port }, name).catch(() => undefined)
+    const layout = await clusterLayout(world, { address: { host: '127.0.0.1', port } }, name).catch(() => undefined)
     led += layout?.leaders.length ?? 0
   }
   return led
