@@ -22,6 +22,8 @@ import { networkError } from './system-errors.ts'
 
 /** The size of the buffer for the first read, which comes before the owner is asked for buffers. */
 const firstBufferBytes = 1024
+/** The size of a buffer for bytes that will be held: one TLS record. */
+const heldBufferBytes = 16_384
 
 /** Parts up to this size are copied together, into blocks of up to `blockBytesMax`. */
 const copiedPartBytesMax = 1024
@@ -60,6 +62,8 @@ export class SocketConnection implements Connection, Reader {
   #hasReceived = false
   /** Bytes that were read but not delivered, because the owner paused. */
   #held: Uint8Array | undefined
+  /** The end and the close, if they came while bytes were held. */
+  readonly #late: (() => void)[] = []
 
   constructor(life: Life, remote: Address) {
     this.#life = life
@@ -72,10 +76,10 @@ export class SocketConnection implements Connection, Reader {
     this.#tcp = tcp
     const forget = this.#life.whenOver(() => socket.destroy())
     const detach = this.#life.pausesWith({ pause: () => socket.pause(), resume: () => this.#readOn() })
-    if (reading === 'copied') socket.on('data', (bytes: Uint8Array) => this.#copy(socket, bytes))
+    if (reading === 'copied') socket.on('data', (bytes: Uint8Array) => this.#deliver(bytes))
     socket.on('connect', () => this.reportConnected())
     socket.on('drain', () => this.#notify((owner) => owner.writable()))
-    socket.on('end', () => this.#life.deliver(() => this.#ended(socket)))
+    socket.on('end', () => this.#afterHeld(() => this.#ended(socket)))
     socket.on('error', (error) => {
       // Errors after our own reset are expected.
       if (!this.#isOver) this.#error ??= errorOf(error)
@@ -83,7 +87,8 @@ export class SocketConnection implements Connection, Reader {
     socket.on('close', () => {
       forget()
       detach()
-      this.#life.deliver(() => {
+      if (this.#error !== undefined) this.#held = undefined
+      this.#afterHeld(() => {
         this.#isOver = true
         this.#owner?.closed(this.#error)
       })
@@ -94,6 +99,12 @@ export class SocketConnection implements Connection, Reader {
     this.#owner = owner
     // An accepted socket is paused until it has an owner. Keep it paused if the owner asked for that.
     this.#readOn()
+  }
+
+  /** Takes bytes that were read before `attach`. They are delivered in a later event. */
+  takeEarly(bytes: Uint8Array): void {
+    this.#held = bytes
+    this.#life.later(this.#deliverHeld)
   }
 
   reportConnected(): void {
@@ -141,6 +152,7 @@ export class SocketConnection implements Connection, Reader {
     this.#isOver = true
     this.#error = undefined
     this.#held = undefined
+    this.#releaseLate()
     this.#queue = []
     this.#queueBytes = 0
     if (socket.connecting || socket.destroyed) socket.destroy()
@@ -152,9 +164,11 @@ export class SocketConnection implements Connection, Reader {
 
   /** Called by the socket for the next read buffer. */
   nextBuffer(): Uint8Array {
-    if (this.#hasReceived && this.#held === undefined && !this.#isSilent) return this.#ownersBuffer()
+    // A paused TLS socket still delivers what it has read.
+    const mustHold = this.#held !== undefined || (this.#isPaused && this.#tcp !== this.#socket)
+    if (this.#hasReceived && !mustHold && !this.#isSilent) return this.#ownersBuffer()
     // Allocate a new buffer, because held bytes may be in the previous one.
-    this.#ownBuffer = new Uint8Array(firstBufferBytes)
+    this.#ownBuffer = new Uint8Array(mustHold ? heldBufferBytes : firstBufferBytes)
     return this.#ownBuffer
   }
 
@@ -198,13 +212,6 @@ export class SocketConnection implements Connection, Reader {
     return buffer
   }
 
-  /** What a paused owner has not taken goes back into the stream, so that the end of the stream cannot overtake it. */
-  #copy(socket: Socket, bytes: Uint8Array): void {
-    this.#deliver(bytes)
-    if (this.#held !== undefined) socket.unshift(this.#held)
-    this.#held = undefined
-  }
-
   /** Copies bytes into the owner's buffers, until the owner pauses or resets. */
   #deliver(bytes: Uint8Array): void {
     let rest = this.#held === undefined ? bytes : Buffer.concat([this.#held, bytes])
@@ -222,7 +229,18 @@ export class SocketConnection implements Connection, Reader {
   readonly #deliverHeld = (): void => {
     if (this.#held === undefined || this.#isPaused || this.#isSilent) return
     this.#deliver(new Uint8Array(0))
+    this.#releaseLate()
     this.#readOn()
+  }
+
+  /** Keeps an event from overtaking held bytes. */
+  #afterHeld(fire: () => void): void {
+    if (this.#held === undefined) this.#life.deliver(fire)
+    else this.#late.push(fire)
+  }
+
+  #releaseLate(): void {
+    if (this.#held === undefined) for (const fire of this.#late.splice(0)) this.#life.later(fire)
   }
 
   /** Writes after the current event, or after the available input has been read. */

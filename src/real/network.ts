@@ -139,7 +139,14 @@ export class RealNetwork implements Network {
     }
     const tcp = new Socket({ allowHalfOpen: true })
     const handshake = clientHandshake(context, tls, remote.host)
-    const connection = new TlsConnection({ life: this.#life, tcp, remote, peer: 'server', handshake })
+    const connection = new TlsConnection({
+      life: this.#life,
+      reading: this.#reading,
+      tcp,
+      remote,
+      peer: 'server',
+      handshake,
+    })
     connection.belongTo(owner)
     tcp.connect({ host: remote.host, port: remote.port, noDelay: true, ...probing })
     return connection
@@ -166,7 +173,14 @@ export class RealNetwork implements Network {
     this.#accepted++
     if (tls !== undefined) {
       accepted.on('close', () => this.#accepted--)
-      const secure = new TlsConnection({ life: this.#life, tcp: accepted, remote, peer: 'client', ...tls })
+      const secure = new TlsConnection({
+        life: this.#life,
+        reading: this.#reading,
+        tcp: accepted,
+        remote,
+        peer: 'client',
+        ...tls,
+      })
       return secure.belongTo(accept(secure))
     }
     const connection = new SocketConnection(this.#life, remote)

@@ -47,6 +47,25 @@ export function reopenIntoOwnBuffers(accepted: Socket, reader: Reader): Socket {
 }
 
 /**
+ * Makes an open TLS socket decrypt into `reader`'s buffers. Node has the mechanism, but offers it only for a TLS socket that
+ * opens its own connection, so its private fields are set here. Returns false, and changes nothing, if they are missing.
+ */
+export function decryptIntoOwnBuffers(socket: Socket, reader: Reader): boolean {
+  const fields = socket as unknown as Record<symbol | '_handle', unknown>
+  const own = Object.getOwnPropertySymbols(socket)
+  const [buffer, next, filled] = ['kBuffer', 'kBufferGen', 'kBufferCb'].map((name) =>
+    own.find(({ description }) => description === name),
+  )
+  const handle = fields._handle
+  if (buffer === undefined || next === undefined || filled === undefined || !canReadIntoOwnBuffers(handle)) return false
+  const { onread } = directOptions(reader)
+  const first = onread.buffer()
+  Object.assign(fields, { [buffer]: first, [next]: onread.buffer, [filled]: onread.callback })
+  handle.useUserBuffer(first)
+  return true
+}
+
+/**
  * Whether the connection was reset although the stream seemed to end normally. If a reset arrives after unread bytes,
  * Node reports a normal end. A reset connection has no peer address, unlike a half-closed one.
  */
@@ -61,7 +80,7 @@ export function hasLostItsPeer(socket: Socket): boolean {
 const socketOptions = { allowHalfOpen: true, writableHighWaterMark: unsentBytesMax } as const
 
 /** Node's published types lack `onread` here, although Node supports it. */
-function directOptions(reader: Reader): SocketConstructorOpts {
+function directOptions(reader: Reader) {
   const onread = {
     buffer: () => reader.nextBuffer(),
     callback: (count: number, buffer: Uint8Array) => {
@@ -69,10 +88,10 @@ function directOptions(reader: Reader): SocketConstructorOpts {
       return true
     },
   }
-  return { ...socketOptions, onread } as SocketConstructorOpts
+  return { ...socketOptions, onread }
 }
 
-function canReadIntoOwnBuffers(handle: unknown): boolean {
+function canReadIntoOwnBuffers(handle: unknown): handle is { useUserBuffer(buffer: Uint8Array): void } {
   if (typeof handle !== 'object' || handle === null) return false
   return 'useUserBuffer' in handle && typeof handle.useUserBuffer === 'function'
 }

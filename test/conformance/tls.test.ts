@@ -18,8 +18,8 @@ function secured(network: Network): Network {
   }
 }
 
-describe('real, with TLS', () => {
-  const kind = realArm({ disk: 'memory', reading: 'direct', wrapNetwork: secured })
+describe.each(['direct', 'copied'] as const)('real, with TLS, bytes %s', (reading) => {
+  const kind = realArm({ disk: 'memory', reading, wrapNetwork: secured })
   transferSuite(kind)
   incarnationSuite(kind)
 })

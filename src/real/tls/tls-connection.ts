@@ -12,7 +12,7 @@ import type { Address, Connection, ConnectionOwner, NetworkError } from '../../w
 import { SocketConnection } from '../connection.ts'
 import type { Life } from '../life.ts'
 import { nativeClearTimeout, nativeSetTimeout } from '../native-timers.ts'
-import { unsentBytesMax } from '../reading.ts'
+import { decryptIntoOwnBuffers, type Reading, unsentBytesMax } from '../reading.ts'
 import { networkError } from '../system-errors.ts'
 import { failed, type PeerRole, tlsError } from './failures.ts'
 import type { Handshake } from './handshake.ts'
@@ -23,6 +23,7 @@ export interface TlsConnectionOptions {
   readonly tcp: Socket
   readonly remote: Address
   readonly peer: PeerRole
+  readonly reading: Reading
   readonly handshake: Handshake
   /** Default: none, because a client has its own deadline. */
   readonly handshakeTimeoutMs?: number
@@ -114,7 +115,7 @@ export class TlsConnection implements Connection {
   }
 
   #establish(socket: TLSSocket, peerName: string | undefined): void {
-    const { life, tcp, remote, peer } = this.#options
+    const { life, tcp, remote, peer, reading } = this.#options
     if (this.#state !== 'handshaking' || life.isOver) return
     this.#state = 'established'
     this.peerName = peerName
@@ -124,7 +125,10 @@ export class TlsConnection implements Connection {
     this.#established = connection
     // Node leaves a socket open after a fatal alert, and reports it on a server's socket only by this event.
     socket.on('_tlsError', (error: Error) => socket.destroy(error))
-    connection.attach(socket, 'copied', { tcp, errorOf: (error) => tlsError(error, peer, true) })
+    const early: Buffer | null = socket.read()
+    if (early !== null) connection.takeEarly(early)
+    const isDirect = reading === 'direct' && decryptIntoOwnBuffers(socket, connection)
+    connection.attach(socket, isDirect ? 'direct' : 'copied', { tcp, errorOf: (error) => tlsError(error, peer, true) })
     if (this.#isPaused) connection.pause()
     if (life.isPaused) socket.pause()
     connection.belongTo(this.#owner!)

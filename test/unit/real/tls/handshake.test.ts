@@ -178,6 +178,31 @@ describe('a listener', () => {
     expect(accepted[0]!.error).toBeUndefined()
   })
 
+  it('delivers nothing to a paused owner, and the end only after the held bytes', async () => {
+    const { arm, accepted, connect } = await listening(server)
+    const client = connect({ ca })
+    await arm.until('the first bytes', () => accepted[0]?.receivedBytes === 5)
+    const [peer] = accepted as [Peer]
+    const received = peer.received.bind(peer)
+    peer.received = (count) => {
+      received(count)
+      peer.connection!.pause()
+    }
+    peer.connection!.end()
+    client.send(new Uint8Array(40_000))
+    client.connection!.end()
+    for (let seen = 5; seen < 40_005; seen = peer.receivedBytes) {
+      const before = peer.deliveries
+      peer.connection!.resume()
+      await arm.until('a delivery', () => peer.receivedBytes > seen)
+      await arm.settle()
+      expect(peer.deliveries).toBe(before + 1)
+    }
+    peer.connection!.resume()
+    await arm.until('the close', () => peer.isClosed)
+    expect(peer).toMatchObject({ told: ['received', 'ended', 'closed'], error: undefined })
+  })
+
   it('starts no handshake while the connection is paused', async () => {
     const { arm, accepted, connect } = await listening(server, (connection) => connection.pause())
     const client = connect({ ca })
