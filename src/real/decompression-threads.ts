@@ -11,6 +11,7 @@ import type { Background, Compressed } from '../world/background.ts'
 import { type Decompressed, DecompressionThread, INPUT_BYTES_MAX } from './decompression-thread.ts'
 import type { Life } from './life.ts'
 import { nativeMonotonicMs, nativeSetTimeout } from './native-timers.ts'
+import { watchSpareCores } from './spare-cores.ts'
 
 export interface ThreadOptions {
   /** With 0, every task is declined. */
@@ -19,6 +20,8 @@ export interface ThreadOptions {
   readonly startBytes: number
   /** They stop after one to two such periods without an offer. */
   readonly idleMs: number
+  /** Tasks are declined while this returns false. */
+  readonly hasSpareCores: () => boolean
 }
 
 /** One main thread cannot supply more. */
@@ -40,7 +43,7 @@ export class DecompressionThreads {
   /** See `Background.decompress`. */
   decompress(inputs: readonly Compressed[], done: Decompressed): boolean {
     const bytes = inputs.reduce((sum, input) => sum + input.bytes.length, 0)
-    if (bytes > INPUT_BYTES_MAX || this.#waiting.length >= WAITING_MAX) return false
+    if (bytes > INPUT_BYTES_MAX || this.#waiting.length >= WAITING_MAX || !this.#options.hasSpareCores()) return false
     this.#wasUsed = true
     if (this.#threads.length === 0) this.#noteOffer(bytes)
     if (!this.#isRunning) return false
@@ -91,6 +94,7 @@ const processThreads = new DecompressionThreads({
   threads: mayStartThreads ? Math.min(availableParallelism(), THREADS_MAX) : 0,
   startBytes: 8 * 1024 * 1024,
   idleMs: 30_000,
+  hasSpareCores: watchSpareCores(),
 })
 
 /** The background of one incarnation. */

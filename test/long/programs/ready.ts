@@ -19,8 +19,8 @@ import { encodeRequest } from '../../../src/protocol/headers.ts'
 import { freePort } from '../../support/processes/free-port.ts'
 import { count, endWhenInterrupted, median, print, program } from './program.ts'
 
-const MORE_MS_MAX = 250
-const RESIDENT_BYTES_MAX = 90_000_000
+const TIMES_BARE_MAX = 3
+const RESIDENT_BYTES_MAX = 80_000_000
 const IDLE_MS = 3000
 const AGAIN_MS = 2
 const bin = fileURLToPath(new URL('../../../bin/samsa.js', import.meta.url))
@@ -48,12 +48,14 @@ for (let round = 1; round <= rounds; round++) {
     `${round}: ${bareMs.at(-1)} ms bare, ${readyMs.at(-1)} ms to ready (${cpuMs.at(-1)} ms of processor), ${mb(resident.at(-1)!)}`,
   )
 }
-const moreMs = median(readyMs) - median(bareMs)
-print(`median: ${median(bareMs)} ms bare, ${median(readyMs)} ms to ready: ${moreMs} ms more (at most ${MORE_MS_MAX})`)
+const times = median(readyMs) / median(bareMs)
+print(
+  `median: ${median(bareMs)} ms bare, ${median(readyMs)} ms to ready: ${times.toFixed(1)} times as long (at most ${TIMES_BARE_MAX})`,
+)
 print(
   `median: ${median(cpuMs)} ms of processor, ${mb(median(resident))} resident when idle (at most ${mb(RESIDENT_BYTES_MAX)})`,
 )
-process.exitCode = moreMs <= MORE_MS_MAX && median(resident) <= RESIDENT_BYTES_MAX ? 0 : 1
+process.exitCode = times <= TIMES_BARE_MAX && median(resident) <= RESIDENT_BYTES_MAX ? 0 : 1
 
 /** From the start of a program to its first answer, in ms. */
 async function measure(

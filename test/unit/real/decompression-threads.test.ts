@@ -25,7 +25,13 @@ function textsOf(background: Background, inputs: readonly Compressed[]): Promise
 const whenRunning = (background: Background) => vi.waitFor(() => textsOf(background, one), { timeout: 20_000 })
 
 describe('running decompression threads', () => {
-  const threads = new DecompressionThreads({ threads: 1, startBytes: 1, idleMs: 5000 })
+  let hasSpareCores = true
+  const threads = new DecompressionThreads({
+    threads: 1,
+    startBytes: 1,
+    idleMs: 5000,
+    hasSpareCores: () => hasSpareCores,
+  })
 
   it('return the output of each input, and leave damaged and oversized ones to the caller', async () => {
     await whenRunning(threads)
@@ -47,6 +53,14 @@ describe('running decompression threads', () => {
     expect(outputs).toEqual(texts.slice(0, 66))
   })
 
+  it('decline tasks while the machine has no spare cores', async () => {
+    await whenRunning(threads)
+    hasSpareCores = false
+    const hasStarted = threads.decompress(one, ignore)
+    hasSpareCores = true
+    expect(hasStarted).toBe(false)
+  })
+
   it('deliver no outputs to a world that was paused, and nothing to one that has ended', async () => {
     await whenRunning(threads)
     const [paused, ended] = [new Life(), new Life()]
@@ -63,7 +77,7 @@ describe('running decompression threads', () => {
 })
 
 it('decompression threads start under load, and stop when they are idle', async () => {
-  const threads = new DecompressionThreads({ threads: 1, startBytes: 40, idleMs: 150 })
+  const threads = new DecompressionThreads({ threads: 1, startBytes: 40, idleMs: 150, hasSpareCores: () => true })
   expect(threads.decompress(one, ignore)).toBe(false)
   expect(await whenRunning(threads)).toEqual(['one'])
   await vi.waitFor(() => expect(threads.decompress([], ignore)).toBe(false), { interval: 350, timeout: 20_000 })

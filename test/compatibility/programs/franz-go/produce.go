@@ -11,7 +11,13 @@ import (
 // Sends the values, each of which is followed by one byte, and waits for their acknowledgements.
 func write(address, topic string, values []byte, recordBytes int, codec string) {
 	ctx := context.Background()
-	codecs := map[string]kgo.CompressionCodec{"none": kgo.NoCompression(), "lz4": kgo.Lz4Compression()}
+	codecs := map[string]kgo.CompressionCodec{
+		"none":   kgo.NoCompression(),
+		"gzip":   kgo.GzipCompression(),
+		"snappy": kgo.SnappyCompression(),
+		"lz4":    kgo.Lz4Compression(),
+		"zstd":   kgo.ZstdCompression(),
+	}
 	client, err := kgo.NewClient(
 		kgo.SeedBrokers(address), kgo.DefaultProduceTopic(topic), kgo.ProducerBatchCompression(codecs[codec]),
 	)
