@@ -1,6 +1,7 @@
 import type { TracedRequest } from '../../../broker/observe/events.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
+import type { EndTxnRequest } from '../../../protocol/messages/26-end-txn.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
 import type { Term } from '../../model/transactions/term.ts'
@@ -15,13 +16,23 @@ const apisByKey: ReadonlyMap<number, Api> = new Map(
   ),
 )
 
+/** A broker gives up its request for producer ids after this time. */
+const ALLOCATION_TIMEOUT_US = 30_000_000
+
 /** More than any state of a simulation needs. */
 const BATCH_BYTES_AMPLE = 1000
+
+interface Pending {
+  readonly name: string
+  readonly ordinal: number
+  /** The producer epoch of an EndTxn, or −1. */
+  readonly endedEpoch: number
+}
 
 interface State {
   readonly waits: Waits
   /** The requests that the broker has started and not answered. */
-  readonly pending: Map<TracedRequest, { readonly name: string; readonly ordinal: number }>
+  readonly pending: Map<TracedRequest, Pending>
   started: number
 }
 
@@ -37,12 +48,21 @@ export const coordinatorsRespond: Invariant<State> = {
     BrokerStarting: ({ pending }) => pending.clear(),
     RequestStarted(state, { api, clientId, request }) {
       if (request === undefined || !apisByKey.has(api)) return
-      state.pending.set(request, { name: `${apisByKey.get(api)!.name} of ${clientId}`, ordinal: state.started++ })
+      const endedEpoch = api === apis.endTxn.key ? (request.body as EndTxnRequest).producerEpoch : -1
+      state.pending.set(request, {
+        name: `${apisByKey.get(api)!.name} of ${clientId}`,
+        ordinal: state.started++,
+        endedEpoch,
+      })
     },
     RequestAnswered: ({ pending }, { request }) => (request !== undefined && pending.delete(request)) || undefined,
     NodeTick({ waits, pending }, fact, model) {
       const node = model.node(fact.node)
-      return checkEach(pending.values(), ({ name, ordinal }) => {
+      return checkEach(pending.values(), ({ name, ordinal, endedEpoch }) => {
+        if (model.transactionCoordinators.mayAwaitProducerIds(node, endedEpoch)) {
+          const boundUs = ALLOCATION_TIMEOUT_US + COMMIT_TIMEOUT_US + 2 * node.slackUs
+          return waits.measure(model, node, `${ordinal}/ids`) <= boundUs || `${name} still waits for producer ids`
+        }
         const ends = termsAt(model, node).map(({ replica }) =>
           replica.highWatermark < replica.endOffset ? -1 : replica.endOffset,
         )

@@ -57,7 +57,7 @@ function checkId(waits: Waits, model: Model, term: Term, id: string): Outcome {
   const { highWatermark, endOffset } = term.replica
   const awaitedEnd = term.readyUs === Infinity ? endOffset : (record?.offset ?? 0) + 1
   if (record?.state === undefined || highWatermark < awaitedEnd) return undefined
-  const duty = isPreparing(record.state) ? completionOf(model, term) : deadlineOf(term, record.state)
+  const duty = isPreparing(record.state) ? completionOf(model, term) : deadlineOf(model, term, record.state)
   if (duty === undefined) return undefined
   const condition = [id, record.offset, term.startedUs, term.refusedUs, duty.epoch].join('/')
   const waitedUs = waits.measure(model, term.node, condition)
@@ -66,8 +66,9 @@ function checkId(waits: Waits, model: Model, term: Term, id: string): Outcome {
   return problemOf(model, id, message, record.state.status)
 }
 
-function deadlineOf({ node, ids }: Term, state: StoredState): Duty | undefined {
+function deadlineOf(model: Model, { node, ids }: Term, state: StoredState): Duty | undefined {
   if (!isIdle(state)) {
+    if (model.transactionCoordinators.mayAwaitProducerIds(node, state.producerEpoch)) return undefined
     const intervalMs = node.setting('transaction.abort.timed.out.transaction.cleanup.interval.ms')
     return node.wallMs > state.startMs + state.timeoutMs
       ? { what: 'it timed out', boundUs: boundOf(node, intervalMs) }

@@ -15,7 +15,7 @@ import type { PartitionLog } from '../partitions/partition-log.ts'
 import { type AddCommand, addCommands, addOffsetsCommand, endCommand, initCommand } from './commands.ts'
 import type { Transition } from './facts.ts'
 import { PendingCommands } from './pending-commands.ts'
-import { completed, decide, differenceOf, fenced, type KnownState } from './specification.ts'
+import { completed, decide, differenceOf, EPOCH_MAX, fenced, type KnownState, NEW_ID } from './specification.ts'
 import {
   indexFor,
   isPreparing,
@@ -34,6 +34,8 @@ export class TransactionCoordinators {
   /** The decoded records of each batch, by its place. */
   readonly #records = new Map<string, readonly StateRecord[]>()
   readonly #pending = new PendingCommands()
+  /** The nodes whose current process has issued a producer id. A run never uses up the rest of that block. */
+  readonly #withProducerIds = new Set<number>()
 
   constructor(model: Model, bus: FactBus) {
     this.#model = model
@@ -57,6 +59,11 @@ export class TransactionCoordinators {
   termsOf(transactionalId: string, sinceUs: number): readonly Term[] {
     const partition = this.partitionOf(transactionalId)
     return this.#terms.filter(({ replica, endedUs }) => endedUs >= sinceUs && replica.name === partition)
+  }
+
+  /** Whether a node may have to ask the controller for producer ids before it can end a transaction of this epoch. */
+  mayAwaitProducerIds({ id }: Node, producerEpoch: number): boolean {
+    return producerEpoch >= EPOCH_MAX && !this.#withProducerIds.has(id)
   }
 
   /** The values of `transaction.version` that a node may be using. */
@@ -85,7 +92,10 @@ export class TransactionCoordinators {
         if (write.isVersion2) pending.askToAdd(write.transactionalId, write, [write.partition])
       },
       ...{ InitProducerIdResponse: answer, EndTxnResponse: answer },
-      ProcessEnded: ({ node }) => pending.dropAt(node),
+      ProcessEnded: ({ node }) => {
+        pending.dropAt(node)
+        this.#withProducerIds.delete(node)
+      },
     }
   }
 
@@ -137,6 +147,8 @@ export class TransactionCoordinators {
       const before = term.latest(record.transactionalId)
       const possible = before.candidates.flatMap((state) => this.#transitions(term, record, state))
       const causes = possible.filter(({ next }) => record.state && differenceOf(next, record.state) === undefined)
+      if (causes.length > 0 && causes.every(({ next }) => next.producerId === NEW_ID || next.nextProducerId === NEW_ID))
+        this.#withProducerIds.add(node)
       this.#bus.emit({ type: 'TransactionStateWritten', node, term, record, before: before.record, possible, causes })
       term.applyRecord(
         record,

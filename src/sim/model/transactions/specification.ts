@@ -17,7 +17,7 @@ import type { AddCommand, Command, EndCommand, InitCommand } from './commands.ts
 import { isPreparing, type ProducerIdentity, type StoredState } from './stored-state.ts'
 
 /** The highest epoch that a producer receives. The one above is left for fencing it. */
-const EPOCH_MAX = 32_766
+export const EPOCH_MAX = 32_766
 
 /** In an expected state, these stand for a newly allocated producer id and for the time of the write. */
 export const NEW_ID = -2

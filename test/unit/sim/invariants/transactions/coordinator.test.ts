@@ -241,6 +241,16 @@ describe('progress', () => {
     expect(scene.pass(2000).violation).toMatch(/^billing is still Ongoing .* after it timed out$/)
   })
 
+  test('a transaction in the last epoch may wait for producer ids, unless its coordinator has some', () => {
+    const withoutIds = new TransactionScene('L5 transactions end', { settings })
+    expect(withoutIds.store('Ongoing', 32_766).pass(TIMEOUT_MS + 3500).violation).toBeUndefined()
+    expect(
+      opened()
+        .store('Ongoing', 32_766)
+        .pass(TIMEOUT_MS + 3500).violation,
+    ).toContain('after it timed out')
+  })
+
   test('a decided transaction is completed, unless a partition has no leader', () => {
     expect(opened().store('PrepareCommit').pass(5000).violation).toMatch(
       /still PrepareCommit .* all partitions were available$/,
@@ -266,8 +276,8 @@ describe('progress', () => {
 
 describe('timely responses', () => {
   const opened = () => new TransactionScene('L2 transaction coordinators respond').opened()
-  const start = (scene: TransactionScene) => {
-    const request = { version: 4, body: {} }
+  const start = (scene: TransactionScene, producerEpoch = 0) => {
+    const request = { version: 4, body: { producerEpoch } }
     scene.cluster.trace(1, {
       type: 'RequestStarted',
       api: apis.endTxn.key,
@@ -285,6 +295,13 @@ describe('timely responses', () => {
     const scene = start(opened()).store('PrepareCommit', 0, { isCommitted: false }).pass(15_000)
     expect(scene.violation).toBeUndefined()
     expect(scene.pass(3000).violation).toBe('EndTxn of teller has no response after the commit timeout')
+  })
+
+  test('an EndTxn in the last epoch waits for producer ids only if there are none, and not for ever', () => {
+    const scene = start(new TransactionScene('L2 transaction coordinators respond'), 32_766).pass(40_000)
+    expect(scene.violation).toBeUndefined()
+    expect(scene.pass(10_000).violation).toBe('EndTxn of teller still waits for producer ids')
+    expect(start(opened(), 32_766).pass(2000).violation).toContain('although everything is committed')
   })
 
   test('a healthy partition refuses no write', () => {
