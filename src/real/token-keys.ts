@@ -20,7 +20,11 @@ export async function loadTokenKeys(url: string, deliver: (fire: () => void) => 
   if (jose === undefined) return 'verifying signed tokens needs a package; restart after: npm install jose'
   try {
     const file = new KeyFile(jose, fileURLToPath(url))
-    await file.read()
+    const keys = await file.read()
+    // Later the file may be emptied, in order to revoke all keys.
+    if (!keys?.some(({ kty }) => kty === 'RSA' || kty === 'EC' || kty === 'OKP')) {
+      throw new Error('the file has no key whose "kty" is RSA, EC or OKP')
+    }
     return {
       verify: (token, expected, done) =>
         void file.verify(token, expected).then((claims) => deliver(() => done(claims))),
@@ -37,20 +41,22 @@ class KeyFile {
   /** The size and time of the file that `#keys` came from. */
   #version = ''
   #checkedAtMs = 0
-  #check: Promise<void> | undefined
+  #check: Promise<unknown> | undefined
 
   constructor(jose: typeof Jose, path: string) {
     this.#jose = jose
     this.#path = path
   }
 
-  /** Reads the file if it has changed. @throws if it is unreadable or is not a key set. */
-  async read(): Promise<void> {
+  /** Reads the file if it has changed, and then returns its keys. @throws if it is unreadable or is not a key set. */
+  async read(): Promise<readonly Jose.JWK[] | undefined> {
     const { size, mtimeMs } = await stat(this.#path)
     const version = `${size} ${mtimeMs}`
-    if (version === this.#version) return
-    this.#keys = this.#jose.createLocalJWKSet(keySetOf(await readFile(this.#path)))
+    if (version === this.#version) return undefined
+    const keySet = keySetOf(await readFile(this.#path))
+    this.#keys = this.#jose.createLocalJWKSet(keySet)
     this.#version = version
+    return keySet.keys
   }
 
   async verify(token: string, expected: TokenExpectations): Promise<TokenClaims | string> {

@@ -93,6 +93,8 @@ export class ClientConnection implements ConnectionOwner {
   /** The monotonic time from which requests wait for a re-authentication. Undefined if the session does not expire. */
   #renewAtUs: number | undefined
   #isRenewing = false
+  /** Whether a request other than ApiVersions has had a response. */
+  #hasResponse = false
   /** Why the connection is closing. */
   #reason: WireError | undefined
 
@@ -201,7 +203,10 @@ export class ClientConnection implements ConnectionOwner {
   }
 
   ended(): void {
-    this.#abandon(this.#reason ?? unsent('CLOSED', `${this.#name} closed the connection`), 'end')
+    // A SASL listener gives a client without SASL no other sign.
+    const isFirstRequest = this.#inFlight.length > 0 && !this.#hasResponse && this.#options.security.sasl === undefined
+    const hint = isFirstRequest ? ' at the first request, as it does if its listener requires SASL' : ''
+    this.#abandon(this.#reason ?? unsent('CLOSED', `${this.#name} closed the connection${hint}`), 'end')
   }
 
   closed(error: NetworkError | undefined): void {
@@ -310,6 +315,7 @@ export class ClientConnection implements ConnectionOwner {
 
   #complete(call: ClientCall, frame: Uint8Array): void {
     this.#inFlight.shift()
+    this.#hasResponse = true
     const problem = call.succeed(frame, this.#throttle)
     if (problem === undefined) {
       call.timer?.cancel()

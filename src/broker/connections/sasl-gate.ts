@@ -6,8 +6,8 @@
  *     open → authenticating        SaslHandshake, if the session expires (KIP-368)
  *     any → closed                 a failure, an unexpected request, or a request after the session has expired
  *
- * Before the handshake only ApiVersions is served. Until it is open for the first time, a connection is restricted to small frames
- * and has a deadline. The response to a failure is delayed (KIP-306), so that a client that retries at once cannot spin.
+ * Before the handshake only ApiVersions is served. Until it is open for the first time, a connection is restricted to small frames.
+ * Every authentication has a deadline. The response to a failure is delayed (KIP-306), so that a client that retries at once cannot spin.
  */
 
 import { type Api, apis } from '../../protocol/apis.ts'
@@ -65,11 +65,7 @@ export class SaslGate {
     this.#origin = origin
     this.#offered = authenticator.mechanismsOf(origin.listener)
     origin.connection.restrict(settings.ofListener(origin.listener, 'sasl.server.max.receive.size'))
-    const timeoutMs = settings.value('internal.sasl.authentication.timeout.ms')
-    this.#after(timeoutMs * 1000, () => {
-      this.#report(`it did not finish within ${timeoutMs} ms`)
-      this.#close()
-    })
+    this.#startDeadline()
   }
 
   /** Takes the connection's next request. */
@@ -103,6 +99,7 @@ export class SaslGate {
     const isTooSoon = nowUs < (this.#reauthenticatedAtUs ?? Number.NEGATIVE_INFINITY) + REAUTHENTICATION_INTERVAL_US
     if (request.header.apiKey === apis.saslHandshake.key && !isTooSoon) {
       this.#reauthenticatedAtUs = nowUs
+      this.#startDeadline()
       return this.#handshake(request)
     }
     if (nowUs < this.#expiresAtUs) return dispatch(this.#services, this.#origin, request)
@@ -223,6 +220,14 @@ export class SaslGate {
     complaints.warn(
       `${what} of ${session.clientHost} on listener ${listener} failed: ${attempt?.rejection?.reason ?? reason}`,
     )
+  }
+
+  #startDeadline(): void {
+    const timeoutMs = this.#services.settings.value('internal.sasl.authentication.timeout.ms')
+    this.#after(timeoutMs * 1000, () => {
+      this.#report(`it did not finish within ${timeoutMs} ms`)
+      this.#close()
+    })
   }
 
   #close(): void {

@@ -3,7 +3,8 @@
  * (`--env`), a properties file (`--config`), and defaults. Start here.
  */
 
-import { BrokerSettings, isUnknownName } from '../../broker/config/broker-settings.ts'
+import { BrokerSettings, brokerSetting, isUnknownName } from '../../broker/config/broker-settings.ts'
+import { perListenerSetting } from '../../broker/config/per-listener.ts'
 import { causesFirst, problemList, type SettingProblem } from '../../broker/config/setting.ts'
 import { overlaid } from '../../broker/config/setting-aliases.ts'
 import { PLACE_SETTINGS, settingProblems } from '../../broker/config/setting-problems.ts'
@@ -52,7 +53,8 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv, { check
   const given = withoutUnknown(overlaid(file, image.settings))
   const isSingleNode = brokers === undefined
   const inherited = isSingleNode ? withAdvertised(withTypedAddress(given, typed), typed.advertise) : withoutPlace(given)
-  const all = withJaasFile(overlaid(inherited, typedSettings(typed)))
+  const merged = withJaasFile(overlaid(inherited, typedSettings(typed)))
+  const all = isSingleNode ? merged : withoutSecrets(merged)
   if (isSingleNode) problems.push(...checkZooKeeper(all))
   const dir = named ?? dataDirectory(all, report)
   const set = valuesOf(without(all, DIRECTORY_SETTINGS))
@@ -118,6 +120,13 @@ function withoutPlace(given: GivenSettings): GivenSettings {
   const places = PLACE_SETTINGS.filter((name) => given[name] !== undefined)
   if (places.length > 0) say(`ignoring settings that --brokers assigns itself: ${places.join(', ')}`)
   return without(given, places)
+}
+
+/** The listeners of `--brokers` need no secrets, and its brokers get their settings on command lines, which other users can read. */
+function withoutSecrets(given: GivenSettings): GivenSettings {
+  const secrets = Object.keys(given).filter((name) => (brokerSetting(name) ?? perListenerSetting(name))?.isSecret)
+  if (secrets.length > 0) say(`ignoring secrets, because --brokers has only PLAINTEXT listeners: ${secrets.join(', ')}`)
+  return without(given, secrets)
 }
 
 function without(given: GivenSettings, names: readonly string[]): GivenSettings {

@@ -73,5 +73,7 @@ it('an unusable file is named, but not quoted', async () => {
   expect(await load()).toMatch(/jwks.json: the file is not JSON$/)
   writeFileSync(file, '{"kty": "EC"}')
   expect(await load()).toContain('{"keys": [...]}')
+  writeFileSync(file, '{"keys": [{"kty": "oct", "k": "AAAA"}]}')
+  expect(await load()).toContain('has no key')
   expect(await load(`${pathToFileURL(file).href}.missing`)).toContain('no such file')
 })

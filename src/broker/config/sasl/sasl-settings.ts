@@ -106,6 +106,6 @@ export const saslSettings = {
     default: 30_000,
     min: 1,
     isHiddenUnlessSet: true,
-    doc: 'How long a new connection of a SASL listener may take to authenticate.',
+    doc: 'How long a connection of a SASL listener may take to authenticate, or to re-authenticate.',
   },
 } as const satisfies Readonly<Record<string, Omit<Setting, 'name'>>>

@@ -100,6 +100,12 @@ describe('a client', () => {
     expect(await cluster.run(client.groups())).toMatchObject({ kind: 'ok' })
   })
 
+  it('without SASL learns why the broker may have closed the connection', async () => {
+    const client = cluster.clientNamed('a', { defaultApiTimeoutMs: 2000, requestTimeoutMs: 2000 })
+    const { message } = (await cluster.run(client.describeGroup('a'))) as { message: string }
+    expect(message).toContain('if its listener requires SASL')
+  })
+
   it('refuses incomplete credentials without quoting them', () => {
     const sasl = { mechanism: 'PLAIN', username: 'bob', password: 1234 } as unknown as ClientSasl
     expect(() => clientOf(cluster, sasl)).toThrow(/^security.sasl needs a username and a password\D*$/)

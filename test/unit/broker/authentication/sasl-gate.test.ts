@@ -140,6 +140,24 @@ describe('a failure', () => {
   })
 })
 
+it('damaged messages end in an error or a further challenge, and never in a session', async () => {
+  const valid = [
+    ['PLAIN', '\0alice\0alice-wrong'],
+    ['SCRAM-SHA-256', 'n,a=alice,n=alice,r=abc,x=y'],
+    ['OAUTHBEARER', bearer({ sub: ['a'], exp: 1, scope: [{}] })],
+  ] as const
+  for (let round = 0; round < 90; round++) {
+    const [mechanism, message] = valid[round % 3]!
+    const at = (round * 7) % message.length
+    const damage = ['', ',', '=', '\0', '\x01', '.', '\u{1f600}', ','.repeat(5000), '=3'][((round / 3) % 9) | 0]
+    const connection = new RawConnection(cluster)
+    let response = await connection.authenticate(message.slice(0, at) + damage + message.slice(at + 1), mechanism)
+    if (response.errorCode === 0)
+      response = await connection.authenticate(`c=biws,${response.reply.split(',')[0]},p=${damage}`)
+    expect(response.errorCode).toBe(errorCode.SASL_AUTHENTICATION_FAILED)
+  }
+})
+
 describe('version 0 of the handshake', () => {
   it.each([
     [ALICE, new Uint8Array(0)],
@@ -180,6 +198,14 @@ describe('a session', () => {
     await connection.authenticate(ALICE, 'PLAIN')
     expect((await connection.authenticate(message, mechanism)).errorMessage).toContain(what)
     expect(await connection.receive()).toBe('closed')
+  })
+
+  it('cannot be renewed with an exchange that exceeds the deadline', async () => {
+    const connection = new RawConnection(cluster)
+    await connection.authenticate(ALICE, 'PLAIN')
+    await connection.ask(apis.saslHandshake, { mechanism: 'PLAIN' })
+    await cluster.pass(3500)
+    expect(connection.hasEnded).toBe(true)
   })
 
   it('ends with its token, although the mechanism has no limit', async () => {

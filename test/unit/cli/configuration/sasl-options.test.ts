@@ -26,6 +26,12 @@ describe('the JAAS file', () => {
     expect(configured({ set: { ...set, 'java.security.auth.login.config': path } }, {}).set).toEqual(expected)
   })
 
+  it('does not reach the command lines of a local cluster, and neither do other secrets', () => {
+    writeFileSync(path, text)
+    const secrets = { 'listener.name.a.plain.sasl.jaas.config': 'secret', 'ssl.key.password': 'secret' }
+    expect(configured({ set: secrets, env: true, brokers: 3 }, inVariable).set).toEqual({})
+  })
+
   it('is needed to start a node with PLAIN, but not to format it', () => {
     expect(() => configured({ set }, inVariable)).toThrow('PLAIN on listener SASL_PLAINTEXT has no login module')
     expect(configured({ set }, {}, { checksSasl: false }).set).toEqual(set)

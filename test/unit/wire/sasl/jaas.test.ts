@@ -25,6 +25,7 @@ it.each([
   ['A {\n a.B required\n password="secret"\n};', 'must end with a semicolon'],
   ['A {\n a.B required\n password="secret;\n};', 'line 3: option 1'],
   ['A { a.B required password="secret"; }', 'must end with };'],
+  ['A { };\n# secret', 'line 2: a comment starts with //'],
   ['A { }; A { };', 'the same name'],
 ])('the problem of %j does not quote it', (text, problem) => {
   expect(parseJaasFile(text)).toContain(problem)
