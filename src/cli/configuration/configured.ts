@@ -4,7 +4,9 @@
  */
 
 import { BrokerSettings, brokerSetting, isUnknownName } from '../../broker/config/broker-settings.ts'
+import { clusterPlace } from '../../broker/config/cluster-settings.ts'
 import { perListenerSetting } from '../../broker/config/per-listener.ts'
+import { nodeSasl } from '../../broker/config/sasl/node-sasl.ts'
 import { causesFirst, problemList, type SettingProblem } from '../../broker/config/setting.ts'
 import { overlaid } from '../../broker/config/setting-aliases.ts'
 import { PLACE_SETTINGS, settingProblems } from '../../broker/config/setting-problems.ts'
@@ -60,11 +62,10 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv, { check
   const set = valuesOf(without(all, DIRECTORY_SETTINGS))
   const topic = { ...image.topics, ...typed.topic }
   refuse([...problems, ...settingProblems(set, { checksPlace: isSingleNode, checksSasl })], all)
-  warnOfLiterals([...Object.values(all), ...(image.clusterId === undefined ? [] : [image.clusterId])])
+  const values = Object.values(without(all, ['internal.sasl.jaas.file']))
+  warnOfLiterals([...values, ...(image.clusterId === undefined ? [] : [image.clusterId])])
   const topics = Object.keys(topic)
-  if (isSingleNode && topics.length > 0 && new BrokerSettings(set).value('process.roles') === 'controller') {
-    throw wrongUsage(`a controller-only node cannot create topics; create ${topics.join(', ')} on a broker`)
-  }
+  if (isSingleNode && topics.length > 0) checkCanCreate(new BrokerSettings(set), topics.join(', '))
   const clusterId = typed.clusterId ?? image.clusterId?.value
   return {
     ...UP_DEFAULTS,
@@ -74,6 +75,18 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv, { check
     ...(clusterId === undefined ? {} : { clusterId }),
     set,
   }
+}
+
+/** A node creates its starting topics as a client of its inter-broker listener. @throws {CommandError} if it cannot. */
+function checkCanCreate(settings: BrokerSettings, topics: string): void {
+  const place = clusterPlace(settings)
+  if (!place.isBroker) throw wrongUsage(`a controller-only node cannot create topics; create ${topics} on a broker`)
+  const { interBroker } = place.listeners
+  const { listeners, toBrokers } = nodeSasl(settings, place)
+  if (!listeners.has(interBroker) || toBrokers !== undefined) return
+  throw wrongUsage(
+    `the node must log in to its listener ${interBroker} to create ${topics}; set sasl.mechanism.inter.broker.protocol, and username and password in that mechanism's login module`,
+  )
 }
 
 /** Kafka has about 330 settings. The limit bounds the search for misspelt names. */

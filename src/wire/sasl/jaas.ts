@@ -30,7 +30,9 @@ export function parseJaasFile(text: string): JaasSections | string {
   const tokens = new Tokens(text)
   const sections = new Map<string, LoginModule[]>()
   const located = (problem: string): string =>
-    tokens.skip('#') ? `line ${tokens.line}: a comment starts with //, and a value with # needs quotes` : `line ${tokens.line}: ${problem}`
+    tokens.skip('#')
+      ? `line ${tokens.line}: a comment starts with //, and a value with # needs quotes`
+      : `line ${tokens.line}: ${problem}`
   while (!tokens.isAtEnd) {
     const name = tokens.text()
     if (name === undefined || !tokens.skip('{')) return located('expected a section, such as KafkaServer { … };')

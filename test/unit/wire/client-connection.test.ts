@@ -313,7 +313,9 @@ describe('a connection that is lost', () => {
     expect([connection.hasEnded, connection.wasReset]).toEqual([true, false])
     network.close()
     expect(outcomes).toEqual(['a: CLOSED sent'])
-    expect(closes.map(({ message }) => message)).toEqual(['broker:9092 closed the connection at the first request, as it does if its listener requires SASL'])
+    expect(closes.map(({ message }) => message)).toEqual([
+      'broker:9092 closed the connection at the first request, as it does if its listener requires SASL',
+    ])
   })
 
   it('inside a completion hands out nothing more', () => {

@@ -32,6 +32,11 @@ describe('the JAAS file', () => {
     expect(configured({ set: secrets, env: true, brokers: 3 }, inVariable).set).toEqual({})
   })
 
+  it('must have credentials for the node itself if that is to create topics', () => {
+    writeFileSync(path, text)
+    expect(() => configured({ set, env: true, topic: { a: {} } }, inVariable)).toThrow('must log in to its listener')
+  })
+
   it('is needed to start a node with PLAIN, but not to format it', () => {
     expect(() => configured({ set }, inVariable)).toThrow('PLAIN on listener SASL_PLAINTEXT has no login module')
     expect(configured({ set }, {}, { checksSasl: false }).set).toEqual(set)
