@@ -14,7 +14,6 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
-import { errorAnswer } from '../../protocol/error-answer.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { ProduceRequest, ProduceResponseInput } from '../../protocol/messages/00-produce.ts'
 import {
@@ -53,8 +52,15 @@ interface Call {
 const needs = {
   required: [{ permission: 'TransactionalId:Write', when: hasTransactionalBatch, condition: 'in a transaction' }],
   perResource: ['Topic:Write'],
-  denied: ({ errorCode: code }: Denial, request: ProduceRequest, apiVersion: number) =>
-    request.acks === 0 ? 'close' : errorAnswer(apis.produce, apiVersion, request, code),
+  denied: ({ errorCode: code }: Denial, request: ProduceRequest) => {
+    if (request.acks === 0) return 'close'
+    const responses = refuseRequest(request, code).map(({ name, topicId, partitions }) => ({
+      name,
+      topicId,
+      partitionResponses: partitions.map(({ index }) => ({ index, errorCode: code, baseOffset: -1 })),
+    }))
+    return { responses }
+  },
 } as const
 
 export const handleProduce = handler(apis.produce, needs, (services, context, request, answer) => {

@@ -1,7 +1,7 @@
 /**
  * The ACLs of a cluster (KIP-801), by id and with indexes for the authorizer.
  *
- * The cost of a lookup does not depend on the number of ACLs. It takes one probe for the literal name, one for the
+ * A lookup never scans the ACLs. It takes one probe for the literal name, one for the
  * wildcard, and one for each distinct length of the prefixes of that resource type.
  */
 
@@ -107,7 +107,8 @@ export class AclTable {
     const names = namesOf(patterns, patternType)
     if (names === patterns.prefixed && !names.has(resourceName)) countPrefix(patterns, resourceName, 1)
     const ofPattern = entryOf(names, resourceName, () => new Map<string, AclRecord[]>())
-    entryOf(ofPattern, grantee, () => []).push(acl)
+    // Nearly every list has one ACL, and `push` would reserve room for many.
+    ofPattern.set(grantee, ofPattern.get(grantee)?.concat(acl) ?? [acl])
     entryOf(this.#byGrant, grantKey(grantee, resourceType, operation), () => new Set()).add(acl)
   }
 
