@@ -42,5 +42,6 @@ export const slowTests: readonly string[] = [
   ...inFolder('compatibility', 'key-stores'),
   ...inFolder('compatibility', 'apache-acls'),
   ...inFolder('twin', 'authorization/authorization'),
+  ...inFolder('compatibility', 'apache-quotas', 'throttled-kafkajs'),
   ...inFolder('compatibility', 'new-groups', 'other-machines', 'python-service', 'test-cluster'),
 ]
