@@ -4,9 +4,9 @@ import { expect, test } from 'vitest'
 import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { run, path } = samsaInTests()
-const report = resolve('reports/samples/benchmark')
+const report = resolve('test/released/benchmark')
 
-/** Writes the sample result with other runs for producing. */
+/** Writes a result of commit 265845d with other runs for producing. */
 function sampleWith(change: (runs: number[]) => unknown, fields = {}): string {
   const sample = JSON.parse(readFileSync(`${report}/result.json`, 'utf8'))
   for (const { produceRecords } of sample.throughput) produceRecords.runs = change(produceRecords.runs)
@@ -27,6 +27,7 @@ test('a result that is 20 % slower is a regression, unless the threshold allows 
 test.for([
   [/line \d+: throughput\[0\]\.produceRecords\.runs\[0\] .*must be a number/, () => ['fast'], {}, []],
   [/have no point in common/, () => [], { throughput: [], tail: [] }, []],
+  [/throughput\[\d+\]\.target .*must be/, () => [], { targets: ['Samsa'] }, []],
   [/differ in --replicas \(1 and 3\)/, () => [], { settings: { replicas: 3, inFlight: 5 } }, []],
   [/--repeats applies to a measurement/, () => [], {}, ['--repeats', '4']],
 ] as const)('a comparison is refused: %s', async ([reason, change, fields, options]) => {

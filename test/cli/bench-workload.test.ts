@@ -29,7 +29,7 @@ test('the five uses are measured, and leave no topic or group behind', async () 
 test.for([
   ['--workload chat', 'it takes activity-tracking'],
   ['--workload --codecs lz4', 'cannot be used with'],
-  ['--rate 5', 'needs --workload'],
+  ['--image --rate 5', 'does not apply to --image'],
 ])('bench %s is rejected', async ([args, message]) => {
   const { code, stderr } = await run('bench', ...args!.split(' '))
   expect(code).toBe(ExitCode.usage)

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { expect, test } from 'vitest'
 import { quickSettings } from '../../src/bench/cluster/settings.ts'
@@ -48,7 +48,7 @@ test('a quick benchmark has a figure for each point, a page and JSON, and leaves
   expect(new Set(stderr.match(/ of \d+ runs/g)).size).toBe(1)
 })
 
-test('a benchmark of replicated partitions measures a cluster of so many brokers', async () => {
+test('a benchmark of replicated partitions measures a cluster of so many brokers, with the records of a file', async () => {
   const options = [
     '--batch-bytes',
     '16384',
@@ -60,12 +60,27 @@ test('a benchmark of replicated partitions measures a cluster of so many brokers
     '--json',
     'bench.json',
   ]
-  const { code, stderr } = await run('bench', '--quick', '--replicas', '3', ...options, '--report', 'report')
+  writeFileSync(
+    path('own.txt'),
+    Array.from({ length: 500 }, (_, line) => `order ${line} `.repeat(1 + (line % 9))).join('\n'),
+  )
+  const { code, stderr } = await run(
+    'bench',
+    '--quick',
+    '--replicas',
+    '3',
+    '--payload',
+    'own.txt',
+    ...options,
+    '--report',
+    'report',
+  )
   expect(stderr).not.toContain('not measured')
   expect(code).toBe(0)
-  const { throughput } = JSON.parse(readFileSync(path('bench.json'), 'utf8'))
+  const { throughput, payload } = JSON.parse(readFileSync(path('bench.json'), 'utf8'))
   expect(throughput.map((each: { target: string }) => each.target)).toEqual(['samsa'])
   expect(throughput[0].produceRecords.low).toBeGreaterThan(0)
+  expect([payload, throughput[0].meanRecordBytes]).toEqual([{ name: 'own.txt', records: 500 }, expect.closeTo(49, 0)])
 })
 
 test('a quick benchmark of images has figures of every step and setup, and leaves nothing behind', async () => {

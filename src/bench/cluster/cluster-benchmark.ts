@@ -11,6 +11,9 @@ import type { Difference, Interval, Summary } from '../figures/statistics.ts'
 import type { BatchShape, LoadCodec } from '../load/load-jobs.ts'
 import type { WarmUp } from '../rounds/warm-up.ts'
 
+/** The target name of the baseline server. */
+export const MINIMAL_PATH = 'minimal path'
+
 /** One point of a sweep. */
 export interface SweepPoint {
   readonly shape: BatchShape

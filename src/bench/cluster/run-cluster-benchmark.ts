@@ -35,9 +35,10 @@ export interface ClusterBenchmarkOptions extends TargetChoice {
   readonly watcher: BenchWatcher
 }
 
-/** The rest of the budget is for stopping the brokers and writing the report. */
-const MEASURING_SHARE = 0.97
-const WARM_UP_SHARE = 0.25
+/** The end of the budget is for the last round, for stopping the brokers and for writing the report. */
+const RESERVE_MS = 12_000
+const RESERVE_SHARE_MAX = 0.2
+const WARM_UP_SHARE = 0.2
 const UNLIMITED_WARM_UP_MS = 90_000
 
 const nowMs = (): number => performance.now()
@@ -47,7 +48,8 @@ export async function runClusterBenchmark(given: ClusterBenchmarkOptions): Promi
   const { payload, command, watcher } = given
   const settings = payload === undefined ? given.settings : { ...given.settings, recordBytes: [payload.meanBytes] }
   const startedMs = Date.now()
-  const deadlineMs = settings.budgetMs === 0 ? Number.POSITIVE_INFINITY : nowMs() + settings.budgetMs * MEASURING_SHARE
+  const measuringMs = settings.budgetMs - Math.min(RESERVE_MS, settings.budgetMs * RESERVE_SHARE_MAX)
+  const deadlineMs = settings.budgetMs === 0 ? Number.POSITIVE_INFINITY : nowMs() + measuringMs
   return await withTargets(given, settings.replicas, async (open) => {
     const figures = await measure({ ...given, settings }, open, deadlineMs)
     return {

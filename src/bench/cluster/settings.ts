@@ -41,7 +41,7 @@ export const quickSettings: FullSettings = {
   codecs: ['none', 'lz4'],
   repeats: 2,
   precisionPercent: 0,
-  budgetMs: 27_000,
+  budgetMs: 30_000,
   rehearses: false,
   measureMs: 100,
   bytesMax: 32 * KIB * KIB,

@@ -23,14 +23,15 @@ export function measureCodec(
 function secondsPerGigabyte(pool: readonly LoadBatch[], ms: number, work: (bytes: Uint8Array) => unknown): number {
   // The first call may load the codec.
   work(pool[0]!.bytes)
-  const untilMs = performance.now() + ms
+  const beganMs = performance.now()
   const before = process.cpuUsage()
   let valueBytes = 0
-  for (let next = 0; next === 0 || performance.now() < untilMs; next++) {
+  for (let next = 0; next === 0 || performance.now() < beganMs + ms; next++) {
     const batch = pool[next % pool.length]!
     work(batch.bytes)
     valueBytes += batch.valueBytes
   }
   const { user, system } = process.cpuUsage(before)
-  return ((user + system) * 1_000) / valueBytes
+  // The codec uses one thread, so CPU time beyond the elapsed time is that of the compiler or the garbage collector.
+  return (Math.min(user + system, (performance.now() - beganMs) * 1_000) * 1_000) / valueBytes
 }

@@ -6,6 +6,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { ClientConnection } from '../../wire/client-connection.ts'
 import type { WireError } from '../../wire/wire-error.ts'
+import { BufferPool } from '../../world/buffer-pool.ts'
 import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import type { LoadPlace } from './load-jobs.ts'
@@ -15,6 +16,8 @@ const VERSION_MAX = 12
 /** This is longer than any broker should need for these requests. */
 const REQUEST_TIMEOUT_MS = 30_000
 const FETCH_BYTES_MAX = 1024 * 1024
+/** A new buffer for each response would cost the generator more than the response costs a broker. */
+const buffers = new BufferPool({ idleBytesMax: 64 * 1024 * 1024 })
 
 /** The limits of a connection. */
 export interface LoadConnectionOptions {
@@ -74,6 +77,7 @@ export class LoadConnection {
         clientId: 'samsa-bench',
         requestsInFlightMax: inFlight,
         requestsQueuedMax: queued,
+        buffers,
       })
     })
   }
@@ -107,7 +111,7 @@ export class LoadConnection {
     )
   }
 
-  /** Reads from an offset. `done` gets complete batches, possibly followed by a partial one. */
+  /** Reads from an offset. `done` gets complete batches, possibly followed by a partial one, and must not keep them. */
   fetch(offset: number, maxWaitMs: number, done: (bytes: Uint8Array) => void): void {
     const partitions = [{ partition: this.partition, fetchOffset: offset, partitionMaxBytes: FETCH_BYTES_MAX }]
     const body = { maxWaitMs, minBytes: 1, topics: [{ topic: this.#place.topic, partitions }] }

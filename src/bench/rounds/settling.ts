@@ -11,7 +11,7 @@ import { dirtyBytes } from '../targets/process-usage.ts'
 import type { Target } from '../targets/target.ts'
 
 const MEBIBYTE = 1_024 * 1_024
-/** A smaller topic cannot be told from what other programs write, and is deleted quickly. */
+/** A smaller topic cannot be distinguished from what other programs write, and is deleted quickly. */
 const VISIBLE_BYTES_MIN = 32 * MEBIBYTE
 const DELETION_MS_MAX = 500
 /** A target that misses that time so often in a row keeps deleted topics, and is not waited for again. */

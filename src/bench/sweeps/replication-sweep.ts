@@ -48,10 +48,10 @@ export function replicationSweep(session: BenchSession, first: Target | undefine
   })
   return {
     measurements: clusters.map(({ measurement }) => measurement),
-    warmUps: clusters.map(({ target, run }) => ({
-      target,
-      run: () => run(variants[0]!).then((ran) => ran && rateOf(ran)),
-    })),
+    // The cluster may have no other runs, and a cycle of one run is too short to tell whether its rate still rises.
+    warmUps: clusters.flatMap(({ target, run }) =>
+      variants.map((variant) => ({ target, run: () => run(variant).then((ran) => ran && rateOf(ran)) })),
+    ),
     results: () =>
       clusters.flatMap(({ target, measurement }) =>
         variants.flatMap((variant) =>

@@ -28,10 +28,15 @@ export async function transactionSweep(session: BenchSession): Promise<Sweep<Tra
       session.omissions.push(`Transactions were not measured on ${failure}.`)
   }
   const { warmUpMs, measureMs } = settings
-  const sizes = settings.transactionRecords.map((recordsEach) => {
+  const sizes = settings.transactionRecords.map((recordsEach, index) => {
     const run = (target: Target) =>
       commit(target, `transactions of size ${recordsEach}`, { recordsEach, warmUpMs, measureMs })
-    return { recordsEach, run, measurement: session.measurement({ targets, run, figureOf: rateOf }) }
+    // The report quotes the smallest size, so only that gets extra rounds.
+    return {
+      recordsEach,
+      run,
+      measurement: session.measurement({ targets, run, figureOf: index === 0 ? rateOf : undefined }),
+    }
   })
   const resultsOf = (target: Target) =>
     sizes.flatMap(({ recordsEach, measurement }): TransactionResult[] => {

@@ -7,6 +7,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
+import { MINIMAL_PATH } from '../cluster/cluster-benchmark.ts'
 import { descendantsOf, usageMeter } from './process-usage.ts'
 import type { Target } from './target.ts'
 
@@ -23,7 +24,7 @@ export function startSamsa(directory: string, brokers: number): Promise<Target> 
 
 /** Starts the minimal path, which writes to `file`. */
 export function startMinimalPath(file: string): Promise<Target> {
-  return startTarget('minimal path', 0, [floor, file])
+  return startTarget(MINIMAL_PATH, 0, [floor, file])
 }
 
 async function startTarget(name: string, brokers: number, args: readonly string[]): Promise<Target> {

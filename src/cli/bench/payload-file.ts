@@ -25,6 +25,9 @@ export function readPayload(path: string): Payload {
     throw wrongUsage(`${path} is compressed; unpack it first`)
   if (text.includes('\0')) throw wrongUsage(`${path} is not text; ${ADVICE}`)
   const lines = text.replace(/^\xef\xbb\xbf/, '').split(/\r\n?|\n/)
+  if (/^\s*[[{]\s*$/.test(lines[0]!)) {
+    throw wrongUsage(`${path} is indented JSON; ${ADVICE}, which jq -c '.[]' makes from a list`)
+  }
   const long = lines.findIndex(({ length }) => length > PAYLOAD_RECORD_BYTES_MAX)
   if (long >= 0) {
     throw wrongUsage(`line ${long + 1} of ${path} has more than ${grouped(PAYLOAD_RECORD_BYTES_MAX)} bytes; ${ADVICE}`)

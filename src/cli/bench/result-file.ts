@@ -2,7 +2,7 @@
 
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ClusterBenchmark, SweepPoint } from '../../bench/cluster/cluster-benchmark.ts'
+import { type ClusterBenchmark, MINIMAL_PATH, type SweepPoint } from '../../bench/cluster/cluster-benchmark.ts'
 import type { Measure, Series } from '../../bench/cluster/compare-results.ts'
 import type { Summary } from '../../bench/figures/statistics.ts'
 import { ROUNDS_MAX } from '../../bench/rounds/schedule.ts'
@@ -62,7 +62,7 @@ const measured = {
   cpuSecondsPerGigabyte: optional(summary),
 }
 const benchmark = fields({
-  version: must('1; a later version needs a later samsa', (value) => value === 1),
+  version: must('the number 1 (a later version needs a later samsa)', (value) => value === 1),
   machine: fields({ machine: anyText }),
   settings: fields({ replicas: optional(integer(1)), inFlight: integer(1) }),
   payload: optional(fields({ name: anyText })),
@@ -96,9 +96,17 @@ function benchmarkIn(path: string): ClusterBenchmark {
   if (!isObject(json.value) || !('throughput' in json.value)) {
     throw wrongUsage(`${path} has no throughput figures; ${ADVICE}, made without --workload and --image`)
   }
-  const found = benchmark(json.value, [])
+  const found = benchmark(json.value, []) ?? unknownTarget(json.value as unknown as ClusterBenchmark)
   if (found === undefined) return json.value as unknown as ClusterBenchmark
-  throw wrongUsage(`${path} is not a benchmark result: line ${lineOfValue(text, found.at)}: ${found.problem}`)
+  throw wrongUsage(
+    printable(`${path} is not a benchmark result: line ${lineOfValue(text, found.at)}: ${found.problem}`),
+  )
+}
+
+/** A row whose target is misspelled would be left out of the comparison silently. */
+function unknownTarget(saved: ClusterBenchmark): ReturnType<Check> {
+  const rows = listOf(fields({ target: oneOf(...saved.targets, MINIMAL_PATH) }), ROWS_MAX)
+  return fields({ throughput: rows, tail: rows })(saved, [])
 }
 
 function seriesOf({ throughput, tail }: ClusterBenchmark, chosen: string): readonly Series[] {

@@ -99,10 +99,11 @@ function latencyOf(
   codecMs: number,
 ): Setting['latency'] {
   const own = batching.filter((each) => each.target === target && each.shape.batchBytes === shape.batchBytes)
-  const filled = highest(
-    own.filter(({ isFull, keptUp }) => isFull && keptUp),
-    ({ lingerMs }) => -lingerMs,
-  )
+  const filled = own.find(({ isFull, keptUp }) => isFull && keptUp)
   const p99 = filled && percentileOf(filled.endToEnd, 'p99')
-  return filled && p99 && { lingerMs: filled.lingerMs, ms: p99.high + codecMs }
+  if (filled === undefined || p99 === undefined) return undefined
+  // Any longer linger time sends the same batches at this rate, but would break the budget at a lower rate.
+  const { recordsPerBatch, offeredPerSecond } = filled
+  const lingerMs = recordsPerBatch === 1 ? 0 : Math.ceil((recordsPerBatch * 1_000) / offeredPerSecond)
+  return { lingerMs, ms: Math.max(p99.high, lingerMs) + codecMs }
 }

@@ -15,7 +15,7 @@ import type { Question } from './questions/question.ts'
 import { replicationQuestion } from './questions/replication.ts'
 import { comparisonQuestion, floorSentence, resourceQuestion, throughputQuestion } from './questions/throughput.ts'
 import { transactionQuestion } from './questions/transactions.ts'
-import { reliabilityOf, warningsOf } from './reliability.ts'
+import { precisionOf, reliabilityOf, warningsOf } from './reliability.ts'
 import { highest, overallRatio, ratioOf, sweepOf, written } from './results.ts'
 import { batchesOf, codecName, ratioText, rough } from './words.ts'
 
@@ -26,6 +26,7 @@ export function benchFindings(benchmark: ClusterBenchmark): readonly string[] {
     ...warningsOf(benchmark),
     ...questionsOf(benchmark).map(({ answer }) => answer),
     ...[floorSentence(benchmark) ?? []].flat(),
+    ...precisionOf(benchmark),
     ...reliabilityOf(benchmark),
   ]
 }
@@ -33,7 +34,7 @@ export function benchFindings(benchmark: ClusterBenchmark): readonly string[] {
 /** The questions that the results answer, in the order of the page. */
 export function questionsOf(benchmark: ClusterBenchmark): readonly Question[] {
   return [
-    ...[throughputQuestion, comparisonQuestion, resourceQuestion, batchingQuestion, codecQuestion],
+    ...[throughputQuestion, comparisonQuestion, batchingQuestion, codecQuestion, resourceQuestion],
     ...[replicationQuestion, consumingQuestion, transactionQuestion, loadQuestion],
   ].flatMap((ask) => ask(benchmark) ?? [])
 }
@@ -61,5 +62,6 @@ export function mainFinding(benchmark: ClusterBenchmark): string {
   })
   const but =
     exceptions.length === 0 ? '' : `, but is ${opposite} at ${exceptions.length} of ${counted(pairs.length, 'point')}`
-  return `${times} (${interval})${but}.`
+  const sizes = [...new Set(exceptions.map(([{ shape }]) => shape.batchBytes))]
+  return `${times} (${interval})${but}${sizes.length === 1 ? `, with ${batchesOf(sizes[0]!)}` : ''}.`
 }

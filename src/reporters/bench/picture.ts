@@ -4,7 +4,7 @@ import type { ClusterBenchmark } from '../../bench/cluster/cluster-benchmark.ts'
 import { pictureStyle, thingClass } from '../html/chart-style.ts'
 import { escapeHtml } from '../html/html.ts'
 import type { DrawValues } from '../html/value-chart.ts'
-import { chartOf, legendOf, markOf } from './questions/question.ts'
+import { chartOf, legendOf } from './questions/question.ts'
 import { throughputQuestion } from './questions/throughput.ts'
 
 const WIDTH_MIN = 720
@@ -20,7 +20,7 @@ export function benchPicture(benchmark: ClusterBenchmark, draw: DrawValues): str
   const panelWidth = Math.max(PANEL_WIDTH_MIN, Math.floor(WIDTH_MIN / panels.length))
   const [width, height] = [panelWidth * panels.length, HEAD_HEIGHT + PANEL_HEIGHT]
   const legend = legendOf(question).map((series, index) => {
-    const mark = `<tspan class="${thingClass(series.thing)}" dx="${index === 0 ? 0 : 18}" fill="currentColor">${markOf(series)}</tspan>`
+    const mark = `<tspan class="${thingClass(series.thing)}" dx="${index === 0 ? 0 : 18}" fill="currentColor">${series.mark}</tspan>`
     return `${mark} ${escapeHtml(series.name)}`
   })
   return [

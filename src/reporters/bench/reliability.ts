@@ -14,6 +14,8 @@ const BUSY_SHARE = 0.1
 const BUSY_LOAD = 1
 /** A larger change of the rate during the rounds is reported. */
 const DRIFT_MAX = 1.1
+/** The same for a change that has no interval. */
+const REPLICATION_DRIFT_MAX = 1.3
 
 /** The problems that a reader must know before any figure. */
 export function warningsOf(benchmark: ClusterBenchmark): readonly string[] {
@@ -40,6 +42,18 @@ export function warningsOf(benchmark: ClusterBenchmark): readonly string[] {
   ]
 }
 
+/** The cost of replicas has few points but many rounds, so this compares the last third of the rounds with the first. */
+export function replicationDrift({ replication = [], targets }: ClusterBenchmark): readonly string[] {
+  const changes = replication.flatMap(({ target, produceRecords: { runs } }) => {
+    const third = Math.floor(runs.length / 3)
+    return target !== targets[0] || third === 0 ? [] : medianOf(runs.slice(-third)) / medianOf(runs.slice(0, third))
+  })
+  if (changes.length === 0 || medianOf(changes) < REPLICATION_DRIFT_MAX) return []
+  return [
+    `The rates for the cost of replicas still rose by ${percent(medianOf(changes) - 1)} during the rounds, so they are too low.`,
+  ]
+}
+
 /** Compares the first round with the last that all points had. A warm-up can seem to be over when it is not. */
 function driftOf(benchmark: ClusterBenchmark, target: string): readonly string[] {
   const series = sweepOf(benchmark, target).map(({ produceRecords }) => produceRecords.runs)
@@ -51,16 +65,16 @@ function driftOf(benchmark: ClusterBenchmark, target: string): readonly string[]
   return [`The rate of ${target} ${how} from round 1 to round ${rounds}: the broker or the machine was not steady.`]
 }
 
-/** The precision that was reached, the load generator's part, and what is missing. */
+/** The load generator's part, the warm-up, other work, and what is missing. */
 export function reliabilityOf(benchmark: ClusterBenchmark): readonly string[] {
   const { conditions } = benchmark
   const steady = (conditions?.warmUps ?? []).filter(({ isSteady }) => isSteady)
   const warmUps = listed(steady.map(({ target, tookMs }) => `${duration(tookMs)} for ${target}`))
   const other = conditions?.otherCpuShare
   return [
-    ...precisionOf(benchmark),
     ...generatorOf(benchmark),
-    ...(steady.length === 0 ? [] : [`The rate was steady after a warm-up of ${warmUps}.`]),
+    ...(steady.length === 0 ? [] : [`The rate had stopped rising after a warm-up of ${warmUps}.`]),
+    ...replicationDrift(benchmark),
     ...(other === undefined || other >= BUSY_SHARE
       ? []
       : [`Other work used ${percent(other)} of the machine’s CPU time.`]),
@@ -71,7 +85,8 @@ export function reliabilityOf(benchmark: ClusterBenchmark): readonly string[] {
   ]
 }
 
-function precisionOf({
+/** How narrow the intervals of single points became. */
+export function precisionOf({
   targets: [first = '', second],
   throughput,
   settings,

@@ -18,7 +18,7 @@ export function milliseconds(us: number): string {
 
 /** A ratio: `1.48`. */
 export function ratioText(ratio: number): string {
-  return ratio.toFixed(2)
+  return ratio.toFixed(ratio < 10 ? 2 : 1)
 }
 
 /** Rounds to three significant digits. */

@@ -33,6 +33,7 @@ export interface Plot {
   readonly y: LinearScale
   readonly left: number
   readonly right: number
+  readonly top: number
   readonly bottom: number
   /** The distance between two categories. */
   readonly step: number
@@ -131,19 +132,19 @@ function drawStroke(group: Selection, path: string, variant = 0): void {
   line.attr('stroke-width', 2).attr('stroke-dasharray', DASHES[variant % DASHES.length]!)
 }
 
+/** An arrowhead marks an end that lies outside the plot. */
 function drawWhisker(
   group: Selection,
-  { y }: Plot,
+  { y, top, bottom }: Plot,
   { y: value, low = value, high = value }: ChartPoint,
   x: number,
 ): void {
   if (low === high) return
-  const line = group.append('line').attr('x1', x.toFixed(1)).attr('x2', x.toFixed(1))
-  line
-    .attr('y1', y(low).toFixed(1))
-    .attr('y2', y(high).toFixed(1))
-    .attr('stroke', 'currentColor')
-    .attr('stroke-width', 1.5)
+  const [isCutAbove, isCutBelow] = [y(high) < top - 1, !(y(low) <= bottom + 1)]
+  const [from, to] = [isCutBelow ? bottom : y(low), isCutAbove ? top : y(high)].map((at) => at.toFixed(1))
+  const start = `M${x.toFixed(1)} ${from}`
+  const path = `${isCutBelow ? `${start}m-3 -5l3 5l3 -5` : ''}${start}V${to}${isCutAbove ? 'm-3 5l3 -5l3 5' : ''}`
+  group.append('path').attr('d', path).attr('fill', 'none').attr('stroke', 'currentColor').attr('stroke-width', 1.5)
 }
 
 /** A circle, a square or a triangle, because not every reader can distinguish the colours. */

@@ -28,4 +28,4 @@ svg { display: block; width: 100%; height: auto; } svg text { font: ${FONT_SIZE}
 `
 
 /** The style for a standalone SVG on white. */
-export const pictureStyle = `svg { color: #222; } text { font: ${FONT_SIZE}px system-ui, sans-serif; } ${classes(LIGHT)}`
+export const pictureStyle = `svg { color: #222; } text { font: ${FONT_SIZE}px system-ui, sans-serif; } .y-label { font-weight: 600; } ${classes(LIGHT)}`

@@ -26,6 +26,8 @@ export interface ValueChart {
   readonly reference?: number
   /** Values that the vertical axis must cover too. Charts that are given each other's values share one scale. */
   readonly covers?: readonly number[]
+  /** Whether a very long whisker is cut at the edge of the plot, so that it does not flatten all values. */
+  readonly cutsWhiskers?: boolean
   /** Default: true. */
   readonly hasLegend?: boolean
   readonly series: readonly ChartSeries[]
@@ -67,9 +69,9 @@ function draw(node: D3Node, chart: ValueChart, width: number): string {
     .tickSizeOuter(0)
   svg.append('g').attr('transform', `translate(${left},0)`).attr('class', 'grid').attr('stroke-opacity', 0.2).call(axis)
   const { x, step } = horizontalAxis(node, svg, chart, { left, right, bottom })
-  label(svg, chart.yLabel, 2, top - 14)
+  label(svg, chart.yLabel, 2, top - 14).attr('class', 'y-label')
   label(svg, chart.xLabel, right, bottom + 40).attr('text-anchor', 'end')
-  const plot = { svg, x, y, left, right, bottom, step, isOrdered: chart.places !== undefined }
+  const plot = { svg, x, y, left, right, top, bottom, step, isOrdered: chart.places !== undefined }
   if (chart.reference !== undefined) drawReference(plot, chart.reference)
   if (chart.hasBars === true) drawBars(plot, chart.series)
   else drawLines(plot, chart.series)
@@ -82,9 +84,17 @@ interface VerticalScale {
   readonly ticks: readonly number[]
 }
 
-/** The values of a chart, with the ends of their whiskers. */
-export function valuesOf({ series }: ValueChart): readonly number[] {
-  return series.flatMap(({ points }) => points.flatMap(({ y, low = y, high = y }) => [y, low, high]))
+/** A whisker that is cut gets this much room, as a factor of its value. */
+const WHISKER_ROOM = { linear: 1.4, logarithmic: 2 } as const
+
+/** The values that the vertical axis of a chart must cover for its points and whiskers. */
+export function valuesOf({ series, cutsWhiskers, isLogarithmic }: ValueChart): readonly number[] {
+  const room = cutsWhiskers === true ? WHISKER_ROOM[isLogarithmic === true ? 'logarithmic' : 'linear'] : undefined
+  return series.flatMap(({ points }) =>
+    points.flatMap(({ y, low = y, high = y }) =>
+      room === undefined ? [y, low, high] : [y, Math.max(low, y / room), Math.min(high, y * room)],
+    ),
+  )
 }
 
 function verticalScale(node: D3Node, chart: ValueChart): VerticalScale {
@@ -93,7 +103,7 @@ function verticalScale(node: D3Node, chart: ValueChart): VerticalScale {
   const most = Math.max(...all, Number.MIN_VALUE)
   if (chart.isLogarithmic !== true) {
     const scale = node.d3.scaleLinear().domain([0, most]).nice()
-    return { scale, ticks: scale.ticks(5) }
+    return { scale, ticks: scale.ticks(4) }
   }
   const least = Math.min(...all.filter((value) => value > 0), most)
   const domain = [least / 1.4, most * 1.4] as const
@@ -126,7 +136,8 @@ function horizontalAxis(
     const step = (right - left) / Math.max(1, places.length)
     const scale = node.d3.scalePoint().domain(places).range([left, right]).padding(0.5)
     // Omits labels that would overlap their neighbours, but never the last one.
-    const widest = Math.max(...places.map((place) => place.length)) * CHARACTER_WIDTH + 6
+    const widest =
+      Math.max(...places.map((place, at) => (place.length + (places[at + 1] ?? '').length) / 2)) * CHARACTER_WIDTH + 6
     const every = Math.max(1, Math.ceil(widest / step))
     const shown = places.filter((_, index) => (places.length - 1 - index) % every === 0)
     group.call(node.d3.axisBottom(scale).tickValues(shown).tickSizeInner(4).tickSizeOuter(0))

@@ -9,8 +9,8 @@ import { byTarget, pointOf, type Question, THINGS } from './question.ts'
 export function codecQuestion(benchmark: ClusterBenchmark): Question | undefined {
   const { settings, targets, codecs = [] } = benchmark
   const { batchBytes } = basePoint(settings).shape
-  const results = sweepOf(benchmark).filter(({ shape }) => shape.batchBytes === batchBytes && shape.codec !== 'none')
-  const own = results.filter(({ target }) => target === targets[0])
+  const results = sweepOf(benchmark).filter(({ shape }) => shape.batchBytes === batchBytes)
+  const own = results.filter(({ target, shape }) => target === targets[0] && shape.codec !== 'none')
   if (own.length === 0) return undefined
   const producerCpu = ({ shape }: ThroughputResult) => {
     const found = codecs.find((each) => each.shape.codec === shape.codec && each.shape.batchBytes === batchBytes)
@@ -46,9 +46,18 @@ export function codecQuestion(benchmark: ClusterBenchmark): Question | undefined
         ...bars,
         yLabel: 'bytes saved, %',
         covers: [100],
-        series: [{ name: 'bytes saved', thing: THINGS.minimalPath, points: saved }],
+        series: [{ name: 'bytes saved, %', thing: THINGS.minimalPath, points: saved }],
       },
-      ...(costs.length === 0 ? [] : [{ ...bars, yLabel: 'CPU seconds per GB', series: costs }]),
+      ...(costs.length === 0
+        ? []
+        : [
+            {
+              ...bars,
+              places: [...new Set(results.map(({ shape }) => shape.codec))],
+              yLabel: 'CPU seconds per GB',
+              series: costs,
+            },
+          ]),
     ],
     note: 'The producer’s cost is that of samsa’s codecs at their default levels; other clients differ. A broker’s cost is for the whole write, which includes decompressing each batch to validate it.',
     size: 'half',

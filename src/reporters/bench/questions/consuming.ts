@@ -3,7 +3,7 @@
 import type { ClusterBenchmark, ThroughputResult } from '../../../bench/cluster/cluster-benchmark.ts'
 import { basePoint } from '../../../bench/cluster/sweep-points.ts'
 import { isGeneratorLimit, megabytesOf, overallRatio, sweepOf } from '../results.ts'
-import { batchesOf, codecName, ratioText, rough, spanText, withInterval } from '../words.ts'
+import { codecName, ratioText, rough, spanText, withInterval } from '../words.ts'
 import { byTarget, onOneScale, pointOf, type Question, SIZE_LABEL, sizePlace, sizePlaces } from './question.ts'
 
 export function consumingQuestion(benchmark: ClusterBenchmark): Question | undefined {
@@ -19,10 +19,16 @@ export function consumingQuestion(benchmark: ClusterBenchmark): Question | undef
   if (rates.length === 0) return undefined
   const ratio = overallRatio(benchmark, ({ consumeRecords }) => consumeRecords, codec)
   const compared = ratio === undefined ? '' : `, ${withInterval(ratio, ratioText)} times as fast as from ${second}`
+  const isLimited = sweepOf(benchmark, first, codec).every((each) => isGeneratorLimit(each.consumeGeneratorBusy))
   const tails = tail.filter(({ target }) => target === first)
   const following = tails.find(({ shape }) => shape.batchBytes === batchBytes) ?? tails[0]
   const follows =
     following && `; they follow producers at ${rough(megabytesOf(following.records, following).median)} MB/s`
+  const cpu = overallRatio(benchmark, (each) => each.consumeCpuSecondsPerGigabyte, codec)
+  const cost =
+    cpu === undefined
+      ? ''
+      : ` Serving them costs ${first} ${withInterval(cpu, ratioText)} times the CPU time of ${second}.`
   const panels = [
     {
       yLabel: 'catching up',
@@ -46,10 +52,10 @@ export function consumingQuestion(benchmark: ClusterBenchmark): Question | undef
   ]
   return {
     title: 'How fast can consumers read?',
-    answer: `Consumers catch up from ${first} at ${spanText(rates, rough)} MB/s${compared}${follows ?? ''}.`,
+    answer: `Consumers catch up from ${first} at ${isLimited ? 'no less than ' : ''}${spanText(rates, rough)} MB/s${compared}${follows ?? ''}.`,
     unit: `MB/s read, with ${codecName(codec)}`,
     panels: onOneScale(panels.map((panel) => ({ ...panel, xLabel: SIZE_LABEL }))),
-    note: `The data comes from the page cache. Readers verify checksums, but do not decode records.${following ? ` While they follow, the same broker takes the writes, in ${batchesOf(following.shape.batchBytes)}.` : ''}`,
+    note: `The data comes from the page cache. Readers verify checksums, but do not decode records.${cost}`,
     size: 'half',
   }
 }

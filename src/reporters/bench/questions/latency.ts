@@ -33,7 +33,7 @@ export function batchingQuestion({ batching = [], targets }: ClusterBenchmark): 
     answer: `At ${rate(own[0]!.offeredPerSecond)} records per second, 99 % get through ${targets[0]} within ${clauses.join(', and within ')}.`,
     unit: '99th percentile in ms, on a logarithmic scale',
     panels: onOneScale(panels),
-    note: `A batch leaves when it is full or its linger time ends, so each line rises until the linger time decides. Time counts from when a record was due until a consumer has it.${batching.every(({ keptUp }) => keptUp) ? '' : LATE}`,
+    note: `A batch leaves when it is full or its linger time ends. Very small batches can wait longer than larger ones, because they need many more requests. Time counts from when a record was due until a consumer has it.${batching.every(({ keptUp }) => keptUp) ? '' : LATE}`,
     size: 'half',
   }
 }

@@ -64,15 +64,20 @@ export function chartOf(panel: Panel, unit?: string): ValueChart {
     ({ name, points }) => `${name}: ${points.map(({ x, y }) => `${rough(y)} at ${x}`).join(', ')}.`,
   )
   const what = unit === undefined ? panel.yLabel : `${panel.yLabel}: ${unit}`
-  return { ...panel, hasLegend: false, alt: `${what}, by ${panel.xLabel}. ${lines.join(' ')}` }
+  return { ...panel, hasLegend: false, cutsWhiskers: true, alt: `${what}, by ${panel.xLabel}. ${lines.join(' ')}` }
 }
 
-/** The series of a question's legend, each once. */
-export function legendOf({ panels }: Question): readonly ChartSeries[] {
-  return [...new Map(panels.flatMap(({ series }) => series.map((one) => [one.name, one] as const))).values()]
+/** An entry of a legend. `mark` is the character that resembles the marks of its series. */
+export interface LegendEntry extends Pick<ChartSeries, 'name' | 'thing'> {
+  readonly mark: string
 }
 
-/** The character that resembles the marks of a series. */
-export function markOf({ thing }: ChartSeries): string {
-  return '●■▲'[thing % 3]!
+/** The series of a question, each once. A series that has the name of its panel needs no entry. */
+export function legendOf({ panels }: Question): readonly LegendEntry[] {
+  const entries = panels.flatMap(({ series, hasBars, yLabel }) =>
+    series.flatMap(({ name, thing }) =>
+      name === yLabel ? [] : { name, thing, mark: hasBars === true ? '▮' : '●■▲'[thing % 3]! },
+    ),
+  )
+  return entries.filter((entry) => entry === entries.find(({ name }) => name === entry.name))
 }

@@ -3,8 +3,9 @@
 import type { ClusterBenchmark, ReplicationResult } from '../../../bench/cluster/cluster-benchmark.ts'
 import { differenceOf } from '../../../bench/figures/statistics.ts'
 import { counted } from '../../figures.ts'
+import { replicationDrift } from '../reliability.ts'
 import { isGeneratorLimit, ratioOf, scaled, written } from '../results.ts'
-import { batchesOf, percent, withInterval } from '../words.ts'
+import { batchesOf, percent } from '../words.ts'
 import { byTarget, type Panel, pointOf, type Question } from './question.ts'
 
 export function replicationQuestion(benchmark: ClusterBenchmark): Question | undefined {
@@ -15,8 +16,9 @@ export function replicationQuestion(benchmark: ClusterBenchmark): Question | und
   const [single, leaderOnly, all] = [find(1, 'all'), find(replicas, '1'), find(replicas, 'all')]
   if (single === undefined || leaderOnly === undefined || all === undefined) return undefined
   const acks = `acks=all ${shareText(all, leaderOnly)} acks=1`
+  const placeOf = (each: ReplicationResult) => (each.replicas < replicas ? '1 replica' : `acks=${each.acks}`)
   const bars = {
-    xLabel: 'replicas, acks',
+    xLabel: replicas > 1 ? `acks is varied with ${replicas} replicas` : 'one replica',
     places: [...new Set((replicas > 1 ? [single, leaderOnly, all] : [leaderOnly, all]).map(placeOf))],
     hasBars: true,
   }
@@ -36,7 +38,8 @@ export function replicationQuestion(benchmark: ClusterBenchmark): Question | und
       ),
     },
   ]
-  const setup = `A cluster of ${counted(all.brokers, 'broker')}, with ${batchesOf(all.shape.batchBytes)}.`
+  const cluster = `A cluster of ${counted(all.brokers, 'broker')}, with ${batchesOf(all.shape.batchBytes)}.`
+  const setup = [...replicationDrift(benchmark), cluster].join(' ')
   return {
     title: 'What do replicas and acks=all cost?',
     answer:
@@ -52,14 +55,11 @@ export function replicationQuestion(benchmark: ClusterBenchmark): Question | und
   }
 }
 
-function placeOf({ replicas, acks }: ReplicationResult): string {
-  return `${replicas}, ${acks}`
-}
-
 /** Compares two write rates; the name of the second follows. */
 function shareText(one: ReplicationResult, other: ReplicationResult): string {
   const ratio = ratioOf(one.produceRecords, other.produceRecords)
   if (ratio === undefined) return 'could not be compared with'
   if (differenceOf(ratio) === 'no difference') return 'is within the noise of'
-  return `reaches ${withInterval(ratio, (share) => percent(share).slice(0, -2)).replace(/^\d+/, '$& %')} of the throughput of`
+  const interval = ratio.confidence === 0 ? '' : ` (${Math.round(ratio.low * 100)}–${percent(ratio.high)})`
+  return `reaches ${percent(ratio.median)}${interval} of the throughput of`
 }

@@ -1,6 +1,6 @@
 /** The questions about the sweep over batch sizes and codecs. Their charts have one panel for each codec. */
 
-import type { ClusterBenchmark, ThroughputResult } from '../../../bench/cluster/cluster-benchmark.ts'
+import { type ClusterBenchmark, MINIMAL_PATH, type ThroughputResult } from '../../../bench/cluster/cluster-benchmark.ts'
 import { pairsOf } from '../../../bench/cluster/compare-targets.ts'
 import { differenceOf } from '../../../bench/figures/statistics.ts'
 import { counted } from '../../figures.ts'
@@ -19,13 +19,11 @@ import {
   THINGS,
 } from './question.ts'
 
-const MINIMAL_PATH = 'minimal path'
-
 export function throughputQuestion(benchmark: ClusterBenchmark): Question | undefined {
   const answer = throughputAnswer(benchmark)
   if (answer === undefined) return undefined
   const hasFloor = sweepOf(benchmark, MINIMAL_PATH).length > 0
-  const panels = byCodec(benchmark, (results) =>
+  const panels = byCodec(benchmark, 'linear', (results) =>
     byTarget({ targets: withFloor(benchmark) }, results, (result) =>
       pointOf(sizePlace(result.shape.batchBytes), written(result), isGeneratorLimit(result.generatorBusy)),
     ),
@@ -80,7 +78,7 @@ export function comparisonQuestion(benchmark: ClusterBenchmark): Question | unde
     const count = all.filter(({ ratio }) => differenceOf(ratio) === verdict).length
     return count === 0 ? [] : `${VERDICTS[verdict]} at ${count}`
   })
-  const panels = byCodec(benchmark, (results) => {
+  const panels = byCodec(benchmark, 'logarithmic', (results) => {
     const points = ratiosIn(results).flatMap(({ shape, ratio, isLimited }) =>
       pointOf(sizePlace(shape.batchBytes), ratio, isLimited),
     )
@@ -90,8 +88,8 @@ export function comparisonQuestion(benchmark: ClusterBenchmark): Question | unde
     title: `Where is ${first} faster than ${second}?`,
     answer: `Of ${counted(all.length, 'point')}, ${first} is ${listed(verdicts)}; the ratio ${range.length > 1 ? 'goes from' : 'is'} ${range.join(' to ')}.`,
     unit: 'Ratio of the write rates, on a logarithmic scale',
-    panels: panels.map((panel) => ({ ...panel, isLogarithmic: true, reference: 1 })),
-    note: `Above the dotted line ${first} is faster. A point whose whisker crosses the line shows no difference.`,
+    panels: panels.map((panel) => ({ ...panel, reference: 1 })),
+    note: `Above the dashed line ${first} is faster. A point whose whisker crosses the line shows no difference.`,
     size: 'full',
   }
 }
@@ -115,7 +113,7 @@ export function resourceQuestion(benchmark: ClusterBenchmark): Question | undefi
     const most = `${rough(Math.max(...sizes) / 1e6)} MB`
     return sizes.length === 0 ? [] : index === 0 ? `; it needs up to ${most} of memory` : `, against ${most}`
   })
-  const panels = byCodec(benchmark, (results) =>
+  const panels = byCodec(benchmark, 'logarithmic', (results) =>
     byTarget({ targets: withFloor(benchmark) }, results, ({ shape, cpuSecondsPerGigabyte: cpu }) =>
       pointOf(sizePlace(shape.batchBytes), cpu && scaled(cpu)),
     ),
@@ -124,7 +122,7 @@ export function resourceQuestion(benchmark: ClusterBenchmark): Question | undefi
     title: 'What does writing cost the broker?',
     answer: `${first} uses ${spanText(costs, rough)} CPU seconds per GB${compared}${memories.join('')}.`,
     unit: 'CPU seconds per GB written, on a logarithmic scale',
-    panels: panels.map((panel) => ({ ...panel, isLogarithmic: true })),
+    panels,
     note: `Lower is better. CPU time covers all threads, and depends less on other work on the machine than a rate does. Memory is the resident size, without the page cache. ${floorSentence(benchmark) ?? ''}`.trim(),
     size: 'full',
   }
@@ -146,6 +144,7 @@ function withFloor({ targets }: ClusterBenchmark): readonly string[] {
 
 function byCodec(
   benchmark: ClusterBenchmark,
+  scale: 'linear' | 'logarithmic',
   seriesOf: (results: readonly ThroughputResult[]) => readonly ChartSeries[],
 ): readonly Panel[] {
   const places = sizePlaces(sweepOf(benchmark))
@@ -154,6 +153,7 @@ function byCodec(
       return {
         yLabel: codecName(codec),
         xLabel: SIZE_LABEL,
+        isLogarithmic: scale === 'logarithmic',
         places,
         series: seriesOf(sweepOf(benchmark, undefined, codec)),
       }

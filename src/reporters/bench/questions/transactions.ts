@@ -46,7 +46,7 @@ export function transactionQuestion(benchmark: ClusterBenchmark): Question | und
       panelOf('transactions per second', () => 1),
       { ...panelOf('records per second', ({ recordsEach }) => recordsEach), isLogarithmic: true },
     ],
-    note: `${counted(smallest.producers, 'producer')} of samsa’s client, each with one partition and one transaction at a time. The rate includes the client’s work and any wait before a retry.`,
+    note: `${counted(smallest.producers, 'producer')} of samsa’s client, each with one partition and one transaction at a time. A transaction may have to wait until the markers of the last are written. Apache Kafka checks that every 20 ms by default, which limits this rate but not its capacity with more producers.`,
     size: 'half',
   }
 }

@@ -44,7 +44,7 @@ test('the headline ends in advice for each budget, by the upper end of the laten
     /\. On a 1 Gbit\/s network, use batches of 1 KiB with no compression for a latency budget of 2 ms, and 128 KiB with lz4 for 50 ms or more\.$/,
   )
   expect(recommendations(report(1_000)).at(-1)).toMatchObject({
-    latency: { lingerMs: 50 },
+    latency: { lingerMs: 26 },
     capacity: 250,
     limit: 'network',
   })

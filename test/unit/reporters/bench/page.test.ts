@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import type { ClusterBenchmark, LatencyResult } from '../../../../src/bench/cluster/cluster-benchmark.ts'
 import { benchFindings, mainFinding, questionsOf } from '../../../../src/reporters/bench/findings.ts'
@@ -47,7 +48,7 @@ test('the finding is true whoever is faster, and claims only what its interval s
   expect(mainFinding(compared([90, 130, 95, 120]))).toMatch(/\), which is within the noise\.$/)
   expect(mainFinding(compared([200, 200]))).toBe('samsa writes 2.00 times as fast as other; too few runs to be sure.')
   expect(mainFinding(compared([800, 800, 800], [50, 50, 50]))).toMatch(
-    /2.00 .* on average .*, but is slower at 1 of 2 points\.$/,
+    /2.00 .* on average .*, but is slower at 1 of 2 points, with batches of 32 KiB\.$/,
   )
   expect(mainFinding(benchmark())).toBe('samsa writes up to 300 MB/s, in batches of 16 KiB with no compression.')
 })
@@ -161,4 +162,38 @@ test('percentiles that the samples cannot carry are dashes on the page and absen
   expect(result).toMatchObject({ aggregatedEndToEndLatency50pct: 0.8, aggregatedPublishLatencyMax: 9, driver: 'samsa' })
   expect(result).not.toHaveProperty('aggregatedEndToEndLatency99pct')
   expect(benchPage(benchmark(), undefined)).toContain('<td>–</td>')
+})
+
+test('a very wide interval is cut at the edge of its chart, and does not flatten the values', async () => {
+  const page = benchPage(
+    benchmarkOf({ throughput: [throughputOf('samsa', [10, 1_000, 100])] }),
+    await loadValueCharts(),
+  )
+  const chart = /<svg .*?<\/svg>/s.exec(page)![0]
+  expect(chart).toContain('m-3 5l3 -5l3 5')
+  expect(chart).not.toMatch(/>\d+ 000</)
+})
+
+test('a cluster that was not warm is reported beside the cost of its replicas', () => {
+  const answerFor = (runs: readonly number[]) => {
+    const result = { ...throughputOf('samsa', runs), brokers: 3, replicas: 3 }
+    const single = {
+      ...throughputOf(
+        'samsa',
+        runs.map((run) => run * 4),
+      ),
+      brokers: 3,
+      replicas: 1,
+    }
+    return questionsOf(benchmarkOf({ replication: [result, single, { ...result, acks: '1' }] })).at(-1)!
+  }
+  expect(answerFor([10, 10, 10]).answer).toMatch(/^With 3 replicas samsa reaches 25 % /)
+  expect(answerFor([10, 10, 10]).note).not.toContain('still rose')
+  expect(answerFor([10, 15, 20]).note).toContain('still rose by 100 %')
+})
+
+test('a result of commit 265845d still gives a page', () => {
+  const page = benchPage(JSON.parse(readFileSync('test/released/benchmark/result.json', 'utf8')), () => '<svg></svg>')
+  expect(page).toMatch(/<h1>samsa writes [\d.]+ times as fast as Apache Kafka 4.2 on average/)
+  expect(page).not.toMatch(/NaN|undefined/)
 })
