@@ -15,13 +15,15 @@ interface CoreSample {
   readonly availableMs: number
 }
 
-const PERIOD_MS = 250
+const PERIOD_MS = 100
+/** A longer period includes a time without load, which says nothing about the cores that the load gets. */
+const PERIOD_MS_MAX = 300
 /** Below this, the threads gain less than they cost. */
 const CORES_MIN = 1.4
 /** `/proc/stat` counts hundredths of a second. */
 const TICK_MS = 10
 
-/** Returns a function that tells whether there were enough cores since its last sample. The first period counts as busy. */
+/** Returns a function that tells whether there were enough cores in the last period of load. At first it says no. */
 export function watchSpareCores(nowMs = nativeMonotonicMs, availableMs = availableCpuMs): () => boolean {
   let last: CoreSample | undefined
   let hasSpare = false
@@ -29,7 +31,9 @@ export function watchSpareCores(nowMs = nativeMonotonicMs, availableMs = availab
     const atMs = nowMs()
     if (last !== undefined && atMs - last.atMs < PERIOD_MS) return hasSpare
     const sample = { atMs, availableMs: availableMs() }
-    hasSpare = last !== undefined && sample.availableMs >= last.availableMs + CORES_MIN * (atMs - last.atMs)
+    if (last !== undefined && atMs - last.atMs <= PERIOD_MS_MAX) {
+      hasSpare = sample.availableMs >= last.availableMs + CORES_MIN * (atMs - last.atMs)
+    }
     last = sample
     return hasSpare
   }

@@ -72,7 +72,7 @@ export const internalSettings = {
   },
   'internal.produce.background.bytes': {
     type: 'int',
-    default: 49_152,
+    default: 131_072,
     min: 1,
     isHiddenUnlessSet: true,
     doc: 'A Produce request with at least this many bytes of gzip or zstd may be decompressed on another thread. Snappy needs four times as many, and LZ4 eight times.',
