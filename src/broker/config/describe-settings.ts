@@ -46,6 +46,9 @@ const TYPE_NUMBERS: Readonly<Record<SettingType, number>> = {
 }
 
 const PASSWORD_TYPE = 9
+/** Kafka declares this setting as a class, and the other names of classes that samsa reads as strings. */
+const CLASS_SETTING = 'sasl.server.callback.handler.class'
+const CLASS_TYPE = 8
 
 /** Describes every setting of a topic. `own` holds the topic's overrides. */
 export function describeTopic(broker: BrokerSettings, own: ReadonlyMap<string, string>): readonly DescribedSetting[] {
@@ -153,7 +156,8 @@ function described(
   isReadOnly: boolean,
 ): DescribedSetting {
   const about = { name, source, isReadOnly, isSensitive: isSecret, doc }
-  if (!isSecret) return { ...about, value, synonyms, type: TYPE_NUMBERS[type] }
+  if (!isSecret)
+    return { ...about, value, synonyms, type: about.name.endsWith(CLASS_SETTING) ? CLASS_TYPE : TYPE_NUMBERS[type] }
   return { ...about, value: null, synonyms: synonyms.map((each) => ({ ...each, value: null })), type: PASSWORD_TYPE }
 }
 
