@@ -60,8 +60,10 @@ export function findMatches(start: usize, end: usize, oldest: usize, prefersLong
       if (long >= oldest && load<u64>(long) == load<u64>(at)) match = long
     }
     if (match < oldest || load<u32>(match) != load<u32>(at)) {
-      // Data without matches is skipped ever faster.
-      at += 1 + ((at - literal) >> 6)
+      // Data without matches is skipped ever faster. With `prefersLong` the step is bounded and depends on the data, so that
+      // a repetition of such data soon visits the same positions, and is found.
+      const step = (at - literal) >> 6
+      at += 1 + (prefersLong && step > 15 ? <usize>(load<u8>(at) & 31) : step)
       continue
     }
     const distance = at - match
