@@ -34,7 +34,7 @@ function neighbours(plan: Plan): fc.Arbitrary<Plan> {
         operations: some(plan.operations, oneIn, operations),
         faults: some(plan.faults, oneIn, faults),
         topics: fc.tuple(...plan.topics.map((topic) => orChanged(topic, topics(topic)))),
-        settings: orChanged(plan.settings, brokerSettings(plan.settings)),
+        settings: orChanged(plan.settings, brokerSettings(plan)),
         network: devices({
           latencyMeanUs: fc.integer({ min: 200, max: 20_000 }),
           splitPerMillion: fc.constantFrom(0, 1_000_000),
@@ -105,8 +105,12 @@ const settingValues = {
 } satisfies Readonly<Record<string, readonly string[]>>
 
 /** Some settings changed, others back at their defaults. */
-function brokerSettings(settings: Plan['settings']): fc.Arbitrary<Plan['settings']> {
-  const values = Object.entries(settingValues).map(([name, texts]) => [name, fc.constantFrom(...texts)] as const)
+function brokerSettings({ settings, workload }: Plan): fc.Arbitrary<Plan['settings']> {
+  // Transformers must store every output in the end, and a broker rightly refuses a batch that is larger than a segment.
+  const usable = Object.entries(settingValues).filter(
+    ([name]) => name !== 'log.segment.bytes' || workload !== 'consume-transform-produce',
+  )
+  const values = usable.map(([name, texts]) => [name, fc.constantFrom(...texts)] as const)
   const changed = fc.record(Object.fromEntries(values), { requiredKeys: [] })
   const optional = [...optionalSettings({ settings })]
   return fc.tuple(fc.subarray(optional), changed).map(([kept, others]) => ({
