@@ -23,14 +23,14 @@ test('npm start builds only if dist is stale or incomplete', () => {
     mkdirSync(dirname(path(name)), { recursive: true })
     writeFileSync(path(name), text)
   }
-  const outputs = ['dist/a.js', 'dist/index.d.cts', 'dist/lab/lab.html', 'dist/.tsbuildinfo']
+  const outputs = ['dist/a.js', 'dist/index.d.cts', 'dist/lab/lab.html', 'dist/real/codecs.wasm', 'dist/.tsbuildinfo']
   const builtIn = (seconds: number) => {
     for (const name of outputs) utimesSync(path(name), 0, Date.now() / 1000 + seconds)
   }
   const script = fileURLToPath(new URL('../../build/if-stale.mjs', import.meta.url))
   const start = () => execFileSync(process.execPath, [script], { cwd: path('.'), encoding: 'utf8' })
   write('package.json', JSON.stringify({ scripts: { build: 'echo building' } }))
-  for (const name of ['src/a.ts', 'src/a.d.ts', 'src/lab/b.ts', 'build/c.mjs', ...outputs]) write(name)
+  for (const name of ['src/a.ts', 'src/a.d.ts', 'src/lab/b.ts', 'build/c.mjs', 'assembly/d.ts', ...outputs]) write(name)
   builtIn(10)
   expect(start()).toBe('')
   builtIn(-10)
