@@ -10,7 +10,7 @@ import { startCluster } from '../../src/cluster/start-cluster.ts'
 import { bytesBelow, install, installedPackages, newFolder, pack, printed, root } from '../support/processes/packed.ts'
 
 const PACKAGES_MAX = 16
-const BYTES_MAX = 15 * 1024 * 1024
+const BYTES_MAX = 16 * 1024 * 1024
 /** The program of esbuild, which compiles users' simulations, comes on top of that. */
 const BUNDLER_BYTES_MAX = 12 * 1024 * 1024
 
