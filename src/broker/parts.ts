@@ -106,7 +106,7 @@ export function makeParts(options: PartsOptions): Parts {
   const parts: Parts = {
     ...{ world, observer, settings, place, rules, clusterId, nodeId, voters, directory, quorum, image },
     ...{ controller, quorumPeers, peers, logDirectoryPath, beforeApply, intercept, sasl },
-    authenticator: new Authenticator({ ...options, image, listeners: sasl.listeners }),
+    authenticator: new Authenticator({ ...options, image, listeners: sasl.listeners, rules: rules.authentication }),
     replicaPeers: Object.values(replicaPeers),
     buffers,
     counters,

@@ -4,6 +4,7 @@
  * `correctRules` is the default. A simulated broker may use a mutant's rules instead.
  */
 
+import { type AuthenticationRules, authenticationRules } from './authentication/rules.ts'
 import { type AuthorizationRules, authorizationRules } from './authorization/rules.ts'
 import { type ControllerRules, controllerRules } from './controller/rules.ts'
 import { type CoordinatorRules, coordinatorRules } from './coordinator/rules.ts'
@@ -19,6 +20,7 @@ import { type TransactionRules, transactionRules } from './transactions/rules.ts
 import { type VerificationRules, verificationRules } from './transactions/verification/rules.ts'
 
 export interface Rules {
+  readonly authentication: AuthenticationRules
   readonly authorization: AuthorizationRules
   readonly controller: ControllerRules
   readonly coordinator: CoordinatorRules
@@ -36,6 +38,7 @@ export interface Rules {
 
 /** The rules of the correct broker. */
 export const correctRules: Rules = {
+  authentication: authenticationRules,
   authorization: authorizationRules,
   controller: controllerRules,
   coordinator: coordinatorRules,

@@ -12,6 +12,7 @@ import type { Observer } from '../observe/observer.ts'
 import type { Evaluate } from './mechanism.ts'
 import { signedTokenMechanism, unsecuredTokenMechanism } from './oauth-bearer.ts'
 import { plainMechanism } from './plain.ts'
+import type { AuthenticationRules } from './rules.ts'
 import { scramMechanism } from './scram.ts'
 
 /** A mechanism that a listener offers. */
@@ -48,14 +49,17 @@ interface AuthenticatorOptions {
   /** By listener name. */
   readonly listeners: ReadonlyMap<string, ListenerSasl>
   readonly tokenKeys: KeysByUrl
+  readonly rules: AuthenticationRules
 }
 
 export class Authenticator {
+  readonly rules: AuthenticationRules
   /** Totals since the start of the node. */
   readonly counts = { successful: 0, failed: 0, reauthenticated: 0, failedReauthentications: 0, expiredConnections: 0 }
   readonly #listeners = new Map<string, ReadonlyMap<string, OfferedMechanism>>()
 
   constructor(options: AuthenticatorOptions) {
+    this.rules = options.rules
     for (const [name, mechanisms] of options.listeners) {
       const offer = (each: MechanismSettings) => ({ start: startOf(each, options), sessionMsMax: each.sessionMsMax })
       this.#listeners.set(name, new Map(mechanisms.map((each) => [each.mechanism, offer(each)])))

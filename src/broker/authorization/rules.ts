@@ -24,6 +24,8 @@ export interface AuthorizationRules {
   readonly forwardedAs: 'client' | 'broker'
   /** When the partitions of a fetch session are checked. A session outlives the ACLs under which it began. */
   readonly checksFetchSession: 'on-every-fetch' | 'on-creation'
+  /** What a fetch with a replica id needs. It moves the high watermark, so the right to consume is not enough. */
+  readonly followersNeed: 'Cluster:ClusterAction' | 'Topic:Read'
 }
 
 const { All, Read, Write, Delete, Alter, Describe, DescribeConfigs, AlterConfigs } = aclOperation
@@ -39,4 +41,5 @@ export const authorizationRules: AuthorizationRules = {
   beforeAclsAreLoaded: 'refuse',
   forwardedAs: 'client',
   checksFetchSession: 'on-every-fetch',
+  followersNeed: 'Cluster:ClusterAction',
 }

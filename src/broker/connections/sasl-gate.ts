@@ -76,9 +76,9 @@ export class SaslGate {
     if (typeof state === 'object') return this.#authenticate(state, request)
     if (state === 'closed') return
     // No quota applies yet. Otherwise one client could use up that of the anonymous user, and delay all others.
-    if (apiKey === apis.apiVersions.key)
-      return dispatch(this.#services, { ...this.#origin, throttling: undefined }, request)
     if (apiKey === apis.saslHandshake.key) return this.#handshake(request)
+    if (this.#services.authenticator.rules.isServedBeforeHandshake(apiKey))
+      return dispatch(this.#services, { ...this.#origin, throttling: undefined }, request)
     const name = request.header.api?.name ?? `API ${apiKey}`
     this.#fail(
       request,
@@ -102,7 +102,8 @@ export class SaslGate {
       this.#startDeadline()
       return this.#handshake(request)
     }
-    if (nowUs < this.#expiresAtUs) return dispatch(this.#services, this.#origin, request)
+    if (!this.#services.authenticator.rules.hasExpired(nowUs, this.#expiresAtUs))
+      return dispatch(this.#services, this.#origin, request)
     const { complaints, session } = this.#origin
     this.#services.authenticator.counts.expiredConnections++
     complaints.info(`connection of ${quoted(session.principal)} closed: its session expired without re-authentication`)
@@ -156,7 +157,7 @@ export class SaslGate {
     if (this.#mechanism === undefined) {
       this.#origin = { ...this.#origin, session: { ...session, principal } }
       authenticator.counts.successful++
-    } else if (principal === session.principal) authenticator.counts.reauthenticated++
+    } else if (authenticator.rules.mayRenew(session.principal, principal)) authenticator.counts.reauthenticated++
     else {
       const change = `from ${quoted(session.principal)} to ${quoted(principal)}`
       const message = `Cannot change principals during re-authentication ${change}`

@@ -92,7 +92,7 @@ export class Throttling {
   /** Mutes the connection for this long from now, unless it is already muted for longer. */
   mute(throttleMs: number): void {
     if (throttleMs === 0 || this.#isClosed) return
-    const untilUs = this.#services.world.clock.monotonicUs() + throttleMs * 1000
+    const untilUs = this.#services.world.clock.monotonicUs() + this.#services.quotas.rules.mutedUs(throttleMs)
     this.#mutedUntilUs = Math.max(this.#mutedUntilUs, untilUs)
     if (this.#unmuting !== undefined) return
     this.#connection.mute()

@@ -63,12 +63,16 @@ export const handleFetch = handler(apis.fetch, needs, (services, context, reques
   // A session may hold epochs from a request of a later version, but this response could not report a divergence.
   const hasForeignEpochs = apiVersion < DIVERGENCE_SINCE && plan.kind === 'incremental'
   const targets = hasForeignEpochs ? plan.targets.map((target) => ({ ...target, lastFetchedEpoch: -1 })) : plan.targets
+  const rules = services.authorizer?.rules
   const isUnchecked =
-    access === unrestricted ||
-    (plan.kind === 'incremental' && services.authorizer?.rules.checksFetchSession === 'on-creation')
+    access === unrestricted || (plan.kind === 'incremental' && rules?.checksFetchSession === 'on-creation')
   const { allowed, denied } = isUnchecked
     ? { allowed: targets, denied: [] }
-    : authorizedTargets(services.image, { access, isFollower, usesTopicIds }, targets)
+    : authorizedTargets(
+        services.image,
+        { access, isFollower: isFollower && rules?.followersNeed !== 'Topic:Read', usesTopicIds },
+        targets,
+      )
   const refused = isFollower ? noteFollower(services, replica, allowed, usesTopicIds) : new Map()
   const operation = new FetchOperation(services, allowed, limits, refused, (fetched) =>
     answer(respond(services, context, request, plan, denied.length === 0 ? fetched : [...fetched, ...denied])),

@@ -8,7 +8,13 @@ export function traced(inner: Handler): Handler {
   const handle: Handler['handle'] = (services, context, request, answer) => {
     const { observer } = services
     if (!observer.watching) return inner.handle(services, context, request, answer)
-    observer.tell({ type: 'ControllerRequestStarted', api, version: context.apiVersion, request })
+    observer.tell({
+      type: 'ControllerRequestStarted',
+      api,
+      clientId: context.clientId,
+      version: context.apiVersion,
+      request,
+    })
     inner.handle(services, context, request, (response) => {
       observer.tell({ type: 'ControllerRequestAnswered', api, request, response })
       answer(response)

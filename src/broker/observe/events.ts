@@ -125,6 +125,7 @@ export type BrokerEvent =
   /** This node's controller has received a request, directly, in an envelope or from its own broker. */
   | {
       readonly type: 'ControllerRequestStarted'
+      readonly clientId?: string | null
       readonly api: number
       readonly version: number
       readonly request: object

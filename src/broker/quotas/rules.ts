@@ -19,6 +19,8 @@ export interface QuotaRules {
   isExempt(apiKey: number, apiVersion: number, request: ReplicaFields): boolean
   /** How long a client that used `amount` in `windowMs` must pause to get down to its quota. 0 if it is within it. KIP-13. */
   throttleMs(amount: number, windowMs: number, quotaPerSecond: number): number
+  /** How long a connection is not read after a throttle, in microseconds. A client need not honour the time. KIP-219. */
+  mutedUs(throttleMs: number): number
 }
 
 /** From this version on, AddPartitionsToTxn is sent only by brokers (KIP-890). */
@@ -38,4 +40,5 @@ export const quotaRules: QuotaRules = {
   },
   throttleMs: (amount, windowMs, quotaPerSecond) =>
     Math.max(Math.round((amount * 1000) / quotaPerSecond) - windowMs, 0),
+  mutedUs: (throttleMs) => throttleMs * 1000,
 }

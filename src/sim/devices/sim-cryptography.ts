@@ -7,11 +7,15 @@ import type { Clock } from '../../world/clock.ts'
 import { type Cryptography, HASH_BYTES, type HashAlgorithm } from '../../world/cryptography.ts'
 import { absorbInteger, scramble } from '../draws/mixing.ts'
 
+export const simDigests: Pick<Cryptography, 'hash' | 'hmac'> = {
+  hash: (algorithm, bytes) => mix(algorithm, 0, [bytes]),
+  hmac: (algorithm, key, bytes) => mix(algorithm, 0, [key, bytes]),
+}
+
 /** The cryptography of one process. */
 export function simCryptography(clock: Clock): Cryptography {
   return {
-    hash: (algorithm, bytes) => mix(algorithm, 0, [bytes]),
-    hmac: (algorithm, key, bytes) => mix(algorithm, 0, [key, bytes]),
+    ...simDigests,
     areEqual: (a, b) => a.length === b.length && a.every((byte, index) => byte === b[index]),
     deriveKey({ algorithm, password, salt, iterations }, done) {
       const key = mix(algorithm, iterations, [password, salt])

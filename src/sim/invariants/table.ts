@@ -143,6 +143,10 @@ import { listedOffsets } from './responses/replicas/listed-offsets.ts'
 import { logDirectories } from './responses/replicas/log-directories.ts'
 import { produces } from './responses/replicas/produces.ts'
 import { recordDeletions } from './responses/replicas/record-deletions.ts'
+import { loginsAreVerified, onlySessionsAreServed } from './security/authentication.ts'
+import { aclsAreEnforced } from './security/authorization.ts'
+import { mutingEnds, quotasAreEnforced } from './security/quotas.ts'
+import { securityChangesTakeEffect } from './security/security-changes.ts'
 import { atomicity } from './transactions/atomicity.ts'
 import { coordinatorResponses } from './transactions/coordinator-responses.ts'
 import { coordinatorsRespond } from './transactions/coordinators-respond.ts'
@@ -333,6 +337,15 @@ const responses: readonly AnyInvariant[] = [
   automaticTopics,
 ]
 
+const security: readonly AnyInvariant[] = [
+  loginsAreVerified,
+  onlySessionsAreServed,
+  aclsAreEnforced,
+  quotasAreEnforced,
+  mutingEnds,
+  securityChangesTakeEffect,
+]
+
 const progress: readonly AnyInvariant[] = [
   replicasCatchUp,
   answersComeWhenTheyCan,
@@ -357,6 +370,7 @@ export const invariantsByArea: Readonly<Record<string, readonly AnyInvariant[]>>
   'Consumer groups': groups,
   Transactions: transactions,
   Responses: responses,
+  Security: security,
   Progress: progress,
 }
 

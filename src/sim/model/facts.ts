@@ -19,6 +19,7 @@ import type { CommittedPartition } from './metadata/cluster-state.ts'
 import type { Replica } from './nodes/replica.ts'
 import type { LeaderFact } from './partitions/leaderships.ts'
 import type { PartitionLog } from './partitions/partition-log.ts'
+import type { SecurityFact, TenantGaveUp } from './security/sessions.ts'
 import type { TransactionFact } from './transactions/facts.ts'
 
 /** The trace events about one replica, or about a node's copy of the metadata log. */
@@ -104,6 +105,7 @@ type DerivedFact =
 
 /** What machines outside the cluster observe. */
 export type OutsideFact =
+  | TenantGaveUp
   | (Restoration & { readonly type: 'BackupRestored' })
   | (Rejection & { readonly type: 'InvalidRequestAnswered' })
 
@@ -118,6 +120,7 @@ export type Fact =
   | TransactionFact
   | ControllerFact
   | LeaderFact
+  | SecurityFact
 
 export type FactType = Fact['type']
 

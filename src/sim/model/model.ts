@@ -15,6 +15,7 @@ import {
   produced,
   recordsDeleted,
 } from '../facts/partition-responses.ts'
+import { isTenant } from '../facts/tenants.ts'
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import { NEVER } from '../loop/event-loop.ts'
 import type { UndisturbedClock } from './clock.ts'
@@ -40,6 +41,7 @@ import type { PartitionLog } from './partitions/partition-log.ts'
 import { Partitions } from './partitions/partitions.ts'
 import { Releases } from './partitions/releases.ts'
 import { QuorumRoles } from './quorum/quorum-roles.ts'
+import { Sessions } from './security/sessions.ts'
 import { TransactionCoordinators } from './transactions/coordinators.ts'
 import { LateRequests } from './transactions/late-requests.ts'
 import { Transactions } from './transactions/transactions.ts'
@@ -53,6 +55,8 @@ export interface ModelOptions {
   readonly isBeyondContract?: boolean
   /** Whether it is a violation if a late request of the old protocol tears a transaction. Default: no. */
   readonly isStrictAboutTransactions?: boolean
+  /** Whether all listeners use SASL. Default: no. */
+  readonly isSecured?: boolean
   readonly nowUs: () => number
   readonly clock: UndisturbedClock
   /** The average latency of the network in one direction. */
@@ -102,6 +106,7 @@ export class ModelState {
   readonly #partitions: Partitions
   readonly #releases: Releases
   readonly #inspections: Inspections
+  readonly #sessions: Sessions | undefined
   #nextTickUs = 0
 
   constructor(options: ModelOptions) {
@@ -134,6 +139,7 @@ export class ModelState {
     this.quorum = new QuorumRoles(this, bus)
     this.controllers = new Controllers(this, bus)
     this.leaderships = this.#leaderships = new Leaderships(this, bus)
+    this.#sessions = options.isSecured === true ? new Sessions(this, bus, options.clock) : undefined
     bus.addPart({ MetadataCommitted: (fact) => this.#commitMetadata(fact) })
   }
 
@@ -207,16 +213,19 @@ export class ModelState {
   }
 
   applyTrace(node: number, event: BrokerEvent): void {
+    if (this.#sessions !== undefined && 'clientId' in event && isTenant(event.clientId)) return
     const fact: TraceFact = { node, ...event }
     if (isReplicaEvent.has(fact.type)) this.#replicas.trace(this.#nodes.get(node)!, fact as ReplicaEvent)
     else this.#bus.emit(fact as Fact)
   }
 
   applyRequest(request: SeenRequest): void {
+    this.#sessions?.applyRequest(request)
     this.#emitMessage('Request', factTypesOf.get(request.api)!.request, request, request.body)
   }
 
   applyResponse({ request, body }: SeenResponse): void {
+    this.#sessions?.applyResponse({ request, body }, !this.#nodes.has(request.client))
     this.#emitMessage('Response', factTypesOf.get(request.api)!.response, request, body)
   }
 
@@ -238,6 +247,7 @@ export class ModelState {
   }
 
   #emitMessage(general: string, specific: string, request: SeenRequest, body: unknown): void {
+    if (this.#sessions !== undefined && isTenant(request.clientId)) return
     const [node, isFromClient] = [request.server, !this.#nodes.has(request.client)]
     this.#bus.emit({ type: general, node, request, isFromClient, body } as Fact)
     this.#bus.emit({ type: specific, node, request, isFromClient, body } as Fact)

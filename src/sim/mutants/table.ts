@@ -1,5 +1,6 @@
 /** All mutants. */
 
+import { consumerFetchesAsAFollower } from './cve-2018-1288-consumer-fetches-as-a-follower.ts'
 import { acknowledgedAlone } from './jepsen-2013-acknowledged-alone.ts'
 import { anyReplicaMayLead } from './jepsen-2013-any-replica-may-lead.ts'
 import { tornTailTrusted } from './kafka-1112-torn-tail-trusted.ts'
@@ -32,6 +33,7 @@ import { metadataTrimmedLikeATopic } from './kafka-14238-metadata-trimmed-like-a
 import { anImageWithAHole } from './kafka-14275-an-image-with-a-hole.ts'
 import { goesOnAfterAFailedApply } from './kafka-14275-goes-on-after-a-failed-apply.ts'
 import { lateBatchNotVerified } from './kafka-14402-late-batch-not-verified.ts'
+import { aclsOfOthersIgnored } from './kafka-14435-acls-of-others-ignored.ts'
 import { snapshotNamedAfterItsLastRecord } from './kafka-14618-snapshot-named-after-its-last-record.ts'
 import { watermarkBeforeTheCut } from './kafka-14704-watermark-before-the-cut.ts'
 import { secondBatchOvertakesTheFirst } from './kafka-14920-second-batch-overtakes-the-first.ts'
@@ -42,7 +44,11 @@ import { assignmentSentBeforeItIsCommitted } from './kafka-16030-an-assignment-t
 import { registeredAgainWithEveryRequest } from './kafka-16952-registered-anew-with-every-request.ts'
 import { transactionsShareAnEpoch } from './kafka-17754-transactions-share-an-epoch.ts'
 import { repeatedMarkerRefused } from './kafka-19999-repeated-marker-refused.ts'
+import { allowOverridesDeny } from './kip-11-allow-overrides-deny.ts'
+import { windowTooLong } from './kip-13-window-too-long.ts'
 import { appendTimeToldAndNotGiven } from './kip-32-append-time-told-and-not-given.ts'
+import { servedWithoutAHandshake } from './kip-43-served-without-a-handshake.ts'
+import { defaultQuotaWins } from './kip-55-default-quota-wins.ts'
 import { aSleeperCommits } from './kip-62-a-sleeper-commits.ts'
 import { abortedOffsetsTakeEffect } from './kip-98-aborted-offsets-take-effect.ts'
 import { batchOfAnOlderEpochTaken } from './kip-98-batch-of-an-older-epoch-taken.ts'
@@ -54,10 +60,16 @@ import { epochsOutliveTheirRecords } from './kip-101-epochs-outlive-their-record
 import { oneOffsetTwoRecords } from './kip-101-one-offset-two-records.ts'
 import { progressOfASkippedEpoch } from './kip-101-progress-of-a-skipped-epoch.ts'
 import { deletionAcknowledgedBeforeItIsPersisted } from './kip-107-deletion-answered-before-it-is-on-record.ts'
+import { replicationIsThrottled } from './kip-124-replication-is-throttled.ts'
+import { mutedForTooLong } from './kip-219-muted-for-too-long.ts'
+import { throttledButNotMuted } from './kip-219-throttled-but-not-muted.ts'
+import { fetchSessionOutlivesItsAcl } from './kip-227-fetch-session-outlives-its-acl.ts'
 import { anEndWithoutItsEpoch } from './kip-279-an-end-without-its-epoch.ts'
 import { anybodyMayAskADeposedLeader } from './kip-320-anybody-may-ask-a-deposed-leader.ts'
 import { numbersUsedTwice } from './kip-360-numbers-used-twice.ts'
 import { transactionStartsAtAnySequence } from './kip-360-transaction-starts-at-any-sequence.ts'
+import { renewedByAnotherUser } from './kip-368-renewed-by-another-user.ts'
+import { sessionNeverExpires } from './kip-368-session-never-expires.ts'
 import { resumedByCounting } from './kip-382-resumed-by-counting.ts'
 import { translatedOneTooFar } from './kip-382-translated-one-too-far.ts'
 import { pendingOffsetsIgnored } from './kip-447-pending-offsets-ignored.ts'
@@ -67,6 +79,8 @@ import { refusalOvertakesItsRequest } from './kip-497-refusal-overtakes-its-requ
 import { aReplicaMissesTheTombstone } from './kip-534-a-replica-misses-the-tombstone.ts'
 import { tombstonesGoneAtOnce } from './kip-534-tombstones-gone-at-once.ts'
 import { fencedProducerGetsAnEpoch } from './kip-588-fenced-producer-gets-an-epoch.ts'
+import { forwardedAsTheBroker } from './kip-590-forwarded-as-the-broker.ts'
+import { impliedOperationsIgnored } from './kip-801-implied-operations-ignored.ts'
 import { aCommitOfAnEpochThatIsOver } from './kip-848-a-commit-of-an-epoch-that-is-over.ts'
 import { aNameTakenFromWhoIsThere } from './kip-848-a-name-taken-from-who-is-there.ts'
 import { givenBeforeItIsGivenBack } from './kip-848-given-before-it-is-given-back.ts'
@@ -182,6 +196,20 @@ export const mutants: readonly Mutant[] = [
   abortedOffsetsTakeEffect,
   markerRevivesAnOlderOffset,
   repeatedMarkerRefused,
+  aclsOfOthersIgnored,
+  allowOverridesDeny,
+  impliedOperationsIgnored,
+  forwardedAsTheBroker,
+  fetchSessionOutlivesItsAcl,
+  consumerFetchesAsAFollower,
+  servedWithoutAHandshake,
+  sessionNeverExpires,
+  renewedByAnotherUser,
+  windowTooLong,
+  defaultQuotaWins,
+  replicationIsThrottled,
+  throttledButNotMuted,
+  mutedForTooLong,
   zombieWritesState,
   inputCountedTwice,
   checkpointBeforeOutput,

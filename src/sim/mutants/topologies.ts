@@ -11,3 +11,8 @@ export function withLateRequests(brokers: number): Topology {
 export function withTransactions(brokers: number): Topology {
   return { controllers: 1, brokers, workloads: ['consume-transform-produce', 'bank-transfers', 'producer-fencing'] }
 }
+
+/** A cluster with SASL, ACL changes and quotas. */
+export function secured(brokers: number): Topology {
+  return { controllers: 1, brokers, isSecured: true }
+}

@@ -36,6 +36,7 @@ import { type Catalog, catalogWith, workloadOf } from '../programs/table.ts'
 import { clock, disk, network } from './parse-devices.ts'
 import { faultsProblem } from './parse-faults.ts'
 import { operationsOf, topicsProblem } from './parse-operations.ts'
+import { securityProblem, securityShape } from './parse-security.ts'
 import { servicesProblem } from './parse-services.ts'
 import { totalsProblem } from './parse-totals.ts'
 
@@ -99,6 +100,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
     clock,
     eligibleLeaders: optional(trueOrFalse),
     strictTransactions: optional(trueOrFalse),
+    security: optional(securityShape),
     secondCluster: optional(object({ nodes: listOf(secondNode, NODE_ID_MAX), settings: settingsShape })),
     application: optional(object({ file: anyText, busyMs: milliseconds, quietMs: milliseconds })),
     leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),
@@ -150,6 +152,7 @@ function namesProblem(json: Json, catalog: Catalog): Problem | undefined {
     workloadProblem(json as unknown as Plan, catalog) ??
     brokerProblem(json as unknown as Plan) ??
     servicesProblem(json as unknown as Plan, catalog.services) ??
+    securityProblem(json as unknown as Plan) ??
     totalsProblem(json as unknown as Plan) ??
     faultsProblem(json['faults'], [...ids, ...(secondCluster?.nodes ?? []).map(({ id }) => id)], mayKillClients)
   )

@@ -14,6 +14,7 @@ import type { NetworkProfile } from '../devices/sim-network/network-profile.ts'
 import type { Fault } from '../faults/fault.ts'
 import type { PlanNotes } from './notes.ts'
 import type { OlderClient } from './older-clients.ts'
+import type { PlannedSecurity } from './security.ts'
 
 export type { Fault, Trigger } from '../faults/fault.ts'
 export type { Strike, StrikeKind } from '../faults/kinds/table.ts'
@@ -70,6 +71,8 @@ export interface Plan extends PlanNotes {
   readonly eligibleLeaders?: boolean
   /** Whether it is a violation if a late request tears a transaction of the old protocol (KAFKA-17754). Default: false. */
   readonly strictTransactions?: boolean
+  /** SASL on all listeners, and changes of ACLs, quotas and passwords. Default: none. */
+  readonly security?: PlannedSecurity
   /** Programs that run beside the cluster, at most one of each kind. Version 3. */
   readonly services?: readonly PlannedService[]
   /** Another cluster, for a mirror. It has the plan's network, disk and clock. Version 3. */

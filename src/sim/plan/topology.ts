@@ -3,6 +3,7 @@
 import type { Address } from '../../world/network.ts'
 import { BROKER_PORT, CONTROLLER_PORT } from '../devices/ports.ts'
 import type { NodeRole, Plan, PlannedNode } from './plan.ts'
+import { securitySettings } from './security.ts'
 
 /** What is fixed in generated plans of a cluster. The rest is drawn. */
 export interface Topology {
@@ -14,6 +15,8 @@ export interface Topology {
   readonly workloads?: readonly string[]
   /** Names of services that run beside the cluster, instead of a workload. Default: none. */
   readonly services?: readonly string[]
+  /** Whether the plans have SASL, ACL changes and quotas. It does not apply with services. Default: false. */
+  readonly isSecured?: boolean
 }
 
 /** Nodes are numbered from 1 to this. The machines of clients follow. */
@@ -63,7 +66,12 @@ const diskSettings = { 'internal.disk.reserve.bytes': '16384' }
 /** The settings with which a node starts, by Kafka's names. A single node needs no quorum settings. */
 export function settingsOf(plan: Plan, { id, roles, rack }: PlannedNode): Readonly<Record<string, string>> {
   const hasMembers = plan.operations.some(({ member }) => member !== undefined)
-  const settings = { ...diskSettings, ...(hasMembers ? memberSettings : {}), ...plan.settings }
+  const settings = {
+    ...diskSettings,
+    ...(hasMembers ? memberSettings : {}),
+    ...plan.settings,
+    ...(plan.security && securitySettings(plan.security)),
+  }
   if (!isCluster(plan)) return settings
   const voters = nodesIn(plan, 'controller').map((voter) => `${voter}@${hostNameOf(plan, voter)}:${CONTROLLER_PORT}`)
   return {

@@ -89,7 +89,7 @@ export interface RunningProgram {
 }
 
 /** The model as a program may use it. */
-export type ObservedModel = Pick<ModelState, 'listen' | 'logs' | 'metadata' | 'topicNames' | 'logOf'>
+export type ObservedModel = Pick<ModelState, 'listen' | 'apply' | 'logs' | 'metadata' | 'topicNames' | 'logOf'>
 
 /** How far an application has come. */
 export interface Progress {

@@ -6,6 +6,7 @@ import { mirrorService } from './mirror/mirror.ts'
 import { processors } from './processors/processors.ts'
 import type { Program, Service } from './program.ts'
 import { registryService } from './registry/registry.ts'
+import { securityProgram } from './security/security.ts'
 import { workloadProgram } from './workload-program.ts'
 
 /** In the order of their slots. */
@@ -45,10 +46,11 @@ export function workloadOf({ workload, topics, operations }: Plan, catalog: Cata
   return { program, planned: { kind: workload, nodes: [], settings: {}, topics, operations } }
 }
 
-/** The workload of a valid plan, followed by its services. */
+/** The workload of a valid plan, followed by its services and its tenants. */
 export function programsOf(plan: Plan, catalog: Catalog): readonly PlannedProgram[] {
   const services = (plan.services ?? []).map((planned) => {
     return { program: catalog.services.find(({ name }) => name === planned.kind)!, planned }
   })
-  return [workloadOf(plan, catalog), ...services]
+  const planned = { kind: securityProgram.name, nodes: [], settings: {}, topics: [], operations: [] }
+  return [workloadOf(plan, catalog), ...services, ...(plan.security ? [{ program: securityProgram, planned }] : [])]
 }

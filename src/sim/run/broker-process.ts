@@ -17,6 +17,7 @@ import type { Victim } from '../faults/target.ts'
 import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import type { Plan, PlannedNode } from '../plan/plan.ts'
+import { firstScramUsers } from '../plan/security.ts'
 import { isCluster, SECOND_CLUSTER_BASE, settingsOf } from '../plan/topology.ts'
 import { type Crash, type Process, Supervisor } from '../programs/supervisor.ts'
 
@@ -211,7 +212,11 @@ export class BrokerProcess implements Victim {
   #placement() {
     const { node, plan, planned } = this.#options
     const host = node.hostName
-    const placement = { listen: { host, port: BROKER_PORT }, settings: settingsOf(plan, planned) }
+    const placement = {
+      listen: { host, port: BROKER_PORT },
+      settings: settingsOf(plan, planned),
+      ...(plan.security && { scramUsers: firstScramUsers }),
+    }
     if (!isCluster(plan)) return placement
     const clusterId = planned.id > SECOND_CLUSTER_BASE ? SECOND_CLUSTER_ID : CLUSTER_ID
     return { ...placement, controllerListen: { host, port: CONTROLLER_PORT }, clusterId }

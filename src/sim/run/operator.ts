@@ -17,6 +17,7 @@ import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import { EMPTY_TOPIC, type EmptyTopicShape, type OperatorActions } from '../faults/target.ts'
 import { ELR_FEATURE, RESOURCE_BROKER, RESOURCE_TOPIC } from '../model/metadata/cluster-state.ts'
 import type { Plan } from '../plan/plan.ts'
+import { ADMIN_USER } from '../plan/security.ts'
 import { clientOptionsOf } from '../programs/client-options.ts'
 
 export const OPERATOR = { id: 999, hostName: 'operator' } as const
@@ -133,7 +134,11 @@ export class Operator implements OperatorActions {
 
   #open(): Services {
     this.#world ??= this.#machines.addNode(OPERATOR).startProcess()
-    return openServices(this.#world, clientSettings(clientOptionsOf(this.#plan, OPERATOR.hostName, 0)), clientRules)
+    return openServices(
+      this.#world,
+      clientSettings(clientOptionsOf(this.#plan, OPERATOR.hostName, 0, ADMIN_USER)),
+      clientRules,
+    )
   }
 
   #configure(resourceType: number, resourceName: string, settings: Readonly<Record<string, string>>): void {

@@ -6,17 +6,21 @@ import { SpareMachine } from '../faults/backup/spare-machine.ts'
 import type { LedPartition } from '../faults/stranger/invalid-request.ts'
 import { Stranger } from '../faults/stranger/stranger.ts'
 import type { FaultEnvironment } from '../faults/target.ts'
+import type { Plan } from '../plan/plan.ts'
+import { credentialsOf, NODE_USER } from '../plan/security.ts'
 import { hostNameOf, isCluster, nodesIn } from '../plan/topology.ts'
 import type { Site } from './site.ts'
 
 export function outsidersOf(
   machines: SimulatedMachines,
+  { security }: Plan,
   siteOf: (node: number) => Site,
 ): Pick<FaultEnvironment, 'spare' | 'stranger'> {
   return {
     spare: new SpareMachine(machines, (fact) => siteOf(fact.node).model.apply({ type: 'BackupRestored', ...fact })),
     stranger: new Stranger({
       machines,
+      security: security === undefined ? {} : { sasl: credentialsOf(NODE_USER, security.controllers) },
       addressOf: (node) => {
         const { plan } = siteOf(node)
         const isListening = isCluster(plan) && nodesIn(plan, 'controller').includes(node)

@@ -57,6 +57,7 @@ export class Site {
       isCluster: isCluster(plan),
       isBeyondContract: plan.profile !== 'default',
       isStrictAboutTransactions: plan.strictTransactions ?? false,
+      isSecured: plan.security !== undefined,
       nowUs: () => machines.loop.nowUs,
       clock,
       latencyUs: machines.network.profile.latencyMeanUs,

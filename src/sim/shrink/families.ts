@@ -1,5 +1,5 @@
 /**
- * The kinds of items that shrinking can remove from a plan: faults, services, operations, unused topics, and settings that
+ * The kinds of items that shrinking can remove from a plan: faults, services, security and its steps, operations, unused topics, and settings that
  * have a default. Random draws are keyed by item, so removing one item does not change the draws of the others.
  */
 
@@ -48,7 +48,18 @@ export const families: readonly Family[] = [
     keys: (plan) => plan.services?.map(({ kind }) => kind) ?? [],
     without: (plan, keys) => ({ ...plan, services: plan.services?.filter(({ kind }) => !keys.has(kind)) ?? [] }),
   },
+  {
+    keys: ({ security }) => (security === undefined ? [] : ['security']),
+    without: (plan, keys) => omit(plan, keys),
+  },
   operations,
+  {
+    keys: ({ security }) => security?.steps.map(({ id }) => String(id)) ?? [],
+    without: ({ security, ...plan }, keys) => ({
+      ...plan,
+      ...(security && { security: { ...security, steps: security.steps.filter(({ id }) => !keys.has(String(id))) } }),
+    }),
+  },
   {
     keys: unusedTopics,
     without: (plan, keys) => ({ ...plan, topics: plan.topics.filter(({ name }) => !keys.has(name)) }),

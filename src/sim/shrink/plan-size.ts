@@ -21,7 +21,7 @@ export function planSize(plan: Plan): PlanSize {
     return { faults: plan.faults.length, operations: plan.operations.length, steps: 0, settings: 0 }
   return {
     faults: plan.faults.length,
-    operations: allOperations(plan).length,
+    operations: allOperations(plan).length + (plan.security?.steps.length ?? 0),
     steps: allOperations(plan).reduce((sum, operation) => sum + operation.count, 0),
     settings: records.reduce((sum, record) => sum + Object.keys(record).length, topicSettings),
   }

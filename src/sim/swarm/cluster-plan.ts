@@ -5,6 +5,7 @@ import type { LeftBroken, Plan, PlannedNode } from '../plan/plan.ts'
 import { nodesIn, type Topology } from '../plan/topology.ts'
 import { chooserOf, replicationFactorOf } from './draft.ts'
 import { drawNodes } from './nodes.ts'
+import { withSecurity } from './security.ts'
 import { generateServicePlan } from './service-plan.ts'
 import type { GenerateOptions } from './single-broker-plan.ts'
 import { themeOf } from './themes.ts'
@@ -25,7 +26,7 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   const plan = generateWorkloadPlan(choose, head, { nodes, workload, theme })
   const lacksEligibleLeaders = replicationFactorOf(plan) > 1 && choose.oneIn('eligible-leaders', 8)
   return {
-    ...plan,
+    ...(topology.isSecured === true ? withSecurity(plan) : plan),
     ...(lacksEligibleLeaders ? { eligibleLeaders: false } : {}),
     leftBroken: drawLeftBroken(choose.within('left-broken'), nodes),
   }

@@ -3,6 +3,7 @@
 import type { Plan } from '../plan/plan.ts'
 import { serviceKinds } from '../programs/table.ts'
 import { generateClusterPlan } from './cluster-plan.ts'
+import { withSecurity } from './security.ts'
 import { type GenerateOptions, generatePlan } from './single-broker-plan.ts'
 
 /**
@@ -15,9 +16,18 @@ const rotation = [
   ...(['single', 'cluster', 'cluster', 'cluster', 'services', 'single', 'cluster'] as const),
 ]
 
+/** One seed in this many is secured. It shares no factor with the length of the rotation, so all kinds of plans are. */
+const SECURED_EVERY = 5
+
 /** `seed` is a safe integer ≥ 0. A mutant that names no topology is one of a single broker. */
 export function defaultPlan(seed: number, options: GenerateOptions = {}): Plan {
-  const turn = typeof options.mutant === 'string' ? 'single' : rotation[seed % rotation.length]
+  if (typeof options.mutant === 'string') return generatePlan(seed, options)
+  const plan = openPlan(seed, options)
+  return seed % SECURED_EVERY === SECURED_EVERY - 1 ? withSecurity(plan) : plan
+}
+
+function openPlan(seed: number, options: GenerateOptions): Plan {
+  const turn = rotation[seed % rotation.length]
   if (turn === 'single') return generatePlan(seed, options)
   return generateClusterPlan(
     seed,

@@ -8,6 +8,7 @@ import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.
 import { parseMetaProperties } from '../../../broker/log/directory/meta-properties.ts'
 import { parseSnapshotFileName } from '../../../broker/quorum/snapshots/snapshot-id.ts'
 import type { Encodable, Message } from '../../../protocol/schema.ts'
+import type { ClientSecurity } from '../../../wire/client-security.ts'
 import { Peers } from '../../../wire/peers.ts'
 import type { Address } from '../../../world/network.ts'
 import type { World } from '../../../world/world.ts'
@@ -35,6 +36,8 @@ export interface Rejection {
 
 export interface StrangerOptions {
   readonly machines: SimulatedMachines
+  /** How it authenticates to a controller. */
+  readonly security: ClientSecurity
   /** The address of a node's controller listener, if it has one. */
   readonly addressOf: (node: number) => Address | undefined
   /** The committed state of the partitions in a node's cluster whose leaders are not recovering. */
@@ -52,11 +55,11 @@ export class Stranger {
 
   /** Sends the requests on one connection, without retries. Does nothing if the node has no controller listener. */
   send(node: number, names: readonly InvalidRequestName[]): void {
-    const { machines, addressOf, onResponse } = this.#options
+    const { machines, security, addressOf, onResponse } = this.#options
     const [address, view] = [addressOf(node), this.#viewOf(node)]
     if (address === undefined || view === undefined) return
     this.#world ??= machines.addNode(STRANGER).startProcess()
-    const peers = new Peers({ world: this.#world, clientId: STRANGER.hostName, setupTimeoutMs: TIMEOUT_MS })
+    const peers = new Peers({ world: this.#world, clientId: STRANGER.hostName, security, setupTimeoutMs: TIMEOUT_MS })
     let pending = 0
     for (const flaw of names) {
       const { api, body, expected, errorOf } = invalidRequests[flaw]

@@ -61,9 +61,9 @@ export function isInternalName(name: string): boolean {
   return ['__consumer_offsets', '__transaction_state', '__share_group_state'].includes(name)
 }
 
-/** Whether any part of a response has this error code. */
-export function hasCode(part: unknown, code: number): boolean {
+/** Whether any part of a response has one of these error codes. */
+export function hasCode(part: unknown, ...codes: readonly number[]): boolean {
   if (typeof part !== 'object' || part === null || part instanceof Uint8Array) return false
-  if ('errorCode' in part && part.errorCode === code) return true
-  return Object.values(part).some((inner) => hasCode(inner, code))
+  if ('errorCode' in part && codes.includes(part.errorCode as number)) return true
+  return Object.values(part).some((inner) => hasCode(inner, ...codes))
 }

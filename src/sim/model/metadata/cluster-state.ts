@@ -9,6 +9,7 @@ import { decodeMetadataRecord, type MetadataRecord } from '../../../protocol/met
 import { decodeRecords } from '../../../protocol/records.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { Batch } from '../../facts/batch.ts'
+import { noSecurity, securityAfter } from '../security/security-state.ts'
 import { MetadataTransaction } from './metadata-transaction.ts'
 
 export interface CommittedBroker {
@@ -65,6 +66,7 @@ export class ClusterState {
   /** The names of the existing topics, by id. */
   readonly topics: Map<Uuid, string>
   readonly features: Map<string, number>
+  security = noSecurity
   /** All producer ids below are allocated. */
   nextProducerId = 0
   /** All records below this offset are applied. */
@@ -85,8 +87,8 @@ export class ClusterState {
     this.#configs = new Map(original === undefined ? [] : original.#configs)
     this.#transaction = original === undefined ? new MetadataTransaction() : original.#transaction.copy()
     if (original === undefined) return
-    const { nextProducerId, endOffset, minInSyncChanged } = original
-    Object.assign(this, { nextProducerId, endOffset, minInSyncChanged })
+    const { security, nextProducerId, endOffset, minInSyncChanged } = original
+    Object.assign(this, { security, nextProducerId, endOffset, minInSyncChanged })
     this.#effectiveEnd = original.#effectiveEnd
   }
 
@@ -177,6 +179,7 @@ export class ClusterState {
       case 'FeatureLevelRecord':
         return void this.features.set(record.name, record.featureLevel)
       default:
+        this.security = securityAfter(this.security, record)
         return this.#applyToBroker(record)
     }
   }

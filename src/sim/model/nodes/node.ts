@@ -156,6 +156,12 @@ export class NodeState {
     return (this.#model.nowUs - sinceUs) * (1 - this.#drift) > durationUs
   }
 
+  /** The virtual time by which the node's own clock must show that this long has passed from now. */
+  surelyWaitedUs(durationUs: number): number {
+    const stalledUs = (this.wallMs - this.options.wallAtEventMs() + 1) * 1000
+    return this.#model.nowUs + (stalledUs + durationUs) / (1 - this.#drift)
+  }
+
   get #drift(): number {
     return Math.abs(this.options.driftPpm ?? 0) / 1_000_000
   }

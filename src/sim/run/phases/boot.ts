@@ -3,6 +3,8 @@
 import type { Client } from '../../../client/client.ts'
 import { nodesIn } from '../../plan/topology.ts'
 import { CheckFailed } from '../../programs/check-failed.ts'
+import type { Machine } from '../../programs/program.ts'
+import { admitWorkload } from '../../programs/security/administrator.ts'
 import type { Run } from '../run.ts'
 import type { Server } from '../server.ts'
 import { poll, SECOND_US, unanswered, within } from './deadlines.ts'
@@ -18,7 +20,9 @@ export async function boot(run: Run): Promise<Client | undefined> {
   await allReady(run, run.servers, 'after its first start')
   if (nodesIn(run.plan, 'broker').length === 0) return undefined
   if (run.plan.eligibleLeaders === false) await turnOffEligibleLeaders(run)
-  const client = await run.programs.setUp(async (machine) => machine.client())
+  const client = await (run.plan.security === undefined
+    ? run.programs.setUp(async (machine) => machine.client())
+    : admittedClient(run))
   await createTopics(run, client)
   return client
 }
@@ -43,6 +47,20 @@ async function turnOffEligibleLeaders(run: Run): Promise<void> {
   run.operator.switchEligibleLeaders(false)
   const isOff = await poll(run.machines.loop, readyUs(run), () => !model.metadata.tracksEligibleLeaders)
   if (!isOff) throw unanswered('eligible leader replicas are not turned off')
+}
+
+/** Returns the setup client of a secured cluster, once every node has the ACLs and quotas of the workload. */
+async function admittedClient(run: Run): Promise<Client> {
+  const { loop } = run.machines
+  const { model } = run.sites[0]
+  const admit = async (machine: Machine): Promise<Client> => {
+    await admitWorkload(machine, run.plan)
+    return machine.client()
+  }
+  const client = await within(loop, readyUs(run), run.programs.setUp(admit), () => 'the workload is not admitted')
+  const { endOffset } = model.metadata
+  if (await poll(loop, readyUs(run), () => model.nodes.every(({ imageEnd }) => imageEnd >= endOffset))) return client
+  throw unanswered('not every node has applied the ACLs and quotas of the workload')
 }
 
 async function createTopics(run: Run, client: Client): Promise<void> {

@@ -1,4 +1,5 @@
 import { errorCode } from '../../../../protocol/errors.ts'
+import type { Node } from '../../../model/nodes/node.ts'
 import type { Invariant, Outcome } from '../../invariant.ts'
 import { checkCode, checkEquals, codesIf } from '../codes.ts'
 
@@ -8,14 +9,14 @@ const SOFTWARE_WORD = /^[a-z\d]([a-z\d.-]*[a-z\d])?$/i
 export const fixedResponses: Invariant = {
   name: 'S31 fixed responses',
   statement:
-    'Requests about ACLs are refused as unsupported, and malformed ApiVersions and InitProducerId requests as invalid.',
+    'Without an authorizer, requests about ACLs are refused as unsupported. Malformed ApiVersions and InitProducerId requests are refused as invalid.',
   source: 'KIP-140; KIP-360; KIP-511',
   on: {
-    DescribeAclsResponse: (_, { body }) => checkDisabled('DescribeAcls', [body], 1),
-    CreateAclsResponse: (_, { request, body }) =>
-      checkDisabled('CreateAcls', body.results, request.body.creations.length),
-    DeleteAclsResponse: (_, { request, body }) =>
-      checkDisabled('DeleteAcls', body.filterResults, request.body.filters.length),
+    DescribeAclsResponse: (_, { node, body }, model) => checkDisabled(model.node(node), 'DescribeAcls', [body], 1),
+    CreateAclsResponse: (_, { node, request, body }, model) =>
+      checkDisabled(model.node(node), 'CreateAcls', body.results, request.body.creations.length),
+    DeleteAclsResponse: (_, { node, request, body }, model) =>
+      checkDisabled(model.node(node), 'DeleteAcls', body.filterResults, request.body.filters.length),
     ApiVersionsResponse(_, { request: { version, body: software }, body }) {
       const isValid = [software.clientSoftwareName, software.clientSoftwareVersion].every((word) =>
         SOFTWARE_WORD.test(word),
@@ -33,7 +34,13 @@ export const fixedResponses: Invariant = {
   },
 }
 
-function checkDisabled(what: string, results: readonly { readonly errorCode: number }[], count: number): Outcome {
+function checkDisabled(
+  { options }: Node,
+  what: string,
+  results: readonly { readonly errorCode: number }[],
+  count: number,
+): Outcome {
+  if (options.settings['authorizer.class.name']) return undefined
   const codes = results.map((result) => result.errorCode)
   return checkEquals(`${what}, as error codes,`, codes, [
     Array.from({ length: count }, () => errorCode.SECURITY_DISABLED),

@@ -1,0 +1,57 @@
+/**
+ * What ACLs allow. This is written from the specification, and shares nothing with the broker's authorizer.
+ * Source: KIP-11; KIP-290; KIP-801.
+ */
+
+import {
+  type AclBinding,
+  aclOperation,
+  aclPatternType,
+  aclPermissionType,
+  aclResourceType,
+} from '../../../protocol/acls.ts'
+import type { SecurityState } from './security-state.ts'
+
+type Operation = keyof typeof aclOperation
+
+/** An operation on one resource. */
+export interface Permission {
+  readonly operation: Operation
+  readonly type: keyof typeof aclResourceType
+  readonly name: string
+}
+
+/** An ACL that allows one of these operations also allows the key. One that denies implies nothing. */
+const impliedBy: Readonly<Partial<Record<Operation, readonly Operation[]>>> = {
+  Describe: ['Read', 'Write', 'Delete', 'Alter'],
+  DescribeConfigs: ['AlterConfigs'],
+}
+
+/** `settings` are those of the node. Simulated clients have no IP address, so only ACLs for all hosts concern them. */
+export function isAllowed(
+  state: SecurityState,
+  settings: Readonly<Record<string, string>>,
+  user: string,
+  { operation, type, name }: Permission,
+): boolean {
+  if (settings['authorizer.class.name'] === undefined) return true
+  if (settings['super.users']?.split(';').includes(`User:${user}`)) return true
+  const ofResource = [...state.acls.values()].filter(
+    (acl) => acl.resourceType === aclResourceType[type] && covers(acl, name),
+  )
+  if (ofResource.length === 0) return settings['allow.everyone.if.no.acl.found'] === 'true'
+  const has = (permissionType: number, operations: readonly Operation[]) =>
+    ofResource.some(
+      (acl) =>
+        acl.permissionType === permissionType &&
+        acl.host === '*' &&
+        [`User:${user}`, 'User:*'].includes(acl.principal) &&
+        operations.some((each) => aclOperation[each] === acl.operation),
+    )
+  if (has(aclPermissionType.Deny, ['All', operation])) return false
+  return has(aclPermissionType.Allow, ['All', operation, ...(impliedBy[operation] ?? [])])
+}
+
+function covers({ patternType, resourceName }: AclBinding, name: string): boolean {
+  return patternType === aclPatternType.Prefixed ? name.startsWith(resourceName) : [name, '*'].includes(resourceName)
+}

@@ -1,0 +1,153 @@
+/**
+ * The SASL session of every connection of a secured cluster, from the wire alone. A broker responds in order, so a response is
+ * judged by the session that the earlier responses on its connection have established.
+ */
+
+import { apis } from '../../../protocol/apis.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { Decoded } from '../../../protocol/schema.ts'
+import { textOfBytes } from '../../../wire/sasl/text.ts'
+import type { AtNode, OnWire } from '../../facts/facts.ts'
+import { isTenant } from '../../facts/tenants.ts'
+import type { SeenRequest, SeenResponse } from '../../facts/wire-tap.ts'
+import type { UndisturbedClock } from '../clock.ts'
+import type { FactBus } from '../fact-bus.ts'
+import type { Model } from '../model.ts'
+import { isComplete, isValid, type Login, remainingMs, userOf } from './login.ts'
+import { quotaOf, type SecurityState } from './security-state.ts'
+
+export interface Session {
+  readonly user: string
+  /** The virtual time by which the broker's own clock has passed the session's end. Infinite if it has none. */
+  readonly expiredUs: number
+}
+
+export type SecurityFact =
+  /** An authentication has ended. */
+  | (OnWire & {
+      readonly type: 'LoginEnded'
+      readonly mechanism: string
+      readonly user: string
+      readonly isAccepted: boolean
+      /** For each state that the node has had since the login began, whether the credentials were right. */
+      readonly verdicts: readonly boolean[]
+      /** The session that is being renewed, if any. */
+      readonly previous: Session | undefined
+    })
+  /** A node of a secured cluster has responded to a request that is not part of an authentication. */
+  | (OnWire & {
+      readonly type: 'Served'
+      readonly body: unknown
+      /** Undefined if the connection has not authenticated. */
+      readonly session: Session | undefined
+      /** The states that the node has had since the request was sent, oldest first. */
+      readonly states: readonly SecurityState[]
+      /** The same for all controllers, which may have handled the request in its place. */
+      statesOfControllers(): readonly SecurityState[]
+      /** The committed states since the request was sent. */
+      committedStates(): readonly SecurityState[]
+    })
+
+/** A tenant has had no response for a while, although its connection is open and its throttle time is over. */
+export interface TenantGaveUp extends AtNode {
+  readonly type: 'TenantGaveUp'
+  readonly tenant: string
+  readonly connectedUs: number
+  readonly throttleMs: number
+  /** How much longer than the throttle time it has waited. */
+  readonly overdueMs: number
+}
+
+/** The ends of images when a request was sent. */
+interface Sent {
+  readonly own: number
+  readonly ofControllers: number
+  readonly committed: number
+}
+
+interface Connection {
+  session?: Session
+  login?: (Login & { readonly imageEnd: number }) | undefined
+}
+
+/** A throttle time for request time is at most one sample of the quota's window. */
+const MUTED_US_MAX = 1_000_000
+
+export class Sessions {
+  readonly #model: Model
+  readonly #bus: FactBus
+  readonly #clock: UndisturbedClock
+  readonly #connections = new Map<number, Connection>()
+  readonly #sent = new WeakMap<SeenRequest, Sent>()
+
+  constructor(model: Model, bus: FactBus, clock: UndisturbedClock) {
+    this.#model = model
+    this.#bus = bus
+    this.#clock = clock
+  }
+
+  applyRequest(request: SeenRequest): void {
+    const model = this.#model
+    const own = model.node(request.server).imageEnd
+    const ofControllers = Math.min(...model.voters.map((id) => model.node(id).imageEnd))
+    this.#sent.set(request, { own, ofControllers, committed: model.metadata.endOffset })
+  }
+
+  applyResponse({ request, body }: SeenResponse, isFromClient: boolean): void {
+    const connection = this.#connections.get(request.connection) ?? {}
+    this.#connections.set(request.connection, connection)
+    const at = { node: request.server, request, isFromClient }
+    const sent = this.#sent.get(request)!
+    if (request.api === apis.saslHandshake) {
+      const { mechanism } = request.body as Decoded<typeof apis.saslHandshake.request>
+      const isAccepted = (body as Decoded<typeof apis.saslHandshake.response>).errorCode === errorCode.NONE
+      connection.login = isAccepted ? { mechanism, messages: [], imageEnd: sent.own } : undefined
+    } else if (request.api === apis.saslAuthenticate) {
+      this.#continueLogin(connection, at, body as Decoded<typeof apis.saslAuthenticate.response>)
+    } else {
+      const { session } = connection
+      const states = this.#statesOf(at.node, sent.own)
+      const statesOfControllers = () => this.#statesBetween(sent.ofControllers, Infinity)
+      const committedStates = () => this.#statesBetween(sent.committed, Infinity)
+      this.#bus.emit({ type: 'Served', ...at, body, session, states, statesOfControllers, committedStates })
+      if (isFromClient && session !== undefined) this.#noteMuting(request, session, states)
+    }
+  }
+
+  #continueLogin(connection: Connection, at: OnWire, response: Decoded<typeof apis.saslAuthenticate.response>): void {
+    if (connection.login === undefined) return
+    const { authBytes } = at.request.body as Decoded<typeof apis.saslAuthenticate.request>
+    const isAccepted = response.errorCode === errorCode.NONE
+    const texts = [authBytes, ...(isAccepted ? [response.authBytes] : [])].map((bytes) => textOfBytes(bytes) ?? '')
+    const login = { ...connection.login, messages: [...connection.login.messages, ...texts] }
+    connection.login = login
+    if (isAccepted && !isComplete(login)) return
+    const node = this.#model.node(at.node)
+    const [{ mechanism }, user] = [login, userOf(login)]
+    const verdicts = this.#statesOf(at.node, login.imageEnd).map((state) => isValid(login, node, state))
+    this.#bus.emit({ type: 'LoginEnded', ...at, mechanism, user, isAccepted, verdicts, previous: connection.session })
+    connection.login = undefined
+    if (!isAccepted) return
+    const sessionMs = Number(node.options.settings['connections.max.reauth.ms'] ?? Infinity)
+    const lifetimeMs = Math.max(0, Math.min(sessionMs, remainingMs(login, node)))
+    connection.session = { user, expiredUs: node.surelyWaitedUs(lifetimeMs * 1000) }
+  }
+
+  /** A connection that may be muted delays its next request, as a slow network would. */
+  #noteMuting({ server, client, clientId }: SeenRequest, { user }: Session, states: readonly SecurityState[]): void {
+    const isLimited = (state: SecurityState) =>
+      (quotaOf(state, 'request_percentage', user, clientId ?? '')?.value ?? 100) < 100
+    if (isTenant(clientId) || !states.some(isLimited)) return
+    this.#clock.apply({ node: server, peer: client, resource: 'network', untilUs: this.#model.nowUs + MUTED_US_MAX })
+  }
+
+  #statesOf(node: number, fromOffset: number): readonly SecurityState[] {
+    const { imageEnd, deliveredEnd } = this.#model.node(node)
+    return this.#statesBetween(Math.min(fromOffset, imageEnd), Math.max(imageEnd, deliveredEnd))
+  }
+
+  #statesBetween(fromOffset: number, toOffset: number): readonly SecurityState[] {
+    const states = this.#model.metadataHistory.since(fromOffset).filter(({ endOffset }) => endOffset <= toOffset)
+    return [...new Set(states.map(({ security }) => security))]
+  }
+}

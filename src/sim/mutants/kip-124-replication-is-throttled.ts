@@ -1,0 +1,14 @@
+/** Client quotas also apply to requests between brokers. */
+
+import type { Mutant } from './mutant.ts'
+import { secured } from './topologies.ts'
+
+export const replicationIsThrottled: Mutant = {
+  name: 'kip-124-replication-is-throttled',
+  story: 'A default quota throttles the followers, which fall behind and leave the ISR.',
+  source: 'KIP-124',
+  fault: 'no fault',
+  topology: secured(3),
+  invariants: ['S42 quotas are enforced'],
+  replace: (rules) => ({ ...rules, quotas: { ...rules.quotas, isExempt: () => false } }),
+}

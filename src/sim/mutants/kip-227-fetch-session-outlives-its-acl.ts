@@ -1,0 +1,14 @@
+/** The partitions of a fetch session are authorized only when the session is created. */
+
+import type { Mutant } from './mutant.ts'
+import { secured } from './topologies.ts'
+
+export const fetchSessionOutlivesItsAcl: Mutant = {
+  name: 'kip-227-fetch-session-outlives-its-acl',
+  story: 'An operator revokes the access of a running consumer. It continues to read until its session ends.',
+  source: 'KIP-227',
+  fault: 'no fault',
+  topology: secured(1),
+  invariants: ['S41 ACLs are enforced'],
+  replace: (rules) => ({ ...rules, authorization: { ...rules.authorization, checksFetchSession: 'on-creation' } }),
+}

@@ -1,0 +1,123 @@
+/** Validates the `security` of a plan. Its steps cannot lock the workload out, or starve it for long. */
+
+import { aclOperation, aclPatternType, aclPermissionType, EVERY_PRINCIPAL } from '../../protocol/acls.ts'
+import { SASL_MECHANISMS } from '../../wire/sasl/client-sasl.ts'
+import {
+  type Check,
+  first,
+  integer,
+  isObject,
+  itemId,
+  listOf,
+  milliseconds,
+  must,
+  object,
+  oneOf,
+  optional,
+  type Problem,
+  text,
+  wrong,
+} from '../checks/checks.ts'
+import { planLimits } from '../checks/limits.ts'
+import { TENANTS } from '../facts/tenants.ts'
+import type { Plan } from '../plan/plan.ts'
+import {
+  APP_USER,
+  QUOTA_KEYS,
+  type SecurityStep,
+  securitySettings,
+  TENANT_RESOURCES,
+  TENANT_USERS,
+} from '../plan/security.ts'
+import { NODE_ID_MAX, nodesIn } from '../plan/topology.ts'
+import { requestNames } from '../programs/security/tenant.ts'
+
+const REQUESTS_MAX = 100
+
+const orNull =
+  (check: Check): Check =>
+  (value, at) =>
+    value === null ? undefined : check(value, at)
+const mechanism = oneOf(...SASL_MECHANISMS)
+const user = oneOf(...TENANT_USERS)
+const password = must(
+  'a word of 1 to 50 letters and digits',
+  (value) => typeof value === 'string' && /^\w{1,50}$/.test(value),
+)
+const acl = object({
+  resourceType: oneOf('Topic', 'Group', 'Cluster', 'TransactionalId'),
+  resourceName: text,
+  patternType: oneOf(...Object.keys(aclPatternType)),
+  principal: oneOf(...TENANT_USERS.map((name) => `User:${name}`), EVERY_PRINCIPAL),
+  host: must('* or an IPv4 address', (value) => typeof value === 'string' && /^(\*|\d+(\.\d+){3})$/.test(value)),
+  operation: oneOf(...Object.keys(aclOperation)),
+  permissionType: oneOf(...Object.keys(aclPermissionType)),
+})
+
+const fieldsByKind: Readonly<Record<SecurityStep['kind'], Readonly<Record<string, Check>>>> = {
+  'create-acl': { acl },
+  'delete-acl': { acl },
+  'set-quota': {
+    user: optional(orNull(oneOf(...TENANT_USERS, APP_USER))),
+    clientId: optional(orNull(oneOf(...TENANTS))),
+    key: oneOf(...QUOTA_KEYS),
+    value: must('null or a number from 0.01 to 1000000', (value) => {
+      return value === null || (typeof value === 'number' && value >= 0.01 && value <= 1_000_000)
+    }),
+  },
+  'set-password': { user, mechanism: oneOf('SCRAM-SHA-256', 'SCRAM-SHA-512'), password: orNull(password) },
+  describe: {},
+  visit: {
+    tenant: oneOf(...TENANTS),
+    login: optional(object({ user, mechanism, password })),
+    requests: listOf(oneOf(...requestNames), REQUESTS_MAX),
+    resource: oneOf(...TENANT_RESOURCES),
+    pauseMs: integer(0, 1000, 'a whole number of milliseconds'),
+  },
+}
+
+const step: Check = (value, at) => {
+  if (!isObject(value)) return wrong(value, at, 'an object')
+  const kind = oneOf(...Object.keys(fieldsByKind))
+  const common = { kind, id: itemId, atMs: milliseconds, broker: integer(1, NODE_ID_MAX) }
+  return (
+    kind(value['kind'], [...at, 'kind']) ??
+    object({ ...common, ...fieldsByKind[value['kind'] as SecurityStep['kind']] })(value, at)
+  )
+}
+
+export const securityShape = object({
+  clients: mechanism,
+  brokers: mechanism,
+  controllers: oneOf('PLAIN', 'OAUTHBEARER'),
+  sessionMs: optional(integer(1500, planLimits.timeMs, 'a whole number of milliseconds')),
+  withoutAcls: optional(oneOf('deny', 'allow')),
+  steps: listOf(step, planLimits.operations),
+})
+
+/** Checks `security` against the rest of a plan, whose shape must be valid. */
+export function securityProblem(plan: Plan): Problem | undefined {
+  const { security, settings, operations } = plan
+  if (security === undefined) return undefined
+  const conflict = (what: string): Problem => ({
+    at: ['security'],
+    problem: `a plan with security cannot have ${what}`,
+  })
+  if ((plan.application ?? plan.services ?? plan.secondCluster) !== undefined)
+    return conflict('an application, services or a second cluster')
+  if (plan.profile !== 'default') return conflict(`the profile ${plan.profile}, in which ACLs may be lost`)
+  const derived = Object.keys(securitySettings(security)).find((name) => name in settings)
+  if (derived !== undefined) return conflict(`the setting ${derived}, because the simulator derives it`)
+  if (security.withoutAcls === 'deny' && operations.some(({ request }) => request?.api === 'DeleteAcls'))
+    return conflict("a DeleteAcls request of the inspector, which would delete the workload's ACLs")
+  const brokers = nodesIn(plan, 'broker')
+  return first(security.steps, (each, index) => {
+    const at = ['security', 'steps', index]
+    if (!brokers.includes(each.broker)) return wrong(each.broker, [...at, 'broker'], `a broker (${brokers.join(', ')})`)
+    if (each.kind === 'create-acl' && each.acl.principal === EVERY_PRINCIPAL && each.acl.permissionType === 'Deny')
+      return wrong(EVERY_PRINCIPAL, [...at, 'acl', 'principal'], 'a tenant, because the ACL denies')
+    if (each.kind === 'set-quota' && each.user === APP_USER && each.key !== 'request_percentage')
+      return wrong(each.key, [...at, 'key'], `request_percentage, because the user is ${APP_USER}`)
+    return undefined
+  })
+}

@@ -1,0 +1,128 @@
+/**
+ * The part of a plan that secures its cluster: SASL on every listener, and optionally an authorizer and quotas.
+ *
+ * The workload runs as the user `app`, which may do everything. The _tenants_ are further clients, whose credentials, ACLs and
+ * quotas an administrator changes during the run. Their requests change nothing even if they are allowed.
+ */
+
+import type { AclBinding } from '../../protocol/acls.ts'
+import type { ClientSasl, SaslMechanism, ScramMechanism } from '../../wire/sasl/client-sasl.ts'
+
+export interface PlannedSecurity {
+  /** The mechanisms of the workload's clients, of brokers to brokers, and of all nodes to controllers. */
+  readonly clients: SaslMechanism
+  readonly brokers: SaslMechanism
+  readonly controllers: 'PLAIN' | 'OAUTHBEARER'
+  /** `connections.max.reauth.ms`. Default: sessions do not expire, except those of tenants with tokens. */
+  readonly sessionMs?: number
+  /** What the authorizer does with a resource that has no ACL. Default: there is no authorizer. */
+  readonly withoutAcls?: 'deny' | 'allow'
+  readonly steps: readonly SecurityStep[]
+}
+
+export type SecurityStep = { readonly id: number; readonly atMs: number; readonly broker: number } & (Change | Visit)
+
+/** A request of the administrator. */
+export type Change =
+  | { readonly kind: 'create-acl' | 'delete-acl'; readonly acl: PlannedAcl }
+  /** A null name is the default entity. A null value removes the quota. */
+  | {
+      readonly kind: 'set-quota'
+      readonly user?: string | null
+      readonly clientId?: string | null
+      readonly key: QuotaKey
+      readonly value: number | null
+    }
+  /** A null password deletes the credential. */
+  | {
+      readonly kind: 'set-password'
+      readonly user: string
+      readonly mechanism: ScramMechanism
+      readonly password: string | null
+    }
+  | { readonly kind: 'describe' }
+
+/** One connection of a tenant. It sends its requests one by one, and ignores throttle times and the end of its session. */
+export interface Visit {
+  readonly kind: 'visit'
+  /** One of `TENANTS`: its machine and its client id. */
+  readonly tenant: string
+  /** Default: it does not authenticate. With OAUTHBEARER, any password but `FIRST_PASSWORD` gives an expired token. */
+  readonly login?: { readonly user: string; readonly mechanism: SaslMechanism; readonly password: string }
+  /** Names of `programs/security/probes.ts`. */
+  readonly requests: readonly string[]
+  /** The topic, group and transactional id that the requests name. Fetches name the plan's first topic instead. */
+  readonly resource: string
+  readonly pauseMs: number
+}
+
+/** An ACL with the names of `protocol/acls.ts` in place of its numbers. */
+export type PlannedAcl = { readonly [Field in keyof AclBinding]: string }
+
+export const QUOTA_KEYS = ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage'] as const
+/** No simulated client comes near a quota of this value. */
+export const UNREACHABLE_QUOTA = 1_000_000_000
+export type QuotaKey = (typeof QUOTA_KEYS)[number]
+
+/** The administrator's machine and client id. */
+export const ADMINISTRATOR = 'security-administrator'
+export const TENANT_USERS: readonly string[] = ['alice', 'bob']
+/** No workload has a topic, group or transactional id with one of these names. */
+export const TENANT_RESOURCES: readonly string[] = ['private-a', 'private-ab', 'shared']
+export const [NODE_USER, ADMIN_USER, APP_USER] = ['node', 'admin', 'app'] as const
+/** Every user starts with this password. */
+export const FIRST_PASSWORD = 'first'
+
+const USERS = [NODE_USER, ADMIN_USER, APP_USER, ...TENANT_USERS]
+const SCRAM_MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
+/** Far more than the clocks of generated plans are ever wrong by. */
+const TOKEN_SKEW_MS = 999_999_999
+const TOKEN_SECONDS = 100_000_000
+
+/** The SCRAM credentials with which the cluster is formatted. */
+export const firstScramUsers = USERS.flatMap((name) =>
+  SCRAM_MECHANISMS.map((mechanism) => ({ mechanism, name, password: FIRST_PASSWORD })),
+)
+
+/** The credentials of a user whose password never changes. */
+export function credentialsOf(username: string, mechanism: SaslMechanism): ClientSasl {
+  return mechanism === 'OAUTHBEARER'
+    ? { mechanism, unsecuredClaims: { sub: username }, lifetimeSeconds: TOKEN_SECONDS }
+    : { mechanism, username, password: FIRST_PASSWORD }
+}
+
+/** The settings of every node. The listeners keep their default names. */
+export function securitySettings(security: PlannedSecurity): Readonly<Record<string, string>> {
+  const { brokers, controllers, sessionMs, withoutAcls } = security
+  const login = `username="${NODE_USER}" password="${FIRST_PASSWORD}"`
+  const scram = `scram.ScramLoginModule required ${login}`
+  const modules = {
+    PLAIN: `plain.PlainLoginModule required ${login} ${USERS.map((user) => `user_${user}="${FIRST_PASSWORD}"`).join(' ')}`,
+    'SCRAM-SHA-256': scram,
+    'SCRAM-SHA-512': scram,
+    OAUTHBEARER: `oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="${NODE_USER}" unsecuredLoginLifetimeSeconds="${TOKEN_SECONDS}" unsecuredValidatorAllowableClockSkewMs="${TOKEN_SKEW_MS}"`,
+  }
+  const jaas = ['plaintext', 'controller'].flatMap((listener) =>
+    Object.entries(modules).map(([mechanism, module]) => [
+      `listener.name.${listener}.${mechanism.toLowerCase()}.sasl.jaas.config`,
+      `org.apache.kafka.common.security.${module};`,
+    ]),
+  )
+  const superUsers = [NODE_USER, ADMIN_USER, ...(withoutAcls === 'allow' ? [APP_USER] : [])]
+  return {
+    'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT',
+    'inter.broker.listener.name': 'PLAINTEXT',
+    'sasl.enabled.mechanisms': Object.keys(modules).join(','),
+    'sasl.mechanism.inter.broker.protocol': brokers,
+    'sasl.mechanism.controller.protocol': controllers,
+    ...Object.fromEntries(jaas),
+    // With the default of 11, the first ten seconds of a quota could be used at once.
+    'quota.window.num': '2',
+    ...(sessionMs !== undefined && { 'connections.max.reauth.ms': String(sessionMs) }),
+    ...(withoutAcls !== undefined && {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': superUsers.map((user) => `User:${user}`).join(';'),
+      'allow.everyone.if.no.acl.found': String(withoutAcls === 'allow'),
+    }),
+  }
+}

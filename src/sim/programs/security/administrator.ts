@@ -1,0 +1,151 @@
+/** The super user who admits the workload to a secured cluster, and who changes ACLs, quotas and passwords during the run. */
+
+import {
+  aclOperation,
+  aclPatternType,
+  aclPermissionType,
+  aclResourceType,
+  CLUSTER_NAME,
+  WILDCARD,
+} from '../../../protocol/acls.ts'
+import { apis } from '../../../protocol/apis.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import { ITERATIONS_MIN, SCRAM } from '../../../wire/sasl/scram.ts'
+import { bytesOfText } from '../../../wire/sasl/text.ts'
+import { promised } from '../../../world/promises.ts'
+import { BROKER_PORT } from '../../devices/ports.ts'
+import type { Plan } from '../../plan/plan.ts'
+import {
+  ADMIN_USER,
+  APP_USER,
+  type Change,
+  credentialsOf,
+  type PlannedAcl,
+  QUOTA_KEYS,
+  type SecurityStep,
+  UNREACHABLE_QUOTA,
+} from '../../plan/security.ts'
+import { hostNameOf, nodesIn } from '../../plan/topology.ts'
+import type { Machine } from '../program.ts'
+import { anyAcl } from './probes.ts'
+import { RawConnection, type RawRequest, rawRequest } from './raw-connection.ts'
+import { firstError, outcomeOf } from './tenant.ts'
+
+const RETRY_MS = 500
+/** A change that must succeed may wait for a controller with a slow disk. */
+const PATIENCE_MS = 30_000
+
+/** Gives the workload all permissions, and quotas of its own, so that those for default users and client ids do not apply to it. */
+export async function admitWorkload(machine: Machine, plan: Plan): Promise<void> {
+  const common = { patternType: 'Literal', host: WILDCARD, operation: 'All', permissionType: 'Allow' }
+  const names = { Topic: WILDCARD, Group: WILDCARD, TransactionalId: WILDCARD, Cluster: CLUSTER_NAME }
+  const creations = Object.entries(names).map(([resourceType, resourceName]) =>
+    creationOf({ ...common, resourceType, resourceName, principal: `User:${APP_USER}` }),
+  )
+  if (plan.security?.withoutAcls === 'deny') await insist(machine, plan, rawRequest(apis.createAcls, { creations }))
+  await liftQuotas(machine, plan)
+}
+
+/** Each change is tried once. At the end, a quota on the workload is lifted, so that it can finish in time. */
+export async function administer(
+  machine: Machine,
+  plan: Plan,
+  changes: readonly (SecurityStep & Change)[],
+): Promise<void> {
+  for (const step of changes) {
+    const { id: _id, atMs, broker, kind, ...details } = step
+    await machine.sleepUntil(atMs)
+    const outcomes = await send(machine, plan, broker, await requestsOf(machine, step))
+    machine.log(`sends ${kind} ${JSON.stringify(details)}: ${outcomes.map(outcomeOf).join(', ')}`)
+  }
+  if (changes.some((step) => step.kind === 'set-quota' && step.user === APP_USER)) await liftQuotas(machine, plan)
+}
+
+function liftQuotas(machine: Machine, plan: Plan): Promise<void> {
+  const ops = QUOTA_KEYS.map((key) => ({ key, value: UNREACHABLE_QUOTA, remove: false }))
+  const entries = [APP_USER, ADMIN_USER].map((entityName) => ({ entity: [{ entityType: 'user', entityName }], ops }))
+  return insist(machine, plan, rawRequest(apis.alterClientQuotas, { entries, validateOnly: false }))
+}
+
+/** Tries the brokers in turn. The phases of the run bound the time. */
+async function insist(machine: Machine, plan: Plan, request: RawRequest): Promise<void> {
+  const brokers = nodesIn(plan, 'broker')
+  for (let attempt = 0; ; attempt++) {
+    const [response] = await send(machine, plan, brokers[attempt % brokers.length]!, [request], PATIENCE_MS)
+    if (response !== undefined && firstError(response) === errorCode.NONE) return
+    await machine.sleep(RETRY_MS)
+  }
+}
+
+function send(machine: Machine, plan: Plan, broker: number, requests: readonly RawRequest[], waitMs?: number) {
+  return RawConnection.use(machine, { host: hostNameOf(plan, broker), port: BROKER_PORT }, async (connection) => {
+    const responses: (object | undefined)[] = []
+    await connection.logIn(credentialsOf(ADMIN_USER, 'PLAIN'))
+    for (const request of requests) responses.push(await connection.request(request, waitMs))
+    return responses
+  })
+}
+
+async function requestsOf(machine: Machine, step: SecurityStep & Change): Promise<readonly RawRequest[]> {
+  switch (step.kind) {
+    case 'create-acl':
+      return [rawRequest(apis.createAcls, { creations: [creationOf(step.acl)] })]
+    case 'delete-acl': {
+      const { resourceType, resourceName, resourcePatternType, principal, host, ...rest } = creationOf(step.acl)
+      const resource = {
+        resourceTypeFilter: resourceType,
+        resourceNameFilter: resourceName,
+        patternTypeFilter: resourcePatternType,
+      }
+      return [
+        rawRequest(apis.deleteAcls, {
+          filters: [{ ...resource, principalFilter: principal, hostFilter: host, ...rest }],
+        }),
+      ]
+    }
+    case 'set-quota': {
+      const names = Object.entries({ user: step.user, 'client-id': step.clientId })
+      const entity = names.flatMap(([entityType, entityName]) =>
+        entityName === undefined ? [] : [{ entityType, entityName }],
+      )
+      const ops = [{ key: step.key, value: step.value ?? 0, remove: step.value === null }]
+      return [rawRequest(apis.alterClientQuotas, { entries: [{ entity, ops }], validateOnly: false })]
+    }
+    case 'set-password':
+      return [await passwordRequest(machine, step)]
+    case 'describe':
+      return [
+        rawRequest(apis.describeAcls, anyAcl),
+        rawRequest(apis.describeClientQuotas, { components: [], strict: false }),
+        rawRequest(apis.describeUserScramCredentials, { users: null }),
+      ]
+  }
+}
+
+async function passwordRequest(
+  { world }: Machine,
+  { id, user: name, mechanism, password }: Extract<SecurityStep, { readonly kind: 'set-password' }>,
+): Promise<RawRequest> {
+  const { algorithm, type } = SCRAM[mechanism]
+  const credential = { name, mechanism: type }
+  if (password === null) return rawRequest(apis.alterUserScramCredentials, { deletions: [credential], upsertions: [] })
+  const [salt, iterations] = [bytesOfText(`salt ${id}`), ITERATIONS_MIN + (id % 2)]
+  const saltedPassword = await promised<Uint8Array>(world.promises, (done) =>
+    world.cryptography.deriveKey({ algorithm, password: bytesOfText(password), salt, iterations }, (key) =>
+      done(undefined, key),
+    ),
+  )
+  const upsertions = [{ ...credential, iterations, salt, saltedPassword }]
+  return rawRequest(apis.alterUserScramCredentials, { deletions: [], upsertions })
+}
+
+function creationOf({ resourceName, principal, host, ...named }: PlannedAcl) {
+  const numberOf = (table: Readonly<Record<string, number>>, name: string) => table[name]!
+  return {
+    ...{ resourceName, principal, host },
+    resourceType: numberOf(aclResourceType, named.resourceType),
+    resourcePatternType: numberOf(aclPatternType, named.patternType),
+    operation: numberOf(aclOperation, named.operation),
+    permissionType: numberOf(aclPermissionType, named.permissionType),
+  }
+}

@@ -1,0 +1,48 @@
+/** The administrator and the tenants of a secured plan, as a program beside the workload. */
+
+import { BROKER_PORT } from '../../devices/ports.ts'
+import { TENANTS } from '../../facts/tenants.ts'
+import { ADMINISTRATOR, TENANT_RESOURCES } from '../../plan/security.ts'
+import { hostNameOf } from '../../plan/topology.ts'
+import type { Machine, ObservedModel, Program, ProgramContext, ProgramProcess } from '../program.ts'
+import { administer } from './administrator.ts'
+import { RawConnection } from './raw-connection.ts'
+import { visit } from './tenant.ts'
+
+export const securityProgram: Program = {
+  name: 'security',
+  slot: 10,
+  start(context) {
+    const { plan } = context
+    const steps = plan.security?.steps ?? []
+    const changes = steps.filter((step) => step.kind !== 'visit')
+    let model: ObservedModel
+    const tenants = TENANTS.map(
+      (name): ProgramProcess => ({ name, restart: 'never', main: (machine) => runTenant(machine, context, model) }),
+    )
+    const main = (machine: Machine) => administer(machine, plan, changes)
+    return {
+      // A plan without any process to wait for runs until its faults are due.
+      processes: steps.length === 0 ? [] : [{ name: ADMINISTRATOR, restart: 'never', main }, ...tenants],
+      observe: (observed) => {
+        model = observed
+      },
+    }
+  },
+}
+
+/** The visits of one tenant may overlap. */
+async function runTenant(machine: Machine, { plan, nowUs }: ProgramContext, model: ObservedModel): Promise<void> {
+  const readable = plan.topics[0]?.name ?? TENANT_RESOURCES[0]!
+  const visits = plan.security?.steps.filter((step) => step.kind === 'visit') ?? []
+  const own = visits.filter(({ tenant }) => tenant === machine.name)
+  await Promise.all(
+    own.map(async (step) => {
+      await machine.sleepUntil(step.atMs)
+      const at = { type: 'TenantGaveUp', node: step.broker, tenant: step.tenant, connectedUs: nowUs() } as const
+      await RawConnection.use(machine, { host: hostNameOf(plan, step.broker), port: BROKER_PORT }, (connection) =>
+        visit(step, { machine, connection, readable, gaveUp: (wait) => model.apply({ ...at, ...wait }) }),
+      )
+    }),
+  )
+}

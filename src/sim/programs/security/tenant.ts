@@ -1,0 +1,85 @@
+/** One visit of a tenant. It checks nothing itself: the invariants about security see its requests on the wire. */
+
+import { errorName } from '../../../protocol/errors.ts'
+import { encodeBatch } from '../../../protocol/record-batch-encode.ts'
+import type { ClientSasl } from '../../../wire/sasl/client-sasl.ts'
+import { bytesOfText, toBase64Url } from '../../../wire/sasl/text.ts'
+import type { TenantGaveUp } from '../../model/security/sessions.ts'
+import { FIRST_PASSWORD, TENANT_USERS, type Visit } from '../../plan/security.ts'
+import type { Machine } from '../program.ts'
+import { probes, type Target } from './probes.ts'
+import { type RawConnection, WAIT_MS } from './raw-connection.ts'
+
+/** What a visit may list: the probes, and a new login as the same user or as another. */
+export const requestNames = [...Object.keys(probes), 'Reauthenticate', 'ReauthenticateAsOther']
+
+/** A tenant leaves when its throttle times add up to more than this, so that it does not prolong the run. */
+const THROTTLED_MS_MAX = 2500
+const TOKEN_SECONDS = 2
+const VALUE_BYTES = 450
+
+export interface Surroundings {
+  readonly machine: Machine
+  readonly connection: RawConnection
+  /** A topic of the workload. */
+  readonly readable: string
+  gaveUp(fact: Pick<TenantGaveUp, 'throttleMs' | 'overdueMs'>): void
+}
+
+export async function visit({ login, requests, resource, pauseMs }: Visit, around: Surroundings): Promise<void> {
+  const { machine, connection, readable } = around
+  const value = new Uint8Array(VALUE_BYTES)
+  const records = encodeBatch(
+    { baseOffset: 0, records: [{ timestamp: 0, key: null, value }] },
+    machine.world.codecs.crc32c,
+  )
+  let target: Target = { name: resource, readable, records, sessionId: 0, sessionEpoch: 0 }
+  let [throttleMs, throttledMs] = [0, 0]
+  // It sends its requests even if the login fails.
+  if (login !== undefined) await logIn(around, login)
+  for (const name of requests) {
+    const probe = probes[name]
+    if (probe === undefined) {
+      const user = name === 'Reauthenticate' ? login?.user : TENANT_USERS.find((each) => each !== login?.user)
+      if (login !== undefined) await logIn(around, { ...login, user: user ?? login.user })
+      throttleMs = 0
+      continue
+    }
+    const response = await connection.request(probe(target), throttleMs + WAIT_MS)
+    machine.log(`sends ${name} about ${name === 'Fetch' ? readable : resource}: ${outcomeOf(response)}`)
+    // Other requests may wait for the disk or for a controller.
+    if (connection.hasTimedOut && name === 'Produce' && throttleMs > 0)
+      around.gaveUp({ throttleMs, overdueMs: WAIT_MS })
+    if (response === undefined) return
+    const { throttleTimeMs = 0, sessionId = 0 } = response as { throttleTimeMs?: number; sessionId?: number }
+    if (name === 'Fetch') target = { ...target, sessionId, sessionEpoch: sessionId === 0 ? 0 : target.sessionEpoch + 1 }
+    throttleMs = throttleTimeMs
+    throttledMs += throttleMs
+    if (throttledMs > THROTTLED_MS_MAX) return
+    if (pauseMs > 0) await machine.sleep(pauseMs)
+  }
+}
+
+async function logIn({ machine, connection }: Surroundings, login: NonNullable<Visit['login']>): Promise<void> {
+  const { user, mechanism, password } = login
+  const exp = password === FIRST_PASSWORD ? Math.floor(machine.world.clock.wallMs() / 1000) + TOKEN_SECONDS : 1
+  const parts = [{ alg: 'none' }, { sub: user, exp }].map((part) => toBase64Url(bytesOfText(JSON.stringify(part))))
+  const sasl: ClientSasl =
+    mechanism === 'OAUTHBEARER' ? { mechanism, token: `${parts.join('.')}.` } : { mechanism, username: user, password }
+  const isAccepted = await connection.logIn(sasl)
+  machine.log(`${isAccepted ? 'logs in' : 'fails to log in'} as ${user} with ${mechanism} and the ${password} password`)
+}
+
+/** For the timeline: the first error of a response, and its throttle time. */
+export function outcomeOf(response: object | undefined): string {
+  if (response === undefined) return 'no response'
+  const { throttleTimeMs = 0 } = response as { throttleTimeMs?: number }
+  return `${errorName(firstError(response))}${throttleTimeMs > 0 ? `, throttled for ${throttleTimeMs} ms` : ''}`
+}
+
+/** 0 if no part of a response has an error. */
+export function firstError(part: unknown): number {
+  if (typeof part !== 'object' || part === null || part instanceof Uint8Array) return 0
+  const own = 'errorCode' in part ? Number(part.errorCode) : 0
+  return Object.values(part).reduce((code: number, inner) => code || firstError(inner), own)
+}

@@ -1,0 +1,164 @@
+/** Adds SASL, ACL changes and quotas to a generated plan. The rest of the plan stays as it was drawn. */
+
+import { CLUSTER_NAME, EVERY_PRINCIPAL, WILDCARD } from '../../protocol/acls.ts'
+import { SASL_MECHANISMS } from '../../wire/sasl/client-sasl.ts'
+import type { Chooser } from '../draws/chooser.ts'
+import { TENANTS } from '../facts/tenants.ts'
+import type { Plan } from '../plan/plan.ts'
+import {
+  APP_USER,
+  type Change,
+  FIRST_PASSWORD,
+  type PlannedAcl,
+  QUOTA_KEYS,
+  TENANT_RESOURCES,
+  TENANT_USERS,
+  type Visit,
+} from '../plan/security.ts'
+import { nodesIn } from '../plan/topology.ts'
+import { probes } from '../programs/security/probes.ts'
+import { chooserOf } from './draft.ts'
+
+/** The steps are spread over the time of the operations, but over at least this long. */
+const SPAN_MS_MIN = 4000
+const PASSWORDS = [FIRST_PASSWORD, 'second']
+
+const operationsByType = {
+  Topic: ['Read', 'Read', 'Write', 'Create', 'Delete', 'Alter', 'Describe', 'DescribeConfigs', 'AlterConfigs'],
+  Group: ['Read', 'Delete', 'Describe'],
+  Cluster: ['Create', 'Alter', 'Describe', 'ClusterAction', 'DescribeConfigs', 'AlterConfigs'],
+  TransactionalId: ['Write', 'Describe'],
+}
+
+type Timed<Step> = Step & { readonly atMs: number }
+
+/** Returns the plan itself if it has services, or if its profile lets a cluster lose its ACLs. */
+export function withSecurity(plan: Plan): Plan {
+  if (plan.services !== undefined || plan.profile !== 'default') return plan
+  const choose = chooserOf(plan.seed).within('security')
+  const withoutAcls = choose.pick('without-acls', [undefined, 'deny', 'deny', 'allow', 'allow'])
+  const sessionMs = choose.pick('session', [undefined, 1500, 2500, 6000])
+  const brokers = nodesIn(plan, 'broker')
+  const spanMs = Math.max(SPAN_MS_MIN, ...plan.operations.map(({ atMs }) => atMs))
+  const drawn = [
+    ...(withoutAcls === undefined ? [] : drawAclChanges(choose.within('acls'), spanMs)),
+    ...(choose.oneIn('no-quotas', 4) ? [] : drawQuotaChanges(choose.within('quotas'), spanMs)),
+    ...choose.several('others', 3, 6, (each) => ({ ...drawOtherChange(each), atMs: each.between('when', 0, spanMs) })),
+    ...choose.several('visits', 12, 18, (each) => ({ ...drawVisit(each), atMs: each.between('when', 0, spanMs) })),
+  ]
+  const steps = (brokers.length === 0 ? [] : drawn)
+    .toSorted((a, b) => a.atMs - b.atMs)
+    .map((step, id) => ({ id, broker: choose.within(id).pick('broker', brokers), ...step }))
+  const security = {
+    clients: choose.pick('clients', SASL_MECHANISMS),
+    brokers: choose.pick('brokers', SASL_MECHANISMS),
+    controllers: choose.pick('controllers', ['PLAIN', 'OAUTHBEARER']),
+    ...(sessionMs === undefined ? {} : { sessionMs }),
+    ...(withoutAcls === undefined ? {} : { withoutAcls }),
+    steps,
+  }
+  // The inspector's filter matches the ACLs of the workload.
+  const operations = plan.operations.filter(({ request }) => withoutAcls !== 'deny' || request?.api !== 'DeleteAcls')
+  return { ...plan, operations, security }
+}
+
+/** Half of the ACLs exist from the start. Each is then created and deleted in turn. */
+function drawAclChanges(choose: Chooser, spanMs: number): readonly Timed<Change>[] {
+  const changes = choose.several('acls', 8, 12, (each) => {
+    const acl = drawAcl(each)
+    const laterMs = each.several('changes', 1, 3, (change) => change.between('when', 1, spanMs))
+    const timesMs = [...(each.oneIn('is-there', 2) ? [0] : []), ...laterMs.toSorted((a, b) => a - b)]
+    return timesMs.map((atMs, index) => ({ kind: index % 2 === 0 ? 'create-acl' : 'delete-acl', acl, atMs }) as const)
+  })
+  return changes.flat()
+}
+
+function drawAcl(choose: Chooser): PlannedAcl {
+  const resourceType = choose.pick('type', [
+    'Topic',
+    'Topic',
+    'Topic',
+    'Group',
+    'Cluster',
+    'Cluster',
+    'TransactionalId',
+  ])
+  const permissionType = choose.oneIn('denies', 3) ? 'Deny' : 'Allow'
+  const isForAll = permissionType === 'Allow' && choose.oneIn('is-for-all', 4)
+  const isPrefixed = resourceType !== 'Cluster' && choose.oneIn('is-prefixed', 4)
+  const names = resourceType === 'Cluster' ? [CLUSTER_NAME] : [WILDCARD, WILDCARD, WILDCARD, ...TENANT_RESOURCES]
+  return {
+    resourceType,
+    resourceName: choose.pick('name', isPrefixed ? ['private-', 'private-a', 'private-ab'] : names),
+    patternType: isPrefixed ? 'Prefixed' : 'Literal',
+    principal: isForAll ? EVERY_PRINCIPAL : `User:${drawUser(choose)}`,
+    host: choose.oneIn('is-elsewhere', 10) ? '192.0.2.1' : WILDCARD,
+    operation: choose.oneIn('is-all', 3) ? 'All' : choose.pick('operation', operationsByType[resourceType]),
+    permissionType,
+  }
+}
+
+/** Most steps concern the same user, so that they meet. */
+function drawUser(choose: Chooser): string {
+  return TENANT_USERS[choose.oneIn('is-other-user', 4) ? 1 : 0]!
+}
+
+function drawQuotaChanges(choose: Chooser, spanMs: number): readonly Timed<Change>[] {
+  const ofTenants = choose.several('quotas', 4, 8, (each, index) => {
+    const user = each.pick('user', [drawUser(each), null, undefined])
+    const clientId = each.pick('client', [
+      each.pick('tenant', TENANTS),
+      null,
+      ...(user === undefined ? [] : [undefined]),
+    ])
+    const key = QUOTA_KEYS[index % QUOTA_KEYS.length]!
+    const value = each.pick('value', key === 'request_percentage' ? [0.01, 0.05, 1] : [600, 1000, 20_000])
+    const entity = { ...(user === undefined ? {} : { user }), ...(clientId === undefined ? {} : { clientId }) }
+    const set = { kind: 'set-quota', ...entity, key, value, atMs: each.upTo('when', spanMs) } as const
+    return each.oneIn('is-removed', 4)
+      ? [set, { ...set, value: null, atMs: each.between('end', set.atMs, spanMs) }]
+      : [set]
+  })
+  // Most of the others apply to few visits, so one applies to all from the start.
+  const everyone = choose.pick('everyone', [{ user: null }, { clientId: null }, { user: null, clientId: null }])
+  const general = { kind: 'set-quota', ...everyone, key: 'producer_byte_rate', value: 1000, atMs: 0 } as const
+  const value = choose.pick('of-workload', [undefined, 0.05, 0.2])
+  if (value === undefined) return [general, ...ofTenants.flat()]
+  const atMs = choose.between('workload-from', 0, spanMs >> 1)
+  return [general, ...ofTenants.flat(), { kind: 'set-quota', user: APP_USER, key: 'request_percentage', value, atMs }]
+}
+
+function drawOtherChange(choose: Chooser): Change {
+  if (choose.oneIn('describes', 2)) return { kind: 'describe' }
+  const mechanism = choose.pick('mechanism', ['SCRAM-SHA-256', 'SCRAM-SHA-512'])
+  return {
+    kind: 'set-password',
+    user: drawUser(choose),
+    mechanism,
+    password: choose.pick('password', [...PASSWORDS, null]),
+  }
+}
+
+/** A visit asks for many permissions, writes or reads as fast as it can, or stays for longer than a session. */
+function drawVisit(choose: Chooser): Visit {
+  const any = (each: Chooser) => each.pick('request', Object.keys(probes))
+  const staying = (each: Chooser) => (each.oneIn('fetches', 2) ? 'Fetch' : any(each))
+  const renewal = choose.pick('renewal', ['Fetch', 'Fetch', 'Reauthenticate', 'ReauthenticateAsOther'])
+  const styles = {
+    curious: { pauseMs: 10, requests: choose.several('requests', 10, 20, any) },
+    greedy: { pauseMs: 0, requests: Array<string>(12).fill(choose.pick('greed', ['Produce', 'Produce', 'Fetch'])) },
+    staying: { pauseMs: 300, requests: choose.several('requests', 7, 10, staying).with(4, renewal) },
+  }
+  const login = {
+    user: drawUser(choose),
+    mechanism: choose.pick('mechanism', SASL_MECHANISMS),
+    password: PASSWORDS[choose.oneIn('is-other-password', 6) ? 1 : 0]!,
+  }
+  return {
+    kind: 'visit',
+    tenant: choose.pick('tenant', TENANTS),
+    ...(choose.oneIn('is-anonymous', 8) ? {} : { login }),
+    resource: choose.pick('resource', TENANT_RESOURCES),
+    ...choose.pick('style', Object.values(styles)),
+  }
+}
