@@ -120,11 +120,14 @@ export interface Reload {
 
 /** Loads the log as a new process would. Default: after a kill. */
 export function load(machine: SimulatedMachine, reload: Reload = {}): Promise<PartitionLog> {
+  return machine.run(startLoading(machine, reload))
+}
+
+/** Like `load`, but the caller lets the time run. */
+export function startLoading(machine: SimulatedMachine, reload: Reload): Promise<PartitionLog> {
   const { settings = {}, startOffset = 0, cleanedTo = 0, isClean = false } = reload
   const recoveryPoint = 'recoveryPoint' in reload ? reload.recoveryPoint : 0
-  return machine.run(
-    loadLog({ ...partsOf(machine, settings, reload.onLine), recoveryPoint, startOffset, cleanedTo, isClean }),
-  )
+  return loadLog({ ...partsOf(machine, settings, reload.onLine), recoveryPoint, startOffset, cleanedTo, isClean })
 }
 
 /** Kills the process, and loads the log in a new one. */

@@ -31,6 +31,7 @@ import { ProducerState } from '../producers/producer-state.ts'
 import { listSnapshots, removeStraySnapshots, syncSnapshot, tryWriteSnapshot } from '../producers/snapshot-files.ts'
 import { Segment } from '../segments/segment.ts'
 import { type FoundEpoch, recoverEpochs } from './epoch-recovery.ts'
+import { IndexRebuild } from './index-rebuild.ts'
 import { recoverProducers } from './producer-recovery.ts'
 import { recoverSegment, trustSegment } from './segment-loader.ts'
 import { finishSwap, isSwapped } from './swap-recovery.ts'
@@ -61,6 +62,7 @@ class LogLoader {
   readonly #foundEpochs: FoundEpoch[] = []
   /** Segments whose transaction index must be rebuilt. */
   readonly #unindexed = new Set<Segment>()
+  readonly #rebuild: IndexRebuild
   /** The producer state derived from the recovered batches. */
   #foundProducers: ProducerState
   /** The offsets of the producer snapshots that were found, ascending. */
@@ -73,6 +75,7 @@ class LogLoader {
 
   constructor(options: LoadOptions) {
     this.#options = options
+    this.#rebuild = new IndexRebuild(options.world, options.directory)
     this.#cleanedTo = options.cleanedTo
     this.#foundProducers = new ProducerState(options.rules)
   }
@@ -81,7 +84,9 @@ class LogLoader {
     const { world, observer, rules, directory, config, isClean, onFailed, checkpoint } = this.#options
     if (!isClean) observer.enter('recovering-log', { partition: directory })
     const checkpointed = await readEpochs(world, directory)
-    await this.#loadSegments(await this.#segmentBases(checkpointed?.[0]?.startOffset))
+    const bases = await this.#segmentBases(checkpointed?.[0]?.startOffset)
+    await this.#rebuild.discardInterrupted(this.#files)
+    await this.#loadSegments(bases)
     const endOffset = this.#segments.at(-1)!.endOffset
     const startOffset = Math.min(Math.max(this.#options.startOffset, this.#segments[0]!.baseOffset), endOffset)
     await this.#indexTransactions()
@@ -111,6 +116,7 @@ class LogLoader {
     })
     const isChanged = this.#changed.size > 0 || removedSnapshots || isSnapshotDue || isWritten
     if (!isClean || isChanged) await this.#makeDurable(newestSnapshot !== undefined)
+    this.#rebuild.finish()
     this.#removeStraySnapshots(newestSnapshot)
     if (observer.watching) {
       const [recovered, truncatedBytes] = [!isClean, this.#truncatedBytes]
@@ -209,6 +215,7 @@ class LogLoader {
         this.#removeSegment(base)
         continue
       }
+      if (isTrusted && !this.#isIndexed(base)) await this.#rebuild.begin()
       const segment = this.#open(base)
       this.#segments.push(segment)
       if (isTrusted) await this.#trust(segment, next)
@@ -254,6 +261,11 @@ class LogLoader {
     this.#changed.add(segment)
   }
 
+  /** Whether the segment had an offset index when the load began. */
+  #isIndexed(base: number): boolean {
+    return this.#files.has(offsetFileName(base, 'index'))
+  }
+
   /** `next` is the base offset of the next segment, if there is one. */
   async #trust(segment: Segment, next: number | undefined): Promise<void> {
     const { world, rules, observer, directory, recoveryPoint } = this.#options
@@ -265,14 +277,18 @@ class LogLoader {
       segment,
       knownEnd,
       onBatch: () => undefined,
+      beforeRebuild: () => this.#rebuild.begin(),
     })
     this.#truncatedBytes += surplus
     if (surplus > 0 || isReindexed) this.#changed.add(segment)
     // A missing transaction index is normal. But if the offset index was deleted to force a rebuild, assume that this
     // one was too.
-    const isIndexed = this.#files.has(offsetFileName(segment.baseOffset, 'index'))
+    const isIndexed = this.#isIndexed(segment.baseOffset)
     const isSensible = await segment.transactions.load(world, segment.baseOffset, next ?? segment.endOffset)
-    if (!isIndexed || !isSensible) this.#unindexed.add(segment)
+    if (!isIndexed || !isSensible) {
+      await this.#rebuild.begin()
+      this.#unindexed.add(segment)
+    }
     // A truncation has a warning of its own.
     if (surplus === 0 && (isRebuilt || this.#unindexed.has(segment))) {
       const message = `${directory}: rebuilding a missing or invalid index of segment ${segment.baseOffset}`

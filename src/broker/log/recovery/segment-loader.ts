@@ -71,6 +71,8 @@ async function indexesToCheck(world: World, segment: Segment): ReturnType<typeof
 export interface TrustedLoad extends SegmentLoad {
   /** The offset at which the log is known to end, if no gap may lead past it. */
   readonly knownEnd: number | undefined
+  /** Called before invalid indexes are overwritten. */
+  readonly beforeRebuild: () => Promise<void>
 }
 
 /** The result of loading a trusted segment. */
@@ -92,6 +94,7 @@ export async function trustSegment(load: TrustedLoad): Promise<TrustedSegment> {
   // The time index can only be compared with the end of the segment once the tail is known.
   isValid &&= (segment.times.lastValue ?? -1) < segment.batchesEnd
   if (!isValid) {
+    await load.beforeRebuild()
     segment.beginRebuild(undefined, undefined)
     surplus += await walkTail(load, 0)
   }

@@ -12,6 +12,7 @@ import {
   load,
   logFile,
   markerOf,
+  startLoading,
 } from '../../../../support/broker/log-fixture.ts'
 import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 import { reloadAfter, value } from '../ten-batches.ts'
@@ -192,6 +193,28 @@ describe('a restarted broker knows the transactions', () => {
     const loaded = await reloadAfter(machine, () => spoil(transactionFile(6)), { settings, isClean: true })
     await expectSame(loaded)
     expect(machine.peek(transactionFile(6))).toEqual(before)
+  })
+
+  it.each(['kill', 'powerLoss'] as const)('after a %s at any moment of rebuilding deleted indexes', async (how) => {
+    await machine.syncDirectory('')
+    await close()
+    const clean = { settings, isClean: true }
+    let isLoaded = false
+    for (let events = 0; !isLoaded; events++) {
+      const indexes = machine.names(DIRECTORY).filter((name) => name.endsWith('index'))
+      for (const name of indexes) machine.world.disk.remove(file(name))
+      await machine.syncDirectory(DIRECTORY)
+      void startLoading(machine, clean).then(() => {
+        isLoaded = true
+      })
+      await machine.runEvents(events)
+      machine.crash(how)
+      machine.startProcess()
+      const loaded = await load(machine, clean)
+      await expectSame(loaded)
+      expect(machine.names(DIRECTORY)).not.toContain('rebuilding-indexes')
+      loaded.close()
+    }
   })
 
   it('of which a power loss left the index and took the log', async () => {
