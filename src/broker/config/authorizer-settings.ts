@@ -17,6 +17,7 @@ export const authorizerSettings = {
     type: 'string',
     default: '',
     isHiddenUnlessSet: true,
+    isSecret: true,
     doc: 'The principals that may do everything, as User:NAME;… The nodes of a cluster must be among them.',
   },
   'allow.everyone.if.no.acl.found': {

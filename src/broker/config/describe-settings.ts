@@ -30,7 +30,7 @@ export interface DescribedSetting {
   readonly isSensitive: boolean
   /** All values of the setting, in order of precedence. */
   readonly synonyms: readonly SettingSynonym[]
-  /** Kafka's number: 1 boolean, 2 string, 3 int, 4 short, 5 long, 6 double, 7 list, 9 password. */
+  /** Kafka's number: 1 boolean, 2 string, 3 int, 4 short, 5 long, 6 double, 7 list, 8 class, 9 password. */
   readonly type: number
   readonly doc: string
 }
@@ -43,12 +43,10 @@ const TYPE_NUMBERS: Readonly<Record<SettingType, number>> = {
   long: 5,
   double: 6,
   list: 7,
+  class: 8,
 }
 
 const PASSWORD_TYPE = 9
-/** Kafka declares this setting as a class, and the other names of classes that samsa reads as strings. */
-const CLASS_SETTING = 'sasl.server.callback.handler.class'
-const CLASS_TYPE = 8
 
 /** Describes every setting of a topic. `own` holds the topic's overrides. */
 export function describeTopic(broker: BrokerSettings, own: ReadonlyMap<string, string>): readonly DescribedSetting[] {
@@ -156,8 +154,7 @@ function described(
   isReadOnly: boolean,
 ): DescribedSetting {
   const about = { name, source, isReadOnly, isSensitive: isSecret, doc }
-  if (!isSecret)
-    return { ...about, value, synonyms, type: about.name.endsWith(CLASS_SETTING) ? CLASS_TYPE : TYPE_NUMBERS[type] }
+  if (!isSecret) return { ...about, value, synonyms, type: TYPE_NUMBERS[type] }
   return { ...about, value: null, synonyms: synonyms.map((each) => ({ ...each, value: null })), type: PASSWORD_TYPE }
 }
 

@@ -16,7 +16,7 @@ export interface UnservedSettings {
   readonly settings: Readonly<Record<string, UnservedSetting>>
 }
 
-export type SettingType = 'short' | 'int' | 'long' | 'double' | 'boolean' | 'string' | 'list'
+export type SettingType = 'short' | 'int' | 'long' | 'double' | 'boolean' | 'string' | 'class' | 'list'
 
 export type SettingValue = number | boolean | string
 
@@ -67,6 +67,7 @@ export function parseSetting(setting: Setting, text: string): Parsed {
       return refuse(setting, text, 'it takes true or false')
     }
     case 'string':
+    case 'class':
     case 'list': {
       const written = setting.ignoresCase === true ? text.toLowerCase() : text
       const words = (setting.type === 'list' ? written.split(',') : [written]).map((word) => word.trim())

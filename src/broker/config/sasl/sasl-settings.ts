@@ -48,7 +48,7 @@ export const saslSettings = {
     doc: 'The maximum size of a request before the client has authenticated.',
   },
   'sasl.server.callback.handler.class': {
-    type: 'string',
+    type: 'class',
     default: '',
     isDefaultHidden: true,
     perListener: 'mechanism',
