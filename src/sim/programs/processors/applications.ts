@@ -7,12 +7,14 @@
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import { decodeUtf8 } from '../../../protocol/utf8.ts'
+import { changelogTopicOf } from '../../../streams/changelog-topic.ts'
 import type { Process } from '../../../streams/process.ts'
 import { windowed } from '../../../streams/windowed.ts'
 
 export const APPLICATION_ID = 'processors'
 export const INPUT = 'stream-input'
 export const OUTPUT = 'stream-output'
+export const CHANGELOG = changelogTopicOf({ applicationId: APPLICATION_ID, input: INPUT })
 
 export interface InputEvent {
   readonly key: string
@@ -94,6 +96,17 @@ export const applications = { sessions, windows }
 /** Decodes an input record. */
 export function eventOf({ value, offset }: ConsumedRecord): LoggedEvent {
   return { ...JSON.parse(textOf(value!)), offset }
+}
+
+/** The header `samsa.source`, the only one that these applications' output has. */
+export function sourceOf({ headers }: Pick<ConsumedRecord, 'headers'>): string {
+  return textOf(headers[0]!.value!)
+}
+
+/** The input record that a source header names. */
+export function originOf(source: string): { readonly partition: number; readonly offset: number } {
+  const [, partition, offset] = source.split(':')
+  return { partition: Number(partition), offset: Number(offset) }
 }
 
 /** The bytes must be valid UTF-8. */

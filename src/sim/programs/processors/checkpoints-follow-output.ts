@@ -1,10 +1,8 @@
 /** Checks the order of a processor's writes when brokers append them, so that no crash between the two is needed. */
 
 import { decodeRecords } from '../../../protocol/records.ts'
-import { changelogTopicOf } from '../../../streams/changelog-topic.ts'
 import { checkEach, type Invariant } from '../../invariants/invariant.ts'
-import { APPLICATION_ID, INPUT, OUTPUT } from './applications.ts'
-import { sourceOf } from './invariants.ts'
+import { CHANGELOG, INPUT, OUTPUT, originOf, sourceOf } from './applications.ts'
 
 export interface Written {
   /** The highest input offset in a checkpoint, by the name of the changelog's partition. */
@@ -12,8 +10,6 @@ export interface Written {
   /** The source headers of all output that any replica has had. */
   readonly sources: Set<string>
 }
-
-const CHANGELOG = changelogTopicOf({ applicationId: APPLICATION_ID, input: INPUT })
 
 export const checkpointsFollowOutput: Invariant<Written> = {
   name: 'checkpoints follow their output',
@@ -32,9 +28,9 @@ export const checkpointsFollowOutput: Invariant<Written> = {
       }
       if (!name.startsWith(OUTPUT)) return undefined
       return checkEach(decodeRecords(batch.bytes, 0).map(sourceOf), (source) => {
-        const [, partition, offset] = source.split(':')
+        const { partition, offset } = originOf(source)
         const checkpointed = checkpoints.get(`${CHANGELOG}-${partition}`) ?? 0
-        const isInTime = sources.has(source) || Number(offset) >= checkpointed
+        const isInTime = sources.has(source) || offset >= checkpointed
         sources.add(source)
         return (
           isInTime ||

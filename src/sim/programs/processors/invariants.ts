@@ -3,7 +3,7 @@
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import { CheckFailed } from '../check-failed.ts'
 import type { ProgramContext } from '../program.ts'
-import { type Application, INPUT, type LoggedEvent, textOf } from './applications.ts'
+import { type Application, INPUT, type LoggedEvent, originOf, sourceOf, textOf } from './applications.ts'
 
 export const TABLE_IS_FOLD = 'a table equals the fold of its log'
 export const OUTPUT_AT_LEAST_ONCE = 'output is produced at least once'
@@ -86,7 +86,7 @@ export function checkOutputOnce(
     if (first !== undefined) {
       throw new CheckFailed(OUTPUT_ONCE, `the result ${source} is committed at ${first} and again at ${at}`, where)
     }
-    const inputOffset = Number(source.split(':')[2])
+    const inputOffset = originOf(source).offset
     const last = lastInputOffsets.get(record.partition) ?? 0
     if (inputOffset < last) {
       throw new CheckFailed(
@@ -98,9 +98,4 @@ export function checkOutputOnce(
     offsets.set(source, at)
     lastInputOffsets.set(record.partition, inputOffset)
   }
-}
-
-/** The header `samsa.source`, the only one that these applications' output has. */
-export function sourceOf({ headers }: Pick<ConsumedRecord, 'headers'>): string {
-  return textOf(headers[0]!.value!)
 }

@@ -2,13 +2,9 @@
 
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
-import { changelogTopicOf } from '../../../streams/changelog-topic.ts'
 import { CHECKPOINT_KEY } from '../../../streams/transactional-changelog.ts'
 import { checkEach, type Invariant } from '../../invariants/invariant.ts'
-import { APPLICATION_ID, INPUT, OUTPUT, textOf } from './applications.ts'
-import { sourceOf } from './invariants.ts'
-
-const CHANGELOG = changelogTopicOf({ applicationId: APPLICATION_ID, input: INPUT })
+import { CHANGELOG, INPUT, OUTPUT, originOf, sourceOf, textOf } from './applications.ts'
 
 /** Its memory has the input offset of each producer's highest checkpoint. A producer serves one input partition. */
 export const outputCommitsWithCheckpoint: Invariant<Map<number, number>> = {
@@ -36,9 +32,9 @@ export const outputCommitsWithCheckpoint: Invariant<Map<number, number>> = {
         .filter((batch) => batch.header.producerId === producerId)
         .flatMap((batch) => decodeRecords(batch.bytes, 0).map(sourceOf))
       return checkEach(sources, (source) => {
-        const [, partition, offset] = source.split(':')
+        const { partition, offset } = originOf(source)
         return (
-          Number(offset) < checkpointed ||
+          offset < checkpointed ||
           `the output of offset ${offset} of ${INPUT}-${partition} is committed, but its producer's last checkpoint is at ${checkpointed}`
         )
       })

@@ -2,7 +2,6 @@
 
 import type { Client } from '../../../client/client.ts'
 import { Changelog } from '../../../streams/changelog.ts'
-import { changelogTopicOf } from '../../../streams/changelog-topic.ts'
 import { Processor } from '../../../streams/processor.ts'
 import { ProcessorError } from '../../../streams/processor-error.ts'
 import type { ProcessorEvent } from '../../../streams/processor-options.ts'
@@ -16,9 +15,18 @@ import type { AnyInvariant } from '../../invariants/invariant.ts'
 import { actorProcesses } from '../actors.ts'
 import { CheckFailed } from '../check-failed.ts'
 import type { Machine, ProgramContext, ProgramProcess, RunningProgram } from '../program.ts'
-import { APPLICATION_ID, applications, eventOf, INPUT, type InputEvent, OUTPUT } from './applications.ts'
+import {
+  APPLICATION_ID,
+  applications,
+  CHANGELOG,
+  eventOf,
+  INPUT,
+  type InputEvent,
+  OUTPUT,
+  sourceOf,
+} from './applications.ts'
 import { checkpointsFollowOutput } from './checkpoints-follow-output.ts'
-import { checkOutput, checkOutputOnce, checkTables, type SeenTable, sourceOf, TABLE_IS_FOLD } from './invariants.ts'
+import { checkOutput, checkOutputOnce, checkTables, type SeenTable, TABLE_IS_FOLD } from './invariants.ts'
 import { outputCommitsWithCheckpoint } from './output-commits-with-checkpoint.ts'
 
 export type ProcessorsSettings = {
@@ -181,12 +189,11 @@ export class RunningProcessors implements RunningProgram {
 
   /** Restores the table as the next owner would, after everything that zombies and the cleaner did. */
   async #restore(machine: Machine, client: Client, partition: number): Promise<void> {
-    const topic = changelogTopicOf({ applicationId: APPLICATION_ID, input: INPUT })
     const reached = Math.max(
       0,
       ...this.#tables.filter((seen) => seen.partition === partition).map(({ offset }) => offset),
     )
-    const place = { topic, partition }
+    const place = { topic: CHANGELOG, partition }
     const { rows, inputOffset: offset } =
       this.#settings.exactlyOnce === true
         ? await TransactionalChangelog.restore(

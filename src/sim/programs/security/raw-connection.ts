@@ -1,4 +1,4 @@
-/** A connection that does only what it is told: it does not negotiate, authenticate, renew its session or honour throttle times. */
+/** A connection that only sends the given requests: it does not negotiate, authenticate, renew its session or honour throttle times. */
 
 import type { Api } from '../../../protocol/apis.ts'
 import { decodeResponse, encodeRequest } from '../../../protocol/headers.ts'
