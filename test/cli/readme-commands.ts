@@ -22,6 +22,7 @@ function commandsOf(page: string): readonly ReadmeCommand[] {
   const text = readFileSync(new URL(page, root), 'utf8')
   return [...text.matchAll(/^```sh\n([\s\S]*?)^```$/gm)].flatMap(([, block]) => {
     const lines = block!
+      .replaceAll(/\\\n +/g, '')
       .split('\n')
       .map((line) => line.replace(/\s+#.*$/, '').trim())
       .filter((line) => line !== '')

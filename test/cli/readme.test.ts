@@ -11,6 +11,7 @@ import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
+import { CertificateAuthority } from '../../src/real/tls/certificates.ts'
 import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
 import { zipOf } from '../support/lab/zip.ts'
 import { isInstalled } from '../support/processes/commands.ts'
@@ -18,9 +19,13 @@ import { freePort } from '../support/processes/free-port.ts'
 import { readmeCommands } from './readme-commands.ts'
 
 // No test has a Kubernetes cluster. `test/examples/ci-validators.test.ts` validates the files that kubectl is given.
-const commands = readmeCommands().filter(({ line }) => !line.startsWith('kubectl '))
+// Apache Kafka's tool for ACLs runs in `test/compatibility/apache-acls.test.ts`.
+const commands = readmeCommands().filter(({ line }) => !/^(kubectl|kafka-acls\.sh) /.test(line))
+const secured = commands.filter(({ line }) => line.includes('--command-config'))
 const ofSamsa = (name: string) => commands.filter(({ line }) => line.startsWith(`npx samsa ${name}`))
-const ofTerminal = commands.filter(({ line }) => /npx samsa (produce|consume|topics|groups|transactions)\b/.test(line))
+const ofTerminal = commands.filter(
+  (each) => !secured.includes(each) && /npx samsa (produce|consume|topics|groups|transactions)\b/.test(each.line),
+)
 const ofKcat = commands.filter(({ line }) => /\bkcat\b/.test(line))
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -122,6 +127,23 @@ test('npx samsa up, and clients as the README shows them', async () => {
   expect(said.at(-1)).toContain('hello\n')
 })
 
+test('the commands for a secured cluster', async () => {
+  await using cluster = await startCluster({ tls: true, users: { alice: 'secret' }, topics: ['orders'] })
+  const { key, cert } = new CertificateAuthority('test').issue({ commonName: 'registry', hosts: ['127.0.0.1'] })
+  const files = {
+    'client.properties': cluster.clientConfig().properties,
+    'https.properties': 'ssl.keystore.location=registry.pem\n',
+    'registry.pem': key + cert,
+    'users.properties': 'alice: secret\n',
+  }
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content)
+  const [topics, registry, ...others] = secured.map(({ line }) => line)
+  expect(others).toEqual([])
+  const listed = await toItsEnd(topics!.replace('kafka-1:9093', cluster.bootstrap.join()))
+  expect(listed).toEqual({ code: 0, said: expect.stringContaining('orders') })
+  await untilReady(`${registry!.replace('0.0.0.0', '127.0.0.1')} --port 0`)
+})
+
 test('mirrors between two clusters', async () => {
   const [east, west] = await Promise.all([startCluster(), startCluster()])
   onTestFinished(async () => void (await Promise.all([east.close(), west.close()])))
@@ -180,6 +202,14 @@ test('every other command is an npm script that there is, or npm ci', () => {
     ...Object.keys(scripts).flatMap((name) => [`npm ${name}`, `npm run ${name}`]),
   ]
   for (const line of [...others, ...inline]) expect(known).toContain(line)
-  const covered = [...short, ...ofSamsa('up'), ...ofSamsa('mirror'), ...ofSamsa('verify'), ...ofTerminal, ...ofKcat]
+  const covered = [
+    ...short,
+    ...ofSamsa('up'),
+    ...ofSamsa('mirror'),
+    ...ofSamsa('verify'),
+    ...ofTerminal,
+    ...ofKcat,
+    ...secured,
+  ]
   expect(covered.length + commands.filter(({ line }) => line.startsWith('npm ')).length).toBe(commands.length)
 })
