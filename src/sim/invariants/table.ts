@@ -68,6 +68,7 @@ import { uncleanStopsExclude } from './metadata/unclean-stops-exclude.ts'
 import { answersComeWhenTheyCan } from './progress/answers-come-when-they-can.ts'
 import { expiredRecordsGo } from './progress/expired-records-go.ts'
 import { leftoversGo } from './progress/leftovers-go.ts'
+import { logRequestsEnd } from './progress/log-requests-end.ts'
 import { logsAreCompacted } from './progress/logs-are-compacted.ts'
 import { nodesDoNotSpin } from './progress/nodes-do-not-spin.ts'
 import { recordsAreFlushed } from './progress/records-are-flushed.ts'
@@ -356,6 +357,7 @@ const progress: readonly AnyInvariant[] = [
   snapshotsAreTaken,
   roomIsNoticed,
   timeoutsHaveACause,
+  logRequestsEnd,
   nodesDoNotSpin,
 ]
 
