@@ -15,8 +15,15 @@ const DENIALS = [
   errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
 ]
 
-/** With these, no controller has decided. The last comes from one that has not loaded the ACLs yet. */
-const UNDECIDED = [errorCode.REQUEST_TIMED_OUT, errorCode.NOT_CONTROLLER, errorCode.UNKNOWN_SERVER_ERROR]
+/** With these, no controller has looked at the ACLs. */
+const UNDECIDED = [
+  errorCode.REQUEST_TIMED_OUT,
+  errorCode.NOT_CONTROLLER,
+  // The controller has not loaded the ACLs yet.
+  errorCode.UNKNOWN_SERVER_ERROR,
+  // Kafka's controller checks `delete.topic.enable` first.
+  errorCode.TOPIC_DELETION_DISABLED,
+]
 
 /** By connection, the full fetch that began its fetch session. */
 type FetchSessions = Map<number, FetchRequest>
