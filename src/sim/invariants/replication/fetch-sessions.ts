@@ -26,6 +26,11 @@ export const followersUseSessions: Invariant<Map<string, LastFetch>> = {
     ReplicaRoleChanged: (fetches, { node }) => {
       for (const [key, last] of fetches) if (key.startsWith(`${node}/`)) last.restarts = 2
     },
+    // A fetch waits while its connection authenticates again, and may time out before it is sent.
+    SaslHandshakeRequest: (fetches, { node, request }) => {
+      const last = fetches.get(`${request.client}/${node}`)
+      if (last?.request.connection === request.connection) last.restarts = Math.max(last.restarts, 1)
+    },
     FetchRequest: (fetches, { node, request, body, isFromClient }) => {
       if (isFromClient || body.sessionEpoch < 0) return undefined
       const last = fetches.get(`${request.client}/${node}`)
