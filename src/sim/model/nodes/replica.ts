@@ -53,6 +53,8 @@ export class ReplicaState {
   /** The epochs in which this replica was the leader, or of which a crash or a restart took batches. They may have no batches. */
   readonly epochsLed = new Set<number>()
   readonly epochsLost = new Set<number>()
+  /** The epochs of the batches that were truncated since the last append. A crash may leave them in the checkpoint. */
+  #epochsTruncated: readonly number[] = []
   readonly #batches: Batch[] = []
   readonly #producers = new Producers((producerId) => this.log?.expiredEnds.get(producerId) ?? 0)
   /** The batches that the last restart of the log has removed, until the next append. A crash may bring them back. */
@@ -144,6 +146,7 @@ export class ReplicaState {
     if (this.#discarded.length > 0) this.#discarded = []
     this.#producers.add(batch)
     this.endOffset = Math.max(this.endOffset, batch.header.lastOffset + 1)
+    if (this.isTruncated) this.#epochsTruncated = []
     this.isTruncated = false
   }
 
@@ -165,6 +168,10 @@ export class ReplicaState {
     if (endOffset <= this.activeBase) this.activeBase = 0
     this.flushedEnd = Math.min(this.flushedEnd, endOffset)
     this.isTruncated = true
+    this.#epochsTruncated = [
+      ...this.#epochsTruncated,
+      ...this.batchesFrom(endOffset).map(({ header }) => header.leaderEpoch),
+    ]
     this.#cut(endOffset)
   }
 
@@ -188,6 +195,7 @@ export class ReplicaState {
   applyLoad(startOffset: number, endOffset: number): void {
     if (startOffset < this.restartOffset && this.#batches.length === 0) this.#batches.push(...this.#discarded)
     for (const { header } of this.batchesFrom(endOffset)) this.epochsLost.add(header.leaderEpoch)
+    for (const epoch of this.#epochsTruncated) this.epochsLost.add(epoch)
     this.startOffset = this.checkpointedStart = this.#startAtLastFlush = startOffset
     this.flushedEnd = endOffset
     this.activeBase = 0
