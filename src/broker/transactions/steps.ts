@@ -144,7 +144,8 @@ export function completed(state: TransactionState, nowMs: number): TransactionSt
 
 /** In protocol 2, a request with the current epoch ends a new transaction, and one with the epoch before is a retry. */
 function endWithNewEpoch(state: TransactionState, request: EndRequest, context: StepContext): Step {
-  const isRetryOfReplacedId = wasReplaced(state, request) && state.producerEpoch === 0
+  const isRetryOfReplacedId =
+    wasReplaced(state, request) && request.producerEpoch < EPOCH_MAX && state.producerEpoch === 0
   if (request.producerId !== state.producerId && !isRetryOfReplacedId)
     return refusal(errorCode.INVALID_PRODUCER_ID_MAPPING)
   // A transaction of the old protocol has not raised the epoch, so the epoch before it is that of a fenced producer.

@@ -92,6 +92,8 @@ describe('EndTxn', () => {
     expect(next).toMatchObject({ producerId: 7, producerEpoch: EPOCH_MAX })
     expect(reply).toEqual({ errorCode: 0, producerId: 8, producerEpoch: 0 })
     expect(endTransaction(reloaded(completed(reloaded(next!), 0)), request, context)).toEqual({ reply })
+    const neverGranted = { ...request, producerEpoch: EPOCH_MAX }
+    expect(summary(endTransaction(completed(next!, 0), neverGranted, context))).toBe('INVALID_PRODUCER_ID_MAPPING')
   })
 })
 
