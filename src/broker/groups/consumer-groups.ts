@@ -138,7 +138,10 @@ export class ConsumerGroups implements GroupKind {
   join(groupId: string, request: JoinRequest, answered: (answer: JoinAnswer) => void): void {
     const { group, hasNewTopics } = this.#groups.get(groupId)!
     const step = onJoin(group, request, hasNewTopics, this.#around(groupId))
-    if (this.#perform(groupId, step, answered, failedJoin)) this.#topicsChecked(groupId)
+    // As in Kafka, a join whose records cannot be written starts no timeouts.
+    if (!this.#perform(groupId, { ...step, timers: [] }, answered, failedJoin)) return
+    for (const timer of step.timers) this.#setTimer(groupId, timer)
+    this.#topicsChecked(groupId)
   }
 
   sync(groupId: string, request: SyncRequest, answered: (answer: SyncAnswer) => void): void {

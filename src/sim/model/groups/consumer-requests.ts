@@ -95,7 +95,7 @@ function isFull(term: Term, members: readonly Identity[], memberId: string): boo
 }
 
 export function join(term: Term, state: GroupState, call: Call<'JoinGroup'>): void {
-  const { memberId, groupInstanceId: instanceId, protocolType, protocols, sessionTimeoutMs } = call.body
+  const { memberId, groupInstanceId: instanceId, protocolType, protocols } = call.body
   const group = state.stored.consumer!
   const supported = membersOf(group).flatMap(({ subscriber }) => subscriber.classicMemberMetadata ?? [])
   const isShared = (name: string) => supported.every((one) => one.supportedProtocols.some((each) => each.name === name))
@@ -111,9 +111,9 @@ export function join(term: Term, state: GroupState, call: Call<'JoinGroup'>): vo
   if (memberId === '' && instanceId === null && call.version >= 4) return fail(call, errorCode.MEMBER_ID_REQUIRED)
   if (subscriptionIn(protocols[0]!.metadata) === undefined) return fail(call, errorCode.UNKNOWN_SERVER_ERROR)
   call.waitsFor = 'commit'
-  startAfterJoin(term, state, memberId, call, sessionTimeoutMs)
 }
 
+/** These timeouts start only if the records of the join are written. */
 export function startAfterJoin(
   term: Term,
   state: GroupState,

@@ -27,7 +27,7 @@ import {
 import { type Catalog, Catalogs, topicNamed } from './catalog.ts'
 import { applyChange, endReplacement } from './classic/changes.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
-import { applyRejoinDecision, deferralOf } from './consumer-requests.ts'
+import { applyRejoinDecision, deferralOf, startAfterJoin } from './consumer-requests.ts'
 import { decide, reachesGroup, validationErrors } from './requests.ts'
 import { isOffsetsPartition, OFFSETS_TOPIC, recordsByGroup, withRecord } from './stored-group.ts'
 import { type GroupState, Term } from './term.ts'
@@ -160,6 +160,9 @@ export class Coordinators {
     const { consumer } = call.group!.stored
     if (call.writes.length === 0 && consumer !== undefined && (call.api === 'SyncGroup' || call.api === 'Heartbeat')) {
       applyRejoinDecision(term, call.group!, call, false)
+    }
+    if (call.api === 'JoinGroup' && consumer?.members.has(call.body.memberId) && error === errorCode.NONE) {
+      startAfterJoin(term, call.group!, call.body.memberId, call, call.body.sessionTimeoutMs)
     }
     // A classic member cannot join while the empty consumer group cannot be deleted.
     if (call.api === 'JoinGroup' && consumer?.members.size === 0 && error !== errorCode.NONE) {
