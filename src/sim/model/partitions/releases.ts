@@ -7,6 +7,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { BATCH_HEADER_BYTES, type BatchHeader } from '../../../protocol/record-batch.ts'
 import { decompressBatch } from '../../../protocol/record-batch-compression.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
+import type { Uuid } from '../../../protocol/uuid.ts'
 import { decodeContent } from '../../../workloads/actor/record-content.ts'
 import { type Release, releasedBy } from '../../../workloads/checker/releases.ts'
 import type { Value } from '../../../workloads/history/operation.ts'
@@ -31,6 +32,8 @@ export class Releases {
   readonly #acknowledged = new Map<PartitionLog, Batch[]>()
   /** For each log with a replica out of sync, the end of the committed metadata when that began. */
   readonly #outOfSyncSince = new Map<PartitionLog, number>()
+  /** When the deletion of each topic was committed. */
+  readonly #deletedUs = new Map<Uuid, number>()
 
   constructor(model: Model, bus: FactBus) {
     this.#model = model
@@ -51,7 +54,11 @@ export class Releases {
     const served = ({ replica: { log } }: AtReplica) => log && this.#noteServed(log)
     this.#bus.addPart({
       LogStartMoved: served,
-      ReplicaRoleChanged: served,
+      ReplicaRoleChanged: (fact) => {
+        served(fact)
+        // A broker with stale metadata may open the first replica of a topic that is deleted already.
+        if (fact.replica.log !== undefined) this.#releaseIfDeleted(fact.replica.log)
+      },
       BrokerStarting: ({ node }) => {
         for (const replica of this.#model.node(node).replicas.values()) served({ node, replica })
       },
@@ -69,8 +76,8 @@ export class Releases {
       MetadataBatchCommitted: ({ records }) => {
         for (const record of records) {
           if (record.type !== 'RemoveTopicRecord') continue
-          const logs = [...this.#model.logs.values()].filter(({ topicId }) => topicId === record.topicId)
-          for (const log of logs) log.releases.push({ reason: 'topic-deleted', ...this.#range(log, 0, Infinity) })
+          this.#deletedUs.set(record.topicId, this.#model.nowUs)
+          for (const log of this.#model.logs.values()) this.#releaseIfDeleted(log)
         }
       },
       FileCorrupted: ({ node }) => {
@@ -100,6 +107,12 @@ export class Releases {
 
   #range({ name: key, topicId }: PartitionLog, fromOffset: number, endOffset: number, atTimeUs = this.#model.nowUs) {
     return { key, topicId, fromOffset, endOffset, atTimeUs }
+  }
+
+  #releaseIfDeleted(log: PartitionLog): void {
+    const deletedUs = this.#deletedUs.get(log.topicId)
+    if (deletedUs === undefined || releasedBy(log.releases, 'topic-deleted').length > 0) return
+    log.releases.push({ reason: 'topic-deleted', ...this.#range(log, 0, Infinity, deletedUs) })
   }
 
   #delete({ replica, startOffset }: FactOf<'LogStartMoved'>): void {
