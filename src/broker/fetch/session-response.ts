@@ -21,10 +21,10 @@ export function noteResponse(plan: Extract<SessionPlan, { kind: 'full' | 'increm
     fetched.preferredReadReplica !== undefined ||
     highWatermark !== known.highWatermark ||
     logStartOffset !== known.logStartOffset
-  // After an error, the next response must include the partition even if nothing has changed.
-  const isError = fetched.errorCode !== errorCode.NONE
-  known.highWatermark = isError ? -1 : highWatermark
-  known.logStartOffset = isError ? -1 : logStartOffset
+  // A client ignores the offsets of an error or a divergence, so the next response must repeat them.
+  const isIgnored = fetched.errorCode !== errorCode.NONE || fetched.divergingEpoch !== undefined
+  known.highWatermark = isIgnored ? -1 : highWatermark
+  known.logStartOffset = isIgnored ? -1 : logStartOffset
   if (records.length > 0) {
     plan.session.partitions.delete(key)
     plan.session.partitions.set(key, known)
