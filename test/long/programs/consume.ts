@@ -5,12 +5,13 @@
  * MiB for each partition. The ratio is the result, because absolute rates depend on what else the machine is doing. CPU
  * time is the broker's. A client that is not installed is left out and named.
  *
- * Needs SAMSA_APACHE_KAFKA; franz-go needs Go and its module proxy. Takes about three minutes.
+ * Needs SAMSA_APACHE_KAFKA; franz-go needs Go and its module proxy. Takes about four minutes.
  */
 
 import { integerIn } from '../../../src/cli/option-values.ts'
 import { Client } from '../../../src/client/client.ts'
 import { createRealWorld } from '../../../src/real/world.ts'
+import { PROMPT_DELETION, warmUp } from './bench-runs.ts'
 import { compareClients, type Job } from './client-rates.ts'
 import { count, print, program, requireApache } from './program.ts'
 import { type ComparedBroker, startSideBySide } from './side-by-side.ts'
@@ -42,7 +43,8 @@ const options = program('consume', 'Compares consuming from samsa and from Apach
 const { megabytes, rounds, batchBytes, minutes } = options
 
 requireApache()
-const sides = await startSideBySide(minutes)
+const sides = await startSideBySide(minutes, PROMPT_DELETION)
+await warmUp(sides)
 for (const broker of sides.brokers) await fill(broker)
 print(`${megabytes} MB in ${PARTITIONS} partitions, in batches of ${batchBytes} bytes; medians of ${rounds - 1} rounds`)
 await compareClients(sides, [0, LARGE_PARTITION_BYTES].map(job), rounds)

@@ -4,7 +4,7 @@
  * The Java client, kcat (librdkafka) and franz-go send JSON events to both brokers in turns, with acks=all and
  * otherwise at their defaults, once with each codec. Rates count bytes before compression.
  *
- * Needs SAMSA_APACHE_KAFKA; franz-go needs Go and its module proxy. Takes about six minutes and 8 GB of disk.
+ * Needs SAMSA_APACHE_KAFKA; franz-go needs Go and its module proxy. Takes about seven minutes and 8 GB of disk.
  */
 
 import { appendFileSync, writeFileSync } from 'node:fs'
@@ -14,6 +14,7 @@ import { integerIn } from '../../../src/cli/option-values.ts'
 import { Client } from '../../../src/client/client.ts'
 import { COMPRESSIONS, type Compression } from '../../../src/protocol/record-batch.ts'
 import { createRealWorld } from '../../../src/real/world.ts'
+import { PROMPT_DELETION, warmUp } from './bench-runs.ts'
 import { compareClients, type Job } from './client-rates.ts'
 import { count, print, program, requireApache } from './program.ts'
 import { startSideBySide } from './side-by-side.ts'
@@ -40,7 +41,8 @@ const { megabytes, recordBytes, rounds, minutes } = program(
   }>()
 
 requireApache()
-const sides = await startSideBySide(minutes)
+const sides = await startSideBySide(minutes, PROMPT_DELETION)
+await warmUp(sides)
 const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
 for (const { port } of sides.brokers) {
   const client = new Client(world, { bootstrap: [{ host: '127.0.0.1', port }], clientId: 'create' })
