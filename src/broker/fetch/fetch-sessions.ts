@@ -169,7 +169,9 @@ export class FetchSessions {
     const before = session.partitions.size
     for (const [key, target] of targetsOf(request)) {
       const known = session.partitions.get(key)
-      if (known === undefined) session.partitions.set(key, unanswered(target))
+      // A follower drops a response to its previous leader epoch, and with it the offsets that were reported there.
+      const isNewEpoch = session.isFollower && known?.target.currentLeaderEpoch !== target.currentLeaderEpoch
+      if (known === undefined || isNewEpoch) session.partitions.set(key, unanswered(target))
       else known.target = target
     }
     for (const { topic, topicId, partitions } of request.forgottenTopicsData) {

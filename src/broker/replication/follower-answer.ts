@@ -1,9 +1,9 @@
 /**
  * Applies one partition of the leader's Fetch response on a follower.
  *
- * The order matters. A response to an outdated fetch position is dropped. If the logs diverge, the follower truncates
- * and ignores the rest of the response, including the high watermark. Otherwise it verifies the checksums and appends
- * the batches unchanged. Source: Kafka's `AbstractFetcherThread`, KIP-595.
+ * The order matters. The records of a response to an outdated fetch position are dropped. If the logs diverge, the
+ * follower truncates and ignores the rest of the response, including the high watermark. Otherwise it verifies the
+ * checksums and appends the batches unchanged. Source: Kafka's `AbstractFetcherThread`, KIP-595.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -45,8 +45,14 @@ export function takeAnswer(
   answer: LeaderAnswer,
 ): Taken {
   const now = partition.fetchPosition
-  if (now === undefined || !rules.isAnswerTo(asked, now)) return taken
   const code = answer.errorCode as ErrorCode
+  if (now === undefined || !rules.isAnswerTo(asked, now)) {
+    // A fetch session reports the leader's offsets only once.
+    if (code === errorCode.NONE && answer.divergingEpoch.endOffset < 0 && isOvertaken(partition, asked)) {
+      partition.learnFromLeader(answer.highWatermark, answer.logStartOffset)
+    }
+    return taken
+  }
   if (code === errorCode.OFFSET_OUT_OF_RANGE) return { kind: 'out-of-range' }
   if (code !== errorCode.NONE) return { kind: 'failed' }
   if (answer.divergingEpoch.endOffset >= 0) {
@@ -67,6 +73,12 @@ export function takeAnswer(
   if (problem !== undefined) return { kind: 'failed', problem }
   if (!partition.isCutting) partition.learnFromLeader(answer.highWatermark, answer.logStartOffset)
   return taken
+}
+
+/** Whether another fetch from the same leader has brought the records first. */
+function isOvertaken(partition: Partition, asked: FetchPosition): boolean {
+  const isFollowing = partition.leaderToFollow !== undefined && !partition.isCutting
+  return isFollowing && partition.leaderEpoch === asked.leaderEpoch && partition.log.endOffset > asked.offset
 }
 
 function truncate(rules: ReplicationRules, partition: Partition, leader: EpochEnd, leaderStart: number): void {

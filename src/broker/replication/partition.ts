@@ -355,7 +355,9 @@ export class Partition {
   /** As a follower: adopts the leader's high watermark and log start offset. */
   learnFromLeader(highWatermark: number, logStartOffset: number): void {
     assert(this.#role.kind === 'follower' && !this.isCutting, 'only a follower learns from its leader')
-    this.#role = { ...this.#role, reported: { highWatermark, logStartOffset } }
+    // The responses of two connections may arrive in either order.
+    const isLatest = highWatermark >= (this.#role.reported?.highWatermark ?? 0)
+    if (isLatest) this.#role = { ...this.#role, reported: { highWatermark, logStartOffset } }
     this.#raise(Math.min(highWatermark, this.#around.rules.vouchedEnd(this.log)))
     if (logStartOffset > this.log.startOffset && logStartOffset <= this.#highWatermark) {
       this.log.moveStart(logStartOffset, 'keep')

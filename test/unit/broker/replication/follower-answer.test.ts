@@ -84,12 +84,16 @@ describe('a follower', () => {
     expect(partition.log.endOffset).toBe(1)
   })
 
-  it('drops an answer to what it would not ask for any more', () => {
+  it('takes only the high watermark from an overtaken response, and nothing from one to another epoch', () => {
     const asked = partition.fetchPosition!
     const records = joined([{ baseOffset: 0 }])
     take({ records })
-    expect(take({ records, highWatermark: 1 }, asked)).toEqual({ kind: 'taken' })
+    expect(take({ records, highWatermark: 1 }, { ...asked, leaderEpoch: asked.leaderEpoch - 1 })).toEqual({
+      kind: 'taken',
+    })
     expect(partition).toMatchObject({ highWatermark: 0, log: { endOffset: 1 } })
+    expect(take({ records, highWatermark: 1 }, asked)).toEqual({ kind: 'taken' })
+    expect(partition).toMatchObject({ highWatermark: 1, log: { endOffset: 1 } })
   })
 
   it('cuts its log where it parts from that of its leader, and learns nothing else from that answer', async () => {
