@@ -3,7 +3,7 @@
  *
  * A file's descriptor is opened on use. Above the limit, the least recently used idle descriptor is closed. A
  * descriptor that was written to is synced first, because the system reports a failed write-back only to descriptors
- * that were open at the time.
+ * that were open at the time. A sync costs far more than reopening, so descriptors that need none are closed first.
  */
 
 import { closeSync, constants, fdatasync, fdatasyncSync, fstatSync, openSync } from 'node:fs'
@@ -14,8 +14,8 @@ import { asError, diskError, orDiskError } from './system-errors.ts'
 
 /** The number of descriptors to close at once when the process hits its limit. */
 const EMERGENCY_CLOSE_COUNT = 32
-/** How many of the oldest descriptors are searched for one that can be closed without a sync. */
-const SEARCH_DEPTH = 64
+/** This share of the descriptors is left for files that are only read, however many others were written to. */
+const CLEAN_SHARE = 1 / 4
 /** The maximum number of concurrent syncs that precede a close. */
 const SYNCING_MAX = 16
 /** How many descriptors above the limit may wait for a sync. Beyond that, the oldest is synced synchronously. */
@@ -35,6 +35,8 @@ export class FileHandles {
   readonly #handlesMax: number
   /** The open handles, least recently used first. */
   readonly #open = new Set<FileHandle>()
+  /** Those of them that need no sync, in the same order. */
+  readonly #clean = new Set<FileHandle>()
   #syncing = 0
 
   /** `handlesMax` is at least 1. It can be exceeded by `EXCESS_MAX`, plus the handles that are in use. */
@@ -52,6 +54,7 @@ export class FileHandles {
     const fd = this.#openSparing(systemPath, constants.O_RDWR | (create ? constants.O_CREAT : 0))
     const handle = new FileHandle(this, systemPath, path, fd)
     this.#open.add(handle)
+    this.#clean.add(handle)
     this.#makeRoom(handle)
     const { size, mtimeMs } = fstatSync(fd)
     return { handle, size, modifiedMs: Math.floor(mtimeMs) }
@@ -59,15 +62,17 @@ export class FileHandles {
 
   /** Marks a handle as recently used, and reopens it if needed. @throws the system's error. */
   touch(handle: FileHandle): void {
-    if (handle.isOpen) this.#open.delete(handle)
+    if (handle.isOpen) this.forget(handle)
     else handle.reopened(this.#openSparing(handle.systemPath, constants.O_RDWR))
     this.#open.add(handle)
+    if (!handle.isDirty) this.#clean.add(handle)
     if (this.#open.size > this.#handlesMax) this.#makeRoom(handle)
   }
 
   /** Called by a handle when it closes its descriptor. */
   forget(handle: FileHandle): void {
     this.#open.delete(handle)
+    this.#clean.delete(handle)
   }
 
   #openSparing(systemPath: string, flags: number): number {
@@ -91,15 +96,14 @@ export class FileHandles {
   /** Closes descriptors above the limit, except for `keep`, which is about to be used. */
   #makeRoom(keep?: FileHandle): void {
     let excess = this.#open.size - this.#handlesMax - this.#syncing
-    let looked = 0
-    for (const handle of this.#open) {
-      if (excess <= 0 || looked++ === SEARCH_DEPTH) break
+    for (const handle of this.#clean) {
+      if (excess <= 0 || this.#clean.size <= this.#handlesMax * CLEAN_SHARE) break
       if (handle !== keep && handle.isIdle && handle.closeForNow()) excess--
     }
     for (const handle of this.#open) {
       if (excess <= 0 || (this.#syncing >= SYNCING_MAX && excess <= EXCESS_MAX - SYNCING_MAX)) return
       if (!handle.isIdle || handle === keep) continue
-      if (this.#syncing < SYNCING_MAX) this.#syncAndClose(handle)
+      if (handle.isDirty && this.#syncing < SYNCING_MAX) this.#syncAndClose(handle)
       else handle.closeWithSync()
       excess--
     }
@@ -138,6 +142,10 @@ export class FileHandle {
     return this.#fd !== undefined
   }
 
+  get isDirty(): boolean {
+    return this.#isDirty
+  }
+
   /** Whether no read or sync is in progress. */
   get isIdle(): boolean {
     return this.#pendingOperations === 0
@@ -170,6 +178,7 @@ export class FileHandle {
   /** Marks the start of a sync. Returns the error of an earlier sync that preceded a close, if any. */
   syncBegins(): DiskError | undefined {
     this.#isDirty = false
+    this.#handles.touch(this)
     return this.#lost
   }
 

@@ -26,16 +26,18 @@ const openFiles = (count = FILES): DiskFile[] =>
   Array.from({ length: count }, (_, index) => world.disk.open(`file-${index}`, { create: true }))
 const synced = (file: DiskFile): Promise<unknown> => new Promise((resolve) => file.sync(resolve))
 
-/** Handles of this process on files of the directory. */
-function handles(): number {
-  return readdirSync('/proc/self/fd').filter((name) => {
-    try {
-      return readlinkSync(`/proc/self/fd/${name}`).startsWith(directory)
-    } catch {
-      // The handle that listed them.
-      return false
-    }
-  }).length
+/** The files of the directory that this process has open. */
+function openPaths(): readonly string[] {
+  return readdirSync('/proc/self/fd')
+    .flatMap((name) => {
+      try {
+        return readlinkSync(`/proc/self/fd/${name}`)
+      } catch {
+        // The handle that listed them.
+        return []
+      }
+    })
+    .filter((path) => path.startsWith(directory))
 }
 
 describe('files beyond the number of handles', () => {
@@ -44,13 +46,21 @@ describe('files beyond the number of handles', () => {
     for (const file of files) file.append([new Uint8Array(10)])
     for (const file of files) await synced(file)
     for (const file of files) await new Promise<void>((resolve) => file.read(0, new Uint8Array(1), () => resolve()))
-    expect(handles()).toBeLessThanOrEqual(3)
+    expect(openPaths().length).toBeLessThanOrEqual(3)
   })
 
   it.skipIf(!existsSync('/proc/self/fd'))('have a bounded number open while nothing is synced', () => {
     const files = openFiles(EXCESS_MAX + 60)
     for (const file of files) file.append([new Uint8Array(10)])
-    expect(handles()).toBeLessThanOrEqual(3 + EXCESS_MAX + 1)
+    expect(openPaths().length).toBeLessThanOrEqual(3 + EXCESS_MAX + 1)
+  })
+
+  it.skipIf(!existsSync('/proc/self/fd'))('are closed first if they need no sync', () => {
+    const [written] = openFiles(1)
+    written!.append([new Uint8Array(10)])
+    for (let index = 0; index < EXCESS_MAX; index++) world.disk.open(`unwritten-${index}`, { create: true })
+    expect(openPaths()).toHaveLength(3)
+    expect(openPaths()).toContain(join(directory, 'file-0'))
   })
 
   it('keep what was appended to them in turn', async () => {
