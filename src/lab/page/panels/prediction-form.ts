@@ -51,11 +51,12 @@ export class PredictionForm {
   }
 
   #outcomeOf(question: Question): Outcome {
-    const { display, player, say, seconds, t } = this.#lab
+    const { branches, display, player, say, seconds, t } = this.#lab
     const { answer, revealedAtUs } = display
     if (revealedAtUs !== undefined) {
       const time = seconds(revealedAtUs)
-      if (player.atUs < revealedAtUs) {
+      // On a slow machine, the cursor can get there before the simulation does.
+      if (player.atUs < revealedAtUs || branches.complete === undefined) {
         const text = t(`Watch: the answer appears at ${time}.`, `${time}에 정답이 나옵니다. 그림을 지켜보세요.`)
         return { look: '', text, decidedAtUs: revealedAtUs }
       }
