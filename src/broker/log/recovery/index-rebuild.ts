@@ -34,7 +34,7 @@ export class IndexRebuild {
     }
   }
 
-  /** Must be called before an index of a trusted segment is created or rebuilt. @throws {DiskError} */
+  /** Must be called before an index of a trusted segment is created, extended or rebuilt. @throws {DiskError} */
   async begin(): Promise<void> {
     if (this.#isMarked) return
     this.#world.disk.open(joinPath(this.#directory, MARKER), { create: true }).close()

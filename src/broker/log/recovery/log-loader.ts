@@ -224,7 +224,7 @@ class LogLoader {
     const last = this.#segments.at(-1)
     if (last === undefined || last.endOffset < startOffset) this.#beginAt(startOffset)
     // Add the final time index entry, as a roll does, to every segment but the last. A trusted one lacks it if its indexes
-    // were deleted.
+    // were deleted, or if the disk was full.
     for (const segment of this.#segments.slice(0, -1)) {
       const { bytes } = segment.times
       segment.finish()
@@ -277,8 +277,9 @@ class LogLoader {
       segment,
       knownEnd,
       onBatch: () => undefined,
-      beforeRebuild: () => this.#rebuild.begin(),
+      beforeChange: () => this.#rebuild.begin(),
     })
+    if (next !== undefined && !segment.isFinished) await this.#rebuild.begin()
     this.#truncatedBytes += surplus
     if (surplus > 0 || isReindexed) this.#changed.add(segment)
     // A missing transaction index is normal. But if the offset index was deleted to force a rebuild, assume that this

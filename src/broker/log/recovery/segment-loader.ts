@@ -71,8 +71,8 @@ async function indexesToCheck(world: World, segment: Segment): ReturnType<typeof
 export interface TrustedLoad extends SegmentLoad {
   /** The offset at which the log is known to end, if no gap may lead past it. */
   readonly knownEnd: number | undefined
-  /** Called before invalid indexes are overwritten. */
-  readonly beforeRebuild: () => Promise<void>
+  /** Called before an index is extended or overwritten. */
+  readonly beforeChange: () => Promise<void>
 }
 
 /** The result of loading a trusted segment. */
@@ -94,9 +94,9 @@ export async function trustSegment(load: TrustedLoad): Promise<TrustedSegment> {
   // The time index can only be compared with the end of the segment once the tail is known.
   isValid &&= (segment.times.lastValue ?? -1) < segment.batchesEnd
   if (!isValid) {
-    await load.beforeRebuild()
+    await load.beforeChange()
     segment.beginRebuild(undefined, undefined)
-    surplus += await walkTail(load, 0)
+    surplus += await walkTail(load, 0, true)
   }
   return {
     surplus,
@@ -106,19 +106,25 @@ export async function trustSegment(load: TrustedLoad): Promise<TrustedSegment> {
 }
 
 /** Accounts for the batches from `from` on, the batch of the last index entry. */
-async function walkTail(load: TrustedLoad, from: number): Promise<number> {
+async function walkTail(load: TrustedLoad, from: number, mayIndex = false): Promise<number> {
   const { segment, knownEnd = -1 } = load
+  let isPaused = false
   const end = await walk(load, from, (bytes, at, _end, position) => {
     const header = readBatchHeader(bytes, at)
     if (!follows(segment, header)) return false
     // The batches before an index entry are not read, so the batch that it names only seems to follow a gap.
     const isAfterGap = header.baseOffset > segment.endOffset && (position > from || from === 0)
     if (isAfterGap && segment.endOffset < knownEnd && knownEnd <= header.lastOffset) return false
+    // Entries are missing if the disk was full when they were due, or if the interval was larger.
+    isPaused = !mayIndex && segment.isIndexDueAt(position)
+    if (isPaused) return false
     segment.account(header, position)
     load.onBatch(header, markerIn(bytes, at, header))
     return true
   })
-  return cutSurplus(segment, end)
+  if (!isPaused) return cutSurplus(segment, end)
+  await load.beforeChange()
+  return walkTail(load, end, true)
 }
 
 /** Whether the batch can follow the segment's known batches, possibly after a gap. */

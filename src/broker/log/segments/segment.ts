@@ -163,12 +163,22 @@ export class Segment {
   /** Records a batch at `position`, whether appended or found by a scan, and indexes it if that is due. */
   account(header: BatchHeader, position: number): void {
     this.#note(header)
-    if (position - (this.offsets.lastValue ?? 0) > this.#indexIntervalBytes) {
+    if (this.isIndexDueAt(position)) {
       // Write the time entry first: after a restart, it supplies the largest timestamp up to the last offset entry.
       if (this.#indexTime()) this.offsets.append(header.lastOffset, position)
     }
     this.#endOffset = header.lastOffset + 1
     this.#batchesEnd = this.#endOffset
+  }
+
+  /** Whether a batch at `position` gets index entries. */
+  isIndexDueAt(position: number): boolean {
+    return position - (this.offsets.lastValue ?? 0) > this.#indexIntervalBytes
+  }
+
+  /** Whether the time index ends with the largest timestamp, so that `finish` changes nothing. */
+  get isFinished(): boolean {
+    return this.#maxTimestamp <= (this.times.lastKey ?? -1)
   }
 
   /** Sets the end offset, which may be after a gap. */
@@ -315,7 +325,6 @@ export class Segment {
 
   /** Adds the largest timestamp to the time index if needed. Returns false if the disk is full. */
   #indexTime(): boolean {
-    if (this.#maxTimestamp <= (this.times.lastKey ?? -1)) return true
-    return this.times.append(this.#maxTimestamp, this.#maxTimestampOffset)
+    return this.isFinished || this.times.append(this.#maxTimestamp, this.#maxTimestampOffset)
   }
 }
