@@ -12,7 +12,6 @@ import { inSlices } from '../delayed/slices.ts'
 import type { LogDirectory } from '../log/directory/log-directory.ts'
 import { OffsetCheckpoint } from '../log/directory/offset-checkpoint.ts'
 import { asDiskError } from '../log/files.ts'
-import type { PartitionLog } from '../log/partition-log.ts'
 import { Complaints } from '../observe/complaints.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Partition } from './partition.ts'
@@ -38,6 +37,7 @@ interface KeptPartitions {
   all(): Iterable<Partition>
   /** Retries creating the logs that could not be created. */
   retryFailedLogs(): void
+  startMoved(partition: Partition): void
 }
 
 export class Housekeeping {
@@ -173,12 +173,13 @@ export class Housekeeping {
     }
     // The pass itself counts as a pending flush, so that nothing is removed before it has ended.
     this.#flushesDue = 1
-    for (const { log, highWatermark } of partitions.all()) {
+    for (const partition of partitions.all()) {
+      const { log, highWatermark } = partition
       const expiredEnd = log.retainedStart(nowMs, highWatermark)
       // A client may have moved the start offset too.
       if (!log.isOpen || (expiredEnd <= log.startOffset && !log.hasRemovable)) continue
       if (expiredEnd > log.recoveryPoint) log.flush()
-      this.#moveStart(log, log.retainedStart(nowMs, Math.min(highWatermark, log.recoveryPoint)))
+      this.#moveStart(partition, log.retainedStart(nowMs, Math.min(highWatermark, log.recoveryPoint)))
       hasRemovable ||= log.hasRemovable
       if (log.hasRemovable && log.recoveryPoint < log.startOffset) {
         this.#flushesDue++
@@ -193,11 +194,13 @@ export class Housekeeping {
     return this.#options.settings.value('internal.log.slice.logs')
   }
 
-  #moveStart(log: PartitionLog, start: number): void {
+  #moveStart(partition: Partition, start: number): void {
+    const { log } = partition
     if (start <= log.startOffset) return
     this.#lines.info(`retention in ${log.directory} deletes ${log.whyDeleted(start)}`)
     try {
       log.moveStart(start)
+      this.#options.partitions.startMoved(partition)
     } catch (error) {
       this.#options.directory.haltUnlessFull(asDiskError(error))
     }

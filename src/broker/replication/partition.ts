@@ -46,6 +46,8 @@ export const ACKS_ALL = -1
 export interface PartitionHost extends PartitionSurroundings {
   /** Called when delayed operations on this partition may be able to complete. */
   readonly changed: (partition: Partition) => void
+  /** Completes the delayed operations. Called at the end of a step that the partition has begun itself. */
+  readonly stepEnded: () => void
   /** Called when the partition's leader has changed or it can fetch again. */
   readonly followingChanged: (partition: Partition) => void
   /** Counts the appended batches, except a leader's markers. */
@@ -375,7 +377,13 @@ export class Partition {
    */
   cut(truncation: Truncation): void {
     assert(this.#role.kind === 'follower', 'only a follower truncates')
-    this.#truncation.start(truncation, (postponed) => this.#truncationEnded(postponed))
+    this.#truncation.start(truncation, (postponed) => {
+      // As in Kafka, a restart resets the high watermark, even if its first batch reaches past the old one.
+      if ('beginAt' in truncation && truncation.beginAt === this.log.startOffset)
+        this.#highWatermark = truncation.beginAt
+      this.#truncationEnded(postponed)
+      this.#around.stepEnded()
+    })
   }
 
   /** Asserts what must hold between the fields at the end of a step. */

@@ -116,6 +116,7 @@ export class Partitions {
         }),
       traffic: options.traffic,
       changed: (partition) => this.#changed.add(partition),
+      stepEnded: () => this.completeWaiting(),
       followingChanged: (partition) => this.#followers.follow(partition),
     }
     this.#housekeeping = new Housekeeping({ ...options, partitions: this })
@@ -190,6 +191,12 @@ export class Partitions {
   deleteRecords(partition: Partition, offset: number, done: DeletionDone): void {
     const { rules, directory } = this.#options
     deleteRecords({ partition, offset, directory, steps: rules.deletionSteps }, done)
+  }
+
+  /** Ends the fetches that wait below the new start offset of a partition. */
+  startMoved(partition: Partition): void {
+    this.#changed.add(partition)
+    this.completeWaiting()
   }
 
   /** Starts retention, compaction and checkpoints. */

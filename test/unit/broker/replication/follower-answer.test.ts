@@ -25,7 +25,7 @@ beforeEach(() => {
       observer: new Observer(world.trace),
     },
     ...{ lagMaxUs: () => 1_000_000, brokerEpoch: () => 10, broker: () => undefined, askForIsr: () => undefined },
-    ...{ changed: () => undefined, followingChanged: () => undefined },
+    ...{ changed: () => undefined, stepEnded: () => undefined, followingChanged: () => undefined },
     ...{ topic: 'orders', topicId: topicIdOf(1), index: 0, log: createLog(machine), highWatermark: 0 },
     assignment: { leader: 2, leaderEpoch: 4, partitionEpoch: 0, replicas: [1, 2], isr: [1, 2] },
   })

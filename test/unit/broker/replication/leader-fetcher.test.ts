@@ -50,7 +50,7 @@ async function requests(followed: readonly string[], busy: readonly string[]) {
     const [topic, index] = [name[0]!, Number(name[2])]
     const partition = new Partition({
       ...{ ...broker, clock, promises, lagMaxUs: () => 1_000_000, broker: () => undefined, askForIsr: () => undefined },
-      ...{ changed: () => undefined, followingChanged: () => undefined, highWatermark: 0 },
+      ...{ changed: () => undefined, stepEnded: () => undefined, followingChanged: () => undefined, highWatermark: 0 },
       ...{ topic, topicId: topicIdOf(1 + TOPICS.indexOf(topic)), index, log: createLogIn(name, machine, {}) },
       assignment: { leader: 2, leaderEpoch: 0, partitionEpoch: 0, replicas: [1, 2], isr: [1, 2] },
     })

@@ -54,7 +54,7 @@ function start(settings: Readonly<Record<string, string>> = {}, changes: Partial
       return { brokerEpoch, rack, fenced: fenced.includes(id), inControlledShutdown: false } as BrokerImage
     },
     askForIsr: (change, done) => void asked.push({ change, done }),
-    ...{ changed: () => undefined, followingChanged: () => void followed++ },
+    ...{ changed: () => undefined, stepEnded: () => undefined, followingChanged: () => void followed++ },
     ...{
       topic: 'orders',
       topicId: topicIdOf(1),
