@@ -12,5 +12,5 @@ test.each(readdirSync(folder))('no invariant objects to %s', async (name) => {
   if ('problem' in parsed) throw new Error(`${name}: ${parsed.problem}`)
   const { violations, struck } = await realSimulator().run(parsed.plan)
   expect(violations).toEqual([])
-  expect(struck.size).toBeGreaterThan(0)
+  expect(struck.size > 0, 'a fault fires, unless the plan has none').toBe(parsed.plan.faults.length > 0)
 })

@@ -272,7 +272,9 @@ export class Pipe implements Flow {
     this.#wire.injector?.onDelivered?.(this)
     if (this.unsentBytes > 0) this.#openWindow()
     receiver.received(count)
-    if (this.deliveredBytes >= this.#resetAfterBytes) this.#wire.cut(this)
+    // A sender that has been reset does not send the rest of a message that exceeded the window.
+    const isCutShort = this.#resetAfterBytes < NEVER && this.sender.gone && this.#segments.length === 0
+    if (isCutShort || this.deliveredBytes >= this.#resetAfterBytes) this.#wire.cut(this)
   }
 
   /** Notifies the sender, one latency later, that the window has room. */

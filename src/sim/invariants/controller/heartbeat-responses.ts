@@ -102,8 +102,8 @@ function shutdownProblem(
   }
   if (!answer.isFenced) return 'it may stop, but not that it is fenced'
   if (!wantShutDown && dueOffset < 0) return 'it must stop, although it has not asked for that'
-  // A fenced broker may stop at once. The last state counts only if an expired session can have caused the fencing.
-  const found = states.length === 1 || request.expired.includes(id) ? states : states.slice(0, -1)
+  // A fenced broker may stop at once. The last state counts only if something else can have caused the fencing.
+  const found = states.length === 1 || request.fenceable.includes(id) ? states : states.slice(0, -1)
   if (wantFence || found.some(({ brokers }) => brokers.get(id)?.isFenced ?? true)) return undefined
   if (states.slice(0, -1).every(leads))
     return 'it may stop, although other brokers have had no time to learn of its successors'

@@ -5,20 +5,22 @@ import type { Replica } from '../../model/nodes/replica.ts'
 import type { Invariant, Problem } from '../invariant.ts'
 import { epochCheckpointProblem, indexProblem, snapshotProblem, timeIndexProblem } from './derived-files.ts'
 
-export const storageRefinement: Invariant<{ isDirty: boolean }> = {
+export const storageRefinement: Invariant<{ isDirty: boolean; isClosing: boolean }> = {
   name: 'S20 storage refinement',
   statement:
     'The segments hold exactly the appended batches, and the indexes, producer snapshots and epoch checkpoint agree with them.',
   source: 'KAFKA-10471; KAFKA-3919; KAFKA-1112',
   scope: 'node',
-  initial: () => ({ isDirty: false }),
+  initial: () => ({ isDirty: false, isClosing: false }),
   on: {
-    BatchAppended: (state) => void Object.assign(state, { isDirty: true }),
-    LogsClosing: (state) => void Object.assign(state, { isDirty: false }),
-    BrokerStarting: ({ isDirty }, { clean }) =>
-      clean && isDirty
-        ? 'the broker assumes a clean shutdown, although records were appended after the last one'
-        : undefined,
+    // A shutdown completes a restart of a log, with its first batch. `S20 checkpoints are true` checks that it is flushed.
+    BatchAppended: (state) => void Object.assign(state, { isDirty: !state.isClosing }),
+    LogsClosing: (state) => void Object.assign(state, { isDirty: false, isClosing: true }),
+    BrokerStarting(state, { clean }) {
+      state.isClosing = false
+      if (!clean || !state.isDirty) return
+      return 'the broker assumes a clean shutdown, although records were appended after the last one'
+    },
     LogInspected(_, fact) {
       const problem = logProblem(fact)
       return problem === undefined || { ...problem, message: `${fact.replica.name}: ${problem.message}` }

@@ -25,6 +25,8 @@ interface State {
   readonly flushes: Map<string, { readonly endOffset: number; readonly atUs: number }[]>
   /** When the leader of each log last began to ask a coordinator about a transaction. */
   readonly verifyingUs: Map<string, number>
+  /** When the cleaner last replaced segments of each log. */
+  readonly cleanedUs: Map<string, number>
   /** When another thread last finished decompressing a batch for each log. */
   readonly decompressedUs: Map<string, number>
   imageUs: number
@@ -61,6 +63,7 @@ export const answersComeWhenTheyCan: Invariant<State> = {
     changedUs: new Map(),
     flushes: new Map(),
     verifyingUs: new Map(),
+    cleanedUs: new Map(),
     decompressedUs: new Map(),
     imageUs: 0,
   }),
@@ -79,6 +82,7 @@ export const answersComeWhenTheyCan: Invariant<State> = {
     StateEntered({ verifyingUs }, { state, partition = '' }, { nowUs }) {
       if (state === 'verifying-transaction') verifyingUs.set(partition, nowUs)
     },
+    SegmentsCleaned: ({ cleanedUs }, { replica }, { nowUs }) => void cleanedUs.set(replica.name, nowUs),
     BatchDecompressed: ({ decompressedUs }, { partition }, { nowUs }) => void decompressedUs.set(partition, nowUs),
     ImageApplied: (state, _, { nowUs }) => void Object.assign(state, { imageUs: nowUs }),
     BrokerStarting: ({ pending }) => pending.clear(),
@@ -118,6 +122,9 @@ function checkResponse(state: State, response: Response, model: Model): Outcome 
   const isVerified = (name: string) => (state.verifyingUs.get(name) ?? -1) >= beganUs
   // No event marks the end of a verification, and a retry that has passed it appends nothing.
   if (response.type === 'ProduceResponse' && partitions.some(isVerified)) return undefined
+  // A read begins again if the cleaner replaces its segment.
+  const wasCleaned = (name: string) => (state.cleanedUs.get(name) ?? -1) >= beganUs
+  if (response.type === 'FetchResponse' && partitions.some(wasCleaned)) return undefined
   const [partition] = partitions
   const where = partition === undefined ? {} : { partition }
   // The quorum handles one event at a time, and some of them wait for the disk.

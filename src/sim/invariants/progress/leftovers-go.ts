@@ -37,7 +37,8 @@ function leftoversOf(node: Node): readonly { readonly path: string; readonly par
       leftovers.push({ path, partition: path })
   }
   for (const { name: partition, log } of node.replicas.values()) {
-    if (!log?.wasCompacted) continue
+    // If a removal fails, the next start repeats it.
+    if (!log?.wasCompacted || node.hadDiskTrouble) continue
     for (const { name } of disk.withExtension(partition, 'deleted'))
       leftovers.push({ path: `${partition}/${name}`, partition })
   }

@@ -22,8 +22,10 @@ export const timeoutsHaveACause: Invariant<Map<number, number>> = {
     Response(readyUs, { node, request, body }, model) {
       const { api, atUs, clientId } = request
       const waitedUs = model.nowUs - atUs
-      const enoughUs = model.node(node).slackUs + HOPS * model.latencyUs
       const isWrite = api === apis.produce || api === apis.deleteRecords
+      // A follower that has caught up during another change of the ISR joins it with its next fetch.
+      const rejoinUs = isWrite ? model.node(node).setting('replica.fetch.wait.max.ms') * 1000 : 0
+      const enoughUs = model.node(node).slackUs + HOPS * model.latencyUs + rejoinUs
       if (api === apis.fetch || !(isWrite || waitedUs > enoughUs)) return
       if (!hasCode(body, errorCode.REQUEST_TIMED_OUT)) return true
       const timedOut = `the ${api.name} request of ${clientId} timed out at ${model.node(node).name} after ${Math.round(waitedUs / 1000)} ms`

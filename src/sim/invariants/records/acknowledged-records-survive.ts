@@ -35,7 +35,9 @@ export const acknowledgedRecordsSurvive: Invariant<Acknowledged> = {
     LogLoaded(_, { replica, startOffset, endOffset }) {
       // A snapshot replaces the metadata records below its end.
       const snapshots = replica.isMetadata ? snapshotEndsOn(replica.node.disk()) : []
-      if (startOffset <= replica.startOffset || snapshots.includes(startOffset)) {
+      // A follower may restart its log inside records that were deleted already, and a crash may undo that.
+      const released = replica.isMetadata ? 0 : (replica.log?.startOffset ?? 0)
+      if (startOffset <= Math.max(replica.startOffset, released) || snapshots.includes(startOffset)) {
         return checkEnd(replica, Math.max(endOffset, ...snapshots))
       }
       const message = `${replica.name} had log start offset ${replica.startOffset} before the restart and ${startOffset} after it`

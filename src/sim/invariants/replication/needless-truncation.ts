@@ -15,7 +15,8 @@ export const noNeedlessTruncation: Invariant = {
       const what = `restarts ${replica.name} at ${offset}`
       // The log of the quorum restarts at the end of a snapshot, which is above the leader's log start.
       if (replica.isMetadata || leader === undefined) return undefined
-      if (offset > leader.startOffset)
+      // A leader's start offset can move back in a crash. An empty follower then restarts at the batch that holds its own.
+      if (offset > Math.max(leader.startOffset, replica.startOffset))
         return byReplica(replica, `${what}, but its leader's log starts at ${leader.startOffset}`, offset)
       return checkRemoval(model, replica, 0, what)
     },

@@ -24,8 +24,8 @@ export interface ControllerRequest<Body = unknown> {
   /** The end of the controller's log, and the sessions, when the request arrived. */
   readonly endOffset: number
   readonly sessions: ReadonlyMap<number, Session>
-  /** The brokers whose sessions may have expired by then. The controller may fence them before it handles the request. */
-  readonly expired: readonly number[]
+  /** The brokers that the controller may fence first: their sessions may have expired, or a pending heartbeat asks for it. */
+  readonly fenceable: readonly number[]
 }
 
 export interface Session {
@@ -119,8 +119,12 @@ export class TermState {
     const { nowUs } = this.#model
     const { endOffset, brokers } = this.history.current
     const sessions = new Map(this.sessions)
-    const expired = [...sessions.keys()].filter((id) => this.mayHaveExpired(id))
-    this.#pending.set(body, { api, version, body, arrivedUs: nowUs, endOffset, sessions, expired })
+    const asking = [...this.#pending.values()].flatMap((pending) => {
+      const { wantFence, brokerId } = pending.body as BrokerHeartbeatRequest
+      return pending.api === apis.brokerHeartbeat.key && wantFence ? [brokerId] : []
+    })
+    const fenceable = [...asking, ...[...sessions.keys()].filter((id) => this.mayHaveExpired(id))]
+    this.#pending.set(body, { api, version, body, arrivedUs: nowUs, endOffset, sessions, fenceable })
     if (api !== apis.brokerHeartbeat.key) return
     const { brokerId, brokerEpoch, currentMetadataOffset: metadataOffset } = body as BrokerHeartbeatRequest
     const broker = brokers.get(brokerId)

@@ -37,7 +37,8 @@ export interface Producer {
   readonly mayBeForgotten: boolean
   /**
    * The timestamps that the broker may have for one of its batches, other than the batch's own. Kafka's producer snapshots have
-   * one timestamp for the last batch, which a marker replaces. It applies once a load or a truncation has read the snapshot.
+   * one timestamp for the last batch, which a marker replaces, and no earlier batch is stored with a higher one. This applies once
+   * a load or a truncation has read the snapshot.
    */
   snapshotTimestampsOf(batch: BatchHeader): readonly number[]
 }
@@ -51,8 +52,8 @@ class ProducerState implements Producer {
   last: BatchHeader
   openTransaction: TransactionState | undefined
   wasRemoved = false
-  /** How many of its markers were in the log when the state was last rebuilt. */
-  rebuiltMarkers = 0
+  /** The end of the log when the state was last rebuilt. */
+  rebuiltEnd = 0
   readonly #expiredEnd: () => number
 
   constructor(first: BatchHeader, expiredEnd: () => number) {
@@ -68,12 +69,12 @@ class ProducerState implements Producer {
     return this.wasRemoved || this.isBelow(this.expiredEnd)
   }
 
-  snapshotTimestampsOf({ baseOffset }: BatchHeader): readonly number[] {
+  snapshotTimestampsOf({ baseOffset, maxTimestamp }: BatchHeader): readonly number[] {
     const nextOffset = this.headers.find((header) => header.baseOffset > baseOffset)?.baseOffset ?? Infinity
-    return this.markers
-      .slice(0, this.rebuiltMarkers)
-      .filter(({ header }) => header.baseOffset > baseOffset && header.baseOffset < nextOffset)
-      .map(({ header }) => header.maxTimestamp)
+    return [...this.headers, ...this.markers.map(({ header }) => header)]
+      .filter((later) => later.baseOffset > baseOffset && later.baseOffset < this.rebuiltEnd)
+      .filter((later) => later.baseOffset < nextOffset || later.maxTimestamp < maxTimestamp)
+      .map((later) => later.maxTimestamp)
   }
 
   /** A later marker does not count, because it does not restore a forgotten sequence. */
@@ -121,7 +122,7 @@ export class Producers extends Map<number, ProducerState> {
     this.transactions.length = 0
     for (const batch of batches) this.add(batch)
     for (const producer of this.values()) {
-      producer.rebuiltMarkers = producer.markers.length
+      producer.rebuiltEnd = (batches.at(-1)?.header.lastOffset ?? -1) + 1
       producer.wasRemoved = producer.isBelow(startOffset) || (wasCleaned && lastInEpoch(producer) === undefined)
     }
   }

@@ -30,6 +30,8 @@ interface ClientTransaction {
   readonly writes: SentWrite[]
   /** When the client first asked for each decision. */
   readonly askedUs: { PrepareCommit?: number; PrepareAbort?: number }
+  /** The coordinator's transaction that its first committed batch belongs to. */
+  landedIn?: Transaction
 }
 
 interface SentEnd {
@@ -123,11 +125,14 @@ export class LateRequests {
     const { transaction, isUnverified } = placement
     this.#landed.set(placement, landed)
     if (transaction === undefined) return isUnverified ? this.#tear(landed, apiOf(landed)) : undefined
+    const { sender } = landed
+    sender.landedIn ??= transaction
+    const hasGoneOn = sender !== sent.at(-1) && Object.keys(sender.askedUs).length > 0
+    // It has joined a later transaction if that one is still open, or is not the one that has the client's other batches.
+    if (hasGoneOn && (transaction.decision === undefined || transaction !== sender.landedIn))
+      this.#tear(landed, apiOf(landed))
     if (transaction.decision !== undefined) return this.#decide(transaction, landed)
     this.#undecided.set(transaction, [...(this.#undecided.get(transaction) ?? []), landed])
-    // The client has gone on, and its transaction is not decided, so this is a later one.
-    if (landed.sender !== sent.at(-1) && Object.keys(landed.sender.askedUs).length > 0)
-      this.#tear(landed, apiOf(landed))
   }
 
   #decide({ producerEpoch, decision }: Transaction, landed: Landed): void {

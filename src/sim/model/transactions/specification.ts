@@ -119,7 +119,7 @@ function granting(next: KnownState): Decision {
 
 function add(state: KnownState, { kind, producerId, producerEpoch, partitions }: AddCommand): Decision {
   if (producerId !== state.producerId) return UNMAPPED
-  if (producerEpoch !== state.producerEpoch) return FENCED
+  if (!isWriter(state, producerEpoch)) return FENCED
   if (isPreparing(state)) return BUSY
   const isOngoing = state.status === 'Ongoing'
   if (isOngoing && partitions.every((name) => state.partitions.includes(name))) return { code: errorCode.NONE }
@@ -130,6 +130,11 @@ function add(state: KnownState, { kind, producerId, producerEpoch, partitions }:
     code: errorCode.NONE,
     next: { ...state, status: 'Ongoing', partitions: all, startMs, previousProducerId: -1 },
   }
+}
+
+/** The epoch above EPOCH_MAX only fences. No producer is given it, and a transaction in it could not be fenced in turn. */
+function isWriter(state: KnownState, producerEpoch: number): boolean {
+  return producerEpoch === state.producerEpoch && producerEpoch <= EPOCH_MAX
 }
 
 function endInSameEpoch(state: KnownState, { producerId, producerEpoch, isCommitted }: EndCommand): Decision {
@@ -149,7 +154,7 @@ function endWithNewEpoch(state: KnownState, { producerId, producerEpoch, isCommi
     const isEnded = state.status !== 'Ongoing' && state.status !== 'Empty' && !(isOfPreviousId && isPreparing(state))
     return isEnded && state.transactionVersion === 2 ? { ...repeated(state, isCommitted), granted: state } : FENCED
   }
-  if (producerEpoch !== state.producerEpoch || isPreparing(state)) return FENCED
+  if (!isWriter(state, producerEpoch) || isPreparing(state)) return FENCED
   if (isCommitted && state.status !== 'Ongoing') return INVALID
   const isExhausted = producerEpoch >= EPOCH_MAX
   const next: KnownState = {

@@ -102,7 +102,8 @@ function checkContent(served: Served, model: Model, { request }: Response, { bat
   )
   const ofSequence = sequenceErrors(served, batch)
   if (ofSequence === undefined && sequenceCodes.includes(code)) return undefined
-  const slackMs = (model.nowUs - request.atUs) / 1000 + 1
+  const hasClockJumped = node.quietSinceUs(['clock']) > request.atUs
+  const slackMs = hasClockJumped ? Infinity : (model.nowUs - request.atUs) / 1000 + 1
   const expectations = [...new Set([...configs, ...since])].map((config) =>
     contentErrors(config, batch, code, node.wallMs, slackMs),
   )
