@@ -4,7 +4,7 @@ const inFolder = (folder: string, ...names: readonly string[]) => names.map((nam
 
 /** These run on every push, by `npm run test:long thorough -- --sample`. */
 export const slowSample: readonly string[] = [
-  ...inFolder('cli', 'bench', 'chaos', 'kafka', 'leader-blows', 'merge', 'pictures', 'readme', 'replay', 'up-cluster'),
+  ...inFolder('cli', 'bench', 'chaos', 'kafka', 'leader-blows', 'pictures', 'readme', 'replay', 'up-cluster'),
   ...inFolder('cli', 'demo', 'full-disk', 'grade', 'hostile-frames', 'lab', 'transactions', 'verify-outages'),
   ...inFolder(
     'compatibility',
@@ -16,22 +16,25 @@ export const slowSample: readonly string[] = [
     'broker-kills',
   ),
   ...inFolder('compatibility', 'cluster', 'compression', 'doctor', 'serializers', 'protobuf-serializers'),
-  ...inFolder('examples', 'bug-your-users-will-find', 'ci-validators', 'documents', 'examples', 'invoices', 'payments'),
+  ...inFolder('examples', 'bug-your-users-will-find', 'ci-validators', 'documents', 'examples', 'payments'),
   ...inFolder('compatibility', 'container', 'mixed-groups', 'platformatic', 'simulated-clients'),
-  ...inFolder('lab', 'every-lesson', 'failure', 'hand-in', 'lecture'),
+  ...inFolder('compatibility', 'groups', 'prometheus'),
+  ...inFolder('lab', 'every-lesson', 'failure', 'hand-in', 'lecture', 'page'),
+  ...inFolder('chaos', 'browser', 'false-alarms'),
   ...inFolder('conformance', 'tls'),
-  ...inFolder('cli', 'metrics-port'),
-  ...inFolder('unit/metrics', 'server'),
-  ...inFolder('compatibility', 'prometheus'),
-  ...inFolder('cli', 'secured'),
+  ...inFolder('cli', 'metrics-port', 'registry', 'secured'),
+  ...inFolder('unit', 'metrics/server', 'workloads/real-run'),
   ...inFolder('released', 'programs'),
-  ...inFolder('package', 'installed', 'types'),
+  ...inFolder('package', 'installed'),
   ...inFolder('twin', 'sequences'),
 ]
 
 /** All of them run by `npm run test:long thorough`. */
 export const slowTests: readonly string[] = [
   ...slowSample,
+  ...inFolder('cli', 'merge'),
+  ...inFolder('examples', 'invoices'),
+  ...inFolder('package', 'types'),
   ...inFolder('compatibility', 'apache-sasl', 'secured-clients'),
   ...inFolder('compatibility', 'apache-administration', 'apache-broker-joins', 'apache-cleaned-logs'),
   ...inFolder('compatibility', 'apache-cluster-tools', 'apache-compaction', 'apache-format', 'apache-groups-tool'),
