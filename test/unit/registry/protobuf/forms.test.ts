@@ -37,6 +37,7 @@ test.each([
     descriptors[name],
     descriptors[name]?.replace(/.{76}/g, '$&\n'),
     `\ufeff${sourceOf(name).replaceAll('\n', '\r\n')}`,
+    sourceOf(name).replaceAll('\n', '\r'),
     schemaIn(registry.ok(`GET /schemas/ids/${id}`)),
     schemaIn(registry.ok(`GET /schemas/ids/${id}?format=serialized`)),
   ]

@@ -32,7 +32,7 @@ interface Token {
 
 /** @throws {SchemaError} */
 export function prepare(source: string): PreparedSource {
-  return new Preparation(tokensOf(source)).result()
+  return new Preparation(tokensOf(source.replace(/\r(?!\n)/g, '\n'))).result()
 }
 
 function tokensOf(source: string): readonly Token[] {
