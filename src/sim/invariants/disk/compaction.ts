@@ -28,7 +28,7 @@ interface Cleanings {
    * the outcome of its transaction is final, and the marker is written again.
    */
   readonly aborted: Set<number>
-  /** After a truncation, a producer's last batch may be one that was removed. */
+  /** After a truncation, or a crash that lost the end of the log, a producer's last batch may be one that was removed. */
   wasTruncated: boolean
   hasChanged: boolean
 }
@@ -66,7 +66,9 @@ export const compaction: Invariant<Map<Replica, Cleanings>> = {
     LogCleaned: (cleanings, { replica, endOffset }) => setCleanedTo(cleanings.get(replica), endOffset),
     LogLoaded(cleanings, fact) {
       markChanged(cleanings, fact)
-      setCleanedTo(cleanings.get(fact.replica), 0)
+      const known = cleanings.get(fact.replica)
+      setCleanedTo(known, 0)
+      if (known !== undefined && fact.endOffset < fact.replica.endOffset) known.wasTruncated = true
     },
     LogBegunAnew: (cleanings, { replica }) => void cleanings.delete(replica),
     LogTruncated(cleanings, { replica, endOffset }) {

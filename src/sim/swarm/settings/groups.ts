@@ -21,7 +21,8 @@ export function drawGroupSettings(choose: Chooser, draft: Draft): Settings {
       'group.min.session.timeout.ms': [100],
       'group.initial.rebalance.delay.ms': [0, 100, 300, 1000],
       'offsets.topic.num.partitions': [1, 2, 3],
-      'offsets.topic.segment.bytes': [1000, 4096, 1_048_576],
+      // The record of a group with four members must fit in a segment.
+      'offsets.topic.segment.bytes': [1500, 4096, 1_048_576],
       'offsets.commit.timeout.ms': [500, 5000],
       'internal.group.regex.interval.ms': [0, 500, 2000],
     }),
