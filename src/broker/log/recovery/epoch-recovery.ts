@@ -78,7 +78,7 @@ async function deriveEpochs(recovery: EpochRecovery): Promise<LeaderEpochs> {
         const isInGap = entry.startOffset >= gapFrom && entry.startOffset < from
         if (isInGap && entry.epoch > before && entry.epoch <= epoch) epochs.assign(entry.epoch, entry.startOffset)
       }
-      epochs.assign(epoch, from)
+      epochs.assign(epoch, startOf(epoch, from, startOffset))
     }
   }
   epochs.truncateFromEnd(endOffset)
@@ -97,11 +97,16 @@ async function epochsBelow(
     if (segment.endOffset <= from || from >= endOffset) continue
     await walkSegment(world, segment, from, ({ leaderEpoch, baseOffset, lastOffset }) => {
       const isLater = lastOffset >= from && rules.isEpoch(leaderEpoch) && leaderEpoch > (epochs.latest ?? -1)
-      if (baseOffset < endOffset && isLater) epochs.assign(leaderEpoch, baseOffset)
+      if (baseOffset < endOffset && isLater) epochs.assign(leaderEpoch, startOf(leaderEpoch, baseOffset, startOffset))
       return baseOffset < endOffset
     })
   }
   return epochs
+}
+
+/** The cleaner keeps the first batch of every epoch except 0, which begins where the log does. */
+function startOf(epoch: number, firstBatch: number, logStart: number): number {
+  return epoch === 0 ? Math.min(firstBatch, logStart) : firstBatch
 }
 
 function isSame(found: readonly EpochEntry[], persisted: readonly EpochEntry[] | undefined): boolean {
