@@ -59,6 +59,8 @@ export class ReplicaState {
   readonly #producers = new Producers((producerId) => this.log?.expiredEnds.get(producerId) ?? 0)
   /** The batches that the last restart of the log has removed, until the next append. A crash may bring them back. */
   #discarded: readonly Batch[] = []
+  /** The offset of the restart that discarded them. A crash may undo a later restart alone. */
+  #discardedFor = 0
   #startAtLastFlush = 0
 
   constructor(node: Node, name: string, createdUs: number) {
@@ -185,7 +187,7 @@ export class ReplicaState {
     if (!this.isMetadata) this.highWatermark = offset
     for (const { header } of this.#batches) this.epochsLost.add(header.leaderEpoch)
     const discarded = this.#batches.splice(0)
-    if (discarded.length > 0) this.#discarded = discarded
+    if (discarded.length > 0) [this.#discarded, this.#discardedFor] = [discarded, offset]
     this.startOffset = this.flushedEnd = this.activeBase = this.restartOffset = offset
     this.checkpointedStart = this.#startAtLastFlush = 0
     this.isTruncated = true
@@ -193,7 +195,8 @@ export class ReplicaState {
   }
 
   applyLoad(startOffset: number, endOffset: number): void {
-    if (startOffset < this.restartOffset && this.#batches.length === 0) this.#batches.push(...this.#discarded)
+    const isUndone = startOffset < Math.min(this.restartOffset, this.#discardedFor)
+    if (isUndone && this.#batches.length === 0) this.#batches.push(...this.#discarded)
     for (const { header } of this.batchesFrom(endOffset)) this.epochsLost.add(header.leaderEpoch)
     for (const epoch of this.#epochsTruncated) this.epochsLost.add(epoch)
     this.startOffset = this.checkpointedStart = this.#startAtLastFlush = startOffset
