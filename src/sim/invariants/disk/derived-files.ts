@@ -155,10 +155,12 @@ export function epochCheckpointProblem(disk: DiskView, replica: Replica): string
     const first = begins.get(epoch)
     if (first === undefined && isLeftOver(replica, epoch, startOffset)) continue
     const highest = Math.max(first ?? 0, Math.min(replica.startOffset, replica.endOffset))
+    // No epoch precedes 0, so it may begin in a gap that compaction has left.
+    const lowest = epoch === 0 ? 0 : (first ?? 0)
     const isRight =
       first === undefined
         ? replica.epochsLed.has(epoch) && isBetweenEpochs(replica.batches, epoch, startOffset)
-        : startOffset >= first && startOffset <= highest
+        : startOffset >= lowest && startOffset <= highest
     if (!isRight) {
       const truth = first === undefined ? 'no record has that epoch' : `its first record is at ${first}`
       return `the leader-epoch checkpoint says that epoch ${epoch} starts at ${startOffset}, but ${truth}`
