@@ -23,7 +23,7 @@ import {
   refuseRequest,
   type TopicResult,
 } from '../produce/append-request.ts'
-import { decompressInBackground } from '../produce/background-decompression.ts'
+import { decompressInBackground, isWorthAThread } from '../produce/background-decompression.ts'
 import { ProduceOperation } from '../produce/produce-operation.ts'
 import { hasTransactionalBatch, requestProblem } from '../produce/produce-validation.ts'
 import { ADDS_PARTITION_SINCE, appendVerified, transactionalBatches } from '../produce/transactional-batches.ts'
@@ -69,17 +69,17 @@ export const handleProduce = handler(apis.produce, needs, (services, context, re
   const call = { services, target, context, request, answer }
   const refusal = requestProblem(request)
   if (refusal !== undefined) refuse(call, refusal)
-  else decompressAndAppend(call)
+  else if (isWorthAThread(request, services.settings)) decompressAndAppend(call)
+  else append(call)
 })
 
 /** The connection's later requests wait while other threads decompress, so that batches keep their order. */
 function decompressAndAppend(call: Call): void {
   const { services, target, context, request } = call
   const { apiVersion, pipeline } = context
-  const { settings, observer } = services
-  const bytesMin = settings.value('internal.produce.background.bytes')
+  const { observer } = services
   let isAbandoned = false
-  const hasStarted = decompressInBackground(target, { apiVersion, request, bytesMin, observer }, (plain) => {
+  const hasStarted = decompressInBackground(target, { apiVersion, request, observer }, (plain) => {
     if (isAbandoned) return
     append({ ...call, target: { ...target, plain } })
     pipeline?.resumePipeline()

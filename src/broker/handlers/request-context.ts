@@ -34,9 +34,9 @@ export interface RequestContext {
    * Registers `abandon`, which is called if the client disconnects before the response, so that the handler can stop
    * waiting. Absent for a node's requests to itself.
    */
-  readonly whenGone?: (abandon: () => void) => void
+  readonly whenGone?: ((abandon: () => void) => void) | undefined
   /** Absent for a node's requests to itself. */
-  readonly pipeline?: Pipeline
+  readonly pipeline?: Pipeline | undefined
   /** For a Fetch under a quota, the most bytes of records that it may return. 0 means none, and without waiting. */
   readonly fetchBytesMax?: number | undefined
 }

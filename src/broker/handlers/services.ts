@@ -118,7 +118,8 @@ export function handler<Request extends Message, Response extends Message, Asked
     const access = isOpen ? unrestricted : authorizer.accessOf(context.session, api.name)
     // The type of `needs` admits only permissions whose resource the request names.
     const missing = access && firstDenial(declared, access, request as unknown as NamedResources, apiVersion)
-    if (access !== undefined && missing === undefined) return handle(services, { ...context, access }, request, answer)
+    if (access !== undefined && missing === undefined)
+      return handle(services, withAccess(context, access), request, answer)
     const denial = missing ?? NOT_LOADED
     const { errorCode, errorMessage } = denial
     answer(
@@ -126,4 +127,11 @@ export function handler<Request extends Message, Response extends Message, Asked
     )
   }
   return { api, needs, handle: checked } as unknown as Handler
+}
+
+/** Names every field, because a spread that adds one takes several microseconds on Node 20. */
+function withAccess(context: RequestContext, access: Access): AuthorizedContext<Permission> {
+  const { apiVersion, clientId, session, listener, remote, whenGone, pipeline, fetchBytesMax } = context
+  const fields = { apiVersion, clientId, session, listener, remote, whenGone, pipeline, fetchBytesMax, access }
+  return fields satisfies Record<keyof RequestContext, unknown>
 }

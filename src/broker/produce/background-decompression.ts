@@ -9,6 +9,7 @@ import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
 import { BATCH_HEADER_BYTES, batchBytes, batchCompression } from '../../protocol/record-batch.ts'
 import type { Compressed } from '../../world/background.ts'
 import type { CompressionCodec } from '../../world/codecs.ts'
+import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { PlainRecords } from './append-batch.ts'
 import { type ProduceServices, recordsByPartition } from './append-request.ts'
@@ -16,7 +17,6 @@ import { type ProduceServices, recordsByPartition } from './append-request.ts'
 export interface BackgroundRequest {
   readonly apiVersion: number
   readonly request: ProduceRequest
-  readonly bytesMin: number
   readonly observer: Observer
 }
 
@@ -28,16 +28,21 @@ const BYTES_PER_GZIP_BYTE: Readonly<Record<CompressionCodec, number>> = Object.f
   lz4: 8,
 })
 
+/** Whether decompressing the request takes at least as long as `internal.produce.background.bytes` of gzip. */
+export function isWorthAThread(request: ProduceRequest, settings: BrokerSettings): boolean {
+  const work = workOf(request)
+  return work > 0 && work >= settings.value('internal.produce.background.bytes')
+}
+
 /**
- * Starts the decompression if it takes at least as long as `bytesMin` of gzip, and returns whether it did. The records
- * are borrowed until `done` returns, and the map is empty afterwards.
+ * Starts the decompression, and returns whether it did. The records are borrowed until `done` returns, and the map is
+ * empty afterwards.
  */
 export function decompressInBackground(
   services: ProduceServices,
-  { apiVersion, request, bytesMin, observer }: BackgroundRequest,
+  { apiVersion, request, observer }: BackgroundRequest,
   done: (plain: PlainRecords) => void,
 ): boolean {
-  if (workOf(request) < bytesMin) return false
   const sent: { readonly partition: string; readonly records: Uint8Array }[] = []
   const inputs: Compressed[] = []
   for (const [{ log }, records] of recordsByPartition(services, apiVersion, request)) {
