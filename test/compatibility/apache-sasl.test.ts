@@ -116,6 +116,9 @@ async function responsesOf(port: number): Promise<unknown[][]> {
       )
       const mechanisms =
         response !== undefined && 'mechanisms' in response ? [...(response.mechanisms as string[])].sort() : []
+      // Apache Kafka lists a user's credentials in an order that varies between its starts.
+      const { results = [] } = (response ?? {}) as { results?: { credentialInfos?: { mechanism: number }[] }[] }
+      for (const { credentialInfos } of results) credentialInfos?.sort((a, b) => a.mechanism - b.mechanism)
       responses.push(response === undefined ? 'closed' : { ...response, mechanisms })
       if (response === undefined || /"errorCode":(33|58)/.test(JSON.stringify(response))) break
       if (api !== apis.saslHandshake && api !== apis.saslAuthenticate && steps[1] !== asAlice[1]) break
