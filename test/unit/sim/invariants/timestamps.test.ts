@@ -58,10 +58,10 @@ describe('S5: whose time a record has', () => {
     }
     const accepts = (logAppendTimeMs: number): boolean => {
       const before = judge.broken.filter((each) => each.startsWith('S5 timestamps')).length
-      judge.produced(batch({ at: 0, producer: 7 }), { baseOffset: 0, logAppendTimeMs })
+      judge.produced(batch({ at: 0, producer: 7, timestamp: 500 }), { baseOffset: 0, logAppendTimeMs })
       return judge.broken.filter((each) => each.startsWith('S5 timestamps')).length === before
     }
-    judge.append(batch({ at: 0, producer: 7 }))
+    judge.append(batch({ at: 0, producer: 7, timestamp: 500 }))
     judge.loaded(1)
     judge.append(marker(1, 600))
     expect(accepts(600)).toBe(false)
@@ -69,6 +69,11 @@ describe('S5: whose time a record has', () => {
     judge.append(marker(3, 700))
     judge.loaded(4)
     expect([accepts(600), accepts(700)]).toEqual([true, false])
+    // A snapshot caps the timestamps of earlier batches at the producer's last one.
+    judge.append(marker(4, 400))
+    expect(accepts(400)).toBe(false)
+    judge.loaded(5)
+    expect(accepts(400)).toBe(true)
   })
 
   test('is told of a repetition whatever its kind, as Kafka does', () => {
