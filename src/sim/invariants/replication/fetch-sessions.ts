@@ -1,6 +1,7 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { FetchRequest } from '../../../protocol/messages/01-fetch.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
+import type { Model } from '../../model/model.ts'
 import type { Invariant } from '../invariant.ts'
 
 type FetchedPartition = FetchRequest['topics'][number]['partitions'][number]
@@ -31,10 +32,11 @@ export const followersUseSessions: Invariant<Map<string, LastFetch>> = {
       const last = fetches.get(`${request.client}/${node}`)
       if (last?.request.connection === request.connection) last.restarts = Math.max(last.restarts, 1)
     },
-    FetchRequest: (fetches, { node, request, body, isFromClient }) => {
+    FetchRequest: (fetches, { node, request, body, isFromClient }, model) => {
       if (isFromClient || body.sessionEpoch < 0) return undefined
       const last = fetches.get(`${request.client}/${node}`)
-      fetches.set(`${request.client}/${node}`, { request, restarts: Math.max((last?.restarts ?? 0) - 1, 0) })
+      const restarts = last?.restarts ?? (hasOldEpoch(model, request.client, body) ? 2 : 0)
+      fetches.set(`${request.client}/${node}`, { request, restarts: Math.max(restarts - 1, 0) })
       // A connection is closed when its request times out, so the follower has received the last response on this one.
       if (!last?.sessionId || last.restarts > 0 || last.request.connection !== request.connection) return undefined
       const before = last.request.body as FetchRequest
@@ -50,6 +52,17 @@ export const followersUseSessions: Invariant<Map<string, LastFetch>> = {
       if (last?.request === request && body.errorCode === errorCode.NONE) last.sessionId = body.sessionId
     },
   },
+}
+
+/** Whether the follower's role has changed while this request waited for its connection. */
+function hasOldEpoch(model: Model, follower: number, { topics }: FetchRequest): boolean {
+  const replicas = model.nodes.find(({ id }) => id === follower)?.replicas
+  return topics.some(({ topicId, partitions }) =>
+    partitions.some(({ partition, currentLeaderEpoch }) => {
+      const replica = replicas?.get(`${model.topicNames.get(topicId)}-${partition}`)
+      return replica !== undefined && currentLeaderEpoch < replica.leaderEpoch
+    }),
+  )
 }
 
 function repeatsPartition(before: FetchRequest, { topics }: FetchRequest): boolean {
