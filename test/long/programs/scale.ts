@@ -40,6 +40,7 @@ for (const { unit, size, run } of jobs) {
   })
   print(`${size} and ${SCALE * size} ${unit}: ${costs.join(', ')}`)
 }
+// The jobs leave connections and timers behind, which could keep the process alive.
 process.exit(failures === 0 ? 0 : 1)
 
 async function measure(run: (address: Address, size: number) => Promise<void>, size: number) {

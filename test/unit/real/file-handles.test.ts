@@ -26,6 +26,9 @@ const openFiles = (count = FILES): DiskFile[] =>
   Array.from({ length: count }, (_, index) => world.disk.open(`file-${index}`, { create: true }))
 const synced = (file: DiskFile): Promise<unknown> => new Promise((resolve) => file.sync(resolve))
 
+/** Only Linux lists a process's open files, so the tests that count them are skipped elsewhere. */
+const canListOpenFiles = existsSync('/proc/self/fd')
+
 /** The files of the directory that this process has open. */
 function openPaths(): readonly string[] {
   return readdirSync('/proc/self/fd')
@@ -41,7 +44,7 @@ function openPaths(): readonly string[] {
 }
 
 describe('files beyond the number of handles', () => {
-  it.skipIf(!existsSync('/proc/self/fd'))('have none open once they are synced', async () => {
+  it.skipIf(!canListOpenFiles)('have none open once they are synced', async () => {
     const files = openFiles()
     for (const file of files) file.append([new Uint8Array(10)])
     for (const file of files) await synced(file)
@@ -49,13 +52,13 @@ describe('files beyond the number of handles', () => {
     expect(openPaths().length).toBeLessThanOrEqual(3)
   })
 
-  it.skipIf(!existsSync('/proc/self/fd'))('have a bounded number open while nothing is synced', () => {
+  it.skipIf(!canListOpenFiles)('have a bounded number open while nothing is synced', () => {
     const files = openFiles(EXCESS_MAX + 60)
     for (const file of files) file.append([new Uint8Array(10)])
     expect(openPaths().length).toBeLessThanOrEqual(3 + EXCESS_MAX + 1)
   })
 
-  it.skipIf(!existsSync('/proc/self/fd'))('are closed first if they need no sync', () => {
+  it.skipIf(!canListOpenFiles)('are closed first if they need no sync', () => {
     const [written] = openFiles(1)
     written!.append([new Uint8Array(10)])
     for (let index = 0; index < EXCESS_MAX; index++) world.disk.open(`unwritten-${index}`, { create: true })
