@@ -356,7 +356,7 @@ export class FetchOperation implements DelayedOperation {
   #refusal(target: FetchTarget, partition: Partition): Fetched | undefined {
     const followerError = this.#followerErrors.get(target)
     if (followerError !== undefined) return failed(target, followerError)
-    const problem = partition.fetchProblem(target)
+    const problem = partition.fetchProblem(target, this.#limits.replicaId >= 0)
     if (problem === undefined) {
       const preferredReadReplica = partition.replicaInRack(this.#limits.rack, target.fetchOffset)
       if (preferredReadReplica === undefined) return undefined

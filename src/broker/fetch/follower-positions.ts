@@ -25,7 +25,7 @@ export function noteFollower(
     const partition = topic === undefined ? undefined : partitions.led(topic, target.partition)
     // Errors of the target itself are reported when it is read.
     if (partition === undefined || typeof partition === 'number') continue
-    if (partition.fetchProblem(target) !== undefined) continue
+    if (partition.fetchProblem(target, true) !== undefined) continue
     const { fetchOffset: offset, logStartOffset } = target
     const problem = partition.noteFetch(replicaId, { offset, logStartOffset, brokerEpoch: replicaEpoch })
     if (problem !== undefined) refused.set(target, problem)

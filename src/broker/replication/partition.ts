@@ -240,8 +240,8 @@ export class Partition {
   }
 
   /** The reason why a fetch cannot be served, checked in Kafka's order, or undefined. */
-  fetchProblem(asked: AskedPosition): FetchProblem | undefined {
-    return fetchProblem(this.#around.rules, this.log, this.#role.epoch, asked)
+  fetchProblem(asked: AskedPosition, isFollower: boolean): FetchProblem | undefined {
+    return fetchProblem(this.#around.rules, this.log, this.#role.epoch, asked, isFollower)
   }
 
   /** The error for a request with this leader epoch, or undefined. −1 means unknown. */
