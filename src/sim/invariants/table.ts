@@ -20,6 +20,7 @@ import { cleanStop } from './disk/clean-stop.ts'
 import { compaction } from './disk/compaction.ts'
 import { compactionRemoves } from './disk/compaction-removes.ts'
 import { directoryIsLocked } from './disk/directory-is-locked.ts'
+import { emptyBatches } from './disk/empty-batches.ts'
 import { filesAreDurable } from './disk/files-are-durable.ts'
 import { flushedIsDurable } from './disk/flushed-is-durable.ts'
 import { indexesAreComplete } from './disk/indexes-are-complete.ts'
@@ -194,6 +195,7 @@ const disk: readonly AnyInvariant[] = [
   segmentsRollWhenFull,
   indexesAreComplete,
   compactionRemoves,
+  emptyBatches,
 ]
 
 const replicas: readonly AnyInvariant[] = [

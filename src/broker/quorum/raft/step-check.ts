@@ -115,6 +115,8 @@ function checkNewRole(transition: Transition): void {
   const { nowUs, timeouts, log } = around
   const reachesAll = (kind: PeerRequest['kind']): boolean =>
     otherVoters(around).every((id) => sent(effects, kind).some(({ to, turn }) => to === id && turn === after.turn))
+  const isLaterEpoch = after.election.epoch > before.election.epoch
+  const hasVoted = before.election.votedFor === undefined && after.election.votedFor !== undefined
   if (event.type === 'deadline') assert(nowUs >= before.role.deadlineUs, 'a role does not time out early')
   switch (role.kind) {
     case 'prospective':
@@ -133,9 +135,11 @@ function checkNewRole(transition: Transition): void {
       assert(hasBestSuccessorFirst(before.role, effects), 'a leader prefers the successor with the longest log')
       return assert(reachesAll('end-epoch'), 'a leader announces its resignation')
     case 'follower':
+      assert(isLaterEpoch || before.role.kind !== 'follower', 'a follower keeps its role within an epoch')
       assert(!role.hasFetched, 'a new follower has not heard from its leader')
       return assert(role.isFetching === log.heldEnd >= log.endOffset, 'a new follower fetches when its log is flushed')
     case 'unattached':
+      assert(isLaterEpoch || hasVoted || event.type !== 'request', 'only a new epoch or a vote detaches a node')
       return assert(isVoter(around) || role.deadlineUs <= nowUs, 'an observer looks for a leader at once')
   }
 }

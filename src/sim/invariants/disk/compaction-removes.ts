@@ -1,5 +1,6 @@
 import { batchDeleteHorizon } from '../../../protocol/record-batch.ts'
 import { abortedBatches } from '../../facts/last-records.ts'
+import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
 
@@ -12,9 +13,10 @@ export const compactionRemoves: Invariant<Map<Replica, number>> = {
   scope: 'node',
   initial: () => new Map(),
   on: {
-    CleaningBegun(begunMs, { replica }) {
-      const isAlone = !replica.node.isInCluster && replica.role === 'leader'
-      begunMs.set(replica, isAlone ? replica.node.wallMs : -Infinity)
+    CleaningBegun(begunMs, { replica, removesTombstones }, model) {
+      begunMs.set(replica, removesTombstones ? replica.node.wallMs : -Infinity)
+      if (removesTombstones || !areAllInSync(model, replica)) return undefined
+      return `the cleaner keeps the expired tombstones of ${replica.name}, although every replica is in sync`
     },
     LogCleaned(begunMs, { replica, endOffset }) {
       const { name, startOffset } = replica
@@ -43,4 +45,15 @@ export const compactionRemoves: Invariant<Map<Replica, number>> = {
       })
     },
   },
+}
+
+/** Whether the node must know that all replicas are in the ISR. Its image may be ahead of what it has reported. */
+function areAllInSync({ metadataHistory, leaderships }: Model, replica: Replica): boolean {
+  const { log, node, role } = replica
+  if (log === undefined || role === 'none') return false
+  return metadataHistory.since(node.imageEnd).every(({ partitions }) => {
+    const partition = partitions.get(log.key)
+    const adopted = role === 'leader' ? (leaderships.of(replica)?.isr ?? []) : partition?.isr
+    return partition?.replicas.every((id) => partition.isr.includes(id) && adopted?.includes(id)) === true
+  })
 }

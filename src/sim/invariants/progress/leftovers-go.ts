@@ -1,12 +1,13 @@
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant } from '../invariant.ts'
+import type { Replica } from '../../model/nodes/replica.ts'
+import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 import { Waits } from './waits.ts'
 
 export const leftoversGo: Invariant<Waits> = {
   name: 'L7 leftovers go',
   statement:
-    'The directory of a removed replica, and the segments that the cleaner has replaced, are deleted after file.delete.delay.ms.',
+    'The directory of a removed replica, and the segments that the cleaner has replaced, are deleted after file.delete.delay.ms. The producer snapshots of earlier shutdowns are deleted at the next start.',
   source: 'Kafka documentation, file.delete.delay.ms',
   kind: 'liveness',
   scope: 'node',
@@ -14,6 +15,7 @@ export const leftoversGo: Invariant<Waits> = {
   on: {
     // The next cleaning may give other files the same names.
     SegmentsCleaned: (waits) => waits.clear(),
+    LogLoaded: (_, { replica }) => checkSnapshots(replica),
     NodeTick(waits, fact, model) {
       const node = model.node(fact.node)
       return checkEach(leftoversOf(node), ({ path, partition }) => {
@@ -25,6 +27,16 @@ export const leftoversGo: Invariant<Waits> = {
       })
     },
   },
+}
+
+/** Only the newest snapshot may be elsewhere than at the base offset of a segment. */
+function checkSnapshots({ name, node }: Replica): Outcome {
+  const disk = node.disk()
+  const bases = new Set(disk.numbered(name, 'log').map(({ offset }) => offset))
+  return checkEach(
+    disk.numbered(name, 'snapshot').slice(0, -1),
+    ({ offset }) => bases.has(offset) || `${name} is loaded, but keeps the outdated producer snapshot at ${offset}`,
+  )
 }
 
 function leftoversOf(node: Node): readonly { readonly path: string; readonly partition: string }[] {
