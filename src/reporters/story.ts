@@ -35,7 +35,7 @@ export function storyLines(shrunk: ShrunkFailure): readonly string[] {
   return [
     `${headline(violation)}: ${asClause(whatIsWrong(violation))}`,
     `  Observed: ${violation.message} (${violation.invariant})`,
-    `Seed ${shrunk.seed} of ${who}, shrunk to the smallest plan that fails:`,
+    `Seed ${shrunk.seed} of ${who}, shrunk to ${shrunk.isMinimal ? 'the smallest' : 'a smaller'} plan that fails:`,
     ...sentences,
     ...ending,
   ]

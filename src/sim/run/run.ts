@@ -250,7 +250,9 @@ export class Run implements RunContext {
   #onResponse(response: SeenResponse): void {
     this.#arrivals?.announce(response)
     const { api, server, clientId } = response.request
+    const wasCorrect = this.violations.length === 0
     this.#byNode.get(server)!.site.onResponse(response)
+    if (wasCorrect && this.violations.length > 0) this.timeline?.addJudged(response)
     this.#verdict = this.faults.onMessage({ kind: 'response', api: api.key, node: server, clientId }, this.#verdict)
   }
 

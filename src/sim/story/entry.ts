@@ -16,14 +16,17 @@ export interface Line {
   readonly what: string
   /**
    * - `decision`: a choice that can violate an invariant, such as an election or a move of the high watermark.
+   * - `judged`: the response that violated the invariant, if no other line describes it.
    * - `routine`: work that rarely explains a failure.
    * - `wait`: a request that was pending or kept failing when the run stopped making progress.
    */
-  readonly kind?: 'decision' | 'routine' | 'wait'
+  readonly kind?: 'decision' | 'judged' | 'routine' | 'wait'
   /** The name of a partition's directory, such as `orders-0`. For a group, it is the partition that stores the group. */
   readonly partition?: string
   /** The offsets of the partition that it affects, as `[start, end)`. */
   readonly offsets?: readonly [number, number]
   readonly group?: string
   readonly transactionalId?: string
+  /** The client id, if the line matters only to a violation that names it. */
+  readonly client?: string
 }

@@ -3,7 +3,7 @@
 import type { Listeners } from '../model/facts.ts'
 
 /** Ids that are shorter could occur in other words, and are readable anyway. */
-const ID_LENGTH_MIN = 16
+const ID_LENGTH_MIN = 14
 
 /** Replaces the random ids of group members by the names of their clients. A client's second member is `worker-1#2`. */
 export class MemberNames {

@@ -12,10 +12,11 @@ import type { TimelineEntry } from './entry.ts'
 
 /** This many of the last faults are always shown. */
 const FAULTS_SHOWN = 3
+const ENTRIES_MIN = 3
 
 const SCORE = {
   fault: 50,
-  kind: { decision: 30, routine: -20, wait: 50, other: 5 },
+  kind: { decision: 30, judged: 200, routine: -20, wait: 50, other: 5 },
   /** The entry is about the violation's partition or group, about what that depends on, or about another one. */
   scope: { same: 40, related: 15, other: -60, none: 0 },
   offset: 35,
@@ -33,6 +34,8 @@ const SCORE = {
   recent: 20,
   /** For each entry of the same type that the story already has. */
   repeated: -22,
+  /** A story ends early instead of showing an entry that is worth less than this. */
+  min: 35,
 } as const
 
 interface Concern {
@@ -40,8 +43,11 @@ interface Concern {
   readonly partitions: ReadonlySet<string>
   readonly groups: ReadonlySet<string | undefined>
   readonly transactionalIds: ReadonlySet<string | undefined>
+  readonly clients: ReadonlySet<string | undefined>
   readonly offsets: readonly number[]
   readonly names: ReadonlySet<string>
+  /** The names other than those of nodes and epochs. */
+  readonly subjects: ReadonlySet<string>
   readonly stems: ReadonlySet<string>
 }
 
@@ -61,7 +67,9 @@ export function selectEntries(
     const worth = (entry: TimelineEntry): number =>
       scores.get(entry)! + SCORE.repeated * types.filter((type) => type !== undefined && type === entry.type).length
     const left = entries.filter((entry) => !taken.has(entry))
-    taken.add(left.reduce((best, entry) => (worth(entry) >= worth(best) ? entry : best)))
+    const next = left.reduce((best, entry) => (worth(entry) >= worth(best) ? entry : best))
+    if (worth(next) < SCORE.min && taken.size >= ENTRIES_MIN) break
+    taken.add(next)
   }
   return entries.filter((entry) => taken.has(entry))
 }
@@ -76,7 +84,8 @@ function entriesUpTo(concern: Concern, timeline: readonly TimelineEntry[]): read
   const verdict = timeline.findIndex(({ who }) => who === 'verdict')
   return timeline.filter((entry, index) => {
     if (entry.event > concern.violation.event) return false
-    return verdict < 0 || index < verdict || (entry.kind === 'decision' && scopeOf(entry, concern) === 'same')
+    if (verdict < 0 || index < verdict || entry.kind === 'judged') return true
+    return entry.kind === 'decision' && scopeOf(entry, concern) === 'same'
   })
 }
 
@@ -102,10 +111,12 @@ function concernOf(violation: Violation, entries: readonly TimelineEntry[]): Con
   return {
     violation,
     groups,
+    clients: new Set(entries.map(({ client }) => client).filter(isNamed)),
     transactionalIds: new Set(ofTransactions.map(({ transactionalId }) => transactionalId)),
     partitions: new Set(partitions.filter((name) => name !== undefined)),
     offsets: offset === undefined ? (message.match(/(?<=offset )\d+/g) ?? []).map(Number) : [offset],
     names: namesIn(message),
+    subjects: new Set([...namesIn(message)].filter((name) => !/^(node|epoch|generation) /.test(name))),
     stems: stemsIn(message),
   }
 }
@@ -142,27 +153,29 @@ function relevanceOf(entry: TimelineEntry, concern: Concern): number {
 }
 
 function scopeOf(entry: TimelineEntry, concern: Concern): keyof typeof SCORE.scope {
-  const { who, group, transactionalId, partition, what, type } = entry
-  const { groups, transactionalIds, partitions } = concern
+  const { who, client, group, transactionalId, partition, what, type } = entry
+  const { clients, groups, transactionalIds, partitions } = concern
+  if (client !== undefined) return clients.has(client) && groups.size === 0 && partitions.size === 0 ? 'same' : 'other'
   if (transactionalId !== undefined && transactionalIds.size > 0)
     return transactionalIds.has(transactionalId) ? 'same' : 'other'
   if (group !== undefined) return groups.has(group) ? 'same' : 'other'
   if (partition === undefined) {
     // The lines of programs have no fields, but may name a partition.
     if ([...partitions].some((name) => what.includes(name))) return 'same'
+    if (type === undefined && [...namesIn(what)].some((name) => concern.subjects.has(name))) return 'same'
     if (who !== 'metadata' || groups.size > 0) return 'none'
     const topics = [...partitions].map((name) => name.slice(0, name.lastIndexOf('-')))
     if (what.split(' ').some((word) => topics.includes(word))) return 'same'
     return [...namesIn(what)].some((name) => concern.names.has(name)) ? 'related' : 'none'
   }
   if (partitions.has(partition)) return groups.size === 0 || type?.startsWith('Coordinator') ? 'same' : 'related'
-  return partitions.size === 0 && partition === METADATA_DIRECTORY ? 'related' : 'other'
+  return partitions.size === 0 && clients.size === 0 && partition === METADATA_DIRECTORY ? 'related' : 'other'
 }
 
 /** The things that a sentence names: `orders-0`, `worker-1`, `node 2`, `epoch 7`. A node has one name in all its roles. */
 function namesIn(text: string): ReadonlySet<string> {
   const names =
-    text.match(/\b[a-z][\w.]*(?:-[\w.]*\w)+(?:#\d+)?|\b(?:node|broker|epoch|generation|producer|id) \d+/g) ?? []
+    text.match(/\b[a-z][\w.]*(?:-[\w.]*\w)+(?:#\d+)?|\b(?:node|broker|epoch|generation|producer|schema|id) \d+/g) ?? []
   return new Set(names.map((name) => name.replace(/^(node-|broker )/, 'node ')))
 }
 

@@ -2,11 +2,13 @@
 
 import { OFFSETS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
 import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
-import type { SeenRequest } from '../facts/wire-tap.ts'
+import { outcomeOf } from '../facts/response-outcome.ts'
+import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import { describeFault } from '../faults/describe.ts'
 import type { Fact, Listeners } from '../model/facts.ts'
 import type { Model } from '../model/model.ts'
 import type { Fault } from '../plan/plan.ts'
+import { controllerLines } from './controller-lines.ts'
 import type { Line, TimelineEntry } from './entry.ts'
 import { groupLines } from './group-lines.ts'
 import { logLines } from './log-lines.ts'
@@ -16,6 +18,7 @@ import type { Narration } from './narration.ts'
 import { quorumLines } from './quorum-lines.ts'
 import { replicationLines } from './replication-lines.ts'
 import { responseLines } from './response-lines.ts'
+import { securityLines } from './security-lines.ts'
 import { transactionLines, transactionResponseLines } from './transaction-lines.ts'
 import { Waits } from './waits.ts'
 
@@ -27,8 +30,10 @@ const narrations: readonly Narration[] = [
   logLines,
   replicationLines,
   quorumLines,
+  controllerLines,
   groupLines,
   transactionLines,
+  securityLines,
   ...ofResponses,
 ]
 
@@ -43,6 +48,8 @@ export class Timeline {
   readonly #options: TimelineOptions
   readonly #entries: TimelineEntry[] = []
   readonly #waits = new Waits()
+  /** The request whose response was described last. */
+  #described: SeenRequest | undefined
 
   constructor(options: TimelineOptions) {
     this.#options = options
@@ -76,6 +83,16 @@ export class Timeline {
     this.add('fault', isDeclined ? `declined: ${what}` : what)
   }
 
+  /** Adds the response that has just violated an invariant, unless it has a line. Most responses have none. */
+  addJudged({ request, body }: SeenResponse): void {
+    if (request === this.#described) return
+    const { moment, nameOf } = this.#options
+    const ageMs = Math.round((moment().atUs - request.atUs) / 1000)
+    const asked = `${request.api.name}${ageMs === 0 ? '' : `, sent ${ageMs} ms earlier`}`
+    const what = `responds to ${nameOf(request.client)}: ${asked}: ${outcomeOf(body)}`
+    this.add(nameOf(request.server), { what, kind: 'judged' }, 'JudgedResponse')
+  }
+
   /** Adds who is waiting for what at this moment. `isActive` excludes machines whose process is down or has finished. */
   addWaits(isActive: (node: number) => boolean): void {
     const { moment, nameOf } = this.#options
@@ -93,6 +110,7 @@ export class Timeline {
       const request = ofResponses.includes(narration) && 'request' in fact ? (fact.request as SeenRequest) : undefined
       const prefix = request === undefined ? '' : `responds to ${nameOf(request.client)}: `
       for (const line of [describe(fact, model) ?? []].flat()) {
+        this.#described = 'isFromClient' in fact ? fact.request : (request ?? this.#described)
         this.add(nameOf(fact.node), { ...storedIn(line.group, model), ...line, what: prefix + line.what }, fact.type)
       }
     }

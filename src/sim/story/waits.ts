@@ -1,6 +1,7 @@
 /** Finds out from the wire who waits for what: requests without a response, and requests that keep failing. */
 
 import { errorCode, errorName } from '../../protocol/errors.ts'
+import { firstError } from '../facts/response-outcome.ts'
 import type { SeenRequest } from '../facts/wire-tap.ts'
 import type { Listeners } from '../model/facts.ts'
 import type { Line } from './entry.ts'
@@ -34,7 +35,7 @@ export class Waits {
       const exchange = this.#exchangeOf(request)
       const error = firstError(body)
       exchange.unansweredSinceUs = undefined
-      if (error === undefined) exchange.failure = undefined
+      if (error === errorCode.NONE) exchange.failure = undefined
       else if (exchange.failure?.error === error) exchange.failure.count++
       else exchange.failure = { error, sinceUs: request.atUs, count: 1 }
     },
@@ -66,14 +67,4 @@ export class Waits {
     this.#exchanges.set(key, exchange)
     return exchange
   }
-}
-
-/** The first error code at any depth of a response. */
-function firstError(value: unknown): number | undefined {
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return undefined
-  for (const [name, field] of Object.entries(value)) {
-    const error = name === 'errorCode' ? (field as number) : firstError(field)
-    if (error !== undefined && error !== errorCode.NONE) return error
-  }
-  return undefined
 }

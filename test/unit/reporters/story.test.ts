@@ -58,6 +58,25 @@ describe('the story of a failure', () => {
     expect(text).not.toContain('orders-1')
   })
 
+  test('shows the logins of the client that the violation names, and the response that it is about', () => {
+    const login = (event: number, client: string): TimelineEntry => ({
+      ...{ atUs: event, event, who: 'node-1', type: 'LoginEnded', client },
+      kind: 'decision',
+      what: `accepts the login of ${client}`,
+    })
+    const at = { atUs: 99, event: 99 }
+    const violation: Violation = { ...at, kind: 'safety', invariant: 'S40', message: 'node 1 served tenant-1' }
+    const timeline: TimelineEntry[] = [
+      ...Array.from({ length: 20 }, (_, index) => login(index, index === 0 ? 'tenant-1' : `writer-${index}`)),
+      { ...at, who: 'verdict', what: 'S40' },
+      { ...at, who: 'node-1', what: 'responds with no error', kind: 'judged' },
+    ]
+    const text = storyLines(shrunkFailure({ violation, timeline })).join('\n')
+    expect(text).toContain('accepts the login of tenant-1')
+    expect(text).toContain('responds with no error')
+    expect(text.match(/writer-/g)).toHaveLength(1)
+  })
+
   test('tells like entries that follow one another once, with their number', () => {
     const again = { atUs: 5, event: 5, who: 'broker', what: 'starts, and must recover' }
     const lines = storyLines(shrunkFailure({ timeline: [again, { ...again, event: 6 }, { ...again, event: 7 }] }))
@@ -77,6 +96,7 @@ describe('the story of a failure', () => {
     const text = storyLines(shrunkFailure({ reproduced: 1, isMinimal: false })).join('\n')
     expect(text).toContain('NOT reproduced: 1 of 2')
     expect(text).toContain('stopped early')
+    expect(text).toContain('shrunk to a smaller plan')
   })
 
   test('tells apart a broken promise, no progress, and a bug of the simulator', () => {

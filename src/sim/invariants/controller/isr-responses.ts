@@ -55,7 +55,7 @@ function resultProblem(
     )
   if (expected.includes(errorCode.NONE) && states.some(addsLeaving)) expected.push(errorCode.INELIGIBLE_REPLICA)
   if (!expected.includes(code === errorCode.NEW_LEADER_ELECTED ? errorCode.NONE : code)) {
-    return `${responds} instead of ${expected.map(errorName).join(' or ') || 'waiting for a commit'}`
+    return `${responds} instead of ${[...new Set(expected)].map(errorName).join(' or ') || 'waiting for a commit'}`
   }
   const versions = committed.flatMap((state) => state.partition(asked.topicId, asked.partitionIndex) ?? [])
   const next = versions.find(({ partitionEpoch }) => partitionEpoch > asked.partitionEpoch)

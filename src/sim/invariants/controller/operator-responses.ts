@@ -100,7 +100,7 @@ function reassignmentProblems(fact: Responded): readonly string[] | undefined {
       reassignmentCode(fact.term, state, partitionIn(state), { target, allowReplicationFactorChange }),
     )
     const responds = `responds to ${target === null ? 'the cancellation' : `the target ${listed(target)}`} of ${name}-${partitionIndex} with ${errorName(code)}`
-    if (!expected.includes(code)) return `${responds} instead of ${expected.map(errorName).join(' or ')}`
+    if (!expected.includes(code)) return `${responds} instead of ${[...new Set(expected)].map(errorName).join(' or ')}`
     const isRepeated = entries.filter((each) => each.name === name && each.partitionIndex === partitionIndex).length > 1
     const isDone = (each: CommittedPartition | undefined): boolean =>
       each !== undefined &&

@@ -2,6 +2,7 @@
 
 import { CheckFailed } from '../check-failed.ts'
 import { mayFollow, schemaWords, subjects } from './schemas.ts'
+import { SCHEMA_TOPIC } from './writers-are-fenced.ts'
 
 export const ONE_SCHEMA_PER_ID = 'no id means two schemas'
 export const ONLY_COMPATIBLE = 'no incompatible schema is accepted'
@@ -24,6 +25,7 @@ export interface ListedVersion extends Registration {
  */
 export class RegistryModel {
   readonly #schemaOfId = new Map<number, string>()
+  readonly #firstSubjectOfId = new Map<number, string>()
   readonly #versions = new Map(subjects.map((subject) => [subject, new Map<number, string>()]))
   readonly #registrations: Registration[] = []
 
@@ -41,14 +43,14 @@ export class RegistryModel {
     const known = this.#schemaOfId.get(id) ?? schema
     this.#schemaOfId.set(id, known)
     if (known !== schema) {
-      throw new CheckFailed(
-        ONE_SCHEMA_PER_ID,
-        `id ${id} meant ${schemaWords(known)} and now means ${schemaWords(schema)}`,
-      )
+      const meant = `${schemaWords(known)} in ${this.#firstSubjectOfId.get(id) ?? 'a look-up'}`
+      const message = `id ${id} meant ${meant} and now means ${schemaWords(schema)}`
+      throw new CheckFailed(ONE_SCHEMA_PER_ID, message, { partition: `${SCHEMA_TOPIC}-0` })
     }
   }
 
   onRegistered({ subject, id, schema }: Registration): void {
+    if (!this.#schemaOfId.has(id)) this.#firstSubjectOfId.set(id, subject)
     this.onId(id, schema)
     if (!this.#versions.has(subject)) return
     const known = this.find(subject, schema)

@@ -14,6 +14,7 @@ import { ITERATIONS_MIN, SCRAM } from '../../../wire/sasl/scram.ts'
 import { bytesOfText } from '../../../wire/sasl/text.ts'
 import { promised } from '../../../world/promises.ts'
 import { BROKER_PORT } from '../../devices/ports.ts'
+import { firstError, outcomeOf } from '../../facts/response-outcome.ts'
 import type { Plan } from '../../plan/plan.ts'
 import {
   ADMIN_USER,
@@ -29,7 +30,6 @@ import { hostNameOf, nodesIn } from '../../plan/topology.ts'
 import type { Machine } from '../program.ts'
 import { anyAcl } from './probes.ts'
 import { RawConnection, type RawRequest, rawRequest } from './raw-connection.ts'
-import { firstError, outcomeOf } from './tenant.ts'
 
 const RETRY_MS = 500
 /** A change that must succeed may wait for a controller with a slow disk. */

@@ -1,9 +1,9 @@
 /** One visit of a tenant. It checks nothing itself: the invariants about security see its requests on the wire. */
 
-import { errorName } from '../../../protocol/errors.ts'
 import { encodeBatch } from '../../../protocol/record-batch-encode.ts'
 import type { ClientSasl } from '../../../wire/sasl/client-sasl.ts'
 import { bytesOfText, toBase64Url } from '../../../wire/sasl/text.ts'
+import { outcomeOf } from '../../facts/response-outcome.ts'
 import type { TenantGaveUp } from '../../model/security/sessions.ts'
 import { FIRST_PASSWORD, TENANT_USERS, type Visit } from '../../plan/security.ts'
 import type { Machine } from '../program.ts'
@@ -68,18 +68,4 @@ async function logIn({ machine, connection }: Surroundings, login: NonNullable<V
     mechanism === 'OAUTHBEARER' ? { mechanism, token: `${parts.join('.')}.` } : { mechanism, username: user, password }
   const isAccepted = await connection.logIn(sasl)
   machine.log(`${isAccepted ? 'logs in' : 'fails to log in'} as ${user} with ${mechanism} and the ${password} password`)
-}
-
-/** For the timeline: the first error of a response, and its throttle time. */
-export function outcomeOf(response: object | undefined): string {
-  if (response === undefined) return 'no response'
-  const { throttleTimeMs = 0 } = response as { throttleTimeMs?: number }
-  return `${errorName(firstError(response))}${throttleTimeMs > 0 ? `, throttled for ${throttleTimeMs} ms` : ''}`
-}
-
-/** 0 if no part of a response has an error. */
-export function firstError(part: unknown): number {
-  if (typeof part !== 'object' || part === null || part instanceof Uint8Array) return 0
-  const own = 'errorCode' in part ? Number(part.errorCode) : 0
-  return Object.values(part).reduce((code: number, inner) => code || firstError(inner), own)
 }

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
+import type { SeenRequest } from '../../../../src/sim/facts/wire-tap.ts'
 import { MemberNames } from '../../../../src/sim/story/member-names.ts'
 import { Timeline } from '../../../../src/sim/story/timeline.ts'
 import { CLIENT, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
@@ -65,5 +66,22 @@ test('the waits are the requests without a response and those that keep failing,
   expect(lines(({ kind }) => kind === 'wait')).toEqual([
     'worker-1: keeps getting COORDINATOR_LOAD_IN_PROGRESS for ListGroups from node-1 (4 times in 9 s)',
     'worker-1: has waited 5 s for a response to ListGroups from node-3',
+  ])
+})
+
+test('the response that violates an invariant gets a line, unless it has one', () => {
+  const { cluster, timeline, lines } = recorded()
+  const seen: SeenRequest[] = []
+  cluster.model.listen({ Request: ({ request }) => void seen.push(request) })
+  const refusal = { errorCode: errorCode.COORDINATOR_NOT_AVAILABLE, producerId: -1, groups: [] }
+  const respond = cluster.request(1, apis.listGroups, {})
+  cluster.pass(300)
+  respond(refusal)
+  timeline.addJudged({ request: seen[0]!, body: refusal })
+  cluster.request(1, apis.initProducerId, { transactionalId: null })(refusal)
+  timeline.addJudged({ request: seen[1]!, body: refusal })
+  expect(lines(() => true)).toEqual([
+    'node-1: responds to worker-1: ListGroups, sent 300 ms earlier: COORDINATOR_NOT_AVAILABLE',
+    'node-1: responds to worker-1: no producer id: COORDINATOR_NOT_AVAILABLE',
   ])
 })
