@@ -7,7 +7,7 @@ import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 export const committedRecordsStay: Invariant<Map<Replica, number>> = {
   name: 'S2 committed records stay',
   statement:
-    'Below its high watermark, every replica has exactly the committed records. No replica truncates a committed record.',
+    'Below its high watermark, every replica has exactly the committed records. No replica truncates a committed record, unless compaction has removed it before its leader\'s first batch.',
   source: 'KIP-101; KIP-279',
   initial: () => new Map(),
   on: {
@@ -19,7 +19,11 @@ export const committedRecordsStay: Invariant<Map<Replica, number>> = {
       const { log, node } = replica
       shorten(compared, replica, endOffset)
       if (log === undefined) return
-      const lost = replica.batchesFrom(endOffset).find((batch) => log.fateOf(batch) === 'committed')
+      // The leader that asked for the truncation may have been replaced since.
+      const leaders = log.replicas.filter((other) => other !== replica && other.epochsLed.has(replica.leaderEpoch))
+      const lost = replica
+        .batchesFrom(endOffset)
+        .find((batch) => log.fateOf(batch) === 'committed' && !leaders.some((one) => log.isCompactedAway(batch, one)))
       if (lost === undefined) return true
       const { baseOffset: offset, leaderEpoch } = lost.header
       const message = `${node.name} truncated ${log.name} to ${endOffset} and removed the record of epoch ${leaderEpoch} at ${offset}, but offsets below ${log.endOffset} are committed`

@@ -123,6 +123,14 @@ export class PartitionLogState {
     return this.releases.find(isGone) ?? (this.holds(batch) ? 'committed' : 'pending')
   }
 
+  /** Whether a cleaning has reached the batch, and the replica has copied the log without it. */
+  isCompactedAway({ header }: Batch, replica: Replica): boolean {
+    const isCleaned = this.releases.some(
+      ({ reason, endOffset }) => reason === 'compaction' && header.lastOffset < endOffset,
+    )
+    return isCleaned && header.lastOffset < (replica.batches[0]?.header.baseOffset ?? 0)
+  }
+
   applyEpoch(epoch: number): void {
     if (epoch !== this.#epochStarts.at(-1)?.epoch) this.#epochStarts.push({ epoch, atUs: this.#model.nowUs })
   }
