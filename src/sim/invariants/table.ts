@@ -26,6 +26,7 @@ import { flushedIsDurable } from './disk/flushed-is-durable.ts'
 import { indexesAreComplete } from './disk/indexes-are-complete.ts'
 import { lossIsNoticed } from './disk/loss-is-noticed.ts'
 import { problemsHaveACause } from './disk/problems-have-a-cause.ts'
+import { segmentsAreMerged } from './disk/segments-are-merged.ts'
 import { segmentsRollWhenFull } from './disk/segments-roll-when-full.ts'
 import { storageRefinement } from './disk/storage-refinement.ts'
 import { survivesFullDisk } from './disk/survives-full-disk.ts'
@@ -196,6 +197,7 @@ const disk: readonly AnyInvariant[] = [
   indexesAreComplete,
   compactionRemoves,
   emptyBatches,
+  segmentsAreMerged,
 ]
 
 const replicas: readonly AnyInvariant[] = [

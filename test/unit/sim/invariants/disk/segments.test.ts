@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { assignOffsets } from '../../../../../src/protocol/record-batch-patch.ts'
 import { compactionRemoves } from '../../../../../src/sim/invariants/disk/compaction-removes.ts'
 import { indexesAreComplete } from '../../../../../src/sim/invariants/disk/indexes-are-complete.ts'
+import { segmentsAreMerged } from '../../../../../src/sim/invariants/disk/segments-are-merged.ts'
 import { segmentsRollWhenFull } from '../../../../../src/sim/invariants/disk/segments-roll-when-full.ts'
 import { keyed } from '../../../../support/broker/cleaner-fixture.ts'
 import { batch, concatenated, logName, orders } from '../judge.ts'
@@ -65,5 +66,21 @@ test.each([
   for (const [at, bytes] of batches.entries()) assignOffsets(bytes, 0, at, 0)
   broker.files.set(logName(orders, 0), concatenated(...batches))
   broker.event({ type: 'LogCleaned', partition: orders, endOffset })
+  expect(broker.violations).toEqual(problem === undefined ? [] : [expect.stringContaining(problem)])
+})
+
+test.each([
+  [500, true, undefined],
+  [501, false, undefined],
+  [501, true, 'merges 1001 bytes into segment 0'],
+  [500, false, 'segments 0 and 5 are not merged'],
+])('segments of 500 and %i bytes, of at most 1000; merged: %s', (bytes, isMerged, problem) => {
+  const broker = new TimedBroker({ 'log.segment.bytes': '1000' }, {}, [segmentsAreMerged])
+  for (const [offset, size] of Object.entries({ 0: 500, 5: bytes, 9: 0 }))
+    broker.files.set(logName(orders, Number(offset)), new Uint8Array(size))
+  broker.event({ type: 'CleaningBegun', partition: orders, endOffset: 9, removesTombstones: true })
+  if (isMerged) broker.files.delete(logName(orders, 5))
+  broker.event({ type: 'SegmentsCleaned', partition: orders, baseOffset: 0, endOffset: isMerged ? 9 : 5 })
+  broker.event({ type: 'LogCleaned', partition: orders, endOffset: 9 })
   expect(broker.violations).toEqual(problem === undefined ? [] : [expect.stringContaining(problem)])
 })
