@@ -35,6 +35,7 @@ export function outsidersOf(
 function ledPartitions({ model: { metadata } }: Site): readonly LedPartition[] {
   return [...metadata.partitions.values()].flatMap((partition) => {
     const broker = metadata.brokers.get(partition.leader)
-    return broker === undefined || partition.isRecovering ? [] : [{ ...partition, brokerEpoch: broker.brokerEpoch }]
+    if (broker === undefined || partition.isRecovering) return []
+    return [{ ...partition, topic: metadata.topics.get(partition.topicId)!, brokerEpoch: broker.brokerEpoch }]
   })
 }

@@ -38,7 +38,10 @@ const runner = new SeedRunner(build, options.jobs, { NODE_V8_COVERAGE: profiles 
 async function runSeed(seed: number): Promise<void> {
   const run = await runner.run({ seed, on: [], secondsMax: RUN_SECONDS_MAX })
   if (run === undefined) throw new Error(`Seed ${seed} ran out of time or memory.`)
-  if (run.violation !== null) failures.push(`Seed ${seed} fails: ${run.violation}`)
+  if (run.violation !== null) {
+    failures.push(`Seed ${seed} fails: ${run.violation}`)
+    print(failures.at(-1)!)
+  }
   for (const counter of run.counters) counters.add(counter)
   if (seed % 100 === 0) print(`${seed} of ${options.seeds} seeds`)
 }

@@ -1,4 +1,4 @@
-/** A request that a controller must refuse in any state, with the error that it must give. */
+/** A request that has the same outcome at a controller in any state, and that outcome. It is nearly always an error. */
 
 import type { Api } from '../../../protocol/apis.ts'
 import type { ErrorCode } from '../../../protocol/errors.ts'
@@ -22,6 +22,7 @@ export interface ClusterView {
 }
 
 export interface LedPartition {
+  readonly topic: string
   readonly topicId: Uuid
   readonly index: number
   readonly leader: number

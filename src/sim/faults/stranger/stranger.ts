@@ -1,6 +1,6 @@
 /**
- * A misconfigured or faulty node of another implementation. It sends requests to a controller that samsa's own nodes never
- * send, and reports the responses.
+ * A faulty node or administrator's tool of another implementation. It sends requests to a controller that samsa's own nodes
+ * and clients never send, and reports the responses.
  */
 
 import { decodeText } from '../../../broker/log/checkpoint-text.ts'
@@ -13,13 +13,18 @@ import { Peers } from '../../../wire/peers.ts'
 import type { Address } from '../../../world/network.ts'
 import type { World } from '../../../world/world.ts'
 import type { SimulatedMachines } from '../../devices/simulated-machines.ts'
+import { accessRequests } from './access-requests.ts'
 import { brokerRequests } from './broker-requests.ts'
 import type { ClusterView, InvalidRequest, LedPartition } from './invalid-request.ts'
 import { quorumRequests } from './quorum-requests.ts'
+import { settingRequests } from './setting-requests.ts'
+import { topicRequests } from './topic-requests.ts'
 
 export const STRANGER = { id: 997, hostName: 'stranger' } as const
 
-export const invalidRequests = { ...quorumRequests, ...brokerRequests } satisfies Record<string, InvalidRequest>
+export const peerRequests = { ...quorumRequests, ...brokerRequests }
+export const adminRequests = { ...topicRequests, ...settingRequests, ...accessRequests }
+export const invalidRequests = { ...peerRequests, ...adminRequests } satisfies Record<string, InvalidRequest>
 
 export type InvalidRequestName = keyof typeof invalidRequests
 

@@ -60,7 +60,15 @@ test('a node refuses a damaged download, and fetches the snapshot again', async 
 test('every invalid request gets its error', async () => {
   const requests = Object.keys(invalidRequests) as InvalidRequestName[]
   const faults = [at(1, 2000, { kind: 'invalid-requests', requests })]
-  const { violations, coverage } = await simulate({ ...plan, faults }, nodeHost())
+  // Without an authorizer, requests about ACLs are not examined.
+  const security = {
+    clients: 'PLAIN',
+    brokers: 'PLAIN',
+    controllers: 'PLAIN',
+    withoutAcls: 'allow',
+    steps: [],
+  } as const
+  const { violations, coverage } = await simulate({ ...plan, security, faults }, nodeHost())
   expect(violations).toEqual([])
   expect(coverage.get(checkedCounter(invalidRequestsAreRefused))).toBe(requests.length)
 })

@@ -2,14 +2,19 @@
 
 import { listOf, oneOf } from '../../../checks/checks.ts'
 import type { FaultKind } from '../../fault-kind.ts'
-import { type InvalidRequestName, invalidRequests as table } from '../../stranger/stranger.ts'
+import { adminRequests, type InvalidRequestName, peerRequests } from '../../stranger/stranger.ts'
 
 export interface InvalidRequests {
   readonly kind: 'invalid-requests'
   readonly requests: readonly InvalidRequestName[]
 }
 
-const names = Object.keys(table) as readonly InvalidRequestName[]
+const ofPeers = Object.keys(peerRequests) as readonly InvalidRequestName[]
+const ofAdmins = Object.keys(adminRequests) as readonly InvalidRequestName[]
+const names = [...ofPeers, ...ofAdmins]
+
+/** A description names at most this many requests. */
+const NAMED_MAX = 8
 
 export const invalidRequests: FaultKind<InvalidRequests> = {
   kind: 'invalid-requests',
@@ -17,9 +22,17 @@ export const invalidRequests: FaultKind<InvalidRequests> = {
   fields: { requests: listOf(oneOf(...names), names.length) },
   needs: 'several-nodes',
   weight: 0,
-  draw: (choose) => ({ requests: choose.several('requests', 8, 16, (each) => each.pick('request', names)) }),
+  draw: (choose) => ({
+    requests: [
+      ...choose.several('requests', 8, 16, (each) => each.pick('request', ofPeers)),
+      ...choose.shuffled('of-admins', ofAdmins).slice(0, 30),
+    ],
+  }),
   inject: ({ requests }, { stranger, node }) => stranger?.send(node, requests),
   simpler: ({ kind, requests }) =>
     requests.length < 2 ? [] : requests.map((request) => ({ kind, requests: [request] })),
-  describe: ({ requests }, { name }) => `a stranger sends ${name} invalid requests (${requests.join(', ')})`,
+  describe({ requests }, { name }) {
+    const more = requests.length > NAMED_MAX ? ` and ${requests.length - NAMED_MAX} more` : ''
+    return `a stranger sends ${name} invalid requests (${requests.slice(0, NAMED_MAX).join(', ')}${more})`
+  },
 }

@@ -91,7 +91,7 @@ function errorsOf(model: Model, node: number, state: PastState, alteration: Alte
     new Set(configs.map(({ name }) => name)).size < configs.length ||
     configs.some(
       ({ value, configOperation = SET }) =>
-        configOperation > SUBTRACT || (value === null && configOperation !== DELETE),
+        configOperation < SET || configOperation > SUBTRACT || (value === null && configOperation !== DELETE),
     )
   if (isMalformed) return [errorCode.INVALID_REQUEST]
   const settings = altered(state, alteration)
