@@ -154,7 +154,7 @@ export function epochCheckpointProblem(disk: DiskView, replica: Replica): string
     if (replica.isTruncated && (startOffset >= replica.endOffset || replica.batches.length === 0)) continue
     const first = begins.get(epoch)
     if (first === undefined && isLeftOver(replica, epoch, startOffset)) continue
-    const highest = Math.max(first ?? 0, Math.min(replica.startOffset, replica.endOffset))
+    const highest = Math.max(first ?? 0, Math.min(replica.startOffset, replica.endOffset), resumedAt(replica, epoch))
     // No epoch precedes 0, so it may begin in a gap that compaction has left.
     const lowest = epoch === 0 ? 0 : (first ?? 0)
     const isRight =
@@ -171,6 +171,12 @@ export function epochCheckpointProblem(disk: DiskView, replica: Replica): string
     noted.add(epoch)
   }
   return missingEpochProblem(replica, noted)
+}
+
+/** A log that retention has emptied forgets its epochs. If it then copies a gap, the epoch resumes at the first batch after that. */
+function resumedAt({ batches, startOffset }: Replica, epoch: number): number {
+  const header = batches[firstBatchFrom(batches, startOffset)]?.header
+  return header?.leaderEpoch === epoch ? header.baseOffset : 0
 }
 
 function readEpochCheckpoint(bytes: Uint8Array) {
