@@ -44,6 +44,18 @@ async function classicScript({ text }) {
   return script.replaceAll('</script', '<\\/script')
 }
 
+/** The fields of invariants and mutants that no page reads: their sources, and how to catch a mutant. */
+const UNUSED_FIELDS = /^ {2}((source|fault):\s+(['"]).*\3|invariants: \[[^\]]*\]),$/gm
+const withoutUnusedFields = {
+  name: 'without-unused-fields',
+  setup(bundler) {
+    bundler.onLoad({ filter: /[/\\]sim[/\\](invariants|mutants)[/\\].*\.ts$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replace(UNUSED_FIELDS, ''),
+      loader: 'ts',
+    }))
+  },
+}
+
 /** The code of the lessons, that of failure pages, and what they share, which is mostly the broker. */
 async function buildScripts() {
   const { outputFiles } = await build({
@@ -54,6 +66,7 @@ async function buildScripts() {
     outdir: 'dist/lab',
     bundle: true,
     splitting: true,
+    plugins: [withoutUnusedFields],
     format: 'esm',
     write: false,
   })

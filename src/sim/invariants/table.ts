@@ -117,6 +117,7 @@ import { shownIsCommitted } from './replicas/shown-is-committed.ts'
 import { tombstonesWaitForReplicas } from './replicas/tombstones-wait-for-replicas.ts'
 import { deletionsWaitForFollowers } from './replication/deletions-wait.ts'
 import { followersUseSessions } from './replication/fetch-sessions.ts'
+import { followersFlushFirst } from './replication/followers-flush-first.ts'
 import { followersKeepUp } from './replication/followers-keep-up.ts'
 import { highWatermark } from './replication/high-watermark.ts'
 import { highWatermarksAreKept } from './replication/high-watermarks-are-kept.ts'
@@ -222,6 +223,7 @@ const replication: readonly AnyInvariant[] = [
   replicasFollowTheImage,
   laggingFollowers,
   followersKeepUp,
+  followersFlushFirst,
   followersUseSessions,
   leadersThrottle,
   deletionsWaitForFollowers,

@@ -96,5 +96,8 @@ function checkCleared({ node, records, before, after }: Decision) {
     const what = `${isKept ? 'clears' : 'keeps'} the eligible leaders of ${partition} ${described(from)}`
     return { message: `controller ${node} changes the conditions of the ELR, and ${what}`, partition }
   }
-  return true
+  // A new topic has no ELR yet.
+  const isExempt = !before.tracksEligibleLeaders || records.some(({ type }) => type === 'TopicRecord')
+  if (isExempt || records.some(({ type }) => type === 'ClearElrRecord')) return true
+  return `controller ${node} changes the conditions of the ELR without a ClearElrRecord`
 }

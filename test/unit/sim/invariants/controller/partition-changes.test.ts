@@ -142,6 +142,11 @@ describeCases(elrChanges, create, [
     },
     'keeps the eligible leaders of orders-0',
   ],
+  [
+    'a new minimum comes with a clearing even if the ELR is empty',
+    (it) => it.commitMetadata(configRecord('min.insync.replicas', 3, 'orders')),
+    'without a ClearElrRecord',
+  ],
 ])
 
 describeCases(reassignments, create, [

@@ -5,6 +5,7 @@ import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
 import { deletionsWaitForFollowers } from '../../../../../src/sim/invariants/replication/deletions-wait.ts'
 import { followersUseSessions } from '../../../../../src/sim/invariants/replication/fetch-sessions.ts'
+import { followersFlushFirst } from '../../../../../src/sim/invariants/replication/followers-flush-first.ts'
 import { followersKeepUp } from '../../../../../src/sim/invariants/replication/followers-keep-up.ts'
 import { highWatermark } from '../../../../../src/sim/invariants/replication/high-watermark.ts'
 import { highWatermarksAreKept } from '../../../../../src/sim/invariants/replication/high-watermarks-are-kept.ts'
@@ -21,8 +22,8 @@ const LAG_MS = 1000
 
 /** All replicas have their roles and two records, which the followers have not confirmed. */
 class Replicas extends ClusterScript {
-  constructor(invariant: AnyInvariant) {
-    super(invariant, { 'replica.lag.time.max.ms': String(LAG_MS), 'replica.socket.timeout.ms': '500' })
+  constructor(invariant: AnyInvariant, settings: Readonly<Record<string, string>> = {}) {
+    super(invariant, { 'replica.lag.time.max.ms': String(LAG_MS), 'replica.socket.timeout.ms': '500', ...settings })
     for (const node of [1, 2, 3]) this.takeRole(node, 0)
     for (const baseOffset of [0, 1]) {
       const batch = encodeBatch(
@@ -285,4 +286,16 @@ function deleteRecords(cluster: Replicas, lowWatermark: number): void {
 describeCases(deletionsWaitForFollowers, create, [
   ['the low watermark is the start of all logs', (it) => deleteRecords(it, 0), null],
   ['it is not higher', (it) => deleteRecords(it, 1), 'the log of node 2 starts at 0'],
+])
+
+/** Every record must be flushed. Node 3 has flushed its two records up to this offset, and fetches at its log end. */
+function fetchAfterFlush(cluster: Replicas, endOffset: number): void {
+  cluster.trace(3, { type: 'LogFlushed', partition, endOffset })
+  const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset: 2, currentLeaderEpoch: 0 }] }]
+  cluster.request(1, apis.fetch, { sessionEpoch: -1, topics }, { client: 3 })
+}
+
+describeCases(followersFlushFirst, (invariant) => new Replicas(invariant, { 'log.flush.interval.messages': '1' }), [
+  ['a follower fetches after its flush', (it) => fetchAfterFlush(it, 2), null],
+  ['a follower fetches before its flush', (it) => fetchAfterFlush(it, 1), 'has flushed it only up to 1'],
 ])
