@@ -10,7 +10,10 @@ interface AnyFinding {
   readonly offsets: readonly number[]
 }
 
-/** Whether a finding is only about a batch of a producer that its leader did not know, or a row whose tombstone a replica missed. */
+/**
+ * Whether a finding is only about a batch of a producer that its leader did not know, a row whose tombstone a replica missed,
+ * or a consumer that was reset to a start offset which had moved back.
+ */
 export function isExplainedBy(releases: readonly Release[], finding: AnyFinding): boolean {
   const { anomaly, offsets } = finding
   // Each further copy needs an explanation of its own.
@@ -22,10 +25,18 @@ export function isExplainedBy(releases: readonly Release[], finding: AnyFinding)
     if (release.key !== finding.key) return false
     const hasOvertaken = finding.anomaly === 'int-nonmonotonic-send' && finding.offsets[1] === release.fromOffset
     if (release.reason === 'producer-expired' && hasOvertaken) return true
+    if ('servedDuring' in release && isResetToEarlierStart(finding, release)) return true
     if ('storedAgain' in release) return release.storedAgain.some((batch) => isAboutSecondCopy(finding, batch))
     if (release.reason !== 'compaction' || finding.anomaly !== 'row-went-back') return false
     return release.missed.some(({ keptValue }) => keptValue === finding.values.at(-1))
   })
+}
+
+/** One replica has deleted the consumer's position, and the reset takes it to the log start of a leader that has not. */
+function isResetToEarlierStart({ anomaly, offsets: [last = -1, next] }: AnyFinding, deletion: Deletion): boolean {
+  const isDeleted = deletion.fromOffset <= last + 1 && last + 1 < deletion.endOffset
+  const isLogStart = deletion.servedDuring.some(({ fromOffset }) => fromOffset === next)
+  return anomaly === 'nonmonotonic-poll' && isDeleted && isLogStart
 }
 
 /** The first copy must be unique and in the right order. */

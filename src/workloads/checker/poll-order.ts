@@ -18,7 +18,7 @@
  * the log end and be reset in either direction. A consumer that had not read beyond the truncation must keep its
  * position. It may skip an offset if every record known there may be gone. It may also skip what compaction
  * (`replaced`) or retention (`deletedBelow`) may have removed, in which case it continues at the log start. Neither
- * excuses going back.
+ * excuses going back, except as `explained-findings.ts` describes.
  */
 
 import { ascending, type Finding } from './anomalies.ts'

@@ -7,7 +7,7 @@ import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 export const committedRecordsStay: Invariant<Map<Replica, number>> = {
   name: 'S2 committed records stay',
   statement:
-    'Below its high watermark, every replica has exactly the committed records. No replica truncates a committed record, unless compaction has removed it before its leader\'s first batch.',
+    "Below its high watermark, every replica has exactly the committed records. No replica truncates a committed record, unless compaction has removed it before its leader's first batch.",
   source: 'KIP-101; KIP-279',
   initial: () => new Map(),
   on: {

@@ -43,3 +43,12 @@ test('a third copy needs an explanation of its own', () => {
   }
   expect([isExplainedBy(repeated, finding), isExplainedBy([...repeated, third], finding)]).toEqual([false, true])
 })
+
+test('a consumer may go back only from a deleted position, and only to the start of a leader that still has it', () => {
+  const goesBack = (last: number, next: number, release = deletion('x-0', 0, 11)) =>
+    isExplainedBy([release], { anomaly: 'nonmonotonic-poll', key: 'x-0', values: [], offsets: [last, next] })
+  expect(goesBack(6, 0)).toBe(true)
+  expect(goesBack(10, 0)).toBe(false)
+  expect(goesBack(6, 3)).toBe(false)
+  expect(goesBack(6, 0, { ...deletion('x-0', 0, 11), servedDuring: [] })).toBe(false)
+})
