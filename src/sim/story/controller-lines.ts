@@ -2,8 +2,8 @@
 
 import { apiByKey, apis } from '../../protocol/apis.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
+import { outcomeOf } from '../../protocol/response-outcome.ts'
 import type { Decoded } from '../../protocol/schema.ts'
-import { outcomeOf } from '../facts/response-outcome.ts'
 import { exchangeOf } from '../model/controller/controllers.ts'
 import type { FactOf } from '../model/facts.ts'
 import type { Model } from '../model/model.ts'

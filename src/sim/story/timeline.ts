@@ -2,7 +2,7 @@
 
 import { OFFSETS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
 import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
-import { outcomeOf } from '../facts/response-outcome.ts'
+import { outcomeOf } from '../../protocol/response-outcome.ts'
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import { describeFault } from '../faults/describe.ts'
 import type { Fact, Listeners } from '../model/facts.ts'

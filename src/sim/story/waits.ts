@@ -1,7 +1,7 @@
 /** Finds out from the wire who waits for what: requests without a response, and requests that keep failing. */
 
 import { errorCode, errorName } from '../../protocol/errors.ts'
-import { firstError } from '../facts/response-outcome.ts'
+import { firstError } from '../../protocol/response-outcome.ts'
 import type { SeenRequest } from '../facts/wire-tap.ts'
 import type { Listeners } from '../model/facts.ts'
 import type { Line } from './entry.ts'

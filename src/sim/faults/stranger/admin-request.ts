@@ -2,8 +2,8 @@
 
 import type { Api } from '../../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import { firstError } from '../../../protocol/response-outcome.ts'
 import type { Encodable, Message } from '../../../protocol/schema.ts'
-import { firstError } from '../../facts/response-outcome.ts'
 import { type InvalidRequest, type LedPartition, requestsOf } from './invalid-request.ts'
 
 /** The controller could not decide at all. */

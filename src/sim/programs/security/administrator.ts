@@ -10,11 +10,11 @@ import {
 } from '../../../protocol/acls.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
+import { firstError, outcomeOf } from '../../../protocol/response-outcome.ts'
 import { ITERATIONS_MIN, SCRAM } from '../../../wire/sasl/scram.ts'
 import { bytesOfText } from '../../../wire/sasl/text.ts'
 import { promised } from '../../../world/promises.ts'
 import { BROKER_PORT } from '../../devices/ports.ts'
-import { firstError, outcomeOf } from '../../facts/response-outcome.ts'
 import type { Plan } from '../../plan/plan.ts'
 import {
   ADMIN_USER,

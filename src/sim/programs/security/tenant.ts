@@ -1,9 +1,9 @@
 /** One visit of a tenant. It checks nothing itself: the invariants about security see its requests on the wire. */
 
 import { encodeBatch } from '../../../protocol/record-batch-encode.ts'
+import { outcomeOf } from '../../../protocol/response-outcome.ts'
 import type { ClientSasl } from '../../../wire/sasl/client-sasl.ts'
 import { bytesOfText, toBase64Url } from '../../../wire/sasl/text.ts'
-import { outcomeOf } from '../../facts/response-outcome.ts'
 import type { TenantGaveUp } from '../../model/security/sessions.ts'
 import { FIRST_PASSWORD, TENANT_USERS, type Visit } from '../../plan/security.ts'
 import type { Machine } from '../program.ts'

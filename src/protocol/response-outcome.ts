@@ -1,6 +1,6 @@
 /** The outcome of a response of any API. */
 
-import { errorName } from '../../protocol/errors.ts'
+import { errorName } from './errors.ts'
 
 /** The first error code at any depth of a decoded response, or 0 if it has none. */
 export function firstError(part: unknown): number {
