@@ -8,6 +8,7 @@ import { mkdirSync, readFileSync, watch, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import { build, transform } from 'esbuild'
+import { withoutUnusedFields } from './unused-fields.mjs'
 
 const COMPRESSED_BYTES_MAX = 700_000
 const OUTPUT = { minify: true, target: 'es2023', charset: 'utf8', logLevel: 'warning' }
@@ -25,6 +26,7 @@ const STYLES = [
 
 const root = new URL('../', import.meta.url)
 const target = new URL('dist/lab/lab.html', root)
+const compressed = (text) => gzipSync(text, { level: 9 })
 const read = (path) => readFileSync(new URL(path, root), 'utf8')
 
 async function checkCodePlaces() {
@@ -42,18 +44,6 @@ async function classicScript({ text }) {
   const { code } = await transform(text, { ...OUTPUT, format: 'cjs' })
   const script = `((module,require)=>{"use strict";${code};return module.exports})({},()=>samsaShared)`
   return script.replaceAll('</script', '<\\/script')
-}
-
-/** The fields of invariants and mutants that no page reads: their sources, and how to catch a mutant. */
-const UNUSED_FIELDS = /^ {2}((source|fault):\s+(['"]).*\3|invariants: \[[^\]]*\]),$/gm
-const withoutUnusedFields = {
-  name: 'without-unused-fields',
-  setup(bundler) {
-    bundler.onLoad({ filter: /[/\\]sim[/\\](invariants|mutants)[/\\].*\.ts$/ }, ({ path }) => ({
-      contents: readFileSync(path, 'utf8').replace(UNUSED_FIELDS, ''),
-      loader: 'ts',
-    }))
-  },
 }
 
 /** The code of the lessons, that of failure pages, and what they share, which is mostly the broker. */
@@ -78,11 +68,13 @@ async function buildScripts() {
 async function buildPage() {
   await checkCodePlaces()
   const { shared, lessons, failure } = await buildScripts()
+  const css = STYLES.map((name) => read(`src/lab/page/${name}.css`)).join('')
+  const styles = await transform(css, { loader: 'css', minifyWhitespace: true, charset: 'utf8' })
   const digest = createHash('sha256').update(shared).update(lessons).digest('hex').slice(0, 8)
   const parts = {
     '{build}': `${JSON.parse(read('package.json')).version}-${digest}`,
     '{benchmark}': encodeURIComponent(read('docs/images/benchmark.svg')),
-    '/* styles */': STYLES.map((name) => read(`src/lab/page/${name}.css`)).join(''),
+    '/* styles */': styles.code,
     '<!-- failure.html -->': read('src/lab/page/failure/failure.html'),
     '/* shared.js */': shared,
     '/* lessons.js */': lessons,
@@ -92,13 +84,13 @@ async function buildPage() {
     (text, [place, part]) => text.replace(place, () => part),
     read('src/lab/page/page.html'),
   )
-  const without = (name) => page.replace(new RegExp(`<script id="${name}-script">.*?</script>`, 's'), '')
-  const bytes = Math.max(gzipSync(without('failure')).length, gzipSync(without('lessons')).length)
+  const without = (name) => page.replace(new RegExp(`<script [^>]*data-only="${name}">.*?</script>`, 'gs'), '')
+  const bytes = Math.max(compressed(without('failure')).length, compressed(without('lessons')).length)
   if (bytes > COMPRESSED_BYTES_MAX)
     throw new Error(`the lab has ${bytes} bytes compressed; the limit is ${COMPRESSED_BYTES_MAX}`)
   mkdirSync(new URL('.', target), { recursive: true })
   // The package contains only this file. It has both scripts, of which `readLabPage` keeps one.
-  writeFileSync(new URL('lab.html.gz', target), gzipSync(page))
+  writeFileSync(new URL('lab.html.gz', target), compressed(page))
   writeFileSync(target, without('failure'))
   return bytes
 }

@@ -9,8 +9,8 @@ export function isLabBuilt(): boolean {
   return existsSync(page)
 }
 
-/** The page with the script of the lessons or that of failure pages. */
+/** The page with the scripts and data of the lessons, or those of failure pages. */
 export function readLabPage(kind: 'lessons' | 'failure'): string {
-  const other = new RegExp(`<script id="${kind === 'lessons' ? 'failure' : 'lessons'}-script">.*?</script>`, 's')
+  const other = new RegExp(`<script [^>]*data-only="${kind === 'lessons' ? 'failure' : 'lessons'}">.*?</script>`, 'gs')
   return gunzipSync(readFileSync(page)).toString().replace(other, '')
 }
