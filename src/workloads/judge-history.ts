@@ -71,5 +71,13 @@ function findingsOf(
     ...workload.judge(operations, lost, excuses.releases, copies),
     ...(workload.judgeTransactions?.(settleTransactions(operations, torn)) ?? []),
   ]
-  return findings.filter((finding) => !isExplainedBy(releases, finding))
+  if (findings.length === 0) return findings
+  const timesUs = new Map(operations.map(({ index, timeUs }) => [index, timeUs]))
+  return findings.filter(
+    (finding) =>
+      !isExplainedBy(releases, {
+        ...finding,
+        timesUs: finding.operations.flatMap((index) => timesUs.get(index) ?? []),
+      }),
+  )
 }

@@ -8,6 +8,8 @@ interface AnyFinding {
   readonly key?: Key | undefined
   readonly values: readonly Value[]
   readonly offsets: readonly number[]
+  /** The times of the operations that prove it, ascending. Default: unknown. */
+  readonly timesUs?: readonly number[]
 }
 
 /**
@@ -32,11 +34,20 @@ export function isExplainedBy(releases: readonly Release[], finding: AnyFinding)
   })
 }
 
-/** One replica has deleted the consumer's position, and the reset takes it to the log start of a leader that has not. */
-function isResetToEarlierStart({ anomaly, offsets: [last = -1, next] }: AnyFinding, deletion: Deletion): boolean {
+/**
+ * One replica has deleted the consumer's position. Between the two polls, the reset took it to the log start of a leader that had
+ * not deleted it.
+ */
+function isResetToEarlierStart({ anomaly, offsets, timesUs = [] }: AnyFinding, deletion: Deletion): boolean {
+  const [[last = -1, next], [firstPollUs, secondPollUs]] = [offsets, timesUs]
+  if (anomaly !== 'nonmonotonic-poll' || firstPollUs === undefined || secondPollUs === undefined) return false
   const isDeleted = deletion.fromOffset <= last + 1 && last + 1 < deletion.endOffset
-  const isLogStart = deletion.servedDuring.some(({ fromOffset }) => fromOffset === next)
-  return anomaly === 'nonmonotonic-poll' && isDeleted && isLogStart
+  return (
+    isDeleted &&
+    deletion.servedDuring.some(
+      ({ fromOffset, fromUs, untilUs }) => fromOffset === next && fromUs <= secondPollUs && firstPollUs <= untilUs,
+    )
+  )
 }
 
 /** The first copy must be unique and in the right order. */
