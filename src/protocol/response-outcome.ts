@@ -1,6 +1,13 @@
 /** The outcome of a response of any API. */
 
-import { errorName } from './errors.ts'
+import { errorCode, errorName } from './errors.ts'
+
+/** With these errors, the controller could not decide on a change. They say nothing about the request. */
+export const undecidedCodes: readonly number[] = [
+  errorCode.NOT_CONTROLLER,
+  errorCode.REQUEST_TIMED_OUT,
+  errorCode.KAFKA_STORAGE_ERROR,
+]
 
 /** The first error code at any depth of a decoded response, or 0 if it has none. */
 export function firstError(part: unknown): number {

@@ -161,3 +161,16 @@ function recordsOf(batch: Uint8Array): ReadonlyMap<number, RecordContent> {
 function sameRecord(one: RecordContent, other: RecordContent): boolean {
   return one.keyLength === other.keyLength && sameBytes(one.rest, other.rest)
 }
+
+/** The base offset of the first batch of each leader epoch, by epoch. */
+export function epochStartsIn(batches: readonly Batch[]): ReadonlyMap<number, number> {
+  const starts = new Map<number, number>()
+  let last: number | undefined
+  for (const { header } of batches) {
+    const { leaderEpoch, baseOffset } = header
+    if (leaderEpoch === last) continue
+    last = leaderEpoch
+    if (!starts.has(leaderEpoch)) starts.set(leaderEpoch, baseOffset)
+  }
+  return starts
+}

@@ -2,12 +2,9 @@
 
 import type { Api } from '../../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import { firstError } from '../../../protocol/response-outcome.ts'
+import { firstError, undecidedCodes } from '../../../protocol/response-outcome.ts'
 import type { Encodable, Message } from '../../../protocol/schema.ts'
 import { type InvalidRequest, type LedPartition, requestsOf } from './invalid-request.ts'
-
-/** The controller could not decide at all. */
-const UNDECIDED = [errorCode.NOT_CONTROLLER, errorCode.KAFKA_STORAGE_ERROR, errorCode.REQUEST_TIMED_OUT]
 
 /** A request next to each limit is valid, and must get NONE. It only validates, so that the limit is tested from both sides. */
 export function adminRequest<Request extends Message, Response extends Message>(
@@ -16,7 +13,7 @@ export function adminRequest<Request extends Message, Response extends Message>(
   body: Encodable<Request>,
   inconclusive: readonly ErrorCode[] = [],
 ): InvalidRequest {
-  return requestsOf(api, firstError, [...UNDECIDED, ...inconclusive])(expected, () => body)
+  return requestsOf(api, firstError, [...undecidedCodes, ...inconclusive])(expected, () => body)
 }
 
 /** A request about a partition that exists, unless its topic has just been deleted. */
@@ -25,6 +22,6 @@ export function partitionRequest<Request extends Message, Response extends Messa
   expected: ErrorCode,
   body: (partition: LedPartition) => Encodable<Request>,
 ): InvalidRequest {
-  const inconclusive = [...UNDECIDED, errorCode.UNKNOWN_TOPIC_OR_PARTITION]
+  const inconclusive = [...undecidedCodes, errorCode.UNKNOWN_TOPIC_OR_PARTITION]
   return requestsOf(api, firstError, inconclusive)(expected, ({ partition }) => partition && body(partition))
 }

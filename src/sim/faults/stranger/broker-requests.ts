@@ -4,7 +4,14 @@ import { REGISTERED_FEATURES } from '../../../broker/metadata/features.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
-import { type LedPartition, OTHER_CLUSTER, requestsOf, UNKNOWN_ID, UNKNOWN_NODE } from './invalid-request.ts'
+import {
+  type LedPartition,
+  OTHER_CLUSTER,
+  requestsOf,
+  UNKNOWN_ID,
+  UNKNOWN_NODE,
+  UNKNOWN_PARTITION,
+} from './invalid-request.ts'
 
 const { INVALID_REGISTRATION, INVALID_REQUEST, NOT_CONTROLLER, STALE_BROKER_EPOCH, UNSUPPORTED_VERSION } = errorCode
 const { UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION } = errorCode
@@ -15,7 +22,6 @@ const OUTDATED = [
   ...[NOT_CONTROLLER, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION],
   ...[errorCode.FENCED_LEADER_EPOCH, errorCode.INVALID_UPDATE_VERSION],
 ]
-const UNKNOWN_PARTITION = 1_000_000
 
 const errorOf = (response: { readonly errorCode: number }): number => response.errorCode
 

@@ -7,6 +7,7 @@ import { type Uuid, uuidFromBytes } from '../../../protocol/uuid.ts'
 
 /** No plan has a node with this id. */
 export const UNKNOWN_NODE = 77
+export const UNKNOWN_PARTITION = 1_000_000
 export const UNKNOWN_ID: Uuid = uuidFromBytes(new Uint8Array(16).fill(7))
 export const OTHER_CLUSTER = 'b3RoZXItY2x1c3Rlci0wMQ'
 

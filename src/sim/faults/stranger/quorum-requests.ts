@@ -2,6 +2,7 @@
 
 import { apis } from '../../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import { firstError } from '../../../protocol/response-outcome.ts'
 import { METADATA_TOPIC_ID, ZERO_UUID } from '../../../protocol/uuid.ts'
 import { type ClusterView, OTHER_CLUSTER, requestsOf, UNKNOWN_ID, UNKNOWN_NODE } from './invalid-request.ts'
 
@@ -13,12 +14,6 @@ const TOPIC = '__cluster_metadata'
 const LATE_EPOCH = 1_000_000
 /** The response of a node that is stopping. */
 const STOPPING = [NOT_LEADER_OR_FOLLOWER]
-
-type Topics = readonly { readonly partitions: readonly { readonly errorCode: number }[] }[]
-
-const firstError = (code: number, topics: Topics): number => code || (topics[0]?.partitions[0]?.errorCode ?? code)
-const errorOf = (response: { readonly errorCode: number; readonly topics: Topics }): number =>
-  firstError(response.errorCode, response.topics)
 
 /** What differs from a well-formed request. */
 interface Flaw {
@@ -41,7 +36,7 @@ function vote(expected: ErrorCode, flaw: Flaw) {
   }
   return requestsOf(
     apis.vote,
-    errorOf,
+    firstError,
     STOPPING,
   )(expected, ({ clusterId, node }) => ({
     ...{ clusterId, voterId: node, ...flaw.top },
@@ -54,7 +49,7 @@ const unknownLeader = { partitionIndex: 0, leaderId: UNKNOWN_NODE, leaderEpoch: 
 function beginEpoch(expected: ErrorCode, flaw: Flaw) {
   return requestsOf(
     apis.beginQuorumEpoch,
-    errorOf,
+    firstError,
     STOPPING,
   )(expected, ({ clusterId, node }) => ({
     ...{ clusterId, voterId: node, leaderEndpoints: [], ...flaw.top },
@@ -66,7 +61,7 @@ function endEpoch(expected: ErrorCode, flaw: Flaw) {
   const partition = { ...unknownLeader, preferredSuccessors: [], preferredCandidates: [] }
   return requestsOf(
     apis.endQuorumEpoch,
-    errorOf,
+    firstError,
     STOPPING,
   )(expected, ({ clusterId }) => ({
     ...{ clusterId, leaderEndpoints: [], ...flaw.top },
@@ -76,7 +71,7 @@ function endEpoch(expected: ErrorCode, flaw: Flaw) {
 
 function fetch(expected: ErrorCode, flaw: Flaw) {
   const partition = { partition: 0, currentLeaderEpoch: LATE_EPOCH, fetchOffset: 0, lastFetchedEpoch: 0 }
-  const define = requestsOf(apis.fetch, (response) => firstError(response.errorCode, response.responses), STOPPING)
+  const define = requestsOf(apis.fetch, firstError, STOPPING)
   return define(expected, ({ clusterId }) => ({
     ...{ clusterId, maxWaitMs: 0, minBytes: 0, ...flaw.top },
     topics: topicsWith({ topic: TOPIC, topicId: METADATA_TOPIC_ID }, { ...partition, partitionMaxBytes: 1 }, flaw),
@@ -92,7 +87,7 @@ function fetchSnapshot(expected: ErrorCode, flaw: Flaw, inconclusive: readonly n
   })
   return requestsOf(
     apis.fetchSnapshot,
-    errorOf,
+    firstError,
     inconclusive,
   )(expected, (view) => ({
     ...{ clusterId: view.clusterId, replicaId: UNKNOWN_NODE, ...flaw.top },

@@ -4,13 +4,12 @@ import { apis } from '../../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import { adminRequest, partitionRequest } from './admin-request.ts'
-import { type LedPartition, UNKNOWN_ID, UNKNOWN_NODE } from './invalid-request.ts'
+import { type LedPartition, UNKNOWN_ID, UNKNOWN_NODE, UNKNOWN_PARTITION } from './invalid-request.ts'
 
 const { INVALID_CONFIG, INVALID_PARTITIONS, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR } = errorCode
 const { INVALID_REQUEST, INVALID_TOPIC_EXCEPTION, REQUEST_TIMED_OUT, UNKNOWN_TOPIC_OR_PARTITION } = errorCode
 
 const UNKNOWN_TOPIC = 'stranger'
-const UNKNOWN_PARTITION = 1_000_000
 const timeoutMs = 1000
 const newTopic = { name: UNKNOWN_TOPIC, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
 

@@ -1,8 +1,8 @@
 import { apiByKey, apis } from '../../../protocol/apis.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { BrokerHeartbeatRequest } from '../../../protocol/messages/63-broker-heartbeat.ts'
+import { undecidedCodes } from '../../../protocol/response-outcome.ts'
 import type { Invariant } from '../invariant.ts'
-import { interruptions } from '../responses/changes/decisions.ts'
 import { hasCode } from '../responses/codes.ts'
 
 /** The requests that only brokers send. The brokers of the cluster always register with valid fields. */
@@ -20,7 +20,7 @@ export const controllerRefusals: Invariant = {
     ControllerResponded: (_, { node, term, request, response, states }, { quorum, nodes }) => {
       const isOfBroker = ofBrokers.includes(request.api)
       const { errorCode: overall = errorCode.NONE } = response as { readonly errorCode?: number }
-      const code = isOfBroker ? overall : (interruptions.find((each) => hasCode(response, each)) ?? overall)
+      const code = isOfBroker ? overall : (undecidedCodes.find((each) => hasCode(response, each)) ?? overall)
       const refuses = `controller ${node} responds to ${apiByKey(request.api)?.name} with ${errorName(code)}`
       if (code === errorCode.NOT_CONTROLLER) {
         const isSteppingDown = quorum.isChangingRole(node) || !quorum.leads(node, term.epoch)

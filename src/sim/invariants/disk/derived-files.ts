@@ -2,7 +2,7 @@
 
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import { simCodecs } from '../../devices/sim-codecs.ts'
-import { type Batch, firstBatchFrom } from '../../facts/batch.ts'
+import { type Batch, epochStartsIn, firstBatchFrom } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { checkpointEntries, type DiskSegment } from '../../facts/log-files.ts'
 import { lastSequenceOf } from '../../model/nodes/producers.ts'
@@ -140,21 +140,25 @@ function lastBelow(headers: readonly BatchHeader[] | undefined, offset: number):
 }
 
 /**
- * Each entry must have the first offset of its epoch, or an offset between that and the log start offset. A leader writes its
- * epoch before it appends, so an epoch may have no batches. Every epoch with flushed records must have an entry.
+ * Each entry must have the first offset of its epoch, or a later one if no record that the log still has precedes it. A leader
+ * writes its epoch before it appends, so an epoch may have no batches. Every epoch with flushed records must have an entry.
  */
 export function epochCheckpointProblem(disk: DiskView, replica: Replica): string | undefined {
   const entries = disk.decoded(replica.name, 'leader-epoch-checkpoint', readEpochCheckpoint)
   if (entries === undefined) return undefined
   if (entries === 'malformed') return 'the leader-epoch checkpoint cannot be parsed'
   const noted = new Set<number>()
-  const begins = epochBegins(replica.batches)
+  const begins = epochStartsIn(replica.batches)
   for (const { epoch, startOffset } of entries) {
     // An entry for truncated records is removed before the next append, or by the next start.
     if (replica.isTruncated && (startOffset >= replica.endOffset || replica.batches.length === 0)) continue
     const first = begins.get(epoch)
     if (first === undefined && isLeftOver(replica, epoch, startOffset)) continue
-    const highest = Math.max(first ?? 0, Math.min(replica.startOffset, replica.endOffset), resumedAt(replica, epoch))
+    const highest = Math.max(
+      first ?? 0,
+      Math.min(replica.startOffset, replica.endOffset),
+      firstKeptOffset(replica, epoch),
+    )
     // No epoch precedes 0, so it may begin in a gap that compaction has left.
     const lowest = epoch === 0 ? 0 : (first ?? 0)
     const isRight =
@@ -173,8 +177,8 @@ export function epochCheckpointProblem(disk: DiskView, replica: Replica): string
   return missingEpochProblem(replica, noted)
 }
 
-/** A log that retention has emptied forgets its epochs. If it then copies a gap, the epoch resumes at the first batch after that. */
-function resumedAt({ batches, startOffset }: Replica, epoch: number): number {
+/** The base offset of the first batch that is not deleted, if it has this epoch. Compaction may have left a gap before it. */
+function firstKeptOffset({ batches, startOffset }: Replica, epoch: number): number {
   const header = batches[firstBatchFrom(batches, startOffset)]?.header
   return header?.leaderEpoch === epoch ? header.baseOffset : 0
 }
@@ -217,20 +221,7 @@ function missingEpochProblem(
   return undefined
 }
 
-/** Where the first batch of each epoch begins. */
-function epochBegins(batches: readonly Batch[]): ReadonlyMap<number, number> {
-  const begins = new Map<number, number>()
-  let last: number | undefined
-  for (const { header } of batches) {
-    const { leaderEpoch, baseOffset } = header
-    if (leaderEpoch === last) continue
-    last = leaderEpoch
-    if (!begins.has(leaderEpoch)) begins.set(leaderEpoch, baseOffset)
-  }
-  return begins
-}
-
 /** Reads a big-endian int64 below 2^53. */
-function int64At(view: DataView, at: number): number {
+export function int64At(view: DataView, at: number): number {
   return view.getInt32(at) * 0x1_0000_0000 + view.getUint32(at + 4)
 }

@@ -1,4 +1,5 @@
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
+import { epochStartsIn } from '../../facts/batch.ts'
 import { segmentsOn } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
@@ -34,8 +35,8 @@ export const emptyBatches: Invariant<Map<Replica, Cleaning>> = {
       const { logEnd, highestStart } = cleaningOf(cleanings, replica)
       const segments = segmentsOn(replica.node.disk(), replica.name)
       const left = new Set(segments.flatMap(({ batches }) => batches.map(({ header }) => header.baseOffset)))
-      const epochStarts = epochStartsOf(replica)
-      for (const [offset, epoch] of epochStarts) {
+      const epochStarts = epochStartsIn(replica.batches)
+      for (const [epoch, offset] of epochStarts) {
         if (epoch > 0 && offset > highestStart && offset < endOffset && !left.has(offset))
           return { message: `${replica.name} has lost the first batch of leader epoch ${epoch}, at ${offset}`, offset }
       }
@@ -43,7 +44,7 @@ export const emptyBatches: Invariant<Map<Replica, Cleaning>> = {
       return checkEach(inner, ({ header }) => {
         const { baseOffset: offset, recordCount, isControl } = header
         if (recordCount > 0 || isControl || offset <= highestStart || offset >= endOffset) return undefined
-        if (epochStarts.has(offset) || mayBeRetried(replica, header, logEnd)) return true
+        if (epochStarts.get(header.leaderEpoch) === offset || mayBeRetried(replica, header, logEnd)) return true
         return {
           message: `${replica.name} is cleaned, but keeps the empty batch at ${offset} without a reason`,
           offset,
@@ -57,12 +58,6 @@ function cleaningOf(cleanings: Map<Replica, Cleaning>, replica: Replica): Cleani
   const cleaning = cleanings.get(replica) ?? { logEnd: 0, highestStart: -1 }
   cleanings.set(replica, cleaning)
   return cleaning
-}
-
-/** The leader epoch of each batch that begins one, by offset. */
-function epochStartsOf({ batches }: Replica): ReadonlyMap<number, number> {
-  const firsts = batches.filter(({ header }, index) => header.leaderEpoch !== batches[index - 1]?.header.leaderEpoch)
-  return new Map(firsts.map(({ header }) => [header.baseOffset, header.leaderEpoch]))
 }
 
 function mayBeRetried({ producers }: Replica, { producerId, baseOffset }: BatchHeader, logEnd: number): boolean {

@@ -14,7 +14,8 @@ interface SegmentSize {
 /** The state has the segments of each replica when its latest cleaning began. */
 export const segmentsAreMerged: Invariant<Map<Replica, readonly SegmentSize[]>> = {
   name: 'S19 the cleaner merges small segments',
-  statement: 'The cleaner merges neighbouring segments if, and only if, they fit into one before they are cleaned.',
+  statement:
+    'The cleaner merges only segments that fit into one before they are cleaned. It merges the first two if they do.',
   source: "Kafka's Cleaner.groupSegmentsBySize",
   scope: 'node',
   initial: () => new Map(),

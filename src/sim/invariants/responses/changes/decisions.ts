@@ -1,6 +1,7 @@
 /** What the controller's responses to changes have in common. Each entry of a request has its own result. */
 
 import { errorCode } from '../../../../protocol/errors.ts'
+import { undecidedCodes } from '../../../../protocol/response-outcome.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import type { PastState } from '../../../model/metadata/metadata-history.ts'
 import type { Outcome } from '../../invariant.ts'
@@ -20,20 +21,14 @@ export interface Change {
   readonly isDone: (after: PastState, before: PastState) => boolean
 }
 
-/** These do not depend on the entry. The invariants of the controller check their causes. */
-export const interruptions: readonly number[] = [
-  errorCode.NOT_CONTROLLER,
-  errorCode.REQUEST_TIMED_OUT,
-  errorCode.KAFKA_STORAGE_ERROR,
-]
-
 /** The result must follow from a committed state that the controller had during the request, and a success must be committed. */
 export function checkChange(
   { request, committed, states }: Responded,
   { what, code, validateOnly, refusals, isDone }: Change,
 ): Outcome {
   if (code === undefined) return `${what} has no result`
-  if (interruptions.includes(code)) return undefined
+  // The invariants of the controller check the causes of these.
+  if (undecidedCodes.includes(code)) return undefined
   if (code === errorCode.NONE && allowsNoTime(request.body))
     return `${what} was accepted, although its timeout had passed`
   // A request that is invalid in any state may be refused before anything is committed.
