@@ -261,9 +261,9 @@ class LogLoader {
     this.#changed.add(segment)
   }
 
-  /** Whether the segment had an offset index when the load began. */
+  /** Whether the segment had its offset index and its time index when the load began. */
   #isIndexed(base: number): boolean {
-    return this.#files.has(offsetFileName(base, 'index'))
+    return this.#files.has(offsetFileName(base, 'index')) && this.#files.has(offsetFileName(base, 'timeindex'))
   }
 
   /** `next` is the base offset of the next segment, if there is one. */
@@ -271,22 +271,22 @@ class LogLoader {
     const { world, rules, observer, directory, recoveryPoint } = this.#options
     // The last segment is trusted only after a clean shutdown, which checkpoints the log end as the recovery point.
     const knownEnd = next === undefined && !this.#isCompacted ? recoveryPoint : undefined
+    const hasIndexes = this.#isIndexed(segment.baseOffset)
     const { surplus, isReindexed, isRebuilt } = await trustSegment({
       world,
       rules,
       segment,
       knownEnd,
-      onBatch: () => undefined,
+      hasIndexes,
       beforeChange: () => this.#rebuild.begin(),
     })
     if (next !== undefined && !segment.isFinished) await this.#rebuild.begin()
     this.#truncatedBytes += surplus
     if (surplus > 0 || isReindexed) this.#changed.add(segment)
-    // A missing transaction index is normal. But if the offset index was deleted to force a rebuild, assume that this
+    // A missing transaction index is normal. But if another index was deleted to force a rebuild, assume that this
     // one was too.
-    const isIndexed = this.#isIndexed(segment.baseOffset)
     const isSensible = await segment.transactions.load(world, segment.baseOffset, next ?? segment.endOffset)
-    if (!isIndexed || !isSensible) {
+    if (!hasIndexes || !isSensible) {
       await this.#rebuild.begin()
       this.#unindexed.add(segment)
     }

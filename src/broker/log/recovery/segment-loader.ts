@@ -29,11 +29,11 @@ export interface SegmentLoad {
   readonly world: World
   readonly rules: LogRules
   readonly segment: Segment
-  /** Called for every scanned batch, in order. */
-  readonly onBatch: BatchVisit<void>
 }
 
 export interface SegmentRecovery extends SegmentLoad {
+  /** Called for every valid batch, in order. */
+  readonly onBatch: BatchVisit<void>
   /** Whether a gap before this offset is acceptable. */
   readonly isGapTrue: (offset: number) => boolean
 }
@@ -69,6 +69,8 @@ async function indexesToCheck(world: World, segment: Segment): ReturnType<typeof
 }
 
 export interface TrustedLoad extends SegmentLoad {
+  /** Whether it had both its offset index and its time index. Neither can be trusted without the other. */
+  readonly hasIndexes: boolean
   /** The offset at which the log is known to end, if no gap may lead past it. */
   readonly knownEnd: number | undefined
   /** Called before an index is extended or overwritten. */
@@ -88,27 +90,28 @@ export interface TrustedSegment {
 /** Loads a segment that a clean shutdown or a flush has made durable. */
 export async function trustSegment(load: TrustedLoad): Promise<TrustedSegment> {
   const { segment } = load
-  const indexBytes = segment.offsets.bytes + segment.times.bytes
-  let isValid = await readIndexes(load)
-  let surplus = isValid ? await walkTail(load, segment.offsets.lastValue ?? 0) : 0
+  const areValid = load.hasIndexes && (await readIndexes(load))
+  const tailFrom = segment.offsets.lastValue ?? 0
+  let end = areValid ? await walkTail(load, tailFrom, false) : undefined
   // The time index can only be compared with the end of the segment once the tail is known.
-  isValid &&= (segment.times.lastValue ?? -1) < segment.batchesEnd
-  if (!isValid) {
+  const isRebuilt = !areValid || (end !== undefined && (segment.times.lastValue ?? -1) >= segment.batchesEnd)
+  const isReindexed = isRebuilt || end === undefined
+  if (isReindexed) {
     await load.beforeChange()
-    segment.beginRebuild(undefined, undefined)
-    surplus += await walkTail(load, 0, true)
+    if (isRebuilt) segment.beginRebuild(undefined, undefined)
+    else segment.beginExtension()
+    end = await walkTail(load, isRebuilt ? 0 : tailFrom, true)
   }
-  return {
-    surplus,
-    isRebuilt: !isValid,
-    isReindexed: !isValid || segment.offsets.bytes + segment.times.bytes !== indexBytes,
-  }
+  return { surplus: cutSurplus(segment, end!), isRebuilt, isReindexed }
 }
 
-/** Accounts for the batches from `from` on, the batch of the last index entry. */
-async function walkTail(load: TrustedLoad, from: number, mayIndex = false): Promise<number> {
+/**
+ * Accounts for the batches from `from` on, the batch of the last index entry, and returns the position after the last valid one.
+ * Returns undefined if a batch needs an index entry, unless `mayIndex` is true.
+ */
+async function walkTail(load: TrustedLoad, from: number, mayIndex: boolean): Promise<number | undefined> {
   const { segment, knownEnd = -1 } = load
-  let isPaused = false
+  let needsEntry = false
   const end = await walk(load, from, (bytes, at, _end, position) => {
     const header = readBatchHeader(bytes, at)
     if (!follows(segment, header)) return false
@@ -116,15 +119,12 @@ async function walkTail(load: TrustedLoad, from: number, mayIndex = false): Prom
     const isAfterGap = header.baseOffset > segment.endOffset && (position > from || from === 0)
     if (isAfterGap && segment.endOffset < knownEnd && knownEnd <= header.lastOffset) return false
     // Entries are missing if the disk was full when they were due, or if the interval was larger.
-    isPaused = !mayIndex && segment.isIndexDueAt(position)
-    if (isPaused) return false
+    needsEntry = !mayIndex && segment.isIndexDueAt(position)
+    if (needsEntry) return false
     segment.account(header, position)
-    load.onBatch(header, markerIn(bytes, at, header))
     return true
   })
-  if (!isPaused) return cutSurplus(segment, end)
-  await load.beforeChange()
-  return walkTail(load, end, true)
+  return needsEntry ? undefined : end
 }
 
 /** Whether the batch can follow the segment's known batches, possibly after a gap. */
@@ -147,14 +147,19 @@ function walk(
   return promised(world.promises, (done) => scanBatches({ source: segment, from, until: segment.bytes, visit }, done))
 }
 
-/** Returns false if an index is malformed, or its last entry does not point to the batch that it names. */
+/** Returns false if an index is malformed, or disagrees with the batch that the last offset entry names. */
 async function readIndexes(load: SegmentLoad): Promise<boolean> {
   const { world, segment } = load
   const { offsets, times } = await parsedIndexes(world, segment)
   if (offsets === undefined || times === undefined) return false
   const first = await readHeader(load, 0)
   const [lastOffset, lastPosition] = [offsets.keys.at(-1), offsets.values.at(-1)]
-  if (lastPosition !== undefined && (await readHeader(load, lastPosition))?.lastOffset !== lastOffset) return false
+  if (lastPosition !== undefined) {
+    const indexed = await readHeader(load, lastPosition)
+    if (indexed === undefined || indexed.lastOffset !== lastOffset) return false
+    // Only the time index knows the timestamps before this batch, so it must not be short.
+    if (Math.max(indexed.maxTimestamp, first?.maxTimestamp ?? -1) > (times.keys.at(-1) ?? -1)) return false
+  }
   segment.offsets.restore(offsets.keys, offsets.values)
   segment.times.restore(times.keys, times.values)
   segment.trustIndexes(first)

@@ -197,6 +197,18 @@ export class Segment {
     this.#firstTimestamp = first?.maxTimestamp
   }
 
+  /**
+   * Prepares for more entries in a trusted offset index. Each needs a time entry at or before it, so the later time entries are
+   * dropped. The caller accounts for the batches from the last offset entry on again.
+   */
+  beginExtension(): void {
+    this.times.truncate(this.times.floorOfValue(this.offsets.lastKey ?? -1) + 1)
+    this.#maxTimestamp = this.times.lastKey ?? -1
+    this.#maxTimestampOffset = this.times.lastValue ?? -1
+    this.#endOffset = this.baseOffset
+    this.#batchesEnd = this.baseOffset
+  }
+
   /** Finishes the segment by adding its largest timestamp to the time index. */
   finish(): void {
     this.#indexTime()
