@@ -42,7 +42,7 @@ export function withSecurity(plan: Plan): Plan {
   const spanMs = Math.max(SPAN_MS_MIN, ...plan.operations.map(({ atMs }) => atMs))
   const drawn = [
     ...(withoutAcls === undefined ? [] : drawAclChanges(choose.within('acls'), spanMs)),
-    ...(choose.oneIn('no-quotas', 4) ? [] : drawQuotaChanges(choose.within('quotas'), spanMs)),
+    ...drawQuotaChanges(choose.within('quotas'), spanMs),
     ...choose.several('others', 3, 6, (each) => ({ ...drawOtherChange(each), atMs: each.between('when', 0, spanMs) })),
     ...choose.several('visits', 12, 18, (each) => ({ ...drawVisit(each), atMs: each.between('when', 0, spanMs) })),
   ]
@@ -62,13 +62,18 @@ export function withSecurity(plan: Plan): Plan {
   return { ...plan, operations, security }
 }
 
-/** Half of the ACLs exist from the start. Each is then created and deleted in turn. */
+/** Half of the ACLs exist from the start. Each is then created and deleted in turn. Most denials are exceptions to a grant. */
 function drawAclChanges(choose: Chooser, spanMs: number): readonly Timed<Change>[] {
   const changes = choose.several('acls', 8, 12, (each) => {
     const acl = drawAcl(each)
     const laterMs = each.several('changes', 1, 3, (change) => change.between('when', 1, spanMs))
     const timesMs = [...(each.oneIn('is-there', 2) ? [0] : []), ...laterMs.toSorted((a, b) => a - b)]
-    return timesMs.map((atMs, index) => ({ kind: index % 2 === 0 ? 'create-acl' : 'delete-acl', acl, atMs }) as const)
+    const own = timesMs.map(
+      (atMs, index) => ({ kind: index % 2 === 0 ? 'create-acl' : 'delete-acl', acl, atMs }) as const,
+    )
+    if (acl.permissionType !== 'Deny' || each.oneIn('is-alone', 3)) return own
+    const granted = { ...acl, permissionType: 'Allow', principal: EVERY_PRINCIPAL, host: WILDCARD }
+    return [{ kind: 'create-acl', acl: granted, atMs: 0 } as const, ...own]
   })
   return changes.flat()
 }
@@ -119,13 +124,33 @@ function drawQuotaChanges(choose: Chooser, spanMs: number): readonly Timed<Chang
       ? [set, { ...set, value: null, atMs: each.between('end', set.atMs, spanMs) }]
       : [set]
   })
-  // Most of the others apply to few visits, so one applies to all from the start.
+  // Most of the others apply to few visits, so one of each kind applies to all.
   const everyone = choose.pick('everyone', [{ user: null }, { clientId: null }, { user: null, clientId: null }])
-  const general = { kind: 'set-quota', ...everyone, key: 'producer_byte_rate', value: 1000, atMs: 0 } as const
+  const general = [
+    { kind: 'set-quota', ...everyone, key: 'producer_byte_rate', value: 1000, atMs: 0 },
+    {
+      kind: 'set-quota',
+      ...everyone,
+      key: 'consumer_byte_rate',
+      value: 1000,
+      atMs: choose.between('consumers-from', 0, spanMs),
+    },
+    {
+      kind: 'set-quota',
+      ...everyone,
+      key: 'request_percentage',
+      value: 0.02,
+      atMs: choose.between('requests-from', spanMs >> 1, spanMs),
+    },
+  ] as const
   const value = choose.pick('of-workload', [undefined, 0.05, 0.2])
-  if (value === undefined) return [general, ...ofTenants.flat()]
+  if (value === undefined) return [...general, ...ofTenants.flat()]
   const atMs = choose.between('workload-from', 0, spanMs >> 1)
-  return [general, ...ofTenants.flat(), { kind: 'set-quota', user: APP_USER, key: 'request_percentage', value, atMs }]
+  return [
+    ...general,
+    ...ofTenants.flat(),
+    { kind: 'set-quota', user: APP_USER, key: 'request_percentage', value, atMs },
+  ]
 }
 
 function drawOtherChange(choose: Chooser): Change {
@@ -144,8 +169,9 @@ function drawVisit(choose: Chooser): Visit {
   const any = (each: Chooser) => each.pick('request', Object.keys(probes))
   const staying = (each: Chooser) => (each.oneIn('fetches', 2) ? 'Fetch' : any(each))
   const renewal = choose.pick('renewal', ['Fetch', 'Fetch', 'Reauthenticate', 'ReauthenticateAsOther'])
+  const lastLogin = choose.pick('last-login', [[], ['Reauthenticate', 'Fetch'], ['ReauthenticateAsOther', 'Fetch']])
   const styles = {
-    curious: { pauseMs: 10, requests: choose.several('requests', 10, 20, any) },
+    curious: { pauseMs: 10, requests: [...choose.several('requests', 10, 20, any), ...lastLogin] },
     greedy: { pauseMs: 0, requests: Array<string>(12).fill(choose.pick('greed', ['Produce', 'Produce', 'Fetch'])) },
     staying: { pauseMs: 300, requests: choose.several('requests', 7, 10, staying).with(4, renewal) },
   }

@@ -15,6 +15,8 @@ export const requestNames = [...Object.keys(probes), 'Reauthenticate', 'Reauthen
 
 /** A tenant leaves when its throttle times add up to more than this, so that it does not prolong the run. */
 const THROTTLED_MS_MAX = 2500
+/** Other requests may wait for a controller or a coordinator. */
+const PROMPT_REQUESTS = ['Produce', 'Fetch', 'ListOffsets', 'Metadata', 'DescribeProducers', 'DescribeConfigs']
 const TOKEN_SECONDS = 2
 const VALUE_BYTES = 450
 
@@ -47,8 +49,7 @@ export async function visit({ login, requests, resource, pauseMs }: Visit, aroun
     }
     const response = await connection.request(probe(target), throttleMs + WAIT_MS)
     machine.log(`sends ${name} about ${name === 'Fetch' ? readable : resource}: ${outcomeOf(response)}`)
-    // Other requests may wait for the disk or for a controller.
-    if (connection.hasTimedOut && name === 'Produce' && throttleMs > 0)
+    if (connection.hasTimedOut && PROMPT_REQUESTS.includes(name) && throttleMs > 0)
       around.gaveUp({ throttleMs, overdueMs: WAIT_MS })
     if (response === undefined) return
     const { throttleTimeMs = 0, sessionId = 0 } = response as { throttleTimeMs?: number; sessionId?: number }
