@@ -24,7 +24,6 @@ export class IdleRecords {
 
   /** Called when the term starts. */
   start(): void {
-    this.#lastUs = this.#clock.monotonicUs()
     if (this.#intervalUs > 0) this.#wait(this.#intervalUs)
   }
 

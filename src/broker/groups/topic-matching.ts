@@ -48,6 +48,8 @@ export class TopicMatching {
   /** The number of metadata updates that created topics. */
   #creations = 0
   #isOver = false
+  /** A refresh is scheduled or in progress. */
+  #isBusy = false
 
   constructor(options: TopicMatchingOptions) {
     this.#options = options
@@ -58,7 +60,7 @@ export class TopicMatching {
     if (this.#hasAuthorizer && mayDescribe === undefined) return
     if (!this.#isDue(group) || this.#waiting.has(group.id)) return
     this.#waiting.set(group.id, this.#hasAuthorizer ? mayDescribe : undefined)
-    if (this.#waiting.size === 1) this.#scheduleNext()
+    if (!this.#isBusy) this.#scheduleNext()
   }
 
   topicsCreated(): void {
@@ -74,6 +76,7 @@ export class TopicMatching {
   }
 
   check(): void {
+    assert(this.#isBusy === this.#waiting.size > 0, 'a refresh is under way exactly while a group waits for one')
     for (const groupId of this.#refreshes.keys()) {
       const isKnown = this.#options.groupOf(groupId) !== undefined || this.#waiting.has(groupId)
       assert(isKnown, 'the last refresh of a group is forgotten with it')
@@ -104,6 +107,7 @@ export class TopicMatching {
   }
 
   #scheduleNext(): void {
+    this.#isBusy = true
     this.#options.world.clock.setTimer(0, () => {
       const [groupId] = this.#waiting.keys()
       if (groupId !== undefined && !this.#isOver) this.#refresh(groupId)
@@ -125,10 +129,11 @@ export class TopicMatching {
     }
     inSlices(slices, match(), (found) => {
       this.#waiting.delete(groupId)
+      this.#isBusy = false
       const group = groupOf(groupId)
       if (group === undefined) this.#refreshes.delete(groupId)
       else write(groupId, onMatched(group, found, looked, image), (error) => this.#written(groupId, error))
-      if (this.#waiting.size > 0) this.#scheduleNext()
+      if (this.#waiting.size > 0 && !this.#isBusy) this.#scheduleNext()
     })
   }
 

@@ -119,6 +119,8 @@ export type BrokerEvent =
       readonly logStartOffset: number
       /** Where the leader took the follower's log to end before this fetch, or −1 if it did not know. */
       readonly previousOffset: number
+      /** The same for the start of its log. Default: unknown. */
+      readonly previousStartOffset?: number
     }
   /** A replica's log has these effective settings, a `LogConfig`, from now on. */
   | { readonly type: 'ReplicaConfigured'; readonly partition: string; readonly config: object }

@@ -153,10 +153,7 @@ export class MetadataLog implements LogView {
     this.#cacheBytes = 0
     this.#isResetting = true
     try {
-      // Records after the snapshot's end came from an earlier leader and were never committed.
-      if (this.#log.endOffset > id.endOffset) {
-        await this.#log.truncate(Math.max(id.endOffset, this.#log.startOffset))
-      }
+      // This also removes records after the snapshot's end, which came from an earlier leader and were never committed.
       await this.#log.beginAt(id.endOffset)
     } finally {
       this.#isResetting = false

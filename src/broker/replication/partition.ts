@@ -312,7 +312,7 @@ export class Partition {
     const { observer } = this.#around
     if (observer.watching) {
       const about = { partition: this.log.directory, follower, previousOffset: before.endOffset }
-      observer.tell({ type: 'FollowerFetched', ...about, ...fetch })
+      observer.tell({ type: 'FollowerFetched', ...about, ...fetch, previousStartOffset: before.logStartOffset })
     }
     progress.fetched(fetch, this.log.endOffset, this.#around.clock.monotonicUs())
     this.#proposals.grow(role, follower, progress)

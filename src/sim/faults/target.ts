@@ -1,7 +1,8 @@
 /** What a fault can act on. The run implements these interfaces. */
 
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
-import type { SpareMachine } from './backup/spare-machine.ts'
+import type { LogRestorer } from './backup/log-restorer.ts'
+import type { MetadataRestorer } from './backup/metadata-restorer.ts'
 import type { Stranger } from './stranger/stranger.ts'
 
 /** The surroundings of all faults of a run. */
@@ -11,7 +12,8 @@ export interface FaultEnvironment {
   readonly victims: ReadonlyMap<number, Victim>
   readonly services?: ServiceVictims
   readonly operator?: OperatorActions
-  readonly spare?: SpareMachine
+  readonly metadataRestorer?: MetadataRestorer
+  readonly logRestorer?: LogRestorer
   readonly stranger?: Stranger
 }
 

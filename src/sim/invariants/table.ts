@@ -8,6 +8,7 @@ import { heartbeatResponses } from './controller/heartbeat-responses.ts'
 import { isrChanges } from './controller/isr-changes.ts'
 import { isrResponses } from './controller/isr-responses.ts'
 import { leaderElections } from './controller/leader-elections.ts'
+import { noOpRecords } from './controller/no-op-records.ts'
 import { operatorResponses } from './controller/operator-responses.ts'
 import { placement } from './controller/placement.ts'
 import { producerIdBlocks } from './controller/producer-id-blocks.ts'
@@ -26,10 +27,12 @@ import { flushedIsDurable } from './disk/flushed-is-durable.ts'
 import { indexesAreComplete } from './disk/indexes-are-complete.ts'
 import { lossIsNoticed } from './disk/loss-is-noticed.ts'
 import { problemsHaveACause } from './disk/problems-have-a-cause.ts'
+import { restoredLogs } from './disk/restored/restored-logs.ts'
 import { segmentsAreMerged } from './disk/segments-are-merged.ts'
 import { segmentsRollWhenFull } from './disk/segments-roll-when-full.ts'
 import { storageRefinement } from './disk/storage-refinement.ts'
 import { survivesFullDisk } from './disk/survives-full-disk.ts'
+import { transactionIndexes } from './disk/transaction-indexes.ts'
 import { assignedPartitionsHaveOneOwner } from './groups/assignments/assigned-partitions-have-one-owner.ts'
 import { memberEpochsNeverFall } from './groups/assignments/member-epochs-never-fall.ts'
 import { membersHearWhatIsCommitted } from './groups/assignments/members-hear-what-is-committed.ts'
@@ -187,6 +190,8 @@ const disk: readonly AnyInvariant[] = [
   lossIsNoticed,
   brokerStarts,
   backups,
+  restoredLogs,
+  transactionIndexes,
   problemsHaveACause,
   survivesFullDisk,
   cleanStop,
@@ -276,6 +281,7 @@ const controller: readonly AnyInvariant[] = [
   controllerResponds,
   producerIdBlocks,
   timelyDecisions,
+  noOpRecords,
 ]
 
 const groups: readonly AnyInvariant[] = [

@@ -11,7 +11,8 @@ import type { DiskView } from '../facts/disk-view.ts'
 import type { AtNode, MachineFact, OnWire, TraceFact, WireFact } from '../facts/facts.ts'
 import type { DiskSegment } from '../facts/log-files.ts'
 import type { PartitionResponse } from '../facts/partition-responses.ts'
-import type { Restoration } from '../faults/backup/spare-machine.ts'
+import type { LogRestoration } from '../faults/backup/log-restorer.ts'
+import type { Restoration } from '../faults/backup/metadata-restorer.ts'
 import type { Rejection } from '../faults/stranger/stranger.ts'
 import type { ControllerFact } from './controller/controllers.ts'
 import type { GroupFact } from './groups/facts.ts'
@@ -107,6 +108,7 @@ type DerivedFact =
 export type OutsideFact =
   | TenantGaveUp
   | (Restoration & { readonly type: 'BackupRestored' })
+  | (LogRestoration & { readonly type: 'LogRestored' })
   | (Rejection & { readonly type: 'InvalidRequestAnswered' })
 
 export type Fact =

@@ -7,6 +7,6 @@ export const epochZeroNotRecovered: Mutant = {
   story: 'Recovery skips leader epoch 0, so the log has records whose epoch is missing from the epoch cache.',
   source: 'KAFKA-10432',
   fault: 'a crash while the log has unflushed records of its first epoch',
-  invariants: ['S20 storage refinement'],
+  invariants: ['S20 a damaged log is recovered', 'S20 storage refinement'],
   replace: (rules) => ({ ...rules, log: { ...rules.log, isEpoch: (leaderEpoch) => leaderEpoch > 0 } }),
 }

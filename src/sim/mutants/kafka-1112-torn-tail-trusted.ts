@@ -10,6 +10,7 @@ export const tornTailTrusted: Mutant = {
   source: 'KAFKA-1112',
   fault: 'a power loss with unsynced pages',
   invariants: [
+    'S20 a damaged log is recovered',
     'S20 storage refinement',
     'S5 consistent read',
     'S1 acknowledged records survive',

@@ -10,7 +10,7 @@ export const truncatedMarkerStillCounts: Mutant = {
   source: 'KAFKA-12153',
   fault: 'a leader fails with a marker that is not replicated',
   topology: withLateRequests(3),
-  invariants: ['S14 open transactions follow the log'],
+  invariants: ['S20 a damaged log is recovered', 'S14 open transactions follow the log'],
   replace: (rules) => ({
     ...rules,
     log: { ...rules.log, openAfterTruncation: (remaining, before) => (before < 0 ? before : remaining) },

@@ -9,6 +9,7 @@ export const swappedInNoOrder: Mutant = {
   source: 'KAFKA-12520; KAFKA-6264',
   fault: 'a power loss while segments are replaced',
   invariants: [
+    'S20 a damaged log is recovered',
     'S19 compaction',
     'S20 checkpoints are true',
     'S20 storage refinement',

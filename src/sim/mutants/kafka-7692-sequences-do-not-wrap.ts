@@ -8,6 +8,12 @@ export const sequencesDoNotWrap: Mutant = {
     "After 2^31 records a producer's sequence number wraps to 0, as the protocol requires. The broker treats that as a gap, and the producer can never write again.",
   source: 'KAFKA-7692, KAFKA-7693',
   fault: 'none: a producer that has sent many records',
-  invariants: ['S10 idempotence', 'S20 storage refinement', 'L2 everything is answered', 'S30 produces'],
+  invariants: [
+    'S20 a damaged log is recovered',
+    'S10 idempotence',
+    'S20 storage refinement',
+    'L2 everything is answered',
+    'S30 produces',
+  ],
   replace: (rules) => ({ ...rules, log: { ...rules.log, sequenceAfter: (sequence, count) => sequence + count } }),
 }

@@ -8,6 +8,11 @@ export const tornProducerSnapshotBelieved: Mutant = {
     'Recovery trusts a producer snapshot that a power loss has torn. Retries are then appended twice, or rejected permanently.',
   source: 'KAFKA-9892, KAFKA-5435',
   fault: 'a power loss with an unsynced producer snapshot',
-  invariants: ['the broker starts on what it left', 'S20 storage refinement', 'S10 idempotence'],
+  invariants: [
+    'S20 a damaged log is recovered',
+    'the broker starts on what it left',
+    'S20 storage refinement',
+    'S10 idempotence',
+  ],
   replace: (rules) => ({ ...rules, log: { ...rules.log, isSnapshotWhole: () => true } }),
 }

@@ -8,6 +8,6 @@ export const tombstonesGoneAtOnce: Mutant = {
     "The cleaner does not count a tombstone's retention from the first cleaning that saw it. A consumer that has read the old value and continues a little later never sees the deletion.",
   source: 'KIP-534; KAFKA-8522',
   fault: 'none: two cleanings in a row',
-  invariants: ['S19 compaction'],
+  invariants: ['S20 a damaged log is recovered', 'S19 compaction'],
   replace: (rules) => ({ ...rules, log: { ...rules.log, deleteHorizon: (nowMs) => nowMs } }),
 }

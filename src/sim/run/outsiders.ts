@@ -2,10 +2,13 @@
 
 import { CONTROLLER_PORT } from '../devices/ports.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
+import { LogRestorer } from '../faults/backup/log-restorer.ts'
+import { MetadataRestorer } from '../faults/backup/metadata-restorer.ts'
 import { SpareMachine } from '../faults/backup/spare-machine.ts'
 import type { LedPartition } from '../faults/stranger/invalid-request.ts'
 import { Stranger } from '../faults/stranger/stranger.ts'
 import type { FaultEnvironment } from '../faults/target.ts'
+import type { Rules } from '../mutants/rules.ts'
 import type { Plan } from '../plan/plan.ts'
 import { credentialsOf, NODE_USER } from '../plan/security.ts'
 import { hostNameOf, isCluster, nodesIn } from '../plan/topology.ts'
@@ -14,10 +17,17 @@ import type { Site } from './site.ts'
 export function outsidersOf(
   machines: SimulatedMachines,
   { security }: Plan,
+  rules: Rules,
   siteOf: (node: number) => Site,
-): Pick<FaultEnvironment, 'spare' | 'stranger'> {
+): Pick<FaultEnvironment, 'metadataRestorer' | 'logRestorer' | 'stranger'> {
+  const spare = new SpareMachine(machines)
   return {
-    spare: new SpareMachine(machines, (fact) => siteOf(fact.node).model.apply({ type: 'BackupRestored', ...fact })),
+    metadataRestorer: new MetadataRestorer(spare, (fact) =>
+      siteOf(fact.node).model.apply({ type: 'BackupRestored', ...fact }),
+    ),
+    logRestorer: new LogRestorer(spare, rules.log, (fact) =>
+      siteOf(fact.node).model.apply({ type: 'LogRestored', ...fact }),
+    ),
     stranger: new Stranger({
       machines,
       security: security === undefined ? {} : { sasl: credentialsOf(NODE_USER, security.controllers) },

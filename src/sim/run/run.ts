@@ -107,7 +107,7 @@ export class Run implements RunContext {
       services: this.programs,
       reliesOnRecords: this.reliesOnRecords,
       operator: this.operator,
-      ...outsidersOf(this.machines, plan, (node) => this.#byNode.get(node)!.site),
+      ...outsidersOf(this.machines, plan, rules, (node) => this.#byNode.get(node)!.site),
       victims: new Map(this.servers.map((server) => [server.id, server.process])),
       leader: () => site.model.quorum.lastLeader ?? plan.nodes[0]!.id,
       mayLose: (nodes, cause) => this.sites.every(({ model }) => model.lossWindows.allows(nodes, cause)),

@@ -10,6 +10,9 @@ import { simCodecs } from '../../devices/sim-codecs.ts'
 
 const timestamp = 0
 
+/** The checksum of a batch covers everything from this position on. */
+export const CHECKED_FROM = 21
+
 export function controlBatch(record: QuorumControlRecordInput): Uint8Array {
   return encodeQuorumControlBatch([record], timestamp, simCodecs.crc32c)
 }
@@ -37,12 +40,21 @@ export function featureBatch(name: string, featureLevel: number): Uint8Array {
   return recordBatch({ type: 'FeatureLevelRecord', version: 0, name, featureLevel })
 }
 
+export function joined(...parts: readonly Uint8Array[]): Uint8Array {
+  const file = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0))
+  let at = 0
+  for (const part of parts) {
+    file.set(part, at)
+    at += part.length
+  }
+  return file
+}
+
 /** Joins the batches, and gives them consecutive offsets. */
 export function fileOf(batches: readonly Uint8Array[], epoch = 0, baseOffset = 0): Uint8Array {
-  const file = new Uint8Array(batches.reduce((sum, { length }) => sum + length, 0))
+  const file = joined(...batches)
   let [at, offset] = [0, baseOffset]
   for (const batch of batches) {
-    file.set(batch, at)
     assignOffsets(file, at, offset, epoch)
     offset = batchLastOffset(file, at) + 1
     at += batch.length

@@ -8,6 +8,7 @@ import { METADATA_TOPIC_ID } from '../../../protocol/uuid.ts'
 import { type Backup, type Defect, inMetadataDirectory, offsetOf, pathsOf } from './backup.ts'
 import {
   batchesOf,
+  CHECKED_FROM,
   controlBatch,
   featureBatch,
   fileOf,
@@ -146,9 +147,6 @@ function newestSnapshot(backup: Backup): string {
   backup.set(path, fileOf([header(), metadataVersion(), footer()]))
   return path
 }
-
-/** The checksum of a batch covers everything from this position on. */
-const CHECKED_FROM = 21
 
 function flipInRecords(batches: Batches, at: number): Uint8Array {
   const index = at % batches.length

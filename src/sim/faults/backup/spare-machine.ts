@@ -1,87 +1,127 @@
 /**
- * A machine on which an operator restores the backup of a node and starts it as a sole controller. It has no listeners, and its
- * node id has no replicas, so it never contacts the cluster. This is how a run covers damage that the cluster could not survive.
+ * A machine on which an operator restores backups. It has no listeners and never contacts the cluster. This is how a run covers
+ * damage that the cluster could not survive.
  */
 
-import { Broker } from '../../../broker/broker.ts'
-import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
-import { encodeMetaProperties, parseMetaProperties } from '../../../broker/log/directory/meta-properties.ts'
+import { syncDirectory, syncNamed } from '../../../broker/log/files.ts'
+import { DiskError } from '../../../world/disk.ts'
 import { silentTrace } from '../../../world/trace.ts'
 import type { World } from '../../../world/world.ts'
+import type { DiskInjector, DiskOperationKind } from '../../devices/sim-disk/disk-faults.ts'
+import type { SimDisk } from '../../devices/sim-disk/sim-disk.ts'
 import type { SimNode } from '../../devices/sim-node.ts'
 import type { SimulatedMachines } from '../../devices/simulated-machines.ts'
-import { type Backup, type Defect, META_PROPERTIES, takeBackup } from './backup.ts'
-import { metadataDefects } from './metadata-defects.ts'
-import { textDefects } from './text-defects.ts'
+import { EventKind } from '../../loop/event-kinds.ts'
+import { nobody } from '../../loop/event-queue.ts'
+import type { Backup } from './backup.ts'
 
 export const SPARE = { id: 998, hostName: 'spare' } as const
 
-export const defects = { ...textDefects, ...metadataDefects }
+/** No fault slows this machine, and its work takes at most some hundred syncs. */
+const WORK_US = 20_000_000
 
-export type DefectName = keyof typeof defects
+/** The operations that can find the disk full. */
+const GROWING: readonly DiskOperationKind[] = ['append', 'create', 'rename']
 
-/** No fault slows this machine, and a start takes a few syncs. */
-const START_US = 5_000_000
+/** What a process has returned, or the name and message of its error. */
+export type SpareOutcome<Result> = Result | { readonly error: string }
 
-/** How the start on a backup ended. */
-export interface Restoration {
-  /** The node that the backup was taken from. */
-  readonly node: number
-  readonly defect: Pick<Defect, 'summary' | 'refusal'>
-  /** The backup has all metadata records below this offset. */
-  readonly completeTo: number
-  /** The end of the metadata that the started node has applied, or the name and message of its error. */
-  readonly outcome: { readonly appliedEnd: number } | { readonly error: string }
+type Work<Result> = (world: World, disk: SimDisk) => Promise<Result>
+
+/**
+ * A fault at one of the operations that change or sync files. It does not happen if the work needs fewer. Once the process has
+ * crashed or ended after it, `resume` runs in a new one.
+ */
+export interface Interruption<Result> {
+  readonly afterOperations: number
+  readonly how: 'kill' | 'powerLoss' | 'full' | 'error'
+  readonly onStruck: () => void
+  readonly resume: Work<Result>
 }
 
 export class SpareMachine {
   readonly #machines: SimulatedMachines
-  readonly #onEnded: (restoration: Restoration) => void
   #machine: SimNode | undefined
+  #isRestarting = false
 
-  constructor(machines: SimulatedMachines, onEnded: (restoration: Restoration) => void) {
+  constructor(machines: SimulatedMachines) {
     this.#machines = machines
-    this.#onEnded = onEnded
   }
 
-  /** Does nothing while another start is in progress. `appliedEnd` is the end of the metadata that the node has applied. */
-  restore(node: number, appliedEnd: number, defect: Defect, at: number): void {
+  get isIdle(): boolean {
+    return this.#machine?.incarnation === undefined && !this.#isRestarting
+  }
+
+  /** Runs `work` in a new process, on a disk that has only the backup. The machine must be idle, and is again when `done` is called. */
+  run<Result>(
+    backup: Backup,
+    work: Work<Result>,
+    done: (outcome: SpareOutcome<Result>) => void,
+    interruption?: Interruption<Result>,
+  ): void {
     this.#machine ??= this.#machines.addNode(SPARE)
     const machine = this.#machine
-    const backup = machine.incarnation === undefined ? takeBackup(this.#machines.node(node).disk) : undefined
-    const properties = backup === undefined ? 'missing' : parseMetaProperties(backup.get(META_PROPERTIES)!)
-    if (backup === undefined || typeof properties === 'string') return
-    backup.set(META_PROPERTIES, encodeMetaProperties({ ...properties, nodeId: SPARE.id }))
-    defect.apply(backup, at)
     machine.disk.wipe()
+    if (interruption === undefined) return write(this.#start(machine, work, done), backup)
+    const { afterOperations, how, onStruck, resume } = interruption
+    const { loop } = this.#machines
+    let operations = 0
+    const restart = () => void this.#start(machine, resume, done)
+    const injector: DiskInjector = ({ kind }) => {
+      const counts = how === 'full' ? GROWING.includes(kind) : kind !== 'read' && kind !== 'lock'
+      if (!counts || operations++ !== afterOperations) return undefined
+      onStruck()
+      if (how === 'full' || how === 'error') return { kind: how }
+      this.#isRestarting = true
+      loop.scheduleAt(loop.nowUs, EventKind.harness, nobody, restart)
+      return { kind: 'crash', when: 'before', how }
+    }
+    const workOnDurableFiles: Work<Result> = async (world, disk) => {
+      await syncAll(world, backup)
+      disk.injector = injector
+      return work(world, disk)
+    }
+    const ended = (outcome: SpareOutcome<Result>, cause?: unknown) =>
+      operations > afterOperations && (cause === undefined || cause instanceof DiskError) ? restart() : done(outcome)
+    write(this.#start(machine, workOnDurableFiles, ended), backup)
+  }
+
+  #start<Result>(
+    machine: SimNode,
+    work: Work<Result>,
+    done: (outcome: SpareOutcome<Result>, cause?: unknown) => void,
+  ): World {
+    this.#isRestarting = false
+    machine.disk.injector = undefined
     const process = machine.startProcess()
-    const end = (outcome: Restoration['outcome']): void => {
+    const end = (outcome: SpareOutcome<Result>, cause?: unknown): void => {
       if (!process.alive) return
       machine.kill()
-      this.#onEnded({ node, defect, completeTo: defect.losesRecords === true ? 0 : appliedEnd, outcome })
+      done(outcome, cause)
     }
-    const fail = (error: unknown): void => end({ error: String(error) })
+    const fail = (error: unknown): void => end({ error: String(error) }, error)
     const world = { ...process, trace: silentTrace, halt: fail }
-    write(world, backup)
-    world.clock.setTimer(START_US, () => fail('it neither starts nor fails'))
+    world.clock.setTimer(WORK_US, () => fail('it neither succeeds nor fails'))
     // Faults are injected between events, where no promise may be settled.
-    world.clock.setTimer(0, () => {
-      const started = start(world, properties.clusterId)
-      world.promises.whenSettled(started, ({ image }) => end({ appliedEnd: image.endOffset }), fail)
-    })
+    world.clock.setTimer(0, () => world.promises.whenSettled(work(world, machine.disk), end, fail))
+    return world
   }
 }
 
+function directoriesOf(backup: Backup): ReadonlySet<string> {
+  return new Set([...backup.keys()].filter((path) => path.includes('/')).map((path) => path.split('/')[0]!))
+}
+
+async function syncAll(world: World, backup: Backup): Promise<void> {
+  await Promise.all([...backup.keys()].map((path) => syncNamed(world, path)))
+  await Promise.all(['', ...directoriesOf(backup)].map((directory) => syncDirectory(world, directory)))
+}
+
 function write({ disk }: World, backup: Backup): void {
-  if ([...backup.keys()].some((path) => path.startsWith(METADATA_DIRECTORY))) disk.makeDirectory(METADATA_DIRECTORY)
+  for (const directory of directoriesOf(backup)) disk.makeDirectory(directory)
   for (const [path, bytes] of backup) {
     const file = disk.open(path, { create: true })
     if (bytes.length > 0) file.append([bytes])
     file.close()
   }
-}
-
-function start(world: World, clusterId: string): Promise<Broker> {
-  const settings = { 'node.id': String(SPARE.id), 'process.roles': 'controller', 'internal.disk.reserve.bytes': '4096' }
-  return Broker.start(world, { listen: { host: SPARE.hostName, port: 0 }, clusterId, settings })
 }

@@ -38,6 +38,7 @@ import { emptyTopic } from './operator/empty-topic.ts'
 import { preferredElection } from './operator/preferred-election.ts'
 import { reassignment } from './operator/reassignment.ts'
 import { restoredBackup } from './operator/restored-backup.ts'
+import { restoredLog } from './operator/restored-log.ts'
 import { throttle } from './operator/throttle.ts'
 import { transactionVersion } from './operator/transaction-version.ts'
 import { uncleanElection } from './operator/unclean-election.ts'
@@ -93,6 +94,7 @@ const table = [
   damagedDownload,
   invalidRequests,
   restoredBackup,
+  restoredLog,
   secondInstance,
   brokerCut,
   slowCall,

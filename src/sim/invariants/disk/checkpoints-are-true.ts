@@ -21,6 +21,10 @@ export const checkpointsAreTrue: Invariant = {
       if (recoveryPoint <= replica.flushedEnd) return checkSynced(replica, disk, recoveryPoint)
       return `the recovery point of ${replica.name} is ${recoveryPoint}, but it is flushed only up to ${replica.flushedEnd}`
     },
+    // Without this file, the next start would take a lost segment for a gap that compaction has left.
+    ProcessReady: (_, { node }, model) =>
+      model.node(node).disk().durableFile('', RECOVERY_POINTS) !== undefined ||
+      `the broker is ready without a durable ${RECOVERY_POINTS}`,
     SegmentDeleted(_, { replica, baseOffset: offset }) {
       if (replica.isMetadata) return
       const checkpointed = offsetCheckpointOn(replica.node.disk(), START_OFFSETS).get(replica.name) ?? 0

@@ -9,6 +9,13 @@ export const deletionsWaitForFollowers: Invariant = {
     'DeleteRecords reports a low watermark only after every unfenced follower has confirmed that its log starts there.',
   source: 'KIP-107',
   on: {
+    FollowerFetched(_, { replica, follower, previousStartOffset: counted }, { leaderships }) {
+      const leadership = leaderships.of(replica)
+      const confirmed = leadership?.fetches.get(follower)?.logStartOffset ?? -1
+      if (leadership === undefined || counted === undefined || counted === confirmed) return undefined
+      const what = `took ${replica.name} to start at ${counted} on node ${follower}, which had confirmed ${confirmed}`
+      return byReplica(replica, what, confirmed)
+    },
     RecordsDeleted: (_, { replica, request, errorCode: code, lowWatermark }, model) => {
       const leadership = model.leaderships.of(replica)
       if (code !== errorCode.NONE || leadership === undefined || leadership.adoptedUs >= request.atUs) return undefined

@@ -74,6 +74,11 @@ export function rarePaths(choose: Chooser, scope: FaultScope): readonly Chain[] 
     const trigger = afterMs(each.between('when', draft.lastMs >> 2, draft.lastMs))
     return [{ trigger, node: each.pick('node', nodes), strike: drawStrike(each, scope, ['restored-backup']) }]
   })
+  const logCount = scope.brokers.length > 0 ? 2 : 0
+  const logs = choose.several('logs', logCount, logCount, (each): Chain => {
+    const trigger = afterMs(each.between('when', draft.lastMs >> 1, draft.lastMs))
+    return [{ trigger, node: each.pick('node', scope.brokers), strike: drawStrike(each, scope, ['restored-log']) }]
+  })
   const strangers = choose.several('strangers', 0, nodes.length > 1 ? 2 : 0, (each): Chain => {
     const node = each.oneIn('any-controller', 5) ? each.pick('node', controllers) : 'leader'
     const trigger = afterMs(each.between('when', 0, draft.lastMs))
@@ -85,7 +90,15 @@ export function rarePaths(choose: Chooser, scope: FaultScope): readonly Chain[] 
   })
   const stops = stopsDuringWork(choose.within('stops'), scope)
   const shortages = shortagesDuringWork(choose.within('shortages'), scope)
-  return [...backups, ...strangers, ...diskFailures, ...coordinatorFailures(choose, scope), ...stops, ...shortages]
+  return [
+    ...backups,
+    ...strangers,
+    ...diskFailures,
+    ...coordinatorFailures(choose, scope),
+    ...stops,
+    ...shortages,
+    ...logs,
+  ]
 }
 
 /** The work that waits for the disk, and whether a plan can reach it. */

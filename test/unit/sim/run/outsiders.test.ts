@@ -1,13 +1,18 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { nodeHost } from '../../../../src/campaign/node-host.ts'
-import { type DefectName, defects } from '../../../../src/sim/faults/backup/spare-machine.ts'
+import { type LogDefectName, logDefects } from '../../../../src/sim/faults/backup/log-defects.ts'
+import { type DefectName, defects } from '../../../../src/sim/faults/backup/metadata-restorer.ts'
 import { DOWNLOAD } from '../../../../src/sim/faults/kinds/disk/damaged-download.ts'
 import { type InvalidRequestName, invalidRequests } from '../../../../src/sim/faults/stranger/stranger.ts'
 import { backups } from '../../../../src/sim/invariants/disk/backups.ts'
+import { restoredLogs } from '../../../../src/sim/invariants/disk/restored/restored-logs.ts'
+import { transactionIndexes } from '../../../../src/sim/invariants/disk/transaction-indexes.ts'
 import { invalidRequestsAreRefused } from '../../../../src/sim/invariants/responses/invalid-requests-are-refused.ts'
 import type { Fault, Plan } from '../../../../src/sim/plan/plan.ts'
+import { nodesIn } from '../../../../src/sim/plan/topology.ts'
 import { checkedCounter } from '../../../../src/sim/run/counters.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
+import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 
 const plan: Plan = {
   ...{ version: 2, profile: 'default', seed: 1, mutant: null, network: {}, disk: {}, clock: {} },
@@ -37,6 +42,29 @@ test.each([
   const { violations, coverage } = await simulate({ ...plan, settings, faults }, nodeHost())
   expect(violations).toEqual([])
   expect(coverage.get(checkedCounter(backups))).toBe(names.length)
+})
+
+describe('copies of a partition with transactions', () => {
+  const names = Object.keys(logDefects) as LogDefectName[]
+  const generated = generateClusterPlan(1, { brokers: 1, controllers: 1, workloads: ['bank-transfers'] })
+  const lastMs = Math.max(...generated.operations.map(({ atMs }) => atMs))
+  const faults = [1, 2, 3, 5].map((variant, id) => ({
+    ...at(id, lastMs - 400 * id, { kind: 'restored-log', defects: names, at: variant }),
+    node: nodesIn(generated, 'broker')[0]!,
+  }))
+  const copying = { ...generated, disk: {}, faults }
+
+  test('are loaded, truncated and compacted with every defect', async () => {
+    const { violations, coverage } = await simulate(copying, nodeHost())
+    expect(violations).toEqual([])
+    expect(coverage.get(checkedCounter(restoredLogs))).toBeGreaterThan(2 * names.length)
+    expect(coverage.get(checkedCounter(transactionIndexes))).toBeGreaterThan(0)
+  })
+
+  test('show a recovery that trusts a corrupt batch', async () => {
+    const { violations } = await simulate({ ...copying, mutant: 'kafka-1112-torn-tail-trusted' }, nodeHost())
+    expect(violations[0]?.invariant).toBe(restoredLogs.name)
+  })
 })
 
 test('a node refuses a damaged download, and fetches the snapshot again', async () => {

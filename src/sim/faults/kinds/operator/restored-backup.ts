@@ -1,7 +1,7 @@
 /** An operator restores a backup of the node's metadata on a spare machine. The backup may have a defect. */
 
 import { integer, oneOf } from '../../../checks/checks.ts'
-import { type DefectName, defects } from '../../backup/spare-machine.ts'
+import { type DefectName, defects } from '../../backup/metadata-restorer.ts'
 import type { FaultKind } from '../../fault-kind.ts'
 
 export interface RestoredBackup {
@@ -20,6 +20,12 @@ export const restoredBackup: FaultKind<RestoredBackup> = {
   weight: 0,
   draw: (choose) => ({ defect: choose.pick('defect', names), at: choose.between('at', 0, 4095) }),
   inject: ({ defect, at }, target) =>
-    target.spare?.restore(target.node, target.victim().appliedEnd, defects[defect], at),
+    target.metadataRestorer?.restore(
+      target.node,
+      target.machines.node(target.node).disk,
+      target.victim().appliedEnd,
+      defects[defect],
+      at,
+    ),
   describe: ({ defect }, victim) => `an operator starts a backup${victim.of} ${defects[defect].summary}`,
 }

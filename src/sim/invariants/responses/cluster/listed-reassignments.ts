@@ -14,6 +14,8 @@ export const listedReassignments: Invariant = {
       const exchange = exchangeOf(fact, apis.listPartitionReassignments)
       if (exchange?.answer.errorCode !== errorCode.NONE) return undefined
       const { asked, answer } = exchange
+      const idle = answer.topics.find(({ partitions }) => partitions.length === 0)
+      if (idle !== undefined) return `ListPartitionReassignments lists the topic "${idle.name}" without a partition`
       const listed = answer.topics.flatMap(({ name, partitions }) =>
         partitions.map((one) =>
           describe(`${name}-${one.partitionIndex}`, [one.replicas, one.addingReplicas, one.removingReplicas]),

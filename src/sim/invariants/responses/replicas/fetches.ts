@@ -20,7 +20,7 @@ const ANY_REPLICA_SINCE = 11
 export const fetches: Invariant<Intervals> = {
   name: 'S30 fetches',
   statement:
-    'A consumer receives the consecutive batches from its offset on, at least one if there is any, and the offsets of the log. It is refused or redirected only with cause.',
+    'A consumer receives the consecutive batches from its offset on, at least one if there is any, and the offsets of the log. It is refused only with cause, and redirected exactly if its rack has an in-sync replica.',
   source: 'KIP-74; KIP-98; KIP-320; KIP-392',
   scope: 'node',
   initial: () => new Intervals(),
@@ -46,7 +46,11 @@ export const fetches: Invariant<Intervals> = {
           const isRead = result.errorCode === errorCode.NONE && result.divergingEpoch.epoch < 0
           const position = checkPosition(served, wanted, result)
           if (!isRead || position !== true) return position
-          return firstViolation(checkOffsets(served, result), checkBatches(served, fact, { wanted, result, isEmpty }))
+          return firstViolation(
+            checkNoReplicaInRack(served, model, fact, wanted),
+            checkOffsets(served, result),
+            checkBatches(served, fact, { wanted, result, isEmpty }),
+          )
         })
       })
     },
@@ -81,6 +85,33 @@ function checkRedirection(
     return `${what} redirected a consumer to broker ${follower}, which is not in the ISR`
   if (hasSelector && before.role === 'leader' && isOfRack(follower) && !isOfRack(node)) return true
   return `${what} redirected a consumer in rack "${rackId}" to broker ${follower}`
+}
+
+/** A leader serves a consumer of another rack only if no in-sync follower in that rack had the offset. */
+function checkNoReplicaInRack(
+  { what, before, states }: Served,
+  model: Model,
+  { node, request }: Response,
+  { fetchOffset }: Wanted,
+): Outcome {
+  const { rackId } = request.body
+  const leadership = model.leaderships.of(before.replica)
+  if (rackId === '' || leadership === undefined || leadership.adoptedUs >= request.atUs) return undefined
+  if (model.settings.brokerValue(node, 'replica.selector.class', Infinity) === '') return undefined
+  if (states.some(({ brokers }) => brokers.get(node)?.rack === rackId)) return undefined
+  const follower = leadership.isr.find((id) => {
+    const fetch = leadership.fetches.get(id)
+    const hasOffset =
+      fetch !== undefined &&
+      fetch.atUs < request.atUs &&
+      fetch.logStartOffset <= fetchOffset &&
+      fetchOffset <= fetch.offset
+    return hasOffset && states.every(({ brokers }) => brokers.get(id)?.rack === rackId && !brokers.get(id)?.isFenced)
+  })
+  return (
+    follower === undefined ||
+    `${what} served a consumer in rack "${rackId}" instead of redirecting it to broker ${follower}`
+  )
 }
 
 /** A position outside the log is refused, and one beyond the end of its epoch gets that end. */

@@ -1,0 +1,167 @@
+/**
+ * What can be wrong with the directory of a partition that was closed cleanly. Operators delete indexes and checkpoints, Apache Kafka
+ * preallocates its indexes, and crashes tear segments and interrupt the cleaner. A defect does nothing if the log lacks its file.
+ */
+
+import { textBytes } from '../../../broker/log/checkpoint-text.ts'
+import { batchLastOffset, batchLeaderEpoch } from '../../../protocol/record-batch.ts'
+import { assignOffsets } from '../../../protocol/record-batch-patch.ts'
+import { CLEANED_OFFSETS, type LogBackup, RECOVERY_POINTS } from './log-backup.ts'
+import { batchesOf, CHECKED_FROM, joined } from './metadata-batches.ts'
+
+export interface LogDefect {
+  /** What is wrong, as a clause: `without its indexes`. */
+  readonly summary: string
+  /** Changes the backup. `at` selects among equal choices. Returns the offset from which records are lost, if any are. */
+  apply(backup: LogBackup, at: number): number | undefined
+}
+
+type Change = (bytes: Uint8Array, at: number) => Uint8Array
+
+const torn: Change = (bytes, at) => bytes.subarray(0, -1 - (at % 7))
+const padded: Change = (bytes) => joined(bytes, new Uint8Array(408))
+const repeated: Change = (bytes) => joined(bytes, bytes)
+
+/** Adds to the big-endian number that ends `distance` bytes before the end of the file. */
+function raised(distance: number, amount: number): Change {
+  return (bytes) => {
+    const [view, at] = [new DataView(bytes.buffer), bytes.length - distance - 4]
+    view.setInt32(at, view.getInt32(at) + amount)
+    return bytes
+  }
+}
+
+function flipped(bytes: Uint8Array, at: number, from = 0): Uint8Array {
+  bytes[from + (at % (bytes.length - from))]! ^= 1 << (at % 8)
+  return bytes
+}
+
+const FAR = 1_000_000
+const MALFORMED = ['', '1\n0\n', '0\n1\n', '0\n1\n0\n', '0\n1\nx 0\n', '0\n1\n0 -1\n', '0\n1\n0 \n', '0\n\0']
+
+export const logDefects = {
+  none: harmless('without a defect', () => undefined),
+  'no-indexes': harmless('without its indexes', (backup) => backup.remove(backup.paths('index'))),
+  'segment-without-indexes': harmless('with a segment that has no indexes', (backup, at) => {
+    const base = backup.pick('.log', at)?.slice(0, -3)
+    backup.remove(['index', 'timeindex', 'txnindex'].map((extension) => base + extension))
+  }),
+  'no-time-index': harmless('that lacks a time index', (backup, at) => backup.remove([backup.pick('.timeindex', at)])),
+  'invalid-index': inFile('.index', [torn, padded, repeated, raised(0, 1), raised(0, FAR), raised(4, 1)]),
+  'invalid-time-index': inFile('.timeindex', [torn, padded, repeated, raised(0, FAR)]),
+  'invalid-transaction-index': inFile('.txnindex', [
+    torn,
+    padded,
+    repeated,
+    raised(0, FAR),
+    raised(8, FAR),
+    raised(16, FAR),
+  ]),
+  'interrupted-rebuild': harmless('whose indexes were being rebuilt', (backup) => {
+    backup.edit(`${backup.name}/rebuilding-indexes`, (bytes) => bytes)
+    for (const path of backup.paths('index')) backup.edit(path, () => new Uint8Array(0))
+  }),
+  'no-snapshots': harmless('without producer snapshots', (backup) => backup.remove(backup.paths('.snapshot'))),
+  'invalid-snapshot': harmless('whose last producer snapshot is invalid', (backup, at) =>
+    backup.edit(backup.paths('.snapshot').at(-1), (bytes) => [torn, padded, flipped][at % 3]!(bytes, at)),
+  ),
+  'no-epochs': harmless('without its leader epochs', (backup) => backup.remove(backup.paths('epoch-checkpoint'))),
+  'invalid-epochs': harmless('with invalid leader epochs', (backup, at) => {
+    const texts = [...MALFORMED, '0\n2\n9999 0\n9999 1\n', '0\n2\n9998 1\n9999 0\n']
+    backup.edit(backup.paths('epoch-checkpoint')[0], () => textBytes(texts[at % texts.length]!))
+  }),
+  'invalid-recovery-points': harmless('with invalid recovery points', (backup, at) =>
+    backup.edit(RECOVERY_POINTS, () => textBytes(MALFORMED[at % MALFORMED.length]!)),
+  ),
+  'foreign-checkpoints': harmless('whose checkpoints list a partition that is gone', (backup) =>
+    backup.edit(CLEANED_OFFSETS, () => textBytes('0\n1\ngone 0 7\n')),
+  ),
+  leftovers: harmless('with files that a crash has left', (backup) => {
+    const [first] = backup.paths('.log')
+    for (const path of [`${first}.cleaned`, `${first}.deleted`, `${backup.name}/x.tmp`, backup.pathOf(FAR, 'index')])
+      backup.edit(path, () => new Uint8Array(8))
+  }),
+  'interrupted-swap': harmless('whose cleaner was interrupted', interruptSwap),
+  'torn-segment': inBatch(
+    'that ends within a batch',
+    (batch, at) => batch.subarray(0, 1 + (at % (batch.length - 1))),
+    true,
+  ),
+  'corrupt-batch': inBatch('with a corrupt batch', (batch, at) => flipped(batch, at, CHECKED_FROM)),
+  'zeroed-batch': inBatch('with zeros in place of a batch', (batch) => batch.fill(0)),
+  'earlier-offset': inBatch('with a batch that repeats offsets', (batch, _at, previousEnd) => {
+    assignOffsets(batch, 0, previousEnd - 1, batchLeaderEpoch(batch, 0))
+    return batch
+  }),
+  'missing-segment': { summary: 'that lacks a segment', apply: removeSegment },
+} satisfies Readonly<Record<string, LogDefect>>
+
+export type LogDefectName = keyof typeof logDefects
+
+/** A defect after which the log must have all of its records. */
+function harmless(summary: string, apply: (backup: LogBackup, at: number) => void): LogDefect {
+  return { summary, apply: (backup, at) => void apply(backup, at) }
+}
+
+function inFile(ending: string, changes: readonly Change[]): LogDefect {
+  return harmless(`with an invalid ${ending} file`, (backup, at) =>
+    backup.edit(backup.pick(ending, at >> 3), (bytes) => changes[at % changes.length]!(bytes, at)),
+  )
+}
+
+/** Damages one batch above the recovery point. With `endsFile`, the later batches of its segment are gone too. */
+function inBatch(
+  summary: string,
+  change: (batch: Uint8Array, at: number, previousEnd: number) => Uint8Array,
+  endsFile = false,
+): LogDefect {
+  return {
+    summary,
+    apply(backup, at) {
+      const path = backup.pick('.log', at)
+      if (path === undefined) return undefined
+      const batches = batchesOf(backup.files.get(path)!)
+      const index = (at >> 3) % batches.length
+      const previousEnd = index === 0 ? backup.offsetOf(path) : batchLastOffset(batches[index - 1]!, 0) + 1
+      const later = endsFile ? [] : batches.slice(index + 1)
+      const damaged = change(batches[index]!.slice(), at, previousEnd)
+      backup.files.set(path, joined(...batches.slice(0, index), damaged, ...later))
+      backup.remove([CLEANED_OFFSETS])
+      backup.markCrashed(at % 2 === 0 ? 0 : backup.offsetOf(path))
+      return previousEnd
+    },
+  }
+}
+
+/** Removes a segment between two others. */
+function removeSegment(backup: LogBackup, at: number): number | undefined {
+  const inner = backup
+    .paths('.log')
+    .filter((path) => backup.files.get(path)!.length > 0)
+    .slice(1, -1)
+  const path = inner[at % Math.max(inner.length, 1)]
+  if (path === undefined) return undefined
+  backup.remove([path, CLEANED_OFFSETS])
+  backup.markCrashed(0)
+  return backup.offsetOf(path)
+}
+
+/** The cleaner has merged the first two segments, and has crashed at one of the steps by which the new one replaces them. */
+function interruptSwap(backup: LogBackup, at: number): void {
+  const [first, second, third] = backup.paths('.log')
+  if (first === undefined || second === undefined || third === undefined) return
+  const merged = joined(backup.files.get(first)!, backup.files.get(second)!)
+  const step = (['unsynced', 'unnamed-index', 'named', 'first-set-aside', 'both-set-aside'] as const)[at % 5]
+  backup.markCrashed(backup.offsetOf(third))
+  // A swap that must be undone lacks a batch, so that completing it would show.
+  const isUnfinished = step === 'unsynced' || step === 'unnamed-index'
+  const lastBytes = batchesOf(merged).at(-1)?.length ?? 0
+  backup.files.set(`${first}.swap`, isUnfinished ? merged.subarray(0, step === 'unsynced' ? -1 : -lastBytes) : merged)
+  if (step === 'unnamed-index') backup.edit(`${first.slice(0, -3)}index.cleaned`, (bytes) => bytes)
+  const setAside = step === 'both-set-aside' ? [first, second] : step === 'first-set-aside' ? [first] : []
+  for (const path of backup.paths('').filter((each) => !/\.(swap|snapshot)$/.test(each))) {
+    if (!setAside.some((segment) => path.startsWith(segment.slice(0, -3)))) continue
+    backup.files.set(`${path}.deleted`, backup.files.get(path)!)
+    backup.files.delete(path)
+  }
+}

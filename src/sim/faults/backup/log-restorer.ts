@@ -1,0 +1,166 @@
+/**
+ * Loads copies of a partition on the spare machine.
+ *
+ * The first load is of the files as they are, and ends with a clean shutdown. Its files are the original. Each further load is of the
+ * original with one defect, after a clean shutdown or after a crash. That log is then truncated or compacted. A crash or a failing
+ * disk may interrupt any of this, and then the log is loaded once more.
+ */
+
+import type { ProducerEntry } from '../../../broker/log/producers/producer-entry.ts'
+import type { LogRules } from '../../../broker/log/rules.ts'
+import type { World } from '../../../world/world.ts'
+import type { SimDisk } from '../../devices/sim-disk/sim-disk.ts'
+import { Chooser } from '../../draws/chooser.ts'
+import { KeyedDraws } from '../../draws/keyed-draws.ts'
+import { CLEANED_OFFSETS, LogBackup, pickPartition } from './log-backup.ts'
+import type { LogDefect } from './log-defects.ts'
+import { type LogState, SpareLog } from './spare-log.ts'
+import type { SpareMachine, SpareOutcome } from './spare-machine.ts'
+
+/** A log without a defect, after its clean shutdown. */
+export interface OriginalLog {
+  readonly batches: readonly Uint8Array[]
+  readonly startOffset: number
+  readonly endOffset: number
+  readonly producers: readonly ProducerEntry[]
+}
+
+export type LogStep =
+  | { readonly kind: 'load' | 'compaction' }
+  | { readonly kind: 'truncation'; readonly offset: number }
+
+/** A copy after a step. */
+export interface RestoredLog {
+  readonly original: OriginalLog
+  /** The defect has destroyed the batch that follows this offset. */
+  readonly lostFrom: number | undefined
+  readonly step: LogStep
+  /** A crash or a disk failure has interrupted the step, and the log was loaded again. */
+  readonly wasInterrupted: boolean
+  readonly state: LogState
+  /** It is valid only until the listener returns. */
+  readonly disk: SimDisk
+}
+
+export interface LogRestoration {
+  /** The node that the copy was taken from. */
+  readonly node: number
+  readonly partition: string
+  /** The defect and what has happened to the copy, as a clause. */
+  readonly summary: string
+  readonly outcome: SpareOutcome<RestoredLog>
+}
+
+interface Source {
+  readonly node: number
+  readonly backup: LogBackup
+  readonly original: OriginalLog
+  /** Selects among equal choices. */
+  readonly at: number
+}
+
+const INTERRUPTIONS = { kill: 'a kill', powerLoss: 'a power loss', full: 'a full disk', error: 'a disk error' }
+const DONE = { isDone: true } as const
+
+export class LogRestorer {
+  readonly #spare: SpareMachine
+  readonly #rules: LogRules
+  readonly #report: (restoration: LogRestoration) => void
+
+  constructor(spare: SpareMachine, rules: LogRules, report: (restoration: LogRestoration) => void) {
+    this.#spare = spare
+    this.#rules = rules
+    this.#report = report
+  }
+
+  /** Does nothing if the node has no records, or while the spare machine is in use. */
+  restore(node: number, disk: SimDisk, defects: readonly LogDefect[], at: number): void {
+    const name = this.#spare.isIdle ? pickPartition(disk, at) : undefined
+    if (name === undefined) return
+    const copy = LogBackup.of(disk, name)
+    const loadAndStop = async (world: World, spareDisk: SimDisk): Promise<Source> => {
+      const { directory, log } = await SpareLog.load(world, { rules: this.#rules, name, isCompacted: copy.hasGaps, at })
+      await directory.stop()
+      const backup = LogBackup.of(spareDisk, name, Infinity)
+      const { startOffset, endOffset, producers } = log
+      return {
+        node,
+        backup,
+        at,
+        original: { batches: backup.batches, startOffset, endOffset, producers: producers.entries() },
+      }
+    }
+    this.#spare.run(copy.files, loadAndStop, (source) => {
+      if ('error' in source) this.#report({ node, partition: name, summary: 'after a kill', outcome: source })
+      else this.#tryEach(source, defects)
+    })
+  }
+
+  #tryEach(source: Source, [defect, ...later]: readonly LogDefect[]): void {
+    if (defect === undefined) return
+    const { node, original } = source
+    const { backup, lostFrom, compacts, at, interruption } = trialOf(source, defect)
+    const options = { rules: this.#rules, name: backup.name, isCompacted: source.backup.hasGaps || compacts, at }
+    let step: LogStep = { kind: 'load' }
+    let wasInterrupted = false
+    const report = (outcome: LogRestoration['outcome']): void => {
+      const from = backup.isClean ? 'a clean shutdown' : 'a crash'
+      const what = `${step.kind}${'offset' in step ? ` to ${step.offset}` : ''}`
+      const fault = wasInterrupted ? ` met ${INTERRUPTIONS[interruption!.how]}` : ''
+      this.#report({
+        node,
+        partition: backup.name,
+        summary: `${defect.summary}, from ${from}, after its ${what}${fault}`,
+        outcome,
+      })
+    }
+    const inspect = async (log: SpareLog, disk: SimDisk) => {
+      const state = await log.state()
+      report({ original, lostFrom, step, wasInterrupted, state, disk })
+    }
+    const work = async (world: World, disk: SimDisk) => {
+      const log = await SpareLog.load(world, options)
+      if (wasInterrupted) return DONE
+      await inspect(log, disk)
+      step = compacts ? { kind: 'compaction' } : { kind: 'truncation', offset: log.offsetAt(at) }
+      await ('offset' in step ? log.log.truncate(step.offset) : log.compact())
+      if (!wasInterrupted) await inspect(log, disk)
+      return DONE
+    }
+    const resume = async (world: World, disk: SimDisk) => {
+      await inspect(await SpareLog.load(world, options), disk)
+      return DONE
+    }
+    const onStruck = (): void => {
+      wasInterrupted = true
+    }
+    const done = (outcome: SpareOutcome<typeof DONE>) =>
+      'error' in outcome ? report(outcome) : this.#tryEach(source, later)
+    this.#spare.run(backup.files, work, done, interruption && { ...interruption, onStruck, resume })
+  }
+}
+
+/** Damages a copy, and chooses what is done with it. The choices do not depend on other defects, so the shrinker can drop those. */
+function trialOf({ backup: { name, files }, original, at: seed }: Source, defect: LogDefect) {
+  const draws = new KeyedDraws(seed)
+  const choose = new Chooser((purpose, ordinal, below) =>
+    draws.of(`${purpose} ${defect.summary}`, 0, 0).below(below, ordinal),
+  )
+  const [at, compacts] = [choose.between('variant', 0, 65_535), choose.oneIn('compacts', 2)]
+  const backup = new LogBackup(name, new Map(files))
+  if (choose.oneIn('has-crashed', 2)) backup.markCrashed(choose.pick('recovery-point', [0, original.endOffset]))
+  if (compacts) backup.remove([CLEANED_OFFSETS])
+  const lostFrom = defect.apply(backup, at)
+  const how = choose.pick('interruption', [
+    undefined,
+    undefined,
+    undefined,
+    'powerLoss',
+    'powerLoss',
+    'kill',
+    'full',
+    'error',
+  ] as const)
+  const afterOperations = choose.between('operations', 0, (compacts ? 100 : 30) >> Number(how === 'full'))
+  return { backup, lostFrom, compacts, at, interruption: how && { how, afterOperations } }
+}

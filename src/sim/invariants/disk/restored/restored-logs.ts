@@ -1,0 +1,88 @@
+import type { Batch } from '../../../facts/batch.ts'
+import { DiskView } from '../../../facts/disk-view.ts'
+import { offsetCheckpointOn, segmentsOn } from '../../../facts/log-files.ts'
+import { CLEANED_OFFSETS } from '../../../faults/backup/log-backup.ts'
+import type { RestoredLog } from '../../../faults/backup/log-restorer.ts'
+import type { LogState } from '../../../faults/backup/spare-log.ts'
+import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
+import { firstViolation } from '../../responses/codes.ts'
+import { indexProblem, timeIndexEndProblem, timeIndexProblem } from '../derived-files.ts'
+import { checkTransactionIndex, storedTransactions } from '../transaction-indexes.ts'
+import { checkProducers } from './producers.ts'
+import { recordsProblem } from './records.ts'
+
+export const restoredLogs: Invariant = {
+  name: 'S20 a damaged log is recovered',
+  statement:
+    'A broker loads a log up to its first damaged batch, and rebuilds lost or invalid indexes, producer snapshots and leader epochs. It can then truncate or compact that log, and survives a crash or a disk failure during any of this.',
+  source: "Kafka's LogLoader; KAFKA-1112; KAFKA-6264",
+  on: {
+    LogRestored(_, { node, partition, summary, outcome }) {
+      const problem = 'error' in outcome ? outcome.error : checkLog(partition, outcome)
+      if (problem === true || problem === undefined) return true
+      const message = typeof problem === 'string' ? problem : problem.message
+      return { message: `a copy of ${partition} of node ${node} ${summary}: ${message}`, partition }
+    },
+  },
+}
+
+function checkLog(name: string, restored: RestoredLog): Outcome {
+  const { state } = restored
+  const disk = new DiskView(restored.disk)
+  const segments = segmentsOn(disk, name)
+  const batches = segments.flatMap((segment) => segment.batches)
+  const stored = storedTransactions(segments)
+  const problem =
+    recordsProblem(restored, segments, stored) ??
+    leftoverProblem(disk, name, restored) ??
+    epochsProblem(state, batches) ??
+    warningProblem(restored)
+  if (problem !== undefined) return problem
+  return firstViolation(
+    checkEach(segments.entries(), ([at, segment]) => {
+      const maxTimestamp = Math.max(-1, ...segment.batches.map(({ header }) => header.maxTimestamp))
+      if (state.maxTimestamps[at] !== maxTimestamp)
+        return `the largest timestamp of segment ${segment.baseOffset} is ${maxTimestamp}, but the broker has ${state.maxTimestamps[at]}`
+      const unfinished = at === segments.length - 1 ? undefined : timeIndexEndProblem(disk, name, segment)
+      const index = indexProblem(disk, name, segment) ?? timeIndexProblem(disk, name, segment) ?? unfinished
+      return index ?? checkTransactionIndex(disk, name, segment, stored)
+    }),
+    checkProducers(restored, batches, stored),
+  )
+}
+
+function leftoverProblem(
+  disk: DiskView,
+  name: string,
+  { state, step, wasInterrupted }: RestoredLog,
+): string | undefined {
+  // The cleaner deletes the replaced segments later.
+  const temporary = ['tmp', 'cleaned', 'swap', ...(step.kind === 'compaction' && !wasInterrupted ? [] : ['deleted'])]
+  const gone = [...offsetCheckpointOn(disk, CLEANED_OFFSETS).keys()].find((partition) => partition !== name)
+  if (gone !== undefined) return `${CLEANED_OFFSETS} still lists ${gone}`
+  const indexes = ['index', 'timeindex', 'txnindex'].flatMap((extension) => disk.numbered(name, extension))
+  const [left] = [
+    ...temporary.flatMap((extension) => disk.withExtension(name, extension)),
+    ...indexes.filter(({ offset }) => disk.readNumbered(name, offset, 'log') === undefined),
+    ...disk.numbered(name, 'snapshot', state.endOffset + 1),
+    ...(disk.read(name, 'rebuilding-indexes') === undefined ? [] : [{ name: 'rebuilding-indexes' }]),
+  ]
+  return left && `it still has ${left.name}`
+}
+
+function epochsProblem({ epochs, startOffset }: LogState, batches: readonly Batch[]): string | undefined {
+  for (const { header } of batches) {
+    for (const offset of [header.baseOffset, header.lastOffset].filter((each) => each >= startOffset)) {
+      const epoch = epochs.findLast((entry) => entry.startOffset <= offset)?.epoch
+      if (epoch !== header.leaderEpoch)
+        return `offset ${offset} has the leader epoch ${header.leaderEpoch}, but the broker has ${epoch}`
+    }
+  }
+  return undefined
+}
+
+function warningProblem({ state, lostFrom, wasInterrupted }: RestoredLog): string | undefined {
+  return lostFrom !== undefined && !wasInterrupted && state.problems.length === 0
+    ? 'records are lost without a warning'
+    : undefined
+}
