@@ -22,7 +22,7 @@ export const checkpointsAreTrue: Invariant = {
       return `the recovery point of ${replica.name} is ${recoveryPoint}, but it is flushed only up to ${replica.flushedEnd}`
     },
     // Without this file, the next start would take a lost segment for a gap that compaction has left.
-    ProcessReady: (_, { node }, model) =>
+    BrokerReady: (_, { node }, model) =>
       model.node(node).disk().durableFile('', RECOVERY_POINTS) !== undefined ||
       `the broker is ready without a durable ${RECOVERY_POINTS}`,
     SegmentDeleted(_, { replica, baseOffset: offset }) {

@@ -39,6 +39,11 @@ export class RegistryModel {
     return this.#registrations.find((each) => each.subject === subject && each.schema === schema)
   }
 
+  /** The last id that the schema was given. */
+  idOf(schema: string): number | undefined {
+    return [...this.#schemaOfId].findLast(([, known]) => known === schema)?.[0]
+  }
+
   onId(id: number, schema: string): void {
     const known = this.#schemaOfId.get(id) ?? schema
     this.#schemaOfId.set(id, known)

@@ -85,7 +85,9 @@ export class RegistryUser {
     if (!(await this.register(subject, schema))) return
     await this.#ask('DELETE', `subjects/${subject}`)
     const answer = await this.#ask('DELETE', `subjects/${subject}?permanent`)
-    if (answer?.status === 200) this.#context.covered('registry: a schema is deleted permanently')
+    if (answer?.status !== 200) return
+    this.#machine.log(`has deleted ${subject} permanently, and with it id ${this.#model.idOf(schema)}`)
+    this.#context.covered('registry: a schema is deleted permanently')
   }
 
   async #registerAgain(subject: string, schema: string): Promise<void> {

@@ -391,31 +391,6 @@ describe('a log that was cleanly closed', () => {
     expect(await valuesOf(machine, loaded)).toEqual(values(10))
   })
 
-  it('knows the largest timestamp of a segment whose time index is missing or empty', async () => {
-    appendAll(log, [
-      { values: [value(10)], timestamp: 5000 },
-      { values: [value(11)], timestamp: 1011 },
-    ])
-    await close()
-    for (const damage of [() => machine.world.disk.remove(timeIndexFile(9)), () => cutFile(timeIndexFile(9), 0)]) {
-      const loaded = await reloadAfter(machine, damage, { isClean: true })
-      expect(loaded.segments.at(-1)!.maxTimestamp).toBe(5000)
-    }
-  })
-
-  it('knows the largest timestamp after a truncation, if its index interval was lowered', async () => {
-    machine = new SimulatedMachine()
-    log = createLog(machine, { 'index.interval.bytes': '100000' })
-    appendAll(
-      log,
-      [5000, 1001, 1002, 6000].map((timestamp) => ({ timestamp })),
-    )
-    await close()
-    const loaded = await reloadAfter(machine, () => undefined, { isClean: true })
-    await machine.run(loaded.truncate(3))
-    expect(loaded.segments.map(({ maxTimestamp }) => maxTimestamp)).toEqual([5000])
-  })
-
   it('gets an index again that is missing', async () => {
     const before = indexesOf(log)[1]![0]
     await close()

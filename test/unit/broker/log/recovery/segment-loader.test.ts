@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest'
+import { appendAll, createLog, flush, timeIndexFile } from '../../../../support/broker/log-fixture.ts'
+import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
+import { reloadAfter } from '../ten-batches.ts'
+
+/** One segment, which is closed cleanly. It is loaded with an index interval of 0. */
+async function closedLog(indexIntervalBytes: string, timestamps: readonly number[]): Promise<SimulatedMachine> {
+  const machine = new SimulatedMachine()
+  const log = createLog(machine, { 'index.interval.bytes': indexIntervalBytes })
+  appendAll(
+    log,
+    timestamps.map((timestamp) => ({ timestamp })),
+  )
+  await machine.run(log.prepareClose())
+  await flush(machine, log)
+  log.close()
+  return machine
+}
+
+test.each(['missing', 'empty'])(
+  'a trusted segment knows its largest timestamp if its time index is %s',
+  async (how) => {
+    const machine = await closedLog('0', [1000, 5000, 1001])
+    const damage = () => {
+      machine.world.disk.remove(timeIndexFile(0))
+      if (how === 'empty') machine.world.disk.open(timeIndexFile(0), { create: true }).close()
+    }
+    const loaded = await reloadAfter(machine, damage, { isClean: true })
+    expect(loaded.segments[0]!.maxTimestamp).toBe(5000)
+  },
+)
+
+test('a segment whose index interval was lowered knows its largest timestamp after a truncation', async () => {
+  const machine = await closedLog('100000', [5000, 1001, 1002, 6000])
+  const loaded = await reloadAfter(machine, () => undefined, { isClean: true })
+  await machine.run(loaded.truncate(3))
+  expect(loaded.segments.map(({ maxTimestamp }) => maxTimestamp)).toEqual([5000])
+})
