@@ -32,9 +32,7 @@ export const controllerResponds: Invariant<State> = {
     ControllerRequestAnswered: ({ pending }, { request }) => pending.delete(request) || undefined,
     ControllerElected: (state) => restartWaits(state, true),
     ControllerResigned: (state) => restartWaits(state, false),
-    ControllerDecided(state, { records }) {
-      if (records.some(({ type }) => type !== 'NoOpRecord')) restartWaits(state, true)
-    },
+    ControllerDecided: (state) => restartWaits(state, true),
     ProcessEnded(state) {
       state.pending.clear()
       state.isActive = false

@@ -14,19 +14,30 @@ export const noOpRecords: Invariant<WeakMap<Term, Idleness>> = {
   source: 'KIP-835',
   initial: () => new WeakMap(),
   on: {
-    ControllerDecided(terms, { node, term, records }, { nowUs }) {
-      const intervalMs = term.node.setting('metadata.max.idle.interval.ms')
-      const { appendedUs, intervals } = terms.get(term) ?? { appendedUs: term.startedUs, intervals: 0 }
-      let passed = 0
-      while (intervalMs > 0 && term.node.mayHaveWaited(appendedUs, (passed + 1) * intervalMs * 1000)) passed++
-      const isNoOp = records.some(({ type }) => type === 'NoOpRecord')
-      terms.set(term, { appendedUs: nowUs, intervals: intervals + passed - Number(isNoOp) })
-      if (!isNoOp) return undefined
-      const idleMs = Math.round((nowUs - appendedUs) / 1000)
-      return (
-        intervals + passed > 0 ||
-        `controller ${node} appends a NoOp record after ${idleMs} ms, but its interval is ${intervalMs} ms`
-      )
+    ControllerDecided: (terms, { term }, { nowUs }) =>
+      void terms.set(term, { appendedUs: nowUs, intervals: idleIntervals(term, terms.get(term)) }),
+    ControllerIdled(terms, { node, term }, { nowUs }) {
+      const before = terms.get(term)
+      const intervals = idleIntervals(term, before)
+      terms.set(term, { appendedUs: nowUs, intervals: intervals - 1 })
+      const idleMs = Math.round((nowUs - (before?.appendedUs ?? term.startedUs)) / 1000)
+      const message = `controller ${node} appends a NoOp record after ${idleMs} ms, but its interval is ${intervalMsOf(term)} ms`
+      return intervals > 0 || message
     },
   },
+}
+
+function intervalMsOf({ node }: Term): number {
+  return node.setting('metadata.max.idle.interval.ms')
+}
+
+/** The earlier idle intervals without a record, and those that may have passed since the last append. */
+function idleIntervals(
+  term: Term,
+  { appendedUs, intervals }: Idleness = { appendedUs: term.startedUs, intervals: 0 },
+): number {
+  const intervalUs = intervalMsOf(term) * 1000
+  let passed = 0
+  while (intervalUs > 0 && term.node.mayHaveWaited(appendedUs, (passed + 1) * intervalUs)) passed++
+  return intervals + passed
 }

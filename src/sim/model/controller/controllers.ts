@@ -35,6 +35,8 @@ export type ControllerFact = AtNode & {
         /** The existing partitions that have exactly one change record, in a decision that clears no ELR. */
         readonly changes: readonly PartitionChange[]
       }
+    /** The active controller has appended a NoOp record. */
+    | { readonly type: 'ControllerIdled' }
     /** A controller has responded to a request, and has been active since the request arrived. */
     | {
         readonly type: 'ControllerResponded'
@@ -96,6 +98,7 @@ export class Controllers {
     } = term.history
     const records = term.history.apply(batch)
     const after = term.history.latest
+    if (records[0]?.type === 'NoOpRecord') this.#bus.emit({ type: 'ControllerIdled', node, term })
     if (after === before) return
     const changes = changesOf(records, before, after)
     this.#bus.emit({ type: 'ControllerDecided', node, term, records, offset, before, after, changes })

@@ -6,6 +6,7 @@ import { brokerChanges } from '../../../../../src/sim/invariants/controller/brok
 import { controllerRefusals } from '../../../../../src/sim/invariants/controller/controller-refusals.ts'
 import { heartbeatResponses } from '../../../../../src/sim/invariants/controller/heartbeat-responses.ts'
 import { isrResponses } from '../../../../../src/sim/invariants/controller/isr-responses.ts'
+import { noOpRecords } from '../../../../../src/sim/invariants/controller/no-op-records.ts'
 import { operatorResponses } from '../../../../../src/sim/invariants/controller/operator-responses.ts'
 import { producerIdBlocks } from '../../../../../src/sim/invariants/controller/producer-id-blocks.ts'
 import { timelyDecisions } from '../../../../../src/sim/invariants/controller/timely-decisions.ts'
@@ -251,6 +252,20 @@ describeCases(
     ],
   ],
 )
+
+const noOp = [{ type: 'NoOpRecord', version: 0 }] as const
+
+describeCases(noOpRecords, (invariant) => new ClusterScript(invariant), [
+  ['a NoOp record follows an idle interval', (it) => fenceAfter(it, 500, [...noOp]), null],
+  ['it does not come earlier', (it) => fenceAfter(it, 300, [...noOp]), 'after 300 ms, but its interval is 500 ms'],
+  [
+    'one interval does not count twice',
+    (it) => {
+      for (const ms of [600, 100]) fenceAfter(it, ms, [...noOp])
+    },
+    'after 100 ms',
+  ],
+])
 
 function stop(cluster: ClusterScript, node: number): void {
   cluster.trace(node, { type: 'BrokerRegistered', brokerId: node, brokerEpoch: node - 1 })

@@ -286,6 +286,21 @@ function deleteRecords(cluster: Replicas, lowWatermark: number): void {
 describeCases(deletionsWaitForFollowers, create, [
   ['the low watermark is the start of all logs', (it) => deleteRecords(it, 0), null],
   ['it is not higher', (it) => deleteRecords(it, 1), 'the log of node 2 starts at 0'],
+  [
+    "a leader does not forget where a follower's log starts",
+    (it) => {
+      const fetch = {
+        type: 'FollowerFetched',
+        partition,
+        follower: 2,
+        brokerEpoch: 1,
+        offset: 0,
+        logStartOffset: 0,
+      } as const
+      for (const previousOffset of [-1, 0]) it.trace(1, { ...fetch, previousOffset, previousStartOffset: -1 })
+    },
+    'to start at -1 on node 2, which had confirmed 0',
+  ],
 ])
 
 /** Every record must be flushed. Node 3 has flushed its two records up to this offset, and fetches at its log end. */
