@@ -89,8 +89,11 @@ type DerivedFact =
   /** Four times a second of virtual time: one `Tick`, then a `NodeTick` for each node that is serving. */
   | { readonly type: 'Tick' }
   | (AtNode & { readonly type: 'NodeTick' })
-  /** The faults are healed and nobody writes, so the replicas on these brokers must have caught up by now. */
-  | { readonly type: 'CatchUpDue'; readonly brokers: readonly number[] }
+  /**
+   * The faults are healed, so the replicas on these brokers must have caught up by now. A service may still be writing, so `dueEnds`
+   * has the end of each leader's log when the wait began, by `PartitionLog.key`. Default: nobody writes.
+   */
+  | { readonly type: 'CatchUpDue'; readonly brokers: readonly number[]; readonly dueEnds?: ReadonlyMap<string, number> }
   /** The faults are healed, so the nodes of the core must have a quorum leader by now. */
   | { readonly type: 'QuorumLeaderDue'; readonly core: readonly number[] }
   /** The nodes of the core must have applied the metadata below `endOffset` by now, and all other brokers must be fenced. */

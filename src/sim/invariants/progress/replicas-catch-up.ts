@@ -1,4 +1,5 @@
 import type { Model } from '../../model/model.ts'
+import type { PartitionLog } from '../../model/partitions/partition-log.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
 export const replicasCatchUp: Invariant = {
@@ -7,11 +8,15 @@ export const replicasCatchUp: Invariant = {
     'Once the faults are healed, every partition with an eligible replica has a leader, all reachable replicas are in sync, everything is committed, and reassignments complete.',
   source: 'KIP-497; KIP-631; KIP-966',
   kind: 'liveness',
-  on: { CatchUpDue: (_, { brokers }, model) => catchUpOutcome(model, brokers) },
+  on: { CatchUpDue: (_, { brokers, dueEnds }, model) => catchUpOutcome(model, brokers, dueEnds) },
 }
 
 /** Checks the replicas on these brokers. A run waits until this finds no problem, or its time is up. */
-export function catchUpOutcome(model: Model, brokers: readonly number[]): Outcome {
+export function catchUpOutcome(
+  model: Model,
+  brokers: readonly number[],
+  dueEnds?: ReadonlyMap<string, number>,
+): Outcome {
   return checkEach(model.metadata.partitions, ([key, committed]) => {
     const { topicId, index, isr, elr, leader, replicas, adding } = committed
     const partition = `${model.topicNames.get(topicId)}-${index}`
@@ -24,6 +29,8 @@ export function catchUpOutcome(model: Model, brokers: readonly number[]): Outcom
       return { partition, message: `${is} ${partition}, although nodes ${candidates.join(', ')} are eligible` }
     }
     const endOffset = log?.replicaAt(leader)?.endOffset ?? 0
+    const dueEnd = dueEnds?.get(key) ?? endOffset
+    if (log !== undefined && dueEnd < endOffset) return checkGrowingLog(log, replicas.filter(isHere), dueEnd)
     for (const node of replicas.filter(isHere)) {
       const offset = log?.replicaAt(node)?.endOffset ?? 0
       if (offset !== endOffset) {
@@ -55,4 +62,17 @@ export function catchUpOutcome(model: Model, brokers: readonly number[]): Outcom
       }
     )
   })
+}
+
+/** The replicas of a log that is still written to may never be equal, but they must have what it had at the start of the wait. */
+function checkGrowingLog(log: PartitionLog, nodes: readonly number[], dueEnd: number): Outcome {
+  const { name: partition, endOffset: offset } = log
+  const behind = nodes.find((node) => (log.replicaAt(node)?.endOffset ?? 0) < dueEnd)
+  if (behind !== undefined)
+    return { partition, offset, message: `node ${behind} does not have ${partition} up to ${dueEnd} yet` }
+  const mayCommit = (log.partition?.isr.length ?? 0) >= log.minInSync
+  return (
+    offset >= dueEnd ||
+    !mayCommit || { partition, offset, message: `${partition} is committed only up to ${offset}, not ${dueEnd}` }
+  )
 }

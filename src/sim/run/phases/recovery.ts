@@ -45,18 +45,20 @@ export class Recovery {
     model.apply({ type: 'ConvergenceDue', ...goal })
   }
 
-  /** L1: the replicas of each partition become equal, now that nobody writes. */
+  /** L1: the replicas of each partition become equal, unless a service still writes to it. */
   async catchUp(): Promise<void> {
     const { model } = this.#site
     const brokers = this.#core.filter((id) => model.node(id).options.roles.includes('broker'))
     const isCaughtUp = () => typeof catchUpOutcome(model, brokers) !== 'object'
     // A slow disk may need longer for a long log, so the wait continues while the followers reduce their lag.
     let lag = Infinity
+    let dueEnds: ReadonlyMap<string, number> = new Map()
     while (!isCaughtUp() && totalLag(model, brokers) < lag) {
       lag = totalLag(model, brokers)
+      dueEnds = leaderEnds(model)
       await poll(this.#loop, RECOVERY_US, isCaughtUp)
     }
-    model.apply({ type: 'CatchUpDue', brokers })
+    model.apply({ type: 'CatchUpDue', brokers, dueEnds })
   }
 
   /** L3: the quorum keeps its leader, and a leader that stays cut off resigns. A single voter has no elections to watch. */
@@ -92,6 +94,15 @@ export class Recovery {
     ])
     return Math.max(servers.length > this.#core.length ? this.#healedUs : 0, ...ends)
   }
+}
+
+function leaderEnds({ logs }: Model): ReadonlyMap<string, number> {
+  const ends = new Map<string, number>()
+  for (const [key, log] of logs) {
+    const leader = log.replicaAt(log.partition?.leader ?? -1)
+    if (leader !== undefined) ends.set(key, leader.endOffset)
+  }
+  return ends
 }
 
 /** The number of offsets that the replicas on these brokers lack of what is committed. */
