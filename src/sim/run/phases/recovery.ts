@@ -99,7 +99,7 @@ export class Recovery {
 function leaderEnds({ logs }: Model): ReadonlyMap<string, number> {
   const ends = new Map<string, number>()
   for (const [key, log] of logs) {
-    const leader = log.replicaAt(log.partition?.leader ?? -1)
+    const leader = log.replicas.find(({ node }) => node.id === log.partition?.leader)
     if (leader !== undefined) ends.set(key, leader.endOffset)
   }
   return ends
