@@ -6,9 +6,12 @@ type Body = FactOf<'AlterPartitionRequest'>['body']
 
 /**
  * The state has the proposals that the last response on each connection has committed. A broker has one such request in flight and
- * gives up a connection together with its request, so another request on the same connection shows that it got the response.
+ * gives up a connection together with its request, unless the controller changes. So another request on the same connection shows
+ * that it got the response.
  */
-export const isrResultsAreUsed: Invariant<Map<number, ReadonlySet<string>>> = {
+export const isrResultsAreUsed: Invariant<
+  Map<number, { readonly sentUs: number; readonly keys: ReadonlySet<string> }>
+> = {
   name: 'S21 committed ISR changes are not repeated',
   statement:
     'A leader that has received the new partition epoch for its ISR change does not propose that change again.',
@@ -26,13 +29,14 @@ export const isrResultsAreUsed: Invariant<Map<number, ReadonlySet<string>>> = {
             result.errorCode === errorCode.NONE &&
             result.partitionEpoch > partitionEpoch,
         )
-      committed.set(request.connection, new Set(proposalsIn(request.body).filter(isCommitted).map(keyOf)))
+      const keys = new Set(proposalsIn(request.body).filter(isCommitted).map(keyOf))
+      committed.set(request.connection, { sentUs: request.atUs, keys })
     },
-    AlterPartitionRequest(committed, { request, body }, { topicNames }) {
+    AlterPartitionRequest(committed, { request, body }, { topicNames, quorum }) {
       const known = committed.get(request.connection)
-      if (known === undefined) return undefined
+      if (known === undefined || quorum.mayHaveAbandoned(request.client, known.sentUs)) return undefined
       return checkEach(proposalsIn(body), (proposal) => {
-        if (!known.has(keyOf(proposal))) return true
+        if (!known.keys.has(keyOf(proposal))) return true
         const partition = `${topicNames.get(proposal.topicId)}-${proposal.partitionIndex}`
         const message = `node ${body.brokerId} repeats its ISR change of ${partition} in partition epoch ${proposal.partitionEpoch}, although the controller has confirmed it`
         return { message, partition }

@@ -17,11 +17,15 @@ export interface PersistedVote {
   readonly votedFor: number
 }
 
+/** How long a request to the controller may wait for its connection. */
+const CONNECTING_US = 5_000_000
+
 export class QuorumRoles {
   readonly #parts = new Map<number, QuorumPart>()
   readonly #votes = new Map<number, PersistedVote>()
   /** By epoch. */
   readonly #leaders = new Map<number, number>()
+  readonly #changedUs = new Map<number, number>()
   readonly #persisting = new Set<number>()
   #lastEpoch = -1
   #highWatermark = 0
@@ -41,6 +45,7 @@ export class QuorumRoles {
       DiskReplaced: ({ node }) => model.voters.includes(node) || this.#votes.delete(node),
       QuorumRoleChanged: ({ node, role, epoch, leaderId }) => {
         this.#parts.set(node, { role, epoch, leaderId })
+        this.#changedUs.set(node, model.nowUs)
         if (role !== 'leader') return
         this.#leaders.set(epoch, node)
         this.#lastEpoch = Math.max(this.#lastEpoch, epoch)
@@ -66,6 +71,14 @@ export class QuorumRoles {
   /** Undefined until the node's current process has taken a role. */
   partOf(node: number): QuorumPart | undefined {
     return this.#parts.get(node)
+  }
+
+  /**
+   * Whether the node may have given up a request to the controller that it sent at this time. It does that when it learns of another
+   * leader, and keeps the connection.
+   */
+  mayHaveAbandoned(node: number, sentUs: number): boolean {
+    return (this.#changedUs.get(node) ?? -Infinity) >= sentUs - CONNECTING_US
   }
 
   leads(node: number, epoch: number): boolean {

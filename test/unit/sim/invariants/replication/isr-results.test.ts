@@ -1,5 +1,6 @@
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
+import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
 import { isrResultsAreUsed } from '../../../../../src/sim/invariants/replication/isr-results-are-used.ts'
 import { ClusterScript, describeCases, topicId } from '../cluster-script.ts'
 
@@ -11,7 +12,24 @@ function propose(cluster: ClusterScript, partitionEpoch: number, code: number = 
   respond({ errorCode: errorCode.NONE, topics: topicsWith({ errorCode: code, partitionEpoch: partitionEpoch + 1 }) })
 }
 
-describeCases(isrResultsAreUsed, (invariant) => new ClusterScript(invariant), [
+/** Node 2 has known its controller for a while. */
+function settled(invariant: AnyInvariant): ClusterScript {
+  const cluster = new ClusterScript(invariant)
+  cluster.pass(6000)
+  return cluster
+}
+
+describeCases(isrResultsAreUsed, settled, [
+  [
+    'a change is sent again if its sender has given it up for another controller',
+    (it) => {
+      propose(it, 0)
+      propose(it, 1)
+      it.role(2, 'follower', 2, 3)
+      propose(it, 1)
+    },
+    null,
+  ],
   [
     'a confirmed change is not sent again',
     (it) => {
