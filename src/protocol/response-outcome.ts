@@ -19,7 +19,12 @@ export function firstError(part: unknown): number {
 /** The name of a response's first error, and its throttle time. */
 export function outcomeOf(response: unknown): string {
   if (response === undefined) return 'no response'
-  const { throttleTimeMs = 0 } = response as { throttleTimeMs?: number }
   const code = firstError(response)
-  return `${code === 0 ? 'no error' : errorName(code)}${throttleTimeMs > 0 ? `, throttled for ${throttleTimeMs} ms` : ''}`
+  return (code === 0 ? 'no error' : errorName(code)) + throttlingOf(response)
+}
+
+/** A clause with the throttle time of a response, or an empty text if it has none. */
+export function throttlingOf(response: unknown): string {
+  const { throttleTimeMs = 0 } = (response ?? {}) as { throttleTimeMs?: number }
+  return throttleTimeMs > 0 ? `, throttled for ${throttleTimeMs} ms` : ''
 }

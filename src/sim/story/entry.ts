@@ -16,7 +16,7 @@ export interface Line {
   readonly what: string
   /**
    * - `decision`: a choice that can violate an invariant, such as an election or a move of the high watermark.
-   * - `judged`: the response that violated the invariant, if no other line describes it.
+   * - `judged`: the response that violated the invariant.
    * - `routine`: work that rarely explains a failure.
    * - `wait`: a request that was pending or kept failing when the run stopped making progress.
    */

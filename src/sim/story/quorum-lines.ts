@@ -28,6 +28,14 @@ export const quorumLines: Narration = {
       `${what} (the candidate's log ends at ${candidateLog.endOffset} in epoch ${candidateLog.epoch}, ${own})`,
     )
   },
+  // Later moves of the same leader are described when their records are delivered.
+  QuorumHighWatermarkMoved: ({ node, highWatermark }, model) => {
+    const part = model.quorum.partOf(node)
+    const committedEpoch = model.metadataLog.batches.at(-1)?.header.leaderEpoch ?? 0
+    if (!model.isCluster || part?.role !== 'leader' || part.epoch <= committedEpoch) return undefined
+    const what = `sets the first high watermark of its epoch ${part.epoch} to ${highWatermark} (${flushedEnds(model)})`
+    return { ...decision(what), offsets: [highWatermark - 1, highWatermark] }
+  },
   MetadataCommitted: ({ node, endOffset }, model) => {
     const start = model.metadataLog.endOffset
     if (endOffset <= start) {

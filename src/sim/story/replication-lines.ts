@@ -15,7 +15,8 @@ export const replicationLines: Narration = {
     const { name, log, highWatermark: before } = replica
     if (log === undefined || log.replicationFactor < 2) return undefined
     const what = `moves the high watermark of ${name} from ${before} to ${highWatermark}`
-    if (replica.role !== 'leader') return { ...decision(what, replica, before, highWatermark), kind: 'routine' }
+    if (replica.role !== 'leader')
+      return { ...decision(`${what} as a follower`, replica, before, highWatermark), kind: 'routine' }
     return decision(`${what} (ISR ${log.partition?.isr.join(', ')}; ${logEnds(log)})`, replica, before, highWatermark)
   },
   IsrChangeAsked: ({ replica, isr, partitionEpoch }) => {

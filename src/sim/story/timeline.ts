@@ -2,7 +2,7 @@
 
 import { OFFSETS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
 import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
-import { outcomeOf } from '../../protocol/response-outcome.ts'
+import { outcomeOf, throttlingOf } from '../../protocol/response-outcome.ts'
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import { describeFault } from '../faults/describe.ts'
 import type { Fact, Listeners } from '../model/facts.ts'
@@ -48,8 +48,9 @@ export class Timeline {
   readonly #options: TimelineOptions
   readonly #entries: TimelineEntry[] = []
   readonly #waits = new Waits()
-  /** The request whose response was described last. */
-  #described: SeenRequest | undefined
+  /** The entry that best describes the last response that has any. */
+  #described: { readonly request: SeenRequest; readonly entry: TimelineEntry; readonly isLate: boolean } | undefined
+  #hasVerdict = false
 
   constructor(options: TimelineOptions) {
     this.#options = options
@@ -73,6 +74,7 @@ export class Timeline {
 
   add(who: string, line: string | Line, type?: string): void {
     if (this.#entries.length === ENTRIES_MAX) this.#entries.splice(0, ENTRIES_MAX / 2)
+    this.#hasVerdict ||= who === 'verdict'
     const described = typeof line === 'string' ? { what: line } : line
     this.#entries.push({ ...this.#options.moment(), who, ...described, ...(type === undefined ? {} : { type }) })
   }
@@ -83,9 +85,14 @@ export class Timeline {
     this.add('fault', isDeclined ? `declined: ${what}` : what)
   }
 
-  /** Adds the response that has just violated an invariant, unless it has a line. Most responses have none. */
+  /** Marks the line of the response that has just violated an invariant, or adds one. Most responses have none. */
   addJudged({ request, body }: SeenResponse): void {
-    if (request === this.#described) return
+    if (request === this.#described?.request) {
+      const { entry } = this.#described
+      const what = entry.what + throttlingOf(body)
+      this.#entries[this.#entries.lastIndexOf(entry)] = { ...entry, what, kind: 'judged' }
+      return
+    }
     const { moment, nameOf } = this.#options
     const ageMs = Math.round((moment().atUs - request.atUs) / 1000)
     const asked = `${request.api.name}${ageMs === 0 ? '' : `, sent ${ageMs} ms earlier`}`
@@ -110,11 +117,17 @@ export class Timeline {
       const request = ofResponses.includes(narration) && 'request' in fact ? (fact.request as SeenRequest) : undefined
       const prefix = request === undefined ? '' : `responds to ${nameOf(request.client)}: `
       for (const line of [describe(fact, model) ?? []].flat()) {
-        this.#described = 'isFromClient' in fact ? fact.request : (request ?? this.#described)
         this.add(nameOf(fact.node), { ...storedIn(line.group, model), ...line, what: prefix + line.what }, fact.type)
+        this.#noteDescribed('isFromClient' in fact ? fact.request : request)
       }
     }
     return Object.fromEntries(Object.keys(narration).map((type) => [type, listener]))
+  }
+
+  /** A fact is described after it was judged, so the first line after the verdict is about the part that was wrong. */
+  #noteDescribed(request: SeenRequest | undefined): void {
+    if (request === undefined || (request === this.#described?.request && this.#described.isLate)) return
+    this.#described = { request, entry: this.#entries.at(-1)!, isLate: this.#hasVerdict }
   }
 }
 

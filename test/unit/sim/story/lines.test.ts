@@ -69,7 +69,7 @@ test('the waits are the requests without a response and those that keep failing,
   ])
 })
 
-test('the response that violates an invariant gets a line, unless it has one', () => {
+test('the response that violates an invariant has exactly one line, which is marked', () => {
   const { cluster, timeline, lines } = recorded()
   const seen: SeenRequest[] = []
   cluster.model.listen({ Request: ({ request }) => void seen.push(request) })
@@ -79,9 +79,10 @@ test('the response that violates an invariant gets a line, unless it has one', (
   respond(refusal)
   timeline.addJudged({ request: seen[0]!, body: refusal })
   cluster.request(1, apis.initProducerId, { transactionalId: null })(refusal)
-  timeline.addJudged({ request: seen[1]!, body: refusal })
+  timeline.addJudged({ request: seen[1]!, body: { ...refusal, throttleTimeMs: 20 } })
   expect(lines(() => true)).toEqual([
     'node-1: responds to worker-1: ListGroups, sent 300 ms earlier: COORDINATOR_NOT_AVAILABLE',
-    'node-1: responds to worker-1: no producer id: COORDINATOR_NOT_AVAILABLE',
+    'node-1: responds to worker-1: no producer id: COORDINATOR_NOT_AVAILABLE, throttled for 20 ms',
   ])
+  expect(lines(({ kind }) => kind === 'judged')).toHaveLength(2)
 })
