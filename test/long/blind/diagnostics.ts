@@ -10,7 +10,7 @@ const DIAGNOSTIC_FUNCTION = /^#?(tellRole|warn\w*|say\w*|whyDeleted)$/
 const DIAGNOSTIC_CALLS = [
   /^(assert|reported)\(/,
   /^[\w.#?]*(observer|reporter|lines|complaints)\??\.(tell|enter|report|info|warn|error|written)\(/i,
-  /^[\w.#?]*\b(check\(\)|tellRole\(|warn\w*\()/,
+  /^[\w.#?]*\b(check\(\)|checkIfEnabled\(|tellRole\(|warn\w*\()/,
 ]
 const DIAGNOSTIC_FLAG = /\.(watching|checksState)\b|^checksState\b/
 

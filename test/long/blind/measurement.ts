@@ -17,7 +17,8 @@
 import type { Change } from './changes.ts'
 import type { RunSeed, SeedRun } from './seed-runner.ts'
 
-/** A run is given up after this CPU time, or after ten times its normal cost if that is more. */
+export const UNCHANGED_SECONDS_MAX = 600
+/** A run with a change is given up after this CPU time, or after ten times its normal cost if that is more. */
 const RUN_SECONDS_MAX = 15
 /** A change runs alone until it has been in this many runs for each one that it altered, and this many more. */
 const RUNS_PER_ALTERED = 3
@@ -63,7 +64,7 @@ export function isOpen({ attempts = Infinity }: Measurement, { end, altered }: T
 /** Runs the next seed and updates the measurement. Throws if the seed fails without a change. */
 export async function measureNextSeed(measurement: Measurement, builds: Builds): Promise<void> {
   const seed = measurement.seeds + 1
-  const unchanged = { seed, on: [], secondsMax: 600 }
+  const unchanged = { seed, on: [], secondsMax: UNCHANGED_SECONDS_MAX }
   const [normal, probe] = await Promise.all([builds.normal(unchanged), builds.planted(unchanged)])
   if (normal?.violation !== null)
     throw new Error(`Seed ${seed} fails without a change: ${normal?.violation ?? 'it does not end'}`)

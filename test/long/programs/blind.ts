@@ -11,9 +11,9 @@ import { join, resolve } from 'node:path'
 import { Option } from 'commander'
 import { copyBuild, FOLDERS, measuredSources, ROOT } from '../blind/build.ts'
 import { planted, sampleOf, sitesIn } from '../blind/changes.ts'
-import { isOpen, type Measurement, measureNextSeed } from '../blind/measurement.ts'
+import { isOpen, type Measurement, measureNextSeed, UNCHANGED_SECONDS_MAX } from '../blind/measurement.ts'
 import { type Labels, reportOf } from '../blind/report.ts'
-import { SeedRunner } from '../blind/seed-runner.ts'
+import { type SeedRun, SeedRunner } from '../blind/seed-runner.ts'
 import { count, endWhenInterrupted, print, program, seed } from './program.ts'
 
 const PERCENT_MIN = 80
@@ -82,15 +82,28 @@ const measurement: Measurement = options.resume ? JSON.parse(readFileSync(result
 save(measurement)
 print(`Sample ${measurement.sampleSeed} has ${measurement.trials.length} changes. Another --sample draws other ones.`)
 
-const runners = { normal: new SeedRunner(normalBuild), planted: new SeedRunner(plantedBuild, options.jobs) }
+/** Runs the remaining seeds one after the other, as `samsa chaos` does. A process that idles between seeds is slower. */
+async function normalRuns(): Promise<ReadonlyMap<number, SeedRun | undefined>> {
+  const runner = new SeedRunner(normalBuild)
+  const runs = new Map<number, SeedRun | undefined>()
+  for (let { seeds, seconds } = measurement; seconds < options.seconds; ) {
+    const run = await runner.run({ seed: ++seeds, on: [], secondsMax: UNCHANGED_SECONDS_MAX })
+    runs.set(seeds, run)
+    seconds += run?.seconds ?? Infinity
+  }
+  await runner.close()
+  return runs
+}
+
+const normal = await normalRuns()
+const plantedRunner = new SeedRunner(plantedBuild, options.jobs)
 const openCount = () => measurement.trials.filter((trial) => isOpen(measurement, trial)).length
 while (measurement.seconds < options.seconds && openCount() > 0) {
-  await measureNextSeed(measurement, { normal: runners.normal.run, planted: runners.planted.run })
+  await measureNextSeed(measurement, { normal: async ({ seed }) => normal.get(seed), planted: plantedRunner.run })
   save(measurement)
   print(`seed ${measurement.seeds}, ${measurement.seconds.toFixed(1)} s: ${openCount()} changes are left`)
 }
-await runners.normal.close()
-await runners.planted.close()
+await plantedRunner.close()
 
 const labels: Labels = JSON.parse(readFileSync(new URL('../blind/labels.json', import.meta.url), 'utf8'))
 const { lines, caughtPercent } = reportOf(measurement, labels, options.seconds)
