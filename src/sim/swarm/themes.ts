@@ -17,7 +17,13 @@ import type { Chooser } from '../draws/chooser.ts'
 import type { Topology } from '../plan/topology.ts'
 import { type Draft, replicationFactorOf, type Settings } from './draft.ts'
 import type { Scenario } from './faults/scenario.ts'
-import { leadershipRoundTrip, leadersReturn, partitionMove, throttledReplica } from './scenarios/maintenance.ts'
+import {
+  diskReplacement,
+  leadershipRoundTrip,
+  leadersReturn,
+  partitionMove,
+  throttledReplica,
+} from './scenarios/maintenance.ts'
 import { flappingFollower, lostResponses, requestOutlivesSender, responsesOutliveLeader } from './scenarios/messages.ts'
 import { faultsInStates } from './scenarios/named-states.ts'
 import {
@@ -120,6 +126,7 @@ const replication: Theme = {
     handoversDuringSplit,
     flappingFollower,
     partitionMove,
+    diskReplacement,
     handoversWithoutReplication,
     failingReplicas,
     requestOutlivesSender,

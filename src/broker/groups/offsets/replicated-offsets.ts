@@ -91,6 +91,7 @@ export class ReplicatedOffsets {
     }
     assert(changes === this.#changes.size, 'every unreplicated change has an earlier value')
     assert(changes <= this.#changesMax, 'the tracked changes are bounded')
+    assert((this.#changes.first?.recordOffset ?? -1) < this.#trackedEnd, 'the tracked range includes every change')
   }
 
   #advance(): void {

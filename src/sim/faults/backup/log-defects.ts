@@ -12,6 +12,8 @@ import { batchesOf, CHECKED_FROM, joined } from './metadata-batches.ts'
 export interface LogDefect {
   /** What is wrong, as a clause: `without its indexes`. */
   readonly summary: string
+  /** The damage could be taken for the work of the cleaner, so the log must not be a compacted one. */
+  readonly excludesCompaction?: true
   /** Changes the backup. `at` selects among equal choices. Returns the offset from which records are lost, if any are. */
   apply(backup: LogBackup, at: number): number | undefined
 }
@@ -93,6 +95,14 @@ export const logDefects = {
     assignOffsets(batch, 0, previousEnd - 1, batchLeaderEpoch(batch, 0))
     return batch
   }),
+  'later-offset': {
+    ...inBatch('with a batch that skips offsets', (batch, _at, previousEnd) => {
+      assignOffsets(batch, 0, previousEnd + 1, batchLeaderEpoch(batch, 0))
+      return batch
+    }),
+    excludesCompaction: true,
+  },
+  'garbage-tail': { summary: 'with bytes after its last batch', apply: appendGarbage },
   'missing-segment': { summary: 'that lacks a segment', apply: removeSegment },
 } satisfies Readonly<Record<string, LogDefect>>
 
@@ -131,6 +141,14 @@ function inBatch(
       return previousEnd
     },
   }
+}
+
+/** No record is lost, but the broker cannot know that, so it must warn as if one was. */
+function appendGarbage(backup: LogBackup, at: number): number {
+  const path = backup.paths('.log').at(-1)!
+  const last = batchesOf(backup.files.get(path)!).at(-1)
+  backup.edit(path, (bytes) => joined(bytes, new Uint8Array(1 + (at % 100)).fill(0x55)))
+  return last === undefined ? backup.offsetOf(path) : batchLastOffset(last, 0) + 1
 }
 
 /** Removes a segment between two others. */

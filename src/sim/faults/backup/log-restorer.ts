@@ -7,6 +7,7 @@
  */
 
 import type { ProducerEntry } from '../../../broker/log/producers/producer-entry.ts'
+import { listSnapshots } from '../../../broker/log/producers/snapshot-files.ts'
 import type { LogRules } from '../../../broker/log/rules.ts'
 import type { World } from '../../../world/world.ts'
 import type { SimDisk } from '../../devices/sim-disk/sim-disk.ts'
@@ -27,7 +28,8 @@ export interface OriginalLog {
 
 export type LogStep =
   | { readonly kind: 'load' | 'compaction' }
-  | { readonly kind: 'truncation'; readonly offset: number }
+  /** `snapshots` are the offsets of the producer snapshots before it. */
+  | { readonly kind: 'truncation'; readonly offset: number; readonly snapshots: readonly number[] }
 
 /** A copy after a step. */
 export interface RestoredLog {
@@ -98,6 +100,7 @@ export class LogRestorer {
 
   #tryEach(source: Source, [defect, ...later]: readonly LogDefect[]): void {
     if (defect === undefined) return
+    if (defect.excludesCompaction && source.backup.hasGaps) return this.#tryEach(source, later)
     const { node, original } = source
     const { backup, lostFrom, compacts, at, interruption } = trialOf(source, defect)
     const options = { rules: this.#rules, name: backup.name, isCompacted: source.backup.hasGaps || compacts, at }
@@ -122,7 +125,8 @@ export class LogRestorer {
       const log = await SpareLog.load(world, options)
       if (wasInterrupted) return DONE
       await inspect(log, disk)
-      step = compacts ? { kind: 'compaction' } : { kind: 'truncation', offset: log.offsetAt(at) }
+      const snapshots = listSnapshots(world.disk, backup.name)
+      step = compacts ? { kind: 'compaction' } : { kind: 'truncation', offset: log.offsetAt(at), snapshots }
       await ('offset' in step ? log.log.truncate(step.offset) : log.compact())
       if (!wasInterrupted) await inspect(log, disk)
       return DONE
@@ -146,7 +150,10 @@ function trialOf({ backup: { name, files }, original, at: seed }: Source, defect
   const choose = new Chooser((purpose, ordinal, below) =>
     draws.of(`${purpose} ${defect.summary}`, 0, 0).below(below, ordinal),
   )
-  const [at, compacts] = [choose.between('variant', 0, 65_535), choose.oneIn('compacts', 2)]
+  const [at, compacts] = [
+    choose.between('variant', 0, 65_535),
+    choose.oneIn('compacts', 2) && !defect.excludesCompaction,
+  ]
   const backup = new LogBackup(name, new Map(files))
   if (choose.oneIn('has-crashed', 2)) backup.markCrashed(choose.pick('recovery-point', [0, original.endOffset]))
   if (compacts) backup.remove([CLEANED_OFFSETS])

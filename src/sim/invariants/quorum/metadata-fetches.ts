@@ -5,7 +5,7 @@ import { atOffset, metadataFetchOf } from './metadata-batches.ts'
 export const metadataFetches: Invariant = {
   name: 'S2 the quorum leader compares logs correctly',
   statement:
-    "The quorum leader reports a divergence or offers a snapshot exactly if the follower's last record is not in its own log.",
+    "The quorum leader serves only fetches of its epoch. It reports a divergence or offers a snapshot exactly if the follower's last record is not in its own log.",
   source: 'KIP-595; KIP-630',
   on: {
     FetchResponse: (_, { node, request, body }, model) => {
@@ -13,6 +13,9 @@ export const metadataFetches: Invariant = {
       const result = body.responses[0]?.partitions[0]
       if (fetch === undefined || result?.errorCode !== errorCode.NONE) return undefined
       const { fetchOffset: offset, lastFetchedEpoch, currentLeaderEpoch } = fetch
+      const { leaderEpoch } = result.currentLeader
+      if (leaderEpoch !== currentLeaderEpoch)
+        return atOffset(offset, `node ${node} serves a fetch of epoch ${currentLeaderEpoch} in epoch ${leaderEpoch}`)
       const log = model.node(node).metadataLog
       if (
         offset <= log.startOffset ||

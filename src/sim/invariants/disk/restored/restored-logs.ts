@@ -35,6 +35,7 @@ function checkLog(name: string, restored: RestoredLog): Outcome {
   const problem =
     recordsProblem(restored, segments, stored) ??
     leftoverProblem(disk, name, restored) ??
+    snapshotsProblem(disk, name, restored) ??
     epochsProblem(state, batches) ??
     warningProblem(restored)
   if (problem !== undefined) return problem
@@ -68,6 +69,16 @@ function leftoverProblem(
     ...(disk.read(name, 'rebuilding-indexes') === undefined ? [] : [{ name: 'rebuilding-indexes' }]),
   ]
   return left && `it still has ${left.name}`
+}
+
+/** Without its snapshots, a log forgets the producers whose batches were deleted or compacted. */
+function snapshotsProblem(disk: DiskView, name: string, { step, state }: RestoredLog): string | undefined {
+  if (step.kind !== 'truncation') return undefined
+  const needed = step.snapshots.filter(
+    (offset) => offset > state.startOffset && offset <= Math.min(state.endOffset, step.offset),
+  )
+  const lost = needed.find((offset) => disk.readNumbered(name, offset, 'snapshot') === undefined)
+  return lost === undefined ? undefined : `it has lost the producer snapshot at ${lost}`
 }
 
 function epochsProblem({ epochs, startOffset }: LogState, batches: readonly Batch[]): string | undefined {

@@ -35,17 +35,19 @@ describeCases(votes, create, [
   ['a shorter log does not get the vote', (it) => vote(it, 6, true), 'grants node 3 its vote'],
 ])
 
-function fetch(cluster: ClusterScript, fetchOffset: number, divergesAt: number): void {
+function fetch(cluster: ClusterScript, fetchOffset: number, divergesAt: number, leaderEpoch = 1): void {
   const topics = [
     { topicId: METADATA_TOPIC_ID, partitions: [{ fetchOffset, lastFetchedEpoch: 1, currentLeaderEpoch: 1 }] },
   ]
-  const partitions = [{ errorCode: 0, divergingEpoch: { endOffset: divergesAt }, snapshotId: { endOffset: -1 } }]
+  const result = { divergingEpoch: { endOffset: divergesAt }, snapshotId: { endOffset: -1 } }
+  const partitions = [{ errorCode: 0, currentLeader: { leaderEpoch }, ...result }]
   cluster.answered(1, apis.fetch, { topics }, { responses: [{ partitions }] }, 2)
 }
 
 describeCases(metadataFetches, create, [
   ['a longer log diverges', (it) => fetch(it, 8, 7), null],
   ['a longer log is not accepted', (it) => fetch(it, 8, -1), 'accepts a fetch of node 2 at offset 8'],
+  ['a fetch of an earlier epoch is not served', (it) => fetch(it, 7, -1, 2), 'serves a fetch of epoch 1 in epoch 2'],
   ['an equal log does not diverge', (it) => fetch(it, 7, 7), 'rejects a fetch of node 2 at offset 7'],
 ])
 
