@@ -179,8 +179,9 @@ export class ClusterState {
     this.#metadata.apply(record, noListener)
   }
 
-  /** Asserts that the indexes agree with the metadata. */
-  check(): void {
+  /** Asserts that the indexes agree with the metadata. `isCommitted` says whether all applied records are committed. */
+  check(isCommitted: boolean): void {
+    assert(!isCommitted || this.isInTransaction || this.#undo.isEmpty, 'a committed change keeps no undo action')
     const [brokers, topics] = [[...this.brokers()], [...this.topics()]]
     const registrations = [...this.#registrationOffsets.values()].length
     assert(registrations === brokers.length, 'exactly the registered brokers have the offset of a registration')

@@ -252,7 +252,7 @@ export class Controller implements Decider {
   checkBetweenEvents(): void {
     if (this.#isHalted) return
     this.#check()
-    this.state.check()
+    this.state.check(this.#committedEnd >= this.#appliedEnd)
   }
 
   checkStopped(): void {

@@ -21,6 +21,11 @@ export class UndoLog {
   #offset = -1
   #isReverting = false
 
+  /** Whether there is no change that could still be reverted. */
+  get isEmpty(): boolean {
+    return this.#committed === this.#changes.length
+  }
+
   /** Assigns the following changes to the record at `offset`. Offsets must not decrease. */
   begin(offset: number): void {
     const newest = this.#changes.at(-1)
