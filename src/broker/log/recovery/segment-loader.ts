@@ -92,17 +92,22 @@ export async function trustSegment(load: TrustedLoad): Promise<TrustedSegment> {
   const { segment } = load
   const areValid = load.hasIndexes && (await readIndexes(load))
   const tailFrom = segment.offsets.lastValue ?? 0
+  const lastTimeOffset = segment.times.lastValue ?? -1
   let end = areValid ? await walkTail(load, tailFrom, false) : undefined
-  // The time index can only be compared with the end of the segment once the tail is known.
-  const isRebuilt = !areValid || (end !== undefined && (segment.times.lastValue ?? -1) >= segment.batchesEnd)
-  const isReindexed = isRebuilt || end === undefined
-  if (isReindexed) {
+  const isExtended = areValid && end === undefined
+  if (isExtended) {
     await load.beforeChange()
-    if (isRebuilt) segment.beginRebuild(undefined, undefined)
-    else segment.beginExtension()
-    end = await walkTail(load, isRebuilt ? 0 : tailFrom, true)
+    segment.beginExtension()
+    end = await walkTail(load, tailFrom, true)
   }
-  return { surplus: cutSurplus(segment, end!), isRebuilt, isReindexed }
+  // The time index can only be compared with the end of the segment once the tail is known.
+  const isRebuilt = !areValid || lastTimeOffset >= segment.batchesEnd
+  if (isRebuilt) {
+    await load.beforeChange()
+    segment.beginRebuild(undefined, undefined)
+    end = await walkTail(load, 0, true)
+  }
+  return { surplus: cutSurplus(segment, end!), isRebuilt, isReindexed: isRebuilt || isExtended }
 }
 
 /**

@@ -36,3 +36,11 @@ test('a segment whose index interval was lowered knows its largest timestamp aft
   await machine.run(loaded.truncate(3))
   expect(loaded.segments.map(({ maxTimestamp }) => maxTimestamp)).toEqual([5000])
 })
+
+test('a time index that points beyond its segment is rebuilt, even if the index interval was lowered', async () => {
+  const machine = await closedLog('150', [1000, 5000, 1001, 1002, 1003])
+  // The third byte of the offset in the only entry.
+  const damage = () => expect(machine.node.disk.rot(timeIndexFile(0), 10, 7)).toBe(true)
+  const loaded = await reloadAfter(machine, damage, { isClean: true })
+  expect(loaded.segments[0]!.maxTimestamp).toBe(5000)
+})
