@@ -55,13 +55,15 @@ export class Fencing {
   #fence(): void {
     if (this.#state === 'over') return
     const { state, options } = this.#controller
-    const expired = this.#sessions.expired(options.world.clock.monotonicUs()).filter(({ brokerId, epoch }) => {
+    const nowUs = options.world.clock.monotonicUs()
+    const expired = this.#sessions.expired(nowUs).filter(({ brokerId, epoch }) => {
       const registration = state.broker(brokerId)
       const isServing = registration?.brokerEpoch === epoch && !registration.fenced
       if (!isServing) this.#sessions.end(brokerId, epoch)
       return isServing
     })
     if (expired.length === 0) {
+      assert((this.#sessions.nextExpiryUs ?? Infinity) > nowUs, 'an expired session ends')
       this.#state = 'idle'
       return this.arm()
     }

@@ -46,6 +46,7 @@ export class EventQueue {
   }
 
   hold(): void {
+    assert(!this.#isHeld, 'one step holds the queue at a time')
     this.#isHeld = true
   }
 
@@ -59,6 +60,7 @@ export class EventQueue {
 
   /** Marks the current event as finished. */
   release(): void {
+    assert(this.#isHeld, 'only a held queue is released')
     this.#isHeld = false
     if (this.#isClosed) this.#whenIdle()
     else this.#run()
