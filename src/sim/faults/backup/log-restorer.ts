@@ -26,9 +26,10 @@ export interface OriginalLog {
   readonly producers: readonly ProducerEntry[]
 }
 
+/** `snapshots` are the offsets of valid producer snapshots before the step. */
 export type LogStep =
-  | { readonly kind: 'load' | 'compaction' }
-  /** `snapshots` are the offsets of the producer snapshots before it. */
+  | { readonly kind: 'compaction' }
+  | { readonly kind: 'load'; readonly snapshots: readonly number[] }
   | { readonly kind: 'truncation'; readonly offset: number; readonly snapshots: readonly number[] }
 
 /** A copy after a step. */
@@ -104,7 +105,7 @@ export class LogRestorer {
     const { node, original } = source
     const { backup, lostFrom, compacts, at, interruption } = trialOf(source, defect)
     const options = { rules: this.#rules, name: backup.name, isCompacted: source.backup.hasGaps || compacts, at }
-    let step: LogStep = { kind: 'load' }
+    let step: LogStep = { kind: 'load', snapshots: lastIntactSnapshot(source.backup, backup) }
     let wasInterrupted = false
     const report = (outcome: LogRestoration['outcome']): void => {
       const from = backup.isClean ? 'a clean shutdown' : 'a crash'
@@ -142,6 +143,13 @@ export class LogRestorer {
       'error' in outcome ? report(outcome) : this.#tryEach(source, later)
     this.#spare.run(backup.files, work, done, interruption && { ...interruption, onStruck, resume })
   }
+}
+
+/** A load removes the earlier snapshots that belong to no segment. */
+function lastIntactSnapshot(original: LogBackup, damaged: LogBackup): readonly number[] {
+  const path = original.paths('.snapshot').at(-1) ?? ''
+  const isIntact = original.files.has(path) && damaged.files.get(path) === original.files.get(path)
+  return isIntact ? [original.offsetOf(path)] : []
 }
 
 /** Damages a copy, and chooses what is done with it. The choices do not depend on other defects, so the shrinker can drop those. */

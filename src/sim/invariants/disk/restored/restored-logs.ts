@@ -73,10 +73,9 @@ function leftoverProblem(
 
 /** Without its snapshots, a log forgets the producers whose batches were deleted or compacted. */
 function snapshotsProblem(disk: DiskView, name: string, { step, state }: RestoredLog): string | undefined {
-  if (step.kind !== 'truncation') return undefined
-  const needed = step.snapshots.filter(
-    (offset) => offset > state.startOffset && offset <= Math.min(state.endOffset, step.offset),
-  )
+  if (step.kind === 'compaction') return undefined
+  const end = Math.min(state.endOffset, step.kind === 'truncation' ? step.offset : Infinity)
+  const needed = step.snapshots.filter((offset) => offset > state.startOffset && offset <= end)
   const lost = needed.find((offset) => disk.readNumbered(name, offset, 'snapshot') === undefined)
   return lost === undefined ? undefined : `it has lost the producer snapshot at ${lost}`
 }
