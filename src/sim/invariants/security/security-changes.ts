@@ -1,6 +1,7 @@
 import type { AclBinding } from '../../../protocol/acls.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
-import { errorCode } from '../../../protocol/errors.ts'
+import { errorCode, errorName } from '../../../protocol/errors.ts'
+import { firstError, undecidedCodes } from '../../../protocol/response-outcome.ts'
 import type { Decoded, Message } from '../../../protocol/schema.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { quotaName, type SecurityState } from '../../model/security/security-state.ts'
@@ -11,17 +12,29 @@ import { checkEquals } from '../responses/codes.ts'
 type Served = FactOf<'Served'>
 type Check = (fact: Served) => Outcome
 
-/** For a request with one change. `isApplied` returns undefined if the response is an error. */
+/** A controller that has not loaded its ACLs yet responds with UNKNOWN_SERVER_ERROR. */
+const UNDECIDED = [...undecidedCodes, errorCode.UNKNOWN_SERVER_ERROR]
+
+/** Whether the result of a change is right in a state. Undefined if the result says nothing about the state. */
+type Verdict = boolean | undefined | 'no result'
+
+/** For a request with one change. */
 function change<Request extends Message, Response extends Message>(
   api: Api<Request, Response>,
-  isApplied: (request: Decoded<Request>, response: Decoded<Response>, state: SecurityState) => boolean | undefined,
+  verdictIn: (request: Decoded<Request>, response: Decoded<Response>, state: SecurityState) => Verdict,
 ): [number, Check] {
   const check: Check = ({ request, body, committedStates }) => {
+    const code = firstError(body)
+    if (UNDECIDED.includes(code)) return undefined
     const verdicts = committedStates().map((state) =>
-      isApplied(request.body as Decoded<Request>, body as Decoded<Response>, state),
+      verdictIn(request.body as Decoded<Request>, body as Decoded<Response>, state),
     )
     if (verdicts.includes(undefined)) return undefined
-    return verdicts.includes(true) || `${api.name} succeeded, but its change is not committed`
+    if (verdicts.includes(true)) return true
+    if (verdicts.includes('no result')) return `the response to ${api.name} has no result`
+    return code === errorCode.NONE
+      ? `${api.name} succeeded, but its change is not committed`
+      : `${api.name} was refused with ${errorName(code)}, although it is valid`
   }
   return [api.key, check]
 }
@@ -54,13 +67,19 @@ function aclText(acl: AclBinding): string {
 }
 
 const aclsIn = ({ acls }: SecurityState) => [...acls.values()].map(aclText)
-const ifSucceeded = (result: { readonly errorCode: number } | undefined, isApplied: boolean) =>
-  result?.errorCode === errorCode.NONE ? isApplied : undefined
+
+/** A plan may have invalid ACLs and quotas, and a cluster without an authorizer has no ACLs. */
+function verdictOf(result: { readonly errorCode: number } | undefined, isApplied: boolean): Verdict {
+  if (result === undefined) return 'no result'
+  if (result.errorCode === errorCode.INVALID_REQUEST || result.errorCode === errorCode.SECURITY_DISABLED)
+    return undefined
+  return result.errorCode === errorCode.NONE && isApplied
+}
 
 const checks: ReadonlyMap<number, Check> = new Map([
   change(apis.createAcls, ({ creations }, { results }, state) => {
     const acl = creations[0]!
-    return ifSucceeded(results[0], aclsIn(state).includes(aclText({ ...acl, patternType: acl.resourcePatternType })))
+    return verdictOf(results[0], aclsIn(state).includes(aclText({ ...acl, patternType: acl.resourcePatternType })))
   }),
   change(apis.deleteAcls, ({ filters }, { filterResults }, state) => {
     const {
@@ -81,18 +100,20 @@ const checks: ReadonlyMap<number, Check> = new Map([
       operation,
       permissionType,
     ].join(' ')
-    return ifSucceeded(filterResults[0], !aclsIn(state).includes(text))
+    return verdictOf(filterResults[0], !aclsIn(state).includes(text))
   }),
   change(apis.alterClientQuotas, ({ entries }, response, { quotas }) => {
     const { entity, ops } = entries[0]!
     const isApplied = ops.every(
       ({ key, value, remove }) => quotas.get(quotaName(key, entity)) === (remove ? undefined : value),
     )
-    return ifSucceeded(response.entries[0], isApplied)
+    return verdictOf(response.entries[0], isApplied)
   }),
   change(apis.alterUserScramCredentials, ({ upsertions: [upsertion], deletions }, { results }, { credentials }) => {
     const { name, mechanism } = upsertion ?? deletions[0]!
-    return ifSucceeded(results[0], credentials.get(`${name}/${mechanism}`)?.salt.join() === upsertion?.salt.join())
+    const stored = credentials.get(`${name}/${mechanism}`)
+    if (upsertion === undefined && results[0]?.errorCode === errorCode.RESOURCE_NOT_FOUND) return stored === undefined
+    return verdictOf(results[0], stored?.salt.join() === upsertion?.salt.join())
   }),
   description(
     apis.describeAcls,
@@ -120,7 +141,7 @@ const checks: ReadonlyMap<number, Check> = new Map([
 export const securityChangesTakeEffect: Invariant = {
   name: 'S43 security changes take effect',
   statement:
-    'An acknowledged change of ACLs, quotas or SCRAM credentials is committed. A node describes them as its metadata has them.',
+    'A change of ACLs, quotas or SCRAM credentials is acknowledged after its commit, or refused for a reason. A node describes them as its metadata has them.',
   source: 'KIP-140; KIP-546; KIP-554',
   on: {
     Served: (_, fact) =>

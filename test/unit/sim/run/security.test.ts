@@ -1,6 +1,7 @@
 /** One written plan with SASL, ACL changes and quotas. The correct broker passes it, and every mutant of security fails it. */
 
 import { beforeAll, expect, test } from 'vitest'
+import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { AnyInvariant } from '../../../../src/sim/invariants/invariant.ts'
 import { invariantsByArea } from '../../../../src/sim/invariants/table.ts'
 import type { FactOf } from '../../../../src/sim/model/facts.ts'
@@ -73,17 +74,20 @@ const plan = faultlessPlan([send], {
 
 /** What copies of two invariants report if the model has lost all credentials, ACLs and quotas. */
 const noticed = new Set<string>()
+/** What a copy reports if the responses to changes have no result, or an error without a cause. */
+const refusals = new Set<string>()
 
 function deceived<Type extends 'LoginEnded' | 'Served'>(
   name: string,
   type: Type,
   change: (fact: FactOf<Type>) => FactOf<Type>,
+  note = (fact: FactOf<Type>, _outcome: unknown) => noticed.add(fact.request.api.name),
 ): AnyInvariant {
   const invariant = security.find((each) => each.name === name)!
   const original = invariant.on[type] as (...given: unknown[]) => unknown
   const listener = (state: unknown, fact: FactOf<Type>, model: unknown): void => {
     const outcome = original(state, change(fact), model)
-    if (outcome !== undefined && outcome !== true) noticed.add(fact.request.api.name)
+    if (outcome !== undefined && outcome !== true) note(fact, outcome)
   }
   return { ...invariant, on: { [type]: listener } }
 }
@@ -98,6 +102,16 @@ beforeAll(async () => {
       committedStates: () =>
         fact.request.api.name === 'DeleteAcls' ? fact.committedStates().slice(0, 1) : [noSecurity],
     })),
+    deceived(
+      'S43 security changes take effect',
+      'Served',
+      (fact) => {
+        const refusal = { results: [{ errorCode: errorCode.RESOURCE_NOT_FOUND }] }
+        const bodies = { CreateAcls: refusal, AlterUserScramCredentials: refusal, DeleteAcls: { filterResults: [] } }
+        return { ...fact, body: bodies[fact.request.api.name as keyof typeof bodies] ?? fact.body }
+      },
+      (_, outcome) => refusals.add(String(outcome)),
+    ),
   ]
   const program = workloadProgram(changingTopics)
   const start: typeof program.start = (context) => ({ ...program.start(context), invariants })
@@ -113,6 +127,14 @@ test('a login, a change or a description that the metadata does not support is a
   expect([...noticed].sort()).toEqual([
     ...['AlterClientQuotas', 'AlterUserScramCredentials', 'CreateAcls', 'DeleteAcls', 'DescribeAcls'],
     ...['DescribeClientQuotas', 'DescribeUserScramCredentials', 'SaslAuthenticate'],
+  ])
+})
+
+test('a valid change that is refused, or has no result, is a violation', () => {
+  expect([...refusals].sort()).toEqual([
+    'AlterUserScramCredentials was refused with RESOURCE_NOT_FOUND, although it is valid',
+    'CreateAcls was refused with RESOURCE_NOT_FOUND, although it is valid',
+    'the response to DeleteAcls has no result',
   ])
 })
 
