@@ -5,8 +5,8 @@ import type { Invariant } from '../invariant.ts'
 export const metadataConverges: Invariant = {
   name: 'L4 brokers are unfenced and metadata converges',
   statement:
-    'Once the faults are healed, every reachable node applies the committed metadata, and exactly the reachable brokers are unfenced.',
-  source: 'KIP-631; KAFKA-15019; KAFKA-13959; KAFKA-14275',
+    'Once the faults are healed, every reachable node applies the committed metadata and is registered, and exactly the reachable brokers are unfenced.',
+  source: 'KIP-631; KIP-919; KAFKA-15019; KAFKA-13959; KAFKA-14275',
   kind: 'liveness',
   on: { ConvergenceDue: (_, goal, model) => convergenceProblem(model, goal) ?? true },
 }
@@ -34,5 +34,6 @@ export function convergenceProblem(
     if (misplaced !== undefined)
       return `broker ${misplaced} cannot lead ${model.metadata.nameOf(partition)}, because it lacks that log directory`
   }
-  return undefined
+  const unknown = core.find((id) => model.voters.includes(id) && !model.metadata.controllers.includes(id))
+  return unknown === undefined ? undefined : `controller ${unknown} is not registered`
 }

@@ -66,6 +66,8 @@ export class ClusterState {
   /** The names of the existing topics, by id. */
   readonly topics: Map<Uuid, string>
   readonly features: Map<string, number>
+  /** The controllers that have registered (KIP-919). */
+  controllers: readonly number[] = []
   security = noSecurity
   /** All producer ids below are allocated. */
   nextProducerId = 0
@@ -87,8 +89,8 @@ export class ClusterState {
     this.#configs = new Map(original === undefined ? [] : original.#configs)
     this.#transaction = original === undefined ? new MetadataTransaction() : original.#transaction.copy()
     if (original === undefined) return
-    const { security, nextProducerId, endOffset, minInSyncChanged } = original
-    Object.assign(this, { security, nextProducerId, endOffset, minInSyncChanged })
+    const { controllers, security, nextProducerId, endOffset, minInSyncChanged } = original
+    Object.assign(this, { controllers, security, nextProducerId, endOffset, minInSyncChanged })
     this.#effectiveEnd = original.#effectiveEnd
   }
 
@@ -173,6 +175,9 @@ export class ClusterState {
         return this.#clearElr(record.topicName)
       case 'ProducerIdsRecord':
         this.nextProducerId = record.nextProducerId
+        return
+      case 'RegisterControllerRecord':
+        this.controllers = [...new Set([...this.controllers, record.controllerId])]
         return
       case 'ConfigRecord':
         return this.#setConfig(record)

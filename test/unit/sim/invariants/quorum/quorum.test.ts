@@ -312,6 +312,13 @@ describe('a healed core', () => {
     const unfenced = { brokerId: 2, brokerEpoch: 1, fenced: -1 }
     const change = { type: 'BrokerRegistrationChangeRecord', version: 2, ...unfenced } as const
     cluster.replicate(both, { at: 2, epoch: 1, records: [change] })
+    expect(problem()).toBe('controller 2 is not registered')
+    const controller = { controllerId: 2, incarnationId: id, zkMigrationReady: false, endPoints: [], features: [] }
+    cluster.replicate(both, {
+      at: 3,
+      epoch: 1,
+      records: [{ type: 'RegisterControllerRecord', version: 0, ...controller }],
+    })
     expect(problem()).toBeUndefined()
     cluster.model.apply({ type: 'ConvergenceDue', core: [], endOffset: 1 })
     expect(cluster.found).toEqual(['L4: broker 2 is unreachable but not fenced'])
