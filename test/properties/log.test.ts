@@ -65,6 +65,21 @@ const emptiedInGap: [number, LogConfig, Operation[]] = [
   ],
 ]
 
+/** A truncation to a start in a gap removes the deleted first batch of a transaction, which then seems to begin later. */
+const forgottenTransaction: [number, LogConfig, Operation[]] = [
+  2161424,
+  { ...emptiedInGap[1], segmentBytes: 2 ** 30, flushMs: 2 ** 50 },
+  [
+    { ...sent, nextLeaderEpoch: false, gap: 0, records: Array(2).fill(sent.records[0]) },
+    { ...sent, nextLeaderEpoch: false, gap: 41, records: Array(4).fill(sent.records[0]) },
+    { kind: 'move-start', at: 88, emptied: 'keep', interruption: { events: 12, how: 'kill' } },
+    { kind: 'truncate', at: 831, interruption: { events: 11, how: 'kill' } },
+    { ...sent, nextLeaderEpoch: true, gap: 29, records: Array(1).fill(sent.records[0]) },
+    { kind: 'end-transaction', producer: 3, type: 'ABORT' },
+    { kind: 'find-aborted', at: 34, upTo: 455 },
+  ],
+]
+
 it('a log is the array of its batches, whatever is done to it and however its lives end', async () => {
   await fc.assert(
     fc.asyncProperty(fc.nat(), anyConfigs, operations, async (seed, config, planned) => {
@@ -73,7 +88,13 @@ it('a log is the array of its batches, whatever is done to it and however its li
       for (const operation of planned) await run.perform(operation)
       await run.finish()
     }),
-    { numRuns: amount(200, 40), examples: [forgottenProducer, emptiedInGap] },
+    // Shrinking can outlast the test's timeout, which would hide the counterexample.
+    {
+      numRuns: amount(200, 40),
+      examples: [forgottenProducer, emptiedInGap, forgottenTransaction],
+      interruptAfterTimeLimit: 100_000,
+      markInterruptAsFailure: true,
+    },
   )
 })
 

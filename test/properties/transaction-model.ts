@@ -56,16 +56,21 @@ export function expectAborted(
   told: readonly AbortedTransaction[],
 ): void {
   const aborted = transactionsIn(batches).filter(({ isAborted }) => isAborted === true)
+  // If only deleted batches lie below `to`, the log may know the transaction by them, or may have forgotten them.
+  const neededOf = (transaction: Transaction) => {
+    const kept = firstKept(transaction, start)
+    return transaction.batches[0]![0] < to && (kept?.firstOffset ?? 0) >= to ? undefined : kept
+  }
   const expected = aborted
     .filter(({ batches, markerOffset }) => batches[0]![0] < to && markerOffset! >= from)
     .sort((a, b) => a.markerOffset! - b.markerOffset!)
-    .map((transaction) => firstKept(transaction, start))
+    .map(neededOf)
   const found = told.map(({ producerId, firstOffset }) => {
     const transaction = aborted.find(
       (each) => each.producerId === producerId && each.batches.some(([first]) => first === firstOffset),
     )
     expect(transaction, `${producerId} aborted what it began at ${firstOffset}`).toBeDefined()
-    return firstKept(transaction!, start)
+    return neededOf(transaction!)
   })
   expect(found.filter((each) => each !== undefined)).toEqual(expected.filter((each) => each !== undefined))
 }
