@@ -196,6 +196,13 @@ export class LogModel {
 
 /** A producer is remembered with its last batches, at most five. */
 function verifyProducer(entry: ProducerEntry, batches: readonly BatchHeader[], written: readonly BatchHeader[]): void {
+  const highestOf = (header: BatchHeader) => {
+    const next = written.find(({ baseOffset, isControl }) => baseOffset > header.baseOffset && !isControl)
+    const markers = written.filter(
+      ({ baseOffset }) => baseOffset > header.baseOffset && baseOffset < (next?.baseOffset ?? Infinity),
+    )
+    return Math.max(header.maxTimestamp, ...markers.map(({ maxTimestamp }) => maxTimestamp))
+  }
   const expected = batches.slice(-entry.batches.length).map((header, index) => ({
     firstSequence: header.baseSequence,
     lastSequence: nextSequence(header.baseSequence, header.lastOffset - header.baseOffset),
@@ -205,7 +212,7 @@ function verifyProducer(entry: ProducerEntry, batches: readonly BatchHeader[], w
     timestamp: written.some(
       ({ isControl, maxTimestamp, baseOffset }) =>
         maxTimestamp === entry.batches[index]!.timestamp &&
-        (isControl || (baseOffset > header.baseOffset && maxTimestamp < header.maxTimestamp)),
+        (isControl || (baseOffset > header.baseOffset && maxTimestamp < highestOf(header))),
     )
       ? entry.batches[index]!.timestamp
       : header.maxTimestamp,
