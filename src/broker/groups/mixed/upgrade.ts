@@ -30,6 +30,9 @@ import {
 import type { Surroundings, TopicsOfCluster } from '../consumer/group-step.ts'
 import { hashOf } from '../consumer/target.ts'
 
+/** It differs from the hash of any topics, even of none, so the next heartbeat computes a new target. */
+const OUTDATED_HASH = 'ffffffffffffffff'
+
 /** The records of the upgraded group in Kafka's order, or Kafka's message for why it cannot be upgraded. */
 export function upgraded(
   groupId: string,
@@ -50,12 +53,11 @@ export function upgraded(
     for (const [topicId, partitions] of assigned) for (const each of partitions) taken.add(keyOf(topicId, each))
     members.push({ ...member, assigned })
   }
-  // The hash of no topics makes the next heartbeat compute a new target.
   const isTarget = group.phase.kind === 'stable' && isComplete(members, topics)
-  const names = new Set(isTarget ? members.flatMap((member) => member.topics) : [])
+  const names = new Set(members.flatMap((member) => member.topics))
   return [
     ...members.map((member) => subscriberRecord(groupId, member)),
-    groupRecord(groupId, group.generation, hashOf(names, topics)),
+    groupRecord(groupId, group.generation, isTarget ? hashOf(names, topics) : OUTDATED_HASH),
     ...members.map((member) => targetRecord(groupId, member.id, member.assigned)),
     targetEpochRecord(groupId, group.generation),
     ...members.map((member) => holdingRecord(groupId, member)),

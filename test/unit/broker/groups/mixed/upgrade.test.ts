@@ -61,6 +61,17 @@ describe('members of a classic group that becomes one of the new protocol', () =
     expect(converted(group({ kind: 'preparing', initial: undefined }, ...members))).toBe('3 a01, 3 ')
     expect(converted(group({ kind: 'stable' }, ...members))).toBe('3 , 3 ')
   })
+
+  it('get a new target after an interrupted rebalance, even if they subscribe to no existing topic', () => {
+    const protocols = [
+      { name: 'range', metadata: encodeConsumerProtocol(consumerProtocolSubscription, 1, { topics: ['missing'] }) },
+    ]
+    const unsubscribed = { ...member('m1', { assigned: [0, 1] }), protocols }
+    const after = new ConsumerScene()
+    after.write(upgraded('g', group({ kind: 'preparing', initial: undefined }, unsubscribed), after.around) as never)
+    after.heartbeat('m1', { epoch: 3 })
+    expect([after.group.epoch, after.holding('m1')]).toEqual([4, '3  -a01'])
+  })
 })
 
 describe('a classic group stays as it is', () => {
