@@ -1,4 +1,5 @@
 import { errorCode } from '../../../protocol/errors.ts'
+import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
 
@@ -10,7 +11,7 @@ type Body = FactOf<'AlterPartitionRequest'>['body']
  * that it got the response.
  */
 export const isrResultsAreUsed: Invariant<
-  Map<number, { readonly sentUs: number; readonly keys: ReadonlySet<string> }>
+  Map<number, { readonly request: SeenRequest; readonly keys: ReadonlySet<string> }>
 > = {
   name: 'S21 committed ISR changes are not repeated',
   statement:
@@ -30,11 +31,11 @@ export const isrResultsAreUsed: Invariant<
             result.partitionEpoch > partitionEpoch,
         )
       const keys = new Set(proposalsIn(request.body).filter(isCommitted).map(keyOf))
-      committed.set(request.connection, { sentUs: request.atUs, keys })
+      committed.set(request.connection, { request, keys })
     },
     AlterPartitionRequest(committed, { request, body }, { topicNames, quorum }) {
       const known = committed.get(request.connection)
-      if (known === undefined || quorum.mayHaveAbandoned(request.client, known.sentUs)) return undefined
+      if (known === undefined || quorum.mayHaveAbandoned(known.request)) return undefined
       return checkEach(proposalsIn(body), (proposal) => {
         if (!known.keys.has(keyOf(proposal))) return true
         const partition = `${topicNames.get(proposal.topicId)}-${proposal.partitionIndex}`

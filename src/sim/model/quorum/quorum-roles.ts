@@ -1,6 +1,7 @@
 /** Each node's role in the quorum, and the election state that it has persisted. */
 
 import type { QuorumRole } from '../../../broker/observe/events.ts'
+import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { Model } from '../model.ts'
 
@@ -25,7 +26,8 @@ export class QuorumRoles {
   readonly #votes = new Map<number, PersistedVote>()
   /** By epoch. */
   readonly #leaders = new Map<number, number>()
-  readonly #changedUs = new Map<number, number>()
+  /** When each node last learned of each leader. */
+  readonly #learnedUs = new Map<number, Map<number, number>>()
   readonly #persisting = new Set<number>()
   #lastEpoch = -1
   #highWatermark = 0
@@ -45,7 +47,7 @@ export class QuorumRoles {
       DiskReplaced: ({ node }) => model.voters.includes(node) || this.#votes.delete(node),
       QuorumRoleChanged: ({ node, role, epoch, leaderId }) => {
         this.#parts.set(node, { role, epoch, leaderId })
-        this.#changedUs.set(node, model.nowUs)
+        if (leaderId >= 0) this.#learnedUs.set(node, new Map(this.#learnedUs.get(node)).set(leaderId, model.nowUs))
         if (role !== 'leader') return
         this.#leaders.set(epoch, node)
         this.#lastEpoch = Math.max(this.#lastEpoch, epoch)
@@ -74,11 +76,12 @@ export class QuorumRoles {
   }
 
   /**
-   * Whether the node may have given up a request to the controller that it sent at this time. It does that when it learns of another
-   * leader, and keeps the connection.
+   * Whether the sender may have given up this request to a controller. It does that when it learns of another leader, and keeps the
+   * connection.
    */
-  mayHaveAbandoned(node: number, sentUs: number): boolean {
-    return (this.#changedUs.get(node) ?? -Infinity) >= sentUs - CONNECTING_US
+  mayHaveAbandoned({ client, server, atUs }: SeenRequest): boolean {
+    const learned = [...(this.#learnedUs.get(client) ?? [])]
+    return learned.some(([leaderId, learnedUs]) => leaderId !== server && learnedUs >= atUs - CONNECTING_US)
   }
 
   leads(node: number, epoch: number): boolean {
