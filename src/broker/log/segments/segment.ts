@@ -192,8 +192,7 @@ export class Segment {
    * from the last index entry on.
    */
   trustIndexes(first: BatchHeader | undefined): void {
-    this.#maxTimestamp = this.times.lastKey ?? -1
-    this.#maxTimestampOffset = this.times.lastValue ?? -1
+    this.#restoreMaxTimestamp()
     this.#firstTimestamp = first?.maxTimestamp
   }
 
@@ -203,8 +202,7 @@ export class Segment {
    */
   beginExtension(): void {
     this.times.truncate(this.times.floorOfValue(this.offsets.lastKey ?? -1) + 1)
-    this.#maxTimestamp = this.times.lastKey ?? -1
-    this.#maxTimestampOffset = this.times.lastValue ?? -1
+    this.#restoreMaxTimestamp()
     this.#endOffset = this.baseOffset
     this.#batchesEnd = this.baseOffset
   }
@@ -246,8 +244,7 @@ export class Segment {
     let times = this.times.entries
     while (times > 0 && this.times.valueAt(times - 1)! >= this.#batchesEnd) times--
     this.times.truncate(times)
-    this.#maxTimestamp = this.times.lastKey ?? -1
-    this.#maxTimestampOffset = this.times.lastValue ?? -1
+    this.#restoreMaxTimestamp()
     if (position === 0) this.#firstTimestamp = undefined
     for (const header of tail) this.#note(header)
     this.#endOffset = endOffset
@@ -325,6 +322,12 @@ export class Segment {
 
   #pathOf(kind: SegmentFileKind): string {
     return joinPath(this.directory, offsetFileName(this.baseOffset, kind) + this.#suffix)
+  }
+
+  /** Takes the largest timestamp from the time index. */
+  #restoreMaxTimestamp(): void {
+    this.#maxTimestamp = this.times.lastKey ?? -1
+    this.#maxTimestampOffset = this.times.lastValue ?? -1
   }
 
   #note(header: BatchHeader): void {

@@ -16,23 +16,14 @@ type FeatureUpdate = FactOf<'UpdateFeaturesRequest'>['body']['featureUpdates'][n
 
 const [UPGRADE, UNSAFE_DOWNGRADE] = [1, 3]
 
-export const operatorResponses: Invariant<Map<number, number>> = {
+export const operatorResponses: Invariant = {
   name: 'S21 maintenance has its effect',
   statement:
     'An election, a reassignment, a feature change or an unregistration is acknowledged after its commit, or refused for a reason.',
   source: 'KIP-455; KIP-460; KIP-584; KIP-631',
-  // The end offset of each controller's first registration.
-  initial: () => new Map(),
   on: {
-    MetadataBatchCommitted(registered, { batch, records }) {
-      for (const record of records) {
-        if (record.type !== 'RegisterControllerRecord' || registered.has(record.controllerId)) continue
-        registered.set(record.controllerId, batch.header.lastOffset + 1)
-      }
-    },
-    ControllerResponded: (registered, fact, { voters }) => {
-      const areVotersKnown = () =>
-        voters.every((id) => id === fact.node || (registered.get(id) ?? Infinity) <= fact.request.endOffset)
+    ControllerResponded: (_, fact, { voters }) => {
+      const areVotersKnown = () => voters.every((id) => id === fact.node || fact.states[0]!.controllers.includes(id))
       const problems =
         electionProblems(fact) ??
         reassignmentProblems(fact) ??

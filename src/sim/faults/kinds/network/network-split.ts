@@ -31,6 +31,10 @@ export const networkSplit: FaultKind<NetworkSplit> = {
   simpler: (strike) => shorter(strike, 'forMs'),
   describe: ({ a, b, direction, forMs }) =>
     direction === 'both'
-      ? `nodes ${a.join(', ')} and nodes ${b.join(', ')} cannot reach each other for ${forMs} ms`
-      : `traffic from nodes ${a.join(', ')} to nodes ${b.join(', ')} is blocked for ${forMs} ms`,
+      ? `${named(a)} and ${named(b)} cannot reach each other for ${forMs} ms`
+      : `traffic from ${named(a)} to ${named(b)} is blocked for ${forMs} ms`,
+}
+
+function named(nodes: readonly number[]): string {
+  return `${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.join(', ')}`
 }
