@@ -16,7 +16,8 @@ import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { AppendResult } from '../log/log-appender.ts'
 import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
 import type { Observer } from '../observe/observer.ts'
-import { ACKS_ALL, type Partition } from '../replication/partition.ts'
+import type { Partition } from '../replication/partition.ts'
+import { ACKS_ALL } from '../replication/partition-leader.ts'
 import { Fifo } from './fifo.ts'
 import type { InternalTopicKind } from './internal-topics.ts'
 import { replayLog } from './log-replay.ts'
@@ -211,7 +212,7 @@ export class Term<S extends Shard> implements ShardLog {
     if (records === undefined) return errorCode.UNKNOWN_SERVER_ERROR
     if (records.length === 0) return undefined
     const { world, topic } = this.#options
-    if (topic.minIsr !== undefined && this.#partition.appendProblem(ACKS_ALL) !== undefined) {
+    if (topic.minIsr !== undefined && this.#partition.asLeader.appendProblem(ACKS_ALL) !== undefined) {
       return errorCode.COORDINATOR_NOT_AVAILABLE
     }
     const timestamp = world.clock.wallMs()
@@ -223,7 +224,7 @@ export class Term<S extends Shard> implements ShardLog {
       world.codecs.crc32c,
     )
     if (batch.length > this.batchBytesMax) return errorCode.UNKNOWN_SERVER_ERROR
-    const appended = this.#partition.appendAsLeader(batch, guard)
+    const appended = this.#partition.asLeader.append(batch, guard)
     if (appended.kind !== 'appended') return errorOf(appended)
     assert(appended.baseOffset >= this.#appliedEnd, 'records are appended after everything that is applied')
     for (const [index, { key, value }] of records.entries()) {
@@ -234,7 +235,7 @@ export class Term<S extends Shard> implements ShardLog {
   }
 
   #appendMarker(marker: TransactionMarker): ErrorCode | undefined {
-    const appended = this.#partition.appendMarker(marker)
+    const appended = this.#partition.asLeader.appendMarker(marker)
     if (appended.kind !== 'appended') return errorOf(appended)
     assert(appended.baseOffset >= this.#appliedEnd, 'a marker is appended after everything that is applied')
     this.shard.transactionEnded(marker.producerId, marker.isCommitted, appended.baseOffset)

@@ -348,7 +348,7 @@ export class FetchOperation implements DelayedOperation {
   /** Whether the fetching follower must wait because it is out of sync and its replication is throttled. */
   #isHeldBack(partition: Partition): boolean {
     const { replicaId } = this.#limits
-    if (replicaId < 0 || partition.isInSync(replicaId)) return false
+    if (replicaId < 0 || partition.asLeader.isInSync(replicaId)) return false
     return this.#services.partitions.leaderThrottle.holdsBack(partition)
   }
 
@@ -358,7 +358,7 @@ export class FetchOperation implements DelayedOperation {
     if (followerError !== undefined) return failed(target, followerError)
     const problem = partition.fetchProblem(target, this.#limits.replicaId >= 0)
     if (problem === undefined) {
-      const preferredReadReplica = partition.replicaInRack(this.#limits.rack, target.fetchOffset)
+      const preferredReadReplica = partition.asLeader.replicaInRack(this.#limits.rack, target.fetchOffset)
       if (preferredReadReplica === undefined) return undefined
       return { ...this.#fetchedFrom(target, partition, noRecords), preferredReadReplica }
     }

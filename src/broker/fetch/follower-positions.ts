@@ -27,7 +27,7 @@ export function noteFollower(
     if (partition === undefined || typeof partition === 'number') continue
     if (partition.fetchProblem(target, true) !== undefined) continue
     const { fetchOffset: offset, logStartOffset } = target
-    const problem = partition.noteFetch(replicaId, { offset, logStartOffset, brokerEpoch: replicaEpoch })
+    const problem = partition.asLeader.noteFetch(replicaId, { offset, logStartOffset, brokerEpoch: replicaEpoch })
     if (problem !== undefined) refused.set(target, problem)
   }
   partitions.completeWaiting()

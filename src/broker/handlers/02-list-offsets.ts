@@ -106,7 +106,8 @@ function list(question: Question, topic: string, wanted: Wanted, done: (listed: 
   if (typeof partition === 'number') return done(failure(wanted, partition))
   const { log } = partition
   const end = partition.readableEnd(reader)
-  const notAvailable = replicaId === CONSUMER && partition.isHighWatermarkLagging ? unavailable(apiVersion) : undefined
+  const notAvailable =
+    replicaId === CONSUMER && partition.asLeader.isHighWatermarkLagging ? unavailable(apiVersion) : undefined
   const located = (error: DiskError | undefined, record: TimestampedOffset | undefined): void => {
     if (error !== undefined) return done(failure(wanted, errorCode.KAFKA_STORAGE_ERROR))
     const isShown = record !== undefined && record.offset < end

@@ -62,13 +62,13 @@ function deleteFrom(
   services.partitions.deleteRecords(partition, offset, (outcome) => {
     if ('errorCode' in outcome) return refuse(outcome.errorCode)
     const answered = (code: ErrorCode): void => {
-      const lowWatermark = Math.min(outcome.lowWatermark, partition.lowWatermark)
+      const lowWatermark = Math.min(outcome.lowWatermark, partition.asLeader.lowWatermark)
       done({ partitionIndex, errorCode: code, lowWatermark })
     }
     const operation = {
       tryComplete(): boolean {
         const isLed = partition.isLeader
-        if (isLed && partition.lowWatermark < offset) return false
+        if (isLed && partition.asLeader.lowWatermark < offset) return false
         if (isLed) answered(errorCode.NONE)
         else refuse(partition.isRemoved ? errorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode.NOT_LEADER_OR_FOLLOWER)
         return true

@@ -15,7 +15,7 @@ import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../coordinator/internal-topic
 import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
 import { REQUEST_TIMEOUT_MS } from '../membership/broker-channel.ts'
 import { type Appended, ProduceOperation } from '../produce/produce-operation.ts'
-import { ACKS_ALL } from '../replication/partition.ts'
+import { ACKS_ALL } from '../replication/partition-leader.ts'
 import type { Denial } from './needs.ts'
 import { handler, type Services } from './services.ts'
 
@@ -89,9 +89,9 @@ function writeProblem({ partitions }: Services, { marker, topic, index }: Write)
 
 function append({ partitions }: Services, { marker, topic, index }: Write): Appended | Write['outcome'] {
   const partition = partitions.get(topic, index)!
-  const problem = partition.appendProblem(ACKS_ALL)
+  const problem = partition.asLeader.appendProblem(ACKS_ALL)
   if (problem !== undefined) return { errorCode: problem }
-  const result = partition.appendMarker(marker)
+  const result = partition.asLeader.appendMarker(marker)
   if (result.kind === 'refused') return { errorCode: errorCode[result.error] }
   if (result.kind !== 'appended') return { errorCode: errorCode.KAFKA_STORAGE_ERROR }
   return { partition, epoch: partition.leaderEpoch, endOffset: result.endOffset, errorCode: errorCode.NONE }

@@ -39,7 +39,7 @@ export function appendBatch(
   sent: Uint8Array | null,
   { acks, guard }: { readonly acks: number; readonly guard?: VerificationGuard | undefined },
 ): PartitionResult {
-  const refused = partition.appendProblem(acks)
+  const refused = partition.asLeader.appendProblem(acks)
   if (refused !== undefined) return failureOf(partition, refused)
   const problem = produceProblem(world, partition.log.config, sent, sent === null ? undefined : plain?.get(sent))
   if (problem !== undefined || sent === null) {
@@ -50,7 +50,7 @@ export function appendBatch(
   const records = sent.length === size ? sent : sent.subarray(0, size)
   const batch = withTopicCompression(world, partition.log.config, records)
   if (!(batch instanceof Uint8Array)) return failureOf(partition, batch.errorCode, batch.message)
-  return outcome(partition, partition.appendAsLeader(batch, guard))
+  return outcome(partition, partition.asLeader.append(batch, guard))
 }
 
 function outcome(partition: Partition, result: AppendResult): PartitionResult {
@@ -71,7 +71,7 @@ function outcome(partition: Partition, result: AppendResult): PartitionResult {
       const { lastOffset, offsetDelta, timestamp } = result.batch
       return {
         index,
-        appended: inLog(partition.awaitedEndOfRetry(lastOffset + 1)),
+        appended: inLog(partition.asLeader.awaitedEndOfRetry(lastOffset + 1)),
         logStartOffset,
         errorCode: errorCode.NONE,
         baseOffset: lastOffset - offsetDelta,

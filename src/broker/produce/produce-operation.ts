@@ -93,6 +93,6 @@ export class ProduceOperation implements DelayedOperation {
   }
 
   #acknowledgement({ partition, epoch, endOffset }: Appended) {
-    return partition.acknowledgement(epoch, endOffset, this.#options.acks)
+    return partition.asLeader.acknowledgement(epoch, endOffset, this.#options.acks)
   }
 }

@@ -23,5 +23,5 @@ function areAllInSync(partition: Partition, image: MetadataImage): boolean {
   const { replicas, isr } = image.topicById(partition.topicId)?.partitions[partition.index] ?? {}
   if (replicas === undefined || isr === undefined) return false
   // The leader learns of an ISR shrink from the controller's response before the image has it.
-  return replicas.every((id) => isr.includes(id) && (!partition.isLeader || partition.isInSync(id)))
+  return replicas.every((id) => isr.includes(id) && (!partition.isLeader || partition.asLeader.isInSync(id)))
 }

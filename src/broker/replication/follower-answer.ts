@@ -44,19 +44,19 @@ export function takeAnswer(
   asked: FetchPosition,
   answer: LeaderAnswer,
 ): Taken {
-  const now = partition.fetchPosition
+  const now = partition.asFollower.fetchPosition
   const code = answer.errorCode as ErrorCode
   if (now === undefined || !rules.isAnswerTo(asked, now)) {
     // A fetch session reports the leader's offsets only once.
     if (code === errorCode.NONE && answer.divergingEpoch.endOffset < 0 && isOvertaken(partition, asked)) {
-      partition.learnFromLeader(answer.highWatermark, answer.logStartOffset)
+      partition.asFollower.learnFromLeader(answer.highWatermark, answer.logStartOffset)
     }
     return taken
   }
   if (code === errorCode.OFFSET_OUT_OF_RANGE) return { kind: 'out-of-range' }
   if (code !== errorCode.NONE) return { kind: 'failed' }
   if (answer.divergingEpoch.endOffset >= 0) {
-    if (rules.learnsWhileParted) partition.learnFromLeader(answer.highWatermark, answer.logStartOffset)
+    if (rules.learnsWhileParted) partition.asFollower.learnFromLeader(answer.highWatermark, answer.logStartOffset)
     truncate(rules, partition, answer.divergingEpoch, answer.logStartOffset)
     return taken
   }
@@ -64,30 +64,32 @@ export function takeAnswer(
   if (
     answer.logStartOffset === asked.offset &&
     asked.lastFetchedEpoch < asked.leaderEpoch &&
-    partition.hasUnmatchedTail
+    partition.asFollower.hasUnmatchedTail
   ) {
-    partition.cut({ beginAt: asked.offset })
+    partition.asFollower.truncate({ beginAt: asked.offset })
     return taken
   }
   const problem = appendAll(codecs, partition, asked, answer.records ?? new Uint8Array(0))
   if (problem !== undefined) return { kind: 'failed', problem }
-  if (!partition.isCutting) partition.learnFromLeader(answer.highWatermark, answer.logStartOffset)
+  if (!partition.asFollower.isTruncating)
+    partition.asFollower.learnFromLeader(answer.highWatermark, answer.logStartOffset)
   return taken
 }
 
 /** Whether another fetch from the same leader has brought the records first. */
 function isOvertaken(partition: Partition, asked: FetchPosition): boolean {
-  const isFollowing = partition.leaderToFollow !== undefined && !partition.isCutting
+  const isFollowing = partition.asFollower.leaderId !== undefined && !partition.asFollower.isTruncating
   return isFollowing && partition.leaderEpoch === asked.leaderEpoch && partition.log.endOffset > asked.offset
 }
 
 function truncate(rules: ReplicationRules, partition: Partition, leader: EpochEnd, leaderStart: number): void {
   const { log, highWatermark } = partition
   // The leader cannot verify records below its start offset, and they are no longer needed.
-  if (leader.endOffset <= leaderStart && log.startOffset < leaderStart) return partition.cut({ beginAt: leaderStart })
+  if (leader.endOffset <= leaderStart && log.startOffset < leaderStart)
+    return partition.asFollower.truncate({ beginAt: leaderStart })
   const own = log.epochs.endOf(leader.epoch, log.endOffset)
   const endOffset = rules.truncationEnd(leader, own, { endOffset: log.endOffset, highWatermark })
-  partition.cutTo(endOffset)
+  partition.asFollower.truncateTo(endOffset)
 }
 
 /** Appends the batches until one fails, and returns the reason for that failure. */
@@ -112,10 +114,10 @@ function appendAll(
       if (log.startOffset < log.endOffset || batchLastOffset(records, at) < log.endOffset) {
         return `its leader sent a batch that starts at offset ${baseOffset}, but the log ends at ${log.endOffset}`
       }
-      partition.cut({ beginAt: baseOffset, first: records.slice(at, at + size) })
+      partition.asFollower.truncate({ beginAt: baseOffset, first: records.slice(at, at + size) })
       return undefined
     }
-    const error = partition.appendAsFollower(records.subarray(at, at + size))
+    const error = partition.asFollower.append(records.subarray(at, at + size))
     if (error !== undefined) return error.message
   }
   return undefined

@@ -31,7 +31,7 @@ export class Followers {
   /** Called when a partition's leader has changed or it can fetch again. */
   follow(partition: Partition): void {
     if (this.#state === 'over') return
-    const leader = partition.leaderToFollow
+    const leader = partition.asFollower.leaderId
     const before = this.#leaders.get(partition)
     if (before !== undefined && before !== leader) this.#leave(partition, before)
     if (leader === undefined) return
@@ -42,7 +42,7 @@ export class Followers {
   /** Asserts that a partition is assigned to the fetcher for its leader, and to no other. */
   check(partition: Partition): void {
     if (this.#state !== 'running') return
-    const leader = partition.leaderToFollow
+    const leader = partition.asFollower.leaderId
     assert(this.#leaders.get(partition) === leader, 'a partition is assigned to its leader')
     assert(leader === undefined || this.#fetchers.has(leader), 'each followed leader has a fetcher')
     for (const [id, fetcher] of this.#fetchers) {
@@ -54,7 +54,7 @@ export class Followers {
   checkBetweenEvents(): void {
     const followed = new Set(this.#leaders.values())
     for (const [partition, leader] of this.#leaders) {
-      assert(partition.leaderToFollow === leader, 'only a follower is assigned to a leader')
+      assert(partition.asFollower.leaderId === leader, 'only a follower is assigned to a leader')
     }
     for (const leader of this.#fetchers.keys()) assert(followed.has(leader), 'a fetcher ends with its last partition')
   }

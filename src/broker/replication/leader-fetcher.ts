@@ -136,10 +136,10 @@ export class LeaderFetcher {
   #check(): void {
     const nowUs = this.#options.world.clock.monotonicUs()
     for (const [key, followed] of this.#followed) {
-      assert(followed.partition.leaderToFollow === this.#leaderId, "a fetcher has only its leader's partitions")
+      assert(followed.partition.asFollower.leaderId === this.#leaderId, "a fetcher has only its leader's partitions")
       if (followed.readyUs > nowUs) {
         assert(this.#timer !== undefined || this.#underWay !== undefined, 'a fetcher wakes up after a backoff')
-      } else if (followed.partition.fetchPosition !== undefined) {
+      } else if (followed.partition.asFollower.fetchPosition !== undefined) {
         assert(this.#underWay?.get(key)?.followed === followed || this.#besideUnderWay, 'a ready partition is fetched')
       }
     }
@@ -154,7 +154,7 @@ export class LeaderFetcher {
     const nowUs = this.#options.world.clock.monotonicUs()
     const ready = new Map<string, Asked>()
     for (const [key, followed] of this.#followed) {
-      const position = followed.readyUs <= nowUs ? followed.partition.fetchPosition : undefined
+      const position = followed.readyUs <= nowUs ? followed.partition.asFollower.fetchPosition : undefined
       if (position === undefined) continue
       if (followed.lag > 0 && this.#options.throttle.holdsBack(followed.partition)) {
         followed.readyUs = nowUs + THROTTLED_US
@@ -255,7 +255,7 @@ export class LeaderFetcher {
     if (address === undefined) return
     observer.enter('offset-out-of-range', { partition: partition.log.directory })
     askRange({ peers: peersBeside, address, nodeId, timeoutMs: this.#timeoutMs }, partition, (range) => {
-      const now = partition.fetchPosition
+      const now = partition.asFollower.fetchPosition
       if (range === undefined || now === undefined || !rules.isAnswerTo(position, now) || this.#isStopped) return
       const next = rules.outOfRange(range, partition.log.endOffset)
       const has = `its leader has offsets ${range.startOffset} to ${range.endOffset}`
@@ -264,8 +264,8 @@ export class LeaderFetcher {
           `${partition.log.directory} ends at ${partition.log.endOffset}, but ${has}; truncating to match the leader`,
         )
       }
-      if (next.kind === 'truncate') partition.cutTo(next.endOffset)
-      else if (next.kind === 'restart') partition.cut({ beginAt: next.offset })
+      if (next.kind === 'truncate') partition.asFollower.truncateTo(next.endOffset)
+      else if (next.kind === 'restart') partition.asFollower.truncate({ beginAt: next.offset })
     })
   }
 

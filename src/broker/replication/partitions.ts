@@ -267,7 +267,7 @@ export class Partitions {
     const pauseUs = Math.max(1, Math.floor(settings.value('replica.lag.time.max.ms') / 2)) * 1000
     this.#lagTimer = world.clock.setTimer(pauseUs, () => {
       assert(this.#lagTimer !== undefined, 'the timer for lagging followers ends when the broker stops')
-      for (const partition of this.#table.all()) partition.shrinkIsr()
+      for (const partition of this.#table.all()) partition.asLeader.shrinkIsr()
       this.completeWaiting()
       this.#watchFollowers()
     })

@@ -8,13 +8,13 @@ export interface CodePlace {
 }
 
 export const codePlaces = {
-  appendAsLeader: { file: 'src/broker/replication/partition.ts', name: 'appendAsLeader' },
-  appendAsFollower: { file: 'src/broker/replication/partition.ts', name: 'appendAsFollower' },
+  appendAsLeader: { file: 'src/broker/replication/partition-leader.ts', name: 'append' },
+  appendAsFollower: { file: 'src/broker/replication/partition-follower.ts', name: 'append' },
   chooseLeader: { file: 'src/broker/controller/partitions/partition-change.ts', name: 'changeTowards' },
   truncate: { file: 'src/broker/replication/rules.ts', name: 'truncationEnd' },
-  noteFetch: { file: 'src/broker/replication/partition.ts', name: 'noteFetch' },
-  refuse: { file: 'src/broker/replication/partition.ts', name: 'appendProblem' },
-  acknowledge: { file: 'src/broker/replication/partition.ts', name: 'acknowledgement' },
+  noteFetch: { file: 'src/broker/replication/partition-leader.ts', name: 'noteFetch' },
+  refuse: { file: 'src/broker/replication/partition-leader.ts', name: 'appendProblem' },
+  acknowledge: { file: 'src/broker/replication/partition-leader.ts', name: 'acknowledgement' },
   read: { file: 'src/broker/replication/partition.ts', name: 'readableEnd' },
   fence: { file: 'src/broker/controller/fencing.ts', name: '#fence' },
   elect: { file: 'src/broker/quorum/raft/step.ts', name: 'step' },

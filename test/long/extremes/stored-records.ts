@@ -32,14 +32,14 @@ export function storeBatch(scenario: Scenario): number {
     name === OFFSETS ||
     name === TRANSACTIONS ||
     typeof partition === 'number' ||
-    partition.appendProblem(1) !== undefined
+    partition.asLeader.appendProblem(1) !== undefined
   )
     return 0
   const large = [2n ** 53n - 1n, 2n ** 53n, 2n ** 53n + 1n, 2n ** 62n, 2n ** 63n - 1n]
   const timestamp = dice.oneOf([...large, -(2n ** 63n), -2n, scenario.wallMs])
   const producer = { producerId: dice.oneOf([...large, 5]), producerEpoch: dice.oneOf([0, 32_767]), baseSequence: 0 }
   const batch = recordBatch(new ExtremeValues(dice, 0), { count: 1, timestamp, ...producer })
-  return partition.appendAsLeader(batch).kind === 'appended' ? 1 : 0
+  return partition.asLeader.append(batch).kind === 'appended' ? 1 : 0
 }
 
 /** Appends group records to `__consumer_offsets`, and returns their number. */
@@ -90,9 +90,9 @@ function store(
   const { cluster, dice, image } = scenario
   const index = partitionOfId(id, image.topic(topic)?.partitions.length ?? 1)
   const partition = cluster.broker(scenario.coordinatorOf(id, topic)).partitions.led(topic, index)
-  if (typeof partition === 'number' || partition.appendProblem(1) !== undefined) return 0
+  if (typeof partition === 'number' || partition.asLeader.appendProblem(1) !== undefined) return 0
   const records = Array.from({ length: 1 + dice.below(8) }, makeRecord)
-  return partition.appendAsLeader(encodeBatch({ baseOffset: 0, records }, simCodecs.crc32c)).kind === 'appended'
+  return partition.asLeader.append(encodeBatch({ baseOffset: 0, records }, simCodecs.crc32c)).kind === 'appended'
     ? records.length
     : 0
 }

@@ -150,7 +150,7 @@ async function appendToEach(
   for (const partition of partitions) {
     for (let index = 0; index < batches; index++) {
       const records = [{ timestamp: clock.wallMs(), key: Uint8Array.of(index % 2), value: new Uint8Array(100) }]
-      const { kind } = partition.appendAsLeader(encodeBatch({ baseOffset: 0, records }, codecs.crc32c))
+      const { kind } = partition.asLeader.append(encodeBatch({ baseOffset: 0, records }, codecs.crc32c))
       if (kind !== 'appended') throw new Error(`an append to ${partition.log.directory} was ${kind}`)
     }
     await turn()

@@ -5,8 +5,8 @@ import { readBatchHeader } from '../../../src/protocol/record-batch.ts'
 /** Appends a batch as the leader. If it is transactional, it counts as confirmed by its coordinator. */
 export function appendAsVerified(partition: Partition, batch: Uint8Array): AppendResult {
   const header = readBatchHeader(batch, 0)
-  if (!header.isTransactional || header.isControl) return partition.appendAsLeader(batch)
-  return partition.appendAsLeader(
+  if (!header.isTransactional || header.isControl) return partition.asLeader.append(batch)
+  return partition.asLeader.append(
     batch,
     partition.log.producers.verifications.begin({ ...header, bumpsEpoch: false }, 0),
   )

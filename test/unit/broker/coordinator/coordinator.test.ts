@@ -189,7 +189,7 @@ describe('when this broker leads no longer', () => {
     write({ a: '2', b: '2' })
     topic.elect(2)
     // The new leader did not have the second write.
-    topic.partition().cut({ endOffset: 1 })
+    topic.partition().asFollower.truncate({ endOffset: 1 })
     await topic.pass()
     topic.elect(1)
     await topic.pass()

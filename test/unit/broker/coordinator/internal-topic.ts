@@ -94,7 +94,7 @@ export class InternalTopic {
 
   /** Broker 2 has everything there is. */
   replicate(partition = this.partition()): void {
-    partition.noteFetch(2, { offset: partition.log.endOffset, logStartOffset: 0, brokerEpoch: -1 })
+    partition.asLeader.noteFetch(2, { offset: partition.log.endOffset, logStartOffset: 0, brokerEpoch: -1 })
     this.partitions.completeWaiting()
   }
 

@@ -53,7 +53,7 @@ describe('a consumer that joins a group', () => {
     beginSync(second.memberId).then((response) => {
       assignment = response.assignment
     })
-    partition.noteFetch(2, { offset, logStartOffset: 0, brokerEpoch: -1 })
+    partition.asLeader.noteFetch(2, { offset, logStartOffset: 0, brokerEpoch: -1 })
     await broker.topic.pass()
     expect(assignment).toBeUndefined()
     broker.topic.replicate()

@@ -85,7 +85,7 @@ it('a coordinator loads any stored records, answers requests for their group, an
         const broker = await startMixed()
         const records = stored.map((record) => ({ timestamp: 1, ...encodeGroupRecord(record) }))
         for (const record of records)
-          broker.topic.partition().appendAsLeader(encodeBatch({ baseOffset: 0, records: [record] }, simCodecs.crc32c))
+          broker.topic.partition().asLeader.append(encodeBatch({ baseOffset: 0, records: [record] }, simCodecs.crc32c))
         await restart(broker)
         for (const at of chosen) await actions[at]!(broker)
         await restart(broker)

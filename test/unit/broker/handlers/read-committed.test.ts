@@ -16,7 +16,7 @@ const inTransaction = (producerId: number, baseSequence = 0): Sent => ({
 })
 
 function end(type: 'ABORT' | 'COMMIT', producerId: number): void {
-  expect(broker.orders.appendAsLeader(markerOf(type, producerId)).kind).toBe('appended')
+  expect(broker.orders.asLeader.append(markerOf(type, producerId)).kind).toBe('appended')
   broker.partitions.completeWaiting()
 }
 

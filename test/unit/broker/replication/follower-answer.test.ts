@@ -42,7 +42,7 @@ function joined(batches: readonly Sent[]): Uint8Array {
   return bytes
 }
 
-function take(answer: Partial<LeaderAnswer>, asked = partition.fetchPosition!): Taken {
+function take(answer: Partial<LeaderAnswer>, asked = partition.asFollower.fetchPosition!): Taken {
   const { codecs } = machine.world
   const nothing = { divergingEpoch: { epoch: -1, endOffset: -1 }, records: null, highWatermark: 0, logStartOffset: 0 }
   const whole = { partitionIndex: 0, errorCode: errorCode.NONE, ...nothing, ...answer } as LeaderAnswer
@@ -85,7 +85,7 @@ describe('a follower', () => {
   })
 
   it('takes only the high watermark from an overtaken response, and nothing from one to another epoch', () => {
-    const asked = partition.fetchPosition!
+    const asked = partition.asFollower.fetchPosition!
     const records = joined([{ baseOffset: 0 }])
     take({ records })
     expect(take({ records, highWatermark: 1 }, { ...asked, leaderEpoch: asked.leaderEpoch - 1 })).toEqual({
@@ -123,7 +123,7 @@ describe('a follower', () => {
         { baseOffset: 1, leaderEpoch: 3 },
       ]),
     })
-    const [asked, parted] = [partition.fetchPosition!, { divergingEpoch: { epoch: 3, endOffset: 1 } }]
+    const [asked, parted] = [partition.asFollower.fetchPosition!, { divergingEpoch: { epoch: 3, endOffset: 1 } }]
     take(parted, asked)
     await machine.runAll()
     take({ records: joined([{ baseOffset: 1, leaderEpoch: 4 }]) })
@@ -133,13 +133,13 @@ describe('a follower', () => {
   })
 
   it('begins where the batch does in whose middle the log of its leader begins', async () => {
-    partition.cut({ beginAt: 5 })
+    partition.asFollower.truncate({ beginAt: 5 })
     await machine.runAll()
     const records = joined([{ baseOffset: 3, values: ['a', 'b', 'c', 'd'] }])
     take({ records, highWatermark: 7, logStartOffset: 5 })
     await machine.runAll()
     // Its leader would not give it the batch again from offset 3 on.
-    expect(partition.fetchPosition).toEqual({ leaderEpoch: 4, offset: 7, lastFetchedEpoch: 4 })
+    expect(partition.asFollower.fetchPosition).toEqual({ leaderEpoch: 4, offset: 7, lastFetchedEpoch: 4 })
     take({ highWatermark: 7, logStartOffset: 5 })
     expect([partition.log.startOffset, partition.log.endOffset, partition.highWatermark]).toEqual([5, 7, 7])
   })
@@ -152,7 +152,7 @@ describe('a follower', () => {
   })
 
   it('restarts at its own end, if its leader has deleted what its last records could be compared with', async () => {
-    partition.appendAsFollower(joined([{ baseOffset: 0, leaderEpoch: 3 }]))
+    partition.asFollower.append(joined([{ baseOffset: 0, leaderEpoch: 3 }]))
     take({ highWatermark: 1, logStartOffset: 1 })
     expect(partition).toMatchObject({ isCutting: true, highWatermark: 0 })
     await machine.runAll()
@@ -160,17 +160,17 @@ describe('a follower', () => {
   })
 
   it('only moves its start there, if its leader has compared them before', () => {
-    partition.appendAsFollower(joined([{ baseOffset: 0, leaderEpoch: 3 }]))
+    partition.asFollower.append(joined([{ baseOffset: 0, leaderEpoch: 3 }]))
     take({ highWatermark: 0, logStartOffset: 0 })
     take({ highWatermark: 1, logStartOffset: 1 })
     expect(partition).toMatchObject({ isCutting: false, highWatermark: 1, log: { startOffset: 1 } })
   })
 
   it('whose log starts after the end of its leader’s log restarts at that end', async () => {
-    partition.cut({ beginAt: 50 })
+    partition.asFollower.truncate({ beginAt: 50 })
     await machine.runAll()
     take({ records: joined([{ baseOffset: 50 }]), highWatermark: 51 })
-    partition.cutTo(20)
+    partition.asFollower.truncateTo(20)
     await machine.runAll()
     expect(partition).toMatchObject({ highWatermark: 20, log: { startOffset: 20, endOffset: 20 } })
   })

@@ -5,7 +5,8 @@ import type { BrokerImage } from '../../../../src/broker/metadata/broker-image.t
 import { Observer } from '../../../../src/broker/observe/observer.ts'
 import type { IsrAnswer, IsrChange } from '../../../../src/broker/replication/isr-changes.ts'
 import type { Assignment } from '../../../../src/broker/replication/leader-role.ts'
-import { ACKS_ALL, Partition } from '../../../../src/broker/replication/partition.ts'
+import { Partition } from '../../../../src/broker/replication/partition.ts'
+import { ACKS_ALL } from '../../../../src/broker/replication/partition-leader.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { batchOf, createLog } from '../../../support/broker/log-fixture.ts'
@@ -72,12 +73,12 @@ function change(changes: Partial<Assignment>): void {
 }
 
 function append(count = 1): void {
-  for (let sent = 0; sent < count; sent++) expect(partition.appendAsLeader(batchOf()).kind).toBe('appended')
+  for (let sent = 0; sent < count; sent++) expect(partition.asLeader.append(batchOf()).kind).toBe('appended')
 }
 
 /** A follower fetches from an offset: it has everything below. */
 function fetch(follower: number, offset: number, brokerEpoch = brokerEpochs.get(follower) ?? -1) {
-  return partition.noteFetch(follower, { offset, logStartOffset: 0, brokerEpoch })
+  return partition.asLeader.noteFetch(follower, { offset, logStartOffset: 0, brokerEpoch })
 }
 
 const isrAsked = (): number[] | undefined => asked.at(-1)?.change.isr.map(({ brokerId }) => brokerId)
@@ -124,7 +125,7 @@ describe('the high watermark', () => {
 
   it.each([
     ['the next fetch', [1, 2], () => fetch(2, 1)],
-    ['the next check for lagging followers', [1], () => partition.shrinkIsr()],
+    ['the next check for lagging followers', [1], () => partition.asLeader.shrinkIsr()],
   ])('stops waiting for a follower that was about to join and is fenced, at %s', (_, isr, look) => {
     start({}, { isr })
     fenced = [3]
@@ -173,9 +174,9 @@ describe('a leader that skips an epoch', () => {
     append(1)
     fetch(2, 1)
     change({ leaderEpoch: 2, isr: [1, 2] })
-    expect(partition.acknowledgement(0, 1, ACKS_ALL)).toBe('unreplicated')
+    expect(partition.asLeader.acknowledgement(0, 1, ACKS_ALL)).toBe('unreplicated')
     fetch(2, 1)
-    expect(partition.acknowledgement(0, 1, ACKS_ALL)).toBe(errorCode.NONE)
+    expect(partition.asLeader.acknowledgement(0, 1, ACKS_ALL)).toBe(errorCode.NONE)
   })
 })
 
@@ -222,7 +223,7 @@ describe('a follower whose proposal for the ISR is refused', () => {
 })
 
 describe('a record', () => {
-  const acknowledged = (acks: number, epoch = 0, end = 1) => partition.acknowledgement(epoch, end, acks)
+  const acknowledged = (acks: number, epoch = 0, end = 1) => partition.asLeader.acknowledgement(epoch, end, acks)
 
   it('is acknowledged by its leader at once, and by all once they have it', () => {
     start()
@@ -235,8 +236,8 @@ describe('a record', () => {
 
   it('is not taken for all where too few are in sync, and is for the leader alone', () => {
     start({ 'min.insync.replicas': '2' }, { isr: [1] })
-    expect(partition.appendProblem(ACKS_ALL)).toBe(errorCode.NOT_ENOUGH_REPLICAS)
-    expect(partition.appendProblem(ACKS_LEADER)).toBeUndefined()
+    expect(partition.asLeader.appendProblem(ACKS_ALL)).toBe(errorCode.NOT_ENOUGH_REPLICAS)
+    expect(partition.asLeader.appendProblem(ACKS_LEADER)).toBeUndefined()
   })
 
   it('of a leader that was replaced is not acknowledged, though it leads again and has as many records', () => {
@@ -318,7 +319,7 @@ describe('a follower joins the ISR', () => {
     partition.remove(() => undefined)
     machine = new SimulatedMachine()
     start({}, { leader: 2, isr: [1, 2] })
-    for (const baseOffset of [0, 1, 2]) partition.appendAsFollower(batchOf({ baseOffset }))
+    for (const baseOffset of [0, 1, 2]) partition.asFollower.append(batchOf({ baseOffset }))
     change({ leader: 1, leaderEpoch: 1 })
     expect(partition).toMatchObject({ highWatermark: 0, isHighWatermarkLagging: true })
     fetch(3, 2)
@@ -331,7 +332,7 @@ describe('a follower joins the ISR', () => {
     partition.log.moveStart(2)
     fetch(3, 2)
     expect(asked).toEqual([])
-    partition.noteFetch(3, { offset: 2, logStartOffset: 2, brokerEpoch: 30 })
+    partition.asLeader.noteFetch(3, { offset: 2, logStartOffset: 2, brokerEpoch: 30 })
     expect(isrAsked()).toEqual([1, 2, 3])
   })
 
@@ -351,10 +352,10 @@ describe('a follower leaves the ISR', () => {
     append(1)
     fetch(2, 1)
     await pass(LAG_MS)
-    partition.shrinkIsr()
+    partition.asLeader.shrinkIsr()
     expect(asked).toEqual([])
     await pass(1)
-    partition.shrinkIsr()
+    partition.asLeader.shrinkIsr()
     expect(isrAsked()).toEqual([1, 2])
     expect(partition.highWatermark).toBe(0)
     commitIsr([1, 2])
@@ -365,7 +366,7 @@ describe('a follower leaves the ISR', () => {
     start()
     for (const follower of [2, 3]) fetch(follower, 0)
     await pass(10 * LAG_MS)
-    partition.shrinkIsr()
+    partition.asLeader.shrinkIsr()
     expect(asked).toEqual([])
   })
 })
@@ -390,14 +391,14 @@ describe('a consumer is sent', () => {
     ['nowhere from a rack without replicas', 'c', 0, undefined],
     ['nowhere if it does not say where it is', '', 0, undefined],
   ])('%s', (_where, rack, offset, expected) => {
-    expect(partition.replicaInRack(rack, offset)).toBe(expected)
+    expect(partition.asLeader.replicaInRack(rack, offset)).toBe(expected)
   })
 
   it('to no replica that is fenced or out of sync', () => {
     fenced = [3]
-    expect(partition.replicaInRack('b', 2)).toBe(2)
+    expect(partition.asLeader.replicaInRack('b', 2)).toBe(2)
     change({ isr: [1] })
-    expect(partition.replicaInRack('b', 2)).toBeUndefined()
+    expect(partition.asLeader.replicaInRack('b', 2)).toBeUndefined()
   })
 })
 
@@ -418,24 +419,24 @@ describe('a follower', () => {
   beforeEach(() => start({}, { leader: 2, leaderEpoch: 4 }))
 
   it('goes on where its log ends, and knows as much of the high watermark as it has records', () => {
-    expect(partition.fetchPosition).toEqual({ leaderEpoch: 4, offset: 0, lastFetchedEpoch: -1 })
-    partition.appendAsFollower(batchOf({ leaderEpoch: 4 }))
-    partition.learnFromLeader(7, 0)
+    expect(partition.asFollower.fetchPosition).toEqual({ leaderEpoch: 4, offset: 0, lastFetchedEpoch: -1 })
+    partition.asFollower.append(batchOf({ leaderEpoch: 4 }))
+    partition.asFollower.learnFromLeader(7, 0)
     expect(partition).toMatchObject({ highWatermark: 1, fetchPosition: { leaderEpoch: 4, offset: 1 } })
   })
 
   it('is fetched again after its log was cut, also where its ISR changed meanwhile', async () => {
-    partition.cut({ endOffset: 0 })
+    partition.asFollower.truncate({ endOffset: 0 })
     change({ isr: [2, 3] })
     followed = 0
     await pass(1)
-    expect([partition.isCutting, followed > 0]).toEqual([false, true])
+    expect([partition.asFollower.isTruncating, followed > 0]).toEqual([false, true])
   })
 
   it('that cuts its log takes part again afterwards, with what was decided meanwhile', async () => {
-    for (const baseOffset of [0, 1, 2]) partition.appendAsFollower(batchOf({ baseOffset, leaderEpoch: 4 }))
-    partition.cut({ endOffset: 1 })
-    expect(partition.fetchPosition).toBeUndefined()
+    for (const baseOffset of [0, 1, 2]) partition.asFollower.append(batchOf({ baseOffset, leaderEpoch: 4 }))
+    partition.asFollower.truncate({ endOffset: 1 })
+    expect(partition.asFollower.fetchPosition).toBeUndefined()
     change({ leader: 1, leaderEpoch: 5, isr: [1] })
     expect(partition.isLeader).toBe(false)
     await machine.runAll()
@@ -444,8 +445,8 @@ describe('a follower', () => {
   })
 
   it('that is removed while it cuts its log lets go of it afterwards', async () => {
-    partition.appendAsFollower(batchOf({ leaderEpoch: 4 }))
-    partition.cut({ endOffset: 0 })
+    partition.asFollower.append(batchOf({ leaderEpoch: 4 }))
+    partition.asFollower.truncate({ endOffset: 0 })
     let isAtRest = false
     partition.remove(() => {
       isAtRest = true

@@ -56,7 +56,7 @@ function removal(topicId = first): MetadataRecord {
 /** Appends a batch of one record. */
 function append(baseSequence = 0): void {
   const partition = partitions.get('orders', 0)!
-  const result = partition.appendAsLeader(batchOf({ producerId: 7, producerEpoch: 0, baseSequence }))
+  const result = partition.asLeader.append(batchOf({ producerId: 7, producerEpoch: 0, baseSequence }))
   expect(result.kind).toBe('appended')
   partitions.completeWaiting()
 }

@@ -56,7 +56,7 @@ async function partitionsWith(
 function append(partitions: Partitions, baseSequence: number): PartitionLog {
   const partition = partitions.get('orders', 0)!
   const timestamp = machine.world.clock.wallMs() - 1000
-  partition.appendAsLeader(batchOf({ producerId: 7, producerEpoch: 0, baseSequence, timestamp }))
+  partition.asLeader.append(batchOf({ producerId: 7, producerEpoch: 0, baseSequence, timestamp }))
   partitions.completeWaiting()
   return partition.log
 }
@@ -82,7 +82,7 @@ describe('retention says what it deletes, and why:', () => {
     const partition = partitions.get('orders', 0)!
     for (let sequence = 0; sequence < 3; sequence++) {
       const times = timestamp === undefined ? {} : { timestamp }
-      partition.appendAsLeader(batchOf({ producerId: 7, producerEpoch: 0, baseSequence: sequence, ...times }))
+      partition.asLeader.append(batchOf({ producerId: 7, producerEpoch: 0, baseSequence: sequence, ...times }))
     }
     partitions.completeWaiting()
     partitions.startHousekeeping()

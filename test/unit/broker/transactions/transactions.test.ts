@@ -243,7 +243,7 @@ test('a partition with an impossible state is not served, and nothing in it is d
   })
   broker
     .partition()
-    .appendAsLeader(
+    .asLeader.append(
       encodeBatch({ baseOffset: 0, records: [{ ...record, timestamp: 0 }] }, broker.machine.world.codecs.crc32c),
     )
   await broker.restart()

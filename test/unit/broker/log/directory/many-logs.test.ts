@@ -12,7 +12,7 @@ async function brokerWithLogs(policy: string): Promise<PartitionFixture> {
   broker.commit(...Array.from({ length: LOGS - 1 }, (_, index) => partitionRecord(topicIdOf(1), index + 1)))
   await broker.pass(1000)
   for (const partition of broker.partitions.all()) {
-    for (const record of ['a=1', 'a=2', 'a=3']) partition.appendAsLeader(keyed(record))
+    for (const record of ['a=1', 'a=2', 'a=3']) partition.asLeader.append(keyed(record))
   }
   await broker.pass(1000)
   return broker

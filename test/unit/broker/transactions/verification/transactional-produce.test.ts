@@ -38,7 +38,7 @@ const produce = async (version: number, records: Uint8Array) => (await produceAl
 
 function abort(producerEpoch: number, transactionVersion: number): void {
   const marker = { producerId: 7, producerEpoch, coordinatorEpoch: 3, isCommitted: false, transactionVersion }
-  expect(broker.orders.appendMarker(marker).kind).toBe('appended')
+  expect(broker.orders.asLeader.appendMarker(marker).kind).toBe('appended')
 }
 
 describe('the first batch of a transaction', () => {

@@ -1,0 +1,135 @@
+/**
+ * What a replica does while it follows, possibly without a leader: it appends the leader's batches, truncates its log, and takes the
+ * leader's high watermark, capped at its own log end. Source: Kafka's `Partition` and `ReplicaFetcherThread`.
+ */
+
+import { assert } from '../../world/assert.ts'
+import type { DiskError } from '../../world/disk.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
+import { FollowerTruncation, type Postponed, type Truncation } from './follower-truncation.ts'
+import type { Assignment } from './leader-role.ts'
+import type { ReplicaOptions, ReplicaState } from './replica-state.ts'
+import type { FetchPosition } from './rules.ts'
+
+/** Sent by a replica that has no records or knows no leader. */
+export const NO_EPOCH = -1
+
+export class PartitionFollower {
+  readonly #around: ReplicaOptions
+  readonly #state: ReplicaState
+  readonly #log: PartitionLog
+  readonly #truncation: FollowerTruncation
+  readonly #resume: (assignment: Assignment) => void
+
+  /** `resume` applies the metadata that has waited for a truncation. */
+  constructor(around: ReplicaOptions, state: ReplicaState, resume: (assignment: Assignment) => void) {
+    this.#around = around
+    this.#state = state
+    this.#log = state.log
+    this.#truncation = new FollowerTruncation(around, state.log)
+    this.#resume = resume
+  }
+
+  /** Applies metadata that names another leader, or none. */
+  follow({ leader: leaderId, leaderEpoch: epoch }: Assignment): void {
+    const state = this.#state
+    if (state.role.kind === 'follower' && !this.#around.rules.isNewLeader(state.role, { leaderId, epoch })) return
+    state.role = { kind: 'follower', leaderId, epoch }
+    state.traceRole()
+    state.listener.followingChanged()
+  }
+
+  /** The leader to fetch from. Undefined if this broker leads or there is no leader. */
+  get leaderId(): number | undefined {
+    const { role } = this.#state
+    return role.kind === 'follower' && role.leaderId >= 0 && !this.#state.isRemoved ? role.leaderId : undefined
+  }
+
+  /** Whether the log is being truncated. It accepts no appends meanwhile. */
+  get isTruncating(): boolean {
+    return this.#truncation.isInProgress
+  }
+
+  /** The position of the next fetch. Undefined if there is no leader or the log is not ready. */
+  get fetchPosition(): FetchPosition | undefined {
+    const log = this.#log
+    if (this.leaderId === undefined || this.isTruncating) return undefined
+    // Fetching at an offset confirms all earlier records, so any required flush must come first.
+    if (this.#around.rules.vouchedEnd(log) < log.endOffset) return undefined
+    return {
+      leaderEpoch: this.#state.role.epoch,
+      offset: log.endOffset,
+      lastFetchedEpoch: log.epochs.latest ?? NO_EPOCH,
+    }
+  }
+
+  /** Whether it has records that are not known to be committed, and that its leader has not compared yet. */
+  get hasUnmatchedTail(): boolean {
+    return (
+      this.#state.role.kind === 'follower' &&
+      !this.#state.role.reported &&
+      this.#state.highWatermark < this.#log.endOffset
+    )
+  }
+
+  /** Appends one of the leader's batches unchanged at the log end. */
+  append(batch: Uint8Array): DiskError | undefined {
+    assert(this.#state.role.kind === 'follower' && !this.isTruncating, 'only a follower appends replicated batches')
+    const result = this.#log.appendReplicated(batch)
+    if (result.kind === 'failed') return result.error
+    this.#around.traffic?.appended(this.#around.topic, batch, 'follower')
+    this.#state.listener.changed()
+    return undefined
+  }
+
+  /** Adopts the leader's high watermark and log start offset. */
+  learnFromLeader(highWatermark: number, logStartOffset: number): void {
+    assert(this.#state.role.kind === 'follower' && !this.isTruncating, 'only a follower learns from its leader')
+    // The responses of two connections may arrive in either order.
+    const isLatest = highWatermark >= (this.#state.role.reported?.highWatermark ?? 0)
+    if (isLatest) this.#state.role = { ...this.#state.role, reported: { highWatermark, logStartOffset } }
+    this.#state.raiseHighWatermark(Math.min(highWatermark, this.#around.rules.vouchedEnd(this.#log)))
+    if (logStartOffset > this.#log.startOffset && logStartOffset <= this.#state.highWatermark) {
+      this.#log.moveStart(logStartOffset, 'keep')
+    }
+  }
+
+  /** Truncates the log to an offset. If that is below the start offset, the log restarts empty there. */
+  truncateTo(endOffset: number): void {
+    this.truncate(endOffset >= this.#log.startOffset ? { endOffset } : { beginAt: endOffset })
+  }
+
+  /**
+   * Truncates the log, or restarts it at an offset with an optional first batch. It accepts no appends
+   * until that is done.
+   */
+  truncate(truncation: Truncation): void {
+    assert(this.#state.role.kind === 'follower', 'only a follower truncates')
+    this.#truncation.start(truncation, ({ assignment, removal }) => {
+      // As in Kafka, a restart resets the high watermark, even if its first batch reaches past the old one.
+      const isRestarted = 'beginAt' in truncation && truncation.beginAt === this.#log.startOffset
+      this.#state.resetHighWatermark(isRestarted ? truncation.beginAt : this.#state.highWatermark)
+      if (removal !== undefined) removal()
+      else {
+        if (assignment !== undefined) this.#resume(assignment)
+        // Needed even if only the ISR changed, because fetching paused during the truncation.
+        this.#state.listener.followingChanged()
+      }
+      this.#around.stepEnded()
+    })
+  }
+
+  /** Holds these until the truncation in progress ends. */
+  postpone(events: Readonly<Postponed>): void {
+    this.#truncation.postpone(events)
+  }
+
+  /** Called when the log's flushed offset has advanced. */
+  flushed(): void {
+    const { role, listener } = this.#state
+    if (role.kind !== 'follower') return
+    if (role.reported && !this.isTruncating)
+      this.learnFromLeader(role.reported.highWatermark, role.reported.logStartOffset)
+    listener.followingChanged()
+  }
+}
