@@ -64,7 +64,7 @@ export function processLines(model: ObservedModel, records: CommittedRecords, ad
     Response: (fact) => {
       const { api } = fact.request
       if (!fact.isFromClient || api === apis.joinGroup || api === apis.offsetFetch) return
-      const clauses = groupWords(fact, model.topicNames).map(inThirdPerson)
+      const clauses = groupWords(fact.request, fact.body, model.topicNames).map(inThirdPerson)
       if (clauses.length > 0) add(fact, api === apis.offsetCommit ? 'Commit' : 'Rebalance', clauses.join('; '))
     },
   }

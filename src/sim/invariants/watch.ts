@@ -8,7 +8,7 @@ import type { AnyInvariant, Outcome, Problem } from './invariant.ts'
 export interface Outcomes {
   /** The invariant's condition arose, and it held. */
   checked(): void
-  violated(problem: Problem): void
+  violated(problem: Problem, fact: Fact): void
   /** It was violated, but by damage that the durability contract does not cover. */
   excused(): void
 }
@@ -66,7 +66,7 @@ class Watcher {
       isLiveness: kind === 'liveness',
     }
     if (!survivesDamage && model.excuses(subject)) this.#outcomes.excused()
-    else this.#outcomes.violated(problem)
+    else this.#outcomes.violated(problem, fact)
   }
 
   forget(node: number): void {

@@ -250,9 +250,10 @@ export class Run implements RunContext {
   #onResponse(response: SeenResponse): void {
     this.#arrivals?.announce(response)
     const { api, server, clientId } = response.request
-    const wasCorrect = this.violations.length === 0
+    const violationsBefore = this.violations.length
     this.#byNode.get(server)!.site.onResponse(response)
-    if (wasCorrect && this.violations.length > 0) this.timeline?.addJudged(response)
+    const [violation] = this.violations
+    if (violationsBefore === 0 && violation !== undefined) this.timeline?.addJudgedResponse(response, violation)
     this.#verdict = this.faults.onMessage({ kind: 'response', api: api.key, node: server, clientId }, this.#verdict)
   }
 

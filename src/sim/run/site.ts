@@ -68,7 +68,8 @@ export class Site {
     this.#onlooker = onlooker
     this.#countState = run.coverage.by(stateCounter)
     this.servers = plan.nodes.map((planned) => {
-      const onMessage = (message: string) => timeline?.add(this.#nameOf(planned.id), { what: message, kind: 'routine' })
+      const onMessage = (message: string) =>
+        timeline?.add(this.#nameOf(planned.id), { what: message, kind: 'routine' }, 'Logged')
       return new Server({ machines, plan, planned, rules, model, onMessage })
     })
     model.listen(run.members.listeners)
@@ -92,8 +93,9 @@ export class Site {
       const checks = run.coverage.named(checkedCounter(invariant))
       return {
         checked: () => checks.count++,
-        violated: ({ message, ...where }) => {
+        violated: ({ message, ...where }, fact) => {
           checks.count++
+          run.timeline?.addJudgedFact(fact, this.model, { message, ...where })
           run.violated(invariant.kind ?? 'safety', invariant.name, message, where)
         },
         excused: () => run.covered(`excused ${invariant.name}`),

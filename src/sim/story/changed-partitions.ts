@@ -1,7 +1,8 @@
 /** Finds the partitions that a batch of metadata records affects. */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
-import type { ClusterState, CommittedPartition } from '../model/metadata/cluster-state.ts'
+import type { CommittedPartition } from '../model/metadata/cluster-state.ts'
+import type { PastState } from '../model/metadata/metadata-history.ts'
 
 /** A partition in the committed metadata, with the name of its directory: `orders-0`. */
 export interface NamedPartition {
@@ -10,7 +11,7 @@ export interface NamedPartition {
 }
 
 /** The partitions that these records create or change, in their state after all of them. */
-export function changedPartitions(state: ClusterState, records: readonly MetadataRecord[]): readonly NamedPartition[] {
+export function changedPartitions(state: PastState, records: readonly MetadataRecord[]): readonly NamedPartition[] {
   const changed = new Set<string>()
   for (const record of records) {
     if (record.type !== 'PartitionRecord' && record.type !== 'PartitionChangeRecord') continue

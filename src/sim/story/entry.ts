@@ -14,9 +14,11 @@ export interface TimelineEntry extends Line {
 export interface Line {
   /** One clause, whose subject is the entry's `who`. */
   readonly what: string
+  /** Default: the node of the fact. */
+  readonly who?: string
   /**
    * - `decision`: a choice that can violate an invariant, such as an election or a move of the high watermark.
-   * - `judged`: the response that violated the invariant.
+   * - `judged`: the step or response that violated the invariant.
    * - `routine`: work that rarely explains a failure.
    * - `wait`: a request that was pending or kept failing when the run stopped making progress.
    */

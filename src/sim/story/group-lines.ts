@@ -17,11 +17,7 @@ const contentOf = (partition: string): string =>
   `the ${isStatePartition(partition) ? 'transactions' : 'groups'} of ${partition}`
 
 export const groupLines: Narration = {
-  CoordinatorLoading: ({ partition }) => ({
-    what: `starts to load ${contentOf(partition)}`,
-    kind: 'decision',
-    partition,
-  }),
+  CoordinatorLoading: ({ partition }) => ({ what: `starts to load ${contentOf(partition)}`, partition }),
   CoordinatorLoaded: ({ partition, endOffset }) => ({
     what: `has loaded ${contentOf(partition)} up to offset ${endOffset}, and coordinates them`,
     kind: 'decision',

@@ -14,11 +14,15 @@ import type {
   ConsumerGroupHeartbeatResponse,
 } from '../../protocol/messages/68-consumer-group-heartbeat.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
-import type { SeenResponse } from '../facts/wire-tap.ts'
+import type { SeenRequest } from '../facts/wire-tap.ts'
 import type { RequestOf, ResponseOf } from '../model/groups/call.ts'
 
 /** Returns no clause for other APIs, or for a heartbeat that changes nothing. */
-export function groupWords({ request, body }: SeenResponse, topicNames: ReadonlyMap<Uuid, string>): readonly string[] {
+export function groupWords(
+  request: Pick<SeenRequest, 'api' | 'body'>,
+  body: unknown,
+  topicNames: ReadonlyMap<Uuid, string>,
+): readonly string[] {
   switch (request.api) {
     case apis.joinGroup:
       return [joined(request.body as JoinGroupRequest, body as JoinGroupResponse)]

@@ -1,13 +1,14 @@
-/** Describes the controller's decisions, once they are committed. */
+/** Describes the controller's decisions. */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
+import type { PastState } from '../model/metadata/metadata-history.ts'
 import type { Model } from '../model/model.ts'
 import { changedPartitions, type NamedPartition } from './changed-partitions.ts'
 import type { Line } from './entry.ts'
 import { logEnds } from './replication-lines.ts'
 
-/** The model must have applied the records. */
-export function metadataLines(records: readonly MetadataRecord[], model: Model): readonly Line[] {
+/** `state` has the records applied. */
+export function metadataLines(records: readonly MetadataRecord[], state: PastState, model: Model): readonly Line[] {
   // The initial settings of a topic or of the cluster would crowd out everything else.
   const isInitial = records.some(({ type }) => type === 'TopicRecord' || type === 'FeatureLevelRecord')
   const others = (isInitial ? [] : records)
@@ -15,7 +16,7 @@ export function metadataLines(records: readonly MetadataRecord[], model: Model):
     .filter((what) => what !== undefined)
   return [
     ...others.map((what): Line => ({ what, kind: 'decision' })),
-    ...changedPartitions(model.metadata, records).map((changed) => partitionLine(changed, records, model)),
+    ...changedPartitions(state, records).map((changed) => partitionLine(changed, records, model)),
   ]
 }
 

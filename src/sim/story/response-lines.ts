@@ -18,16 +18,18 @@ interface GroupRequest {
 /** Each clause follows `responds to <client>:`. */
 export const responseLines: Narration = {
   Produced: (fact) => {
-    if (fact.errorCode !== errorCode.NONE) return refusal(fact)
     const { replica, baseOffset, sent, acks } = fact
-    const { recordCount, producerId, baseSequence } = readBatchHeader(sent, 0)
+    if (sent.length < BATCH_HEADER_BYTES) return refusal(fact, 'a write')
+    const { recordCount, producerId, producerEpoch, baseSequence } = readBatchHeader(sent, 0)
+    const batch = `the batch of producer ${producerId} in epoch ${producerEpoch} with sequence ${baseSequence}`
+    if (fact.errorCode !== errorCode.NONE) return refusal(fact, producerId < 0 ? 'a write' : batch)
     const offsets = [baseOffset, baseOffset + recordCount] as const
     const by = producerId < 0 ? '' : `, producer ${producerId} sequence ${baseSequence}`
     const what = `records acknowledged at ${offsetRange(...offsets)} of ${replica.name} (acks=${acks < 0 ? 'all' : acks}${by})`
     return { what, kind: 'decision', partition: replica.name, offsets }
   },
   Fetched: (fact) => {
-    if (fact.errorCode !== errorCode.NONE) return refusal(fact)
+    if (fact.errorCode !== errorCode.NONE) return refusal(fact, `a fetch${epochOf(fact)}`)
     const { replica, records, highWatermark } = fact
     if (records.length < BATCH_HEADER_BYTES) return undefined
     const { baseOffset } = readBatchHeader(records, 0)
@@ -35,13 +37,13 @@ export const responseLines: Narration = {
     return { what, partition: replica.name, offsets: [baseOffset, batchLastOffset(records, 0) + 1] }
   },
   OffsetListed: (fact) => {
-    if (fact.errorCode !== errorCode.NONE) return refusal(fact)
+    if (fact.errorCode !== errorCode.NONE) return refusal(fact, `ListOffsets${epochOf(fact)}`)
     const { replica, requestedTimestamp, offset } = fact
-    const what = `offset ${offset} of ${replica.name} for timestamp ${requestedTimestamp}`
+    const what = `offset ${offset} of ${replica.name} for timestamp ${requestedTimestamp}${epochOf(fact)}`
     return { what, kind: 'routine', partition: replica.name }
   },
   RecordsDeleted: (fact) => {
-    if (fact.errorCode !== errorCode.NONE) return refusal(fact)
+    if (fact.errorCode !== errorCode.NONE) return refusal(fact, `the deletion below offset ${fact.requestedOffset}`)
     const { replica, lowWatermark } = fact
     const what = `the records of ${replica.name} below offset ${lowWatermark} are deleted`
     return { what, kind: 'decision', partition: replica.name, offsets: [0, lowWatermark + 1] }
@@ -60,14 +62,18 @@ export const responseLines: Narration = {
     const { groupId, groups, memberId } = request.body as GroupRequest
     const group = groupId || groups?.[0]?.groupId
     if (group === undefined) return undefined
-    const clauses = groupWords({ request, body }, topicNames)
+    const clauses = groupWords(request, body, topicNames)
     if (request.api === apis.offsetFetch) return clauses.map((what) => ({ what, group }))
-    if (request.api !== apis.offsetCommit && request.api !== apis.txnOffsetCommit)
-      return clauses.map((what) => ({ what, kind: 'decision', group }))
-    return clauses.map((what) => ({ what: memberId ? `${what}, as member ${memberId}` : what, group }))
+    const isCommit = request.api === apis.offsetCommit || request.api === apis.txnOffsetCommit
+    const member = isCommit && memberId ? `, as member ${memberId}` : ''
+    return clauses.map((what) => ({ what: what + member, kind: 'decision', group }))
   },
 }
 
-function refusal({ replica, errorCode: code }: AtReplica & { readonly errorCode: number }): Line {
-  return { what: `${replica.name} ${errorName(code)}`, partition: replica.name }
+function refusal({ replica, errorCode: code }: AtReplica & { readonly errorCode: number }, asked: string): Line {
+  return { what: `${errorName(code)} for ${asked} (${replica.name})`, partition: replica.name }
+}
+
+function epochOf({ requestedEpoch }: { readonly requestedEpoch: number }): string {
+  return requestedEpoch < 0 ? '' : ` in leader epoch ${requestedEpoch}`
 }

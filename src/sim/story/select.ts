@@ -20,7 +20,9 @@ const SCORE = {
   /** The entry is about the violation's partition or group, about what that depends on, or about another one. */
   scope: { same: 40, related: 15, other: -60, none: 0 },
   offset: 35,
-  /** For each of up to three names that the entry shares with the violation's message. */
+  /** A leader appends the violation's offset. It halves for the batch before it. */
+  append: 30,
+  /** For each of up to three names that the entry shares with the violation's message. It doubles for a program's entry. */
   name: 12,
   /** The message names the node or client that acts in the entry. */
   actor: 15,
@@ -32,11 +34,13 @@ const SCORE = {
   latest: 24,
   /** For the last entry of the timeline. It falls to zero for the first. */
   recent: 20,
-  /** For each entry of the same type that the story already has. */
+  /** For each entry of the same type, or of the same program, that the story already has. */
   repeated: -22,
   /** A story ends early instead of showing an entry that is worth less than this. */
   min: 35,
 } as const
+
+export type Concerned = Pick<Violation, 'message' | 'partition'>
 
 interface Concern {
   readonly violation: Violation
@@ -63,15 +67,23 @@ export function selectEntries(
   const scores = scoresOf(entries, concern)
   const taken = new Set(entries.filter(isInjectedFault).slice(-FAULTS_SHOWN))
   while (taken.size < count) {
-    const types = [...taken].map(({ type }) => type)
+    const kinds = [...taken].map(({ type, who }) => type ?? who)
     const worth = (entry: TimelineEntry): number =>
-      scores.get(entry)! + SCORE.repeated * types.filter((type) => type !== undefined && type === entry.type).length
+      scores.get(entry)! + SCORE.repeated * kinds.filter((kind) => kind === (entry.type ?? entry.who)).length
     const left = entries.filter((entry) => !taken.has(entry))
     const next = left.reduce((best, entry) => (worth(entry) >= worth(best) ? entry : best))
     if (worth(next) < SCORE.min && taken.size >= ENTRIES_MIN) break
     taken.add(next)
   }
   return entries.filter((entry) => taken.has(entry))
+}
+
+/** Of several entries, the first that says most about the violation. */
+export function closestEntry(entries: readonly TimelineEntry[], { message, partition }: Concerned): TimelineEntry {
+  const names = namesIn(message)
+  const worth = ({ what, partition: own }: TimelineEntry): number =>
+    own !== undefined && own === partition ? Infinity : [...namesIn(what)].filter((name) => names.has(name)).length
+  return entries.reduce((best, entry) => (worth(entry) > worth(best) ? entry : best))
 }
 
 /** The entries for healing and for declined faults have the same author, but are not injected faults. */
@@ -82,10 +94,11 @@ export function isInjectedFault({ who, what }: TimelineEntry): boolean {
 /** A node may report a decision after its first effect, so the decisions in the rest of the violation's event count too. */
 function entriesUpTo(concern: Concern, timeline: readonly TimelineEntry[]): readonly TimelineEntry[] {
   const verdict = timeline.findIndex(({ who }) => who === 'verdict')
+  const judged = timeline.find(({ kind }) => kind === 'judged')
   return timeline.filter((entry, index) => {
     if (entry.event > concern.violation.event) return false
-    if (verdict < 0 || index < verdict || entry.kind === 'judged') return true
-    return entry.kind === 'decision' && scopeOf(entry, concern) === 'same'
+    if (verdict < 0 || index < verdict || entry === judged) return true
+    return entry.kind === 'decision' && entry.what !== judged?.what && scopeOf(entry, concern) === 'same'
   })
 }
 
@@ -114,7 +127,7 @@ function concernOf(violation: Violation, entries: readonly TimelineEntry[]): Con
     clients: new Set(entries.map(({ client }) => client).filter(isNamed)),
     transactionalIds: new Set(ofTransactions.map(({ transactionalId }) => transactionalId)),
     partitions: new Set(partitions.filter((name) => name !== undefined)),
-    offsets: offset === undefined ? (message.match(/(?<=offset )\d+/g) ?? []).map(Number) : [offset],
+    offsets: offset === undefined ? (message.match(/(?<=\b(?:offset|at) )\d+/g) ?? []).map(Number) : [offset],
     names: namesIn(message),
     subjects: new Set([...namesIn(message)].filter((name) => !/^(node|epoch|generation) /.test(name))),
     stems: stemsIn(message),
@@ -140,14 +153,17 @@ function relevanceOf(entry: TimelineEntry, concern: Concern): number {
   const scope = scopeOf(entry, concern)
   const [start, end] = entry.offsets ?? [0, 0]
   const hasOffset = scope === 'same' && concern.offsets.some((offset) => start <= offset && offset < end)
+  const isOfProgram = scope === 'same' && entry.type === undefined
+  const isAppend = scope === 'same' && entry.type === 'BatchAppended' && entry.kind !== 'routine'
   const shared = [...namesIn(`${entry.who} ${entry.what}`)].filter((name) => concern.names.has(name))
   return (
-    SCORE.kind[entry.kind ?? 'other'] +
+    SCORE.kind[entry.kind ?? (isOfProgram ? 'decision' : 'other')] +
     SCORE.scope[scope] +
-    SCORE.name * Math.min(shared.filter((name) => name !== entry.partition).length, 3) +
+    SCORE.name * (isOfProgram ? 2 : 1) * Math.min(shared.filter((name) => name !== entry.partition).length, 3) +
     SCORE.word * Math.min([...stemsIn(entry.what)].filter((stem) => concern.stems.has(stem)).length, 3) +
     ([...namesIn(entry.who)].some((name) => concern.names.has(name)) ? SCORE.actor : 0) +
     (hasOffset ? SCORE.offset : 0) +
+    (isAppend && hasOffset ? SCORE.append : isAppend && concern.offsets.includes(end) ? SCORE.append / 2 : 0) +
     (entry.event === concern.violation.event && entry.kind !== 'wait' ? SCORE.sameEvent : 0)
   )
 }
@@ -172,10 +188,12 @@ function scopeOf(entry: TimelineEntry, concern: Concern): keyof typeof SCORE.sco
   return partitions.size === 0 && clients.size === 0 && partition === METADATA_DIRECTORY ? 'related' : 'other'
 }
 
-/** The things that a sentence names: `orders-0`, `worker-1`, `node 2`, `epoch 7`. A node has one name in all its roles. */
+/** The things that a sentence names: `orders-0`, `worker-1`, `node 2`, `epoch 7`, or a large number. A node has one name in all its roles. */
 function namesIn(text: string): ReadonlySet<string> {
   const names =
-    text.match(/\b[a-z][\w.]*(?:-[\w.]*\w)+(?:#\d+)?|\b(?:node|broker|epoch|generation|producer|schema|id) \d+/g) ?? []
+    text.match(
+      /\b[a-z][\w.]*(?:-[\w.]*\w)+(?:#\d+)?|\b(?:node|broker|epoch|generation|producer|schema|id) \d+|\b\d{3,}\b/g,
+    ) ?? []
   return new Set(names.map((name) => name.replace(/^(node-|broker )/, 'node ')))
 }
 

@@ -11,6 +11,7 @@ import type { Fault } from '../plan/plan.ts'
 import { controllerLines } from './controller-lines.ts'
 import type { Line, TimelineEntry } from './entry.ts'
 import { groupLines } from './group-lines.ts'
+import { judgedLine } from './judged-lines.ts'
 import { logLines } from './log-lines.ts'
 import type { MemberNames } from './member-names.ts'
 import { metadataLines } from './metadata-lines.ts'
@@ -19,6 +20,8 @@ import { quorumLines } from './quorum-lines.ts'
 import { replicationLines } from './replication-lines.ts'
 import { responseLines } from './response-lines.ts'
 import { securityLines } from './security-lines.ts'
+import { type Concerned, closestEntry } from './select.ts'
+import { spareLines } from './spare-lines.ts'
 import { transactionLines, transactionResponseLines } from './transaction-lines.ts'
 import { Waits } from './waits.ts'
 
@@ -34,6 +37,7 @@ const narrations: readonly Narration[] = [
   groupLines,
   transactionLines,
   securityLines,
+  spareLines,
   ...ofResponses,
 ]
 
@@ -48,9 +52,8 @@ export class Timeline {
   readonly #options: TimelineOptions
   readonly #entries: TimelineEntry[] = []
   readonly #waits = new Waits()
-  /** The entry that best describes the last response that has any. */
-  #described: { readonly request: SeenRequest; readonly entry: TimelineEntry; readonly isLate: boolean } | undefined
-  #hasVerdict = false
+  /** The last fact that has entries, or its request if it is a response. */
+  #described: { readonly subject: object; readonly entries: TimelineEntry[] } = { subject: {}, entries: [] }
 
   constructor(options: TimelineOptions) {
     this.#options = options
@@ -66,7 +69,7 @@ export class Timeline {
     model.listen(this.#waits.listeners)
     model.listen({
       MetadataBatchCommitted: ({ type, records }) => {
-        for (const line of metadataLines(records, model))
+        for (const line of metadataLines(records, model.metadata, model))
           this.add('metadata', line, line.partition ? 'Partition' : type)
       },
     })
@@ -74,7 +77,6 @@ export class Timeline {
 
   add(who: string, line: string | Line, type?: string): void {
     if (this.#entries.length === ENTRIES_MAX) this.#entries.splice(0, ENTRIES_MAX / 2)
-    this.#hasVerdict ||= who === 'verdict'
     const described = typeof line === 'string' ? { what: line } : line
     this.#entries.push({ ...this.#options.moment(), who, ...described, ...(type === undefined ? {} : { type }) })
   }
@@ -85,14 +87,17 @@ export class Timeline {
     this.add('fault', isDeclined ? `declined: ${what}` : what)
   }
 
+  /** Marks the line of a fact that is about to be reported as a violation. Some facts get a line only then. */
+  addJudgedFact(fact: Fact, model: Model, problem: Concerned): void {
+    if (this.#entries.at(-1)?.who === 'verdict' || this.#mark(fact, problem, '')) return
+    const line = judgedLine(fact, model, problem.partition)
+    if (line === undefined || !('node' in fact)) return
+    this.add(this.#options.nameOf(fact.node), { ...storedIn(line.group, model), ...line, kind: 'judged' }, fact.type)
+  }
+
   /** Marks the line of the response that has just violated an invariant, or adds one. Most responses have none. */
-  addJudged({ request, body }: SeenResponse): void {
-    if (request === this.#described?.request) {
-      const { entry } = this.#described
-      const what = entry.what + throttlingOf(body)
-      this.#entries[this.#entries.lastIndexOf(entry)] = { ...entry, what, kind: 'judged' }
-      return
-    }
+  addJudgedResponse({ request, body }: SeenResponse, violation: Concerned): void {
+    if (this.#mark(request, violation, throttlingOf(body))) return
     const { moment, nameOf } = this.#options
     const ageMs = Math.round((moment().atUs - request.atUs) / 1000)
     const asked = `${request.api.name}${ageMs === 0 ? '' : `, sent ${ageMs} ms earlier`}`
@@ -116,18 +121,23 @@ export class Timeline {
       const describe = narration[fact.type] as (fact: Fact, model: Model) => Line | readonly Line[] | undefined
       const request = ofResponses.includes(narration) && 'request' in fact ? (fact.request as SeenRequest) : undefined
       const prefix = request === undefined ? '' : `responds to ${nameOf(request.client)}: `
+      const subject = 'isFromClient' in fact ? fact.request : (request ?? fact)
       for (const line of [describe(fact, model) ?? []].flat()) {
         this.add(nameOf(fact.node), { ...storedIn(line.group, model), ...line, what: prefix + line.what }, fact.type)
-        this.#noteDescribed('isFromClient' in fact ? fact.request : request)
+        if (this.#described.subject !== subject) this.#described = { subject, entries: [] }
+        this.#described.entries.push(this.#entries.at(-1)!)
       }
     }
     return Object.fromEntries(Object.keys(narration).map((type) => [type, listener]))
   }
 
-  /** A fact is described after it was judged, so the first line after the verdict is about the part that was wrong. */
-  #noteDescribed(request: SeenRequest | undefined): void {
-    if (request === undefined || (request === this.#described?.request && this.#described.isLate)) return
-    this.#described = { request, entry: this.#entries.at(-1)!, isLate: this.#hasVerdict }
+  /** Returns false if the fact or request has no line. */
+  #mark(subject: object, problem: Concerned, suffix: string): boolean {
+    if (subject !== this.#described.subject) return false
+    const entry = closestEntry(this.#described.entries, problem)
+    const at = this.#entries.lastIndexOf(entry)
+    if (at >= 0) this.#entries[at] = { ...entry, what: entry.what + suffix, kind: 'judged' }
+    return true
   }
 }
 

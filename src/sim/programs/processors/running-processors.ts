@@ -181,10 +181,10 @@ export class RunningProcessors implements RunningProgram {
   }
 
   /** A wrong checksum is allowed only if a tombstone can expire during a restore. A later restore then succeeds. */
-  #checkFailure({ name }: Machine, { code }: ProcessorError): void {
+  #checkFailure({ name }: Machine, { code, message }: ProcessorError): void {
     if (code !== 'CHECKSUM_MISMATCH') return
     if (this.#settings.tombstoneMs < KEPT_MS && ++this.#mismatches <= MISMATCHES_MAX) return
-    throw new CheckFailed(TABLE_IS_FOLD, `${name} restored rows that do not match their checkpoint`)
+    throw new CheckFailed(TABLE_IS_FOLD, `${name} cannot restore a table: ${message.split('. ')[0]}`)
   }
 
   /** Restores the table as the next owner would, after everything that zombies and the cleaner did. */

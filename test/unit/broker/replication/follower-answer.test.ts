@@ -154,7 +154,7 @@ describe('a follower', () => {
   it('restarts at its own end, if its leader has deleted what its last records could be compared with', async () => {
     partition.asFollower.append(joined([{ baseOffset: 0, leaderEpoch: 3 }]))
     take({ highWatermark: 1, logStartOffset: 1 })
-    expect(partition).toMatchObject({ isCutting: true, highWatermark: 0 })
+    expect(partition).toMatchObject({ asFollower: { isTruncating: true }, highWatermark: 0 })
     await machine.runAll()
     expect(partition).toMatchObject({ highWatermark: 1, log: { startOffset: 1, endOffset: 1 } })
   })
@@ -163,7 +163,7 @@ describe('a follower', () => {
     partition.asFollower.append(joined([{ baseOffset: 0, leaderEpoch: 3 }]))
     take({ highWatermark: 0, logStartOffset: 0 })
     take({ highWatermark: 1, logStartOffset: 1 })
-    expect(partition).toMatchObject({ isCutting: false, highWatermark: 1, log: { startOffset: 1 } })
+    expect(partition).toMatchObject({ asFollower: { isTruncating: false }, highWatermark: 1, log: { startOffset: 1 } })
   })
 
   it('whose log starts after the end of its leader’s log restarts at that end', async () => {

@@ -321,7 +321,7 @@ describe('a follower joins the ISR', () => {
     start({}, { leader: 2, isr: [1, 2] })
     for (const baseOffset of [0, 1, 2]) partition.asFollower.append(batchOf({ baseOffset }))
     change({ leader: 1, leaderEpoch: 1 })
-    expect(partition).toMatchObject({ highWatermark: 0, isHighWatermarkLagging: true })
+    expect(partition).toMatchObject({ highWatermark: 0, asLeader: { isHighWatermarkLagging: true } })
     fetch(3, 2)
     expect(asked).toEqual([])
     fetch(3, 3)
@@ -422,7 +422,7 @@ describe('a follower', () => {
     expect(partition.asFollower.fetchPosition).toEqual({ leaderEpoch: 4, offset: 0, lastFetchedEpoch: -1 })
     partition.asFollower.append(batchOf({ leaderEpoch: 4 }))
     partition.asFollower.learnFromLeader(7, 0)
-    expect(partition).toMatchObject({ highWatermark: 1, fetchPosition: { leaderEpoch: 4, offset: 1 } })
+    expect(partition).toMatchObject({ highWatermark: 1, asFollower: { fetchPosition: { leaderEpoch: 4, offset: 1 } } })
   })
 
   it('is fetched again after its log was cut, also where its ISR changed meanwhile', async () => {

@@ -2,14 +2,14 @@ import { expect, test } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { consumerProtocolAssignment, encodeConsumerProtocol } from '../../../../src/protocol/consumer-protocol.ts'
 import type { Uuid } from '../../../../src/protocol/uuid.ts'
-import type { SeenResponse } from '../../../../src/sim/facts/wire-tap.ts'
+import type { SeenRequest } from '../../../../src/sim/facts/wire-tap.ts'
 import { groupWords } from '../../../../src/sim/story/group-words.ts'
 
 const topicId = 'qbuXg9PTauJKI-DL-Nsqww' as Uuid
 
-function told(api: SeenResponse['request']['api'], request: object, body: object): readonly string[] {
+function told(api: SeenRequest['api'], request: object, body: object): readonly string[] {
   const names = new Map([[topicId, 'orders']])
-  return groupWords({ request: { api, body: request } as SeenResponse['request'], body }, names)
+  return groupWords({ api, body: request }, body, names)
 }
 
 test('what a coordinator answers is told as who is in a group, what it has, and where the group stands', () => {

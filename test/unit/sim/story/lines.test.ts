@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import type { SeenRequest } from '../../../../src/sim/facts/wire-tap.ts'
+import type { Fact } from '../../../../src/sim/model/facts.ts'
 import { MemberNames } from '../../../../src/sim/story/member-names.ts'
 import { Timeline } from '../../../../src/sim/story/timeline.ts'
 import { CLIENT, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
@@ -69,6 +70,16 @@ test('the waits are the requests without a response and those that keep failing,
   ])
 })
 
+test('a step that has no line gets one if it violates an invariant, and another step keeps its only line', () => {
+  const { cluster, timeline, lines } = recorded()
+  const judge = (fact: Fact) => timeline.addJudgedFact(fact, cluster.model, { message: '' })
+  cluster.model.listen({ ProblemLogged: judge, DiskFilled: judge })
+  cluster.trace(1, { type: 'DiskFilled' })
+  cluster.trace(2, { type: 'ProblemLogged', message: 'a batch is torn', cause: 'bug' })
+  expect(lines(() => true)).toEqual(['node-1: has a full disk and rejects records', 'node-2: logs: a batch is torn'])
+  expect(lines(({ kind }) => kind === 'judged')).toHaveLength(2)
+})
+
 test('the response that violates an invariant has exactly one line, which is marked', () => {
   const { cluster, timeline, lines } = recorded()
   const seen: SeenRequest[] = []
@@ -77,9 +88,9 @@ test('the response that violates an invariant has exactly one line, which is mar
   const respond = cluster.request(1, apis.listGroups, {})
   cluster.pass(300)
   respond(refusal)
-  timeline.addJudged({ request: seen[0]!, body: refusal })
+  timeline.addJudgedResponse({ request: seen[0]!, body: refusal }, { message: '' })
   cluster.request(1, apis.initProducerId, { transactionalId: null })(refusal)
-  timeline.addJudged({ request: seen[1]!, body: { ...refusal, throttleTimeMs: 20 } })
+  timeline.addJudgedResponse({ request: seen[1]!, body: { ...refusal, throttleTimeMs: 20 } }, { message: '' })
   expect(lines(() => true)).toEqual([
     'node-1: responds to worker-1: ListGroups, sent 300 ms earlier: COORDINATOR_NOT_AVAILABLE',
     'node-1: responds to worker-1: no producer id: COORDINATOR_NOT_AVAILABLE, throttled for 20 ms',

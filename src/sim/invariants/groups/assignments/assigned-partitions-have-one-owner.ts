@@ -31,11 +31,11 @@ export const assignedPartitionsHaveOneOwner: Invariant = {
 }
 
 function sharedBy({ catalog }: Term, group: ConsumerGroup, member: ConsumerMember): string | undefined {
-  const { instanceId, clientId } = member.subscriber
+  const { instanceId } = member.subscriber
   return findProblem(
     membersOf(group).filter(({ id }) => id > member.id),
     (other) => {
-      const both = `both ${clientId} and ${other.subscriber.clientId}`
+      const both = `both ${member.id} and ${other.id}`
       if (instanceId !== null && instanceId === other.subscriber.instanceId)
         return `${both} have the instance id ${instanceId}`
       const shared = heldBy(member).filter((key) => heldBy(other).includes(key))

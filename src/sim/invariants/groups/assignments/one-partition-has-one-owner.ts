@@ -21,7 +21,7 @@ export const onePartitionHasOneOwner: Invariant = {
         const owner = classic.all.find(({ instanceId }) => instanceId === change.instanceId)
         return inGroup(
           fact,
-          owner && `both ${owner.clientId} and ${change.clientId} have the instance id ${change.instanceId}`,
+          owner && `both ${owner.id} and ${change.memberId} have the instance id ${change.instanceId}`,
         )
       }
       if (change.type !== 'GenerationCompleted') return undefined
@@ -45,17 +45,17 @@ export const onePartitionHasOneOwner: Invariant = {
 
 function sharedIn({ members, generation, protocolType }: ClassicRecord): string | undefined {
   const owners = new Map<string, string>()
-  return findProblem(members, ({ clientId, groupInstanceId, assignment }) => {
+  return findProblem(members, ({ memberId, groupInstanceId, assignment }) => {
     const topics = protocolType === 'consumer' ? (assignmentIn(assignment)?.assignedPartitions ?? []) : []
     const partitions = topics.flatMap(({ topic, partitions }) => partitions.map((index) => `${topic}-${index}`))
     return findProblem(
       groupInstanceId === null ? partitions : [`the instance id ${groupInstanceId}`, ...partitions],
       (what) => {
         const owner = owners.get(what)
-        owners.set(what, clientId)
+        owners.set(what, memberId)
         return owner === undefined
           ? undefined
-          : `both ${owner} and ${clientId} have ${what} in generation ${generation}`
+          : `both ${owner} and ${memberId} have ${what} in generation ${generation}`
       },
     )
   })
