@@ -60,6 +60,8 @@ export class ClassicMembership implements Membership {
   #heartbeat: Timer | undefined
   #heartbeatsInFlight = 0
   #lastPollUs: number
+  /** When it sent the last request that has renewed its session. */
+  #renewedUs = 0
   readonly #changed: () => void
   readonly #topics: TopicSelection
   /** The topics in the last JoinGroup. */
@@ -192,6 +194,7 @@ export class ClassicMembership implements Membership {
       attemptMs: maxPollIntervalMs + JOIN_GRACE_MS,
     }
     const call = { api: apis.joinGroup, body, ...limits, timeoutMs: Math.max(limits.timeoutMs, limits.attemptMs) }
+    const sentUs = this.#services.world.clock.monotonicUs()
     this.#calls.call({ ...call, codesOf: ({ errorCode: code }) => [code] }, (failure, response) => {
       if (response === undefined) return done(failure!)
       const { errorCode: code, memberId, generationId } = response
@@ -206,6 +209,7 @@ export class ClassicMembership implements Membership {
       this.#memberId = memberId
       if (this.#mayHaveBeenLeftOut(response)) return done('lost')
       this.#generation = generationId
+      this.#renewedUs = sentUs
       this.#counts = new Map()
       const sync = (assignments: Assigned): void => this.#sync(response, assignments, done)
       if (response.leader !== memberId) sync([])
@@ -215,12 +219,15 @@ export class ClassicMembership implements Membership {
   }
 
   /**
-   * A static member stays in the group if it misses a rebalance, but its partitions may then have gone to others and come back. Its
-   * positions would be stale. A group of the consumer protocol names no leader, and skips epochs without such a risk.
+   * Whether others may have read the member's partitions, although its JoinGroup has succeeded. A static member stays in a classic
+   * group if it misses a rebalance. A group of the consumer protocol, which names no leader, takes a removed member for a new one.
    */
   #mayHaveBeenLeftOut({ generationId, leader }: JoinGroupResponse): boolean {
-    const isStaticOwner = this.#settings.groupInstanceId !== null && this.#owned.length > 0
-    return isStaticOwner && leader !== '' && generationId > this.#generation + 1
+    const { groupInstanceId, sessionTimeoutMs } = this.#settings
+    if (this.#owned.length === 0) return false
+    if (leader !== '') return groupInstanceId !== null && generationId > this.#generation + 1
+    const silentUs = this.#services.world.clock.monotonicUs() - this.#renewedUs
+    return generationId !== this.#generation && silentUs >= sessionTimeoutMs * 1000
   }
 
   #sync({ protocolName }: JoinGroupResponse, assignments: Assigned, done: (step: JoinStep) => void): void {
@@ -303,12 +310,15 @@ export class ClassicMembership implements Membership {
       }
       const body = { groupId, groupInstanceId, generationId: generation, memberId: this.#memberId }
       const call = { api: apis.heartbeat, body, timeoutMs: sessionTimeoutMs, attemptMs: heartbeatIntervalMs }
+      const sentUs = clock.monotonicUs()
       this.#heartbeatsInFlight++
       this.#calls.call({ ...call, codesOf: ({ errorCode: code }) => [code] }, (_failure, response) => {
         this.#heartbeatsInFlight--
         // The member has rejoined or left since it sent the heartbeat.
         if (this.#state !== 'inside' || this.#generation !== generation || this.#heartbeat !== undefined) return
-        if (response !== undefined) this.#noteCode(response.errorCode, generation)
+        const code = response?.errorCode
+        if (code === errorCode.NONE || code === errorCode.REBALANCE_IN_PROGRESS) this.#renewedUs = sentUs
+        if (code !== undefined) this.#noteCode(code, generation)
         if (this.#state === 'inside') this.#beat()
         if (this.mustJoin) this.#changed()
       })

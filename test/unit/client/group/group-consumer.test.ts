@@ -155,6 +155,20 @@ describe('a member of a group', () => {
   })
 })
 
+test('a member loses its partitions if its session expires just before it rejoins a group of the consumer protocol', async () => {
+  const { cluster } = group
+  const member = group.join({ assignors: ['cooperative-sticky'] })
+  await group.pollUntil(() => member.read.length === 20, member)
+  const joining = { memberEpoch: 0, rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['events'], topicPartitions: [] }
+  await cluster.ask(1, apis.consumerGroupHeartbeat, { groupId: 'readers', memberId: 'other', ...joining })
+  // A heartbeat announces the rebalance, and the JoinGroup of the next poll is delayed beyond the session.
+  await cluster.pass(500)
+  const { loop, network, nodes } = cluster.machines
+  network.partition(nodes.at(-1)!.id, 1, 'aToB', loop.nowUs + 7_000_000)
+  await group.pollUntil(() => member.told.length > 1, member)
+  expect(member.told).toEqual(['assigned 0 1 2 3', 'lost 0 1 2 3'])
+})
+
 test('a static member that has missed a rebalance loses its partitions, because others may have read them', async () => {
   const timeouts = { heartbeatIntervalMs: 3000, maxPollIntervalMs: 4000, sessionTimeoutMs: 10_000 }
   const options = { assignors: ['cooperative-sticky'], ...timeouts } as const
