@@ -6,7 +6,7 @@ import { inspect, REQUEST_KIND } from '../../workloads/inspector/inspector.ts'
 import { judgeHistory } from '../../workloads/judge-history.ts'
 import type { ActorSession, Workload } from '../../workloads/workload.ts'
 import { nodesIn } from '../plan/topology.ts'
-import { actorProcesses, actorsOf, concurrencyOf } from './actors.ts'
+import { actorOf, actorProcesses, actorsOf, concurrencyOf } from './actors.ts'
 import { CheckFailed } from './check-failed.ts'
 import type { Machine, Program, ProgramContext, RunningProgram } from './program.ts'
 import { workloadOperationsProblem } from './workload-operations.ts'
@@ -55,11 +55,11 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
     close() {
       for (const client of clients.splice(0)) client.close()
     },
-    checkHistory: () => checkHistory(workload, history, context),
+    checkHistory: () => checkHistory(workload, history, actors, context),
   }
 }
 
-function checkHistory(workload: Workload, history: History, context: ProgramContext): void {
+function checkHistory(workload: Workload, history: History, actors: readonly string[], context: ProgramContext): void {
   const findings = judgeHistory(workload, history.operations, context.excuses())
   // Damage may destroy records and abort markers, but it must never make a client read a record that was not written.
   const isChecked = (anomaly: string) =>
@@ -67,6 +67,11 @@ function checkHistory(workload: Workload, history: History, context: ProgramCont
     (anomaly === 'G1a' && !history.operations.some(({ f }) => f === 'begin-transaction'))
   const first = findings.find(({ anomaly }) => !context.isDamaged() || isChecked(anomaly))
   if (first === undefined) return
+  for (const index of new Set([...first.operations.slice(0, 1), ...first.operations.slice(-1)])) {
+    const operation = history.operations[index]!
+    const actor = actorOf(operation.process, actors) ?? 'the checker'
+    context.timeline?.addJudgedOperation(actor, operation, first.key)
+  }
   const [offset] = first.offsets
   throw new CheckFailed(first.anomaly, first.message, {
     ...(first.key === undefined ? {} : { partition: first.key }),

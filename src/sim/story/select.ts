@@ -91,8 +91,13 @@ export function isInjectedFault({ who, what }: TimelineEntry): boolean {
   return who === 'fault' && !/healed|^declined/.test(what)
 }
 
-/** A node may report a decision after its first effect, so the decisions in the rest of the violation's event count too. */
+/**
+ * A node may report a decision after its first effect, so the decisions in the rest of the violation's event count too. An anomaly
+ * of a history ends with the last operation that proves it.
+ */
 function entriesUpTo(concern: Concern, timeline: readonly TimelineEntry[]): readonly TimelineEntry[] {
+  const proof = timeline.findLastIndex(({ type }) => type === 'Operation')
+  if (proof >= 0) return timeline.slice(0, proof + 1)
   const verdict = timeline.findIndex(({ who }) => who === 'verdict')
   const judged = timeline.find(({ kind }) => kind === 'judged')
   return timeline.filter((entry, index) => {

@@ -3,6 +3,7 @@
 import { OFFSETS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
 import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
 import { outcomeOf, throttlingOf } from '../../protocol/response-outcome.ts'
+import type { Operation } from '../../workloads/history/operation.ts'
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import { describeFault } from '../faults/describe.ts'
 import type { Fact, Listeners } from '../model/facts.ts'
@@ -16,6 +17,7 @@ import { logLines } from './log-lines.ts'
 import type { MemberNames } from './member-names.ts'
 import { metadataLines } from './metadata-lines.ts'
 import type { Narration } from './narration.ts'
+import { operationLine } from './operation-line.ts'
 import { quorumLines } from './quorum-lines.ts'
 import { replicationLines } from './replication-lines.ts'
 import { responseLines } from './response-lines.ts'
@@ -103,6 +105,13 @@ export class Timeline {
     const asked = `${request.api.name}${ageMs === 0 ? '' : `, sent ${ageMs} ms earlier`}`
     const what = `responds to ${nameOf(request.client)}: ${asked}: ${outcomeOf(body)}`
     this.add(nameOf(request.server), { what, kind: 'judged' }, 'JudgedResponse')
+  }
+
+  /** Inserts a client's operation at its time. Histories are checked only at the end of a run. */
+  addJudgedOperation(who: string, operation: Operation, key: string): void {
+    const at = this.#entries.findLastIndex(({ atUs }) => atUs <= operation.timeUs)
+    const moment = { atUs: operation.timeUs, event: this.#entries[at]?.event ?? 0 }
+    this.#entries.splice(at + 1, 0, { ...moment, who, ...operationLine(operation, key), type: 'Operation' })
   }
 
   /** Adds who is waiting for what at this moment. `isActive` excludes machines whose process is down or has finished. */
