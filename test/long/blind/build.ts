@@ -10,8 +10,10 @@ import ts from 'typescript'
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 
-/** The folders of `src/broker` that are measured. */
-export const FOLDERS = ['replication', 'controller', 'groups', 'transactions', 'coordinator', 'quorum', 'log'] as const
+/** The folders of `src` that are measured by default. */
+export const FOLDERS = ['replication', 'controller', 'groups', 'transactions', 'coordinator', 'quorum', 'log'].map(
+  (name) => `broker/${name}`,
+)
 
 export interface Source {
   /** Relative to the repository, such as `src/broker/log/segment.ts`. */
@@ -19,20 +21,24 @@ export interface Source {
   readonly text: string
 }
 
-/** The sources of the measured folders, sorted by path. */
-export function measuredSources(): readonly Source[] {
-  return FOLDERS.flatMap((folder) =>
-    readdirSync(join(ROOT, 'src/broker', folder), { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith('.ts'))
-      .map((file) => `src/broker/${folder}/${file.replaceAll('\\', '/')}`),
-  )
+/** The sources in these folders of `src`, sorted by path. */
+export function measuredSources(folders = FOLDERS): readonly Source[] {
+  return folders
+    .flatMap((folder) =>
+      readdirSync(join(ROOT, 'src', folder), { recursive: true, encoding: 'utf8' })
+        .filter((file) => file.endsWith('.ts'))
+        .map((file) => `src/${folder}/${file.replaceAll('\\', '/')}`),
+    )
     .sort()
     .map((path) => ({ path, text: readFileSync(join(ROOT, path), 'utf8') }))
 }
 
-/** The measured folder that a path is in. */
+/** The module or the part of the broker that a path is in: `client`, `broker/log`. */
 export function folderOf(path: string): string {
-  return path.split('/')[2]!
+  return path
+    .split('/')
+    .slice(1, path.startsWith('src/broker/') ? 3 : 2)
+    .join('/')
 }
 
 /** Where the module of a source is in a build. */

@@ -6,11 +6,11 @@
 import ts from 'typescript'
 
 const DIAGNOSTIC_FILE = /(-lines|-reporter|-check|\/check-[\w-]+)\.ts$/
-const DIAGNOSTIC_FUNCTION = /^#?(tellRole|warn\w*|say\w*|whyDeleted)$/
+const DIAGNOSTIC_FUNCTION = /^#?(traceRole|warn\w*|say\w*|whyDeleted)$/
 const DIAGNOSTIC_CALLS = [
   /^(assert|reported)\(/,
   /^[\w.#?]*(observer|reporter|lines|complaints)\??\.(tell|enter|report|info|warn|error|written)\(/i,
-  /^[\w.#?]*\b(check\(\)|checkIfEnabled\(|tellRole\(|warn\w*\()/,
+  /^[\w.#?]*\b(check\(\)|checkIfEnabled\(|traceRole\(|warn\w*\()/,
 ]
 const DIAGNOSTIC_FLAG = /\.(watching|checksState)\b|^checksState\b/
 

@@ -1,6 +1,6 @@
 /** The report of a blind measurement: the survivors with their labels, and the share of changes that were caught. */
 
-import { FOLDERS, folderOf } from './build.ts'
+import { folderOf } from './build.ts'
 import { isOpen, type Measurement, type Trial } from './measurement.ts'
 
 /**
@@ -36,6 +36,7 @@ export function reportOf(measurement: Measurement, labels: Labels, budgetSeconds
   const unlabelled = survivors.filter(({ id }) => labels[id] === undefined).length
   const givenUp = survivors.filter((trial) => trial.end === undefined && !isOpen(measurement, trial)).length
   const counted = without('equivalent')
+  const folders = [...new Set(trials.map(({ path }) => folderOf(path)))]
   const kinds = [...new Set(trials.map(({ kind }) => kind))].sort()
   const lines = [
     ...survivors.flatMap((trial) => survivorLines(trial, labels)),
@@ -43,7 +44,7 @@ export function reportOf(measurement: Measurement, labels: Labels, budgetSeconds
     `Seeds 1 to ${seeds} cost ${seconds.toFixed(1)} s of CPU. Caught within ${budgetSeconds} s:`,
     row('all changes', trials),
     row('without equivalent ones', counted),
-    ...FOLDERS.map((name) =>
+    ...folders.map((name) =>
       row(
         `  ${name}`,
         counted.filter(({ path }) => folderOf(path) === name),

@@ -8,7 +8,6 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { Option } from 'commander'
 import { copyBuild, FOLDERS, measuredSources, ROOT } from '../blind/build.ts'
 import { planted, sampleOf, sitesIn } from '../blind/changes.ts'
 import { isOpen, type Measurement, measureNextSeed, UNCHANGED_SECONDS_MAX } from '../blind/measurement.ts'
@@ -21,7 +20,7 @@ const PERCENT_MIN = 80
 const command = program('blind', 'Plants random small bugs, and measures how many the default seeds catch.')
   .option('--sample <seed>', 'the seed that draws the changes', seed, 1)
   .option('--changes <count>', 'how many changes to draw', count, 240)
-  .addOption(new Option('--folder <name>', 'plant changes only in this folder of src/broker').choices(FOLDERS))
+  .option('--folders <names...>', 'plant the changes in these folders of src', FOLDERS)
   .option('--seconds <count>', 'the CPU time within which a change must be caught', count, 60)
   .option('--attempts <count>', 'give up a change that has altered this many runs (default: never)', count)
   .option('--together <count>', 'let this many survivors share a run that they alter', count, 1)
@@ -32,7 +31,7 @@ const command = program('blind', 'Plants random small bugs, and measures how man
 const options = command.opts<{
   sample: number
   changes: number
-  folder?: string
+  folders: string[]
   seconds: number
   attempts?: number
   together: number
@@ -47,9 +46,10 @@ const normalBuild = resolve(options.out, 'normal')
 const plantedBuild = resolve(options.out, 'planted')
 
 function prepare(): Measurement {
-  const sources = measuredSources().filter(
-    ({ path }) => options.folder === undefined || path.includes(`broker/${options.folder}/`),
-  )
+  const missing = options.folders.find((folder) => !existsSync(join(ROOT, 'src', folder)))
+  if (missing !== undefined)
+    command.error(`There is no folder src/${missing}. Name one such as client or broker/fetch.`)
+  const sources = measuredSources(options.folders)
   const sites = sources.flatMap(sitesIn)
   const sample = sampleOf(sites, options.sample, options.changes)
   const changed = sources.filter((source) => sample.some(({ path }) => path === source.path))
