@@ -73,11 +73,11 @@ import { uncleanStopsExclude } from './metadata/unclean-stops-exclude.ts'
 import { answersComeWhenTheyCan } from './progress/answers-come-when-they-can.ts'
 import { expiredRecordsGo } from './progress/expired-records-go.ts'
 import { leftoversGo } from './progress/leftovers-go.ts'
-import { logRequestsEnd } from './progress/log-requests-end.ts'
 import { logsAreCompacted } from './progress/logs-are-compacted.ts'
 import { nodesDoNotSpin } from './progress/nodes-do-not-spin.ts'
 import { recordsAreFlushed } from './progress/records-are-flushed.ts'
 import { replicasCatchUp } from './progress/replicas-catch-up.ts'
+import { requestsEnd } from './progress/requests-end.ts'
 import { roomIsNoticed } from './progress/room-is-noticed.ts'
 import { snapshotsAreTaken } from './progress/snapshots-are-taken.ts'
 import { timeoutsHaveACause } from './progress/timeouts-have-a-cause.ts'
@@ -135,6 +135,7 @@ import { requestedChanges } from './responses/changes/requested-changes.ts'
 import { settingChanges } from './responses/changes/setting-changes.ts'
 import { topicChanges } from './responses/changes/topic-changes.ts'
 import { describedBrokers } from './responses/cluster/described-brokers.ts'
+import { describedFeatures } from './responses/cluster/described-features.ts'
 import { describedPartitions } from './responses/cluster/described-partitions.ts'
 import { describedQuorum } from './responses/cluster/described-quorum.ts'
 import { describedSettings } from './responses/cluster/described-settings.ts'
@@ -146,6 +147,7 @@ import { peersAreUnderstood } from './responses/peers-are-understood.ts'
 import { describedProducers } from './responses/replicas/described-producers.ts'
 import { epochEnds } from './responses/replicas/epoch-ends.ts'
 import { fetches } from './responses/replicas/fetches.ts'
+import { incrementalResponses } from './responses/replicas/incremental-responses.ts'
 import { listedOffsets } from './responses/replicas/listed-offsets.ts'
 import { logDirectories } from './responses/replicas/log-directories.ts'
 import { produces } from './responses/replicas/produces.ts'
@@ -230,6 +232,7 @@ const replication: readonly AnyInvariant[] = [
   followersKeepUp,
   followersFlushFirst,
   followersUseSessions,
+  incrementalResponses,
   leadersThrottle,
   deletionsWaitForFollowers,
 ]
@@ -344,6 +347,7 @@ const responses: readonly AnyInvariant[] = [
   listedReassignments,
   foundCoordinators,
   fixedResponses,
+  describedFeatures,
   topicChanges,
   settingChanges,
   requestedChanges,
@@ -369,7 +373,7 @@ const progress: readonly AnyInvariant[] = [
   snapshotsAreTaken,
   roomIsNoticed,
   timeoutsHaveACause,
-  logRequestsEnd,
+  requestsEnd,
   nodesDoNotSpin,
 ]
 

@@ -115,10 +115,13 @@ export class Administrator {
 
 /** Removes some members, naming static ones by their instance id alone. */
 async function removeMembers({ channel, groupId }: Order): Promise<void> {
-  const classic = await channel.ask(groupId, apis.describeGroups, 5, { groups: [groupId] })
+  const classic = await channel.ask(groupId, apis.describeGroups, 5, {
+    groups: [groupId],
+    includeAuthorizedOperations: true,
+  })
   const consumer = await channel.ask(groupId, apis.consumerGroupDescribe, 1, {
     groupIds: [groupId],
-    includeAuthorizedOperations: false,
+    includeAuthorizedOperations: true,
   })
   const all = [
     ...(classic?.groups[0]?.members ?? []),

@@ -54,7 +54,7 @@ function quorumChanged({ changedUs }: State, _fact: unknown, { nowUs }: Model): 
 export const answersComeWhenTheyCan: Invariant<State> = {
   name: 'L2 answers come when they can',
   statement:
-    'A delayed fetch or produce completes as soon as its condition holds. A fetch waits no longer than it allows.',
+    'A delayed fetch or produce completes as soon as its condition holds. Neither waits for records or replicas longer than it allows.',
   source: 'Kafka’s DelayedOperationPurgatory',
   kind: 'liveness',
   scope: 'node',
@@ -116,7 +116,7 @@ function checkResponse(state: State, response: Response, model: Model): Outcome 
   pending.delete(key)
   if (doneUs === undefined || doneUs - beganUs <= node.momentUs || node.quietSinceUs() > beganUs) return undefined
   const completed = completedByCondition(response, model)
-  const allowedUs = response.type === 'ProduceResponse' ? Infinity : Math.max(response.request.body.maxWaitMs, 0) * 1000
+  const allowedUs = Math.max(allowedMs(state, response, model, beganUs), 0) * 1000
   if (completed === undefined && doneUs - beganUs <= allowedUs + node.momentUs) return true
   const partitions = partitionsOf(response, model)
   const isVerified = (name: string) => (state.verifyingUs.get(name) ?? -1) >= beganUs
@@ -144,7 +144,23 @@ function checkResponse(state: State, response: Response, model: Model): Outcome 
     return { message, ...where }
   }
   if (doneUs - beganUs <= allowedUs + momentUs) return true
-  return { message: `a fetch that may wait for ${allowedUs / 1000} ms was held for ${heldMs} ms`, ...where }
+  return {
+    message: `a ${api.name.toLowerCase()} that may wait for ${allowedUs / 1000} ms was held for ${heldMs} ms`,
+    ...where,
+  }
+}
+
+/** The timeout of a produce begins only after its batches have been decompressed, verified and flushed. */
+function allowedMs({ decompressedUs }: State, response: Response, model: Model, beganUs: number): number {
+  if (response.type === 'FetchResponse') return response.request.body.maxWaitMs
+  const { timeoutMs, transactionalId } = response.request.body
+  const isDelayed = (name: string) =>
+    (decompressedUs.get(name) ?? -1) >= beganUs ||
+    model
+      .node(response.node)
+      .replicas.get(name)
+      ?.recentConfigs.some(({ flushMessages }) => flushMessages === 1) !== false
+  return transactionalId !== null || partitionsOf(response, model).some(isDelayed) ? Infinity : timeoutMs
 }
 
 /** With acks=1, a batch waits only for the first flush that covers it. `at` is the position of its partition in the response. */

@@ -1,8 +1,15 @@
+import { NO_AUTHORIZED_OPERATIONS } from '../../../../protocol/authorized-operations.ts'
 import { errorCode } from '../../../../protocol/errors.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import type { AnsweredCall } from '../../../model/groups/call.ts'
 import { NO_BYTES } from '../../../model/groups/classic/classic-group.ts'
-import { membersOf, preferredAssignor, stateOf, targetOf } from '../../../model/groups/consumer-group.ts'
+import {
+  membersOf,
+  preferredAssignor,
+  stateOf,
+  targetOf,
+  usesClassicProtocol,
+} from '../../../model/groups/consumer-group.ts'
 import { existing, keysOf } from '../../../model/groups/partition-keys.ts'
 import type { Term } from '../../../model/groups/term.ts'
 import type { Invariant } from '../../invariant.ts'
@@ -18,7 +25,8 @@ export const groupsAreDescribedAsTheyAre: Invariant = {
       if ((call.api !== 'DescribeGroups' && call.api !== 'ConsumerGroupDescribe') || call.error !== errorCode.NONE)
         return undefined
       if (call.errors.length > 0) return undefined
-      const problem = call.api === 'DescribeGroups' ? problemOfClassic(call) : problemOfConsumer(call)
+      const problem =
+        problemOfOperations(call) ?? (call.api === 'DescribeGroups' ? problemOfClassic(call) : problemOfConsumer(call))
       return problem === undefined || `in the response to ${nameOf(call)}, ${problem}`
     },
     GroupsListed: (_, fact, model) => {
@@ -28,6 +36,17 @@ export const groupsAreDescribedAsTheyAre: Invariant = {
       return problem === undefined || `in the ListGroups response of ${model.node(fact.node).name}, ${problem}`
     },
   },
+}
+
+function problemOfOperations({
+  groupId,
+  body,
+  response,
+}: AnsweredCall<'DescribeGroups' | 'ConsumerGroupDescribe'>): string | undefined {
+  const described = response.groups.find((one) => one.groupId === groupId)
+  const hasOperations = (described?.authorizedOperations ?? NO_AUTHORIZED_OPERATIONS) !== NO_AUTHORIZED_OPERATIONS
+  if (hasOperations === body.includeAuthorizedOperations) return undefined
+  return `the authorized operations are ${hasOperations ? 'listed without being' : 'missing, although they were'} requested`
 }
 
 function problemOfClassic({ group, response, version }: AnsweredCall<'DescribeGroups'>): string | undefined {
@@ -52,6 +71,7 @@ function problemOfConsumer({
   before,
   catalog,
   response,
+  version,
 }: AnsweredCall<'ConsumerGroupDescribe'>): string | undefined {
   const group = before.consumer!
   const described = response.groups.find((one) => one.groupId === groupId)!
@@ -69,6 +89,7 @@ function problemOfConsumer({
         subscribedTopicRegex,
       },
       ...{
+        memberType: version < 1 ? -1 : Number(!usesClassicProtocol(member)),
         assignment: existing(catalog, member.assigned),
         targetAssignment: existing(catalog, targetOf(group, member)),
       },

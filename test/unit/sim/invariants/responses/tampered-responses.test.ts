@@ -44,6 +44,7 @@ const cases: readonly (readonly [string, string, ...string[]])[] = [
   ['S31 described settings', 'ListConfigResourcesResponse', 'errorCode', 'configResources'],
   ['S31 described quorum', 'DescribeQuorumResponse', 'leaderId', 'highWatermark', 'currentVoters'],
   ['S31 fixed responses', 'ApiVersionsResponse', 'errorCode'],
+  ['S31 described features', 'ApiVersionsResponse', 'finalizedFeatures', 'supportedFeatures', 'maxVersionLevel'],
   ['S31 fixed responses', 'InitProducerIdResponse', 'errorCode'],
   ['S31 fixed responses', 'CreateAclsResponse', 'errorCode', 'results'],
   ['S32 topic changes', 'ControllerResponded', 'errorCode'],

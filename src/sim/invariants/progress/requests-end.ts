@@ -17,18 +17,37 @@ interface State {
   started: number
 }
 
-/** Workloads rarely depend on these requests, so nothing else would show a lost response. */
-export const logRequestsEnd: Invariant<State> = {
-  name: 'L2 requests about logs end',
-  statement: 'A broker responds to ListOffsets once it has read the disk, and to DeleteRecords within its timeout.',
+/** These wait for no other node. Other invariants follow the requests to coordinators and controllers, and those for records. */
+const localApis: ReadonlySet<number> = new Set(
+  [
+    ...[apis.apiVersions, apis.metadata, apis.findCoordinator, apis.describeCluster, apis.describeTopicPartitions],
+    ...[
+      apis.listOffsets,
+      apis.offsetForLeaderEpoch,
+      apis.describeProducers,
+      apis.describeLogDirs,
+      apis.alterReplicaLogDirs,
+    ],
+    ...[apis.describeConfigs, apis.listConfigResources, apis.describeAcls, apis.describeClientQuotas],
+    ...[apis.describeUserScramCredentials, apis.listTransactions, apis.describeTransactions],
+  ].map(({ key }) => key),
+)
+
+/** Clients retry or give up these requests, and workloads rarely depend on them, so nothing else would show a lost response. */
+export const requestsEnd: Invariant<State> = {
+  name: 'L2 local requests end',
+  statement:
+    'A node responds to a request that only reads its state once it has read the disk, and to DeleteRecords within its timeout.',
   source: 'KIP-79; KIP-107',
   kind: 'liveness',
   scope: 'node',
   initial: () => ({ waits: new Waits(), pending: new Map(), started: 0 }),
   on: {
     ProcessEnded: ({ pending }) => pending.clear(),
-    RequestStarted(state, { api, clientId, request }) {
-      if (request === undefined || (api !== apis.listOffsets.key && api !== apis.deleteRecords.key)) return
+    RequestStarted(state, { node, api, clientId, request }, { controllers }) {
+      // Other nodes forward DescribeQuorum.
+      const isLocal = api === apis.describeQuorum.key ? controllers.termAt(node) !== undefined : localApis.has(api)
+      if (request === undefined || (!isLocal && api !== apis.deleteRecords.key)) return
       const timeoutMs = api === apis.deleteRecords.key ? (request.body as DeleteRecordsRequest).timeoutMs : 0
       const name = `${apiByKey(api)!.name} of ${clientId}`
       state.pending.set(request, { name, ordinal: state.started++, allowedUs: Math.max(timeoutMs, 0) * 1000 })
