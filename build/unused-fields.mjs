@@ -1,18 +1,21 @@
-/** An esbuild plugin for the lab. It drops the fields of invariants and mutants that no page reads. */
+/** An esbuild plugin for the lab. It drops the fields that no page reads, because a page only runs a given plan. */
 
 import { readFileSync } from 'node:fs'
 import ts from 'typescript'
 
-/** By the declared type of a constant. They name its source, or say how to catch it. */
+/** By the declared type of a constant. They name its source, or serve to generate and shrink plans. */
 const UNUSED_FIELDS = {
   Invariant: ['source'],
   Mutant: ['source', 'fault', 'faultCount', 'topology', 'invariants'],
+  FaultKind: ['summary', 'weight', 'draw', 'simpler'],
+  Workload: ['summary', 'generate'],
+  Service: ['generate'],
 }
 
 export const withoutUnusedFields = {
   name: 'without-unused-fields',
   setup(bundler) {
-    bundler.onLoad({ filter: /[/\\]sim[/\\](invariants|mutants)[/\\].*\.ts$/ }, ({ path }) => ({
+    bundler.onLoad({ filter: /[/\\]src[/\\](sim|workloads)[/\\].*\.ts$/ }, ({ path }) => ({
       contents: withoutFields(path, readFileSync(path, 'utf8')),
       loader: 'ts',
     }))
