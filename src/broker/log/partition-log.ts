@@ -248,8 +248,9 @@ export class PartitionLog {
     return retainedStart(this.segments, this.config, nowMs, limit)
   }
 
-  /** Forgets the producers that have not written for `expirationMs`. */
+  /** Forgets the producers that have not written for `expirationMs`. Does nothing during a truncation, which may reopen a transaction. */
   expireProducers(nowMs: number, expirationMs: number): void {
+    if (!this.#access.isOpen) return
     const { observer, directory } = this.#parts
     for (const producerId of this.producers.expire(nowMs, expirationMs)) {
       if (observer.watching) observer.tell({ type: 'ProducerExpired', partition: directory, producerId })
