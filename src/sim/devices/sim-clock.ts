@@ -28,6 +28,7 @@ export interface ClockProfile {
 export class MachineClock {
   readonly driftPpm: number
   readonly timersLateUs: number
+  readonly #initialOffsetMs: number
   #offsetMs: number
 
   constructor(profile: ClockProfile = {}) {
@@ -36,6 +37,12 @@ export class MachineClock {
     this.timersLateUs = profile.timersLateUs ?? 0
     assert(Number.isSafeInteger(this.timersLateUs) && this.timersLateUs >= 0, 'no timer fires early')
     this.#offsetMs = (profile.epochMs ?? 1_767_225_600_000) + (profile.skewMs ?? 0)
+    this.#initialOffsetMs = this.#offsetMs
+  }
+
+  /** The sum of all jumps. */
+  get jumpedMs(): number {
+    return this.#offsetMs - this.#initialOffsetMs
   }
 
   /** Moves the wall clock forward, or back if `byMs` is negative. */

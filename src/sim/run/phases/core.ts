@@ -5,7 +5,7 @@
  * is declined if the core needs the node: for a majority of the controllers, for its records, or as the last broker.
  */
 
-import { NEVER } from '../../loop/event-loop.ts'
+import { type EventLoop, NEVER } from '../../loop/event-loop.ts'
 import type { LeftBroken } from '../../plan/plan.ts'
 import { isCluster, majorityOf } from '../../plan/topology.ts'
 import type { Run } from '../run.ts'
@@ -33,8 +33,16 @@ export function healCore(run: Run): readonly Server[] {
     node.disk.repair()
     node.disk.capacityBytes = Number.MAX_SAFE_INTEGER
     machines.loop.resumeNode(node.id)
+    correctClock(machines.loop, node)
   }
   return core
+}
+
+/** Kafka times out transactions by the wall clock, so one that was set back by hours would keep them open for hours. */
+function correctClock(loop: EventLoop, { id, clock }: Server['node']): void {
+  if (clock.jumpedMs >= 0) return
+  clock.jump(-clock.jumpedMs)
+  loop.onDisturbance?.({ node: id, resource: 'clock', untilUs: loop.nowUs })
 }
 
 function canProgress({ sites: [{ plan, servers }], reliesOnRecords }: Run, left: readonly Server[]): boolean {
