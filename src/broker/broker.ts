@@ -288,8 +288,8 @@ export class Broker {
    * of `start` to the end of `stop`. @throws {AssertionFailed}
    */
   checkBetweenEvents(): void {
-    const { quorum, controller, partitions, groups, transactions, verifier, producerIds } = this.#parts
-    for (const part of [quorum, controller, partitions, groups, transactions, verifier, producerIds])
+    const { quorum, controller, partitions, groups, transactions, verifier, producerIds, fetchSessions } = this.#parts
+    for (const part of [quorum, controller, partitions, groups, transactions, verifier, producerIds, fetchSessions])
       part.checkBetweenEvents()
   }
 

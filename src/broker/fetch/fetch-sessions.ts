@@ -11,6 +11,7 @@
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { FetchRequest, FetchResponseInput } from '../../protocol/messages/01-fetch.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
+import { assert } from '../../world/assert.ts'
 import type { Clock } from '../../world/clock.ts'
 import { drawBelow, type Random } from '../../world/random.ts'
 
@@ -121,6 +122,13 @@ export class FetchSessions {
   /** The current targets of a session; empty if the session does not exist. */
   targets(sessionId: number): readonly FetchTarget[] {
     return [...(this.#sessions.get(sessionId)?.partitions.values() ?? [])].map(({ target }) => target)
+  }
+
+  checkBetweenEvents(): void {
+    let partitions = 0
+    for (const session of this.#sessions.values()) partitions += session.partitions.size
+    assert(partitions === this.#partitions, 'the partitions of all fetch sessions are counted')
+    assert(this.#sessions.size <= this.#slots, 'the fetch sessions fit into their cache')
   }
 
   #create(

@@ -3,6 +3,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import type { BrokerRegistrationRequest } from '../../../protocol/messages/62-broker-registration.ts'
 import type { BrokerHeartbeatRequest, BrokerHeartbeatResponse } from '../../../protocol/messages/63-broker-heartbeat.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
+import { EVERYTHING } from '../../model/clock.ts'
 import type { Model } from '../../model/model.ts'
 import type { Invariant } from '../invariant.ts'
 
@@ -11,7 +12,10 @@ interface Membership {
   epoch: number
   cleanEpoch: number
   incarnationId: Uuid | undefined
+  /** 0 until it begins to stop. */
   stoppingUs: number
+  /** For each heartbeat that was accepted since then, whether it asked for a controlled shutdown. */
+  readonly askedToStop: boolean[]
   /**
    * The controller has told it to stop, or has refused its epoch, so it has no leaderships to hand over. The metadata may not show
    * that: the unregistration may be uncommitted, and an older heartbeat that arrives late unfences the broker again.
@@ -32,7 +36,14 @@ export const membership: Invariant<Map<number, Membership>> = {
     BrokerStarting: (nodes, { node, clean }) => {
       const cleanEpoch = clean ? (nodes.get(node)?.epoch ?? -1) : -1
       const wasCleanEpochRefused = nodes.get(node)?.wasRefused === true
-      nodes.set(node, { epoch: -1, cleanEpoch, wasCleanEpochRefused, incarnationId: undefined, stoppingUs: 0 })
+      nodes.set(node, {
+        epoch: -1,
+        cleanEpoch,
+        wasCleanEpochRefused,
+        incarnationId: undefined,
+        stoppingUs: 0,
+        askedToStop: [],
+      })
     },
     BrokerRegistering: (nodes, { node, incarnationId }) => void Object.assign(nodes.get(node) ?? {}, { incarnationId }),
     BrokerRegistered: (nodes, { node, brokerEpoch: epoch }) =>
@@ -52,10 +63,11 @@ export const membership: Invariant<Map<number, Membership>> = {
     },
     ControllerRequestAnswered: (nodes, { api, request, response }) => {
       if (api !== apis.brokerHeartbeat.key) return
-      const { brokerId, brokerEpoch } = request as BrokerHeartbeatRequest
+      const { brokerId, brokerEpoch, wantShutDown } = request as BrokerHeartbeatRequest
       const own = nodes.get(brokerId)
       const answer = response as BrokerHeartbeatResponse | undefined
       if (own?.epoch !== brokerEpoch) return
+      if (own.stoppingUs > 0 && answer?.errorCode === errorCode.NONE) own.askedToStop.push(wantShutDown)
       own.wasRefused ||= answer?.errorCode === errorCode.STALE_BROKER_EPOCH
       own.mayStop ||= own.wasRefused || answer?.shouldShutDown === true
     },
@@ -64,6 +76,10 @@ export const membership: Invariant<Map<number, Membership>> = {
       if (model.voters.length > 1 && model.quorum.partOf(id)?.role === 'leader')
         return `node ${id} stops without resigning from the quorum`
       if (own === undefined || registered?.brokerEpoch !== own.epoch || own.mayStop) return undefined
+      // One heartbeat may have been sent before, and a disturbance may make the broker repeat it.
+      const isSilent = own.askedToStop.length > 1 && !own.askedToStop.includes(true)
+      if (isSilent && model.nodes.every((each) => each.quietSinceUs(EVERYTHING) < own.stoppingUs))
+        return `${node.name} stops without asking for a controlled shutdown`
       const hasTimedOut = node.mayHaveWaited(own.stoppingUs, node.setting('broker.session.timeout.ms') * 1000)
       return (
         registered.isFenced ||
