@@ -74,9 +74,13 @@ describe('installed into an empty project', () => {
     await using cluster = await startCluster()
     const registry = spawn(process.execPath, [cli, 'registry', '--port', '0', '--bootstrap', cluster.bootstrap.join()])
     try {
-      const [[warning], [ready]] = await Promise.all([once(registry.stderr, 'data'), once(registry.stdout, 'data')])
+      let logged = ''
+      registry.stderr.on('data', (chunk) => {
+        logged += chunk
+      })
+      const [ready] = await once(registry.stdout, 'data')
       const line = 'npm install ajv libxml2-wasm protobufjs'
-      expect(String(warning)).toContain(line)
+      await expect.poll(() => logged, { timeout: 30_000 }).toContain(line)
       const url = `${/http\S+/.exec(String(ready))}/subjects/a/versions`
       const register = async (body: object) => (await fetch(url, { method: 'POST', body: JSON.stringify(body) })).text()
       expect(await register({ schemaType: 'JSON', schema: '{}' })).toContain(line)

@@ -75,7 +75,7 @@ print('Lines that were never executed:')
 for (const file of files) if (file.unexecuted.length > 0) print(`  ${file.path}: ${unexecutedRanges(file)}`)
 print(`\nSeeds 1 to ${options.seeds} execute these lines (at least ${PERCENT_MIN} % are required):`)
 for (const { folder, lines, executed, percent } of folders) {
-  print(`  ${folder.padEnd(12)} ${percent.toFixed(1).padStart(5)} %  ${executed} of ${lines}`)
+  print(`  ${folder.padEnd(20)} ${percent.toFixed(1).padStart(5)} %  ${executed} of ${lines}`)
 }
 print(`They call ${served.size - uncalled.length} of ${served.size} served APIs.`)
 if (uncalled.length > 0) print(`Never called: ${uncalled.join(', ')}`)

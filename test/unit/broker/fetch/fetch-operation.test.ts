@@ -47,7 +47,7 @@ function fetch(
     highWatermark: 10,
     readableEnd: () => 10,
     fetchProblem: () => undefined,
-    replicaInRack: () => undefined,
+    asLeader: { replicaInRack: () => undefined },
   })
   const given = {
     world: machine.world,
