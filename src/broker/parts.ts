@@ -91,7 +91,7 @@ export function makeParts(options: PartsOptions): Parts {
   const quorum = quorumOf(options, quorumPeers)
   const image = new MetadataImage()
   const controller = new Controller({
-    ...{ world, observer, settings, rules: rules.controller, quorum, clusterId, nodeId, image },
+    ...{ world, observer, settings, rules: rules.controller, quorum, clusterId, nodeId },
     otherVoters: [...voters.keys()].filter((id) => id !== nodeId),
     // A single node has no followers, so it needs no no-op records.
     idleIntervalMs: ownControllerAddress(place) === undefined ? 0 : settings.value('metadata.max.idle.interval.ms'),

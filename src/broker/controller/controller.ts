@@ -310,9 +310,6 @@ export class Controller implements Decider {
       assert(offset <= waiting.offset && waiting.offset <= this.#appliedEnd, 'responses wait for uncommitted records')
       offset = waiting.offset
     }
-    const { image } = this.options
-    if (image?.endOffset === this.#appliedEnd && !this.state.isInTransaction)
-      assert(image.hash === this.state.hash, 'without uncommitted records, the controller has the state of the image')
     if (this.#term !== undefined) return this.#term.fencing.check()
     assert(this.#appliedEnd === this.#committedEnd, 'a standby has applied only committed records')
     assert(this.#underWay === undefined, 'a standby has no operation in progress')

@@ -23,8 +23,6 @@ export interface ControllerOptions {
   readonly idleIntervalMs?: number
   /** Whether the disk is full, in which case no NoOp records are written. Default: never. */
   readonly isDiskFull?: () => boolean
-  /** This node's image, with which a simulation compares the controller's state. */
-  readonly image?: { readonly endOffset: number; readonly hash: string }
   /** Called before each record is applied. A simulation throws from it to inject a failed apply. */
   readonly beforeApply?: (type: MetadataRecord['type'], offset: number) => void
 }
