@@ -74,6 +74,8 @@ function joiningInstance(
 
 /** A returning static member keeps its partitions, which were not reassigned while it was away. */
 export function nextIncarnation(owner: ConsumerMember, memberId: string): Identified {
-  const again = { id: memberId, epoch: 0, previousEpoch: 0, state: memberState.stable }
+  // A classic member can take over its own instance id while it still reads the partitions that it must revoke.
+  const state = owner.revoking.size > 0 ? owner.state : memberState.stable
+  const again = { id: memberId, epoch: 0, previousEpoch: 0, state }
   return { member: { ...owner, ...again }, replacedId: owner.id }
 }
