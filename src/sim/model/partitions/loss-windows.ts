@@ -43,8 +43,10 @@ export class LossWindows {
       ProcessEnded: ({ node, how }) =>
         how !== 'clean' && this.#crash(node, how === 'process-kill' ? 'process' : 'power'),
       DiskReplaced: ({ node }) => this.#crash(node, 'disk'),
-      MetadataBatchCommitted: ({ records }) =>
-        records.some(({ type }) => type === 'PartitionRecord' || type === 'PartitionChangeRecord') && this.#close(),
+      MetadataBatchCommitted: ({ records }) => {
+        if (records.some(({ type }) => type === 'PartitionRecord' || type === 'PartitionChangeRecord')) this.#close()
+        for (const record of records) if (record.type === 'ClearElrRecord') this.#clearEligible(record.topicName)
+      },
     })
   }
 
@@ -96,6 +98,16 @@ export class LossWindows {
     }
   }
 
+  /** A change of `min.insync.replicas` empties the ELR, as in Kafka, even if the last complete replica is in it. */
+  #clearEligible(topic: string): void {
+    for (const [log, window] of this.#windows) {
+      const isCleared =
+        log.partition !== undefined && (topic === '' || this.#model.topicNames.get(log.partition.topicId) === topic)
+      if (!isCleared || hasCandidate(log, new Set(window.keys()))) continue
+      for (const node of this.victims(log)) this.#model.node(node).damage.applyExcessLoss(log)
+    }
+  }
+
   #close(): void {
     for (const [log, window] of this.#windows) {
       const isr = log.partition?.isr
@@ -106,9 +118,8 @@ export class LossWindows {
   }
 
   #survives(log: PartitionLog, crashed: ReadonlySet<number>, victims: number): boolean {
-    const { isr, elr } = log.partition!
     const budget = this.#model.metadata.tracksEligibleLeaders ? log.minInSync - 1 : 0
-    return victims <= budget && [...isr, ...elr].some((node) => !crashed.has(node) && isComplete(log, node))
+    return victims <= budget && hasCandidate(log, crashed)
   }
 
   #hasRegisteredAgain(node: number, { brokerEpoch, incarnationIds }: Crash): boolean {
@@ -123,6 +134,12 @@ function isAtRisk(log: PartitionLog): boolean {
   const hasRecords = ({ node, endOffset }: PartitionLog['replicas'][number]) =>
     endOffset > 0 && log.isAssignedTo(node.id)
   return log.replicationFactor > 1 && (log.endOffset > 0 || log.replicas.some(hasRecords))
+}
+
+/** Whether a complete replica that has not crashed can be elected. */
+function hasCandidate(log: PartitionLog, crashed: ReadonlySet<number>): boolean {
+  const { isr, elr } = log.partition!
+  return [...isr, ...elr].some((node) => !crashed.has(node) && isComplete(log, node))
 }
 
 function takes(cause: LossCause, log: PartitionLog): boolean {
