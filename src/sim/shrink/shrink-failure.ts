@@ -41,7 +41,8 @@ export async function shrinkFailure(
     // A candidate that is invalid or crashes the simulator counts as passing.
     const outcome = await run(candidate, limit).catch(() => undefined)
     events += outcome?.events ?? 0
-    if (outcome === undefined || !breaksSamePromise(outcome.violations, original)) return false
+    // One event can violate several invariants, and a replay reports the first.
+    if (outcome === undefined || !breaksSamePromise(outcome.violations.slice(0, 1), original)) return false
     atUs = outcome.violations[0]!.atUs
     reached = outcome.reached
     return true
