@@ -6,8 +6,10 @@
 
 import type { Api } from '../protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../protocol/schema.ts'
-import { BUSY_BACKOFF_MS, backoffMs } from './backoff.ts'
+import type { WireError } from '../wire/wire-error.ts'
+import { BUSY_BACKOFF_MS } from './backoff.ts'
 import { afterIndefinite, authenticationFailure, clientFailure, type Failure, failureOfWire } from './outcomes.ts'
+import { RetrySchedule } from './retry-schedule.ts'
 import type { Services } from './services.ts'
 
 /** The request, where to send it, and which responses are final. */
@@ -47,65 +49,85 @@ export function callApi<Request extends Message, Response extends Message>(
   call: ApiCall<Request, Response>,
   done: ApiCallDone<Response>,
 ): void {
-  const { world, settings, connections } = services
-  const { api, body, attemptMs = settings.requestTimeoutMs } = call
-  const deadlineUs = world.clock.monotonicUs() + call.timeoutMs * 1000
-  let attempts = 0
-  let isUnknown = false
+  new PendingCall(services, call, done).attempt()
+}
 
-  const attempt = (): void => {
-    if (call.findNode === undefined) return ask()
-    call.findNode((problem) => {
-      if (problem === undefined) return ask()
-      if (typeof problem !== 'string') return done(isUnknown ? afterIndefinite(problem) : problem, undefined, isUnknown)
-      attempts++
-      tryAgain(problem)
-    })
+class PendingCall<Request extends Message, Response extends Message> {
+  readonly #services: Services
+  readonly #call: ApiCall<Request, Response>
+  readonly #done: ApiCallDone<Response>
+  readonly #schedule: RetrySchedule
+  readonly #traceEnd: ((failure?: Failure) => void) | undefined
+  #failures = 0
+  #isUnknown = false
+  #lastProblem: string | undefined
+
+  constructor(services: Services, call: ApiCall<Request, Response>, done: ApiCallDone<Response>) {
+    this.#services = services
+    this.#call = call
+    this.#done = done
+    this.#schedule = new RetrySchedule(services, call.timeoutMs, () => this.#giveUp())
+    this.#traceEnd = services.trace?.startCall(call.api, call.timeoutMs)
   }
 
-  const ask = (): void => {
-    const leftMs = Math.ceil((deadlineUs - world.clock.monotonicUs()) / 1000)
-    const timeoutMs = Math.max(1, Math.min(attemptMs, leftMs))
-    connections.request(
-      call.pickNode(),
-      api,
-      (version) => (typeof body === 'function' ? body(version) : body),
-      {
-        timeoutMs,
-        throttledTimeoutMs: leftMs,
-        ...(call.versionMax === undefined ? {} : { versionMax: call.versionMax }),
-      },
-      (error, response) => {
-        attempts++
-        if (error?.sent === true) isUnknown = true
-        const refused = authenticationFailure(error)
-        if (response !== undefined && call.isFinal(response)) done(undefined, response, isUnknown)
-        else if (refused !== undefined) done(isUnknown ? afterIndefinite(refused) : refused, undefined, isUnknown)
-        else if (error?.code === 'UNSUPPORTED_VERSION') done(failureOfWire(error, api.name), undefined, isUnknown)
-        else {
-          // A broker that asks for a retry may already have started the operation (`outcomes.ts`).
-          if (response !== undefined) isUnknown = true
-          tryAgain(
-            error?.message ?? 'the broker asked to be tried again',
-            response !== undefined && call.isBusy?.(response),
-          )
-        }
-      },
+  attempt(): void {
+    if (this.#call.findNode === undefined) return this.#send()
+    this.#call.findNode(
+      this.#schedule.limit((problem) => {
+        if (problem === undefined) this.#send()
+        else if (typeof problem === 'string') this.#retry(problem)
+        else this.#fail(problem)
+      }),
     )
   }
 
-  const tryAgain = (last: string, isBusy = false): void => {
-    const leftUs = deadlineUs - world.clock.monotonicUs()
-    if (leftUs <= 0 || services.isClosed() || call.isAbandoned?.() === true) {
-      const message = `${api.name} got no final response within ${call.timeoutMs} ms: ${last}`
-      const failure = clientFailure('definite', services.isClosed() ? 'CLOSED' : 'API_TIMED_OUT', message)
-      done(isUnknown ? afterIndefinite(failure) : failure, undefined, isUnknown)
-      return
-    }
-    const initialMs = isBusy ? BUSY_BACKOFF_MS : settings.retryBackoffMs
-    const pauseMs = backoffMs(world.random, initialMs, settings.retryBackoffMaxMs, attempts)
-    world.clock.setTimer(Math.min(pauseMs * 1000, leftUs), attempt)
+  #send(): void {
+    const { connections, settings } = this.#services
+    const { api, body, pickNode, versionMax = api.versions.max, attemptMs = settings.requestTimeoutMs } = this.#call
+    connections.request(
+      pickNode(),
+      api,
+      (version) => (typeof body === 'function' ? body(version) : body),
+      { timeoutMs: attemptMs, deadlineUs: this.#schedule.deadlineUs, versionMax },
+      (error, response) => (response === undefined ? this.#onError(error!) : this.#onResponse(response)),
+    )
   }
 
-  attempt()
+  #onResponse(response: Decoded<Response>): void {
+    if (this.#call.isFinal(response)) {
+      this.#traceEnd?.()
+      return this.#done(undefined, response, this.#isUnknown)
+    }
+    // A broker that asks for a retry may already have started the operation (`outcomes.ts`).
+    this.#isUnknown = true
+    this.#retry('the broker asked to be tried again', this.#call.isBusy?.(response) ? BUSY_BACKOFF_MS : undefined)
+  }
+
+  #onError(error: WireError): void {
+    this.#isUnknown ||= error.sent
+    const refused = authenticationFailure(error)
+    if (refused !== undefined) return this.#fail(refused)
+    if (error.code === 'UNSUPPORTED_VERSION') return this.#fail(failureOfWire(error, this.#call.api.name))
+    // If the time ran out while it waited for a connection, an earlier problem explains more.
+    const earlier = error.code === 'TIMED_OUT' && !error.sent ? this.#lastProblem : undefined
+    this.#retry(earlier ?? error.message)
+  }
+
+  #retry(problem: string, initialMs?: number): void {
+    this.#lastProblem = problem
+    if (this.#call.isAbandoned?.() === true) this.#giveUp()
+    else this.#schedule.backOff(++this.#failures, () => this.attempt(), initialMs)
+  }
+
+  #giveUp(): void {
+    const { api, timeoutMs } = this.#call
+    const message = `${api.name} got no final response within ${timeoutMs} ms: ${this.#lastProblem ?? 'no broker responded'}`
+    this.#fail(clientFailure('definite', this.#services.isClosed() ? 'CLOSED' : 'API_TIMED_OUT', message))
+  }
+
+  #fail(last: Failure): void {
+    const failure = this.#isUnknown ? afterIndefinite(last) : last
+    this.#traceEnd?.(failure)
+    this.#done(failure, undefined, this.#isUnknown)
+  }
 }

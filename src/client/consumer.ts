@@ -56,11 +56,13 @@ export class Consumer {
   constructor(services: Services, options: ConsumerOptions) {
     this.#services = services
     this.#settings = consumerSettings(options)
+    this.#services.trace?.emit({ type: 'ConsumerOpened', settings: this.#settings })
     this.#fetcher = new Fetcher(services, this.#settings, { progressed: () => this.#progressed() })
   }
 
   /** Replaces the assignment. Each partition is read from its given starting point. */
   assign(assignments: readonly Assignment[]): void {
+    this.#services.trace?.emit({ type: 'ConsumerAssigned', assignments })
     const untilUs = wantedUntilUs(this.#services, this.#services.world.clock.monotonicUs())
     for (const partition of this.#partitions) {
       partition.isAssigned = false
@@ -88,6 +90,7 @@ export class Consumer {
 
   /** Makes a pending poll return at once, without records. */
   wakeup(): void {
+    this.#services.trace?.emit({ type: 'PollInterrupted' })
     this.#settle({ kind: 'records', records: [] })
   }
 
@@ -113,6 +116,7 @@ export class Consumer {
     if (failed === undefined) return undefined
     const { topic, partition, problem } = failed
     failed.problem = undefined
+    this.#services.trace?.emit({ type: 'PartitionFailed', topic, partition, failure: problem! })
     this.#lastFailed = { topic, partition }
     return problem
   }
@@ -148,6 +152,7 @@ export class Consumer {
     const timer = this.#services.world.clock.setTimer(maxWaitMs * 1000, () => {
       this.#settle({ kind: 'records', records: [] })
     })
+    this.#services.trace?.emit({ type: 'PollStarted', maxWaitMs })
     this.#poll = { done, timer }
     this.#progressed()
   }
@@ -168,6 +173,7 @@ export class Consumer {
     this.#wake?.cancel()
     this.#wake = undefined
     poll.timer.cancel()
+    this.#services.trace?.emit({ type: 'PollEnded', outcome })
     poll.done(outcome)
   }
 

@@ -1,6 +1,6 @@
 /**
  * Sends requests to the coordinator of one group or transactional id. The coordinator is looked up before the first
- * request and again before a retry, because a broker that failed may no longer be the coordinator.
+ * request and again after a failure, because a broker that failed may no longer be the coordinator.
  */
 
 import { apis } from '../protocol/apis.ts'
@@ -43,6 +43,8 @@ export class CoordinatorCalls {
   readonly #key: string
   readonly #keyType: number
   #node: number | undefined
+  /** Whether a call has failed since the last lookup. Its one attempt may have used up its time, so that it never retried. */
+  #isSuspect = false
 
   constructor(services: Services, key: string, kind: keyof typeof keyTypes = 'group') {
     this.#services = services
@@ -62,7 +64,7 @@ export class CoordinatorCalls {
   ): void {
     const isFinal = (response: Decoded<Response>): boolean =>
       !codesOf(response).some((code) => passing.has(code) || retriedCodes.includes(code))
-    let trustsNode = true
+    let trustsNode = !this.#isSuspect
     const isBusy = (response: Decoded<Response>): boolean => {
       trustsNode = codesOf(response).includes(errorCode.CONCURRENT_TRANSACTIONS)
       return trustsNode
@@ -72,7 +74,10 @@ export class CoordinatorCalls {
       else this.#find(found)
       trustsNode = false
     }
-    callApi(this.#services, { ...call, isFinal, isBusy, findNode, pickNode: () => this.#node! }, done)
+    callApi(this.#services, { ...call, isFinal, isBusy, findNode, pickNode: () => this.#node! }, (failure, ...rest) => {
+      this.#isSuspect ||= failure !== undefined
+      done(failure, ...rest)
+    })
   }
 
   #find(found: Found): void {
@@ -93,6 +98,7 @@ export class CoordinatorCalls {
         if (code !== errorCode.NONE) return found(`FindCoordinator failed with ${errorName(code)}`)
         metadata.learnNode({ nodeId, host, port })
         this.#node = nodeId
+        this.#isSuspect = false
         found(undefined)
       },
     )

@@ -210,6 +210,8 @@ export class Fetcher {
       // In a session, the response omits partitions without changes. A partition may also have been reassigned since
       // the request.
       if (answer === undefined || !partition.isAssigned || partition.offset !== offset) continue
+      // After a change of leader, two brokers can respond for one position. The first response counts.
+      if ((partition.fetched ?? partition.seek ?? partition.problem) !== undefined) continue
       const isDeposed = !partition.wasServed && currentLeaderEpoch >= 0 && currentLeaderEpoch < partition.readEpoch
       if (answer.errorCode === errorCode.NONE) this.#accept(partition, answer, topicId)
       // Only the leader decides whether a position is out of range.

@@ -11,9 +11,9 @@ import { errorCode, impliesStaleMetadata, isRetriable } from '../protocol/errors
 import type { ListOffsetsRequestInput, ListOffsetsResponse } from '../protocol/messages/02-list-offsets.ts'
 import { promised } from '../world/promises.ts'
 import type { StartingPoint } from './assigned-partition.ts'
-import { backoffMs } from './backoff.ts'
 import type { IsolationLevel } from './options.ts'
 import { authenticationFailure, clientFailure, type Failure, failureOfCode, type Outcome } from './outcomes.ts'
+import { RetrySchedule } from './retry-schedule.ts'
 import { type Services, wantedUntilUs } from './services.ts'
 import type { EndOffset, TopicPartition } from './topic-partition.ts'
 
@@ -33,7 +33,7 @@ const timestamps = { latest: -1, earliest: -2 } as const
 export class OffsetQuery {
   readonly #services: Services
   readonly #found: OffsetFound
-  readonly #deadlineUs: number
+  readonly #schedule: RetrySchedule
   /** Targets without a result. */
   readonly #open: Set<OffsetTarget>
   readonly #isolationLevel: IsolationLevel
@@ -49,8 +49,12 @@ export class OffsetQuery {
   ) {
     this.#isolationLevel = isolationLevel
     this.#services = services
-    this.#found = found
-    this.#deadlineUs = services.world.clock.monotonicUs() + services.settings.defaultApiTimeoutMs * 1000
+    const traceEnd = services.trace?.startCall(apis.listOffsets, services.settings.defaultApiTimeoutMs)
+    this.#found = (target, offset) => {
+      if (this.#open.size === 0) traceEnd?.(typeof offset === 'number' ? undefined : offset)
+      found(target, offset)
+    }
+    this.#schedule = new RetrySchedule(services, services.settings.defaultApiTimeoutMs, () => this.#giveUp())
     this.#open = new Set(targets)
     this.#startRound()
   }
@@ -81,14 +85,11 @@ export class OffsetQuery {
   }
 
   #ask(leader: number, targets: readonly OffsetTarget[]): void {
-    const { connections, settings, world } = this.#services
-    const leftMs = Math.ceil((this.#deadlineUs - world.clock.monotonicUs()) / 1000)
-    const timeoutMs = Math.max(1, Math.min(settings.requestTimeoutMs, leftMs))
-    connections.request(
+    this.#services.connections.request(
       leader,
       apis.listOffsets,
       () => this.#body(targets),
-      { timeoutMs },
+      { deadlineUs: this.#schedule.deadlineUs },
       (error, response) => {
         const refused = authenticationFailure(error)
         if (refused !== undefined) this.#fail(targets, refused)
@@ -133,16 +134,9 @@ export class OffsetQuery {
 
   #endRound(): void {
     if (this.#open.size === 0) return
-    const { settings, world, refresher } = this.#services
-    const { retryBackoffMs, retryBackoffMaxMs } = settings
+    const refresh = () => this.#services.refresher.refresh(this.#schedule.limit((refused) => this.#refreshed(refused)))
     // After the first round, the refresh's own pause is enough.
-    const pauseMs =
-      this.#rounds === 1 ? 0 : backoffMs(world.random, retryBackoffMs, retryBackoffMaxMs, this.#rounds - 1)
-    const leftUs = this.#deadlineUs - world.clock.monotonicUs()
-    world.clock.setTimer(Math.max(0, Math.min(pauseMs * 1000, leftUs)), () => {
-      if (world.clock.monotonicUs() >= this.#deadlineUs || this.#services.isClosed()) this.#giveUp()
-      else refresher.refresh((refused) => this.#refreshed(refused))
-    })
+    this.#schedule.backOff(this.#rounds - 1, refresh)
   }
 
   #fail(targets: readonly OffsetTarget[], failure: Failure): void {
@@ -150,13 +144,11 @@ export class OffsetQuery {
   }
 
   #giveUp(): void {
-    const targets = [...this.#open]
-    this.#open.clear()
-    for (const target of targets) {
+    for (const target of [...this.#open]) {
       const isKnown = (this.#services.metadata.topic(target.topic)?.partitions.length ?? 0) > 0
       const reason = isKnown ? '' : ': no broker knows the topic'
       const message = `no leader of ${target.topic}-${target.partition} returned an offset in time${reason}`
-      this.#found(target, clientFailure('definite', this.#services.isClosed() ? 'CLOSED' : 'API_TIMED_OUT', message))
+      this.#fail([target], clientFailure('definite', this.#services.isClosed() ? 'CLOSED' : 'API_TIMED_OUT', message))
     }
   }
 }

@@ -111,7 +111,7 @@ export class ProduceRequests {
   }
 
   #send(node: number, departures: readonly Departure[]): void {
-    const { connections, settings, world } = this.#services
+    const { connections } = this.#services
     this.#inFlight.set(node, (this.#inFlight.get(node) ?? 0) + 1)
     let expiryUs = departures[0]!.expiryUs
     let hasIds = true
@@ -119,10 +119,8 @@ export class ProduceRequests {
       expiryUs = Math.min(expiryUs, departure.expiryUs)
       hasIds &&= departure.topicId !== ZERO_UUID
     }
-    const leftMs = Math.ceil((expiryUs - world.clock.monotonicUs()) / 1000)
     const options = {
-      timeoutMs: Math.max(1, Math.min(settings.requestTimeoutMs, leftMs)),
-      throttledTimeoutMs: leftMs,
+      deadlineUs: expiryUs,
       expectsResponse: this.#settings.acks !== 0,
       // Version 13 and later identify topics by id, which an old broker may not have provided.
       ...(hasIds ? {} : { versionMax: 12 }),
@@ -156,7 +154,10 @@ export class ProduceRequests {
         topic = { name: queue.topic, topicId, partitionData: [] }
         topics.set(queue.topic, topic)
       }
-      topic.partitionData.push({ index: queue.partition, records: this.#encoded(batch) })
+      const { partition, records } = batch
+      const bytes = this.#encoded(batch)
+      this.#services.trace?.emit({ type: 'BatchEncoded', topic: queue.topic, partition, records, bytes })
+      topic.partitionData.push({ index: partition, records: bytes })
     }
     const { acks } = this.#settings
     return {

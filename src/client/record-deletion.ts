@@ -10,8 +10,8 @@ import { apis } from '../protocol/apis.ts'
 import { errorCode, impliesStaleMetadata, isRetriable } from '../protocol/errors.ts'
 import type { DeleteRecordsResponse } from '../protocol/messages/21-delete-records.ts'
 import { promised } from '../world/promises.ts'
-import { backoffMs } from './backoff.ts'
 import { afterIndefinite, clientFailure, type Failure, failureOfCode, failureOfWire, type Outcome } from './outcomes.ts'
+import { RetrySchedule } from './retry-schedule.ts'
 import { type Services, wantedUntilUs } from './services.ts'
 
 /** The records to delete. */
@@ -28,7 +28,11 @@ const HIGH_WATERMARK = -1
 /** See `Client.deleteRecords`. */
 export function deleteRecords(services: Services, records: RecordsToDelete): Promise<Outcome<number>> {
   return promised(services.world.promises, (done) => {
-    new RecordDeletion(services, records, (outcome) => done(undefined, outcome)).start()
+    const traceEnd = services.trace?.startCall(apis.deleteRecords, services.settings.defaultApiTimeoutMs)
+    new RecordDeletion(services, records, (outcome) => {
+      traceEnd?.(outcome.kind === 'failed' ? outcome : undefined)
+      done(undefined, outcome)
+    }).start()
   })
 }
 
@@ -36,7 +40,7 @@ class RecordDeletion {
   readonly #services: Services
   readonly #records: RecordsToDelete
   readonly #done: (outcome: Outcome<number>) => void
-  readonly #deadlineUs: number
+  readonly #schedule: RetrySchedule
   #attempts = 0
   #isUnknown = false
   #last = 'no leader is known'
@@ -45,12 +49,14 @@ class RecordDeletion {
     this.#services = services
     this.#records = records
     this.#done = done
-    this.#deadlineUs = services.world.clock.monotonicUs() + services.settings.defaultApiTimeoutMs * 1000
-    services.metadata.want(records.topic, wantedUntilUs(services, this.#deadlineUs))
+    this.#schedule = new RetrySchedule(services, services.settings.defaultApiTimeoutMs, () => this.#giveUp())
+    services.metadata.want(records.topic, wantedUntilUs(services, this.#schedule.deadlineUs))
   }
 
   start(): void {
-    this.#services.refresher.refresh((refused) => (refused === undefined ? this.#ask() : this.#fail(refused)))
+    this.#services.refresher.refresh(
+      this.#schedule.limit((refused) => (refused === undefined ? this.#ask() : this.#fail(refused))),
+    )
   }
 
   #ask(): void {
@@ -60,14 +66,14 @@ class RecordDeletion {
     if (denial !== undefined) return this.#fail(denial)
     const leader = metadata.leaderOf(topic, partition)
     if (leader < 0) return this.#again()
-    const leftMs = Math.ceil((this.#deadlineUs - world.clock.monotonicUs()) / 1000)
+    const leftMs = Math.ceil((this.#schedule.deadlineUs - world.clock.monotonicUs()) / 1000)
     const timeoutMs = Math.max(1, Math.min(settings.requestTimeoutMs, leftMs))
     const body = { topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset: below }] }], timeoutMs }
     connections.request(
       leader,
       apis.deleteRecords,
       () => body,
-      { timeoutMs },
+      { deadlineUs: this.#schedule.deadlineUs },
       (error, response) => {
         if (response !== undefined) return this.#take(response)
         if (error?.code === 'UNSUPPORTED_VERSION' || error?.code === 'AUTHENTICATION_FAILED')
@@ -95,15 +101,12 @@ class RecordDeletion {
   }
 
   #again(): void {
-    const { settings, world } = this.#services
-    const leftUs = this.#deadlineUs - world.clock.monotonicUs()
-    if (leftUs <= 0 || this.#services.isClosed()) {
-      const name = this.#services.isClosed() ? 'CLOSED' : 'API_TIMED_OUT'
-      return this.#fail(clientFailure('definite', name, `${this.#what}: there was no final answer: ${this.#last}`))
-    }
-    this.#attempts++
-    const pauseMs = backoffMs(world.random, settings.retryBackoffMs, settings.retryBackoffMaxMs, this.#attempts)
-    world.clock.setTimer(Math.min(pauseMs * 1000, leftUs), () => this.start())
+    this.#schedule.backOff(++this.#attempts, () => this.start())
+  }
+
+  #giveUp(): void {
+    const name = this.#services.isClosed() ? 'CLOSED' : 'API_TIMED_OUT'
+    this.#fail(clientFailure('definite', name, `${this.#what}: there was no final answer: ${this.#last}`))
   }
 
   #fail(failure: Failure): void {

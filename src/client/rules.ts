@@ -6,7 +6,18 @@ export interface ClientRules {
    * of order, or mistakes it for a duplicate and acknowledges it without appending it. KIP-360.
    */
   readonly beginsNewEpoch: boolean
+  /** Whether the timeout of a call also ends its wait for metadata or for its coordinator. KIP-266. */
+  readonly limitsLookups: boolean
+  /** Whether a failed send is indefinite if any of its attempts may have appended the record. KAFKA-13574. */
+  readonly remembersUnknownAttempts: boolean
+  /** Whether a producer retries a batch without a backoff. KIP-580, KIP-951. */
+  readonly retriesAtOnce: (hasNewLeader: boolean) => boolean
 }
 
 /** The correct rules. */
-export const clientRules: ClientRules = { beginsNewEpoch: true }
+export const clientRules: ClientRules = {
+  beginsNewEpoch: true,
+  limitsLookups: true,
+  remembersUnknownAttempts: true,
+  retriesAtOnce: (hasNewLeader) => hasNewLeader,
+}

@@ -6,6 +6,7 @@
  */
 
 import { BATCH_HEADER_BYTES } from '../protocol/record-batch.ts'
+import type { RecordInput } from '../protocol/record-batch-encode.ts'
 import { assert } from '../world/assert.ts'
 import { Accumulator, type Incoming } from './accumulator.ts'
 import { type ProducerOptions, type ProducerSettings, producerSettings } from './options.ts'
@@ -30,6 +31,11 @@ export class SendPipeline {
   constructor(services: Services, options: ProducerOptions, transaction?: CurrentTransaction) {
     this.#services = services
     this.#settings = producerSettings(options)
+    services.trace?.emit({
+      type: 'ProducerOpened',
+      settings: this.#settings,
+      isTransactional: transaction !== undefined,
+    })
     this.#accumulator = new Accumulator(this.#settings, services.rules)
     this.#sticky = new StickyPartitions(services.world.random, this.#settings.stickyBytes)
     this.#sender = new Sender(services, this.#settings, this.#accumulator, {
@@ -43,7 +49,11 @@ export class SendPipeline {
 
   /** Sends without lingering, and calls `done` in the event in which the last earlier record gets its outcome. */
   flush(done: () => void): void {
-    this.#accumulator.flush(done)
+    this.#services.trace?.emit({ type: 'FlushStarted' })
+    this.#accumulator.flush(() => {
+      this.#services.trace?.emit({ type: 'FlushEnded' })
+      done()
+    })
     this.#sender.drain()
     this.#check()
   }
@@ -70,20 +80,22 @@ export class SendPipeline {
   close(): void {
     if (this.#isClosed) return
     this.#isClosed = true
+    this.#services.trace?.emit({ type: 'ClientClosed' })
     this.#sender.close()
     this.failArrivals(clientFailure('definite', 'CLOSED', 'the producer was closed before its topic was known'))
     this.#services.connections.close()
     this.#check()
   }
 
-  /** `settle` is called once, possibly synchronously. */
-  send(record: ProducerRecord<object>, settle: Settle): void {
+  /** `done` is called once, possibly synchronously. */
+  send(record: ProducerRecord<object>, done: Settle): void {
     const { topic } = record
     const input = recordToSend(record, record.timestampMs ?? this.#services.world.clock.wallMs())
     if (typeof input === 'string') {
-      settle(clientFailure('definite', 'INVALID_RECORD', `a record for ${topic} was not sent: ${input}`))
+      done(clientFailure('definite', 'INVALID_RECORD', `a record for ${topic} was not sent: ${input}`))
       return
     }
+    const settle = this.#traced(record, input, done)
     const size = recordSizeBound(input)
     // Checking only the first record of a burst keeps the cost linear.
     if (this.#accumulator.active.size === 0 && this.#arrivals.isEmpty) this.#check()
@@ -97,6 +109,16 @@ export class SendPipeline {
     } else {
       const incoming: Incoming = { record: input, size, era: this.#accumulator.eras.current, settle }
       this.#arrivals.arrive({ topic, partition: record.partition }, incoming)
+    }
+  }
+
+  #traced({ topic, partition }: ProducerRecord<object>, record: RecordInput, settle: Settle): Settle {
+    const { trace } = this.#services
+    if (trace === undefined) return settle
+    trace.emit({ type: 'SendStarted', record, topic, partition })
+    return (outcome) => {
+      trace.emit({ type: 'SendEnded', record, outcome })
+      settle(outcome)
     }
   }
 

@@ -278,13 +278,15 @@ export class Sender {
   }
 
   /** Fails the batch if it has expired. Otherwise retries it, after a backoff unless there is a new leader. */
-  #retry({ queue, batch }: Departure, last: Failure, atOnce: boolean): void {
+  #retry({ queue, batch }: Departure, last: Failure, hasNewLeader: boolean): void {
     this.#services.observer?.retrying(queue, last.error)
     if (this.#services.world.clock.monotonicUs() >= this.#expiryUs(batch)) {
       this.#fail(queue, batch, this.#expired(batch, last.message))
       return
     }
-    batch.retryAtUs = atOnce ? 0 : this.#retryAtUs(batch, last.error === 'CONCURRENT_TRANSACTIONS')
+    batch.retryAtUs = this.#services.rules.retriesAtOnce(hasNewLeader)
+      ? 0
+      : this.#retryAtUs(batch, last.error === 'CONCURRENT_TRANSACTIONS')
     queue.retry(batch)
   }
 
@@ -297,7 +299,8 @@ export class Sender {
   }
 
   #fail(queue: PartitionQueue, batch: ProducerBatch, failure: Failure): void {
-    const outcome = batch.isUnknown ? afterIndefinite(failure) : failure
+    const outcome =
+      batch.isUnknown && this.#services.rules.remembersUnknownAttempts ? afterIndefinite(failure) : failure
     queue.failed(batch)
     this.#accumulator.settled(queue, batch)
     if (queue.isEmpty) this.#failing.delete(queue)
@@ -345,7 +348,7 @@ export class Sender {
     const ageUs = this.#services.world.clock.monotonicUs() - batch.createdUs
     assert(ageUs >= this.#settings.deliveryTimeoutMs * 1000, 'no batch expires before its delivery timeout')
     const timeout = `not acknowledged within deliveryTimeoutMs=${this.#settings.deliveryTimeoutMs}`
-    return clientFailure(batch.isUnknown ? 'indefinite' : 'definite', 'DELIVERY_TIMED_OUT', `${timeout}: ${last}`)
+    return clientFailure('definite', 'DELIVERY_TIMED_OUT', `${timeout}: ${last}`)
   }
 
   #about(queue: PartitionQueue): string {

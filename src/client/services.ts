@@ -10,6 +10,8 @@ import { MetadataRefresher } from './metadata-refresh.ts'
 import type { ClientSettings } from './options.ts'
 import type { ClientRules } from './rules.ts'
 import type { TopicPartition } from './topic-partition.ts'
+import { ClientTrace } from './trace.ts'
+import { TracedConnections } from './traced-connections.ts'
 
 /** Receives what a producer or a consumer otherwise handles silently. It must not call the client. */
 export interface PartitionObserver {
@@ -27,6 +29,8 @@ export interface Services {
   readonly refresher: MetadataRefresher
   readonly rules: ClientRules
   readonly observer?: PartitionObserver
+  /** Undefined unless the world's trace has a listener. */
+  readonly trace?: ClientTrace | undefined
   /** Whether the owner has closed them. Nothing may be started after that. */
   isClosed(): boolean
 }
@@ -39,7 +43,8 @@ export function wantedUntilUs({ settings }: Services, nowUs: number): number {
 /** Creates the services. Connections are opened on demand. `connections.close()` shuts the services down. */
 export function openServices(world: World, settings: ClientSettings, rules: ClientRules): Services {
   const metadata = new Metadata()
-  const connections = new Connections(world, settings, metadata)
+  const trace = world.trace.listening ? new ClientTrace(world.trace, settings) : undefined
+  const connections = trace ? new TracedConnections(world, trace, metadata) : new Connections(world, settings, metadata)
   const refresher = new MetadataRefresher(world, settings, connections, metadata)
-  return { world, settings, connections, metadata, refresher, rules, isClosed: () => connections.isClosed }
+  return { world, settings, connections, metadata, refresher, rules, trace, isClosed: () => connections.isClosed }
 }

@@ -187,7 +187,9 @@ export class TopicArrivals {
       const failure = this.#timedOut(topic)
       for (const arrival of arrivals.splice(0, kept < 0 ? arrivals.length : kept)) this.#fail(arrival, failure)
       if (arrivals.length === 0) this.#forget(topic)
-      else nextUs = Math.min(nextUs, arrivals[0]!.deadlineUs)
+      // The others may have waited only for a record whose partition is unknown.
+      else if (this.#partitionCount(topic) > 0) this.#release(topic)
+      nextUs = Math.min(nextUs, this.#waiting.get(topic)?.[0]?.deadlineUs ?? nextUs)
     }
     this.#timer = this.#waiting.size === 0 ? undefined : clock.setTimer(nextUs - nowUs, () => this.#expire())
   }

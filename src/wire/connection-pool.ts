@@ -51,6 +51,8 @@ export interface ConnectionPoolOptions<Key> extends PoolSettings {
 export interface PoolRequestOptions extends RequestOptions {
   /** The highest version to use. Default: the highest that both sides support. */
   readonly versionMax?: number
+  /** A monotonic time that ends the wait for a connection and for the response, even if it is throttled. Default: none. */
+  readonly deadlineUs?: number
 }
 
 /** Called when a connection attempt ends. If there is no error, the connection is open. */
@@ -116,7 +118,9 @@ export class ConnectionPool<Key extends number | string> {
     if (timeoutMs !== undefined) {
       waiter.timeout = this.#options.world.clock.setTimer(timeoutMs * 1000, () => {
         node.waiters.delete(waiter)
-        opened(unsent('TIMED_OUT', `${key} could not be reached within ${timeoutMs} ms`))
+        const address = this.#options.addressOf(key)
+        const name = address === undefined ? key : `${address.host}:${address.port}`
+        opened(unsent('TIMED_OUT', `${name} could not be reached within ${timeoutMs} ms`))
       })
     }
     node.waiters.add(waiter)
@@ -134,11 +138,26 @@ export class ConnectionPool<Key extends number | string> {
     options: PoolRequestOptions,
     done: RequestDone<Response>,
   ): void {
+    this.#request(key, api, body, options, done)
+  }
+
+  #request<Request extends Message, Response extends Message>(
+    key: Key,
+    api: Api<Request, Response>,
+    body: (version: number) => Encodable<Request>,
+    options: PoolRequestOptions,
+    done: RequestDone<Response>,
+  ): void {
     const connection = this.#nodes.get(key)?.connection
+    const { deadlineUs } = options
+    const leftMs =
+      deadlineUs === undefined
+        ? undefined
+        : Math.max(1, Math.ceil((deadlineUs - this.#options.world.clock.monotonicUs()) / 1000))
     if (connection?.isReady !== true) {
-      return this.whenOpen(key, (error) =>
-        error === undefined ? this.request(key, api, body, options, done) : done(error, undefined),
-      )
+      const opened: Opened = (error) =>
+        error === undefined ? this.#request(key, api, body, options, done) : done(error, undefined)
+      return this.whenOpen(key, opened, leftMs)
     }
     const shared = connection.versionFor(api)
     if (shared === undefined) {
@@ -146,7 +165,12 @@ export class ConnectionPool<Key extends number | string> {
       return this.#defer(() => done(unsent('UNSUPPORTED_VERSION', message), undefined))
     }
     const version = Math.min(shared, options.versionMax ?? shared)
-    connection.request(api, version, body(version), done, options)
+    const { timeoutMs, expectsResponse = true } = options
+    const limits =
+      leftMs === undefined
+        ? options
+        : { timeoutMs: Math.min(timeoutMs, leftMs), throttledTimeoutMs: leftMs, expectsResponse }
+    connection.request(api, version, body(version), done, limits)
   }
 
   /** Closes all connections and fails the pending requests. */

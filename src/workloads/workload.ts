@@ -6,7 +6,7 @@
  */
 
 import type { Client } from '../client/client.ts'
-import type { ProducerOptions } from '../client/options.ts'
+import type { ClientOptions, ProducerOptions } from '../client/options.ts'
 import type { Compression } from '../protocol/record-batch.ts'
 import type { World } from '../world/world.ts'
 import type { RowChange } from './changing-tables/table-rows.ts'
@@ -76,7 +76,7 @@ export interface ActorSession {
   /** The actor's own client; a new one after each restart of the actor. */
   readonly client: Client
   /** Opens another client on the actor's machine. The caller closes it. */
-  readonly connect: () => Client
+  readonly connect: (options?: Partial<ClientOptions>) => Client
   readonly history: History
   /** The actor's first process in the history. No other actor, and no earlier incarnation of this one, has used it. */
   readonly process: number

@@ -16,7 +16,7 @@ import { errorCode } from '../../protocol/errors.ts'
 import { promised } from '../../world/promises.ts'
 import type { Assignment, Consumer, PollOutcome } from '../consumer.ts'
 import { CoordinatorCalls } from '../coordinator-calls.ts'
-import { clientFailure, type Failure, failureOfCode, type Outcome } from '../outcomes.ts'
+import { afterIndefinite, clientFailure, type Failure, failureOfCode, type Outcome } from '../outcomes.ts'
 import type { Services } from '../services.ts'
 import type { EndOffset, TopicPartition } from '../topic-partition.ts'
 import { ClassicMembership } from './classic-membership.ts'
@@ -66,6 +66,7 @@ export class GroupConsumer {
     this.#services = services
     this.#consumer = consumer
     this.#settings = groupSettings(options)
+    this.#services.trace?.emit({ type: 'MemberOpened', settings: this.#settings })
     this.#calls = new CoordinatorCalls(services, this.#settings.groupId)
     const membershipOf = this.#settings.protocol === 'consumer' ? ConsumerMembership : ClassicMembership
     this.#membership = new membershipOf(services, this.#calls, this.#settings, () => this.#interrupt())
@@ -113,22 +114,23 @@ export class GroupConsumer {
     const deadlineUs = clock.monotonicUs() + maxWaitMs * 1000
     // A long poll waits in parts: the member must count as polling throughout, and keep its metadata fresh.
     const partMs = Math.ceil(Math.min(this.#settings.maxPollIntervalMs / 2, POLL_PART_MS_MAX))
+    this.#services.trace?.emit({ type: 'MemberPollStarted', maxWaitMs })
     this.#membership.polled()
     this.#giveUpRevoked()
     const rewound = this.#mustRewind ? await this.rewind() : undefined
-    if (rewound?.kind === 'failed') return rewound
+    if (rewound?.kind === 'failed') return this.#polled(rewound)
     for (;;) {
       // This is how the group leader learns that a topic has more partitions.
       this.#services.refresher.refreshIfOld(clock.monotonicUs())
       const event = this.#followGroup()
-      if (event !== undefined) return event
+      if (event !== undefined) return this.#polled(event)
       const waitMs = Math.min(partMs, Math.max(0, Math.ceil((deadlineUs - clock.monotonicUs()) / 1000)))
       // Without partitions there is nothing to read, and the poll waits for the group.
       const outcome = this.#owned.length > 0 ? await this.#consumer.poll(waitMs) : await this.#wait(waitMs)
       this.#membership.polled()
       if (outcome.kind === 'records' && this.#settings.startAt === 'latest') this.#noteFirstOffsets(outcome.records)
-      if (outcome.kind === 'failed' || outcome.records.length > 0) return outcome
-      if (clock.monotonicUs() >= deadlineUs) return this.#followGroup() ?? outcome
+      if (outcome.kind === 'failed' || outcome.records.length > 0) return this.#polled(outcome)
+      if (clock.monotonicUs() >= deadlineUs) return this.#polled(this.#followGroup() ?? outcome)
     }
   }
 
@@ -138,10 +140,17 @@ export class GroupConsumer {
       if (this.#isClosed) return done(undefined, closedFailure())
       if (offsets.length === 0) return done(undefined, { kind: 'ok', value: [] })
       if (!this.#membership.isMember) return done(undefined, notMemberFailure())
+      this.#services.trace?.emit({ type: 'CommitStarted' })
+      const end = (outcome: Outcome<readonly CommittedOffset[]>): void => {
+        this.#services.trace?.emit({ type: 'CommitEnded', outcome })
+        done(undefined, outcome)
+      }
       this.#commit(offsets, (outcome, mayRepeat) => {
-        if (mayRepeat && without(offsets, this.#owned).length === 0)
-          this.#commit(offsets, (repeated) => done(undefined, repeated))
-        else done(undefined, outcome)
+        if (!mayRepeat || without(offsets, this.#owned).length > 0) return end(outcome)
+        const isUnknown = outcome.kind === 'failed' && outcome.certainty === 'indefinite'
+        this.#commit(offsets, (repeated) =>
+          end(isUnknown && repeated.kind === 'failed' ? afterIndefinite(repeated) : repeated),
+        )
       })
     })
   }
@@ -174,6 +183,7 @@ export class GroupConsumer {
   leave(): Promise<void> {
     return promised(this.#services.world.promises, (done) => {
       if (this.#isClosed) return done(undefined, undefined)
+      this.#services.trace?.emit({ type: 'LeaveStarted' })
       this.#membership.leave(() => {
         this.close()
         done(undefined, undefined)
@@ -189,6 +199,11 @@ export class GroupConsumer {
     this.#consumer.close()
     this.#services.connections.close()
     this.#interrupt()
+  }
+
+  #polled(outcome: GroupPollOutcome): GroupPollOutcome {
+    this.#services.trace?.emit({ type: 'MemberPollEnded', outcome })
+    return outcome
   }
 
   #commit(

@@ -245,7 +245,13 @@ export class TransactionalProducer {
     const refusal = this.#refusal(call, phases)
     if (refusal !== undefined) return refusal
     this.#isBusy = true
+    this.#services.trace?.emit({
+      type: 'TransactionStepStarted',
+      step: call,
+      imitatesOldClients: this.#settings.transactionProtocol === 'old',
+    })
     const outcome = await run()
+    this.#services.trace?.emit({ type: 'TransactionStepEnded', step: call, outcome })
     this.#isBusy = false
     return outcome
   }

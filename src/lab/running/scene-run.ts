@@ -39,7 +39,7 @@ export class SceneRun {
       network: scene.network,
       onNodeError: (_node, error) => this.#fail(error),
       onHalt: (_node, reason) => this.#fail(reason),
-      onTrace: (node, _life, event) => this.#onBroker(node, event as BrokerEvent),
+      onTrace: (node, _life, event) => event.type !== 'ClientTraced' && this.#onBroker(node, event as BrokerEvent),
     })
     const { loop, network } = this.#machines
     const recorder = new SceneRecorder(scene, loop)

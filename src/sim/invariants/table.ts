@@ -1,5 +1,6 @@
 /** The invariants that watch every cluster. If one fact violates several, the first is the verdict. */
 
+import { clients } from './clients/table.ts'
 import { brokerChanges } from './controller/broker-changes.ts'
 import { controllerRefusals } from './controller/controller-refusals.ts'
 import { controllerResponds } from './controller/controller-responds.ts'
@@ -390,6 +391,7 @@ export const invariantsByArea: Readonly<Record<string, readonly AnyInvariant[]>>
   Responses: responses,
   Security: security,
   Progress: progress,
+  Clients: clients,
 }
 
 export const invariants: readonly AnyInvariant[] = Object.values(invariantsByArea).flat()

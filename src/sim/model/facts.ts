@@ -14,6 +14,7 @@ import type { PartitionResponse } from '../facts/partition-responses.ts'
 import type { LogRestoration } from '../faults/backup/log-restorer.ts'
 import type { Restoration } from '../faults/backup/metadata-restorer.ts'
 import type { Rejection } from '../faults/stranger/stranger.ts'
+import type { ClientFact } from './clients/clients.ts'
 import type { ControllerFact } from './controller/controllers.ts'
 import type { GroupFact } from './groups/facts.ts'
 import type { CommittedPartition } from './metadata/cluster-state.ts'
@@ -126,6 +127,7 @@ export type Fact =
   | ControllerFact
   | LeaderFact
   | SecurityFact
+  | ClientFact
 
 export type FactType = Fact['type']
 

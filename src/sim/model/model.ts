@@ -4,6 +4,7 @@
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
+import type { ClientTraced } from '../../client/trace.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { Release } from '../../workloads/checker/releases.ts'
@@ -18,6 +19,7 @@ import {
 import { isTenant } from '../facts/tenants.ts'
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import { NEVER } from '../loop/event-loop.ts'
+import { Clients } from './clients/clients.ts'
 import type { UndisturbedClock } from './clock.ts'
 import { Controllers } from './controller/controllers.ts'
 import { CopiesOnWire } from './copies-on-wire.ts'
@@ -94,6 +96,7 @@ export class ModelState {
   readonly transactions: Transactions
   readonly transactionCoordinators: TransactionCoordinators
   readonly lateRequests: LateRequests
+  readonly #clients: Clients
   readonly #groups: Coordinators
   readonly #options: ModelOptions
   readonly #bus = new FactBus()
@@ -140,6 +143,7 @@ export class ModelState {
     this.controllers = new Controllers(this, bus)
     this.leaderships = this.#leaderships = new Leaderships(this, bus)
     this.#sessions = options.isSecured === true ? new Sessions(this, bus, options.clock) : undefined
+    this.#clients = new Clients(this, bus)
     bus.addPart({ MetadataCommitted: (fact) => this.#commitMetadata(fact) })
   }
 
@@ -217,6 +221,10 @@ export class ModelState {
     const fact: TraceFact = { node, ...event }
     if (isReplicaEvent.has(fact.type)) this.#replicas.trace(this.#nodes.get(node)!, fact as ReplicaEvent)
     else this.#bus.emit(fact as Fact)
+  }
+
+  applyClientTrace(machine: number, traced: ClientTraced): void {
+    this.#clients.apply(machine, traced)
   }
 
   applyRequest(request: SeenRequest): void {

@@ -28,6 +28,7 @@ import { aCheckpointBeforeItsRecords } from './kafka-12468-a-checkpoint-before-i
 import { swappedInNoOrder } from './kafka-12520-swapped-in-no-order.ts'
 import { committedBeforeItsOwnEpoch } from './kafka-12619-committed-before-its-own-epoch.ts'
 import { aLeaderThatNeverSyncs } from './kafka-12890-a-leader-that-never-syncs.ts'
+import { unknownOutcomeReportedAsFailure } from './kafka-13574-unknown-outcome-reported-as-failure.ts'
 import { markersCompactedByKey } from './kafka-14055-markers-compacted-by-key.ts'
 import { metadataTrimmedLikeATopic } from './kafka-14238-metadata-trimmed-like-a-topic.ts'
 import { anImageWithAHole } from './kafka-14275-an-image-with-a-hole.ts'
@@ -64,6 +65,7 @@ import { replicationIsThrottled } from './kip-124-replication-is-throttled.ts'
 import { mutedForTooLong } from './kip-219-muted-for-too-long.ts'
 import { throttledButNotMuted } from './kip-219-throttled-but-not-muted.ts'
 import { fetchSessionOutlivesItsAcl } from './kip-227-fetch-session-outlives-its-acl.ts'
+import { lookupOutlastsTheCall } from './kip-266-lookup-outlasts-the-call.ts'
 import { anEndWithoutItsEpoch } from './kip-279-an-end-without-its-epoch.ts'
 import { anybodyMayAskADeposedLeader } from './kip-320-anybody-may-ask-a-deposed-leader.ts'
 import { numbersUsedTwice } from './kip-360-numbers-used-twice.ts'
@@ -78,6 +80,7 @@ import { aChangeOfAnOlderState } from './kip-497-a-change-of-an-older-state.ts'
 import { refusalOvertakesItsRequest } from './kip-497-refusal-overtakes-its-request.ts'
 import { aReplicaMissesTheTombstone } from './kip-534-a-replica-misses-the-tombstone.ts'
 import { tombstonesGoneAtOnce } from './kip-534-tombstones-gone-at-once.ts'
+import { retryWithoutABackoff } from './kip-580-retry-without-a-backoff.ts'
 import { fencedProducerGetsAnEpoch } from './kip-588-fenced-producer-gets-an-epoch.ts'
 import { forwardedAsTheBroker } from './kip-590-forwarded-as-the-broker.ts'
 import { impliedOperationsIgnored } from './kip-801-implied-operations-ignored.ts'
@@ -121,6 +124,9 @@ export const mutants: readonly Mutant[] = [
   snapshotKeepsOneBatch,
   sequencesDoNotWrap,
   numbersUsedTwice,
+  unknownOutcomeReportedAsFailure,
+  retryWithoutABackoff,
+  lookupOutlastsTheCall,
   tornProducerSnapshotBelieved,
   epochZeroNotRecovered,
   sizeAskedASecondTime,

@@ -34,7 +34,7 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
     return {
       world,
       client,
-      connect: () => machine.client(),
+      connect: (options) => machine.client(0, options),
       history,
       process,
       topics: planned.topics,

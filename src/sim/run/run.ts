@@ -5,6 +5,7 @@
  */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
+import type { ClientTraced } from '../../client/trace.ts'
 import { AssertionFailed } from '../../world/assert.ts'
 import type { TraceEvent } from '../../world/trace.ts'
 import type { SegmentVerdict } from '../devices/sim-network/network-faults.ts'
@@ -258,6 +259,8 @@ export class Run implements RunContext {
   }
 
   #onTrace(node: number, event: TraceEvent): void {
+    // A client is checked against its own requests and responses, so it does not matter which cluster it uses.
+    if (event.type === 'ClientTraced') return this.sites[0].model.applyClientTrace(node, event as ClientTraced)
     const site = this.#byNode.get(node)?.site
     if (site === undefined) return
     site.onEvent(node, event as BrokerEvent)

@@ -6,9 +6,11 @@ import { outcomeOf, throttlingOf } from '../../protocol/response-outcome.ts'
 import type { Operation } from '../../workloads/history/operation.ts'
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import { describeFault } from '../faults/describe.ts'
+import { isClientFact } from '../model/clients/clients.ts'
 import type { Fact, Listeners } from '../model/facts.ts'
 import type { Model } from '../model/model.ts'
 import type { Fault } from '../plan/plan.ts'
+import { clientLines } from './client-lines.ts'
 import { controllerLines } from './controller-lines.ts'
 import type { Line, TimelineEntry } from './entry.ts'
 import { groupLines } from './group-lines.ts'
@@ -92,6 +94,11 @@ export class Timeline {
   /** Marks the line of a fact that is about to be reported as a violation. Some facts get a line only then. */
   addJudgedFact(fact: Fact, model: Model, problem: Concerned): void {
     if (this.#entries.at(-1)?.who === 'verdict' || this.#mark(fact, problem, '')) return
+    if (isClientFact(fact)) {
+      for (const { atUs, what } of clientLines(fact))
+        this.#insert(atUs, { who: fact.client.name, what, kind: 'judged', type: 'Client' })
+      return
+    }
     const line = judgedLine(fact, model, problem.partition)
     if (line === undefined || !('node' in fact)) return
     this.add(this.#options.nameOf(fact.node), { ...storedIn(line.group, model), ...line, kind: 'judged' }, fact.type)
@@ -109,9 +116,7 @@ export class Timeline {
 
   /** Inserts a client's operation at its time. Histories are checked only at the end of a run. */
   addJudgedOperation(who: string, operation: Operation, key: string): void {
-    const at = this.#entries.findLastIndex(({ atUs }) => atUs <= operation.timeUs)
-    const moment = { atUs: operation.timeUs, event: this.#entries[at]?.event ?? 0 }
-    this.#entries.splice(at + 1, 0, { ...moment, who, ...operationLine(operation, key), type: 'Operation' })
+    this.#insert(operation.timeUs, { who, ...operationLine(operation, key), type: 'Operation' })
   }
 
   /** Adds who is waiting for what at this moment. `isActive` excludes machines whose process is down or has finished. */
@@ -120,6 +125,11 @@ export class Timeline {
     for (const { node, ...line } of this.#waits.at(moment().atUs, nameOf)) {
       if (isActive(node)) this.add(nameOf(node), line, 'Wait')
     }
+  }
+
+  #insert(atUs: number, entry: Omit<TimelineEntry, 'atUs' | 'event'>): void {
+    const at = this.#entries.findLastIndex((earlier) => earlier.atUs <= atUs)
+    this.#entries.splice(at + 1, 0, { atUs, event: this.#entries[at]?.event ?? 0, ...entry })
   }
 
   #listenersOf(narration: Narration, model: Model): Listeners {

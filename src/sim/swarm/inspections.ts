@@ -1,10 +1,11 @@
 /** Draws the operations of the inspector (`workloads/inspector`), which calls the APIs that workloads do not need. */
 
+import { clientCalls } from '../../workloads/inspector/clients/table.ts'
 import { inspectedApis, REQUEST_KIND, SCRATCH_LOG } from '../../workloads/inspector/inspector.ts'
 import type { PlannedOperation } from '../../workloads/workload.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import { nodesIn } from '../plan/topology.ts'
-import type { Draft } from './draft.ts'
+import { type Draft, membersOf, transactionsOf } from './draft.ts'
 
 /** The APIs whose responses depend on the most state. The others have the weight 1. */
 const weights: Readonly<Record<string, number>> = {
@@ -27,7 +28,7 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
   const { operations, workload, lastMs } = draft
   if (operations.length === 0 || choose.oneIn('none', 4)) return []
   // If a workload writes no records, brokers may be lost together with the only replica of a partition.
-  const excluded = [SCRATCH_LOG, ...(workload.writesRecords ? [] : ['Produce', 'EndTxn'])]
+  const excluded = [SCRATCH_LOG, ...Object.keys(clientCalls), ...(workload.writesRecords ? [] : ['Produce', 'EndTxn'])]
   const allowed = inspectedApis.filter((api) => !excluded.includes(api))
   // A single broker handles a request in a few events.
   const isAlone = nodesIn(draft, 'broker').length === 1
@@ -45,9 +46,19 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
   )
   const [logsMin, logsMax] = !workload.writesRecords ? [0, 0] : isAlone ? [2, 4] : [0, 1]
   const logs = choose.several('logs', logsMin, logsMax, (each) => drawRequest(each, 'log-inspector', SCRATCH_LOG))
+  const clients = clientCallsFor(draft).flatMap((api) =>
+    choose.several(api, isAlone ? 1 : 0, isAlone ? 2 : 1, (each) => drawRequest(each, 'client-inspector', api)),
+  )
   const firstId = Math.max(...operations.map(({ id }) => id)) + 1
   const common = { kind: REQUEST_KIND, topic: '', partition: 0, count: 1 }
-  return [...calls, ...logs]
+  return [...calls, ...logs, ...clients]
     .toSorted((a, b) => a.atMs - b.atMs)
     .map(({ atMs, actor, request }, index) => ({ id: firstId + index, atMs, actor, ...common, request }))
+}
+
+/** Groups and transactions need the short timeouts and small internal topics that only the plans of such workloads have. */
+function clientCallsFor(draft: Draft): readonly (keyof typeof clientCalls)[] {
+  if (!draft.workload.writesRecords && draft.nodes.length > 1) return []
+  if (membersOf(draft).length > 0) return ['scratch-group']
+  return [transactionsOf(draft).length > 0 ? 'scratch-transactions' : 'scratch-records']
 }

@@ -6,6 +6,7 @@ import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import { type Uuid, uuidFromBytes } from '../../protocol/uuid.ts'
 import type { World } from '../../world/world.ts'
 import type { Requester } from '../actor/requester.ts'
+import type { ActorSession } from '../workload.ts'
 import type { Dice } from './dice.ts'
 
 /** The topics that the inspector may change. The first two names collide, because metrics treat `.` and `_` alike. */
@@ -34,13 +35,15 @@ export type Inspect = (inspection: Inspection) => Promise<unknown>
 
 export class Inspection {
   readonly world: World
+  readonly connect: ActorSession['connect']
   readonly dice: Dice
   /** It lists at least one broker. */
   readonly cluster: MetadataResponse
   readonly #requester: Requester
 
-  constructor(world: World, requester: Requester, cluster: MetadataResponse, dice: Dice) {
+  constructor({ world, connect }: ActorSession, requester: Requester, cluster: MetadataResponse, dice: Dice) {
     this.world = world
+    this.connect = connect
     this.#requester = requester
     this.cluster = cluster
     this.dice = dice

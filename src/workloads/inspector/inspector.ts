@@ -11,6 +11,7 @@ import { Actor } from '../actor/actor.ts'
 import { Requester } from '../actor/requester.ts'
 import type { ActorSession, PlannedOperation } from '../workload.ts'
 import { changes } from './changes.ts'
+import { clientCalls } from './clients/table.ts'
 import { descriptions } from './descriptions.ts'
 import { Dice } from './dice.ts'
 import { type Inspect, Inspection } from './inspection.ts'
@@ -30,6 +31,7 @@ const byApi: Readonly<Record<string, Inspect>> = {
   ...replicaWrites,
   ...changes,
   ...transactionCalls,
+  ...clientCalls,
   [SCRATCH_LOG]: exerciseScratchLog,
 }
 
@@ -55,7 +57,7 @@ export async function inspect(session: ActorSession, operations: readonly Planne
       staleAtUs = world.clock.monotonicUs() + METADATA_AGE_MAX_US
     }
     if (request === undefined || cluster === undefined || cluster.brokers.length === 0) continue
-    await byApi[request.api]!(new Inspection(world, requester, cluster, new Dice(request.variant)))
+    await byApi[request.api]!(new Inspection(session, requester, cluster, new Dice(request.variant)))
     if (request.api in changes) staleAtUs = 0
   }
   requester.close()

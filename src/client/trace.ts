@@ -1,0 +1,108 @@
+/**
+ * The trace events of a client: the calls of its application, its requests, and their outcomes. They report only what crosses
+ * the client's boundaries, so that the simulator can check its decisions without trusting its state.
+ */
+
+import type { Api } from '../protocol/apis.ts'
+import type { RecordInput } from '../protocol/record-batch-encode.ts'
+import type { WireError } from '../wire/wire-error.ts'
+import type { Trace } from '../world/trace.ts'
+import type { StartingPoint } from './assigned-partition.ts'
+import type { ConsumedRecord } from './fetched-records.ts'
+import type { GroupSettings } from './group/group-options.ts'
+import type { ClientSettings, ConsumerSettings, ProducerSettings } from './options.ts'
+import type { Failure, Outcome } from './outcomes.ts'
+import type { SendOutcome } from './producer-batch.ts'
+import type { TopicPartition } from './topic-partition.ts'
+import type { TransactionOutcome } from './transactions/transaction-outcomes.ts'
+
+/** One request. All events about it have the same object. */
+export interface TracedAttempt {
+  /** Negative for a bootstrap address. */
+  readonly broker: number
+  readonly api: Api
+}
+
+/** A request that is retried until its timeout. All events about it have the same object. */
+export interface TracedCall {
+  readonly api: Api
+  readonly timeoutMs: number
+}
+
+type Polled = { readonly kind: 'records'; readonly records: readonly ConsumedRecord[] } | Failure
+
+type Rebalanced = { readonly kind: 'assigned' | 'revoking' | 'lost'; readonly partitions: readonly TopicPartition[] }
+
+interface Events {
+  ConnectionAwaited: object
+  ConnectionWaitEnded: { error: WireError | undefined }
+  AttemptStarted: { attempt: TracedAttempt }
+  /** The connection is open, and has been given the request. */
+  AttemptSent: { attempt: TracedAttempt; version: number; body: unknown }
+  AttemptEnded: { attempt: TracedAttempt; error: WireError | undefined; response: unknown }
+  CallStarted: { call: TracedCall }
+  CallEnded: { call: TracedCall; failure: Failure | undefined }
+  ClientClosed: object
+
+  ProducerOpened: { settings: ProducerSettings; isTransactional: boolean }
+  SendStarted: { record: RecordInput; topic: string; partition: number | undefined }
+  /** The batch is part of the next `AttemptSent`. */
+  BatchEncoded: TopicPartition & { records: readonly RecordInput[]; bytes: Uint8Array }
+  SendEnded: { record: RecordInput; outcome: SendOutcome }
+  FlushStarted: object
+  /** Flushes end in the order in which they started. */
+  FlushEnded: object
+  TransactionStepStarted: { step: string; imitatesOldClients: boolean }
+  TransactionStepEnded: { step: string; outcome: TransactionOutcome }
+
+  ConsumerOpened: { settings: ConsumerSettings }
+  ConsumerAssigned: { assignments: readonly (TopicPartition & { readonly from: StartingPoint })[] }
+  PollStarted: { maxWaitMs: number }
+  PollInterrupted: object
+  PollEnded: { outcome: Polled }
+  PartitionFailed: TopicPartition & { failure: Failure }
+
+  MemberOpened: { settings: GroupSettings }
+  MemberPollStarted: { maxWaitMs: number }
+  MemberPollEnded: { outcome: Polled | Rebalanced }
+  CommitStarted: object
+  CommitEnded: { outcome: Outcome<unknown> }
+  LeaveStarted: object
+}
+
+export type ClientEvent = { [Type in keyof Events]: Readonly<{ type: Type } & Events[Type]> }[keyof Events]
+
+/** How a client's event appears in the trace of its world. */
+export interface ClientTraced {
+  readonly type: 'ClientTraced'
+  readonly source: ClientTrace
+  readonly event: ClientEvent
+}
+
+/** The trace of one set of connections: those of a producer, a consumer, a group member or the admin calls. */
+export class ClientTrace {
+  readonly settings: ClientSettings
+  readonly #trace: Trace
+
+  constructor(trace: Trace, settings: ClientSettings) {
+    this.#trace = trace
+    this.settings = settings
+  }
+
+  /** False once the client's process has ended. */
+  get isActive(): boolean {
+    return this.#trace.listening
+  }
+
+  emit(event: ClientEvent): void {
+    const traced: ClientTraced = { type: 'ClientTraced', source: this, event }
+    this.#trace.emit(traced)
+  }
+
+  /** Reports the start of a call, and returns the function that reports its end. */
+  startCall(api: Api, timeoutMs: number): (failure?: Failure) => void {
+    const call = { api, timeoutMs }
+    this.emit({ type: 'CallStarted', call })
+    return (failure) => this.emit({ type: 'CallEnded', call, failure })
+  }
+}

@@ -1,0 +1,63 @@
+/** One request of a client, with its response as the client received it. */
+
+import type { TracedAttempt } from '../../../client/trace.ts'
+import { type Api, apis } from '../../../protocol/apis.ts'
+import type { Decoded, Encodable } from '../../../protocol/schema.ts'
+import type { WireError } from '../../../wire/wire-error.ts'
+
+type Apis = typeof apis
+
+export class Attempt {
+  readonly broker: number
+  readonly api: Api
+  readonly startedUs: number
+  /** −1 until it is sent. */
+  version = -1
+  /** Undefined while it is pending. */
+  endedUs: number | undefined
+  error: WireError | undefined
+  /** The error codes in all parts of the response. */
+  readonly codes: number[] = []
+  #body: unknown
+  #response: unknown
+
+  constructor({ broker, api }: TracedAttempt, nowUs: number) {
+    this.broker = broker
+    this.api = api
+    this.startedUs = nowUs
+  }
+
+  get hasFailed(): boolean {
+    return this.error !== undefined || this.codes.length > 0
+  }
+
+  /** Undefined if it is a request of another API, or was not sent. */
+  request<Name extends keyof Apis>(name: Name): Encodable<Apis[Name]['request']> | undefined {
+    return this.api === apis[name] ? (this.#body as never) : undefined
+  }
+
+  /** Undefined if it is a request of another API, or has no response. */
+  response<Name extends keyof Apis>(name: Name): Decoded<Apis[Name]['response']> | undefined {
+    return this.api === apis[name] ? (this.#response as never) : undefined
+  }
+
+  applySent(version: number, body: unknown): void {
+    this.version = version
+    this.#body = body
+  }
+
+  applyEnd(error: WireError | undefined, response: unknown, nowUs: number): void {
+    this.endedUs = nowUs
+    this.error = error
+    this.#response = response
+    collectCodes(response, this.codes)
+  }
+}
+
+function collectCodes(part: unknown, codes: number[]): void {
+  if (typeof part !== 'object' || part === null || part instanceof Uint8Array) return
+  const { errorCode, partitionErrorCode } = part as Readonly<Record<string, number | undefined>>
+  const code = errorCode ?? partitionErrorCode ?? 0
+  if (code !== 0) codes.push(code)
+  for (const inner of Array.isArray(part) ? part : Object.values(part)) collectCodes(inner, codes)
+}

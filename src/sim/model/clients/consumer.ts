@@ -1,0 +1,155 @@
+/** A consumer's assignment, its pending poll, and its fetch sessions as the brokers must understand them (KIP-227). */
+
+import type { ConsumerSettings } from '../../../client/options.ts'
+import { apis } from '../../../protocol/apis.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { Uuid } from '../../../protocol/uuid.ts'
+import type { FactOf } from '../facts.ts'
+import type { Attempt } from './attempt.ts'
+import type { ClientState } from './client.ts'
+import { type NextFetch, ReadPartition } from './read-partition.ts'
+
+/** One partition of a fetch, whether the request lists it or its session implies it. */
+export interface FetchedPosition {
+  readonly name: string
+  readonly topicId: Uuid | undefined
+  readonly offset: number
+  readonly leaderEpoch: number
+  readonly lastEpoch: number
+}
+
+interface Session {
+  readonly id: number
+  /** The epoch of the next request. */
+  readonly epoch: number
+  readonly positions: readonly FetchedPosition[]
+}
+
+interface PendingFetch {
+  /** The assignment for which it was started. */
+  readonly assignment: ReadonlyMap<string, ReadPartition>
+  /** Where each partition stood then. The request may have to wait for a connection. */
+  readonly expected: ReadonlyMap<string, NextFetch>
+  positions?: readonly FetchedPosition[]
+}
+
+export class ConsumerState {
+  readonly settings: ConsumerSettings
+  assignment: ReadonlyMap<string, ReadPartition> = new Map()
+  poll: { readonly startedUs: number; readonly maxWaitMs: number; isInterrupted: boolean } | undefined
+  /** Since when the application has polled this assignment without a break, and got nothing. */
+  waitingSinceUs = 0
+  /** By broker. */
+  readonly sessions = new Map<number, Session>()
+  readonly fetches = new Map<Attempt, PendingFetch>()
+  readonly #client: ClientState
+  #emptyPollUs = -1
+
+  constructor(client: ClientState, settings: ConsumerSettings) {
+    this.#client = client
+    this.settings = settings
+  }
+
+  /** What a Fetch request asks for. It is empty if the request was not sent. */
+  positionsOf(attempt: Attempt): readonly FetchedPosition[] {
+    const request = attempt.request('fetch')
+    if (request === undefined) return []
+    const fetch = this.fetches.get(attempt)!
+    if (fetch.positions !== undefined) return fetch.positions
+    const cached = (request.sessionEpoch ?? -1) > 0 ? (this.sessions.get(attempt.broker)?.positions ?? []) : []
+    const byKey = new Map(cached.map((position) => [`${position.topicId}/${position.name}`, position]))
+    for (const { topic, topicId, partitions } of request.forgottenTopicsData ?? [])
+      for (const partition of partitions) byKey.delete(`${topicId}/${topic}-${partition}`)
+    for (const { topic, topicId, partitions } of request.topics) {
+      for (const { partition, fetchOffset, currentLeaderEpoch = -1, lastFetchedEpoch = -1 } of partitions) {
+        const name = `${topic}-${partition}`
+        const position = {
+          name,
+          topicId,
+          offset: Number(fetchOffset),
+          leaderEpoch: currentLeaderEpoch,
+          lastEpoch: lastFetchedEpoch,
+        }
+        byKey.set(`${topicId}/${name}`, position)
+      }
+    }
+    fetch.positions = [...byKey.values()]
+    return fetch.positions
+  }
+
+  applyAssignment({ assignments }: FactOf<'ConsumerAssigned'>): void {
+    const partitions = assignments.map(({ topic, partition, from }) => new ReadPartition(topic, partition, from))
+    this.assignment = new Map(partitions.map((partition) => [partition.name, partition]))
+    this.waitingSinceUs = this.#client.nowUs
+  }
+
+  applyPoll(maxWaitMs: number): void {
+    const { nowUs } = this.#client
+    if (this.#emptyPollUs !== nowUs) this.waitingSinceUs = nowUs
+    this.poll = { startedUs: nowUs, maxWaitMs, isInterrupted: false }
+  }
+
+  applyPollEnd({ outcome }: FactOf<'PollEnded'>): void {
+    this.poll = undefined
+    if (outcome.kind === 'failed') return
+    if (outcome.records.length === 0) this.#emptyPollUs = this.#client.nowUs
+    for (const { topic, partition } of outcome.records) this.assignment.get(`${topic}-${partition}`)?.buffered.shift()
+  }
+
+  applyPartitionFailure({ topic, partition }: FactOf<'PartitionFailed'>): void {
+    const read = this.assignment.get(`${topic}-${partition}`)
+    if (read !== undefined) Object.assign(read, { problem: undefined, failure: undefined })
+  }
+
+  applyAttempt(attempt: Attempt): void {
+    if (attempt.api !== apis.fetch) return
+    const expected = new Map([...this.assignment].map(([name, read]) => [name, read.nextFetch]))
+    this.fetches.set(attempt, { assignment: this.assignment, expected })
+  }
+
+  applyAttemptSent(attempt: Attempt): void {
+    for (const { name, offset, lastEpoch } of this.positionsOf(attempt))
+      this.fetches.get(attempt)!.assignment.get(name)?.applyFetch(offset, lastEpoch)
+  }
+
+  applyAttemptEnd(attempt: Attempt): void {
+    if (attempt.api === apis.listOffsets) this.#applyLookups(attempt)
+    if (attempt.api !== apis.fetch) return
+    const positions = this.positionsOf(attempt)
+    const response = attempt.response('fetch')
+    if (response?.errorCode === errorCode.NONE && response.sessionId !== 0) {
+      const epoch = attempt.request('fetch')!.sessionEpoch! + 1
+      this.sessions.set(attempt.broker, { id: response.sessionId, epoch, positions })
+    } else this.sessions.delete(attempt.broker)
+    if (this.fetches.get(attempt)!.assignment === this.assignment)
+      for (const position of positions) this.#applyResult(attempt, position)
+    this.fetches.delete(attempt)
+  }
+
+  #applyResult(attempt: Attempt, position: FetchedPosition): void {
+    const { nowUs } = this.#client
+    const read = this.assignment.get(position.name)
+    const response = attempt.response('fetch')
+    if (read === undefined) return
+    if (response?.errorCode !== errorCode.NONE) return read.applyFailure(undefined, nowUs, this.settings)
+    const data = response.responses
+      .flatMap(({ topic, topicId, partitions }) =>
+        (topic === '' ? topicId === position.topicId : topic === read.topic) ? partitions : [],
+      )
+      .find(({ partitionIndex }) => partitionIndex === read.partition)
+    // After a change of leader, a fetch from the new one can overtake this one.
+    if (data === undefined || read.offsets[0] !== position.offset || read.problem !== undefined) return
+    if (data.errorCode === errorCode.NONE) return read.applyData(data, this.settings)
+    read.applyFailure(data.errorCode, nowUs, this.settings)
+  }
+
+  #applyLookups(attempt: Attempt): void {
+    for (const { name, partitions } of attempt.response('listOffsets')?.topics ?? []) {
+      const requested = attempt.request('listOffsets')!.topics.find((topic) => topic.name === name)?.partitions ?? []
+      for (const { partitionIndex, errorCode: code, offset } of partitions) {
+        const timestamp = Number(requested.find((one) => one.partitionIndex === partitionIndex)?.timestamp)
+        if (code === errorCode.NONE) this.assignment.get(`${name}-${partitionIndex}`)?.applyLookup(timestamp, offset)
+      }
+    }
+  }
+}

@@ -1,0 +1,122 @@
+/** One partition of a consumer's assignment: where it must fetch next, and which records it owes its application. */
+
+import type { StartingPoint } from '../../../client/assigned-partition.ts'
+import type { ConsumerSettings } from '../../../client/options.ts'
+import { crc32c } from '../../../protocol/crc32c.ts'
+import { errorCode, errorName } from '../../../protocol/errors.ts'
+import type { FetchResponse } from '../../../protocol/messages/01-fetch.ts'
+import { batchBytes } from '../../../protocol/record-batch.ts'
+import { checkBatchFrame } from '../../../protocol/record-batch-validation.ts'
+import { Batch } from '../../facts/batch.ts'
+
+type PartitionData = FetchResponse['responses'][number]['partitions'][number]
+
+const TIMESTAMPS = { latest: -1, earliest: -2 } as const
+
+export interface NextFetch {
+  readonly offsets: readonly number[]
+  /** Undefined if the fetch may omit it, because it follows a lookup or goes to a follower. */
+  readonly lastEpoch: number | undefined
+}
+
+export class ReadPartition {
+  readonly topic: string
+  readonly partition: number
+  readonly name: string
+  /** The offsets at which the next fetch may start. There are several if lookups have had different results. */
+  offsets: number[] = []
+  /** The leader epoch of the last batch that it has fetched, or −1. */
+  lastEpoch = -1
+  /** The offsets of the records that were fetched and not returned yet. */
+  readonly buffered: number[] = []
+  /** The error that a poll must report. */
+  problem: string | undefined
+  /** The follower that the leader has named, until a fetch fails (KIP-392). */
+  readReplica: number | undefined
+  /** When its last fetch failed, if none has been sent since. `code` is undefined if the whole request failed. */
+  failure: { readonly atUs: number; readonly code: number | undefined } | undefined
+  /** The timestamps that it may look up. */
+  #lookups: number[] = []
+  #wasServed = false
+
+  constructor(topic: string, partition: number, from: StartingPoint) {
+    this.topic = topic
+    this.partition = partition
+    this.name = `${topic}-${partition}`
+    if (typeof from === 'number') this.offsets = [from]
+    else this.#lookups = [typeof from === 'string' ? TIMESTAMPS[from] : from.timestampMs]
+  }
+
+  get isSeeking(): boolean {
+    return this.#lookups.length > 0
+  }
+
+  get nextFetch(): NextFetch {
+    const isOptional = this.isSeeking || this.readReplica !== undefined
+    return { offsets: [...this.offsets], lastEpoch: isOptional ? undefined : this.lastEpoch }
+  }
+
+  applyLookup(timestamp: number, offset: number): void {
+    if (!this.#lookups.includes(timestamp)) return
+    if (offset >= 0) this.offsets.push(offset)
+    else this.#lookups.push(TIMESTAMPS.latest)
+  }
+
+  applyFetch(offset: number, lastEpoch: number): void {
+    // Another fetch may have moved the position while this one waited for its connection.
+    if (!this.offsets.includes(offset)) return
+    if (this.isSeeking) this.lastEpoch = lastEpoch
+    this.offsets = [offset]
+    this.#lookups = []
+    this.failure = undefined
+  }
+
+  applyFailure(code: number | undefined, nowUs: number, { autoOffsetReset }: ConsumerSettings): void {
+    // A follower may lag, and the first broker that is asked may be a deposed leader, so the consumer may ask again.
+    const isFinal = this.#wasServed && this.readReplica === undefined
+    this.failure = { atUs: nowUs, code }
+    this.readReplica = undefined
+    if (code !== errorCode.OFFSET_OUT_OF_RANGE) return
+    if (autoOffsetReset !== 'error') this.#lookups = [TIMESTAMPS[autoOffsetReset]]
+    if (!isFinal) return
+    if (autoOffsetReset === 'error') this.problem = errorName(code)
+    else this.offsets = []
+  }
+
+  applyData(data: PartitionData, { isolationLevel }: ConsumerSettings): void {
+    const { preferredReadReplica, divergingEpoch, records, abortedTransactions } = data
+    this.#wasServed = true
+    if (preferredReadReplica >= 0) this.readReplica = preferredReadReplica
+    else if (divergingEpoch.epoch >= 0) {
+      this.offsets = [Math.min(this.offsets[0]!, divergingEpoch.endOffset)]
+      this.lastEpoch = -1
+      this.problem = 'LOG_TRUNCATED'
+    } else if (records !== null)
+      this.#buffer(records, (isolationLevel === 'read_committed' && abortedTransactions) || [])
+  }
+
+  #buffer(bytes: Uint8Array, abortedTransactions: NonNullable<PartitionData['abortedTransactions']>): void {
+    let aborted = abortedTransactions
+    for (let at = 0; at < bytes.length; at += batchBytes(bytes, at)) {
+      const problem = checkBatchFrame(bytes, at, bytes.length, crc32c)
+      if (problem !== undefined && (at === 0 || problem.kind !== 'TRUNCATED')) this.problem = 'CORRUPT_MESSAGE'
+      if (problem !== undefined) return
+      const batch = new Batch(bytes.subarray(at, at + batchBytes(bytes, at)))
+      const { producerId, lastOffset, leaderEpoch, isControl, isTransactional } = batch.header
+      const isOwn = (one: (typeof aborted)[number]) => one.producerId === producerId && one.firstOffset <= lastOffset
+      const position = this.offsets[0]!
+      if (isControl) aborted = aborted.filter((one) => !isOwn(one))
+      else if (!(isTransactional && aborted.some(isOwn)))
+        for (const offset of offsetsIn(batch)) if (offset >= position) this.buffered.push(offset)
+      this.offsets[0] = Math.max(position, lastOffset + 1)
+      this.lastEpoch = leaderEpoch
+    }
+  }
+}
+
+/** Only a compacted batch needs to be decoded. */
+function offsetsIn(batch: Batch): readonly number[] {
+  const { baseOffset, lastOffset, recordCount: length } = batch.header
+  if (length <= lastOffset - baseOffset) return batch.records.map(({ offset }) => offset)
+  return Array.from({ length }, (_, index) => baseOffset + index)
+}
