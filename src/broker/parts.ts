@@ -161,8 +161,10 @@ function quorumOf(
   const { voters } = place
   const { clusterId } = directory.meta
   const requestTimeoutMs = settings.value('controller.quorum.request.timeout.ms')
-  const logDenial = oncePerNode((id) => observer.warn(deniedText(id)))
-  const logForeignVoter = oncePerNode((id) => observer.error(foreignText(id, voters.get(id)!, clusterId)))
+  const logDenial = oncePerNode((id) => observer.warn(deniedText(id), { cause: 'configuration' }))
+  const logForeignVoter = oncePerNode((id) =>
+    observer.error(foreignText(id, voters.get(id)!, clusterId), { cause: 'configuration' }),
+  )
   return new QuorumNode({
     ...{ world, observer, settings, rules: rules.quorum, directory, voters: [...voters.keys()] },
     timeouts: quorumTimeouts(settings),

@@ -190,7 +190,10 @@ export class Partitions {
    */
   deleteRecords(partition: Partition, offset: number, done: DeletionDone): void {
     const { rules, directory } = this.#options
-    deleteRecords({ partition, offset, directory, steps: rules.deletionSteps }, done)
+    deleteRecords(
+      { partition, offset, directory, steps: rules.deletionSteps, startMoved: () => this.startMoved(partition) },
+      done,
+    )
   }
 
   /** Ends the fetches that wait below the new start offset of a partition. */
@@ -235,6 +238,9 @@ export class Partitions {
 
   checkBetweenEvents(): void {
     for (const partition of this.all()) this.#check(partition)
+    // A coordinator, which watches its topic, completes all its writes of one event in the next.
+    for (const { topic } of this.#changed)
+      assert(this.#watchers.has(topic), 'each step ends by completing the operations that waited for its changes')
     this.#table.check()
     this.#followers.checkBetweenEvents()
     this.#isrChanges.check()

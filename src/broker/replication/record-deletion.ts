@@ -21,6 +21,8 @@ export interface RecordDeletion {
   readonly offset: number
   readonly directory: LogDirectory
   readonly steps: readonly DeletionStep[]
+  /** Ends the fetches that wait below the new start offset. */
+  readonly startMoved: () => void
 }
 
 /** Gets the partition's low watermark, or an error. */
@@ -47,6 +49,7 @@ function takeStep(deletion: RecordDeletion, index: number, done: DeletionDone): 
     case 'move-start':
       if (!partition.isLeader) return done({ errorCode: errorCode.NOT_LEADER_OR_FOLLOWER })
       if (offset > log.startOffset) log.moveStart(offset, 'keep')
+      deletion.startMoved()
       return next()
     case 'checkpoint-start':
       return directory.checkpointStarts((error) => {

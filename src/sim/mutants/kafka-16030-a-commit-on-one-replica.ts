@@ -14,6 +14,8 @@ export const aCommitOnOneReplica: Mutant = {
     'S17 committed positions stay',
     'S16 one partition has one owner',
     'S16 members hear what is on record',
+    // Transaction coordinators have the same rule.
+    'S12 responses agree with the transaction state',
   ],
   replace: (rules) => ({ ...rules, coordinator: { ...rules.coordinator, isCommitted: () => true } }),
 }

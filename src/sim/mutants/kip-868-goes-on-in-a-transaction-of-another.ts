@@ -13,6 +13,7 @@ export const goesOnInATransactionOfAnother: Mutant = {
     'S7 transactions end with their controller',
     'L2 everything is answered',
     'S7 answered is committed',
+    'S32 topic changes',
     'S7 shown as committed',
     'S7 metadata matching',
     'assertions of the broker hold',

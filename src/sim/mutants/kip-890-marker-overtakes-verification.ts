@@ -8,8 +8,8 @@ export const markerOvertakesVerification: Mutant = {
   story:
     'A marker is appended between the verification of a batch and its append. The batch then opens a transaction that never ends.',
   source: 'KIP-890',
-  fault: 'the response to a verification is delayed',
+  fault: 'a transaction ends during a verification',
   topology: withLateRequests(3),
-  invariants: ['S14 no orphaned transactions'],
+  invariants: ['S14 no orphaned transactions', 'assertions of the broker hold'],
   replace: (rules) => ({ ...rules, log: { ...rules.log, guardSurvivesMarker: () => true } }),
 }

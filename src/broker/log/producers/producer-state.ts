@@ -164,6 +164,8 @@ export class ProducerState {
       entry.coordinatorEpoch = marker.coordinatorEpoch
       entry.lastTimestamp = this.#rules.timestampAfterMarker(marker.timestamp, entry.lastTimestamp)
       this.verifications.marked({ producerId, producerEpoch, transactionVersion })
+      const endedEpoch = producerEpoch - Number(hasBumpedEpoch({ transactionVersion }))
+      assert(this.verifications.get(producerId, endedEpoch) === undefined, 'a verification ends with its transaction')
       return
     }
     const batch = this.#metadataOf(header)
