@@ -3,10 +3,10 @@
 import { readFileSync } from 'node:fs'
 import ts from 'typescript'
 
-/** By the declared type of a constant. They name its source, or serve to generate and shrink plans. */
+/** By the declared type of a constant. They describe it, or serve to generate and shrink plans. */
 const UNUSED_FIELDS = {
   Invariant: ['source'],
-  Mutant: ['source', 'fault', 'faultCount', 'topology', 'invariants'],
+  Mutant: ['story', 'source', 'fault', 'faultCount', 'topology', 'invariants'],
   FaultKind: ['summary', 'weight', 'draw', 'simpler'],
   Workload: ['summary', 'generate'],
   Service: ['generate'],

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { runPage } from '../../../src/reporters/html/run-page.ts'
+import { generatePlan } from '../../../src/sim/swarm/single-broker-plan.ts'
 import { shrunkFailure } from './made-up-report.ts'
 
 const EMPTY = '<body><script type="application/json" id="plan"></script><script>run()</script></body>'
@@ -13,4 +14,11 @@ test('nothing in a plan gets out of the element that it stands in', () => {
   expect(`${before}id="plan">${rest!.slice(json.length)}`).toBe(EMPTY)
   expect(json).not.toMatch(/[<>&\u2028\u2029]/)
   expect(JSON.parse(json)).toEqual(JSON.parse(JSON.stringify(plan)))
+})
+
+test('the page has the story of its mutant', () => {
+  const plan = generatePlan(1, { mutant: 'kip-580-retry-without-a-backoff' })
+  expect(runPage(`<p id="bug-story"></p>${EMPTY}`, plan)).toContain(
+    '<p id="bug-story">A producer repeats a failed batch',
+  )
 })

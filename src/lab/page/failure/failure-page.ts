@@ -7,7 +7,6 @@
  */
 
 import { asClause, sentence, storyEntries, whatIsWrong } from '../../../reporters/story.ts'
-import { mutantNamed } from '../../../sim/mutants/table.ts'
 import type { Plan } from '../../../sim/plan/plan.ts'
 import { hostNameOf } from '../../../sim/plan/topology.ts'
 import type { TimelineEntry, Violation } from '../../../sim/run/verdict.ts'
@@ -163,9 +162,7 @@ export class FailurePage {
     select.replaceChildren(
       ...run.partitions.map((name) => new Option(name, name, name === partition, name === partition)),
     )
-    const mutant = this.#plan.mutant === null ? undefined : mutantNamed(this.#plan.mutant)
-    for (const id of ['bug', 'mutant']) elementOf(id).hidden = mutant === undefined
-    elementOf('bug-story').textContent = mutant?.story ?? ''
+    for (const id of ['bug', 'mutant']) elementOf(id).hidden = this.#plan.mutant === null
     elementOf('run').textContent = `seed ${run.plan.seed}, run ${run.hash}`
     const { recording } = this.#shown!
     elementOf('show-owners').hidden = run.ownerships.length === 0
