@@ -28,6 +28,7 @@ export class MetadataRefresher {
   /** One callback per waiting caller. A caller is in the list at most once. */
   #waiting: Refreshed[] = []
   #round: Refreshed[] = []
+  #onRefreshed: (() => void) | undefined
   #isBusy = false
   #failures = 0
   #tries = 0
@@ -58,6 +59,11 @@ export class MetadataRefresher {
   refresh(done: Refreshed): void {
     this.#waiting.push(done)
     if (!this.#isBusy) this.#pause()
+  }
+
+  /** Calls `listener` after each successful round, whoever asked for it. There can be one listener. */
+  watch(listener: () => void): void {
+    this.#onRefreshed = listener
   }
 
   /** Starts a background round if the last successful one is older than `metadataMaxAgeMs`. */
@@ -106,6 +112,7 @@ export class MetadataRefresher {
           this.#lastLearntUs = this.#world.clock.monotonicUs()
           this.#lastSuccessfulRound = this.#roundsStarted
           this.#endRound(0)
+          this.#onRefreshed?.()
         } else if (refused === undefined && this.#tries < triesMax && !connections.isClosed) this.#tryNext()
         else this.#endRound(this.#failures + 1, refused)
       },

@@ -126,7 +126,10 @@ export class Sender {
       queue.check(maxInFlight)
       const { head } = queue
       if (head === undefined) continue
-      assert(this.#timerUs <= head.createdUs + deliveryTimeoutMs * 1000, 'a timer runs for the delivery timeout')
+      assert(
+        this.#timerUs <= queue.waiting[0]!.createdUs + deliveryTimeoutMs * 1000,
+        'a timer runs for the delivery timeout',
+      )
       const readyUs = head.isClosed ? head.retryAtUs : head.createdUs + lingerMs * 1000
       const isFlushed = head.ordinal < 0 && head.era < this.#accumulator.eras.current
       assert(isFlushed || readyUs <= nowUs || this.#timerUs <= readyUs, 'a timer ends each linger and each backoff')
@@ -155,7 +158,8 @@ export class Sender {
     if (refusal !== undefined) for (const batch of [...queue.waiting]) this.#fail(queue, batch, refusal)
     const batch = queue.head
     if (batch === undefined) return never
-    const expiryUs = this.#expiryUs(batch)
+    // After a gap, an older batch can wait behind the head.
+    const expiryUs = this.#expiryUs(queue.waiting[0]!)
     const readyUs = this.#readyUs(batch)
     if (readyUs > nowUs) return Math.min(readyUs, expiryUs)
     if (transaction?.admit(queue) === false) return expiryUs

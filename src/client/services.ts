@@ -44,7 +44,9 @@ export function wantedUntilUs({ settings }: Services, nowUs: number): number {
 export function openServices(world: World, settings: ClientSettings, rules: ClientRules): Services {
   const metadata = new Metadata()
   const trace = world.trace.listening ? new ClientTrace(world.trace, settings) : undefined
-  const connections = trace ? new TracedConnections(world, trace, metadata) : new Connections(world, settings, metadata)
+  const connections = trace
+    ? new TracedConnections(world, settings, metadata, trace)
+    : new Connections(world, settings, metadata)
   const refresher = new MetadataRefresher(world, settings, connections, metadata)
   return { world, settings, connections, metadata, refresher, rules, trace, isClosed: () => connections.isClosed }
 }

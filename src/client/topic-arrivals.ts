@@ -75,6 +75,10 @@ export class TopicArrivals {
     this.#settings = settings
     this.#accumulator = accumulator
     this.#place = place
+    // A round that was already running when a record arrived may bring its topic.
+    services.refresher.watch(() => {
+      for (const topic of [...this.#waiting.keys()]) if (this.#partitionCount(topic) > 0) this.#release(topic)
+    })
   }
 
   get isEmpty(): boolean {

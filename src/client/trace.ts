@@ -81,12 +81,13 @@ export interface ClientTraced {
 
 /** The trace of one set of connections: those of a producer, a consumer, a group member or the admin calls. */
 export class ClientTrace {
+  /** Without the credentials. */
   readonly settings: ClientSettings
   readonly #trace: Trace
 
   constructor(trace: Trace, settings: ClientSettings) {
     this.#trace = trace
-    this.settings = settings
+    this.settings = { ...settings, security: {} }
   }
 
   /** False once the client's process has ended. */

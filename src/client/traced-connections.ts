@@ -7,13 +7,14 @@ import type { Opened } from '../wire/connection-pool.ts'
 import type { World } from '../world/world.ts'
 import { Connections, type RequestOptions } from './connections.ts'
 import type { Metadata } from './metadata.ts'
+import type { ClientSettings } from './options.ts'
 import type { ClientTrace } from './trace.ts'
 
 export class TracedConnections extends Connections {
   readonly #trace: ClientTrace
 
-  constructor(world: World, trace: ClientTrace, metadata: Metadata) {
-    super(world, trace.settings, metadata)
+  constructor(world: World, settings: ClientSettings, metadata: Metadata, trace: ClientTrace) {
+    super(world, settings, metadata)
     this.#trace = trace
   }
 

@@ -47,7 +47,9 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
   const [logsMin, logsMax] = !workload.writesRecords ? [0, 0] : isAlone ? [2, 4] : [0, 1]
   const logs = choose.several('logs', logsMin, logsMax, (each) => drawRequest(each, 'log-inspector', SCRATCH_LOG))
   const clients = clientCallsFor(draft).flatMap((api) =>
-    choose.several(api, isAlone ? 1 : 0, isAlone ? 2 : 1, (each) => drawRequest(each, 'client-inspector', api)),
+    choose.several(api, isAlone || api === 'scratch-records' ? 1 : 0, isAlone ? 2 : 1, (each) =>
+      drawRequest(each, 'client-inspector', api),
+    ),
   )
   const firstId = Math.max(...operations.map(({ id }) => id)) + 1
   const common = { kind: REQUEST_KIND, topic: '', partition: 0, count: 1 }

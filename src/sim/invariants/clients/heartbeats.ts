@@ -12,6 +12,8 @@ export const heartbeats: Invariant = {
     ClientTick(_, { client }) {
       const { member, name, calls, isClosed } = client
       if (member?.session === undefined || member.isLeaving || member.mayHaveLeft || calls.size > 0 || isClosed) return
+      // A classic member matches its pattern against fresh metadata before it sends JoinGroup.
+      if (member.joined !== undefined && member.settings.pattern !== null && hasCauseToJoin(client)) return
       const { heartbeatUs, intervalMs } = member.session
       const ms = client.ranForMs(heartbeatUs)
       return (

@@ -18,9 +18,8 @@ export const retries: Invariant = {
       if (isClosed) return `${name} sent a ${attempt.api.name} request after it was closed`
       if (producer) return checkEach(producer.batches, ({ sends: [first] }) => first && checkSend(client, first))
       return checkEach(consumer?.positionsOf(attempt) ?? [], (position) => {
-        const failure = consumer!.fetches.get(attempt)!.assignment.get(position.name)?.failure
-        const isRetry =
-          failure && failure.atUs <= attempt.startedUs && (failure.code === undefined || isTransient(failure.code))
+        const failure = consumer!.fetches.get(attempt)!.expected.get(position.name)?.failure
+        const isRetry = failure && (failure.code === undefined || isTransient(failure.code))
         return isRetry ? checkPause(client, `a fetch of ${position.name}`, failure.atUs) : undefined
       })
     },

@@ -17,6 +17,7 @@ export interface NextFetch {
   readonly offsets: readonly number[]
   /** Undefined if the fetch may omit it, because it follows a lookup or goes to a follower. */
   readonly lastEpoch: number | undefined
+  readonly failure: ReadPartition['failure']
 }
 
 export class ReadPartition {
@@ -53,7 +54,7 @@ export class ReadPartition {
 
   get nextFetch(): NextFetch {
     const isOptional = this.isSeeking || this.readReplica !== undefined
-    return { offsets: [...this.offsets], lastEpoch: isOptional ? undefined : this.lastEpoch }
+    return { offsets: [...this.offsets], lastEpoch: isOptional ? undefined : this.lastEpoch, failure: this.failure }
   }
 
   applyLookup(timestamp: number, offset: number): void {

@@ -15,7 +15,7 @@ export async function readRecords({ world, client, dice, partitions }: ScratchTo
       consumer.assign(
         partitions.slice(dice.below(2)).map((one) => ({ ...one, from: dice.mostly('earliest', points, 2) })),
       )
-    if (dice.oneIn(12)) await client.deleteRecords(dice.pick(partitions))
+    if (dice.oneIn(9)) await client.deleteRecords(dice.pick(partitions))
     const { kind } = await consumer.poll(dice.pick([0, 50, 300]))
     mustAssign = dice.oneIn(kind === 'failed' ? 2 : 7)
   }

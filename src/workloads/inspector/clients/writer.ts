@@ -1,6 +1,5 @@
 /** Sends records with random options, without waiting for one burst before the next. Some exceed a limit or have no destination. */
 
-import type { ProducerOptions } from '../../../client/options.ts'
 import type { Producer } from '../../../client/producer.ts'
 import { sleep } from '../../../world/sleep.ts'
 import type { Dice } from '../dice.ts'
@@ -9,7 +8,7 @@ import type { ScratchTopic } from './scratch-topic.ts'
 
 export async function writeRecords(scratch: ScratchTopic): Promise<void> {
   const { client, dice } = scratch
-  const acks = dice.mostly<ProducerOptions['acks'] & {}>('all', [0, 1])
+  const acks = dice.pick(['all', 'all', 'all', 1, 1, 0] as const)
   const producer = client.producer({ ...drawLimits(dice), acks, failsInOrder: dice.oneIn(3) })
   for (let bursts = 5; bursts > 0; bursts--) await sendBurst(scratch, producer, 12)
   if (dice.oneIn(2)) await producer.flush()
