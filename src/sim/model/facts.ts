@@ -21,7 +21,7 @@ import type { CommittedPartition } from './metadata/cluster-state.ts'
 import type { Replica } from './nodes/replica.ts'
 import type { LeaderFact } from './partitions/leaderships.ts'
 import type { PartitionLog } from './partitions/partition-log.ts'
-import type { SecurityFact, TenantGaveUp } from './security/sessions.ts'
+import type { SecurityFact, TenantWaited } from './security/sessions.ts'
 import type { TransactionFact } from './transactions/facts.ts'
 
 /** The trace events about one replica, or about a node's copy of the metadata log. */
@@ -110,7 +110,7 @@ type DerivedFact =
 
 /** What machines outside the cluster observe. */
 export type OutsideFact =
-  | TenantGaveUp
+  | TenantWaited
   | (Restoration & { readonly type: 'BackupRestored' })
   | (LogRestoration & { readonly type: 'LogRestored' })
   | (Rejection & { readonly type: 'InvalidRequestAnswered' })

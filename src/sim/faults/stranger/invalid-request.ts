@@ -27,6 +27,7 @@ export interface LedPartition {
   readonly topicId: Uuid
   readonly index: number
   readonly leader: number
+  readonly replicas: readonly number[]
   readonly brokerEpoch: number
   readonly leaderEpoch: number
   readonly partitionEpoch: number

@@ -19,9 +19,16 @@ function creation(expected: ErrorCode, ...flaws: readonly object[]) {
 }
 
 /** Each entry is the index of a partition and its replicas. */
-function manualCreation(expected: ErrorCode, lists: (leader: number) => readonly (readonly number[])[], flaw = {}) {
-  return partitionRequest(apis.createTopics, expected, ({ leader }) => {
-    const assignments = lists(leader).map(([partitionIndex = 0, ...brokerIds]) => ({ partitionIndex, brokerIds }))
+function manualCreation(
+  expected: ErrorCode,
+  lists: (leader: number, others: readonly number[]) => readonly (readonly number[])[],
+  flaw = {},
+) {
+  return partitionRequest(apis.createTopics, expected, ({ leader, replicas }) => {
+    const assignments = lists(
+      leader,
+      replicas.filter((id) => id !== leader),
+    ).map(([partitionIndex = 0, ...brokerIds]) => ({ partitionIndex, brokerIds }))
     const topic = { ...newTopic, numPartitions: -1, replicationFactor: -1, assignments, ...flaw }
     return { topics: [topic], timeoutMs, validateOnly: true }
   })
@@ -85,6 +92,10 @@ export const topicRequests = {
   'assignment-with-unknown-broker': manualCreation(INVALID_REPLICA_ASSIGNMENT, (id) => [[0, id, UNKNOWN_NODE]]),
   'assignment-with-repeated-broker': manualCreation(INVALID_REPLICA_ASSIGNMENT, (id) => [[0, id, id]]),
   'assignment-with-repeated-partition': manualCreation(INVALID_REPLICA_ASSIGNMENT, (id) => Array(2).fill([0, id])),
+  'assignment-with-unequal-lengths': manualCreation(INVALID_REPLICA_ASSIGNMENT, (id, [other = UNKNOWN_NODE]) => [
+    [0, id],
+    [1, id, other],
+  ]),
   'assignment-with-gap': manualCreation(INVALID_REPLICA_ASSIGNMENT, (id) => [[1, id]]),
   'partitions-of-unknown-topic': growth(UNKNOWN_TOPIC_OR_PARTITION, { name: UNKNOWN_TOPIC }),
   'partitions-twice': growth(INVALID_REQUEST, {}, {}),
@@ -102,7 +113,7 @@ export const topicRequests = {
   'election-of-unknown-topic': election(UNKNOWN_TOPIC_OR_PARTITION, {
     topicPartitions: [{ topic: UNKNOWN_TOPIC, partitions: [0] }],
   }),
-  'election-of-unknown-type': election(INVALID_REQUEST, { electionType: 2 }),
+  'election-of-unknown-type': election(INVALID_REQUEST, { electionType: 2, topicPartitions: [] }),
   'election-past-its-deadline': election(REQUEST_TIMED_OUT, { electionType: 2, timeoutMs: -1 }),
   'move-of-unknown-partition': move(UNKNOWN_TOPIC_OR_PARTITION, () => ({ partitionIndex: UNKNOWN_PARTITION })),
   'move-to-nobody': move(INVALID_REPLICA_ASSIGNMENT, () => ({})),

@@ -5,8 +5,11 @@ import { checkEach, type Invariant } from '../invariant.ts'
 
 type Body = FactOf<'AlterPartitionRequest'>['body']
 
+/** The proposal is based on an older state of the partition, so its leader must wait for the metadata. */
+const OUTDATED: readonly number[] = [errorCode.FENCED_LEADER_EPOCH, errorCode.INVALID_UPDATE_VERSION]
+
 /**
- * The state has the proposals that the last response on each connection has committed. A broker has one such request in flight and
+ * The state has the proposals that the last response on each connection has committed or found outdated. A broker has one such request in flight and
  * gives up a connection together with its request, unless the controller changes. So another request on the same connection shows
  * that it got the response.
  */
@@ -15,7 +18,7 @@ export const isrResultsAreUsed: Invariant<
 > = {
   name: 'S21 committed ISR changes are not repeated',
   statement:
-    'A leader that has received the new partition epoch for its ISR change does not propose that change again.',
+    'A leader that has received the new partition epoch for its ISR change, or has learned that its state is outdated, does not propose that change again.',
   source: 'KIP-497',
   initial: () => new Map(),
   on: {
@@ -27,8 +30,9 @@ export const isrResultsAreUsed: Invariant<
           (result) =>
             result.topicId === topicId &&
             result.partitionIndex === partitionIndex &&
-            result.errorCode === errorCode.NONE &&
-            result.partitionEpoch > partitionEpoch,
+            (result.errorCode === errorCode.NONE
+              ? result.partitionEpoch > partitionEpoch
+              : OUTDATED.includes(result.errorCode)),
         )
       const keys = new Set(proposalsIn(request.body).filter(isCommitted).map(keyOf))
       committed.set(request.connection, { request, keys })
@@ -39,7 +43,7 @@ export const isrResultsAreUsed: Invariant<
       return checkEach(proposalsIn(body), (proposal) => {
         if (!known.keys.has(keyOf(proposal))) return true
         const partition = `${topicNames.get(proposal.topicId)}-${proposal.partitionIndex}`
-        const message = `node ${body.brokerId} repeats its ISR change of ${partition} in partition epoch ${proposal.partitionEpoch}, although the controller has confirmed it`
+        const message = `node ${body.brokerId} repeats its ISR change of ${partition} in partition epoch ${proposal.partitionEpoch}, although the controller has decided it`
         return { message, partition }
       })
     },

@@ -2,7 +2,6 @@ import { apis } from '../../../protocol/apis.ts'
 import type { ProduceRequest } from '../../../protocol/messages/00-produce.ts'
 import type { FetchRequest, FetchResponse } from '../../../protocol/messages/01-fetch.ts'
 import { isTenant } from '../../facts/tenants.ts'
-import { EVERYTHING } from '../../model/clock.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
@@ -14,6 +13,8 @@ import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 const REQUEST_PERCENT = 0.0025
 /** More network hops than a request and its response need. */
 const HOPS = 100
+/** More than the requests that a tenant reports may wait. None of them needs a sync. */
+const PROMPT_US = 400_000
 
 type Served = FactOf<'Served'>
 
@@ -53,17 +54,24 @@ export const quotasAreEnforced: Invariant<State> = {
   },
 }
 
-export const mutingEnds: Invariant = {
+/** The state has the machine of each tenant. */
+export const mutingEnds: Invariant<Map<string | null, number>> = {
   name: 'L9 muting ends',
   statement: 'A throttled client is served again when its throttle time is over.',
   source: 'KIP-219',
   kind: 'liveness',
+  initial: () => new Map(),
   on: {
-    Served: (_, { request }) => isTenant(request.clientId) || undefined,
-    TenantGaveUp(_, { node: id, tenant, connectedUs, throttleMs, overdueMs }, model) {
+    Served(machines, { request: { clientId, client } }) {
+      if (!isTenant(clientId)) return undefined
+      machines.set(clientId, client)
+      return true
+    },
+    TenantWaited(machines, { node: id, tenant, sinceUs, throttleMs, overdueMs }, model) {
       const node = model.node(id)
-      if (node.quietSinceUs(EVERYTHING) > connectedUs || !node.isServing) return undefined
-      if (overdueMs * 1000 <= node.slackUs + HOPS * model.latencyUs) return undefined
+      const linkUs = model.clock.linkQuietSinceUs(id, machines.get(tenant) ?? id)
+      if (Math.max(node.quietSinceUs(), linkUs) > sinceUs || !node.isServing) return undefined
+      if (overdueMs * 1000 <= PROMPT_US + node.momentUs + HOPS * model.latencyUs) return undefined
       return `${node.name} throttled ${tenant} for ${throttleMs} ms, but has not served it ${overdueMs} ms after that`
     },
   },

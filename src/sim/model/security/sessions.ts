@@ -49,10 +49,11 @@ export type SecurityFact =
     })
 
 /** A tenant has had no response for a while, although its connection is open and its throttle time is over. */
-export interface TenantGaveUp extends AtNode {
-  readonly type: 'TenantGaveUp'
+export interface TenantWaited extends AtNode {
+  readonly type: 'TenantWaited'
   readonly tenant: string
-  readonly connectedUs: number
+  /** When it sent the request that was throttled. */
+  readonly sinceUs: number
   readonly throttleMs: number
   /** How much longer than the throttle time it has waited. */
   readonly overdueMs: number
@@ -90,7 +91,10 @@ export class Sessions {
     const model = this.#model
     const own = model.node(request.server).imageEnd
     const ofControllers = Math.min(...model.voters.map((id) => model.node(id).imageEnd))
-    this.#sent.set(request, { own, ofControllers, committed: model.metadata.endOffset })
+    // As in Kafka, a deposed controller that has not resigned yet answers from its own state if a request changes nothing there.
+    const active = model.nodes.filter(({ id }) => model.controllers.termAt(id) !== undefined)
+    const committed = Math.min(model.metadata.endOffset, ...active.map(({ deliveredEnd }) => deliveredEnd))
+    this.#sent.set(request, { own, ofControllers, committed })
   }
 
   applyResponse({ request, body }: SeenResponse, isFromClient: boolean): void {

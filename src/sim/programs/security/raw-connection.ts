@@ -33,7 +33,7 @@ export class RawConnection {
   readonly #machine: Machine
   readonly #connection: Connection
   #correlationId = 0
-  #state: 'connecting' | 'open' | 'closed' | 'timed-out' = 'connecting'
+  #state: 'connecting' | 'open' | 'closed' = 'connecting'
   /** Receives the next frame, or nothing when the connection has opened or closed. */
   #waiting: ((frame?: Uint8Array) => void) | undefined
 
@@ -60,11 +60,6 @@ export class RawConnection {
     const result = await use(connection)
     connection.close()
     return result
-  }
-
-  /** Whether it was closed by this side, because a response did not come. */
-  get hasTimedOut(): boolean {
-    return this.#state === 'timed-out'
   }
 
   /** Returns whether the broker has accepted the credentials. */
@@ -96,9 +91,9 @@ export class RawConnection {
     )
   }
 
-  close(state: 'closed' | 'timed-out' = 'closed'): void {
-    if (this.#state !== 'connecting' && this.#state !== 'open') return
-    this.#state = state
+  close(): void {
+    if (this.#state === 'closed') return
+    this.#state = 'closed'
     this.#connection.reset()
     this.#notify()
   }
@@ -114,7 +109,7 @@ export class RawConnection {
   }
 
   #wait(waitMs: number, done: (frame?: Uint8Array) => void): void {
-    const timer = this.#machine.world.clock.setTimer(waitMs * 1000, () => this.close('timed-out'))
+    const timer = this.#machine.world.clock.setTimer(waitMs * 1000, () => this.close())
     this.#waiting = (frame) => {
       timer.cancel()
       done(frame)

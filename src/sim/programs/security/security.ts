@@ -39,9 +39,9 @@ async function runTenant(machine: Machine, { plan, nowUs }: ProgramContext, mode
   await Promise.all(
     own.map(async (step) => {
       await machine.sleepUntil(step.atMs)
-      const at = { type: 'TenantGaveUp', node: step.broker, tenant: step.tenant, connectedUs: nowUs() } as const
+      const at = { type: 'TenantWaited', node: step.broker, tenant: step.tenant } as const
       await RawConnection.use(machine, { host: hostNameOf(plan, step.broker), port: BROKER_PORT }, (connection) =>
-        visit(step, { machine, connection, readable, gaveUp: (wait) => model.apply({ ...at, ...wait }) }),
+        visit(step, { machine, connection, readable, nowUs, stillWaits: (wait) => model.apply({ ...at, ...wait }) }),
       )
     }),
   )

@@ -4,7 +4,7 @@ import { encodeBatch } from '../../../protocol/record-batch-encode.ts'
 import { outcomeOf } from '../../../protocol/response-outcome.ts'
 import type { ClientSasl } from '../../../wire/sasl/client-sasl.ts'
 import { bytesOfText, toBase64Url } from '../../../wire/sasl/text.ts'
-import type { TenantGaveUp } from '../../model/security/sessions.ts'
+import type { TenantWaited } from '../../model/security/sessions.ts'
 import { FIRST_PASSWORD, TENANT_USERS, type Visit } from '../../plan/security.ts'
 import type { Machine } from '../program.ts'
 import { probes, type Target } from './probes.ts'
@@ -17,6 +17,8 @@ export const requestNames = [...Object.keys(probes), 'Reauthenticate', 'Reauthen
 const THROTTLED_MS_MAX = 2500
 /** Other requests may wait for a controller or a coordinator. */
 const PROMPT_REQUESTS = ['Produce', 'Fetch', 'ListOffsets', 'Metadata', 'DescribeProducers', 'DescribeConfigs']
+/** How often a tenant reports that it is still muted. A fault may end the wait long before its timeout. */
+const REPORT_EVERY_MS = 300
 const TOKEN_SECONDS = 2
 const VALUE_BYTES = 450
 
@@ -25,7 +27,8 @@ export interface Surroundings {
   readonly connection: RawConnection
   /** A topic of the workload. */
   readonly readable: string
-  gaveUp(fact: Pick<TenantGaveUp, 'throttleMs' | 'overdueMs'>): void
+  nowUs(): number
+  stillWaits(fact: Pick<TenantWaited, 'sinceUs' | 'throttleMs' | 'overdueMs'>): void
 }
 
 export async function visit({ login, requests, resource, pauseMs }: Visit, around: Surroundings): Promise<void> {
@@ -36,7 +39,7 @@ export async function visit({ login, requests, resource, pauseMs }: Visit, aroun
     machine.world.codecs.crc32c,
   )
   let target: Target = { name: resource, readable, records, sessionId: 0, sessionEpoch: 0 }
-  let [throttleMs, throttledMs] = [0, 0]
+  let [throttleMs, throttledMs, sentUs] = [0, 0, 0]
   // It sends its requests even if the login fails.
   if (login !== undefined) await logIn(around, login)
   for (const name of requests) {
@@ -47,10 +50,12 @@ export async function visit({ login, requests, resource, pauseMs }: Visit, aroun
       throttleMs = 0
       continue
     }
+    const stopReports =
+      PROMPT_REQUESTS.includes(name) && throttleMs > 0 ? reportWait(around, sentUs, throttleMs) : undefined
+    sentUs = around.nowUs()
     const response = await connection.request(probe(target), throttleMs + WAIT_MS)
+    stopReports?.()
     machine.log(`sends ${name} about ${name === 'Fetch' ? readable : resource}: ${outcomeOf(response)}`)
-    if (connection.hasTimedOut && PROMPT_REQUESTS.includes(name) && throttleMs > 0)
-      around.gaveUp({ throttleMs, overdueMs: WAIT_MS })
     if (response === undefined) return
     const { throttleTimeMs = 0, sessionId = 0 } = response as { throttleTimeMs?: number; sessionId?: number }
     if (name === 'Fetch') target = { ...target, sessionId, sessionEpoch: sessionId === 0 ? 0 : target.sessionEpoch + 1 }
@@ -58,6 +63,19 @@ export async function visit({ login, requests, resource, pauseMs }: Visit, aroun
     throttledMs += throttleMs
     if (throttledMs > THROTTLED_MS_MAX) return
     if (pauseMs > 0) await machine.sleep(pauseMs)
+  }
+}
+
+/** Returns the function that ends the reports. */
+function reportWait({ machine, stillWaits }: Surroundings, sinceUs: number, throttleMs: number): () => void {
+  const timers = Array.from({ length: WAIT_MS / REPORT_EVERY_MS }, (_, index) => {
+    const overdueMs = (index + 1) * REPORT_EVERY_MS
+    return machine.world.clock.setTimer((throttleMs + overdueMs) * 1000, () =>
+      stillWaits({ sinceUs, throttleMs, overdueMs }),
+    )
+  })
+  return () => {
+    for (const timer of timers) timer.cancel()
   }
 }
 

@@ -17,7 +17,7 @@ export const groupsAreStoredAsTheyAre: Invariant = {
   on: {
     GroupWritten: (_, fact) => {
       const { group, before, after } = fact
-      if (after.consumer !== before.consumer) return inGroup(fact, leftoverIn(fact))
+      if (after.consumer !== before.consumer) return inGroup(fact, leftoverIn(fact) ?? repetitionIn(fact))
       if (after.classic === undefined || after.classic === before.classic) return undefined
       const problem = differenceOf(
         group.classic === undefined ? { generation: 0, members: [] } : recordOf(group.classic),
@@ -98,6 +98,17 @@ function subscriberOf(call: Call<'JoinGroup' | 'ConsumerGroupHeartbeat'>, earlie
     subscribedTopicRegex: body.subscribedTopicRegex ?? earlier?.subscribedTopicRegex,
     serverAssignor: body.serverAssignor ?? earlier?.serverAssignor,
   }
+}
+
+/** Otherwise every heartbeat could cost a write. */
+function repetitionIn({ before, records, call }: FactOf<'GroupWritten'>): string | undefined {
+  if (call?.api !== 'ConsumerGroupHeartbeat' || call.body.memberEpoch <= 0) return undefined
+  const { memberId } = call.body
+  const stored = JSON.stringify(before.consumer?.members.get(memberId)?.subscriber)
+  const isRepeated = records.some(
+    ({ record }) => record.type === 'ConsumerGroupMemberMetadata' && JSON.stringify(record.value) === stored,
+  )
+  return isRepeated ? `the metadata of ${memberId} is written again, although it has not changed` : undefined
 }
 
 /** Compaction keeps every record that has no tombstone. */
