@@ -226,6 +226,11 @@ export class ConsumerMembership implements Membership {
   }
 
   #goOn(): void {
+    if (this.#state === 'outside') {
+      // A heartbeat would join the group again, and nobody would read the partitions that it gets.
+      this.#mustAskAgain = false
+      for (const done of this.#waiting.splice(0)) done(undefined)
+    }
     if (this.#mustAskAgain && !this.#isAsking) this.#ask()
     if (this.#state !== 'inside' || this.#isAsking) return
     this.#stopTimer()
