@@ -444,6 +444,14 @@ describe('a follower', () => {
     expect(partition.log.epochs.entries.at(-1)).toEqual({ epoch: 5, startOffset: 1 })
   })
 
+  it('that restarts its log resets its high watermark, even if the first batch reaches past it', async () => {
+    for (const baseOffset of [0, 1]) partition.asFollower.append(batchOf({ baseOffset, leaderEpoch: 4 }))
+    partition.asFollower.learnFromLeader(2, 0)
+    partition.asFollower.truncate({ beginAt: 1, first: batchOf({ baseOffset: 1, leaderEpoch: 4 }) })
+    await machine.runAll()
+    expect([partition.log.endOffset, partition.highWatermark]).toEqual([2, 1])
+  })
+
   it('that is removed while it cuts its log lets go of it afterwards', async () => {
     partition.asFollower.append(batchOf({ leaderEpoch: 4 }))
     partition.asFollower.truncate({ endOffset: 0 })
