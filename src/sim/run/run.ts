@@ -293,6 +293,7 @@ export class Run implements RunContext {
   #nodeFailed(node: number, error: unknown): void {
     const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
     const who = isCluster(this.plan) ? `node ${node}: ` : ''
+    this.timeline?.addFailedRequest(node)
     if (!this.#byNode.has(node) && node !== SPARE.id) this.violated('simulator', 'clients do not throw', message)
     else if (error instanceof AssertionFailed) this.violated('safety', 'assertions of the broker hold', who + message)
     else this.violated('safety', 'the broker does not throw', who + message)

@@ -2,12 +2,13 @@
 
 import { OFFSETS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
 import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
+import { apiByKey } from '../../protocol/apis.ts'
 import { outcomeOf, throttlingOf } from '../../protocol/response-outcome.ts'
 import type { Operation } from '../../workloads/history/operation.ts'
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import { describeFault } from '../faults/describe.ts'
 import { isClientFact } from '../model/clients/clients.ts'
-import type { Fact, Listeners } from '../model/facts.ts'
+import type { Fact, FactOf, Listeners } from '../model/facts.ts'
 import type { Model } from '../model/model.ts'
 import type { Fault } from '../plan/plan.ts'
 import { clientLines } from './client-lines.ts'
@@ -58,6 +59,8 @@ export class Timeline {
   readonly #waits = new Waits()
   /** The last fact that has entries, or its request if it is a response. */
   #described: { readonly subject: object; readonly entries: TimelineEntry[] } = { subject: {}, entries: [] }
+  /** The last request that a node has started to handle. */
+  #handled: { readonly event: number; readonly fact: FactOf<'RequestStarted'> } | undefined
 
   constructor(options: TimelineOptions) {
     this.#options = options
@@ -72,6 +75,9 @@ export class Timeline {
     for (const narration of narrations) model.listen(this.#listenersOf(narration, model))
     model.listen(this.#waits.listeners)
     model.listen({
+      RequestStarted: (fact) => {
+        this.#handled = { event: this.#options.moment().event, fact }
+      },
       MetadataBatchCommitted: ({ type, records }) => {
         for (const line of metadataLines(records, model.metadata, model))
           this.add('metadata', line, line.partition ? 'Partition' : type)
@@ -112,6 +118,18 @@ export class Timeline {
     const asked = `${request.api.name}${ageMs === 0 ? '' : `, sent ${ageMs} ms earlier`}`
     const what = `responds to ${nameOf(request.client)}: ${asked}: ${outcomeOf(body)}`
     this.add(nameOf(request.server), { what, kind: 'judged' }, 'JudgedResponse')
+  }
+
+  /** Adds the request during which a node has thrown an error, if there is one. */
+  addFailedRequest(node: number): void {
+    const { moment, nameOf } = this.#options
+    if (this.#handled?.event !== moment().event || this.#handled.fact.node !== node) return
+    const { api, clientId, type } = this.#handled.fact
+    this.add(
+      nameOf(node),
+      { what: `fails while it handles ${apiByKey(api)?.name} from ${clientId}`, kind: 'judged' },
+      type,
+    )
   }
 
   /** Inserts a client's operation at its time. Histories are checked only at the end of a run. */
