@@ -29,6 +29,11 @@ export const flushes: Invariant<WeakMap<Client, Flushes>> = {
       const { before, started } = all.get(client)!
       before.set(record, started)
     },
+    // A later record that shares a batch with an earlier one is waited for, even if the batch is split.
+    BatchEncoded(all, { client, records }) {
+      const { before } = all.get(client)!
+      for (const record of records) before.set(record, before.get(records[0]!)!)
+    },
     SendEnded(all, { client, record }) {
       const { before, ended, endedUs } = all.get(client)!
       // A flush may be reported just before the last of its sends.

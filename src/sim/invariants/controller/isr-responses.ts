@@ -40,7 +40,7 @@ export const isrResponses: Invariant = {
 type Asked = Proposal & { readonly brokerId: number; readonly topicId: Uuid }
 
 function resultProblem(
-  { term, states, committed }: FactOf<'ControllerResponded'>,
+  { term, request, states, committed }: FactOf<'ControllerResponded'>,
   asked: Asked,
   result: Result | undefined,
 ): string | undefined {
@@ -51,7 +51,7 @@ function resultProblem(
   // A broker leaves its ISRs in slices, and is fenced in the last one. It must not join another ISR meanwhile.
   const addsLeaving = (state: PastState) =>
     without(proposedIsr(asked), state.partition(asked.topicId, asked.partitionIndex)?.isr ?? []).some(
-      (id) => term.mayRemove(state, id) || !states.at(-1)!.isActive(id),
+      (id) => request.fenceable.includes(id) || term.mayRemove(state, id) || !states.at(-1)!.isActive(id),
     )
   if (expected.includes(errorCode.NONE) && states.some(addsLeaving)) expected.push(errorCode.INELIGIBLE_REPLICA)
   if (!expected.includes(code === errorCode.NEW_LEADER_ELECTED ? errorCode.NONE : code)) {

@@ -1,6 +1,7 @@
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
+import { batchBytes, LOG_OVERHEAD } from '../../../protocol/record-batch.ts'
 import type { AtReplica, FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
@@ -196,16 +197,29 @@ function completedByCondition(response: Response, model: Model): string | undefi
     )
     return isAcknowledged ? 'a produce whose records are acknowledged' : undefined
   }
-  const { minBytes, maxBytes } = response.request.body
+  const { minBytes, maxBytes, topics } = response.request.body
   let bytes = 0
-  for (const { topicId, partitions } of response.body.responses) {
+  for (const { topic, topicId, partitions } of response.body.responses) {
+    const requested = topics.find((one) => one.topic === topic && one.topicId === topicId)?.partitions
     for (const { partitionIndex, errorCode: code, divergingEpoch, records } of partitions) {
       // A fetch is woken when the replica of a deleted topic is removed. It may time out before that, and see the deletion.
       if (code !== errorCode.NONE && model.node(response.node).isAboutToRemove(topicId, partitionIndex)) continue
       if (code !== errorCode.NONE) return 'a fetch that returns an error'
       if (divergingEpoch.endOffset >= 0) return 'a fetch with a diverging epoch'
-      bytes += records?.length ?? 0
+      bytes += countedBytes(
+        records,
+        requested?.find(({ partition }) => partition === partitionIndex)?.partitionMaxBytes,
+      )
     }
   }
   return bytes > 0 && bytes >= Math.min(minBytes, maxBytes) ? 'a fetch with enough records available' : undefined
+}
+
+/**
+ * As in Kafka, a partition counts towards `minBytes` only up to its limit, which a first batch may exceed. An incremental
+ * fetch may not repeat the limit.
+ */
+function countedBytes(records: Uint8Array | null, limit = 1): number {
+  if (records === null || records.length < LOG_OVERHEAD) return records?.length ?? 0
+  return batchBytes(records, 0) === records.length ? Math.min(records.length, limit) : records.length
 }

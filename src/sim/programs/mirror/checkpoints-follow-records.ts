@@ -4,6 +4,7 @@ import { decodeCheckpoint } from '../../../mirror/records.ts'
 import { partitionName } from '../../../mirror/topic-names.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import { checkEach, type Invariant } from '../../invariants/invariant.ts'
+import type { FactOf } from '../../model/facts.ts'
 import { isCheckpoints } from './cluster-content.ts'
 
 /** The state is the highest end offset that any replica of each partition has had. */
@@ -13,9 +14,11 @@ export const checkpointsFollowRecords: Invariant<Map<string, number>> = {
   source: 'KAFKA-12468',
   initial: () => new Map(),
   on: {
-    BatchAppended(ends, { replica: { name }, batch }) {
-      ends.set(name, Math.max(ends.get(name) ?? 0, batch.header.lastOffset + 1))
-      if (!isCheckpoints(name)) return undefined
+    BatchRecovered: noteEnd,
+    BatchAppended(ends, fact) {
+      const { replica, batch } = fact
+      noteEnd(ends, fact)
+      if (!isCheckpoints(replica.name)) return undefined
       return checkEach(decodeRecords(batch.bytes, 0), (record) => {
         const checkpoint = decodeCheckpoint(record)!
         const { group, downstream: offset } = checkpoint
@@ -26,4 +29,11 @@ export const checkpointsFollowRecords: Invariant<Map<string, number>> = {
       })
     },
   },
+}
+
+function noteEnd(
+  ends: Map<string, number>,
+  { replica: { name }, batch }: FactOf<'BatchAppended' | 'BatchRecovered'>,
+): void {
+  ends.set(name, Math.max(ends.get(name) ?? 0, batch.header.lastOffset + 1))
 }
