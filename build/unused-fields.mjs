@@ -3,19 +3,20 @@
 import { readFileSync } from 'node:fs'
 import ts from 'typescript'
 
-/** By the declared type of a constant. They describe it, or serve to generate and shrink plans. */
+/** By the declared type of a constant, or of the entries of a table. They describe it, or serve to generate and shrink plans. */
 const UNUSED_FIELDS = {
   Invariant: ['source'],
   Mutant: ['story', 'source', 'fault', 'faultCount', 'topology', 'invariants'],
   FaultKind: ['summary', 'weight', 'draw', 'simpler'],
   Workload: ['summary', 'generate'],
+  NamedState: ['description'],
   Service: ['generate'],
 }
 
 export const withoutUnusedFields = {
   name: 'without-unused-fields',
   setup(bundler) {
-    bundler.onLoad({ filter: /[/\\]src[/\\](sim|workloads)[/\\].*\.ts$/ }, ({ path }) => ({
+    bundler.onLoad({ filter: /[/\\]src[/\\](sim|workloads|broker[/\\]observe)[/\\].*\.ts$/ }, ({ path }) => ({
       contents: withoutFields(path, readFileSync(path, 'utf8')),
       loader: 'ts',
     }))
@@ -33,6 +34,12 @@ function withoutFields(path, text) {
 }
 
 function unusedFieldsOf({ type, initializer }) {
+  if (initializer !== undefined && ts.isSatisfiesExpression(initializer)) {
+    // `{ … } as const satisfies Readonly<Record<string, Entry>>`
+    const entryType = initializer.type.typeArguments?.[0]?.typeArguments?.[1]
+    const entries = initializer.expression.expression?.properties ?? []
+    return entries.flatMap((entry) => unusedFieldsOf({ type: entryType, initializer: entry.initializer }))
+  }
   const unused = UNUSED_FIELDS[type?.typeName?.text] ?? []
   return initializer?.properties?.filter(({ name }) => unused.includes(name?.text)) ?? []
 }

@@ -8,7 +8,7 @@ export const commitOutcomes: Invariant = {
   on: {
     CommitEnded(_, { client: { name, member }, outcome }) {
       const { started, attempts } = member!.commits
-      // The requests of concurrent commits cannot be told apart.
+      // The requests of concurrent commits cannot be distinguished.
       if (started > 1) return
       const isAccepted = attempts.some(({ hasFailed }) => !hasFailed)
       if (outcome.kind === 'ok')

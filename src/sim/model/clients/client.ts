@@ -19,7 +19,7 @@ export type Client = View<ClientState>
 
 export interface PendingCall extends TracedCall {
   readonly startedUs: number
-  /** Its requests so far. Undefined once it has overlapped a call of the same API, because theirs cannot be told apart. */
+  /** Its requests so far. Undefined once it has overlapped a call of the same API, because theirs cannot be distinguished. */
   attempts: Attempt[] | undefined
 }
 
