@@ -5,10 +5,11 @@
 
 import ts from 'typescript'
 
-const DIAGNOSTIC_FILE = /(-lines|-reporter|-check|\/check-[\w-]+)\.ts$/
-const DIAGNOSTIC_FUNCTION = /^#?(traceRole|warn\w*|say\w*|whyDeleted)$/
+const DIAGNOSTIC_FILE = /(-lines|-reporter|-check|\/check-[\w-]+|\/trace|\/traced-connections)\.ts$/
+const DIAGNOSTIC_FUNCTION = /^#?(traceRole|traced|warn\w*|say\w*|whyDeleted)$/
 const DIAGNOSTIC_CALLS = [
   /^(assert|reported)\(/,
+  /^[\w.#]*(trace\??\.(emit|startCall)|traceEnd\?\.)\(/,
   /^[\w.#?]*(observer|reporter|lines|complaints)\??\.(tell|enter|report|info|warn|error|written)\(/i,
   /^[\w.#?]*\b(check\(\)|checkIfEnabled\(|traceRole\(|warn\w*\()/,
 ]
