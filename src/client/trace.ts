@@ -29,19 +29,22 @@ export interface TracedCall {
   readonly timeoutMs: number
 }
 
+/** Without the message, which may quote a user name into which a password was typed. */
+export type TracedError = Pick<WireError, 'code' | 'sent'>
+
 type Polled = { readonly kind: 'records'; readonly records: readonly ConsumedRecord[] } | Failure
 
 type Rebalanced = { readonly kind: 'assigned' | 'revoking' | 'lost'; readonly partitions: readonly TopicPartition[] }
 
 interface Events {
   ConnectionAwaited: object
-  ConnectionWaitEnded: { error: WireError | undefined }
+  ConnectionWaitEnded: { error: TracedError | undefined }
   AttemptStarted: { attempt: TracedAttempt }
   /** The connection is open, and has been given the request. */
   AttemptSent: { attempt: TracedAttempt; version: number; body: unknown }
-  AttemptEnded: { attempt: TracedAttempt; error: WireError | undefined; response: unknown }
+  AttemptEnded: { attempt: TracedAttempt; error: TracedError | undefined; response: unknown }
   CallStarted: { call: TracedCall }
-  CallEnded: { call: TracedCall; failure: Failure | undefined }
+  CallEnded: { call: TracedCall; failure: Omit<Failure, 'message'> | undefined }
   ClientClosed: object
 
   ProducerOpened: { settings: ProducerSettings; isTransactional: boolean }
@@ -104,6 +107,11 @@ export class ClientTrace {
   startCall(api: Api, timeoutMs: number): (failure?: Failure) => void {
     const call = { api, timeoutMs }
     this.emit({ type: 'CallStarted', call })
-    return (failure) => this.emit({ type: 'CallEnded', call, failure })
+    return (failure) =>
+      this.emit({
+        type: 'CallEnded',
+        call,
+        failure: failure && { kind: 'failed', certainty: failure.certainty, error: failure.error },
+      })
   }
 }

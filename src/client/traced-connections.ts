@@ -8,7 +8,7 @@ import type { World } from '../world/world.ts'
 import { Connections, type RequestOptions } from './connections.ts'
 import type { Metadata } from './metadata.ts'
 import type { ClientSettings } from './options.ts'
-import type { ClientTrace } from './trace.ts'
+import type { ClientTrace, TracedError } from './trace.ts'
 
 export class TracedConnections extends Connections {
   readonly #trace: ClientTrace
@@ -20,7 +20,7 @@ export class TracedConnections extends Connections {
 
   override whenOpen(broker: number, opened: Opened, timeoutMs?: number): void {
     const traced: Opened = (error) => {
-      this.#trace.emit({ type: 'ConnectionWaitEnded', error })
+      this.#trace.emit({ type: 'ConnectionWaitEnded', error: withoutMessage(error) })
       opened(error)
     }
     this.#trace.emit({ type: 'ConnectionAwaited' })
@@ -42,7 +42,7 @@ export class TracedConnections extends Connections {
     }
     this.#trace.emit({ type: 'AttemptStarted', attempt })
     super.request(broker, api, tracedBodyOf, options, (error, response) => {
-      this.#trace.emit({ type: 'AttemptEnded', attempt, error, response })
+      this.#trace.emit({ type: 'AttemptEnded', attempt, error: withoutMessage(error), response })
       done(error, response)
     })
   }
@@ -51,4 +51,8 @@ export class TracedConnections extends Connections {
     this.#trace.emit({ type: 'ClientClosed' })
     super.close()
   }
+}
+
+function withoutMessage(error: TracedError | undefined): TracedError | undefined {
+  return error && { code: error.code, sent: error.sent }
 }

@@ -1,9 +1,8 @@
 /** One request of a client, with its response as the client received it. */
 
-import type { TracedAttempt } from '../../../client/trace.ts'
+import type { TracedAttempt, TracedError } from '../../../client/trace.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import type { Decoded, Encodable } from '../../../protocol/schema.ts'
-import type { WireError } from '../../../wire/wire-error.ts'
 
 type Apis = typeof apis
 
@@ -15,7 +14,7 @@ export class Attempt {
   version = -1
   /** Undefined while it is pending. */
   endedUs: number | undefined
-  error: WireError | undefined
+  error: TracedError | undefined
   /** The error codes in all parts of the response. */
   readonly codes: number[] = []
   #body: unknown
@@ -46,7 +45,7 @@ export class Attempt {
     this.#body = body
   }
 
-  applyEnd(error: WireError | undefined, response: unknown, nowUs: number): void {
+  applyEnd(error: TracedError | undefined, response: unknown, nowUs: number): void {
     this.endedUs = nowUs
     this.error = error
     this.#response = response

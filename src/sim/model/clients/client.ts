@@ -1,10 +1,9 @@
 /** What is known about one set of connections of samsa's client: its requests, what they returned, and who waits for them. */
 
 import type { ClientSettings } from '../../../client/options.ts'
-import type { ClientTrace, TracedCall } from '../../../client/trace.ts'
+import type { ClientTrace, TracedCall, TracedError } from '../../../client/trace.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { errorName } from '../../../protocol/errors.ts'
-import type { WireError } from '../../../wire/wire-error.ts'
 import type { Model } from '../model.ts'
 import type { View } from '../view.ts'
 import type { Attempt } from './attempt.ts'
@@ -86,7 +85,7 @@ export class ClientState {
     this.#connectionWaits++
   }
 
-  applyConnectionWaitEnd(error: WireError | undefined): void {
+  applyConnectionWaitEnd(error: TracedError | undefined): void {
     this.#connectionWaits--
     this.#ended(error === undefined ? [] : [error.code])
   }
