@@ -8,7 +8,7 @@ import type { Api } from '../protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../protocol/schema.ts'
 import type { WireError } from '../wire/wire-error.ts'
 import { BUSY_BACKOFF_MS } from './backoff.ts'
-import { afterIndefinite, authenticationFailure, clientFailure, type Failure, failureOfWire } from './outcomes.ts'
+import { afterIndefinite, authenticationFailure, type Failure, failureOfWire } from './outcomes.ts'
 import { RetrySchedule } from './retry-schedule.ts'
 import type { Services } from './services.ts'
 
@@ -57,7 +57,6 @@ class PendingCall<Request extends Message, Response extends Message> {
   readonly #call: ApiCall<Request, Response>
   readonly #done: ApiCallDone<Response>
   readonly #schedule: RetrySchedule
-  readonly #traceEnd: ((failure?: Failure) => void) | undefined
   #failures = 0
   #isUnknown = false
   #lastProblem: string | undefined
@@ -66,8 +65,7 @@ class PendingCall<Request extends Message, Response extends Message> {
     this.#services = services
     this.#call = call
     this.#done = done
-    this.#schedule = new RetrySchedule(services, call.timeoutMs, () => this.#giveUp())
-    this.#traceEnd = services.trace?.startCall(call.api, call.timeoutMs)
+    this.#schedule = new RetrySchedule(services, call.api, call.timeoutMs, () => this.#giveUp())
   }
 
   attempt(): void {
@@ -95,7 +93,7 @@ class PendingCall<Request extends Message, Response extends Message> {
 
   #onResponse(response: Decoded<Response>): void {
     if (this.#call.isFinal(response)) {
-      this.#traceEnd?.()
+      this.#schedule.end()
       return this.#done(undefined, response, this.#isUnknown)
     }
     // A broker that asks for a retry may already have started the operation (`outcomes.ts`).
@@ -122,12 +120,12 @@ class PendingCall<Request extends Message, Response extends Message> {
   #giveUp(): void {
     const { api, timeoutMs } = this.#call
     const message = `${api.name} got no final response within ${timeoutMs} ms: ${this.#lastProblem ?? 'no broker responded'}`
-    this.#fail(clientFailure('definite', this.#services.isClosed() ? 'CLOSED' : 'API_TIMED_OUT', message))
+    this.#fail(this.#schedule.expired(message))
   }
 
   #fail(last: Failure): void {
     const failure = this.#isUnknown ? afterIndefinite(last) : last
-    this.#traceEnd?.(failure)
+    this.#schedule.end(failure)
     this.#done(failure, undefined, this.#isUnknown)
   }
 }

@@ -12,7 +12,7 @@ import type { ListOffsetsRequestInput, ListOffsetsResponse } from '../protocol/m
 import { promised } from '../world/promises.ts'
 import type { StartingPoint } from './assigned-partition.ts'
 import type { IsolationLevel } from './options.ts'
-import { authenticationFailure, clientFailure, type Failure, failureOfCode, type Outcome } from './outcomes.ts'
+import { authenticationFailure, type Failure, failureOfCode, type Outcome } from './outcomes.ts'
 import { RetrySchedule } from './retry-schedule.ts'
 import { type Services, wantedUntilUs } from './services.ts'
 import type { EndOffset, TopicPartition } from './topic-partition.ts'
@@ -49,12 +49,12 @@ export class OffsetQuery {
   ) {
     this.#isolationLevel = isolationLevel
     this.#services = services
-    const traceEnd = services.trace?.startCall(apis.listOffsets, services.settings.defaultApiTimeoutMs)
     this.#found = (target, offset) => {
-      if (this.#open.size === 0) traceEnd?.(typeof offset === 'number' ? undefined : offset)
+      if (this.#open.size === 0) this.#schedule.end(typeof offset === 'number' ? undefined : offset)
       found(target, offset)
     }
-    this.#schedule = new RetrySchedule(services, services.settings.defaultApiTimeoutMs, () => this.#giveUp())
+    const { defaultApiTimeoutMs } = services.settings
+    this.#schedule = new RetrySchedule(services, apis.listOffsets, defaultApiTimeoutMs, () => this.#giveUp())
     this.#open = new Set(targets)
     this.#startRound()
   }
@@ -148,7 +148,7 @@ export class OffsetQuery {
       const isKnown = (this.#services.metadata.topic(target.topic)?.partitions.length ?? 0) > 0
       const reason = isKnown ? '' : ': no broker knows the topic'
       const message = `no leader of ${target.topic}-${target.partition} returned an offset in time${reason}`
-      this.#fail([target], clientFailure('definite', this.#services.isClosed() ? 'CLOSED' : 'API_TIMED_OUT', message))
+      this.#fail([target], this.#schedule.expired(message))
     }
   }
 }

@@ -10,7 +10,7 @@ import { apis } from '../protocol/apis.ts'
 import { errorCode, impliesStaleMetadata, isRetriable } from '../protocol/errors.ts'
 import type { DeleteRecordsResponse } from '../protocol/messages/21-delete-records.ts'
 import { promised } from '../world/promises.ts'
-import { afterIndefinite, clientFailure, type Failure, failureOfCode, failureOfWire, type Outcome } from './outcomes.ts'
+import { afterIndefinite, type Failure, failureOfCode, failureOfWire, type Outcome } from './outcomes.ts'
 import { RetrySchedule } from './retry-schedule.ts'
 import { type Services, wantedUntilUs } from './services.ts'
 
@@ -28,11 +28,7 @@ const HIGH_WATERMARK = -1
 /** See `Client.deleteRecords`. */
 export function deleteRecords(services: Services, records: RecordsToDelete): Promise<Outcome<number>> {
   return promised(services.world.promises, (done) => {
-    const traceEnd = services.trace?.startCall(apis.deleteRecords, services.settings.defaultApiTimeoutMs)
-    new RecordDeletion(services, records, (outcome) => {
-      traceEnd?.(outcome.kind === 'failed' ? outcome : undefined)
-      done(undefined, outcome)
-    }).start()
+    new RecordDeletion(services, records, (outcome) => done(undefined, outcome)).start()
   })
 }
 
@@ -48,8 +44,12 @@ class RecordDeletion {
   constructor(services: Services, records: RecordsToDelete, done: (outcome: Outcome<number>) => void) {
     this.#services = services
     this.#records = records
-    this.#done = done
-    this.#schedule = new RetrySchedule(services, services.settings.defaultApiTimeoutMs, () => this.#giveUp())
+    this.#done = (outcome) => {
+      this.#schedule.end(outcome.kind === 'failed' ? outcome : undefined)
+      done(outcome)
+    }
+    const { defaultApiTimeoutMs } = services.settings
+    this.#schedule = new RetrySchedule(services, apis.deleteRecords, defaultApiTimeoutMs, () => this.#giveUp())
     services.metadata.want(records.topic, wantedUntilUs(services, this.#schedule.deadlineUs))
   }
 
@@ -60,13 +60,13 @@ class RecordDeletion {
   }
 
   #ask(): void {
-    const { connections, metadata, settings, world } = this.#services
+    const { connections, metadata, settings } = this.#services
     const { topic, partition, below = HIGH_WATERMARK } = this.#records
     const denial = metadata.denialOf(topic)
     if (denial !== undefined) return this.#fail(denial)
     const leader = metadata.leaderOf(topic, partition)
     if (leader < 0) return this.#again()
-    const leftMs = Math.ceil((this.#schedule.deadlineUs - world.clock.monotonicUs()) / 1000)
+    const leftMs = Math.ceil(this.#schedule.leftUs / 1000)
     const timeoutMs = Math.max(1, Math.min(settings.requestTimeoutMs, leftMs))
     const body = { topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset: below }] }], timeoutMs }
     connections.request(
@@ -105,8 +105,7 @@ class RecordDeletion {
   }
 
   #giveUp(): void {
-    const name = this.#services.isClosed() ? 'CLOSED' : 'API_TIMED_OUT'
-    this.#fail(clientFailure('definite', name, `${this.#what}: there was no final answer: ${this.#last}`))
+    this.#fail(this.#schedule.expired(`${this.#what}: there was no final answer: ${this.#last}`))
   }
 
   #fail(failure: Failure): void {

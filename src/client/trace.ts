@@ -29,7 +29,7 @@ export interface TracedCall {
   readonly timeoutMs: number
 }
 
-/** Without the message, which may quote a user name into which a password was typed. */
+/** Without the message (see `withoutMessage`). */
 export type TracedError = Pick<WireError, 'code' | 'sent'>
 
 type Polled = { readonly kind: 'records'; readonly records: readonly ConsumedRecord[] } | Failure
@@ -44,7 +44,7 @@ interface Events {
   AttemptSent: { attempt: TracedAttempt; version: number; body: unknown }
   AttemptEnded: { attempt: TracedAttempt; error: TracedError | undefined; response: unknown }
   CallStarted: { call: TracedCall }
-  CallEnded: { call: TracedCall; failure: Omit<Failure, 'message'> | undefined }
+  CallEnded: { call: TracedCall; failure: Failure | undefined }
   ClientClosed: object
 
   ProducerOpened: { settings: ProducerSettings; isTransactional: boolean }
@@ -99,7 +99,7 @@ export class ClientTrace {
   }
 
   emit(event: ClientEvent): void {
-    const traced: ClientTraced = { type: 'ClientTraced', source: this, event }
+    const traced: ClientTraced = { type: 'ClientTraced', source: this, event: withoutMessage(event) }
     this.#trace.emit(traced)
   }
 
@@ -107,11 +107,13 @@ export class ClientTrace {
   startCall(api: Api, timeoutMs: number): (failure?: Failure) => void {
     const call = { api, timeoutMs }
     this.emit({ type: 'CallStarted', call })
-    return (failure) =>
-      this.emit({
-        type: 'CallEnded',
-        call,
-        failure: failure && { kind: 'failed', certainty: failure.certainty, error: failure.error },
-      })
+    return (failure) => this.emit({ type: 'CallEnded', call, failure })
   }
+}
+
+/** The message of a failure may quote a user name into which a password was typed. */
+function withoutMessage<Event extends ClientEvent>(event: Event): Event {
+  if ('failure' in event && event.failure !== undefined) return { ...event, failure: { ...event.failure, message: '' } }
+  if ('outcome' in event && 'message' in event.outcome) return { ...event, outcome: { ...event.outcome, message: '' } }
+  return event
 }

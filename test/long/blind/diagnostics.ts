@@ -9,7 +9,7 @@ const DIAGNOSTIC_FILE = /(-lines|-reporter|-check|\/check-[\w-]+|\/trace|\/trace
 const DIAGNOSTIC_FUNCTION = /^#?(traceRole|traced|warn\w*|say\w*|whyDeleted)$/
 const DIAGNOSTIC_CALLS = [
   /^(assert|reported)\(/,
-  /^[\w.#]*(trace\??\.(emit|startCall)|traceEnd\?\.)\(/,
+  /^[\w.#]*(trace\??\.(emit|startCall)|traceEnd\?\.|schedule\.end)\(/,
   /^[\w.#?]*(observer|reporter|lines|complaints)\??\.(tell|enter|report|info|warn|error|written)\(/i,
   /^[\w.#?]*\b(check\(\)|checkIfEnabled\(|traceRole\(|warn\w*\()/,
 ]
