@@ -118,6 +118,7 @@ export class GroupConsumer {
     this.#membership.polled()
     this.#giveUpRevoked()
     const rewound = this.#mustRewind ? await this.rewind() : undefined
+    if (rewound !== undefined) this.#membership.polled()
     if (rewound?.kind === 'failed') return this.#polled(rewound)
     for (;;) {
       // This is how the group leader learns that a topic has more partitions.
