@@ -9,6 +9,7 @@ export const spareLines: Narration = {
   LogRestored: ({ partition, summary, outcome }) => {
     const about = { who: SPARE.hostName, kind: 'decision', partition } as const
     if ('error' in outcome) return { ...about, what: `fails on a copy of ${partition} ${summary}` }
+    if ('queries' in outcome) return undefined
     const { original, lostFrom, step, wasInterrupted, state } = outcome
     const damage = lostFrom === undefined ? '' : `, which is damaged from offset ${lostFrom}`
     const copy = `a copy of ${partition} with [${original.startOffset}, ${original.endOffset})${damage}`

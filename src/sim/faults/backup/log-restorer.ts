@@ -3,7 +3,7 @@
  *
  * The first load is of the files as they are, and ends with a clean shutdown. Its files are the original. Each further load is of the
  * original with one defect, after a clean shutdown or after a crash. That log is then truncated or compacted. A crash or a failing
- * disk may interrupt any of this, and then the log is loaded once more.
+ * disk may interrupt any of this, and then the log is loaded once more. At the end it is read and searched.
  */
 
 import type { ProducerEntry } from '../../../broker/log/producers/producer-entry.ts'
@@ -15,6 +15,7 @@ import { Chooser } from '../../draws/chooser.ts'
 import { KeyedDraws } from '../../draws/keyed-draws.ts'
 import { CLEANED_OFFSETS, LogBackup, pickPartition } from './log-backup.ts'
 import type { LogDefect } from './log-defects.ts'
+import { type LogQuery, queryLog } from './log-queries.ts'
 import { type LogState, SpareLog } from './spare-log.ts'
 import type { SpareMachine, SpareOutcome } from './spare-machine.ts'
 
@@ -28,8 +29,7 @@ export interface OriginalLog {
 
 /** `snapshots` are the offsets of valid producer snapshots before the step. */
 export type LogStep =
-  | { readonly kind: 'compaction' }
-  | { readonly kind: 'load'; readonly snapshots: readonly number[] }
+  | { readonly kind: 'load' | 'compaction'; readonly snapshots: readonly number[] }
   | { readonly kind: 'truncation'; readonly offset: number; readonly snapshots: readonly number[] }
 
 /** A copy after a step. */
@@ -45,13 +45,20 @@ export interface RestoredLog {
   readonly disk: SimDisk
 }
 
+/** A copy after its last step, and what was read from it. */
+export interface QueriedLog extends Pick<RestoredLog, 'disk'> {
+  readonly startOffset: number
+  readonly queries: readonly LogQuery[]
+  readonly hasReadFailed: boolean
+}
+
 export interface LogRestoration {
   /** The node that the copy was taken from. */
   readonly node: number
   readonly partition: string
   /** The defect and what has happened to the copy, as a clause. */
   readonly summary: string
-  readonly outcome: SpareOutcome<RestoredLog>
+  readonly outcome: SpareOutcome<RestoredLog | QueriedLog>
 }
 
 interface Source {
@@ -62,7 +69,13 @@ interface Source {
   readonly at: number
 }
 
-const INTERRUPTIONS = { kill: 'a kill', powerLoss: 'a power loss', full: 'a full disk', error: 'a disk error' }
+const INTERRUPTIONS = {
+  kill: 'a kill',
+  powerLoss: 'a power loss',
+  full: 'a full disk',
+  error: 'a disk error',
+  read: 'a failed read',
+}
 const DONE = { isDone: true } as const
 
 export class LogRestorer {
@@ -103,7 +116,7 @@ export class LogRestorer {
     if (defect === undefined) return
     if (defect.excludesCompaction && source.backup.hasGaps) return this.#tryEach(source, later)
     const { node, original } = source
-    const { backup, lostFrom, compacts, at, interruption } = trialOf(source, defect)
+    const { backup, lostFrom, compacts, at, interruption, choose } = trialOf(source, defect)
     const options = { rules: this.#rules, name: backup.name, isCompacted: source.backup.hasGaps || compacts, at }
     let step: LogStep = { kind: 'load', snapshots: lastIntactSnapshot(source.backup, backup) }
     let wasInterrupted = false
@@ -119,23 +132,25 @@ export class LogRestorer {
       })
     }
     const inspect = async (log: SpareLog, disk: SimDisk) => {
-      const state = await log.state()
-      report({ original, lostFrom, step, wasInterrupted, state, disk })
+      report({ original, lostFrom, step, wasInterrupted, state: await log.state(), disk })
+    }
+    const finish = async (log: SpareLog, world: World, disk: SimDisk) => {
+      await inspect(log, disk)
+      const isReloaded = wasInterrupted
+      const queries = await queryLog(world, log.log, LogBackup.of(disk, backup.name, Infinity).batches, choose)
+      report({ queries, startOffset: log.log.startOffset, hasReadFailed: wasInterrupted && !isReloaded, disk })
+      return DONE
     }
     const work = async (world: World, disk: SimDisk) => {
       const log = await SpareLog.load(world, options)
       if (wasInterrupted) return DONE
       await inspect(log, disk)
       const snapshots = listSnapshots(world.disk, backup.name)
-      step = compacts ? { kind: 'compaction' } : { kind: 'truncation', offset: log.offsetAt(at), snapshots }
+      step = compacts ? { kind: 'compaction', snapshots } : { kind: 'truncation', offset: log.offsetAt(at), snapshots }
       await ('offset' in step ? log.log.truncate(step.offset) : log.compact())
-      if (!wasInterrupted) await inspect(log, disk)
-      return DONE
+      return wasInterrupted ? DONE : finish(log, world, disk)
     }
-    const resume = async (world: World, disk: SimDisk) => {
-      await inspect(await SpareLog.load(world, options), disk)
-      return DONE
-    }
+    const resume = async (world: World, disk: SimDisk) => finish(await SpareLog.load(world, options), world, disk)
     const onStruck = (): void => {
       wasInterrupted = true
     }
@@ -169,13 +184,24 @@ function trialOf({ backup: { name, files }, original, at: seed }: Source, defect
   const how = choose.pick('interruption', [
     undefined,
     undefined,
-    undefined,
+    'read',
     'powerLoss',
     'powerLoss',
     'kill',
     'full',
     'error',
   ] as const)
-  const afterOperations = choose.between('operations', 0, (compacts ? 100 : 30) >> Number(how === 'full'))
-  return { backup, lostFrom, compacts, at, interruption: how && { how, afterOperations } }
+  const afterOperations = choose.between(
+    'operations',
+    0,
+    how === 'read' ? 60 : (compacts ? 100 : 30) >> Number(how === 'full'),
+  )
+  return {
+    backup,
+    lostFrom,
+    compacts,
+    at,
+    choose: choose.within('queries'),
+    interruption: how && { how, afterOperations },
+  }
 }

@@ -29,12 +29,12 @@ export type SpareOutcome<Result> = Result | { readonly error: string }
 type Work<Result> = (world: World, disk: SimDisk) => Promise<Result>
 
 /**
- * A fault at one of the operations that change or sync files. It does not happen if the work needs fewer. Once the process has
+ * A fault at one read, or at one change or sync of a file. It does not happen if the work needs fewer. Once the process has
  * crashed or ended after it, `resume` runs in a new one.
  */
 export interface Interruption<Result> {
   readonly afterOperations: number
-  readonly how: 'kill' | 'powerLoss' | 'full' | 'error'
+  readonly how: 'kill' | 'powerLoss' | 'full' | 'error' | 'read'
   readonly onStruck: () => void
   readonly resume: Work<Result>
 }
@@ -68,9 +68,10 @@ export class SpareMachine {
     let operations = 0
     const restart = () => void this.#start(machine, resume, done)
     const injector: DiskInjector = ({ kind }) => {
-      const counts = how === 'full' ? GROWING.includes(kind) : kind !== 'read' && kind !== 'lock'
+      const counts = how === 'full' ? GROWING.includes(kind) : (kind === 'read') === (how === 'read') && kind !== 'lock'
       if (!counts || operations++ !== afterOperations) return undefined
       onStruck()
+      if (how === 'read') return { kind: 'error' }
       if (how === 'full' || how === 'error') return { kind: how }
       this.#isRestarting = true
       loop.scheduleAt(loop.nowUs, EventKind.harness, nobody, restart)

@@ -2,19 +2,20 @@ import type { Batch } from '../../../facts/batch.ts'
 import { DiskView } from '../../../facts/disk-view.ts'
 import { offsetCheckpointOn, segmentsOn } from '../../../facts/log-files.ts'
 import { CLEANED_OFFSETS } from '../../../faults/backup/log-backup.ts'
-import type { RestoredLog } from '../../../faults/backup/log-restorer.ts'
+import type { QueriedLog, RestoredLog } from '../../../faults/backup/log-restorer.ts'
 import type { LogState } from '../../../faults/backup/spare-log.ts'
 import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
 import { firstViolation } from '../../responses/codes.ts'
 import { indexProblem, timeIndexEndProblem, timeIndexProblem } from '../derived-files.ts'
 import { checkTransactionIndex, storedTransactions } from '../transaction-indexes.ts'
 import { checkProducers } from './producers.ts'
+import { checkQueries } from './queries.ts'
 import { recordsProblem } from './records.ts'
 
 export const restoredLogs: Invariant = {
   name: 'S20 a damaged log is recovered',
   statement:
-    'A broker loads a log up to its first damaged batch, and rebuilds lost or invalid indexes, producer snapshots and leader epochs. It can then truncate or compact that log, and survives a crash or a disk failure during any of this.',
+    'A broker loads a log up to its first damaged batch, and rebuilds lost or invalid indexes, producer snapshots and leader epochs. It can then truncate, compact, read and search that log, and survives a crash or a disk failure during any of this.',
   source: "Kafka's LogLoader; KAFKA-1112; KAFKA-6264",
   on: {
     LogRestored(_, { node, partition, summary, outcome }) {
@@ -26,15 +27,17 @@ export const restoredLogs: Invariant = {
   },
 }
 
-function checkLog(name: string, restored: RestoredLog): Outcome {
-  const { state } = restored
+function checkLog(name: string, restored: RestoredLog | QueriedLog): Outcome {
   const disk = new DiskView(restored.disk)
   const segments = segmentsOn(disk, name)
+  if ('queries' in restored) return checkQueries(restored, segments)
+  const { state } = restored
   const batches = segments.flatMap((segment) => segment.batches)
   const stored = storedTransactions(segments)
   const problem =
     recordsProblem(restored, segments, stored) ??
     leftoverProblem(disk, name, restored) ??
+    removalProblem(disk, name, state) ??
     snapshotsProblem(disk, name, restored) ??
     epochsProblem(state, batches) ??
     warningProblem(restored)
@@ -71,11 +74,22 @@ function leftoverProblem(
   return left && `it still has ${left.name}`
 }
 
+/** A segment that was removed or renamed must not come back, because new records may take its offsets. */
+function removalProblem(disk: DiskView, name: string, { startOffset }: LogState): string | undefined {
+  const segments = disk.durableFilesIn(name).filter((file) => /\.log(\.swap)?$/.test(file.name))
+  const gone = segments.find(
+    (file) => Number.parseInt(file.name, 10) >= startOffset && disk.read(name, file.name) === undefined,
+  )
+  return gone && `a power loss could restore ${gone.name}`
+}
+
 /** Without its snapshots, a log forgets the producers whose batches were deleted or compacted. */
 function snapshotsProblem(disk: DiskView, name: string, { step, state }: RestoredLog): string | undefined {
-  if (step.kind === 'compaction') return undefined
   const end = Math.min(state.endOffset, step.kind === 'truncation' ? step.offset : Infinity)
-  const needed = step.snapshots.filter((offset) => offset > state.startOffset && offset <= end)
+  // The cleaner removes the snapshots of the segments that it merges into an earlier one.
+  const isMerged = (offset: number) =>
+    step.kind === 'compaction' && disk.readNumbered(name, offset, 'log') === undefined
+  const needed = step.snapshots.filter((offset) => offset > state.startOffset && offset <= end && !isMerged(offset))
   const lost = needed.find((offset) => disk.readNumbered(name, offset, 'snapshot') === undefined)
   return lost === undefined ? undefined : `it has lost the producer snapshot at ${lost}`
 }
