@@ -46,6 +46,8 @@ function ledPartitions({ model: { metadata } }: Site): readonly LedPartition[] {
   return [...metadata.partitions.values()].flatMap((partition) => {
     const broker = metadata.brokers.get(partition.leader)
     if (broker === undefined || partition.isRecovering) return []
-    return [{ ...partition, topic: metadata.topics.get(partition.topicId)!, brokerEpoch: broker.brokerEpoch }]
+    const [brokerId, registration] = [...metadata.brokers].find(([id]) => id !== partition.leader) ?? []
+    const other = registration && { brokerId: brokerId!, brokerEpoch: registration.brokerEpoch }
+    return [{ ...partition, other, topic: metadata.topics.get(partition.topicId)!, brokerEpoch: broker.brokerEpoch }]
   })
 }

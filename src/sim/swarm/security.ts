@@ -164,14 +164,14 @@ function drawOtherChange(choose: Chooser): Change {
   }
 }
 
-/** A visit asks for many permissions, writes or reads as fast as it can, or stays for longer than a session. */
+/** A visit asks for every permission, writes or reads as fast as it can, or stays for longer than a session. */
 function drawVisit(choose: Chooser): Visit {
   const any = (each: Chooser) => each.pick('request', Object.keys(probes))
   const staying = (each: Chooser) => (each.oneIn('fetches', 2) ? 'Fetch' : any(each))
   const renewal = choose.pick('renewal', ['Fetch', 'Fetch', 'Reauthenticate', 'ReauthenticateAsOther'])
   const lastLogin = choose.pick('last-login', [[], ['Reauthenticate', 'Fetch'], ['ReauthenticateAsOther', 'Fetch']])
   const styles = {
-    curious: { pauseMs: 10, requests: [...choose.several('requests', 10, 20, any), ...lastLogin] },
+    curious: { pauseMs: 5, requests: [...choose.shuffled('requests', Object.keys(probes)), ...lastLogin] },
     greedy: { pauseMs: 0, requests: Array<string>(12).fill(choose.pick('greed', ['Produce', 'Produce', 'Fetch'])) },
     staying: { pauseMs: 300, requests: choose.several('requests', 7, 10, staying).with(4, renewal) },
   }

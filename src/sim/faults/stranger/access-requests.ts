@@ -54,6 +54,8 @@ export const accessRequests = {
   'quota-of-unknown-type': quota(INVALID_REQUEST, { entity: [{ ...user, entityType: 'team' }] }),
   'quota-of-empty-name': quota(INVALID_REQUEST, { entity: [{ ...user, entityName: '' }] }),
   'quota-of-user-and-address': quota(INVALID_REQUEST, { entity: [user, { ...user, entityType: 'ip' }], ops: [] }),
+  'quota-of-address': quota(INVALID_REQUEST, { entity: [{ entityType: 'ip', entityName: null }] }),
+  'valid-largest-quota': quotaValue(NONE, { value: 0x8000_0000 * 0x1_0000_0000 }),
   'quota-of-entity-twice': quota(INVALID_REQUEST, {}, {}),
   'quota-twice': quota(INVALID_REQUEST, { ops: [byteRate, byteRate] }),
   'unknown-quota': quotaValue(INVALID_REQUEST, { key: 'no_such_rate' }),
@@ -65,8 +67,10 @@ export const accessRequests = {
   'credential-with-few-iterations': credential(UNACCEPTABLE_CREDENTIAL, { iterations: 4095 }),
   'credential-with-many-iterations': credential(UNACCEPTABLE_CREDENTIAL, { iterations: 16_385 }),
   'credential-without-password': credential(UNACCEPTABLE_CREDENTIAL, { saltedPassword: new Uint8Array(0) }),
+  'credential-with-long-salt': credential(UNACCEPTABLE_CREDENTIAL, { salt: new Uint8Array(1025) }),
+  'invalid-credential-twice': credential(UNACCEPTABLE_CREDENTIAL, { iterations: 1 }, {}),
   // The first entry is valid, or its own error would be returned.
-  'credential-twice': credential(errorCode.DUPLICATE_RESOURCE, { iterations: 16_384 }, {}),
+  'credential-twice': credential(errorCode.DUPLICATE_RESOURCE, { iterations: 16_384, salt: new Uint8Array(1024) }, {}),
   'deletion-of-unknown-credential': adminRequest(apis.alterUserScramCredentials, errorCode.RESOURCE_NOT_FOUND, {
     deletions: [{ name, mechanism: 1 }],
     upsertions: [],

@@ -5,6 +5,7 @@ import { apis } from '../../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import {
+  type ClusterView,
   type LedPartition,
   OTHER_CLUSTER,
   requestsOf,
@@ -53,6 +54,17 @@ function isrChange(expected: ErrorCode, flaw: (partition: LedPartition) => { isr
     const partitions = [{ partitionIndex, leaderEpoch, partitionEpoch, newIsrWithEpochs, ...fields }]
     return { brokerId: leader, brokerEpoch, topics: [{ topicId, partitions, ...topic }] }
   })
+}
+
+/** A request that would be valid if its sender led the partition. */
+function isrChangeOfOtherBroker() {
+  const request = isrChange(INVALID_REQUEST, () => ({}))
+  const body = ({ partition, ...view }: ClusterView) => {
+    if (partition?.other === undefined) return undefined
+    const { brokerId: leader, brokerEpoch } = partition.other
+    return request.body({ ...view, partition: { ...partition, leader, brokerEpoch } })
+  }
+  return { ...request, body }
 }
 
 function directoryAssignment(expected: ErrorCode, topic: object) {
@@ -104,6 +116,7 @@ export const brokerRequests = {
   'isr-of-unknown-partition': isrChange(UNKNOWN_TOPIC_OR_PARTITION, () => ({ partitionIndex: UNKNOWN_PARTITION })),
   'isr-in-later-leader-epoch': isrChange(NOT_CONTROLLER, () => ({ leaderEpoch: 1_000_000 })),
   'isr-in-later-partition-epoch': isrChange(NOT_CONTROLLER, () => ({ partitionEpoch: 1_000_000 })),
+  'isr-from-other-broker': isrChangeOfOtherBroker(),
   'isr-without-leader': isrChange(INVALID_REQUEST, () => ({ isr: [] })),
   'isr-with-repeated-replica': isrChange(INVALID_REQUEST, ({ leader }) => ({ isr: [leader, leader] })),
   'isr-with-other-broker': isrChange(INVALID_REQUEST, ({ leader }) => ({ isr: [leader, UNKNOWN_NODE] })),

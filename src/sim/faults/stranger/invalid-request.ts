@@ -31,6 +31,8 @@ export interface LedPartition {
   readonly brokerEpoch: number
   readonly leaderEpoch: number
   readonly partitionEpoch: number
+  /** A registered broker that is not the leader. */
+  readonly other: { readonly brokerId: number; readonly brokerEpoch: number } | undefined
 }
 
 export interface InvalidRequest {

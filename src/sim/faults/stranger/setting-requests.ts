@@ -9,7 +9,7 @@ const { INVALID_CONFIG, INVALID_REQUEST, INVALID_UPDATE_VERSION, NONE } = errorC
 
 const [TOPIC, BROKER, GROUP] = [2, 4, 32]
 const [SET, DELETE, APPEND, SUBTRACT] = [0, 1, 2, 3]
-const [UPGRADE, SAFE_DOWNGRADE] = [1, 2]
+const [UPGRADE, SAFE_DOWNGRADE, UNSAFE_DOWNGRADE] = [1, 2, 3]
 
 type Change = readonly [name: string, value: string | null, operation?: number]
 
@@ -61,6 +61,7 @@ export const settingRequests = {
   'append-of-invalid-item': topicChange(INVALID_CONFIG, ['cleanup.policy', 'shred', APPEND]),
   'valid-cluster-config': change(NONE, BROKER, '', brokerRetention),
   'config-of-unknown-broker': change(errorCode.BROKER_ID_NOT_REGISTERED, BROKER, `${UNKNOWN_NODE}`, brokerRetention),
+  'config-of-broker-zero': change(errorCode.BROKER_ID_NOT_REGISTERED, BROKER, '0', brokerRetention),
   'config-of-negative-broker': change(INVALID_REQUEST, BROKER, '-1', brokerRetention),
   'config-of-named-broker': change(INVALID_REQUEST, BROKER, 'one', brokerRetention),
   'static-broker-config': change(INVALID_REQUEST, BROKER, '', ['node.id', '1']),
@@ -70,6 +71,7 @@ export const settingRequests = {
   'unknown-group-config': change(INVALID_CONFIG, GROUP, 'stranger', ['no.such.setting', '1']),
   'group-session-too-long': change(INVALID_CONFIG, GROUP, 'stranger', ['consumer.session.timeout.ms', '2000000000']),
   'valid-static-quorum': featureUpdate(NONE, 'kraft.version', 0),
+  'valid-unsafe-downgrade': featureUpdate(NONE, 'kraft.version', 0, UNSAFE_DOWNGRADE),
   'dynamic-quorum': featureUpdate(INVALID_UPDATE_VERSION, 'kraft.version', 1),
   'unknown-feature': featureUpdate(INVALID_UPDATE_VERSION, 'no.such.feature', 1),
   'negative-feature-level': featureUpdate(INVALID_UPDATE_VERSION, 'group.version', -1, SAFE_DOWNGRADE),

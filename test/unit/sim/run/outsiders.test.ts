@@ -96,7 +96,8 @@ test('every invalid request gets its error', async () => {
     withoutAcls: 'allow',
     steps: [],
   } as const
-  const { violations, coverage } = await simulate({ ...plan, security, faults }, nodeHost())
+  const nodes = [...plan.nodes, { id: 3, roles: ['broker'] as const }]
+  const { violations, coverage } = await simulate({ ...plan, nodes, security, faults }, nodeHost())
   expect(violations).toEqual([])
   expect(coverage.get(checkedCounter(invalidRequestsAreRefused))).toBe(requests.length)
 })

@@ -24,7 +24,7 @@ export const invalidRequests: FaultKind<InvalidRequests> = {
   weight: 0,
   draw: (choose) => ({
     requests: [
-      ...choose.several('requests', 8, 16, (each) => each.pick('request', ofPeers)),
+      ...choose.shuffled('of-peers', ofPeers).slice(0, 20),
       ...choose.shuffled('of-admins', ofAdmins).slice(0, 30),
     ],
   }),
