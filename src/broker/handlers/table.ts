@@ -89,10 +89,10 @@ const administration: ReadonlySet<Handler> = new Set([
   traced(handleAlterPartitionReassignments),
   traced(handleListPartitionReassignments),
   traced(handleAlterClientQuotas),
-  handleAlterUserScramCredentials,
+  traced(handleAlterUserScramCredentials, { hasSecrets: true }),
   handleDescribeQuorum,
-  handleCreateAcls,
-  handleDeleteAcls,
+  traced(handleCreateAcls),
+  traced(handleDeleteAcls),
   traced(handleUpdateFeatures),
   traced(handleUnregisterBroker),
 ])

@@ -8,13 +8,18 @@ const forwarded: readonly number[] = [apis.alterConfigs.key, apis.incrementalAlt
 
 interface Pending {
   readonly api: number
-  /** Since when nothing has been left to wait for, and where the metadata log ended then. */
-  idle?: { readonly sinceUs: number; readonly endOffset: number } | undefined
+  /** Counts the node's requests from 1. */
+  readonly ordinal: number
+  /** Since when nothing has been left to wait for, where the metadata log ended then, and how many requests had arrived. */
+  idle?: { readonly sinceUs: number; readonly endOffset: number; readonly arrived: number } | undefined
 }
 
 interface State {
   readonly pending: Map<object, Pending>
   isActive: boolean
+  arrived: number
+  /** The ordinal of the last heartbeat that got a response. */
+  lastHeartbeat: number
 }
 
 /** Brokers and clients retry a request that gets no response, so nothing else would show it. */
@@ -24,12 +29,15 @@ export const controllerResponds: Invariant<State> = {
   source: 'KIP-631',
   kind: 'liveness',
   scope: 'node',
-  initial: () => ({ pending: new Map(), isActive: false }),
+  initial: () => ({ pending: new Map(), isActive: false, arrived: 0, lastHeartbeat: 0 }),
   on: {
-    ControllerRequestStarted({ pending, isActive }, { api, request }) {
-      if (isActive || !forwarded.includes(api)) pending.set(request, { api })
+    ControllerRequestStarted(state, { api, request }) {
+      if (state.isActive || !forwarded.includes(api)) state.pending.set(request, { api, ordinal: ++state.arrived })
     },
-    ControllerRequestAnswered: ({ pending }, { request }) => pending.delete(request) || undefined,
+    ControllerRequestAnswered(state, { api, request }) {
+      if (api === apis.brokerHeartbeat.key) state.lastHeartbeat = state.pending.get(request)?.ordinal ?? 0
+      return state.pending.delete(request) || undefined
+    },
     ControllerElected: (state) => restartWaits(state, true),
     ControllerResigned: (state) => restartWaits(state, false),
     ControllerDecided: (state) => restartWaits(state, true),
@@ -37,15 +45,15 @@ export const controllerResponds: Invariant<State> = {
       state.pending.clear()
       state.isActive = false
     },
-    NodeTick({ pending, isActive }, { node: id }, model) {
+    NodeTick({ pending, isActive, arrived, lastHeartbeat }, { node: id }, model) {
       if (pending.size === 0) return undefined
       const node = model.node(id)
       const { endOffset } = node.metadataLog
       if (isActive && node.deliveredEnd < endOffset) return undefined
       return checkEach(pending.values(), (request) => {
-        request.idle ??= { sinceUs: model.nowUs, endOffset }
-        // A NoOp record is appended only between operations, so it shows that no long one is in progress.
-        if (isActive && endOffset === request.idle.endOffset) return undefined
+        request.idle ??= { sinceUs: model.nowUs, endOffset, arrived }
+        // NoOp records and heartbeats are handled only between operations, so they show that no long one is in progress.
+        if (isActive && endOffset === request.idle.endOffset && lastHeartbeat <= request.idle.arrived) return undefined
         const sinceUs = Math.max(request.idle.sinceUs, node.quietSinceUs())
         if (!node.hasWaited(sinceUs, node.slackUs + SLICES_MAX * node.momentUs)) return undefined
         const although = isActive ? 'all its decisions are committed' : 'it is not active'

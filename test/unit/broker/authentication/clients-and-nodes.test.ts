@@ -115,7 +115,10 @@ describe('a client', () => {
     const saltedPassword = new Uint8Array(32).fill(251)
     const upsertions = [{ name: 'carol', mechanism: 1, iterations: 4096, salt: Uint8Array.of(1), saltedPassword }]
     await cluster.ask(1, apis.alterUserScramCredentials, { deletions: [], upsertions })
-    await cluster.run(clientOf(cluster, credentials('PLAIN', 'typed-my-secret', 'here')).groups())
+    const mistyped = clientOf(cluster, credentials('PLAIN', 'typed-my-secret', 'here'))
+    await cluster.run(mistyped.groups())
+    const sent = await cluster.run(mistyped.producer().send({ topic: 'orders', value: Uint8Array.of(1) }))
+    expect(sent).toMatchObject({ error: 'AUTHENTICATION_FAILED' })
     const resources = [{ resourceType: 4, resourceName: '1', configurationKeys: null }]
     const described = await cluster.ask(1, apis.describeConfigs, { resources, includeSynonyms: true })
     const text = JSON.stringify([cluster.lines, cluster.events, described], (_, value) =>

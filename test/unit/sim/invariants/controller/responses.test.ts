@@ -36,7 +36,26 @@ describeCases(controllerResponds, create, [
     'although all its decisions are committed',
   ],
   [
-    'nor does one that has resigned',
+    'a long operation may delay all requests',
+    (it) => {
+      const respond = it.heartbeat(2)
+      it.pass(5000)
+      respond({})
+    },
+    null,
+  ],
+  [
+    'but the response to a later heartbeat shows that it is over',
+    (it) => {
+      it.heartbeat(2)
+      it.pass(1000)
+      it.heartbeat(3)({})
+      it.pass(4000)
+    },
+    'although all its decisions are committed',
+  ],
+  [
+    'a controller that has resigned leaves no request waiting',
     (it) => {
       it.heartbeat(2)
       it.trace(1, { type: 'ControllerResigned', epoch: 1 })
