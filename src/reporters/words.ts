@@ -36,6 +36,7 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   SegmentDeleted: 'a segment was deleted',
   ProducerExpired: 'an idle producer was forgotten',
   CleaningBegun: 'the cleaning of a log began',
+  SegmentsRetiring: 'segments were about to be replaced by a compacted one',
   SegmentsCleaned: 'segments were replaced by a compacted one',
   LogCleaned: 'a log was compacted',
   LogStartMoved: 'a log start offset moved',

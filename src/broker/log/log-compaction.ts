@@ -56,8 +56,10 @@ export class LogCompaction {
     if (world.checksState) cleaned.check()
     this.#isSwapping = true
     observer.enter('swapping-segments', { partition: directory })
+    const { baseOffset, endOffset } = cleaned
     let isSetAside = false
     const setOldAside = (): void => {
+      if (observer.watching) observer.tell({ type: 'SegmentsRetiring', partition: directory, baseOffset })
       isSetAside = true
       this.#segments.replace(old, cleaned, deleteDelayMs())
     }
@@ -71,7 +73,6 @@ export class LogCompaction {
     } finally {
       this.#isSwapping = false
     }
-    const { baseOffset, endOffset } = cleaned
     if (observer.watching) observer.tell({ type: 'SegmentsCleaned', partition: directory, baseOffset, endOffset })
     return true
   }

@@ -52,6 +52,8 @@ export type BrokerEvent =
       /** Whether it will remove the tombstones and markers whose delete horizon has passed. Default: unknown. */
       readonly removesTombstones?: boolean
     }
+  /** The cleaner is about to rename the old segments that its new one at `baseOffset` replaces. */
+  | { readonly type: 'SegmentsRetiring'; readonly partition: string; readonly baseOffset: number }
   /** The cleaner has replaced the segments that held `[baseOffset, endOffset)` with one that starts at `baseOffset`. */
   | {
       readonly type: 'SegmentsCleaned'

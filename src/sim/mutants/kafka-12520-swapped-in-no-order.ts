@@ -10,6 +10,7 @@ export const swappedInNoOrder: Mutant = {
   fault: 'a power loss while segments are replaced',
   invariants: [
     'S20 a damaged log is recovered',
+    'S20 files are durable when they count',
     'S19 compaction',
     'S20 checkpoints are true',
     'S20 storage refinement',

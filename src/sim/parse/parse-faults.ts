@@ -46,6 +46,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   SegmentDeleted: true,
   ProducerExpired: true,
   CleaningBegun: true,
+  SegmentsRetiring: true,
   SegmentsCleaned: true,
   LogCleaned: true,
   LogStartMoved: true,

@@ -26,6 +26,15 @@ export const filesAreDurable: Invariant = {
           ? undefined
           : checkFile(node, name, TOPIC_ID, `the broker is ready with flushed records of ${name}`),
       ),
+    SegmentsRetiring: (_, { node, partition, baseOffset }, model) =>
+      checkEach(SEGMENT_FILES, (extension) =>
+        checkFile(
+          model.node(node),
+          partition,
+          `${digitsOf(baseOffset)}.${extension}.swap`,
+          `the cleaner gives up old segments of ${partition}`,
+        ),
+      ),
     SegmentsCleaned: (_, fact) => checkCleaned(fact),
     BrokerStopped: (_, { node }, model) => checkStopped(model.node(node)),
   },
@@ -41,6 +50,10 @@ function checkFile(node: Node, directory: string, name: string, claim: string): 
   return lossOf(directory, `${claim}, but a power loss could take ${durable ? 'the content of ' : ''}${name}`)
 }
 
+function digitsOf(offset: number): string {
+  return String(offset).padStart(20, '0')
+}
+
 function lossOf(partition: string, message: string): Outcome {
   return partition === '' ? message : { message, partition }
 }
@@ -52,7 +65,7 @@ function checkSnapshot(
   model: Model,
 ): Outcome {
   const disk = model.node(node).disk()
-  const name = `${String(endOffset).padStart(20, '0')}-${String(epoch).padStart(10, '0')}.checkpoint`
+  const name = `${digitsOf(endOffset)}-${String(epoch).padStart(10, '0')}.checkpoint`
   if (disk.read(METADATA_DIRECTORY, name) === undefined) return undefined
   const isDurable = (disk.durableFile(METADATA_DIRECTORY, name)?.bytes ?? 0) > 0
   return isDurable || lossOf(METADATA_DIRECTORY, `the snapshot ${name} counts as complete, but is not durable`)
@@ -65,7 +78,7 @@ function checkCleaned({ replica: { node, name }, baseOffset, endOffset }: FactOf
     .durableFilesIn(name)
     .find(({ offset, extension }) => extension === 'log' && offset > baseOffset && offset < endOffset)
   if (old !== undefined) return `${claim}, but a power loss could restore ${old.name}`
-  const base = String(baseOffset).padStart(20, '0')
+  const base = digitsOf(baseOffset)
   return checkEach(SEGMENT_FILES, (extension) => checkFile(node, name, `${base}.${extension}`, claim))
 }
 

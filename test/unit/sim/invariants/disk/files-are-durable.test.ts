@@ -13,6 +13,7 @@ const cases = [
     '00000000000000000000.index',
     { type: 'SegmentsCleaned', partition: 'orders-0', baseOffset: 0, endOffset: 2 },
   ],
+  ['orders-0', '00000000000000000000.log.swap', { type: 'SegmentsRetiring', partition: 'orders-0', baseOffset: 0 }],
   ['', '.kafka_cleanshutdown', { type: 'BrokerStopped' }],
 ] as const
 
