@@ -21,6 +21,7 @@ export class RoleDeadline {
     if (atUs === Number.MAX_SAFE_INTEGER || (this.#armed !== undefined && this.#armed.atUs <= atUs)) return
     this.cancel()
     const timer = this.#clock.setTimer(Math.max(0, atUs - this.#clock.monotonicUs()), () => {
+      assert(this.#armed?.timer === timer && !this.#hasEnded, 'only the timer of the latest deadline fires')
       this.#armed = undefined
       this.#onPassed()
     })

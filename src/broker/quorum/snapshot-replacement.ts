@@ -96,6 +96,10 @@ export class SnapshotReplacement {
     this.#interrupt()
   }
 
+  checkInProgress(): void {
+    assert(this.#phase !== 'idle', 'a follower learns the outcome of each snapshot download')
+  }
+
   checkStopped(): void {
     assert(this.#phase !== 'downloading', 'a stopped node downloads no snapshot')
   }

@@ -55,6 +55,8 @@ export class StepRunner {
   readonly #deadline: RoleDeadline
   readonly #replacement: SnapshotReplacement
   #state: RaftState | undefined
+  /** The turn in which the follower waits for the outcome of a snapshot download. */
+  #downloadTurn: number | undefined
   /** Continues a stop that waits for the resignation. */
   #whenNotLeader: (() => void) | undefined
 
@@ -109,6 +111,7 @@ export class StepRunner {
   /** Runs the step for an event. The queue must be held. */
   step(event: RaftEvent): void {
     const [state, around] = [this.#state!, this.#surroundings()]
+    if (event.type === 'snapshot-loaded' || event.type === 'snapshot-given-up') this.#downloadTurn = undefined
     const next = step(state, event, around)
     if (this.#options.node.world.checksState) checkStep(state, event, next, around)
     this.#take(next)
@@ -140,6 +143,7 @@ export class StepRunner {
   /** No step may be waiting for the disk. */
   checkBetweenEvents(): void {
     this.#check(this.#state!)
+    if (this.#downloadTurn === this.#state!.turn) this.#replacement.checkInProgress()
   }
 
   checkStopped(): void {
@@ -222,6 +226,7 @@ export class StepRunner {
         desk.releaseHeld()
         return leadership.roleChanged(this.#state!, this.#self.id)
       case 'fetch-snapshot':
+        this.#downloadTurn = effect.turn
         return this.#replacement.fetch(effect)
       case 'fail':
         return this.#fail(new DirectoryError(effect.message))

@@ -11,6 +11,7 @@
  */
 
 import type { Uuid } from '../../protocol/uuid.ts'
+import { assert } from '../../world/assert.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { FollowerProgress } from './follower-progress.ts'
 import { growing, type Isr, shrinking } from './isr.ts'
@@ -99,9 +100,11 @@ export class IsrProposals {
       this.#around.observer.enter('isr-change-in-doubt', { partition: this.#owner.partition.log.directory })
     }
     if (answer.kind !== 'refused') return this.#adopt(role, answer)
-    const isFinal = role.isr.state !== 'growing' || this.#around.rules.isRefusalFinal(answer.wasRetried)
+    const proposal = role.isr
+    const isFinal = proposal.state !== 'growing' || this.#around.rules.isRefusalFinal(answer.wasRetried)
     if (isFinal) this.#withdraw(role, change)
     else this.#voidEarlierCopies(role, change)
+    assert(answer.wasRetried || role.isr !== proposal, 'the refusal of its only copy ends a proposal')
   }
 
   /** If the outcome is unknown, every replica that may be in the ISR counts until the metadata arrives. */

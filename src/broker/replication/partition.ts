@@ -153,7 +153,12 @@ export class Partition {
     const [{ role, highWatermark }, { startOffset, endOffset }] = [this.#state, this.log]
     if (this.asFollower.isTruncating) return assert(role.kind === 'follower', 'a leader does not truncate its log')
     assert(startOffset <= highWatermark && highWatermark <= endOffset, 'the high watermark is in the log')
-    if (role.kind === 'leader') role.check(endOffset)
-    else assert(role.leaderId !== this.#around.nodeId, 'a replica does not follow itself')
+    if (role.kind !== 'leader') return assert(role.leaderId !== this.#around.nodeId, 'a replica does not follow itself')
+    role.check(endOffset)
+    const epochStart = this.log.epochs.entries.at(-1)?.startOffset ?? 0
+    assert(
+      epochStart <= Math.max(role.epochStart, startOffset),
+      "a leader's epoch does not start before that of its log",
+    )
   }
 }

@@ -175,9 +175,8 @@ export class ReplicaLifecycle {
       this.#options.stepEnded()
       yield
     }
-    if (this.#options.image.topicById(topic.id) === undefined) return
-    const { observer } = this.#options
-    if (observer.watching) {
+    const { observer, image } = this.#options
+    if (observer.watching && image.topicById(topic.id) !== undefined) {
       observer.tell({ type: 'TopicPublished', topic: topic.name, partitions: topic.partitions.length })
     }
   }

@@ -208,7 +208,11 @@ function checkFetching({ before, event, after, effects, around }: Transition, ol
   } else if (rules.ignoresStaleFetches && event.type !== 'truncated') {
     assert(fetches.length === 0, 'a follower has one fetch in flight')
   }
-  for (const { request, delayUs } of fetches) {
+  for (const { request, delayUs, to } of fetches) {
+    assert(
+      to === after.election.leaderId || (!isVoter(around) && delayUs > 0),
+      'only a retry of an observer bypasses the leader',
+    )
     assert(next.isFetching && log.heldEnd === log.endOffset, 'a follower fetches only after it has flushed its log')
     assert(request.kind === 'fetch' && request.offset === log.endOffset, 'a follower fetches at its log end')
     const isKnown = after.highWatermark >= Math.min(next.leaderHighWatermark, log.endOffset)
