@@ -14,9 +14,9 @@
 import { createHash } from 'node:crypto'
 import ts from 'typescript'
 import type { Source } from './build.ts'
+import { isCondition } from './conditions.ts'
 import { isDiagnostic } from './diagnostics.ts'
-
-const { SyntaxKind } = ts
+import { around, type Edit, edited } from './edits.ts'
 
 export interface Change {
   /** Stays the same if other code in the file changes. */
@@ -27,13 +27,6 @@ export interface Change {
   /** The affected lines without and with the change. */
   readonly before: string
   readonly after: string
-}
-
-/** Replaces the text in `[start, end)`. */
-interface Edit {
-  readonly start: number
-  readonly end: number
-  readonly text: string
 }
 
 export interface Site extends Change {
@@ -91,24 +84,10 @@ export function sampleOf(sites: readonly Site[], seed: number, size: number): re
 /** Plants those changes of the sample that are in this source. A change's switch is its index in the sample. */
 export function planted({ path, text }: Source, sample: readonly Site[]): Source {
   const plants = sample.flatMap((site, index) => (site.path === path ? [site.plant(index)] : []))
-  // Where edits meet, inner changes must close before outer ones, and outer ones must open first.
-  const closing = plants.map((edits) => edits.at(-1)!).reverse()
-  const edits = [...closing, ...plants.flatMap((each) => each.slice(0, -1))]
-  edits.sort((a, b) => a.start - b.start || a.end - b.end)
-  let result = ''
-  let position = 0
-  for (const edit of edits) {
-    result += text.slice(position, edit.start) + edit.text
-    position = edit.end
-  }
-  return { path, text: result + text.slice(position) }
+  return { path, text: edited(text, plants) }
 }
 
 function* candidatesAt(node: ts.Node): Generator<Candidate> {
-  const around = (target: ts.Node, opening: string, closing: string): [Edit, Edit] => [
-    { start: target.getStart(), end: target.getStart(), text: opening },
-    { start: target.end, end: target.end, text: closing },
-  ]
   if (isDroppable(node)) {
     const plant = (index: number) => around(node, `{ if (!plantedSwitches.isOn(${index})) { `, ' } }')
     yield { kind: 'dropped statement', node, replacement: '{}', plant }
@@ -137,33 +116,6 @@ function isDroppable(node: ts.Node): boolean {
   if (!ts.isReturnStatement(node) && !ts.isBreakOrContinueStatement(node) && !ts.isThrowStatement(node)) return false
   const branch = ts.isBlock(node.parent) ? node.parent : node
   return ts.isIfStatement(branch.parent) && branch.parent.elseStatement === undefined
-}
-
-/** Whether the node is a condition that is not made of smaller ones. */
-function isCondition(node: ts.Node): boolean {
-  if (!ts.isExpression(node) || node.kind === SyntaxKind.TrueKeyword || operandsOf(node).length > 0) return false
-  if (ts.isBinaryExpression(node) && /^([<>]=?|[!=]==)$/.test(node.operatorToken.getText())) return true
-  return isTested(node)
-}
-
-/** Whether only the truth of the node's value matters. */
-function isTested(node: ts.Node): boolean {
-  const { parent } = node
-  if (ts.isIfStatement(parent) || ts.isWhileStatement(parent) || ts.isDoStatement(parent))
-    return parent.expression === node
-  if (ts.isConditionalExpression(parent) || ts.isForStatement(parent)) return parent.condition === node
-  if (ts.isParenthesizedExpression(parent)) return isTested(parent)
-  if (!operandsOf(parent).includes(node)) return false
-  // In `name || fallback` and `isKnown && value` the operands may be values.
-  if (!ts.isBinaryExpression(parent) || isTested(parent)) return true
-  return parent.left === node && parent.operatorToken.kind === SyntaxKind.AmpersandAmpersandToken
-}
-
-/** The operands of `&&`, `||`, `!` and parentheses. */
-function operandsOf(node: ts.Node): readonly ts.Node[] {
-  if (ts.isParenthesizedExpression(node)) return [node.expression]
-  if (ts.isPrefixUnaryExpression(node)) return node.operator === SyntaxKind.ExclamationToken ? [node.operand] : []
-  return ts.isBinaryExpression(node) && /^(&&|\|\|)$/.test(node.operatorToken.getText()) ? [node.left, node.right] : []
 }
 
 function digest(text: string): string {
