@@ -168,9 +168,8 @@ function changesOnLeave(
     const leaves = [...isr, ...(isUnsafe ? eligibleLeaderReplicas : [])].some((id) => !stays(id))
     if (!leaves || !isMeant(partition)) return undefined
     const left = isr.filter(stays)
-    // Without an ELR the ISR must keep one member. That is the leader, because it has the longest log.
-    const last =
-      tracksEligible || left.length > 0 ? [] : isr.filter((id, _, { length }) => length === 1 || id === leader)
+    // Without an ELR the ISR must keep one member. That is the leader, if there is one, because it has the longest log.
+    const last = tracksEligible || left.length > 0 ? [] : leader === NO_LEADER ? isr.slice(0, 1) : [leader]
     return { isr: [...left, ...last], ...unsafe }
   })
 }
