@@ -38,7 +38,7 @@ export const handleFetchSnapshot = handler(apis.fetchSnapshot, needs, (services,
   }
   const elsewhere = leadershipProblem(services, partition.currentLeaderEpoch)
   if (elsewhere !== undefined) return reply(elsewhere)
-  if (!quorum.hasSnapshot(snapshotId, request.replicaId)) return reply(errorCode.SNAPSHOT_NOT_FOUND)
+  if (!quorum.leaseSnapshot(snapshotId, request.replicaId)) return reply(errorCode.SNAPSHOT_NOT_FOUND)
   const maxBytes = Math.max(0, Math.min(request.maxBytes, services.settings.value('internal.snapshot.piece.bytes')))
   readPiece(world, METADATA_DIRECTORY, snapshotId, { position, maxBytes }, (outcome) => {
     if (outcome === 'out-of-range') return reply(errorCode.POSITION_OUT_OF_RANGE)

@@ -29,6 +29,7 @@ import type { QuorumRules } from './rules.ts'
 import { type SnapshotFacts, snapshotFacts } from './snapshots/snapshot-facts.ts'
 import { listSnapshots, removeSnapshot, removeSnapshotLeftovers, snapshotPath } from './snapshots/snapshot-files.ts'
 import { compareSnapshots, type SnapshotId } from './snapshots/snapshot-id.ts'
+import { SnapshotLeases } from './snapshots/snapshot-leases.ts'
 
 /** The maximum size of one read or one append; Kafka's `MAX_BATCH_SIZE_BYTES` and `MAX_FETCH_SIZE_BYTES`. */
 export const METADATA_READ_BYTES = 8 * 1024 * 1024
@@ -65,6 +66,7 @@ export class MetadataLog implements LogView {
   /** Oldest first. The log starts at or before the first one; earlier records are not needed. */
   readonly #snapshots: SnapshotId[]
   readonly #facts = new Map<SnapshotId, SnapshotFacts>()
+  readonly #leases: SnapshotLeases
 
   private constructor({ world, rules, settings }: MetadataLogOptions, log: PartitionLog, snapshots: SnapshotId[]) {
     this.#world = world
@@ -72,6 +74,7 @@ export class MetadataLog implements LogView {
     this.#log = log
     this.#cacheBytesMax = settings.value('internal.metadata.cache.bytes')
     this.#snapshots = snapshots
+    this.#leases = new SnapshotLeases(world.clock, settings.value('controller.quorum.fetch.timeout.ms'))
   }
 
   /**
@@ -108,20 +111,24 @@ export class MetadataLog implements LogView {
     return startOffset === 0 ? undefined : this.#snapshots.find(({ endOffset }) => endOffset === startOffset)
   }
 
-  hasSnapshot({ endOffset, epoch }: SnapshotId): boolean {
-    return this.#snapshots.some((known) => known.endOffset === endOffset && known.epoch === epoch)
+  /** Keeps a snapshot for a replica that downloads it. Returns false if there is no such snapshot. */
+  leaseSnapshot(id: SnapshotId): boolean {
+    const known = this.#findSnapshot(id)
+    if (known !== undefined) this.#leases.renew(known)
+    return known !== undefined
   }
 
   /** Registers a complete, durable snapshot of committed records. */
   addSnapshot(id: SnapshotId): void {
-    if (this.hasSnapshot(id)) return
+    if (this.#findSnapshot(id) !== undefined) return
     this.#snapshots.push(id)
     this.#snapshots.sort(compareSnapshots)
   }
 
   /**
    * While a limit is exceeded, deletes the oldest snapshot and the records that the next one covers. The newest
-   * snapshot is always kept. Does nothing during a reset, when the newest snapshot is past the log end. KIP-630.
+   * snapshot is always kept, and one that is being downloaded waits for a later pass. Does nothing during a reset, when the
+   * newest snapshot is past the log end. KIP-630.
    * @throws {DiskError}
    */
   async retain(limits: MetadataLimits, committedEnd: number): Promise<void> {
@@ -136,7 +143,7 @@ export class MetadataLog implements LogView {
   #trim(limits: MetadataLimits, committedEnd: number): void {
     // The node may have shut down while the snapshots were being read.
     if (this.#isResetting || this.#log.isClosed) return
-    while (this.#snapshots.length > 1 && this.#exceeds(limits)) {
+    while (this.#snapshots.length > 1 && this.#exceeds(limits) && !this.#leases.delaysDeletion(this.#snapshots[0]!)) {
       const gone = this.#snapshots.shift()!
       this.#facts.delete(gone)
       const next = this.#rules.trimmedStart(this.#snapshots[0]!.endOffset, committedEnd)
@@ -259,6 +266,10 @@ export class MetadataLog implements LogView {
       (id, at) => at === 0 || compareSnapshots(this.#snapshots[at - 1]!, id) < 0,
     )
     assert(isAscending, 'the snapshots are distinct and in order')
+  }
+
+  #findSnapshot(id: SnapshotId): SnapshotId | undefined {
+    return this.#snapshots.find((known) => compareSnapshots(known, id) === 0)
   }
 
   #exceeds({ bytesMax, ageMaxMs }: MetadataLimits): boolean {

@@ -118,10 +118,10 @@ export class QuorumNode implements Quorum {
     this.#runner!.retain(limits)
   }
 
-  /** Whether the snapshot exists. Also counts the request as contact from that replica. */
-  hasSnapshot(id: SnapshotId, replicaId: number): boolean {
+  /** Keeps the snapshot for a download, and returns whether it exists. The request counts as contact from that replica. */
+  leaseSnapshot(id: SnapshotId, replicaId: number): boolean {
     this.#queue.post({ type: 'asked-for-snapshot', replicaId })
-    return this.#log?.hasSnapshot(id) === true
+    return this.#log?.leaseSnapshot(id) === true
   }
 
   resign(epoch: number): void {

@@ -1,4 +1,5 @@
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
+import { apis } from '../../../protocol/apis.ts'
 import { snapshotEndsOn } from '../../facts/log-files.ts'
 import { LOCAL } from '../../model/clock.ts'
 import type { Model } from '../../model/model.ts'
@@ -11,14 +12,16 @@ interface Unchecked {
   readonly written: Map<number, number>
   /** The log start offset of each node that has moved it since its last tick. */
   readonly trimmed: Map<number, number>
+  /** When each node last received a request for a piece of a snapshot. */
+  readonly downloaded: Map<number, number>
 }
 
 export const metadataRetention: Invariant<Unchecked> = {
   name: 'S22 metadata is retained within its limits',
   statement:
-    'A node deletes its oldest metadata snapshot exactly if it has a newer one and a retention limit is exceeded. The segments before the next snapshot go with it.',
+    'A node deletes its oldest metadata snapshot exactly if it has a newer one and a retention limit is exceeded, unless a replica is downloading it. The segments before the next snapshot go with it.',
   source: 'KIP-630',
-  initial: () => ({ written: new Map(), trimmed: new Map() }),
+  initial: () => ({ written: new Map(), trimmed: new Map(), downloaded: new Map() }),
   on: {
     LogStartMoved: ({ trimmed }, { replica: { isMetadata, node }, startOffset }, model) => {
       if (!isMetadata) return undefined
@@ -27,6 +30,9 @@ export const metadataRetention: Invariant<Unchecked> = {
       return isExceeded(model, node, ['checkpoint', 'log'], node.wallMs) || atOffset(startOffset, message)
     },
     SnapshotWritten: ({ written }, { node }, { nowUs }) => void written.set(node, nowUs),
+    RequestStarted({ downloaded }, { node, api }, { nowUs }) {
+      if (api === apis.fetchSnapshot.key) downloaded.set(node, nowUs)
+    },
     SnapshotLoaded: ({ written }, { node }) => void written.delete(node),
     ProcessEnded({ written, trimmed }, { node }) {
       written.delete(node)
@@ -35,13 +41,15 @@ export const metadataRetention: Invariant<Unchecked> = {
     StateEntered: ({ written }, { node, state }) => {
       if (state === 'writing-snapshot' || state === 'fetching-snapshot') written.delete(node)
     },
-    NodeTick: ({ written, trimmed }, { node: id }, model) => {
+    NodeTick: ({ written, trimmed, downloaded }, { node: id }, model) => {
       const [node, sinceUs] = [model.node(id), written.get(id)]
       const left = leftSegment(node, trimmed.get(id))
       trimmed.delete(id)
       if (left !== undefined) return left
       if (sinceUs === undefined || !node.hasWaited(sinceUs, node.slackUs)) return undefined
       written.delete(id)
+      const leaseUs = node.setting('controller.quorum.fetch.timeout.ms') * 1000
+      if (!node.hasWaited(downloaded.get(id) ?? -Infinity, model.nowUs - sinceUs + leaseUs)) return undefined
       const ends = snapshotEndsOn(node.disk())
       if (node.quietSinceUs([...LOCAL, 'clock']) > sinceUs || ends.length < 2) return undefined
       // The log has grown since retention ran, so only the snapshots count.
