@@ -260,6 +260,7 @@ export class Broker {
     const { world, observer, partitions, groups, lifecycle, channel, quorumPeers, peers, replicaPeers, quorum } =
       this.#parts
     await this.leave()
+    observer.tell({ type: 'ComponentsStopping' })
     groups.stop()
     this.#parts.transactions.stop()
     this.#parts.verifier.stop()

@@ -6,6 +6,8 @@
  * gives every unfenced broker a full session, because it does not know when their last heartbeats were (KIP-631).
  */
 
+import { assert } from '../../world/assert.ts'
+
 interface Session {
   readonly epoch: number
   lastContactUs: number
@@ -72,6 +74,15 @@ export class BrokerSessions {
   /** Ends an expired session, unless a heartbeat has renewed it since. */
   endUnlessRenewed({ brokerId, epoch, lastContactUs }: Expired): void {
     if (this.#byBroker.get(brokerId)?.lastContactUs === lastContactUs) this.end(brokerId, epoch)
+  }
+
+  /** Asserts that each of these registrations will be fenced if its broker falls silent. */
+  check(
+    brokers: Iterable<{ readonly brokerId: number; readonly brokerEpoch: number; readonly fenced: boolean }>,
+  ): void {
+    for (const { brokerId, brokerEpoch, fenced } of brokers) {
+      assert(fenced || this.#byBroker.get(brokerId)?.epoch === brokerEpoch, 'an unfenced broker has a session')
+    }
   }
 
   /** −1 if the broker has sent no heartbeat in this term. */

@@ -252,6 +252,7 @@ export class Controller implements Decider {
   checkBetweenEvents(): void {
     if (this.#isHalted) return
     this.#check()
+    if (this.#underWay === undefined) this.#term?.sessions.check(this.state.brokers())
     this.state.check(this.#committedEnd >= this.#appliedEnd)
   }
 

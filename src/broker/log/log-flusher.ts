@@ -171,7 +171,10 @@ export class LogFlusher {
     assert(this.#recoveryPointMax === Number.MAX_SAFE_INTEGER, 'the recovery point is capped only during a truncation')
     if (this.#underWay || this.#isCompleting) return
     assert(this.#waiting.length === 0, 'a flush is running if one was requested')
-    if (config === undefined || unflushed === 0) return
+    if (config === undefined) return
+    const active = this.#parts.segments.at(-1)
+    assert((this.#finished[0] ?? active) === active, 'a flush is running if a segment was rolled')
+    if (unflushed === 0) return
     assert(unflushed < config.flushMessages, 'a flush is running if flush.messages records are unflushed')
     assert(config.flushMs >= NEVER_MS || this.#scheduled !== undefined, 'flush.ms has a timer if records are unflushed')
   }

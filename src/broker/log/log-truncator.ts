@@ -88,6 +88,7 @@ export class LogTruncator {
       const cut = { endOffset: offset, kept: undefined, isRestart: true }
       const event = { type: 'LogBegunAnew', partition: this.#parts.directory, offset } as const
       await this.#cutAt({ ...this.#parts, startOffset: offset }, cut, event)
+      assert(this.#parts.producers.size === 0, 'a log that restarts forgets its producers')
       this.#log.flusher.restarted()
       this.#log.restartedAt(offset)
     })

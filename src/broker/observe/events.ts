@@ -15,6 +15,8 @@ export type BrokerEvent =
   | { readonly type: 'BrokerStarting'; readonly clean: boolean }
   | { readonly type: 'BrokerReady'; readonly partitions: number }
   | { readonly type: 'BrokerStopping' }
+  /** The controlled shutdown is over, and the node stops its listeners and components. */
+  | { readonly type: 'ComponentsStopping' }
   /** The broker has stopped appending, and now flushes and closes its logs. */
   | { readonly type: 'LogsClosing' }
   | { readonly type: 'BrokerStopped' }

@@ -81,6 +81,7 @@ import { replicasCatchUp } from './progress/replicas-catch-up.ts'
 import { requestsEnd } from './progress/requests-end.ts'
 import { roomIsNoticed } from './progress/room-is-noticed.ts'
 import { snapshotsAreTaken } from './progress/snapshots-are-taken.ts'
+import { stopsEnd } from './progress/stops-end.ts'
 import { timeoutsHaveACause } from './progress/timeouts-have-a-cause.ts'
 import { committedByMajority } from './quorum/committed-by-majority.ts'
 import { electionSafety } from './quorum/election-safety.ts'
@@ -375,6 +376,7 @@ const progress: readonly AnyInvariant[] = [
   roomIsNoticed,
   timeoutsHaveACause,
   requestsEnd,
+  stopsEnd,
   nodesDoNotSpin,
 ]
 

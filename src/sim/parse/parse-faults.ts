@@ -36,6 +36,7 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   BrokerStarting: true,
   BrokerReady: true,
   BrokerStopping: true,
+  ComponentsStopping: true,
   LogsClosing: true,
   BrokerStopped: true,
   LogLoaded: true,

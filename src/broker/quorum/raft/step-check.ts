@@ -140,6 +140,10 @@ function checkNewRole(transition: Transition): void {
       return assert(role.isFetching === log.heldEnd >= log.endOffset, 'a new follower fetches when its log is flushed')
     case 'unattached':
       assert(isLaterEpoch || hasVoted || event.type !== 'request', 'only a new epoch or a vote detaches a node')
+      assert(
+        before.role.kind !== 'prospective' || !otherVoters(around).includes(after.election.leaderId),
+        'a voter that loses a pre-vote returns to its leader',
+      )
       return assert(isVoter(around) || role.deadlineUs <= nowUs, 'an observer looks for a leader at once')
   }
 }

@@ -6,6 +6,12 @@ import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
 const START_OFFSETS = 'log-start-offset-checkpoint'
+const OFFSET_CHECKPOINTS = [
+  START_OFFSETS,
+  RECOVERY_POINTS,
+  'cleaner-offset-checkpoint',
+  'replication-offset-checkpoint',
+]
 const SEGMENT_FILES = ['log', 'index', 'timeindex', 'txnindex']
 
 export const checkpointsAreTrue: Invariant = {
@@ -25,6 +31,12 @@ export const checkpointsAreTrue: Invariant = {
     BrokerReady: (_, { node }, model) =>
       model.node(node).disk().durableFile('', RECOVERY_POINTS) !== undefined ||
       `the broker is ready without a durable ${RECOVERY_POINTS}`,
+    // A restart would apply the entries of a removed log to the new one.
+    ReplicaRoleChanged(_, { replica: { name, node, role, endOffset } }) {
+      if (role !== 'none' || endOffset > 0 || !node.isServing || !node.removed.has(name) || node.hadFullDisk) return
+      const stale = OFFSET_CHECKPOINTS.find((file) => (offsetCheckpointOn(node.disk(), file).get(name) ?? 0) > 0)
+      return stale === undefined || `${name} is created again, but ${stale} has the offset of the removed log`
+    },
     SegmentDeleted(_, { replica, baseOffset: offset }) {
       if (replica.isMetadata) return
       const checkpointed = offsetCheckpointOn(replica.node.disk(), START_OFFSETS).get(replica.name) ?? 0

@@ -12,7 +12,7 @@ const SEGMENT_FILES = ['log', 'index', 'timeindex', 'txnindex']
 export const filesAreDurable: Invariant = {
   name: 'S20 files are durable when they count',
   statement:
-    'A power loss cannot take a file once the broker relies on it: a vote, a metadata snapshot, a cleaned segment, the directory of a loaded log, and what a clean shutdown leaves.',
+    'A power loss cannot take a file once the broker relies on it: a vote, a metadata snapshot, a cleaned segment, the directory and producer snapshots of a loaded log, and what a clean shutdown leaves.',
   source: 'fsync(2); KAFKA-3919; durability contract',
   scope: 'node',
   on: {
@@ -25,6 +25,10 @@ export const filesAreDurable: Invariant = {
         role === 'none' || flushedEnd <= startOffset
           ? undefined
           : checkFile(node, name, TOPIC_ID, `the broker is ready with flushed records of ${name}`),
+      ),
+    LogLoaded: (_, { replica: { node, name }, startOffset }) =>
+      checkEach(node.disk().numbered(name, 'snapshot', startOffset + 1), (file) =>
+        checkFile(node, name, file.name, `${name} is loaded`),
       ),
     SegmentsRetiring: (_, { node, partition, baseOffset }, model) =>
       checkEach(SEGMENT_FILES, (extension) =>
