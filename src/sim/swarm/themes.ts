@@ -68,7 +68,8 @@ export interface Theme {
 
 const quorum: Theme = {
   topology: (choose) => ({
-    controllers: choose.pick('controllers', [3, 3, 3, 3, 3, 3, 3, 5]),
+    // Only an even number of voters distinguishes a majority from a half.
+    controllers: choose.pick('controllers', [3, 3, 3, 3, 3, 2, 4, 5]),
     brokers: choose.pick('brokers', [1, 2, 2, 3]),
     // This workload keeps the controller busy.
     ...(choose.oneIn('any-workload', 4) ? {} : { workloads: [topicAdministration.name] }),
