@@ -24,6 +24,8 @@ const RUN_SECONDS_MAX = 15
 const RUNS_PER_ALTERED = 3
 /** With `together`, a change runs alone only this often. Most changes that are caught at all are caught by then. */
 const RUNS_ALONE = 2
+/** A change that less than this share of the seeds reach always runs alone, because other changes would steer its few runs away. */
+const RARE_SHARE = 0.25
 
 export interface Trial extends Change {
   /** How many seeds have reached the change, and how many of its own runs had another hash. */
@@ -91,20 +93,31 @@ export async function measureNextSeed(measurement: Measurement, builds: Builds):
 }
 
 /** Divides the changes that a seed reaches into those that share a run. */
-function groupsOf({ trials, together = 1 }: Measurement, open: readonly number[]): readonly (readonly number[])[] {
+function groupsOf(
+  { seeds, trials, together = 1 }: Measurement,
+  open: readonly number[],
+): readonly (readonly number[])[] {
   const isShared = ({ reached, altered }: Trial) =>
-    reached >= (together > 1 ? RUNS_ALONE : RUNS_PER_ALTERED * (altered + 1))
+    reached >= (together > 1 ? Math.max(RUNS_ALONE, seeds * RARE_SHARE) : RUNS_PER_ALTERED * (altered + 1))
   const alone = open.filter((index) => !isShared(trials[index]!)).map((index) => [index])
   const shared = open.filter((index) => isShared(trials[index]!))
   if (together === 1) return [shared, ...alone]
   // Changes that alter nothing are kept apart from the others, so that their run is the one that each would have alone.
   const quiet = shared.filter((index) => trials[index]!.altered === 0)
   const others = shared.filter((index) => trials[index]!.altered > 0)
-  return [...chunksOf(quiet, 2 * together), ...chunksOf(others, together), ...alone]
+  return [...dealt(trials, quiet, 2 * together), ...dealt(trials, others, together), ...alone]
 }
 
-function chunksOf(items: readonly number[], size: number): readonly (readonly number[])[] {
-  return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size))
+/** Two changes in one file often undo or hide each other, so they never share a run. */
+function dealt(trials: readonly Trial[], changes: readonly number[], sizeMax: number): readonly (readonly number[])[] {
+  const groups: number[][] = []
+  for (const change of changes) {
+    const isElsewhere = (other: number) => trials[other]!.path !== trials[change]!.path
+    const group = groups.find((each) => each.length < sizeMax && each.every(isElsewhere))
+    if (group === undefined) groups.push([change])
+    else group.push(change)
+  }
+  return groups
 }
 
 function charge(trial: Trial, normal: SeedRun, run: SeedRun | undefined): void {

@@ -122,7 +122,10 @@ describe('a measurement', () => {
     expect(reportOf(measurement, {}, 8).lines.at(-1)).toMatch(/^1 survivors were given up after 3 altered runs/)
   })
 
-  test('lets survivors share the runs that they alter, and still blames only the one that fails alone', async () => {
+  test.each([
+    ['in two files share the runs that they alter', 'other.ts', [[], [0, 1]]],
+    ['in one file run apart', undefined, [[], [0], [1]]],
+  ])('lets survivors %s, and blames only the one that fails alone', async (_, path, expected) => {
     const runs: (readonly number[])[] = []
     const altering: RunSeed = async (request) => {
       const result = await run(request)
@@ -130,8 +133,9 @@ describe('a measurement', () => {
       return result && request.on.length > 0 ? { ...result, hash: 'b' } : result
     }
     const measurement = { ...started(), together: 2 }
+    if (path !== undefined) Object.assign(measurement.trials[0]!, { path })
     while (measurement.seeds < 8) await measureNextSeed(measurement, { normal: run, planted: altering })
-    expect(runs).toEqual([[], [0, 1]])
+    expect(runs).toEqual(expected)
     expect(measurement.trials.map(({ end }) => end?.seed)).toEqual([undefined, 6, 8, 1])
     expect(reportOf(measurement, {}, 8).lines.at(-1)).toContain('lower bounds')
   })
