@@ -82,6 +82,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
   object({
     version: checkedElsewhere,
     seed: integer(0),
+    seedOffset: optional(integer(0, INT_MAX)),
     profile: oneOf('default', 'beyond-the-promise'),
     mutant,
     workload: oneOf(...workloads.map(({ name }) => name)),

@@ -1,11 +1,11 @@
-/** The order of keys in JSON has no meaning, so it must not influence a run. */
+/** Plans that mean the same must run the same. In particular, the order of keys in JSON has no meaning. */
 
 import { isObject } from '../checks/checks.ts'
 import type { Plan } from './plan.ts'
 
-/** Returns a copy of a valid plan with the keys of every object sorted, and without undefined fields. */
-export function canonicalPlan(plan: Plan): Plan {
-  return sorted(plan) as Plan
+/** Returns a copy of a valid plan with the keys of every object sorted, without undefined fields, and with one seed. */
+export function canonicalPlan({ seedOffset = 0, ...plan }: Plan): Plan {
+  return sorted({ ...plan, seed: (plan.seed + seedOffset) % 2 ** 53 }) as Plan
 }
 
 function sorted(value: unknown): unknown {

@@ -35,6 +35,8 @@ export interface Plan extends PlanNotes {
   readonly profile: PlanProfile
   /** A safe integer ≥ 0. It keys every random choice that the plan does not state. */
   readonly seed: number
+  /** Added to `seed` for those choices, so that a plan of the corpus runs as it did when it was chosen. Default: 0. */
+  readonly seedOffset?: number
   /** The name of the bug that is put into the broker, or null for the correct broker. */
   readonly mutant: string | null
   /** The machines of the cluster. At least one is a controller. */

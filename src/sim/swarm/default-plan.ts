@@ -1,8 +1,9 @@
-/** The plan of a seed if no topology is given. */
+/** The plan of a seed if no topology is given. The first seeds take the plans of the corpus, and all others draw their own. */
 
 import type { Plan } from '../plan/plan.ts'
 import { serviceKinds } from '../programs/table.ts'
 import { generateClusterPlan } from './cluster-plan.ts'
+import { corpus } from './corpus.ts'
 import { withSecurity } from './security.ts'
 import { type GenerateOptions, generatePlan } from './single-broker-plan.ts'
 
@@ -22,6 +23,13 @@ const SECURED_EVERY = 5
 /** `seed` is a safe integer ≥ 0. A mutant that names no topology is one of a single broker. */
 export function defaultPlan(seed: number, options: GenerateOptions = {}): Plan {
   if (typeof options.mutant === 'string') return generatePlan(seed, options)
+  const chosen = corpus[seed - 1]
+  if (chosen === undefined) return drawnPlan(seed, options)
+  return { ...drawnPlan(chosen, options), seed, seedOffset: chosen - seed }
+}
+
+/** The plan that a seed draws, whether or not the corpus replaces it. */
+export function drawnPlan(seed: number, options: GenerateOptions = {}): Plan {
   const plan = openPlan(seed, options)
   return seed % SECURED_EVERY === SECURED_EVERY - 1 ? withSecurity(plan) : plan
 }

@@ -144,7 +144,9 @@ test.each(mutants.filter(({ topology }) => topology?.isSecured))('$name is caugh
 })
 
 test('about one default plan in six is secured, and is a valid plan', () => {
-  const plans = Array.from({ length: 42 }, (_, seed) => defaultPlan(seed)).filter((each) => each.security !== undefined)
+  const plans = Array.from({ length: 42 }, (_, seed) => defaultPlan(1000 + seed)).filter(
+    (each) => each.security !== undefined,
+  )
   expect(plans.length).toBeGreaterThanOrEqual(6)
   for (const each of plans) expect(parsePlan(JSON.parse(JSON.stringify(each)))).toHaveProperty('plan')
 })

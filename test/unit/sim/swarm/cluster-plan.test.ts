@@ -4,7 +4,7 @@ import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { nodesIn, settingsOf } from '../../../../src/sim/plan/topology.ts'
 import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
-import { defaultPlan } from '../../../../src/sim/swarm/default-plan.ts'
+import { defaultPlan, drawnPlan } from '../../../../src/sim/swarm/default-plan.ts'
 import { hasCompactedTopics, membersOf } from '../../../../src/sim/swarm/draft.ts'
 import { generatePlan } from '../../../../src/sim/swarm/single-broker-plan.ts'
 import { themeOf } from '../../../../src/sim/swarm/themes.ts'
@@ -14,6 +14,7 @@ const seeds = Array.from({ length: 200 }, (_, seed) => seed)
 const plans: readonly Plan[] = seeds.map((seed) => generateClusterPlan(seed, {}))
 /** Every seventh seed has no theme. */
 const free: readonly Plan[] = seeds.map((seed) => generateClusterPlan(7 * seed, {}))
+const defaults = seeds.map((seed) => drawnPlan(seed))
 const counts = (of: (plan: Plan) => number | string) => new Set(free.map(of))
 
 describe('the plan of a cluster', () => {
@@ -118,15 +119,15 @@ describe('the plan of a cluster', () => {
   })
 
   test('takes turns with a single broker and with services as the default plan', () => {
-    expect(defaultPlan(5)).toEqual(generateClusterPlan(5, {}))
-    expect(defaultPlan(6)).toEqual(generatePlan(6))
-    expect(defaultPlan(7).services).toHaveLength(3)
+    expect(defaultPlan(110)).toEqual(generateClusterPlan(110, {}))
+    expect(defaultPlan(111)).toEqual(generatePlan(111))
+    expect(defaultPlan(112).services).toHaveLength(3)
     const mutant = 'kafka-1112-torn-tail-trusted'
     expect(defaultPlan(5, { mutant })).toEqual(generatePlan(5, { mutant }))
   })
 
-  test('has every workload of the mix within any 60 consecutive default plans', () => {
-    const names = seeds.map((seed) => defaultPlan(seed).workload)
+  test('has every workload of the mix within 60 consecutive plans, in a sample of such ranges', () => {
+    const names = defaults.map(({ workload }) => workload)
     for (let from = 0; from + 60 <= names.length; from += 19) {
       expect(new Set(names.slice(from, from + 60)).size).toBe(workloadMix.length)
     }
@@ -141,7 +142,6 @@ describe('the plan of a cluster', () => {
       ({ trigger }) => trigger.on === 'disk' && trigger.afterState === 'persisting-vote',
       ({ trigger }) => trigger.on === 'state' && trigger.state === 'marker-unreplicated',
     ]
-    const defaults = seeds.map((seed) => defaultPlan(seed))
     for (let from = 0; from + 40 <= defaults.length; from++) {
       const window = defaults.slice(from, from + 40)
       expect(window.filter(({ services }) => services !== undefined).length).toBeGreaterThanOrEqual(7)

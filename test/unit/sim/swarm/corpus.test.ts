@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest'
+import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
+import { parsePlan } from '../../../../src/sim/parse/parse.ts'
+import { corpus } from '../../../../src/sim/swarm/corpus.ts'
+import { defaultPlan } from '../../../../src/sim/swarm/default-plan.ts'
+import { workloadMix } from '../../../../src/sim/swarm/workload-mix.ts'
+
+const plans = corpus.map((_, at) => defaultPlan(at + 1))
+const hashOf = async (plan) => (await realSimulator().run(plan)).hash
+
+test('the first seeds have the plans of the corpus, under their own numbers', () => {
+  expect(new Set(corpus).size).toBe(corpus.length)
+  for (const [at, plan] of plans.entries()) {
+    expect(plan.seed).toBe(at + 1)
+    expect(plan.faults).toEqual(defaultPlan(corpus[at]!).faults)
+  }
+  for (const seed of [0, corpus.length + 1]) expect(defaultPlan(seed)).not.toHaveProperty('seedOffset')
+})
+
+test('the corpus has every workload, services and security', () => {
+  expect(new Set(plans.map(({ workload }) => workload)).size).toBe(workloadMix.length)
+  expect(plans.some(({ services }) => services !== undefined)).toBe(true)
+  expect(plans.some(({ security }) => security !== undefined)).toBe(true)
+})
+
+test('a saved plan of the corpus runs as the candidate did, and differently with another seed', async () => {
+  const saved = JSON.parse(JSON.stringify(plans[0]))
+  const hash = await hashOf(defaultPlan(corpus[0]!))
+  expect(await hashOf(saved)).toBe(hash)
+  const { violations, hash: other } = await realSimulator().run({ ...saved, seed: Number.MAX_SAFE_INTEGER })
+  expect(violations).toEqual([])
+  expect(other).not.toBe(hash)
+})
+
+test.each([-1, 0.5, 2 ** 31, '1'])('a seedOffset of %j is refused', (seedOffset) => {
+  expect(parsePlan({ ...plans[0], seedOffset })).toMatchObject({ at: ['seedOffset'] })
+})
