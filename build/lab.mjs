@@ -23,6 +23,7 @@ const STYLES = [
   'failure/failure',
   'styles/modes',
 ]
+const LESSON_STYLES = ['styles/exhibit', 'styles/lesson', 'styles/task']
 
 const root = new URL('../', import.meta.url)
 const target = new URL('dist/lab/lab.html', root)
@@ -65,16 +66,21 @@ async function buildScripts() {
   return { shared: `const samsaShared=${shared}`, lessons, failure }
 }
 
+async function styleElement(name) {
+  const options = { loader: 'css', minifyWhitespace: true, charset: 'utf8' }
+  const { code } = await transform(read(`src/lab/page/${name}.css`), options)
+  return `<style${LESSON_STYLES.includes(name) ? ' data-only="lessons"' : ''}>${code}</style>`
+}
+
 async function buildPage() {
   await checkCodePlaces()
   const { shared, lessons, failure } = await buildScripts()
-  const css = STYLES.map((name) => read(`src/lab/page/${name}.css`)).join('')
-  const styles = await transform(css, { loader: 'css', minifyWhitespace: true, charset: 'utf8' })
+  const styles = await Promise.all(STYLES.map(styleElement))
   const digest = createHash('sha256').update(shared).update(lessons).digest('hex').slice(0, 8)
   const parts = {
     '{build}': `${JSON.parse(read('package.json')).version}-${digest}`,
     '{benchmark}': encodeURIComponent(read('docs/images/benchmark.svg')),
-    '/* styles */': styles.code,
+    '<!-- styles -->': styles.join(''),
     '<!-- failure.html -->': read('src/lab/page/failure/failure.html'),
     '/* shared.js */': shared,
     '/* lessons.js */': lessons,
@@ -84,7 +90,8 @@ async function buildPage() {
     (text, [place, part]) => text.replace(place, () => part),
     read('src/lab/page/page.html'),
   )
-  const without = (name) => page.replace(new RegExp(`<script [^>]*data-only="${name}">.*?</script>`, 'gs'), '')
+  const without = (name) =>
+    page.replace(new RegExp(`<(script|style|header|main) [^>]*data-only="${name}">.*?</\\1>`, 'gs'), '')
   const bytes = Math.max(compressed(without('failure')).length, compressed(without('lessons')).length)
   if (bytes > COMPRESSED_BYTES_MAX)
     throw new Error(`the lab has ${bytes} bytes compressed; the limit is ${COMPRESSED_BYTES_MAX}`)

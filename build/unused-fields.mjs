@@ -5,7 +5,7 @@ import ts from 'typescript'
 
 /** By the declared type of a constant, or of the entries of a table. They describe it, or serve to generate and shrink plans. */
 const UNUSED_FIELDS = {
-  Invariant: ['statement', 'source'],
+  Invariant: ['source'],
   Mutant: ['story', 'source', 'fault', 'faultCount', 'topology', 'invariants'],
   FaultKind: ['summary', 'weight', 'draw', 'simpler'],
   Workload: ['summary', 'generate'],

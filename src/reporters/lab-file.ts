@@ -9,8 +9,11 @@ export function isLabBuilt(): boolean {
   return existsSync(page)
 }
 
-/** The page with the scripts and data of the lessons, or those of failure pages. */
+/** The page with the scripts, styles and markup of the lessons, or those of failure pages. */
 export function readLabPage(kind: 'lessons' | 'failure'): string {
-  const other = new RegExp(`<script [^>]*data-only="${kind === 'lessons' ? 'failure' : 'lessons'}">.*?</script>`, 'gs')
+  const other = new RegExp(
+    `<(script|style|header|main) [^>]*data-only="${kind === 'lessons' ? 'failure' : 'lessons'}">.*?</\\1>`,
+    'gs',
+  )
   return gunzipSync(readFileSync(page)).toString().replace(other, '')
 }
