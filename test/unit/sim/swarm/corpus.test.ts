@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest'
 import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
 import { parsePlan } from '../../../../src/sim/parse/parse.ts'
+import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import { corpus } from '../../../../src/sim/swarm/corpus.ts'
 import { defaultPlan } from '../../../../src/sim/swarm/default-plan.ts'
 import { workloadMix } from '../../../../src/sim/swarm/workload-mix.ts'
 
 const plans = corpus.map((_, at) => defaultPlan(at + 1))
-const hashOf = async (plan) => (await realSimulator().run(plan)).hash
+const hashOf = async (plan: Plan) => (await realSimulator().run(plan)).hash
 
 test('the first seeds have the plans of the corpus, under their own numbers', () => {
   expect(new Set(corpus).size).toBe(corpus.length)

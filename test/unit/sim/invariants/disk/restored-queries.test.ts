@@ -3,6 +3,7 @@ import { crc32c } from '../../../../../src/protocol/crc32c.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import { emptiedBatch } from '../../../../../src/protocol/record-batch-selection.ts'
 import { Batch } from '../../../../../src/sim/facts/batch.ts'
+import type { LogQuery } from '../../../../../src/sim/faults/backup/log-queries.ts'
 import { checkQueries } from '../../../../../src/sim/invariants/disk/restored/queries.ts'
 import { concatenated } from '../judge.ts'
 
@@ -13,12 +14,13 @@ const stored = [30, 10, 90, 20, 20].map((timestamp, baseOffset) => {
 })
 const segments = [0, 3].map((baseOffset) => ({
   baseOffset,
-  batches: stored.slice(baseOffset, baseOffset + 3).map((bytes) => new Batch(bytes)),
+  garbageBytes: 0,
+  batches: stored.slice(baseOffset, baseOffset + 3).map((bytes) => Object.assign(new Batch(bytes), { position: 0 })),
 }))
 const size = stored[0]!.length
 const bytesAt = (offsets?: number[]) => offsets && concatenated(...offsets.map((offset) => stored[offset]!))
-const check = (query, startOffset = 0) =>
-  checkQueries({ queries: [query], startOffset, hasReadFailed: false }, segments)
+const check = (query: object, startOffset = 0) =>
+  checkQueries({ queries: [query as LogQuery], startOffset, hasReadFailed: false }, segments)
 
 test.each([
   [{}, [0, 1, 2], [0, 1, 2, 3]],
