@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, watch, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { gzipSync } from 'node:zlib'
+import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
 import { build, transform } from 'esbuild'
 import { withoutUnusedFields } from './unused-fields.mjs'
 
@@ -28,6 +28,7 @@ const LESSON_STYLES = ['styles/exhibit', 'styles/lesson', 'styles/task']
 const root = new URL('../', import.meta.url)
 const target = new URL('dist/lab/lab.html', root)
 const compressed = (text) => gzipSync(text, { level: 9 })
+const packed = (text) => brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 10 } })
 const read = (path) => readFileSync(new URL(path, root), 'utf8')
 
 async function checkCodePlaces() {
@@ -97,7 +98,7 @@ async function buildPage() {
     throw new Error(`the lab has ${bytes} bytes compressed; the limit is ${COMPRESSED_BYTES_MAX}`)
   mkdirSync(new URL('.', target), { recursive: true })
   // The package contains only this file. It has both scripts, of which `readLabPage` keeps one.
-  writeFileSync(new URL('lab.html.gz', target), compressed(page))
+  writeFileSync(new URL('lab.html.br', target), packed(page))
   writeFileSync(target, without('failure'))
   return bytes
 }

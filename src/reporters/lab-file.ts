@@ -1,9 +1,9 @@
 /** The page of the lab, as `npm run build` makes it. The package contains it compressed, at a third of its size. */
 
 import { existsSync, readFileSync } from 'node:fs'
-import { gunzipSync } from 'node:zlib'
+import { brotliDecompressSync } from 'node:zlib'
 
-const page = new URL('../../dist/lab/lab.html.gz', import.meta.url)
+const page = new URL('../../dist/lab/lab.html.br', import.meta.url)
 
 export function isLabBuilt(): boolean {
   return existsSync(page)
@@ -15,5 +15,5 @@ export function readLabPage(kind: 'lessons' | 'failure'): string {
     `<(script|style|header|main) [^>]*data-only="${kind === 'lessons' ? 'failure' : 'lessons'}">.*?</\\1>`,
     'gs',
   )
-  return gunzipSync(readFileSync(page)).toString().replace(other, '')
+  return brotliDecompressSync(readFileSync(page)).toString().replace(other, '')
 }
