@@ -1,13 +1,14 @@
 import { firstBatchFrom } from '../../facts/batch.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
+import type { PartitionLog } from '../../model/partitions/partition-log.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
 /** The state has the offset up to which each replica has been compared with the committed log. */
 export const committedRecordsStay: Invariant<Map<Replica, number>> = {
   name: 'S2 committed records stay',
   statement:
-    "Below its high watermark, every replica has exactly the committed records. No replica truncates a committed record, unless compaction has removed it before its leader's first batch.",
+    "Below its high watermark, every replica has exactly the committed records. No replica truncates a committed record, unless compaction has removed it before its leader's first batch, or a later leader has committed it without that replica.",
   source: 'KIP-101; KIP-279',
   initial: () => new Map(),
   on: {
@@ -24,12 +25,18 @@ export const committedRecordsStay: Invariant<Map<Replica, number>> = {
       const lost = replica
         .batchesFrom(endOffset)
         .find((batch) => log.fateOf(batch) === 'committed' && !leaders.some((one) => log.isCompactedAway(batch, one)))
-      if (lost === undefined) return true
+      if (lost === undefined || isCommittedWithout(replica, log, lost.header.baseOffset)) return true
       const { baseOffset: offset, leaderEpoch } = lost.header
       const message = `${node.name} truncated ${log.name} to ${endOffset} and removed the record of epoch ${leaderEpoch} at ${offset}, but offsets below ${log.endOffset} are committed`
       return { message, offset }
     },
   },
+}
+
+/** A follower outside the ISR and the ELR may still obey a deposed leader, while a later one commits what that leader lacks. */
+function isCommittedWithout({ node, leaderEpoch }: Replica, log: PartitionLog, offset: number): boolean {
+  const { isr = [], elr = [] } = log.partition ?? {}
+  return offset >= log.committedBefore(leaderEpoch + 1) && !isr.includes(node.id) && !elr.includes(node.id)
 }
 
 function shorten(compared: Map<Replica, number>, replica: Replica, endOffset: number): void {

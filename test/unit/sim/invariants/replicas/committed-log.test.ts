@@ -27,6 +27,25 @@ describe('S2: what is committed in a partition', () => {
     ])
   })
 
+  test.each([
+    { who: 'outside the ISR', change: { isr: [1, 3] }, epoch: 0, to: 2, violations: 0 },
+    { who: 'in the ISR', change: {}, epoch: 0, to: 2, violations: 1 },
+    { who: 'in the ELR', change: { isr: [3], eligibleLeaderReplicas: [2] }, epoch: 0, to: 2, violations: 1 },
+    { who: 'in the new epoch', change: { isr: [1, 3] }, epoch: 1, to: 2, violations: 1 },
+    { who: 'that removes earlier commits', change: { isr: [1, 3] }, epoch: 0, to: 1, violations: 1 },
+  ])(
+    'in a later epoch is truncated by a follower $who: $violations violations',
+    ({ change, epoch, to, violations }) => {
+      const judge = replicated()
+      judge.change({ leader: 3, ...change })
+      judge.leads(3, 1, 2)
+      judge.high([3], 3)
+      judge.follows(2, epoch, 2)
+      judge.truncate(2, to)
+      expect(judge.found('S2')).toHaveLength(violations)
+    },
+  )
+
   test('may lie behind a follower, and is compared once it knows of it', () => {
     const judge = replicated()
     judge.high([1], 3)
