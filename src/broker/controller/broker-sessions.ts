@@ -83,6 +83,7 @@ export class BrokerSessions {
     for (const { brokerId, brokerEpoch, fenced } of brokers) {
       assert(fenced || this.#byBroker.get(brokerId)?.epoch === brokerEpoch, 'an unfenced broker has a session')
     }
+    assert(this.expired((this.nextExpiryUs ?? 0) - 1).length === 0, 'the next expiry is the earliest')
   }
 
   /** −1 if the broker has sent no heartbeat in this term. */

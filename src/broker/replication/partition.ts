@@ -155,9 +155,10 @@ export class Partition {
     assert(startOffset <= highWatermark && highWatermark <= endOffset, 'the high watermark is in the log')
     if (role.kind !== 'leader') return assert(role.leaderId !== this.#around.nodeId, 'a replica does not follow itself')
     role.check(endOffset)
-    const epochStart = this.log.epochs.entries.at(-1)?.startOffset ?? 0
+    const latest = this.log.epochs.entries.at(-1)
+    assert(latest?.epoch === role.epoch, "a leader's epoch is the last one of its log")
     assert(
-      epochStart <= Math.max(role.epochStart, startOffset),
+      latest.startOffset <= Math.max(role.epochStart, startOffset),
       "a leader's epoch does not start before that of its log",
     )
   }
