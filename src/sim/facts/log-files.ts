@@ -13,6 +13,8 @@ import { firstFileFrom } from './listing.ts'
 export const CLEAN_SHUTDOWN_MARKER = '.kafka_cleanshutdown'
 
 export const RECOVERY_POINTS = 'recovery-point-offset-checkpoint'
+export const CLEANED_OFFSETS = 'cleaner-offset-checkpoint'
+export const START_OFFSETS = 'log-start-offset-checkpoint'
 
 class DiskBatch extends Batch {
   /** The position of its first byte in the segment. */

@@ -6,14 +6,12 @@ import { encodeMetaProperties } from '../../../broker/log/directory/meta-propert
 import { batchBaseOffset, batchLastOffset } from '../../../protocol/record-batch.ts'
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import type { SimDisk } from '../../devices/sim-disk/sim-disk.ts'
+import { CLEAN_SHUTDOWN_MARKER, CLEANED_OFFSETS, RECOVERY_POINTS, START_OFFSETS } from '../../facts/log-files.ts'
 import { type Backup, META_PROPERTIES } from './backup.ts'
 import { batchesOf } from './metadata-batches.ts'
 import { SPARE } from './spare-machine.ts'
 
-const CLEAN_MARKER = '.kafka_cleanshutdown'
-export const RECOVERY_POINTS = 'recovery-point-offset-checkpoint'
-export const CLEANED_OFFSETS = 'cleaner-offset-checkpoint'
-const SHARED_FILES = [CLEAN_MARKER, RECOVERY_POINTS, CLEANED_OFFSETS, 'log-start-offset-checkpoint']
+const SHARED_FILES = [CLEAN_SHUTDOWN_MARKER, RECOVERY_POINTS, CLEANED_OFFSETS, START_OFFSETS]
 
 /** Later segments are left out, as if a crash had lost them, so that a load takes few events. */
 const SEGMENTS_MAX = 6
@@ -60,7 +58,7 @@ export class LogBackup {
   }
 
   get isClean(): boolean {
-    return this.files.has(CLEAN_MARKER)
+    return this.files.has(CLEAN_SHUTDOWN_MARKER)
   }
 
   get batches(): readonly Uint8Array[] {
@@ -86,7 +84,7 @@ export class LogBackup {
 
   /** Makes the next start recover the segments from this offset on. */
   markCrashed(recoveryPoint: number): void {
-    this.files.delete(CLEAN_MARKER)
+    this.files.delete(CLEAN_SHUTDOWN_MARKER)
     this.files.set(RECOVERY_POINTS, encodeOffsetCheckpoint(new Map([[this.name, recoveryPoint]])))
   }
 }

@@ -6,7 +6,8 @@
 import { textBytes } from '../../../broker/log/checkpoint-text.ts'
 import { batchLastOffset, batchLeaderEpoch } from '../../../protocol/record-batch.ts'
 import { assignOffsets } from '../../../protocol/record-batch-patch.ts'
-import { CLEANED_OFFSETS, type LogBackup, RECOVERY_POINTS } from './log-backup.ts'
+import { CLEANED_OFFSETS, RECOVERY_POINTS } from '../../facts/log-files.ts'
+import type { LogBackup } from './log-backup.ts'
 import { batchesOf, CHECKED_FROM, joined } from './metadata-batches.ts'
 
 export interface LogDefect {

@@ -20,8 +20,16 @@ export const SPARE = { id: 998, hostName: 'spare' } as const
 /** No fault slows this machine, and its work takes at most some hundred syncs. */
 const WORK_US = 20_000_000
 
-/** The operations that can find the disk full. */
-const GROWING: readonly DiskOperationKind[] = ['append', 'create', 'rename']
+const changesFiles = (kind: DiskOperationKind): boolean => kind !== 'read' && kind !== 'lock'
+
+/** The operations at which each kind of interruption can happen. */
+const INTERRUPTS = {
+  kill: changesFiles,
+  powerLoss: changesFiles,
+  error: changesFiles,
+  full: (kind) => kind === 'append' || kind === 'create' || kind === 'rename',
+  read: (kind) => kind === 'read',
+} satisfies Record<string, typeof changesFiles>
 
 /** What a process has returned, or the name and message of its error. */
 export type SpareOutcome<Result> = Result | { readonly error: string }
@@ -34,7 +42,7 @@ type Work<Result> = (world: World, disk: SimDisk) => Promise<Result>
  */
 export interface Interruption<Result> {
   readonly afterOperations: number
-  readonly how: 'kill' | 'powerLoss' | 'full' | 'error' | 'read'
+  readonly how: keyof typeof INTERRUPTS
   readonly onStruck: () => void
   readonly resume: Work<Result>
 }
@@ -68,8 +76,7 @@ export class SpareMachine {
     let operations = 0
     const restart = () => void this.#start(machine, resume, done)
     const injector: DiskInjector = ({ kind }) => {
-      const counts = how === 'full' ? GROWING.includes(kind) : (kind === 'read') === (how === 'read') && kind !== 'lock'
-      if (!counts || operations++ !== afterOperations) return undefined
+      if (!INTERRUPTS[how](kind) || operations++ !== afterOperations) return undefined
       onStruck()
       if (how === 'read') return { kind: 'error' }
       if (how === 'full' || how === 'error') return { kind: how }
