@@ -94,7 +94,7 @@ export class ConnectionPool<Key extends number | string> {
 
   /** Whether a request would be sent immediately. */
   isOpen(key: Key): boolean {
-    return this.#nodes.get(key)?.connection?.isReady === true
+    return !this.#isClosed && this.#nodes.get(key)?.connection?.isReady === true
   }
 
   /** Whether the node's last connection failed or was lost, and no attempt has succeeded since. */
@@ -154,7 +154,8 @@ export class ConnectionPool<Key extends number | string> {
       deadlineUs === undefined
         ? undefined
         : Math.max(1, Math.ceil((deadlineUs - this.#options.world.clock.monotonicUs()) / 1000))
-    if (connection?.isReady !== true) {
+    // While the pool closes, the callback of one connection may find another one still open.
+    if (this.#isClosed || connection?.isReady !== true) {
       const opened: Opened = (error) =>
         error === undefined ? this.#request(key, api, body, options, done) : done(error, undefined)
       return this.whenOpen(key, opened, leftMs)

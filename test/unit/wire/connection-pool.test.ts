@@ -128,3 +128,20 @@ it('a closed pool leaves no backoff timer that would keep a process alive', asyn
   expect(backoffs).toEqual([1])
   expect(machine.machines.loop.nowUs).toBeLessThan(1_000_000)
 })
+
+it('sends nothing for a callback that runs while it closes', async () => {
+  await listen()
+  let retried: unknown
+  ask(UNKNOWN)
+  ask()
+  await machine.runAll()
+  pool.whenOpen(UNKNOWN, () => {
+    const body = () => ({ clientSoftwareName: 'test', clientSoftwareVersion: '1' })
+    pool.request(KNOWN, apis.apiVersions, body, { timeoutMs: 5000 }, (error) => {
+      retried = error
+    })
+  })
+  pool.close()
+  await machine.runAll()
+  expect(retried).toMatchObject({ code: 'CLOSED', sent: false })
+})
