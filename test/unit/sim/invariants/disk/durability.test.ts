@@ -61,6 +61,17 @@ describe('a checkpoint', () => {
     expect(broker.violations).toEqual([expect.stringContaining('00.index of orders-0 without recovery')])
   })
 
+  test.each([
+    [0, []],
+    [2, [expect.stringContaining('has the offset of the removed log')]],
+  ])('has no offset of an earlier log with the same name (%i)', (offset, violations) => {
+    const broker = new TimedBroker({}, {}, [checkpointsAreTrue])
+    broker.recreateTopic()
+    broker.files.set('cleaner-offset-checkpoint', checkpoint(offset))
+    broker.recreateTopic()
+    expect(broker.violations.slice(0, 1)).toEqual(violations)
+  })
+
   test('has the log start offset before a segment is deleted', () => {
     const broker = written({})
     broker.files.set('log-start-offset-checkpoint', checkpoint(2))

@@ -14,6 +14,11 @@ const cases = [
     { type: 'SegmentsCleaned', partition: 'orders-0', baseOffset: 0, endOffset: 2 },
   ],
   ['orders-0', '00000000000000000000.log.swap', { type: 'SegmentsRetiring', partition: 'orders-0', baseOffset: 0 }],
+  [
+    'orders-0',
+    '00000000000000000002.snapshot',
+    { type: 'LogLoaded', partition: 'orders-0', startOffset: 0, endOffset: 2, recovered: true, truncatedBytes: 0 },
+  ],
   ['', '.kafka_cleanshutdown', { type: 'BrokerStopped' }],
 ] as const
 

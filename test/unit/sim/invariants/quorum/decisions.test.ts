@@ -119,6 +119,16 @@ describeCases(
       },
       'keeps the metadata segment 0',
     ],
+    [
+      'a download that ended long ago does not keep it',
+      (it) => {
+        it.trace(2, { type: 'RequestStarted', api: apis.fetchSnapshot.key, clientId: 'node-3', correlationId: 1 })
+        it.pass(10_000)
+        writeSnapshots(it, 501)
+        it.pass(2000)
+      },
+      'node 2 keeps 2 metadata snapshots',
+    ],
     ['metadata within the limit is not', (it) => trim(it, 500), 'although no retention limit is exceeded'],
     [
       'metadata beyond the limit does not stay',
