@@ -3,8 +3,8 @@
  *
  * Each search runs in a new process. The two commits take turns, so that the machine's load affects both alike. The time
  * includes the threads of the compiler and the garbage collector, but not loading or shrinking. A mutant that is not
- * caught counts with the time limit, so a sum with survivors is a lower bound. The test fails if this commit misses a
- * mutant within the limit.
+ * caught counts with the time limit, so a sum with survivors is a lower bound. The test fails if this commit needs
+ * more than 30 s for a mutant.
  */
 
 import { execFileSync, spawnSync } from 'node:child_process'
@@ -29,13 +29,15 @@ interface Search {
   readonly invariant?: string
 }
 
+const REQUIRED_SECONDS = 30
+
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const searcher = fileURLToPath(new URL('../mutant-times/time-to-catch.mjs', import.meta.url))
 
 const command = program('mutant-times', 'Measures the CPU time until each mutant is caught.')
   .argument('[pattern]', 'a regular expression for the names of the mutants (default: all)')
   .option('--against <commit>', 'the commit to compare with', '265845d')
-  .option('--seconds <n>', 'the CPU time for each mutant and commit', count, 30)
+  .option('--seconds <n>', 'the CPU time after which a search is given up', count, 90)
   .addOption(
     new Option('--plans <which>', "the plans of the correct broker, or of each mutant's own topology")
       .choices(['default', 'own'])
@@ -67,8 +69,9 @@ print(`\nOf the ${common.length} mutants that both commits have:`)
 print(`  ${options.against}: ${before.text}`)
 print(`  this commit: ${after.text}`)
 if (common.length > 0) print(`  time, this commit / ${options.against}: ${(after.seconds / before.seconds).toFixed(2)}`)
-const missed = rows.filter(({ now }) => !isCaught(now)).map(({ name }) => name)
-if (missed.length > 0) print(`Not caught within ${options.seconds} s: ${missed.join(', ')}`)
+const requiredSeconds = Math.min(REQUIRED_SECONDS, options.seconds)
+const missed = rows.filter(({ now }) => !isCaught(now, requiredSeconds)).map(({ name }) => name)
+if (missed.length > 0) print(`Not caught within ${requiredSeconds} s: ${missed.join(', ')}`)
 process.exitCode = missed.length > 0 ? 1 : 0
 
 /** Compiles a commit into a temporary folder, with the packages of this one. */
@@ -91,8 +94,8 @@ function search(folder: string, name: string): Search | null {
   return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })) as Search | null
 }
 
-function isCaught({ invariant, seconds }: Search): boolean {
-  return invariant !== undefined && seconds <= options.seconds
+function isCaught({ invariant, seconds }: Search, secondsMax = options.seconds): boolean {
+  return invariant !== undefined && seconds <= secondsMax
 }
 
 function cell(search: Search | null): string {
