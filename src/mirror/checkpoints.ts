@@ -20,6 +20,12 @@ interface Counterpart extends Pick<Checkpoint, 'topic' | 'targetId'> {
   readonly end: number
 }
 
+interface Position {
+  readonly at: CommittedOffset
+  /** Undefined if the partition is not mirrored. */
+  readonly counterpart: Counterpart | undefined
+}
+
 /**
  * Unchanged checkpoints are rewritten at this interval, because a delayed write of an earlier incarnation may have
  * replaced them.
@@ -60,7 +66,6 @@ export class Checkpoints {
   /** Writes checkpoints for all groups. @throws {MirrorError} with the first failure, after it has tried every group */
   async emit(survey: Survey): Promise<void> {
     const { source, settings } = this.#context
-    if (settings.failback) await this.#reverse.load()
     const groups = new Set((await resultOf(source.groups())).map(({ groupId }) => groupId).filter(this.#isSelected))
     const routes = new Map(survey.routes.map((route) => [partitionName(route), route]))
     const counterpartOf = (at: CommittedOffset): Counterpart | undefined => {
@@ -69,8 +74,21 @@ export class Checkpoints {
     }
     this.#rounds++
     let first: MirrorError | undefined
+    const committed = new Map<string, readonly CommittedOffset[]>()
     for (const group of groups) {
-      const failure = await failureOf(this.#emitGroup(group, counterpartOf))
+      const outcome = await source.committedOffsets(group)
+      if (outcome.kind === 'failed') first ??= new MirrorError(outcome)
+      else committed.set(group, outcome.value)
+    }
+    // An offset may point into records that were copied twice. Translating it back with a map that lacks the second copy
+    // would skip records. So a map is saved before its offsets are published, and loaded after they have been read.
+    if (settings.failback) await this.#reverse.load()
+    const positions = [...committed].map(
+      ([group, offsets]) => [group, offsets.map((at) => ({ at, counterpart: counterpartOf(at) }))] as const,
+    )
+    if (positions.length > 0) await this.#syncs.save()
+    for (const [group, ofGroup] of positions) {
+      const failure = await failureOf(this.#emitGroup(group, ofGroup))
       first ??= failure
     }
     if (first !== undefined) throw first
@@ -102,11 +120,10 @@ export class Checkpoints {
     )
   }
 
-  async #emitGroup(group: string, counterpartOf: (at: CommittedOffset) => Counterpart | undefined): Promise<void> {
-    const { source, settings, log } = this.#context
+  async #emitGroup(group: string, positions: readonly Position[]): Promise<void> {
+    const { settings, log } = this.#context
     const checkpoints: Checkpoint[] = []
-    for (const at of await resultOf(source.committedOffsets(group))) {
-      const counterpart = counterpartOf(at)
+    for (const { at, counterpart } of positions) {
       if (counterpart !== undefined) checkpoints.push(await this.#translate(group, at, counterpart))
     }
     const changed = checkpoints.filter((checkpoint) => !this.#isWritten(checkpoint))

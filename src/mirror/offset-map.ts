@@ -15,6 +15,8 @@ export const RUNS_MAX = 4096
 export class OffsetMap {
   readonly #lagMax: number
   #runs: { upstream: number; downstream: number; count: number }[] = []
+  /** The start of a second copy that `add` has discarded for the first, as a delayed write of a dead mirror makes it do. */
+  #secondCopy: Omit<Run, 'count'> | undefined
 
   constructor(lagMax: number) {
     this.#lagMax = lagMax
@@ -39,6 +41,7 @@ export class OffsetMap {
     while (last !== undefined) {
       last.count = Math.min(last.count, upstream - last.upstream, downstream - last.downstream)
       if (last.count > 0) break
+      if (last.downstream >= downstream + count && last.upstream < upstream + count) this.#secondCopy = last
       runs.pop()
       last = runs.at(-1)
     }
@@ -63,6 +66,20 @@ export class OffsetMap {
    */
   reversedRunAt(downstream: number): Run | undefined {
     const found = this.#runs.findLast((run) => run.downstream <= downstream)
-    return found && { upstream: found.downstream, downstream: found.upstream, count: found.count }
+    if (found === undefined) return undefined
+    const second = this.#secondCopy
+    if (
+      second !== undefined &&
+      found.downstream + found.count <= second.downstream &&
+      second.downstream <= downstream
+    ) {
+      // A group may have started in the second copy, without reading the first.
+      return {
+        upstream: second.downstream,
+        downstream: Math.min(second.upstream, found.upstream + found.count),
+        count: 0,
+      }
+    }
+    return { upstream: found.downstream, downstream: found.upstream, count: found.count }
   }
 }

@@ -29,6 +29,7 @@ export class OffsetSyncs {
   readonly topic: StateTopic
   readonly #lagMax: number
   readonly #entries = new Map<string, Entry>()
+  #saving: Promise<void> | undefined
 
   /** `client` connects to the target of the mirror whose source is named `sourceAlias`. */
   constructor(client: Client, sourceAlias: string, lagMax: number) {
@@ -63,8 +64,19 @@ export class OffsetSyncs {
     this.#entries.delete(keyOf(place))
   }
 
-  /** Writes the runs that are new or have grown. @throws {MirrorError}; the next call writes them again */
-  async save(): Promise<void> {
+  /**
+   * Writes the runs that are new or have grown, after those that an earlier call is still writing.
+   * @throws {MirrorError}; the next call writes them again
+   */
+  save(): Promise<void> {
+    const saving = this.#saveAfter(this.#saving).finally(() => {
+      if (this.#saving === saving) this.#saving = undefined
+    })
+    this.#saving = saving
+    return saving
+  }
+
+  async #saveAfter(earlier: Promise<void> | undefined): Promise<void> {
     const changed = [...this.#entries.values()].filter(({ unsavedFrom }) => unsavedFrom !== ALL_SAVED)
     const records = changed.flatMap(({ place, map, unsavedFrom }) => {
       const unsaved = map.runs.filter(({ upstream, count }) => upstream + count > unsavedFrom)
@@ -73,6 +85,7 @@ export class OffsetSyncs {
     const before = changed.map((entry) => [entry, entry.unsavedFrom] as const)
     for (const entry of changed) entry.unsavedFrom = ALL_SAVED
     try {
+      await earlier
       await this.topic.write(records)
     } catch (error) {
       for (const [entry, from] of before) entry.unsavedFrom = Math.min(entry.unsavedFrom, from)

@@ -100,6 +100,22 @@ test.each([
   await holds(b, expected)
 })
 
+test('an offset in records that were copied twice is not translated back to a later record', async () => {
+  const [a, b] = await clusters()
+  await put(a, 'abcd')
+  await commit(a, 'orders', 1)
+  await put(b, 'Xabcd', 'source.orders')
+  // The last save of a crashed mirror arrives after its successor has started.
+  const { mirror } = await start(a, b, { saveIntervalMs: NEVER, checkpointIntervalMs: 500 })
+  const ids = { sourceId: ZERO_UUID, targetId: ZERO_UUID }
+  const sync = encodeOffsetSync({ topic: 'orders', partition: 0, upstream: 0, downstream: 1, count: 4, ...ids })
+  await b.produce('mm2-offset-syncs.source.internal', [{ key: sync.key, value: sync.value }])
+  await soon(async () => expect(await committed(b)).toMatchObject([{ offset: 6 }]))
+  await (await start(b, a, { ...back, failback: true })).mirror.stop()
+  expect(await committed(a)).toMatchObject([{ topic: 'orders', offset: 1 }])
+  await mirror.stop()
+})
+
 test('a record that the target refuses holds up its partition alone, until the target takes it', async () => {
   const [a, b] = await clusters()
   await b.client().createTopics([{ name: 'source.orders', configs: { 'max.message.bytes': '200' } }])

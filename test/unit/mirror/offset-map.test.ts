@@ -50,6 +50,16 @@ test('records that are copied again are found at their new place', () => {
   expect([5, 6, 9].map((offset) => forward(map, offset))).toEqual([5, 10, 12])
 })
 
+test('a late run of the first copy does not move a group past the records of the second', () => {
+  const map = new OffsetMap(0)
+  const backward = (offset: number) => mirrorRules.translate(map.reversedRunAt(offset)!, offset)
+  map.add(2, 21, 12)
+  map.add(0, 3, 11)
+  expect([10, 20, 21, 27].map(backward)).toEqual([7, 11, 2, 2])
+  map.add(2, 21, 13)
+  expect(backward(27)).toBe(8)
+})
+
 test('the map is bounded, and stays exact for recent offsets', () => {
   const map = new OffsetMap(0)
   for (let record = 0; record < 50_000; record++) map.add(2 * record, record, 1)
