@@ -9,6 +9,7 @@ import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { inSlices } from '../delayed/slices.ts'
+import { HIGH_WATERMARKS } from '../log/directory/file-names.ts'
 import type { LogDirectory } from '../log/directory/log-directory.ts'
 import { OffsetCheckpoint } from '../log/directory/offset-checkpoint.ts'
 import { asDiskError } from '../log/files.ts'
@@ -53,7 +54,7 @@ export class Housekeeping {
   constructor(options: HousekeepingOptions) {
     this.#options = options
     this.#lines = new Complaints(options.world.clock, options.observer, 'retention')
-    this.#highWatermarks = new OffsetCheckpoint(options.world, 'replication-offset-checkpoint', () => {
+    this.#highWatermarks = new OffsetCheckpoint(options.world, HIGH_WATERMARKS, () => {
       const offsets = new Map<string, number>()
       for (const { log, highWatermark } of options.partitions.all()) offsets.set(log.directory, highWatermark)
       return offsets

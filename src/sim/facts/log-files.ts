@@ -9,13 +9,6 @@ import { Batch } from './batch.ts'
 import type { DiskView } from './disk-view.ts'
 import { firstFileFrom } from './listing.ts'
 
-/** The file in the log directory that a clean shutdown leaves. */
-export const CLEAN_SHUTDOWN_MARKER = '.kafka_cleanshutdown'
-
-export const RECOVERY_POINTS = 'recovery-point-offset-checkpoint'
-export const CLEANED_OFFSETS = 'cleaner-offset-checkpoint'
-export const START_OFFSETS = 'log-start-offset-checkpoint'
-
 class DiskBatch extends Batch {
   /** The position of its first byte in the segment. */
   readonly position: number

@@ -9,12 +9,11 @@ import { DiskError } from '../../../world/disk.ts'
 import type { World } from '../../../world/world.ts'
 import { decodeText, textBytes } from '../checkpoint-text.ts'
 import { readWhole, replaceFile } from '../files.ts'
-
-const FILE = '.kafka_cleanshutdown'
+import { CLEAN_SHUTDOWN_MARKER } from './file-names.ts'
 
 /** The broker epoch in the marker, or -1 if it has none. Undefined if there is no marker. */
 export async function readMarker(world: World): Promise<number | undefined> {
-  const bytes = await readWhole(world, FILE)
+  const bytes = await readWhole(world, CLEAN_SHUTDOWN_MARKER)
   if (bytes === undefined) return undefined
   const epoch = /^\s*\{[^{}]*"brokerEpoch"\s*:\s*(\d{1,16})\b[^{}]*\}\s*$/.exec(decodeText(bytes) ?? '')?.[1]
   return epoch !== undefined && Number.isSafeInteger(Number(epoch)) ? Number(epoch) : -1
@@ -23,7 +22,7 @@ export async function readMarker(world: World): Promise<number | undefined> {
 /** @throws {DiskError} */
 export function removeMarker(world: World): void {
   try {
-    world.disk.remove(FILE)
+    world.disk.remove(CLEAN_SHUTDOWN_MARKER)
   } catch (error) {
     if (!(error instanceof DiskError && error.code === 'NOT_FOUND')) throw error
   }
@@ -31,5 +30,5 @@ export function removeMarker(world: World): void {
 
 /** Writes the marker durably. `brokerEpoch` is the current one, or -1. */
 export function writeMarker(world: World, brokerEpoch: number, done: (error: DiskError | undefined) => void): void {
-  replaceFile(world.disk, '', FILE, textBytes(`{"version":0,"brokerEpoch":${brokerEpoch}}`), done)
+  replaceFile(world.disk, '', CLEAN_SHUTDOWN_MARKER, textBytes(`{"version":0,"brokerEpoch":${brokerEpoch}}`), done)
 }

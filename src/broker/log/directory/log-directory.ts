@@ -27,6 +27,7 @@ import type { LogRules } from '../rules.ts'
 import { Segment } from '../segments/segment.ts'
 import { readMarker, removeMarker, writeMarker } from './clean-shutdown.ts'
 import { takeDirectory } from './directory-lock.ts'
+import { CLEANED_OFFSETS, RECOVERY_POINTS, START_OFFSETS } from './file-names.ts'
 import { LogRemoval, type LogRemovalOptions } from './log-removal.ts'
 import { type Belonging, type MetaProperties, openMetaProperties } from './meta-properties.ts'
 import { OffsetCheckpoint } from './offset-checkpoint.ts'
@@ -77,13 +78,13 @@ export class LogDirectory {
     this.#options = options
     this.#isClean = marker !== undefined
     this.previousBrokerEpoch = marker ?? -1
-    this.#recoveryPoints = new OffsetCheckpoint(world, 'recovery-point-offset-checkpoint', () =>
+    this.#recoveryPoints = new OffsetCheckpoint(world, RECOVERY_POINTS, () =>
       this.#offsets((log) => log.recoveryPoint, this.#knownRecoveryPoints),
     )
-    this.#startOffsets = new OffsetCheckpoint(world, 'log-start-offset-checkpoint', () =>
+    this.#startOffsets = new OffsetCheckpoint(world, START_OFFSETS, () =>
       this.#offsets((log) => log.startOffset, this.#knownStartOffsets),
     )
-    this.#cleanedOffsets = new OffsetCheckpoint(world, 'cleaner-offset-checkpoint', () =>
+    this.#cleanedOffsets = new OffsetCheckpoint(world, CLEANED_OFFSETS, () =>
       this.#offsets(
         (log) => log.cleanedTo,
         this.#knownCleaned,

@@ -8,6 +8,7 @@ import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
 import { decodeText, textBytes } from '../checkpoint-text.ts'
 import { readWhole, replaceFile } from '../files.ts'
+import { META_PROPERTIES } from './file-names.ts'
 import { newUuid } from './uuids.ts'
 
 export interface MetaProperties {
@@ -21,8 +22,6 @@ export interface MetaProperties {
 export class DirectoryError extends Error {
   override readonly name = 'DirectoryError'
 }
-
-const FILE = 'meta.properties'
 
 /** The node and cluster to which a directory must belong. */
 export interface Belonging {
@@ -59,10 +58,11 @@ export async function openMetaProperties(world: World, belonging: Belonging): Pr
  * invalid.
  */
 export async function readMetaProperties(world: World): Promise<MetaProperties | undefined> {
-  const bytes = await readWhole(world, FILE)
+  const bytes = await readWhole(world, META_PROPERTIES)
   if (bytes === undefined) return undefined
   const properties = parseMetaProperties(bytes)
-  if (typeof properties === 'string') throw new DirectoryError(`${FILE} ${properties}: is this a Kafka log directory?`)
+  if (typeof properties === 'string')
+    throw new DirectoryError(`${META_PROPERTIES} ${properties}: is this a Kafka log directory?`)
   return properties
 }
 
@@ -105,16 +105,16 @@ export function encodeMetaProperties(properties: MetaProperties): Uint8Array {
 /** Writes the properties durably: from now on the directory counts as formatted. @throws {DiskError} */
 export async function writeMetaProperties(world: World, properties: MetaProperties): Promise<void> {
   await promised<void>(world.promises, (done) =>
-    replaceFile(world.disk, '', FILE, encodeMetaProperties(properties), (error) => done(error, undefined)),
+    replaceFile(world.disk, '', META_PROPERTIES, encodeMetaProperties(properties), (error) => done(error, undefined)),
   )
 }
 
 /** @throws {DirectoryError} if the directory has files other than those of an interrupted formatting. */
 export function refuseForeignFiles(world: World, known: readonly string[] = []): void {
-  const expected = ['.lock', `${FILE}.tmp`, ...known]
+  const expected = ['.lock', `${META_PROPERTIES}.tmp`, ...known]
   const strangers = world.disk.list('').filter(({ name }) => !expected.includes(name))
   if (strangers.length === 0) return
   throw new DirectoryError(
-    `the directory has no ${FILE} and is not empty (${strangers[0]!.name}); use an empty directory, or one that Kafka formatted`,
+    `the directory has no ${META_PROPERTIES} and is not empty (${strangers[0]!.name}); use an empty directory, or one that Kafka formatted`,
   )
 }

@@ -1,9 +1,8 @@
 /** A copy of a node's identity and metadata directory, and what can be wrong with one. */
 
+import { META_PROPERTIES } from '../../../broker/log/directory/file-names.ts'
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import type { SimDisk } from '../../devices/sim-disk/sim-disk.ts'
-
-export const META_PROPERTIES = 'meta.properties'
 
 /** The contents of the files, by path. */
 export type Backup = Map<string, Uint8Array>

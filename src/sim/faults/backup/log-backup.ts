@@ -1,13 +1,19 @@
 /** A copy of one partition's directory with the files of the log directory that a start reads for it, and edits of such a copy. */
 
 import { encodeOffsetCheckpoint } from '../../../broker/log/checkpoint-text.ts'
+import {
+  CLEAN_SHUTDOWN_MARKER,
+  CLEANED_OFFSETS,
+  META_PROPERTIES,
+  RECOVERY_POINTS,
+  START_OFFSETS,
+} from '../../../broker/log/directory/file-names.ts'
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import { encodeMetaProperties } from '../../../broker/log/directory/meta-properties.ts'
 import { batchBaseOffset, batchLastOffset } from '../../../protocol/record-batch.ts'
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import type { SimDisk } from '../../devices/sim-disk/sim-disk.ts'
-import { CLEAN_SHUTDOWN_MARKER, CLEANED_OFFSETS, RECOVERY_POINTS, START_OFFSETS } from '../../facts/log-files.ts'
-import { type Backup, META_PROPERTIES } from './backup.ts'
+import type { Backup } from './backup.ts'
 import { batchesOf } from './metadata-batches.ts'
 import { SPARE } from './spare-machine.ts'
 

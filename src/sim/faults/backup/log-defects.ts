@@ -4,9 +4,9 @@
  */
 
 import { textBytes } from '../../../broker/log/checkpoint-text.ts'
+import { CLEANED_OFFSETS, RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
 import { batchLastOffset, batchLeaderEpoch } from '../../../protocol/record-batch.ts'
 import { assignOffsets } from '../../../protocol/record-batch-patch.ts'
-import { CLEANED_OFFSETS, RECOVERY_POINTS } from '../../facts/log-files.ts'
 import type { LogBackup } from './log-backup.ts'
 import { batchesOf, CHECKED_FROM, joined } from './metadata-batches.ts'
 

@@ -6,6 +6,7 @@
  * disk may interrupt any of this, and then the log is loaded once more. At the end it is read and searched.
  */
 
+import { CLEANED_OFFSETS } from '../../../broker/log/directory/file-names.ts'
 import type { ProducerEntry } from '../../../broker/log/producers/producer-entry.ts'
 import { listSnapshots } from '../../../broker/log/producers/snapshot-files.ts'
 import type { LogRules } from '../../../broker/log/rules.ts'
@@ -13,7 +14,6 @@ import type { World } from '../../../world/world.ts'
 import type { SimDisk } from '../../devices/sim-disk/sim-disk.ts'
 import { Chooser } from '../../draws/chooser.ts'
 import { KeyedDraws } from '../../draws/keyed-draws.ts'
-import { CLEANED_OFFSETS } from '../../facts/log-files.ts'
 import { LogBackup, pickPartition } from './log-backup.ts'
 import type { LogDefect } from './log-defects.ts'
 import { type LogQuery, queryLog } from './log-queries.ts'

@@ -1,10 +1,11 @@
 /** Starts a backup of a node's metadata as a sole controller on the spare machine, whose node id has no replicas. */
 
 import { Broker } from '../../../broker/broker.ts'
+import { META_PROPERTIES } from '../../../broker/log/directory/file-names.ts'
 import { encodeMetaProperties, parseMetaProperties } from '../../../broker/log/directory/meta-properties.ts'
 import type { World } from '../../../world/world.ts'
 import type { SimDisk } from '../../devices/sim-disk/sim-disk.ts'
-import { type Defect, META_PROPERTIES, takeBackup } from './backup.ts'
+import { type Defect, takeBackup } from './backup.ts'
 import { metadataDefects } from './metadata-defects.ts'
 import { SPARE, type SpareMachine, type SpareOutcome } from './spare-machine.ts'
 import { textDefects } from './text-defects.ts'

@@ -1,7 +1,8 @@
 /** Defects of the two text files on which a start depends. */
 
 import { decodeText, textBytes } from '../../../broker/log/checkpoint-text.ts'
-import { type Defect, inMetadataDirectory, META_PROPERTIES } from './backup.ts'
+import { META_PROPERTIES } from '../../../broker/log/directory/file-names.ts'
+import { type Defect, inMetadataDirectory } from './backup.ts'
 
 const QUORUM_STATE = inMetadataDirectory('quorum-state')
 const UNREADABLE_STATE = ['DirectoryError', 'quorum-state cannot be read']

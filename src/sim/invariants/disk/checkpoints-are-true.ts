@@ -1,17 +1,18 @@
-import { errorCode } from '../../../protocol/errors.ts'
-import type { DiskView } from '../../facts/disk-view.ts'
-import { firstFileFrom } from '../../facts/listing.ts'
 import {
   CLEAN_SHUTDOWN_MARKER,
   CLEANED_OFFSETS,
-  offsetCheckpointOn,
+  HIGH_WATERMARKS,
   RECOVERY_POINTS,
   START_OFFSETS,
-} from '../../facts/log-files.ts'
+} from '../../../broker/log/directory/file-names.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { DiskView } from '../../facts/disk-view.ts'
+import { firstFileFrom } from '../../facts/listing.ts'
+import { offsetCheckpointOn } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
-const OFFSET_CHECKPOINTS = [START_OFFSETS, RECOVERY_POINTS, CLEANED_OFFSETS, 'replication-offset-checkpoint']
+const OFFSET_CHECKPOINTS = [START_OFFSETS, RECOVERY_POINTS, CLEANED_OFFSETS, HIGH_WATERMARKS]
 const SEGMENT_FILES = ['log', 'index', 'timeindex', 'txnindex']
 
 export const checkpointsAreTrue: Invariant = {

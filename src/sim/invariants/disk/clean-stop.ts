@@ -1,5 +1,6 @@
+import { CLEAN_SHUTDOWN_MARKER } from '../../../broker/log/directory/file-names.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
-import { CLEAN_SHUTDOWN_MARKER, partitionsOn, segmentsOn } from '../../facts/log-files.ts'
+import { partitionsOn, segmentsOn } from '../../facts/log-files.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 import { timeIndexEndProblem } from './derived-files.ts'

@@ -1,5 +1,5 @@
+import { CLEAN_SHUTDOWN_MARKER } from '../../../broker/log/directory/file-names.ts'
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
-import { CLEAN_SHUTDOWN_MARKER } from '../../facts/log-files.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'

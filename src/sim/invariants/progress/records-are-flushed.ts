@@ -1,4 +1,5 @@
-import { offsetCheckpointOn, RECOVERY_POINTS } from '../../facts/log-files.ts'
+import { RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
+import { offsetCheckpointOn } from '../../facts/log-files.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'

@@ -1,6 +1,7 @@
+import { CLEANED_OFFSETS } from '../../../../broker/log/directory/file-names.ts'
 import type { Batch } from '../../../facts/batch.ts'
 import { DiskView } from '../../../facts/disk-view.ts'
-import { CLEANED_OFFSETS, offsetCheckpointOn, segmentsOn } from '../../../facts/log-files.ts'
+import { offsetCheckpointOn, segmentsOn } from '../../../facts/log-files.ts'
 import type { QueriedLog, RestoredLog } from '../../../faults/backup/log-restorer.ts'
 import type { LogState } from '../../../faults/backup/spare-log.ts'
 import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
