@@ -1,0 +1,24 @@
+import { META_PROPERTIES } from '../../../broker/log/directory/file-names.ts'
+import { decodeUtf8 } from '../../../protocol/utf8.ts'
+import type { Invariant } from '../invariant.ts'
+
+export const directoryIdentity: Invariant<{ ids?: string | undefined }> = {
+  name: 'S20 the directory keeps its ids',
+  statement: 'The cluster, node and directory ids in meta.properties never change once a log was loaded.',
+  source: 'KIP-853; KIP-858',
+  scope: 'node',
+  initial: () => ({}),
+  on: {
+    LogLoaded(first, { replica }) {
+      const ids = replica.node.disk().decoded('', META_PROPERTIES, idsIn)
+      first.ids ??= ids
+      if (first.ids === undefined) return undefined
+      return ids === first.ids || `${META_PROPERTIES} had ${first.ids}, and now has ${ids || 'no ids'}`
+    },
+  },
+}
+
+function idsIn(bytes: Uint8Array): string {
+  const lines = decodeUtf8(bytes, 0, bytes.length)?.match(/^\w+\.id=.*/gm) ?? []
+  return lines.toSorted().join(', ')
+}
