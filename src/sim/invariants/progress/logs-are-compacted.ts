@@ -11,14 +11,21 @@ import { Waits } from './waits.ts'
 /** Other logs may be dirtier, and one round may advance by a few keys only. */
 const BACKOFFS = 4
 
-export const logsAreCompacted: Invariant<{ readonly waits: Waits; readonly cleanedTo: Map<Replica, number> }> = {
+interface State {
+  readonly waits: Waits
+  readonly cleanedTo: Map<Replica, number>
+  /** The highest limit since the last round ended. A log that has kept the cleaner busy may have been removed since. */
+  limitUs: number
+}
+
+export const logsAreCompacted: Invariant<State> = {
   name: 'L7 logs are compacted',
   statement:
     'The cleaner makes progress while a log is dirtier than min.cleanable.dirty.ratio, or has a dirty segment that is older than max.compaction.lag.ms. It never runs if it is disabled.',
   source: 'Kafka documentation, min.cleanable.dirty.ratio',
   kind: 'liveness',
   scope: 'node',
-  initial: () => ({ waits: new Waits(), cleanedTo: new Map() }),
+  initial: () => ({ waits: new Waits(), cleanedTo: new Map(), limitUs: 0 }),
   on: {
     LogTruncated: ({ cleanedTo }, { replica, endOffset }) =>
       void cleanedTo.set(replica, Math.min(cleanedTo.get(replica) ?? 0, endOffset)),
@@ -29,12 +36,14 @@ export const logsAreCompacted: Invariant<{ readonly waits: Waits; readonly clean
         message: `${partition} is compacted, although the cleaner is disabled`,
         partition,
       },
-    LogCleaned({ waits, cleanedTo }, { replica, endOffset }) {
-      cleanedTo.set(replica, endOffset)
-      waits.clear()
+    LogCleaned(state, { replica, endOffset }) {
+      state.cleanedTo.set(replica, endOffset)
+      state.waits.clear()
+      state.limitUs = 0
       return true
     },
-    NodeTick({ waits, cleanedTo }, fact, model) {
+    NodeTick(state, fact, model) {
+      const { waits, cleanedTo } = state
       const node = model.node(fact.node)
       if (!node.isEnabled('log.cleaner.enable')) return undefined
       const disk = node.disk()
@@ -43,7 +52,9 @@ export const logsAreCompacted: Invariant<{ readonly waits: Waits; readonly clean
         if (log === undefined) return undefined
         const cleaned = cleanedTo.get(replica) ?? 0
         const offset = hasPolicy(replica.config, 'compact') ? cleanableEnd(replica, disk, cleaned) : undefined
-        if (offset === undefined || waits.measure(model, node, log.key) <= roundUsMax(node)) return undefined
+        if (offset === undefined) return undefined
+        state.limitUs = Math.max(state.limitUs, roundUsMax(node))
+        if (waits.measure(model, node, log.key) <= state.limitUs) return undefined
         return {
           message: `${partition} is compacted only up to ${cleaned}, but could be compacted up to ${offset}`,
           partition,
