@@ -49,6 +49,11 @@ export interface ControllerRules {
    */
   mayEmptyIsr(tracksEligible: boolean): boolean
   /**
+   * Whether a leader has applied the last change of `min.insync.replicas`. With an outdated minimum and a smaller ISR, it
+   * could commit records that an eligible replica lacks. `appliedOffset` is −1 before its first heartbeat in this term.
+   */
+  knowsMinInSync(appliedOffset: number, changeOffset: number): boolean
+  /**
    * Whether the broker's previous process shut down cleanly and so lost nothing. The epoch that it reports for the
    * clean shutdown must be its latest registered one. KIP-966, KAFKA-15586.
    */
@@ -70,6 +75,7 @@ export const controllerRules: ControllerRules = {
   isReplicaEpochCurrent: (registered, fetched) => fetched === -1 || fetched === registered,
   mayBeInSync: ({ fenced, inControlledShutdown }) => !fenced && !inControlledShutdown,
   mayEmptyIsr: (tracksEligible) => tracksEligible,
+  knowsMinInSync: (appliedOffset, changeOffset) => appliedOffset >= changeOffset,
   wasStoppedCleanly: (registered, endedCleanly) => registered === endedCleanly,
   mayElectUncleanly: (isAskedFor) => isAskedFor,
 }

@@ -92,6 +92,7 @@ import { silenceTakenForConsent } from './kip-848-silence-taken-for-consent.ts'
 import { goesOnInATransactionOfAnother } from './kip-868-goes-on-in-a-transaction-of-another.ts'
 import { markerOvertakesVerification } from './kip-890-marker-overtakes-verification.ts'
 import { inSyncByAnEarlierLife } from './kip-903-in-sync-by-an-earlier-life.ts'
+import { shrunkWithAnOldMinimum } from './kip-966-shrunk-with-an-old-minimum.ts'
 import { theLastReplicaStanding } from './kip-966-the-last-replica-standing.ts'
 import { epochsWithoutEnd } from './kip-996-epochs-without-end.ts'
 import { lateMarkerEndsNextTransaction } from './kip-1228-late-marker-ends-next-transaction.ts'
@@ -161,6 +162,7 @@ export const mutants: readonly Mutant[] = [
   nobodyNoticedTheRestart,
   aRequestOfAnEarlierLife,
   theLastReplicaStanding,
+  shrunkWithAnOldMinimum,
   inSyncByAnEarlierLife,
   progressOfASkippedEpoch,
   refusalOvertakesItsRequest,

@@ -4,7 +4,7 @@
  *
  * The checks, their order and their codes match Kafka's `ReplicationControlManager.alterPartition`.
  * `partition-change.ts` computes the resulting state. Unlike in Kafka, INELIGIBLE_REPLICA raises the partition epoch,
- * which voids delayed copies of the request.
+ * which voids delayed copies of the request, and INVALID_UPDATE_VERSION may follow an accepted change (decision 0017).
  */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
@@ -66,26 +66,22 @@ function alter(
   }
   if (problem !== undefined) return refused(partitionIndex, problem)
   const isr = newIsrWithEpochs.map((replica) => replica.brokerId)
-  const goal = {
-    isr,
-    leaderRecoveryState,
-    ...(isInformed(controller, brokerId) ? {} : { unsafeReplicas: partition.isr }),
-  }
-  const change = changesOfTopic(controller, topic.name)(partition, goal)
+  const change = changesOfTopic(controller, topic.name)(partition, { isr, leaderRecoveryState })
   if (change === undefined) return answerOf(partition)
   records.push(change)
   const next = changedPartition(partition, change)
   // The new ISR completed a reassignment that moves the leadership. The change was made, and the old leader must be
   // notified.
-  return next.leader === brokerId ? answerOf(next) : refused(partitionIndex, errorCode.NEW_LEADER_ELECTED)
+  if (next.leader !== brokerId) return refused(partitionIndex, errorCode.NEW_LEADER_ELECTED)
+  // After this error the leader keeps the larger ISR until the change arrives in the metadata, behind the current minimum.
+  const growsElr = next.eligibleLeaderReplicas.some((id) => partition.isr.includes(id))
+  const mustWait = growsElr && !hasCurrentMinInSync(controller, brokerId)
+  return mustWait ? refused(partitionIndex, errorCode.INVALID_UPDATE_VERSION) : answerOf(next)
 }
 
-/**
- * Whether the leader has applied the latest `min.insync.replicas`. If not, it may commit with fewer replicas than the
- * controller assumes, so a replica that leaves the ISR may miss committed records.
- */
-function isInformed({ sessions, state }: Controller, brokerId: number): boolean {
-  return sessions.metadataOffset(brokerId) >= state.minInSyncChangedAt
+/** Whether a heartbeat in this term has shown that the broker has applied every change of `min.insync.replicas`. */
+function hasCurrentMinInSync({ sessions, state, options }: Controller, brokerId: number): boolean {
+  return options.rules.knowsMinInSync(sessions.metadataOffset(brokerId), state.minInSyncChangedAt)
 }
 
 function answerOf(partition: PartitionImage): Answered {

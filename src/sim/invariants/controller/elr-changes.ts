@@ -4,7 +4,7 @@ import type { PartitionChange } from '../../model/controller/controllers.ts'
 import { ELR_FEATURE, MIN_IN_SYNC, RESOURCE_BROKER, RESOURCE_TOPIC } from '../../model/metadata/cluster-state.ts'
 import { listed, sameMembers, without } from '../../model/metadata/node-lists.ts'
 import type { Invariant } from '../invariant.ts'
-import { type Decision, described, eachChange, isUnclean, proposalsFor } from './partition-changes.ts'
+import { type Decision, described, eachChange, isUnclean } from './partition-changes.ts'
 
 export const elrChanges: Invariant = {
   name: 'S21 ELRs keep the complete replicas',
@@ -34,17 +34,7 @@ function changeProblem(change: PartitionChange, decision: Decision): string | un
   const complete = needsElr ? without([...from.isr, ...from.elr], to.isr).filter((id) => to.replicas.includes(id)) : []
   const [stranger] = without(to.elr, isUnclean(decision, change) ? [] : complete)
   if (stranger !== undefined) return `broker ${stranger} may lack committed records`
-  const proposals = proposalsFor(decision, from).filter(({ isr }) => sameMembers(isr, to.isr))
-  const offsets = proposals.map(({ request }) => request.sessions.get(from.leader)?.metadataOffset ?? -1)
-  const [firstChange, lastChange] = before.minInSyncChanged
-  const [leaving] = without(to.elr, from.elr)
-  const isBehind = offsets.length > 0 && offsets.every((offset) => offset < firstChange)
-  if (leaving !== undefined && isBehind && to.leader === from.leader && !term.mayRemove(before, leaving)) {
-    return `its leader may still commit without broker ${leaving}, because it has not applied the latest ${MIN_IN_SYNC}`
-  }
-  const mayBeBehind = offsets.some((offset) => offset < Math.max(lastChange, term.snapshotOffset))
-  const isSafe = (id: number): boolean => !(mayBeBehind && from.isr.includes(id)) && !registersUncleanly(decision, id)
-  const dropped = without(complete, to.elr).find(isSafe)
+  const dropped = without(complete, to.elr).find((id) => !registersUncleanly(decision, id))
   return dropped === undefined || isElectedUncleanly
     ? undefined
     : `broker ${dropped} has all committed records and belongs in the ELR`

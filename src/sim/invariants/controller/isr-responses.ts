@@ -74,6 +74,11 @@ function resultProblem(
     sameMembers(accepted.isr, result.isr)
   if (!isReported)
     return `reported the ISR ${listed(result.isr)} in partition epoch ${result.partitionEpoch}, which is not committed`
+  const previous = versions.find(({ partitionEpoch }) => partitionEpoch === asked.partitionEpoch)
+  const eligible = accepted.elr.find((id) => previous?.isr.includes(id))
+  const appliedOffset = request.sessions.get(asked.brokerId)?.metadataOffset ?? -1
+  if (eligible !== undefined && appliedOffset < states[0]!.minInSyncChangedFrom)
+    return `let it commit without the eligible broker ${eligible}, although it has not applied the latest min.insync.replicas`
   const isAsked = sameMembers(
     accepted.isr,
     proposedIsr(asked).filter((id) => accepted.replicas.includes(id)),

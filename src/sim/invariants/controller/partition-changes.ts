@@ -46,7 +46,7 @@ export function isReady(term: Term, state: PastState, partition: CommittedPartit
 }
 
 /** The pending requests in which the partition's leader proposes an ISR for its current state. */
-export function proposalsFor({ term }: Decision, partition: CommittedPartition) {
+function proposalsFor({ term }: Decision, partition: CommittedPartition) {
   return term.pending(apis.alterPartition).flatMap((request) => {
     const entries = request.body.topics.flatMap(({ topicId, partitions }) =>
       topicId === partition.topicId ? partitions : [],

@@ -73,8 +73,8 @@ export class ClusterState {
   nextProducerId = 0
   /** All records below this offset are applied. */
   endOffset = 0
-  /** The offset of the last change of `min.insync.replicas` on any resource is in this range, both ends included. */
-  minInSyncChanged: readonly [first: number, last: number] = [-1, -1]
+  /** The last change of `min.insync.replicas` on any resource is at this offset or later. */
+  minInSyncChangedFrom = -1
   readonly #configs: Map<string, ReadonlyMap<string, string>>
   readonly #transaction: MetadataTransaction
   /** The offset of the first batch whose records have not taken effect. */
@@ -89,8 +89,8 @@ export class ClusterState {
     this.#configs = new Map(original === undefined ? [] : original.#configs)
     this.#transaction = original === undefined ? new MetadataTransaction() : original.#transaction.copy()
     if (original === undefined) return
-    const { controllers, security, nextProducerId, endOffset, minInSyncChanged } = original
-    Object.assign(this, { controllers, security, nextProducerId, endOffset, minInSyncChanged })
+    const { controllers, security, nextProducerId, endOffset, minInSyncChangedFrom } = original
+    Object.assign(this, { controllers, security, nextProducerId, endOffset, minInSyncChangedFrom })
     this.#effectiveEnd = original.#effectiveEnd
   }
 
@@ -230,7 +230,7 @@ export class ClusterState {
     if (value === null) configs.delete(name)
     else configs.set(name, value)
     this.#configs.set(`${resourceType}/${resourceName}`, configs)
-    if (name === MIN_IN_SYNC) this.minInSyncChanged = [this.#effectiveEnd, this.endOffset - 1]
+    if (name === MIN_IN_SYNC) this.minInSyncChangedFrom = this.#effectiveEnd
   }
 }
 

@@ -7,6 +7,7 @@ import { updateFeatures } from '../../../../../src/broker/controller/features.ts
 import { alterIsrs } from '../../../../../src/broker/controller/partitions/isr-alterations.ts'
 import type { Refusal } from '../../../../../src/broker/controller/refusal.ts'
 import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../../../../../src/broker/metadata/config-table.ts'
+import { errorName } from '../../../../../src/protocol/errors.ts'
 import type { AlterPartitionResponseInput } from '../../../../../src/protocol/messages/56-alter-partition.ts'
 import { assigned, ControllerFixture, uuidOf } from '../controller-fixture.ts'
 
@@ -40,12 +41,15 @@ async function set(resourceType: number, resourceName: string, value: string | n
 }
 
 /** The leader drops followers. */
-async function shrinkTo(...isr: readonly number[]): Promise<void> {
+async function shrinkTo(...isr: readonly number[]): Promise<string> {
   const { topicId, leader, leaderEpoch, partitionEpoch } = cluster.partition('t')
   const newIsrWithEpochs = isr.map((brokerId) => ({ brokerId, brokerEpoch: stopped(brokerId) }))
   const asked = { partitionIndex: 0, leaderEpoch, partitionEpoch, newIsrWithEpochs, newIsr: [], leaderRecoveryState: 0 }
   const request = { brokerId: leader, brokerEpoch: stopped(leader), topics: [{ topicId, partitions: [asked] }] }
-  await cluster.ask<AlterPartitionResponseInput>((done) => alterIsrs(cluster.controller, request, done))
+  const response = await cluster.ask<AlterPartitionResponseInput>((done) =>
+    alterIsrs(cluster.controller, request, done),
+  )
+  return errorName(response.topics[0]!.partitions[0]!.errorCode)
 }
 
 const fence = (brokerId: number) => cluster.heartbeat(brokerId, { wantFence: true })
@@ -165,15 +169,21 @@ describe('min.insync.replicas', () => {
     expect(cluster.partition('u')).toMatchObject({ isr: [1], eligibleLeaderReplicas: [2] })
   })
 
-  it('that was raised makes nobody eligible before the leader knows of it: it may still commit alone', async () => {
+  it('that was raised must be known to a leader before it may use a smaller ISR', async () => {
     await set(TOPIC_RESOURCE, 't', '1')
     for (const id of [1, 2, 3]) await cluster.heartbeat(id)
     await set(TOPIC_RESOURCE, 't', '3')
-    await shrinkTo(1, 2)
-    expect(cluster.partition('t')).toMatchObject({ isr: [1, 2], eligibleLeaderReplicas: [] })
+    expect(await shrinkTo(1, 2)).toBe('INVALID_UPDATE_VERSION')
+    expect(cluster.partition('t')).toMatchObject({ isr: [1, 2], eligibleLeaderReplicas: [3] })
     await cluster.heartbeat(1)
+    expect(await shrinkTo(1)).toBe('NONE')
+    expect(cluster.partition('t')).toMatchObject({ isr: [1], eligibleLeaderReplicas: [2, 3] })
+  })
+
+  it('of another topic does not keep replicas from becoming eligible', async () => {
+    await set(TOPIC_RESOURCE, 'u', '3')
     await shrinkTo(1)
-    expect(cluster.partition('t')).toMatchObject({ isr: [1], eligibleLeaderReplicas: [2] })
+    expect(cluster.partition('t')).toMatchObject({ isr: [1], eligibleLeaderReplicas: [2, 3] })
   })
 
   it('that changes leaves a partition that nobody leads those who may', async () => {

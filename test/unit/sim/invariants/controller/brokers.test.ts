@@ -106,7 +106,28 @@ describeCases(heartbeatResponses, create, [
   ],
 ])
 
+/** The leader removes both followers, which become eligible. */
+function shrinkToLeader(cluster: ClusterScript, code: number): void {
+  const respond = cluster.propose([1])
+  cluster.commitMetadata(change({ isr: [1], eligibleLeaderReplicas: [2, 3] }))
+  respond({ errorCode: code, leaderEpoch: 0, partitionEpoch: 1, isr: [1] })
+}
+
 describeCases(isrResponses, create, [
+  [
+    'a leader that may have an old minimum does not get its new ISR',
+    (it) => shrinkToLeader(it, errorCode.NONE),
+    'has not applied the latest',
+  ],
+  ['it waits for the metadata instead', (it) => shrinkToLeader(it, errorCode.INVALID_UPDATE_VERSION), null],
+  [
+    'a leader with the current minimum gets its new ISR',
+    (it) => {
+      it.heartbeat(1, { currentMetadataOffset: it.model.metadata.endOffset - 1 })({})
+      shrinkToLeader(it, errorCode.NONE)
+    },
+    null,
+  ],
   [
     'a valid ISR is committed and reported',
     (it) => {

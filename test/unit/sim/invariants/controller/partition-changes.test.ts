@@ -115,9 +115,9 @@ describeCases(elrChanges, create, [
     'broker 3 may lack committed records',
   ],
   [
-    'no replica becomes eligible while the leader may have an old minimum',
-    (it) => shrink(it, [1], { eligibleLeaderReplicas: [2, 3] }),
-    'has not applied the latest',
+    'replicas become eligible even if their leader has sent no heartbeat',
+    (it) => shrink(it, [1]),
+    'broker 2 has all committed records',
   ],
   [
     'the last leader is remembered',
