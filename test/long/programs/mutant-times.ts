@@ -106,7 +106,7 @@ function cell(search: Search | null): string {
 
 function total(searches: readonly Search[]): { readonly seconds: number; readonly text: string } {
   const seconds = searches.reduce((sum, search) => sum + Math.min(search.seconds, options.seconds), 0)
-  const caught = searches.filter(isCaught).length
+  const caught = searches.filter((search) => isCaught(search)).length
   return {
     seconds,
     text: `${caught} caught, ${caught < searches.length ? 'at least ' : ''}${seconds.toFixed(1)} s in all`,
