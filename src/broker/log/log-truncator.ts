@@ -18,7 +18,7 @@ export interface TruncatedLog {
   readonly flusher: LogFlusher
   readonly compaction: LogCompaction
   readonly startOffset: () => number
-  /** Sets the start offset, before the log is open again. */
+  /** Sets the start offset, in the step that replaces the segments. */
   readonly restartedAt: (offset: number) => void
   /** Called when the log is open again. */
   readonly changed: () => void
@@ -28,6 +28,7 @@ export class LogTruncator {
   readonly #parts: LogParts
   readonly #log: TruncatedLog
   #latest: Promise<void> | undefined
+  #startBeforeRestart: number | undefined
 
   constructor(parts: LogParts, log: TruncatedLog) {
     this.#parts = parts
@@ -37,6 +38,11 @@ export class LogTruncator {
   /** The latest truncation or restart, which may still be in progress. */
   get latest(): Promise<void> | undefined {
     return this.#latest
+  }
+
+  /** The previous start offset, while the log has restarted but that is not durable yet. */
+  get startBeforeRestart(): number | undefined {
+    return this.#startBeforeRestart
   }
 
   truncate(endOffset: number): Promise<void> {
@@ -87,10 +93,13 @@ export class LogTruncator {
       this.#parts.epochs.truncateFromEnd(0)
       const cut = { endOffset: offset, kept: undefined, isRestart: true }
       const event = { type: 'LogBegunAnew', partition: this.#parts.directory, offset } as const
+      this.#startBeforeRestart = this.#log.startOffset()
+      // Reads continue, so they must not find a start offset outside the new segment.
+      this.#log.restartedAt(offset)
       await this.#cutAt({ ...this.#parts, startOffset: offset }, cut, event)
       assert(this.#parts.producers.size === 0, 'a log that restarts forgets its producers')
       this.#log.flusher.restarted()
-      this.#log.restartedAt(offset)
+      this.#startBeforeRestart = undefined
     })
     this.#log.changed()
     // Otherwise the next start would conclude that the log has lost its first segments.

@@ -87,6 +87,11 @@ export class PartitionLog {
     return this.#startOffset
   }
 
+  /** Differs from `startOffset` until a restart is durable, because a crash may still bring the old segments back. */
+  get startToCheckpoint(): number {
+    return this.#truncator.startBeforeRestart ?? this.#startOffset
+  }
+
   /** The offset the next record gets. */
   get endOffset(): number {
     return this.#segments.active.endOffset

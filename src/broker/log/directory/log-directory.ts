@@ -82,7 +82,7 @@ export class LogDirectory {
       this.#offsets((log) => log.recoveryPoint, this.#knownRecoveryPoints),
     )
     this.#startOffsets = new OffsetCheckpoint(world, START_OFFSETS, () =>
-      this.#offsets((log) => log.startOffset, this.#knownStartOffsets),
+      this.#offsets((log) => log.startToCheckpoint, this.#knownStartOffsets),
     )
     this.#cleanedOffsets = new OffsetCheckpoint(world, CLEANED_OFFSETS, () =>
       this.#offsets(

@@ -196,13 +196,30 @@ describe('a truncation', () => {
   })
 })
 
-describe('a log that begins anew', () => {
+describe('a log that restarts', () => {
   it('has lost everything, and goes on from there', async () => {
     await machine.run(log.beginAt(50))
     expect([log.startOffset, log.endOffset, log.flushedEnd, bases()]).toEqual([50, 50, 50, [50]])
     expect([log.epochs.entries, log.producers.entries()]).toEqual([[], []])
     appendAll(log, [{ values: ['x'] }], 3)
     expect(await valuesOf(machine, log)).toEqual(['x'])
+  })
+
+  it('shows readers the new start with the new segment, and checkpoints it only once that is durable', async () => {
+    const seen = new Set<string>()
+    const look = (): void => {
+      seen.add(`segment ${bases()[0]}, start ${log.startOffset}, checkpoint ${log.startToCheckpoint}`)
+      if (!log.isOpen) machine.world.clock.setTimer(1, look)
+    }
+    const restarted = log.beginAt(50)
+    look()
+    await machine.run(restarted)
+    look()
+    expect([...seen]).toEqual([
+      'segment 0, start 0, checkpoint 0',
+      'segment 50, start 50, checkpoint 0',
+      'segment 50, start 50, checkpoint 50',
+    ])
   })
 
   it('where its empty last segment begins already keeps the file of that', async () => {
