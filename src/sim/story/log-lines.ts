@@ -14,7 +14,7 @@ export const logLines: Narration = {
       : { what: 'starts after an unclean shutdown and must recover' },
   BrokerReady: ({ partitions }) => ({ what: `is ready with ${partitions} partitions`, kind: 'routine' }),
   BrokerStopping: () => ({ what: 'stops cleanly' }),
-  BrokerStopped: () => ({ what: 'has stopped and written the clean-shutdown marker' }),
+  BrokerStopped: () => ({ what: 'has stopped' }),
   TopicPublished: ({ topic, partitions }) => ({
     what: `publishes topic ${topic} with ${partitions} partitions`,
     kind: 'routine',

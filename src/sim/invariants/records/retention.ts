@@ -1,14 +1,22 @@
+import { CLEAN_SHUTDOWN_MARKER } from '../../../broker/log/directory/file-names.ts'
 import type { Replica } from '../../model/nodes/replica.ts'
 import type { Invariant } from '../invariant.ts'
 
-/** The state has the base offset of each replica's last deleted segment. S22 covers the metadata log. */
-export const retention: Invariant<Map<Replica, number>> = {
+interface State {
+  /** The base offset of each replica's last deleted segment. */
+  readonly deleted: Map<Replica, number>
+  /** Whether a full disk kept the last shutdown from completing. */
+  wasStopIncomplete: boolean
+}
+
+/** S22 covers the metadata log. */
+export const retention: Invariant<State> = {
   name: 'S1 retention deletes what it may',
   statement:
-    'A log deletes only committed records, and only if its retention limits or a DeleteRecords request allow it. Only a crash can undo that, and only while the files exist.',
+    'A log deletes only committed records, and only if its retention limits or a DeleteRecords request allow it. Only an unclean shutdown can undo that, and only while the files exist.',
   source: 'Kafka documentation, retention.ms and retention.bytes',
   scope: 'node',
-  initial: () => new Map(),
+  initial: () => ({ deleted: new Map(), wasStopIncomplete: false }),
   on: {
     LogStartMoved(_, { replica, startOffset: offset }, model) {
       if (replica.isMetadata) return
@@ -20,8 +28,13 @@ export const retention: Invariant<Map<Replica, number>> = {
         model.deletionReasons.of(replica, offset) !== undefined || { message: `${deleted} that it must keep`, offset }
       )
     },
-    SegmentDeleted: (deleted, { replica, baseOffset }) => void deleted.set(replica, baseOffset),
-    LogLoaded(deleted, { replica, startOffset: offset }) {
+    SegmentDeleted: ({ deleted }, { replica, baseOffset }) => void deleted.set(replica, baseOffset),
+    BrokerStopped(state, fact, model) {
+      const node = model.node(fact.node)
+      state.wasStopIncomplete = node.hadFullDisk && node.disk().read('', CLEAN_SHUTDOWN_MARKER) === undefined
+      return undefined
+    },
+    LogLoaded({ deleted, wasStopIncomplete }, { replica, startOffset: offset }) {
       if (replica.isMetadata) return
       const { name, startOffset: before, node } = replica
       const segment = deleted.get(replica) ?? -1
@@ -31,7 +44,7 @@ export const retention: Invariant<Map<Replica, number>> = {
           offset,
         }
       }
-      if (node.lastEnd !== 'clean' || offset >= before) return
+      if (node.lastEnd !== 'clean' || wasStopIncomplete || offset >= before) return
       return {
         message: `${name} had log start offset ${before} before a clean shutdown and ${offset} after it`,
         offset,
