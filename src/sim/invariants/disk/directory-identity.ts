@@ -4,13 +4,16 @@ import type { Invariant } from '../invariant.ts'
 
 export const directoryIdentity: Invariant<{ ids?: string | undefined }> = {
   name: 'S20 the directory keeps its ids',
-  statement: 'The cluster, node and directory ids in meta.properties never change once a log was loaded.',
+  statement: 'The cluster, node and directory ids in meta.properties never change once the node has been ready.',
   source: 'KIP-853; KIP-858',
   scope: 'node',
   initial: () => ({}),
   on: {
-    LogLoaded(first, { replica }) {
-      const ids = replica.node.disk().decoded('', META_PROPERTIES, idsIn)
+    BrokerReady(first, fact, model) {
+      const node = model.node(fact.node)
+      // The file has no checksum, so the broker cannot notice a flipped bit in an id.
+      if (node.damage.affects('')) return undefined
+      const ids = node.disk().decoded('', META_PROPERTIES, idsIn)
       first.ids ??= ids
       if (first.ids === undefined) return undefined
       return ids === first.ids || `${META_PROPERTIES} had ${first.ids}, and now has ${ids || 'no ids'}`

@@ -2,21 +2,20 @@ import { expect, test } from 'vitest'
 import { directoryIdentity } from '../../../../../src/sim/invariants/disk/directory-identity.ts'
 import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
-function load(cluster: ObservedCluster, node: number, properties: string): void {
+function start(cluster: ObservedCluster, node: number, properties: string): void {
   cluster.filesOf(node).set('meta.properties', new TextEncoder().encode(properties))
-  const empty = { startOffset: 0, endOffset: 0, recovered: false, truncatedBytes: 0 }
-  cluster.trace(node, { type: 'LogLoaded', partition: 'orders-0', ...empty })
+  cluster.trace(node, { type: 'BrokerReady', partitions: 0 })
 }
 
 function formatted(): ObservedCluster {
   const cluster = new ObservedCluster({ invariants: [directoryIdentity] })
-  load(cluster, 1, 'node.id=1\ndirectory.id=a\n')
+  start(cluster, 1, 'node.id=1\ndirectory.id=a\n')
   return cluster
 }
 
 test('meta.properties may be written again with the same ids', () => {
   const cluster = formatted()
-  load(cluster, 1, '#later\ndirectory.id=a\nnode.id=1\n')
+  start(cluster, 1, '#later\ndirectory.id=a\nnode.id=1\n')
   expect(cluster.violations).toEqual([])
 })
 
@@ -25,13 +24,20 @@ test.each([
   ['lose', '', 'now has no ids'],
 ])('a directory must not %s its id', (_, properties, message) => {
   const cluster = formatted()
-  load(cluster, 1, properties)
+  start(cluster, 1, properties)
   expect(cluster.violations).toEqual([expect.stringContaining(message)])
 })
 
 test('a replaced disk gets a new id', () => {
   const cluster = formatted()
   cluster.model.apply({ type: 'DiskReplaced', node: 1, isCovered: true })
-  load(cluster, 1, 'node.id=1\ndirectory.id=b\n')
+  start(cluster, 1, 'node.id=1\ndirectory.id=b\n')
+  expect(cluster.violations).toEqual([])
+})
+
+test('a flipped bit in an id is not blamed on the broker', () => {
+  const cluster = formatted()
+  cluster.model.apply({ type: 'FileCorrupted', node: 1, path: 'meta.properties' })
+  start(cluster, 1, 'node.id=1\ndirectory.id=c\n')
   expect(cluster.violations).toEqual([])
 })
