@@ -5,6 +5,7 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { META_PROPERTIES } from '../broker/log/directory/file-names.ts'
 import { systemCodeOf } from './command-error.ts'
 
 const CHECK_INTERVAL_MS = 1000
@@ -17,7 +18,7 @@ export class DirectoryWatch {
 
   /** Watches a formatted directory, given by its absolute path. */
   constructor(directory: string, onRemoved: () => void) {
-    this.#file = join(directory, 'meta.properties')
+    this.#file = join(directory, META_PROPERTIES)
     this.#directoryId = this.#readId()
     this.#timer = setInterval(() => this.isRemoved && onRemoved(), CHECK_INTERVAL_MS).unref()
   }

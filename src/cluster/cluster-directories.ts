@@ -7,6 +7,7 @@
 
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { META_PROPERTIES } from '../broker/log/directory/file-names.ts'
 import { makeDirectories } from '../real/make-directories.ts'
 import { ClusterError } from './cluster-error.ts'
 
@@ -18,7 +19,7 @@ export function clusterDirectories(directory: string, count: number): readonly s
   const ids = Array.from({ length: count }, (_, index) => index + 1)
   try {
     makeDirectories(directory, '')
-    if (existsSync(join(directory, 'meta.properties'))) {
+    if (existsSync(join(directory, META_PROPERTIES))) {
       throw new ClusterError(`${directory} holds the data of a single broker; choose another directory for a cluster`)
     }
     const found = brokersIn(directory)

@@ -4,6 +4,7 @@
  */
 
 import { decodeText } from '../../../broker/log/checkpoint-text.ts'
+import { META_PROPERTIES } from '../../../broker/log/directory/file-names.ts'
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import { parseMetaProperties } from '../../../broker/log/directory/meta-properties.ts'
 import { parseSnapshotFileName } from '../../../broker/quorum/snapshots/snapshot-id.ts'
@@ -87,7 +88,7 @@ export class Stranger {
 
   #viewOf(node: number): ClusterView | undefined {
     const { disk } = this.#options.machines.node(node)
-    const properties = parseMetaProperties(disk.look('', 'meta.properties') ?? new Uint8Array(0))
+    const properties = parseMetaProperties(disk.look('', META_PROPERTIES) ?? new Uint8Array(0))
     if (typeof properties === 'string') return undefined
     const state = decodeText(disk.look(METADATA_DIRECTORY, 'quorum-state') ?? new Uint8Array(0)) ?? ''
     const epoch = Number(/"leaderEpoch":(\d{1,9})\b/.exec(state)?.[1] ?? 0)

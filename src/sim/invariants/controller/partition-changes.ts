@@ -45,7 +45,7 @@ export function isReady(term: Term, state: PastState, partition: CommittedPartit
   return state.isAvailable(partition, id) && !term.mayRemove(state, id)
 }
 
-/** The pending requests in which the partition's leader proposes an ISR for its current state. */
+/** The ISRs that the partition's leader proposes for its current state in pending requests. */
 function proposalsFor({ term }: Decision, partition: CommittedPartition) {
   return term.pending(apis.alterPartition).flatMap((request) => {
     const entries = request.body.topics.flatMap(({ topicId, partitions }) =>
@@ -53,7 +53,7 @@ function proposalsFor({ term }: Decision, partition: CommittedPartition) {
     )
     const entry = entries.find(({ partitionIndex }) => partitionIndex === partition.index)
     const isCurrent = request.body.brokerId === partition.leader && entry?.partitionEpoch === partition.partitionEpoch
-    return isCurrent ? [{ request, isr: proposedIsr(entry) }] : []
+    return isCurrent ? [proposedIsr(entry)] : []
   })
 }
 
@@ -87,7 +87,7 @@ export function requestedMoves(
 
 /** Whether the new ISR is one that the leader has proposed, less the replicas that a reassignment removes. */
 export function isProposed(decision: Decision, { from, to }: Pick<PartitionChange, 'from' | 'to'>): boolean {
-  return proposalsFor(decision, from).some(({ isr }) => sameMembers(to.isr, without(isr, without(isr, to.replicas))))
+  return proposalsFor(decision, from).some((isr) => sameMembers(to.isr, without(isr, without(isr, to.replicas))))
 }
 
 /** Whether the change starts from a replica that may lack committed records. */

@@ -1,5 +1,6 @@
 /** One bit of a file flips permanently. The durability contract does not cover this. */
 
+import { META_PROPERTIES } from '../../../../broker/log/directory/file-names.ts'
 import { integer, text } from '../../../checks/checks.ts'
 import type { FaultKind } from '../../fault-kind.ts'
 
@@ -18,7 +19,7 @@ export const rot: FaultKind<Rot> = {
   needs: 'beyond-the-promise',
   weight: 4,
   draw: (choose) => ({
-    path: choose.pick('path', ['.log', '.index', '.snapshot', 'meta.properties', 'quorum-state']),
+    path: choose.pick('path', ['.log', '.index', '.snapshot', META_PROPERTIES, 'quorum-state']),
     at: choose.between('at', 0, 4095),
   }),
   isAllowed: (_strike, budget) => budget.allowsDamage,
