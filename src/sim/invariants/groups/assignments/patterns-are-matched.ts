@@ -55,7 +55,10 @@ export const patternsAreMatched: Invariant<{ readonly lacks: WeakMap<GroupState,
       if (lack?.what !== what) return void lacks.set(group, { what, sinceUs: term.nowUs })
       const interval = { sinceUs: lack.sinceUs, ms: term.node.setting('internal.group.regex.interval.ms') }
       // The matching starts with a heartbeat, which may have waited long for its response.
-      const isDue = term.mustHaveExpired({ ...interval, ms: interval.ms + (term.nowUs - call.waitsSinceUs) / 1000 })
+      // As in Kafka, one with which a member leaves need not start it.
+      const isDue =
+        call.body.memberEpoch >= 0 &&
+        term.mustHaveExpired({ ...interval, ms: interval.ms + (term.nowUs - call.waitsSinceUs) / 1000 })
       if (lack.dueUs === undefined) return void (isDue && lacks.set(group, { ...lack, dueUs: term.nowUs }))
       const isLate = term.mustHaveExpired({ sinceUs: lack.dueUs, ms: term.slicesMs(SLICES_MAX) })
       return inGroup(
