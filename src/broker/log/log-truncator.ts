@@ -88,7 +88,9 @@ export class LogTruncator {
     if (cutAt < this.#endOffset) await this.#truncate(cutAt)
     assert(this.#log.access.isOpen, 'a log restarts only when it is idle')
     await this.#log.access.whileTruncating('hold', async () => {
-      if (offset < this.#endOffset) await this.#lowerRecoveryPoint(offset)
+      // A power loss may bring back only some of the segments, and the next start must not accept the gaps between them.
+      if (offset < this.#endOffset || this.#parts.segments.length > 1)
+        await this.#lowerRecoveryPoint(Math.min(offset, this.#log.startOffset()))
       // The old epochs do not apply to the new records, which may skip some epochs.
       this.#parts.epochs.truncateFromEnd(0)
       const cut = { endOffset: offset, kept: undefined, isRestart: true }

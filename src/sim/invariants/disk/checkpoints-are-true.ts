@@ -44,6 +44,12 @@ export const checkpointsAreTrue: Invariant = {
       const message = `segment ${offset} of ${replica.name} was deleted, but the checkpoint has the log start offset ${checkpointed}`
       return checkpointed > offset || { message, offset }
     },
+    LogTruncated: (_, { replica, endOffset }) => checkUntrusted(replica, endOffset),
+    LogBegunAnew(_, { replica }) {
+      const disk = replica.node.disk()
+      if (disk.numbered(replica.name, 'log').length < 2) return
+      return checkUntrusted(replica, offsetCheckpointOn(disk, START_OFFSETS).get(replica.name) ?? 0)
+    },
     RecordsDeleted(_, { replica, errorCode: code, lowWatermark: offset }) {
       const { name, node, role } = replica
       if (code !== errorCode.NONE || role !== 'leader' || node.replicas.get(name) !== replica) return
@@ -101,4 +107,12 @@ function checkSynced({ name: partition, startOffset }: Replica, disk: DiskView, 
     }
   }
   return true
+}
+
+/** A power loss may undo a removal in part, and the next start accepts gaps below the recovery point. */
+function checkUntrusted({ name, node, isMetadata }: Replica, offset: number): Outcome {
+  if (isMetadata) return undefined
+  const recoveryPoint = offsetCheckpointOn(node.disk(), RECOVERY_POINTS).get(name) ?? 0
+  const message = `the records of ${name} from ${offset} on are removed, but its recovery point is still ${recoveryPoint}`
+  return recoveryPoint <= offset || { message, offset }
 }

@@ -247,6 +247,25 @@ describe('a log that restarts', () => {
     expect(starts).toEqual([3])
   })
 
+  it('lowers the recovery point to its old start before it removes several segments', async () => {
+    machine = new SimulatedMachine()
+    const checkpoints: unknown[] = []
+    log = createLog(machine, settings, ({ recoveryPoint }, done) => {
+      checkpoints.push({ recoveryPoint, bases: bases() })
+      done(undefined)
+    })
+    appendAll(
+      log,
+      values(8).map((one) => ({ values: [one] })),
+    )
+    log.moveStart(1)
+    await machine.run(log.beginAt(50))
+    expect(checkpoints).toEqual([
+      { recoveryPoint: 1, bases: [0, 3, 6] },
+      { recoveryPoint: 50, bases: [50] },
+    ])
+  })
+
   it('may do so below its end while it is empty, with its recovery point on record before', async () => {
     machine = new SimulatedMachine()
     const points: number[] = []
