@@ -304,13 +304,14 @@ describeCases(deletionsWaitForFollowers, create, [
 ])
 
 /** Every record must be flushed. Node 3 has flushed its two records up to this offset, and fetches at its log end. */
-function fetchAfterFlush(cluster: Replicas, endOffset: number): void {
+function fetchAfterFlush(cluster: Replicas, endOffset: number, lastFetchedEpoch = 0): void {
   cluster.trace(3, { type: 'LogFlushed', partition, endOffset })
-  const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset: 2, currentLeaderEpoch: 0 }] }]
+  const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset: 2, currentLeaderEpoch: 0, lastFetchedEpoch }] }]
   cluster.request(1, apis.fetch, { sessionEpoch: -1, topics }, { client: 3 })
 }
 
 describeCases(followersFlushFirst, (invariant) => new Replicas(invariant, { 'log.flush.interval.messages': '1' }), [
   ['a follower fetches after its flush', (it) => fetchAfterFlush(it, 2), null],
   ['a follower fetches before its flush', (it) => fetchAfterFlush(it, 1), 'has flushed it only up to 1'],
+  ['a delayed fetch is about records that were replaced', (it) => fetchAfterFlush(it, 1, 1), null],
 ])
