@@ -10,6 +10,8 @@ const UNUSED_FIELDS = {
   FaultKind: ['summary', 'weight', 'draw', 'simpler'],
   Workload: ['summary', 'generate'],
   NamedState: ['description'],
+  AnomalyDescription: ['source'],
+  OracleAnomalyDescription: ['workloads'],
   Service: ['generate'],
 }
 

@@ -82,7 +82,12 @@ export const anomalies = {
     definition: 'A topic whose creation was acknowledged is missing, or has fewer partitions, in the last listing.',
     source: 'ours',
   },
-} as const satisfies Readonly<Record<string, { readonly definition: string; readonly source: string }>>
+} as const satisfies Readonly<Record<string, AnomalyDescription>>
+
+interface AnomalyDescription {
+  readonly definition: string
+  readonly source: string
+}
 
 export type Anomaly = keyof typeof anomalies
 

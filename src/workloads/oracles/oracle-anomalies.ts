@@ -113,7 +113,12 @@ export const oracleAnomalies = {
     definition: 'A producer committed a transaction after a newer one had taken over its transactional id.',
     workloads: ['producer-fencing'],
   },
-} as const satisfies Readonly<Record<string, { readonly definition: string; readonly workloads: readonly string[] }>>
+} as const satisfies Readonly<Record<string, OracleAnomalyDescription>>
+
+interface OracleAnomalyDescription {
+  readonly definition: string
+  readonly workloads: readonly string[]
+}
 
 export type OracleAnomaly = keyof typeof oracleAnomalies
 
