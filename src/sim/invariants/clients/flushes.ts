@@ -44,10 +44,11 @@ export const flushes: Invariant<WeakMap<Client, Flushes>> = {
       )
     },
     ClientTick(all, { client }) {
-      const [oldest] = client.producer?.sends.keys() ?? []
-      if (oldest === undefined) return
+      const sends = client.producer?.sends
+      if (sends === undefined || sends.size === 0) return
       const { before, ended } = all.get(client)!
-      return ended >= before.get(oldest)! || `a flush of ${client.name} waits for a later send`
+      for (const record of sends.keys()) if (ended >= before.get(record)!) return true
+      return `a flush of ${client.name} waits for a later send`
     },
   },
 }
