@@ -29,8 +29,11 @@ export const logsAreCompacted: Invariant<State> = {
   on: {
     LogTruncated: ({ cleanedTo }, { replica, endOffset }) =>
       void cleanedTo.set(replica, Math.min(cleanedTo.get(replica) ?? 0, endOffset)),
-    LogLoaded: ({ cleanedTo }, { replica, endOffset }) =>
-      void cleanedTo.set(replica, Math.min(cleanedTo.get(replica) ?? 0, endOffset)),
+    LogLoaded({ cleanedTo }, { replica, endOffset }) {
+      // A crash may have interrupted the removal of a log, which then keeps its checkpoint.
+      const known = cleanedTo.get(replica) ?? cleanedTo.get(replica.node.removed.get(replica.name) ?? replica)
+      cleanedTo.set(replica, Math.min(known ?? 0, endOffset))
+    },
     CleaningBegun: (_, { replica: { name: partition, node } }) =>
       node.isEnabled('log.cleaner.enable') || {
         message: `${partition} is compacted, although the cleaner is disabled`,
