@@ -8,6 +8,7 @@ import { mkdirSync, readFileSync, watch, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
 import { build, transform } from 'esbuild'
+import { minifySync } from 'rolldown/utils'
 import { withoutUnusedFields } from './unused-fields.mjs'
 
 const COMPRESSED_BYTES_MAX = 700_000
@@ -44,8 +45,15 @@ async function checkCodePlaces() {
 /** A module as a classic script, because browsers load no modules from a file. It can import only the shared module. */
 async function classicScript({ text }) {
   const { code } = await transform(text, { ...OUTPUT, format: 'cjs' })
-  const script = `((module,require)=>{"use strict";${code};return module.exports})({},()=>samsaShared)`
-  return script.replaceAll('</script', '<\\/script')
+  return `((module,require)=>{"use strict";${code};return module.exports})({},()=>samsaShared)`
+}
+
+/** The text of a script element. It compresses better after a second minifier. */
+function inlined(script) {
+  const options = { module: false, compress: { target: OUTPUT.target }, codegen: { legalComments: 'eof' } }
+  const { code, errors } = minifySync('lab.js', script, options)
+  if (errors.length > 0) throw new Error(`the lab cannot be minified: ${errors[0].message}`)
+  return code.replaceAll('</script', '<\\/script')
 }
 
 /** The code of the lessons, that of failure pages, and what they share, which is mostly the broker. */
@@ -64,7 +72,7 @@ async function buildScripts() {
   })
   const scriptOf = (name) => classicScript(outputFiles.find(({ path }) => path.endsWith(`${name}.js`)))
   const [shared, lessons, failure] = await Promise.all(['shared', 'lessons', 'failure'].map(scriptOf))
-  return { shared: `const samsaShared=${shared}`, lessons, failure }
+  return { shared: inlined(`const samsaShared=${shared}`), lessons: inlined(lessons), failure: inlined(failure) }
 }
 
 async function styleElement(name) {
