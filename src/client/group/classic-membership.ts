@@ -54,6 +54,8 @@ export class ClassicMembership implements Membership {
   #memberId = ''
   #generation = -1
   #isLost = false
+  /** A join has begun, but waits for metadata to match the pattern against. */
+  #isAwaitingTopics = false
   #isFenced = false
   #mustJoin = false
   #owned: readonly TopicPartition[] = []
@@ -132,8 +134,13 @@ export class ClassicMembership implements Membership {
       else this.#state = 'outside'
       done(step)
     }
-    if (this.#topics.isByPattern) this.#services.refresher.refresh(() => this.#joinOnce(goOn))
-    else this.#joinOnce(goOn)
+    if (!this.#topics.isByPattern) return this.#joinOnce(goOn)
+    this.#isAwaitingTopics = true
+    this.#services.refresher.refresh(() => {
+      this.#isAwaitingTopics = false
+      if (this.#isLost) done('lost')
+      else this.#joinOnce(goOn)
+    })
   }
 
   joinAgain(): void {
@@ -147,7 +154,8 @@ export class ClassicMembership implements Membership {
 
   /** Applies the error of a response. It is ignored if the member has rejoined since that generation. */
   #noteCode(code: number, generation: number): void {
-    if (this.#state !== 'inside' || generation !== this.#generation) return
+    const applies = this.#state === 'inside' || (this.#isAwaitingTopics && outsideCodes.has(code))
+    if (!applies || generation !== this.#generation) return
     if (code === errorCode.FENCED_INSTANCE_ID) this.#isFenced = true
     // A member that has lost its permission joins again, and that reports the error to the application.
     if (code === errorCode.REBALANCE_IN_PROGRESS || code === errorCode.GROUP_AUTHORIZATION_FAILED) this.#mustJoin = true
