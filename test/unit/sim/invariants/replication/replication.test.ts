@@ -1,3 +1,4 @@
+import { expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { crc32c } from '../../../../../src/protocol/crc32c.ts'
 import type { MetadataRecordInput } from '../../../../../src/protocol/metadata-records/table.ts'
@@ -313,5 +314,10 @@ function fetchAfterFlush(cluster: Replicas, endOffset: number, lastFetchedEpoch 
 describeCases(followersFlushFirst, (invariant) => new Replicas(invariant, { 'log.flush.interval.messages': '1' }), [
   ['a follower fetches after its flush', (it) => fetchAfterFlush(it, 2), null],
   ['a follower fetches before its flush', (it) => fetchAfterFlush(it, 1), 'has flushed it only up to 1'],
-  ['a delayed fetch is about records that were replaced', (it) => fetchAfterFlush(it, 1, 1), null],
 ])
+
+test('a delayed fetch about records that were replaced needs no flush', () => {
+  const cluster = new Replicas(followersFlushFirst, { 'log.flush.interval.messages': '1' })
+  fetchAfterFlush(cluster, 1, 1)
+  expect(cluster.messages).toEqual([])
+})
