@@ -1,4 +1,4 @@
-/** The test files that `npm test` leaves out, because they start Apache Kafka or many other processes. */
+/** The test files that `npm test` leaves out, because they start Apache Kafka or many other processes, or replay many plans. */
 
 const inFolder = (folder: string, ...names: readonly string[]) => names.map((name) => `test/${folder}/${name}.test.ts`)
 
@@ -20,7 +20,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('compatibility', 'container', 'mixed-groups', 'platformatic', 'simulated-clients'),
   ...inFolder('compatibility', 'groups', 'prometheus'),
   ...inFolder('lab', 'every-lesson', 'failure', 'hand-in', 'lecture', 'page'),
-  ...inFolder('chaos', 'browser', 'false-alarms'),
+  ...inFolder('chaos', 'browser', 'false-alarms', 'regressions'),
   ...inFolder('conformance', 'tls'),
   ...inFolder('cli', 'metrics-port', 'registry', 'secured'),
   ...inFolder('unit', 'metrics/server', 'workloads/real-run'),
