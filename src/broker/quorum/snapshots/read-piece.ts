@@ -26,10 +26,9 @@ export function readPiece(
       return
     }
     const bytes = new Uint8Array(Math.min(maxBytes, size - position))
-    file.read(position, bytes, (error, count) => {
-      file.close()
-      done(error ?? { bytes: bytes.subarray(0, count), size })
-    })
+    file.read(position, bytes, (error, count) => done(error ?? { bytes: bytes.subarray(0, count), size }))
+    // The read still completes. A broker that stops does not wait for it, so its callback may never run.
+    file.close()
   } catch (error) {
     if (error instanceof DiskError && error.code === 'NOT_FOUND') later('gone')
     else later(asDiskError(error))
