@@ -10,7 +10,8 @@ export const acknowledgedByEnough: Invariant = {
     'A batch that is acknowledged with acks=all is committed, and at least min.insync.replicas replicas have received it.',
   source: 'Kafka documentation, min.insync.replicas; KIP-966',
   on: {
-    Produced(_, { replica: { log, node }, acks, errorCode: code, baseOffset: offset, sent }, model) {
+    Produced(_, { replica, acks, errorCode: code, baseOffset: offset, sent }, model) {
+      const { log, node } = replica
       if (log === undefined || acks !== ACKS_ALL || code !== errorCode.NONE || offset < 0) return
       const acknowledged = `${node.name} acknowledged offset ${offset} of ${log.name} with acks=all`
       if (offset + batchRecordCount(sent, 0) > log.endOffset) {
@@ -24,7 +25,10 @@ export const acknowledgedByEnough: Invariant = {
         return held !== undefined && log.holds(held)
       })
       const hadIt = (id: number) => holders.includes(id) || model.lossWindows.mayHaveLost(log, id, offset)
-      const present = log.partition.replicas.filter(hadIt).length
+      // A follower that a reassignment has removed counts until the leader learns of that. Its log may be deleted already.
+      const { isr = [], fetches } = model.leaderships.of(replica) ?? {}
+      const removed = isr.filter((id) => !log.isAssignedTo(id) && (fetches?.get(id)?.offset ?? -1) > offset)
+      const present = log.partition.replicas.filter(hadIt).length + removed.length
       if (present >= log.replicationFactor || present >= log.minInSync) return true
       const message = `${acknowledged}; min.insync.replicas requires ${log.minInSync} replicas, but only ${holders.length} have it (${holders.join(', ') || 'none'})`
       return { message, offset }
