@@ -67,6 +67,11 @@ export class LogFlusher {
     return this.#flushedEnd
   }
 
+  /** False until the first flush of a new log has ended. */
+  get isDirectoryDurable(): boolean {
+    return !this.#directoryDirty
+  }
+
   get #endOffset(): number {
     return this.#parts.segments.at(-1)!.endOffset
   }

@@ -87,7 +87,9 @@ export class LogTruncator {
     const cutAt = Math.max(offset, this.#log.startOffset())
     if (cutAt < this.#endOffset) await this.#truncate(cutAt)
     assert(this.#log.access.isOpen, 'a log restarts only when it is idle')
-    await this.#log.access.whileTruncating('hold', async () => {
+    // The old segments need no flush, but the restart cannot be durable before the log's directory and topic id are.
+    const flushes = this.#log.flusher.isDirectoryDurable ? 'interrupt' : 'hold'
+    await this.#log.access.whileTruncating(flushes, async () => {
       // A power loss may bring back only some of the segments, and the next start must not accept the gaps between them.
       if (offset < this.#endOffset || this.#parts.segments.length > 1)
         await this.#lowerRecoveryPoint(Math.min(offset, this.#log.startOffset()))

@@ -197,6 +197,24 @@ describe('a truncation', () => {
 })
 
 describe('a log that restarts', () => {
+  it('does not wait for a backlog of flushes, and is durable without it', async () => {
+    log.flush()
+    await machine.runAll()
+    appendAll(
+      log,
+      values(90, 10).map((each) => ({ values: [each] })),
+      1,
+    )
+    const flushedEnds: number[] = []
+    log.onFlushed(() => flushedEnds.push(log.flushedEnd))
+    await machine.run(log.beginAt(200))
+    expect(flushedEnds.filter((end) => end < 200)).toEqual([])
+    machine.crash('powerLoss')
+    machine.startProcess()
+    const loaded = await load(machine, { settings, recoveryPoint: 200, startOffset: 200 })
+    expect(loaded.segments.map(({ baseOffset, endOffset }) => [baseOffset, endOffset])).toEqual([[200, 200]])
+  })
+
   it('has lost everything, and goes on from there', async () => {
     await machine.run(log.beginAt(50))
     expect([log.startOffset, log.endOffset, log.flushedEnd, bases()]).toEqual([50, 50, 50, [50]])
