@@ -7,12 +7,15 @@
  *
  * Each partition has one writer, whose changes are stored in order. A change may or may not count if its outcome is
  * unknown, if it is in a transaction, or if a power loss may have removed it.
+ *
+ * A read is not atomic. As in Kafka, a reader may receive an old value and then miss its tombstone, if the tombstone's
+ * `delete.retention.ms` is over and the cleaner removes both during the read.
  */
 
 import { ascending } from '../checker/anomalies.ts'
 import { type Attempt, gatherEvidence, type KeyEvidence } from '../checker/evidence.ts'
 import { mayBeGone } from '../checker/lost-suffix.ts'
-import type { PowerLoss } from '../checker/releases.ts'
+import { type PowerLoss, type Release, releasedBy } from '../checker/releases.ts'
 import type { Operation, Value } from '../history/operation.ts'
 import { acknowledgedCopy, finalReadingOf } from '../oracles/acknowledged.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
@@ -21,13 +24,23 @@ import { rowChangeOf } from './table-rows.ts'
 export function tableContents(
   operations: readonly Operation[],
   losses: readonly PowerLoss[],
+  releases: readonly Release[] = [],
 ): readonly OracleFinding[] {
   const final = finalReadingOf(operations)
   if (final === undefined) return []
+  const timeOf = (index: number | undefined) => operations.find((operation) => operation.index === index)?.timeUs ?? 0
+  const [beganUs, endedUs] = [timeOf(final.beganIndex), timeOf(final.polls.at(-1))]
+  const concurrent = releasedBy(releases, 'compaction').filter(
+    ({ includesDeletions, swapsUs }) => includesDeletions && swapsUs?.some((atUs) => beganUs < atUs && atUs < endedUs),
+  )
   return gatherEvidence(operations, losses).flatMap((evidence) => {
     const found = lastOfRows(final.offsetsOf.get(evidence.key) ?? new Map())
+    const cleanedEnd = Math.max(
+      0,
+      ...concurrent.filter(({ key }) => key === evidence.key).map(({ endOffset }) => endOffset),
+    )
     return [...changesOfRows(evidence)].flatMap(([row, attempts]) =>
-      rowProblem(evidence, attempts, { row, value: found.get(row), polls: final.polls }),
+      rowProblem(evidence, attempts, { row, value: found.get(row), polls: final.polls, cleanedEnd }),
     )
   })
 }
@@ -61,6 +74,8 @@ interface FoundRow {
   /** Undefined if the row has no record at all, not even a tombstone. */
   readonly value: Value | undefined
   readonly polls: readonly number[]
+  /** Tombstones below this offset may have been removed during the read. */
+  readonly cleanedEnd: number
 }
 
 function rowProblem(evidence: KeyEvidence, attempts: readonly Attempt[], found: FoundRow): readonly OracleFinding[] {
@@ -70,11 +85,9 @@ function rowProblem(evidence: KeyEvidence, attempts: readonly Attempt[], found: 
   // A change with an unknown outcome may have been written late.
   const possible = attempts.filter((attempt, index) => index >= certainAt || !isAcknowledged(evidence, attempt))
   const { row, value } = found
-  const isRight =
-    value === undefined
-      ? possible.some((attempt) => rowChangeOf(attempt.value)?.isDeletion === true)
-      : possible.some((attempt) => attempt.value === value)
-  if (isRight) return []
+  const deletions = possible.filter((attempt) => rowChangeOf(attempt.value)?.isDeletion === true)
+  const isRight = value === undefined ? deletions.length > 0 : possible.some((attempt) => attempt.value === value)
+  if (isRight || deletions.some(({ offset = 0 }) => offset < found.cleanedEnd)) return []
   const { key } = evidence
   const was = `${rowChangeOf(certain.value)?.isDeletion === true ? 'deleted by' : 'written as'} ${certain.value}`
   return [

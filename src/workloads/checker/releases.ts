@@ -33,6 +33,8 @@ export interface Compaction extends Released {
   readonly includesDeletions: boolean
   /** The offsets of tombstones and markers that a replica never received, with the record that it keeps instead. */
   readonly missed: { readonly offset: number; readonly keptValue: Value | undefined }[]
+  /** When the cleaner replaced segments that a leader was serving. Default: never. */
+  readonly swapsUs?: number[]
 }
 
 /** The only replica had not flushed these records. `fromOffset` is its log end offset after the loss. */

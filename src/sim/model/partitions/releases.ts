@@ -34,6 +34,8 @@ export class Releases {
   readonly #outOfSyncSince = new Map<PartitionLog, number>()
   /** When the deletion of each topic was committed. */
   readonly #deletedUs = new Map<Uuid, number>()
+  /** The swap times in the release of each replica's latest cleaning. */
+  readonly #swapsUs = new WeakMap<Replica, number[]>()
 
   constructor(model: Model, bus: FactBus) {
     this.#model = model
@@ -63,6 +65,10 @@ export class Releases {
         for (const replica of this.#model.node(node).replicas.values()) served({ node, replica })
       },
       CleaningBegun: (fact) => this.#compact(fact),
+      SegmentsRetiring: ({ node, partition }) => {
+        const replica = this.#model.node(node).replicas.get(partition)
+        if (replica?.role === 'leader') this.#swapsUs.get(replica)?.push(this.#model.nowUs)
+      },
       ProducerExpired: ({ replica: { log, producers }, producerId }) => {
         const endOffset = (producers.get(producerId)?.last.lastOffset ?? -1) + 1
         log?.expiredEnds.set(producerId, Math.max(log.expiredEnds.get(producerId) ?? 0, endOffset))
@@ -154,7 +160,15 @@ export class Releases {
     if (log === undefined) return
     log.wasCompacted = true
     const includesDeletions = this.mayRemoveDeletions(replica)
-    log.releases.push({ reason: 'compaction', ...this.#range(log, 0, endOffset), includesDeletions, missed: [] })
+    const swapsUs: number[] = []
+    this.#swapsUs.set(replica, swapsUs)
+    log.releases.push({
+      reason: 'compaction',
+      ...this.#range(log, 0, endOffset),
+      includesDeletions,
+      missed: [],
+      swapsUs,
+    })
   }
 
   #noteMissed({ node, replica }: AtReplica): void {

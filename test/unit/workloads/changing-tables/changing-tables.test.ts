@@ -65,6 +65,23 @@ describe('a table that is read at the end', () => {
     expect(anomaliesOf([[0, first]])).toContain('row-went-back')
   })
 
+  it('may have a deleted row only if a cleaner could remove its tombstone during the read', () => {
+    const passes = (isDeleted: boolean, differences: object = {}) => {
+      scenario = new Scenario()
+      const [old, latest] = changes(false, isDeleted) as [string, string]
+      send([old, latest])
+      anomaliesOf([[0, old]])
+      const { operations } = scenario.history
+      const swapsUs = [operations.find(({ f }) => f === 'poll')!.timeUs]
+      const range = { key, fromOffset: 0, endOffset: 2, atTimeUs: 0 }
+      const cleaning = { reason: 'compaction' as const, ...range, includesDeletions: true, missed: [], swapsUs }
+      return judgeHistory(changingTables, operations, { releases: [{ ...cleaning, ...differences }] }).length === 0
+    }
+    expect([passes(true), passes(false)]).toEqual([true, false])
+    const others = [{ swapsUs: [0, 1e12] }, { includesDeletions: false }, { endOffset: 1 }, { key: 'accounts-9' }]
+    expect(others.filter((differences) => passes(true, differences))).toEqual([])
+  })
+
   it('need not say of a row that it was deleted, and has nothing of it else', () => {
     const [written, deleted] = changes(false, true) as [string, string]
     send([written, deleted])
