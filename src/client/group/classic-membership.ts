@@ -322,8 +322,9 @@ export class ClassicMembership implements Membership {
       this.#heartbeatsInFlight++
       this.#calls.call({ ...call, codesOf: ({ errorCode: code }) => [code] }, (_failure, response) => {
         this.#heartbeatsInFlight--
+        const isInGroup = this.#state === 'inside' || this.#isAwaitingTopics
         // The member has rejoined or left since it sent the heartbeat.
-        if (this.#state !== 'inside' || this.#generation !== generation || this.#heartbeat !== undefined) return
+        if (!isInGroup || this.#generation !== generation || this.#heartbeat !== undefined) return
         const code = response?.errorCode
         if (code === errorCode.NONE || code === errorCode.REBALANCE_IN_PROGRESS) this.#renewedUs = sentUs
         if (code !== undefined) this.#noteCode(code, generation)
