@@ -3,7 +3,8 @@
  *
  * States: *outside* → *joining* (JoinGroup, then SyncGroup) → *inside*. While inside, the member sends heartbeats on a
  * timer. A response may say that the group is rebalancing (`mustJoin`) or that the member was removed (`isLost`), in
- * which case another member may already own its partitions.
+ * which case another member may already own its partitions. A member with a pattern is *awaiting-topics* before it
+ * joins, until it has metadata to match the pattern against. A late response can still remove it then.
  *
  * Source: Kafka's consumer protocol (KIP-62, KIP-345, KIP-394, KIP-429).
  */
@@ -18,9 +19,10 @@ import type { CoordinatorCalls } from '../coordinator-calls.ts'
 import { type Failure, failureOfCode } from '../outcomes.ts'
 import type { Services } from '../services.ts'
 import type { TopicPartition } from '../topic-partition.ts'
-import { type AssignorName, assignors, type Subscriber } from './assignors.ts'
+import { assignors } from './assignors.ts'
+import { type Assigned, ClassicAssigner } from './classic-assigner.ts'
 import type { GroupSettings } from './group-options.ts'
-import { assignmentOf, partitionsIn, subscriberOf, subscriptionOf } from './member-metadata.ts'
+import { partitionsIn, subscriptionOf } from './member-metadata.ts'
 import type { Joined, Membership } from './membership.ts'
 import { TopicSelection } from './topic-selection.ts'
 
@@ -33,9 +35,6 @@ const JOIN_GRACE_MS = 5000
 
 /** `again`: the member must send JoinGroup again. */
 type JoinStep = Joined | 'again'
-
-/** The leader's assignment for each member. */
-type Assigned = readonly { readonly memberId: string; readonly assignment: Uint8Array }[]
 
 /** After these errors the member has lost its partitions. It rejoins, unless it is fenced. */
 const outsideCodes: ReadonlySet<number> = new Set([
@@ -50,12 +49,10 @@ export class ClassicMembership implements Membership {
   readonly #services: Services
   readonly #calls: CoordinatorCalls
   readonly #settings: GroupSettings
-  #state: 'outside' | 'joining' | 'inside' = 'outside'
+  #state: 'outside' | 'awaiting-topics' | 'joining' | 'inside' = 'outside'
   #memberId = ''
   #generation = -1
   #isLost = false
-  /** A join has begun, but waits for metadata to match the pattern against. */
-  #isAwaitingTopics = false
   #isFenced = false
   #mustJoin = false
   #owned: readonly TopicPartition[] = []
@@ -68,8 +65,7 @@ export class ClassicMembership implements Membership {
   readonly #topics: TopicSelection
   /** The topics in the last JoinGroup. */
   #joinedTopics: readonly string[] = []
-  /** The partition count of each topic in the last assignment. Only the leader has it. */
-  #counts: ReadonlyMap<string, number> = new Map()
+  readonly #assigner: ClassicAssigner
 
   /** `changed` is called when a heartbeat response sets `mustJoin` or `isLost`. */
   constructor(services: Services, calls: CoordinatorCalls, settings: GroupSettings, changed: () => void) {
@@ -78,13 +74,14 @@ export class ClassicMembership implements Membership {
     this.#calls = calls
     this.#settings = settings
     this.#topics = new TopicSelection(services, settings)
+    this.#assigner = new ClassicAssigner(services, calls, settings)
     this.isCooperative = settings.assignors.every((name) => assignors[name].isCooperative)
     this.#lastPollUs = services.world.clock.monotonicUs()
   }
 
   get mustJoin(): boolean {
     if (this.#state !== 'inside') return this.#state === 'outside'
-    return this.#mustJoin || this.#topics.names !== this.#joinedTopics || this.#hasTopicGrown()
+    return this.#mustJoin || this.#topics.names !== this.#joinedTopics || this.#assigner.hasTopicGrown
   }
 
   get isLost(): boolean {
@@ -135,9 +132,9 @@ export class ClassicMembership implements Membership {
       done(step)
     }
     if (!this.#topics.isByPattern) return this.#joinOnce(goOn)
-    this.#isAwaitingTopics = true
+    this.#state = 'awaiting-topics'
     this.#services.refresher.refresh(() => {
-      this.#isAwaitingTopics = false
+      if (this.#state === 'awaiting-topics') this.#state = 'joining'
       if (this.#isLost) done('lost')
       else this.#joinOnce(goOn)
     })
@@ -154,7 +151,7 @@ export class ClassicMembership implements Membership {
 
   /** Applies the error of a response. It is ignored if the member has rejoined since that generation. */
   #noteCode(code: number, generation: number): void {
-    const applies = this.#state === 'inside' || (this.#isAwaitingTopics && outsideCodes.has(code))
+    const applies = this.#state === 'inside' || (this.#state === 'awaiting-topics' && outsideCodes.has(code))
     if (!applies || generation !== this.#generation) return
     if (code === errorCode.FENCED_INSTANCE_ID) this.#isFenced = true
     // A member that has lost its permission joins again, and that reports the error to the application.
@@ -218,11 +215,7 @@ export class ClassicMembership implements Membership {
       if (this.#mayHaveBeenLeftOut(response)) return done('lost')
       this.#generation = generationId
       this.#renewedUs = sentUs
-      this.#counts = new Map()
-      const sync = (assignments: Assigned): void => this.#sync(response, assignments, done)
-      if (response.leader !== memberId) sync([])
-      else if (response.skipAssignment) this.#resumeLeading(response, () => sync([]))
-      else this.#share(response, sync)
+      this.#assigner.assign(response, (assignments) => this.#sync(response, assignments, done))
     })
   }
 
@@ -256,48 +249,6 @@ export class ClassicMembership implements Membership {
     })
   }
 
-  /** As the leader, computes the assignment after refreshing the metadata of all subscribed topics. */
-  #share({ members, protocolName }: JoinGroupResponse, done: (assignments: Assigned) => void): void {
-    const subscribers = members.map(subscriberOf)
-    this.#watchTopics(subscribers, () => {
-      const countOf = (topic: string): number => this.#counts.get(topic)!
-      const shared = assignors[protocolName as AssignorName].assign(subscribers, countOf)
-      done([...shared].map(([memberId, partitions]) => ({ memberId, assignment: assignmentOf(partitions) })))
-    })
-  }
-
-  /**
-   * A static leader that has restarted keeps the current assignment (KIP-814), but must still notice new partitions. It counts the
-   * assigned partitions, because some may have been added while it was down.
-   */
-  #resumeLeading({ members }: JoinGroupResponse, done: () => void): void {
-    this.#watchTopics(members.map(subscriberOf), () => {
-      const { groupId, heartbeatIntervalMs: timeoutMs } = this.#settings
-      const body = { groups: [groupId], includeAuthorizedOperations: false }
-      this.#calls.call({ api: apis.describeGroups, body, timeoutMs, codesOf: () => [] }, (_failure, response) => {
-        const group = response?.groups[0]
-        if (group?.errorCode !== errorCode.NONE) return done()
-        const counts = new Map([...this.#counts.keys()].map((topic) => [topic, 0]))
-        for (const { topic } of group.members.flatMap((member) => partitionsIn(member.memberAssignment) ?? [])) {
-          counts.set(topic, (counts.get(topic) ?? 0) + 1)
-        }
-        this.#counts = counts
-        done()
-      })
-    })
-  }
-
-  /** Looks up the number of partitions of every topic that the group subscribes to. */
-  #watchTopics(subscribers: readonly Subscriber[], done: () => void): void {
-    const { metadata, refresher } = this.#services
-    const topics = [...new Set(subscribers.flatMap((subscriber) => subscriber.topics))]
-    for (const topic of topics) metadata.want(topic)
-    refresher.refresh(() => {
-      this.#counts = new Map(topics.map((topic) => [topic, metadata.topic(topic)?.partitions.length ?? 0]))
-      done()
-    })
-  }
-
   #begin(): void {
     this.#state = 'inside'
     this.#beat()
@@ -322,7 +273,7 @@ export class ClassicMembership implements Membership {
       this.#heartbeatsInFlight++
       this.#calls.call({ ...call, codesOf: ({ errorCode: code }) => [code] }, (_failure, response) => {
         this.#heartbeatsInFlight--
-        const isInGroup = this.#state === 'inside' || this.#isAwaitingTopics
+        const isInGroup = this.#state === 'inside' || this.#state === 'awaiting-topics'
         // The member has rejoined or left since it sent the heartbeat.
         if (!isInGroup || this.#generation !== generation || this.#heartbeat !== undefined) return
         const code = response?.errorCode
@@ -359,12 +310,6 @@ export class ClassicMembership implements Membership {
     this.#state = 'outside'
     this.#generation = -1
     this.#isLost = true
-  }
-
-  /** Whether a topic has more partitions than were assigned. The leader must then start a rebalance. */
-  #hasTopicGrown(): boolean {
-    const { metadata } = this.#services
-    return [...this.#counts].some(([topic, count]) => (metadata.topic(topic)?.partitions.length ?? 0) > count)
   }
 
   #refused(code: number, detail: string | null = null): Failure {
