@@ -28,9 +28,9 @@ export const acknowledgedByEnough: Invariant = {
       // A follower that a reassignment has removed counts until the leader learns of that. Its log may be deleted already.
       const { isr = [], fetches } = model.leaderships.of(replica) ?? {}
       const removed = isr.filter((id) => !log.isAssignedTo(id) && (fetches?.get(id)?.offset ?? -1) > offset)
-      const present = log.partition.replicas.filter(hadIt).length + removed.length
-      if (present >= log.replicationFactor || present >= log.minInSync) return true
-      const message = `${acknowledged}; min.insync.replicas requires ${log.minInSync} replicas, but only ${holders.length} have it (${holders.join(', ') || 'none'})`
+      const counted = [...log.partition.replicas.filter(hadIt), ...removed]
+      if (counted.length >= log.replicationFactor || counted.length >= log.minInSync) return true
+      const message = `${acknowledged}; min.insync.replicas requires ${log.minInSync} replicas, but only ${counted.length} have it (${counted.join(', ') || 'none'})`
       return { message, offset }
     },
   },
