@@ -7,18 +7,16 @@
  *
  * Each partition has one writer, whose changes are stored in order. A change may or may not count if its outcome is
  * unknown, if it is in a transaction, or if a power loss may have removed it.
- *
- * A read is not atomic. As in Kafka, a reader may receive an old value and then miss its tombstone, if the tombstone's
- * `delete.retention.ms` is over and the cleaner removes both during the read.
  */
 
 import { ascending } from '../checker/anomalies.ts'
 import { type Attempt, gatherEvidence, type KeyEvidence } from '../checker/evidence.ts'
 import { mayBeGone } from '../checker/lost-suffix.ts'
-import { type PowerLoss, type Release, releasedBy } from '../checker/releases.ts'
+import type { PowerLoss, Release } from '../checker/releases.ts'
 import type { Operation, Value } from '../history/operation.ts'
 import { acknowledgedCopy, finalReadingOf } from '../oracles/acknowledged.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
+import { isOvertaken, type PartitionRead } from './overtaken-read.ts'
 import { rowChangeOf } from './table-rows.ts'
 
 export function tableContents(
@@ -30,30 +28,29 @@ export function tableContents(
   if (final === undefined) return []
   const timeOf = (index: number | undefined) => operations.find((operation) => operation.index === index)?.timeUs ?? 0
   const [beganUs, endedUs] = [timeOf(final.beganIndex), timeOf(final.polls.at(-1))]
-  const concurrent = releasedBy(releases, 'compaction').filter(
-    ({ includesDeletions, swapsUs }) => includesDeletions && swapsUs?.some((atUs) => beganUs < atUs && atUs < endedUs),
-  )
   return gatherEvidence(operations, losses).flatMap((evidence) => {
     const found = lastOfRows(final.offsetsOf.get(evidence.key) ?? new Map())
-    const cleanedEnd = Math.max(
-      0,
-      ...concurrent.filter(({ key }) => key === evidence.key).map(({ endOffset }) => endOffset),
-    )
+    const read = { key: evidence.key, beganUs, endedUs }
     return [...changesOfRows(evidence)].flatMap(([row, attempts]) =>
-      rowProblem(evidence, attempts, { row, value: found.get(row), polls: final.polls, cleanedEnd }),
+      rowProblem(evidence, attempts, { row, record: found.get(row), polls: final.polls, read }, releases),
     )
   })
 }
 
+interface FoundRecord {
+  readonly value: Value
+  readonly offset: number
+}
+
 /** The last record of each row that the read of a partition found, including tombstones. */
-function lastOfRows(offsetsOf: ReadonlyMap<Value, readonly number[]>): ReadonlyMap<string, Value> {
-  const last = new Map<string, { readonly value: Value; readonly offset: number }>()
+function lastOfRows(offsetsOf: ReadonlyMap<Value, readonly number[]>): ReadonlyMap<string, FoundRecord> {
+  const last = new Map<string, FoundRecord>()
   for (const [value, offsets] of offsetsOf) {
     const change = rowChangeOf(value)
     const offset = Math.max(...offsets)
     if (change !== undefined && offset > (last.get(change.row)?.offset ?? -1)) last.set(change.row, { value, offset })
   }
-  return new Map([...last].map(([row, { value }]) => [row, value]))
+  return last
 }
 
 /** The changes of each row that may have taken effect, in the order in which they were sent. */
@@ -72,22 +69,30 @@ function changesOfRows({ attempts }: KeyEvidence): ReadonlyMap<string, readonly 
 interface FoundRow {
   readonly row: string
   /** Undefined if the row has no record at all, not even a tombstone. */
-  readonly value: Value | undefined
+  readonly record: FoundRecord | undefined
   readonly polls: readonly number[]
-  /** Tombstones below this offset may have been removed during the read. */
-  readonly cleanedEnd: number
+  readonly read: PartitionRead
 }
 
-function rowProblem(evidence: KeyEvidence, attempts: readonly Attempt[], found: FoundRow): readonly OracleFinding[] {
+function rowProblem(
+  evidence: KeyEvidence,
+  attempts: readonly Attempt[],
+  found: FoundRow,
+  releases: readonly Release[],
+): readonly OracleFinding[] {
   const certainAt = attempts.findLastIndex((attempt) => isCertain(evidence, attempt))
   const certain = attempts[certainAt]
   if (certain === undefined) return []
   // A change with an unknown outcome may have been written late.
   const possible = attempts.filter((attempt, index) => index >= certainAt || !isAcknowledged(evidence, attempt))
-  const { row, value } = found
+  const { row, record, read } = found
+  const value = record?.value
   const deletions = possible.filter((attempt) => rowChangeOf(attempt.value)?.isDeletion === true)
   const isRight = value === undefined ? deletions.length > 0 : possible.some((attempt) => attempt.value === value)
-  if (isRight || deletions.some(({ offset = 0 }) => offset < found.cleanedEnd)) return []
+  // A tombstone with an unknown offset matters only if it follows the last certain change.
+  const isMissed = ({ offset = certain.offset! + 1 }: Attempt) =>
+    record !== undefined && isOvertaken(releases, read, record.offset, offset)
+  if (isRight || deletions.some(isMissed)) return []
   const { key } = evidence
   const was = `${rowChangeOf(certain.value)?.isDeletion === true ? 'deleted by' : 'written as'} ${certain.value}`
   return [

@@ -33,8 +33,13 @@ export interface Compaction extends Released {
   readonly includesDeletions: boolean
   /** The offsets of tombstones and markers that a replica never received, with the record that it keeps instead. */
   readonly missed: { readonly offset: number; readonly keptValue: Value | undefined }[]
-  /** When the cleaner replaced segments that a leader was serving. Default: never. */
-  readonly swapsUs?: number[]
+  /** When the cleaner replaced each group of segments that a leader was serving, in offset order. Default: never. */
+  readonly swaps?: Swap[]
+}
+
+export interface Swap {
+  readonly baseOffset: number
+  readonly atUs: number
 }
 
 /** The only replica had not flushed these records. `fromOffset` is its log end offset after the loss. */

@@ -9,7 +9,7 @@ import { decompressBatch } from '../../../protocol/record-batch-compression.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { decodeContent } from '../../../workloads/actor/record-content.ts'
-import { type Release, releasedBy } from '../../../workloads/checker/releases.ts'
+import { type Release, releasedBy, type Swap } from '../../../workloads/checker/releases.ts'
 import type { Value } from '../../../workloads/history/operation.ts'
 import { CompressionError } from '../../../world/codecs.ts'
 import { simCodecs } from '../../devices/sim-codecs.ts'
@@ -34,8 +34,8 @@ export class Releases {
   readonly #outOfSyncSince = new Map<PartitionLog, number>()
   /** When the deletion of each topic was committed. */
   readonly #deletedUs = new Map<Uuid, number>()
-  /** The swap times in the release of each replica's latest cleaning. */
-  readonly #swapsUs = new WeakMap<Replica, number[]>()
+  /** The swaps in the release of each replica's latest cleaning. */
+  readonly #swaps = new WeakMap<Replica, Swap[]>()
 
   constructor(model: Model, bus: FactBus) {
     this.#model = model
@@ -65,9 +65,9 @@ export class Releases {
         for (const replica of this.#model.node(node).replicas.values()) served({ node, replica })
       },
       CleaningBegun: (fact) => this.#compact(fact),
-      SegmentsRetiring: ({ node, partition }) => {
+      SegmentsRetiring: ({ node, partition, baseOffset }) => {
         const replica = this.#model.node(node).replicas.get(partition)
-        if (replica?.role === 'leader') this.#swapsUs.get(replica)?.push(this.#model.nowUs)
+        if (replica?.role === 'leader') this.#swaps.get(replica)?.push({ baseOffset, atUs: this.#model.nowUs })
       },
       ProducerExpired: ({ replica: { log, producers }, producerId }) => {
         const endOffset = (producers.get(producerId)?.last.lastOffset ?? -1) + 1
@@ -160,14 +160,14 @@ export class Releases {
     if (log === undefined) return
     log.wasCompacted = true
     const includesDeletions = this.mayRemoveDeletions(replica)
-    const swapsUs: number[] = []
-    this.#swapsUs.set(replica, swapsUs)
+    const swaps: Swap[] = []
+    this.#swaps.set(replica, swaps)
     log.releases.push({
       reason: 'compaction',
       ...this.#range(log, 0, endOffset),
       includesDeletions,
       missed: [],
-      swapsUs,
+      swaps,
     })
   }
 

@@ -65,21 +65,56 @@ describe('a table that is read at the end', () => {
     expect(anomaliesOf([[0, first]])).toContain('row-went-back')
   })
 
-  it('may have a deleted row only if a cleaner could remove its tombstone during the read', () => {
-    const passes = (isDeleted: boolean, differences: object = {}) => {
-      scenario = new Scenario()
-      const [old, latest] = changes(false, isDeleted) as [string, string]
-      send([old, latest])
+  describe('while a cleaner runs', () => {
+    /** Reads only the record at offset 0. Each record has its own segment, and the first `swapsBefore` were cleaned earlier. */
+    function passes(old: string, { swapsBefore = 0, ...differences } = {}) {
       anomaliesOf([[0, old]])
       const { operations } = scenario.history
-      const swapsUs = [operations.find(({ f }) => f === 'poll')!.timeUs]
+      const { timeUs } = operations.find(({ f }) => f === 'poll')!
+      const swaps = [0, 1].map((baseOffset) => ({ baseOffset, atUs: baseOffset < swapsBefore ? 0 : timeUs }))
       const range = { key, fromOffset: 0, endOffset: 2, atTimeUs: 0 }
-      const cleaning = { reason: 'compaction' as const, ...range, includesDeletions: true, missed: [], swapsUs }
+      const cleaning = { reason: 'compaction' as const, ...range, includesDeletions: true, missed: [], swaps }
       return judgeHistory(changingTables, operations, { releases: [{ ...cleaning, ...differences }] }).length === 0
     }
-    expect([passes(true), passes(false)]).toEqual([true, false])
-    const others = [{ swapsUs: [0, 1e12] }, { includesDeletions: false }, { endOffset: 1 }, { key: 'accounts-9' }]
-    expect(others.filter((differences) => passes(true, differences))).toEqual([])
+
+    it.each<[object, boolean]>([
+      [{}, true],
+      [{ swapsBefore: 1 }, false],
+      [{ swapsBefore: 2 }, false],
+      [{ swaps: [{ baseOffset: 0, atUs: 1e12 }] }, false],
+      [{ includesDeletions: false }, false],
+      [{ endOffset: 1 }, false],
+      [{ key: 'accounts-9' }, false],
+    ])(
+      'may have a deleted row only if the value and its tombstone are removed during the read: %j',
+      (differences, isAllowed) => {
+        const values = changes(false, true)
+        send(values)
+        expect(passes(values[0]!, differences)).toBe(isAllowed)
+      },
+    )
+
+    it('may not have a replaced value', () => {
+      send([first, second])
+      expect(passes(first)).toBe(false)
+    })
+
+    it.each<[object, boolean]>([
+      [{ endOffset: 2 }, false],
+      [{ endOffset: 3 }, true],
+    ])(
+      'misses an unacknowledged tombstone only if the cleaner passes the last acknowledged value: %j',
+      (differences, isAllowed) => {
+        const [old, latest, value] = changes(false, false, true) as [string, string, string]
+        send([old, latest])
+        const { history } = scenario
+        history.info(
+          history.invoke(writer, 'send', { value: [{ key, value }], acks: 'all', idempotent: true }),
+          'timeout',
+        )
+        expect(passes(old, differences)).toBe(isAllowed)
+      },
+    )
   })
 
   it('need not say of a row that it was deleted, and has nothing of it else', () => {
