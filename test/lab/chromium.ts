@@ -102,6 +102,14 @@ export class Page {
     return result.value
   }
 
+  /** The CPU time that the page's main thread spends on an expression. Unlike wall time, it leaves out other processes. */
+  async cpuMsOf(expression: string): Promise<number> {
+    await this.#call('Performance.enable', {})
+    const beforeMs = await this.#threadMs()
+    await this.read(expression)
+    return (await this.#threadMs()) - beforeMs
+  }
+
   /** Resolves once an expression is true. @throws after `withinMs`. */
   async until(expression: string, withinMs = 60_000): Promise<void> {
     const endMs = performance.now() + withinMs
@@ -204,6 +212,13 @@ export class Page {
       await ended
     }
     rmSync(this.#profile, { recursive: true, force: true, maxRetries: 5 })
+  }
+
+  async #threadMs(): Promise<number> {
+    const { metrics } = (await this.#call('Performance.getMetrics', {})) as {
+      metrics: { name: string; value: number }[]
+    }
+    return metrics.find(({ name }) => name === 'ThreadTime')!.value * 1000
   }
 
   #call(method: string, params: unknown): Promise<unknown> {

@@ -27,19 +27,16 @@ const moreScenes = [
   ['free-play', undefined, '4 power 1; 6 pause ann; 7 delay 2 3 100; 9 isolate 4; +ignore-epochs'],
 ] as const
 
-/** The median over a jump to each of nine places, with layout. Each is the best of three: the machine may be busy. */
-const seekMs = `(() => {
+const places = [2, 8, 4, 9, 1, 6, 3, 7, 5]
+const seekEverywhere = `for (const tenths of ${JSON.stringify(places)}) {
   const seek = document.querySelector('#seek')
-  const tookMs = (tenths) => {
-    const startedMs = performance.now()
-    seek.value = (seek.max * tenths) / 10
-    seek.dispatchEvent(new Event('input'))
-    document.body.offsetHeight
-    return performance.now() - startedMs
-  }
-  const rounds = [0, 1, 2].map(() => [2, 8, 4, 9, 1, 6, 3, 7, 5].map(tookMs))
-  return rounds[0].map((_, index) => Math.min(...rounds.map((round) => round[index]))).sort((a, b) => a - b)[4]
-})()`
+  seek.value = (seek.max * tenths) / 10
+  seek.dispatchEvent(new Event('input'))
+  document.body.offsetHeight
+}`
+
+/** The mean CPU time of a jump to another time of the run, with layout. */
+const seekMs = async () => (await page.cpuMsOf(seekEverywhere)) / places.length
 
 describe.each(lessonsAndFreePlay)('$id', (lesson) => {
   // The guided lesson has no records without a script.
@@ -73,7 +70,7 @@ describe.each(lessonsAndFreePlay)('$id', (lesson) => {
           expect.soft(await page.read(badTexts), `${JSON.stringify(look)}, ${mode}`).toEqual([])
         }
       }
-      expect(await page.read(seekMs)).toBeLessThanOrEqual(100)
+      expect(await seekMs()).toBeLessThanOrEqual(100)
     },
   )
 })
@@ -99,4 +96,10 @@ test('the check finds text that is planted small, clipped and overlapping', asyn
   )
   const kinds = (await page.read<string[]>(badTexts)).map((problem) => problem.split(':')[0])
   expect(new Set(kinds)).toEqual(new Set(['small', 'cut off', 'overlap']))
+})
+
+test('the measurement of a seek counts computing, but not waiting', async () => {
+  const computing = 'for (let step = 0; step < 2e7; step++) window.planted = Math.sin(step)'
+  expect(await page.cpuMsOf(computing)).toBeGreaterThan(20)
+  expect(await page.cpuMsOf('new Promise((resolve) => setTimeout(resolve, 1000))')).toBeLessThan(500)
 })
