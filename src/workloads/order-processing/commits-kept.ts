@@ -5,8 +5,8 @@
  *   process 2: poll → orders-0 is assigned, generation 4; poll → offset 5
  *
  * It is excused if an older commit may have been applied after the newer one (`group-commits.ts`). It is also excused
- * if a power loss may have removed the commit or records below it, because an out-of-range position is reset to the log
- * start.
+ * if a power loss may have removed the commit, or records below it or below a later commit, because an out-of-range
+ * position is reset to the log start.
  */
 
 import { ascending } from '../checker/anomalies.ts'
@@ -43,8 +43,9 @@ export function commitsLost(
       const standing = assigned.get(record.key)
       assigned.delete(record.key)
       if (standing === undefined || record.offset >= standing.floor) continue
-      const { commit } = standing
-      const isExcused = mayBeForgotten(commit, losses, operation) || mayHaveEndedBefore(commit, losses, operation)
+      const { commit, ceiling } = standing
+      const highest = { key: record.key, offset: ceiling }
+      const isExcused = mayBeForgotten(commit, losses, operation) || mayHaveEndedBefore(highest, losses, operation)
       if (!isExcused) findings.push(findingOf(operation, record, standing))
     }
   }

@@ -36,7 +36,9 @@ export interface Successor {
 /** A group's committed position in a partition. */
 export interface Standing {
   readonly commit: Commit
+  /** The lowest and the highest position that may count in its place. */
   readonly floor: number
+  readonly ceiling: number
 }
 
 export class GroupCommits {
@@ -84,7 +86,7 @@ export class GroupCommits {
   }
 
   /**
-   * The last acknowledged commit that a successor must see, and the lowest position that may count in its place.
+   * The last acknowledged commit that a successor must see, and the positions that may count in its place.
    * Returns undefined if there is no such commit.
    */
   before(group: string, key: Key, successor: Successor): Standing | undefined {
@@ -103,7 +105,12 @@ export class GroupCommits {
     const commit = acknowledged.findLast(({ invocation }) => invocation.generation === latest)
     if (commit === undefined) return undefined
     const rivals = earlier.filter((other) => this.#mayCountAfter(other, commit))
-    return { commit, floor: Math.min(commit.offset, ...rivals.map(({ offset }) => offset)) }
+    // Whatever their generation, because the group may have restarted its generations.
+    const later = this.#of(group, key).filter(
+      ({ invocation: { index } }) => commit.invocation.index < index && index < successor.givenIndex,
+    )
+    const offsets = [commit, ...rivals].map(({ offset }) => offset)
+    return { commit, floor: Math.min(...offsets), ceiling: Math.max(...offsets, ...later.map(({ offset }) => offset)) }
   }
 
   /** The last commit of a process before an operation, if it covers the offset and was acknowledged. */

@@ -99,6 +99,19 @@ describe('a group that commits after it has processed', () => {
     ])
   })
 
+  it.each([
+    ['info', []],
+    ['fail', ['commit-lost']],
+  ] as const)('may be reset if a power loss cuts the log below a commit that may count: %s', (outcome, expected) => {
+    members.join(first, 1)
+    members.commit(first, 2, 1)
+    members.commit(first, 3, 1, outcome)
+    scenario.losePower(key, 2, 3)
+    members.join(second, 2)
+    members.poll(second, 0, 2)
+    expect(anomalies([])).toEqual(expected)
+  })
+
   it('may pass over what lies where a power loss had taken something', () => {
     members.join(first, 1)
     members.process(first, 0, 2)
