@@ -7,12 +7,15 @@
  * (KIP-966) none may be, because the last member of the ISR is elected again whatever it has lost.
  *
  * A killed process loses nothing, but the controller cannot tell it from a victim. So while there are victims, one complete
- * replica that can be elected must not have crashed.
+ * replica that can be elected must not have crashed. The same holds for a shutdown that does not record the broker's epoch,
+ * because the disk is full or the broker has not registered yet.
  *
  * A single replica has no budget: a power loss may always take what it has not flushed. A topic that exposes only flushed
  * records loses nothing in a power loss. Source: the durability contract.
  */
 
+import { decodeText } from '../../../broker/log/checkpoint-text.ts'
+import { CLEAN_SHUTDOWN_MARKER } from '../../../broker/log/directory/file-names.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { LossCause } from '../../faults/loss-budget.ts'
 import type { FactBus } from '../fact-bus.ts'
@@ -41,7 +44,7 @@ export class LossWindows {
       BrokerRegistering: ({ node, incarnationId }) =>
         this.#incarnationIds.set(node, [...(this.#incarnationIds.get(node) ?? []), incarnationId]),
       ProcessEnded: ({ node, how }) =>
-        how !== 'clean' && this.#crash(node, how === 'process-kill' ? 'process' : 'power'),
+        how === 'clean' ? this.#stop(node) : this.#crash(node, how === 'process-kill' ? 'process' : 'power'),
       DiskReplaced: ({ node }) => this.#crash(node, 'disk'),
       MetadataBatchCommitted: ({ records }) => {
         if (records.some(({ type }) => type === 'PartitionRecord' || type === 'PartitionChangeRecord')) this.#close()
@@ -98,6 +101,20 @@ export class LossWindows {
     }
   }
 
+  /** The budget cannot decline a shutdown that turns out to look like a crash, even that of the last complete replica. */
+  #stop(node: number): void {
+    const marker = decodeText(this.#model.node(node).disk().read('', CLEAN_SHUTDOWN_MARKER) ?? new Uint8Array())
+    const registered = this.#model.metadata.brokers.get(node)
+    if (registered === undefined || marker?.includes(`"brokerEpoch":${registered.brokerEpoch}}`)) return
+    this.#crash(node, 'process')
+    for (const [log, window] of this.#windows) {
+      if (!log.isAssignedTo(node) || hasCandidate(log, new Set(window.keys()))) continue
+      for (const [id, crash] of window) {
+        if (crash.isVictim && !this.#isBack(log, id, crash)) this.#model.node(id).damage.applyExcessLoss(log)
+      }
+    }
+  }
+
   /** A change of `min.insync.replicas` empties the ELR, as in Kafka, even if the last complete replica is in it. */
   #clearEligible(topic: string): void {
     for (const [log, window] of this.#windows) {
@@ -110,11 +127,13 @@ export class LossWindows {
 
   #close(): void {
     for (const [log, window] of this.#windows) {
-      const isr = log.partition?.isr
-      const isBack = ([node, crash]: readonly [number, Crash]) =>
-        isr?.includes(node) === true && this.#hasRegisteredAgain(node, crash) && isComplete(log, node)
-      if (isr === undefined || [...window].every(isBack)) this.#windows.delete(log)
+      const isOver = log.partition === undefined || [...window].every(([node, crash]) => this.#isBack(log, node, crash))
+      if (isOver) this.#windows.delete(log)
     }
+  }
+
+  #isBack(log: PartitionLog, node: number, crash: Crash): boolean {
+    return log.partition!.isr.includes(node) && this.#hasRegisteredAgain(node, crash) && isComplete(log, node)
   }
 
   #survives(log: PartitionLog, crashed: ReadonlySet<number>, victims: number): boolean {

@@ -59,6 +59,33 @@ describe('the power of a broker', () => {
   })
 })
 
+describe.each([
+  ['its epoch', 3, true],
+  ['no epoch', -1, false],
+  ['nothing', undefined, false],
+])('the shutdown of the last other in-sync replica records %s', (_, brokerEpoch, isTrusted) => {
+  function stop(judge: ReplicasJudge): void {
+    const marker = new TextEncoder().encode(JSON.stringify({ version: 0, brokerEpoch }))
+    if (brokerEpoch !== undefined) judge.filesOf(3).set('.kafka_cleanshutdown', marker)
+    judge.model.apply({ type: 'ProcessEnded', node: 3, how: 'clean' })
+  }
+
+  test('before the leader is to lose its disk', () => {
+    const judge = registered()
+    judge.change({ isr: [1, 3] })
+    stop(judge)
+    expect([judge.model.lossWindows.allows([1], 'disk'), judge.model.isDamaged]).toEqual([isTrusted, false])
+  })
+
+  test('after the leader has lost power', () => {
+    const judge = registered()
+    judge.change({ isr: [1, 3] })
+    judge.crash(1, 'power-loss')
+    stop(judge)
+    expect(judge.model.isDamaged).toBe(!isTrusted)
+  })
+})
+
 test('the controller does not learn of a loss by unregistering the broker', () => {
   const judge = registered()
   judge.crash(2, 'power-loss')
