@@ -59,7 +59,7 @@ export class LogCompaction {
     const { baseOffset, endOffset } = cleaned
     let isSetAside = false
     const setOldAside = (): void => {
-      if (observer.watching) observer.tell({ type: 'SegmentsRetiring', partition: directory, baseOffset })
+      if (observer.watching) observer.tell({ type: 'SegmentsRetiring', partition: directory, baseOffset, endOffset })
       isSetAside = true
       this.#segments.replace(old, cleaned, deleteDelayMs())
     }

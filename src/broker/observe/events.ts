@@ -54,8 +54,13 @@ export type BrokerEvent =
       /** Whether it will remove the tombstones and markers whose delete horizon has passed. Default: unknown. */
       readonly removesTombstones?: boolean
     }
-  /** The cleaner is about to rename the old segments that its new one at `baseOffset` replaces. */
-  | { readonly type: 'SegmentsRetiring'; readonly partition: string; readonly baseOffset: number }
+  /** The cleaner is about to rename the old segments that hold `[baseOffset, endOffset)`. */
+  | {
+      readonly type: 'SegmentsRetiring'
+      readonly partition: string
+      readonly baseOffset: number
+      readonly endOffset: number
+    }
   /** The cleaner has replaced the segments that held `[baseOffset, endOffset)` with one that starts at `baseOffset`. */
   | {
       readonly type: 'SegmentsCleaned'

@@ -26,6 +26,8 @@ export interface Fetched extends Addressed {
   /** −1 if the request named none, or left the partition to its fetch session. */
   readonly requestedEpoch: number
   readonly highWatermark: number
+  /** Where the log diverges from what the consumer has read, if it does (KIP-320). */
+  readonly divergingOffset: number | undefined
   /** Valid only until the listener returns. */
   readonly records: Uint8Array
   /** The aborted transactions that the consumer must skip. Undefined unless it reads committed records only. */
@@ -68,7 +70,7 @@ export function fetched({ request, body }: ResponseFact<'Fetch'>): readonly Fetc
   return body.responses.flatMap(({ topic, topicId, partitions }) => {
     const requested = request.body.topics.find((one) => one.topic === topic && one.topicId === topicId)?.partitions
     return partitions.map(
-      ({ partitionIndex: index, errorCode, highWatermark, records, abortedTransactions }): Fetched => {
+      ({ partitionIndex: index, errorCode, highWatermark, divergingEpoch, records, abortedTransactions }): Fetched => {
         const requestedEpoch = requested?.findLast(({ partition }) => partition === index)?.currentLeaderEpoch ?? -1
         const shown = records ?? NO_RECORDS
         const aborted = request.body.isolationLevel === READ_COMMITTED ? (abortedTransactions ?? []) : undefined
@@ -80,6 +82,7 @@ export function fetched({ request, body }: ResponseFact<'Fetch'>): readonly Fetc
           errorCode,
           requestedEpoch,
           highWatermark,
+          divergingOffset: divergingEpoch.epoch >= 0 ? divergingEpoch.endOffset : undefined,
           records: shown,
           aborted,
         }

@@ -21,7 +21,7 @@ export function isOvertaken(
 ): boolean {
   const cleanings = releasedBy(releases, 'compaction').filter((one) => one.key === key)
   const replaces = ({ endOffset, swaps = [] }: Compaction, offset: number): boolean => {
-    const swap = swaps.findLast(({ baseOffset }) => baseOffset <= offset)
+    const swap = swaps.find((one) => one.baseOffset <= offset && offset < one.endOffset)
     return offset < endOffset && swap !== undefined && beganUs < swap.atUs && swap.atUs < endedUs
   }
   return (

@@ -39,6 +39,7 @@ export interface Compaction extends Released {
 
 export interface Swap {
   readonly baseOffset: number
+  readonly endOffset: number
   readonly atUs: number
 }
 
@@ -51,6 +52,8 @@ export interface PowerLoss extends Released {
   readonly commits?: readonly { readonly group: string; readonly key: Key; readonly offset: number }[]
   /** The groups that have lost changes of their members, and so return to an earlier generation. */
   readonly groups?: readonly string[]
+  /** The later responses that sent a consumer back to `offset` at most, because its position was not in the log. Default: unknown. */
+  readonly rewinds?: { readonly offset: number; readonly atUs: number }[]
 }
 
 /** Only the leader had these records when it acknowledged them with acks=1, and its successor continued without them. */

@@ -5,13 +5,13 @@
  *   process 2: poll → orders-0 is assigned, generation 4; poll → offset 5
  *
  * It is excused if an older commit may have been applied after the newer one (`group-commits.ts`). It is also excused
- * if a power loss may have removed the commit, or records below it or below a later commit, because an out-of-range
- * position is reset to the log start.
+ * if a power loss may have removed the commit, or if it has removed records below the group's position and the broker has
+ * since sent a consumer back.
  */
 
 import { ascending } from '../checker/anomalies.ts'
 import type { PowerLoss } from '../checker/releases.ts'
-import type { CommittedPosition, Key, Operation, OperationOf, PolledRecord } from '../history/operation.ts'
+import type { Key, Operation, OperationOf, PolledRecord } from '../history/operation.ts'
 import { RequestCopies } from '../history/request-copies.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
 import { type Commit, GroupCommits, type Standing } from './group-commits.ts'
@@ -44,8 +44,9 @@ export function commitsLost(
       assigned.delete(record.key)
       if (standing === undefined || record.offset >= standing.floor) continue
       const { commit, ceiling } = standing
-      const highest = { key: record.key, offset: ceiling }
-      const isExcused = mayBeForgotten(commit, losses, operation) || mayHaveEndedBefore(highest, losses, operation)
+      const cuts = losses.filter(({ fromOffset }) => fromOffset < ceiling)
+      const isExcused =
+        mayBeForgotten(commit, losses, operation) || mayBeRewoundTo(record, cuts, commit.invocation.timeUs, operation)
       if (!isExcused) findings.push(findingOf(operation, record, standing))
     }
   }
@@ -72,16 +73,19 @@ export function mayBeForgotten(
     )
 }
 
-/**
- * Whether the log may have ended before the offset at some time before `later`. A consumer at that offset is then
- * reset.
- */
-export function mayHaveEndedBefore(
-  { key, offset }: CommittedPosition,
+/** Whether a power loss may have sent a consumer back to the record, or further, between `sinceUs` and `later`. */
+export function mayBeRewoundTo(
+  record: PolledRecord,
   losses: readonly PowerLoss[],
+  sinceUs: number,
   later: Operation,
 ): boolean {
-  return losses.some((loss) => loss.key === key && loss.fromOffset < offset && loss.atTimeUs <= later.timeUs)
+  return losses
+    .filter(({ key, atTimeUs }) => key === record.key && atTimeUs <= later.timeUs)
+    .some(
+      ({ rewinds }) =>
+        rewinds?.some(({ offset, atUs }) => offset <= record.offset && sinceUs <= atUs && atUs <= later.timeUs) ?? true,
+    )
 }
 
 function findingOf(poll: OperationOf<'poll'>, record: PolledRecord, { commit }: Standing): OracleFinding {

@@ -21,7 +21,7 @@ import type { Key, MemberProfile, Operation, OperationOf, PolledRecord } from '.
 import { RequestCopies } from '../history/request-copies.ts'
 import { acknowledgedCopy, finalReadingOf } from '../oracles/acknowledged.ts'
 import type { OracleFinding } from '../oracles/oracle-anomalies.ts'
-import { mayBeForgotten, mayHaveEndedBefore } from './commits-kept.ts'
+import { mayBeForgotten, mayBeRewoundTo } from './commits-kept.ts'
 import { type Commit, GroupCommits } from './group-commits.ts'
 
 export function processedWrongly(
@@ -101,15 +101,18 @@ function processedTwice(
   commits: GroupCommits,
 ): readonly OracleFinding[] {
   const known = new Map<string, Processing>()
+  const lastPollUs = new Map<number, number>()
   const findings: OracleFinding[] = []
   for (const operation of operations) {
+    if (operation.f === 'poll' && operation.type === 'invoke') lastPollUs.set(operation.process, operation.timeUs)
     if (operation.f !== 'process' || operation.type !== 'invoke' || operation.group !== name) continue
+    const polledUs = lastPollUs.get(operation.process) ?? 0
     let isFound = false
     for (const record of operation.value) {
       const { key, offset, value } = record
       const place = `${key}/${offset}/${value}`
       const before = known.get(place)
-      const again = { operation, commit: commits.covering(name, key, offset, operation) }
+      const again = { operation, polledUs, commit: commits.covering(name, key, offset, operation) }
       known.set(place, again)
       if (isFound || before === undefined || mayRepeat(commits, record, [before, again], losses)) continue
       isFound = true
@@ -122,12 +125,14 @@ function processedTwice(
 /** A member processes records after it has committed them. */
 interface Processing {
   readonly operation: OperationOf<'process'>
+  /** When the poll that returned the records began. */
+  readonly polledUs: number
   readonly commit: Commit | undefined
 }
 
 function mayRepeat(
   commits: GroupCommits,
-  { key, offset }: PolledRecord,
+  record: PolledRecord,
   [before, again]: readonly [Processing, Processing],
   losses: readonly PowerLoss[],
 ): boolean {
@@ -135,13 +140,11 @@ function mayRepeat(
   // A replaced member may do its processing later than its successor.
   const isInOrder = before.commit.invocation.generation <= again.commit.invocation.generation
   const [first, second] = isInOrder ? [before.commit, again.commit] : [again.commit, before.commit]
-  // A member that had read on from there may have been beyond the log end.
-  const beyond = { key, offset: Number.MAX_SAFE_INTEGER }
   return (
-    commits.mayRepeat(first, second, offset) ||
+    commits.mayRepeat(first, second, record.offset) ||
     // If the group was lost along with its commits, its generations start again.
     [first, second].some((commit) => mayBeForgotten(commit, losses, again.operation)) ||
-    mayHaveEndedBefore(beyond, losses, again.operation)
+    mayBeRewoundTo(record, losses, Math.min(before.polledUs, again.polledUs), again.operation)
   )
 }
 

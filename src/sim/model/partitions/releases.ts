@@ -65,9 +65,10 @@ export class Releases {
         for (const replica of this.#model.node(node).replicas.values()) served({ node, replica })
       },
       CleaningBegun: (fact) => this.#compact(fact),
-      SegmentsRetiring: ({ node, partition, baseOffset }) => {
+      SegmentsRetiring: ({ node, partition, baseOffset, endOffset }) => {
         const replica = this.#model.node(node).replicas.get(partition)
-        if (replica?.role === 'leader') this.#swaps.get(replica)?.push({ baseOffset, atUs: this.#model.nowUs })
+        if (replica?.role === 'leader')
+          this.#swaps.get(replica)?.push({ baseOffset, endOffset, atUs: this.#model.nowUs })
       },
       ProducerExpired: ({ replica: { log, producers }, producerId }) => {
         const endOffset = (producers.get(producerId)?.last.lastOffset ?? -1) + 1
@@ -75,6 +76,7 @@ export class Releases {
       },
       BatchAppended: (fact) => (fact.replica.role === 'leader' ? this.#noteStoredAgain(fact) : this.#noteMissed(fact)),
       Produced: (fact) => this.#noteAcknowledged(fact),
+      Fetched: (fact) => this.#noteRewind(fact),
       PartitionSettled: ({ log, partition: { replicas, isr } }) => {
         if (replicas.every((id) => isr.includes(id))) this.#outOfSyncSince.delete(log)
         else if (!this.#outOfSyncSince.has(log)) this.#outOfSyncSince.set(log, this.#model.metadata.endOffset)
@@ -151,8 +153,16 @@ export class Releases {
     const ofGroups = log.name.startsWith(`${OFFSETS_TOPIC}-`)
       ? { commits: lost.flatMap(commitsIn), groups: [...new Set(lost.flatMap(groupsChangedIn))] }
       : {}
-    log.releases.push({ reason: 'power-loss', ...this.#range(log, endOffset, before, node.lastLossUs), ...ofGroups })
+    const range = this.#range(log, endOffset, before, node.lastLossUs)
+    log.releases.push({ reason: 'power-loss', ...range, ...ofGroups, rewinds: [] })
     ;(log as PartitionLogState).applyCut(endOffset)
+  }
+
+  #noteRewind({ replica, errorCode: code, divergingOffset }: FactOf<'Fetched'>): void {
+    const offset = code === errorCode.OFFSET_OUT_OF_RANGE ? 0 : divergingOffset
+    if (offset === undefined) return
+    for (const { rewinds } of releasedBy(replica.log?.releases ?? [], 'power-loss'))
+      rewinds?.push({ offset, atUs: this.#model.nowUs })
   }
 
   #compact({ replica, endOffset }: FactOf<'CleaningBegun'>): void {

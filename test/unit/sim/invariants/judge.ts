@@ -192,7 +192,9 @@ export class Judge extends ObservedCluster {
   /** A consumer was shown bytes, and told of a high watermark. */
   fetched(records: Uint8Array | null, highWatermark: number, partition = orders): void {
     const name = partition.slice(0, partition.lastIndexOf('-'))
-    const partitions = [{ partitionIndex: 0, errorCode: 0, highWatermark, records }]
+    const partitions = [
+      { partitionIndex: 0, errorCode: 0, highWatermark, records, divergingEpoch: { epoch: -1, endOffset: -1 } },
+    ]
     this.said(apis.fetch, { topics: [] }, { responses: [{ topic: name, topicId: ZERO_UUID, partitions }] })
   }
 

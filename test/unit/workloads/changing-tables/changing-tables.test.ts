@@ -67,11 +67,13 @@ describe('a table that is read at the end', () => {
 
   describe('while a cleaner runs', () => {
     /** Reads only the record at offset 0. Each record has its own segment, and the first `swapsBefore` were cleaned earlier. */
-    function passes(old: string, { swapsBefore = 0, ...differences } = {}) {
+    function passes(old: string, { swapsBefore = 0, swapsDone = 3, ...differences } = {}) {
       anomaliesOf([[0, old]])
       const { operations } = scenario.history
       const { timeUs } = operations.find(({ f }) => f === 'poll')!
-      const swaps = [0, 1].map((baseOffset) => ({ baseOffset, atUs: baseOffset < swapsBefore ? 0 : timeUs }))
+      const swaps = [0, 1, 2]
+        .map((baseOffset) => ({ baseOffset, endOffset: baseOffset + 1, atUs: baseOffset < swapsBefore ? 0 : timeUs }))
+        .slice(0, swapsDone)
       const range = { key, fromOffset: 0, endOffset: 2, atTimeUs: 0 }
       const cleaning = { reason: 'compaction' as const, ...range, includesDeletions: true, missed: [], swaps }
       return judgeHistory(changingTables, operations, { releases: [{ ...cleaning, ...differences }] }).length === 0
@@ -81,7 +83,8 @@ describe('a table that is read at the end', () => {
       [{}, true],
       [{ swapsBefore: 1 }, false],
       [{ swapsBefore: 2 }, false],
-      [{ swaps: [{ baseOffset: 0, atUs: 1e12 }] }, false],
+      [{ swapsDone: 1 }, false],
+      [{ swaps: [{ baseOffset: 0, endOffset: 2, atUs: 1e12 }] }, false],
       [{ includesDeletions: false }, false],
       [{ endOffset: 1 }, false],
       [{ key: 'accounts-9' }, false],

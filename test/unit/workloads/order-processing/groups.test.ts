@@ -155,6 +155,25 @@ describe('a group that commits before it processes', () => {
     expect([...anomalies([])].sort()).toEqual(expected)
   })
 
+  it.each([
+    ['to the record', 0, 'after', true],
+    ['to a later record', 1, 'after', false],
+    ['before the first read', 0, 'before', false],
+    ['never', 0, 'never', false],
+  ])('may repeat a record after a loss only if a consumer was sent back: %s', (_, offset, when, isAllowed) => {
+    const rewinds: { offset: number; atUs: number }[] = []
+    scenario.excuses.push({ reason: 'power-loss', key, fromOffset: 1, endOffset: 3, atTimeUs: 0, rewinds })
+    if (when === 'before') rewinds.push({ offset, atUs: scenario.nowUs++ })
+    for (const [generation, member] of [first, second].entries()) {
+      if (when === 'after' && member === second) rewinds.push({ offset, atUs: ++scenario.nowUs })
+      members.join(member, generation)
+      members.poll(member, 0, 1)
+      members.commit(member, 2, generation)
+      members.process(member, 0, 1)
+    }
+    expect([...anomalies([])].sort()).toEqual(isAllowed ? [] : ['commit-lost', 'order-processed-twice'])
+  })
+
   it('may do so after a power loss that took the commit, not after an earlier one', () => {
     scenario.losePower('__consumer_offsets-1', 0, 3, [{ group: 'billing', key, offset: 2 }])
     members.join(first, 1)
@@ -250,7 +269,7 @@ describe('a member that is assigned a partition', () => {
     expect(anomalies([])).toEqual([])
   })
 
-  it('may begin anew where a power loss took records below the commit', () => {
+  it('may start over if a power loss took records below the commit', () => {
     members.join(first, 1)
     members.commit(first, 2, 1)
     scenario.losePower(key, 1, 3)

@@ -13,7 +13,11 @@ const cases = [
     '00000000000000000000.index',
     { type: 'SegmentsCleaned', partition: 'orders-0', baseOffset: 0, endOffset: 2 },
   ],
-  ['orders-0', '00000000000000000000.log.swap', { type: 'SegmentsRetiring', partition: 'orders-0', baseOffset: 0 }],
+  [
+    'orders-0',
+    '00000000000000000000.log.swap',
+    { type: 'SegmentsRetiring', partition: 'orders-0', baseOffset: 0, endOffset: 1 },
+  ],
   [
     'orders-0',
     '00000000000000000002.snapshot',

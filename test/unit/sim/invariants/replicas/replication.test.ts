@@ -16,7 +16,9 @@ function acknowledge(judge: ReplicasJudge, at: number, acks = -1): void {
 
 /** A node shows a consumer records, and a high watermark. */
 function show(judge: ReplicasJudge, node: number, highWatermark: number, records: Uint8Array | null = null): void {
-  const partitions = [{ partitionIndex: 0, errorCode: 0, highWatermark, records }]
+  const partitions = [
+    { partitionIndex: 0, errorCode: 0, highWatermark, records, divergingEpoch: { epoch: -1, endOffset: -1 } },
+  ]
   judge.said(node, apis.fetch, { topics: [] }, { responses: [{ ...place, partitions }] })
 }
 
@@ -49,7 +51,13 @@ describe('S8: a request that names a leader epoch', () => {
   /** A consumer that names epoch 0 is answered by node 1. */
   const ask = (judge: ReplicasJudge, code: number): void => {
     const partitions = [{ partition: 0, currentLeaderEpoch: 0 }]
-    const answer = { partitionIndex: 0, errorCode: code, highWatermark: 2, records: null }
+    const answer = {
+      partitionIndex: 0,
+      errorCode: code,
+      highWatermark: 2,
+      records: null,
+      divergingEpoch: { epoch: -1, endOffset: -1 },
+    }
     judge.said(
       1,
       apis.fetch,

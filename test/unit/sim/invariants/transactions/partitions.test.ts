@@ -228,7 +228,9 @@ describe('read_committed fetches', () => {
         .batches.map(({ bytes }) => bytes),
     )
     const abortedTransactions = abortedFrom.map((firstOffset) => ({ producerId, firstOffset }))
-    const partitions = [{ partitionIndex: 0, errorCode: 0, records, abortedTransactions }]
+    const partitions = [
+      { partitionIndex: 0, divergingEpoch: { epoch: -1, endOffset: -1 }, errorCode: 0, records, abortedTransactions },
+    ]
     cluster.request(1, apis.fetch, { isolationLevel, topics: [] })({ responses: [{ ...topic, partitions }] })
     return cluster.violations[0]
   }
