@@ -9,6 +9,7 @@
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
+import type { LogConfig } from '../config/topic-settings.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import { type AskedPosition, type FetchProblem, fetchProblem } from './fetch-problem.ts'
 import type { Assignment } from './leader-role.ts'
@@ -111,6 +112,14 @@ export class Partition {
     this.#around.followingChanged(this)
     if (this.asFollower.isTruncating) this.asFollower.postpone({ removal })
     else removal()
+  }
+
+  /** Applies the topic's settings. If `flush.messages` is no longer 1, whatever waits for a flush can continue. */
+  configure(config: LogConfig): void {
+    const { rules } = this.#around
+    const before = rules.vouchedEnd(this.log)
+    this.log.configure(config)
+    if (rules.vouchedEnd(this.log) > before) this.flushed()
   }
 
   /** Called when the log's flushed offset has advanced. */

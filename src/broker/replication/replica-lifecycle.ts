@@ -155,6 +155,7 @@ export class ReplicaLifecycle {
       if (type === TOPIC_RESOURCE) this.#configure(name)
       else if (type === BROKER_RESOURCE && (name === '' || name === String(this.#nodeId))) this.#configureAll()
     }
+    this.#options.stepEnded()
   }
 
   /** Reconfigures every log after a dynamic broker config has changed, because it may be a topic default. */
@@ -197,11 +198,11 @@ export class ReplicaLifecycle {
   #configure(name: string): void {
     const topic = this.#options.image.topic(name)
     if (topic === undefined) return
-    for (const { log, topicId } of this.#table.of(name)) {
+    for (const partition of this.#table.of(name)) {
       // The removal of a deleted topic with the same name may still be queued.
-      if (topicId !== topic.id) continue
-      log.configure(this.#configOf(topic))
-      this.#traceConfig(log)
+      if (partition.topicId !== topic.id) continue
+      partition.configure(this.#configOf(topic))
+      this.#traceConfig(partition.log)
     }
   }
 
