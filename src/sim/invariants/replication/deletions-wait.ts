@@ -23,11 +23,12 @@ export const deletionsWaitForFollowers: Invariant = {
       if (code === errorCode.REQUEST_TIMED_OUT) return checkTimeout(model, replica, requestedOffset, lowWatermark)
       if (code !== errorCode.NONE || leadership === undefined || leadership.adoptedUs >= request.atUs) return undefined
       // The response may have been decided in any of the images that the leader has had in this partition epoch.
+      const images = model.metadataHistory.since(leadership.adoptedImageEnd)
       const key = replica.log?.key ?? ''
-      const images = model.metadataHistory
+      const adopted = model.metadataHistory
         .since(0)
-        .filter(({ partitions }) => (partitions.get(key)?.partitionEpoch ?? -1) >= leadership.partitionEpoch)
-      const followers = without(images[0]?.partitions.get(key)?.replicas ?? [], [replica.node.id])
+        .find(({ partitions }) => (partitions.get(key)?.partitionEpoch ?? -1) >= leadership.partitionEpoch)
+      const followers = without(adopted?.partitions.get(key)?.replicas ?? [], [replica.node.id])
       const startOf = (id: number): number => leadership.fetches.get(id)?.logStartOffset ?? -1
       const behind = followers.find(
         (id) => startOf(id) < lowWatermark && images.every(({ brokers }) => brokers.get(id)?.isFenced === false),

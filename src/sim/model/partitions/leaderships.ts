@@ -28,6 +28,8 @@ export interface Leadership {
   readonly proposed: readonly number[] | undefined
   /** When the leader last adopted an ISR. */
   readonly adoptedUs: number
+  /** The end of its image at that time. An ISR from the controller's response may be newer than the image. */
+  readonly adoptedImageEnd: number
   /** The last fetch of each follower in this epoch. */
   readonly fetches: ReadonlyMap<number, FollowerFetch>
   /** When each follower was last caught up. The members of the ISR are when the epoch begins. */
@@ -57,7 +59,7 @@ export class Leaderships {
     this.#bus = bus
     bus.addPart({
       ReplicaRoleChanged: ({ replica }) => {
-        const empty = { isr: [], partitionEpoch: -1, proposed: undefined, adoptedUs: 0 }
+        const empty = { isr: [], partitionEpoch: -1, proposed: undefined, adoptedUs: 0, adoptedImageEnd: 0 }
         this.#byReplica.set(replica, {
           ...empty,
           epochStart: replica.endOffset,
@@ -104,6 +106,7 @@ export class Leaderships {
     if (leadership === undefined) return
     if (leadership.partitionEpoch < 0) for (const id of isr) leadership.caughtUpUs.set(id, nowUs)
     Object.assign(leadership, { isr, partitionEpoch, proposed: undefined, adoptedUs: nowUs })
+    leadership.adoptedImageEnd = replica.node.imageEnd
     this.#touch(replica)
   }
 
