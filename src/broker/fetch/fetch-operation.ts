@@ -327,11 +327,11 @@ export class FetchOperation implements DelayedOperation {
   }
 
   #fetchedFrom(target: FetchTarget, partition: Partition, records: Fetched['records'], isTooLarge = false): Fetched {
-    const { highWatermark, log } = partition
+    const { log } = partition
     return {
       target,
       errorCode: errorCode.NONE,
-      highWatermark,
+      highWatermark: partition.readableEnd('uncommitted'),
       logStartOffset: log.startOffset,
       records,
       isTooLarge,

@@ -131,7 +131,9 @@ export class Partition {
   /** The offset up to which this reader may read. */
   readableEnd(reader: Reader): number {
     if (reader === 'replica') return this.log.endOffset
-    return reader === 'committed' ? this.log.lastStableOffset(this.highWatermark) : this.highWatermark
+    // Readers see a truncation at once. The high watermark itself is checkpointed, so it moves only when that is durable.
+    const highWatermark = this.#state.nearestInLog(this.highWatermark)
+    return reader === 'committed' ? this.log.lastStableOffset(highWatermark) : highWatermark
   }
 
   /** The reason why a fetch cannot be served, checked in Kafka's order, or undefined. */

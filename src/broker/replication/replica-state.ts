@@ -79,7 +79,11 @@ export class ReplicaState {
 
   /** After a truncation: sets the high watermark to the nearest offset that the log has. */
   resetHighWatermark(highWatermark: number): void {
-    this.#highWatermark = Math.min(Math.max(highWatermark, this.log.startOffset), this.log.endOffset)
+    this.#highWatermark = this.nearestInLog(highWatermark)
+  }
+
+  nearestInLog(offset: number): number {
+    return Math.min(Math.max(offset, this.log.startOffset), this.log.endOffset)
   }
 
   traceRole(): void {

@@ -452,6 +452,24 @@ describe('a follower', () => {
     expect([partition.log.endOffset, partition.highWatermark]).toEqual([2, 1])
   })
 
+  it('that restarts its log shows the new offset to readers at once, but checkpoints it only when it is durable', async () => {
+    partition.asFollower.append(batchOf({ leaderEpoch: 4 }))
+    partition.asFollower.learnFromLeader(1, 0)
+    await machine.runAll()
+    partition.asFollower.truncate({ beginAt: 50 })
+    await machine.run(
+      new Promise<void>((resolve) => {
+        const { clock, promises } = machine.world
+        const poll = () => (partition.log.startOffset === 50 ? resolve(promises.mark()) : clock.setTimer(1, poll))
+        poll()
+      }),
+    )
+    expect([partition.readableEnd('uncommitted'), partition.readableEnd('committed')]).toEqual([50, 50])
+    expect(partition.highWatermark).toBe(1)
+    await machine.runAll()
+    expect(partition.highWatermark).toBe(50)
+  })
+
   it('that is removed while it cuts its log lets go of it afterwards', async () => {
     partition.asFollower.append(batchOf({ leaderEpoch: 4 }))
     partition.asFollower.truncate({ endOffset: 0 })
