@@ -168,6 +168,7 @@ export class ReplicaState {
   applyTruncation(endOffset: number): void {
     if (endOffset > this.endOffset) this.startOffset = endOffset
     if (endOffset <= this.activeBase) this.activeBase = 0
+    if (!this.isMetadata) this.highWatermark = Math.min(this.highWatermark, endOffset)
     this.flushedEnd = Math.min(this.flushedEnd, endOffset)
     this.isTruncated = true
     this.#epochsTruncated = [
