@@ -38,6 +38,15 @@ describe('the model of a replica', () => {
     expect(judge.replica(orders)).toMatchObject({ endOffset: 6, flushedEnd: 6, exposedEnd: 3 })
   })
 
+  test('lowers its high watermark only with a truncation below it', () => {
+    const judge = written()
+    judge.replica().highWatermark = 2
+    judge.event({ type: 'LogTruncated', partition: orders, endOffset: 3 })
+    expect(judge.replica().highWatermark).toBe(2)
+    judge.event({ type: 'LogTruncated', partition: orders, endOffset: 0 })
+    expect(judge.replica().highWatermark).toBe(0)
+  })
+
   test('of a recreated topic is not changed by a truncation that the removed log finishes', () => {
     const judge = written()
     const role = { type: 'ReplicaRoleChanged', partition: orders, leaderEpoch: 0, highWatermark: 0 } as const
