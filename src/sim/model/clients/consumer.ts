@@ -108,8 +108,10 @@ export class ConsumerState {
   }
 
   applyAttemptSent(attempt: Attempt): void {
-    for (const { name, offset, lastEpoch } of this.positionsOf(attempt))
-      this.fetches.get(attempt)!.assignment.get(name)?.applyFetch(offset, lastEpoch)
+    for (const { name, offset, lastEpoch } of this.positionsOf(attempt)) {
+      const { assignment, expected } = this.fetches.get(attempt)!
+      assignment.get(name)?.applyFetch(offset, lastEpoch, expected.get(name)!)
+    }
   }
 
   applyAttemptEnd(attempt: Attempt): void {

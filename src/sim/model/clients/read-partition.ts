@@ -18,6 +18,7 @@ export interface NextFetch {
   /** Undefined if the fetch may omit it, because it follows a lookup or goes to a follower. */
   readonly lastEpoch: number | undefined
   readonly failure: ReadPartition['failure']
+  readonly isSeeking: boolean
 }
 
 export class ReadPartition {
@@ -53,8 +54,9 @@ export class ReadPartition {
   }
 
   get nextFetch(): NextFetch {
-    const isOptional = this.isSeeking || this.readReplica !== undefined
-    return { offsets: [...this.offsets], lastEpoch: isOptional ? undefined : this.lastEpoch, failure: this.failure }
+    const { isSeeking, failure } = this
+    const isOptional = isSeeking || this.readReplica !== undefined
+    return { offsets: [...this.offsets], lastEpoch: isOptional ? undefined : this.lastEpoch, failure, isSeeking }
   }
 
   applyLookup(timestamp: number, offset: number): void {
@@ -63,9 +65,10 @@ export class ReadPartition {
     else this.#lookups.push(TIMESTAMPS.latest)
   }
 
-  applyFetch(offset: number, lastEpoch: number): void {
-    // Another fetch may have moved the position while this one waited for its connection.
-    if (!this.offsets.includes(offset)) return
+  /** `atStart` is the state when the fetch was started. */
+  applyFetch(offset: number, lastEpoch: number, atStart: NextFetch): void {
+    // Another fetch may have moved the position, or caused a lookup, while this one waited for its connection.
+    if (!this.offsets.includes(offset) || (this.isSeeking && !atStart.isSeeking)) return
     if (this.isSeeking) this.lastEpoch = lastEpoch
     this.offsets = [offset]
     this.#lookups = []
