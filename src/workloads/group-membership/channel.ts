@@ -12,6 +12,9 @@ import type { ActorSession } from '../workload.ts'
 
 /** Longer than a rebalance in this workload, and than a commit. */
 const REQUEST_TIMEOUT_MS = 6000
+/** After this many lookups in a row have failed, each further one waits. Overdue operations would otherwise flood the broker. */
+const IMMEDIATE_LOOKUPS = 20
+const LOOKUP_BACKOFF_MS = 20
 
 export interface KnownTopic {
   readonly name: string
@@ -25,6 +28,7 @@ export class Channel {
   readonly #session: ActorSession
   readonly #services: Services
   readonly #coordinators = new Map<string, number>()
+  #failedLookups = 0
 
   constructor(session: ActorSession) {
     this.#session = session
@@ -104,6 +108,7 @@ export class Channel {
   }
 
   async #find(groupId: string): Promise<number | undefined> {
+    if (this.#failedLookups >= IMMEDIATE_LOOKUPS) await this.pause(LOOKUP_BACKOFF_MS)
     const version = this.versionOf(apis.findCoordinator)
     const response = await this.askBroker(
       apis.findCoordinator,
@@ -111,7 +116,11 @@ export class Channel {
       version < 4 ? { key: groupId } : { coordinatorKeys: [groupId] },
     )
     const found = response?.coordinators[0] ?? response
-    if (found?.errorCode !== errorCode.NONE) return undefined
+    if (found?.errorCode !== errorCode.NONE) {
+      this.#failedLookups++
+      return undefined
+    }
+    this.#failedLookups = 0
     this.#services.metadata.learnNode(found)
     this.#coordinators.set(groupId, found.nodeId)
     return found.nodeId
