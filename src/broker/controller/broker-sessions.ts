@@ -37,9 +37,16 @@ export class BrokerSessions {
 
   /** Starts or extends the session of a registration. */
   touch(brokerId: number, epoch: number, nowUs: number): void {
+    if (this.renew(brokerId, epoch, nowUs)) return
+    this.#byBroker.set(brokerId, { epoch, lastContactUs: nowUs, metadataOffset: -1, shutdownOffset: -1 })
+  }
+
+  /** Extends the session of a registration, and returns whether it has one. */
+  renew(brokerId: number, epoch: number, nowUs: number): boolean {
     const session = this.#byBroker.get(brokerId)
-    if (session?.epoch === epoch) session.lastContactUs = nowUs
-    else this.#byBroker.set(brokerId, { epoch, lastContactUs: nowUs, metadataOffset: -1, shutdownOffset: -1 })
+    if (session?.epoch !== epoch) return false
+    session.lastContactUs = nowUs
+    return true
   }
 
   /** Whether this registration has sent a heartbeat in this term and within the session timeout. */

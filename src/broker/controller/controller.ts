@@ -100,7 +100,7 @@ export class Controller implements Decider {
   /**
    * Runs an operation atomically, from reading the state to deciding. It waits for an operation in progress, which may
    * have written half a transaction, and for those that already wait. A response may start the next request of its
-   * connection synchronously, so a busy connection could otherwise delay heartbeats until their sessions expire.
+   * connection synchronously, so a busy connection could otherwise starve the others.
    */
   perform(operation: () => void): void {
     if (this.#postponed.length === 0) this.proceed(operation)

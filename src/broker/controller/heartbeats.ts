@@ -45,6 +45,9 @@ export function heartbeat(
   request: BrokerHeartbeatRequest,
   done: (outcome: HeartbeatOutcome) => void,
 ): void {
+  // The heartbeat may have to wait behind a long operation, and behind the check for expired sessions (KAFKA-17793).
+  const nowUs = controller.options.world.clock.monotonicUs()
+  if (controller.isActive) controller.sessions.renew(request.brokerId, request.brokerEpoch, nowUs)
   controller.perform(() => heartbeatNow(controller, request, done))
 }
 
