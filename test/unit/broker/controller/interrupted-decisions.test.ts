@@ -245,3 +245,25 @@ it('a partition that lost its leader before the ELR was enabled gets it back aft
   await pass(10)
   expect(leaders()).toEqual([2, 2, 2])
 })
+
+describe('while a full disk blocks a transaction', () => {
+  it.each([
+    ['of the current registration keeps its broker unfenced', 0, [2, 2, 2]],
+    ['of an earlier registration does not', -1, [-1, -1, -1]],
+  ])('a waiting heartbeat %s', async (_, epochShift, expected) => {
+    const { settings } = controller.options
+    const length = 3 * settings.value('internal.metadata.batch.records')
+    controller.decide(
+      Array.from({ length }, () => ({ type: 'NoOpRecord', version: 0 }) as const),
+      ignore,
+    )
+    quorum.isFull = true
+    await pass(settings.value('broker.session.timeout.ms') + 10)
+    const brokerEpoch = controller.state.broker(2)!.brokerEpoch + epochShift
+    const wishes = { wantFence: false, wantShutDown: false, offlineLogDirs: [] }
+    heartbeat(controller, { brokerId: 2, brokerEpoch, currentMetadataOffset: brokerEpoch, ...wishes }, ignore)
+    quorum.isFull = false
+    await pass(2000)
+    expect(leaders()).toEqual(expected)
+  })
+})
