@@ -47,7 +47,10 @@ export class LossWindows {
         how === 'clean' ? this.#stop(node) : this.#crash(node, how === 'process-kill' ? 'process' : 'power'),
       DiskReplaced: ({ node }) => this.#crash(node, 'disk'),
       MetadataBatchCommitted: ({ records }) => {
-        if (records.some(({ type }) => type === 'PartitionRecord' || type === 'PartitionChangeRecord')) this.#close()
+        if (records.some(({ type }) => type === 'PartitionRecord' || type === 'PartitionChangeRecord')) {
+          this.#close()
+          this.#noteCrashedIsrs()
+        }
         for (const record of records) if (record.type === 'ClearElrRecord') this.#clearEligible(record.topicName)
       },
     })
@@ -122,6 +125,19 @@ export class LossWindows {
         log.partition !== undefined && (topic === '' || this.#model.topicNames.get(log.partition.topicId) === topic)
       if (!isCleared || hasCandidate(log, new Set(window.keys()))) continue
       for (const node of this.victims(log)) this.#model.node(node).damage.applyExcessLoss(log)
+    }
+  }
+
+  /**
+   * A replica that leaves an ISR of sufficient size does not become eligible, even if all remaining members have crashed unnoticed.
+   * That takes `min.insync.replicas` unclean shutdowns, one more than KIP-966 tolerates.
+   */
+  #noteCrashedIsrs(): void {
+    for (const [log, window] of this.#windows) {
+      const { isr } = log.partition!
+      const isUnnoticed = (node: number) => window.has(node) && !this.#hasRegisteredAgain(node, window.get(node)!)
+      if (isr.length < log.minInSync || !isr.every(isUnnoticed)) continue
+      for (const node of this.victims(log)) if (isr.includes(node)) this.#model.node(node).damage.applyExcessLoss(log)
     }
   }
 

@@ -86,6 +86,19 @@ describe.each([
   })
 })
 
+test.each([
+  { killed: [3], isr: [2, 3], isDamaged: true },
+  { killed: [], isr: [2, 3], isDamaged: false },
+  { killed: [3], isr: [1, 2], isDamaged: false },
+  { killed: [], isr: [2], isDamaged: false },
+])('a loss is beyond the contract once a sufficient ISR has only crashed members: %j', ({ killed, isr, isDamaged }) => {
+  const judge = registered()
+  judge.crash(2, 'power-loss')
+  for (const node of killed) judge.crash(node, 'process-kill')
+  judge.change({ isr })
+  expect(judge.model.isDamaged).toBe(isDamaged)
+})
+
 test('the controller does not learn of a loss by unregistering the broker', () => {
   const judge = registered()
   judge.crash(2, 'power-loss')
