@@ -23,7 +23,7 @@ import { assignors } from './assignors.ts'
 import { type Assigned, ClassicAssigner } from './classic-assigner.ts'
 import type { GroupSettings } from './group-options.ts'
 import { partitionsIn, subscriptionOf } from './member-metadata.ts'
-import type { Joined, Membership } from './membership.ts'
+import { isSameIdentity, type Joined, type MemberIdentity, type Membership } from './membership.ts'
 import { TopicSelection } from './topic-selection.ts'
 
 const PROTOCOL_TYPE = 'consumer'
@@ -96,7 +96,7 @@ export class ClassicMembership implements Membership {
     return this.#generation >= 0
   }
 
-  get identity(): { readonly memberId: string; readonly generation: number } {
+  get identity(): MemberIdentity {
     return { memberId: this.#memberId, generation: this.#generation }
   }
 
@@ -144,15 +144,15 @@ export class ClassicMembership implements Membership {
     this.#mustJoin = true
   }
 
-  committed(code: number, generation: number, done: (mayRepeat: boolean) => void): void {
-    this.#noteCode(code, generation)
+  committed(code: number, sender: MemberIdentity, done: (mayRepeat: boolean) => void): void {
+    this.#noteCode(code, sender)
     done(false)
   }
 
-  /** Applies the error of a response. It is ignored if the member has rejoined since that generation. */
-  #noteCode(code: number, generation: number): void {
+  /** Applies the error of a response. It is ignored if the member has rejoined since it sent the request. */
+  #noteCode(code: number, sender: MemberIdentity): void {
     const applies = this.#state === 'inside' || (this.#state === 'awaiting-topics' && outsideCodes.has(code))
-    if (!applies || generation !== this.#generation) return
+    if (!applies || !isSameIdentity(sender, this.identity)) return
     if (code === errorCode.FENCED_INSTANCE_ID) this.#isFenced = true
     // A member that has lost its permission joins again, and that reports the error to the application.
     if (code === errorCode.REBALANCE_IN_PROGRESS || code === errorCode.GROUP_AUTHORIZATION_FAILED) this.#mustJoin = true
@@ -258,7 +258,7 @@ export class ClassicMembership implements Membership {
   #beat(): void {
     const { clock } = this.#services.world
     const { heartbeatIntervalMs, sessionTimeoutMs, maxPollIntervalMs, groupId, groupInstanceId } = this.#settings
-    const generation = this.#generation
+    const sender = this.identity
     this.#heartbeat = clock.setTimer(heartbeatIntervalMs * 1000, () => {
       this.#heartbeat = undefined
       if (clock.monotonicUs() - this.#lastPollUs > maxPollIntervalMs * 1000) {
@@ -267,7 +267,7 @@ export class ClassicMembership implements Membership {
         this.#lose()
         return this.#changed()
       }
-      const body = { groupId, groupInstanceId, generationId: generation, memberId: this.#memberId }
+      const body = { groupId, groupInstanceId, generationId: sender.generation, memberId: sender.memberId }
       const call = { api: apis.heartbeat, body, timeoutMs: sessionTimeoutMs, attemptMs: heartbeatIntervalMs }
       const sentUs = clock.monotonicUs()
       this.#heartbeatsInFlight++
@@ -275,10 +275,10 @@ export class ClassicMembership implements Membership {
         this.#heartbeatsInFlight--
         const isInGroup = this.#state === 'inside' || this.#state === 'awaiting-topics'
         // The member has rejoined or left since it sent the heartbeat.
-        if (!isInGroup || this.#generation !== generation || this.#heartbeat !== undefined) return
+        if (!isInGroup || !isSameIdentity(sender, this.identity) || this.#heartbeat !== undefined) return
         const code = response?.errorCode
         if (code === errorCode.NONE || code === errorCode.REBALANCE_IN_PROGRESS) this.#renewedUs = sentUs
-        if (code !== undefined) this.#noteCode(code, generation)
+        if (code !== undefined) this.#noteCode(code, sender)
         if (this.#state === 'inside') this.#beat()
         if (this.mustJoin) this.#changed()
       })

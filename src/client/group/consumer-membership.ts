@@ -27,7 +27,7 @@ import type { Services } from '../services.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import type { GroupSettings } from './group-options.ts'
 import { byTopic } from './member-metadata.ts'
-import type { Joined, Membership } from './membership.ts'
+import type { Joined, MemberIdentity, Membership } from './membership.ts'
 
 const JOINING_EPOCH = 0
 const LEAVING_EPOCH = -1
@@ -124,7 +124,7 @@ export class ConsumerMembership implements Membership {
     return this.#epoch !== OUTSIDE
   }
 
-  get identity(): { readonly memberId: string; readonly generation: number } {
+  get identity(): MemberIdentity {
     return { memberId: this.#memberId, generation: this.#epoch }
   }
 
@@ -155,7 +155,7 @@ export class ConsumerMembership implements Membership {
     this.#mustJoin = true
   }
 
-  committed(code: number, generation: number, done: (mayRepeat: boolean) => void): void {
+  committed(code: number, { generation }: MemberIdentity, done: (mayRepeat: boolean) => void): void {
     if (this.#state === 'inside' && generation === this.#epoch && outsideCodes.has(code)) this.#lose(code)
     if (code !== errorCode.STALE_MEMBER_EPOCH || this.#state !== 'inside') return done(false)
     // A new epoch takes no partition that the member has not revoked, unless the member has rejoined.

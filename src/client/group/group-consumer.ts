@@ -220,7 +220,7 @@ export class GroupConsumer {
     })
     commitOffsets(this.#calls, committer, withEpochs, defaultApiTimeoutMs, (answer, code) => {
       const outcome = answer.kind === 'ok' ? { ...answer, value: offsets } : answer
-      this.#membership.committed(code, committer.generation, (mayRepeat) => done(outcome, mayRepeat))
+      this.#membership.committed(code, committer, (mayRepeat) => done(outcome, mayRepeat))
     })
   }
 

@@ -28,7 +28,7 @@ export interface Membership {
   /** Whether it is a member, as far as it knows. */
   readonly isMember: boolean
   /** The identity for offset commits. The generation is −1 outside the group. */
-  readonly identity: { readonly memberId: string; readonly generation: number }
+  readonly identity: MemberIdentity
   /** Notes that the application is polling. */
   polled(): void
   /** Sets the partitions that the member consumes. */
@@ -41,10 +41,10 @@ export interface Membership {
   /** Requests another join, because partitions were revoked for other members or the assigned ones could not be started. */
   joinAgain(): void
   /**
-   * Applies the error code of a commit that was sent in this generation, including NONE. `done` learns whether the
+   * Applies the error code of a commit that was sent with this identity, including NONE. `done` learns whether the
    * commit may be retried in the member's current generation.
    */
-  committed(code: number, generation: number, done: (mayRepeat: boolean) => void): void
+  committed(code: number, sender: MemberIdentity, done: (mayRepeat: boolean) => void): void
   /** Stops without leaving the group. */
   close(): void
   /**
@@ -52,4 +52,14 @@ export interface Membership {
    * expires.
    */
   leave(done: () => void): void
+}
+
+export interface MemberIdentity {
+  readonly memberId: string
+  readonly generation: number
+}
+
+/** The generation alone is not enough: a group that was deleted or lost counts its generations from the start again. */
+export function isSameIdentity(one: MemberIdentity, other: MemberIdentity): boolean {
+  return one.memberId === other.memberId && one.generation === other.generation
 }

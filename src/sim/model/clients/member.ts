@@ -136,6 +136,9 @@ export class MemberState {
       attempt.request('consumerGroupHeartbeat')?.memberEpoch ??
       attempt.request('offsetCommit')?.generationIdOrMemberEpoch
     if (this.session === undefined || generation !== this.session.generation) return
+    // A group that was deleted or lost repeats its generations with other member ids.
+    const sender = attempt.request('heartbeat') ?? attempt.request('offsetCommit')
+    if (this.joined !== undefined && sender?.memberId !== this.joined.memberId) return
     const [code = errorCode.NONE] = attempt.codes
     if (code === errorCode.REBALANCE_IN_PROGRESS) this.session.mustRejoin = true
     if (!REMOVAL_ERRORS.includes(errorName(code))) return

@@ -13,14 +13,14 @@ function join(script: ClientScript, { shares = [[orders], [other]], taken = orde
   script.pass(1)
   const members = ['a', 'b'].map((memberId) => ({ memberId, metadata: subscriptionOf(['orders'], [], -1) }))
   script.call(apis.joinGroup)()
-  script.send(apis.joinGroup, { protocols: members })({ leader: 'a', protocolName: 'range', members })
+  script.send(apis.joinGroup, { protocols: members })({ memberId: 'a', leader: 'a', protocolName: 'range', members })
   const assignments = members.map(({ memberId }, at) => ({ memberId, assignment: assignmentOf(shares[at]!) }))
   script.send(apis.syncGroup, { memberId: 'a', generationId: 1, assignments })(assignments[0]!)
   script.emit('MemberPollEnded', { outcome: { kind: 'assigned', partitions: [taken] } })
 }
 
-const heartbeat = (script: ClientScript, code: number) =>
-  script.send(apis.heartbeat, { generationId: 1 })({ errorCode: code })
+const heartbeat = (script: ClientScript, code: number, memberId = 'a') =>
+  script.send(apis.heartbeat, { generationId: 1, memberId })({ errorCode: code })
 
 testBothWays('a leader assigns every partition', /assigned orders-1 to nobody/, (script, isWrong) =>
   join(script, isWrong ? { shares: [[orders], []] } : {}),
@@ -43,6 +43,12 @@ testBothWays(
     script.emit('MemberPollEnded', { outcome: { kind: isWrong ? 'revoking' : 'lost', partitions: [orders] } })
   },
 )
+
+testBothWays('an error for an earlier member id is no removal', /did not report its partitions/, (script, isWrong) => {
+  join(script)
+  heartbeat(script, errorCode.UNKNOWN_MEMBER_ID, isWrong ? 'a' : 'earlier')
+  script.emit('MemberPollEnded', { outcome: { kind: 'records', records: [] } })
+})
 
 testBothWays('a member sends heartbeats', /has sent no heartbeat/, (script, isWrong) => {
   join(script)
