@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest'
+import { ClassicMembership } from '../../../../src/client/group/classic-membership.ts'
+import { groupSettings } from '../../../../src/client/group/group-options.ts'
+import { assignmentOf } from '../../../../src/client/group/member-metadata.ts'
+import { errorCode } from '../../../../src/protocol/errors.ts'
+
+/** A follower of generation 2, with the member id "current". */
+function joinedMember() {
+  const clock = { monotonicUs: () => 0, setTimer: () => ({ cancel: () => undefined }) }
+  const services = { world: { clock }, metadata: {}, settings: { defaultApiTimeoutMs: 1000 } }
+  const joined = { errorCode: errorCode.NONE, memberId: 'current', generationId: 2, leader: 'other', members: [] }
+  const responses: object[] = [joined, { errorCode: errorCode.NONE, assignment: assignmentOf([]) }]
+  const calls = { call: (_: unknown, done: (...result: unknown[]) => void) => done(undefined, responses.shift()) }
+  const settings = groupSettings({ groupId: 'billing', topics: ['orders'] })
+  const member = new ClassicMembership(services as never, calls as never, settings, () => undefined)
+  member.join(() => undefined)
+  return member
+}
+
+test.each([
+  { memberId: 'current', generation: 2, isLost: true },
+  { memberId: 'current', generation: 1, isLost: false },
+  { memberId: 'earlier', generation: 2, isLost: false },
+])('a refused commit removes only the member that sent it: %j', ({ isLost, ...sender }) => {
+  const member = joinedMember()
+  member.committed(errorCode.UNKNOWN_MEMBER_ID, sender, () => undefined)
+  expect(member.isLost).toBe(isLost)
+})
