@@ -8,12 +8,17 @@ import type { Invariant } from '../invariant.ts'
 const FETCH_WAIT_US = 500_000
 const CONTROLLER_REQUEST_US = 5_000_000
 
-export const noNeedlessFailover: Invariant = {
+/** The state has the time at which each controller began the fencing that is in progress. */
+export const noNeedlessFailover: Invariant<Map<number, number>> = {
   name: 'L3 no failover without a disturbance',
   statement: 'While nothing disturbs the cluster, no quorum leader is given up and no running broker is fenced.',
   source: 'KIP-595; KIP-631',
   kind: 'liveness',
+  initial: () => new Map(),
   on: {
+    StateEntered: (fencingUs, { node, state }, { nowUs }) => {
+      if (state === 'fencing') fencingUs.set(node, nowUs)
+    },
     QuorumRoleChanged: (_, { node: id, role }, model) => {
       const [node, before] = [model.node(id), model.quorum.partOf(id)]
       const timesOut =
@@ -29,16 +34,17 @@ export const noNeedlessFailover: Invariant = {
         `node ${id} ${what} in epoch ${before.epoch}, although nothing has been disturbed`
       )
     },
-    ControllerDecided: (_, { node, term, before, after }, model) => {
+    ControllerDecided: (fencingUs, { node, term, before, after }, model) => {
       const id = [...before.brokers.keys()].find(
         (each) => before.isActive(each) && after.brokers.get(each)?.isFenced && term.mayHaveExpired(each),
       )
-      if (
-        id === undefined ||
-        term.sessionUs < term.node.setting('broker.heartbeat.interval.ms') * 1000 + 2 * roundTripsUs(model)
-      )
+      if (id === undefined) return undefined
+      // The broker's partitions are moved first, in slices, so its session may have expired long before this record.
+      const expiredUs = fencingUs.get(node) ?? model.nowUs
+      fencingUs.delete(node)
+      if (term.sessionUs < term.node.setting('broker.heartbeat.interval.ms') * 1000 + 2 * roundTripsUs(model))
         return undefined
-      const calmUs = 2 * term.sessionUs + CONTROLLER_REQUEST_US
+      const calmUs = 2 * term.sessionUs + CONTROLLER_REQUEST_US + (model.nowUs - expiredUs)
       const isNeedless = term.node.hasWaited(term.startedUs, calmUs) && isCalmFor(model, calmUs)
       return (
         !isNeedless || `controller ${node} fences broker ${id} for its silence, although nothing has been disturbed`

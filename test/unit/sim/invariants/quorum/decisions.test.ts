@@ -91,7 +91,18 @@ describeCases(noNeedlessFailover, create, [
     },
     'fences broker 3 for its silence',
   ],
+  ['a slow fencing may begin soon after a disturbance', (it) => fenceSlowly(it, 1000), null],
+  ['a slow fencing does not begin long after it', (it) => fenceSlowly(it, 30_000), 'fences broker 3 for its silence'],
 ])
+
+function fenceSlowly(cluster: ClusterScript, calmMs: number): void {
+  cluster.pass(30_000)
+  cluster.clock.apply({ node: 1, peer: 3, resource: 'network', untilUs: cluster.nowUs })
+  cluster.pass(calmMs)
+  cluster.trace(1, { type: 'StateEntered', state: 'fencing' })
+  cluster.pass(30_000)
+  cluster.commitMetadata(brokerChange(3, { fenced: 1 }))
+}
 
 function writeSnapshots(cluster: ClusterScript, bytes: number): void {
   for (const end of [1, 7])
