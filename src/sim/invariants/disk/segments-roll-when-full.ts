@@ -14,7 +14,7 @@ interface Segment {
   /** The highest timestamp of its first batch. */
   firstMs: number | undefined
   /** The segment before it, and when the log rolled. */
-  readonly rolled?: { readonly from: Segment | undefined; readonly atUs: number }
+  rolled?: { readonly from: Segment | undefined; readonly atUs: number }
 }
 
 const forget = (active: Map<Replica, Segment>, { replica }: AtReplica) => void active.delete(replica)
@@ -29,6 +29,10 @@ export const segmentsRollWhenFull: Invariant<Map<Replica, Segment>> = {
   initial: () => new Map(),
   on: {
     ...{ LogLoaded: forget, LogMissing: forget, LogTruncated: forget, LogBegunAnew: forget },
+    // After a pause, a batch may be appended in the same microsecond in which a full disk rejected the one that caused the roll.
+    DiskHasRoom(active) {
+      for (const segment of active.values()) delete segment.rolled
+    },
     SegmentRolled(active, { replica, baseOffset }, { nowUs }) {
       const before = active.get(replica)
       const from = before && { baseOffset: before.baseOffset, bytes: before.bytes, firstMs: before.firstMs }
