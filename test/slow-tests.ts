@@ -4,8 +4,8 @@ const inFolder = (folder: string, ...names: readonly string[]) => names.map((nam
 
 /** These run on every push, by `npm run test:long thorough -- --sample`. */
 export const slowSample: readonly string[] = [
-  ...inFolder('cli', 'bench', 'chaos', 'kafka', 'leader-blows', 'pictures', 'readme', 'replay', 'up-cluster'),
-  ...inFolder('cli', 'demo', 'full-disk', 'grade', 'hostile-frames', 'lab', 'transactions', 'verify-outages'),
+  ...inFolder('cli', 'chaos', 'kafka', 'leader-blows', 'pictures', 'replay', 'up-cluster'),
+  ...inFolder('cli', 'full-disk', 'grade', 'hostile-frames', 'lab', 'transactions'),
   ...inFolder(
     'compatibility',
     'apache-boots',
@@ -32,7 +32,7 @@ export const slowSample: readonly string[] = [
 /** All of them run by `npm run test:long thorough`. */
 export const slowTests: readonly string[] = [
   ...slowSample,
-  ...inFolder('cli', 'merge'),
+  ...inFolder('cli', 'bench', 'demo', 'merge', 'readme', 'verify-outages'),
   ...inFolder('examples', 'invoices'),
   ...inFolder('package', 'types'),
   ...inFolder('compatibility', 'apache-sasl', 'secured-clients'),
