@@ -8,17 +8,12 @@ import type { Invariant } from '../invariant.ts'
 const FETCH_WAIT_US = 500_000
 const CONTROLLER_REQUEST_US = 5_000_000
 
-/** The state has the time at which each controller began the fencing that is in progress. */
-export const noNeedlessFailover: Invariant<Map<number, number>> = {
+export const noNeedlessFailover: Invariant = {
   name: 'L3 no failover without a disturbance',
   statement: 'While nothing disturbs the cluster, no quorum leader is given up and no running broker is fenced.',
   source: 'KIP-595; KIP-631',
   kind: 'liveness',
-  initial: () => new Map(),
   on: {
-    StateEntered: (fencingUs, { node, state }, { nowUs }) => {
-      if (state === 'fencing') fencingUs.set(node, nowUs)
-    },
     QuorumRoleChanged: (_, { node: id, role }, model) => {
       const [node, before] = [model.node(id), model.quorum.partOf(id)]
       const timesOut =
@@ -34,14 +29,13 @@ export const noNeedlessFailover: Invariant<Map<number, number>> = {
         `node ${id} ${what} in epoch ${before.epoch}, although nothing has been disturbed`
       )
     },
-    ControllerDecided: (fencingUs, { node, term, before, after }, model) => {
+    ControllerDecided: (_, { node, term, before, after }, model) => {
       const id = [...before.brokers.keys()].find(
         (each) => before.isActive(each) && after.brokers.get(each)?.isFenced && term.mayHaveExpired(each),
       )
       if (id === undefined) return undefined
       // The broker's partitions are moved first, in slices, so its session may have expired long before this record.
-      const expiredUs = fencingUs.get(node) ?? model.nowUs
-      fencingUs.delete(node)
+      const expiredUs = term.sessions.get(id)?.fencingUs ?? model.nowUs
       if (term.sessionUs < term.node.setting('broker.heartbeat.interval.ms') * 1000 + 2 * roundTripsUs(model))
         return undefined
       const calmUs = 2 * term.sessionUs + CONTROLLER_REQUEST_US + (model.nowUs - expiredUs)

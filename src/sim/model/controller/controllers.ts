@@ -80,6 +80,7 @@ export class Controllers {
       ControllerRequestStarted: (fact) => this.#terms.get(fact.node)?.applyRequest(fact),
       ControllerRequestAnswered: (fact) => this.#respond(fact),
       BatchAppended: ({ node, replica, batch }) => replica.isMetadata && this.#append(node, batch),
+      StateEntered: ({ node, state }) => state === 'fencing' && this.#terms.get(node)?.applyFencing(),
       ControllerDecided: (fact) => this.#terms.get(fact.node)?.applyDecision(fact),
     })
   }

@@ -36,6 +36,8 @@ export interface Session {
   readonly metadataOffset: number
   /** Two heartbeats were a session timeout apart, so the controller may be about to fence the broker. */
   readonly hadGap: boolean
+  /** When the controller began a fencing that may include this broker. */
+  readonly fencingUs: number | undefined
   /** The offset that all active brokers must apply before this one may stop, or −1 outside a controlled shutdown. */
   readonly shutdownOffset: number
 }
@@ -159,17 +161,23 @@ export class TermState {
     return current.isInTransaction && this.heartbeats(latest, id).some(({ wantShutDown }) => !wantShutDown)
   }
 
+  applyFencing(): void {
+    for (const [id, session] of this.sessions) {
+      this.sessions.set(id, { ...session, fencingUs: this.mayHaveExpired(id) ? this.#model.nowUs : undefined })
+    }
+  }
+
   applyDecision({ records, after }: FactOf<'ControllerDecided'>): void {
     for (const record of records) {
       if (!('brokerId' in record)) continue
       const [session, broker] = [this.sessions.get(record.brokerId), after.brokers.get(record.brokerId)]
       if (session === undefined) continue
       if (session.brokerEpoch !== broker?.brokerEpoch) this.sessions.delete(record.brokerId)
-      else if (broker.isFenced) this.sessions.set(record.brokerId, { ...session, hadGap: false })
+      else if (broker.isFenced) this.sessions.set(record.brokerId, { ...session, hadGap: false, fencingUs: undefined })
     }
   }
 }
 
 function newSession(brokerEpoch: number, contactUs: number): Session {
-  return { brokerEpoch, contactUs, metadataOffset: -1, hadGap: false, shutdownOffset: -1 }
+  return { brokerEpoch, contactUs, metadataOffset: -1, hadGap: false, fencingUs: undefined, shutdownOffset: -1 }
 }
