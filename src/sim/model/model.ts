@@ -111,6 +111,7 @@ export class ModelState {
   readonly #inspections: Inspections
   readonly #sessions: Sessions | undefined
   #nextTickUs = 0
+  #eventNumber = 0
 
   constructor(options: ModelOptions) {
     const bus = this.#bus
@@ -149,6 +150,11 @@ export class ModelState {
 
   get nowUs(): number {
     return this.#options.nowUs()
+  }
+
+  /** Identifies the event in progress. The time does not: after a pause, many events share one microsecond. */
+  get eventNumber(): number {
+    return this.#eventNumber
   }
 
   get settings(): Settings {
@@ -248,6 +254,7 @@ export class ModelState {
     this.#partitions.afterEvent()
     this.#leaderships.applyEventEnd()
     this.#groups.applyEventEnd()
+    this.#eventNumber++
     if (this.nowUs < this.#nextTickUs) return
     this.#nextTickUs = this.nowUs + TICK_US
     this.#bus.emit({ type: 'Tick' })

@@ -13,8 +13,8 @@ interface Segment {
   bytes: number
   /** The highest timestamp of its first batch. */
   firstMs: number | undefined
-  /** The segment before it, and when the log rolled. */
-  rolled?: { readonly from: Segment | undefined; readonly atUs: number }
+  /** The segment before it, and the event in which the log rolled. */
+  rolled?: { readonly from: Segment | undefined; readonly inEvent: number }
 }
 
 const forget = (active: Map<Replica, Segment>, { replica }: AtReplica) => void active.delete(replica)
@@ -29,19 +29,15 @@ export const segmentsRollWhenFull: Invariant<Map<Replica, Segment>> = {
   initial: () => new Map(),
   on: {
     ...{ LogLoaded: forget, LogMissing: forget, LogTruncated: forget, LogBegunAnew: forget },
-    // After a pause, a batch may be appended in the same microsecond in which a full disk rejected the one that caused the roll.
-    DiskHasRoom(active) {
-      for (const segment of active.values()) delete segment.rolled
-    },
-    SegmentRolled(active, { replica, baseOffset }, { nowUs }) {
+    SegmentRolled(active, { replica, baseOffset }, { eventNumber }) {
       const before = active.get(replica)
       const from = before && { baseOffset: before.baseOffset, bytes: before.bytes, firstMs: before.firstMs }
-      active.set(replica, { baseOffset, bytes: 0, firstMs: undefined, rolled: { from, atUs: nowUs } })
+      active.set(replica, { baseOffset, bytes: 0, firstMs: undefined, rolled: { from, inEvent: eventNumber } })
     },
-    BatchAppended(active, { replica, batch: { header } }, { nowUs }) {
+    BatchAppended(active, { replica, batch: { header } }, { eventNumber }) {
       if (replica.log === undefined) return
       const segment = active.get(replica) ?? activeOnDisk(replica, header)
-      const outcome = check(replica, segment, header, nowUs)
+      const outcome = check(replica, segment, header, eventNumber)
       active.set(replica, segment)
       segment.bytes += header.sizeBytes
       segment.firstMs ??= header.maxTimestamp
@@ -50,7 +46,7 @@ export const segmentsRollWhenFull: Invariant<Map<Replica, Segment>> = {
   },
 }
 
-function check(replica: Replica, segment: Segment, next: BatchHeader, nowUs: number): Outcome {
+function check(replica: Replica, segment: Segment, next: BatchHeader, eventNumber: number): Outcome {
   const { name, recentConfigs, startOffset } = replica
   const { baseOffset: offset } = next
   if (segment.bytes > 0) {
@@ -63,8 +59,8 @@ function check(replica: Replica, segment: Segment, next: BatchHeader, nowUs: num
     )
   }
   // A log also rolls when all its records are deleted, and the append that caused an earlier roll may have failed.
-  const { from, atUs } = segment.rolled ?? {}
-  if (from === undefined || atUs !== nowUs || startOffset >= segment.baseOffset || (from.firstMs ?? -1) < 0)
+  const { from, inEvent } = segment.rolled ?? {}
+  if (from === undefined || inEvent !== eventNumber || startOffset >= segment.baseOffset || (from.firstMs ?? -1) < 0)
     return undefined
   const disk = replica.node.disk()
   const [index, timeIndex] = ['index', 'timeindex'].map(
