@@ -59,6 +59,7 @@ export class GroupConsumer {
   #isJoining = false
   /** Ends the wait of a poll that has nothing to read. */
   #wake: (() => void) | undefined
+  #isLeaving = false
   #isClosed = false
 
   /** `services` are used only for the group. The consumer has its own. */
@@ -127,7 +128,8 @@ export class GroupConsumer {
       if (event !== undefined) return this.#polled(event)
       const waitMs = Math.min(partMs, Math.max(0, Math.ceil((deadlineUs - clock.monotonicUs()) / 1000)))
       // Without partitions there is nothing to read, and the poll waits for the group.
-      const outcome = this.#owned.length > 0 ? await this.#consumer.poll(waitMs) : await this.#wait(waitMs)
+      const isReading = this.#owned.length > 0 && !this.#isLeaving
+      const outcome = isReading ? await this.#consumer.poll(waitMs) : await this.#wait(waitMs)
       this.#membership.polled()
       if (outcome.kind === 'records' && this.#settings.startAt === 'latest') this.#noteFirstOffsets(outcome.records)
       if (outcome.kind === 'failed' || outcome.records.length > 0) return this.#polled(outcome)
@@ -185,6 +187,7 @@ export class GroupConsumer {
     return promised(this.#services.world.promises, (done) => {
       if (this.#isClosed) return done(undefined, undefined)
       this.#services.trace?.emit({ type: 'LeaveStarted' })
+      this.#isLeaving = true
       this.#membership.leave(() => {
         this.close()
         done(undefined, undefined)
@@ -227,6 +230,8 @@ export class GroupConsumer {
   /** Advances the rebalance as far as possible. Returns an event if the caller must see one first. */
   #followGroup(): GroupPollOutcome | undefined {
     if (this.#isClosed) return closedFailure()
+    // If it joined again, the group would wait for the closed consumer until its session expires.
+    if (this.#isLeaving) return undefined
     const problem = this.#problem
     this.#problem = undefined
     if (problem !== undefined) return problem
