@@ -182,6 +182,8 @@ export class ClassicMembership implements Membership {
   }
 
   #joinOnce(done: (step: JoinStep) => void): void {
+    // The member has left while it waited for metadata, a backoff or a response.
+    if (this.#state === 'outside') return done('lost')
     const { groupId, groupInstanceId, sessionTimeoutMs, maxPollIntervalMs, assignors: names } = this.#settings
     this.#joinedTopics = this.#topics.names
     const metadata = subscriptionOf(this.#joinedTopics, this.#owned, this.#generation)

@@ -23,6 +23,8 @@ export const heartbeats: Invariant = {
     },
     CallStarted(_, { client, call: { api } }) {
       const { member, name } = client
+      if (api === apis.joinGroup && member?.isLeaving)
+        return `${name} joined ${member.settings.groupId} while it was leaving`
       if (member?.session === undefined) return
       if (api === apis.joinGroup)
         return hasCauseToJoin(client) || `${name} rejoined ${member.settings.groupId} without a cause`
@@ -33,7 +35,7 @@ export const heartbeats: Invariant = {
     },
     MemberPollEnded(_, { client: { member, name, calls, isBusy }, outcome }) {
       if (outcome.kind !== 'records' || outcome.records.length > 0 || calls.size > 0 || isBusy) return
-      const isWaiting = member!.settings.pattern !== null
+      const isWaiting = member!.isLeaving || member!.settings.pattern !== null
       return (
         !member!.session?.mustRejoin || isWaiting || `${name} polled after REBALANCE_IN_PROGRESS, but did not rejoin`
       )

@@ -11,12 +11,13 @@ export const ownership: Invariant = {
   source: 'KIP-429, KIP-848',
   on: {
     MemberPollEnded(_, { client, outcome }) {
-      const { owned, removal, settings } = client.member!
+      const { owned, removal, settings, isLeaving } = client.member!
       const what = `${client.name} of ${settings.groupId}`
       const check = (partitions: readonly TopicPartition[], holds: (one: TopicPartition) => boolean, problem: string) =>
         checkEach(partitions, (one) => holds(one) || `${what} ${problem} ${one.topic}-${one.partition}`)
       const isOwned = ({ topic, partition }: TopicPartition) => owned.has(`${topic}-${partition}`)
       if (outcome.kind === 'failed') return
+      if (isLeaving && outcome.kind === 'records' && outcome.records.length === 0) return
       if (outcome.kind === 'lost') return checkLoss(client, what, outcome.partitions.length)
       if (removal !== undefined) return `${what} got ${removal}, but did not report its partitions as lost`
       if (outcome.kind === 'records') return check(outcome.records, isOwned, 'returned records, but does not own')

@@ -37,5 +37,6 @@ async function runMember(
     if (dice.oneIn(3)) await member.commit()
     if (dice.oneIn(10)) await member.rewind()
   }
-  await member.leave()
+  // An application that leaves in a signal handler is still polling.
+  await Promise.all([member.leave(), member.poll(400)])
 }
