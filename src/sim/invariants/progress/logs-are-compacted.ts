@@ -68,12 +68,13 @@ export const logsAreCompacted: Invariant<State> = {
   },
 }
 
-/** A throttled round reads its log twice and writes it once, and all logs share the rate. */
+/** A round reads its log twice and writes it once, and all logs share the rate. It yields to a timer after each slice that it reads. */
 function roundUsMax(node: Node): number {
-  let ioBytes = 0
-  for (const replica of node.replicas.values()) if (replica.mayBeCompacted) ioBytes += 3 * bytesOf(replica.batches)
-  const throttledUs = (ioBytes / node.setting('log.cleaner.io.max.bytes.per.second')) * 1_000_000
-  return BACKOFFS * node.setting('log.cleaner.backoff.ms') * 1000 + throttledUs + node.slackUs
+  let bytes = 0
+  for (const replica of node.replicas.values()) if (replica.mayBeCompacted) bytes += bytesOf(replica.batches)
+  const throttledUs = ((3 * bytes) / node.setting('log.cleaner.io.max.bytes.per.second')) * 1_000_000
+  const yieldedUs = ((2 * bytes) / node.setting('internal.log.read.bytes')) * node.options.timersLateUs
+  return BACKOFFS * node.setting('log.cleaner.backoff.ms') * 1000 + throttledUs + yieldedUs + node.slackUs
 }
 
 /** The offset up to which the log must be cleaned now, or undefined if it need not be. */
