@@ -13,11 +13,19 @@ type PartitionData = FetchResponse['responses'][number]['partitions'][number]
 
 const TIMESTAMPS = { latest: -1, earliest: -2 } as const
 
+export interface FetchFailure {
+  readonly atUs: number
+  /** Undefined if the whole request failed. */
+  readonly code: number | undefined
+  /** Another broker had already found the position out of range, so the consumer may ignore this error. */
+  readonly isOvertaken: boolean
+}
+
 export interface NextFetch {
   readonly offsets: readonly number[]
   /** Undefined if the fetch may omit it, because it follows a lookup or goes to a follower. */
   readonly lastEpoch: number | undefined
-  readonly failure: ReadPartition['failure']
+  readonly failure: FetchFailure | undefined
   readonly isSeeking: boolean
 }
 
@@ -35,8 +43,8 @@ export class ReadPartition {
   problem: string | undefined
   /** The follower that the leader has named, until a fetch fails (KIP-392). */
   readReplica: number | undefined
-  /** When its last fetch failed, if none has been sent since. `code` is undefined if the whole request failed. */
-  failure: { readonly atUs: number; readonly code: number | undefined } | undefined
+  /** How its last fetch failed, if none has been sent since. */
+  failure: FetchFailure | undefined
   /** The timestamps that it may look up. */
   #lookups: number[] = []
   #wasServed = false
@@ -78,7 +86,7 @@ export class ReadPartition {
   applyFailure(code: number | undefined, nowUs: number, { autoOffsetReset }: ConsumerSettings): void {
     // A follower may lag, and the first broker that is asked may be a deposed leader, so the consumer may ask again.
     const isFinal = this.#wasServed && this.readReplica === undefined
-    this.failure = { atUs: nowUs, code }
+    this.failure = { atUs: nowUs, code, isOvertaken: code !== undefined && this.isSeeking }
     this.readReplica = undefined
     if (code !== errorCode.OFFSET_OUT_OF_RANGE) return
     if (autoOffsetReset !== 'error') this.#lookups = [TIMESTAMPS[autoOffsetReset]]
