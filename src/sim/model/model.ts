@@ -111,7 +111,7 @@ export class ModelState {
   readonly #inspections: Inspections
   readonly #sessions: Sessions | undefined
   #nextTickUs = 0
-  #eventNumber = 0
+  #eventNumber = 1
 
   constructor(options: ModelOptions) {
     const bus = this.#bus
@@ -250,7 +250,7 @@ export class ModelState {
 
   /** Must be called after each event of the simulation. */
   applyEventEnd(): void {
-    this.#inspections.afterEvent()
+    this.#inspections.afterEvent(this.#eventNumber)
     this.#partitions.afterEvent()
     this.#leaderships.applyEventEnd()
     this.#groups.applyEventEnd()

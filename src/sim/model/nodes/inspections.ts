@@ -20,7 +20,6 @@ export class Inspections {
   /** The base offset of the first segment that may have changed since the last inspection. */
   readonly #fromOffsets = new WeakMap<Replica, number>()
   #isDue = false
-  #events = 0
 
   constructor(bus: FactBus) {
     this.#bus = bus
@@ -47,10 +46,10 @@ export class Inspections {
     })
   }
 
-  afterEvent(): void {
+  afterEvent(eventNumber: number): void {
     if (this.#isDue) this.#inspectEach(this.#changed)
     this.#isDue = false
-    if (++this.#events % EVENTS_BETWEEN_SAMPLES === 0) this.#inspectEach(this.#written)
+    if (eventNumber % EVENTS_BETWEEN_SAMPLES === 0) this.#inspectEach(this.#written)
   }
 
   /** Inspects every log on the disk. One that the model does not know must be empty. */
