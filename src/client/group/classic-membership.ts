@@ -135,8 +135,7 @@ export class ClassicMembership implements Membership {
     this.#state = 'awaiting-topics'
     this.#services.refresher.refresh(() => {
       if (this.#state === 'awaiting-topics') this.#state = 'joining'
-      if (this.#isLost) done('lost')
-      else this.#joinOnce(goOn)
+      this.#joinOnce(goOn)
     })
   }
 
@@ -182,7 +181,7 @@ export class ClassicMembership implements Membership {
   }
 
   #joinOnce(done: (step: JoinStep) => void): void {
-    // The member has left while it waited for metadata, a backoff or a response.
+    // The member has left or was removed while it waited for metadata, a backoff or a response.
     if (this.#state === 'outside') return done('lost')
     const { groupId, groupInstanceId, sessionTimeoutMs, maxPollIntervalMs, assignors: names } = this.#settings
     this.#joinedTopics = this.#topics.names
