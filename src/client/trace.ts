@@ -59,7 +59,9 @@ interface Events {
   TransactionStepEnded: { step: string; outcome: TransactionOutcome }
 
   ConsumerOpened: { settings: ConsumerSettings }
-  ConsumerAssigned: { assignments: readonly (TopicPartition & { readonly from: StartingPoint })[] }
+  ConsumerAssigned: {
+    assignments: readonly (TopicPartition & { readonly from: StartingPoint; readonly leaderEpoch?: number })[]
+  }
   PollStarted: { maxWaitMs: number }
   PollInterrupted: object
   PollEnded: { outcome: Polled }

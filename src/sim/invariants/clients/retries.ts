@@ -19,7 +19,7 @@ export const retries: Invariant = {
       if (producer) return checkEach(producer.batches, ({ sends: [first] }) => first && checkSend(client, first))
       return checkEach(consumer?.positionsOf(attempt) ?? [], (position) => {
         const failure = consumer!.fetches.get(attempt)!.expected.get(position.name)?.failure
-        const isRetry = failure && !failure.isOvertaken && (failure.code === undefined || isTransient(failure.code))
+        const isRetry = failure && (failure.code === undefined || isTransient(failure.code))
         return isRetry ? checkPause(client, `a fetch of ${position.name}`, failure.atUs) : undefined
       })
     },

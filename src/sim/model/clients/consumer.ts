@@ -78,7 +78,9 @@ export class ConsumerState {
   }
 
   applyAssignment({ assignments }: FactOf<'ConsumerAssigned'>): void {
-    const partitions = assignments.map(({ topic, partition, from }) => new ReadPartition(topic, partition, from))
+    const partitions = assignments.map(
+      ({ topic, partition, from, leaderEpoch }) => new ReadPartition(topic, partition, from, leaderEpoch),
+    )
     this.assignment = new Map(partitions.map((partition) => [partition.name, partition]))
     this.waitingSinceUs = this.#client.nowUs
   }
@@ -133,7 +135,8 @@ export class ConsumerState {
     const read = this.assignment.get(position.name)
     const response = attempt.response('fetch')
     if (read === undefined) return
-    if (response?.errorCode !== errorCode.NONE) return read.applyFailure(undefined, nowUs, this.settings)
+    if (response?.errorCode !== errorCode.NONE)
+      return read.applyFailure(undefined, position.leaderEpoch, nowUs, this.settings)
     const data = response.responses
       .flatMap(({ topic, topicId, partitions }) =>
         (topic === '' ? topicId === position.topicId : topic === read.topic) ? partitions : [],
@@ -142,7 +145,7 @@ export class ConsumerState {
     // After a change of leader, a fetch from the new one can overtake this one.
     if (data === undefined || read.offsets[0] !== position.offset || read.problem !== undefined) return
     if (data.errorCode === errorCode.NONE) return read.applyData(data, this.settings)
-    read.applyFailure(data.errorCode, nowUs, this.settings)
+    read.applyFailure(data.errorCode, position.leaderEpoch, nowUs, this.settings)
   }
 
   #applyLookups(attempt: Attempt): void {

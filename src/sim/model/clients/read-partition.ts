@@ -17,8 +17,6 @@ export interface FetchFailure {
   readonly atUs: number
   /** Undefined if the whole request failed. */
   readonly code: number | undefined
-  /** Another broker had already found the position out of range, so the consumer may ignore this error. */
-  readonly isOvertaken: boolean
 }
 
 export interface NextFetch {
@@ -47,12 +45,14 @@ export class ReadPartition {
   failure: FetchFailure | undefined
   /** The timestamps that it may look up. */
   #lookups: number[] = []
-  #wasServed = false
+  /** The leader epoch that was assigned with the position. It is −1 once a broker has served the partition. */
+  #assignedEpoch: number
 
-  constructor(topic: string, partition: number, from: StartingPoint) {
+  constructor(topic: string, partition: number, from: StartingPoint, leaderEpoch = -1) {
     this.topic = topic
     this.partition = partition
     this.name = `${topic}-${partition}`
+    this.#assignedEpoch = leaderEpoch
     if (typeof from === 'number') this.offsets = [from]
     else this.#lookups = [typeof from === 'string' ? TIMESTAMPS[from] : from.timestampMs]
   }
@@ -83,10 +83,17 @@ export class ReadPartition {
     this.failure = undefined
   }
 
-  applyFailure(code: number | undefined, nowUs: number, { autoOffsetReset }: ConsumerSettings): void {
-    // A follower may lag, and the first broker that is asked may be a deposed leader, so the consumer may ask again.
-    const isFinal = this.#wasServed && this.readReplica === undefined
-    this.failure = { atUs: nowUs, code, isOvertaken: code !== undefined && this.isSeeking }
+  /** `leaderEpoch` is the one in the request. */
+  applyFailure(
+    code: number | undefined,
+    leaderEpoch: number,
+    nowUs: number,
+    { autoOffsetReset }: ConsumerSettings,
+  ): void {
+    // A follower or a deposed leader may lack the position, so the consumer may ask again.
+    const isDeposed = leaderEpoch >= 0 && leaderEpoch < this.#assignedEpoch
+    const isFinal = !isDeposed && this.readReplica === undefined
+    this.failure = { atUs: nowUs, code }
     this.readReplica = undefined
     if (code !== errorCode.OFFSET_OUT_OF_RANGE) return
     if (autoOffsetReset !== 'error') this.#lookups = [TIMESTAMPS[autoOffsetReset]]
@@ -97,7 +104,7 @@ export class ReadPartition {
 
   applyData(data: PartitionData, { isolationLevel }: ConsumerSettings): void {
     const { preferredReadReplica, divergingEpoch, records, abortedTransactions } = data
-    this.#wasServed = true
+    this.#assignedEpoch = -1
     if (preferredReadReplica >= 0) this.readReplica = preferredReadReplica
     else if (divergingEpoch.epoch >= 0) {
       this.offsets = [Math.min(this.offsets[0]!, divergingEpoch.endOffset)]
