@@ -60,6 +60,7 @@ export class StoredLog {
       const present = (await directory.partitionDirectories()).find((found) => found.directory === PARTITION)
       if (present !== undefined && present.topicId !== TOPIC_ID) directory.setAside(PARTITION)
       this.#wasCreated = present?.topicId !== TOPIC_ID
+      if (this.#wasCreated) await directory.forgetMissingLogs(new Set())
       this.#log =
         present?.topicId === TOPIC_ID
           ? await directory.load(PARTITION, this.#config)

@@ -78,6 +78,7 @@ export class ReplicaLifecycle {
       return this.#indexesHere(topic).map((index) => ({ name: `${topic.name}-${index}`, topic, index }))
     })
     const present = await presentLogs(directory, new Map(wanted.map(({ name, topic }) => [name, topic.id])))
+    await directory.forgetMissingLogs(present)
     const absent = wanted.filter(({ name }) => !present.has(name))
     for (const [created, { topic, index }] of absent.entries()) {
       this.#createReplica(topic, index)

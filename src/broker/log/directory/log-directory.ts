@@ -64,8 +64,6 @@ export class LogDirectory {
   #ownersCheckpoint: LogRemovalOptions['checkpoint'] = (done) => done(undefined)
   /** False if the directory has logs but no recovery point checkpoint, as when only the partitions were copied. */
   #hasCheckpoint = true
-  /** Whether the checkpoints have entries for logs that no longer exist. */
-  #isOutdated = false
   #isStopping = false
   /** The checkpoint entries of logs that are not loaded yet. */
   #knownRecoveryPoints = new Map<string, number>()
@@ -134,13 +132,20 @@ export class LogDirectory {
       else if (step === 'sync-log-directory') await syncDirectory(world, '')
       else await loadLogs()
     }
-    // Drop the entries of missing logs, so that they are not applied to a new log with the same name.
-    for (const known of this.#known) for (const directory of [...known.keys()]) this.#forget(directory)
-    if (!this.#hasCheckpoint || this.#isOutdated) {
-      await promised<void>(world.promises, (done) => this.checkpoint((error) => done(error, undefined)))
-    }
+    await this.forgetMissingLogs(new Set())
+    if (!this.#hasCheckpoint) await this.#writeCheckpoints()
     // Partition directories created before a kill may not be durable yet.
     if (!this.#isClean) await syncDirectory(world, '')
+  }
+
+  /**
+   * Durably drops the checkpoint entries of the logs that are neither loaded nor in `present`. At startup, this must precede
+   * `create`: after a crash, an old entry would apply to a new log with the same name. @throws {DiskError}
+   */
+  async forgetMissingLogs(present: ReadonlySet<string>): Promise<void> {
+    const missing = this.#known.flatMap((known) => [...known.keys()]).filter((directory) => !present.has(directory))
+    for (const known of this.#known) for (const directory of missing) known.delete(directory)
+    if (missing.length > 0) await this.#writeCheckpoints()
   }
 
   /** Lists the partition directories with their topic ids. */
@@ -180,9 +185,7 @@ export class LogDirectory {
     this.#hold(log)
     // A log that was truncated inside a gap now ends below its recovery point. New records there must not count as
     // flushed.
-    if ((recoveryPoint ?? 0) > log.endOffset) {
-      await promised<void>(world.promises, (done) => this.checkpoint((error) => done(error, undefined)))
-    }
+    if ((recoveryPoint ?? 0) > log.endOffset) await this.#writeCheckpoints()
     return log
   }
 
@@ -191,7 +194,6 @@ export class LogDirectory {
     const { world, observer, rules, room } = this.#options
     assert(!this.isTaken(directory), 'a partition has one log')
     if (directory !== METADATA_DIRECTORY) room?.admit(directory)
-    this.#forget(directory)
     world.disk.makeDirectory(directory)
     const metadata = writeTopicId(world, directory, topicId)
     const log = new PartitionLog({
@@ -264,6 +266,10 @@ export class LogDirectory {
       else step.write(next)
     }
     next(undefined)
+  }
+
+  #writeCheckpoints(): Promise<void> {
+    return promised<void>(this.#options.world.promises, (done) => this.checkpoint((error) => done(error, undefined)))
   }
 
   /** Implements `LogParts.checkpoint`. */
@@ -347,7 +353,7 @@ export class LogDirectory {
   async #leaveInOrder(brokerEpoch: number): Promise<boolean> {
     const { world } = this.#options
     try {
-      await promised<void>(world.promises, (done) => this.checkpoint((error) => done(error, undefined)))
+      await this.#writeCheckpoints()
       for (const log of this.#logs.values()) {
         assert(log.recoveryPoint === log.endOffset, 'a log needs no recovery after a clean shutdown')
         log.close()
@@ -390,11 +396,6 @@ export class LogDirectory {
     if (observer.watching) observer.tell({ type: 'DiskFailed', path: error.path, code: error.code })
     observer.error(`${error.path}: ${error.message}; stopping the broker, because the state of the disk is unknown`)
     world.halt(error)
-  }
-
-  /** Drops the checkpoint entries of a log that no longer exists. */
-  #forget(directory: string): void {
-    for (const known of this.#known) if (known.delete(directory)) this.#isOutdated = true
   }
 
   /** The entries of logs that are not loaded yet, one map per checkpoint. */

@@ -235,7 +235,7 @@ describe('checkpoints', () => {
     expect(text(machine.peek('cleaner-offset-checkpoint'))).toBe('0\n0\n')
   })
 
-  it('of a directory that is gone are not believed of a new one of the same name', async () => {
+  it('of a missing log are dropped before a new log gets its name', async () => {
     const directory = await machine.run(start())
     const log = directory.create('orders-0', topicId, config)
     appendAll(log, [{}, {}, {}])
@@ -252,6 +252,8 @@ describe('checkpoints', () => {
     const next = await machine.run(open())
     await machine.run(
       next.start(async () => {
+        await next.forgetMissingLogs(new Set())
+        expect(text(machine.peek('log-start-offset-checkpoint'))).toBe('0\n0\n')
         appendAll(next.create('orders-0', topicId, config), [{ values: ['new'] }])
       }),
     )
