@@ -80,6 +80,7 @@ export class Topics {
       (copyOf(name)?.partitions.length ?? 0) < sourceTopics.get(name)!.partitions.length
     const unprepared = new Set<string>()
     for (const name of this.#applied.keys()) if (!sourceTopics.has(name)) this.#applied.delete(name)
+    await this.#readAppliedSettings(new Map(names.filter(copyOf).map((name) => [remoteOf(name), name])))
     for (const configs of names.length === 0 ? [] : await resultOf(source.describeTopicConfigs(names))) {
       const { name } = configs
       const prepared = this.#prepare(sourceTopics.get(name)!, remoteOf(name), copyOf(name), this.#settingsIn(configs))
@@ -149,6 +150,25 @@ export class Topics {
       log('warn', `not copying ${name}: ${why}; exclude it here, or use the default policy`)
     }
     return names.filter(isFree)
+  }
+
+  /**
+   * Updates the applied settings with their values at the target, where a delayed request may have overwritten them.
+   * `originals` has the source's topics by the names of their copies.
+   */
+  async #readAppliedSettings(originals: ReadonlyMap<string, string>): Promise<void> {
+    const { target, log } = this.#context
+    const appliedTo = (copy: string) => Object.entries(this.#applied.get(originals.get(copy)!) ?? {})
+    const copies = [...originals.keys()].filter((copy) => appliedTo(copy).length > 0)
+    if (copies.length === 0) return
+    const described = await target.describeTopicConfigs(copies)
+    // Copying continues, and the next refresh tries again.
+    if (described.kind === 'failed')
+      return log('debug', `cannot check the settings of the copies: ${described.message}`)
+    for (const { name: copy, configs } of described.value) {
+      const current = appliedTo(copy).map(([name, value]) => [name, configs.get(name) ?? value] as const)
+      this.#applied.set(originals.get(copy)!, Object.fromEntries(current))
+    }
   }
 
   async #prepare(

@@ -85,6 +85,20 @@ test('new partitions and changed settings follow, but not the settings of broker
   await soon(async () => expect(await own()).toEqual(['retention.bytes', 'segment.ms']))
 })
 
+test('a copied setting that is overwritten at the target is copied again', async () => {
+  const [a, b] = await clusters()
+  const target = b.client()
+  await a.client().setTopicConfigs('orders', { 'retention.ms': '-1' })
+  await put(a, 'a')
+  await start(a, b)
+  await holds(b, 'a')
+  expect(await target.setTopicConfigs('source.orders', { 'retention.ms': '999999' })).toMatchObject({ kind: 'changed' })
+  await soon(async () => {
+    const [copy] = await resultOf(target.describeTopicConfigs(['source.orders']))
+    expect(copy!.configs.get('retention.ms')).toBe('-1')
+  })
+})
+
 test.each([
   ['doubles nothing', '', 'abcd'],
   ['copies again where somebody else wrote to the copy', 'X', 'abXabcd'],
