@@ -52,7 +52,7 @@ export const replicasFollowTheImage: Invariant<Memory> = {
         node.quietSinceUs(['space']) > 0 ? node.setting('replica.high.watermark.checkpoint.interval.ms') * 1000 : 0
       if (
         mismatch === undefined ||
-        !node.hasWaited(Math.max(image.sinceUs, node.quietSinceUs()), node.slackUs + retryUs)
+        !node.hasWaited(Math.max(image.sinceUs, node.quietSinceUs()), node.slackUs + node.imageBacklogUs + retryUs)
       )
         return true
       return {
