@@ -204,6 +204,18 @@ describeCases(replicasFollowTheImage, create, [
   ],
 ])
 
+test('replicas may lag behind the image for as long as its queued slices take, and no longer', () => {
+  const cluster = new Replicas(replicasFollowTheImage, { 'internal.metadata.slice.partitions': '1' })
+  for (const node of [1, 2, 3]) Object.assign(cluster.model.node(node).options, { timersLateUs: 10_000 })
+  cluster.commitMetadata(...Array.from({ length: 200 }, () => change({ isr: [1, 2] })))
+  cluster.pass(1000)
+  cluster.commitMetadata(change({ leader: 2 }))
+  cluster.pass(1900)
+  expect(cluster.messages).toEqual([])
+  cluster.pass(800)
+  expect(cluster.messages[0]).toContain('is leader of orders-0 in epoch 0, not follower in epoch 1')
+})
+
 function restartAfter(cluster: Replicas, ms: number, highWatermark: number): void {
   bothFetch(cluster, 1)
   cluster.pass(ms)
