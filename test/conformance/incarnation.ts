@@ -136,10 +136,13 @@ export function incarnationSuite(kind: ArmKind): void {
     it('a life may end inside a completion of its own; what was to come does not', async () => {
       const port = await openPort(arm, arm.world('a'), 'a')
       const world = arm.world('b')
-      const client = connect(world, port.address, new Peer({ bufferBytes: 10, onBytes: () => arm.kill(world) }))
-      await arm.until('the connection', () => port.accepted.length > 0)
       let fired = 0
-      world.clock.setTimer(60_000, () => fired++)
+      const onBytes = () => {
+        world.clock.setTimer(0, () => fired++)
+        arm.kill(world)
+      }
+      const client = connect(world, port.address, new Peer({ bufferBytes: 10, onBytes }))
+      await arm.until('the connection', () => port.accepted.length > 0)
       port.accepted[0]?.send(new Uint8Array(5000))
       await arm.until('a delivery', () => client.deliveries > 0)
       await arm.settle()

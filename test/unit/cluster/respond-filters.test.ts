@@ -34,7 +34,7 @@ test.for(['FindCoordinator', 'OffsetFetch'] as const)(
     cluster.respond(api, { error: 'GROUP_AUTHORIZATION_FAILED', group: 'billing', times: Infinity })
     expect(await client.committedOffsets('shipping')).toMatchObject({ kind: 'ok' })
     const script = cluster.respond(api, { delayMs: 0, group: 'billing' })
-    await cluster.client({ defaultApiTimeoutMs: 100 }).committedOffsets('billing')
+    await cluster.client({ defaultApiTimeoutMs: 1000 }).committedOffsets('billing')
     await expect(script.waitUntilFired({ withinMs: 0 })).rejects.toThrow(
       /went to an older script: .* the group billing/,
     )

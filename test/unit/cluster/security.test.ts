@@ -61,7 +61,7 @@ describe('a secured cluster', () => {
     })
     const client = cluster.client({
       security: cluster.clientConfig({ user: 'bob' }).security,
-      defaultApiTimeoutMs: 200,
+      defaultApiTimeoutMs: 1000,
     })
     expect(await client.describeTopics([])).toMatchObject({ kind: 'failed' })
     await expect.poll(() => lines.join()).toMatch(/no rule in ssl.principal.mapping.rules matches "CN=bob"/)

@@ -18,6 +18,13 @@ describe.for([
   const begun = (defaultApiTimeoutMs = 5000) =>
     fixture.begun({ transactionProtocol }, fixture.client({ apiVersionsMax, defaultApiTimeoutMs }))
 
+  /** An earlier producer waits for the coordinator's topic, whose creation may take longer than the short timeout. */
+  async function begunWithShortTimeout() {
+    const earlier = await begun()
+    earlier.close()
+    return begun(1000)
+  }
+
   test('committed records are visible, and aborted ones are not', async () => {
     const producer = await begun()
     const { epoch } = producer.identity!
@@ -59,7 +66,7 @@ describe.for([
   })
 
   test('a commit without a response is indefinite, and repeating it gives the outcome', async () => {
-    const producer = await begun(150)
+    const producer = await begunWithShortTimeout()
     await producer.send(record('a'))
     const script = fixture.cluster.respond('EndTxn', { closeConnection: true, carriedOut: true, times: Infinity })
     expect(await producer.commit()).toMatchObject({ certainty: 'indefinite', recovery: 'retry' })
@@ -69,7 +76,7 @@ describe.for([
   })
 
   test.for([true, false])('an abort after an indefinite commit claims nothing (committed: %s)', async (carriedOut) => {
-    const producer = await begun(150)
+    const producer = await begunWithShortTimeout()
     await producer.send(record('a'))
     const script = fixture.cluster.respond('EndTxn', { closeConnection: true, carriedOut, times: Infinity })
     await producer.commit()
