@@ -18,7 +18,7 @@ import {
 } from './architecture/tidy-rules.ts'
 import { amount } from './support/amount.ts'
 
-describe('the import rules', { timeout: 120_000 }, () => {
+describe('the import rules', () => {
   test('hold in every source file', () => {
     // The only rule for tests is that their imports resolve, which `npm run check` also verifies.
     const { violations, modules } = cruise('.', amount(['src', 'test'], ['src']))

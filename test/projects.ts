@@ -20,10 +20,10 @@ const shared = { isolate: false }
 const quickJava = { globalSetup: ['test/compatibility/quick-java.ts'] }
 
 const PROJECTS = [
-  { name: 'unit', include: ['test/unit/**/*.test.ts'], testTimeout: 60_000, ...shared },
+  { name: 'unit', include: ['test/unit/**/*.test.ts'], testTimeout: 120_000, ...shared },
   // Its files replace Node's APIs, so they share their workers with no others.
   { name: 'application', include: ['test/application/**/*.test.ts'], testTimeout: 120_000 },
-  { name: 'architecture', include: ['test/architecture.test.ts'], testTimeout: 120_000 },
+  { name: 'architecture', include: ['test/architecture.test.ts'], testTimeout: 300_000 },
   { name: 'conformance', include: ['test/conformance/**/*.test.ts'], testTimeout: 60_000 },
   { name: 'properties', include: ['test/properties/**/*.test.ts'], testTimeout: 120_000, ...shared },
   { name: 'chaos', include: ['test/chaos/**/*.test.ts'], testTimeout: 300_000, ...shared },

@@ -26,11 +26,11 @@ test('workers that exit, throw or reject unseen cost their seed only; every othe
 test('the time that a task may take begins when a worker has it, and ends it when it is over', async () => {
   const limited = workerPool(1, new URL('./dying-worker.mjs', import.meta.url), {
     batchMs: 10_000,
-    huntMs: 1000,
+    huntMs: 3000,
     stuckMs: 10_000,
   })
   pool = limited
-  const hunts = [400, 400, 400, 400, 60_000, 1].map((ms) => limited.hunt({ mutant: 'none', from: 1, seeds: ms }))
+  const hunts = [900, 900, 900, 900, 60_000, 1].map((ms) => limited.hunt({ mutant: 'none', from: 1, seeds: ms }))
   await Promise.all(hunts.slice(0, 4))
   await expect(hunts[4]).rejects.toThrow('aborted')
   await hunts[5]

@@ -13,10 +13,8 @@ test('waitForAssignment returns the members, and a timeout says what is missing'
   await expect(now('order')).rejects.toThrow('the topic does not exist\nThere is no topic order; did you mean orders?')
   const member = cluster.client({ clientId: 'biller' }).groupConsumer({ groupId: 'billing', topics: ['orders'] })
   while ((await member.poll(1000)).kind !== 'assigned');
-  const [members] = await Promise.all([
-    cluster.waitForAssignment('billing', 'orders', { members: 1 }),
-    member.poll(100),
-  ])
+  void member.poll(60_000)
+  const members = await cluster.waitForAssignment('billing', 'orders', { members: 1 })
   expect(members).toMatchObject([{ clientId: 'biller', partitions: [0, 1] }])
   await expect(now('orders', 2)).rejects.toThrow('its number of members is 1, not 2')
   await expect(now('refunds')).rejects.toThrow('no member has partition 0')
