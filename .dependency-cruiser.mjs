@@ -1,21 +1,27 @@
-// The import rules of the project: the layer table of docs/architecture.md, written once more as data.
+// The import rules of the project: the layer table of docs/internals/architecture.md, written once more as data.
 // An arrow goes down only; layers may be skipped; neighbours in one layer do not see one another.
 
-/** Modules of `src`, lowest layer first. Some are planned and have no folder yet. */
+/** Modules of `src`, lowest layer first. */
 export const layers = [
   ['world'],
-  ['compression', 'patterns'],
+  ['compression', 'render'],
   ['protocol'],
-  ['wire', 'real'],
+  ['wire', 'real', 'faults'],
   ['client', 'broker'],
-  ['registry', 'mirror', 'streams', 'metrics'],
-  ['workloads'],
-  ['sim', 'bench', 'cluster'],
-  ['application'],
-  ['campaign', 'reporters', 'matchers'],
+  ['services'],
+  ['workloads', 'cluster'],
+  ['sim', 'bench', 'verify'],
+  ['testing'],
+  ['campaign'],
   ['lab'],
-  ['cli', 'index', 'fast-check', 'vitest', 'jest', 'simulation'],
+  ['cli', 'index'],
 ]
+
+/** Folders whose parts are independent of each other. */
+const siblings = {
+  'src/services': ['registry', 'mirror', 'streams', 'metrics'],
+  'src/testing': ['simulated', 'live', 'matchers'],
+}
 
 /** Rooms of `src/broker`, lowest layer first. */
 export const brokerLayers = [
@@ -44,25 +50,24 @@ export const simLayers = [
   ['programs'],
   ['swarm', 'parse'],
   ['run'],
+  ['report'],
 ]
 
+/** Everything else also runs in a browser. */
 const nodeAllowed = [
   'real',
-  'metrics',
-  'bench',
+  'services/metrics',
+  'services/registry/node',
   'cluster',
-  'application',
-  'simulation',
+  'bench',
+  'verify',
+  'testing',
   'campaign',
+  'lab/node',
   'cli',
   'index',
-  'fast-check',
-  'vitest',
-  'jest',
-  'matchers',
-  'reporters/lab-file',
-  'reporters/write-report',
 ]
+const packagesAllowed = [...nodeAllowed, 'world/re2-patterns', 'render']
 
 /** A folder of that name in `root`, or a file. */
 const at = (root, name) => `^${root}/${name}(/|\\.ts$)`
@@ -112,6 +117,10 @@ export default {
     ...downOnly(layers, 'src'),
     ...downOnly(brokerLayers, 'src/broker'),
     ...downOnly(simLayers, 'src/sim'),
+    ...Object.entries(siblings).flatMap(([root, names]) => [
+      ...downOnly([names], root),
+      ...everythingHasAPlace([names], root),
+    ]),
     ...everythingHasAPlace(layers, 'src'),
     ...everythingHasAPlace(simLayers, 'src/sim'),
     ...everythingHasAPlace(brokerLayers, 'src/broker'),
@@ -126,7 +135,7 @@ export default {
       name: 'no-packages-in-the-core',
       comment: 'The core stays free of packages; what packages do reaches it through the world.',
       severity: 'error',
-      from: { path: '^src/(world|compression|protocol|wire|client|broker|workloads|registry|mirror|streams|sim)/' },
+      from: { path: '^src/', pathNot: packagesAllowed.map((name) => at('src', name)) },
       to: { dependencyTypes: ['npm', 'npm-dev', 'npm-optional', 'npm-peer', 'npm-no-pkg', 'npm-unknown'] },
     },
     {

@@ -39,7 +39,7 @@ const fromShared = (folder, taken) => ({
       return { path: place, namespace: 'shared' }
     })
     onLoad({ filter: /.*/, namespace: 'shared' }, ({ path }) => ({
-      contents: `module.exports = require('../shared.cjs')[${JSON.stringify(path)}]`,
+      contents: `module.exports = require('../../shared.cjs')[${JSON.stringify(path)}]`,
     }))
   },
 })
@@ -63,14 +63,20 @@ const bundle = (outfile, options) =>
     ...options,
   })
 
-await bundle('jest/index.cjs', { entryPoints: [join(dist, 'jest/index.js')], plugins: [ownPlaces] })
-await bundle('simulation/index.cjs', { entryPoints: [join(dist, 'simulation/index.js')], plugins: [ownPlaces] })
+await bundle('testing/matchers/jest.cjs', {
+  entryPoints: [join(dist, 'testing/matchers/jest.js')],
+  plugins: [ownPlaces],
+})
+await bundle('testing/simulated/index.cjs', {
+  entryPoints: [join(dist, 'testing/simulated/index.js')],
+  plugins: [ownPlaces],
+})
 // It starts clusters and makes plans: of the classes and the simulator there is one copy, that of the package.
 const taken = new Set(['index.js'])
-await bundle('fast-check/index.cjs', {
-  entryPoints: [join(dist, 'fast-check/index.js')],
-  external: ['../shared.cjs'],
-  plugins: [fromShared('fast-check', taken)],
+await bundle('testing/live/index.cjs', {
+  entryPoints: [join(dist, 'testing/live/index.js')],
+  external: ['../../shared.cjs'],
+  plugins: [fromShared('testing/live', taken)],
 })
 await bundle('shared.cjs', {
   stdin: {
@@ -83,19 +89,19 @@ await writeFile(
   join(dist, 'index.cjs'),
   "module.exports = Object.defineProperty(require('./shared.cjs')['index.js'], '__esModule', { value: true })\n",
 )
-for (const entry of ['index', 'simulation/index']) {
+for (const entry of ['index', 'testing/simulated/index']) {
   await writeFile(join(dist, `${entry}.d.cts`), typesOf(join(dist, `${entry}.d.ts`)))
 }
 // Its types are made of those of fast-check, of which `require` gets others than `import`.
-for (const file of await readdir(join(dist, 'fast-check'), { recursive: true })) {
+for (const file of await readdir(join(dist, 'testing/live'), { recursive: true })) {
   if (!file.endsWith('.d.ts')) continue
-  const types = await readFile(join(dist, 'fast-check', file), 'utf8')
-  await writeFile(join(dist, 'fast-check', file.replace('.d.ts', '.d.cts')), typesForRequire(types, file))
+  const types = await readFile(join(dist, 'testing/live', file), 'utf8')
+  await writeFile(join(dist, 'testing/live', file.replace('.d.ts', '.d.cts')), typesForRequire(types, file))
 }
 // What it adds to jest's types stands in the file that is imported.
 await writeFile(
-  join(dist, 'jest/index.d.cts'),
-  "export type * from './index.js' with { 'resolution-mode': 'import' }\n",
+  join(dist, 'testing/matchers/jest.d.cts'),
+  "export type * from './jest.js' with { 'resolution-mode': 'import' }\n",
 )
 
 /** Rewrites declarations of `samsa/fast-check` for `require`. Types from outside that folder come from the ES modules. */

@@ -48,9 +48,9 @@ describe('the import rules', () => {
     ])
   })
 
-  test('are the ones that docs/architecture.md shows', async () => {
+  test('are the ones that docs/internals/architecture.md shows', async () => {
     const { layers, brokerLayers, simLayers } = await layerTables()
-    const { text } = read('docs/architecture.md')
+    const { text } = read('docs/internals/architecture.md')
     expect(text).toContain(layerPicture(layers))
     expect(text).toContain(layerPicture(brokerLayers))
     expect(text).toContain(layerPicture(simLayers))
@@ -166,7 +166,7 @@ describe('the banned phrases', () => {
       ...['docs', 'examples', 'build', 'src'].flatMap((folder) => filesIn(folder, '.md')),
       ...['examples', 'src'].flatMap((folder) => filesIn(folder, '.ts')),
     ]
-    expect(paths).toContain('docs/architecture.md')
+    expect(paths).toContain('docs/internals/architecture.md')
     expect(paths).toContain('src/broker/broker.ts')
     expect(paths.flatMap((path) => usesPlainEnglish(read(path)).map((problem) => `${path}: ${problem}`))).toEqual([])
   })
@@ -238,7 +238,9 @@ describe('what a reader finds', () => {
   })
 
   test('every file that the pages on architecture, internals and durability name is there', () => {
-    const text = ['architecture', 'internals', 'durability'].map((page) => read(`docs/${page}.md`).text).join('\n')
+    const text = ['internals/architecture', 'internals/internals', 'reference/durability']
+      .map((page) => read(`docs/${page}.md`).text)
+      .join('\n')
     const named = [...text.matchAll(/`((?:src|test|bin|docs)\/[\w./-]+)`/g)]
     expect(named.length).toBeGreaterThan(20)
     expect(named.map((match) => match[1]!).filter((path) => !isThere(path))).toEqual([])

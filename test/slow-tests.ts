@@ -23,7 +23,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('chaos', 'browser', 'false-alarms', 'regressions'),
   ...inFolder('conformance', 'tls'),
   ...inFolder('cli', 'metrics-port', 'registry', 'secured'),
-  ...inFolder('unit', 'metrics/server', 'workloads/real-run'),
+  ...inFolder('unit', 'services/metrics/server', 'workloads/real-run'),
   ...inFolder('application', 'idle'),
   ...inFolder('released', 'programs'),
   ...inFolder('package', 'installed'),

@@ -1,11 +1,11 @@
 /** The users' applications that this thread has compiled. It is loaded only when one is needed, because it loads a bundler. */
 
-import { Application, type ApplicationOptions } from '../application/application.ts'
-import { ApplicationError, CAN_BE_SIMULATED } from '../application/application-error.ts'
-import { rehearse } from '../application/rehearse.ts'
 import type { Host } from '../sim/loop/host.ts'
 import type { Plan } from '../sim/plan/plan.ts'
 import type { RunResult } from '../sim/run/verdict.ts'
+import { Application, type ApplicationOptions } from '../testing/simulated/application.ts'
+import { ApplicationError, CAN_BE_SIMULATED } from '../testing/simulated/application-error.ts'
+import { rehearse } from '../testing/simulated/rehearse.ts'
 import { nodeHost } from './node-host.ts'
 import { resultWithoutRun } from './outcome.ts'
 import type { Rehearsal } from './simulator.ts'

@@ -29,7 +29,7 @@ export class EndlessLoop extends Error {
  */
 export async function framesOf(threadId: number): Promise<readonly string[]> {
   const stack = await stackOf(threadId).catch(() => '')
-  const { sourceFrames } = await import('../application/code/source-frames.ts')
+  const { sourceFrames } = await import('../testing/simulated/code/source-frames.ts')
   const own = await sourceFrames(stack).catch(() => [])
   if (own.length > 0) return own.slice(0, FRAMES_MAX)
   const frames = stack.split('\n').filter((line) => line.includes('file:'))

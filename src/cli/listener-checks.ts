@@ -3,7 +3,7 @@
 import type { NodeListeners } from '../broker/config/node-listeners.ts'
 import { isEveryAddress, isThisMachine } from '../broker/config/node-listeners.ts'
 import { secureContextOf } from '../real/tls/secure-context.ts'
-import { printable } from '../reporters/printable.ts'
+import { printable } from '../render/printable.ts'
 import { NetworkError } from '../world/network.ts'
 import type { TlsOptions } from '../world/tls.ts'
 import { wrongUsage } from './command-error.ts'

@@ -4,7 +4,7 @@
  */
 
 import type { LogLevel } from '../broker/observe/observer.ts'
-import { printable } from '../reporters/printable.ts'
+import { printable } from '../render/printable.ts'
 
 export const logFormats = ['text', 'json'] as const
 export type LogFormat = (typeof logFormats)[number]

@@ -2,7 +2,7 @@
 
 import type { MonitoredNode } from '../broker/broker.ts'
 import { endpointOf } from '../cluster/endpoint.ts'
-import type { MetricsServer } from '../metrics/server.ts'
+import type { MetricsServer } from '../services/metrics/server.ts'
 import { messageOf, operatingFailure, systemCodeOf, wrongUsage } from './command-error.ts'
 import { say, sayLogLine } from './log-lines.ts'
 
@@ -25,7 +25,7 @@ export class MetricsPort {
   /** Does nothing without a port. @throws {CommandError} */
   async open({ metricsPort: port, metricsHost: host = LOOPBACK }: MetricsOptions): Promise<void> {
     if (port === undefined) return
-    const { MetricsServer } = await import('../metrics/server.ts')
+    const { MetricsServer } = await import('../services/metrics/server.ts')
     const onBug = (message: string): void => sayLogLine('error', message)
     try {
       this.#server = await MetricsServer.start({ listen: { host, port }, node: () => this.node, onBug })

@@ -5,7 +5,7 @@
 
 import { medianOf } from '../bench/figures/statistics.ts'
 import type { HuntOutcome } from '../campaign/hunt.ts'
-import { counted, duration } from '../reporters/figures.ts'
+import { counted, duration } from '../render/figures.ts'
 
 /** A mutant and its result. If it has neither an outcome nor an error, its search was interrupted. */
 export interface MatrixRow {

@@ -9,12 +9,11 @@ import type { Address } from '../world/network.ts'
 import { addBench } from './bench/command.ts'
 import { withCommandConfig } from './command-config-option.ts'
 import type { UpFlags } from './configuration/configured.ts'
-import type { DoctorOptions } from './doctor/doctor.ts'
 import type { ExitCode } from './exit-codes.ts'
 import { addFormatCommands } from './format-commands.ts'
-import type { GradeOptions } from './grade/grade.ts'
 import { addKafkaCommands } from './kafka/commands.ts'
-import type { LabOptions } from './lab.ts'
+import type { GradeOptions } from './lab/grade.ts'
+import type { LabOptions } from './lab/lab.ts'
 import { logAs, logFormats } from './log-lines.ts'
 import { addMirror } from './mirror/command.ts'
 import {
@@ -31,6 +30,7 @@ import { addChaos, addDemo, addMerge, addMutants, addReplay } from './simulator-
 import { STOP_ON_EOF } from './stop-requests.ts'
 import { typedOnly } from './typed-options.ts'
 import { addVerify } from './verify/command.ts'
+import type { DoctorOptions } from './verify/doctor.ts'
 
 const EXIT_CODES = `
 Exit codes: 0 success, 10 invariant violated, 11 no progress, 12 two runs differ, 64 usage error, 70 a bug in
@@ -138,7 +138,7 @@ function addDoctor(program: Command, done: (code: ExitCode) => void): void {
       if (address !== undefined && ofMachine !== undefined) {
         command.error(`error: --${ofMachine} checks this machine, but HOST:PORT checks a cluster; use only one of them`)
       }
-      const { doctor } = await import('./doctor/doctor.ts')
+      const { doctor } = await import('./verify/doctor.ts')
       done(await doctor(address, options))
     })
 }
@@ -155,7 +155,7 @@ function addLab(program: Command, done: (code: ExitCode) => void): void {
         .conflicts('out'),
     )
     .action(async (plan: string | undefined, options: LabOptions) => {
-      const { lab } = await import('./lab.ts')
+      const { lab } = await import('./lab/lab.ts')
       done(await lab(plan, options))
     })
 }
@@ -170,7 +170,7 @@ function addGrade(program: Command, done: (code: ExitCode) => void): void {
     .option('--gradescope <file>', 'write the results.json of one submission for Gradescope')
     .addOption(new Option('--lang <language>', 'the language of the report').choices(['en', 'ko']).default('en'))
     .action(async (paths: readonly string[], options: GradeOptions) => {
-      const { grade } = await import('./grade/grade.ts')
+      const { grade } = await import('./lab/grade.ts')
       done(await grade(paths, options))
     })
 }

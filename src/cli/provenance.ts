@@ -2,7 +2,7 @@
 
 import { availableParallelism, cpus, platform, release } from 'node:os'
 import { asTyped } from '../real/shell.ts'
-import type { Provenance } from '../reporters/chaos-report.ts'
+import type { Provenance } from '../sim/report/chaos-report.ts'
 
 /** Of the command with these arguments, here and now. */
 export function provenanceOf(argv: readonly string[]): Provenance {

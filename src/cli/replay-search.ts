@@ -1,12 +1,12 @@
 /** `samsa replay --search`: looks for a failure near a plan that passes, and saves the plan that fails. */
 
+import { changesOf, isSavedViolation, violationLine } from '../campaign/report/replayed.ts'
+import { writePlan } from '../campaign/report/write-report.ts'
 import { type SearchResult, searchNearby } from '../campaign/search-nearby.ts'
 import type { Simulator } from '../campaign/simulator.ts'
 import { makeDirectories } from '../real/make-directories.ts'
 import { asTyped } from '../real/shell.ts'
-import { counted } from '../reporters/figures.ts'
-import { changesOf, isSavedViolation, violationLine } from '../reporters/replayed.ts'
-import { writePlan } from '../reporters/write-report.ts'
+import { counted } from '../render/figures.ts'
 import type { Plan } from '../sim/plan/plan.ts'
 import { messageOf, operatingFailure } from './command-error.ts'
 import { Interruption } from './interruption.ts'

@@ -12,8 +12,8 @@ import type { ScramUser } from '../broker/controller/scram-credentials.ts'
 import type { Interceptor } from '../broker/handlers/interceptor.ts'
 import type { MetadataImage } from '../broker/metadata/image.ts'
 import type { LogLevel } from '../broker/observe/observer.ts'
-import type { MetricsServer } from '../metrics/server.ts'
 import { createRealWorld, type MemoryStorage, type RealWorld } from '../real/world.ts'
+import type { MetricsServer } from '../services/metrics/server.ts'
 import type { Address } from '../world/network.ts'
 import { ClusterError } from './cluster-error.ts'
 import { endpointOf } from './endpoint.ts'
@@ -241,7 +241,7 @@ export class ClusterBroker {
   }
 
   async #serveMetrics(): Promise<MetricsServer> {
-    const { MetricsServer } = await import('../metrics/server.ts')
+    const { MetricsServer } = await import('../services/metrics/server.ts')
     const server = await MetricsServer.start({
       listen: { host: METRICS_HOST, port: this.#metricsPort },
       node: () => (this.isPaused ? undefined : this.#life?.broker.monitored),

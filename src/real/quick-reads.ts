@@ -3,7 +3,7 @@
  * pool, but Node cannot ask whether data is cached. So reads are timed. After slow ones, reads go to the pool for long
  * enough that slow reads block the main thread for at most a twentieth of the time.
  *
- * See `docs/decisions/0021-quick-reads.md`.
+ * See `docs/internals/decisions/0021-quick-reads.md`.
  */
 
 /** A larger read would block the thread for too long, even from the cache. */

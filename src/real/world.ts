@@ -6,9 +6,9 @@
  * died: nothing is flushed, and peers see their connections close.
  */
 
-import { re2Patterns } from '../patterns.ts'
 import { checkedOptions } from '../world/checked-options.ts'
 import type { FieldKinds } from '../world/field-problem.ts'
+import { re2Patterns } from '../world/re2-patterns.ts'
 import type { Trace } from '../world/trace.ts'
 import { silentTrace } from '../world/trace.ts'
 import type { World } from '../world/world.ts'

@@ -3,9 +3,9 @@ import { createRequire, isBuiltin } from 'node:module'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { rehearseApplication } from '../../src/campaign/applications.ts'
 import { realSimulator } from '../../src/campaign/real-simulator.ts'
+import { differenceLines } from '../../src/campaign/report/tally.ts'
 import { runSeeds } from '../../src/campaign/run-seeds.ts'
 import type { ApplicationChoice } from '../../src/campaign/simulator.ts'
-import { differenceLines } from '../../src/reporters/campaign/tally.ts'
 import { runMain, written } from './one-process.ts'
 
 const pathOf = (name: string) => JSON.stringify(createRequire(import.meta.url).resolve(name))

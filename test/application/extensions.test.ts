@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { Application } from '../../src/application/application.ts'
-import { rehearse } from '../../src/application/rehearse.ts'
 import { investigate } from '../../src/campaign/investigate.ts'
 import { nodeHost } from '../../src/campaign/node-host.ts'
 import type { Plan } from '../../src/sim/plan/plan.ts'
 import type { SimulateOptions } from '../../src/sim/run/simulate.ts'
 import { generateApplicationPlan } from '../../src/sim/swarm/application/application-plan.ts'
+import { Application } from '../../src/testing/simulated/application.ts'
+import { rehearse } from '../../src/testing/simulated/rehearse.ts'
 import { written } from './one-process.ts'
 
 const fastCheck = JSON.stringify(

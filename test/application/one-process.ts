@@ -4,11 +4,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { Application } from '../../src/application/application.ts'
 import { nodeHost } from '../../src/campaign/node-host.ts'
-import { warningsOf } from '../../src/reporters/application/application-counts.ts'
 import type { Fault } from '../../src/sim/faults/fault.ts'
+import { warningsOf } from '../../src/sim/report/application-counts.ts'
 import { rehearsalPlan } from '../../src/sim/swarm/application/application-plan.ts'
+import { Application } from '../../src/testing/simulated/application.ts'
 
 interface Options {
   /** Code before the definition. */

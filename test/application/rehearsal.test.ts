@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { Application } from '../../src/application/application.ts'
-import { rehearse } from '../../src/application/rehearse.ts'
 import { nodeHost } from '../../src/campaign/node-host.ts'
 import { parsePlan } from '../../src/sim/parse/parse.ts'
 import { generateApplicationPlan } from '../../src/sim/swarm/application/application-plan.ts'
+import { Application } from '../../src/testing/simulated/application.ts'
+import { rehearse } from '../../src/testing/simulated/rehearse.ts'
 import { written } from './one-process.ts'
 
 const rehearsed = async (text: string, name = 'app.sim.ts') =>

@@ -1,4 +1,4 @@
-/** The import rules as the pictures in docs/architecture.md, made from the rules themselves, so that they cannot part. */
+/** The import rules as the pictures in docs/internals/architecture.md, made from the rules themselves, so that they cannot part. */
 
 import { pathToFileURL } from 'node:url'
 import { pathOf } from './source-tree.ts'

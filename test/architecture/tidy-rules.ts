@@ -16,7 +16,8 @@ export interface SourceText {
 /** What is wrong, one sentence each, with what to do instead. */
 export type TidyRule = (source: SourceText) => readonly string[]
 
-const CORE = /^src\/(world|protocol|wire|client|broker|workloads|registry|mirror|streams|sim)\//
+const CORE =
+  /^src\/(world|protocol|wire|client|broker|faults|workloads|services\/(registry(?!\/node)|mirror|streams)|verify\/load|sim)\//
 /** Files that are tables: as long as what they list. */
 const TABLES = /^src\/protocol\/(messages|metadata-records|group-records)\//
 const LINES_MAX = 500

@@ -10,7 +10,9 @@ export interface ReadmeCommand {
 }
 
 const root = new URL('../../', import.meta.url)
-const pages = readdirSync(new URL('docs/', root)).filter((name) => name.endsWith('.md'))
+const pages = readdirSync(new URL('docs/', root), { recursive: true, encoding: 'utf8' }).filter((name) =>
+  name.endsWith('.md'),
+)
 
 /** Every line of every block of shell, in their order; once where several pages have it. */
 export function readmeCommands(): readonly ReadmeCommand[] {

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { onTestFinished } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
-import type { VerifyReport } from '../../src/reporters/verify/report.ts'
+import type { VerifyReport } from '../../src/verify/report/report.ts'
 import { type Samsa, samsaInTests } from '../support/processes/samsa.ts'
 import { fewPartitions } from '../support/transactions.ts'
 

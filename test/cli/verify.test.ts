@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import { findCluster } from '../../src/cli/verify/find-cluster.ts'
+import { findCluster } from '../../src/verify/find-cluster.ts'
 import { selfSigned } from '../support/certificate.ts'
 import { withoutSignals } from '../support/platform.ts'
-import { ports } from '../unit/cli/doctor/ports.ts'
+import { ports } from '../unit/verify/doctor/ports.ts'
 import { clientId, logs, quickly, verifyInTests } from './verify-runs.ts'
 
 const { clusterOf, result } = verifyInTests()

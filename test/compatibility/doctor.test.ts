@@ -4,9 +4,9 @@
  */
 
 import { describe, expect, it } from 'vitest'
-import { Deadline } from '../../src/cli/doctor/deadline.ts'
-import { checkCluster } from '../../src/cli/doctor/doctor.ts'
-import { lineOf } from '../../src/cli/doctor/finding.ts'
+import { checkCluster } from '../../src/cli/verify/doctor.ts'
+import { Deadline } from '../../src/verify/doctor/deadline.ts'
+import { lineOf } from '../../src/verify/doctor/finding.ts'
 import { selfSigned } from '../support/certificate.ts'
 import { apacheKafka } from '../support/processes/commands.ts'
 import { freePort } from '../support/processes/free-port.ts'

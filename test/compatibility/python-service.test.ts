@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { assertUnderFaults, type CommandTest, type FaultReport } from '../../src/fast-check/index.ts'
+import { assertUnderFaults, type CommandTest, type FaultReport } from '../../src/testing/live/index.ts'
 
 const python = process.env['SAMSA_PYTHON']
 const INSTALL = 'set SAMSA_PYTHON to a Python with test/compatibility/clients/requirements.txt'

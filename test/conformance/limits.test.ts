@@ -1,4 +1,4 @@
-/** The limits of docs/limits.md, leant on by strange peers, in both worlds. */
+/** The limits of docs/reference/limits.md, leant on by strange peers, in both worlds. */
 
 import { afterEach, describe, expect, it } from 'vitest'
 import { apis } from '../../src/protocol/apis.ts'

@@ -1,12 +1,12 @@
-/** Runs the test that `docs/application-tests.md` shows for an application that consumes, with kafkajs's default timing. */
+/** Runs the test that `docs/testing/application-tests.md` shows for an application that consumes, with kafkajs's default timing. */
 
 import { readFileSync } from 'node:fs'
 import { expect, test as it } from 'vitest'
-import * as fastCheck from '../../src/fast-check/index.ts'
+import * as fastCheck from '../../src/testing/live/index.ts'
 import { kafkaJs } from '../support/processes/npm-clients.ts'
 import { startBilling } from './applications/billing.ts'
 
-const page = readFileSync(new URL('../../docs/application-tests.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../docs/testing/application-tests.md', import.meta.url), 'utf8')
 const program = /### An application that consumes[\s\S]*?```js\n([\s\S]*?)```/.exec(page)![1]!
 
 /** The test that the program declares. */

@@ -70,7 +70,7 @@ test('an idempotent producer is the remedy', async ({ skip }) => {
 
 test('plans are generated and simulated as the page shows', async ({ skip }) => {
   skip(kafkaJs === undefined, 'the project was not made')
-  const page = readFileSync(join(root, 'docs/application-tests.md'), 'utf8')
+  const page = readFileSync(join(root, 'docs/testing/application-tests.md'), 'utf8')
   const program = blocksOf(page).find((block) => block.includes('plans({'))!
   writeFileSync(join(folder, 'plans.mjs'), program.replace('numRuns: 20', 'numRuns: 3'))
   expect(await printed(process.execPath, ['plans.mjs'], folder)).toBe('')

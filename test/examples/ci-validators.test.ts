@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, expect, test } from 'vitest'
-import { junitXml } from '../../src/reporters/campaign/junit.ts'
-import { brokenReport, chaosReport } from '../unit/reporters/made-up-report.ts'
+import { junitXml } from '../../src/campaign/report/junit.ts'
+import { brokenReport, chaosReport } from '../unit/campaign/report/made-up-report.ts'
 
 const actionlint = process.env['SAMSA_ACTIONLINT']
 const validators = process.env['SAMSA_VALIDATORS']

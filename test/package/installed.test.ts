@@ -30,7 +30,7 @@ test('the package contains the build and the manual, and no sources or tests of 
     'bin/samsa.js',
     'dist/index.js',
     'dist/index.d.ts',
-    'dist/vitest/index.js',
+    'dist/testing/matchers/vitest.js',
     'README.md',
     'LICENSE',
   ])
@@ -47,7 +47,7 @@ test('every link in the packed README and manual leads to a file in the package'
       const matches = readFileSync(join(root, page), 'utf8').matchAll(/\]\((?!https?:|#)([^)#\s]+)/g)
       return [...matches].map(([, link]) => ({ page, target: posix.join(posix.dirname(page), link!) }))
     })
-  expect(links).toContainEqual({ page: 'README.md', target: 'docs/running.md' })
+  expect(links).toContainEqual({ page: 'README.md', target: 'docs/running/running.md' })
   expect(links.filter(({ target }) => !paths.includes(target))).toEqual([])
 })
 

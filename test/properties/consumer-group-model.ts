@@ -19,10 +19,10 @@ import { onHeartbeat } from '../../src/broker/groups/consumer/heartbeat.ts'
 import { onLeave, onTimeout } from '../../src/broker/groups/consumer/leaving.ts'
 import { matchTopics, onMatched } from '../../src/broker/groups/consumer/patterns.ts'
 import type { GroupRules } from '../../src/broker/groups/rules.ts'
-import { re2Patterns } from '../../src/patterns.ts'
 import { errorCode } from '../../src/protocol/errors.ts'
 import { decodeGroupRecord, encodeGroupRecord, type GroupRecordInput } from '../../src/protocol/group-records/table.ts'
 import { uuidFromBytes } from '../../src/protocol/uuid.ts'
+import { re2Patterns } from '../../src/world/re2-patterns.ts'
 
 /** One thing that happens; numbers are taken modulo what there is to choose from. */
 export interface ConsumerAct {

@@ -3,7 +3,7 @@
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { JsonSchema } from '../../src/registry/formats/json-schema.ts'
+import { JsonSchema } from '../../src/services/registry/formats/json-schema.ts'
 import { amount } from '../support/amount.ts'
 
 type Keywords = Record<string, unknown>

@@ -8,8 +8,8 @@ import { topicSetting } from '../../src/broker/config/topic-settings.ts'
 import { configured } from '../../src/cli/configuration/configured.ts'
 import { ExitCode } from '../../src/cli/exit-codes.ts'
 import { samsaProgram } from '../../src/cli/program.ts'
-import { statementOf } from '../../src/reporters/invariant-catalog.ts'
 import { mutantNamed } from '../../src/sim/mutants/table.ts'
+import { statementOf } from '../../src/sim/report/invariant-catalog.ts'
 
 interface Released {
   readonly exitCodes: Readonly<Record<string, number>>

@@ -1,7 +1,7 @@
 /** What a campaign has covered, as a table, and which accepted differences it has met. */
 
 import { errorName } from '../../src/protocol/errors.ts'
-import { grouped } from '../../src/reporters/figures.ts'
+import { grouped } from '../../src/render/figures.ts'
 import type { CampaignReport } from './campaign.ts'
 import { acceptedDifferences } from './differences.ts'
 

@@ -1,6 +1,6 @@
 /**
  * Runs a whole benchmark: it starts the targets, warms them, runs the rounds of all sweeps, and cleans up, also after an
- * interrupt or a failure. Start here. `src/reporters/bench` writes the page, and `src/cli/bench` parses the options.
+ * interrupt or a failure. Start here. `src/bench/report` writes the page, and `src/cli/bench` parses the options.
  */
 
 import { join } from 'node:path'

@@ -1,5 +1,5 @@
 /**
- * Runs a whole image benchmark: every setup and size in turn, repeated several times. Start here. `src/reporters`
+ * Runs a whole image benchmark: every setup and size in turn, repeated several times. Start here. `src/render`
  * writes the page and the file, and `src/cli` parses the options.
  */
 

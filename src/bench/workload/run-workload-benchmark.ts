@@ -1,8 +1,8 @@
 /** `samsa bench --workload`: measures each profile on each target in turn, and deletes the topics and groups that it created. */
 
 import { Client } from '../../client/client.ts'
-import { changelogTopicOf } from '../../streams/changelog-topic.ts'
-import { Processor } from '../../streams/processor.ts'
+import { changelogTopicOf } from '../../services/streams/changelog-topic.ts'
+import { Processor } from '../../services/streams/processor.ts'
 import type { TrafficProfile } from '../../workloads/traffic/profiles.ts'
 import { sleep } from '../../world/sleep.ts'
 import type { World } from '../../world/world.ts'

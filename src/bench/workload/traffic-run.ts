@@ -6,7 +6,7 @@
  */
 
 import type { Client } from '../../client/client.ts'
-import type { Process } from '../../streams/process.ts'
+import type { Process } from '../../services/streams/process.ts'
 import type { TrafficProfile } from '../../workloads/traffic/profiles.ts'
 import { traffic } from '../../workloads/traffic/traffic.ts'
 import { sleep } from '../../world/sleep.ts'

@@ -1,5 +1,5 @@
 /**
- * The limits on connections, requests and responses. Part of `brokerSettings`. `docs/limits.md` says what happens at
+ * The limits on connections, requests and responses. Part of `brokerSettings`. `docs/reference/limits.md` says what happens at
  * each limit.
  */
 

@@ -181,4 +181,4 @@ export function asDiskError(error: unknown): DiskError {
 }
 
 /** For the warning about a directory or a segment that is set aside. */
-export const STRAY_ADVICE = 'to get its records back, see "Stray directories and segments" in docs/recovery.md'
+export const STRAY_ADVICE = 'to get its records back, see "Stray directories and segments" in docs/running/recovery.md'

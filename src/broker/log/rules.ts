@@ -177,7 +177,7 @@ export interface LogRules {
   /**
    * Whether a cleaning removes tombstones and markers past their horizon. An out-of-sync replica may not have them yet.
    * It would keep the deleted records permanently and serve them as leader. Kafka removes them regardless; see
-   * `docs/decisions/0022-tombstones-wait-for-replicas.md`.
+   * `docs/internals/decisions/0022-tombstones-wait-for-replicas.md`.
    */
   removesTombstones(areAllInSync: boolean): boolean
   /**

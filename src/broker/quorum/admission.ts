@@ -6,7 +6,7 @@
  *     asking ─▶ copying ─▶ voting   Otherwise it follows the leader as an observer does, until it has caught up.
  *
  * Its fetches count towards commits, so it must not follow a leader that it has once helped to depose. It therefore copies only
- * after it has heard from a member of every majority to which it may have belonged. See docs/decisions/0028-empty-voters.md.
+ * after it has heard from a member of every majority to which it may have belonged. See docs/internals/decisions/0028-empty-voters.md.
  */
 
 import { ZERO_UUID } from '../../protocol/uuid.ts'
@@ -54,7 +54,7 @@ export class Admission {
     return (
       'this controller started with an empty directory in a cluster that is not new, so it does not vote until it has copied the ' +
       `metadata from a leader. That needs the other controllers (${this.#others.join(', ')}) to run. If they cannot, see ` +
-      '"A controller has lost its disk" in docs/recovery.md'
+      '"A controller has lost its disk" in docs/running/recovery.md'
     )
   }
 

@@ -7,7 +7,7 @@
  * A proposed follower counts towards the high watermark for as long as the controller could add it. That outlasts a refusal if
  * the request was retried, because an earlier copy may still be in the network. Such a copy is void once the partition epoch has
  * moved. samsa's controller moves it with the refusal. Apache's does not, so the leader proposes the committed ISR in another
- * order, which Apache's controller records as a change. See `docs/decisions/0024-refused-isr-changes.md`.
+ * order, which Apache's controller records as a change. See `docs/internals/decisions/0024-refused-isr-changes.md`.
  */
 
 import type { Uuid } from '../../protocol/uuid.ts'

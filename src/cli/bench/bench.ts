@@ -12,21 +12,21 @@ import { runClusterBenchmark } from '../../bench/cluster/run-cluster-benchmark.t
 import type { ImageBenchmark } from '../../bench/image/image-benchmark.ts'
 import { quickImageSettings, usualImageSettings } from '../../bench/image/image-settings.ts'
 import { runImageBenchmark } from '../../bench/image/run-image-benchmark.ts'
+import { benchCsv } from '../../bench/report/csv.ts'
+import { benchFindings } from '../../bench/report/findings.ts'
+import { imageFindings } from '../../bench/report/image/image-findings.ts'
+import { imageTableLines } from '../../bench/report/image/image-table.ts'
+import { startBenchProgress } from '../../bench/report/progress.ts'
+import { benchTableLines } from '../../bench/report/tables.ts'
 import { runWorkloadBenchmark } from '../../bench/workload/run-workload-benchmark.ts'
-import { benchCsv } from '../../reporters/bench/csv.ts'
-import { benchFindings } from '../../reporters/bench/findings.ts'
-import { startBenchProgress } from '../../reporters/bench/progress.ts'
-import { benchTableLines } from '../../reporters/bench/tables.ts'
-import { imageFindings } from '../../reporters/image-findings.ts'
-import { imageTableLines } from '../../reporters/image-table.ts'
-import { printable } from '../../reporters/printable.ts'
 import {
   withoutCharts,
   writeBenchPicture,
   writeBenchReport,
   writeImageReport,
   writeJson,
-} from '../../reporters/write-report.ts'
+} from '../../campaign/report/write-report.ts'
+import { printable } from '../../render/printable.ts'
 import { messageOf, operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { Interruption } from '../interruption.ts'

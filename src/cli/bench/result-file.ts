@@ -5,7 +5,7 @@ import { type ClusterBenchmark, MINIMAL_PATH } from '../../bench/cluster/cluster
 import type { TargetResult } from '../../bench/compare/figures-of.ts'
 import { ROUNDS_MAX } from '../../bench/rounds/schedule.ts'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
-import { printable } from '../../reporters/printable.ts'
+import { printable } from '../../render/printable.ts'
 import {
   anyText,
   type Check,

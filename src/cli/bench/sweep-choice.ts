@@ -2,8 +2,8 @@
 
 import { fitToPayload, type Payload } from '../../bench/cluster/payload.ts'
 import { type FullSettings, quickSettings, settingsWith, usualSettings } from '../../bench/cluster/settings.ts'
-import { counted, grouped } from '../../reporters/figures.ts'
-import { printable } from '../../reporters/printable.ts'
+import { counted, grouped } from '../../render/figures.ts'
+import { printable } from '../../render/printable.ts'
 import { wrongUsage } from '../command-error.ts'
 import type { BenchOptions } from './options.ts'
 import { readPayload } from './payload-file.ts'

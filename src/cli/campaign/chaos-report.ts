@@ -5,7 +5,7 @@ import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import type { Investigation } from '../../campaign/investigate.ts'
 import { applicationOf, type PlanChoice, type Simulator } from '../../campaign/simulator.ts'
 import { asTyped } from '../../real/shell.ts'
-import type { BrokenSeed, ChaosReport, Provenance, ShrunkFailure } from '../../reporters/chaos-report.ts'
+import type { BrokenSeed, ChaosReport, Provenance, ShrunkFailure } from '../../sim/report/chaos-report.ts'
 import { withFailure } from '../plan-file.ts'
 
 /** Plans are large, so a report keeps them for at most this many failed seeds. */

@@ -2,20 +2,20 @@
 
 import { writeFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { makeDirectories } from '../../real/make-directories.ts'
-import { annotationLines } from '../../reporters/campaign/annotations.ts'
-import { junitXml } from '../../reporters/campaign/junit.ts'
-import { brokenLines, differenceLines, sizeLine, tallyLines, verdictLines } from '../../reporters/campaign/tally.ts'
-import type { ChaosReport } from '../../reporters/chaos-report.ts'
-import { counted } from '../../reporters/figures.ts'
-import { storyLines } from '../../reporters/story.ts'
+import { annotationLines } from '../../campaign/report/annotations.ts'
+import { junitXml } from '../../campaign/report/junit.ts'
+import { brokenLines, differenceLines, sizeLine, tallyLines, verdictLines } from '../../campaign/report/tally.ts'
 import {
   fileInTheWay,
   type WrittenReport,
   withoutCharts,
   writeJson,
   writeReport,
-} from '../../reporters/write-report.ts'
+} from '../../campaign/report/write-report.ts'
+import { makeDirectories } from '../../real/make-directories.ts'
+import { counted } from '../../render/figures.ts'
+import type { ChaosReport } from '../../sim/report/chaos-report.ts'
+import { storyLines } from '../../sim/report/story.ts'
 import { messageOf, wrongUsage } from '../command-error.ts'
 import { ExitCode, exitCodeFor } from '../exit-codes.ts'
 import { checkWritable } from '../option-values.ts'

@@ -1,9 +1,9 @@
 /** Checks that shard files together are exactly one campaign, so that a merge never passes with seeds missing. */
 
+import { planOptions } from '../../campaign/report/causes.ts'
 import { seedsOfShard } from '../../campaign/shards.ts'
-import { planOptions } from '../../reporters/campaign/causes.ts'
-import { abridged, counted } from '../../reporters/figures.ts'
-import { printable } from '../../reporters/printable.ts'
+import { abridged, counted } from '../../render/figures.ts'
+import { printable } from '../../render/printable.ts'
 import { wrongUsage } from '../command-error.ts'
 import { seedOptions } from '../plan-options.ts'
 import type { ShardResult } from './shard-file.ts'

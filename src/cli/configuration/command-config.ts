@@ -6,7 +6,7 @@
 import { PROTOCOLS } from '../../broker/config/listener-settings.ts'
 import { hasTls } from '../../broker/config/tls-options.ts'
 import { hostOrEndpoint } from '../../cluster/endpoint.ts'
-import { printable } from '../../reporters/printable.ts'
+import { printable } from '../../render/printable.ts'
 import type { ClientSecurity } from '../../wire/client-security.ts'
 import type { Address } from '../../world/network.ts'
 import { wrongUsage } from '../command-error.ts'

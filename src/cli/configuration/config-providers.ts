@@ -7,8 +7,8 @@
  */
 
 import { basename, isAbsolute, join, relative, sep } from 'node:path'
-import { re2Patterns } from '../../patterns.ts'
-import { printable } from '../../reporters/printable.ts'
+import { printable } from '../../render/printable.ts'
+import { re2Patterns } from '../../world/re2-patterns.ts'
 import { CommandError, wrongUsage } from '../command-error.ts'
 import { sayLogLine } from '../log-lines.ts'
 import { readTextFile } from '../text-file.ts'

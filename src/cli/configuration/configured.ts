@@ -11,7 +11,7 @@ import { causesFirst, problemList, type SettingProblem } from '../../broker/conf
 import { overlaid } from '../../broker/config/setting-aliases.ts'
 import { PLACE_SETTINGS, settingProblems } from '../../broker/config/setting-problems.ts'
 import { isKnownUnserved } from '../../broker/config/unserved-settings.ts'
-import { printable } from '../../reporters/printable.ts'
+import { printable } from '../../render/printable.ts'
 import type { Address } from '../../world/network.ts'
 import { wrongUsage } from '../command-error.ts'
 import { type LogFormat, say, sayLogLine } from '../log-lines.ts'

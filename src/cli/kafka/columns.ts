@@ -1,6 +1,6 @@
 /** Prints a table. Each column is as wide as its widest cell, and numbers are right-aligned. */
 
-import { printable } from '../../reporters/printable.ts'
+import { printable } from '../../render/printable.ts'
 
 /** Prints nothing, not even the heading, if there are no rows, so that a pipe receives no output. */
 export function printColumns(heading: readonly string[], rows: readonly (readonly (string | number)[])[]): void {

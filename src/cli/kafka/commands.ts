@@ -1,7 +1,7 @@
 /** The commands and options of the terminal client. It works with any broker that speaks Kafka's protocol. */
 
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
-import { printable } from '../../reporters/printable.ts'
+import { printable } from '../../render/printable.ts'
 import { withCommandConfig } from '../command-config-option.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { hostsAndPorts, integerIn, keyValue } from '../option-values.ts'

@@ -3,8 +3,8 @@
 import type { Failure } from '../../client/outcomes.ts'
 import type { Producer } from '../../client/producer.ts'
 import type { ProducerRecord } from '../../client/record-to-send.ts'
-import { counted } from '../../reporters/figures.ts'
-import { printable } from '../../reporters/printable.ts'
+import { counted } from '../../render/figures.ts'
+import { printable } from '../../render/printable.ts'
 import { operatingFailure } from '../command-error.ts'
 import type { InputLine } from './input-lines.ts'
 

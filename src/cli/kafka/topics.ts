@@ -1,6 +1,6 @@
 /** `samsa topics`: lists, describes, creates, alters and deletes topics. */
 
-import { printable } from '../../reporters/printable.ts'
+import { printable } from '../../render/printable.ts'
 import { operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { type BootstrapOptions, failed, resultOf, withClient } from './connection.ts'

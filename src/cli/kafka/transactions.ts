@@ -2,7 +2,7 @@
 
 import type { Client } from '../../client/client.ts'
 import type { TransactionDescription } from '../../client/transactions/transaction-admin.ts'
-import { printable } from '../../reporters/printable.ts'
+import { printable } from '../../render/printable.ts'
 import { operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { type BootstrapOptions, resultOf, withClient } from './connection.ts'

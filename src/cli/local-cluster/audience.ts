@@ -1,7 +1,7 @@
 /** Where the state of a cluster is shown: on an interactive terminal (`terminal-audience.ts`), or as log lines. */
 
 import type { LogLevel } from '../../broker/observe/observer.ts'
-import { printable } from '../../reporters/printable.ts'
+import { printable } from '../../render/printable.ts'
 import { say, sayEntry } from '../log-lines.ts'
 import { brokerNews, partitionNews } from './cluster-news.ts'
 import type { ClusterView } from './cluster-view.ts'

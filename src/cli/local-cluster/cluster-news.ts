@@ -1,6 +1,6 @@
 /** Describes the changes between two views of a cluster as log lines. Changes of replica lag are not reported. */
 
-import { counted, grouped } from '../../reporters/figures.ts'
+import { counted, grouped } from '../../render/figures.ts'
 import { type BrokerSums, nothing, sumsByBroker } from './cluster-picture.ts'
 import { type ClusterView, isAbsent } from './cluster-view.ts'
 

@@ -3,8 +3,8 @@
  * plain ASCII and fill the screen exactly. On a short screen, the brokers and the keys are dropped last.
  */
 
-import { counted, grouped } from '../../reporters/figures.ts'
-import { printableAscii } from '../../reporters/printable.ts'
+import { counted, grouped } from '../../render/figures.ts'
+import { printableAscii } from '../../render/printable.ts'
 import { isWhole, nothing, type PartitionPicture, type ReplicaPicture, sumsByBroker } from './cluster-picture.ts'
 import { type ClusterView, isAbsent } from './cluster-view.ts'
 

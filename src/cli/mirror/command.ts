@@ -1,8 +1,8 @@
 /** Declares the command `mirror` and its options. */
 
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { mirrorDefaults as usual } from '../../mirror/settings.ts'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
+import { mirrorDefaults as usual } from '../../services/mirror/settings.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { logFormats } from '../log-lines.ts'
 import { hostsAndPorts, integerIn } from '../option-values.ts'

@@ -1,6 +1,6 @@
 /** Prints the log lines of a mirror. A repeated line is printed at most once a minute. */
 
-import type { MirrorContext } from '../../mirror/context.ts'
+import type { MirrorContext } from '../../services/mirror/context.ts'
 import { sayLogLine } from '../log-lines.ts'
 
 const QUIET_MS = 60_000

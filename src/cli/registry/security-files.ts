@@ -1,9 +1,9 @@
 /** Reads the files of `samsa registry --https-config` and `--users`. */
 
-import type { HttpSecurity, StoredPassword } from '../../cluster/registry/http-security.ts'
-import { storedPassword } from '../../cluster/registry/http-security.ts'
 import { secureContextOptions } from '../../real/tls/secure-context.ts'
-import { printable } from '../../reporters/printable.ts'
+import { printable } from '../../render/printable.ts'
+import type { HttpSecurity, StoredPassword } from '../../services/registry/node/http-security.ts'
+import { storedPassword } from '../../services/registry/node/http-security.ts'
 import { wrongUsage } from '../command-error.ts'
 import { ClientProperties } from '../configuration/client/client-properties.ts'
 import { tlsOptionsIn } from '../configuration/client/tls-settings.ts'

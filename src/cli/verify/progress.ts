@@ -3,11 +3,11 @@
  * seconds. It writes whole lines, because the operator's script writes to the same terminal.
  */
 
-import { counted, grouped } from '../../reporters/figures.ts'
-import { printable } from '../../reporters/printable.ts'
-import { eventEntries, timeOfDay } from '../../reporters/verify/chronology.ts'
-import { partitionList } from '../../reporters/verify/report.ts'
-import type { Verification, VerificationProgress } from '../../workloads/verification/verification.ts'
+import { counted, grouped } from '../../render/figures.ts'
+import { printable } from '../../render/printable.ts'
+import type { Verification, VerificationProgress } from '../../verify/load/verification.ts'
+import { eventEntries, timeOfDay } from '../../verify/report/chronology.ts'
+import { partitionList } from '../../verify/report/report.ts'
 
 const EVENTS_EVERY_MS = 1000
 const TOTALS_EVERY_MS = 5000

@@ -4,7 +4,7 @@
  */
 
 import { partitionOfKey } from '../../client/partitioner.ts'
-import { bytesOf } from '../../registry/text.ts'
+import { bytesOf } from '../../services/registry/text.ts'
 import { KeyedDraws } from '../../sim/draws/keyed-draws.ts'
 import type { Scene, SceneConsumer, Send, Settings } from './scene.ts'
 

@@ -9,7 +9,7 @@
 
 import { Reader } from '../../protocol/reader.ts'
 import { Writer } from '../../protocol/writer.ts'
-import { bytesOf } from '../../registry/text.ts'
+import { bytesOf } from '../../services/registry/text.ts'
 
 export interface Field {
   readonly name: string

@@ -5,9 +5,9 @@
  * process dies immediately, even during one of its own events. The rest of that event then runs in an inert world.
  */
 
-import { re2Patterns } from '../../patterns.ts'
 import { assert } from '../../world/assert.ts'
 import type { Codecs } from '../../world/codecs.ts'
+import { re2Patterns } from '../../world/re2-patterns.ts'
 import { silentTrace, type Trace, type TraceEvent } from '../../world/trace.ts'
 import type { World } from '../../world/world.ts'
 import type { KeyedDraws } from '../draws/keyed-draws.ts'

@@ -6,7 +6,7 @@ export const idReusedAfterCompaction: Mutant = {
   name: 'registry-id-reused-after-compaction',
   story:
     'The newest schema is deleted permanently and compaction removes its record. After a restart its id goes to another schema, while old messages still carry it.',
-  source: 'docs/decisions/0020-registry-fencing.md',
+  source: 'docs/internals/decisions/0020-registry-fencing.md',
   fault: 'none: a permanent deletion, compaction and a restart',
   topology: { services: ['registry'] },
   invariants: ['no id means two schemas'],

@@ -6,7 +6,7 @@ export const onlyLatestVersionCompared: Mutant = {
   name: 'registry-only-latest-version-compared',
   story:
     'A field is removed and later added again with another type. Each step is compatible, but the new schema cannot read the oldest messages.',
-  source: 'docs/registry.md',
+  source: 'docs/running/registry.md',
   fault: 'none: three versions of a subject',
   topology: { services: ['registry'] },
   invariants: ['no incompatible schema is accepted'],

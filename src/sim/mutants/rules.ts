@@ -2,9 +2,9 @@
 
 import { type Rules as BrokerRules, correctRules } from '../../broker/rules.ts'
 import { type ClientRules, clientRules } from '../../client/rules.ts'
-import { type MirrorRules, mirrorRules } from '../../mirror/rules.ts'
-import { type RegistryRules, registryRules } from '../../registry/rules.ts'
-import { type StreamRules, streamRules } from '../../streams/rules.ts'
+import { type MirrorRules, mirrorRules } from '../../services/mirror/rules.ts'
+import { type RegistryRules, registryRules } from '../../services/registry/rules.ts'
+import { type StreamRules, streamRules } from '../../services/streams/rules.ts'
 
 export interface Rules extends BrokerRules {
   readonly client: ClientRules

@@ -2,10 +2,10 @@
 
 import { topicSettingProblem } from '../../broker/config/topic-settings.ts'
 import { topicNameProblem } from '../../broker/controller/topic-name.ts'
-import { re2Patterns } from '../../patterns.ts'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
 import { inspectedApis } from '../../workloads/inspector/inspector.ts'
 import type { PlannedTopic } from '../../workloads/workload.ts'
+import { re2Patterns } from '../../world/re2-patterns.ts'
 import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
   first,

@@ -1,6 +1,6 @@
 /**
  * The seeds whose plans are the default plans of seeds 1, 2, 3, and so on. Each adds the most coverage for its cost to those before
- * it (docs/decisions/0025-seed-corpus.md). `npm run test:long corpus -- --write` generates the list.
+ * it (docs/internals/decisions/0025-seed-corpus.md). `npm run test:long corpus -- --write` generates the list.
  */
 
 export const corpus: readonly number[] = [

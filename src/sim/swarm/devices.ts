@@ -56,7 +56,7 @@ export function drawDevices(choose: Chooser, use: DeviceUse = 'any-client'): Pic
       tornInOrderPerMillion: choose.pick('torn-in-order', [0, 500_000, 1_000_000]),
       sizeKeptPerMillion: choose.pick('size-kept', [0, 500_000, 1_000_000]),
       oneSectorLostPerMillion: choose.pick('one-sector', [100_000, 500_000, 500_000, 900_000, 900_000]),
-      // No recovery can cope with a kernel that still shows pages that it failed to write (docs/decisions/0004-failed-sync.md).
+      // No recovery can cope with a kernel that still shows pages that it failed to write (docs/internals/decisions/0004-failed-sync.md).
       droppedRevertsPerMillion: 1_000_000,
       // Only a probability strictly between 0 and 1 reorders the changes of a directory.
       entryKeptPerMillion: choose.pick('entry-kept', [500_000, 500_000, 500_000, 700_000, 0, 1_000_000]),

@@ -3,7 +3,7 @@
 import type { Client } from '../../client/client.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
-import { succeeded } from '../../streams/processor-error.ts'
+import { succeeded } from '../../services/streams/processor-error.ts'
 import { sleep } from '../../world/sleep.ts'
 import type { World } from '../../world/world.ts'
 import { positionsBehind } from '../actor/group-worker.ts'

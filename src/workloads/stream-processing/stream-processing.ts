@@ -1,5 +1,5 @@
 /**
- * The workload *stream processing*: sources send clicks, some out of order or late, and processors (`src/streams`) collect them in
+ * The workload *stream processing*: sources send clicks, some out of order or late, and processors (`src/services/streams`) collect them in
  * windows of event time while they start, stop and crash. At the end one more processor finishes the input. In half of the
  * plans the processors use transactions, and no window may be repeated.
  *
@@ -9,9 +9,9 @@
 import type { Client } from '../../client/client.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import { decodeUtf8 } from '../../protocol/utf8.ts'
-import { Processor } from '../../streams/processor.ts'
-import { ProcessorError } from '../../streams/processor-error.ts'
-import { windowed } from '../../streams/windowed.ts'
+import { Processor } from '../../services/streams/processor.ts'
+import { ProcessorError } from '../../services/streams/processor-error.ts'
+import { windowed } from '../../services/streams/windowed.ts'
 import { Actor, keyOf } from '../actor/actor.ts'
 import { protocolOf } from '../actor/group-worker.ts'
 import { readAll } from '../actor/read-all.ts'

@@ -1,7 +1,7 @@
-/** The billing service of `docs/application-tests.md`: it writes an invoice for each order. kafkajs has its default timing. */
+/** The billing service of `docs/testing/application-tests.md`: it writes an invoice for each order. kafkajs has its default timing. */
 
 import type { Cluster } from '../../../src/cluster/cluster.ts'
-import type { FaultTest } from '../../../src/fast-check/index.ts'
+import type { FaultTest } from '../../../src/testing/live/index.ts'
 import type { KafkaJs } from '../../support/processes/npm-clients.ts'
 
 export interface BillingOptions {

@@ -1,13 +1,13 @@
 /** A minimal producer for partition 0 of one topic. It retries and reconnects, but it can be made to keep its first leader. */
 
 import { hostOrEndpoint } from '../../../src/cluster/endpoint.ts'
-import type { FaultTest } from '../../../src/fast-check/index.ts'
 import { type Api, apis } from '../../../src/protocol/apis.ts'
 import { errorName } from '../../../src/protocol/errors.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
 import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.ts'
 import type { Uuid } from '../../../src/protocol/uuid.ts'
 import { createRealWorld } from '../../../src/real/world.ts'
+import type { FaultTest } from '../../../src/testing/live/index.ts'
 import { Peers } from '../../../src/wire/peers.ts'
 import type { Address } from '../../../src/world/network.ts'
 import { sleep } from '../../../src/world/sleep.ts'

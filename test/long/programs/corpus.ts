@@ -2,7 +2,7 @@
  * Checks that the corpus reaches more code than other seeds of the same cost, or chooses a new corpus.
  *
  * It fails if a seed fails, or if the corpus has lost its advantage. The seeds are chosen by coverage alone; no mutant is run.
- * docs/decisions/0025-seed-corpus.md gives the reasons.
+ * docs/internals/decisions/0025-seed-corpus.md gives the reasons.
  */
 
 import { execFileSync } from 'node:child_process'

@@ -8,7 +8,7 @@
 
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
-import { jsonSchemaFormat } from '../../../src/cluster/registry/formats/json-schema.ts'
+import { jsonSchemaFormat } from '../../../src/services/registry/node/formats/json-schema.ts'
 import { print, program, skip } from './program.ts'
 
 interface Example {

@@ -7,11 +7,11 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { Client } from '../../../src/client/client.ts'
-import { Mirror } from '../../../src/mirror/mirror.ts'
-import { allSucceed } from '../../../src/mirror/mirror-error.ts'
-import { mirrorRules } from '../../../src/mirror/rules.ts'
-import { mirrorDefaults } from '../../../src/mirror/settings.ts'
 import { createRealWorld } from '../../../src/real/world.ts'
+import { Mirror } from '../../../src/services/mirror/mirror.ts'
+import { allSucceed } from '../../../src/services/mirror/mirror-error.ts'
+import { mirrorRules } from '../../../src/services/mirror/rules.ts'
+import { mirrorDefaults } from '../../../src/services/mirror/settings.ts'
 import { count, median, print, program } from './program.ts'
 import { startSideBySide } from './side-by-side.ts'
 

@@ -9,8 +9,8 @@ import { createHash } from 'node:crypto'
 import { hunt } from '../../../src/campaign/hunt.ts'
 import { investigate } from '../../../src/campaign/investigate.ts'
 import { realSimulator } from '../../../src/campaign/real-simulator.ts'
-import { storyLines } from '../../../src/reporters/story.ts'
 import { mutants } from '../../../src/sim/mutants/table.ts'
+import { storyLines } from '../../../src/sim/report/story.ts'
 import { count, endWhenInterrupted, print, program, seed } from './program.ts'
 
 const SEEDS_MAX = 200

@@ -9,7 +9,7 @@
  * Needs SAMSA_APACHE_KAFKA. 20 000 sequences take an hour or more on two cores.
  */
 
-/// <reference path="../../../src/reporters/cli-progress.d.ts" />
+/// <reference path="../../../src/render/cli-progress.d.ts" />
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -18,7 +18,7 @@ import { SingleBar } from 'cli-progress'
 import { Option } from 'commander'
 import { integerIn } from '../../../src/cli/option-values.ts'
 import { apis } from '../../../src/protocol/apis.ts'
-import { counted, duration, grouped } from '../../../src/reporters/figures.ts'
+import { counted, duration, grouped } from '../../../src/render/figures.ts'
 import { startApache } from '../../twin/apache.ts'
 import { compareEveryApi } from '../../twin/authorization/every-api.ts'
 import { securedSettings } from '../../twin/authorization/secured.ts'

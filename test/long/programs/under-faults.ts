@@ -4,7 +4,7 @@
  * The applications are a kafkajs billing service with default timing, and a producer that never looks for a new leader.
  */
 
-import { assertUnderFaults, type FaultReport, type FaultTest } from '../../../src/fast-check/index.ts'
+import { assertUnderFaults, type FaultReport, type FaultTest } from '../../../src/testing/live/index.ts'
 import { billingTest } from '../../examples/applications/billing.ts'
 import { smallProducerTest } from '../../examples/applications/small-producer.ts'
 import { INSTALL, kafkaJs } from '../../support/processes/npm-clients.ts'

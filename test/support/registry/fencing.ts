@@ -2,13 +2,13 @@
 
 import { expect } from 'vitest'
 import { Client } from '../../../src/client/client.ts'
-import { registrySettings } from '../../../src/registry/settings.ts'
-import { BatchProducer } from '../../../src/registry/topic/batch-producer.ts'
-import { prepareTopic } from '../../../src/registry/topic/schema-topic.ts'
-import { TopicReader } from '../../../src/registry/topic/topic-reader.ts'
-import type { RegistryRecord } from '../../../src/registry/topic/topic-records.ts'
-import { TopicWriter } from '../../../src/registry/topic/topic-writer.ts'
-import { Deadline } from '../../../src/registry/waiting.ts'
+import { registrySettings } from '../../../src/services/registry/settings.ts'
+import { BatchProducer } from '../../../src/services/registry/topic/batch-producer.ts'
+import { prepareTopic } from '../../../src/services/registry/topic/schema-topic.ts'
+import { TopicReader } from '../../../src/services/registry/topic/topic-reader.ts'
+import type { RegistryRecord } from '../../../src/services/registry/topic/topic-records.ts'
+import { TopicWriter } from '../../../src/services/registry/topic/topic-writer.ts'
+import { Deadline } from '../../../src/services/registry/waiting.ts'
 import { type Brokers, connect, instanceOptions, registration, startInstance } from './instance.ts'
 
 /** A writer decides on id 1 and stalls. Its successor assigns id 1. Then the first write arrives. */

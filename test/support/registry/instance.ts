@@ -4,9 +4,9 @@ import { onTestFinished } from 'vitest'
 import { Client } from '../../../src/client/client.ts'
 import { hostOrEndpoint } from '../../../src/cluster/endpoint.ts'
 import { createRealWorld } from '../../../src/real/world.ts'
-import { coreFormats } from '../../../src/registry/formats/table.ts'
-import { Registry } from '../../../src/registry/registry.ts'
-import type { RegistryOptions } from '../../../src/registry/settings.ts'
+import { coreFormats } from '../../../src/services/registry/formats/table.ts'
+import { Registry } from '../../../src/services/registry/registry.ts'
+import type { RegistryOptions } from '../../../src/services/registry/settings.ts'
 
 export interface Brokers {
   readonly bootstrap: readonly string[]

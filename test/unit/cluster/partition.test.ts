@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Cluster } from '../../../src/cluster/cluster.ts'
 import { startCluster } from '../../../src/cluster/start-cluster.ts'
-import '../../../src/vitest/index.ts'
+import '../../../src/testing/matchers/vitest.ts'
 
 /** Sessions end soon, so that the test need not wait for a broker that is cut off. */
 const settings = { 'broker.session.timeout.ms': '1000', 'broker.heartbeat.interval.ms': '200' }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import '../../../src/vitest/index.ts'
+import '../../../src/testing/matchers/vitest.ts'
 import type { Cluster } from '../../../src/cluster/cluster.ts'
 import { startCluster } from '../../../src/cluster/start-cluster.ts'
 import { fewPartitions, openTransaction } from '../../support/transactions.ts'

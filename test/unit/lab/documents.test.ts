@@ -10,7 +10,7 @@ import { addressOfText } from '../../../src/lab/sharing/address.ts'
 import { type Challenge, solvedAtUs } from '../../../src/lab/tasks/task.ts'
 import { sceneOf, scripted } from '../../support/lab/attempts.ts'
 
-const read = (name: string): string => readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8')
+const read = (name: string): string => readFileSync(new URL(`../../../docs/teaching/${name}`, import.meta.url), 'utf8')
 
 const scenesIn = (name: string): readonly string[] => read(name).match(/#lesson=[^`]+/g)!
 

@@ -21,7 +21,7 @@ import { changesOfTopic, type Serves } from './surroundings.ts'
 
 /**
  * Fences brokers and moves their leaderships away. Brokers that expire together are fenced together, so that one does
- * not hand its partitions to another ([0019](../../../../docs/decisions/0019-silent-brokers-together.md)).
+ * not hand its partitions to another ([0019](../../../../docs/internals/decisions/0019-silent-brokers-together.md)).
  */
 export function fenceBrokers(controller: Decider, brokerIds: readonly number[], done: Decided): void {
   const finish = (leaving: readonly number[]) =>

@@ -9,7 +9,7 @@
  *
  * A row describes one batch; its offset is −1 if the producer has only a marker. A producer has a row for each batch that it
  * may retry, oldest first. Kafka writes only the last of these rows, and when it reads several, each replaces the one before,
- * so both programs read each other's snapshots (`docs/decisions/0023-five-batches-in-a-snapshot.md`).
+ * so both programs read each other's snapshots (`docs/internals/decisions/0023-five-batches-in-a-snapshot.md`).
  */
 
 import { NONE, nextSequence, REMEMBERED_BATCHES } from '../../../protocol/record-batch.ts'

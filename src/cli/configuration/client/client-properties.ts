@@ -1,6 +1,6 @@
 /** A client's settings, which remember those that were used, so that no security setting is ignored silently. */
 
-import { printable } from '../../../reporters/printable.ts'
+import { printable } from '../../../render/printable.ts'
 import { wrongUsage } from '../../command-error.ts'
 import { sayLogLine } from '../../log-lines.ts'
 import { providedValue } from '../config-providers.ts'

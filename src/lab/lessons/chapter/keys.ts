@@ -1,7 +1,7 @@
 /** Topics, partitions and keys: the hash of the key picks the partition, so order per key holds until partitions are added. */
 
 import { murmur2, partitionOfKey } from '../../../client/partitioner.ts'
-import { bytesOf } from '../../../registry/text.ts'
+import { bytesOf } from '../../../services/registry/text.ts'
 import { inBoth } from '../../bilingual.ts'
 import { splitKeys } from '../../metrics/measures.ts'
 import { metrics } from '../../metrics/table.ts'

@@ -6,9 +6,9 @@
  * correct broker.
  */
 
-import { asClause, sentence, storyEntries, whatIsWrong } from '../../../reporters/story.ts'
 import type { Plan } from '../../../sim/plan/plan.ts'
 import { hostNameOf } from '../../../sim/plan/topology.ts'
+import { asClause, sentence, storyEntries, whatIsWrong } from '../../../sim/report/story.ts'
 import type { TimelineEntry, Violation } from '../../../sim/run/verdict.ts'
 import { influencedAt, offsetConcerned, partitionConcerned } from '../../explanations/failure.ts'
 import { subjectOfRun } from '../../motion/film/run-subject.ts'

@@ -1,6 +1,6 @@
 /** Two lists of events: the few that led to the violation, and all events around the cursor. */
 
-import { instant } from '../../../reporters/figures.ts'
+import { instant } from '../../../render/figures.ts'
 import type { TimelineEntry } from '../../../sim/run/verdict.ts'
 import { isInjectedFault } from '../../../sim/story/select.ts'
 import { button } from '../elements.ts'

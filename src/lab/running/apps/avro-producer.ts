@@ -5,7 +5,7 @@
 
 import { Client } from '../../../client/client.ts'
 import type { Producer } from '../../../client/producer.ts'
-import { isRefusal } from '../../../registry/requests/answers.ts'
+import { isRefusal } from '../../../services/registry/requests/answers.ts'
 import type { Process } from '../../../sim/programs/supervisor.ts'
 import type { World } from '../../../world/world.ts'
 import { inBoth } from '../../bilingual.ts'

@@ -6,7 +6,7 @@
 import { Client } from '../../../client/client.ts'
 import type { TransactionOutcome } from '../../../client/transactions/transaction-outcomes.ts'
 import type { TransactionalProducer } from '../../../client/transactions/transactional-producer.ts'
-import { bytesOf } from '../../../registry/text.ts'
+import { bytesOf } from '../../../services/registry/text.ts'
 import type { Process } from '../../../sim/programs/supervisor.ts'
 import type { World } from '../../../world/world.ts'
 import { inBoth } from '../../bilingual.ts'

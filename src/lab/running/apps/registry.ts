@@ -1,9 +1,9 @@
 /** The unchanged schema registry as an app, and the call with which other apps reach it. */
 
 import { Client } from '../../../client/client.ts'
-import { coreFormats } from '../../../registry/formats/table.ts'
-import { Registry } from '../../../registry/registry.ts'
-import type { Answer } from '../../../registry/requests/answers.ts'
+import { coreFormats } from '../../../services/registry/formats/table.ts'
+import { Registry } from '../../../services/registry/registry.ts'
+import type { Answer } from '../../../services/registry/requests/answers.ts'
 import { addressOf, serve as listen, send } from '../../../sim/programs/registry/transport.ts'
 import type { World } from '../../../world/world.ts'
 import type { SceneApp } from '../../scenes/app.ts'

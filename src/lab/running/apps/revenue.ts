@@ -1,10 +1,10 @@
 /** The unchanged stream processor as an app. It adds up the prices of the orders in each window of event time. */
 
 import { Client } from '../../../client/client.ts'
-import { textOf } from '../../../registry/text.ts'
-import { Processor } from '../../../streams/processor.ts'
-import type { ProcessorEvent } from '../../../streams/processor-options.ts'
-import { windowed } from '../../../streams/windowed.ts'
+import { textOf } from '../../../services/registry/text.ts'
+import { Processor } from '../../../services/streams/processor.ts'
+import type { ProcessorEvent } from '../../../services/streams/processor-options.ts'
+import { windowed } from '../../../services/streams/windowed.ts'
 import { inBoth } from '../../bilingual.ts'
 import type { Revenue } from '../../recording/app-news.ts'
 import type { Change } from '../../recording/change.ts'

@@ -8,7 +8,7 @@ export const survivesFullDisk: Invariant<{ isFull: boolean }> = {
   name: 'a full disk ends no broker',
   statement:
     'A broker with a full disk keeps running and can stop cleanly, because it is needed to free space. It holds a reserve for that whenever it accepts records.',
-  source: 'docs/decisions/0018-room-in-reserve.md',
+  source: 'docs/internals/decisions/0018-room-in-reserve.md',
   scope: 'node',
   initial: () => ({ isFull: false }),
   on: {

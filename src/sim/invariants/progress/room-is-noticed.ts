@@ -4,7 +4,7 @@ import { Waits } from './waits.ts'
 export const roomIsNoticed: Invariant<{ readonly waits: Waits; isFull: boolean }> = {
   name: 'L7 room is noticed',
   statement: 'A broker that refuses records because its disk is full accepts them again soon after there is space.',
-  source: 'docs/decisions/0018-room-in-reserve.md',
+  source: 'docs/internals/decisions/0018-room-in-reserve.md',
   kind: 'liveness',
   scope: 'node',
   initial: () => ({ waits: new Waits(), isFull: false }),

@@ -8,7 +8,7 @@ export const tombstonesWaitForReplicas: Invariant<Map<Replica, readonly number[]
   name: 'S19 tombstones wait for replicas',
   statement:
     'A cleaning that begins while a replica is out of sync keeps every marker, and every tombstone that no cleaned record of its key follows.',
-  source: 'docs/decisions/0022-tombstones-wait-for-replicas.md',
+  source: 'docs/internals/decisions/0022-tombstones-wait-for-replicas.md',
   scope: 'node',
   initial: () => new Map(),
   on: {

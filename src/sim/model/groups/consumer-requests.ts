@@ -4,8 +4,8 @@
  */
 
 import type { MemberTimeout } from '../../../broker/observe/group-events.ts'
-import { re2Patterns } from '../../../patterns.ts'
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import { re2Patterns } from '../../../world/re2-patterns.ts'
 import { applicable, type Call, fail } from './call.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
 import { heldByOthers, membersOf, targetOf, usesClassicProtocol } from './consumer-group.ts'

@@ -105,7 +105,7 @@ export class Releases {
 
   /**
    * Whether a cleaning that begins now may remove tombstones and markers. It may not if the node's image shows a replica out
-   * of sync. Source: `docs/decisions/0022-tombstones-wait-for-replicas.md`.
+   * of sync. Source: `docs/internals/decisions/0022-tombstones-wait-for-replicas.md`.
    */
   mayRemoveDeletions({ log, node }: Replica): boolean {
     if (log?.partition === undefined) return true

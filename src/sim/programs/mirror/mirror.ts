@@ -1,9 +1,9 @@
 /** Mirrors between the two clusters of a run: their processes, their users (`users.ts`) and the checks (`final-check.ts`). */
 
-import { Mirror } from '../../../mirror/mirror.ts'
-import { failureOf } from '../../../mirror/mirror-error.ts'
-import { type MirrorSettings, mirrorDefaults } from '../../../mirror/settings.ts'
 import { apis } from '../../../protocol/apis.ts'
+import { Mirror } from '../../../services/mirror/mirror.ts'
+import { failureOf } from '../../../services/mirror/mirror-error.ts'
+import { type MirrorSettings, mirrorDefaults } from '../../../services/mirror/settings.ts'
 import { wrong } from '../../checks/checks.ts'
 import { actorProcesses } from '../actors.ts'
 import type { ClusterIndex, Machine, ProgramContext, Service } from '../program.ts'

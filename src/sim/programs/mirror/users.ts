@@ -2,8 +2,8 @@
 
 import type { Client } from '../../../client/client.ts'
 import type { Producer } from '../../../client/producer.ts'
-import type { MirrorSettings } from '../../../mirror/settings.ts'
-import { remoteTopic } from '../../../mirror/topic-names.ts'
+import type { MirrorSettings } from '../../../services/mirror/settings.ts'
+import { remoteTopic } from '../../../services/mirror/topic-names.ts'
 import { writeTransaction } from '../../../workloads/transactions/write-transaction.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
 import type { ClusterIndex, Machine, ProgramContext } from '../program.ts'

@@ -7,9 +7,9 @@
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import { decodeUtf8 } from '../../../protocol/utf8.ts'
-import { changelogTopicOf } from '../../../streams/changelog-topic.ts'
-import type { Process } from '../../../streams/process.ts'
-import { windowed } from '../../../streams/windowed.ts'
+import { changelogTopicOf } from '../../../services/streams/changelog-topic.ts'
+import type { Process } from '../../../services/streams/process.ts'
+import { windowed } from '../../../services/streams/windowed.ts'
 
 export const APPLICATION_ID = 'processors'
 export const INPUT = 'stream-input'

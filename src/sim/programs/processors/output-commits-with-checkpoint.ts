@@ -2,7 +2,7 @@
 
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
-import { CHECKPOINT_KEY } from '../../../streams/transactional-changelog.ts'
+import { CHECKPOINT_KEY } from '../../../services/streams/transactional-changelog.ts'
 import { checkEach, type Invariant } from '../../invariants/invariant.ts'
 import { CHANGELOG, INPUT, OUTPUT, originOf, sourceOf, textOf } from './applications.ts'
 

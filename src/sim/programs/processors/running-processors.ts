@@ -1,11 +1,11 @@
 /** The processors of one run. Records every table that an instance restores or checkpoints, and checks them all at the end. */
 
 import type { Client } from '../../../client/client.ts'
-import { Changelog } from '../../../streams/changelog.ts'
-import { Processor } from '../../../streams/processor.ts'
-import { ProcessorError } from '../../../streams/processor-error.ts'
-import type { ProcessorEvent } from '../../../streams/processor-options.ts'
-import { TransactionalChangelog } from '../../../streams/transactional-changelog.ts'
+import { Changelog } from '../../../services/streams/changelog.ts'
+import { Processor } from '../../../services/streams/processor.ts'
+import { ProcessorError } from '../../../services/streams/processor-error.ts'
+import type { ProcessorEvent } from '../../../services/streams/processor-options.ts'
+import { TransactionalChangelog } from '../../../services/streams/transactional-changelog.ts'
 import { mix } from '../../../workloads/actor/record-content.ts'
 import { partitionsOf } from '../../../workloads/choices/topic-choices.ts'
 import { awaitGroup, readToEnd } from '../../../workloads/stream-processing/processor-results.ts'

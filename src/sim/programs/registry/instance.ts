@@ -1,8 +1,8 @@
 /** One incarnation of a registry instance in a simulated run. */
 
-import { coreFormats } from '../../../registry/formats/table.ts'
-import { Registry } from '../../../registry/registry.ts'
-import { answer } from '../../../registry/requests/answers.ts'
+import { coreFormats } from '../../../services/registry/formats/table.ts'
+import { Registry } from '../../../services/registry/registry.ts'
+import { answer } from '../../../services/registry/requests/answers.ts'
 import { promised } from '../../../world/promises.ts'
 import type { Machine, ProgramContext } from '../program.ts'
 import { addressOf, send, serve } from './transport.ts'

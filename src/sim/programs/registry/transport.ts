@@ -3,9 +3,9 @@
  */
 
 import type { Outcome } from '../../../client/outcomes.ts'
-import type { Answer } from '../../../registry/requests/answers.ts'
-import type { RegistryRequest } from '../../../registry/requests/dispatch.ts'
-import { bytesOf, parsedObject, textOf } from '../../../registry/text.ts'
+import type { Answer } from '../../../services/registry/requests/answers.ts'
+import type { RegistryRequest } from '../../../services/registry/requests/dispatch.ts'
+import { bytesOf, parsedObject, textOf } from '../../../services/registry/text.ts'
 import type { Address, ConnectionOwner } from '../../../world/network.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'

@@ -1,6 +1,6 @@
 /** The users of the registry in a simulated run. */
 
-import type { Answer } from '../../../registry/requests/answers.ts'
+import type { Answer } from '../../../services/registry/requests/answers.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
 import { CheckFailed } from '../check-failed.ts'
 import type { Machine, ProgramContext } from '../program.ts'

@@ -10,7 +10,7 @@ export const SCHEMA_TOPIC = '_schemas'
 export const writersAreFenced: Invariant = {
   name: 'replaced writers are fenced',
   statement: 'After a registry instance has taken over as the writer, no write of an earlier writer is appended.',
-  source: 'docs/decisions/0020-registry-fencing.md',
+  source: 'docs/internals/decisions/0020-registry-fencing.md',
   on: {
     BatchAppended(_, { replica, batch: { header } }) {
       const { producerId, producerEpoch, baseOffset: offset } = header

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { fitToPayload, payloadOf } from '../../../../src/bench/cluster/payload.ts'
 import { type FullSettings, usualSettings } from '../../../../src/bench/cluster/settings.ts'
 import { sweepPoints } from '../../../../src/bench/cluster/sweep-points.ts'
-import { benchFindings } from '../../../../src/reporters/bench/findings.ts'
+import { benchFindings } from '../../../../src/bench/report/findings.ts'
 import { benchmarkOf, throughputOf } from '../../../support/bench-results.ts'
 
 /** Fits the settings to `length` records of 100 bytes, which are equal if their ids are. */

@@ -1,4 +1,4 @@
-/** `docs/settings.md` has the same tables as the broker. `npx vitest run settings-page -u` regenerates them. */
+/** `docs/reference/settings.md` has the same tables as the broker. `npx vitest run settings-page -u` regenerates them. */
 
 import { it } from 'vitest'
 import { brokerSettings } from '../../../../src/broker/config/broker-setting-table.ts'
@@ -48,4 +48,4 @@ const parts: Readonly<Record<string, () => string>> = {
   refused: () => unserved(refusedSettings),
 }
 
-it('the page about settings has every one, as the broker knows it', () => expectParts('settings.md', parts))
+it('the page about settings has every one, as the broker knows it', () => expectParts('reference/settings.md', parts))

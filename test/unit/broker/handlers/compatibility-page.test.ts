@@ -1,4 +1,4 @@
-/** `docs/compatibility.md` has every API that is served. `npx vitest run compatibility-page -u` writes its table anew. */
+/** `docs/reference/compatibility.md` has every API that is served. `npx vitest run compatibility-page -u` writes its table anew. */
 
 import { it } from 'vitest'
 import { handlersOf } from '../../../../src/broker/handlers/table.ts'
@@ -17,4 +17,5 @@ function apis(): string {
   return markdownTable(['API', 'key', 'versions', 'served by'], rows)
 }
 
-it('the page about compatibility has every API, at its versions', () => expectParts('compatibility.md', { apis }))
+it('the page about compatibility has every API, at its versions', () =>
+  expectParts('reference/compatibility.md', { apis }))

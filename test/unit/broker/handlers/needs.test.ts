@@ -32,5 +32,7 @@ it('the page about ACLs has the declarations', () => {
       const name = isSecond ? `${api.name} (controller)` : api.name
       return [name, required.join(', '), (needs.perResource ?? []).map(words).join(', ')]
     })
-  return expectParts('acls.md', { needs: () => markdownTable(['API', 'for the request', 'for each resource'], rows) })
+  return expectParts('running/acls.md', {
+    needs: () => markdownTable(['API', 'for the request', 'for each resource'], rows),
+  })
 })

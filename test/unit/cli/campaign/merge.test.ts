@@ -14,7 +14,7 @@ import {
 } from '../../../../src/cli/campaign/shard-file.ts'
 import { completeShards } from '../../../../src/cli/campaign/shard-set.ts'
 import { fakeCampaign, lostRecord, madeUpPlan, madeUpSimulator } from '../../campaign/fake-simulator.ts'
-import { chaosReport, shrunkFailure } from '../../reporters/made-up-report.ts'
+import { chaosReport, shrunkFailure } from '../../campaign/report/made-up-report.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-merge-'))
 afterAll(() => rmSync(folder, { recursive: true }))

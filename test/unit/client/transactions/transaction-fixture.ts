@@ -6,7 +6,7 @@ import type { TransactionalProducerOptions } from '../../../../src/client/transa
 import type { TransactionalProducer } from '../../../../src/client/transactions/transactional-producer.ts'
 import type { Cluster } from '../../../../src/cluster/cluster.ts'
 import { startCluster } from '../../../../src/cluster/start-cluster.ts'
-import { succeeded } from '../../../../src/streams/processor-error.ts'
+import { succeeded } from '../../../../src/services/streams/processor-error.ts'
 import { readToEnd } from '../../../../src/workloads/stream-processing/processor-results.ts'
 
 export class TransactionFixture {

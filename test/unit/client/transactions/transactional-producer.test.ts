@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { succeeded } from '../../../../src/streams/processor-error.ts'
+import { succeeded } from '../../../../src/services/streams/processor-error.ts'
 import { record, TransactionFixture } from './transaction-fixture.ts'
 
 let fixture: TransactionFixture

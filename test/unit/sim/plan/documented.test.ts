@@ -1,14 +1,14 @@
-/** `docs/plans.md` describes the plans that samsa reads. */
+/** `docs/testing/plans.md` describes the plans that samsa reads. */
 
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
-import { strikeWords } from '../../../../src/reporters/words.ts'
 import { defaultDiskProfile } from '../../../../src/sim/devices/sim-disk/disk-profile.ts'
 import { defaultNetworkProfile } from '../../../../src/sim/devices/sim-network/network-profile.ts'
+import { strikeWords } from '../../../../src/sim/report/words.ts'
 import { workloads } from '../../../../src/workloads/table.ts'
 
-const page = readFileSync(new URL('../../../../docs/plans.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../../../docs/testing/plans.md', import.meta.url), 'utf8')
 
 test('the example runs, and its fault fires', async () => {
   const { violations, struck } = await realSimulator().run(JSON.parse(/```json\n(.*?)```/s.exec(page)![1]!))

@@ -1,5 +1,5 @@
-import { re2Patterns } from '../../../../patterns.ts'
 import { errorCode } from '../../../../protocol/errors.ts'
+import { re2Patterns } from '../../../../world/re2-patterns.ts'
 import type { Catalog } from '../../../model/groups/catalog.ts'
 import { membersOf, patternOf } from '../../../model/groups/consumer-group.ts'
 import type { ConsumerGroup } from '../../../model/groups/stored-group.ts'

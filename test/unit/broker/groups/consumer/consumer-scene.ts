@@ -8,7 +8,6 @@ import { onHeartbeat } from '../../../../../src/broker/groups/consumer/heartbeat
 import { onLeave, onTimeout } from '../../../../../src/broker/groups/consumer/leaving.ts'
 import { matchTopics, onMatched } from '../../../../../src/broker/groups/consumer/patterns.ts'
 import { groupRules } from '../../../../../src/broker/groups/rules.ts'
-import { re2Patterns } from '../../../../../src/patterns.ts'
 import { errorName } from '../../../../../src/protocol/errors.ts'
 import {
   decodeGroupRecord,
@@ -16,6 +15,7 @@ import {
   type GroupRecordInput,
 } from '../../../../../src/protocol/group-records/table.ts'
 import { type Uuid, uuidFromBytes } from '../../../../../src/protocol/uuid.ts'
+import { re2Patterns } from '../../../../../src/world/re2-patterns.ts'
 
 /** A topic's id is made of its letter. */
 export function idOf(topic: string) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { matchTopics, patternProblem } from '../../../../../src/broker/groups/consumer/patterns.ts'
-import { re2Patterns } from '../../../../../src/patterns.ts'
 import { patternSize } from '../../../../../src/world/pattern-size.ts'
+import { re2Patterns } from '../../../../../src/world/re2-patterns.ts'
 import { ConsumerScene } from './consumer-scene.ts'
 
 /** Reads by pattern alone. */

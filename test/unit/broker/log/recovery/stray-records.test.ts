@@ -1,4 +1,4 @@
-/** The steps of "Stray directories and segments" in docs/recovery.md. */
+/** The steps of "Stray directories and segments" in docs/running/recovery.md. */
 
 import { copyFileSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -51,7 +51,7 @@ it.each([
     for (const value of VALUES) await producer.send({ topic, value })
   })
   for (const path of lost) rmSync(join(data, path), { recursive: true })
-  expect(await withBroker(data)).toContainEqual(expect.stringContaining('docs/recovery.md'))
+  expect(await withBroker(data)).toContainEqual(expect.stringContaining('docs/running/recovery.md'))
 
   await withBroker(rescue, (client) =>
     client.createTopics([{ name: 'rescued', numPartitions: 1, configs: { 'retention.ms': '-1' } }]),

@@ -1,0 +1,77 @@
+/** The parts of a benchmark's page that describe its setup, its method and its limitations. */
+
+import { counted, duration, grouped } from '../../render/figures.ts'
+import { definitions } from '../../render/page-frame.ts'
+import type { ClusterBenchmark } from '../cluster/cluster-benchmark.ts'
+import { basePoint } from '../cluster/sweep-points.ts'
+import { list, machineRows } from './bench-parts.ts'
+
+/** The setup in short, for readers of the charts. */
+export function setupSentence(benchmark: ClusterBenchmark): string {
+  const { settings, targets, machine, startedMs } = benchmark
+  const { acks, partitions, producers } = basePoint(settings)
+  // Omits the operating system, which the machine section names.
+  const processor = machine.machine.split(', ').slice(0, 2).join(', ')
+  const date = new Date(startedMs).toISOString().slice(0, 10)
+  const load = [
+    counted(producers, 'producer'),
+    counted(partitions, 'partition'),
+    counted(settings.replicas ?? 1, 'replica'),
+    `acks=${acks}`,
+  ]
+  const measured = targets.length > 1 ? 'Measured in turns' : 'Measured'
+  return `${measured} on ${date} (${processor}), with ${load.join(', ')}, and ${dataOf(benchmark)}. Whiskers and parentheses are 95 % confidence intervals.`
+}
+
+function dataOf({ settings, payload }: ClusterBenchmark): string {
+  const size = `${grouped(settings.recordBytes[0]!)} B`
+  return payload === undefined
+    ? `JSON records of ${size}`
+    : `${counted(payload.records, 'record')} from ${payload.name}, of ${size} on average`
+}
+
+export function methodCard(benchmark: ClusterBenchmark): string {
+  const { measureMs, loadMs, warmUpMs, inFlight, bytesMax } = benchmark.settings
+  const rows: readonly (readonly [string, string])[] = [
+    [
+      'runs',
+      `Each has a new topic, ${duration(warmUpMs)} of warm-up, and ${duration(measureMs)} of measurement (${duration(loadMs)} for latency) or ${grouped(bytesMax / 2 ** 20)} MiB.`,
+    ],
+    [
+      'rounds',
+      'A round runs one point on each broker, in alternating order. The rounds of a point are spread over the whole benchmark. Ratios are taken within a round.',
+    ],
+    [
+      'estimates',
+      'The geometric mean of the rounds without the highest and the lowest eighth, with Student’s interval, widened if neighbouring rounds are correlated. Percentiles come from the records of all rounds, and need ten records above them.',
+    ],
+    [
+      'throughput',
+      `A closed loop with ${counted(inFlight, 'request')} in flight on each connection. Each request has one batch.`,
+    ],
+    [
+      'latency',
+      'An open loop. Time counts from when a record was due, so a stall shows in every record that it delays.',
+    ],
+    [
+      'check',
+      'Acknowledged batches are read back and compared by count, offset and checksum. A run with a mismatch has no result.',
+    ],
+  ]
+  return definitions([...machineRows(benchmark), ...rows])
+}
+
+export function limitations({ payload, failures }: ClusterBenchmark): string {
+  return list([
+    'The intervals cover the noise within this benchmark. They do not cover another machine, another day, or another start of a broker.',
+    'Brokers on the load generator’s machine get only the CPU time that the generator leaves, and their network is loopback. A broker with many threads gains more from a larger machine than one with few.',
+    'Nothing is synced before it is acknowledged, as in Kafka, and runs are short. The page cache takes the writes, so the figures show neither the speed of the disk nor a heap that fills over hours.',
+    'The producers of the throughput and latency runs are not idempotent. Real clients also combine batches of several partitions in one request, and make larger batches while they wait for a broker.',
+    ...(payload === undefined
+      ? [
+          'The records are generated events of an online shop, with few words and many numbers. Other data compresses differently; --payload measures your own.',
+        ]
+      : []),
+    ...failures.map((failure) => `No result: ${failure}.`),
+  ])
+}

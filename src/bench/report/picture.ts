@@ -1,0 +1,37 @@
+/** The first chart of a benchmark as a standalone SVG on white, for a README or a slide. */
+
+import { pictureStyle, thingClass } from '../../render/chart-style.ts'
+import { escapeHtml } from '../../render/html.ts'
+import type { DrawValues } from '../../render/value-chart.ts'
+import type { ClusterBenchmark } from '../cluster/cluster-benchmark.ts'
+import { chartOf, legendOf } from './questions/question.ts'
+import { throughputQuestion } from './questions/throughput.ts'
+
+const WIDTH_MIN = 720
+const PANEL_WIDTH_MIN = 210
+const HEAD_HEIGHT = 52
+const PANEL_HEIGHT = 268
+
+/** Returns undefined if there is no chart. */
+export function benchPicture(benchmark: ClusterBenchmark, draw: DrawValues): string | undefined {
+  const question = throughputQuestion(benchmark)
+  if (question === undefined) return undefined
+  const { panels, unit, answer } = question
+  const panelWidth = Math.max(PANEL_WIDTH_MIN, Math.floor(WIDTH_MIN / panels.length))
+  const [width, height] = [panelWidth * panels.length, HEAD_HEIGHT + PANEL_HEIGHT]
+  const legend = legendOf(question).map((series, index) => {
+    const mark = `<tspan class="${thingClass(series.thing)}" dx="${index === 0 ? 0 : 18}" fill="currentColor">${series.mark}</tspan>`
+    return `${mark} ${escapeHtml(series.name)}`
+  })
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" role="img" aria-label="${escapeHtml(answer)}">`,
+    `<style>${pictureStyle}</style><rect width="100%" height="100%" fill="#fff"/>`,
+    `<text x="2" y="18" fill="currentColor">${unit}. Whiskers are 95 % confidence intervals.</text>`,
+    `<text x="2" y="40" fill="currentColor">${legend.join('')}</text>`,
+    ...panels.map(
+      (panel, index) =>
+        `<g transform="translate(${index * panelWidth},${HEAD_HEIGHT})">${draw(chartOf(panel, unit), panelWidth)}</g>`,
+    ),
+    '</svg>\n',
+  ].join('')
+}

@@ -1,0 +1,61 @@
+/** How fast consumers read: from the beginning of a topic, and at its tail while producers write. */
+
+import type { ClusterBenchmark, ThroughputResult } from '../../cluster/cluster-benchmark.ts'
+import { basePoint } from '../../cluster/sweep-points.ts'
+import { isGeneratorLimit, megabytesOf, overallRatio, sweepOf } from '../results.ts'
+import { codecName, ratioText, rough, spanText, withInterval } from '../words.ts'
+import { byTarget, onOneScale, pointOf, type Question, SIZE_LABEL, sizePlace, sizePlaces } from './question.ts'
+
+export function consumingQuestion(benchmark: ClusterBenchmark): Question | undefined {
+  const {
+    settings,
+    targets: [first = '', second],
+    tail,
+  } = benchmark
+  const { codec, batchBytes } = basePoint(settings).shape
+  const results = sweepOf(benchmark, undefined, codec)
+  const read = (result: ThroughputResult) => result.consumeRecords && megabytesOf(result.consumeRecords, result)
+  const rates = sweepOf(benchmark, first, codec).flatMap((result) => read(result)?.median ?? [])
+  if (rates.length === 0) return undefined
+  const ratio = overallRatio(benchmark, ({ consumeRecords }) => consumeRecords, codec)
+  const compared = ratio === undefined ? '' : `, ${withInterval(ratio, ratioText)} times as fast as from ${second}`
+  const isLimited = sweepOf(benchmark, first, codec).every((each) => isGeneratorLimit(each.consumeGeneratorBusy))
+  const tails = tail.filter(({ target }) => target === first)
+  const following = tails.find(({ shape }) => shape.batchBytes === batchBytes) ?? tails[0]
+  const follows =
+    following && `; they follow producers at ${rough(megabytesOf(following.records, following).median)} MB/s`
+  const cpu = overallRatio(benchmark, (each) => each.consumeCpuSecondsPerGigabyte, codec)
+  const cost =
+    cpu === undefined
+      ? ''
+      : ` Serving them costs ${first} ${withInterval(cpu, ratioText)} times the CPU time of ${second}.`
+  const panels = [
+    {
+      yLabel: 'catching up',
+      places: sizePlaces(results),
+      series: byTarget(benchmark, results, (each) =>
+        pointOf(sizePlace(each.shape.batchBytes), read(each), isGeneratorLimit(each.consumeGeneratorBusy)),
+      ),
+    },
+    {
+      yLabel: 'following producers',
+      places: sizePlaces(tail),
+      hasBars: true,
+      series: byTarget(benchmark, tail, (each) =>
+        pointOf(
+          sizePlace(each.shape.batchBytes),
+          megabytesOf(each.records, each),
+          isGeneratorLimit(each.generatorBusy),
+        ),
+      ),
+    },
+  ]
+  return {
+    title: 'How fast can consumers read?',
+    answer: `Consumers catch up from ${first} at ${isLimited ? 'no less than ' : ''}${spanText(rates, rough)} MB/s${compared}${follows ?? ''}.`,
+    unit: `MB/s read, with ${codecName(codec)}`,
+    panels: onOneScale(panels.map((panel) => ({ ...panel, xLabel: SIZE_LABEL }))),
+    note: `The data comes from the page cache. Readers verify checksums, but do not decode records.${cost}`,
+    size: 'half',
+  }
+}

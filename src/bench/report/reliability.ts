@@ -1,0 +1,146 @@
+/** Says how far the figures of a benchmark can be trusted. Everything here is computed from its result. */
+
+import { counted, duration } from '../../render/figures.ts'
+import type { ClusterBenchmark } from '../cluster/cluster-benchmark.ts'
+import { pairsOf } from '../cluster/compare-targets.ts'
+import { estimateOf, marginOf } from '../figures/estimate.ts'
+import { medianOf } from '../figures/statistics.ts'
+import { isGeneratorLimit, ratioOf, sweepOf, written } from './results.ts'
+import { listed, percent, spanText } from './words.ts'
+
+/** From this share of the machine on, other programs affect the results. */
+const BUSY_SHARE = 0.1
+/** The same as a load average, for results without that share. */
+const BUSY_LOAD = 1
+/** A larger change of the rate during the rounds is reported. */
+const DRIFT_MAX = 1.1
+/** The same for a change that has no interval. */
+const REPLICATION_DRIFT_MAX = 1.3
+
+/** The problems that a reader must know before any figure. */
+export function warningsOf(benchmark: ClusterBenchmark): readonly string[] {
+  const { wasInterrupted, failures, conditions, machine, throughput, payload } = benchmark
+  const other = conditions?.otherCpuShare
+  const isBusy = other === undefined ? machine.loadBefore >= BUSY_LOAD : other >= BUSY_SHARE
+  const load =
+    other === undefined ? `load average ${machine.loadBefore.toFixed(1)}` : `${percent(other)} of its CPU time`
+  const unsteady = (conditions?.warmUps ?? []).flatMap(({ target, isSteady }) => (isSteady ? [] : target))
+  const isShort = throughput.some((result) => written(result).confidence === 0)
+  return [
+    ...(wasInterrupted ? ['Interrupted: some runs are missing.'] : []),
+    ...(failures.length > 0 ? [`${counted(failures.length, 'run')} failed.`] : []),
+    ...(payload?.warnings ?? []),
+    ...(isShort ? ['There are too few rounds for confidence intervals, so do not quote these figures.'] : []),
+    ...(isBusy ? [`The machine was busy with other work (${load}): compare CPU time, not rates and latencies.`] : []),
+    ...(unsteady.length === 0
+      ? []
+      : [`The warm-up ended before the rate was steady for ${listed(unsteady)}; the figures may be too low.`]),
+    ...benchmark.targets.flatMap((target) => driftOf(benchmark, target)),
+    ...(conditions?.keepsDeletedTopics ?? []).map(
+      (target) =>
+        `${target} keeps deleted topics on the disk, which disturbs later runs; start it with log.segment.delete.delay.ms=10.`,
+    ),
+  ]
+}
+
+/** The cost of replicas has few points but many rounds, so this compares the last third of the rounds with the first. */
+export function replicationDrift({ replication = [], targets }: ClusterBenchmark): readonly string[] {
+  const changes = replication.flatMap(({ target, produceRecords: { runs } }) => {
+    const third = Math.floor(runs.length / 3)
+    return target !== targets[0] || third === 0 ? [] : medianOf(runs.slice(-third)) / medianOf(runs.slice(0, third))
+  })
+  if (changes.length === 0 || medianOf(changes) < REPLICATION_DRIFT_MAX) return []
+  return [
+    `The rates for the cost of replicas still rose by ${percent(medianOf(changes) - 1)} during the rounds, so they are too low.`,
+  ]
+}
+
+/** Compares the first round with the last that all points had. A warm-up can seem to be over when it is not. */
+function driftOf(benchmark: ClusterBenchmark, target: string): readonly string[] {
+  const series = sweepOf(benchmark, target).map(({ produceRecords }) => produceRecords.runs)
+  const rounds = Math.min(...series.map(({ length }) => length))
+  if (series.length === 0 || rounds < 3) return []
+  const change = estimateOf(series.map((runs) => runs[rounds - 1]! / runs[0]!))
+  if (change.confidence === 0 || (change.low < DRIFT_MAX && change.high > 1 / DRIFT_MAX)) return []
+  const how = `${change.median > 1 ? 'rose' : 'fell'} by ${percent(Math.abs(change.median - 1))}`
+  return [`The rate of ${target} ${how} from round 1 to round ${rounds}: the broker or the machine was not steady.`]
+}
+
+/** The load generator's part, the warm-up, other work, and what is missing. */
+export function reliabilityOf(benchmark: ClusterBenchmark): readonly string[] {
+  const { conditions } = benchmark
+  const steady = (conditions?.warmUps ?? []).filter(({ isSteady }) => isSteady)
+  const warmUps = listed(steady.map(({ target, tookMs }) => `${duration(tookMs)} for ${target}`))
+  const other = conditions?.otherCpuShare
+  return [
+    ...generatorOf(benchmark),
+    ...(steady.length === 0 ? [] : [`The rate had stopped rising after a warm-up of ${warmUps}.`]),
+    ...replicationDrift(benchmark),
+    ...(other === undefined || other >= BUSY_SHARE
+      ? []
+      : [`Other work used ${percent(other)} of the machine’s CPU time.`]),
+    ...(conditions?.disturbedRuns
+      ? [`${counted(conditions.disturbedRuns, 'run')} had to be repeated because of bursts of other work.`]
+      : []),
+    ...(conditions?.omissions ?? []),
+  ]
+}
+
+/** How narrow the intervals of single points became. */
+export function precisionOf({
+  targets: [first = '', second],
+  throughput,
+  settings,
+  conditions,
+}: ClusterBenchmark): readonly string[] {
+  const own = throughput.filter(({ target }) => target === first)
+  const intervals =
+    second === undefined
+      ? own.map(written)
+      : pairsOf(throughput, first, second).flatMap(([a, b]) => ratioOf(a.produceRecords, b.produceRecords) ?? [])
+  const margins = intervals.map(marginOf).filter(Number.isFinite)
+  if (margins.length === 0) return []
+  const what = second === undefined ? 'write rate' : 'ratio of the write rates'
+  const rounds = spanText(
+    own.map(({ produceRecords }) => produceRecords.runs.length),
+    String,
+  )
+  const [typical, worst] = [medianOf(margins), Math.max(...margins)].map(percent)
+  const reached = `After ${rounds} rounds, the 95 % interval of the ${what} is typically ±${typical}, and at most ±${worst}.`
+  const { precisionPercent = 0 } = settings
+  const missed = margins.filter((margin) => margin > precisionPercent / 100).length
+  if (precisionPercent === 0 || missed === 0) return [reached]
+  const remedy = conditions?.ranOutOfTime === true ? ' before the time ended; --minutes allows more' : ''
+  return [`${reached} ${missed} of ${counted(margins.length, 'point')} did not reach ±${precisionPercent} %${remedy}.`]
+}
+
+function generatorOf({
+  targets,
+  throughput,
+  tail,
+  transactions = [],
+  conditions,
+}: ClusterBenchmark): readonly string[] {
+  if (conditions === undefined) return []
+  const limited = targets.flatMap((target) => {
+    const own = <T extends { readonly target: string }>(all: readonly T[]) =>
+      all.filter((each) => each.target === target)
+    const kinds = {
+      write: own(throughput).map(({ generatorBusy }) => generatorBusy),
+      read: [
+        ...own(throughput).map((each) => each.consumeGeneratorBusy),
+        ...own(tail).map((each) => each.generatorBusy),
+      ],
+      transaction: own(transactions).map(({ generatorBusy }) => generatorBusy),
+    }
+    const counts = Object.entries(kinds).flatMap(([kind, shares]) => {
+      const count = shares.filter(isGeneratorLimit).length
+      return count === 0 ? [] : `${count} of ${counted(shares.length, `${kind} rate`)}`
+    })
+    return counts.length === 0 ? [] : `${listed(counts)} of ${target}`
+  })
+  if (limited.length === 0) return ['The load generator had time to spare at every point.']
+  return [
+    `The load generator was the limit for ${limited.join('; ')}. The broker may be faster than these figures, which are drawn hollow.`,
+  ]
+}

@@ -1,0 +1,65 @@
+/**
+ * Groups the failed seeds of a campaign by cause, so that one bug is reported once however many seeds hit it.
+ *
+ * Two seeds have the same cause if their first violations name the same part of the same invariant. A bug that violates
+ * different invariants first therefore counts more than once, and two bugs that violate the same one count once.
+ */
+
+import type { ChaosReport } from '../../sim/report/chaos-report.ts'
+import type { Violation } from '../../sim/run/verdict.ts'
+
+export interface Cause {
+  /** The invariant and the part of it that was violated. It is the same in every campaign. */
+  readonly name: string
+  /** The violation of the lowest seed. */
+  readonly violation: Violation
+  /** In ascending order; at least one. */
+  readonly seeds: readonly number[]
+  /** The command that replays the lowest seed. */
+  readonly command: string
+}
+
+/** Any exception violates one of these, so only the message tells two causes apart. */
+const CATCH_ALL_INVARIANTS: readonly string[] = [
+  'assertions of the broker hold',
+  'the broker does not throw',
+  'services do not throw',
+]
+
+/** Returns the causes in the order of their lowest seeds. */
+export function causesOf(report: Pick<ChaosReport, 'broken' | 'mutant' | 'seedOptions'>): readonly Cause[] {
+  const causes = new Map<string, Cause & { readonly seeds: number[] }>()
+  for (const { seed, violation } of report.broken) {
+    const name = causeName(violation)
+    const key = `${violation.kind} ${name}`
+    const known = causes.get(key)
+    if (known === undefined) causes.set(key, { name, violation, seeds: [seed], command: replayCommand(seed, report) })
+    else known.seeds.push(seed)
+  }
+  return [...causes.values()]
+}
+
+/** The command that runs one seed of the campaign again. */
+function replayCommand(seed: number, report: Pick<ChaosReport, 'mutant' | 'seedOptions'>): string {
+  return `npx samsa replay ${seed}${planOptions(report)}`
+}
+
+/** The options that make a seed generate the campaign's plan, each with a leading space. */
+export function planOptions({ mutant, seedOptions = '' }: Pick<ChaosReport, 'mutant' | 'seedOptions'>): string {
+  return mutant === null ? seedOptions : `${seedOptions} --mutant ${mutant}`
+}
+
+function causeName({ kind, invariant, about, message }: Violation): string {
+  const isCatchAll = kind === 'simulator' || CATCH_ALL_INVARIANTS.includes(invariant)
+  const part = about ?? (isCatchAll ? withoutParticulars(message) : undefined)
+  return part === undefined ? invariant : `${invariant}: ${part}`
+}
+
+/** Removes what differs between two occurrences of one exception: the node, the stack frame and all numbers. */
+function withoutParticulars(message: string): string {
+  const [firstLine = ''] = message.split('\n', 1)
+  return firstLine
+    .replace(/^\w+ \d+: /, '')
+    .replace(/ \(at .*$/, '')
+    .replace(/\d+/g, 'N')
+}

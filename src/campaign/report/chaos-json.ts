@@ -1,0 +1,78 @@
+/**
+ * A campaign as JSON, for programs. Fields may be added, but never renamed. Times are in milliseconds, and counters are
+ * sorted by name. `hash` combines the runs' hashes in seed order and does not depend on the number of jobs.
+ */
+
+import {
+  countsOf,
+  invariantCounts,
+  missingFaults,
+  sometimesCounts,
+  warningsOf,
+} from '../../sim/report/application-counts.ts'
+import type { BrokenSeed, ChaosReport } from '../../sim/report/chaos-report.ts'
+import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
+import { type Cause, causesOf } from './causes.ts'
+import { gapsOf, namesIn } from './gaps.ts'
+import { neverHappened } from './tally.ts'
+
+/** Returns the report as a value for `JSON.stringify`. */
+export function chaosJson(report: ChaosReport): object {
+  const { provenance, broken, shrunk, differences, eventsPerRun } = report
+  return {
+    seeds: report.seeds,
+    from: report.from,
+    mutant: report.mutant,
+    twice: report.twice,
+    interrupted: report.wasInterrupted,
+    violations: broken.map(violationJson),
+    causes: causesOf(report).map(causeJson),
+    differences,
+    events: report.events,
+    virtualMs: Math.round(report.virtualUs / 1_000),
+    wallMs: Math.round(report.wallMs),
+    hash: report.hash,
+    struck: Object.fromEntries(report.struck),
+    coverage: Object.fromEntries(report.coverage),
+    ...(report.application === undefined ? gapsJson(report) : { application: applicationJson(report) }),
+    checked: Object.fromEntries(checkedInvariants(report).map(({ name, runs }) => [name, runs])),
+    eventsPerRun,
+    shrunk: shrunk === undefined ? null : shrunkJson(shrunk),
+    ...provenance,
+  }
+}
+
+function gapsJson(report: ChaosReport): object {
+  const gaps = gapsOf(report)
+  return {
+    neverHappened: neverHappened(report),
+    neverCalled: namesIn(gaps.apis),
+    untested: Object.fromEntries(Object.entries(gaps).map(([key, gap]) => [key, namesIn(gap)])),
+  }
+}
+
+function applicationJson(report: ChaosReport): object {
+  return {
+    file: report.application,
+    steps: Object.fromEntries(countsOf(report, 'step')),
+    neverHeld: [...sometimesCounts(report)].flatMap(([name, runs]) => (runs === 0 ? name : [])),
+    neverInjected: missingFaults(report),
+    neverChecked: [...invariantCounts(report)].flatMap(([name, runs]) => (runs === 0 ? name : [])),
+    warnings: warningsOf(report),
+  }
+}
+
+function violationJson({ seed, mutant, violation, plan }: BrokenSeed): object {
+  const { kind, invariant, message, atUs, event, partition, offset } = violation
+  return { seed, mutant, invariant, kind, message, event, virtualMs: Math.round(atUs / 1_000), partition, offset, plan }
+}
+
+function causeJson({ name, violation, seeds, command }: Cause): object {
+  const { kind, invariant, message } = violation
+  return { name, invariant, kind, message, seeds, command }
+}
+
+function shrunkJson(shrunk: NonNullable<ChaosReport['shrunk']>): object {
+  const { seed, hash, before, after, runs, isMinimal, reproduced, command } = shrunk
+  return { seed, hash, before, after, runs, isMinimal, reproduced, command }
+}

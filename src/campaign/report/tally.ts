@@ -1,0 +1,122 @@
+/**
+ * The result of a campaign as text: the verdict, the faults that were injected, and what was not covered. A campaign
+ * that passes is evidence only for what it exercised.
+ */
+
+import { abridged, counted, duration, grouped } from '../../render/figures.ts'
+import { printable } from '../../render/printable.ts'
+import { applicationLines, countsOf, warningLines } from '../../sim/report/application-counts.ts'
+import type { ChaosReport } from '../../sim/report/chaos-report.ts'
+import { beyondThePromise, clusterEvents, clusterStrikes, strikeWords } from '../../sim/report/words.ts'
+import { causesOf, planOptions } from './causes.ts'
+import { type Gap, gapsOf, namesIn } from './gaps.ts'
+
+const NAMES_SHOWN_MAX = 5
+
+/** The verdict, one sentence per line. */
+export function verdictLines(report: ChaosReport): readonly string[] {
+  const broken = report.broken.filter(({ violation }) => violation.kind === 'safety').length
+  const stuck = report.broken.filter(({ violation }) => violation.kind === 'liveness').length
+  const simulator = report.broken.length - broken - stuck
+  const lines: string[] = []
+  if (report.wasInterrupted) lines.push('The campaign was interrupted; these are the results so far.')
+  if (broken > 0)
+    lines.push(
+      `${counted(broken, 'seed')} ${report.application === undefined ? 'violated an invariant' : 'failed a check'}.`,
+    )
+  if (stuck > 0) lines.push(`${counted(stuck, 'seed')} made no progress.`)
+  if (simulator > 0) lines.push(`${counted(simulator, 'seed')} hit a bug in the simulator itself.`)
+  if (report.broken.length > 1) lines.push(`These failures have ${counted(causesOf(report).length, 'cause')}.`)
+  if (report.differences.length > 0) {
+    lines.push(`${counted(report.differences.length, 'seed')} did not run the same way twice.`)
+  }
+  if (report.broken.length + report.differences.length === 0) {
+    const twice = report.twice ? ', and every seed ran the same way twice' : ''
+    lines.push(`${report.application === undefined ? 'No invariant was violated' : 'No check failed'}${twice}.`)
+  }
+  return lines
+}
+
+/** Size, speed and hash of the campaign, one line. */
+export function sizeLine(report: ChaosReport): string {
+  const { seeds, events, virtualUs, wallMs, hash } = report
+  const perSecond = wallMs > 0 ? grouped((events * 1_000) / wallMs) : '–'
+  const virtual = duration(virtualUs / 1_000)
+  return `${counted(seeds, 'seed')}, ${counted(events, 'event')}, ${virtual} of virtual time in ${duration(wallMs)} (${perSecond} events/s), hash ${hash}`
+}
+
+/** Lines for a terminal: which faults were injected how often, and what the campaign did not cover. */
+export function tallyLines(report: ChaosReport): readonly string[] {
+  const strikes = [...report.struck].filter(([, count]) => count > 0).sort(([, a], [, b]) => b - a)
+  const lines = strikes.map(([kind, count]) => `  ${grouped(count).padStart(9)}  ${kind}`)
+  const injected = ['Faults injected:', ...(lines.length > 0 ? lines : ['          none'])]
+  if (report.application !== undefined)
+    return [...injected, ...applicationLines(report).map(printable), summaryLine(report), ...warningLines(report)]
+  // The gaps qualify a campaign that passes. After a failure they would only distract from it.
+  return [...injected, ...(report.broken.length > 0 ? [] : gapLines(report)), summaryLine(report)]
+}
+
+/** One line for each kind of gap. The report and the JSON have the full lists. */
+function gapLines(report: ChaosReport): readonly string[] {
+  const gaps = Object.values(gapsOf(report)).filter(({ untested }) => untested.length > 0)
+  return gaps.map((gap) => `${gap.label}: ${abridged(namesIn(gap), NAMES_SHOWN_MAX)}.`)
+}
+
+/** How much of the broker the campaign covered, in one line. */
+export function summaryLine(report: ChaosReport): string {
+  const injected = Object.keys(strikeWords).flatMap((kind) => report.struck.get(kind) || [])
+  const total = injected.reduce((sum, count) => sum + count, 0)
+  if (report.application !== undefined) {
+    const checks =
+      countsOf(report, 'always').size + countsOf(report, 'eventually').size + countsOf(report, 'invariant').size
+    return `Injected ${counted(total, 'fault')} of ${counted(injected.length, 'kind')}, and evaluated ${counted(checks, 'check')}.`
+  }
+  const { apis, brokerSettings, topicSettings, groupSettings, states, invariants } = gapsOf(report)
+  return [
+    `Injected ${counted(total, 'fault')} of ${counted(injected.length, 'kind')}`,
+    `called ${testedShare(apis)} APIs`,
+    `changed ${testedShare(brokerSettings, topicSettings, groupSettings)} settings`,
+    `reached ${testedShare(states)} states`,
+    `checked ${testedShare(invariants)} invariants.`,
+  ].join(', ')
+}
+
+/** `8 of 53`. */
+function testedShare(...gaps: readonly Gap[]): string {
+  const total = gaps.reduce((sum, gap) => sum + gap.total, 0)
+  return `${total - gaps.flatMap(({ untested }) => untested).length} of ${total}`
+}
+
+/** The kinds of faults and broker events that the campaign's plans could have had, but that did not occur. */
+export function neverHappened(report: Pick<ChaosReport, 'struck' | 'coverage' | 'seeds'>): readonly string[] {
+  const sawClusters = clusterStrikes.some((kind) => report.struck.has(kind))
+  // Only plans with a mirror have two clusters to separate.
+  const impossible = ['cluster-cut', ...beyondThePromise, ...(sawClusters ? [] : [...clusterStrikes, ...clusterEvents])]
+  const { faults, events } = gapsOf(report)
+  return [faults, events].flatMap(namesIn).filter((name) => !impossible.includes(name))
+}
+
+/** For each cause: the number of seeds, the first message, and the command that replays it. */
+export function brokenLines(report: Pick<ChaosReport, 'broken' | 'mutant' | 'seedOptions'>): readonly string[] {
+  return causesOf(report).flatMap(({ seeds, violation, command }) => [
+    `  ${grouped(seeds.length).padStart(9)}  ${printable(`${violation.message} (${violation.invariant})`)}`,
+    `             ${command}`,
+  ])
+}
+
+/** One line for each seed whose two runs differ, with the first differing event of both runs. */
+export function differenceLines(
+  report: Pick<ChaosReport, 'differences' | 'mutant' | 'seedOptions'>,
+): readonly string[] {
+  return report.differences.map(({ seed, from, to, left, right, values }) => {
+    const shown = (event: typeof left) =>
+      event === undefined ? 'the run has ended' : `${event.kind} of node ${event.node} at ${event.timeUs} us`
+    const event = left ?? right
+    const found = [
+      ...(event === undefined ? [] : [`first at event ${event.index}: ${shown(left)} / ${shown(right)}`]),
+      ...(values === undefined ? [] : [`in a value ${printable(values)}`]),
+    ]
+    const where = found.join(', and ') || `somewhere in events [${from}, ${to}); two further runs agreed there`
+    return `Seed ${seed}: two runs differ, ${where}. Try it: npx samsa chaos --from ${seed} --seeds 1 --twice${planOptions(report)}`
+  })
+}

@@ -1,0 +1,103 @@
+/** `samsa lab`: opens the page that shows Kafka at work. The page is a single file that needs no server. */
+
+import { spawn } from 'node:child_process'
+import { lstatSync, mkdirSync, mkdtempSync } from 'node:fs'
+import { mkdir, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { dirname, join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { readLabPage } from '../../campaign/report/lab-file.ts'
+import { runPage } from '../../campaign/report/run-page.ts'
+import { asTyped } from '../../real/shell.ts'
+import type { Address } from '../../world/network.ts'
+import { messageOf, operatingFailure, wrongUsage } from '../command-error.ts'
+import { ExitCode } from '../exit-codes.ts'
+import { planInFile } from '../plan-file.ts'
+
+export interface LabOptions {
+  /** Writes the page to this file instead of opening it. */
+  readonly out?: string
+  /** Serves the page to the local network instead, on this address or, if true, on all interfaces. */
+  readonly serve?: Address | true
+}
+
+/** `shown` is a scene, or the path of a plan whose run replaces the lessons. */
+export async function lab(shown: string | undefined, { out, serve }: LabOptions): Promise<ExitCode> {
+  const scene = shown !== undefined && /^#|(^|#)lesson=/.test(shown) ? await checkedScene(shown) : undefined
+  const plan =
+    shown === undefined || scene !== undefined
+      ? undefined
+      : planInFile(shown, 'give the path of a plan, a scene, or nothing for the lessons')
+  const html =
+    plan === undefined ? withScene(readLabPage('lessons'), scene ?? '') : runPage(readLabPage('failure'), plan)
+  if (serve !== undefined) {
+    const { serveLab } = await import('./serve-lab.ts')
+    return serveLab(html, serve === true ? undefined : serve)
+  }
+  if (out !== undefined) {
+    process.stdout.write(`${await writePage(out, html)}\n`)
+    return ExitCode.ok
+  }
+  // The browser reads the file after this process has ended.
+  const folder = (shown === undefined ? lastingFolder() : undefined) ?? mkdtempSync(join(tmpdir(), 'samsa-lab-'))
+  const path = await writePage(join(folder, 'lab.html'), html)
+  process.stdout.write(`${pathToFileURL(path).href}\n`)
+  openInBrowser(path)
+  return ExitCode.ok
+}
+
+/**
+ * A temporary folder with the same path each time, because some browsers store a student's work per file. Undefined if
+ * another user could change its contents.
+ */
+function lastingFolder(): string | undefined {
+  // Windows has no user ids, and a temporary directory for each user.
+  const user = process.getuid?.()
+  const folder = join(tmpdir(), `samsa-lab-of-${user ?? 'user'}`)
+  if (lstatSync(folder, { throwIfNoEntry: false }) === undefined) mkdirSync(folder, { recursive: true, mode: 0o700 })
+  const stats = lstatSync(folder)
+  const isPrivate = user === undefined || (stats.uid === user && (stats.mode & 0o022) === 0)
+  return stats.isDirectory() && isPrivate ? folder : undefined
+}
+
+/** Validates a scene and returns its canonical form, in which all free text is percent-encoded. */
+async function checkedScene(text: string): Promise<string> {
+  const { addressOfText, textOfAddress } = await import('../../lab/sharing/address.ts')
+  const address = addressOfText(text)
+  const advice = `copy all of it from Share on the page, and quote it: samsa lab ${asTyped('#lesson=…')}`
+  if (address === undefined) throw wrongUsage(`this scene names no lesson of this version; ${advice}`)
+  if (address.ignored > 0) throw wrongUsage(`this scene has invalid script lines (${address.ignored}); ${advice}`)
+  return textOfAddress(address)
+}
+
+/**
+ * Embeds the scene in the page, because systems drop the `#` part when they open a file, and a short link gives a small
+ * QR code.
+ */
+function withScene(html: string, scene: string): string {
+  return html.replace('name="scene" content=""', () => `name="scene" content="${scene.replaceAll('&', '&amp;')}"`)
+}
+
+/** Returns the absolute path. */
+async function writePage(path: string, html: string): Promise<string> {
+  try {
+    await mkdir(dirname(resolve(path)), { recursive: true })
+    await writeFile(path, html)
+    return resolve(path)
+  } catch (error) {
+    throw operatingFailure(`cannot write ${path}: ${messageOf(error)}; choose another file with --out FILE`, error)
+  }
+}
+
+/** Uses the system's opener. If there is none, the user can still open the printed address. */
+function openInBrowser(path: string): void {
+  const [command, ...args] =
+    process.platform === 'darwin'
+      ? ['open', path]
+      : process.platform === 'win32'
+        ? ['explorer.exe', path]
+        : ['xdg-open', path]
+  const opener = spawn(command!, args, { stdio: 'ignore', detached: true })
+  opener.on('error', () => process.stderr.write('open this address in a browser\n'))
+  opener.unref()
+}

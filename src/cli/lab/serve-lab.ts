@@ -1,0 +1,48 @@
+/** `samsa lab --serve`: serves the page to a class on the local network until a signal arrives. */
+
+import { once } from 'node:events'
+import type { AddressInfo } from 'node:net'
+import { networkInterfaces } from 'node:os'
+import { endpointOf } from '../../cluster/endpoint.ts'
+import { linksTo } from '../../lab/node/server/links.ts'
+import { pageServer } from '../../lab/node/server/page-server.ts'
+import { qrCodeOf } from '../../lab/node/server/qr-code.ts'
+import type { Address } from '../../world/network.ts'
+import { messageOf, operatingFailure } from '../command-error.ts'
+import { ExitCode } from '../exit-codes.ts'
+import { SignalSupervision } from '../supervision.ts'
+
+/** Without an address, it listens on a free port of all interfaces. */
+export async function serveLab(html: string, address: Address | undefined): Promise<ExitCode> {
+  const server = pageServer(html)
+  const supervision = new SignalSupervision()
+  try {
+    server.listen(address ?? { port: 0 })
+    await once(server, 'listening').catch((error: unknown) => {
+      const where = address === undefined ? '' : ` at ${endpointOf(address)}`
+      throw operatingFailure(
+        `cannot serve the page${where}: ${messageOf(error)}; choose another address of this machine with --serve HOST:PORT`,
+        error,
+      )
+    })
+    await printLinks(linksTo(server.address() as AddressInfo, networkInterfaces()))
+    await supervision.asked
+    return ExitCode.ok
+  } finally {
+    supervision.dispose()
+    server.close()
+    server.closeAllConnections()
+  }
+}
+
+async function printLinks(links: readonly string[]): Promise<void> {
+  process.stdout.write(`${links.join('\n')}\n`)
+  if (process.stdout.isTTY) {
+    const code = await qrCodeOf(links[0]!)
+    process.stdout.write(code === undefined ? '' : `\n${code}`)
+    if (code === undefined) process.stderr.write('Install uqr (npm install uqr) to get a QR code of the link.\n')
+  }
+  const isAlone = links.every((link) => /\/\/(127\.|\[::1\]|localhost)/.test(link))
+  const who = isAlone ? 'Only this machine can open it' : 'Anyone on the same network can open it'
+  process.stderr.write(`${who}. Press Ctrl-C to stop.\n`)
+}

@@ -1,0 +1,62 @@
+/** Requests of an administrator that a run needs. They are best effort, because brokers may be down at the same time. */
+
+import { callApi } from '../../client/api-call.ts'
+import { Client } from '../../client/client.ts'
+import { CoordinatorCalls } from '../../client/coordinator-calls.ts'
+import type { Services } from '../../client/services.ts'
+import { apis } from '../../protocol/apis.ts'
+import { errorCode } from '../../protocol/errors.ts'
+import type { ElectLeadersResponse } from '../../protocol/messages/43-elect-leaders.ts'
+import type { Membership } from '../../testing/live/processes/traffic.ts'
+import { OWN_CLIENT_ID } from '../client-requests.ts'
+import type { Cluster } from '../cluster.ts'
+
+const TIMEOUT_MS = 5000
+
+/** Removes a member from its group, which then rebalances as if the member's session had expired. */
+export function removeMember(cluster: Cluster, { groupId, memberId, instanceId }: Membership): Promise<void> {
+  const members = [{ memberId, groupInstanceId: instanceId, reason: 'a fault has stopped its process' }]
+  const call = {
+    api: apis.leaveGroup,
+    body: { groupId, members },
+    timeoutMs: TIMEOUT_MS,
+    codesOf: (response: { readonly errorCode: number }) => [response.errorCode],
+  }
+  return withServices(cluster, (services, done) => new CoordinatorCalls(services, groupId).call(call, () => done()))
+}
+
+/** The first look-up of a coordinator creates its topic and fails. librdkafka would wait a second before the next one. */
+export async function createOffsetsTopic(cluster: Cluster): Promise<void> {
+  const client = cluster.client({ clientId: OWN_CLIENT_ID, retryBackoffMs: 5, defaultApiTimeoutMs: TIMEOUT_MS })
+  await client.committedOffsets(OWN_CLIENT_ID)
+  client.close()
+}
+
+/** Gives each partition back to its preferred leader, if that is in sync. Returns whether any leadership has moved. */
+export function electPreferredLeaders(cluster: Cluster): Promise<boolean> {
+  const hasMoved = ({ replicaElectionResults }: ElectLeadersResponse): boolean =>
+    replicaElectionResults.some(({ partitionResult }) =>
+      partitionResult.some((each) => each.errorCode === errorCode.NONE),
+    )
+  return withServices(cluster, (services, done) => {
+    const call = {
+      api: apis.electLeaders,
+      body: { topicPartitions: null, timeoutMs: TIMEOUT_MS },
+      timeoutMs: TIMEOUT_MS,
+      pickNode: () => services.connections.pickNode(),
+      isFinal: (response: ElectLeadersResponse) => response.errorCode === errorCode.NONE,
+    }
+    callApi(services, call, (_, response) => done(response !== undefined && hasMoved(response)))
+  })
+}
+
+/** The promise stays pending if the cluster is closed first. */
+function withServices<T = void>(
+  cluster: Cluster,
+  call: (services: Services, done: (value: T) => void) => void,
+): Promise<T> {
+  const services = Client.openServices(
+    cluster.client({ clientId: OWN_CLIENT_ID, retryBackoffMs: 10, requestTimeoutMs: 1000 }),
+  )
+  return new Promise<T>((resolve) => call(services, resolve)).finally(() => services.connections.close())
+}

@@ -1,0 +1,67 @@
+/** Grades as files: CSV for spreadsheets, and the results of a Gradescope autograder. */
+
+import { csvText, textCell } from '../../../render/csv.ts'
+import type { Language } from '../../bilingual.ts'
+import { gradesOfNobody, type TaskGrade } from '../../grading/student-grades.ts'
+import { nameOf, type Report, taskLabel, unreadableIn } from './grade-report.ts'
+import { problems } from './problems.ts'
+
+/**
+ * One row per student, then one per unreadable file. A task is 1 if it is solved, 0 if it is not, and empty if it was not
+ * attempted. Scripts read the columns, so their names are the same in every language, and `number` and `note` come last.
+ */
+export function csvOf(report: Report): string {
+  const { graded, ungraded, counted, language } = report
+  const tasks = gradesOfNobody(counted).map(taskLabel)
+  const students = graded.map(({ student, files, grades, doubt }) => {
+    const notes = [doubt, ...ungraded.filter(({ path }) => files.includes(path)).map(({ problem }) => problem)]
+    return [
+      ...[student.name, files.join(' ')].map(textCell),
+      String(grades.filter(({ isSolved }) => isSolved).length),
+      ...grades.map(({ isSolved, line }) => (line === undefined ? '' : String(Number(isSolved)))),
+      numberCell(student.number),
+      textCell(notes.flatMap((note) => note?.[language] ?? []).join(' | ')),
+    ]
+  })
+  const unreadable = unreadableIn(report).map(({ path, problem }) =>
+    ['', path, '', ...tasks.map(() => ''), '', problem[language]].map(textCell),
+  )
+  return csvText([['student', 'files', 'solved', ...tasks, 'number', 'note'], ...students, ...unreadable])
+}
+
+/**
+ * Spreadsheets drop leading zeros, round long numbers and read `12E3` as 12000. Such a student number is written as a
+ * text constant, which is safe because it has only digits and letters.
+ */
+function numberCell(number: string): string {
+  return /^(0\d+|\d{12,}|\d+E\d+)$/.test(number) ? `"=""${number}"""` : number
+}
+
+/**
+ * The `results.json` of one submission, with one point per task. Gradescope always requires this file, so a submission
+ * with no attempts, or with those of several students, gets zero points and the reason.
+ */
+export function gradescopeOf({ graded, ungraded, counted, language }: Report): string {
+  const [first, ...others] = graded
+  const isOne = first !== undefined && others.length === 0
+  const output = [
+    ...graded.map((each) => nameOf(each, language)),
+    ...(others.length > 0 ? [problems.notOwnAttempts[language]] : []),
+    ...ungraded.map(({ path, problem }) => `${path}: ${problem[language]}`),
+  ]
+  const tests = (isOne ? first.grades : gradesOfNobody(counted)).map((grade) => ({
+    name: taskLabel(grade),
+    score: Number(grade.isSolved),
+    max_score: 1,
+    output: outputOf(grade, language),
+    visibility: 'visible',
+  }))
+  // Names and file names come from students, and Gradescope's other formats interpret HTML.
+  const formats = { output_format: 'text', test_output_format: 'text' }
+  return `${JSON.stringify({ output: output.join('\n'), ...formats, tests }, null, 2)}\n`
+}
+
+/** The reason for the grade. An unsolved task also shows the attempt. */
+function outputOf({ isSolved, says, line }: TaskGrade, language: Language): string {
+  return isSolved || line === undefined ? says[language] : `${says[language]}\n${line}`
+}

@@ -1,0 +1,132 @@
+/** Finds the texts in files, folders and zip archives. A file that cannot be read is reported with the reason. */
+
+import { closeSync, fstatSync, lstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs'
+import { join, normalize, sep } from 'node:path'
+import { messageOf, systemCodeOf, wrongUsage } from '../../../cli/command-error.ts'
+import { encodingOf, readAtMost } from '../../../cli/text-file.ts'
+import type { Bilingual, Language } from '../../bilingual.ts'
+import { decodeFileName, isSystemFile } from './file-names.ts'
+import { problems, UnreadableFile } from './problems.ts'
+import { type ByteSource, isZip, type ZipEntry, zipEntriesOf } from './zip.ts'
+
+/** The path of a file in an archive continues the archive's path. */
+export type SubmittedFile = { readonly path: string } & ({ readonly text: string } | { readonly problem: Bilingual })
+
+const TEXT_BYTES_MAX = 1_000_000
+const FILES_MAX = 5000
+/** An archive of the class may hold a student's archive, which may hold another. */
+const ARCHIVE_DEPTH_MAX = 3
+const INNER_ARCHIVE_BYTES_MAX = 64 * 2 ** 20
+/** For all entries of one archive on disk, including those of its inner archives. */
+const INFLATED_BYTES_MAX = 2 ** 30
+
+/** Zip archives that are documents. Their parts are not files that a student has handed in. */
+const DOCUMENT = /\.(docx|xlsx|pptx|hwpx|od[tsp]|pages)$/i
+const OTHER_ARCHIVE = /\.(7z|alz|egg|rar|gz|tgz|bz2|xz)$/i
+
+/** A place on disk. Its bytes are kept, because a name need not be valid UTF-8. */
+interface Place {
+  readonly path: string
+  readonly bytes: Buffer
+}
+
+/** How much more one archive on disk may inflate. */
+interface Budget {
+  bytes: number
+}
+
+/** Yields each file once, and reads it only then. @throws {CommandError} if a given path cannot be read. */
+export function* submittedFiles(paths: readonly string[], language: Language): Generator<SubmittedFile> {
+  let count = 0
+  const seen = new Set<string>()
+  for (const path of paths) {
+    const place = { path, bytes: Buffer.from(path) }
+    for (const file of guarded(path, () => (isFolder(path, language) ? inFolder(place, seen) : onDisk(place, seen)))) {
+      // Stop at once, because a wrong folder may hold millions of files.
+      if (++count > FILES_MAX) throw wrongUsage(problems.tooManyFiles(FILES_MAX)[language])
+      yield file
+    }
+  }
+}
+
+function isFolder(path: string, language: Language): boolean {
+  try {
+    return statSync(path).isDirectory()
+  } catch (error) {
+    if (systemCodeOf(error) === 'ENOENT') throw wrongUsage(problems.missing(path)[language])
+    throw wrongUsage(`${path}: ${problems.systemError(messageOf(error))[language]}`)
+  }
+}
+
+/** Turns a failure to read this path into its problem. */
+function* guarded(path: string, read: () => Iterable<SubmittedFile>): Generator<SubmittedFile> {
+  try {
+    yield* read()
+  } catch (error) {
+    if (error instanceof UnreadableFile) yield { path, problem: error.reason }
+    else if (systemCodeOf(error) !== '') yield { path, problem: problems.systemError(messageOf(error)) }
+    else throw error
+  }
+}
+
+/** Does not follow symbolic links. */
+function* inFolder(folder: Place, seen: Set<string>): Generator<SubmittedFile> {
+  const places = readdirSync(folder.bytes, 'buffer').flatMap((bytes) => {
+    const name = decodeFileName(bytes)
+    if (isSystemFile(name)) return []
+    return { path: join(folder.path, name), bytes: Buffer.concat([folder.bytes, Buffer.from(sep), bytes]) }
+  })
+  for (const place of places.sort((a, b) => a.path.localeCompare(b.path))) {
+    yield* guarded(place.path, () => {
+      const stats = lstatSync(place.bytes)
+      if (stats.isDirectory()) return inFolder(place, seen)
+      return stats.isFile() ? onDisk(place, seen) : []
+    })
+  }
+}
+
+function* onDisk({ path, bytes }: Place, seen: Set<string>): Generator<SubmittedFile> {
+  const key = normalize(bytes.toString('latin1'))
+  if (seen.has(key)) return
+  seen.add(key)
+  // A pipe has no size, and can be read only once.
+  if (!statSync(bytes).isFile()) return yield textOf(path, readAtMost(bytes, TEXT_BYTES_MAX + 1))
+  const file = openSync(bytes, 'r')
+  try {
+    const read = (position: number, length: number): Buffer => {
+      const buffer = Buffer.allocUnsafe(length)
+      return buffer.subarray(0, readSync(file, buffer, 0, length, position))
+    }
+    yield* inSource(path, { size: fstatSync(file).size, read }, { bytes: INFLATED_BYTES_MAX }, 0)
+  } finally {
+    closeSync(file)
+  }
+}
+
+function* inSource(path: string, source: ByteSource, budget: Budget, depth: number): Generator<SubmittedFile> {
+  if (OTHER_ARCHIVE.test(path)) throw new UnreadableFile(problems.otherArchive)
+  if (!isZip(source) || DOCUMENT.test(path)) return yield textOf(path, source.read(0, TEXT_BYTES_MAX + 1))
+  if (depth === ARCHIVE_DEPTH_MAX) throw new UnreadableFile(problems.archiveTooLarge)
+  const entries = zipEntriesOf(source).filter(({ name }) => !name.split('/').some(isSystemFile))
+  if (entries.length === 0) throw new UnreadableFile(problems.noFiles)
+  if (entries.length > FILES_MAX) throw new UnreadableFile(problems.tooManyEntries)
+  for (const entry of entries) {
+    const inner = `${path}/${entry.name}`
+    yield* guarded(inner, () => inSource(inner, inflated(entry, budget), budget, depth + 1))
+  }
+}
+
+function inflated(entry: ZipEntry, budget: Budget): ByteSource {
+  const isArchive = /\.zip$/i.test(entry.name)
+  if (!isArchive && entry.size > TEXT_BYTES_MAX) throw new UnreadableFile(problems.tooLarge(TEXT_BYTES_MAX))
+  if (entry.size > Math.min(INNER_ARCHIVE_BYTES_MAX, budget.bytes)) throw new UnreadableFile(problems.archiveTooLarge)
+  budget.bytes -= entry.size
+  const bytes = entry.read()
+  return { size: bytes.length, read: (position, length) => bytes.subarray(position, position + length) }
+}
+
+/** Attempt lines are ASCII, so they survive being read as UTF-8 from any other single-byte or Korean encoding. */
+function textOf(path: string, bytes: Uint8Array): SubmittedFile {
+  if (bytes.length > TEXT_BYTES_MAX) return { path, problem: problems.tooLarge(TEXT_BYTES_MAX) }
+  return { path, text: new TextDecoder(encodingOf(bytes)).decode(bytes) }
+}

@@ -1,0 +1,122 @@
+/**
+ * The offset maps of all partitions, and the topic at the target in which they are saved. A mirror needs nothing else
+ * to resume. Only acknowledged records enter a map.
+ */
+
+import type { Client } from '../../client/client.ts'
+import type { TopicPartition } from '../../client/topic-partition.ts'
+import { ZERO_UUID } from '../../protocol/uuid.ts'
+import { OffsetMap } from './offset-map.ts'
+import { decodeOffsetSync, encodeOffsetSync, mayBeSameTopics, type Run, type TopicIds } from './records.ts'
+import { StateTopic } from './state-topic.ts'
+import { offsetSyncsTopic } from './topic-names.ts'
+
+/** A partition of the source, with the ids of its topic and of the copy. */
+type Place = TopicPartition & TopicIds
+
+interface Entry {
+  place: Place
+  readonly map: OffsetMap
+  /** The lowest offset of the source that was added since the last save. */
+  unsavedFrom: number
+}
+
+/** An offset sync for this partition number, which no topic has, is a claim: it says that the mirror copies the topic. */
+const CLAIM = -1
+const ALL_SAVED = Number.MAX_SAFE_INTEGER
+
+export class OffsetSyncs {
+  readonly topic: StateTopic
+  readonly #lagMax: number
+  readonly #entries = new Map<string, Entry>()
+  #saving: Promise<void> | undefined
+
+  /** `client` connects to the target of the mirror whose source is named `sourceAlias`. */
+  constructor(client: Client, sourceAlias: string, lagMax: number) {
+    this.topic = new StateTopic(client, offsetSyncsTopic(sourceAlias))
+    this.#lagMax = lagMax
+  }
+
+  /** Reads the offset syncs that were written since the last call. @throws {MirrorError} */
+  load(): Promise<void> {
+    return this.topic.readNew((record) => {
+      const sync = decodeOffsetSync(record)
+      if (sync !== undefined) this.#entryOf(sync).map.add(sync.upstream, sync.downstream, sync.count)
+    })
+  }
+
+  /** Returns undefined if nothing was copied, or if the map belongs to deleted topics with the same names. */
+  mapOf(place: Place): OffsetMap | undefined {
+    const entry = this.#entries.get(keyOf(place))
+    return entry !== undefined && mayBeSameTopics(entry.place, place) ? entry.map : undefined
+  }
+
+  /** Adds records that the target has acknowledged. */
+  add(place: Place, runs: readonly Run[]): void {
+    if (runs.length === 0) return
+    const entry = this.#entryOf(place)
+    for (const { upstream, downstream, count } of runs) entry.map.add(upstream, downstream, count)
+    entry.unsavedFrom = Math.min(entry.unsavedFrom, runs[0]!.upstream)
+  }
+
+  /** Drops a map that is wrong because one of the logs has lost records. The next runs also replace it in the topic. */
+  forget(place: Place): void {
+    this.#entries.delete(keyOf(place))
+  }
+
+  /**
+   * Writes the runs that are new or have grown, after those that an earlier call is still writing.
+   * @throws {MirrorError}; the next call writes them again
+   */
+  save(): Promise<void> {
+    const saving = this.#saveAfter(this.#saving).finally(() => {
+      if (this.#saving === saving) this.#saving = undefined
+    })
+    this.#saving = saving
+    return saving
+  }
+
+  async #saveAfter(earlier: Promise<void> | undefined): Promise<void> {
+    const changed = [...this.#entries.values()].filter(({ unsavedFrom }) => unsavedFrom !== ALL_SAVED)
+    const records = changed.flatMap(({ place, map, unsavedFrom }) => {
+      const unsaved = map.runs.filter(({ upstream, count }) => upstream + count > unsavedFrom)
+      return unsaved.map((run) => encodeOffsetSync({ ...place, ...run }))
+    })
+    const before = changed.map((entry) => [entry, entry.unsavedFrom] as const)
+    for (const entry of changed) entry.unsavedFrom = ALL_SAVED
+    try {
+      await earlier
+      await this.topic.write(records)
+    } catch (error) {
+      for (const [entry, from] of before) entry.unsavedFrom = Math.min(entry.unsavedFrom, from)
+      throw error
+    }
+  }
+
+  /** Whether the mirror has claimed this topic. */
+  isClaimed(topic: string): boolean {
+    return this.#entries.has(keyOf({ topic, partition: CLAIM }))
+  }
+
+  /** Claims the topics, so that a mirror in the other direction does not copy them back. @throws {MirrorError} */
+  async claim(topics: readonly string[]): Promise<void> {
+    const nothing = { partition: CLAIM, upstream: 0, downstream: 0, count: 1, sourceId: ZERO_UUID, targetId: ZERO_UUID }
+    const claims = topics.filter((topic) => !this.isClaimed(topic)).map((topic) => ({ topic, ...nothing }))
+    await this.topic.write(claims.map(encodeOffsetSync))
+    for (const claim of claims) this.#entryOf(claim)
+  }
+
+  #entryOf(place: Place): Entry {
+    const name = keyOf(place)
+    if (this.mapOf(place) === undefined) {
+      this.#entries.set(name, { place, map: new OffsetMap(this.#lagMax), unsavedFrom: ALL_SAVED })
+    }
+    const entry = this.#entries.get(name)!
+    entry.place = place
+    return entry
+  }
+}
+
+function keyOf({ topic, partition }: TopicPartition): string {
+  return `${topic}/${partition}`
+}

@@ -1,0 +1,107 @@
+/**
+ * The records of a changelog that is written without transactions. Keys and values are JSON.
+ *
+ *     key                                value
+ *     ["fence"]                          []
+ *     ["row", epoch, inputOffset, key]   [value], or [] if the row was deleted
+ *     ["checkpoint", epoch, inputOffset] [expectedOffset, checksum]
+ *
+ * The epoch identifies the writer, so no two writes share a key and compaction never replaces a row with a stale or
+ * uncommitted version. A tombstone removes a version when it is no longer needed.
+ */
+
+import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import { decodeUtf8 } from '../../protocol/utf8.ts'
+import { ProcessorError } from './processor-error.ts'
+
+export interface ChangelogRecord {
+  readonly key: string
+  readonly value: string | null
+}
+
+/** A record's key and its offset in the changelog. */
+interface Stored {
+  readonly id: string
+  readonly offset: number
+}
+
+export interface RowVersion extends Stored {
+  readonly kind: 'row'
+  readonly key: string
+  /** Undefined if the row was deleted. */
+  readonly json: string | undefined
+}
+
+export interface Checkpoint extends Stored {
+  readonly kind: 'checkpoint'
+  /** The table includes all input below this offset, and no other. */
+  readonly inputOffset: number
+  readonly expectedOffset: number
+  /** The sum of the changelog offsets of the table's rows, modulo 2^32. */
+  readonly checksum: number
+}
+
+export const fenceRecord: ChangelogRecord = { key: '["fence"]', value: '[]' }
+
+/** `json` is undefined for a deleted row. */
+export function rowRecord(epoch: number, inputOffset: number, key: string, json: string | undefined): ChangelogRecord {
+  return { key: JSON.stringify(['row', epoch, inputOffset, key]), value: `[${json ?? ''}]` }
+}
+
+/** See `Checkpoint` for the fields. */
+export function checkpointRecord(
+  epoch: number,
+  inputOffset: number,
+  expectedOffset: number,
+  checksum: number,
+): ChangelogRecord {
+  return { key: JSON.stringify(['checkpoint', epoch, inputOffset]), value: JSON.stringify([expectedOffset, checksum]) }
+}
+
+/** @throws {ProcessorError} if no processor wrote the record */
+export function decodeChangelogRecord(
+  record: ConsumedRecord,
+): RowVersion | Checkpoint | (Stored & { readonly kind: 'fence' | 'tombstone' }) {
+  const { offset } = record
+  const id = textOf(record.key)
+  if (record.value === null) return { kind: 'tombstone', id, offset }
+  if (id === fenceRecord.key) return { kind: 'fence', id, offset }
+  const [kind, , inputOffset, key] = parseList(id) ?? []
+  const value = parseList(textOf(record.value))
+  if (kind === 'row' && typeof key === 'string' && value !== undefined) {
+    return { kind, id, offset, key, json: JSON.stringify(value[0]) }
+  }
+  const [expectedOffset, checksum] = value ?? []
+  if (kind === 'checkpoint' && isCount(inputOffset) && isCount(expectedOffset) && isCount(checksum)) {
+    return { kind, id, offset, inputOffset, expectedOffset, checksum }
+  }
+  throw foreignRecord(record)
+}
+
+/** The error for a record that this kind of changelog cannot have. */
+export function foreignRecord({ topic, partition, offset }: ConsumedRecord): ProcessorError {
+  return new ProcessorError(
+    'INVALID_CHANGELOG',
+    `offset ${offset} of ${topic}-${partition} is not a changelog record: another program writes to this topic, or the option exactlyOnce was changed. Use another applicationId.`,
+  )
+}
+
+/** Whether the value is a safe integer that is not negative. */
+export function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) >= 0
+}
+
+/** Returns an empty string for null and for invalid UTF-8. */
+export function textOf(bytes: Uint8Array | null): string {
+  return (bytes && decodeUtf8(bytes, 0, bytes.length)) ?? ''
+}
+
+/** Returns undefined unless the text is a JSON array. */
+export function parseList(text: string): readonly unknown[] | undefined {
+  try {
+    const parsed: unknown = JSON.parse(text)
+    return Array.isArray(parsed) ? parsed : undefined
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,78 @@
+/** What a campaign of a user's application has tried and checked, read from its counters. */
+
+import { counted, grouped } from '../../render/figures.ts'
+import { printable } from '../../render/printable.ts'
+import { type ApplicationCount, applicationCounter, checkedCounter, runsCounter } from '../run/counters.ts'
+import { processFaults } from '../swarm/application/profile.ts'
+import type { ChaosReport } from './chaos-report.ts'
+
+type Counts = Pick<ChaosReport, 'coverage'>
+
+/** The counts of one kind, by the name of the check, step or process. */
+export function countsOf({ coverage }: Counts, what: ApplicationCount): ReadonlyMap<string, number> {
+  const prefix = applicationCounter(what, '')
+  return new Map(
+    [...coverage].flatMap(([name, count]) => (name.startsWith(prefix) ? [[name.slice(prefix.length), count]] : [])),
+  )
+}
+
+/** The number of runs in which each `sometimes` check held. */
+export function sometimesCounts(report: Counts): ReadonlyMap<string, number> {
+  const held = countsOf(report, 'held')
+  return new Map([...countsOf(report, 'sometimes').keys()].map((name) => [name, held.get(name) ?? 0]))
+}
+
+/** The number of runs in which each of the user's invariants was checked. */
+export function invariantCounts(report: Counts): ReadonlyMap<string, number> {
+  const names = [...countsOf(report, 'invariant').keys()]
+  return new Map(names.map((name) => [name, report.coverage.get(runsCounter(checkedCounter({ name }))) ?? 0]))
+}
+
+/** The faults of processes that no run had. */
+export function missingFaults({ struck }: Pick<ChaosReport, 'struck'>): readonly string[] {
+  return processFaults.filter((kind) => !struck.has(kind))
+}
+
+/**
+ * Why the result may not hold for the real application. Faults can keep a process idle in some runs, and a handler or a topic
+ * may be needed only after a rare fault, so these are reported only if they concern most runs and all runs.
+ */
+export function warningsOf(report: Pick<ChaosReport, 'coverage' | 'seeds'>): readonly string[] {
+  const { seeds } = report
+  const inRuns = (what: ApplicationCount, runsMin: number) =>
+    [...countsOf(report, what)].flatMap(([clause, runs]) =>
+      runs < runsMin
+        ? []
+        : `in ${seeds === 1 ? 'this run' : `${grouped(runs)} of ${counted(seeds, 'run')}`}, ${clause}`,
+    )
+  return [...inRuns('idle', (seeds + 1) / 2), ...inRuns('unused', seeds), ...countsOf(report, 'warning').keys()].map(
+    printable,
+  )
+}
+
+export function warningLines(report: Pick<ChaosReport, 'coverage' | 'seeds'>): readonly string[] {
+  return warningsOf(report).map((warning) => `WARNING: ${warning}.`)
+}
+
+/** What the application did, and what a pass therefore says nothing about. One sentence per line. */
+export function applicationLines(report: ChaosReport): readonly string[] {
+  const listed = (what: ApplicationCount) =>
+    [...countsOf(report, what)].map(([name, count]) => `${name} ${grouped(count)}`)
+  const [steps, crashes, missing] = [listed('step'), listed('crash'), missingFaults(report)]
+  const sometimes = [...sometimesCounts(report)].map(([name, runs]) =>
+    runs === 0 ? `NEVER HELD: "${name}".` : `"${name}" held in ${grouped(runs)} of ${counted(report.seeds, 'run')}.`,
+  )
+  const unchecked = [...invariantCounts(report)].flatMap(([name, runs]) =>
+    runs === 0 ? `NEVER CHECKED: "${name}".` : [],
+  )
+  const hasEffects = [...countsOf(report, 'step').keys()].some((name) => name.includes(' calls '))
+  return [
+    ...(steps.length === 0 ? [] : [`Steps taken: ${steps.join(', ')}.`]),
+    ...(crashes.length === 0 ? [] : [`Exits with an uncaught error: ${crashes.join(', ')}.`]),
+    ...(report.broken.length > 0 ? [] : [...sometimes, ...unchecked]),
+    ...(report.broken.length > 0 || missing.length === 0 ? [] : [`Faults never injected: ${missing.join(', ')}.`]),
+    ...(hasEffects || report.broken.length > 0
+      ? []
+      : ['No process has called `effect`, so faults could land only around sends and commits.']),
+  ]
+}

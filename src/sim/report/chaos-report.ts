@@ -1,0 +1,65 @@
+/**
+ * The data of a campaign report, from which the terminal output, the JSON and the page are made. The caller fills it
+ * in; reporters never run a simulation.
+ */
+
+import type { Plan } from '../plan/plan.ts'
+import type { RunTallies, SeedDifference, TimelineEntry, Violation } from '../run/verdict.ts'
+import type { ShrinkResult } from '../shrink/shrink.ts'
+
+/** Where and how it was run; part of every report. */
+export interface Provenance {
+  /** The command that reproduces this report. */
+  readonly command: string
+  /** For example `v20.20.2`. */
+  readonly node: string
+  /** Processor model, number of cores, operating system. */
+  readonly machine: string
+}
+
+export interface ChaosReport extends RunTallies {
+  readonly provenance: Provenance
+  /** Null for the correct broker. */
+  readonly mutant: string | null
+  /** The options that must follow a seed to generate the same plan, with a leading space. Default: none. */
+  readonly seedOptions?: string
+  /** The file of the user's application that the campaign has tested. Default: it has tested the broker. */
+  readonly application?: string | undefined
+  /** The first seed. */
+  readonly from: number
+  /** The number of consecutive seeds that were run. */
+  readonly seeds: number
+  readonly twice: boolean
+  /** Whether Ctrl-C ended the campaign early. */
+  readonly wasInterrupted: boolean
+  readonly wallMs: number
+  readonly hash: string
+  /** How many runs had `[from, to)` events. */
+  readonly eventsPerRun: readonly { readonly from: number; readonly to: number; readonly count: number }[]
+  /** The failed seeds, in ascending order. */
+  readonly broken: readonly BrokenSeed[]
+  readonly differences: readonly SeedDifference[]
+  /** The first failure, shrunk. Undefined if no seed failed, or if all failures were crashes of the simulator. */
+  readonly shrunk: ShrunkFailure | undefined
+}
+
+export interface BrokenSeed {
+  readonly seed: number
+  readonly mutant: string | null
+  /** The first violation of the run. */
+  readonly violation: Violation
+  /** The smallest known plan that fails; null if too many seeds failed to keep all plans. */
+  readonly plan: Plan | null
+}
+
+/** The failure that a report explains: the shrunk plan and the result of its run. */
+export interface ShrunkFailure extends ShrinkResult {
+  readonly seed: number
+  readonly violation: Violation
+  readonly timeline: readonly TimelineEntry[]
+  readonly hash: string
+  /** How many of two further runs failed in the same way. */
+  readonly reproduced: number
+  /** The command that replays it. */
+  readonly command: string
+}

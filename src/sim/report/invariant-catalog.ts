@@ -1,0 +1,118 @@
+/**
+ * Everything that a run checks, with the statement that reports show for it. Most entries come from the simulator's table
+ * of invariants. Only the checks that the director and the services make themselves are described here. Anomalies that
+ * clients observe (`lost-write`, …) are described in `src/workloads`.
+ */
+
+import { anomalies } from '../../workloads/checker/anomalies.ts'
+import { oracleAnomalies } from '../../workloads/oracles/oracle-anomalies.ts'
+import { invariantsByArea } from '../invariants/table.ts'
+import { checkpointsFollowRecords } from '../programs/mirror/checkpoints-follow-records.ts'
+import { checkpointsFollowOutput } from '../programs/processors/checkpoints-follow-output.ts'
+import { outputCommitsWithCheckpoint } from '../programs/processors/output-commits-with-checkpoint.ts'
+import { writersAreFenced } from '../programs/registry/writers-are-fenced.ts'
+import { checkedCounter, runsCounter, serviceCounter } from '../run/counters.ts'
+import { countsOf, invariantCounts, sometimesCounts } from './application-counts.ts'
+import type { ChaosReport } from './chaos-report.ts'
+
+interface Entry {
+  readonly area: string
+  readonly name: string
+  readonly statement: string
+  /** The counter of the runs that checked it; undefined if every run does. */
+  readonly counter: string | undefined
+}
+
+export interface CheckedInvariant extends Omit<Entry, 'counter'> {
+  /** The number of runs that checked it. */
+  readonly runs: number
+}
+
+const invariantsOfServices = {
+  'Schema registry': [writersAreFenced],
+  Mirror: [checkpointsFollowRecords],
+  'Stream processors': [checkpointsFollowOutput, outputCommitsWithCheckpoint],
+}
+
+const catalog: readonly Entry[] = [
+  ...Object.entries({ ...invariantsByArea, ...invariantsOfServices }).flatMap(([area, invariants]) =>
+    invariants.map(({ name, statement }) => ({
+      area,
+      name,
+      statement,
+      counter: runsCounter(checkedCounter({ name })),
+    })),
+  ),
+  ...entries('Every run', undefined, {
+    'assertions of the broker hold': 'No assertion in the broker fails.',
+    'the broker does not throw': 'The broker has no unhandled errors.',
+    'time goes on': 'A broker never loops forever.',
+    'L2 everything is answered': 'Once faults are healed, every request completes.',
+    'L8 nothing leaks': 'A broker releases the resources of clients that have disconnected.',
+  }),
+  ...entries('Mirror', serviceCounter('mirror'), {
+    'mirrored records keep their order':
+      'A mirror copies every record unchanged, and none before those that precede it.',
+    'mirrored records do not come back': 'No mirror copies a record back to the cluster that it came from.',
+    'translated offsets skip nothing': 'A group that moves to the other cluster misses no record.',
+    'the mirror catches up': 'Once faults are healed, the target gets all records, settings and group offsets.',
+  }),
+  ...entries('Schema registry', serviceCounter('registry'), {
+    'no id means two schemas': 'A schema id stands for one schema, on every registry instance and forever.',
+    'no incompatible schema is accepted': 'Every version of a subject satisfies its compatibility level.',
+    'acknowledged registrations stay': 'A registered schema keeps its id and version until it is deleted.',
+    'the registry answers': 'Once faults are healed, every registry instance accepts valid changes.',
+  }),
+  ...entries('Stream processors', serviceCounter('processors'), {
+    'a table equals the fold of its log': "Each input record changes a processor's table exactly once, in order.",
+    'output is produced at least once': 'Every result of checkpointed input is in the output.',
+    'output is committed exactly once':
+      'With exactlyOnce, the committed output has each result once, in the order of the input.',
+    'output follows from the input': 'The output holds only correct results, and duplicates can be recognized.',
+  }),
+  ...entries('Services', serviceCounter('services'), {
+    'services do not throw': 'A program beside the cluster has no unhandled errors.',
+  }),
+]
+
+/** Every invariant, or every check of an application, with the number of a campaign's runs that checked it. */
+export function checkedInvariants({
+  coverage,
+  seeds,
+  application,
+}: Pick<ChaosReport, 'coverage' | 'seeds' | 'application'>): readonly CheckedInvariant[] {
+  if (application !== undefined) {
+    const counts = { coverage }
+    const areas = {
+      Always: countsOf(counts, 'always'),
+      Eventually: countsOf(counts, 'eventually'),
+      Sometimes: sometimesCounts(counts),
+      Invariants: invariantCounts(counts),
+    }
+    return Object.entries(areas).flatMap(([area, checks]) =>
+      [...checks].map(([name, runs]) => ({ area, name, statement: name, runs })),
+    )
+  }
+  return catalog.map(({ counter, ...entry }) => {
+    return { ...entry, runs: counter === undefined ? seeds : (coverage.get(counter) ?? 0) }
+  })
+}
+
+/** Returns the statement of an invariant, or undefined for the simulator's internal checks. */
+export function statementOf(name: string): string | undefined {
+  return catalog.find((entry) => entry.name === name)?.statement
+}
+
+/** Returns the definition of an anomaly that clients observe, or undefined if the name is not one. */
+export function noticedByClients(name: string): string | undefined {
+  const known: Readonly<Record<string, { readonly definition: string }>> = { ...anomalies, ...oracleAnomalies }
+  return Object.hasOwn(known, name) ? known[name]!.definition : undefined
+}
+
+function entries(
+  area: string,
+  counter: string | undefined,
+  statements: Readonly<Record<string, string>>,
+): readonly Entry[] {
+  return Object.entries(statements).map(([name, statement]) => ({ area, name, statement, counter }))
+}

@@ -1,0 +1,94 @@
+/**
+ * Explains a failure in at most twelve lines: the invariant, what was observed, the events that led to it, how far the
+ * plan shrank, whether it was reproduced, and the command that replays it.
+ *
+ * The events are selected from the timeline of the shrunk run. The story of a user's application is longer.
+ */
+
+import { counted, instant, shrunkBy } from '../../render/figures.ts'
+import { printable } from '../../render/printable.ts'
+import type { TimelineEntry, Violation } from '../run/verdict.ts'
+import { processEntries, selectProcessEntries } from '../story/process-story.ts'
+import { selectEntries } from '../story/select.ts'
+import { applicationStoryLines, debugCommand, regressionLine } from './application-story.ts'
+import type { ShrunkFailure } from './chaos-report.ts'
+import { noticedByClients, statementOf } from './invariant-catalog.ts'
+
+/** The maximum length of a story. */
+export const STORY_LINES_MAX = 12
+/** The maximum number of timeline entries in a story. */
+const SENTENCES_MAX = 7
+
+/** The story, line by line, without colour. */
+export function storyLines(shrunk: ShrunkFailure): readonly string[] {
+  const { violation, plan, hash, command } = shrunk
+  const ending = [
+    `Shrunk ${shrinkingClause(shrunk)}; ${reproducedClause(shrunk)}${shrunk.reproduced === 2 ? ` with hash ${hash}` : ''}.`,
+    `Replay it: ${command}`,
+  ]
+  if (plan.application !== undefined) {
+    const next = [`Debug it: ${debugCommand(command)}`, `Keep it as a test: ${printable(regressionLine(plan))}`]
+    return [...applicationStoryLines(shrunk), ...ending, ...next]
+  }
+  const who = plan.mutant === null ? 'the correct broker' : `the mutant ${plan.mutant}`
+  const sentences = storyEntries(shrunk).map(({ atUs, who: actor, what }) => `  ${instant(atUs)}  ${actor}: ${what}`)
+  return [
+    `${headline(violation)}: ${asClause(whatIsWrong(violation))}`,
+    `  Observed: ${violation.message} (${violation.invariant})`,
+    `Seed ${shrunk.seed} of ${who}, shrunk to ${shrunk.isMinimal ? 'the smallest' : 'a smaller'} plan that fails:`,
+    ...sentences,
+    ...ending,
+  ]
+}
+
+/** Describes the violated invariant, or the anomaly that clients observed. */
+export function whatIsWrong({ invariant }: Pick<Violation, 'invariant'>): string {
+  return statementOf(invariant) ?? noticedByClients(invariant) ?? invariant
+}
+
+/** A headline for a violation. */
+export function violationHeadline(violation: Pick<Violation, 'kind' | 'invariant'>): string {
+  const broken = violation.kind === 'liveness' ? 'No progress' : 'Invariant violated'
+  return `${broken}: ${asClause(whatIsWrong(violation)).replace(/\.$/, '')}`
+}
+
+/** Turns a message into a complete sentence. */
+export function sentence(text: string): string {
+  // A name stays in lower case: `orders-0: …`.
+  const start = /^[a-z]+ /.test(text) ? text.slice(0, 1).toUpperCase() + text.slice(1) : text
+  return /[.!?]$/.test(start) ? start : `${start}.`
+}
+
+/** Lowers the first letter of a sentence, for use after a colon. */
+export function asClause(text: string): string {
+  return text.slice(0, 1).toLowerCase() + text.slice(1)
+}
+
+/** `34 faults → 1 (61 runs, minimal)`. */
+export function shrinkingClause({ before, after, runs, isMinimal }: ShrunkFailure): string {
+  const bound = isMinimal ? 'minimal' : 'stopped early'
+  return `${shrunkBy(before, after)} (${counted(runs, 'run')}, ${bound})`
+}
+
+export function reproducedClause({ reproduced }: ShrunkFailure): string {
+  return reproduced === 2
+    ? 'reproduced twice'
+    : `NOT reproduced: ${reproduced} of 2 further runs failed in the same way`
+}
+
+function headline({ kind }: Violation): string {
+  if (kind === 'liveness') return 'NO PROGRESS'
+  return kind === 'simulator' ? 'SIMULATOR BUG' : 'INVARIANT VIOLATED'
+}
+
+/** Returns the entries of the timeline that a story shows, in their order. */
+export function storyEntries({
+  timeline,
+  violation,
+  plan,
+}: Pick<ShrunkFailure, 'timeline' | 'violation'> & {
+  readonly plan?: ShrunkFailure['plan']
+}): readonly TimelineEntry[] {
+  if (plan?.application !== undefined) return selectProcessEntries(processEntries(timeline, violation))
+  return selectEntries(timeline, violation, SENTENCES_MAX)
+}

@@ -1,0 +1,84 @@
+/**
+ * Tests an application under faults. Start here.
+ *
+ * It searches for actions and faults under which the test's check fails or the application does not recover (`search/search.ts`), or it
+ * runs the steps that the test gives. A failure is thrown with its steps. A pass reports what was tried.
+ */
+
+import fc from 'fast-check'
+import type { Cluster } from '../../cluster/cluster.ts'
+import { ClusterError } from '../../cluster/cluster-error.ts'
+import { nativeMonotonicMs } from '../../real/native-timers.ts'
+import { type FaultReport, faultReport, printReport, Tally } from './fault-report.ts'
+import { type AnyFaultTest, checkTest, type FaultTest } from './fault-test.ts'
+import type { Fault } from './faults/cluster-faults.ts'
+import { isProcessFault, isSignalFault } from './faults/process-faults.ts'
+import { type GeneratedRun, Runner } from './run/runner.ts'
+import { isFault, type RunStep } from './run/steps.ts'
+import { errorOf, REPEATS } from './search/counterexample.ts'
+import { Search } from './search/search.ts'
+
+/** Given steps are not repeated after a failure that took longer than this, in ms, so that the test can report in time. */
+const SLOW_RUN_MS = 5000
+
+/** Resolves if no run fails. @throws {Error} with the fewest steps that fail; its `cause` is what `check` threw */
+export function assertUnderFaults<App = Cluster, Act = number>(test: AnyFaultTest<App, Act>): Promise<void> {
+  const lacksStart = test?.command !== undefined && test.start === undefined
+  return runTest((lacksStart ? { ...test, start: (cluster: Cluster) => cluster } : test) as FaultTest<App, Act>)
+}
+
+async function runTest<App, Act>(test: FaultTest<App, Act>): Promise<void> {
+  checkTest(test)
+  const outcome = test.steps === undefined ? await new Search(test).run() : await runGiven(test, test.steps)
+  if ('steps' in outcome) throw errorOf(outcome)
+  const { onReport = printReport } = test
+  onReport(outcome)
+}
+
+async function runGiven<App, Act>(test: FaultTest<App, Act>, steps: readonly RunStep<Act>[]): Promise<FaultReport> {
+  const startMs = nativeMonotonicMs()
+  const runner = new Runner(test, test.seed ?? 0)
+  const runs: GeneratedRun<Act>[] = []
+  const tally = new Tally()
+  const isDecided = (): boolean => runs.some(({ failure, tookMs }) => failure !== undefined && tookMs > SLOW_RUN_MS)
+  while (runs.length < REPEATS && !isDecided()) runs.push(await runner.runSteps(steps))
+  const failed = runs.filter(({ failure }) => failure !== undefined)
+  if (failed.length > 0) {
+    const { failure, processes } = failed[0]!
+    throw errorOf({ steps, cause: failure!.cause, processes, repeats: runs.length, failures: failed.length })
+  }
+  for (const [index, step] of steps.entries()) {
+    const hasFired = runs.some((run) => run.effective.has(run.steps[index]!))
+    if (isFault(step) && !hasFired) throw neverFired(step, index, runs[0]!)
+  }
+  for (const run of runs) tally.add(run)
+  return faultReport({ ...tally.totals, warnings: [], untested: [], tookMs: Math.round(nativeMonotonicMs() - startMs) })
+}
+
+function neverFired<Act>(fault: Fault, index: number, { steps, requests, processes }: GeneratedRun<Act>): ClusterError {
+  const before = requests[steps.slice(0, index).filter((step) => 'act' in step).length] ?? {}
+  const counts = Object.entries(requests.at(-1) ?? {})
+  const sent = counts.filter(([api, count]) => count > (before[api as keyof typeof before] ?? 0)).map(([api]) => api)
+  const api = awaitedApi(fault)
+  const why =
+    api !== undefined
+      ? `It waits for a ${api} request, and after this step the application sent ${sent.join(', ') || 'nothing'}. ` +
+        'Put it before an action that sends the request, and let the action wait until the application has done so.'
+      : needOf(fault, processes)
+  const step = `Step ${index + 1}, ${fc.stringify(fault)}, took effect in none of ${REPEATS} runs`
+  return new ClusterError(`${step}, so the test shows nothing about it. ${why}`)
+}
+
+function awaitedApi(fault: Fault): string | undefined {
+  if (isProcessFault(fault)) return isSignalFault(fault) ? (fault.before ?? fault.after) : undefined
+  return 'api' in fault ? fault.api : undefined
+}
+
+function needOf(fault: Fault, processes: readonly string[]): string {
+  if (fault.fault === 'second-instance')
+    return ['The new process must start beside the others; env can give it a port of its own.', ...processes].join('\n')
+  if (fault.fault === 'preferred-election')
+    return 'It needs an earlier fault that moves a leadership, such as move-leader.'
+  if (isProcessFault(fault)) return ['The process was not running.', ...processes].join('\n')
+  return 'It needs an existing topic or consumer group with more than one replica.'
+}

@@ -1,0 +1,89 @@
+/** What a test that passed has tried, as data and as text. A pass means only as much as this report says. */
+
+import type { ApiName } from '../../cluster/client-requests.ts'
+import type { Fault, FaultKind } from './faults/cluster-faults.ts'
+import type { RunResult } from './run/run-steps.ts'
+
+/** How far one phase of the search got. */
+export interface PhaseReport {
+  readonly runs: number
+  readonly planned: number
+}
+
+export interface FaultReport {
+  /** False if something that was planned was not tried. `warnings` says what. */
+  readonly isComplete: boolean
+  readonly warnings: readonly string[]
+  /** All runs, including the first one without faults. */
+  readonly runs: number
+  /** Absent if the test has `steps`. `processes` is present if it has `command`. */
+  readonly phases?: Readonly<Record<'requests' | 'brokers' | 'random', PhaseReport>> & {
+    readonly processes?: PhaseReport
+  }
+  readonly acts: { readonly done: number; readonly failed: number }
+  /** How many faults of each kind took effect. */
+  readonly faults: Readonly<Partial<Record<FaultKind, number>>>
+  /** The APIs of which at least one request was affected. */
+  readonly apis: readonly ApiName[]
+  /** What lay outside the search, such as APIs that no fault affected. */
+  readonly untested: readonly string[]
+  readonly seed?: number
+  readonly tookMs: number
+  /** The report as it is printed. */
+  readonly text: string
+}
+
+/** Adds up the runs of a test. */
+export class Tally {
+  #runs = 0
+  readonly #acts = { done: 0, failed: 0 }
+  readonly #faults: Partial<Record<FaultKind, number>> = {}
+  readonly #apis = new Set<ApiName>()
+
+  add({ acts, injected }: RunResult<unknown>): void {
+    this.#runs++
+    this.#acts.done += acts.done.length
+    this.#acts.failed += acts.failed.length
+    for (const fault of injected) this.#count(fault)
+  }
+
+  get totals(): Pick<FaultReport, 'runs' | 'acts' | 'faults' | 'apis'> {
+    return { runs: this.#runs, acts: { ...this.#acts }, faults: { ...this.#faults }, apis: [...this.#apis] }
+  }
+
+  #count(fault: Fault): void {
+    this.#faults[fault.fault] = (this.#faults[fault.fault] ?? 0) + 1
+    if ('api' in fault) this.#apis.add(fault.api)
+  }
+}
+
+/** Completes a report with its verdict and its text. */
+export function faultReport(facts: Omit<FaultReport, 'isComplete' | 'text'>): FaultReport {
+  const { warnings, runs, phases, acts, faults, apis, untested, seed, tookMs } = facts
+  const isComplete = warnings.length === 0
+  const verdict = isComplete ? 'passed' : 'passed, but THE SEARCH IS INCOMPLETE'
+  const scope = seed === undefined ? 'of the given steps' : `with seed ${seed}`
+  const counts = Object.entries(faults).map(([kind, count]) => `${count} ${kind}`)
+  const lines = [
+    `assertUnderFaults ${verdict}: ${runs} runs ${scope} in ${(tookMs / 1000).toFixed(1)} s`,
+    ...warnings.map((warning) => `WARNING: ${warning}`),
+    ...(phases === undefined ? [] : [`runs: 1 without faults, ${phasesText(phases)}`]),
+    `actions: ${acts.done} succeeded, ${acts.failed} failed`,
+    `faults injected: ${counts.join(', ') || 'none'}`,
+    ...(apis.length === 0 ? [] : [`requests affected: ${apis.join(', ')}`]),
+    ...(untested.length === 0 ? [] : [`not tested: ${untested.join('; ')}`]),
+  ]
+  return { ...facts, isComplete, text: lines.join('\n  ') }
+}
+
+/** Prints through `console`, so that test frameworks show the report with its test. */
+export function printReport({ isComplete, text }: FaultReport): void {
+  // biome-ignore lint/suspicious/noConsole: see above.
+  console[isComplete ? 'log' : 'warn'](text)
+}
+
+function phasesText({ processes, requests, brokers, random }: NonNullable<FaultReport['phases']>): string {
+  const count = ({ runs, planned }: PhaseReport): string => (runs < planned ? `${runs} of ${planned}` : `${runs}`)
+  const ofProcesses = processes === undefined ? '' : `${count(processes)} with one process fault, `
+  return `${ofProcesses}${count(requests)} with one request fault, ${count(brokers)} with one broker fault, ${count(random)} random`
+}

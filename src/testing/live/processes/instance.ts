@@ -1,0 +1,268 @@
+/**
+ * One process of the application across its restarts, and the signals that faults send to it.
+ *
+ * A group would wait for a dead or frozen member until its session expires, by default after 45 s. The test knows that the
+ * member sends no more heartbeats, so it removes the member at once. A static member is kept for its restart, as in Kafka.
+ */
+
+import { checkTexts } from '../../../cluster/checked-fields.ts'
+import type { Cluster } from '../../../cluster/cluster.ts'
+import { ClusterError } from '../../../cluster/cluster-error.ts'
+import { endpointOf } from '../../../cluster/endpoint.ts'
+import { removeMember } from '../../../cluster/faults/operator.ts'
+import { nativeMonotonicMs } from '../../../real/native-timers.ts'
+import { becomesTrue, endsWithin, pause } from '../polling.ts'
+import type { CommandSettings, ProcessContext } from './command.ts'
+import { Incarnation } from './incarnation.ts'
+import { Traffic } from './traffic.ts'
+
+/** What an instance needs once its cluster runs. */
+export interface Surroundings<App> {
+  readonly cluster: Cluster
+  readonly app: App
+}
+
+/** The delay before a process that exited by itself is restarted, in ms, and how often that happens in a run. */
+const BACKOFF_MS = 100
+const RESTARTS_MAX = 50
+/** How long a restart waits for the removal of the old members, in ms. Their coordinator may be down. */
+const REMOVAL_MS_MAX = 1000
+/** How many incarnations a report describes. */
+const REPORTED_MAX = 3
+
+export class Instance<App> {
+  readonly number: number
+  /** The name of the brokers' listener for this process. */
+  readonly listener: string
+  readonly traffic = new Traffic()
+  readonly #command: CommandSettings<App>
+  readonly #surroundings: () => Surroundings<App>
+  /** The last incarnations, the current one last. */
+  readonly #incarnations: Incarnation[] = []
+  #starts = 0
+  #restarts = 0
+  /** Whether a process runs or is about to be restarted. */
+  #isWanted = false
+  /** Whether a fault is in progress. */
+  #isBusy = false
+  #isClosed = false
+  /** What kept a restart from happening. */
+  #failure: { readonly cause: unknown } | undefined
+
+  constructor(number: number, command: CommandSettings<App>, surroundings: () => Surroundings<App>) {
+    this.number = number
+    this.listener = `PROCESS${number}`
+    this.#command = command
+    this.#surroundings = surroundings
+  }
+
+  /** Whether a fault can hit it now. */
+  get isExposed(): boolean {
+    return this.#isWanted && !this.#isBusy && this.#current.exit === undefined
+  }
+
+  get isBusy(): boolean {
+    return this.#isBusy
+  }
+
+  get report(): readonly string[] {
+    const earlier = this.#starts - this.#incarnations.length
+    return [
+      ...(earlier === 0 ? [] : [`process ${this.number} was started ${this.#starts} times; these are the last ones`]),
+      ...this.#incarnations.flatMap(({ report }) => report),
+      ...(this.#restarts > RESTARTS_MAX ? [`process ${this.number} was given up after ${RESTARTS_MAX} restarts`] : []),
+    ]
+  }
+
+  /** Starts the process for the first time. Returns what went wrong if it does not become ready. */
+  async start(): Promise<string | undefined> {
+    const first = this.#spawn()
+    const { readyWithinMs, ready } = this.#command
+    await becomesTrue(readyWithinMs, async () => (await this.#isReady(first)) || first.exit !== undefined)
+    if (first.isReady) return undefined
+    if (first.exit?.kind === 'unstarted') return 'could not be started'
+    if (first.exit !== undefined) return 'ended before it was ready'
+    const connect =
+      'It sent no request to the addresses in KAFKA_BOOTSTRAP_SERVERS. If it connects only on demand, set ready.'
+    const why =
+      ready !== undefined
+        ? 'Its option ready was not met.'
+        : this.traffic.hasSent
+          ? 'It was still joining its group.'
+          : connect
+    return `was not ready within ${readyWithinMs} ms (readyWithinMs). ${why}`
+  }
+
+  /** Waits until no fault is in progress, and the process is ready or stays down. Returns false if that takes too long. */
+  async whenSteady(): Promise<boolean> {
+    const { readyWithinMs, stopWithinMs } = this.#command
+    const isSteady = async () =>
+      !this.#isBusy && (!this.#isWanted || (this.isExposed && (await this.#isReady(this.#current))))
+    const hasSettled = await becomesTrue(readyWithinMs + stopWithinMs, isSteady)
+    if (this.#failure !== undefined) throw this.#failure.cause
+    return hasSettled
+  }
+
+  /** Sends SIGKILL before it returns, and restarts the process later. `when` describes the moment for the report. */
+  kill(when: string, whileDown: () => Promise<unknown>): void {
+    const current = this.#current
+    current.endedBy = `was killed (SIGKILL)${when}`
+    current.group.kill()
+    this.#during(() => this.#restartAfter(current, whileDown))
+  }
+
+  /** The same with SIGTERM. */
+  terminate(when: string, whileDown: () => Promise<unknown>): void {
+    const current = this.#current
+    const stopping = this.#terminate(current, when)
+    this.#during(() => stopping.then(() => this.#restartAfter(current, whileDown)))
+  }
+
+  /** Sends SIGSTOP before it returns, expires the process's sessions, and sends SIGCONT after `whilePaused`. */
+  freeze(when: string, whilePaused: () => Promise<unknown>): void {
+    const current = this.#current
+    current.group.signal('SIGSTOP')
+    current.note(`paused (SIGSTOP)${when}`)
+    this.#during(async () => {
+      const startMs = nativeMonotonicMs()
+      await this.#expireSessions({ keepsStatic: false })
+      await whilePaused()
+      current.note(
+        `resumed (SIGCONT) after ${Math.round(nativeMonotonicMs() - startMs)} ms, without its group sessions`,
+      )
+      current.group.signal('SIGCONT')
+    })
+  }
+
+  /** Starts a process that is terminated after `whileRunning`, and is not restarted then. Returns the result of `start`. */
+  runFor(whileRunning: (ready: Promise<unknown>) => Promise<unknown>): Promise<string | undefined> {
+    const ready = this.start()
+    this.#during(async () => {
+      await whileRunning(ready)
+      this.#isWanted = false
+      await this.#terminate(this.#current, ' at the end of the fault second-instance')
+      await this.#expireSessions({ keepsStatic: false })
+    })
+    return ready
+  }
+
+  note(text: string): void {
+    this.#current.note(text)
+  }
+
+  /** Kills the process permanently, and resolves when it is gone. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#isWanted = false
+    for (const { group } of this.#incarnations) group.kill()
+    await Promise.all(this.#incarnations.map(({ group }) => group.ended))
+  }
+
+  get #current(): Incarnation {
+    return this.#incarnations.at(-1)!
+  }
+
+  get #context(): ProcessContext<App> {
+    const { cluster, app } = this.#surroundings()
+    const bootstrap = cluster.brokers.map((broker) => endpointOf(broker.addressAt(this.listener)!)).join(',')
+    return { instance: this.number, bootstrap, app }
+  }
+
+  #spawn(): Incarnation {
+    if (this.#isClosed) throw new ClusterError('the run has ended')
+    const { argv, cwd, env, ready } = this.#command
+    const context = this.#context
+    const { bootstrap } = context
+    const fill = (text: string): string => text.replaceAll('{bootstrap}', bootstrap)
+    const own = typeof env === 'function' ? env(context) : env
+    checkTexts(own, 'env in command')
+    const variables = {
+      ...process.env,
+      // Python would otherwise lose the last lines of its output in a kill.
+      PYTHONUNBUFFERED: '1',
+      KAFKA_BOOTSTRAP_SERVERS: bootstrap,
+      KAFKA_BROKERS: bootstrap,
+      SAMSA_INSTANCE: String(this.number),
+      ...Object.fromEntries(Object.entries(own).map(([name, value]) => [name, fill(value)])),
+    }
+    const name = `process ${this.number}${this.#starts === 0 ? '' : ` (restart ${this.#starts})`}`
+    const launch = { argv: argv.map(fill), cwd, env: variables }
+    const incarnation = new Incarnation(name, launch, typeof ready === 'function' ? undefined : ready)
+    this.#starts++
+    this.#isWanted = true
+    this.traffic.restarted()
+    if (this.#incarnations.push(incarnation) > REPORTED_MAX) this.#incarnations.shift()
+    this.#watch(incarnation.group.ended.then(() => this.#exited(incarnation)))
+    return incarnation
+  }
+
+  /** Applies the restart policy, unless a fault has ended the process. */
+  async #exited(incarnation: Incarnation): Promise<void> {
+    if (incarnation.endedBy !== undefined || !this.#isWanted) return
+    const { restart } = this.#command
+    const isRestarted = restart === 'always' || (restart === 'on-failure' && !incarnation.hasSucceeded)
+    const hasNeverRun = this.#starts === 1 && !(await this.#isReady(incarnation))
+    if (!isRestarted || hasNeverRun || ++this.#restarts > RESTARTS_MAX) {
+      this.#isWanted = false
+      return this.#expireSessions({ keepsStatic: false })
+    }
+    await this.#restartAfter(incarnation, () => pause(BACKOFF_MS))
+  }
+
+  async #restartAfter(previous: Incarnation, whileDown: () => Promise<unknown>): Promise<void> {
+    await previous.group.ended
+    await Promise.all([this.#expireSessions({ keepsStatic: true }), whileDown()])
+    if (this.#isWanted && this.#current === previous) this.#spawn()
+  }
+
+  async #terminate(incarnation: Incarnation, when: string): Promise<void> {
+    const { group } = incarnation
+    const { stopWithinMs } = this.#command
+    if (incarnation.exit !== undefined) return
+    incarnation.endedBy = `got SIGTERM${when}`
+    group.signal('SIGTERM')
+    if (await endsWithin(stopWithinMs, group.ended)) return
+    incarnation.endedBy += `, and SIGKILL ${stopWithinMs} ms later (stopWithinMs)`
+    group.kill()
+    await group.ended
+  }
+
+  async #expireSessions({ keepsStatic }: { readonly keepsStatic: boolean }): Promise<void> {
+    if (this.#isClosed) return
+    const members = this.traffic.takeMembers().filter(({ instanceId }) => !keepsStatic || instanceId === null)
+    const { cluster } = this.#surroundings()
+    await endsWithin(REMOVAL_MS_MAX, Promise.all(members.map((member) => removeMember(cluster, member))))
+  }
+
+  async #isReady(incarnation: Incarnation): Promise<boolean> {
+    const { ready, readyWithinMs } = this.#command
+    if (incarnation.isReady) return true
+    if (typeof ready !== 'function') {
+      incarnation.isReady = ready === undefined ? this.traffic.looksReady : incarnation.hasMatched
+      return incarnation.isReady
+    }
+    const probe = async (): Promise<void> => {
+      if (await ready(this.#context)) incarnation.isReady = true
+    }
+    // A probe usually throws until the process listens.
+    await endsWithin(readyWithinMs, probe())
+    return incarnation.isReady
+  }
+
+  #during(fault: () => Promise<void>): void {
+    this.#isBusy = true
+    this.#watch(
+      fault().finally(() => {
+        this.#isBusy = false
+      }),
+    )
+  }
+
+  /** `whenSteady` reports a failure of work in the background. */
+  #watch(work: Promise<void>): void {
+    work.catch((cause: unknown) => {
+      this.#failure ??= { cause }
+      this.#isWanted = false
+    })
+  }
+}

@@ -1,0 +1,188 @@
+/**
+ * The child processes of one run, and their faults. Start here.
+ *
+ * Each process connects to a listener of its own, so the cluster knows who sent a request. A fault can therefore wait for a
+ * request, and signal its sender before the broker executes the request or before it responds.
+ */
+
+import type { InterceptedRequest, Interception } from '../../../broker/handlers/interceptor.ts'
+import type { Cluster } from '../../../cluster/cluster.ts'
+import { ClusterError } from '../../../cluster/cluster-error.ts'
+import { createOffsetsTopic } from '../../../cluster/faults/operator.ts'
+import type { Tap } from '../../../cluster/start-cluster.ts'
+import { nativeMonotonicMs } from '../../../real/native-timers.ts'
+import { isSignalFault, type ProcessFault, type SignalFault } from '../faults/process-faults.ts'
+import { becomesTrue } from '../polling.ts'
+import type { CommandSettings } from './command.ts'
+import { Instance, type Surroundings } from './instance.ts'
+
+/** The command does not work even before any fault, so there is nothing to search or shrink. */
+export class CommandFailed extends ClusterError {}
+
+/** A fault that waits for a request. */
+interface Armed {
+  readonly fault: SignalFault
+  /** How many matching requests are still to come, including the one that it waits for. */
+  remaining: number
+}
+
+/** The processes are quiet when they have not produced or committed for this many ms. */
+const QUIET_MS = 150
+/** How long a run waits for that, in ms. An application may never stop writing. */
+const QUIET_WITHIN_MS = 2000
+
+export class Processes<App> {
+  /** The taps for the cluster, by listener. */
+  readonly taps: ReadonlyMap<string, Tap>
+  readonly #command: CommandSettings<App>
+  readonly #regular: readonly Instance<App>[]
+  /** The process of `second-instance`. */
+  readonly #extra: Instance<App>
+  readonly #injected: ProcessFault[] = []
+  #armed: Armed[] = []
+  #surroundings: Surroundings<App> | undefined
+  /** Counts the calls of `settle`. A lasting fault ends early when this changes. */
+  #settlings = 0
+  #lastWriteMs = 0
+
+  constructor(command: CommandSettings<App>) {
+    this.#command = command
+    const instanceOf = (number: number) => new Instance(number, command, () => this.#surroundings!)
+    this.#regular = Array.from({ length: command.count }, (_, index) => instanceOf(index + 1))
+    this.#extra = instanceOf(command.count + 1)
+    this.taps = new Map(this.#all.map((each) => [each.listener, (request, broker) => this.#see(each, request, broker)]))
+  }
+
+  /** The faults that have taken effect. */
+  get injected(): readonly ProcessFault[] {
+    return this.#injected
+  }
+
+  /** How each process ended, and its last lines of output. */
+  get report(): readonly string[] {
+    return this.#all.flatMap(({ report }) => report)
+  }
+
+  /** Resolves when every process is ready. @throws {CommandFailed} */
+  async start(cluster: Cluster, app: App): Promise<void> {
+    this.#surroundings = { cluster, app }
+    await createOffsetsTopic(cluster)
+    await Promise.all(
+      this.#regular.map(async (instance) => {
+        const problem = await instance.start()
+        if (problem === undefined) return
+        throw new CommandFailed([`the command ${this.#command.text} ${problem}`, ...instance.report].join('\n'))
+      }),
+    )
+  }
+
+  /** Injects a fault, or arms it if it waits for a request. Resolves when the next step may begin. */
+  async strike(fault: ProcessFault): Promise<void> {
+    if (fault.fault === 'second-instance') return this.#double(fault)
+    if (isSignalFault(fault) && (fault.before ?? fault.after) !== undefined) {
+      this.#armed.push({ fault, remaining: fault.nth ?? 1 })
+      return
+    }
+    const instance = this.#regular[(fault.process ?? 1) - 1]!
+    await instance.whenSteady()
+    if (!instance.isExposed) return
+    if (isSignalFault(fault)) return this.#signal(instance, fault, '')
+    this.#injected.push(fault)
+    if (fault.fault === 'reset-connections') {
+      instance.traffic.resetConnections()
+      instance.note('its connections are reset')
+    } else {
+      instance.traffic.cut(fault.broker, fault.forMs)
+      instance.note(`cannot reach broker ${fault.broker} for ${fault.forMs} ms`)
+    }
+  }
+
+  /** Disarms the faults that still wait, and ends the lasting ones early. */
+  endFaults(): void {
+    this.#armed = []
+    this.#settlings++
+    for (const { traffic } of this.#all) traffic.heal()
+  }
+
+  /** Waits until every process is ready again and has finished its work. @throws {ClusterError} if one does not get ready */
+  async whenSettled(): Promise<void> {
+    for (const instance of [this.#extra, ...this.#regular]) {
+      if (await instance.whenSteady()) continue
+      const { readyWithinMs } = this.#command
+      throw new ClusterError(
+        `process ${instance.number} was not ready ${readyWithinMs} ms after the last fault (readyWithinMs)`,
+      )
+    }
+    if (this.#injected.length > 0) await this.whenQuiet()
+  }
+
+  /** Gives the processes a moment to finish their work, because an action may end before its last request. */
+  async whenQuiet(): Promise<void> {
+    const startMs = nativeMonotonicMs()
+    await becomesTrue(QUIET_WITHIN_MS, () => nativeMonotonicMs() - Math.max(startMs, this.#lastWriteMs) > QUIET_MS)
+  }
+
+  /** Kills every process, and resolves when all are gone. */
+  async close(): Promise<void> {
+    this.endFaults()
+    await Promise.all(this.#all.map((instance) => instance.close()))
+  }
+
+  get #all(): readonly Instance<App>[] {
+    return [...this.#regular, this.#extra]
+  }
+
+  #see(instance: Instance<App>, request: InterceptedRequest, broker: number): Interception | undefined {
+    const dropped = instance.traffic.see(request, broker)
+    if (dropped !== undefined) return dropped
+    const api = request.api.name
+    if (api === 'Produce' || api === 'OffsetCommit' || api === 'EndTxn') this.#lastWriteMs = nativeMonotonicMs()
+    if (this.#armed.length === 0 || !instance.isExposed) return undefined
+    const fired = this.#trigger(instance, 'before', api)
+    // A request that has not left a killed process is lost with it.
+    if (fired?.fault === 'process-kill') return { carriedOut: false, answer: 'close', delayUs: 0 }
+    const isAwaited = this.#armed.some(({ fault }) => fault.after === api)
+    if (!isAwaited) return undefined
+    return { carriedOut: true, answer: undefined, delayUs: 0, onAnswer: () => this.#trigger(instance, 'after', api) }
+  }
+
+  /** Counts a request for the faults that wait for it. Injects and returns the oldest one whose request has come. */
+  #trigger(instance: Instance<App>, moment: 'before' | 'after', api: string): SignalFault | undefined {
+    if (!instance.isExposed) return undefined
+    const waiting = this.#armed.filter(
+      ({ fault }) => fault[moment] === api && (fault.process ?? instance.number) === instance.number,
+    )
+    for (const armed of waiting) armed.remaining--
+    const due = waiting.find(({ remaining }) => remaining <= 0)
+    if (due === undefined) return undefined
+    this.#armed = this.#armed.filter((armed) => armed !== due)
+    const when =
+      moment === 'before'
+        ? `before the broker executed its ${api} request`
+        : `after the broker executed its ${api} request, before the response`
+    this.#signal(instance, due.fault, ` ${when}`)
+    return due.fault
+  }
+
+  #signal(instance: Instance<App>, fault: SignalFault, when: string): void {
+    this.#injected.push(fault)
+    if (fault.fault === 'pause') instance.freeze(when, this.#lasting(fault.forMs))
+    else if (fault.fault === 'process-kill') instance.kill(when, this.#lasting(fault.downMs ?? 0))
+    else instance.terminate(when, this.#lasting(fault.downMs ?? 0))
+  }
+
+  /** The next step waits for the new process, because it would otherwise be over before that has joined its group. */
+  async #double(fault: Extract<ProcessFault, { fault: 'second-instance' }>): Promise<void> {
+    if (this.#extra.isBusy) return
+    const lasting = this.#lasting(fault.forMs)
+    const problem = await this.#extra.runFor((ready) => ready.then(lasting))
+    // A process that fails at once, for example because its port is taken, has tested nothing.
+    if (problem === undefined || this.#extra.traffic.hasSent) this.#injected.push(fault)
+  }
+
+  /** Returns a wait of `ms`, which ends early if the faults are ended from now on. */
+  #lasting(ms: number): () => Promise<unknown> {
+    const settlings = this.#settlings
+    return async () => ms === 0 || becomesTrue(ms, () => this.#settlings !== settlings)
+  }
+}

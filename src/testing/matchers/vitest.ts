@@ -1,0 +1,16 @@
+/**
+ * `import 'samsa/vitest'` adds the matchers for clusters and simulated runs, with their types. Import it in the test
+ * file, or list it in vitest's `setupFiles`.
+ */
+
+import { expect } from 'vitest'
+import { type SamsaMatchers, samsaMatchers } from './matchers.ts'
+
+export type { ExpectedContent, ExpectedRecord } from '../../cluster/expected-record.ts'
+export type { SamsaMatchers } from './matchers.ts'
+
+declare module 'vitest' {
+  interface Matchers<T> extends SamsaMatchers<T> {}
+}
+
+expect.extend(samsaMatchers)

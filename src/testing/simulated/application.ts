@@ -1,0 +1,123 @@
+/** A user's application, loaded into this thread, and ready to run plans. */
+
+import { statSync } from 'node:fs'
+import { url as inspectorUrl } from 'node:inspector'
+import { resolve } from 'node:path'
+import type { Host } from '../../sim/loop/host.ts'
+import { APPLICATION, type Plan, RUN_OPERATION } from '../../sim/plan/plan.ts'
+import type { Program } from '../../sim/programs/program.ts'
+import { applicationCounter } from '../../sim/run/counters.ts'
+import { type SimulateOptions, simulate } from '../../sim/run/simulate.ts'
+import type { RunResult } from '../../sim/run/verdict.ts'
+import { ApplicationError } from './application-error.ts'
+import { ApplicationCode } from './code/application-code.ts'
+import { bundle } from './code/bundle.ts'
+import { Globals } from './code/globals.ts'
+import type { Simulation } from './definition.ts'
+import { BuiltIns } from './limits/built-ins.ts'
+import { Observations } from './limits/observations.ts'
+import { Warnings } from './limits/warnings.ts'
+import { loadDefinition, type RunScope } from './run/load-definition.ts'
+import { RunningApplication } from './run/running-application.ts'
+import { installSandboxes } from './sandbox/install.ts'
+
+/** The result of a run, and the application as it was at the end. */
+export interface ApplicationRun {
+  readonly result: RunResult
+  readonly running: RunningApplication
+  readonly warnings: Warnings
+}
+
+export interface ApplicationOptions extends SimulateOptions {
+  /** Keep the `observations` of the run. Default: no. */
+  readonly observe?: boolean
+}
+
+/** Enough to reach the user's code through the frames of a client. It is the same in every run, because code can read it. */
+const STACK_FRAMES = 12
+
+export class Application {
+  /** The simulation's file, as plans and messages name it. */
+  readonly file: string
+  readonly code: ApplicationCode
+
+  private constructor(file: string, code: ApplicationCode) {
+    this.file = file
+    this.code = code
+  }
+
+  /** Compiles the simulation in a file, and replaces Node's APIs in this thread. @throws {ApplicationError} */
+  static async open(file: string): Promise<Application> {
+    const path = resolve(file)
+    if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) {
+      throw new ApplicationError(`${file} is not a file; give the file whose default export is defineSimulation({ … })`)
+    }
+    const bundled = await bundle(path)
+    installSandboxes()
+    return new Application(file, new ApplicationCode(path, bundled, inspectorUrl() !== undefined))
+  }
+
+  /** @throws {ApplicationError} if the file does not define a simulation */
+  async definition(): Promise<Simulation<unknown>> {
+    const { file, code } = this
+    return await inScope(
+      code,
+      async (scope) => (await loadDefinition({ scope, code, file, seed: 0, nowUs: () => 0 })).simulation,
+    )
+  }
+
+  /** Runs a plan. Runs must not overlap. @throws {ApplicationError} if the file cannot be loaded */
+  async run(plan: Plan, host: Host, { observe = false, ...options }: ApplicationOptions = {}): Promise<ApplicationRun> {
+    const { file, code } = this
+    const run = await inScope(code, async (scope) => {
+      let nowUs = (): number => 0
+      let running: RunningApplication | undefined
+      const observations = observe ? new Observations(() => nowUs()) : undefined
+      const definition = await loadDefinition({ scope, code, file, seed: plan.seed, nowUs: () => nowUs() })
+      const program: Program = {
+        name: APPLICATION,
+        operationKinds: [RUN_OPERATION],
+        needs: { records: true, durableCluster: true },
+        start(context) {
+          nowUs = context.nowUs
+          running = new RunningApplication(context, code, definition, observations)
+          return running
+        },
+      }
+      const result = await simulate(plan, host, { ...options, programs: [program] })
+      observations?.add('outside', definition.outside)
+      observations?.add('the failure', result.violations[0]?.message ?? 'none')
+      return { result: { ...result, observations: observations?.all }, running: running!, warnings: scope.warnings }
+    })
+    return { ...run, result: { ...run.result, coverage: coverageOf(run) } }
+  }
+}
+
+/** Adds the counters from which reports make their warnings. A run that was cut short says nothing about what is idle. */
+function coverageOf({ result, running, warnings }: ApplicationRun): RunResult['coverage'] {
+  const isComplete = result.violations.every(({ kind }) => kind === 'liveness')
+  const counters = [
+    ...warnings.all.map((warning) => applicationCounter('warning', warning)),
+    ...(isComplete ? running.participation.describe() : []).map((clause) => applicationCounter('idle', clause)),
+    ...(isComplete ? running.describeUnused() : []).map((clause) => applicationCounter('unused', clause)),
+  ]
+  return new Map([...result.coverage, ...counters.map((counter) => [counter, 1] as const)])
+}
+
+/** Undoes what the work has done to shared objects, so that no run depends on the runs before it. */
+async function inScope<T>(code: ApplicationCode, work: (scope: RunScope) => Promise<T>): Promise<T> {
+  const warnings = new Warnings(code)
+  const builtIns = new BuiltIns()
+  const globals = new Globals(() => code.isOwnCodeCalling())
+  Error.stackTraceLimit = STACK_FRAMES
+  try {
+    return await work({ warnings, builtIns, globals })
+  } finally {
+    for (const warning of globals.close()) warnings.add(warning)
+    for (const name of builtIns.restore()) {
+      warnings.add(`${name} is shared by all processes and survives kills, which can hide a bug; keep it in a module`)
+    }
+    performance.clearMarks()
+    performance.clearMeasures()
+  }
+}

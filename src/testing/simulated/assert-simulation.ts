@@ -1,0 +1,158 @@
+/**
+ * Runs a simulation from a test. The work is done by the `samsa` command in a child process, so that the globals of the
+ * test runner stay untouched, and so that a failure reads the same in both places.
+ */
+
+import { execFile } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type { Fault } from '../../sim/faults/fault.ts'
+import { checkedOptions } from '../../world/checked-options.ts'
+import type { FieldKinds } from '../../world/field-problem.ts'
+
+export interface SimulationOptions {
+  /** The number of seeds. Default 50. */
+  readonly seeds?: number
+  /** The first seed. Default 1. */
+  readonly from?: number
+  /** The number of parallel runs. Default: one for each core. */
+  readonly jobs?: number
+  /** The folder of the report. Default: a temporary folder, which is kept only after a failure. */
+  readonly report?: string
+  /** Runs each seed twice, and fails if the runs differ. Default: false. */
+  readonly twice?: boolean
+  /** Runs only this seed. */
+  readonly seed?: number
+  /** Replaces the faults of `seed`. Each must be injected, or the test would no longer test anything. */
+  readonly faults?: readonly Fault[]
+  /** Runs only this saved plan. */
+  readonly plan?: string | URL
+  /** Ends the runs early, and rejects. */
+  readonly signal?: AbortSignal
+}
+
+/** What a simulation that passes has tried. */
+export interface SimulationResult {
+  readonly runs: number
+  /** Equal for equal runs. */
+  readonly hash: string
+  /** How often each kind of fault was injected. */
+  readonly faults: Readonly<Record<string, number>>
+  /** The `sometimes` checks that held in no run of a campaign. */
+  readonly neverHeld: readonly string[]
+  /** What was not tested or not simulated faithfully. Each is also emitted as a `SimulationWarning` of the process. */
+  readonly warnings: readonly string[]
+}
+
+/** A check has failed, or the simulation could not run. The message is the output of `samsa chaos` or `samsa replay`. */
+export class SimulationFailure extends Error {
+  override readonly name = 'SimulationFailure'
+  /** The exit code of the command: 10 for `always`, 11 for `eventually`, 12 for `twice`, 64 for a mistake in the simulation. */
+  readonly exitCode: number
+
+  constructor(message: string, exitCode: number) {
+    super(message)
+    this.exitCode = exitCode
+  }
+}
+
+const fields: FieldKinds<SimulationOptions> = {
+  seeds: 'a number',
+  from: 'a number',
+  jobs: 'a number',
+  report: 'text',
+  twice: 'true or false',
+  seed: 'a number',
+  faults: 'a list',
+  plan: 'text or an object',
+  signal: 'an object',
+}
+
+const SEEDS_DEFAULT = 50
+const OUTPUT_BYTES_MAX = 64 * 2 ** 20
+
+/** `file` has the simulation as its default export. A path is relative to the current directory. @throws {SimulationFailure} */
+export async function assertSimulation(file: string | URL, given: SimulationOptions = {}): Promise<SimulationResult> {
+  const options = checkedOptions(given, 'the options object of assertSimulation', fields)
+  const app = `--app=${pathOf(file)}`
+  const { seed, faults, plan, signal, ...ofCampaign } = options
+  if (faults !== undefined && seed === undefined) throw new TypeError('faults needs the seed whose faults it replaces')
+  if (seed === undefined && plan === undefined) return await runCampaign(app, options)
+  const [other] = [...Object.keys(ofCampaign), ...(seed !== undefined && plan !== undefined ? ['plan'] : [])]
+  if (other !== undefined)
+    throw new TypeError(`${other} cannot be combined with ${seed === undefined ? 'plan' : 'seed'}`)
+  const ownFaults = faults === undefined ? [] : [`--faults=${JSON.stringify(faults)}`]
+  return await replay([app, ...ownFaults, plan === undefined ? String(seed) : pathOf(plan)], options)
+}
+
+async function runCampaign(app: string, options: SimulationOptions): Promise<SimulationResult> {
+  const { seeds = SEEDS_DEFAULT, from, jobs, report = mkdtempSync(join(tmpdir(), 'samsa-')), signal } = options
+  const flags = Object.entries({ seeds, from, jobs, report }).filter(([, value]) => value !== undefined)
+  const twice = options.twice === true ? ['--twice'] : []
+  const { code, output } = await samsa(
+    ['chaos', app, ...twice, ...flags.map(([name, value]) => `--${name}=${value}`)],
+    signal,
+  )
+  if (code !== 0) throw new SimulationFailure(output, code)
+  const result = JSON.parse(readFileSync(join(report, 'result.json'), 'utf8'))
+  if (options.report === undefined) rmSync(report, { recursive: true })
+  const { neverHeld, neverChecked } = result.application
+  const warnings = emitted([
+    ...neverHeld.map((name: string) => `"${name}" held in none of ${seeds} runs`),
+    ...neverChecked.map((name: string) => `"${name}" was checked in none of ${seeds} runs`),
+    ...result.application.warnings,
+  ])
+  return { runs: result.seeds, hash: result.hash, faults: result.struck, neverHeld, warnings }
+}
+
+async function replay(args: readonly string[], { seed, faults, signal }: SimulationOptions): Promise<SimulationResult> {
+  const { code, stdout } = await samsa(['replay', '--json', ...args], signal)
+  if (code !== 0) throw new SimulationFailure((await samsa(['replay', ...args], signal)).output, code)
+  const { hash, struck, neverFired, warnings } = JSON.parse(stdout)
+  if (neverFired.length > 0 && (faults !== undefined || seed === undefined)) {
+    const why = `the application no longer reaches the step at which ${neverFired.join(' and ')} was to be injected`
+    throw new SimulationFailure(`this run passes without testing anything: ${why}; run a campaign instead`, 1)
+  }
+  return { runs: 1, hash, faults: struck, neverHeld: [], warnings: emitted(warnings) }
+}
+
+function emitted(warnings: readonly string[]): readonly string[] {
+  for (const warning of warnings) process.emitWarning(warning, 'SimulationWarning')
+  return warnings
+}
+
+function pathOf(file: string | URL): string {
+  // A test runner may have its own class of URLs.
+  const text = String(file)
+  if (text.startsWith('file:')) return fileURLToPath(text)
+  if (typeof file === 'string') return file
+  throw new TypeError(
+    "assertSimulation takes the path or URL of the simulation's file, because each process loads it again",
+  )
+}
+
+function samsa(
+  args: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<{ readonly code: number; readonly stdout: string; readonly output: string }> {
+  const command = fileURLToPath(new URL('../../../bin/samsa.js', import.meta.url))
+  // The test runner reports the failure, so the command writes no annotations.
+  const options = {
+    env: { ...process.env, GITHUB_ACTIONS: '' },
+    maxBuffer: OUTPUT_BYTES_MAX,
+    ...(signal && { signal }),
+  }
+  return new Promise((resolve, reject) => {
+    const kill = (): void => void child.kill()
+    const child = execFile(process.execPath, [command, ...args], options, (error, stdout, stderr) => {
+      process.off('exit', kill)
+      const code = error === null ? 0 : error.code
+      if (typeof code !== 'number') return reject(error)
+      const failure = stderr.slice(Math.max(0, stderr.search(/^samsa: /m)))
+      resolve({ code, stdout, output: (/^samsa: /.test(failure) ? failure : stdout).trim() })
+    })
+    process.once('exit', kill)
+  })
+}

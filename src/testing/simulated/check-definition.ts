@@ -1,0 +1,155 @@
+/** Validates the default export of a simulation's file, which no type checker may have seen. */
+
+import { inspect } from 'node:util'
+import type { TopicOptions } from '../../cluster/create-topics.ts'
+import { NODE_ID_MAX } from '../../sim/plan/topology.ts'
+import { processFaults } from '../../sim/swarm/application/profile.ts'
+import { type FieldKinds, fieldProblem, textsProblem } from '../../world/field-problem.ts'
+import { ApplicationError } from './application-error.ts'
+import { invariantProblem, workloadProblem } from './check-extensions.ts'
+import { checkKinds, type SimulatedCluster, type SimulatedProcess, type Simulation } from './definition.ts'
+
+const INSTANCES_MAX = 9
+const PROCESSES_MAX = 9
+const OPERATIONS_MAX = 1000
+const SETTLE_MS_MAX = 3_600_000
+
+const simulationFields: FieldKinds<Simulation> = {
+  cluster: 'an object',
+  outside: 'a function',
+  processes: 'an object',
+  workloads: 'a list',
+  invariants: 'a list',
+  http: 'an object',
+  always: 'an object',
+  eventually: 'an object',
+  sometimes: 'an object',
+  settleMs: 'a number',
+}
+const clusterFields: FieldKinds<SimulatedCluster> = {
+  brokers: 'a number',
+  topics: 'a list or an object',
+  settings: 'an object',
+  faults: 'true or false',
+}
+const topicFields: FieldKinds<TopicOptions> = {
+  partitions: 'a number',
+  replicationFactor: 'a number',
+  configs: 'an object',
+}
+const processFields: FieldKinds<SimulatedProcess> = {
+  main: 'a function',
+  count: 'a number',
+  restart: ['on-failure', 'always', 'never'],
+  faults: 'anything',
+  mayIdle: 'true or false',
+}
+
+/** Returns the simulation. `file` names it in messages. @throws {ApplicationError} */
+export function checkedDefinition(exported: unknown, file: string): Simulation<unknown> {
+  if (exported === undefined) {
+    throw new ApplicationError(`${file} has no default export; add: export default defineSimulation({ processes: … })`)
+  }
+  const simulation = exported as Simulation<unknown>
+  const problem =
+    fieldProblem(simulation, 'the simulation', simulationFields) ??
+    extensionsProblem(simulation) ??
+    partsProblem(simulation)
+  if (problem !== undefined) throw new ApplicationError(`${file}: ${problem}`)
+  return simulation
+}
+
+/** The options of the topics of the cluster and of the workloads, by name. */
+export function topicsOf({
+  cluster = {},
+  workloads = [],
+}: Simulation<unknown>): Readonly<Record<string, TopicOptions>> {
+  return Object.fromEntries(
+    [...workloads, cluster].flatMap(({ topics = {} }) =>
+      Array.isArray(topics) ? topics.map((name) => [name, {}]) : Object.entries(topics),
+    ),
+  )
+}
+
+function extensionsProblem({ workloads = [], invariants = [] }: Simulation<unknown>): string | undefined {
+  return [...workloads.map(workloadProblem), ...invariants.map(invariantProblem)].find(
+    (problem) => problem !== undefined,
+  )
+}
+
+function partsProblem(simulation: Simulation<unknown>): string | undefined {
+  const { processes = {}, workloads = [], settleMs } = simulation
+  const names = [...Object.keys(processes), ...workloads.map(({ name }) => name)]
+  return [
+    clusterProblem(simulation),
+    names.length === 0 ? 'it has no processes; add one, such as processes: { billing: { main } }' : undefined,
+    rangeProblem(names.length, 'the number of processes and workloads', PROCESSES_MAX),
+    ...names.map((name, index) => nameProblem(name, names.indexOf(name) === index)),
+    ...workloads.flatMap(({ name, actors, operations }) => [
+      rangeProblem(actors, `actors of the workload ${name}`, INSTANCES_MAX),
+      rangeProblem(operations, `operations of the workload ${name}`, OPERATIONS_MAX),
+    ]),
+    ...Object.entries(processes).map(([name, process]) => processProblem(name, process)),
+    ...[...checkKinds, 'http' as const].flatMap((field) =>
+      Object.entries(simulation[field] ?? {}).map(([name, value]) =>
+        typeof value === 'function' ? undefined : `"${name}" in ${field} must be a function, not ${inspect(value)}`,
+      ),
+    ),
+    checksProblem(simulation),
+    rangeProblem(settleMs, 'settleMs', SETTLE_MS_MAX),
+  ].find((problem) => problem !== undefined)
+}
+
+function clusterProblem(simulation: Simulation<unknown>): string | undefined {
+  const { cluster = {} } = simulation
+  const problem = fieldProblem(cluster, 'cluster', clusterFields)
+  if (problem !== undefined) return problem
+  const { brokers = NODE_ID_MAX, settings = {} } = cluster
+  return [
+    rangeProblem(brokers, 'brokers', NODE_ID_MAX),
+    textsProblem(settings, 'the settings'),
+    ...Object.entries(topicsOf(simulation)).map(
+      ([name, topic]) =>
+        fieldProblem(topic, `the topic ${name}`, topicFields) ??
+        textsProblem(topic.configs ?? {}, `the configs of the topic ${name}`) ??
+        rangeProblem(topic.replicationFactor, `replicationFactor of the topic ${name}`, brokers),
+    ),
+  ].find((each) => each !== undefined)
+}
+
+/** It becomes part of host names, among which `node-1` is a broker's. */
+function nameProblem(name: string, isFirst: boolean): string | undefined {
+  if (!isFirst) return `two processes or workloads are called ${name}; give each its own name`
+  if (/^[a-zA-Z][\w.-]{0,39}$/.test(name) && name !== 'node') return undefined
+  return `"${name}" cannot name a process or a workload; use up to 40 letters, digits, dots and hyphens, and not "node"`
+}
+
+function processProblem(name: string, process: SimulatedProcess<unknown>): string | undefined {
+  const what = `the process ${name}`
+  const problem = fieldProblem(process, what, processFields)
+  if (problem !== undefined) return problem
+  const { main, count, faults = true } = process
+  if (main === undefined) return `${what} has no main; add the function that starts it`
+  const areKnown = Array.isArray(faults)
+    ? faults.every((kind) => processFaults.includes(kind))
+    : typeof faults === 'boolean'
+  if (areKnown) return rangeProblem(count, `count of ${what}`, INSTANCES_MAX)
+  return `faults of ${what} must be true, false or a list of ${processFaults.join(', ')}; not ${inspect(faults)}`
+}
+
+function checksProblem(simulation: Simulation<unknown>): string | undefined {
+  const { always, eventually, invariants = [] } = simulation
+  const names = [
+    ...checkKinds.flatMap((kind) => Object.keys(simulation[kind] ?? {})),
+    ...invariants.map(({ name }) => name),
+  ]
+  const twice = names.find((name, index) => names.indexOf(name) !== index)
+  if (twice !== undefined) return `two checks are called "${twice}"; give each its own name`
+  if (Object.keys({ ...always, ...eventually }).length + invariants.length > 0) return undefined
+  return 'it has no check that can fail, so every run would pass; add one to always or eventually'
+}
+
+function rangeProblem(value: number | undefined, what: string, max: number): string | undefined {
+  if (value === undefined || (Number.isInteger(value) && value >= 1 && value <= max)) return undefined
+  return `${what} must be a whole number from 1 to ${max}, not ${value}`
+}

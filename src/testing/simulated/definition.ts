@@ -1,0 +1,96 @@
+/** What a user writes to run an application in the simulator. */
+
+import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import type { ReadOptions } from '../../client/options.ts'
+import type { TopicsToCreate } from '../../cluster/create-topics.ts'
+import type { ProcessFault } from '../../sim/swarm/application/profile.ts'
+import type { AnyInvariant, Workload } from './extensions.ts'
+
+/** `Outside` is the state of everything that is neither Kafka nor a process: a database, a bank, a mail server. */
+export interface Simulation<Outside = undefined> {
+  /** What is left out differs from run to run. */
+  readonly cluster?: SimulatedCluster
+  /** Called once for each run. The result survives the crashes of processes. Default: `outside` is undefined. */
+  readonly outside?: () => Outside
+  /** By name. The instances of `billing` are called `billing-1`, `billing-2` and so on. */
+  readonly processes?: Readonly<Record<string, SimulatedProcess<NoInfer<Outside>>>>
+  /** Made by `defineWorkload`. A simulation needs a process or a workload. */
+  readonly workloads?: readonly Workload[]
+  /** Made by `defineInvariant`. */
+  readonly invariants?: readonly AnyInvariant[]
+  /** Serves `fetch`, `node:http` and `node:https`, by host name. Each call is an effect, and may be late or lost. */
+  readonly http?: Readonly<Record<string, HttpHandler<NoInfer<Outside>>>>
+  /** Must hold after each effect, send and commit. */
+  readonly always?: Checks<NoInfer<Outside>>
+  /** Must hold once the faults have ended and the application has had time to catch up. */
+  readonly eventually?: Checks<NoInfer<Outside>>
+  /** Should hold at some moment of some run. The report names those that never did. */
+  readonly sometimes?: Checks<NoInfer<Outside>>
+  /**
+   * How long the application may take to catch up after the faults, in virtual milliseconds, beyond the time that it needs
+   * without faults. Default: a minute, plus the session and rebalance timeouts of its consumers and the timeout of its
+   * transactions.
+   */
+  readonly settleMs?: number
+}
+
+export interface SimulatedCluster {
+  /** From 1 to 9. Default: 1 or 3. */
+  readonly brokers?: number
+  /** As for `startCluster`. A topic has 1 to 4 partitions and up to 3 replicas unless its options say otherwise. */
+  readonly topics?: TopicsToCreate
+  /** Broker settings by Kafka's names. */
+  readonly settings?: Readonly<Record<string, string>>
+  /** With false, brokers never fail and no message of theirs is lost. Default: true. */
+  readonly faults?: boolean
+}
+
+export interface SimulatedProcess<Outside = undefined> {
+  /**
+   * Starts one incarnation, with modules of its own. As in Node, the process lives while it has sockets or timers, and an
+   * uncaught error or `process.exit` ends it.
+   */
+  readonly main: (context: ProcessContext<Outside>) => unknown
+  /** The number of instances, from 1 to 9. Default 1. */
+  readonly count?: number
+  /** `on-failure` (the default) restarts it unless it exits with code 0. Faults do not kill a process that `never` restarts. */
+  readonly restart?: 'on-failure' | 'always' | 'never'
+  /** The faults that may target it: all (the default), none, or those that are listed. */
+  readonly faults?: boolean | readonly ProcessFault[]
+  /** With true, it is no mistake if it gets no input or does nothing, as may the reader of a dead-letter topic. Default: false. */
+  readonly mayIdle?: boolean
+}
+
+export interface ProcessContext<Outside = undefined> {
+  /** The brokers, each as `host:port`. */
+  readonly bootstrap: string[]
+  /** The name of this instance: `billing-1`. */
+  readonly name: string
+  readonly outside: Outside
+  /**
+   * A call to something outside Kafka. It runs `action` after some virtual time, and resolves to its result after some more.
+   * The process may be killed or paused just before and just after `action`, whose own timers run on meanwhile.
+   */
+  effect<Result>(name: string, action: () => Result): Promise<Awaited<Result>>
+}
+
+export interface CheckContext<Outside = undefined> {
+  readonly outside: Outside
+  /**
+   * The committed records of a topic, ordered by partition and offset. The records of a transaction appear in all topics at
+   * once, when it commits. With `isolationLevel: 'read_uncommitted'`, those of aborted and open transactions are included.
+   */
+  records(topic: string, options?: ReadOptions): ConsumedRecord[]
+}
+
+/** By name. A check fails if it throws, or returns false, null, 0 or NaN. It must be synchronous, and must change nothing. */
+export type Checks<Outside = undefined> = Readonly<Record<string, (context: CheckContext<Outside>) => unknown>>
+
+export type HttpHandler<Outside = undefined> = (
+  request: Request,
+  context: CheckContext<Outside>,
+) => Response | Promise<Response>
+
+export const checkKinds = ['always', 'eventually', 'sometimes'] as const
+
+export type CheckKind = (typeof checkKinds)[number]

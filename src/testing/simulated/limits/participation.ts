@@ -1,0 +1,144 @@
+/** What each process has had to do in one run. Checks hold trivially for a process that does nothing. */
+
+import { apis } from '../../../protocol/apis.ts'
+import type { OnWire } from '../../../sim/facts/facts.ts'
+import type { StepKind } from '../../../sim/faults/step.ts'
+import type { ObservedModel } from '../../../sim/programs/program.ts'
+import type { Simulation } from '../definition.ts'
+
+/** The part of one process, over all its instances and incarnations. */
+export class Part {
+  readonly name: string
+  readonly groups = new Set<string>()
+  /** The topics that it has tried to fetch from, and those that it has sent to. */
+  readonly inputs = new Set<string>()
+  readonly outputs = new Set<string>()
+  hasConnected = false
+  hasReceived = false
+  /** It has sent a record, called an effect or changed the cluster. */
+  hasActed = false
+  /** It has taken a step after it had received a record. */
+  hasReacted = false
+  /** Its `main` has taken `outside`, which it may change without an effect. */
+  hasOutside = false
+  /** Its exits with a code other than 0 that no signal has caused. */
+  failures = 0
+
+  constructor(name: string) {
+    this.name = name
+  }
+
+  get isConsumer(): boolean {
+    return this.groups.size + this.inputs.size > 0
+  }
+
+  noteStep(step: StepKind): void {
+    // Some clients commit periodically, whether or not they have received anything.
+    this.hasActed ||= step === 'send' || step === 'effect'
+    this.hasReacted ||= this.hasReceived
+  }
+}
+
+const adminApis = new Set<unknown>(Object.values(apis).filter(({ name }) => /Create|Delete|Alter|Elect/.test(name)))
+/** A process that fails this often in one run is taken to be in a crash loop. */
+const FAILURES_MIN = 8
+
+export class Participation {
+  readonly #processes: NonNullable<Simulation<unknown>['processes']>
+  readonly #parts: ReadonlyMap<string, Part>
+
+  constructor({ processes = {}, workloads = [] }: Simulation<unknown>) {
+    this.#processes = processes
+    const names = [...Object.keys(processes), ...workloads.map(({ name }) => name)]
+    this.#parts = new Map(names.map((name) => [name, new Part(name)]))
+  }
+
+  /** Workloads have a part too. */
+  get parts(): readonly Part[] {
+    return [...this.#parts.values()]
+  }
+
+  /** The consumers without input, except those that stand by in a group that has some, and other processes that did nothing. */
+  get idle(): readonly Part[] {
+    const fed = this.parts.flatMap(({ hasReceived, groups }) => (hasReceived ? [...groups] : []))
+    return this.#expected.filter(({ isConsumer, hasReceived, hasActed, groups }) =>
+      isConsumer ? !hasReceived && !fed.some((group) => groups.has(group)) : !hasActed,
+    )
+  }
+
+  get written(): readonly string[] {
+    return [...new Set(this.parts.flatMap(({ outputs }) => [...outputs]))].sort()
+  }
+
+  /** The topics that are sent to but not fetched from. */
+  get unread(): readonly string[] {
+    return this.written.filter((topic) => !this.parts.some(({ inputs }) => inputs.has(topic)))
+  }
+
+  /** Those among them that are meant as input, because their sender is not under test. */
+  get unreadInputs(): readonly string[] {
+    const senders = this.parts.filter(({ name, isConsumer }) => !isConsumer && this.#processes[name]?.faults === false)
+    return this.parts.length === 1
+      ? []
+      : this.unread.filter((topic) => senders.some(({ outputs }) => outputs.has(topic)))
+  }
+
+  get #expected(): readonly Part[] {
+    return Object.entries(this.#processes).flatMap(([name, { mayIdle }]) => (mayIdle === true ? [] : this.of(name)))
+  }
+
+  of(process: string): Part {
+    return this.#parts.get(process)!
+  }
+
+  observe(model: ObservedModel, processOf: (fact: Pick<OnWire, 'request'>) => string | undefined): void {
+    const ofOthers = new Part('')
+    const partOf = (fact: Pick<OnWire, 'request'>) => this.#parts.get(processOf(fact) ?? '') ?? ofOthers
+    model.listen({
+      Response: (fact) => {
+        if (!fact.isFromClient) return
+        const part = partOf(fact)
+        part.hasConnected = true
+        part.hasActed ||= adminApis.has(fact.request.api)
+      },
+      JoinGroupRequest: (fact) => partOf(fact).groups.add(fact.body.groupId),
+      ConsumerGroupHeartbeatRequest: (fact) => partOf(fact).groups.add(fact.body.groupId),
+      Produced: (fact) => partOf(fact).outputs.add(topicOf(fact.replica.name)),
+      Fetched: (fact) => {
+        const part = partOf(fact)
+        part.inputs.add(topicOf(fact.replica.name))
+        part.hasReceived ||= fact.records.length > 0
+      },
+    })
+  }
+
+  /** Says what an idle process has not done, and for a consumer why. */
+  idleClause({ name, isConsumer, inputs }: Part): string {
+    if (!isConsumer) return `${name} has not received or sent a record or called an effect`
+    const skipped = this.written.find((topic) => inputs.has(topic))
+    const from = [...inputs].sort().join(', ') || 'any topic'
+    const why = skipped === undefined ? '' : `, probably because it starts at the latest offset of ${skipped}`
+    return `${name} has received no record from ${from}${why}`
+  }
+
+  /** One clause for each process that this run has not tested. */
+  describe(): readonly string[] {
+    const stuck = this.#expected.filter(({ hasReceived, hasReacted }) => hasReceived && !hasReacted)
+    const clauses = [
+      ...this.idle.map((part) => this.idleClause(part)),
+      ...stuck.map(({ name }) => `${name} has received records, but has then not committed, sent or called anything`),
+    ]
+    return [
+      ...clauses.map((clause) => `${clause}; ${MAY_IDLE}`),
+      ...this.parts.flatMap(({ name, failures }) =>
+        failures < FAILURES_MIN ? [] : `${name} has kept failing; a replay shows why`,
+      ),
+    ]
+  }
+}
+
+export const MAY_IDLE = 'if that is intended, give it `mayIdle: true`'
+
+function topicOf(partition: string): string {
+  return partition.slice(0, partition.lastIndexOf('-'))
+}

@@ -1,0 +1,159 @@
+/**
+ * Runs an application once without faults, before its campaign. That shows which steps it takes and for how long, so that
+ * faults can be placed on them. It also finds the mistakes that would make every run meaningless.
+ */
+
+import type { Host } from '../../sim/loop/host.ts'
+import { parsePlan } from '../../sim/parse/parse.ts'
+import { generateApplicationPlan, rehearsalPlan } from '../../sim/swarm/application/application-plan.ts'
+import { type ApplicationProfile, type ProcessFault, processFaults } from '../../sim/swarm/application/profile.ts'
+import type { Application, ApplicationRun } from './application.ts'
+import { ApplicationError, CAN_BE_SIMULATED } from './application-error.ts'
+import { topicsOf } from './check-definition.ts'
+import type { SimulatedProcess, Simulation } from './definition.ts'
+import { idleMistakes, type Mistake, START_IT } from './limits/idle-mistakes.ts'
+import { ACTORS_DEFAULT, OPERATIONS_DEFAULT } from './run/own-workload.ts'
+import { describeExit } from './run/process-journal.ts'
+import { instanceNames } from './run/running-application.ts'
+
+/** Nothing is known about the application's pauses yet, so the rehearsal waits long. */
+const REHEARSAL_QUIET_MS = 40_000
+/** In later runs it counts as idle this long after its longest pause. Consumers wait up to 5 s for a fetch by default. */
+const QUIET_MARGIN_MS = 6000
+/** For how long faults are drawn if it never stops working. */
+const ENDLESS_BUSY_MS = 20_000
+/** More different steps than this are a sign of names that contain data. */
+const STEPS_MAX = 100
+/** An idle process gets this many runs with faults to show that it waits for one. */
+const WAKING_SEEDS = 8
+const LOG_LINES_MAX = 5
+
+/** @throws {ApplicationError} */
+export async function rehearse(application: Application, host: Host): Promise<ApplicationProfile> {
+  const { file } = application
+  const defined = definedProfile(await application.definition(), file)
+  const plan = rehearsalPlan(defined)
+  const parsed = parsePlan(plan)
+  if ('problem' in parsed) throw new ApplicationError(`${file}: the cluster is invalid: ${parsed.problem}`)
+  const run = await application.run(plan, host)
+  const profile = observedProfile(defined, run)
+  const mistake = mistakeIn(run, application) ?? (await idleMistakeIn(run, profile, application, host))
+  if (mistake === undefined) return profile
+  const { message, process } = mistake
+  const log = process === undefined ? [] : lastLogOf(process, await application.run(plan, host, { record: true }))
+  throw new ApplicationError([message, ...log, ...run.warnings.lines].join('\n'))
+}
+
+function observedProfile(defined: ApplicationProfile, { result, running }: ApplicationRun): ApplicationProfile {
+  const { lastUs, longestGapUs, sessionMs } = running.activity
+  const busyMs = Math.max(0, result.reached.atMs - Math.floor((result.virtualUs - lastUs) / 1000))
+  const hasStopped = [...running.instances.values()].every(({ incarnation }) => incarnation?.isAlive !== true)
+  const isEndless =
+    result.violations.length === 0 && !hasStopped && result.virtualUs - lastUs < REHEARSAL_QUIET_MS * 1000
+  const share = isEndless ? Math.min(1, ENDLESS_BUSY_MS / busyMs) : 1
+  return {
+    ...defined,
+    busyMs: isEndless ? ENDLESS_BUSY_MS : busyMs,
+    quietMs: isEndless ? 0 : Math.ceil(longestGapUs / 1000) + QUIET_MARGIN_MS,
+    sessionMs,
+    steps: [...running.steps.values()].map((step) => ({ ...step, count: Math.ceil(step.count * share) })),
+  }
+}
+
+function definedProfile(simulation: Simulation<unknown>, file: string): ApplicationProfile {
+  const { cluster = {}, processes = {} } = simulation
+  const workloads = (simulation.workloads ?? []).map(
+    ({ name, actors = ACTORS_DEFAULT, operations = OPERATIONS_DEFAULT }) => {
+      return { name, actors: instanceNames(name, actors), operations }
+    },
+  )
+  return {
+    file,
+    busyMs: 0,
+    quietMs: REHEARSAL_QUIET_MS,
+    sessionMs: 0,
+    steps: [],
+    brokers: cluster.brokers,
+    settings: cluster.settings ?? {},
+    hasClusterFaults: cluster.faults ?? true,
+    topics: Object.entries(topicsOf(simulation)).map(
+      ([name, { partitions, replicationFactor: replicas, configs = {} }]) => {
+        return { name, partitions, ...(replicas === undefined ? {} : { replicas }), settings: configs }
+      },
+    ),
+    workloads,
+    processes: [
+      ...Object.entries(processes).map(([name, process]) => {
+        return { name, instances: instanceNames(name, process.count ?? 1), faults: faultsOf(process) }
+      }),
+      ...workloads.map(({ name, actors }) => ({ name, instances: actors, faults: faultsOf({ restart: 'never' }) })),
+    ],
+  }
+}
+
+function faultsOf({
+  faults = true,
+  restart,
+}: Pick<SimulatedProcess<unknown>, 'faults' | 'restart'>): readonly ProcessFault[] {
+  const wanted = faults === true ? processFaults : faults || []
+  const needRestart: readonly ProcessFault[] = ['process-kill', 'clean-restart', 'second-instance']
+  return restart === 'never' ? wanted.filter((kind) => !needRestart.includes(kind)) : wanted
+}
+
+function mistakeIn({ result, running }: ApplicationRun, { code, file }: Application): Mistake | undefined {
+  const [violation] = result.violations
+  if (violation?.invariant === CAN_BE_SIMULATED) return { message: violation.message }
+  const workers = new Set([...running.steps.values()].map(({ process }) => process))
+  for (const { name, process, exits } of running.instances.values()) {
+    const exit = exits.at(-1)
+    if (exit === undefined || exit.code === 0 || workers.has(process)) continue
+    return {
+      process,
+      message: `${name} fails before it has done anything, although no fault was injected: it ${describeExit(exit, code)}`,
+    }
+  }
+  const [topic] = running.records.unknownTopics
+  if (topic !== undefined && violation?.kind !== 'safety') {
+    return {
+      message: `${file}: a check reads the topic ${topic}, which does not exist; correct its name, or add it to cluster.topics`,
+    }
+  }
+  if (running.steps.size > STEPS_MAX) {
+    return {
+      message: `${file}: effects have more than ${STEPS_MAX} names; name what an effect does, such as 'charge', and leave ids out`,
+    }
+  }
+  if (running.steps.size > 0 || violation !== undefined) return undefined
+  const idle = running.participation.idle[0]
+  const message = `${file}: no process has sent a record, committed an offset or called an effect, so the checks would pass without testing anything`
+  const advice = idle?.isConsumer === false ? `as for ${idle.name}, ${START_IT}` : 'add a process that sends the input'
+  return { process: idle?.name, message: `${message}; ${advice}` }
+}
+
+/** A failing check says more than an idle process does, so it is left to the campaign. */
+async function idleMistakeIn(
+  { result, running }: ApplicationRun,
+  profile: ApplicationProfile,
+  application: Application,
+  host: Host,
+): Promise<Mistake | undefined> {
+  if (result.violations.length > 0) return undefined
+  const alive = [...running.instances.values()].filter(({ incarnation }) => incarnation?.isAlive)
+  let mistakes = idleMistakes(running.participation, profile, new Set(alive.map(({ process }) => process)))
+  for (let seed = 1; seed <= WAKING_SEEDS && mistakes.length > 0; seed++) {
+    const { participation } = (await application.run(generateApplicationPlan(seed, profile, null), host)).running
+    mistakes = mistakes.filter(({ process }) => {
+      const { hasReceived, hasActed } = participation.of(process!)
+      return !hasReceived && (!hasActed || running.participation.of(process!).isConsumer)
+    })
+  }
+  return mistakes[0]
+}
+
+/** A process that restarts repeats its lines. */
+function lastLogOf(process: string, { result, running }: ApplicationRun): readonly string[] {
+  const own = result.timeline.filter(
+    ({ who, type }) => type === 'Log' && running.instances.get(who)?.process === process,
+  )
+  return [...new Set(own.map(({ what }) => `  ${process} ${what}`))].slice(-LOG_LINES_MAX)
+}

@@ -1,0 +1,87 @@
+/** Evaluates the checks of a simulation, and counts them for the report. */
+
+import { CheckFailed } from '../../../sim/programs/check-failed.ts'
+import type { ProgramContext } from '../../../sim/programs/program.ts'
+import { applicationCounter } from '../../../sim/run/counters.ts'
+import type { ApplicationCode } from '../code/application-code.ts'
+import { type CheckContext, type CheckKind, checkKinds } from '../definition.ts'
+import { withSandbox } from '../sandbox/sandbox.ts'
+import type { LoadedDefinition } from './load-definition.ts'
+
+export interface ChecksOptions extends Pick<ProgramContext, 'covered' | 'fail'> {
+  readonly definition: LoadedDefinition
+  readonly code: ApplicationCode
+  readonly context: CheckContext<unknown>
+  /** Ends the run, because the simulation is written wrongly. */
+  refuse(message: string): void
+  /** A clause that ends the message of a failure, or an empty string. */
+  caveat(): string
+}
+
+export class Checks {
+  readonly #options: ChecksOptions
+  /** The `sometimes` checks that have held in this run. */
+  readonly #held = new Set<string>()
+  #hasFailed = false
+
+  constructor(options: ChecksOptions) {
+    this.#options = options
+    for (const kind of checkKinds) for (const name of this.#names(kind)) options.covered(applicationCounter(kind, name))
+  }
+
+  /** Evaluates `always` and `sometimes`. `when` completes the message of a failure: `after billing-1 commits`. */
+  afterStep(when: string): void {
+    const { covered, fail, caveat } = this.#options
+    if (this.#hasFailed) return
+    for (const name of this.#names('sometimes')) {
+      if (this.#held.has(name) || this.#problemOf('sometimes', name) !== undefined) continue
+      this.#held.add(name)
+      covered(applicationCounter('held', name))
+    }
+    for (const name of this.#names('always')) {
+      const problem = this.#problemOf('always', name)
+      if (problem === undefined) continue
+      this.#hasFailed = true
+      fail(new CheckFailed(name, `the check ${problem} ${when}${caveat()}`))
+      return
+    }
+  }
+
+  /** Returns the first `eventually` check that does not hold. `when` completes its message. */
+  unmetGoal(when: () => string): CheckFailed | undefined {
+    for (const name of this.#names('eventually')) {
+      const problem = this.#problemOf('eventually', name)
+      if (problem !== undefined)
+        return new CheckFailed(name, `the check still ${problem} ${when()}${this.#options.caveat()}`, {
+          kind: 'liveness',
+        })
+    }
+    return undefined
+  }
+
+  #names(kind: CheckKind): readonly string[] {
+    return Object.keys(this.#options.definition.simulation[kind] ?? {})
+  }
+
+  #problemOf(kind: CheckKind, name: string): string | undefined {
+    const { definition, context, code, refuse } = this.#options
+    try {
+      const result = withSandbox(definition.sandbox, () => definition.simulation[kind]![name]!(context))
+      if (result instanceof Promise)
+        refuse(`the check "${name}" returns a promise; make it synchronous, as \`records\` is`)
+      // An invariant fails by returning a message, so text is as likely to mean a failure as a success.
+      if (typeof result === 'string')
+        refuse(`the check "${name}" returns text; return true or false, or throw an error with the message`)
+      if (Array.isArray(result) || typeof result === 'function') {
+        const what = Array.isArray(result)
+          ? 'a list, which holds even if it is empty'
+          : 'a function, which is not called'
+        definition.scope.warnings.add(`the check "${name}" returns ${what}; return true or false`)
+      }
+      // A check that only asserts returns undefined.
+      return result || result === undefined ? undefined : `returns ${result}`
+    } catch (error) {
+      return `throws ${code.describe(error)}`
+    }
+  }
+}

@@ -1,0 +1,89 @@
+/** The records that a cluster has committed, read from the simulator's model of it. */
+
+import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import type { IsolationLevel } from '../../../client/options.ts'
+import { batchTimestampType, isControlBatch } from '../../../protocol/record-batch.ts'
+import { plainRecords } from '../../../protocol/record-batch-compression.ts'
+import { RecordCursor } from '../../../protocol/records.ts'
+import { simCodecs } from '../../../sim/devices/sim-codecs.ts'
+import type { Batch } from '../../../sim/facts/batch.ts'
+import type { PartitionLog } from '../../../sim/model/partitions/partition-log.ts'
+import type { ObservedModel } from '../../../sim/programs/program.ts'
+import { TransactionOutcomes } from '../transactions/transaction-outcomes.ts'
+
+export class CommittedRecords {
+  readonly #model: ObservedModel
+  readonly #outcomes = new TransactionOutcomes()
+  /** Equal batches of different logs may be one object. */
+  readonly #decoded = new Map<PartitionLog, Map<Batch, readonly ConsumedRecord[]>>()
+  readonly #requested = new Set<string>()
+
+  /** `onEnd` is called when the outcome of a transaction shows in `of`. */
+  constructor(model: ObservedModel, onEnd: (producerId: number, isCommitted: boolean) => void) {
+    this.#model = model
+    model.listen({ BatchesCommitted: ({ log, fromOffset }) => this.#outcomes.apply(log, fromOffset, { onEnd }) })
+  }
+
+  /** The topics that were asked for but have never existed. */
+  get unknownTopics(): readonly string[] {
+    const known = new Set(this.#model.topicNames.values())
+    return [...this.#requested].filter((topic) => !known.has(topic))
+  }
+
+  /** The topics that were asked for but have no record. */
+  get emptyTopics(): readonly string[] {
+    const { logs, topicNames } = this.#model
+    const filled = [...logs.values()].flatMap((log) => (this.endOf(log) > 0 ? topicNames.get(log.topicId) : []))
+    return [...this.#requested].filter((topic) => !filled.includes(topic))
+  }
+
+  wasRequested(topic: string): boolean {
+    return this.#requested.has(topic)
+  }
+
+  /** Ordered by partition and offset. Records that retention or compaction has removed since are included. */
+  of(topic: string, isolationLevel: IsolationLevel = 'read_committed'): ConsumedRecord[] {
+    this.#requested.add(topic)
+    return this.peek(topic, isolationLevel)
+  }
+
+  /** As `of`, but the topic does not count as one that a check has asked for. */
+  peek(topic: string, isolationLevel: IsolationLevel): ConsumedRecord[] {
+    const { logs, metadata } = this.#model
+    return [...logs.values()]
+      .filter(({ topicId }) => metadata.topics.get(topicId) === topic)
+      .sort((a, b) => a.index - b.index)
+      .flatMap((log) =>
+        log
+          .batchesFrom(0)
+          .filter((batch) => isolationLevel === 'read_uncommitted' || this.#outcomes.isCommitted(batch, log))
+          .flatMap((batch) => this.#recordsIn(batch, topic, log)),
+      )
+  }
+
+  /** The offset after the last record that is neither aborted nor in an open transaction. */
+  endOf(log: PartitionLog): number {
+    const last = log.batchesFrom(0).findLast((batch) => this.#outcomes.isCommitted(batch, log))
+    return (last?.header.lastOffset ?? -1) + 1
+  }
+
+  #recordsIn(batch: Batch, topic: string, log: PartitionLog): readonly ConsumedRecord[] {
+    const decoded = this.#decoded.get(log) ?? new Map<Batch, readonly ConsumedRecord[]>()
+    const records = decoded.get(batch) ?? decodeRecords(batch, topic, log.index)
+    this.#decoded.set(log, decoded.set(batch, records))
+    return records
+  }
+}
+
+/** The records are views of a copy, so that a user's code cannot change the model's bytes. */
+export function decodeRecords(batch: Batch, topic: string, partition: number): readonly ConsumedRecord[] {
+  const bytes = batch.bytes.slice()
+  const timestampType = batchTimestampType(bytes, 0)
+  const records: ConsumedRecord[] = []
+  const cursor = new RecordCursor(bytes, 0, plainRecords(bytes, 0, simCodecs))
+  while (!isControlBatch(bytes, 0) && cursor.next()) {
+    const { offset, timestamp: timestampMs, key, value, headers } = cursor.record()
+    records.push({ topic, partition, offset, timestampMs, timestampType, key, value, headers })
+  }
+  return records
+}

@@ -1,0 +1,131 @@
+/**
+ * The calls of a process to the world outside Kafka: `effect`, and HTTP calls to a host that the simulation serves.
+ *
+ * A call takes three events, so that a fault can land on either side of its action:
+ *
+ *     request travels ─▶ step "before" ─▶ action, checks, step "after" ─▶ response travels ─▶ the promise settles
+ */
+
+import type { CallVerdict, Step } from '../../../sim/faults/step.ts'
+import { drawBelow } from '../../../world/random.ts'
+import { deepStack } from '../code/application-code.ts'
+import type { CheckContext, HttpHandler } from '../definition.ts'
+import { type HttpCall, later, type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
+
+export interface Call {
+  readonly name: string
+  /** `POST /charges`, for an HTTP call. */
+  readonly request?: string
+  /** The stack trace of the caller, if the run is recorded. */
+  readonly stack: string | undefined
+}
+
+export interface EffectListener {
+  readonly isRecording: boolean
+  /** Returns the sandbox in which an action of this caller runs. */
+  sandboxOfAction(caller: Sandbox): Sandbox
+  onStep(when: Step['when'], call: Call): CallVerdict | undefined
+  /** The action has run. `outcome` describes an error or an HTTP status. */
+  onAction(call: Call, outcome: string | undefined, result: unknown): void
+  /** The handler of a host has returned a response to this request. */
+  onServed(host: string, request: Request): void
+}
+
+/** The time for one direction of a call is drawn from this range, in microseconds. */
+const TRAVEL_US = { min: 500, spread: 10_000 }
+
+export function effect(
+  sandbox: Sandbox,
+  listener: EffectListener,
+  name: string,
+  action: () => unknown,
+): Promise<unknown> {
+  if (typeof name !== 'string' || typeof action !== 'function') {
+    sandbox.refuse('this call of effect', "call it with a name and a function: effect('charge', () => …)")
+  }
+  return perform(sandbox, listener, { name, stack: stackFor(listener) }, action)
+}
+
+export interface HttpServers {
+  readonly handlers: Readonly<Record<string, HttpHandler<unknown>>>
+  readonly context: CheckContext<unknown>
+}
+
+/** It is separate from the call, because `node:http` sends a request when its caller is no longer on the stack. */
+export function openCall(
+  sandbox: Sandbox,
+  listener: EffectListener,
+  servers: HttpServers,
+  url: URL,
+  api: string,
+): HttpCall {
+  const { host, hostname, pathname } = url
+  const name = [host, hostname].find((each) => Object.hasOwn(servers.handlers, each))
+  if (name === undefined)
+    return sandbox.refuse(`${api} to ${host}`, `add a handler: http: { '${host}': (request) => … }`)
+  const stack = stackFor(listener)
+  return (request) =>
+    serve(sandbox, listener, servers, { name, request: `${request.method} ${pathname}`, stack }, request)
+}
+
+/** An abort ends the wait, but does not undo the call. */
+async function serve(
+  sandbox: Sandbox,
+  listener: EffectListener,
+  servers: HttpServers,
+  call: Call,
+  request: Request,
+): Promise<Response> {
+  const { name } = call
+  const { signal } = request
+  signal.throwIfAborted()
+  const response = perform(sandbox, listener, call, async () => {
+    try {
+      const result = await servers.handlers[name]!(request, servers.context)
+      listener.onServed(name, request)
+      if (result instanceof Response) return result
+    } catch (error) {
+      return new Response(String(error), { status: 500 })
+    }
+    return sandbox.refuse(`the result of the handler for ${name}`, 'return a Response, such as Response.json({})')
+  })
+  return await new Promise((resolve, reject) => {
+    signal.addEventListener('abort', () => reject(signal.reason))
+    // The request keeps its signal alive, which Node otherwise links only weakly to the caller's.
+    response.then((value) => request && resolve(value as Response), reject)
+  })
+}
+
+function perform(sandbox: Sandbox, listener: EffectListener, call: Call, action: () => unknown): Promise<unknown> {
+  const travelUs = () => TRAVEL_US.min + drawBelow(sandbox.random, TRAVEL_US.spread)
+  const pass = (when: Step['when'], us: number, reject: (error: unknown) => void, proceed: () => void): void => {
+    const { delayMs = 0, isLost = false } = listener.onStep(when, call) ?? {}
+    later(sandbox, us + delayMs * 1000, isLost && call.request !== undefined ? () => reject(lostCall()) : proceed)
+  }
+  return new Promise((resolve, reject) => {
+    const finish = (outcome: string | undefined, result: unknown, settle: (result: unknown) => void): void => {
+      listener.onAction(call, outcome, result)
+      pass('after', travelUs(), reject, () => settle(result))
+      sandbox.hold(call, false)
+    }
+    const act = (): void => {
+      // The caller waits as it would on a socket.
+      sandbox.hold(call, true)
+      new Promise((done) => done(withSandbox(listener.sandboxOfAction(sandbox), action))).then(
+        (value) => finish(value instanceof Response ? `status ${value.status}` : undefined, value, resolve),
+        (error: unknown) => finish(`throws ${error}`, error, reject),
+      )
+    }
+    later(sandbox, travelUs(), () => pass('before', 0, reject, act))
+  })
+}
+
+/** The error of Node's `fetch` for a connection that the other side has closed. */
+function lostCall(): Error {
+  const cause = Object.assign(new Error('other side closed'), { name: 'SocketError', code: 'UND_ERR_SOCKET' })
+  return new TypeError('fetch failed', { cause })
+}
+
+function stackFor({ isRecording }: EffectListener): string | undefined {
+  return isRecording ? deepStack() : undefined
+}

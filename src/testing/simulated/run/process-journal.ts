@@ -1,0 +1,71 @@
+/** Writes what the processes of a recorded run do into its timeline. */
+
+import { stripVTControlCharacters } from 'node:util'
+import type { ProcessLineType } from '../../../sim/story/process-story.ts'
+import type { Timeline } from '../../../sim/story/timeline.ts'
+import type { ApplicationCode } from '../code/application-code.ts'
+import type { Call } from './effects.ts'
+import type { Exit } from './incarnation.ts'
+import { changesBetween, type Snapshot, snapshotOf, summaryOf } from './outside-changes.ts'
+
+const LINE_LENGTH_MAX = 400
+
+export class ProcessJournal {
+  readonly #timeline: Timeline
+  readonly #code: ApplicationCode
+  readonly #outside: unknown
+  #snapshot: Snapshot
+
+  constructor(timeline: Timeline, code: ApplicationCode, outside: unknown) {
+    this.#timeline = timeline
+    this.#code = code
+    this.#outside = outside
+    this.#snapshot = snapshotOf(outside)
+  }
+
+  add(instance: string, type: ProcessLineType, what: string): void {
+    this.#timeline.add(instance, what.length > LINE_LENGTH_MAX ? `${what.slice(0, LINE_LENGTH_MAX)}…` : what, type)
+  }
+
+  addOutput(instance: string, text: string): void {
+    const lines = stripVTControlCharacters(text).split('\n')
+    // The frames of a stack trace would name the bundle.
+    for (const line of lines)
+      if (!/^\s*($|at )/.test(line)) this.add(instance, 'Log', `logs: ${withoutJson(line.trim())}`)
+  }
+
+  /** Adds where the run has ended: whether the groups have read everything, and what is outside. */
+  addState(lags: readonly string[]): void {
+    for (const lag of lags) this.add('cluster', 'State', lag)
+    if (this.#outside !== undefined) this.add('outside', 'State', `is ${summaryOf(this.#outside)}`)
+  }
+
+  addEffect(instance: string, { name, request, stack = '' }: Call, outcome: string | undefined): void {
+    const before = this.#snapshot
+    this.#snapshot = snapshotOf(this.#outside)
+    const place = this.#code.ownPlaceIn(stack)
+    const results = [outcome ?? '', changesBetween(before, this.#snapshot)].filter((part) => part !== '')
+    const call = request === undefined ? name : `${request.replace(' ', ` ${name}`)}`
+    const what = `calls ${call}${place === undefined ? '' : ` at ${place}`}`
+    this.add(instance, 'Effect', results.length === 0 ? what : `${what}: ${results.join('; ')}`)
+  }
+}
+
+/** Most of a structured log line is noise here. Its level, message and error are kept. */
+function withoutJson(line: string): string {
+  if (!line.startsWith('{')) return line
+  try {
+    const { level, message, msg = message, error } = JSON.parse(line) as Readonly<Record<string, unknown>>
+    if (typeof msg !== 'string') return line
+    return `${typeof level === 'string' ? `${level} ` : ''}${msg}${typeof error === 'string' ? `: ${error}` : ''}`
+  } catch {
+    return line
+  }
+}
+
+/** A clause whose subject is the process. */
+export function describeExit({ code, cause, detail }: Exit, application: ApplicationCode): string {
+  if (cause === 'error') return `exited with an uncaught error: ${application.describe(detail)}`
+  if (cause === 'signal') return `exited on ${detail}`
+  return `exited with code ${code}${cause === 'idle' ? ', because it had no socket or timer left' : ''}`
+}

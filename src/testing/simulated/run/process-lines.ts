@@ -1,0 +1,71 @@
+/** Describes the dealings of an application's processes with Kafka, from their own point of view. */
+
+import { apis } from '../../../protocol/apis.ts'
+import { errorCode, errorName } from '../../../protocol/errors.ts'
+import { BATCH_HEADER_BYTES, batchBytes, readBatchHeader } from '../../../protocol/record-batch.ts'
+import type { OnWire } from '../../../sim/facts/facts.ts'
+import type { Listeners } from '../../../sim/model/facts.ts'
+import type { ObservedModel } from '../../../sim/programs/program.ts'
+import { groupWords } from '../../../sim/story/group-words.ts'
+import type { ProcessLineType } from '../../../sim/story/process-story.ts'
+import { transactionLines } from '../transactions/transaction-lines.ts'
+import type { CommittedRecords } from './committed-records.ts'
+
+/** Adds a line for the process that has sent the request. */
+type AddLine = (fact: Pick<OnWire, 'request'>, type: ProcessLineType, what: string) => void
+
+const KEYS_SHOWN_MAX = 4
+const KEY_BYTES_SHOWN_MAX = 40
+
+/** The clauses of the brokers address the member. */
+const inThirdPerson = (clause: string): string =>
+  clause
+    .replace(/^you are /, 'is ')
+    .replace(/^you have /, 'has ')
+    .replace(/^you /, '')
+    .replace(/^committed /, 'commits ')
+
+export function processLines(model: ObservedModel, records: CommittedRecords, add: AddLine): Listeners {
+  const described = (name: string, from: number, end: number): string => {
+    const [topic, partition] = [name.slice(0, name.lastIndexOf('-')), Number(name.slice(name.lastIndexOf('-') + 1))]
+    const keys = records
+      .peek(topic, 'read_uncommitted')
+      .filter((record) => record.partition === partition && record.offset >= from && record.offset < end)
+      .flatMap(({ key }) => (key === null ? [] : Buffer.from(key.subarray(0, KEY_BYTES_SHOWN_MAX)).toString()))
+    const shown = [...keys.slice(0, KEYS_SHOWN_MAX), ...(keys.length > KEYS_SHOWN_MAX ? ['…'] : [])].join(', ')
+    const offsets = end - from === 1 ? `offset ${from}` : `offsets ${from} to ${end - 1}`
+    return `${offsets} of ${name}${shown === '' ? '' : ` (${shown})`}`
+  }
+  return {
+    ...transactionLines((fact, what) => add(fact, 'Commit', what)),
+    Produced: (fact) => {
+      const { replica, baseOffset, sent, errorCode: code } = fact
+      if (code !== errorCode.NONE) return add(fact, 'Send', `fails to send to ${replica.name}: ${errorName(code)}`)
+      add(
+        fact,
+        'Send',
+        `sends ${described(replica.name, baseOffset, baseOffset + readBatchHeader(sent, 0).recordCount)}`,
+      )
+    },
+    Fetched: (fact) => {
+      const headers = []
+      const bytes = fact.records
+      for (let at = 0; at + BATCH_HEADER_BYTES <= bytes.length; at += batchBytes(bytes, at)) {
+        const header = readBatchHeader(bytes, at)
+        if (!header.isControl) headers.push(header)
+      }
+      if (headers.length === 0) return
+      add(
+        fact,
+        'Receive',
+        `receives ${described(fact.replica.name, headers[0]!.baseOffset, headers.at(-1)!.lastOffset + 1)}`,
+      )
+    },
+    Response: (fact) => {
+      const { api } = fact.request
+      if (!fact.isFromClient || api === apis.joinGroup || api === apis.offsetFetch) return
+      const clauses = groupWords(fact.request, fact.body, model.topicNames).map(inThirdPerson)
+      if (clauses.length > 0) add(fact, api === apis.offsetCommit ? 'Commit' : 'Rebalance', clauses.join('; '))
+    },
+  }
+}

@@ -1,0 +1,372 @@
+/** An application in one run: its processes, its steps and its checks, as a program for the simulator. */
+
+import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import { readFields } from '../../../client/option-fields.ts'
+import type { ReadOptions } from '../../../client/options.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { OnWire } from '../../../sim/facts/facts.ts'
+import type { CallVerdict, RequestStep, Step } from '../../../sim/faults/step.ts'
+import type { AnyInvariant } from '../../../sim/invariants/invariant.ts'
+import { bootstrapOf } from '../../../sim/plan/topology.ts'
+import { CheckFailed } from '../../../sim/programs/check-failed.ts'
+import type {
+  Machine,
+  ObservedModel,
+  ProgramContext,
+  ProgramProcess,
+  Progress,
+  RunningProgram,
+} from '../../../sim/programs/program.ts'
+import { applicationCounter } from '../../../sim/run/counters.ts'
+import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
+import { fieldProblem } from '../../../world/field-problem.ts'
+import { ApplicationError, CAN_BE_SIMULATED } from '../application-error.ts'
+import type { ApplicationCode } from '../code/application-code.ts'
+import type { CheckContext, ProcessContext, SimulatedProcess, Simulation } from '../definition.ts'
+import type { Workload } from '../extensions.ts'
+import type { Observations } from '../limits/observations.ts'
+import { Participation } from '../limits/participation.ts'
+import { later, type Sandbox } from '../sandbox/sandbox.ts'
+import { LateRequests } from '../transactions/late-requests.ts'
+import { actionSandbox } from './action-sandbox.ts'
+import { Activity } from './activity.ts'
+import { Checks } from './checks.ts'
+import { CommittedRecords } from './committed-records.ts'
+import { type EffectListener, effect, openCall } from './effects.ts'
+import { GroupPositions } from './group-positions.ts'
+import { type Exit, Incarnation } from './incarnation.ts'
+import type { LoadedDefinition } from './load-definition.ts'
+import { adaptInvariant } from './own-invariants.ts'
+import { ACTORS_DEFAULT, type ActorListener, act } from './own-workload.ts'
+import { describeExit, ProcessJournal } from './process-journal.ts'
+import { processLines } from './process-lines.ts'
+import { steppingNetwork } from './stepping-network.ts'
+
+const SETTLE_MS = 60_000
+/** FindCoordinator's `keyType` of a group. */
+const GROUP_KEY = 0
+/** The delay before a restart doubles with each exit that no step has preceded, as an init system's does. */
+const RESTART_MS = { first: 500, max: 8000 }
+
+/** Each step as the verb of a process, and as a noun. */
+const stepWords: Readonly<Record<RequestStep, readonly [verb: string, noun: string]>> = {
+  send: ['sends', 'a send'],
+  commit: ['commits', 'a commit'],
+  'send-offsets': ['sends offsets', 'a transactional offset commit'],
+  'end-transaction': ['ends a transaction', 'the end of a transaction'],
+}
+
+/** What is known about one instance of a process, over all its incarnations. */
+export interface Instance {
+  readonly name: string
+  readonly process: string
+  /** Its exits since its last step. */
+  readonly exits: Exit[]
+  incarnation?: Incarnation
+}
+
+export class RunningApplication implements RunningProgram {
+  readonly processes: readonly ProgramProcess[]
+  readonly invariants: readonly AnyInvariant[]
+  readonly progress: Progress
+  readonly activity: Activity
+  readonly participation: Participation
+  readonly instances = new Map<string, Instance>()
+  /** By process, kind and name. */
+  readonly steps = new Map<string, CountedStep>()
+  /** Set once the model exists. */
+  records!: CommittedRecords
+  readonly #run: ProgramContext
+  readonly #code: ApplicationCode
+  readonly #definition: LoadedDefinition
+  readonly #checkContext: CheckContext<unknown>
+  readonly #checks: Checks
+  /** The instances that have looked for a group's coordinator. */
+  readonly #members = new Set<string | undefined>()
+  readonly #journal: ProcessJournal | undefined
+  readonly #lateRequests = new LateRequests()
+  readonly #observations: Observations | undefined
+  /** The hosts whose handlers have returned a response. */
+  readonly #served = new Set<string>()
+  #positions: GroupPositions | undefined
+
+  constructor(run: ProgramContext, code: ApplicationCode, definition: LoadedDefinition, observations?: Observations) {
+    const { simulation, outside } = definition
+    this.participation = new Participation(simulation)
+    this.#observations = observations
+    this.#run = run
+    this.#code = code
+    this.#definition = definition
+    this.#journal = run.timeline && new ProcessJournal(run.timeline, code, outside)
+    this.#checkContext = { outside, records: (topic, options) => this.#recordsOf(topic, options) }
+    const caveat = () => this.#lateRequests.clause(run.nameOf)
+    this.#checks = new Checks({
+      ...run,
+      definition,
+      code,
+      context: this.#checkContext,
+      refuse: (why) => this.#refuse(why),
+      caveat,
+    })
+    const activity = new Activity(run.nowUs)
+    this.activity = activity
+    this.processes = [
+      ...Object.entries(simulation.processes ?? {}).flatMap(([name, process]) => this.#instancesOf(name, process)),
+      ...(simulation.workloads ?? []).flatMap((workload, index) => this.#actorsOf(workload, index)),
+    ]
+    this.invariants = (simulation.invariants ?? []).map((own) => adaptInvariant(own, definition.sandbox, code, caveat))
+    for (const { name } of this.invariants) run.covered(applicationCounter('invariant', name))
+    this.progress = {
+      get idleAtUs() {
+        return activity.idleAtUs(run.plan.application?.quietMs ?? 0)
+      },
+      get sessionMs() {
+        return activity.sessionMs
+      },
+      get settleMs() {
+        return simulation.settleMs ?? SETTLE_MS + activity.sessionMs + activity.rebalanceMs + activity.transactionMs
+      },
+      get advancedUs() {
+        return activity.advancedUs
+      },
+      recordState: () => this.#journal?.addState(this.#positions?.describe() ?? []),
+      unmetGoal: (waitedUs) =>
+        this.#checks.unmetGoal(
+          () =>
+            `${waitedUs < 1e6 ? '' : `${Math.floor(waitedUs / 1e6)} s `}after the faults have ended${this.#stoppedClause()}`,
+        ),
+    }
+  }
+
+  observe(model: ObservedModel): void {
+    this.records = new CommittedRecords(model, (producerId, isCommitted) => {
+      this.#positions?.endTransaction(producerId, isCommitted)
+      if (isCommitted) this.#checks.afterStep('after a transaction has committed')
+    })
+    const instanceOf = ({ request }: Pick<OnWire, 'request'>) =>
+      this.instances.get(this.#run.nameOf(request.client) ?? '')
+    const after = (step: RequestStep) => (fact: OnWire) => {
+      const instance = instanceOf(fact)
+      if (instance === undefined) return
+      this.#checks.afterStep(`after ${stepWords[step][1]} of ${instance.name}`)
+      this.#step(instance, { step, when: 'after' })
+    }
+    this.participation.observe(model, (fact) => instanceOf(fact)?.process)
+    this.#observations?.observe(model)
+    model.listen(this.activity.listeners)
+    model.listen(this.#lateRequests.listeners)
+    const journal = this.#journal
+    if (journal !== undefined) {
+      this.#positions = new GroupPositions(model, this.records)
+      model.listen(
+        processLines(model, this.records, (fact, type, what) => {
+          const instance = instanceOf(fact)
+          if (instance !== undefined) journal.add(instance.name, type, what)
+        }),
+      )
+    }
+    model.listen({
+      ProduceResponse: after('send'),
+      OffsetCommitResponse: after('commit'),
+      TxnOffsetCommitResponse: after('send-offsets'),
+      // The actors of workloads use samsa's client directly, so their requests do not pass a stepping network.
+      EndTxnRequest: (fact) => {
+        const instance = instanceOf(fact)
+        const isActor = this.#definition.simulation.workloads?.some(({ name }) => name === instance?.process)
+        if (isActor === true) this.#step(instance!, { step: 'end-transaction', when: 'before' })
+      },
+      EndTxnResponse: after('end-transaction'),
+      SaslHandshakeResponse: (fact) => {
+        const instance = instanceOf(fact)
+        if (instance === undefined || fact.body.errorCode !== errorCode.ILLEGAL_SASL_STATE) return
+        this.#refuse(`${instance.name} uses SASL, which cannot be simulated; turn it off in the simulation`)
+      },
+      FindCoordinatorRequest: (fact) => fact.body.keyType === GROUP_KEY && this.#members.add(instanceOf(fact)?.name),
+    })
+  }
+
+  /** State may also have changed outside effects, and records may have been committed after their response. */
+  checkHistory(): void {
+    this.#checks.afterStep('at the end of the run')
+  }
+
+  /** One clause for each part of the simulation that this run has not used. */
+  describeUnused(): readonly string[] {
+    const hosts = Object.keys(this.#definition.simulation.http ?? {}).filter((host) => !this.#served.has(host))
+    const unread =
+      this.invariants.length > 0
+        ? []
+        : this.participation.unreadInputs.filter((topic) => !this.records.wasRequested(topic))
+    return [
+      ...unread.map((topic) => `no process or check has read the records of ${topic}`),
+      ...hosts.map((host) => `the handler for ${host} has answered no call`),
+      ...this.records.emptyTopics.map((topic) => `the topic ${topic}, which a check reads, has stayed empty`),
+    ]
+  }
+
+  #recordsOf(topic: string, options: ReadOptions = {}): ConsumedRecord[] {
+    // `topics.flatMap(records)` passes an index.
+    if (typeof options === 'number') return this.records.of(topic)
+    const problem = fieldProblem(options, 'the options object of records', readFields)
+    if (problem === undefined) return this.records.of(topic, options.isolationLevel)
+    this.#refuse(problem)
+    return []
+  }
+
+  /** The last instance is the spare one. */
+  #instancesOf(
+    process: string,
+    { count = 1, restart = 'on-failure' }: SimulatedProcess<unknown>,
+  ): readonly ProgramProcess[] {
+    const names = instanceNames(process, count + 1)
+    const spare = names.at(-1)!
+    return names.map((name) => {
+      const instance = this.#addInstance(name, process)
+      const main = (machine: Machine) =>
+        this.#start(instance, machine, (own, context) => own.processes![process]!.main(context))
+      return name === spare ? { name, restart: 'never', main } : { name, restart, spare, main }
+    })
+  }
+
+  #actorsOf({ name: workload, actors = ACTORS_DEFAULT }: Workload, index: number): readonly ProgramProcess[] {
+    return instanceNames(workload, actors).map((name) => {
+      const instance = this.#addInstance(name, workload)
+      const listener: ActorListener = {
+        onOperation: (what) => this.#journal?.add(name, 'Effect', what),
+        beforeSend: () => this.#step(instance, { step: 'send', when: 'before' }) !== undefined,
+      }
+      const work = async (own: Simulation<unknown>, machine: Machine): Promise<void> => {
+        // samsa's client has no handles that would keep the process alive.
+        instance.incarnation!.hold(listener, true)
+        await act(own.workloads![index]!, machine, this.#run.plan, listener).catch((error: unknown) => {
+          this.#run.fail(new CheckFailed(`${workload} does not throw`, `${name} throws ${this.#code.describe(error)}`))
+        })
+        instance.incarnation!.hold(listener, false)
+      }
+      return { name, restart: 'never', main: (machine) => this.#start(instance, machine, (own) => work(own, machine)) }
+    })
+  }
+
+  #addInstance(name: string, process: string): Instance {
+    const instance = { name, process, exits: [] }
+    this.instances.set(name, instance)
+    return instance
+  }
+
+  /** Never resolves, because the process exits by itself. `run` gets the incarnation's own copy of the simulation. */
+  #start(
+    instance: Instance,
+    machine: Machine,
+    run: (own: Simulation<unknown>, context: ProcessContext<unknown>) => unknown,
+  ): Promise<void> {
+    const { name } = instance
+    const { simulation, outside, scope } = this.#definition
+    const part = this.participation.of(instance.process)
+    const brokers = bootstrapOf(this.#run.plan)
+    const listener = this.#effectListener(instance, machine)
+    const servers = { handlers: simulation.http ?? {}, context: this.#checkContext }
+    const incarnation: Incarnation = new Incarnation({
+      machine,
+      hosts: brokers.map(({ host }) => host),
+      network: steppingNetwork(machine.world, (step) => this.#step(instance, { step, when: 'before' }) !== undefined),
+      openCall: (url, api) => openCall(incarnation, listener, servers, url, api),
+      print: (text) => {
+        scope.warnings.scan(text)
+        this.#journal?.addOutput(name, text)
+      },
+      warn: (what, consequence) => scope.warnings.addUse(what, consequence),
+      refuse: (what, advice) => {
+        const message = `${name} uses ${what}${this.#code.callerClause()}, which cannot be simulated; ${advice}`
+        this.#refuse(message)
+        throw new ApplicationError(message)
+      },
+      onExit: (exit) => this.#exited(instance, exit),
+    })
+    instance.incarnation = incarnation
+    if (machine.world.incarnation > 1) this.activity.noteRestart()
+    else this.activity.note()
+    const context: ProcessContext<unknown> = {
+      bootstrap: brokers.map(({ host, port }) => `${host}:${port}`),
+      name,
+      get outside() {
+        part.hasOutside = true
+        return outside
+      },
+      effect: (effectName, action) => effect(incarnation, listener, effectName, action) as Promise<never>,
+    }
+    const main = async (): Promise<void> => {
+      await run((await this.#code.evaluate(incarnation, scope)) as Simulation<unknown>, context)
+    }
+    later(incarnation, 0, () => void main().catch((error: unknown) => incarnation.fail(error, 'uncaughtException')))
+    return machine.serve().then(() => {
+      incarnation.signal('SIGTERM')
+      return new Promise(() => undefined)
+    })
+  }
+
+  #effectListener(instance: Instance, { world }: Machine): EffectListener {
+    let ofActions: Sandbox | undefined
+    return {
+      isRecording: this.#journal !== undefined,
+      sandboxOfAction: (caller) => {
+        ofActions ??= actionSandbox(caller, this.#run.setTimer)
+        return ofActions
+      },
+      onStep: (when, { name, request }) => {
+        this.activity.note()
+        return world.alive ? this.#step(instance, { step: 'effect', when, name }, request !== undefined) : undefined
+      },
+      onServed: (host, request) => {
+        this.#served.add(host)
+        this.#observations?.addRequest(request)
+      },
+      onAction: (call, outcome, result) => {
+        this.#observations?.addDuringRun('outside', this.#definition.outside)
+        this.#observations?.addDuringRun(`${call.name}()`, outcome ?? result)
+        this.#journal?.addEffect(instance.name, call, outcome)
+        this.#checks.afterStep(`after ${instance.name} has called ${call.name}`)
+      },
+    }
+  }
+
+  #step(instance: Instance, step: Pick<Step, 'step' | 'when' | 'name'>, isHttp = false): CallVerdict | undefined {
+    const { process } = instance
+    if (step.when === 'before') {
+      const { when: _, ...kind } = step
+      const label = `${process} ${step.step === 'effect' ? `calls ${step.name}` : stepWords[step.step][0]}`
+      this.steps.set(label, { ...kind, process, isHttp, count: (this.steps.get(label)?.count ?? 0) + 1 })
+      this.#run.covered(applicationCounter('step', label))
+      this.participation.of(process).noteStep(step.step)
+      instance.exits.length = 0
+    }
+    return this.#run.onStep({ ...step, process, instance: instance.name })
+  }
+
+  #exited(instance: Instance, exit: Exit): number {
+    this.#journal?.add(instance.name, 'Exit', describeExit(exit, this.#code))
+    if (exit.cause === 'error') this.#run.covered(applicationCounter('crash', instance.process))
+    if (exit.detail instanceof ReferenceError) this.#definition.scope.warnings.scan(exit.detail.message)
+    if (exit.code !== 0 && exit.cause !== 'signal') this.participation.of(instance.process).failures++
+    instance.exits.push(exit)
+    return Math.min(RESTART_MS.max, RESTART_MS.first << Math.min(instance.exits.length - 1, 8))
+  }
+
+  /** Names the instances that are no longer running, except for producers that have finished. */
+  #stoppedClause(): string {
+    const spares = new Set(this.processes.map(({ spare }) => spare))
+    return [...this.instances.values()]
+      .filter(({ name, incarnation, exits }) => !spares.has(name) && !incarnation?.isAlive && exits.length > 0)
+      .filter(({ name, exits }) => this.#members.has(name) || exits.at(-1)!.code !== 0)
+      .map(({ name, exits }) => `; ${name} ${describeExit(exits.at(-1)!, this.#code)}`)
+      .join('')
+  }
+
+  #refuse(message: string): void {
+    this.#run.fail(new CheckFailed(CAN_BE_SIMULATED, message))
+  }
+}
+
+/** `billing-1`, `billing-2` and so on. */
+export function instanceNames(process: string, count: number): readonly string[] {
+  return Array.from({ length: count }, (_, index) => `${process}-${index + 1}`)
+}

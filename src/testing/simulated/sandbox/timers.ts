@@ -1,0 +1,179 @@
+/** `setTimeout`, `setInterval`, `setImmediate`, their forms with promises, and `AbortSignal.timeout`, in virtual time. */
+
+import timers from 'node:timers'
+import promises from 'node:timers/promises'
+import type { Timer } from '../../../world/clock.ts'
+import { type AnyFunction, replace } from './replace.ts'
+import { entranceOf, type Sandbox } from './sandbox.ts'
+
+/** A longer delay counts as 1 ms, as in Node. */
+const DELAY_MS_MAX = 2 ** 31 - 1
+/** One turn of the event loop. It is not 0, so that time passes for a process that polls with `setImmediate`. */
+const TURN_US = 50
+/**
+ * A delay below this is a point in time that was subtracted from "never". kafkajs sets such a timer again and again on every
+ * connection, which would make nine of ten events. Node promises only that a timer is not early, so these fire late.
+ */
+const MISTAKEN_DELAY_MS = -1_000_000_000
+const MISTAKEN_US = 2_000_000
+
+/** The timers whose numbers a process has asked for. */
+const numbered = new WeakMap<Sandbox, { readonly byNumber: Map<number, Timeout>; last: number }>()
+
+/** What `setTimeout`, `setInterval` and `setImmediate` return. */
+export class Timeout {
+  readonly #sandbox: Sandbox
+  readonly #enter: Sandbox['enter']
+  readonly #delayUs: number
+  readonly #repeats: boolean
+  #callback: (() => void) | undefined
+  #timer: Timer | undefined
+  #hasRef = true
+  #number: number | undefined
+
+  constructor(sandbox: Sandbox, delayUs: number, callback: () => void, repeats = false) {
+    this.#sandbox = sandbox
+    this.#enter = entranceOf(sandbox)
+    this.#delayUs = delayUs
+    this.#callback = callback
+    this.#repeats = repeats
+    this.refresh()
+  }
+
+  refresh(): this {
+    if (this.#callback === undefined) return this
+    this.#timer?.cancel()
+    this.#timer = this.#sandbox.clock.setTimer(this.#delayUs, () => this.#fire())
+    return this.#hold(this.#hasRef)
+  }
+
+  close(): this {
+    this.#timer?.cancel()
+    this.#callback = undefined
+    return this.#end()
+  }
+
+  ref(): this {
+    return this.#hold(true)
+  }
+
+  unref(): this {
+    return this.#hold(false)
+  }
+
+  hasRef(): boolean {
+    return this.#hasRef
+  }
+
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
+  [Symbol.toPrimitive](): number {
+    const known = numbered.get(this.#sandbox) ?? { byNumber: new Map(), last: 0 }
+    numbered.set(this.#sandbox, known)
+    this.#number ??= ++known.last
+    if (this.#timer !== undefined) known.byNumber.set(this.#number, this)
+    return this.#number
+  }
+
+  #fire(): void {
+    if (this.#repeats) this.refresh()
+    else this.#end()
+    this.#enter(() => this.#callback?.call(this))
+  }
+
+  #end(): this {
+    this.#timer = undefined
+    if (this.#number !== undefined) numbered.get(this.#sandbox)?.byNumber.delete(this.#number)
+    return this.#hold(this.#hasRef)
+  }
+
+  #hold(hasRef: boolean): this {
+    this.#hasRef = hasRef
+    this.#sandbox.hold(this, hasRef && this.#timer !== undefined)
+    return this
+  }
+}
+
+export function installTimers(): void {
+  for (const owner of [globalThis, timers]) {
+    for (const name of ['setTimeout', 'setInterval']) {
+      replace(owner, name, ({ sandbox, original }, callback: AnyFunction, ms?: unknown, ...args: unknown[]) => {
+        if (typeof callback !== 'function') return original(callback)
+        return new Timeout(sandbox, delayUsOf(ms), withArguments(callback, args), name === 'setInterval')
+      })
+    }
+    replace(owner, 'setImmediate', ({ sandbox, original }, callback: AnyFunction, ...args: unknown[]) => {
+      return typeof callback === 'function'
+        ? new Timeout(sandbox, TURN_US, withArguments(callback, args))
+        : original(callback)
+    })
+    for (const name of ['clearTimeout', 'clearInterval', 'clearImmediate']) {
+      replace(owner, name, ({ sandbox }, timer: unknown) => {
+        const timeout = timer instanceof Timeout ? timer : numbered.get(sandbox)?.byNumber.get(Number(timer))
+        timeout?.close()
+      })
+    }
+  }
+  installPromises()
+  replace(AbortSignal, 'timeout', ({ sandbox }, ms: number) => {
+    const controller = new AbortController()
+    const abort = () => controller.abort(new DOMException('The operation was aborted due to timeout', 'TimeoutError'))
+    new Timeout(sandbox, delayUsOf(ms), abort).unref()
+    return controller.signal
+  })
+}
+
+interface WaitOptions {
+  readonly signal?: AbortSignal
+  readonly ref?: boolean
+}
+
+/** `util.promisify(setTimeout)` returns these too. */
+function installPromises(): void {
+  replace(promises, 'setTimeout', ({ sandbox }, ms?: number, value?: unknown, options?: WaitOptions) => {
+    return wait(sandbox, delayUsOf(ms), value, options)
+  })
+  replace(promises, 'setImmediate', ({ sandbox }, value?: unknown, options?: WaitOptions) => {
+    return wait(sandbox, TURN_US, value, options)
+  })
+  replace(promises, 'setInterval', async function* ({ sandbox }, ms?: number, value?: unknown, options?: WaitOptions) {
+    for (;;) yield await wait(sandbox, delayUsOf(ms), value, options)
+  })
+  replace(promises.scheduler, 'wait', ({ sandbox }, ms?: number, options?: WaitOptions) => {
+    return wait(sandbox, delayUsOf(ms), undefined, options)
+  })
+  replace(promises.scheduler, 'yield', ({ sandbox }) => wait(sandbox, TURN_US, undefined))
+}
+
+function wait(sandbox: Sandbox, delayUs: number, value: unknown, options: WaitOptions = {}): Promise<unknown> {
+  const { signal, ref = true } = options
+  return new Promise((resolve, reject) => {
+    const abort = (): void => {
+      timeout.close()
+      const error = new Error('The operation was aborted', { cause: signal?.reason })
+      reject(Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' }))
+    }
+    const timeout = new Timeout(sandbox, delayUs, () => {
+      signal?.removeEventListener('abort', abort)
+      resolve(value)
+    })
+    if (!ref) timeout.unref()
+    if (signal?.aborted) abort()
+    else signal?.addEventListener('abort', abort, { once: true })
+  })
+}
+
+/** The timer calls the result with itself as `this`. */
+function withArguments(callback: AnyFunction, args: readonly unknown[]): () => void {
+  return function (this: unknown) {
+    callback.call(this, ...args)
+  }
+}
+
+function delayUsOf(given: unknown): number {
+  const ms = Number(given)
+  if (ms < MISTAKEN_DELAY_MS) return MISTAKEN_US
+  return 1000 * (ms >= 1 && ms <= DELAY_MS_MAX ? Math.trunc(ms) : 1)
+}

@@ -1,0 +1,28 @@
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { benchCsv } from '../../../../src/bench/report/csv.ts'
+
+const sample = JSON.parse(readFileSync('reports/samples/benchmark/result.json', 'utf8'))
+
+test('every figure is a row with all columns', () => {
+  const [columns, ...rows] = benchCsv(sample)
+    .slice(1, -2)
+    .split('\r\n')
+    .map((line) => line.split(','))
+  expect(new Set(rows.map(({ length }) => length))).toEqual(new Set([columns!.length]))
+  const of = (measure: string) =>
+    rows
+      .map((row) => Object.fromEntries(row.map((cell, at) => [columns![at], cell])))
+      .filter((row) => row.measure === measure)
+  expect(of('produce_records_per_s')).toHaveLength(sample.throughput.length)
+  expect(of('tail_records_per_s')).toHaveLength(sample.tail.length)
+  expect(Number(of('produce_records_per_s')[0].value)).toBeCloseTo(sample.throughput[0].produceRecords.median)
+  expect(of('publish_p50_us').map((row) => Number(row.offered_per_s))).toEqual(
+    sample.latency.map(({ offeredPerSecond }: { offeredPerSecond: number }) => expect.closeTo(offeredPerSecond)),
+  )
+})
+
+test("a target's name stays text", () => {
+  const csv = benchCsv({ ...sample, throughput: [{ ...sample.throughput[0], target: '=1+1,"a"\n' }] })
+  expect(csv.split('\r\n')[1]).toMatch(/^"'=1\+1,""a""\\u\{a\}",1024,/)
+})

@@ -1,0 +1,40 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import { writeReport } from '../../../../src/campaign/report/write-report.ts'
+import { brokenReport, chaosReport, shrunkFailure } from './made-up-report.ts'
+
+let folder: string
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'samsa-report-'))
+})
+
+afterEach(() => {
+  rmSync(folder, { recursive: true })
+})
+
+const read = (name: string): unknown => JSON.parse(readFileSync(join(folder, name), 'utf8'))
+
+test('a report is a page, its numbers, and the plan that breaks the promise', async () => {
+  const { page } = await writeReport(folder, [{ title: 'Broken', report: brokenReport() }])
+  expect(readFileSync(page, 'utf8')).toContain('<title>samsa: Broken</title>')
+  expect(read('result.json')).toMatchObject({ seeds: 20 })
+  expect(read('plan.json')).toEqual(JSON.parse(JSON.stringify(shrunkFailure().plan)))
+})
+
+test('beside it lies the page that runs the plan, and the report leads there first', async ({ skip }) => {
+  skip(!existsSync('dist/lab/lab.html'), 'the lab is not built: npm run build')
+  const { page, failure } = await writeReport(folder, [{ title: 'Broken', report: brokenReport() }])
+  expect(failure).toBe(join(folder, 'failure.html'))
+  expect(readFileSync(page, 'utf8')).toMatch(/<h1.*<\/h1>\n<p.*<\/p>\n<p><a href="failure.html">/)
+  const [, json] = /<script type="application\/json" id="plan">(.*?)<\/script>/.exec(readFileSync(failure!, 'utf8'))!
+  expect(JSON.parse(json!)).toEqual(JSON.parse(JSON.stringify(shrunkFailure().plan)))
+})
+
+test('the plan of an earlier report in the same folder does not stay behind', async () => {
+  await writeReport(folder, [{ title: 'Broken', report: brokenReport() }])
+  await writeReport(folder, [{ title: 'Fine', report: chaosReport() }])
+  for (const name of ['plan.json', 'failure.html']) expect(existsSync(join(folder, name)), name).toBe(false)
+})

@@ -1,0 +1,111 @@
+import { describe, expect, test } from 'vitest'
+import { STORY_LINES_MAX, storyLines } from '../../../../src/sim/report/story.ts'
+import type { TimelineEntry, Violation } from '../../../../src/sim/run/verdict.ts'
+import { lostRecord } from '../../campaign/fake-simulator.ts'
+import { longTimeline, shrunkFailure } from '../../campaign/report/made-up-report.ts'
+
+describe('the story of a failure', () => {
+  test('says the promise, what led to it in order, how far it shrank, that it came back, and how to replay it', () => {
+    expect(storyLines(shrunkFailure())).toEqual([
+      'INVARIANT VIOLATED: acknowledged records, topics and producer ids survive crashes, and flushed ones survive power losses.',
+      '  Observed: offset 7 of orders-0 is gone (S1 acknowledged records survive)',
+      'Seed 17 of the mutant marker-left-behind, shrunk to the smallest plan that fails:',
+      '  0.010000 s  broker: appends offsets 7 to 7 of orders-0',
+      '  0.011000 s  broker: answers producer-1: records are in orders-0 from offset 7',
+      '  0.020000 s  fault: the power fails',
+      '  0.030000 s  broker: recovers orders-0: [0, 7)',
+      'Shrunk 34 faults → 1, 50 operations → 1, 200 steps → 1, 9 settings → 0 (61 runs, minimal); reproduced twice with hash 00112233aabbccdd.',
+      'Replay it: npx samsa replay reports/chaos/x/plan.json',
+    ])
+  })
+
+  test('is never longer than twelve lines, and keeps what bears on the failure', () => {
+    const lines = storyLines(shrunkFailure({ timeline: longTimeline }))
+    expect(lines.length).toBeLessThanOrEqual(STORY_LINES_MAX)
+    const text = lines.join('\n')
+    expect(text).toContain('fault: the power fails')
+    expect(text).toContain('recovers orders-0: [0, 7)')
+    expect(text).toContain('records are in orders-0 from offset 7')
+    expect(text.indexOf('appends offsets 7')).toBeLessThan(text.indexOf('the power fails'))
+  })
+
+  test('keeps what names the same node and epoch as the failure, though it concerns no partition', () => {
+    const entry = (event: number, who: string, what: string) => ({ atUs: event, event, who, what })
+    const restarts = Array.from({ length: 20 }, (_, index) =>
+      entry(index, 'node-1', `starts, and must recover ${index}`),
+    )
+    const vote = entry(30, 'node-3', 'leads the quorum in epoch 7')
+    const violation: Violation = {
+      ...{ kind: 'liveness', invariant: 'L3 the quorum has a leader and keeps it', atUs: 99, event: 99 },
+      message: 'node 3 leads in epoch 7, and nobody follows it',
+    }
+    const timeline = [...restarts.slice(0, 10), vote, ...restarts.slice(10)]
+    const lines = storyLines(shrunkFailure({ violation, timeline }))
+    expect(lines.join('\n')).toContain('node-3: leads the quorum in epoch 7')
+    expect(lines[0]).toMatch(/^NO PROGRESS: once the faults are healed, the reachable nodes follow one leader/)
+  })
+
+  test('prefers the decision about the offset of the violation to later ones, and to those about other partitions', () => {
+    const move = (event: number, partition: string, from: number): TimelineEntry => ({
+      ...{ atUs: event, event, who: 'node-1', type: 'HighWatermarkMoved', partition },
+      kind: 'decision',
+      what: `moves the high watermark of ${partition} from ${from}`,
+      offsets: [from, from + 1],
+    })
+    const timeline = Array.from({ length: 60 }, (_, index) => move(index, `orders-${index % 2}`, index >> 1))
+    const text = storyLines(shrunkFailure({ timeline })).join('\n')
+    expect(text).toContain('high watermark of orders-0 from 7')
+    expect(text).not.toContain('orders-1')
+  })
+
+  test('shows the logins of the client that the violation names, and the response that it is about', () => {
+    const login = (event: number, client: string): TimelineEntry => ({
+      ...{ atUs: event, event, who: 'node-1', type: 'LoginEnded', client },
+      kind: 'decision',
+      what: `accepts the login of ${client}`,
+    })
+    const at = { atUs: 99, event: 99 }
+    const violation: Violation = { ...at, kind: 'safety', invariant: 'S40', message: 'node 1 served tenant-1' }
+    const timeline: TimelineEntry[] = [
+      ...Array.from({ length: 20 }, (_, index) => login(index, index === 0 ? 'tenant-1' : `writer-${index}`)),
+      { ...at, who: 'verdict', what: 'S40' },
+      { ...at, who: 'node-1', what: 'responds with no error', kind: 'judged' },
+    ]
+    const text = storyLines(shrunkFailure({ violation, timeline })).join('\n')
+    expect(text).toContain('accepts the login of tenant-1')
+    expect(text).toContain('responds with no error')
+    expect(text.match(/writer-/g)).toHaveLength(1)
+  })
+
+  test('tells like entries that follow one another once, with their number', () => {
+    const again = { atUs: 5, event: 5, who: 'broker', what: 'starts, and must recover' }
+    const lines = storyLines(shrunkFailure({ timeline: [again, { ...again, event: 6 }, { ...again, event: 7 }] }))
+    expect(lines.filter((line) => line.includes('starts'))).toEqual([
+      '  0.000005 s  broker: starts, and must recover (3 times)',
+    ])
+  })
+
+  test('does not repeat the verdict as if it were a cause, nor tell what came after it', () => {
+    const text = storyLines(shrunkFailure({ timeline: [...longTimeline] })).join('\n')
+    expect(text).not.toContain('verdict')
+    const early = { ...lostRecord, event: 15 }
+    expect(storyLines(shrunkFailure({ violation: early })).join('\n')).not.toContain('the power fails')
+  })
+
+  test('says so when it did not come back, or when shrinking was cut short', () => {
+    const text = storyLines(shrunkFailure({ reproduced: 1, isMinimal: false })).join('\n')
+    expect(text).toContain('NOT reproduced: 1 of 2')
+    expect(text).toContain('stopped early')
+    expect(text).toContain('shrunk to a smaller plan')
+  })
+
+  test('tells apart a broken promise, no progress, and a bug of the simulator', () => {
+    const headline = (kind: 'safety' | 'liveness' | 'simulator') =>
+      storyLines(shrunkFailure({ violation: { ...lostRecord, kind } }))[0]
+    expect(headline('safety')).toMatch(/^INVARIANT VIOLATED/)
+    expect(headline('liveness')).toMatch(/^NO PROGRESS/)
+    expect(headline('simulator')).toMatch(
+      /^SIMULATOR BUG: acknowledged records, topics and producer ids survive crashes/,
+    )
+  })
+})
