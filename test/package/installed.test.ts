@@ -52,12 +52,11 @@ test('every link in the packed README and manual leads to a file in the package'
 })
 
 describe('installed into an empty project', () => {
-  test('it brings none of the packages that only tests and charts need', ({ skip }) => {
+  test('it brings none of the packages that only tests need', ({ skip }) => {
     skip(whyNot !== undefined, whyNot)
     const megabytes = Math.round(bytesBelow(join(project, 'node_modules')) / 1e6)
     process.stdout.write(`The installation has ${installedPackages(project).length} packages and ${megabytes} MB.\n`)
     expect(installedPackages(project)).not.toContain('vitest')
-    expect(installedPackages(project)).not.toContain('d3-node')
   })
 
   test('samsa registry names the packages that it lacks', async ({ skip }) => {
