@@ -160,14 +160,17 @@ describe('the tidy rules', () => {
 })
 
 describe('the banned phrases', () => {
-  test('appear in no document, and in no source file', () => {
+  test('appear in no document, source file or test', () => {
+    // Two files quote the phrases, and the tests of released versions never change.
+    const exempt = /^test\/(architecture\.test\.ts|architecture\/banned-phrases\.ts|released\/)/
     const paths = [
       ...['README.md', 'README.ko.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'reports/README.md'],
-      ...['docs', 'examples', 'build', 'src'].flatMap((folder) => filesIn(folder, '.md')),
-      ...['examples', 'src'].flatMap((folder) => filesIn(folder, '.ts')),
-    ]
+      ...['docs', 'examples', 'build', 'src', 'test'].flatMap((folder) => filesIn(folder, '.md')),
+      ...['examples', 'src', 'test'].flatMap((folder) => filesIn(folder, '.ts')),
+    ].filter((path) => !exempt.test(path))
     expect(paths).toContain('docs/internals/architecture.md')
     expect(paths).toContain('src/broker/broker.ts')
+    expect(paths).toContain('test/cli/usage.test.ts')
     expect(paths.flatMap((path) => usesPlainEnglish(read(path)).map((problem) => `${path}: ${problem}`))).toEqual([])
   })
 

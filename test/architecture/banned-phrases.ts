@@ -1,5 +1,5 @@
 /**
- * Phrases that the docs, messages and comments must not use, each with its plain replacement.
+ * Phrases that the docs, messages, comments and tests must not use, each with its plain replacement.
  *
  * They have a private meaning or an unusual grammar that readers trip over. The list catches only known habits: text
  * that passes can still be unclear.

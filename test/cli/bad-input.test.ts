@@ -156,7 +156,7 @@ function laterVersion(): Uint8Array {
   return encodeMetadataRecord({ type: 'FeatureLevelRecord', version: 0, name: 'metadata.version', featureLevel: 30 })
 }
 
-test('a voter of another cluster is told so, votes nowhere, and the others go on without it', async () => {
+test('a voter of another cluster is refused, votes nowhere, and the others go on without it', async () => {
   const ports = [await freePort(), await freePort(), await freePort()]
   const voters = ports.map((port, index) => `${index + 1}@127.0.0.1:${port}`).join(',')
   const node = (id: number, clusterId: string) =>

@@ -33,7 +33,7 @@ test('the hash of a campaign does not depend on the number of jobs, nor on runni
   expect(readJson('one.json').hash).toBe(readJson('three.json').hash)
 })
 
-test('a broken promise is told as a story with one command, which shows it again', async () => {
+test('a violation is reported as a story, with one command that replays it', async () => {
   const mutant = 'redpanda-3077-only-the-last-batch-is-remembered'
   const { code, stdout } = await run('chaos', '--mutant', mutant, '--json', 'out.json')
   expect(code).toBe(10)

@@ -37,7 +37,7 @@ export class Controllers {
   readonly #peers: Peers
   readonly #ports: ReadonlyMap<number, number>
   readonly #children = new Map<number, ChildProcess>()
-  /** Whoever ends this process ends those, too. */
+  /** Ending this process ends those, too. */
   readonly #onExit = (): void => {
     for (const child of this.#children.values()) child.kill('SIGKILL')
   }

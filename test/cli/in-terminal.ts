@@ -11,7 +11,7 @@ import { isInstalled } from '../support/processes/commands.ts'
 
 const bin = fileURLToPath(new URL('../../bin/samsa.js', import.meta.url))
 
-/** Whether a terminal can be had here. */
+/** Whether a terminal is available here. */
 export const canHaveTerminal = process.platform === 'linux' && isInstalled('script')
 
 export class InTerminal {
@@ -66,7 +66,7 @@ export class InTerminal {
 
   #rows(): string[] {
     const rows: string[] = []
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: that is how a terminal is told
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: that is how a terminal is controlled
     const moves = /\u001b\[(\d+);1H((?:[^\u001b]|\u001b\[\d*m)*)/g
     // biome-ignore lint/suspicious/noControlCharactersInRegex: and how text stands out
     for (const [, row, text] of this.written.matchAll(moves)) rows[Number(row) - 1] = text!.replace(/\u001b\[\d*m/g, '')

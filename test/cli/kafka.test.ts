@@ -71,7 +71,7 @@ describe('produce and consume', () => {
     expect((await run('consume', topic, '--until-end', ...at)).stdout).toBe('v\n'.repeat(4))
   })
 
-  test('begin where they are told, and end after so many', async () => {
+  test('begin at the given position, and end after so many', async () => {
     await feed('1\n2\n3\n4\n', 'produce', topic, '--partition', '0', ...at)
     const from = async (...options: readonly string[]) =>
       (await run('consume', topic, '--partition', '0', ...options, ...at)).stdout

@@ -59,7 +59,7 @@ test('the page is served, packed where the browser takes that, and nothing else 
   expect(stderr).toBe('Only this machine can open it. Press Ctrl-C to stop.\n')
 })
 
-test('an address that cannot be had is named, with what to do', async () => {
+test('an address that is not available is named, with what to do', async () => {
   const taken = createServer().listen(0, '127.0.0.1')
   await new Promise((resolve) => taken.once('listening', resolve))
   const { port } = taken.address() as { port: number }

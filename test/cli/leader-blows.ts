@@ -68,7 +68,7 @@ async function strike(controllers: Controllers, blows: readonly Blow[], tell: (l
   return { leaderMs, answerMs, answered: created.length, wrong }
 }
 
-/** Creates topics one after the other, each asked for twice at once, until it is told to end. */
+/** Creates topics one after the other, each asked for twice at once, until it is asked to end. */
 class Creator {
   /** Ids of the topics whose creation was answered. */
   readonly created = new Map<string, string>()

@@ -4,7 +4,7 @@ import { samsaInTests } from '../support/processes/samsa.ts'
 
 const { run, start, path } = samsaInTests()
 
-// The built package, for it is the built command that is compared with it.
+// The built package, because it is the built command that is compared with it.
 const built = new URL('../../dist/index.js', import.meta.url)
 const { generatePlan, mutants } = (await import(built.href)) as typeof import('../../src/index.ts')
 

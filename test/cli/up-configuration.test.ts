@@ -93,7 +93,7 @@ test('a node of a cluster waits for the brokers that its topics need, and ends a
   expect((await run('topics', '--bootstrap', address!)).stdout).toMatch(/^orders +2 +3 /m)
 })
 
-test('topics are made where clients are told an address that this machine does not reach', async () => {
+test('topics are created even if this machine cannot reach the advertised address', async () => {
   const told = ['--set', 'advertised.listeners=PLAINTEXT://broker.invalid:9092']
   const broker = start(['up', '--host', '0.0.0.0', '--port', '0', ...told, '--topic', 'orders'])
   expect((await broker.says(ready))[1]).toBe('broker.invalid:9092')

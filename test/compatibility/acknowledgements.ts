@@ -1,6 +1,6 @@
 /** When a producer was acknowledged records of each partition, and for how long it was not. */
 
-/** See the head of this file. Times are real, in ms. */
+/** The latest acknowledgement of each partition, and the longest gap. Times are real, in ms. */
 export class Acknowledgements {
   readonly #lastMs: number[]
   #longestMs = 0

@@ -33,7 +33,7 @@ describe.skipIf(apacheKafka === undefined)(
   'with Apache Kafka’s tools (set SAMSA_APACHE_KAFKA to the script that runs them)',
   () => {
     it(
-      'offsets are told at every special time, and records that were deleted stay so',
+      'offsets are listed at every special time, and records that were deleted stay so',
       async () => {
         const directory = folder()
         const first = await up(directory)
@@ -60,7 +60,7 @@ describe.skipIf(apacheKafka === undefined)(
     )
 
     it(
-      'log directories, producers, elections and reassignments are told',
+      'log directories, producers, elections and reassignments are described',
       async () => {
         const directory = folder()
         const { broker, port, tool } = await up(directory)

@@ -23,7 +23,7 @@ export function dataIn(home: string): string {
 }
 
 /**
- * Starts it on what lies below `home`; an empty folder is formatted as its own tool does by default. `afterwards` is told how
+ * Starts it on what is stored below `home`; an empty folder is formatted as its own tool does by default. `afterwards` learns how
  * to end it where the test does not.
  */
 export async function startApache(

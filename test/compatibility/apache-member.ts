@@ -36,7 +36,7 @@ export function apacheBrokersInTests(): (id: number, voters: string) => Promise<
   }
 }
 
-/** Its other listener comes first: clients must not be told that one. */
+/** Its other listener comes first: clients must not be given that one. */
 function writeProperties(
   home: string,
   id: number,

@@ -143,7 +143,7 @@ describe.skipIf(apacheKafka === undefined)(
     )
 
     it(
-      'the verifiable producer is told of every record',
+      'the verifiable producer gets an acknowledgement for every record',
       async () => {
         const { address, client, stop } = await start(folder())
         await client.createTopics([{ name: 'orders', numPartitions: 1 }])

@@ -71,7 +71,7 @@ async function strike(broker: KilledBroker, loads: readonly Load[], options: Kil
   return starts
 }
 
-/** Waits until a client was told of more records. @throws where it is told of none for long. */
+/** Waits until a client has more records acknowledged. @throws if that takes too long. */
 async function progress({ acknowledged }: Load): Promise<void> {
   const [before, until] = [acknowledged.size, Date.now() + PROGRESS_TIMEOUT_MS]
   while (acknowledged.size < before + BETWEEN_KILLS) {

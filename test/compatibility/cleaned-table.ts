@@ -29,7 +29,7 @@ export async function writeTable(client: Client, from: number, to: number): Prom
   producer.close()
 }
 
-/** Waits until a cleaner has put on record that it went through a log up to this offset. @throws after a minute. */
+/** Waits until a cleaner has recorded that it went through a log up to this offset. @throws after a minute. */
 export async function whenCleaned(data: string, offset: number, topic = TABLE): Promise<void> {
   const path = join(data, 'cleaner-offset-checkpoint')
   let cleanedTo = 0

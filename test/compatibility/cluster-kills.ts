@@ -232,7 +232,7 @@ class Strikes {
   async #until(what: string, isSo: () => boolean | Promise<boolean>): Promise<void> {
     for (const until = performance.now() + WHOLE_TIMEOUT_MS; !(await isSo()); await pause(LOOK_AGAIN_MS)) {
       if (performance.now() < until) continue
-      throw new Error(`waited for ${what} in vain:\n${stuckText(await this.#watch.look(), this.#loads)}`)
+      throw new Error(`timed out waiting for ${what}:\n${stuckText(await this.#watch.look(), this.#loads)}`)
     }
   }
 }
@@ -245,7 +245,7 @@ function stuckText({ controller, partitions }: ClusterPicture, loads: ReadonlyMa
   const broken = partitions.filter((partition) => !isWhole(partition)).map((partition) => JSON.stringify(partition))
   const second = performance.now() - 1_000
   const waiting = [...loads].map(([name, { times }]) => {
-    return `${name} was told nothing for a second of the partitions ${times?.waitingSince(second).join(', ') || '(none)'}`
+    return `${name} got no acknowledgement for a second from the partitions ${times?.waitingSince(second).join(', ') || '(none)'}`
   })
   return [`the active controller is ${controller}`, ...broken.slice(0, 5), ...waiting].join('\n')
 }

@@ -1,7 +1,7 @@
 /**
  * Compressed batches of other programs: kcat (librdkafka) writes them in every codec and reads ours; Apache's tool looks into
  * every batch of a log that holds all of them. Skipped where a program is not on this machine. The fixture
- * `test/fixtures/compressed-batches.json` is what kcat sent here once; `SAMSA_WRITE_FIXTURES=1` writes it anew.
+ * `test/fixtures/compressed-batches.json` is what kcat sent here once; `SAMSA_WRITE_FIXTURES=1` rewrites it.
  */
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'

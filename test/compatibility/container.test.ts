@@ -53,7 +53,7 @@ describe.skipIf(missing !== undefined)(`a container (skipped without root, ip an
     expect(await values(shop, 'broker:29092')).toBe('from a container\nfrom the host\n')
   })
 
-  it('that is told only what to tell clients listens at those ports', async () => {
+  it('that has only advertised listeners listens at their ports', async () => {
     const told = {
       KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://broker:29092,PLAINTEXT_HOST://localhost:9092',
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT',

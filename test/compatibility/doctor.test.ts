@@ -45,7 +45,7 @@ function settingsOf(port: number, ports: ReadonlyMap<Listener, number>): Readonl
 describe.skipIf(apacheKafka === undefined)(
   'with Apache Kafka (set SAMSA_APACHE_KAFKA to the script that runs it)',
   () => {
-    it('each of its ports is told from the others', async () => {
+    it('each of its ports is distinguished from the others', async () => {
       const ports = new Map<Listener, number>()
       for (const name of Object.keys(protocols) as Listener[]) ports.set(name, await freePort())
       const apache = await startApache(folder(), afterwards, (port) => settingsOf(port, ports))

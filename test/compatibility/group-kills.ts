@@ -14,12 +14,12 @@ import { LocalCluster } from '../../src/cli/local-cluster/local-cluster.ts'
 import { Client } from '../../src/client/client.ts'
 import { createRealWorld } from '../../src/real/world.ts'
 import { ended } from '../support/processes/commands.ts'
-import { assignmentsOnRecord } from './assignments-on-record.ts'
+import { committedAssignments } from './committed-assignments.ts'
 import { addressesOf, startLoad } from './kill-loads.ts'
 import { type MemberName, type MemberProgram, memberPrograms } from './member-programs.ts'
 
 const TOPIC = 'load'
-/** Who was killed is missed soon, also in groups of the new protocol, whose brokers say how long that takes. */
+/** A killed member is missed soon, also in groups of the new protocol, whose brokers say how long that takes. */
 const SETTINGS = {
   'group.consumer.min.session.timeout.ms': '6000',
   'group.consumer.session.timeout.ms': '6000',
@@ -43,7 +43,7 @@ export interface GroupKillsReport {
   readonly acknowledged: number
   /** By client: lines that its members printed, and how often one of them ended by itself. */
   readonly processed: ReadonlyMap<MemberName, { readonly printed: number; readonly failures: number }>
-  /** On record: of generations, and in the new protocol of members. */
+  /** Committed: of generations, and in the new protocol of members. */
   readonly assignments: number
   /** What should not be, in words. */
   readonly wrong: readonly string[]
@@ -92,7 +92,7 @@ export async function killGroups(options: GroupKillsOptions): Promise<GroupKills
       const lacks = group.lacks(wanted)
       if (lacks > 0) wrong.push(`${group.name} has not processed ${lacks} of ${wanted.length} acknowledged records`)
     }
-    const { count: assignments, doubles } = await assignmentsOnRecord(client)
+    const { count: assignments, doubles } = await committedAssignments(client)
     const processed = new Map(groups.map(({ name, printed, failures }) => [name, { printed, failures }]))
     return { acknowledged: wanted.length, processed, assignments, wrong: [...wrong, ...doubles] }
   } finally {

@@ -1,8 +1,8 @@
 /**
  * The judge of producers whose brokers were killed, by what can be consumed in the end: every record that was acknowledged is
- * there, where the client was told; no record is there twice; records of one key are in the order in which they were sent.
+ * there, at the acknowledged offset; no record is there twice; records of one key are in the order in which they were sent.
  *
- * What no client was told of may be there or not.
+ * An unacknowledged record may be there or not.
  */
 
 import { Client } from '../../src/client/client.ts'

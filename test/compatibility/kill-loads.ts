@@ -202,7 +202,7 @@ async function startKcat({ bootstrap, topic, partitions, requestTimeoutMs }: Tar
   const child = spawn('kcat', args, { stdio: ['pipe', 'ignore', 'pipe'] })
   const said: string[] = []
   child.stderr.on('data', (chunk: Buffer) => said.push(chunk.toString()))
-  // One that has ended is told of by its status.
+  // One that has ended is reported with its status.
   child.stdin.on('error', () => undefined)
   const ended = once(child, 'close').then(([code]) => code as number | null)
   const stopChild = endedWithUs(child)

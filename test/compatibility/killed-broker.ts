@@ -32,7 +32,7 @@ export class KilledBroker {
   readonly #folder: string
   #child: ChildProcess | undefined
   #said = ''
-  /** Whoever ends this process ends the broker, too. */
+  /** Ending this process ends the broker, too. */
   readonly #onExit = (): void => void this.#child?.kill('SIGKILL')
 
   private constructor(folder: string, port: number) {

@@ -41,7 +41,7 @@ async function classicMember({ address }: Running, seen: string[]): Promise<Kafk
   return consumer
 }
 
-/** A member of the new protocol that does so too, until it is told to leave. */
+/** A member of the new protocol that does so too, until it is asked to leave. */
 function newMember({ client }: Running, seen: string[]): () => Promise<void> {
   const consumer = client.groupConsumer({ groupId: 'shop', topics: ['orders'], protocol: 'consumer' })
   let isLeaving = false

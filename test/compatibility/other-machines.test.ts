@@ -56,7 +56,7 @@ describe.skipIf(missing !== undefined)(`from another machine (skipped without ro
     expect(said).toBe('o-1 came back\n')
   })
 
-  it('a client that is told an address of the other machine says so', async () => {
+  it('a client that is given an address of the other machine says so', async () => {
     const { server, laptop } = machines
     const broker = up(server, '--host', '0.0.0.0', '--advertise', 'localhost', '--topic', 'orders')
     await broker.says(/^ready /m)

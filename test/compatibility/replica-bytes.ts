@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { batchBytes, batchLastOffset } from '../../src/protocol/record-batch.ts'
 
-/** Partitions of which two of the log directories hold different records, in words. Where one is shorter, that is told. */
+/** Partitions of which two of the log directories hold different records, in words. If one is shorter, that is reported. */
 export function differentReplicas(directories: readonly string[], topic: string, partitions: number): string[] {
   return Array.from({ length: partitions }, (_, partition) => `${topic}-${partition}`).flatMap((name) => {
     const logs = directories

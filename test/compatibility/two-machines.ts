@@ -26,7 +26,7 @@ export interface RunningCommand {
 
 const NETWORK = '10.213.7'
 
-/** Why there can be none here; undefined where there can. */
+/** Why there can be none here; undefined if there can. */
 export function whyNoMachines(): string | undefined {
   const name = `samsa-${process.pid}-try`
   const made = spawnSync('ip', ['netns', 'add', name], { encoding: 'utf8' })

@@ -10,7 +10,7 @@ import { connect, connectedPair, openPort } from './peer.ts'
 
 const real = realArm({ disk: 'memory', reading: 'direct' })
 
-/** Whoever connects is of the group `CONNECTING`, and reaches broker 9. */
+/** A client that connects is in the group `CONNECTING`, and reaches broker 9. */
 const brokerOn: Readonly<Record<Machine, number>> = { a: 1, b: 2 }
 const CONNECTING = Object.values(brokerOn)
 const LISTENING = 9

@@ -101,9 +101,9 @@ export function diskSuite(kind: ArmKind): void {
       file.truncate(18)
       file.truncate(0)
       expect(file.size).toBe(0)
-      file.append([bytesOf('anew')])
+      file.append([bytesOf('again')])
       file.close()
-      expect(await readFile(arm, world, 'log')).toBe('anew')
+      expect(await readFile(arm, world, 'log')).toBe('again')
     })
 
     it('a cut across pages leaves no old byte behind what is appended later', async () => {
@@ -340,7 +340,7 @@ export function diskSuite(kind: ArmKind): void {
   })
 
   describe('disk: volume', () => {
-    it('its size and what is left of it are told, as far as it has a bound', async () => {
+    it('its size and what is left of it are reported, as far as it has a bound', async () => {
       const { error, value } = await answer<DiskError, DiskVolume>(arm, (done) => world.disk.measure(done))
       expect(error).toBeUndefined()
       const { totalBytes, usableBytes } = value
@@ -368,7 +368,7 @@ function fullDiskSuite({ begin, smallDisks }: ArmKind): void {
     })
     afterEach(() => arm.end())
 
-    it('what is left is told, and is what can be appended', async () => {
+    it('what is left is reported, and is what can be appended', async () => {
       const measured = async (): Promise<DiskVolume> =>
         (await answer<DiskError, DiskVolume>(arm, (done) => world.disk.measure(done))).value
       expect(await measured()).toEqual({ totalBytes: 1000, usableBytes: 1000 })

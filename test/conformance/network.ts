@@ -347,7 +347,7 @@ export function transferSuite(kind: ArmKind): void {
       expect(server.receivedBytes).toBeLessThan(moreThanFits)
     })
 
-    it('a side that resets is told nothing but that it is closed', async () => {
+    it('a side that resets learns only that it is closed', async () => {
       const { client, server } = await connectedPair(arm, { client: { bufferBytes: 10, onBytes: () => hangUp() } })
       const hangUp = () => client.connection?.reset()
       server.send(patternBytes(0, 5000))

@@ -1,5 +1,5 @@
 /**
- * The owner of a connection that keeps account of what it is told, and checks at every call what always holds: no call
+ * The owner of a connection that records its notifications, and checks at every call what always holds: no call
  * comes inside another one or inside a call of its own, `closed` comes last, bytes come into the buffer asked for.
  */
 
@@ -21,7 +21,7 @@ export interface PeerOptions {
 
 export class Peer implements ConnectionOwner {
   connection: Connection | undefined
-  /** What it was told, in order; deliveries only once in a row. */
+  /** Its notifications, in order; deliveries only once in a row. */
   readonly told: string[] = []
   readonly chunks: Uint8Array[] = []
   deliveries = 0
@@ -85,7 +85,7 @@ export class Peer implements ConnectionOwner {
     })
   }
 
-  /** A call of this side's; nothing may be told inside it. */
+  /** A call of this side's; no callback may run inside it. */
   call<T>(act: (connection: Connection) => T): T {
     this.#depth++
     const result = act(this.connection as Connection)
@@ -98,8 +98,8 @@ export class Peer implements ConnectionOwner {
   }
 
   #event(name: string, act: () => void): void {
-    expect(this.#depth, `${name} is told inside another call`).toBe(0)
-    expect(this.isClosed, `${name} is told after closed`).toBe(false)
+    expect(this.#depth, `${name} is called inside another call`).toBe(0)
+    expect(this.isClosed, `${name} is called after closed`).toBe(false)
     if (this.told.at(-1) !== name) this.told.push(name)
     this.#depth++
     act()

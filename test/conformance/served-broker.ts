@@ -44,7 +44,7 @@ async function serveReally(settings: Settings): Promise<ServedBroker> {
     until: async (what, condition) => {
       const from = performance.now()
       while (!condition()) {
-        if (performance.now() - from > 20_000) throw new Error(`waited in vain for ${what}`)
+        if (performance.now() - from > 20_000) throw new Error(`timed out waiting for ${what}`)
         await new Promise((resolve) => setImmediate(resolve))
       }
     },
@@ -70,7 +70,7 @@ async function serveSimulated(settings: Settings): Promise<ServedBroker> {
     until: async (what, condition) => {
       const endUs = loop.nowUs + 60_000_000
       await loop.runUntil(() => condition() || loop.nowUs > endUs, nodeHost())
-      if (!condition()) throw new Error(`waited in vain for ${what}`)
+      if (!condition()) throw new Error(`timed out waiting for ${what}`)
     },
     settle: async () => {
       const endUs = loop.nowUs + 1_000_000
@@ -80,7 +80,7 @@ async function serveSimulated(settings: Settings): Promise<ServedBroker> {
   }
 }
 
-/** One connection, which counts what comes back; it reads unless it is told not to. */
+/** One connection, which counts what comes back; it reads unless it is asked not to. */
 export class RawPeer implements ConnectionOwner {
   readonly #connection: Connection
   readonly #buffer = new Uint8Array(65_536)

@@ -2,7 +2,7 @@
  * An expression for a page: its lines of text that are clipped, leave their box or the window, overlap another, or are
  * under 20 px in presenter mode (12 px in the picture, which scales to its room and can be enlarged).
  * Lists may scroll, except in presenter mode. With a dialog open, only the dialog counts.
- * Text that passes over the picture of the cluster, such as the letter of a travelling record, may cover other text.
+ * Text that moves across the picture of the cluster, such as the letter of a travelling record, may cover other text.
  */
 
 export const badTexts = `(async () => {

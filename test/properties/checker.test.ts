@@ -1,6 +1,6 @@
 /**
  * The checker against histories of a model: partitions that are plain lists, clients that run at the same time, crash,
- * and are told the truth, part of it or nothing, and power losses that take unflushed suffixes. Whatever the model does
+ * and hear the truth, part of it or nothing, and power losses that take unflushed suffixes. Whatever the model does
  * is allowed, so nothing must be found; one lie put into such a history must be.
  */
 

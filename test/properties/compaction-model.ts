@@ -48,7 +48,7 @@ interface Transaction {
   marker?: StoredBatch
 }
 
-/** What readers of committed records keep of the batches, given what they are told was aborted, in the order of the markers. */
+/** What readers of committed records keep of the batches, given the list of aborted transactions, in the order of the markers. */
 function committed(batches: readonly StoredBatch[], aborted: readonly AbortedTransaction[]): DecodedRecord[] {
   const coming = [...aborted].sort((a, b) => a.firstOffset - b.firstOffset)
   const open = new Set<number>()
@@ -97,7 +97,7 @@ export class CompactionModel {
     for (const offset of [...this.#metMs.keys()]) if (offset >= endOffset) this.#metMs.delete(offset)
   }
 
-  /** Where the transaction of a producer that is open began; undefined where none is. */
+  /** Where the transaction of a producer that is open began; undefined if none is. */
   openSince(producerId: number): number | undefined {
     const transaction = this.#transactions().findLast(({ batches }) => batches[0]!.header.producerId === producerId)
     return transaction?.marker === undefined ? transaction?.firstOffset : undefined

@@ -180,7 +180,7 @@ class CompactionRun {
     const batches = (await this.#stored.readAll()).map(storedBatch)
     const nowMs = machine.world.clock.wallMs()
     this.#model.verify({ batches, aborted, lastStableOffset, endOffset, cleanedTo, nowMs })
-    // Whoever copies the log learns of its producers from the batches alone.
+    // A replica that copies the log learns of its producers from the batches alone.
     const copied = new ProducerState(logRules)
     for (const { header, marker } of batches) copied.remember(header, marker)
     expect(Math.min(copied.firstUnstableOffset(endOffset) ?? endOffset, endOffset)).toBe(lastStableOffset)

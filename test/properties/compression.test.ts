@@ -89,7 +89,7 @@ function frameOf(block: Uint8Array): Uint8Array {
   return Uint8Array.from([...header, ...block, 0, 0, 0, 0])
 }
 
-/** What a block holds, read byte by byte as its format says; undefined where it is no block. */
+/** What a block holds, read byte by byte as its format says; undefined if it is no block. */
 function contentOf(block: Uint8Array): Uint8Array | undefined {
   const content: number[] = []
   let at = 0
@@ -186,7 +186,7 @@ const fixture: Readonly<Record<string, string>> = JSON.parse(
 
 describe('batches of other people’s programs', () => {
   const names = Object.keys(fixture).filter((name) => name !== 'source')
-  it.each(names)('%s: every record is read, and again after it was compressed anew', (name) => {
+  it.each(names)('%s: every record is read, and again after it was compressed again', (name) => {
     const batch = Uint8Array.from(Buffer.from(fixture[name]!, 'hex'))
     const plain = decompressBatch(batch, 0, simCodecs) as Uint8Array
     const records = decodeRecords(plain, 0)

@@ -44,7 +44,7 @@ export class ModelConsumer {
   epoch = 0
   /** What it processes. */
   owned: Assignment = nothing()
-  /** What it was told to have. */
+  /** Its target assignment. */
   assigned: Assignment = nothing()
   topics: readonly string[] = ['a']
   pattern = ''
@@ -187,7 +187,7 @@ export class ConsumerGroupModel {
     this.#write(onMatched(this.group, step.value, { version: 0, timestamp: 0 }, this.#topics).records)
   }
 
-  /** Another coordinator reads what there is on record. */
+  /** Another coordinator reads the persisted state. */
   failOver(): void {
     this.group = loaded(this.#records)
     this.#hasNewTopics = true
@@ -273,12 +273,12 @@ export class ConsumerGroupModel {
     }
   }
 
-  /** The laws: on record a partition has one owner at most, and two consumers never process the same one; who may commit is the owner. */
+  /** The laws: in the log a partition has one owner at most, and two consumers never process the same one; who may commit is the owner. */
   #check(): void {
     const owners = new Map<string, string>()
     for (const { id, assigned, revoking } of this.group.members.values()) {
       for (const key of [...keysOf(assigned), ...keysOf(revoking)]) {
-        if (owners.has(key)) throw new Error(`${key} is on record for ${owners.get(key)} and ${id}`)
+        if (owners.has(key)) throw new Error(`${key} is persisted for ${owners.get(key)} and ${id}`)
         owners.set(key, id)
       }
     }

@@ -1,5 +1,5 @@
 /**
- * The laws of classic groups, watched over everything that members are told: each request is answered once, a generation has
+ * The laws of classic groups, watched over everything that members receive: each request is answered once, a generation has
  * one assignment, and who was replaced or left behind can neither commit nor believe that it has its partitions.
  */
 
@@ -9,10 +9,10 @@ export class BrokenGroupLaw extends Error {}
 
 export class GroupLaws {
   readonly #answered = new Set<number>()
-  /** For each generation in which an assignment was told: which one. */
+  /** For each generation in which an assignment was sent: which one. */
   readonly #assignments = new Map<number, string>()
   #latestGeneration = 0
-  /** The life of each static member that was told its assignment last, and those before it. */
+  /** The incarnation of each static member that received its assignment last, and those before it. */
   readonly #lives = new Map<string, string>()
   readonly #pastLives = new Set<string>()
 
@@ -25,7 +25,7 @@ export class GroupLaws {
     return this.#answered.has(token)
   }
 
-  /** A member is told its part of an assignment: `<generation>/<number of the assignment>/<member>`, or ''. */
+  /** A member receives its part of an assignment: `<generation>/<number of the assignment>/<member>`, or ''. */
   assigned({ memberId, instanceId, generation }: Identity, part: string): void {
     this.#latestGeneration = Math.max(this.#latestGeneration, generation)
     if (instanceId !== null) this.#tookPlace(instanceId, memberId)

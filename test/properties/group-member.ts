@@ -1,4 +1,4 @@
-/** A consumer of the model: it joins, asks for its assignment, sends heartbeats, and joins again when it is told to. */
+/** A consumer of the model: it joins, asks for its assignment, sends heartbeats, and joins again when it is asked to. */
 
 import type { Answer, GroupEvent } from '../../src/broker/groups/classic/group-events.ts'
 import { type ErrorCode, errorCode } from '../../src/protocol/errors.ts'
@@ -30,7 +30,7 @@ export class ModelMember {
   generation = -1
   /** What it has sent as before, and could send again after a long sleep. */
   readonly past: Identity[] = []
-  /** A process that was taken for dead, and goes on; it ends when it is told so. */
+  /** A process that was taken for dead, and goes on; it ends when it is notified. */
   readonly #isSleeper: boolean
   isOver = false
   #assignments = new Map<string, Uint8Array>()

@@ -59,7 +59,7 @@ describe('a broken rule is found:', () => {
     'requests of an earlier generation are taken': { isCurrent: () => true },
     'commits are not checked': { commitProblem: () => undefined },
     'two lives of a static member live side by side': { replacesStaticMembers: false, isReplaced: () => false },
-    'members are told assignments that may be lost': { tellsCommittedOnly: false },
+    'members receive assignments that may be lost': { tellsCommittedOnly: false },
   }
   for (const [name, change] of Object.entries(mutants)) {
     it(name, () => {

@@ -12,7 +12,7 @@ type Append = Extract<Operation, { kind: 'append' }>
 /** First sequence numbers of the producers; one is about to wrap. */
 const FIRST_SEQUENCES = [0, 0, 2 ** 31 - 4, 77]
 
-/** The batch as its producer sends it; undefined where there is nothing to repeat. */
+/** The batch as its producer sends it; undefined if there is nothing to repeat. */
 export function encodeSent(
   model: LogModel,
   { producer, how, back, records }: Append,
@@ -72,7 +72,7 @@ export function expectAnswer(
       expect(result).toEqual({ kind: 'refused', error: 'INVALID_PRODUCER_EPOCH' })
       break
     case 'duplicate': {
-      // More than one where it was appended anew, after the start had passed it and a crash had taken its memory.
+      // More than one where it was appended again, after the start had passed it and a crash had taken its memory.
       const repeated = known.filter((each) => each.baseSequence === baseSequence)
       if (result.kind === 'refused' && repeated.at(-1) !== last) {
         // Only what a snapshot remembers of a producer survives a restart: its last batch.

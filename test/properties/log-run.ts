@@ -35,7 +35,7 @@ export class LogRun {
   readonly #config: LogConfig
   readonly #stored: StoredLog
   #leaderEpoch = 0
-  /** The start that is on record for good. */
+  /** The durable start offset. */
   #durableStart = 0
 
   constructor(seed: number, config: LogConfig) {
@@ -108,7 +108,7 @@ export class LogRun {
     }
   }
 
-  /** The life ends: cleanly, or by a kill, perhaps with its recovery point on record. */
+  /** The life ends: cleanly, or by a kill, perhaps with its recovery point persisted. */
   async leave(before?: 'stop' | 'checkpoint'): Promise<void> {
     if (before === 'stop') await this.machine.run(this.#stored.directory.stop())
     else if (before === 'checkpoint') await this.#checkpoint({})
@@ -286,7 +286,7 @@ export class LogRun {
     this.model.cutTo(this.model.start, end, this.#stored.isEmpty)
     expect(this.log.endOffset).toBe(end)
     expect(this.log.flushedEnd).toBeLessThanOrEqual(end)
-    // The recovery point that it puts on record goes with the start.
+    // The recovery point that it persists goes with the start.
     if (asked < this.model.end) this.#durableStart = this.model.start
   }
 

@@ -123,7 +123,7 @@ it('whatever byte of a log is wrong after a crash, only whole batches that were 
   )
 })
 
-it('whatever byte of a log is wrong that is trusted without a look, it can be loaded, read and written, or the reason is told', async () => {
+it('a log with one wrong byte in its trusted part can be loaded, read and written, or the error says why not', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.nat(),
@@ -157,7 +157,7 @@ it('a segment keeps no indexed timestamp when a truncation removes a batch whose
   expect(run.log.segments.at(-1)).toMatchObject({ baseOffset: 3, bytes: 0, maxTimestamp: -1 })
 })
 
-/** A log that was written, left, and spoilt; undefined where the next life could not begin and said why. */
+/** A log that was written, left, and spoilt; undefined if the next life could not begin and said why. */
 async function rottenRun(
   run: LogRun,
   planned: Parameters<LogRun['perform']>[0][],

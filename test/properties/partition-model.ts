@@ -79,7 +79,7 @@ export class PartitionModel {
     return (isr.length > 0 ? isr : eligibleLeaderReplicas).filter((id) => this.#serving.has(id))
   }
 
-  /** What is wrong with the leader's log; undefined where it has everything that was ever acknowledged. */
+  /** What is wrong with the leader's log; undefined if it has everything that was ever acknowledged. */
   get loss(): string | undefined {
     const { leader } = this.partition
     if (leader < 0 || this.#unsafe.has(leader)) return undefined
@@ -87,7 +87,7 @@ export class PartitionModel {
     return has < this.#committed ? `broker ${leader} leads with ${has} of ${this.#committed} records` : undefined
   }
 
-  /** The change that the step brought about; undefined where there was none. */
+  /** The change that the step brought about; undefined if there was none. */
   take(step: Step): { readonly before: PartitionImage; readonly after: PartitionImage } | undefined {
     const { isr, leader, replicas } = this.partition
     const without = (id: number): readonly number[] => isr.filter((each) => each !== id)
@@ -163,7 +163,7 @@ export class PartitionModel {
     if (change === undefined) return undefined
     const after = changedPartition(before, change)
     this.partition = after
-    // Whoever leads after an unclean election says what the log is from now on; that loss was announced.
+    // The leader after an unclean election says what the log is from now on; that loss was announced.
     const isUnclean = after.leaderRecoveryState === 1 && after.leaderEpoch > before.leaderEpoch && after.leader >= 0
     if (isUnclean) this.#committed = Math.min(this.#committed, this.#has.get(after.leader) ?? 0)
     return { before, after }

@@ -17,7 +17,7 @@ test('no plan makes the correct broker break a promise', async () => {
       const { violations } = await simulator.run(plan)
       expect(violations).toEqual([])
     }),
-    // Past this time the smallest counterexample so far is told.
+    // Past this time the smallest counterexample so far is reported.
     { numRuns: Number(process.env['SAMSA_PLANS'] ?? amount(60, 8)), interruptAfterTimeLimit: 90_000 },
   )
 })

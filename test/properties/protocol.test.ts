@@ -62,7 +62,7 @@ function versionsOf({ versions }: Message): readonly number[] {
   return Array.from({ length: versions.max - versions.min + 1 }, (_, index) => versions.min + index)
 }
 
-/** The decoded message, or undefined where the bytes were refused; any other exception is passed on and fails the test. */
+/** The decoded message, or undefined if the bytes were refused; any other exception is passed on and fails the test. */
 function decodedOrRefused(schema: Message, version: number, input: Uint8Array): unknown {
   try {
     return decodeMessage(schema, version, input)

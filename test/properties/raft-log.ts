@@ -50,7 +50,7 @@ export function encodeEntries(log: ModelLog, offset: number, count: number): Uin
   return new Uint8Array(Uint32Array.from([offset, ...entries.flatMap(({ epoch, value }) => [epoch, value])]).buffer)
 }
 
-/** What lies in an answer; undefined where it is not what this log goes on with, or not of the leader's time. */
+/** What lies in an answer; undefined if it is not what this log goes on with, or not of the leader's time. */
 export function decodeEntries(records: Uint8Array, log: ModelLog, leaderEpoch: number): Entry[] | undefined {
   const [offset, ...numbers] = new Uint32Array(records.buffer)
   if (offset !== log.endOffset) return undefined

@@ -98,7 +98,7 @@ export class RaftModel {
     }
   }
 
-  /** No faults any more: all clocks go on together until the condition holds; false where it does not within `limitUs`. */
+  /** No faults any more: all clocks go on together until the condition holds; false if it does not within `limitUs`. */
   runUntil(condition: () => boolean, limitUs: number): boolean {
     const startUs = Math.max(...this.nodes.map((node) => node.nowUs))
     for (let nowUs = startUs; nowUs < startUs + limitUs; ) {

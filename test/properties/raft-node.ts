@@ -141,7 +141,7 @@ export class ModelNode {
     this.#post({ type: 'log-moved' })
   }
 
-  /** Appends as the leader does that has been told so; false where this node leads nobody. */
+  /** Appends as the leader does that has been told so; false if this node leads nobody. */
   append(value: number): boolean {
     if (this.state?.role.kind !== 'leader' || this.#delivered <= this.state.role.epochStart) return false
     this.#append([{ epoch: this.state.election.epoch, value }])

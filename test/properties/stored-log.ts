@@ -16,7 +16,7 @@ import { SimulatedMachine } from '../support/worlds/simulated-machine.ts'
 const PARTITION = 'orders-0'
 const TOPIC_ID = 'oNQbK3Q1TxiKpGVDqZ3CQA' as Uuid
 
-/** A record as the log finds it by its timestamp; undefined where there is none. */
+/** A record as the log finds it by its timestamp; undefined if there is none. */
 type Found = { offset: number; timestamp: number } | undefined
 
 export class StoredLog {
@@ -51,7 +51,7 @@ export class StoredLog {
     return this.#log.segments.every(({ bytes }) => bytes === 0)
   }
 
-  /** Loads the log, or makes it. Who calls lets time pass. */
+  /** Loads the log, or makes it. The caller lets time pass. */
   async open(): Promise<void> {
     const { world } = this.machine
     const observer = new Observer(world.trace)
@@ -108,7 +108,7 @@ export class StoredLog {
     return this.machine.run(this.asked<Found>((done) => this.#log.offsetOfMaxTimestamp(done)))
   }
 
-  /** What the log answers by a callback. Who calls lets time pass. */
+  /** What the log answers by a callback. The caller lets time pass. */
   asked<T>(start: (done: (error: DiskError | undefined, value: T) => void) => void): Promise<T> {
     const { promises } = this.machine.world
     return new Promise<T>((resolve, reject) => {

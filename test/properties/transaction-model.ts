@@ -1,4 +1,4 @@
-/** The transactions in a list of batches, found the slow way, and what readers of committed records must be told of them. */
+/** The transactions in a list of batches, found the slow way, and what readers of committed records must learn of them. */
 
 import { expect } from 'vitest'
 import type { AbortedTransaction } from '../../src/broker/log/segments/transaction-index.ts'

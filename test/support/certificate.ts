@@ -1,4 +1,4 @@
-/** A certificate for `localhost` that signs itself, made anew for each test: the repository keeps no keys. */
+/** A certificate for `localhost` that signs itself, made again for each test: the repository keeps no keys. */
 
 import { generateKeyPairSync, sign } from 'node:crypto'
 

@@ -7,7 +7,7 @@ import { CLUSTER_ID, type MoreSettings, portWithPlaceAbove, type RunningBroker, 
 /**
  * What only Apache Kafka has: commits without a pause, and housekeeping that begins before there is a topic. One that begins
  * later is seen by sequences; one that never begins removes no deleted logs, whose files stay open until there are no more
- * to be had: NOT_LEADER_OR_FOLLOWER is then the answer for every new partition.
+ * available: NOT_LEADER_OR_FOLLOWER is then the answer for every new partition.
  */
 const OWN_SETTINGS = {
   'controller.quorum.append.linger.ms': '0',

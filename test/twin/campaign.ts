@@ -1,6 +1,6 @@
 /**
  * Many sequences, on several pairs of connections at a time. What parts the brokers is shrunk, kept once per kind, and
- * passed over afterwards, so that the next kind is found.
+ * skipped afterwards, so that the next kind is found.
  */
 
 import fc from 'fast-check'

@@ -170,7 +170,7 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
   },
   {
     name: 'descriptions of settings',
-    reason: 'They are told in other words, for people.',
+    reason: 'They are worded differently, for people.',
     covers: ({ path, samsa, apache }) => /\]\.documentation$/.test(path) && isText(samsa) && isText(apache),
   },
 ]

@@ -40,7 +40,7 @@ export class Pair {
     this.#name = name
   }
 
-  /** Where the two part first; undefined where they do not. */
+  /** Where the two part first; undefined if they do not. */
   async run(sequence: readonly DrawnRequest[], observed: Observed): Promise<Parting | undefined> {
     const prefix = `t${this.#name}${String(this.#count++).padStart(6, '0')}-`
     const names = { prefix, baseMs: Date.now() - BASE_BEFORE_NOW_MS }

@@ -16,7 +16,7 @@ import type { SchemaPair } from './drawn-schemas.ts'
 const { jars, whyMissing } = mavenJars('org.apache.avro', 'avro', '1.12.0')
 const program = fileURLToPath(new URL('../programs/SchemaOracle.java', import.meta.url))
 
-/** Why Avro cannot be asked; undefined where it can. */
+/** Why Avro cannot be asked; undefined if it can. */
 export const avroIsMissing = whyMissing
 
 /** What Avro answers to each pair: whether the reader can read the writer's data, and its text of the reader's schema. */

@@ -1,7 +1,7 @@
 /*
  * What Apache Kafka makes of the listeners in a broker's settings. Each line of standard input has settings, `NAME=VALUE`
- * with a semicolon between; each is answered with a line: `refused`, or the listeners, what clients are told, what of
- * controllers is told, and the listener between brokers.
+ * with a semicolon between; each is answered with a line: `refused`, or the listeners, the advertised listeners of clients
+ * and of controllers, and the listener between brokers.
  */
 
 import java.util.Properties;

@@ -165,7 +165,7 @@ export interface RdAdmin {
 }
 
 export const kafkaJs = required<KafkaJs>('kafkajs')
-/** Also undefined where it could not be compiled. */
+/** Also undefined if it could not be compiled. */
 export const rdKafka = required<RdKafka>('node-rdkafka')
 
 function required<T>(name: string): T | undefined {

@@ -18,11 +18,11 @@ export interface PlanOfTest {
   readonly settings?: Readonly<Record<string, string>>
 }
 
-/** What befalls the broker. Default: nothing. */
+/** What happens to the broker. Default: nothing. */
 export interface Harm {
   /** Ends the broker's life at these times of the run; it is started again half a second later. */
   readonly crashes?: readonly { readonly atMs: number; readonly how: 'kill' | 'powerLoss' }[]
-  /** The broker is gone for good when everything is to be read. */
+  /** The broker is gone permanently when everything is to be read. */
   readonly isGoneAtTheEnd?: boolean
 }
 

@@ -68,17 +68,15 @@ interface Looks {
 
 /**
  * Whether the members join again though Kafka leaves them with what they have; or, in a group that was rebalancing when it changed its
- * protocol, a member keeps what Kafka has forgotten, or partitions are assigned anew where Kafka drops the rebalance.
+ * protocol, a member keeps what Kafka has forgotten, or partitions are assigned again where Kafka drops the rebalance.
  */
 function isBetter({ samsa, apache }: Looks, before: string): boolean {
   if (samsa.startsWith('PreparingRebalance') && apache.startsWith('Stable')) return true
   const untilTarget = (text: string): string => text.replaceAll(/"assignment":.*?"targetAssignment"/g, '')
   const epochOf = (text: string): number => Number(/"groupEpoch":(\d+)/.exec(text)?.[1])
-  const isAssignedAnew = apache.includes('"groupState":"Stable"') && epochOf(samsa) === epochOf(apache) + 1
-  if (before.startsWith('Stable') && isAssignedAnew && leavesPartitionsUnread(apache)) return true
-  return (
-    /^(Preparing|Completing)Rebalance/.test(before) && (isAssignedAnew || untilTarget(samsa) === untilTarget(apache))
-  )
+  const isReassigned = apache.includes('"groupState":"Stable"') && epochOf(samsa) === epochOf(apache) + 1
+  if (before.startsWith('Stable') && isReassigned && leavesPartitionsUnread(apache)) return true
+  return /^(Preparing|Completing)Rebalance/.test(before) && (isReassigned || untilTarget(samsa) === untilTarget(apache))
 }
 
 /** Whether the target of a consumer group gives some partition of its topics to no member that subscribes to it. */

@@ -78,7 +78,7 @@ async function storiesOf({ port }: RunningBroker): Promise<readonly string[]> {
   for (const changed of [undefined, 'm', 'n']) {
     // The second pattern is known by then.
     if (changed !== 'n') await pause(BETWEEN_LOOKS_MS)
-    // Only one is heard before topics are looked for, or who is heard second would be told sooner by one broker than by the other.
+    // Only one is heard before topics are looked for, or the second would be notified sooner by one broker than by the other.
     await all((group, index) => group.next(changed, SUBSCRIPTIONS[index]![2]).slice(0, 1))
     await pause(LOOK_MS)
     await goOn()

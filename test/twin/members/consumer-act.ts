@@ -5,7 +5,7 @@ import fc from 'fast-check'
 export const CONSUMERS = 4
 
 /**
- * - `next`: joins, asks for its assignment, or sends a heartbeat, as it was told last.
+ * - `next`: joins, asks for its assignment, or sends a heartbeat, as the last response asked.
  * - `join`: joins again, though nobody asked for it.
  * - `news`: joins again, and has something else to say.
  * - `restart`: forgets who it was, and joins.

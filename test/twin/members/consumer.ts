@@ -1,4 +1,4 @@
-/** A consumer as one of the two brokers knows it: who it is there, and what it was told to do next. */
+/** A consumer as one of the two brokers knows it: who it is there, and what it must do next. */
 
 import { type Api, apis } from '../../../src/protocol/apis.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'

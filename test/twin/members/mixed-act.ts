@@ -5,9 +5,9 @@ import fc from 'fast-check'
 export const MIXED_CONSUMERS = 4
 
 /**
- * - `next`: what the consumer was told to do last.
+ * - `next`: what the last response asked of the consumer.
  * - `everything`: says all there is to say again. `subscribe`: reads other topics.
- * - `leave`: for good. `restart`: comes back, with another id.
+ * - `leave`: permanently. `restart`: comes back, with another id.
  * - `change`: leaves, or as a static member may be gone without a word, and speaks the other protocol from then on.
  * - `as-before`: what it would have said in the generation or epoch before.
  */

@@ -18,7 +18,7 @@ import { type HeartbeatAnswer, NewConsumer } from './new-consumer.ts'
 const LOOK_MS = 20
 /** By the letter with which its name ends. */
 export const PARTITIONS = { a: 5, b: 2, c: 2 }
-/** Who is a dynamic member. It reads `c` and leaves no life behind, for dynamic members of a topic go by their ids, which brokers draw. */
+/** The dynamic member. It reads `c` and leaves no life behind, because dynamic members of a topic go by their ids, which brokers draw. */
 const DYNAMIC = MIXED_CONSUMERS - 1
 const ofDynamic: Readonly<Partial<Record<MixedActKind, MixedActKind>>> = { subscribe: 'everything', restart: 'leave' }
 
@@ -50,7 +50,7 @@ export class MixedArm {
     while (!(await this.#areKnown(names))) await pause(LOOK_MS)
   }
 
-  /** Who was answered since answers were taken last. */
+  /** The members that got a response since responses were last collected. */
   get answered(): string {
     return String([...this.#answers.keys()].sort())
   }

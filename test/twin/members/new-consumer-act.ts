@@ -5,10 +5,10 @@ import fc from 'fast-check'
 export const NEW_CONSUMERS = 4
 
 /**
- * - `next`: a heartbeat, as it was told last.
+ * - `next`: a heartbeat, as the last response asked.
  * - `everything`: one that says all there is to say, as after an answer that was lost.
  * - `subscribe`: reads other topics.
- * - `leave`: for good. `restart`: it comes back, with another id.
+ * - `leave`: permanently. `restart`: it comes back, with another id.
  * - `as-before`: a heartbeat of the epoch before.
  */
 export type NewConsumerActKind = 'next' | 'everything' | 'subscribe' | 'leave' | 'restart' | 'as-before'

@@ -1,4 +1,4 @@
-/** A consumer of the new protocol as one of the two brokers knows it: its epoch there, what it has, what it was told to have. */
+/** A consumer of the new protocol as one of the two brokers knows it: its epoch there, what it has, its target assignment. */
 
 import type { apis } from '../../../src/protocol/apis.ts'
 import type { Encodable } from '../../../src/protocol/schema.ts'
@@ -60,7 +60,7 @@ export class NewConsumer {
     return { ...named, memberEpoch, ...owned, ...said }
   }
 
-  /** Goes on with an answer, as clients do: it has at once what it is told to. */
+  /** Goes on with an answer, as clients do: it has at once what is assigned to it. */
   hear({ errorCode, memberEpoch, assignment }: HeartbeatAnswer): void {
     if (errorCode !== 0) return this.#begin()
     if (memberEpoch < 0) return

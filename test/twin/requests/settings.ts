@@ -117,7 +117,7 @@ function withChanges(resource: fc.Arbitrary<Drawn>, setting: fc.Arbitrary<Drawn>
   return fc.tuple(resource, changes).map(([named, configs]) => ({ ...(named as object), configs }) as Drawn)
 }
 
-/** What changes settings: for good those of the sequence's own topics, those of brokers only to see what would be said. */
+/** What changes settings: permanently those of the sequence's own topics, those of brokers only to see what would be said. */
 const alteration = (each: typeof some) =>
   oneOf(
     [

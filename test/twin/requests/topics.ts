@@ -46,7 +46,7 @@ export const plainTopic = body({
   configs: oneOf([3, of([])], [1, some(topicSetting, 1, 1)]),
 })
 
-/** Names that asking for creates: none that is refused for something but itself, for nobody tells of that. */
+/** Names that asking for creates: none that is refused for something but itself, because that is not reported. */
 const creatable = fc.oneof(usualTopic, of('~auto', '', '~a b'))
 
 const namedOrIdentified = oneOf(
@@ -76,7 +76,7 @@ const metadata = oneOf(
   ],
 )
 
-/** Old versions create whatever is asked for: they ask for names of which nobody must wait in vain. */
+/** Old versions create whatever is asked for: they ask for names whose creation cannot fail. */
 const oldMetadata = body({
   topics: some(creatable.map((name) => ({ name }))),
   allowAutoTopicCreation: of(true),

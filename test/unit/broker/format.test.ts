@@ -50,7 +50,7 @@ describe('formatting a directory', () => {
     expect(machine.peek('meta.properties')).toEqual(before)
   })
 
-  it('is refused for another node or cluster than it was done for, though formatted directories are passed over', async () => {
+  it('is refused for another node or cluster than it was done for, though formatted directories are skipped', async () => {
     await format()
     await expect(format({ ignoreFormatted: true, nodeId: 2 })).rejects.toThrow(/belongs to node 1, not to node 2/)
     await expect(format({ ignoreFormatted: true, clusterId: 'other' })).rejects.toThrow(/not to other/)

@@ -1,4 +1,4 @@
-/** Brokers with several listeners, in the simulation: what the clients of each are told. */
+/** Brokers with several listeners, in the simulation: what each listener advertises. */
 
 import { describe, expect, it } from 'vitest'
 import { apis } from '../../../src/protocol/apis.ts'

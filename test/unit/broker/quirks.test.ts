@@ -1,4 +1,4 @@
-/** What clients of Kafka rely on though no schema says so: what is told of versions, and what ends a connection. */
+/** What clients of Kafka rely on though no schema says so: how versions are announced, and what ends a connection. */
 
 import { beforeAll, describe, expect, it } from 'vitest'
 import { type Api, apis } from '../../../src/protocol/apis.ts'

@@ -26,13 +26,13 @@ test('a mutant is caught by the first seed that breaks a promise, and its plan i
   expect([before.faults, after.faults]).toEqual([4, 1])
 })
 
-test('a plan that stays large is told only where no later seed gives a smaller one', async () => {
+test('a plan that stays large is reported only if no later seed gives a smaller one', async () => {
   // Before seed 17 every fault is needed; from there on one of them, as in every other made-up run.
   const needsAll = (plan: Plan) => plan.seed < 17 && plan.faults.length < 4
   const simulator = withMutant((plan) => plan.seed >= 15 && !needsAll(plan))
   const { totals, caught, effort } = await hunt(task, simulator)
   expect([totals.seeds, totals.failures.length, caught?.seed]).toEqual([8, 3, 17])
-  // Seen is seen, however long the hunt then goes on for a plan that can be told.
+  // Seen is seen, however long the hunt then goes on for a plan that can be reported.
   expect([effort.seeds, effort.failures.length]).toEqual([6, 1])
 
   const alwaysLarge = withMutant((plan) => plan.seed >= 15 && plan.faults.length === 4)
@@ -71,7 +71,7 @@ test('a seed that also fails without the mutant is not a catch', async () => {
   expect(outcome).toMatchObject({ caught: undefined, withoutMutant: { seed: 12 }, totals: { seeds: 3 } })
 })
 
-test('a run on which the simulator fails catches nothing and is told apart', async () => {
+test('a run on which the simulator fails catches nothing and is reported separately', async () => {
   const fine = withMutant(({ seed }) => seed === 12)
   const outcome = await hunt(task, {
     ...fine,

@@ -119,7 +119,7 @@ test('a poll ends with the record that reaches maxPollBytes', async () => {
   expect(polls).toEqual([['aa', 'bb'], ['ccccc'], ['d']])
 })
 
-test('control records are never handed out, and their offsets are passed over', async () => {
+test('control records are never handed out, and their offsets are skipped', async () => {
   const { cluster, log } = withLog()
   append(log, ['a'])
   append(log, ['marker'], 1000, true)
@@ -323,7 +323,7 @@ test('another assignment replaces the first, also for a fetch under way', async 
   expect(read.sort()).toEqual(['a', 'b', 'x'])
 })
 
-test('the ends of partitions are told in the order asked for, assigned or not', async () => {
+test('the ends of partitions are returned in the order asked for, assigned or not', async () => {
   const { cluster, logs } = withLog(2)
   append(logs[1]!, ['a', 'b'])
   const consumer = cluster.client().consumer()

@@ -37,13 +37,13 @@ test('partitions that are left out are forgotten, new ones named', () => {
   expect(session.plan([at(1, 6), at(2, 0)])).toMatchObject({ named: [at(2, 0)], forgotten: [at(0, 5)] })
 })
 
-test('a topic that was created anew is forgotten by its old id', () => {
+test('a topic that was created again is forgotten by its old id', () => {
   const session = opened(at(0, 5))
   const renewed = { ...at(0, 5), topicId: 'BBBBBBBBBBBBBBBBBBBBBA' as FetchPosition['topicId'] }
   expect(session.plan([renewed])).toMatchObject({ named: [renewed], forgotten: [at(0, 5)] })
 })
 
-test('a session that the broker does not know is begun anew', () => {
+test('a session that the broker does not know is begun again', () => {
   const session = opened(at(0, 5))
   session.plan([at(0, 6)])
   session.answered(errorCode.FETCH_SESSION_ID_NOT_FOUND, 0)
@@ -57,7 +57,7 @@ test('after a lost answer the old session is closed and a new one asked for', ()
   expect(session.plan([at(0, 6)])).toMatchObject({ sessionId: 55, sessionEpoch: 0, named: [at(0, 6)] })
 })
 
-test('a broker without room for sessions is told everything each time', () => {
+test('a broker without room for sessions gets a full request each time', () => {
   const session = new FetchSession(true)
   session.plan([at(0, 5)])
   session.answered(errorCode.NONE, 0)

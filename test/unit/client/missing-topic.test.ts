@@ -77,6 +77,6 @@ test('as with the Java client, a deleted topic that nobody has used for five min
   }
   expect([...cluster.topics.keys()]).toEqual(['t'])
   expect(cluster.asked.filter((name) => name === 'Metadata').length).toBeGreaterThan(4)
-  // Whoever uses it again has it created again, and its partitions are asked for anew.
+  // The next use creates it again, and its partitions are asked for again.
   expect(await use('old')).toMatchObject({ kind: 'acknowledged', offset: 0 })
 })

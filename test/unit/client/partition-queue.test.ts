@@ -123,7 +123,7 @@ test('behind a batch of unknown fate nothing is sent until all others are settle
   expect([younger.producerEpoch, younger.baseSequence]).toEqual([1, 0])
 })
 
-test('a batch that still holds numbers is settled before one that was numbered anew', () => {
+test('a batch that still holds numbers is settled before one that was renumbered', () => {
   const queue = queueOf([1, 1, 1])
   const [lost, second, third] = [queue.take(identity), queue.take(identity), queue.take(identity)]
   lost.isUnknown = true

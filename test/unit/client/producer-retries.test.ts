@@ -154,7 +154,7 @@ test('after a batch of unknown fate failed, what follows begins a new epoch', as
   expect(cluster.asked.filter((name) => name === 'InitProducerId')).toHaveLength(1)
 })
 
-test('batches behind one that was refused for good are sent under a new epoch, in order', async () => {
+test('batches behind one that was refused permanently are sent under a new epoch, in order', async () => {
   const { cluster, log, producer } = await warm()
   cluster.script(log, refused(errorCode.INVALID_RECORD))
   const outcomes = await cluster.until(Promise.all(sendBatches(producer, ['bad', 'b', 'c', 'd'])))
@@ -179,7 +179,7 @@ test('a batch with an unknown outcome keeps its sequence numbers behind a batch 
   expect(log.values).toEqual(['warm', 'c'])
 })
 
-test('a batch that is numbered anew keeps its place when it must be sent again', async () => {
+test('a batch that is renumbered keeps its place when it must be sent again', async () => {
   const { cluster, log, producer } = await warm()
   cluster.script(log, refused(errorCode.INVALID_RECORD))
   const sends = sendBatches(producer, ['bad', 'b', 'c', 'd'])

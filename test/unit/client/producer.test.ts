@@ -192,7 +192,7 @@ test('closing fails definitely what was not sent and indefinitely what was', asy
   expect(await cluster.until(producer.send({ topic: 't', value: null }))).toMatchObject({ error: 'CLOSED' })
 })
 
-test('a producer id that is refused for good fails what waits for it', async () => {
+test('a producer id that is refused permanently fails what waits for it', async () => {
   const cluster = new ScriptedCluster()
   cluster.addTopic('t', 1)
   cluster.identityErrors.push(errorCode.COORDINATOR_LOAD_IN_PROGRESS, errorCode.CLUSTER_AUTHORIZATION_FAILED)

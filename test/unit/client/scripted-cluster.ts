@@ -66,7 +66,7 @@ const host: Host = {
   shouldBreathe: () => false,
 }
 
-/** See the head of this file. Brokers have the ids 1, 2, …; the client's machine is 100. */
+/** A client and its brokers. Brokers have the ids 1, 2, …; the client's machine is 100. */
 export class ScriptedCluster {
   readonly machines: SimulatedMachines
   readonly topics = new Map<string, ScriptedTopic>()

@@ -33,7 +33,7 @@ export class ScriptedFetches {
   readonly scripts: (number | 'lose')[] = []
   /** Codes to answer the next fetches of a log with. */
   readonly errors = new Map<ScriptedLog, number[]>()
-  /** Logs that were truncated: the leader epoch and end offset that a reader beyond is told. */
+  /** Logs that were truncated: the leader epoch and end offset that a reader beyond receives. */
   readonly diverging = new Map<ScriptedLog, { epoch: number; endOffset: number }>()
   /** Without room for sessions every fetch is answered with session id 0. */
   hasRoom = true

@@ -19,7 +19,7 @@ test('a broker keeps the ports of all its listeners from life to life', async ()
   await cluster.produce('orders', [{ value: 'x' }])
 })
 
-test('the bootstrap addresses are those that clients are told', async () => {
+test('the bootstrap addresses are the advertised ones', async () => {
   const settings = { 'advertised.listeners': 'PLAINTEXT://localhost:0' }
   await using cluster = await startCluster({ settings, topics: ['orders'] })
   expect(cluster.bootstrap).toEqual([expect.stringMatching(/^localhost:[1-9]\d*$/)])

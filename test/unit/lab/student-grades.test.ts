@@ -1,4 +1,4 @@
-/** Whoever grades runs every attempt anew, and believes nothing that a text says of itself. */
+/** The grader runs every attempt again, and believes nothing that a text says of itself. */
 
 import { expect, test } from 'vitest'
 import { nodeHost } from '../../../src/campaign/node-host.ts'

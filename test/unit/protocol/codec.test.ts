@@ -391,7 +391,7 @@ describe('encoding', () => {
     expect(toHex(encodeMessage(sample, 0, { ...base, since: 5, inner: null, label: '', hint: 9 }))).toBe('00000000')
   })
 
-  it('refuses null where the version has no null, and says whether another version has', () => {
+  it('refuses null if the version has no null, and says whether another version has', () => {
     expect(refusal(() => encodeMessage(apis.metadata.request, 0, { topics: null }))).toEqual({
       code: 'UNSUPPORTED_VERSION',
       position: 0,

@@ -18,7 +18,7 @@ export interface OfficialField {
   readonly nullableVersions?: string
   readonly taggedVersions?: string
   readonly tag?: number
-  /** Null without quotes is no default: Kafka's generator passes over it. */
+  /** Null without quotes is no default: Kafka's generator skips it. */
   readonly default?: string | number | boolean | null
   readonly ignorable?: boolean
   readonly mapKey?: boolean
@@ -47,7 +47,7 @@ export function stableVersions(official: OfficialMessage): VersionRange {
   return official.latestVersionUnstable === true ? { min: range.min, max: range.max - 1 } : range
 }
 
-/** Differences between the two, one line each; none where they agree. `versions` are those that ours must have. */
+/** Differences between the two, one line each; none if they agree. `versions` are those that ours must have. */
 export function compareSchema(
   ours: Message,
   official: OfficialMessage,

@@ -95,7 +95,7 @@ describe('the hash of the topics of a group', () => {
 })
 
 describe('a member of a group of the new protocol', () => {
-  it('is written as Apache Kafka writes it: that it speaks no classic protocol is said, for it is not the default', () => {
+  it('is written as Apache Kafka writes it: that it speaks no classic protocol is said, because it is not the default', () => {
     const key = hex('0005000665393832363000026d31')
     const value = hex('000000000670726f62650b2f3132372e302e302e3101010000ea600001000100')
     const record = decodeGroupRecord(key, value)!

@@ -50,7 +50,7 @@ describe('a batch without some of its records', () => {
     expect([maxTimestamp, recordCount]).toEqual([1_700_000_000_020, 3])
   })
 
-  it('is the same bytes where all stay, and none where none does', () => {
+  it('is the same bytes if all stay, and nothing if none does', () => {
     const batch = batchOf()
     expect(selectRecords(batch, 0, keeping([0, 1, 2, 3, 4]), simCodecs)!.buffer).toBe(batch.buffer)
     expect(selectRecords(batch, 0, keeping([]), simCodecs)).toBeUndefined()
@@ -73,7 +73,7 @@ describe('a batch without some of its records', () => {
     expect(readBatchHeader(without, 0)).toMatchObject({ attributes: 0, recordCount: 1 })
   })
 
-  it('gets none that its timestamps could not be told from', () => {
+  it('gets none that its timestamps could not be derived from', () => {
     const records = [{ timestamp: Number.MAX_SAFE_INTEGER, key: key('a'), value: null }]
     const batch = batchOf([], { records })
     expect(selectRecords(batch, 0, keeping([0]), simCodecs)).toEqual(batch)
@@ -101,7 +101,7 @@ describe('a batch without some of its records', () => {
   it.each([
     ['damaged', (batch: Uint8Array) => batch.fill(0xff, 61, 64)],
     ['compressed in an unknown way', (batch: Uint8Array) => batch.fill(7, 22, 23)],
-  ])('is none where its records are %s', (_how, damage) => {
+  ])('is none if its records are %s', (_how, damage) => {
     const batch = batchOf()
     damage(batch)
     expect(() => selectRecords(batch, 0, keeping([0]), simCodecs)).toThrow()

@@ -6,7 +6,7 @@ test('numbers are grouped in threes and nouns agree with them', () => {
   expect([counted(0, 'seed'), counted(1, 'seed'), counted(2_000, 'seed')]).toEqual(['0 seeds', '1 seed', '2 000 seeds'])
 })
 
-test('durations are told in the unit that fits', () => {
+test('durations are printed in the unit that fits', () => {
   expect([0, 640, 12_340, 245_000, 12_000_000].map(duration)).toEqual([
     ...['0 ms', '640 ms', '12.3 s', '4 min 05 s', '3 h 20 min'],
   ])

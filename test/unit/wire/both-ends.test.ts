@@ -135,7 +135,7 @@ for (const kind of kinds) {
     it('a client that closes ends both', async () => {
       const { broker, client, closes } = await begin()
       client.close()
-      await arm.until('both are told', () => closes.length === 1 && broker.closes.length === 1)
+      await arm.until('both are notified', () => closes.length === 1 && broker.closes.length === 1)
       expect(closes.map(({ code }) => code)).toEqual(['CLOSED'])
     })
   })

@@ -124,7 +124,7 @@ describe('a client that connects', () => {
     }
   })
 
-  it('is told when nobody listens, and when nobody answers in time', () => {
+  it('is reported when nobody listens, and when nobody answers in time', () => {
     const refused = connect()
     refused.network.close(new NetworkError('REFUSED', 'nobody listens'))
     expect(refused.closes[0]).toMatchObject({ code: 'REFUSED', cause: { code: 'REFUSED' } })

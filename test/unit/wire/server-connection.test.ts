@@ -9,7 +9,7 @@ import type { WireError } from '../../../src/wire/wire-error.ts'
 import { NetworkError } from '../../../src/world/network.ts'
 import { framed, TestConnection } from './fixture.ts'
 
-/** A server connection, with everything its handler was told. `onRequest` runs inside the handler's call. */
+/** A server connection, with everything its handler received. `onRequest` runs inside the handler's call. */
 function serve(
   options: ServerConnectionOptions = {},
   onRequest: (request: ServerRequest, server: ServerConnection) => void = () => undefined,
@@ -272,7 +272,7 @@ describe('the end of a connection', () => {
     expect(connection.hasEnded).toBe(true)
   })
 
-  it('comes at once for a frame that is too long, and the handler is told why', () => {
+  it('comes at once for a frame that is too long, and the handler learns why', () => {
     const { connection, server, closes, startedIds } = serve({ frameBytesMax: 100 })
     connection.deliver(Uint8Array.from([...fetch(1), 0x7f, 0, 0, 0]))
     expect(startedIds()).toEqual([1])
@@ -281,7 +281,7 @@ describe('the end of a connection', () => {
     expect(closes.map((error) => error?.code)).toEqual(['MALFORMED_REQUEST'])
   })
 
-  it('is told with its cause when the network breaks', () => {
+  it('is reported with its cause when the network breaks', () => {
     const { server, closes } = serve()
     const cause = new NetworkError('RESET', 'the peer went away')
     server.closed(cause)

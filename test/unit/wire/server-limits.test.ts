@@ -31,7 +31,7 @@ const produce = (id: number, bytes: number) =>
 const answer = [framed(new Uint8Array(4))]
 
 describe('memory', () => {
-  it('for requests is told from their arrival to their answer', () => {
+  it('for requests is reported from their arrival to their answer', () => {
     const { connection, started, held } = serve()
     const [one, two] = [metadata(1), metadata(2)]
     const [oneBytes, twoBytes] = [one.length - 4, two.length - 4]
@@ -43,7 +43,7 @@ describe('memory', () => {
     expect(held.at(-1)).toEqual([0, 0])
   })
 
-  it('for a long request is told when its length is announced', () => {
+  it('for a long request is reported when its length is announced', () => {
     const { connection, held } = serve()
     const long = produce(1, 500_000)
     connection.deliver(long.subarray(0, 20_000))
@@ -52,7 +52,7 @@ describe('memory', () => {
     expect(held).toHaveLength(1)
   })
 
-  it('for answers that the peer does not take is told until it does', () => {
+  it('for answers that the peer does not take is reported until it does', () => {
     const { connection, started, held } = serve()
     connection.takesMore = false
     connection.deliver(metadata(1))
@@ -102,7 +102,7 @@ describe('a connection that is held', () => {
 })
 
 describe('a request that waits when its connection ends', () => {
-  it.each(['reset', 'close'] as const)('is told so once (%s)', (end) => {
+  it.each(['reset', 'close'] as const)('is notified once (%s)', (end) => {
     const { connection, server, started } = serve()
     let told = 0
     connection.deliver(metadata(1))
@@ -112,7 +112,7 @@ describe('a request that waits when its connection ends', () => {
     expect(told).toBe(1)
   })
 
-  it('is told nothing once it is answered', () => {
+  it('is not notified once it is answered', () => {
     const { connection, server, started } = serve()
     let told = 0
     connection.deliver(metadata(1))

@@ -83,7 +83,7 @@ describe.each(withHistory)('the workload $name', (workload) => {
     expect(ended.get('send ok') ?? 0).toBeGreaterThan(5)
     const refusals = history.flatMap(({ f, type, error }) => (f === 'send' && type === 'fail' ? [error] : []))
     expect(refusals.filter((error) => !expectedRefusals[workload.name]?.includes(error))).toEqual([])
-    // Of two members with one name, one is told to go, or to wait.
+    // Of two members with one name, one must leave or wait.
     const errors = history.flatMap(({ f, type, error }) => (f === 'poll' && type === 'fail' ? [error] : []))
     expect(errors.filter((error) => !error?.endsWith('_INSTANCE_ID'))).toEqual([])
   })
@@ -124,7 +124,7 @@ describe.each(withHistory)('the workload $name', (workload) => {
     for (const [id, sent] of some) expect(sent).toEqual(all.get(id))
   })
 
-  it('says that it is stuck when the broker has gone for good', async () => {
+  it('says that it is stuck when the broker has gone permanently', async () => {
     const plan = workload.generate(chooseBy(5), 10)
     const run = simulate(workload, plan, 5, { isGoneAtTheEnd: true })
     await expect(run).rejects.toThrow(WorkloadStuck)

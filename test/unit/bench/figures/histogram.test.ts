@@ -9,7 +9,7 @@ const histogramOf = (values: Iterable<number>) => {
 
 const upTo = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
 
-test('a value is told within one percent, and never below what was recorded', () => {
+test('a value is reported within one percent, and never below what was recorded', () => {
   for (const value of [0, 1, 127, 128, 255, 256, 257, 1_000, 65_535, 65_536, 1_234_567, 3_600_000_000]) {
     // A larger one beside it, so that the histogram's largest does not stand in for the bucket.
     const histogram = histogramOf([value, 2 ** 35])

@@ -11,7 +11,7 @@ import { topicSettingProblem } from '../../../../src/broker/config/topic-setting
 const named = (settings: readonly DescribedSetting[], name: string) => settings.find((each) => each.name === name)
 
 describe('dynamic settings', () => {
-  it('are the limits that count anew at each connection, and not those that a connection begins with', () => {
+  it('are the limits that count again at each connection, and not those that a connection begins with', () => {
     const all = describeBroker(new BrokerSettings())
     const names = ['max.connections', 'max.connections.per.ip', 'socket.request.max.bytes', 'queued.max.request.bytes']
     expect(names.map((name) => named(all, name)?.isReadOnly)).toEqual([false, false, true, true])
@@ -36,7 +36,7 @@ describe('dynamic settings', () => {
     expect(settings.value('log.retention.ms')).toBe(1)
   })
 
-  it('that are not known or do not parse are passed over', () => {
+  it('that are not known or do not parse are skipped', () => {
     const settings = new BrokerSettings()
     settings.changeDynamic(new Map([['what', '1']]), new Map([['log.retention.ms', 'x']]))
     expect(settings.value('log.retention.ms')).toBe(604_800_000)
@@ -50,7 +50,7 @@ it('a default that stands under another name in Kafka is not told, and counts al
   expect(settings.value('log.retention.ms')).toBe(604_800_000)
 })
 
-it('a quota of replication is told only where it is set, without its default, and as read-only', () => {
+it('a replication quota is described only if it is set, without its default, and as read-only', () => {
   const [leaders, followers] = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'] as const
   const settings = new BrokerSettings()
   expect(named(describeBroker(settings), leaders)).toBeUndefined()
@@ -72,14 +72,14 @@ it('a topic follows its broker in what it does not set', () => {
   expect(named(described, 'segment.bytes')).toMatchObject({ value: '2048', source: 1 })
 })
 
-it('what cannot change while a broker runs is told to be read-only', () => {
+it('what cannot change while a broker runs is described as read-only', () => {
   const described = describeBroker(new BrokerSettings())
   expect(named(described, 'node.id')).toMatchObject({ isReadOnly: true, type: 3, value: '1' })
   expect(named(described, 'auto.create.topics.enable')).toMatchObject({ isReadOnly: true, type: 1 })
   for (const { doc } of described) expect(doc).not.toBe('')
 })
 
-it('of all brokers only what is set for them is told', () => {
+it('the cluster-wide defaults list only what is set', () => {
   const set = new Map([
     ['log.retention.ms', '9223372036854775807'],
     ['unknown', '1'],

@@ -9,7 +9,7 @@ type Settings = Readonly<Record<string, string>>
 
 const place = (settings: Settings, addresses?: ListenAddresses) => clusterPlace(new BrokerSettings(settings), addresses)
 
-/** `NAME: where it listens -> what is told`, of the listeners for clients, then of those for controllers. */
+/** `NAME: where it listens -> what is advertised`, of the listeners for clients, then of those for controllers. */
 function listenersOf(settings: Settings, addresses?: ListenAddresses): readonly string[] {
   const { broker, controller } = place(settings, addresses).listeners
   return [...broker, ...controller].map(({ name, listen, advertised }) => {
@@ -29,7 +29,7 @@ const container = {
 }
 
 describe('the listeners of a node', () => {
-  it('are one, where it was told to listen, if no setting names any', () => {
+  it('are one, where it was asked to listen, if no setting names any', () => {
     const listen = { host: '127.0.0.1', port: 9100 }
     expect(listenersOf({}, { listen })).toEqual(['PLAINTEXT: 127.0.0.1:9100 -> 127.0.0.1:9100'])
     expect(listenersOf({}, { listen: { host: '0.0.0.0', port: 9100 } })).toEqual(['PLAINTEXT: 0.0.0.0:9100 -> :9100'])
@@ -37,7 +37,7 @@ describe('the listeners of a node', () => {
     expect(listenersOf(advertised, { listen })).toEqual(['PLAINTEXT: 127.0.0.1:9100 -> broker.example:9100'])
   })
 
-  it('have each an address of their own that clients are told', () => {
+  it('each have an advertised address of their own', () => {
     expect(listenersOf(container)).toEqual([
       'INTERNAL: 0.0.0.0:29092 -> broker:29092',
       'EXTERNAL: 0.0.0.0:9092 -> localhost:9092',
@@ -61,7 +61,7 @@ describe('the listeners of a node', () => {
     ])
   })
 
-  it('are told to nobody where advertised.listeners leaves them out', () => {
+  it('are not advertised if advertised.listeners leaves them out', () => {
     expect(listenersOf({ ...container, 'advertised.listeners': 'INTERNAL://broker:29092' })).toContain(
       'EXTERNAL: 0.0.0.0:9092 -> nothing',
     )
@@ -106,17 +106,13 @@ describe('listeners are refused', () => {
       { listeners: 'SSL://:1', 'listener.name.ssl.ssl.principal.mapping.rules': 'RULE' },
       /listener\.name\.ssl\.ssl\.principal\.mapping\.rules: RULE is neither/,
     ],
+    ['if 0.0.0.0 would be advertised', { listeners: 'PLAINTEXT://0.0.0.0:9' }, /set advertised\.listeners=PLAINTEXT/],
     [
-      'where clients would be told 0.0.0.0',
-      { listeners: 'PLAINTEXT://0.0.0.0:9' },
-      /set advertised\.listeners=PLAINTEXT/,
-    ],
-    [
-      'if clients are told 0.0.0.0',
+      'if 0.0.0.0 is advertised',
       { 'advertised.listeners': 'PLAINTEXT://0.0.0.0:9' },
       /clients cannot connect to 0\.0\.0\.0/,
     ],
-    ['if a name is told that is not there', { 'advertised.listeners': 'SSL://a:9' }, /SSL, which is not in listeners/],
+    ['if an unknown name is advertised', { 'advertised.listeners': 'SSL://a:9' }, /SSL, which is not in listeners/],
     ['if none is for clients', { listeners: 'CONTROLLER://:9093' }, /needs a listener for clients/],
     ['of a controller, on a broker', { ...broker, listeners: 'PLAINTEXT://:1,CONTROLLER://:2' }, /is only a broker/],
     ['of a broker, on a controller', { ...controller, listeners: 'PLAINTEXT://:1' }, /can only have the listeners in/],

@@ -122,7 +122,7 @@ describe('settings of a topic', () => {
     expect(config.flushMessages).toBe(Number.MAX_SAFE_INTEGER)
   })
 
-  it('that are internal count over the others, and are told where they are set', () => {
+  it('that are internal override the others, and are described if they are set', () => {
     const own = new Map([
       ['internal.segment.bytes', '200'],
       ['segment.bytes', '2000000'],
@@ -134,7 +134,7 @@ describe('settings of a topic', () => {
     expect([told(own), told(new Map())]).toEqual([true, false])
   })
 
-  it('that are on record are obeyed, though nobody may ask for them any more', () => {
+  it('that are persisted are obeyed, though nobody may ask for them any more', () => {
     expect(logConfigOf(new BrokerSettings(), new Map([['segment.bytes', '3000']])).segmentBytes).toBe(3000)
     expect(topicSettingProblem('segment.bytes', '3000')).toContain('it takes an integer from 1048576')
   })
@@ -158,7 +158,7 @@ describe('settings of a topic', () => {
     expect(described.get('compression.type')).toMatchObject({ value: 'producer', source: 5 })
   })
 
-  it('that contradict one another are told, those of the broker included', () => {
+  it('that contradict one another are reported, those of the broker included', () => {
     const conflict = (broker: Readonly<Record<string, string>>, own: Readonly<Record<string, string>>) =>
       topicConflict(new BrokerSettings(broker), new Map(Object.entries(own)))
     expect(conflict({}, { 'min.compaction.lag.ms': '100' })).toBeUndefined()

@@ -72,7 +72,7 @@ describe('a name that nobody knows', () => {
     expect(() => started({ [name]: '1' })).toThrow(new RegExp(`^unknown setting ${name}; did you mean ${meant}\\?$`))
   })
 
-  it('is answered with none where none is near', () => {
+  it('is answered with none if none is near', () => {
     expect(() => started({ 'color.of.the.sky': 'blue' })).toThrow(/^unknown setting color\.of\.the\.sky$/)
   })
 })

@@ -98,7 +98,7 @@ describe('registering is refused', () => {
     expect((await cluster.register(other)).error).toBe('NONE')
   })
 
-  it('not once the other process was told that it may stop, which it may ask again', async () => {
+  it('not once the other process was notified that it may stop, which it may ask again', async () => {
     await cluster.join(2)
     const { brokerEpoch } = cluster.controller.state.broker(2)!
     expect(await cluster.heartbeat(2, { wantShutDown: true })).toMatchObject({ shouldShutDown: true })

@@ -93,7 +93,7 @@ describe('settings of brokers', () => {
     ])
   })
 
-  it('are told again though they did not change', async () => {
+  it('are reported again though they did not change', async () => {
     const changes = resource(BROKER, '2', change('log.retention.ms', SET, '500'))
     await alter([changes])
     await alter([changes])

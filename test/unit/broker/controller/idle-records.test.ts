@@ -20,7 +20,7 @@ describe('an active controller that has nothing to write', () => {
     expect(fixture.takeCommitted()).toHaveLength(5)
   })
 
-  it('writes none where the interval is 0, and none after its term', async () => {
+  it('writes none if the interval is 0, and none after its term', async () => {
     const without = await ControllerFixture.start({ idleIntervalMs: 0 })
     await without.advance(60_000)
     expect(without.takeCommitted()).toEqual([])

@@ -238,7 +238,7 @@ describe('loading', () => {
     expect(shard().ended).toEqual(['7 true', '8 false'])
   })
 
-  it('passes over records without a key, and begins where the log does', async () => {
+  it('skips records without a key, and begins where the log does', async () => {
     const topic = await start()
     write({ a: '1' })
     write({ b: '2' })

@@ -83,7 +83,7 @@ describe('a consumer that joins a group', () => {
     expect(await broker.heartbeat(memberId, 1)).toBe('UNKNOWN_MEMBER_ID')
   })
 
-  it('is told by the next coordinator what it has once that is committed there', async () => {
+  it('gets its assignment from the next coordinator once it is committed there', async () => {
     const broker = await GroupBroker.start([1, 2])
     const { memberId } = await broker.join()
     const request = { groupId: 'g', memberId, generationId: 1, protocolType: 'consumer', protocolName: 'range' }
@@ -105,7 +105,7 @@ describe('a consumer that joins a group', () => {
     expect(errorName((await broker.sync(memberId, 1)).errorCode)).toBe('COORDINATOR_NOT_AVAILABLE')
   })
 
-  it('is told to look for another coordinator when the broker does not lead any more', async () => {
+  it('is asked to look for another coordinator when the broker does not lead any more', async () => {
     const broker = await GroupBroker.start([1, 2])
     const { memberId } = await broker.ask(apis.joinGroup, joining())
     const joined = broker.begin(apis.joinGroup, joining({ memberId }))
@@ -164,7 +164,7 @@ describe('older versions', () => {
     expect((await broker.ask(apis.joinGroup, joining({ memberId: 'm' }), 6)).protocolName).toBe('')
   })
 
-  it('of LeaveGroup name one member, and are told of it alone', async () => {
+  it('of LeaveGroup name one member, and get the result for it alone', async () => {
     const broker = await GroupBroker.start()
     const memberId = await broker.alone()
     const leave = async (id: string) =>
@@ -174,7 +174,7 @@ describe('older versions', () => {
     ])
   })
 
-  it('of DescribeGroups are told that a group is dead, not that it is not there', async () => {
+  it('of DescribeGroups hear that a group is dead, not that it is not there', async () => {
     const broker = await GroupBroker.start()
     const describe = async (version: number) =>
       (await broker.ask(apis.describeGroups, { groups: ['none'] }, version)).groups[0]!

@@ -29,7 +29,7 @@ const joining = (about: Heartbeat = {}) => ({
   ...about,
 })
 
-/** The epoch, with the partitions where they are told; or the error. */
+/** The epoch, with the partitions if they are sent; or the error. */
 async function told(broker: GroupBroker, about: Heartbeat, version?: number): Promise<string> {
   const request = { groupId: 'g', memberId: 'm', memberEpoch: 1, ...about }
   const { errorCode: code, memberEpoch, assignment } = await broker.ask(apis.consumerGroupHeartbeat, request, version)
@@ -74,7 +74,7 @@ describe('a member of the new protocol', () => {
     expect(await told(broker, {})).toBe('UNKNOWN_MEMBER_ID')
   })
 
-  it('is told what every replica in sync has, or to look for another coordinator', async () => {
+  it('gets what every in-sync replica has, or is sent to another coordinator', async () => {
     const broker = await start(1, [1, 2])
     const joined = broker.begin(apis.consumerGroupHeartbeat, joining())
     broker.topic.elect(2)

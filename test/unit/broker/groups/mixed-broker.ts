@@ -62,7 +62,7 @@ export async function sync(broker: GroupBroker, memberId: string, generationId: 
   return `[${assignedPartitions.flatMap(({ partitions }) => partitions)}]`
 }
 
-/** A heartbeat of the new protocol: the epoch, with the partitions where they are told; or the error. */
+/** A heartbeat of the new protocol: the epoch, with the partitions if they are sent; or the error. */
 export async function beat(
   broker: GroupBroker,
   memberId: string,

@@ -54,7 +54,7 @@ describe('a classic group that a member of the new protocol joins', () => {
     expect(await beat(broker, 'n', 0, { instanceId: 'i' })).toBe('1 [0,1]')
   })
 
-  it('assigns anew when that breaks off a rebalance', async () => {
+  it('assigns again when that breaks off a rebalance', async () => {
     const broker = await startMixed()
     await broker.join({ protocols: says(), groupInstanceId: 'i' })
     expect(await beat(broker, 'n', 0, { instanceId: 'i' })).toBe('2 [0,1]')
@@ -111,7 +111,7 @@ describe('a classic member among those of the new protocol', () => {
     expect(await broker.heartbeat('n', 2)).toBe('UNKNOWN_MEMBER_ID')
   })
 
-  it('is told from the others in a description', async () => {
+  it('is distinguished from the others in a description', async () => {
     const { broker, classic } = await sharing()
     const request = { groupIds: ['g'], includeAuthorizedOperations: false }
     const { groups } = await broker.ask(apis.consumerGroupDescribe, request)

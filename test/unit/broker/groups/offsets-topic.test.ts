@@ -1,4 +1,4 @@
-/** Who coordinates a group, and the topic that this hangs on, on whole brokers. */
+/** Which broker coordinates a group, and the topic that this depends on, on whole brokers. */
 
 import { describe, expect, it } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'

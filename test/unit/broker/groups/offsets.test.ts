@@ -253,7 +253,7 @@ describe('an offset that was committed in a transaction', () => {
     expect(await fetch('group', true)).toEqual(['orders-0 2 by 7'])
   })
 
-  it('is pending until then: who can wait is told to', async () => {
+  it('is pending until then: a client that can wait is asked to', async () => {
     await commit(1)
     await load(committedIn(7, 2))
     expect(await fetch()).toEqual(['orders-0 1 note'])
@@ -269,7 +269,7 @@ describe('an offset that was committed in a transaction', () => {
 })
 
 describe('the coordinator', () => {
-  it('keeps records that it does not know, and passes over them', async () => {
+  it('keeps records that it does not know, and skips them', async () => {
     await start()
     const unknown = { timestamp: 1, key: Uint8Array.of(0, 10, 0, 1, 65), value: Uint8Array.of(0, 0) }
     const group = encodeGroupRecord({ type: 'GroupMetadata', key: { group: 'g' }, value: null })

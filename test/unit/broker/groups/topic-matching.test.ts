@@ -25,7 +25,7 @@ async function start(...topics: readonly string[]): Promise<GroupBroker> {
   return broker
 }
 
-/** The epoch, and the topics where they are told; or the error. */
+/** The epoch, and the topics if they are sent; or the error. */
 async function told(broker: GroupBroker, about: Partial<Encodable<typeof apis.consumerGroupHeartbeat.request>>) {
   const request = { groupId: 'g', memberId: 'm', memberEpoch: 1, ...about }
   const answer = await broker.ask(apis.consumerGroupHeartbeat, request)

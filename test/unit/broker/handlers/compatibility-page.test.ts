@@ -1,4 +1,4 @@
-/** `docs/reference/compatibility.md` has every API that is served. `npx vitest run compatibility-page -u` writes its table anew. */
+/** `docs/reference/compatibility.md` has every API that is served. `npx vitest run compatibility-page -u` rewrites its table. */
 
 import { it } from 'vitest'
 import { handlersOf } from '../../../../src/broker/handlers/table.ts'

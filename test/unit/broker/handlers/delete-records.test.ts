@@ -112,7 +112,7 @@ describe('a deletion of records', () => {
 })
 
 describe('what was answered to be deleted', () => {
-  it('is gone for good, whatever a crash takes, and the producers are known still', async () => {
+  it('is gone permanently, whatever a crash takes, and the producers are known still', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const broker = await PartitionFixture.start({ 'segment.bytes': '200' }, { seed })
       for (let sequence = 0; sequence < 5; sequence++) {
@@ -142,7 +142,7 @@ describe('what was answered to be deleted', () => {
     broker.partitions.stop()
   })
 
-  it('is not read, and where reading goes on is told', async () => {
+  it('is not read, and the response says where to continue', async () => {
     const broker = await PartitionFixture.start()
     broker.append({ values: ['a', 'b', 'c'] }, {})
     await deleteBelow(broker, 2)

@@ -177,7 +177,7 @@ describe('settings', () => {
     ])
   })
 
-  it('of one topic are not changed twice at once, and each of the two is told', async () => {
+  it('of one topic are not changed twice at once, and each of the two gets an error', async () => {
     const changes = [{ name: 'flush.ms', configOperation: 0, value: '1' }]
     expect(await alter('a', changes, 2)).toEqual(['INVALID_REQUEST', 'INVALID_REQUEST'])
   })
@@ -215,7 +215,7 @@ describe('records', () => {
     expect(broken).toMatchObject({ error: 'INVALID_RECORD', recordErrors: [] })
   })
 
-  it('that come a second time are told the largest of their timestamps, as those of an append would be', async () => {
+  it('that come a second time get the largest of their timestamps, as those of an append would be', async () => {
     const again = batch({ producer: { of: 0, epoch: 0, sequence: 0 } })
     expect(await produced({ b: again.slice() })).toMatchObject([{ error: 'NONE', logAppendTimeMs: -1 }])
     expect(await produced({ b: again.slice() })).toMatchObject([{ error: 'NONE', logAppendTimeMs: nowMs }])
@@ -343,7 +343,7 @@ describe('records for a partition that stands twice in one request', () => {
     expect(await values(`last-${apart}`)).toEqual(['0–1 2'])
   })
 
-  it.each([true, false])('are appended where others are no batch, which is told (those last: %s)', async (isLast) => {
+  it.each([true, false])('are appended if others are no batch, which is reported (those last: %s)', async (isLast) => {
     const [one] = twoAndOne as [Uint8Array]
     const none = batch({ flaw: 'magic 1' })
     const sent = isLast ? ([one, none] as const) : ([none, one] as const)

@@ -58,7 +58,7 @@ describe('an election', () => {
     ])
   })
 
-  it('leaves out what needs none where all partitions are meant', async () => {
+  it('leaves out what needs none if all partitions are meant', async () => {
     await cluster.create(assigned('a', [1]), assigned('b', [2], [1]))
     await fence(2)
     expect(await elect(2, PREFERRED, null)).toEqual(['NONE', ['a'], ['b', '0 PREFERRED_LEADER_NOT_AVAILABLE']])
@@ -122,12 +122,12 @@ describe('a reassignment', () => {
     expect(cluster.partition('a')).toEqual(before)
   })
 
-  it('may be told to hold the number of replicas', async () => {
+  it('may be asked to hold the number of replicas', async () => {
     await cluster.create(assigned('a', [1, 2]))
     expect(await alter('a', 0, [1], false)).toBe('INVALID_REPLICATION_FACTOR')
   })
 
-  it('is told whether it may change that number, where it named topics', async () => {
+  it('learns whether it may change that number, if it named topics', async () => {
     await cluster.create(assigned('a', [1, 2]))
     const topics = [{ name: 'a', partitions: [{ partitionIndex: 0, replicas: [1, 2] }] }]
     const answered = async (request: { readonly topics: typeof topics }) => {

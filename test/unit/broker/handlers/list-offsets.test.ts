@@ -15,7 +15,7 @@ interface Rest {
   readonly epoch?: number
 }
 
-/** What is told of partition 0 of `orders`: the error's name, or offset, timestamp and leader epoch. */
+/** The response for partition 0 of `orders`: the error's name, or offset, timestamp and leader epoch. */
 async function list(timestamp: number, { version = 11, replicaId = -1, epoch = -1 }: Rest = {}): Promise<unknown> {
   const partition = { partitionIndex: 0, timestamp, ...(version < 4 ? {} : { currentLeaderEpoch: epoch }) }
   const { topics } = await broker.ask(apis.listOffsets, version, {
@@ -100,7 +100,7 @@ describe('who asks', () => {
     expect(await list(-3)).toEqual([-1, -1, -1])
   })
 
-  it('is told to wait while the high watermark lags behind the leader epoch', async () => {
+  it('is asked to wait while the high watermark lags behind the leader epoch', async () => {
     broker.configure({ 'flush.messages': '1' })
     broker.append({ timestamp: 100 })
     broker.elect(1)

@@ -100,7 +100,7 @@ it('version 1 has the error of a group with each partition', async () => {
   expect([errorName(second.errorCode), second.topics]).toEqual(['NOT_COORDINATOR', []])
 })
 
-it('who commits for a group that is not there is told ILLEGAL_GENERATION before version 9', async () => {
+it('a commit for an unknown group gets ILLEGAL_GENERATION before version 9', async () => {
   const member = { generationIdOrMemberEpoch: 3, memberId: 'me' }
   expect(await commit(8, 5, member)).toBe('ILLEGAL_GENERATION')
   expect(await commit(9, 5, member)).toBe('GROUP_ID_NOT_FOUND')

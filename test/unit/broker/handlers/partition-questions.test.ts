@@ -31,7 +31,7 @@ describe('the end of a leader epoch', () => {
     broker.append({})
     broker.elect(1)
     expect(await endOf(0, version)).toEqual([0, 2])
-    // Nothing was ever written in epoch 1: what is told is the largest below.
+    // Nothing was ever written in epoch 1: the response is the largest below.
     expect(await endOf(1, version)).toEqual([0, 2])
     expect(await endOf(2, version)).toEqual([2, 3])
     expect(await endOf(3, version)).toEqual([3, 3])
@@ -65,7 +65,7 @@ describe('the end of a leader epoch', () => {
     ])
   })
 
-  it('is told by the leader, to who knows that it leads', async () => {
+  it('is returned by the leader, to a client that knows that it leads', async () => {
     expect(await endOf(0, 4, 1)).toBe('UNKNOWN_LEADER_EPOCH')
     broker.elect(2)
     expect(await endOf(0, 4, 0)).toBe('FENCED_LEADER_EPOCH')
@@ -94,7 +94,7 @@ describe('producers', () => {
     ])
   })
 
-  it('are told by any replica, where there is one', async () => {
+  it('are returned by any replica, if there is one', async () => {
     broker.elect(2)
     const errors = async (name: string) =>
       (await describeProducers(name, 0, 9)).map(({ errorCode }) => errorName(errorCode))
@@ -105,7 +105,7 @@ describe('producers', () => {
 })
 
 describe('the log directory', () => {
-  it.each([1, 2, 3, 4])('is told with the bytes of the replicas in it (version %i)', async (version) => {
+  it.each([1, 2, 3, 4])('is reported with the bytes of the replicas in it (version %i)', async (version) => {
     broker.append({}, {})
     const { results } = await broker.ask(apis.describeLogDirs, version, { topics: null })
     const partitionSize = bytesOfLog(broker.orders.log)
@@ -119,7 +119,7 @@ describe('the log directory', () => {
     ])
   })
 
-  it('is told with the size of its volume, and what is left of it, from version 4 on', async () => {
+  it('is reported with the size of its volume, and what is left of it, from version 4 on', async () => {
     broker.append({})
     const { disk } = broker.machine.node
     disk.capacityBytes = 1_000_000
@@ -132,7 +132,7 @@ describe('the log directory', () => {
     expect(await told(3)).toEqual([[-1, -1]])
   })
 
-  it('is told as failed where it cannot be measured', async () => {
+  it('is reported as failed if it cannot be measured', async () => {
     broker.machine.node.disk.injector = ({ kind }) => (kind === 'measure' ? { kind: 'error' } : undefined)
     const { errorCode, results } = await broker.ask(apis.describeLogDirs, 4, { topics: null })
     expect(errorCode).toBe(0)
@@ -141,7 +141,7 @@ describe('the log directory', () => {
     expect(errorName(results[0]!.errorCode)).toBe('KAFKA_STORAGE_ERROR')
   })
 
-  it('is told without replicas that were not asked for', async () => {
+  it('is reported without replicas that were not asked for', async () => {
     const topics = [
       { topic: 'orders', partitions: [1] },
       { topic: 'bills', partitions: [0] },

@@ -95,7 +95,7 @@ describe.each(codecs)('a batch compressed with %s', (codec) => {
   })
 })
 
-it('a batch that is written anew loses the delete horizon that its producer gave it, as in Kafka', () => {
+it('a batch that is rewritten loses the delete horizon that its producer gave it, as in Kafka', () => {
   const sent = plain.slice()
   writeInt16(sent, BATCH_FIELD.attributes, BATCH_ATTRIBUTE.deleteHorizon)
   writeCrc(sent, 0, simCodecs.crc32c)

@@ -1,4 +1,4 @@
-/** What consumers that want committed transactions only are told, by Fetch and by ListOffsets. */
+/** What consumers that want committed transactions only receive from Fetch and ListOffsets. */
 
 import { beforeEach, describe, expect, it } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
@@ -49,7 +49,7 @@ async function latest(isolationLevel: number): Promise<number> {
 }
 
 describe('a consumer of committed records', () => {
-  it('reads up to the first open transaction, and is told which were aborted', async () => {
+  it('reads up to the first open transaction, and learns which were aborted', async () => {
     expect(await fetch(COMMITTED)).toEqual({
       ...{ offsets: [0, 1, 2, 3, 4], lastStableOffset: 5, highWatermark: 7 },
       abortedTransactions: [{ producerId: 7, firstOffset: 0 }],
@@ -57,7 +57,7 @@ describe('a consumer of committed records', () => {
     expect(await latest(COMMITTED)).toBe(5)
   })
 
-  it('is told of no transaction that has nothing in what it reads', async () => {
+  it('learns of no transaction that has nothing in what it reads', async () => {
     expect((await fetch(COMMITTED, 4)).abortedTransactions).toEqual([])
   })
 

@@ -113,7 +113,7 @@ describe('a fetch', () => {
     expect((await fetch({ version })).records.length).toBeGreaterThan(300)
   })
 
-  it('that names an id nobody has is told so', async () => {
+  it('that names an unknown id gets an error', async () => {
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1 }]
     const request = { maxWaitMs: 0, minBytes: 0, maxBytes: 1, topics: [{ topicId: topicIdOf(9), partitions }] }
     const { responses } = await broker.ask(apis.fetch, 16, request)

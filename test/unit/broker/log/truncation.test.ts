@@ -84,7 +84,7 @@ describe('a truncation', () => {
     expect(await valuesOf(machine, log)).toEqual(['x'])
   })
 
-  it('is told once it is durable', async () => {
+  it('is reported once it is durable', async () => {
     const truncated = log.truncate(4)
     const isTold = () => machine.events.some(({ type }) => type === 'LogTruncated')
     expect(isTold()).toBe(false)
@@ -134,7 +134,7 @@ describe('a truncation', () => {
     expect(loaded.epochs.entries).toEqual([{ epoch: 0, startOffset: 0 }])
   })
 
-  it('puts the recovery point on record below the new end before anything is cut', async () => {
+  it('persists the recovery point below the new end before anything is cut', async () => {
     const machine = new SimulatedMachine()
     const points: number[] = []
     const bytes: number[] = []
@@ -284,7 +284,7 @@ describe('a log that restarts', () => {
     ])
   })
 
-  it('may do so below its end while it is empty, with its recovery point on record before', async () => {
+  it('may do so below its end while it is empty, with its recovery point persisted before', async () => {
     machine = new SimulatedMachine()
     const points: number[] = []
     log = createLog(machine, settings, (of, done) => {
@@ -303,7 +303,7 @@ describe('a log that restarts', () => {
 })
 
 describe('a truncation that the disk does not carry out', () => {
-  it('leaves the log as it was where the recovery point cannot be put on record', async () => {
+  it('leaves the log as it was if the recovery point cannot be persisted', async () => {
     const machine = new SimulatedMachine()
     const log = createLog(machine, settings, (_of, done) => {
       machine.node.disk.capacityBytes = 1

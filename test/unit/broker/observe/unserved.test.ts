@@ -5,7 +5,7 @@ import { Unserved } from '../../../../src/broker/observe/unserved.ts'
 import { silentTrace } from '../../../../src/world/trace.ts'
 import { TestClock } from '../../wire/fixture.ts'
 
-it('says once of each client what it asks for in vain, and of endless names only so many', () => {
+it('logs the refused requests of each client once, and only for a limited number of names', () => {
   const lines: string[] = []
   const clock = new TestClock()
   const unserved = new Unserved(new Complaints(clock, new Observer(silentTrace, (_level, line) => lines.push(line))))

@@ -52,7 +52,7 @@ describe('a voter that has lost', () => {
       else node.disk.tree.remove(node.disk.tree.placeOf('__cluster_metadata-0'))
       await expectNoLeaderAmong(cluster, 2, 3)
       expect(cluster.lines).toContainEqual(
-        expect.stringMatching(/^2 warn still starting: .*does not vote.*docs\/recovery.md/),
+        expect.stringMatching(/^2 warn still starting: .*does not vote.*docs\/running\/recovery.md/),
       )
       cluster.end(2, 'powerLoss')
       await expectNoLeaderAmong(cluster, 2)

@@ -21,7 +21,7 @@ test('the page needs nothing but itself: no script, nothing fetched', async () =
   expect(html).not.toMatch(/<script|<link|<img|src=|@import|url\(/)
 })
 
-test('a failure is told in plain words before any code name, with one command that shows it again', () => {
+test('a failure is explained in plain words before any code name, with one command that shows it again', () => {
   const html = page(brokenReport())
   const places = [
     'Offset 7 of orders-0 is gone.',

@@ -54,12 +54,12 @@ describe('settings of a broker', () => {
     expect(() => gathered({ set: { 'my.plugin': '1' } })).toThrow(/^unknown setting my\.plugin$/)
   })
 
-  it('that are for other programs are passed over in files and variables', () => {
+  it('that are for other programs are skipped in files and variables', () => {
     const config = file('my.plugin.endpoint=here\nnum.partitions=3')
     expect(gathered({ config, env: true }, { KAFKA_OUR_TEAM: 'blue' }).set).toEqual({ 'num.partitions': '3' })
   })
 
-  it('that are about one node are passed over for a cluster', () => {
+  it('that are about one node are skipped for a cluster', () => {
     const config = file('node.id=7\nprocess.roles=broker,controller\nnum.partitions=3')
     expect(gathered({ config, brokers: 3 }).set).toEqual({ 'num.partitions': '3' })
   })

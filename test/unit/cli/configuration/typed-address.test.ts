@@ -29,7 +29,7 @@ it('controllers have the listeners that are named for them', () => {
   expect(addressed(set, { port: 1 })).toMatchObject({ listeners: 'QUORUM://:9093,PLAINTEXT://:1' })
 })
 
-it('clients are told the new port, unless they were told another than the old one', () => {
+it('the new port is advertised, unless the advertised port differed from the old one', () => {
   const set = (told: string) => ({ listeners: 'PLAINTEXT://:9092', 'advertised.listeners': told })
   const told = (address: string) => addressed(set(address), { port: 1 })['advertised.listeners']
   expect(told('PLAINTEXT://localhost:9092')).toBe('PLAINTEXT://localhost:1')
@@ -40,7 +40,7 @@ it.each([
   [undefined, undefined, 'PLAINTEXT://here:0'],
   ['CONTROLLER://0.0.0.0:9093,IN://0.0.0.0:9092,OUT://out:9094', undefined, 'IN://here:0,OUT://out:9094'],
   ['IN://:9092,OUT://:9094', 'OUT://out:1,IN://in:2', 'IN://here:0,OUT://out:1'],
-])('clients of the first of %s, told %s, are told what was typed: %s', (listeners, told, expected) => {
+])('the first of %s, advertised as %s, advertises what was typed: %s', (listeners, told, expected) => {
   const set = Object.entries({ listeners, 'advertised.listeners': told })
   const given = Object.fromEntries(
     set.flatMap(([name, value]) => (value === undefined ? [] : [[name, { value, at: '' }]])),

@@ -20,7 +20,7 @@ const view = (second: ShownBroker, controller: number | undefined, leader: numbe
   },
 })
 
-it('what changes in a cluster is told once, by broker', () => {
+it('what changes in a cluster is reported once, by broker', () => {
   const before = view(broker(2, 'running'), 2, 2, [1, 2])
   const after = view(broker(2, 'down', 'it ended with SIGKILL'), undefined, 1, [1])
   expect(brokerNews(before, after)).toEqual([

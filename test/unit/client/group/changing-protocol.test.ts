@@ -23,7 +23,7 @@ async function typeOfGroup(): Promise<string> {
   return groups.map(({ groupType }) => groupType).join()
 }
 
-/** One member after the other is stopped, and started anew with other options; records come all the while. */
+/** One member after the other is stopped, and started again with other options; records come all the while. */
 async function roll(members: Member[], options: Options, from: number): Promise<void> {
   for (const [index, member] of members.entries()) {
     await group.send(from + 4 * index, from + 4 * index + 4)

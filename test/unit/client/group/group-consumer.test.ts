@@ -90,7 +90,7 @@ describe('a member of a group', () => {
     expect(first.told.map((told) => told.split(' ')[0])).toEqual(['assigned', 'revoking'])
   })
 
-  test('that does not poll for too long loses its partitions to another, and is told so', async () => {
+  test('that does not poll for too long loses its partitions to another, and is notified', async () => {
     const slow = group.join({ maxPollIntervalMs: 1000 })
     await group.pollUntil(() => isShared(slow), slow)
     const other = group.join()
@@ -112,7 +112,7 @@ describe('a member of a group', () => {
     expect(first.told.filter((told) => told.startsWith('revoking')).length).toBeLessThanOrEqual(1)
   })
 
-  test('whose name another one takes loses its place for good', async () => {
+  test('whose name another one takes loses its place permanently', async () => {
     const first = group.join({ groupInstanceId: 'a' })
     await group.pollUntil(() => isShared(first), first)
     const second = group.join({ groupInstanceId: 'a' })
@@ -134,7 +134,7 @@ describe('a member of a group', () => {
   })
 
   test.each([['a session that no broker allows', { sessionTimeoutMs: 1000 }, 'INVALID_SESSION_TIMEOUT']])(
-    'is told why it cannot join: %s',
+    'learns why it cannot join: %s',
     async (_what, options, error) => {
       const member = group.join(options)
       await group.pollUntil(() => member.told.length > 0, member)

@@ -58,7 +58,7 @@ describe('a member of a group whose coordinator assigns', () => {
     expect(first.told.filter((told) => told.startsWith('revoking'))).toHaveLength(1)
   })
 
-  test('takes nothing that has moved on before it was told of it', async () => {
+  test('takes nothing that has moved on before it was notified of it', async () => {
     const [first, second] = [group.join(), group.join()]
     await group.cluster.run(first.poll(0))
     await group.cluster.pass(100)
@@ -88,7 +88,7 @@ describe('a member of a group whose coordinator assigns', () => {
     expect(first.told).toEqual(['assigned 0 1 2 3'])
   })
 
-  test('that does not poll for too long loses its partitions to another, and is told so', async () => {
+  test('that does not poll for too long loses its partitions to another, and is notified', async () => {
     const slow = group.join({ maxPollIntervalMs: 1000 })
     await group.pollUntil(() => isShared(slow), slow)
     const other = group.join()
@@ -99,7 +99,7 @@ describe('a member of a group whose coordinator assigns', () => {
     expect(slow.told).toEqual(['assigned 0 1 2 3', 'lost 0 1 2 3', expect.stringMatching(/^assigned/)])
   })
 
-  test('that was taken out of its group hears of it, and joins anew', async () => {
+  test('that was taken out of its group hears of it, and joins again', async () => {
     const first = group.join()
     await group.pollUntil(() => isShared(first), first)
     const { memberId } = (await describeGroup()).members[0]!

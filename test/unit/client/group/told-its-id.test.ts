@@ -10,7 +10,7 @@ test('a new member uses its id at once, however long it waits after failures', a
     const group = { topics: ['orders'] }
     const earlier = cluster.client().groupConsumer({ ...group, groupId: 'shipping' })
     expect(await earlier.poll(20_000)).toMatchObject({ kind: 'assigned' })
-    // It is sent back once, and then waits longer than a session lasts before it begins anew.
+    // It is sent back once, and then waits longer than a session lasts before it begins again.
     const script = cluster.respond('JoinGroup', { error: 'UNKNOWN_MEMBER_ID', times: 1 })
     const client = cluster.client({ retryBackoffMs: 1500, retryBackoffMaxMs: 1500 })
     const member = client.groupConsumer({

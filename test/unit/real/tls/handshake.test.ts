@@ -1,4 +1,4 @@
-/** Who is let in by a TLS listener, and what both sides learn if a handshake fails. */
+/** Which clients a TLS listener admits, and what both sides learn if a handshake fails. */
 
 import { connect as connectPlainly } from 'node:net'
 import { describe, expect, it, onTestFinished } from 'vitest'

@@ -209,7 +209,7 @@ test('under the identity policy a mirror in the other direction leaves the copy 
   expect((await mirror.status()).partitions).toEqual([])
 })
 
-test('records that somebody wrote into the topics of the mirror are passed over', async () => {
+test('records that somebody wrote into the topics of the mirror are skipped', async () => {
   const [a, b] = await clusters()
   await put(a, 'ab')
   for (const topic of ['mm2-offset-syncs.source.internal', 'source.checkpoints.internal']) {

@@ -8,7 +8,7 @@ function withTwoVersions(): InMemoryRegistry {
   return registry
 }
 
-test('a deleted subject is gone, but its schemas can be had by their ids', () => {
+test('a deleted subject is gone, but its schemas can be fetched by their ids', () => {
   const registry = withTwoVersions()
   registry.ok('PUT /config/orders', { compatibility: 'FULL' })
   expect(registry.ok('DELETE /subjects/orders')).toEqual([1, 2])
@@ -104,7 +104,7 @@ test('IMPORT is refused where there are schemas, unless it is forced', () => {
   expect(registry.ok('PUT /mode/orders?force=true', { mode: 'IMPORT' })).toEqual({ mode: 'IMPORT' })
 })
 
-test('what is not there, or takes another method, is told apart', () => {
+test('an unknown path and a wrong method get different errors', () => {
   const registry = new InMemoryRegistry()
   expect(registry.refused('GET /topics')).toMatch(/^404 /)
   expect(registry.refused('PATCH /subjects')).toBe('405 /subjects takes GET, not PATCH')

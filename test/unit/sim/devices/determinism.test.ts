@@ -105,7 +105,7 @@ describe('a simulation', () => {
     expect(one.hash.digest).toBe(alone)
   })
 
-  test('that is told apart names the first event at which it is another', () => {
+  test('that differs names the first event at which it does', () => {
     const build2 = (record?: readonly [number, number]): [SimulatedMachines, SimulatedMachines] => {
       const machines = [true, false].map((faults) => build({ seed: 8, faults, ...(record && { record }) }))
       return [runOut(machines[0]!), runOut(machines[1]!)]

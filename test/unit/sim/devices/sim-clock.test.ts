@@ -100,7 +100,7 @@ describe('the clock of a life', () => {
     expect(fired).toEqual(['first', 'second', 'third', 'fourth'])
   })
 
-  test('does not jump with the wall clock, and starts anew in the next life', () => {
+  test('does not jump with the wall clock, and starts again in the next life', () => {
     const { machines, node, clock } = world(0)
     const before = [clock.wallMs(), clock.monotonicUs()]
     node.clock.jump(60_000)

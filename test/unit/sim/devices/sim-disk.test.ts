@@ -272,7 +272,7 @@ describe('a disk that breaks', () => {
     return { ...made, file, read }
   }
 
-  test('cannot read some bytes: for good, also after a restart, until it is mended', () => {
+  test('cannot read some bytes: permanently, also after a restart, until it is mended', () => {
     const { node, file, read } = withFile()
     node.disk.breakReads('f', { from: 5000, to: 5100, once: false })
     expect([read(file, 0, 5000), read(file, 5099, 10), read(file, 5100, 10)]).toEqual([5000, 'IO', 10])

@@ -49,14 +49,14 @@ describe('a connection', () => {
     expect([late.heard, accepted[1]!.text]).toEqual([['connected'], 'hello'])
   })
 
-  test('is told of both ends: the server knows where the client is', () => {
+  test('knows both ends: the server knows where the client is', () => {
     const { client, server } = connectedPair()
     expect(client.connection.remote).toEqual({ host: 'server', port: PORT })
     expect(server.connection.remote.host).toBe('client')
     expect(server.connection.remote.port).toBeGreaterThan(1023)
   })
 
-  test('pushes back: a paused receiver leaves bytes with the sender, who is told when they are gone', () => {
+  test('pushes back: a paused receiver leaves bytes with the sender, which is notified when they are gone', () => {
     const { machines, client, server } = connectedPair({ network: { receiveWindowBytes: 1000, sendBufferBytes: 500 } })
     server.connection.pause()
     expect(client.say('x'.repeat(1400))).toBe(true)
@@ -150,7 +150,7 @@ describe('a connection', () => {
     }
   })
 
-  test('whose owner is closed is told nothing more, and its peer meets a reset when it sends', () => {
+  test('whose owner is closed receives nothing more, and its peer meets a reset when it sends', () => {
     const { machines, client, server } = connectedPair()
     server.onReceived = () => server.connection.reset()
     client.say('a')

@@ -94,7 +94,7 @@ describe('a life that is over', () => {
     expect([refused.heard, client.heard.length]).toEqual([['closed REFUSED'], 2])
   })
 
-  test('ends in the middle of its own event when it halts, and whoever watches is told why', () => {
+  test('ends in the middle of its own event when it halts, and its observer learns why', () => {
     const halted: unknown[] = []
     const machines = createSimulatedMachines({ seed: 1, onHalt: (node, reason) => halted.push([node, reason.message]) })
     const node = machines.addNode({ id: 9, hostName: 'nine' })

@@ -1,4 +1,4 @@
-/** Owners of connections for tests: they write down what they are told. */
+/** Owners of connections for tests: they record their notifications. */
 
 import type { NetworkProfile } from '../../../../src/sim/devices/sim-network/network-profile.ts'
 import type { SimWorld } from '../../../../src/sim/devices/sim-node.ts'

@@ -51,7 +51,7 @@ describe('S1: a deletion of records', () => {
     ])
   })
 
-  test.each(['clean', 'process-kill', 'power-loss'] as const)('that was answered is for good (%s)', (how) => {
+  test.each(['clean', 'process-kill', 'power-loss'] as const)('that was acknowledged is permanent (%s)', (how) => {
     deleted(3, 3)
     judge.flushed(6)
     judge.restart(how)

@@ -158,7 +158,7 @@ describe('S9: the high watermark', () => {
 })
 
 describe('S10: the sequence numbers of a producer', () => {
-  test('follow one another, also past the largest, and begin anew with its epoch', () => {
+  test('follow one another, also past the largest, and begin again with its epoch', () => {
     const judge = new Judge()
     judge.append(batch({ at: 0, count: 3, producer: 4, sequence: 2 ** 31 - 2 }))
     judge.append(batch({ at: 3, count: 2, producer: 4, sequence: 1 }))

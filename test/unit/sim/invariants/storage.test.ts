@@ -258,7 +258,7 @@ describe('S20: the leader-epoch checkpoint of a log that is being cut', () => {
   })
 })
 
-test('S20: the leader-epoch checkpoint of a log that begins anew may name what was there before', () => {
+test('S20: the leader-epoch checkpoint of a log that begins again may name what was there before', () => {
   const judge = written()
   judge.event({ type: 'LogBegunAnew', partition: orders, offset: 9 })
   for (const name of judge.files.keys()) judge.files.delete(name)
@@ -281,7 +281,7 @@ describe('S20: the leader-epoch checkpoint of a log whose start moved', () => {
     return judge.broken
   }
 
-  test('may lag behind the start, for it is written with the next flush', () => {
+  test('may lag behind the start, because it is written with the next flush', () => {
     expect([found(0), found(1), found(2)]).toEqual([[], [], []])
   })
 

@@ -51,8 +51,8 @@ describe('S1: a log that is loaded again', () => {
     ])
   })
 
-  test('may be gone with its directory, and be written to anew before all is ready', () => {
-    const anew = (how: Parameters<Judge['restart']>[0], partition = orders) => {
+  test('may be gone with its directory, and be written to again before all is ready', () => {
+    const rewritten = (how: Parameters<Judge['restart']>[0], partition = orders) => {
       const judge = new Judge()
       judge.append(batch({ at: 0, count: 2 }), partition)
       judge.event({ type: 'HighWatermarkMoved', partition, highWatermark: 2 })
@@ -64,15 +64,15 @@ describe('S1: a log that is loaded again', () => {
       judge.ready()
       return judge
     }
-    expect(anew('power-loss').broken).toEqual([])
-    expect(anew('power-loss').replica()).toMatchObject({ endOffset: 1, epochsLost: new Set([0]) })
-    expect(anew('process-kill').broken).toEqual([
+    expect(rewritten('power-loss').broken).toEqual([])
+    expect(rewritten('power-loss').replica()).toMatchObject({ endOffset: 1, epochsLost: new Set([0]) })
+    expect(rewritten('process-kill').broken).toEqual([
       `${S1}: the log end offset of orders-0 fell from 2 to 0 in a restart, although the broker was only killed`,
     ])
     const answered = expect.stringMatching(
       /^S1 .* although records up to 2 were acknowledged on a topic that must flush first$/,
     )
-    expect(anew('power-loss', safe).broken).toContainEqual(answered)
+    expect(rewritten('power-loss', safe).broken).toContainEqual(answered)
   })
 
   test('begins no later than it did', () => {
@@ -341,7 +341,7 @@ describe('S1: retention', () => {
     expect(judge.broken).toEqual([])
   })
 
-  test('may be undone by a crash before the start was on record, but not by a clean stop', () => {
+  test('may be undone by a crash before the start was persisted, but not by a clean stop', () => {
     const restarted = (how: 'clean' | 'process-kill') => {
       const judge = written()
       judge.retention = { retentionMs: 0, retentionBytes: -1 }

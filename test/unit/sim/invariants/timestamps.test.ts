@@ -12,7 +12,7 @@ function stamped(of: BatchOfTest, timeMs: number): Uint8Array {
 }
 
 describe('S5: whose time a record has', () => {
-  test("is the broker's at the append where the topic says so, and the producer is told it", () => {
+  test("is the broker's at the append where the topic says so, and the producer receives it", () => {
     const judge = new Judge()
     judge.configure({ 'log.message.timestamp.type': 'LogAppendTime' })
     judge.append(stamped({ at: 0 }, judge.nowMs))
@@ -76,7 +76,7 @@ describe('S5: whose time a record has', () => {
     expect(accepts(400)).toBe(true)
   })
 
-  test('is told of a repetition whatever its kind, as Kafka does', () => {
+  test('is returned for a repetition whatever its kind, as Kafka does', () => {
     const judge = new Judge()
     judge.append(batch({ at: 0, timestamp: 500 }))
     judge.produced(batch({ at: 0, timestamp: 500 }), { baseOffset: 0, logAppendTimeMs: 500 })

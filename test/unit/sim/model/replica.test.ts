@@ -21,7 +21,7 @@ describe('the model of a replica', () => {
     expect(bases).toEqual([undefined, 0, 0, 2, 3, 3, undefined])
   })
 
-  test('keeps batches as they were, whatever becomes of the buffer they were told in', () => {
+  test('keeps batches as they were, whatever becomes of the buffer they arrived in', () => {
     const judge = new Judge()
     const bytes = batch({ at: 0 })
     const before = bytes.slice()
@@ -57,7 +57,7 @@ describe('the model of a replica', () => {
     expect(judge.replica()).toMatchObject({ topicId: 'new', startOffset: 0, endOffset: 0 })
   })
 
-  test('that begins anew behind a snapshot has nothing, and goes on there', () => {
+  test('that begins again behind a snapshot has nothing, and goes on there', () => {
     const judge = written()
     judge.event({ type: 'LogBegunAnew', partition: orders, offset: 9 })
     const replica = judge.replica(orders)

@@ -122,7 +122,7 @@ describe('a cluster of three controllers', () => {
     expect(violations[0]?.invariant).toBe('S7 failed applies are fatal')
   })
 
-  test('may lose one disk of a controller for good, and not two, nor the only broker', async () => {
+  test('may lose one disk of a controller permanently, and not two, nor the only broker', async () => {
     const lose = (id: number, node: number): Fault => ({ id, trigger: atMs(id), strike: { kind: 'lost-disk' }, node })
     const result = await run({ faults: [lose(1, 3), lose(2, 1), lose(3, 2)] })
     expect(result.violations).toEqual([])

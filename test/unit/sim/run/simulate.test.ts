@@ -63,7 +63,7 @@ describe('a run', () => {
     expect(coverage.get('BrokerStarting')).toBe(5)
   })
 
-  test('stops the broker once it is ready where it was told to while it started', async () => {
+  test('stops the broker once it is ready if it was asked to while it started', async () => {
     const starting = { on: 'event', type: 'BrokerStarting', nth: 1 } as const
     const faults: readonly Fault[] = [
       { id: 1, trigger: { on: 'time', atMs: 100 }, strike: { kind: 'process-kill', downMs: 10 } },
@@ -92,7 +92,7 @@ describe('a run', () => {
     }
   })
 
-  test('that makes no progress is told as such, and not as a broken promise of safety', async () => {
+  test('that makes no progress is reported as stuck, and not as a safety violation', async () => {
     // The disk is too small to start on.
     const plan = { ...quiet, disk: { capacityBytes: 300 } }
     const { violations } = await simulate(plan, nodeHost())

@@ -12,7 +12,7 @@ function told(api: SeenRequest['api'], request: object, body: object): readonly 
   return groupWords({ api, body: request }, body, names)
 }
 
-test('what a coordinator answers is told as who is in a group, what it has, and where the group stands', () => {
+test('the responses of a coordinator become facts about the members, assignments and state of a group', () => {
   const [groupId, memberId, generationId] = ['billing', 'm-1', 3]
   const ok = { errorCode: 0 }
   expect(told(apis.joinGroup, { groupId }, { ...ok, generationId, memberId, leader: 'm-1' })).toEqual([
@@ -40,7 +40,7 @@ test('what a coordinator answers is told as who is in a group, what it has, and 
   expect(told(apis.produce, {}, {})).toEqual([])
 })
 
-test('a member whose coordinator assigns is told what is its own, and says what it reads', () => {
+test('a member whose coordinator assigns receives its assignment, and says what it reads', () => {
   const [quiet, asking] = [
     { groupId: 'billing', memberEpoch: 3, topicPartitions: null },
     { groupId: 'billing', memberEpoch: 3, topicPartitions: [{ topicId, partitions: [1] }] },
@@ -60,7 +60,7 @@ test('a member whose coordinator assigns is told what is its own, and says what 
   expect(told(apis.consumerGroupHeartbeat, { ...quiet, memberEpoch: -1 }, ok)).toEqual(['you have left billing'])
 })
 
-test('each position that is committed, or asked for, is told for itself', () => {
+test('each position that is committed, or asked for, is a fact of its own', () => {
   const topics = (...partitions: readonly object[]) => ({ topics: [{ name: 'orders', partitions }] })
   const asked = topics({ partitionIndex: 0, committedOffset: 5 }, { partitionIndex: 1, committedOffset: 6 })
   const commit = { groupId: 'billing', generationIdOrMemberEpoch: 3, ...asked }

@@ -63,7 +63,7 @@ describe('toHaveRecords', () => {
     await expect(cluster).not.toHaveRecords('spread', [{ key: 'a' }, { key: 'a' }])
   })
 
-  test('waits where it is told to, and no longer than it must', async () => {
+  test('waits if it is asked to, and no longer than it must', async () => {
     const before = performance.now()
     const late = expect(cluster).toHaveRecords('empty', [{ value: 'late' }], { withinMs: 20_000 })
     await cluster.produce('empty', [{ value: 'late' }])

@@ -28,7 +28,7 @@ test('of a sound cluster of samsa every line is fine', async () => {
   ])
 })
 
-describe('an address that clients are told and cannot use', () => {
+describe('an advertised address that clients cannot use', () => {
   const advertising = (...brokers: readonly { host: string; port: number }[]) =>
     broker({
       cluster: (port) => ({
@@ -61,7 +61,7 @@ describe('an address that clients are told and cannot use', () => {
     expect(lines).toEqual([expect.stringContaining('another cluster responds there (two)')])
   })
 
-  test('is told by two brokers of themselves', async () => {
+  test('is advertised by two brokers', async () => {
     const same = { host: 'localhost', port: 9092 }
     const lines = await wrongs(await advertising(same, same))
     expect(lines).toHaveLength(2)

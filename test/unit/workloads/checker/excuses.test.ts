@@ -141,7 +141,7 @@ describe('a send under way during the loss', () => {
 })
 
 describe('two values at one offset', () => {
-  it('are told apart although the one sent first may have been written last', () => {
+  it('are distinguished although the one sent first may have been written last', () => {
     const story = new Scenario()
     const token = story.beginSend(1, 'x-0', [[undefined, 'b']])
     story.send(0, 'x-0', [[0, 'a']])
@@ -230,7 +230,7 @@ describe('two values at one offset', () => {
 })
 
 describe('one value at two offsets', () => {
-  it('is excused if a retry wrote anew what the loss had taken', () => {
+  it('is excused if a retry rewrote what the loss had taken', () => {
     const story = new Scenario()
     story.send(1, 'x-0', [
       [0, 'a'],
@@ -274,7 +274,7 @@ describe('one value at two offsets', () => {
 })
 
 describe('a consumer that had read beyond the cut', () => {
-  it('may go back also if a retry writes what it had read anew at the same offset', () => {
+  it('may go back also if a retry rewrites what it had read at the same offset', () => {
     const story = new Scenario()
     const token = story.beginSend(0, 'x-0', [
       [undefined, 'a'],

@@ -74,7 +74,7 @@ export class Scenario {
     this.history.ok(this.history.invoke(process, 'subscribe', { value: keys }))
   }
 
-  /** The process asks where the partition begins, and is told. */
+  /** The process asks where the partition begins, and gets a response. */
   lookUp(process: number, key: Key, offset: number): void {
     this.history.ok(this.history.invoke(process, 'earliest-offsets', { value: [] }), [{ key, offset }])
   }

@@ -113,7 +113,7 @@ describe('what is above the earliest offset', () => {
 })
 
 describe('the earliest offset', () => {
-  it('binds whoever seeks his position after he or another was told of it', () => {
+  it('binds a consumer that seeks its position after any consumer has learned of it', () => {
     for (const told of [surveyor, writer]) {
       scenario = new Scenario()
       scenario.send(writer, key, sent)
@@ -125,7 +125,7 @@ describe('the earliest offset', () => {
     }
   })
 
-  it('does not bind a consumer that sought its position before, for it may have fetched then', () => {
+  it('does not bind a consumer that sought its position before, because it may have fetched then', () => {
     scenario.send(writer, key, sent)
     scenario.assign(surveyor, [key], 'beginning')
     scenario.lookUp(writer, key, 2)

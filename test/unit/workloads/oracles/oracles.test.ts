@@ -224,7 +224,7 @@ describe('the order of messages', () => {
     expect(judge(messaging)).toEqual([])
   })
 
-  it('lets a consumer that stood behind the cut begin anew', () => {
+  it('lets a consumer that stood behind the cut begin again', () => {
     sendThree()
     scenario.assign(tailer, [key], 'beginning')
     scenario.poll(tailer, key, all)

@@ -230,7 +230,7 @@ describe('what was answered, where somebody saw what was sent', () => {
     expect(judgedWith([], quickly, removes, listed)).toEqual(['deletion-undone a'])
   })
 
-  test('was not done by whoever was told that it is so already, unless two copies of it could be carried out', () => {
+  test('was not done by a client that heard it was done already, unless two copies of it could be carried out', () => {
     const exists = (history: Written) => {
       const creation = history.create(1)
       creation.fail('TOPIC_ALREADY_EXISTS')

@@ -106,7 +106,7 @@ describe('an ISR', () => {
     expect(cluster.partition('orders')).toMatchObject({ isr: [1, 2], leaderRecoveryState: 0 })
   })
 
-  it('that ends a move of replicas is taken, and a leader that was moved away is told that it was', async () => {
+  it('that ends a move of replicas is taken, and a leader that was moved away is notified', async () => {
     const move = { replicas: [2, 1], directories: [uuidOf(1002), uuidOf(1001)], removingReplicas: [1] }
     await cluster.decide([partitionChange(cluster.partition('orders'), { isr: [1], ...move })])
     expect(await ask({ newIsrWithEpochs: withEpochs(1, 2) })).toBe('NEW_LEADER_ELECTED')

@@ -2,13 +2,13 @@ import { describe, expect, it } from 'vitest'
 import { DELAY_MS, GroupScene, REBALANCE_MS, SESSION_MS, speaks } from './group-scene.ts'
 
 describe('the first member of a group', () => {
-  it('makes the group, which is put on record without members', () => {
+  it('makes the group, which is persisted without members', () => {
     const scene = new GroupScene()
     scene.join()
     expect(scene.writes).toMatchObject([{ metadata: { generation: 0, protocolType: '', members: [] } }])
   })
 
-  it('that knows a member id is told to forget it', () => {
+  it('that knows a member id is asked to forget it', () => {
     const scene = new GroupScene()
     expect(scene.errorOf(scene.join({ memberId: 'old' }))).toBe('UNKNOWN_MEMBER_ID')
     expect(scene.group).toBeUndefined()
@@ -120,7 +120,7 @@ describe('a member that joins again', () => {
     expect(scene.errorOf(last)).toBe('NONE')
   })
 
-  it('and is not known is told so', () => {
+  it('and is not known gets an error', () => {
     const scene = GroupScene.stable(1)
     expect(scene.errorOf(scene.join({ memberId: 'nobody' }))).toBe('UNKNOWN_MEMBER_ID')
     scene.leave({ memberId: 'id1', instanceId: null })
@@ -164,7 +164,7 @@ describe('a group that is full', () => {
     expect(scene.errorOf(scene.join({ memberId: 'id2' }))).toBe('NONE')
   })
 
-  it('since it was made smaller begins anew, and the last to join stay outside', () => {
+  it('since it was made smaller begins again, and the last to join stay outside', () => {
     const scene = GroupScene.stable(3, { sizeMax: 3 })
     scene.around = { ...scene.around, sizeMax: 2 }
     scene.take({ type: 'started' })

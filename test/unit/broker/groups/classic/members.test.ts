@@ -9,7 +9,7 @@ import { GroupScene, SESSION_MS } from './group-scene.ts'
 const name = (memberId: string, instanceId: string | null = null) => ({ memberId, instanceId })
 
 describe('the session of a member', () => {
-  it('begins anew with each heartbeat', () => {
+  it('begins again with each heartbeat', () => {
     const scene = GroupScene.stable(1)
     scene.timers.delete('id1')
     expect(scene.heartbeat('id1')).toBe('NONE')
@@ -137,7 +137,7 @@ describe('positions may be committed', () => {
 })
 
 describe('a group that another coordinator takes over', () => {
-  it('is stable as it was on record, and its members have a new session', () => {
+  it('is stable as it was persisted, and its members have a new session', () => {
     const before = GroupScene.stable(2)
     const { metadata } = before.writes.at(-1)!
     const bytes = encodeGroupRecord({ type: 'GroupMetadata', key: { group: 'g' }, value: metadata })

@@ -31,13 +31,13 @@ describe('a rebalance', () => {
     expect(scene.heartbeat('id1')).toBe('UNKNOWN_MEMBER_ID')
   })
 
-  it('is told to members with their next heartbeat', () => {
+  it('is announced to members with their next heartbeat', () => {
     const scene = GroupScene.stable(2)
     scene.join()
     expect(scene.heartbeat('id1')).toBe('REBALANCE_IN_PROGRESS')
   })
 
-  it('that nobody is left for empties the group, which is put on record', () => {
+  it('that nobody is left for empties the group, which is persisted', () => {
     const scene = GroupScene.stable(1)
     expect(scene.leave(name('id1'))).toEqual(['NONE'])
     expect(scene.state).toBe('empty 2')
@@ -49,7 +49,7 @@ describe('a rebalance', () => {
 })
 
 describe('an assignment', () => {
-  it('is told once it is on record, to each its part', () => {
+  it('is sent once it is persisted, each member getting its part', () => {
     const scene = new GroupScene()
     scene.join()
     scene.join()
@@ -97,7 +97,7 @@ describe('an assignment', () => {
     expect(scene.writes).toHaveLength(2)
   })
 
-  it('that may not be on record is not told: the next generation agrees on another', () => {
+  it('that may not be persisted is not sent: the next generation agrees on another', () => {
     const scene = new GroupScene()
     scene.join()
     scene.timeOut('rebalance')

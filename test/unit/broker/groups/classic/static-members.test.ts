@@ -15,7 +15,7 @@ function stable(): GroupScene {
 }
 
 describe('a static member that comes back', () => {
-  it('takes its place in a stable group without a rebalance, once its new id is on record', () => {
+  it('takes its place in a stable group without a rebalance, once its new id is persisted', () => {
     const scene = stable()
     const token = scene.join({ instanceId: 'a' })
     const id = `id${token}`
@@ -64,7 +64,7 @@ describe('a static member that comes back', () => {
     expect(scene.state).toBe('completing 2')
   })
 
-  it('while the leader assigns begins a rebalance, for it would get nothing', () => {
+  it('while the leader assigns begins a rebalance, because it would get nothing', () => {
     const scene = stable()
     scene.join({ memberId: 'id1', instanceId: 'a' })
     scene.join({ memberId: 'id2' })

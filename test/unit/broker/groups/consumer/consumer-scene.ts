@@ -63,7 +63,7 @@ export class ConsumerScene {
     return `${stateOf(this.group)} ${this.group.epoch}`
   }
 
-  /** What is on record of a member: `2 a01 -a2`, in epoch 2, and a-2 is to be given back. */
+  /** The persisted state of a member: `2 a01 -a2`, in epoch 2, and a-2 is to be given back. */
   holding(id: string): string {
     const member = this.group.members.get(id)
     if (member === undefined) return 'nobody'

@@ -17,7 +17,7 @@ describe('a member that joins', () => {
     expect(scene.heartbeat('m1', { epoch: 1 })).toBe('1')
   })
 
-  it('is told the same where its answer was lost', () => {
+  it('gets the same response again if the first was lost', () => {
     const scene = new ConsumerScene()
     scene.join('m1')
     expect(scene.join('m1')).toBe('1 a0123')

@@ -65,7 +65,7 @@ describe('a static member', () => {
     expect(scene.heartbeat('m1', { epoch: 2, instance })).toBe('2')
   })
 
-  it('loses it when its session ends, or when it leaves for good', () => {
+  it('loses it when its session ends, or when it leaves permanently', () => {
     const scene = restarting()
     scene.leave('m1', { epoch: -2, instance })
     scene.timeOut('rebalance', 'm1')

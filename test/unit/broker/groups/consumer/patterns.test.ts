@@ -124,7 +124,7 @@ describe('a pattern', () => {
     expect(patternSize(pattern)).toBe(size)
   })
 
-  it('that another program took, and is too large, is passed over', () => {
+  it('that another program took, and is too large, is skipped', () => {
     const matching = matchTopics(['a{2001}', 'a'], ['a'], re2Patterns)
     let step = matching.next()
     while (step.done !== true) step = matching.next()

@@ -36,7 +36,7 @@ function group(phase: ClassicGroup['phase'], ...members: readonly ClassicMember[
   return { ...emptyGroup(0), phase, ...about, members: new MemberTable(members) }
 }
 
-/** What members have on record, as `2 a01`; or why the group stays as it is. */
+/** The persisted assignments, as `2 a01`; or why the group stays as it is. */
 function converted(classic: ClassicGroup, around: Partial<ConsumerScene['around']> = {}): string {
   const records = upgraded('g', classic, { ...scene.around, ...around })
   if (typeof records === 'string') return records.replace(/.*because /, '')

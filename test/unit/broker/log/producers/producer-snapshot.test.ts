@@ -74,7 +74,7 @@ describe('producer snapshots', () => {
     expect(parseProducerSnapshot(bytes, simCodecs)![0]!.batches).toEqual([wrapped])
   })
 
-  it('are none where any byte is wrong, or missing', () => {
+  it('are none if any byte is wrong, or missing', () => {
     const bytes = encodeProducerSnapshot([producer], simCodecs)
     for (let position = 0; position < bytes.length; position++) {
       const rotten = bytes.slice()

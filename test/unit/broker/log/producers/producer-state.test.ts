@@ -202,7 +202,7 @@ describe('a transaction', () => {
     expect([11, 13, 14, 15].map((highWatermark) => state.firstUnstableOffset(highWatermark))).toEqual([10, 10, 14, 14])
   })
 
-  it('that ended counts for no less than it did where more have than are told apart', () => {
+  it('that ended counts for no less than it did if more have ended than are tracked', () => {
     const count = 5000
     for (let index = 0; index < count; index++) {
       write(9, 10 * index)

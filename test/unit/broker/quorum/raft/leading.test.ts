@@ -42,7 +42,7 @@ describe('a fetch', () => {
     expect(taken.state).toBe(leader)
   })
 
-  it('is told by a follower who leads', () => {
+  it('learns the leader from a follower', () => {
     const follower = born(electionState(5, 3), around)
     expect(answerIn(fetches(follower, 2, 0))).toEqual({
       error: errorCode.NOT_LEADER_OR_FOLLOWER,

@@ -68,7 +68,7 @@ test('records that hold themselves are compared', () => {
   expect(problems(list('int'), list('long'))).toEqual(['value: the writer has long, but the reader expects int'])
 })
 
-test('of a type that is used everywhere the problems are told, not counted', () => {
+test('the problems of a type that is used everywhere are listed, not counted', () => {
   const chain = (bottom: string) => {
     const types: unknown[] = [record('R0', [{ name: 'a', type: bottom }])]
     for (let index = 1; index < 40; index++) {

@@ -259,7 +259,7 @@ describe('S16 conversions keep the members', () => {
   })
 })
 
-test('S16 errors have a cause: a member is told to rejoin only during a rebalance', () => {
+test('S16 errors have a cause: a member is asked to rejoin only during a rebalance', () => {
   const name = 'S16 errors have a cause'
   const error = errorCode.REBALANCE_IN_PROGRESS
   expect(rebalancing(name).heartbeat('b', 3, error).violation).toBeUndefined()

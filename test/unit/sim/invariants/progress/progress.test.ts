@@ -142,7 +142,7 @@ describe('L7: on a full disk', () => {
     )
   })
 
-  test('one that has begun to, or was started anew, refuses none', () => {
+  test('one that has begun to, or was started again, refuses none', () => {
     const broker = new TimedBroker()
     broker.event({ type: 'DiskFilled' })
     broker.event({ type: 'DiskHasRoom' })

@@ -31,7 +31,7 @@ test('L1: a partition is at rest once its replicas are led, alike, in sync and c
   judge.high([1], 4)
   judge.change({ isr: [1, 2] })
   expect(problem(1, 2, 3)?.message).toBe('node 3 has all of orders-0 but is not in its ISR 1, 2')
-  // Who is cut off need not follow, and must not lead; where nobody is left who may lead, nobody does.
+  // A node that is cut off need not follow, and must not lead; if no node may lead, none does.
   expect(problem(1, 2)).toBeUndefined()
   expect(problem(2, 3)?.message).toBe('node 1, which is cut off, leads orders-0, although nodes 2 are eligible')
   expect(problem(3)).toBeUndefined()

@@ -55,7 +55,7 @@ describe('S2: what is committed in a partition', () => {
     expect(judge.broken).toEqual([])
   })
 
-  test('belongs to its topic: one made anew under the name begins with nothing', () => {
+  test('belongs to its topic: one made again under the name begins with nothing', () => {
     const judge = replicated()
     judge.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId: judge.topicId })
     for (const node of [1, 2, 3]) judge.loses(node)

@@ -196,7 +196,7 @@ describe('S9: a consumer', () => {
     ])
   })
 
-  test('is told of no end behind it', () => {
+  test('receives no end behind it', () => {
     const judge = replicated()
     const list = (timestamp: number, offset: number) => {
       const topic = { name: 'orders', partitions: [{ partitionIndex: 0, timestamp }] }

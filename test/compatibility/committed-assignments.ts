@@ -20,7 +20,7 @@ export interface Assignments {
 type RecordOf<Type extends GroupRecord['type']> = Extract<GroupRecord, { readonly type: Type }>
 
 /** @throws where the records cannot be read. */
-export async function assignmentsOnRecord(client: Client): Promise<Assignments> {
+export async function committedAssignments(client: Client): Promise<Assignments> {
   const topics = found(await client.describeTopics([TOPIC]))
   const partitions = topics[0]!.partitions.map(({ partition }) => ({ topic: TOPIC, partition }))
   const ends = found(await client.offsets(partitions, 'latest'))
