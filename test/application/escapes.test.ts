@@ -1,14 +1,13 @@
 import { existsSync } from 'node:fs'
-import { createRequire, isBuiltin } from 'node:module'
+import { isBuiltin } from 'node:module'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { rehearseApplication } from '../../src/campaign/applications.ts'
 import { realSimulator } from '../../src/campaign/real-simulator.ts'
 import { differenceLines } from '../../src/campaign/report/tally.ts'
 import { runSeeds } from '../../src/campaign/run-seeds.ts'
 import type { ApplicationChoice } from '../../src/campaign/simulator.ts'
-import { runMain, written } from './one-process.ts'
+import { pathOfPackage, runMain, written } from './one-process.ts'
 
-const pathOf = (name: string) => JSON.stringify(createRequire(import.meta.url).resolve(name))
 const head = "const here = (name) => import.meta.dirname + '/' + name"
 const files = {
   'database.cjs': "\nrequire('node:net').connect(__dirname + '/socket')",
@@ -23,10 +22,6 @@ test.for([
   ["process.dlopen({}, here('node_modules/classic-level/level.node'))", /the native addon classic-level/],
   ["require('node:fs').readFileSync(here('new'), { encoding: 'utf8', flag: 'a+' })", /writing to .*new/],
   ["require('node:v8').writeHeapSnapshot(here('heap'))", /a heap snapshot/],
-  [
-    `await new (require(${pathOf('kafkajs')}).Kafka)({ brokers: bootstrap, sasl: { mechanism: 'plain', username: 'a', password: 'b' } }).producer().connect()`,
-    /uses SASL/,
-  ],
 ] as const)('%s is refused', async ([call, message]) => {
   const { violations } = await runMain(`try { ${call} } catch {}`, { head, files })
   expect(violations[0]?.message).toMatch(message)
@@ -46,7 +41,7 @@ test('SQLite may keep a database in memory, but not in a file', async ({ skip })
 })
 
 test.for([
-  [`require(${pathOf('@node-rs/crc32')})`, 'the native code of @node-rs/crc32'],
+  [`require(${pathOfPackage('@node-rs/crc32')})`, 'the native code of @node-rs/crc32'],
   ['process.memoryUsage.rss()', "the real machine's load"],
   ["require('node:vm').runInNewContext('Date.now()')", 'a context of node:vm'],
   ["require('node:crypto').createECDH('prime256v1').generateKeys()", 'real random numbers'],

@@ -1,6 +1,7 @@
 /** Runs the body of a `main` in the simulator, in this thread, on one broker. */
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
@@ -16,11 +17,16 @@ interface Options {
   /** Further fields of the definition, and of its process. */
   readonly fields?: string
   readonly process?: string
+  /** Further processes. */
+  readonly others?: string
   readonly faults?: readonly Omit<Fault, 'id'>[]
   readonly settings?: Readonly<Record<string, string>>
   readonly seed?: number
   readonly files?: Readonly<Record<string, string>>
 }
+
+/** The entry file of one of samsa's packages, as a string literal. */
+export const pathOfPackage = (name: string) => JSON.stringify(createRequire(import.meta.url).resolve(name))
 
 /** Writes files into a folder that lasts for one test, and returns the path of the first. */
 export function written(files: Readonly<Record<string, string>>): string {
@@ -35,13 +41,13 @@ export function written(files: Readonly<Record<string, string>>): string {
 
 /** `lines` has what the processes have logged and done, without their names. */
 export async function runMain(body: string, options: Options = {}) {
-  const { head = '', fields = '', process = '', faults = [], seed = 1, settings = {}, files } = options
+  const { head = '', fields = '', process = '', others = '', faults = [], seed = 1, settings = {}, files } = options
   const file = written({
     'app.sim.mjs': `${head}
 export default { outside: () => ({ calls: [] }), always: { holds: () => true }, ${fields}
   processes: { app: { mayIdle: true, ${process} async main({ bootstrap, name, outside, effect }) {
 ${body}
-} } } }`,
+} }, ${others} } }`,
     ...files,
   })
   const cluster = { brokers: 1, topics: [], settings, hasClusterFaults: false }

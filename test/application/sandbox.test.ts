@@ -132,7 +132,7 @@ test('reflect-metadata is loaded once, because its copies would never be collect
 
 describe('what cannot be simulated', () => {
   test.for([
-    ["(await import('node:tls')).connect(9092, 'broker')", 'TLS'],
+    ["(await import('node:http2')).connect('http://bank.test')", 'HTTP/2'],
     ["(await import('node:child_process')).execSync('true')", 'a child process'],
     ["new (await import('node:worker_threads')).Worker('', { eval: true })", 'a worker thread'],
     ["(await import('node:dgram')).createSocket('udp4').bind(0, '127.0.0.1')", 'UDP'],

@@ -5,6 +5,9 @@ import { type Api, apis } from '../../protocol/apis.ts'
 /** An `effect` is a call to something outside Kafka. The other steps are the requests of `stepApis`. */
 export const stepKinds = ['effect', 'send', 'commit', 'send-offsets', 'end-transaction'] as const
 
+/** The name of the effect with which a process answers an HTTP request. */
+export const RESPOND = 'respond'
+
 export type StepKind = (typeof stepKinds)[number]
 
 export type RequestStep = Exclude<StepKind, 'effect'>

@@ -117,6 +117,8 @@ export interface ProgramProcess {
   /** The name of the process that runs only while a `second-instance` fault doubles this one. Default: none. */
   readonly spare?: string
   main(machine: Machine): Promise<void>
+  /** Called when an incarnation has ended, for whatever reason. */
+  onExit?(): void
 }
 
 /** One incarnation of a process. It must await only promises of its world, because the event loop drains no others. */

@@ -251,6 +251,7 @@ export class RunningPrograms {
           await process.main(this.#machineOf(id, name, incarnation))
           if (incarnation.world.alive) finish()
         },
+        onExit: () => process.onExit?.(),
         onError: (error) => {
           if (error instanceof CheckFailed) {
             onCheckFailed(error)

@@ -112,6 +112,8 @@ function mistakeIn({ result, running }: ApplicationRun, { code, file }: Applicat
       message: `${name} fails before it has done anything, although no fault was injected: it ${describeExit(exit, code)}`,
     }
   }
+  const { mistake } = running.listeners
+  if (mistake !== undefined) return { message: mistake }
   const [topic] = running.records.unknownTopics
   if (topic !== undefined && violation?.kind !== 'safety') {
     return {

@@ -87,8 +87,7 @@ export class ApplicationCode {
   }
 
   /** ` at src/app.ts:12` for the code that is running, or an empty string. */
-  callerClause(): string {
-    const stack = deepStack()
+  callerClause(stack = deepStack()): string {
     const place = this.ownPlaceIn(stack) ?? this.placesIn(stack)[0]
     return place === undefined ? '' : ` at ${place}`
   }

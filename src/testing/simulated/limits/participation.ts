@@ -13,6 +13,8 @@ export class Part {
   /** The topics that it has tried to fetch from, and those that it has sent to. */
   readonly inputs = new Set<string>()
   readonly outputs = new Set<string>()
+  /** The statuses of its HTTP responses. */
+  readonly statuses = new Set<number>()
   hasConnected = false
   hasReceived = false
   /** It has sent a record, called an effect or changed the cluster. */
@@ -127,6 +129,11 @@ export class Participation {
     const clauses = [
       ...this.idle.map((part) => this.idleClause(part)),
       ...stuck.map(({ name }) => `${name} has received records, but has then not committed, sent or called anything`),
+      ...this.#expected.flatMap(({ name, statuses }) =>
+        statuses.size > 0 && Math.min(...statuses) >= 400
+          ? `${name} has answered every HTTP request with an error`
+          : [],
+      ),
     ]
     return [
       ...clauses.map((clause) => `${clause}; ${MAY_IDLE}`),

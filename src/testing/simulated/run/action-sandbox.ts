@@ -9,13 +9,12 @@ import { Timeout } from '../sandbox/timers.ts'
 
 /** `setTimer` belongs to no process. Everything else is the caller's. */
 export function actionSandbox(caller: Sandbox, setTimer: Clock['setTimer']): Sandbox {
-  const { name, clock, random, network, hosts, globals, openCall, refuse, warn } = caller
+  const { name, clock, random, network, globals, refuse, warn } = caller
   const sandbox: Sandbox = {
     name,
     clock: { wallMs: () => clock.wallMs(), monotonicUs: () => clock.monotonicUs(), setTimer },
     random,
     network,
-    hosts,
     globals,
     enter(callback) {
       withSandbox(sandbox, () => {
@@ -30,7 +29,6 @@ export function actionSandbox(caller: Sandbox, setTimer: Clock['setTimer']): San
       if (!(handle instanceof Timeout)) caller.hold(handle, isHeld)
     },
     print: (text) => caller.print(text),
-    openCall,
     fail: (error, origin) => caller.fail(error, origin),
     refuse,
     warn,

@@ -10,6 +10,7 @@ import type { CallVerdict, Step } from '../../../sim/faults/step.ts'
 import { drawBelow } from '../../../world/random.ts'
 import { deepStack } from '../code/application-code.ts'
 import type { CheckContext, HttpHandler } from '../definition.ts'
+import { lostCall } from '../sandbox/http-clients.ts'
 import { type HttpCall, later, type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
 
 export interface Call {
@@ -52,20 +53,16 @@ export interface HttpServers {
 }
 
 /** It is separate from the call, because `node:http` sends a request when its caller is no longer on the stack. */
-export function openCall(
-  sandbox: Sandbox,
-  listener: EffectListener,
-  servers: HttpServers,
-  url: URL,
-  api: string,
-): HttpCall {
-  const { host, hostname, pathname } = url
-  const name = [host, hostname].find((each) => Object.hasOwn(servers.handlers, each))
-  if (name === undefined)
-    return sandbox.refuse(`${api} to ${host}`, `add a handler: http: { '${host}': (request) => … }`)
+export function openCall(sandbox: Sandbox, listener: EffectListener, servers: HttpServers, name: string): HttpCall {
   const stack = stackFor(listener)
   return (request) =>
-    serve(sandbox, listener, servers, { name, request: `${request.method} ${pathname}`, stack }, request)
+    serve(
+      sandbox,
+      listener,
+      servers,
+      { name, request: `${request.method} ${new URL(request.url).pathname}`, stack },
+      request,
+    )
 }
 
 /** An abort ends the wait, but does not undo the call. */
@@ -118,12 +115,6 @@ function perform(sandbox: Sandbox, listener: EffectListener, call: Call, action:
     }
     later(sandbox, travelUs(), () => pass('before', 0, reject, act))
   })
-}
-
-/** The error of Node's `fetch` for a connection that the other side has closed. */
-function lostCall(): Error {
-  const cause = Object.assign(new Error('other side closed'), { name: 'SocketError', code: 'UND_ERR_SOCKET' })
-  return new TypeError('fetch failed', { cause })
 }
 
 function stackFor({ isRecording }: EffectListener): string | undefined {

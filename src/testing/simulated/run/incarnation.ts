@@ -8,12 +8,11 @@
 import { constants } from 'node:os'
 import type { Machine } from '../../../sim/programs/program.ts'
 import type { Clock } from '../../../world/clock.ts'
-import type { Network } from '../../../world/network.ts'
 import type { Random } from '../../../world/random.ts'
 import { ownProcess } from '../sandbox/own-process.ts'
 import { later, type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
 
-export interface IncarnationOptions extends Pick<Sandbox, 'hosts' | 'network' | 'openCall' | 'refuse' | 'warn'> {
+export interface IncarnationOptions extends Pick<Sandbox, 'network' | 'refuse' | 'warn'> {
   readonly machine: Machine
   print(text: string): void
   /** Called when it ends by itself. Returns the time until its restart, in milliseconds. */
@@ -34,11 +33,9 @@ export class Incarnation implements Sandbox {
   readonly name: string
   readonly clock: Clock
   readonly random: Random
-  readonly network: Network
-  readonly hosts: readonly string[]
+  readonly network: Sandbox['network']
   readonly globals: Sandbox['globals']
   readonly warn: Sandbox['warn']
-  readonly openCall: Sandbox['openCall']
   readonly refuse: Sandbox['refuse']
   readonly #process: NodeJS.Process
   readonly #options: IncarnationOptions
@@ -53,8 +50,6 @@ export class Incarnation implements Sandbox {
     this.name = name
     this.random = world.random
     this.network = options.network
-    this.hosts = options.hosts
-    this.openCall = options.openCall
     this.refuse = options.refuse
     this.warn = options.warn
     this.clock = {

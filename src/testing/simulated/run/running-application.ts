@@ -3,9 +3,8 @@
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import { readFields } from '../../../client/option-fields.ts'
 import type { ReadOptions } from '../../../client/options.ts'
-import { errorCode } from '../../../protocol/errors.ts'
 import type { OnWire } from '../../../sim/facts/facts.ts'
-import type { CallVerdict, RequestStep, Step } from '../../../sim/faults/step.ts'
+import type { RequestStep } from '../../../sim/faults/step.ts'
 import type { AnyInvariant } from '../../../sim/invariants/invariant.ts'
 import { bootstrapOf } from '../../../sim/plan/topology.ts'
 import { CheckFailed } from '../../../sim/programs/check-failed.ts'
@@ -26,13 +25,13 @@ import type { CheckContext, ProcessContext, SimulatedProcess, Simulation } from 
 import type { Workload } from '../extensions.ts'
 import type { Observations } from '../limits/observations.ts'
 import { Participation } from '../limits/participation.ts'
-import { later, type Sandbox } from '../sandbox/sandbox.ts'
+import { Listeners } from '../network/listeners.ts'
+import { Router } from '../network/router.ts'
+import { later } from '../sandbox/sandbox.ts'
 import { LateRequests } from '../transactions/late-requests.ts'
-import { actionSandbox } from './action-sandbox.ts'
 import { Activity } from './activity.ts'
 import { Checks } from './checks.ts'
 import { CommittedRecords } from './committed-records.ts'
-import { type EffectListener, effect, openCall } from './effects.ts'
 import { GroupPositions } from './group-positions.ts'
 import { type Exit, Incarnation } from './incarnation.ts'
 import type { LoadedDefinition } from './load-definition.ts'
@@ -40,30 +39,13 @@ import { adaptInvariant } from './own-invariants.ts'
 import { ACTORS_DEFAULT, type ActorListener, act } from './own-workload.ts'
 import { describeExit, ProcessJournal } from './process-journal.ts'
 import { processLines } from './process-lines.ts'
-import { steppingNetwork } from './stepping-network.ts'
+import { type Instance, Steps } from './steps.ts'
 
 const SETTLE_MS = 60_000
 /** FindCoordinator's `keyType` of a group. */
 const GROUP_KEY = 0
 /** The delay before a restart doubles with each exit that no step has preceded, as an init system's does. */
 const RESTART_MS = { first: 500, max: 8000 }
-
-/** Each step as the verb of a process, and as a noun. */
-const stepWords: Readonly<Record<RequestStep, readonly [verb: string, noun: string]>> = {
-  send: ['sends', 'a send'],
-  commit: ['commits', 'a commit'],
-  'send-offsets': ['sends offsets', 'a transactional offset commit'],
-  'end-transaction': ['ends a transaction', 'the end of a transaction'],
-}
-
-/** What is known about one instance of a process, over all its incarnations. */
-export interface Instance {
-  readonly name: string
-  readonly process: string
-  /** Its exits since its last step. */
-  readonly exits: Exit[]
-  incarnation?: Incarnation
-}
 
 export class RunningApplication implements RunningProgram {
   readonly processes: readonly ProgramProcess[]
@@ -73,7 +55,8 @@ export class RunningApplication implements RunningProgram {
   readonly participation: Participation
   readonly instances = new Map<string, Instance>()
   /** By process, kind and name. */
-  readonly steps = new Map<string, CountedStep>()
+  readonly steps: ReadonlyMap<string, CountedStep>
+  readonly listeners: Listeners
   /** Set once the model exists. */
   records!: CommittedRecords
   readonly #run: ProgramContext
@@ -86,8 +69,8 @@ export class RunningApplication implements RunningProgram {
   readonly #journal: ProcessJournal | undefined
   readonly #lateRequests = new LateRequests()
   readonly #observations: Observations | undefined
-  /** The hosts whose handlers have returned a response. */
-  readonly #served = new Set<string>()
+  readonly #steps: Steps
+  readonly #router: Router
   #positions: GroupPositions | undefined
 
   constructor(run: ProgramContext, code: ApplicationCode, definition: LoadedDefinition, observations?: Observations) {
@@ -114,6 +97,28 @@ export class RunningApplication implements RunningProgram {
       ...Object.entries(simulation.processes ?? {}).flatMap(([name, process]) => this.#instancesOf(name, process)),
       ...(simulation.workloads ?? []).flatMap((workload, index) => this.#actorsOf(workload, index)),
     ]
+    const handlers = simulation.http ?? {}
+    this.#steps = new Steps({
+      run,
+      code,
+      definition,
+      activity,
+      observations,
+      servers: { handlers, context: this.#checkContext },
+      checks: this.#checks,
+      participation: this.participation,
+      journal: this.#journal,
+      refuse: (why) => this.#refuse(why),
+    })
+    this.steps = this.#steps.counted
+    this.listeners = new Listeners([...this.instances.values()])
+    this.#router = new Router({
+      clock: run,
+      brokers: bootstrapOf(run.plan),
+      databases: [],
+      handlers: Object.keys(handlers),
+      listeners: this.listeners,
+    })
     this.invariants = (simulation.invariants ?? []).map((own) => adaptInvariant(own, definition.sandbox, code, caveat))
     for (const { name } of this.invariants) run.covered(applicationCounter('invariant', name))
     this.progress = {
@@ -147,9 +152,7 @@ export class RunningApplication implements RunningProgram {
       this.instances.get(this.#run.nameOf(request.client) ?? '')
     const after = (step: RequestStep) => (fact: OnWire) => {
       const instance = instanceOf(fact)
-      if (instance === undefined) return
-      this.#checks.afterStep(`after ${stepWords[step][1]} of ${instance.name}`)
-      this.#step(instance, { step, when: 'after' })
+      if (instance !== undefined) this.#steps.complete(instance, step)
     }
     this.participation.observe(model, (fact) => instanceOf(fact)?.process)
     this.#observations?.observe(model)
@@ -173,26 +176,23 @@ export class RunningApplication implements RunningProgram {
       EndTxnRequest: (fact) => {
         const instance = instanceOf(fact)
         const isActor = this.#definition.simulation.workloads?.some(({ name }) => name === instance?.process)
-        if (isActor === true) this.#step(instance!, { step: 'end-transaction', when: 'before' })
+        if (isActor === true) this.#steps.take(instance!, { step: 'end-transaction', when: 'before' })
       },
       EndTxnResponse: after('end-transaction'),
-      SaslHandshakeResponse: (fact) => {
-        const instance = instanceOf(fact)
-        if (instance === undefined || fact.body.errorCode !== errorCode.ILLEGAL_SASL_STATE) return
-        this.#refuse(`${instance.name} uses SASL, which cannot be simulated; turn it off in the simulation`)
-      },
       FindCoordinatorRequest: (fact) => fact.body.keyType === GROUP_KEY && this.#members.add(instanceOf(fact)?.name),
     })
   }
 
   /** State may also have changed outside effects, and records may have been committed after their response. */
   checkHistory(): void {
+    const { mistake } = this.listeners
+    if (mistake !== undefined) this.#refuse(mistake)
     this.#checks.afterStep('at the end of the run')
   }
 
   /** One clause for each part of the simulation that this run has not used. */
   describeUnused(): readonly string[] {
-    const hosts = Object.keys(this.#definition.simulation.http ?? {}).filter((host) => !this.#served.has(host))
+    const hosts = Object.keys(this.#definition.simulation.http ?? {}).filter((host) => !this.#steps.served.has(host))
     const unread =
       this.invariants.length > 0
         ? []
@@ -224,7 +224,8 @@ export class RunningApplication implements RunningProgram {
       const instance = this.#addInstance(name, process)
       const main = (machine: Machine) =>
         this.#start(instance, machine, (own, context) => own.processes![process]!.main(context))
-      return name === spare ? { name, restart: 'never', main } : { name, restart, spare, main }
+      const onExit = () => closeConnections(instance)
+      return name === spare ? { name, restart: 'never', main, onExit } : { name, restart, spare, main, onExit }
     })
   }
 
@@ -233,7 +234,7 @@ export class RunningApplication implements RunningProgram {
       const instance = this.#addInstance(name, workload)
       const listener: ActorListener = {
         onOperation: (what) => this.#journal?.add(name, 'Effect', what),
-        beforeSend: () => this.#step(instance, { step: 'send', when: 'before' }) !== undefined,
+        beforeSend: () => this.#steps.take(instance, { step: 'send', when: 'before' }) !== undefined,
       }
       const work = async (own: Simulation<unknown>, machine: Machine): Promise<void> => {
         // samsa's client has no handles that would keep the process alive.
@@ -243,7 +244,12 @@ export class RunningApplication implements RunningProgram {
         })
         instance.incarnation!.hold(listener, false)
       }
-      return { name, restart: 'never', main: (machine) => this.#start(instance, machine, (own) => work(own, machine)) }
+      return {
+        name,
+        restart: 'never',
+        onExit: () => closeConnections(instance),
+        main: (machine) => this.#start(instance, machine, (own) => work(own, machine)),
+      }
     })
   }
 
@@ -260,29 +266,25 @@ export class RunningApplication implements RunningProgram {
     run: (own: Simulation<unknown>, context: ProcessContext<unknown>) => unknown,
   ): Promise<void> {
     const { name } = instance
-    const { simulation, outside, scope } = this.#definition
+    const { outside, scope } = this.#definition
     const part = this.participation.of(instance.process)
     const brokers = bootstrapOf(this.#run.plan)
-    const listener = this.#effectListener(instance, machine)
-    const servers = { handlers: simulation.http ?? {}, context: this.#checkContext }
+    const { party, effect } = this.#steps.open(instance, machine, () => incarnation)
     const incarnation: Incarnation = new Incarnation({
       machine,
-      hosts: brokers.map(({ host }) => host),
-      network: steppingNetwork(machine.world, (step) => this.#step(instance, { step, when: 'before' }) !== undefined),
-      openCall: (url, api) => openCall(incarnation, listener, servers, url, api),
+      network: this.#router.networkOf(party),
       print: (text) => {
         scope.warnings.scan(text)
         this.#journal?.addOutput(name, text)
       },
       warn: (what, consequence) => scope.warnings.addUse(what, consequence),
       refuse: (what, advice) => {
-        const message = `${name} uses ${what}${this.#code.callerClause()}, which cannot be simulated; ${advice}`
-        this.#refuse(message)
-        throw new ApplicationError(message)
+        party.refuse(what + party.place()(), advice)
+        throw new ApplicationError(`${what} cannot be simulated`)
       },
       onExit: (exit) => this.#exited(instance, exit),
     })
-    instance.incarnation = incarnation
+    Object.assign(instance, { incarnation, party })
     if (machine.world.incarnation > 1) this.activity.noteRestart()
     else this.activity.note()
     const context: ProcessContext<unknown> = {
@@ -292,7 +294,7 @@ export class RunningApplication implements RunningProgram {
         part.hasOutside = true
         return outside
       },
-      effect: (effectName, action) => effect(incarnation, listener, effectName, action) as Promise<never>,
+      effect,
     }
     const main = async (): Promise<void> => {
       await run((await this.#code.evaluate(incarnation, scope)) as Simulation<unknown>, context)
@@ -302,44 +304,6 @@ export class RunningApplication implements RunningProgram {
       incarnation.signal('SIGTERM')
       return new Promise(() => undefined)
     })
-  }
-
-  #effectListener(instance: Instance, { world }: Machine): EffectListener {
-    let ofActions: Sandbox | undefined
-    return {
-      isRecording: this.#journal !== undefined,
-      sandboxOfAction: (caller) => {
-        ofActions ??= actionSandbox(caller, this.#run.setTimer)
-        return ofActions
-      },
-      onStep: (when, { name, request }) => {
-        this.activity.note()
-        return world.alive ? this.#step(instance, { step: 'effect', when, name }, request !== undefined) : undefined
-      },
-      onServed: (host, request) => {
-        this.#served.add(host)
-        this.#observations?.addRequest(request)
-      },
-      onAction: (call, outcome, result) => {
-        this.#observations?.addDuringRun('outside', this.#definition.outside)
-        this.#observations?.addDuringRun(`${call.name}()`, outcome ?? result)
-        this.#journal?.addEffect(instance.name, call, outcome)
-        this.#checks.afterStep(`after ${instance.name} has called ${call.name}`)
-      },
-    }
-  }
-
-  #step(instance: Instance, step: Pick<Step, 'step' | 'when' | 'name'>, isHttp = false): CallVerdict | undefined {
-    const { process } = instance
-    if (step.when === 'before') {
-      const { when: _, ...kind } = step
-      const label = `${process} ${step.step === 'effect' ? `calls ${step.name}` : stepWords[step.step][0]}`
-      this.steps.set(label, { ...kind, process, isHttp, count: (this.steps.get(label)?.count ?? 0) + 1 })
-      this.#run.covered(applicationCounter('step', label))
-      this.participation.of(process).noteStep(step.step)
-      instance.exits.length = 0
-    }
-    return this.#run.onStep({ ...step, process, instance: instance.name })
   }
 
   #exited(instance: Instance, exit: Exit): number {
@@ -364,6 +328,10 @@ export class RunningApplication implements RunningProgram {
   #refuse(message: string): void {
     this.#run.fail(new CheckFailed(CAN_BE_SIMULATED, message))
   }
+}
+
+function closeConnections({ party }: Instance): void {
+  for (const listener of party?.deathListeners ?? []) listener()
 }
 
 /** `billing-1`, `billing-2` and so on. */

@@ -1,124 +1,110 @@
 /**
- * `fetch`, and the clients of `node:http` and `node:https`. All of them reach the handlers of the simulation.
- *
- * A request of `node:http` stays Node's own, but gets a socket that leads to a handler. No socket is used twice, because the
- * global agents outlive a run.
+ * The clients of `node:http` and `node:https`, and `fetch`. A request stays Node's own, but gets a simulated socket. No socket
+ * is used twice, because the global agents outlive a run.
  */
 
 import http from 'node:http'
+import https from 'node:https'
 import net from 'node:net'
+import { Readable } from 'node:stream'
 import { replace } from './replace.ts'
-import { type HttpCall, later, type Sandbox } from './sandbox.ts'
+import type { Sandbox, Target } from './sandbox.ts'
+import { connectSocket } from './sockets.ts'
 
-const LINE_END = '\r\n'
-/** They describe a connection, which a handler does not have. */
-const hopByHopHeaders = ['connection', 'keep-alive', 'transfer-encoding']
+const REDIRECTS_MAX = 20
+const redirects = [301, 302, 303, 307, 308]
+const withoutBody = [204, 205, 304]
 
 export function installHttpClients(): void {
-  replace(globalThis, 'fetch', async ({ sandbox }, ...args: ConstructorParameters<typeof Request>) => {
+  replace(globalThis, 'fetch', async ({ sandbox, original }, ...args: ConstructorParameters<typeof Request>) => {
     const request = new Request(...args)
-    return await sandbox.openCall(new URL(request.url), 'fetch')(request)
+    return await (/^https?:/.test(request.url) ? fetchIn(sandbox, request, 0) : original(request))
   })
   // Node loads the classes of `fetch` on first use, which must not be charged to one process.
   void Request
   // The agent of `node:https` inherits this method.
   replace(http.Agent.prototype, 'addRequest', ({ sandbox }, request: http.ClientRequest, to: http.RequestOptions) => {
     if (to.socketPath) sandbox.refuse(`a connection to ${to.socketPath}`, 'replace it by `effect`')
-    const origin = `${request.protocol}//${net.isIPv6(request.host) ? `[${request.host}]` : request.host}:${to.port}`
+    const { host, path, protocol } = request
     // The path of a request to a proxy is the whole URL.
-    const url = new URL(request.path.startsWith('/') ? origin + request.path : request.path, origin)
-    const socket = new CallSocket(sandbox)
-    const call = sandbox.openCall(url, 'an HTTP request')
-    request.once('finish', () => void socket.exchange(url, call))
+    const target = URL.canParse(path)
+      ? targetOf(path)
+      : { host, port: Number(to.port), isTls: protocol === 'https:', path }
+    const socket = connectSocket(sandbox, new net.Socket(), target)
+    socket.once('free', () => socket.destroy())
     if (to.timeout !== undefined) socket.setTimeout(to.timeout)
     request.onSocket(socket)
   })
 }
 
-/** Collects the bytes of one request, and delivers those of its response. */
-class CallSocket extends net.Socket {
-  readonly #sandbox: Sandbox
-  readonly #written: Buffer[] = []
+function targetOf(url: string): Target {
+  const { hostname, port, protocol, pathname } = new URL(url)
+  const isTls = protocol === 'https:'
+  return { host: hostname.replace(/^\[|]$/g, ''), port: Number(port) || (isTls ? 443 : 80), isTls, path: pathname }
+}
 
-  constructor(sandbox: Sandbox) {
-    super()
-    this.#sandbox = sandbox
+/** A handler gets the request as it is. A process gets it through `node:http`, because Node's own `fetch` has a global pool. */
+async function fetchIn(sandbox: Sandbox, request: Request, hops: number): Promise<Response> {
+  const call = sandbox.network.openCall(targetOf(request.url))
+  if (call !== undefined) return await call(request)
+  const { url, method, headers, signal, redirect } = request
+  signal.throwIfAborted()
+  const body = request.body === null ? undefined : request.arrayBuffer().then((bytes) => new Uint8Array(bytes))
+  const incoming = await exchange(request, body)
+  const { statusCode: status = 0, statusMessage: statusText = '', rawHeaders } = incoming
+  const { location } = incoming.headers
+  if (redirects.includes(status) && location !== undefined && redirect !== 'manual') {
+    incoming.resume()
+    if (redirect === 'error' || hops === REDIRECTS_MAX) throw failed(new Error('unexpected redirect'))
+    const becomesGet = status === 303 || (status < 303 && method === 'POST')
+    if (becomesGet) for (const name of ['content-type', 'content-length']) headers.delete(name)
+    const again = becomesGet ? {} : { method, body: (await body) ?? null }
+    return await fetchIn(sandbox, new Request(new URL(location, url), { ...again, headers, signal }), hops + 1)
   }
+  const isEmpty = withoutBody.includes(status) || method === 'HEAD'
+  if (isEmpty) incoming.resume()
+  const response = new Response(isEmpty ? null : Readable.toWeb(incoming), {
+    status,
+    statusText,
+    headers: rawHeaders.flatMap((name, at) => (at % 2 === 0 ? [[name, rawHeaders[at + 1]!] as [string, string]] : [])),
+  })
+  return Object.defineProperties(response, { url: { value: url }, redirected: { value: hops > 0 } })
+}
 
-  /** Node reports a lost call as it does any connection that ends without a response: `socket hang up`. */
-  async exchange(url: URL, call: HttpCall): Promise<void> {
-    if (this.destroyed) return
-    const request = decodeRequest(url, Buffer.concat(this.#written))
-    const bytes = await call(request)
-      .then(encodeResponse)
-      .catch(() => undefined)
-    later(this.#sandbox, 0, () => {
-      if (this.destroyed) return
-      if (bytes !== undefined) this.push(bytes)
-      this.push(null)
+function exchange(request: Request, body: Promise<Uint8Array> | undefined): Promise<http.IncomingMessage> {
+  const { url, method } = request
+  const headers = {
+    accept: '*/*',
+    'user-agent': 'node',
+    ...Object.fromEntries(request.headers),
+    'accept-encoding': 'identity',
+  }
+  return new Promise((resolve, reject) => {
+    let incoming: http.IncomingMessage | undefined
+    const outgoing = (url.startsWith('https') ? https : http).request(url, { method, headers }, (message) => {
+      incoming = message
+      resolve(message)
     })
-  }
-
-  override _write(chunk: string | Uint8Array, encoding: BufferEncoding, done: () => void): void {
-    this._writev([{ chunk, encoding }], done)
-  }
-
-  override _writev(parts: { chunk: string | Uint8Array; encoding: BufferEncoding }[], done: () => void): void {
-    for (const { chunk, encoding } of parts) {
-      this.#written.push(typeof chunk === 'string' ? Buffer.from(chunk, encoding) : Buffer.from(chunk))
-    }
-    done()
-  }
-
-  override _read(): void {
-    // The response is pushed as a whole.
-  }
-
-  override _final(done: () => void): void {
-    done()
-  }
-
-  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    this.setTimeout(0)
-    done(error)
-    later(this.#sandbox, 1, () => this.emit('close', error !== null))
-  }
+    // This listener keeps the request's signal alive, which Node otherwise links only weakly to the caller's.
+    outgoing.on('error', (error: NodeJS.ErrnoException) => {
+      if (request.signal.aborted) reject(request.signal.reason)
+      else reject(error.code === 'ECONNRESET' ? lostCall() : failed(error))
+    })
+    request.signal.addEventListener('abort', () => (incoming ?? outgoing).destroy(request.signal.reason))
+    if (body === undefined) outgoing.end()
+    else
+      body.then(
+        (bytes) => outgoing.setHeader('content-length', bytes.length).end(bytes),
+        (error) => outgoing.destroy(error),
+      )
+  })
 }
 
-/** `bytes` is a whole request as Node has written it. */
-function decodeRequest(url: URL, bytes: Buffer): Request {
-  const headEnd = bytes.indexOf(LINE_END + LINE_END)
-  const [first = '', ...lines] = bytes.toString('latin1', 0, headEnd).split(LINE_END)
-  const method = first.slice(0, first.indexOf(' '))
-  const headers = new Headers()
-  for (const line of lines) headers.append(line.slice(0, line.indexOf(':')), line.slice(line.indexOf(':') + 1))
-  const rest = bytes.subarray(headEnd + 2 * LINE_END.length)
-  const body = headers.get('transfer-encoding')?.includes('chunked') ? joinChunks(rest) : rest
-  for (const name of hopByHopHeaders) headers.delete(name)
-  const hasBody = body.length > 0 && method !== 'GET' && method !== 'HEAD'
-  return new Request(url, { method, headers, body: hasBody ? Uint8Array.from(body) : null })
+/** The error of Node's `fetch` for a connection that the other side has closed. */
+export function lostCall(): Error {
+  return failed(Object.assign(new Error('other side closed'), { name: 'SocketError', code: 'UND_ERR_SOCKET' }))
 }
 
-/** Each chunk is its size in hexadecimal on one line, and its bytes on the next. The last has the size 0. */
-function joinChunks(bytes: Buffer): Buffer {
-  const chunks: Buffer[] = []
-  for (let at = 0; ; ) {
-    const start = bytes.indexOf(LINE_END, at) + LINE_END.length
-    const size = Number.parseInt(bytes.toString('latin1', at, start), 16)
-    if (!(size > 0)) return Buffer.concat(chunks)
-    chunks.push(bytes.subarray(start, start + size))
-    at = start + size + LINE_END.length
-  }
-}
-
-async function encodeResponse(response: Response): Promise<Buffer> {
-  const body = Buffer.from(await response.arrayBuffer())
-  const headers = [...response.headers].filter(([name]) => name !== 'content-length' && !hopByHopHeaders.includes(name))
-  const head = [
-    `HTTP/1.1 ${response.status} ${response.statusText || (http.STATUS_CODES[response.status] ?? '')}`,
-    ...headers.map(([name, value]) => `${name}: ${value}`),
-    `content-length: ${body.length}`,
-    'connection: close',
-  ]
-  return Buffer.concat([Buffer.from(head.join(LINE_END) + LINE_END + LINE_END, 'latin1'), body])
+function failed(cause: Error): Error {
+  return new TypeError('fetch failed', { cause })
 }

@@ -9,7 +9,9 @@ import { installRandom } from './random.ts'
 import { installRealInputs } from './real-inputs.ts'
 import { installRefusals } from './refusals.ts'
 import { replace } from './replace.ts'
+import { installSaltedPasswords } from './salted-passwords.ts'
 import { currentSandbox } from './sandbox.ts'
+import { installServers } from './servers.ts'
 import { installSockets } from './sockets.ts'
 import { installThreadPool } from './thread-pool.ts'
 import { installTimeZone } from './time-zone.ts'
@@ -25,6 +27,8 @@ export function installSandboxes(): void {
   installClocks()
   installRandom()
   installSockets()
+  installServers()
+  installSaltedPasswords()
   installNames()
   installHttpClients()
   installThreadPool()

@@ -1,27 +1,13 @@
-/** Host names. Only the brokers have one, and each has an address that exists only in the simulation. */
+/** `node:dns`. Every name resolves; where a connection leads is decided when it is opened. */
 
 import dns from 'node:dns'
 import { replace } from './replace.ts'
-import { later, type Sandbox } from './sandbox.ts'
+import { IN_REAL_TIME, later, type Sandbox } from './sandbox.ts'
 
 const LOOKUP_US = 200
 
-/** Returns the name of the broker that has this name or address, and refuses any other host. */
-export function brokerAt(sandbox: Sandbox, host: string, what: string): string {
-  const name = sandbox.hosts.find((each) => each === host || addressOf(sandbox, each) === host)
-  if (name !== undefined) return name
-  return sandbox.refuse(
-    what,
-    'give the Kafka client the `bootstrap` that main receives; replace another service by `effect`, or serve its HTTP calls with `http`, which only the global fetch and node:http reach; let a server listen on 0.0.0.0',
-  )
-}
-
-export function addressOf({ hosts }: Sandbox, name: string): string {
-  return `10.0.0.${hosts.indexOf(name) + 1}`
-}
-
 export function installNames(): void {
-  const find = (sandbox: Sandbox, host: string) => addressOf(sandbox, brokerAt(sandbox, host, `the host name ${host}`))
+  const find = ({ network }: Sandbox, host: string) => network.addressOf(host || 'localhost')
   const lookups = {
     lookup(sandbox: Sandbox, host: string, options: unknown) {
       const found = { address: find(sandbox, host), family: 4 }
@@ -47,7 +33,10 @@ export function installNames(): void {
     const isResolver = owner !== dns && owner !== dns.promises
     const others = Object.keys(dns).filter((name) => /^(resolve|reverse|lookupService)/.test(name))
     for (const name of others.filter((each) => isResolver || !(each in lookups))) {
-      replace(owner, name, ({ sandbox }) => sandbox.refuse(`dns.${name}`, 'use dns.lookup, or replace it by `effect`'))
+      replace(owner, name, ({ sandbox }, host: unknown) => {
+        if (String(host).includes('mongodb')) sandbox.refuse(`MongoDB (the name ${host})`, IN_REAL_TIME)
+        sandbox.refuse(`dns.${name}`, 'use dns.lookup, or replace it by `effect`')
+      })
     }
   }
 }

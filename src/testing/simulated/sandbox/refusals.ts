@@ -6,10 +6,10 @@ import crypto from 'node:crypto'
 import dgram from 'node:dgram'
 import http2 from 'node:http2'
 import inspector from 'node:inspector'
-import tls from 'node:tls'
 import v8 from 'node:v8'
 import workerThreads from 'node:worker_threads'
 import { beforeUse } from './replace.ts'
+import { IN_REAL_TIME } from './sandbox.ts'
 
 const USE_EFFECT = 'replace it by `effect`'
 
@@ -18,8 +18,13 @@ export function installRefusals(): void {
   refuse(childProcess, spawns, 'a child process', USE_EFFECT)
   refuse(childProcess.ChildProcess.prototype, ['spawn'], 'a child process', USE_EFFECT)
   refuse(cluster, ['fork'], 'cluster.fork', 'give the process a `count` instead')
-  refuse(tls, ['connect'], 'TLS', 'turn it off in the simulation; serve calls to https URLs with `http`')
-  refuse(http2, ['connect'], 'HTTP/2', USE_EFFECT)
+  refuse(
+    globalThis,
+    ['WebSocket', 'EventSource'],
+    "Node's own WebSocket or EventSource",
+    'use the package ws or eventsource',
+  )
+  refuse(http2, ['connect'], 'HTTP/2 or gRPC', IN_REAL_TIME)
   refuse(dgram.Socket.prototype, ['bind', 'connect', 'send'], 'UDP', 'turn its user off in the simulation')
   const { subtle } = globalThis.crypto
   const methods = Object.getOwnPropertyNames(Object.getPrototypeOf(subtle)).filter((name) => name !== 'constructor')

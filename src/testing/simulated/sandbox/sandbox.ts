@@ -7,19 +7,38 @@
 
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
 import type { Clock } from '../../../world/clock.ts'
-import type { Network } from '../../../world/network.ts'
+import type { Address, Connection, ConnectionOwner, Listener } from '../../../world/network.ts'
 import type { Random } from '../../../world/random.ts'
 
 export type HttpCall = (request: Request) => Promise<Response>
+
+export interface Target extends Address {
+  /** The client believes that the connection is encrypted. */
+  readonly isTls: boolean
+  /** The path of the request, if the connection is known to be for HTTP. */
+  readonly path?: string | undefined
+}
+
+export interface SandboxNetwork {
+  /** A connection that can lead nowhere ends the run. */
+  connect(to: Target, owner: ConnectionOwner): Connection
+  listen(port: number, accept: (connection: Connection) => ConnectionOwner): Listener
+  /** Every name has an IP address, which exists only in the simulation. */
+  addressOf(host: string): string
+  /** Prepares an HTTP call. Returns undefined if the host has no handler. */
+  openCall(to: Target): HttpCall | undefined
+}
+
+/** The advice for a server or a client that cannot be simulated. */
+export const IN_REAL_TIME =
+  'test this service in real time with assertUnderFaults from samsa/fast-check (docs/testing/application-tests.md), or replace these calls by `effect`'
 
 export interface Sandbox {
   /** The host name. */
   readonly name: string
   readonly clock: Clock
   readonly random: Random
-  readonly network: Network
-  /** The host names that can be reached. */
-  readonly hosts: readonly string[]
+  readonly network: SandboxNetwork
   /** Its own global variables, in an object without a prototype. */
   readonly globals: { readonly process: NodeJS.Process; [key: string | symbol]: unknown }
   /** Runs the callback of an event in this sandbox. An exception is an uncaught error of the process. */
@@ -28,8 +47,6 @@ export interface Sandbox {
   hold(handle: object, isHeld: boolean): void
   /** Takes what the process writes to its standard output or error. */
   print(text: string): void
-  /** Prepares an HTTP call, or refuses it if the host has no handler. `api` names the caller's means in that refusal. */
-  openCall(url: URL, api: string): HttpCall
   /** Handles an error that the code has not caught. */
   fail(error: unknown, origin: 'uncaughtException' | 'unhandledRejection'): void
   /** Ends the run, because `what` cannot be simulated. The code cannot prevent that by catching the error. */

@@ -1,14 +1,14 @@
 /**
  * `net.Socket` over the simulated network. Every way to open a TCP connection in Node ends in `Socket.prototype.connect`,
- * so the socket stays Node's own stream, and only its ends are replaced.
+ * so the socket stays Node's own stream, and only its ends are replaced. TLS is pretended: every handshake succeeds at once, and
+ * nothing is encrypted.
  */
 
 import net from 'node:net'
-import { TLSSocket } from 'node:tls'
+import tls from 'node:tls'
 import type { Address, Connection, ConnectionOwner, NetworkError, NetworkErrorCode } from '../../../world/network.ts'
-import { addressOf, brokerAt } from './names.ts'
 import { replace } from './replace.ts'
-import { entranceOf, later, type Sandbox } from './sandbox.ts'
+import { entranceOf, later, type Sandbox, type Target } from './sandbox.ts'
 import { Timeout } from './timers.ts'
 
 const RECEIVE_BYTES = 65_536
@@ -22,18 +22,25 @@ const systemCodes: Partial<Record<NetworkErrorCode, string>> = {
 /** Bytes are copied out of it within the event that fills it. */
 const receiveBuffer = Buffer.alloc(RECEIVE_BYTES)
 const idleTimers = new WeakMap<net.Socket, Timeout>()
+const ends = new WeakMap<net.Socket, SocketEnds>()
 
 export function installSockets(): void {
   replace(net.Socket.prototype, 'connect', ({ sandbox, self: socket }, ...args: unknown[]) => {
     // `net.connect` passes its arguments as one list.
-    const [target, second, third] = Array.isArray(args[0]) ? args[0] : args
-    const options = typeof target === 'object' ? target : { port: target, host: second }
-    const address = { host: typeof options.host === 'string' ? options.host : 'localhost', port: Number(options.port) }
-    const what = Number.isNaN(address.port) ? String(options.path ?? target) : `${address.host}:${address.port}`
-    if (socket instanceof TLSSocket) sandbox.refuse(`TLS (to ${what})`, 'turn it off in the simulation')
-    const onConnect = [second, third].find((each) => typeof each === 'function')
-    if (onConnect !== undefined) socket.once('connect', onConnect)
-    new SocketEnds(sandbox, socket, { ...address, host: brokerAt(sandbox, address.host, `a connection to ${what}`) })
+    const { options, listener } = argumentsOf(Array.isArray(args[0]) ? args[0] : args)
+    if (socket instanceof tls.TLSSocket) sandbox.refuse('the class TLSSocket', 'use tls.connect')
+    if (listener !== undefined) socket.once('connect', listener)
+    return connectSocket(sandbox, socket, targetOf(sandbox, options, false))
+  })
+  replace(tls, 'connect', ({ sandbox }, ...args: unknown[]) => {
+    const { options, listener } = argumentsOf(args)
+    const socket = new net.Socket()
+    if (listener !== undefined) socket.once('secureConnect', listener)
+    if (options.timeout) socket.setTimeout(options.timeout)
+    if (options.socket === undefined) return connectSocket(sandbox, socket, targetOf(sandbox, options, true))
+    const plain =
+      ends.get(options.socket as net.Socket) ?? sandbox.refuse('TLS over a stream', 'turn it off in the simulation')
+    plain.upgradeTo(asSecure(socket))
     return socket
   })
   replace(net.Socket.prototype, 'setTimeout', ({ sandbox, self: socket }, ms: number, onTimeout?: () => void) => {
@@ -43,70 +50,98 @@ export function installSockets(): void {
     if (onTimeout !== undefined) socket[ms > 0 ? 'once' : 'off']('timeout', onTimeout)
     return Object.assign(socket, { timeout: ms })
   })
-  installServers()
 }
 
-/** A service often listens for health checks. Its server keeps the process alive, but nobody connects to it. */
-function installServers(): void {
-  replace(net.Server.prototype, 'listen', ({ sandbox, self: server }, ...args: unknown[]) => {
-    const [target] = args
-    const port =
-      Number(typeof target === 'object' && target !== null && 'port' in target ? target.port : target) || 8080
-    // An HTTP server would check its connections on a real timer, which keeps the whole incarnation in memory.
-    const tracking = server.listeners('listening').find(({ name }) => name === 'setupConnectionsTracking')
-    if (tracking !== undefined) server.off('listening', tracking as () => void)
-    const done = args.at(-1)
-    if (typeof done === 'function') server.once('listening', () => done())
-    const hold = (isHeld: boolean) => () => {
-      sandbox.hold(server, isHeld && server.listening)
-      return server
-    }
-    const setListening = (value: boolean) => Object.defineProperty(server, 'listening', { value, configurable: true })
-    const close = (onClosed?: () => void): net.Server => {
-      if (onClosed !== undefined) server.once('close', onClosed)
-      later(sandbox, 1, () => server.emit('close'))
-      return setListening(false).unref()
-    }
-    const address = () => ({ address: '0.0.0.0', family: 'IPv4', port })
-    later(sandbox, 1, () => server.emit('listening'))
-    return Object.assign(setListening(true), { ref: hold(true), unref: hold(false), close, address }).ref()
+export function connectSocket(sandbox: Sandbox, socket: net.Socket, to: Target): net.Socket {
+  // A socket may connect again after it was closed.
+  if (socket.destroyed) (socket as net.Socket & { _undestroy(): void })._undestroy()
+  new SocketEnds(sandbox, to.isTls ? asSecure(socket) : socket, to, (owner) => sandbox.network.connect(to, owner))
+  return Object.assign(socket, { connecting: true })
+}
+
+/** Gives a socket what libraries look for in a `TLSSocket`. */
+export function asSecure(socket: net.Socket): net.Socket {
+  const nothing = () => undefined
+  return Object.assign(socket, {
+    encrypted: true,
+    authorized: true,
+    alpnProtocol: false,
+    getPeerCertificate: () => ({}),
+    getProtocol: () => 'TLSv1.3',
+    getCipher: () => ({ name: 'TLS_AES_256_GCM_SHA384', version: 'TLSv1.3' }),
+    getSession: nothing,
+    isSessionReused: () => false,
+    setMaxSendFragment: nothing,
   })
 }
 
+/** Takes `(options)`, `(port, host?, options?)` or `(path, options?)`, each with an optional listener. */
+export function argumentsOf(args: readonly unknown[]): {
+  options: tls.ConnectionOptions
+  listener: (() => void) | undefined
+} {
+  const [first, second] = args
+  const options: tls.ConnectionOptions = {}
+  if (typeof first === 'string' && Number.isNaN(Number(first))) options.path = first
+  else if (typeof first === 'string' || typeof first === 'number') options.port = Number(first)
+  if (typeof second === 'string') options.host = second
+  return {
+    options: Object.assign(
+      options,
+      args.find((each) => typeof each === 'object'),
+    ),
+    listener: args.find((each): each is () => void => typeof each === 'function'),
+  }
+}
+
+function targetOf(sandbox: Sandbox, { host, port, path }: tls.ConnectionOptions, isTls: boolean): Target {
+  // PostgreSQL's socket files end in the port.
+  const number = Number(path ? /\.s\.PGSQL\.(\d+)$/.exec(path)?.[1] : port)
+  if (Number.isNaN(number))
+    sandbox.refuse(`a connection to ${path ?? `${host}:${port}`}`, 'connect to a host and a port')
+  return { host: host || 'localhost', port: number, isTls }
+}
+
 /** Connects one socket to one simulated connection. */
-class SocketEnds implements ConnectionOwner {
+export class SocketEnds implements ConnectionOwner {
   readonly #sandbox: Sandbox
   readonly #entrance: Sandbox['enter']
-  readonly #socket: net.Socket
   readonly #address: Address
   readonly #connection: Connection
+  #socket: net.Socket
   #onWritable: (() => void) | undefined
   #isPaused = false
   #isDestroyed = false
 
-  constructor(sandbox: Sandbox, socket: net.Socket, address: Address) {
+  constructor(sandbox: Sandbox, socket: net.Socket, address: Address, open: (owner: ConnectionOwner) => Connection) {
     this.#sandbox = sandbox
     this.#entrance = entranceOf(sandbox)
     this.#socket = socket
     this.#address = address
-    // A socket may connect again after it was closed.
-    if (socket.destroyed) (socket as net.Socket & { _undestroy(): void })._undestroy()
-    this.#connection = sandbox.network.connect(address, this)
+    this.#connection = open(this)
     sandbox.hold(this, true)
-    Object.assign(socket, this.#overrides(), { connecting: true })
-    Object.defineProperties(socket, {
-      pending: { get: () => socket.connecting, configurable: true },
-      remoteAddress: { value: addressOf(sandbox, address.host), configurable: true },
-      remotePort: { value: address.port, configurable: true },
-      remoteFamily: { value: 'IPv4', configurable: true },
-    })
+    this.#attach()
+  }
+
+  /** Hands the connection to a socket that stands for TLS on top of this one. Each closes with the other. */
+  upgradeTo(secure: net.Socket): void {
+    const plain = this.#socket
+    this.#socket = Object.assign(secure, { connecting: plain.connecting })
+    this.#attach()
+    secure.once('close', () => plain.destroy().emit('close', false))
+    plain._destroy = (error, done) => {
+      secure.destroy()
+      done(error)
+    }
+    if (!secure.connecting) later(this.#sandbox, 1, () => secure.emit('secureConnect'))
   }
 
   connected(): void {
     this.#enter(() => {
-      Object.assign(this.#socket, { connecting: false })
-      this.#socket.emit('connect')
-      this.#socket.emit('ready')
+      const socket = Object.assign(this.#socket, { connecting: false })
+      socket.emit('connect')
+      socket.emit('ready')
+      if ('encrypted' in socket) socket.emit('secureConnect')
     })
   }
 
@@ -142,9 +177,22 @@ class SocketEnds implements ConnectionOwner {
     if (error === undefined) return
     const { host: address, port } = this.#address
     const code = systemCodes[error.code] ?? 'ECONNRESET'
-    const syscall = this.#socket.connecting ? 'connect' : 'read'
+    const syscall = this.#socket.connecting || error.code === 'REFUSED' ? 'connect' : 'read'
     const message = syscall === 'read' ? `read ${code}` : `connect ${code} ${address}:${port}`
     this.#enter(() => this.#socket.destroy(Object.assign(new Error(message), { code, syscall, address, port })))
+  }
+
+  #attach(): void {
+    const { network, name } = this.#sandbox
+    const socket = this.#socket
+    ends.set(socket, this)
+    Object.defineProperties(Object.assign(socket, this.#overrides()), {
+      pending: { get: () => socket.connecting, configurable: true },
+      localAddress: { get: () => network.addressOf(name), configurable: true },
+      remoteAddress: { value: network.addressOf(this.#address.host), configurable: true },
+      remotePort: { value: this.#address.port, configurable: true },
+      remoteFamily: { value: 'IPv4', configurable: true },
+    })
   }
 
   #enter(callback: () => void): void {

@@ -1,0 +1,79 @@
+/** The ports on which the processes of one run listen. */
+
+import type { Address, Connection, ConnectionOwner, Listener } from '../../../world/network.ts'
+import { drawBelow } from '../../../world/random.ts'
+import type { Party } from './party.ts'
+
+export interface ListeningPort {
+  readonly party: Party
+  readonly port: number
+  accept(connection: Connection): ConnectionOwner
+}
+
+const MISSES_MAX = 20
+
+/** On a developer's machine, these names lead to all services. */
+export function isLocalHost(host: string): boolean {
+  return /^(localhost|127\.[\d.]+|0\.0\.0\.0|::1?|host\.docker\.internal)$/.test(host)
+}
+
+export class Listeners {
+  /** The process of each name of a process or an instance, in lower case as in URLs. */
+  readonly #processes: ReadonlyMap<string, string>
+  readonly #open = new Set<ListeningPort>()
+  /** Every port so far, as `api:3000`. */
+  readonly #known = new Set<string>()
+  /** The connections to ports that were unknown at the time, each with its description. */
+  readonly #misses = new Map<string, { readonly to: Address; describe(): string }>()
+
+  constructor(instances: readonly Pick<Party, 'name' | 'process'>[]) {
+    const names = instances.flatMap(({ name, process }) =>
+      [name, process].map((each) => [each.toLowerCase(), process] as const),
+    )
+    this.#processes = new Map(names)
+  }
+
+  /** Says which connection could never have succeeded, because no process has listened there at any time. */
+  get mistake(): string | undefined {
+    const miss = [...this.#misses.values()].find(({ to }) => !this.isKnown(to))
+    const ports = this.#known.size === 0 ? '' : ` (only on ${[...this.#known].join(', ')})`
+    return (
+      miss &&
+      `${miss.describe()}, but no process listens there${ports}; correct the address, add the process, or add a handler: http: { '${miss.to.host}:${miss.to.port}': (request) => … }`
+    )
+  }
+
+  add(listening: ListeningPort): Listener {
+    const { party, port } = listening
+    const close = (): void => {
+      this.#open.delete(listening)
+      party.deathListeners.delete(close)
+    }
+    this.#open.add(listening)
+    this.#known.add(`${party.process}:${port}`)
+    party.deathListeners.add(close)
+    return { close }
+  }
+
+  isProcess(host: string): boolean {
+    return this.#processes.has(host)
+  }
+
+  /** Whether a process listens at the address, or has done so. */
+  isKnown({ host, port }: Address): boolean {
+    const processes = isLocalHost(host) ? [...this.#processes.values()] : [this.#processes.get(host)]
+    return processes.some((process) => this.#known.has(`${process}:${port}`))
+  }
+
+  /** Draws one of the instances that listen at the address. `describe` says who has tried to connect. */
+  find(caller: Party, to: Address, describe: () => string): ListeningPort | undefined {
+    const atPort = [...this.#open].filter(({ port }) => port === to.port)
+    const isNamed = ({ party }: ListeningPort) =>
+      [party.name, party.process].some((name) => name.toLowerCase() === to.host)
+    const own = isLocalHost(to.host) ? atPort.find(({ party }) => party === caller) : undefined
+    const ready = isLocalHost(to.host) ? atPort : atPort.filter(isNamed)
+    if (ready.length > 0) return own ?? ready[drawBelow(caller.world.random, ready.length)]
+    if (this.#misses.size < MISSES_MAX) this.#misses.set(`${to.host}:${to.port}`, { to, describe })
+    return undefined
+  }
+}

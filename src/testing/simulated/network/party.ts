@@ -1,0 +1,33 @@
+/** One incarnation of a process, as the things that it connects to see it. */
+
+import type { SimWorld } from '../../../sim/devices/sim-node.ts'
+import type { CallVerdict, Step } from '../../../sim/faults/step.ts'
+import type { HttpCall } from '../sandbox/sandbox.ts'
+
+/** Ends the run after the current event, because `what` cannot be simulated. */
+export type Refuse = (what: string, advice: string) => void
+
+export interface Party {
+  /** `billing-1`, and `billing`. */
+  readonly name: string
+  readonly process: string
+  /** Its timers wait during a pause, and never fire after its death. */
+  readonly world: Pick<SimWorld, 'alive' | 'clock' | 'random' | 'network'>
+  /** These are called when it dies. */
+  readonly deathListeners: Set<() => void>
+  /** Returns undefined if the step triggers no fault. A kill or a pause takes effect after the current event. */
+  step(step: Pick<Step, 'step' | 'when' | 'name'>): CallVerdict | undefined
+  /** Adds a clause to the story: `responds 201 to PUT /orders/7`. */
+  log(what: string): void
+  /** Notes that the application is not idle, and evaluates its checks. `when` completes the message of a failure. */
+  acted(when: string): void
+  /** Notes the status of one of its HTTP responses. */
+  responded(status: number): void
+  /** Adds a value to those that two runs of a plan must agree on. */
+  observe(name: string, value: unknown): void
+  /** Prepares a call of the handler with this name. */
+  openCall(handler: string): HttpCall
+  /** ` at src/app.ts:12` for the code that is running. The clause is computed on demand, because that is slow. */
+  place(): () => string
+  readonly refuse: Refuse
+}

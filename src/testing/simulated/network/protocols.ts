@@ -1,0 +1,45 @@
+/** Tells what kind of server a client wants, from its port or from its first bytes. */
+
+/** The protocols that have a simulated server, and the others by the names that messages use. */
+export type Protocol = 'kafka' | 'postgres' | 'redis' | 'http' | Unsimulated
+
+const unsimulatedPorts = {
+  MongoDB: 27_017,
+  MySQL: 3306,
+  'SQL Server': 1433,
+  Oracle: 1521,
+  Cassandra: 9042,
+  RabbitMQ: 5672,
+  NATS: 4222,
+  MQTT: 1883,
+  Memcached: 11_211,
+  ZooKeeper: 2181,
+  SMTP: 587,
+}
+
+type Unsimulated = keyof typeof unsimulatedPorts
+
+const ports = { ...unsimulatedPorts, postgres: 5432, redis: 6379, kafka: 9092 }
+
+/** `protocolOfBytes` needs this many. */
+export const TELLING_BYTES = 8
+
+/** The first line of an HTTP request: its method and its target. */
+export const REQUEST_LINE = /^([A-Z-]{3,12}) (\S+) HTTP\/1\.[01]\r\n/
+
+export function protocolOfPort(port: number): Protocol | undefined {
+  return (Object.keys(ports) as (keyof typeof ports)[]).find((protocol) => ports[protocol] === port)
+}
+
+export function protocolOfBytes(bytes: Buffer): Protocol | undefined {
+  const text = bytes.toString('latin1')
+  if (REQUEST_LINE.test(text)) return 'http'
+  if (/^\*\d+\r\n\$/.test(text)) return 'redis'
+  if (text.startsWith('AMQP')) return 'RabbitMQ'
+  if (/\b(isMaster|ismaster|hello)\0/.test(text) && bytes.readUInt32LE(0) === bytes.length) return 'MongoDB'
+  if (bytes.length < TELLING_BYTES || bytes[0] !== 0) return undefined
+  // After the length, PostgreSQL has its version or the number 1234, and Kafka has the key and the version of an API.
+  const [first, second] = [bytes.readUInt16BE(4), bytes.readUInt16BE(6)]
+  if (first === 1234 || (first === 3 && text.includes('user\0'))) return 'postgres'
+  return first < 100 && second < 30 ? 'kafka' : undefined
+}

@@ -1,0 +1,58 @@
+/** A connection to a broker that reports each request that is a step, just before it leaves. */
+
+import { type StepKind, stepApis } from '../../../sim/faults/step.ts'
+import type { Address, ConnectionOwner } from '../../../world/network.ts'
+import { ForwardingConnection } from './forwarding-connection.ts'
+import type { Party } from './party.ts'
+
+const stepsByApi: ReadonlyMap<number, StepKind> = new Map(
+  Object.entries(stepApis).map(([step, { key }]) => [key, step as StepKind]),
+)
+
+/** A request starts with `[size i32][api key i16]`. */
+const HEAD_BYTES = 6
+
+export class SteppingConnection extends ForwardingConnection {
+  readonly #party: Party
+  readonly #owner: ConnectionOwner
+  readonly #head = Buffer.alloc(HEAD_BYTES)
+  #headBytes = 0
+  /** What is left of the current request after its head. */
+  #bodyBytes = 0
+
+  constructor(party: Party, broker: Address, owner: ConnectionOwner) {
+    super(broker, party.world.network.connect(broker, owner))
+    this.#party = party
+    this.#owner = owner
+  }
+
+  /** After a fault, the bytes leave in a later event, if the process lives to see it. The caller waits for `writable`. */
+  send(parts: readonly Uint8Array[]): boolean {
+    const steps = parts.flatMap((part) => this.#stepsIn(part))
+    const faults = steps.filter((step) => this.#party.step({ step, when: 'before' }) !== undefined)
+    if (faults.length === 0) return this.inner!.send(parts)
+    this.#party.world.clock.setTimer(0, () => {
+      if (this.inner!.send(parts)) this.#owner.writable()
+    })
+    return false
+  }
+
+  #stepsIn(bytes: Uint8Array): readonly StepKind[] {
+    const steps: StepKind[] = []
+    for (let at = 0; at < bytes.length; ) {
+      if (this.#bodyBytes > 0) {
+        const skipped = Math.min(this.#bodyBytes, bytes.length - at)
+        this.#bodyBytes -= skipped
+        at += skipped
+        continue
+      }
+      this.#head[this.#headBytes++] = bytes[at++]!
+      if (this.#headBytes < HEAD_BYTES) continue
+      this.#headBytes = 0
+      this.#bodyBytes = this.#head.readInt32BE(0) - 2
+      const step = stepsByApi.get(this.#head.readInt16BE(4))
+      if (step !== undefined) steps.push(step)
+    }
+    return steps
+  }
+}

@@ -1,0 +1,146 @@
+/** What the processes of one run do. Each step is counted, offered to the faults, written into the story and followed by the checks. */
+
+import type { CallVerdict, RequestStep, Step } from '../../../sim/faults/step.ts'
+import { RESPOND } from '../../../sim/faults/step.ts'
+import type { Machine, ProgramContext } from '../../../sim/programs/program.ts'
+import { applicationCounter } from '../../../sim/run/counters.ts'
+import type { CountedStep } from '../../../sim/swarm/application/profile.ts'
+import type { ApplicationCode } from '../code/application-code.ts'
+import { deepStack } from '../code/application-code.ts'
+import type { ProcessContext } from '../definition.ts'
+import type { Observations } from '../limits/observations.ts'
+import type { Participation } from '../limits/participation.ts'
+import type { Party } from '../network/party.ts'
+import type { Sandbox } from '../sandbox/sandbox.ts'
+import { actionSandbox } from './action-sandbox.ts'
+import type { Activity } from './activity.ts'
+import type { Checks } from './checks.ts'
+import type { HttpServers } from './effects.ts'
+import { type EffectListener, effect, openCall } from './effects.ts'
+import type { Exit, Incarnation } from './incarnation.ts'
+import type { LoadedDefinition } from './load-definition.ts'
+import type { ProcessJournal } from './process-journal.ts'
+
+/** Each step as the verb of a process, and as a noun. */
+const stepWords: Readonly<Record<RequestStep, readonly [verb: string, noun: string]>> = {
+  send: ['sends', 'a send'],
+  commit: ['commits', 'a commit'],
+  'send-offsets': ['sends offsets', 'a transactional offset commit'],
+  'end-transaction': ['ends a transaction', 'the end of a transaction'],
+}
+
+/** What is known about one instance of a process, over all its incarnations. */
+export interface Instance {
+  readonly name: string
+  readonly process: string
+  /** Its exits since its last step. */
+  readonly exits: Exit[]
+  incarnation?: Incarnation
+  party?: Party
+}
+
+export interface StepsOptions {
+  readonly run: ProgramContext
+  readonly code: ApplicationCode
+  readonly definition: LoadedDefinition
+  readonly servers: HttpServers
+  readonly checks: Checks
+  readonly activity: Activity
+  readonly participation: Participation
+  readonly journal: ProcessJournal | undefined
+  readonly observations: Observations | undefined
+  /** Ends the run, because the application cannot be simulated. */
+  refuse(message: string): void
+}
+
+export class Steps {
+  /** By process, kind and name. */
+  readonly counted = new Map<string, CountedStep>()
+  /** The hosts whose handlers have returned a response. */
+  readonly served = new Set<string>()
+  readonly #options: StepsOptions
+
+  constructor(options: StepsOptions) {
+    this.#options = options
+  }
+
+  take(instance: Instance, step: Pick<Step, 'step' | 'when' | 'name'>, isHttp = false): CallVerdict | undefined {
+    const { run, participation } = this.#options
+    const { process } = instance
+    if (step.when === 'before') {
+      const { when: _, ...kind } = step
+      const call = isHttp && step.name === RESPOND ? 'responds' : `calls ${step.name}`
+      const label = `${process} ${step.step === 'effect' ? call : stepWords[step.step][0]}`
+      this.counted.set(label, { ...kind, process, isHttp, count: (this.counted.get(label)?.count ?? 0) + 1 })
+      run.covered(applicationCounter('step', label))
+      participation.of(process).noteStep(step.step)
+      instance.exits.length = 0
+    }
+    return run.onStep({ ...step, process, instance: instance.name })
+  }
+
+  /** A broker has responded to a request that is a step. */
+  complete(instance: Instance, step: RequestStep): void {
+    this.#options.checks.afterStep(`after ${stepWords[step][1]} of ${instance.name}`)
+    this.take(instance, { step, when: 'after' })
+  }
+
+  /** Returns what one incarnation takes its steps through. `sandbox` returns that incarnation once it exists. */
+  open(
+    instance: Instance,
+    machine: Machine,
+    sandbox: () => Sandbox,
+  ): Pick<ProcessContext, 'effect'> & { readonly party: Party } {
+    const { code, servers, checks, activity, participation, journal, observations, refuse } = this.#options
+    const { name, process } = instance
+    const { world } = machine
+    const listener = this.#effectListener(instance, machine)
+    const party: Party = {
+      name,
+      process,
+      world,
+      deathListeners: new Set(),
+      step: (step) => (world.alive ? this.take(instance, step, step.step === 'effect') : undefined),
+      log: (what) => journal?.add(name, 'Effect', what),
+      acted(when) {
+        activity.note()
+        checks.afterStep(when)
+      },
+      responded: (status) => participation.of(process).statuses.add(status),
+      observe: (what, value) => observations?.addDuringRun(what, value),
+      openCall: (handler) => openCall(sandbox(), listener, servers, handler),
+      place() {
+        const stack = deepStack()
+        return () => code.callerClause(stack)
+      },
+      refuse: (what, advice) => refuse(`${name} uses ${what}, which cannot be simulated; ${advice}`),
+    }
+    return { party, effect: (effectName, action) => effect(sandbox(), listener, effectName, action) as Promise<never> }
+  }
+
+  #effectListener(instance: Instance, { world }: Machine): EffectListener {
+    const { run, definition, checks, activity, journal, observations } = this.#options
+    let ofActions: Sandbox | undefined
+    return {
+      isRecording: journal !== undefined,
+      sandboxOfAction: (caller) => {
+        ofActions ??= actionSandbox(caller, run.setTimer)
+        return ofActions
+      },
+      onStep: (when, { name, request }) => {
+        activity.note()
+        return world.alive ? this.take(instance, { step: 'effect', when, name }, request !== undefined) : undefined
+      },
+      onServed: (host, request) => {
+        this.served.add(host)
+        observations?.addRequest(request)
+      },
+      onAction: (call, outcome, result) => {
+        observations?.addDuringRun('outside', definition.outside)
+        observations?.addDuringRun(`${call.name}()`, outcome ?? result)
+        journal?.addEffect(instance.name, call, outcome)
+        checks.afterStep(`after ${instance.name} has called ${call.name}`)
+      },
+    }
+  }
+}
