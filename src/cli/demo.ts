@@ -52,11 +52,11 @@ export async function demo(options: DemoOptions, provenance: Provenance): Promis
   const { report } = await campaignReport({ ...options, from: FIRST_SEED }, null, provenance)
   if (exitCodeOf(report) !== ExitCode.ok) {
     printReport(report)
-    await printPage(await writeReport(reportFolder({}, report), [titled(report)]))
+    printPage(await writeReport(reportFolder({}, report), [titled(report)]))
     return exitCodeOf(report)
   }
   for (const line of [...verdictLines(report), sizeLine(report), summaryLine(report), '']) print(line)
-  await printPage(await writeReport(FOLDER, [hunted, report].map(titled)))
+  printPage(await writeReport(FOLDER, [hunted, report].map(titled)))
   print('Next: "npx samsa chaos --app FILE" simulates your own service, and "npx samsa up" starts a real broker.')
   return hunted.shrunk === undefined ? ExitCode.promiseBroken : ExitCode.ok
 }

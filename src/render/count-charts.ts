@@ -1,14 +1,10 @@
-/**
- * Charts of counts as SVG text, drawn with d3 on a virtual document. If d3-node is not installed there are no charts,
- * and the report says so.
- */
+/** Charts of counts as SVG text, drawn with d3 on a virtual document. */
 
 /// <reference path="./d3-node.d.ts" />
 
 import type { D3Node, Selection } from 'd3-node'
 import { CHARACTER_WIDTH, CHART_WIDTH, thingClass } from './chart-style.ts'
 import { grouped } from './figures.ts'
-import { loadD3 } from './load-d3.ts'
 
 export interface Charts {
   /** Horizontal bars, one per name, in the given order. */
@@ -23,10 +19,11 @@ interface HistogramBar {
   readonly count: number
 }
 
-/** Returns the chart functions, or undefined if d3-node is not installed. */
-export async function loadCharts(): Promise<Charts | undefined> {
-  const newNode = await loadD3()
-  return newNode && { bars: drawBars(newNode), histogram: drawHistogram(newNode) }
+/** Returns the chart functions. d3-node is slow to load, so only this call imports it. */
+export async function loadCharts(): Promise<Charts> {
+  const { D3Node } = await import('d3-node')
+  const newNode = () => new D3Node()
+  return { bars: drawBars(newNode), histogram: drawHistogram(newNode) }
 }
 
 const ROW_HEIGHT = 22

@@ -1,7 +1,7 @@
 /**
  * Charts of measured values as SVG text, drawn with d3 on a virtual document: lines over categories or numbers, or
  * grouped bars, with a whisker for the spread of each value. Colour identifies the subject (`thing`); dashes and
- * markers identify its `variant`. If d3-node is not installed there are no charts, and the report says so.
+ * markers identify its `variant`.
  */
 
 /// <reference path="./d3-node.d.ts" />
@@ -9,7 +9,6 @@
 import type { D3Node, LinearScale, Selection } from 'd3-node'
 import { type ChartSeries, drawBars, drawLegend, drawLines, legendRows, type Plot } from './chart-marks.ts'
 import { CHARACTER_WIDTH, CHART_WIDTH } from './chart-style.ts'
-import { loadD3 } from './load-d3.ts'
 
 /** The description of a chart. */
 export interface ValueChart {
@@ -36,10 +35,10 @@ export interface ValueChart {
 /** Draws a chart as SVG text, at the given width or the default width of a page's charts. */
 export type DrawValues = (chart: ValueChart, width?: number) => string
 
-/** Returns the drawing function, or undefined if d3-node is not installed. */
-export async function loadValueCharts(): Promise<DrawValues | undefined> {
-  const newNode = await loadD3()
-  return newNode && ((chart, width = CHART_WIDTH) => draw(newNode(), chart, width))
+/** Returns the drawing function. d3-node is slow to load, so only this call imports it. */
+export async function loadValueCharts(): Promise<DrawValues> {
+  const { D3Node } = await import('d3-node')
+  return (chart, width = CHART_WIDTH) => draw(new D3Node(), chart, width)
 }
 
 const PLOT_HEIGHT = 190

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { samsaInTests } from '../support/processes/samsa.ts'
 
@@ -70,22 +70,3 @@ test('Ctrl-C ends a campaign with the report so far', async () => {
   expect(interrupted).toBe(true)
   expect(seeds).toBeLessThan(1_000_000)
 })
-
-test('without d3-node there is a report all the same, without charts', async () => {
-  const hook = `export const resolve = (name, context, next) => {
-    if (name === 'd3-node') throw Object.assign(new Error('not there'), { code: 'ERR_MODULE_NOT_FOUND' })
-    return next(name, context)
-  }`
-  const register = `import { register } from 'node:module'; register(${JSON.stringify(asModule(hook))})`
-  const samsa = start(['chaos', '--seeds', '1', '--jobs', '1'], { NODE_OPTIONS: `--import ${asModule(register)}` })
-  const { code, stdout } = await samsa.ended
-  const [, page] = /^Report: (.+)$/m.exec(stdout) ?? []
-  expect(existsSync(path(page!))).toBe(true)
-  expect(readFileSync(path(page!), 'utf8')).toContain('d3-node is not installed')
-  expect(stdout).toMatch(/^Charts are left out: .*npm install --save-dev d3-node$/m)
-  expect(code).toBe(0)
-})
-
-function asModule(source: string): string {
-  return `data:text/javascript,${encodeURIComponent(source)}`
-}

@@ -38,9 +38,9 @@ export function machineRows({ command, startedMs, tookMs, machine }: Measured): 
   ]
 }
 
-/** Lays out charts side by side, each with its title and summary. Returns an empty string if none can be drawn. */
-export function chartRow(charts: readonly BenchChart[], draw: DrawValues | undefined): string {
-  if (draw === undefined || charts.length === 0) return ''
+/** Lays out charts side by side, each with its title and summary. Returns an empty string if there are none. */
+export function chartRow(charts: readonly BenchChart[], draw: DrawValues): string {
+  if (charts.length === 0) return ''
   const figures = charts.map(({ title, chart }) => {
     const caption = `<figcaption>${prose(chart.alt)}</figcaption>`
     return `<figure><h3>${escapeHtml(title)}</h3>${draw(chart)}${caption}</figure>`

@@ -5,7 +5,6 @@
 
 import { thingClass } from '../../render/chart-style.ts'
 import { escapeHtml, prose as plainProse } from '../../render/html.ts'
-import { WITHOUT_CHARTS } from '../../render/load-d3.ts'
 import { folded, pageFrame } from '../../render/page-frame.ts'
 import type { DrawValues } from '../../render/value-chart.ts'
 import type { ClusterBenchmark } from '../cluster/cluster-benchmark.ts'
@@ -18,8 +17,8 @@ import { precisionOf, reliabilityOf, warningsOf } from './reliability.ts'
 import { benchTables, TABLE_KEY } from './tables.ts'
 import { networkName, percent, rate, rough, sizeName } from './words.ts'
 
-/** Returns the HTML. If `draw` is undefined, it has no charts and the tables are expanded. */
-export function benchPage(benchmark: ClusterBenchmark, draw: DrawValues | undefined): string {
+/** Returns the HTML. */
+export function benchPage(benchmark: ClusterBenchmark, draw: DrawValues): string {
   const [finding, advice] = [mainFinding(benchmark), adviceSentence(benchmark)]
   const warnings = list(warningsOf(benchmark))
   const reliability = list(reliabilityOf(benchmark))
@@ -28,14 +27,13 @@ export function benchPage(benchmark: ClusterBenchmark, draw: DrawValues | undefi
     `<h1>${prose(finding)}${advice === undefined ? '' : ` <span>${prose(advice)}</span>`}</h1>`,
     warnings === '' ? '' : `<aside>${warnings}</aside>`,
     `<p class="soft">${prose([setupSentence(benchmark), ...precisionOf(benchmark)].join(' '))}</p>`,
-    draw === undefined ? `<p>${escapeHtml(WITHOUT_CHARTS)}</p>` : '',
     `<div class="questions">${[adviceSection(benchmark), ...questionsOf(benchmark).map((each) => section(each, draw))].join('\n')}</div>`,
     reliability === ''
       ? ''
       : `<section class="trust"><h2>How far can these figures be trusted?</h2>${reliability}</section>`,
     folded('Method and machine', [methodCard(benchmark)]),
     folded('Limitations', [limitations(benchmark)], benchmark.failures.length > 0),
-    folded('All results', [`<p class="soft">${TABLE_KEY}</p>`, ...tables], draw === undefined),
+    folded('All results', [`<p class="soft">${TABLE_KEY}</p>`, ...tables]),
   ]
   return pageFrame(`samsa bench: ${finding}`, parts, STYLE)
 }
@@ -74,9 +72,9 @@ function adviceSection(benchmark: ClusterBenchmark): string {
 const WIDTHS = { full: 1_160, half: 570 } as const
 const PANEL_WIDTH_MAX = 400
 
-function section(question: Question, draw: DrawValues | undefined): string {
+function section(question: Question, draw: DrawValues): string {
   const { title, answer, size } = question
-  const chart = draw === undefined || question.panels.length === 0 ? '' : figure(question, draw)
+  const chart = question.panels.length === 0 ? '' : figure(question, draw)
   return `<section class="${size}"><h2>${prose(title)}</h2><p class="answer">${prose(answer)}</p>${chart}</section>`
 }
 

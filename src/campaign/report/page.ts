@@ -6,7 +6,6 @@
 import type { Charts } from '../../render/count-charts.ts'
 import { abridged, counted, grouped, instant } from '../../render/figures.ts'
 import { countTable, escapeHtml, prose } from '../../render/html.ts'
-import { WITHOUT_CHARTS } from '../../render/load-d3.ts'
 import { definitions, folded, pageFrame } from '../../render/page-frame.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
 import { applicationLines, warningLines } from '../../sim/report/application-counts.ts'
@@ -27,12 +26,12 @@ import { gapsOf } from './gaps.ts'
 import { differenceLines, sizeLine, summaryLine, verdictLines } from './tally.ts'
 
 /**
- * Returns the HTML, with one section per report. It has no charts if `charts` is undefined. `failurePage` is the name
- * of a file in the same folder that shows the first explained failure.
+ * Returns the HTML, with one section per report. `failurePage` is the name of a file in the same folder that shows
+ * the first explained failure.
  */
 export function chaosPage(
   reports: readonly { readonly title: string; readonly report: ChaosReport }[],
-  charts: Charts | undefined,
+  charts: Charts,
   failurePage?: string,
 ): string {
   const first = reports.find(({ report }) => report.shrunk !== undefined)?.report
@@ -54,7 +53,7 @@ function linkTo(failurePage: string, { application }: ChaosReport): string {
 interface Section {
   readonly title: string
   readonly report: ChaosReport
-  readonly charts: Charts | undefined
+  readonly charts: Charts
   /** The HTML of the link to the failure page. */
   readonly link: string
 }
@@ -174,17 +173,14 @@ function untestedSection(report: ChaosReport): string {
   return lists.length === 0 ? '' : `<h2>What was not tested</h2>\n${lists.join('\n')}`
 }
 
-function triedSection(report: ChaosReport, charts: Charts | undefined): string {
+function triedSection(report: ChaosReport, charts: Charts): string {
   const struck = [...report.struck].sort(([, a], [, b]) => b - a)
   const coverage = [...report.coverage].map(([name, count]) => [inWords(name, eventWords), grouped(count)] as const)
-  const bars = charts && struck.length > 0 ? charts.bars('Injected faults, by kind', struck) : ''
+  const bars = struck.length > 0 ? charts.bars('Injected faults, by kind', struck) : ''
   const sizes =
-    charts && report.eventsPerRun.length > 0
-      ? charts.histogram('Runs by their number of events', report.eventsPerRun)
-      : ''
+    report.eventsPerRun.length > 0 ? charts.histogram('Runs by their number of events', report.eventsPerRun) : ''
   return `<h2>What was tried</h2>
 <p>${prose(summaryLine(report))}</p>
-${charts === undefined ? `<p>${escapeHtml(WITHOUT_CHARTS)}</p>` : ''}
 <div class="charts">${figure('Injected faults', bars)}${figure('Runs, by their number of events', sizes)}</div>
 ${folded('What each fault does, and how often it was injected', [
   countTable(

@@ -13,7 +13,6 @@ import { benchPage } from '../../bench/report/page.ts'
 import { benchPicture } from '../../bench/report/picture.ts'
 import { makeDirectories } from '../../real/make-directories.ts'
 import { loadCharts } from '../../render/count-charts.ts'
-import { loadD3, WITHOUT_CHARTS } from '../../render/load-d3.ts'
 import { loadValueCharts } from '../../render/value-chart.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
@@ -84,17 +83,11 @@ export function writeJson(path: string, value: unknown): void {
   writeFileSync(path, `${JSON.stringify(value, null, 2)}\n`)
 }
 
-/** Writes the first chart of a benchmark as an SVG file. Returns false if charts cannot be drawn. */
+/** Writes the first chart of a benchmark as an SVG file. Returns false if it has no chart. */
 export async function writeBenchPicture(path: string, benchmark: ClusterBenchmark): Promise<boolean> {
-  const draw = await loadValueCharts()
-  const picture = draw && benchPicture(benchmark, draw)
+  const picture = benchPicture(benchmark, await loadValueCharts())
   if (picture !== undefined) writeFileSync(path, picture)
   return picture !== undefined
-}
-
-/** Returns a hint on how to add charts, or undefined if they are available. */
-export async function withoutCharts(): Promise<string | undefined> {
-  return (await loadD3()) === undefined ? WITHOUT_CHARTS : undefined
 }
 
 /** Writes a benchmark as a page and as JSON into `folder`, creating it if necessary. Returns the path of the page. */

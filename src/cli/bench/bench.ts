@@ -19,13 +19,7 @@ import { imageTableLines } from '../../bench/report/image/image-table.ts'
 import { startBenchProgress } from '../../bench/report/progress.ts'
 import { benchTableLines } from '../../bench/report/tables.ts'
 import { runWorkloadBenchmark } from '../../bench/workload/run-workload-benchmark.ts'
-import {
-  withoutCharts,
-  writeBenchPicture,
-  writeBenchReport,
-  writeImageReport,
-  writeJson,
-} from '../../campaign/report/write-report.ts'
+import { writeBenchPicture, writeBenchReport, writeImageReport, writeJson } from '../../campaign/report/write-report.ts'
 import { printable } from '../../render/printable.ts'
 import { messageOf, operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
@@ -79,16 +73,14 @@ async function benchImage(
 }
 
 /** Prints the results, and writes the JSON file if one was requested. */
-async function printResults(
+function printResults(
   { json }: Pick<BenchOptions, 'json'>,
   result: ClusterBenchmark | ImageBenchmark,
   page: string,
   lines: readonly string[],
-): Promise<ExitCode> {
+): ExitCode {
   if (json !== undefined) writeJson(json, result)
-  const missing = await withoutCharts()
-  const last = [`The report: ${page}`, ...(missing === undefined ? [] : [missing])]
-  process.stdout.write(`${[...lines, '', ...last].join('\n')}\n`)
+  process.stdout.write(`${[...lines, '', `The report: ${page}`].join('\n')}\n`)
   return reportFailures(result)
 }
 

@@ -5,13 +5,7 @@ import { basename, join, resolve } from 'node:path'
 import { annotationLines } from '../../campaign/report/annotations.ts'
 import { junitXml } from '../../campaign/report/junit.ts'
 import { brokenLines, differenceLines, sizeLine, tallyLines, verdictLines } from '../../campaign/report/tally.ts'
-import {
-  fileInTheWay,
-  type WrittenReport,
-  withoutCharts,
-  writeJson,
-  writeReport,
-} from '../../campaign/report/write-report.ts'
+import { fileInTheWay, type WrittenReport, writeJson, writeReport } from '../../campaign/report/write-report.ts'
 import { makeDirectories } from '../../real/make-directories.ts'
 import { counted } from '../../render/figures.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
@@ -65,7 +59,7 @@ export async function publish(report: ChaosReport, json: object, options: Output
   if (options.junit !== undefined) writeFileSync(options.junit, junitXml(report))
   const written = await writeReport(reportFolder(options, report), [{ title: titleOf(report), report }], [json])
   printReport(report)
-  await printPage(written)
+  printPage(written)
 }
 
 /** Prints annotations if the command runs in GitHub Actions. */
@@ -73,12 +67,10 @@ export function annotate(report: ChaosReport): void {
   if (process.env['GITHUB_ACTIONS'] === 'true') for (const line of annotationLines(report)) print(line)
 }
 
-/** Prints the paths of the report and the failure page, and how to add charts if they are missing. */
-export async function printPage({ page, failure }: WrittenReport): Promise<void> {
+/** Prints the paths of the report and the failure page. */
+export function printPage({ page, failure }: WrittenReport): void {
   if (failure !== undefined) print(`Watch it happen in a browser: ${failure}`)
   print(`Report: ${page}`)
-  const missing = await withoutCharts()
-  if (missing !== undefined) print(missing)
 }
 
 /** Prints the result and what was covered. */

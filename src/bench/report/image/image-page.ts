@@ -3,8 +3,7 @@
  * for the machine, the command, tables of all results, and limitations.
  */
 
-import { escapeHtml, prose } from '../../../render/html.ts'
-import { WITHOUT_CHARTS } from '../../../render/load-d3.ts'
+import { prose } from '../../../render/html.ts'
 import { definitions, folded, pageFrame } from '../../../render/page-frame.ts'
 import type { DrawValues } from '../../../render/value-chart.ts'
 import type { ImageBenchmark } from '../../image/image-benchmark.ts'
@@ -13,14 +12,14 @@ import { imageCharts } from './image-charts.ts'
 import { imageFindings } from './image-findings.ts'
 import { GROWTH_TITLES, growthRows, MEMORY_TITLES, memoryRows, STEP_TITLES, stepRows } from './image-table.ts'
 
-/** Returns the HTML. It has no charts if `draw` is undefined. */
-export function imagePage(benchmark: ImageBenchmark, draw: DrawValues | undefined): string {
+/** Returns the HTML. */
+export function imagePage(benchmark: ImageBenchmark, draw: DrawValues): string {
   const [headline = '', ...others] = imageFindings(benchmark)
   return pageFrame(`samsa bench: ${headline}`, [
     `<h1>${prose(headline)}</h1>`,
     ...others.map((line) => `<p>${prose(line)}</p>`),
     benchmark.wasInterrupted ? '<p class="warning">Interrupted: some runs are missing.</p>' : '',
-    draw === undefined ? `<p>${escapeHtml(WITHOUT_CHARTS)}</p>` : chartRow(imageCharts(benchmark), draw),
+    chartRow(imageCharts(benchmark), draw),
     folded('Method and machine', [definitions([...machineRows(benchmark), ...ownRows(benchmark)])]),
     folded('Limitations', [limits(benchmark)]),
     folded('All results', [

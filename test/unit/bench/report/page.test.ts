@@ -12,6 +12,7 @@ const latency = (offeredPerSecond: number, keptUp: boolean): LatencyResult => ({
   ...openLoopOf(offeredPerSecond, keptUp),
   percent: 50,
 })
+const blank = () => '<svg></svg>'
 const loads = [latency(1_000, true), latency(2_000, true), latency(3_000, false), latency(4_000, true)]
 const benchmark = (parts: Partial<ClusterBenchmark> = {}) => benchmarkOf({ latency: loads, ...parts })
 const conditions = {
@@ -98,19 +99,18 @@ test('the names of a broker and of a payload stay text', async () => {
 })
 
 test('rates of a thousand MB/s and more stand in the table with all their digits', () => {
-  const page = benchPage(benchmark({ throughput: [throughputOf('samsa', [1_600, 1_650])] }), undefined)
+  const page = benchPage(benchmark({ throughput: [throughputOf('samsa', [1_600, 1_650])] }), blank)
   expect(page).toMatch(/<td>1\s625<\/td>/)
 })
 
-test('figures are in sight where there are no charts', () => {
-  expect(benchPage(benchmark(), undefined)).toContain('<details open><summary>All results</summary>')
-  expect(benchPage(benchmark(), () => '<svg></svg>')).toContain('<details><summary>All results</summary>')
+test('the tables of all results are folded', () => {
+  expect(benchPage(benchmark(), blank)).toContain('<details><summary>All results</summary>')
 })
 
 test('a ratio whose interval spans 1 is reported as no difference', () => {
   const report = compared([90, 130, 95, 120])
   expect(benchFindings(report).join()).toContain('within the noise at 1')
-  expect(benchPage(report, undefined)).toContain('<td>1.07 (0.77–1.51)</td><td>no difference</td>')
+  expect(benchPage(report, blank)).toContain('<td>1.07 (0.77–1.51)</td><td>no difference</td>')
 })
 
 test('a point at which the load generator was the limit is named, and drawn hollow', () => {
@@ -153,7 +153,7 @@ test('a batch is compared with the minimal path by CPU time', () => {
 
 test('runs without a figure are named, and a benchmark with none says why', () => {
   const failures = ['samsa, 1 MiB: 10 records were acknowledged and 9 were read']
-  expect(benchPage(benchmark({ failures }), undefined)).toContain('10 records were acknowledged and 9 were read')
+  expect(benchPage(benchmark({ failures }), blank)).toContain('10 records were acknowledged and 9 were read')
   expect(benchFindings(benchmark({ failures, throughput: [] }))[0]).toContain('10 records were acknowledged')
 })
 
@@ -161,7 +161,7 @@ test('percentiles that the samples cannot carry are dashes on the page and absen
   const [result] = openMessagingResults(benchmark())
   expect(result).toMatchObject({ aggregatedEndToEndLatency50pct: 0.8, aggregatedPublishLatencyMax: 9, driver: 'samsa' })
   expect(result).not.toHaveProperty('aggregatedEndToEndLatency99pct')
-  expect(benchPage(benchmark(), undefined)).toContain('<td>–</td>')
+  expect(benchPage(benchmark(), blank)).toContain('<td>–</td>')
 })
 
 test('a very wide interval is cut at the edge of its chart, and does not flatten the values', async () => {
@@ -193,7 +193,7 @@ test('a cluster that was not warm is reported beside the cost of its replicas', 
 })
 
 test('a result of commit 265845d still gives a page', () => {
-  const page = benchPage(JSON.parse(readFileSync('test/released/benchmark/result.json', 'utf8')), () => '<svg></svg>')
+  const page = benchPage(JSON.parse(readFileSync('test/released/benchmark/result.json', 'utf8')), blank)
   expect(page).toMatch(/<h1>samsa writes [\d.]+ times as fast as Apache Kafka 4.2 on average/)
   expect(page).not.toMatch(/NaN|undefined/)
 })

@@ -11,7 +11,7 @@ import { brokenLines } from '../../../../src/campaign/report/tally.ts'
 import type { ChaosReport } from '../../../../src/sim/report/chaos-report.ts'
 import type { Violation } from '../../../../src/sim/run/verdict.ts'
 import { lostRecord } from '../fake-simulator.ts'
-import { brokenReport, chaosReport } from './made-up-report.ts'
+import { blankCharts, brokenReport, chaosReport } from './made-up-report.ts'
 
 /** Seeds 1, 2, … fail with these violations. */
 function failing(...changes: readonly Partial<Violation>[]): ChaosReport {
@@ -48,7 +48,7 @@ test('every output has one entry for each cause', () => {
   expect(commands(JSON.stringify(chaosJson(report)))).toEqual(expected)
   expect(commands(junitOf(report)('//failure').join())).toEqual(expected)
   expect(commands(annotationLines(report).join())).toEqual(expected)
-  expect(commands(chaosPage([{ title: 'a campaign', report }], undefined))).toEqual(expected)
+  expect(commands(chaosPage([{ title: 'a campaign', report }], blankCharts))).toEqual(expected)
 })
 
 test('JUnit has each invariant once, and its counts match its test cases', () => {

@@ -5,7 +5,7 @@ import { chaosJson } from '../../../../src/campaign/report/chaos-json.ts'
 import { gapsOf, namesIn } from '../../../../src/campaign/report/gaps.ts'
 import { chaosPage } from '../../../../src/campaign/report/page.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
-import { chaosReport } from './made-up-report.ts'
+import { blankCharts, chaosReport } from './made-up-report.ts'
 
 const stored: Plan = JSON.parse(
   readFileSync(new URL('../../../released/plans/kafka-3919.json', import.meta.url), 'utf8'),
@@ -46,7 +46,7 @@ test('a state is untested until a run reaches it', () => {
 test('the JSON and the page name everything that is untested', () => {
   const report = chaosReport()
   const { untested } = JSON.parse(JSON.stringify(chaosJson(report)))
-  const page = chaosPage([{ title: 'a campaign', report }], undefined)
+  const page = chaosPage([{ title: 'a campaign', report }], blankCharts)
   for (const [key, gap] of Object.entries(gapsOf(report))) {
     expect(gap.untested.length, key).toBeGreaterThan(0)
     expect(untested[key]).toEqual(namesIn(gap))

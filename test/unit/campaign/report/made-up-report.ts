@@ -62,3 +62,6 @@ export function brokenReport(): ChaosReport {
   }))
   return chaosReport({ mutant: 'marker-left-behind', shrunk, broken })
 }
+
+/** For tests of a page's text. */
+export const blankCharts = { bars: () => '<svg></svg>', histogram: () => '<svg></svg>' }

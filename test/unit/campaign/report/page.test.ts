@@ -3,9 +3,9 @@ import { chaosPage } from '../../../../src/campaign/report/page.ts'
 import { loadCharts } from '../../../../src/render/count-charts.ts'
 import { escapeHtml } from '../../../../src/render/html.ts'
 import { mutants } from '../../../../src/sim/mutants/table.ts'
-import { brokenReport, chaosReport, shrunkFailure } from './made-up-report.ts'
+import { blankCharts, brokenReport, chaosReport, shrunkFailure } from './made-up-report.ts'
 
-const page = (report = chaosReport()) => chaosPage([{ title: 'A campaign', report }], undefined)
+const page = (report = chaosReport()) => chaosPage([{ title: 'A campaign', report }], blankCharts)
 
 test('the page names command, seeds, hash, Node and machine, and escapes what it is given', () => {
   const html = page()
@@ -60,17 +60,16 @@ test('the page lists an invariant as checked only if a run exercised what it is 
   expect(unchecked).toContain('APIs never called')
 })
 
-test('without d3-node the page says that charts are left out, and still has the numbers', () => {
-  expect(page()).toContain('d3-node is not installed')
+test('the page lists the faults as text too', () => {
   expect(page()).toContain('power-loss')
 })
 
 test('charts have a bar for each kind and each class of runs', async () => {
   const charts = await loadCharts()
-  const bars = charts?.bars('Faults', [...chaosReport().struck]) ?? ''
+  const bars = charts.bars('Faults', [...chaosReport().struck])
   expect(bars.match(/class="bar /g)).toHaveLength(2)
   expect(bars).toContain('power-loss')
-  const histogram = charts?.histogram('Events', chaosReport().eventsPerRun) ?? ''
+  const histogram = charts.histogram('Events', chaosReport().eventsPerRun)
   expect(histogram).toContain('12 runs of 1024 to 1217 events')
   expect(histogram).toContain('8 runs of 1218 to 1448 events')
 })

@@ -22,6 +22,6 @@ test('the page of the sample benchmark is what its figures draw', async () => {
 })
 
 test('the picture of the sample benchmark is what its figures draw', async () => {
-  const picture = benchPicture(sample, (await loadValueCharts())!)
+  const picture = benchPicture(sample, await loadValueCharts())
   await expect(picture).toMatchFileSnapshot(fileURLToPath(new URL('docs/images/benchmark.svg', root)))
 })
