@@ -1,8 +1,8 @@
 /**
- * The public interface of the package: a cluster in this process for tests of applications; plans run in the simulation,
- * judged, made, read and shrunk; a broker on this machine, started and measured; stream processors.
+ * The main entry point of the package: a cluster in this process for tests of applications; generating, parsing, simulating
+ * and shrinking plans; starting and measuring a broker on this machine; stream processors.
  *
- * What is not named here is not for others to build on yet. Matchers are `samsa/vitest` and `samsa/jest`.
+ * The other entry points are `samsa/sim`, `samsa/fast-check`, `samsa/vitest` and `samsa/jest`. Nothing else is public.
  */
 
 export { type BenchmarkOptions, benchmark } from './bench/cluster/benchmark.ts'

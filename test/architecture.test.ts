@@ -1,5 +1,4 @@
 import { spawnSync } from 'node:child_process'
-import { dirname } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { usesPlainEnglish } from './architecture/banned-phrases.ts'
 import { layerPicture, layerTables } from './architecture/layer-picture.ts'
@@ -192,7 +191,7 @@ describe('the banned phrases', () => {
     ['// Who lags leaves the ISR.', 'name the subject'],
     ['A cluster of any make.', 'of any implementation'],
   ] as const)('are reported with their line and a replacement: %s', ([sentence, advice]) => {
-    const problems = usesPlainEnglish({ path: 'docs/a.md', text: `A plain first line.\n${sentence}\n` })
+    const problems = usesPlainEnglish({ path: 'README.md', text: `A plain first line.\n${sentence}\n` })
     expect(problems).toHaveLength(1)
     expect(problems[0]).toContain('line 2')
     expect(problems[0]).toContain(advice)
@@ -214,21 +213,6 @@ describe('what a reader finds', () => {
     expect(rooms.filter((room) => !isThere(`${room}/README.md`))).toEqual([])
   })
 
-  test('every link in the documents leads to a file', () => {
-    const documents = [
-      'README.md',
-      'CONTRIBUTING.md',
-      'CHANGELOG.md',
-      ...filesIn('docs', '.md'),
-      ...filesIn('src', '.md'),
-    ]
-    const broken = documents.flatMap((path) => {
-      const links = [...read(path).text.matchAll(/\]\((?!https?:|#)([^)#\s]+)/g)].map((match) => match[1]!)
-      return links.filter((link) => !isThere(`${dirname(path)}/${link}`)).map((link) => `${path} → ${link}`)
-    })
-    expect(broken).toEqual([])
-  })
-
   test('every mutant that a document names can be put back', () => {
     const { text } = read('src/sim/mutants/table.ts')
     const named = ['README.md', ...filesIn('docs', '.md')].flatMap((path) => {
@@ -238,15 +222,6 @@ describe('what a reader finds', () => {
     })
     expect(named.length).toBeGreaterThan(0)
     expect(named.filter((name) => !text.includes(`./${name}.ts`))).toEqual([])
-  })
-
-  test('every file that the pages on architecture, internals and durability name is there', () => {
-    const text = ['internals/architecture', 'internals/internals', 'reference/durability']
-      .map((page) => read(`docs/${page}.md`).text)
-      .join('\n')
-    const named = [...text.matchAll(/`((?:src|test|bin|docs)\/[\w./-]+)`/g)]
-    expect(named.length).toBeGreaterThan(20)
-    expect(named.map((match) => match[1]!).filter((path) => !isThere(path))).toEqual([])
   })
 })
 

@@ -33,8 +33,9 @@ import { addVerify } from './verify/command.ts'
 import type { DoctorOptions } from './verify/doctor.ts'
 
 const EXIT_CODES = `
-Exit codes: 0 success, 10 invariant violated, 11 no progress, 12 two runs differ, 64 usage error, 70 a bug in
-samsa, 130 interrupted, 1 any other failure.`
+Exit codes: 0 success, 10 invariant violated, 11 no progress, 12 two runs
+differ, 64 usage error, 70 a bug in samsa, 130 interrupted, 1 any other
+failure.`
 
 /** Builds the program. `done` receives the exit code of the command that ran. */
 export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => void): Command {
@@ -46,22 +47,28 @@ export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => 
     .showHelpAfterError('(add --help for usage)')
     .addHelpText('after', EXIT_CODES)
     .exitOverride()
+  // The groups are those of docs/README.md.
+  program.commandsGroup('Testing:')
+  addDemo(program, argv, done)
   addChaos(program, argv, done)
-  addMerge(program, argv, done)
   addReplay(program, done)
+  addMerge(program, argv, done)
   addMutants(program, argv, done)
-  addUp(program, done)
-  addKafkaCommands(program, done)
-  addRegistry(program, done)
-  addMirror(program, done)
-  addDoctor(program, done)
-  addVerify(program, argv, done)
-  addFormatCommands(program, done)
+  program.commandsGroup('Measuring:')
   addBench(program, argv, done)
+  addVerify(program, argv, done)
+  addDoctor(program, done)
+  program.commandsGroup('Teaching:')
   addLab(program, done)
   addGrade(program, done)
-  addDemo(program, argv, done)
-  return program
+  program.commandsGroup('Running:')
+  addUp(program, done)
+  addFormatCommands(program, done)
+  addRegistry(program, done)
+  addMirror(program, done)
+  program.commandsGroup('Clients:')
+  addKafkaCommands(program, done)
+  return program.commandsGroup('Help:').helpCommand(true)
 }
 
 function addUp(program: Command, done: (code: ExitCode) => void): void {

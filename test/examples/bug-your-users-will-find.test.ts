@@ -1,6 +1,6 @@
 /**
- * The first example of the README, as it stands there, in a project that has installed the package and kafkajs: it finds its duplicate in 20
- * runs of 20, and says so in the words that the README shows. With the remedy that the README names it passes.
+ * The test in `docs/testing/first-tests.md`, in a project that has installed the package and kafkajs. It finds its duplicate in
+ * every run, with the message that the page shows. With the page's remedy it passes.
  */
 
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -12,10 +12,9 @@ import { newFolder, pack, printed, root, unpack } from '../support/processes/pac
 const RUNS = 20
 const { folder, remove } = newFolder()
 const clients = join(root, 'test', 'compatibility', 'clients', 'node_modules')
-const pages = ['README.md', 'README.ko.md'].map((page) => readFileSync(join(root, page), 'utf8'))
+const guide = readFileSync(join(root, 'docs/testing/first-tests.md'), 'utf8')
 const blocksOf = (text: string) => [...text.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, block]) => block!)
-const [example, ...others] = pages.map((text) => blocksOf(text).find((block) => block.includes('assertUnderFaults')))
-const withoutComments = (program = '') => program.replace(/^\/\*\*.*\*\/$/gm, '')
+const example = blocksOf(guide).find((block) => block.includes('assertUnderFaults'))
 
 beforeAll(async () => {
   if (kafkaJs === undefined) return
@@ -47,18 +46,12 @@ async function run(name: string, program: string, times: number) {
   return testResults.flatMap(({ assertionResults }) => assertionResults)
 }
 
-test('both READMEs have the same example', () => {
-  expect(example).toBeDefined()
-  expect(others.map(withoutComments)).toEqual([withoutComments(example)])
-})
-
 test(`it finds its duplicate in ${RUNS} runs of ${RUNS}`, async ({ skip }) => {
   skip(kafkaJs === undefined, 'kafkajs is not installed')
   const results = await run('shop', example!, RUNS)
-  const shown = pages.map((text) => /```text\n([^`]*^steps: [^`]*)```/m.exec(text)![1]!.trim())
-  expect(shown[1]).toBe(shown[0])
+  const shown = /```text\n([^`]*^steps: [^`]*)```/m.exec(guide)![1]!.trim()
   expect(results.map(({ status }) => status)).toEqual(Array.from({ length: RUNS }, () => 'failed'))
-  for (const { failureMessages } of results) expect(failureMessages[0]).toContain(shown[0])
+  for (const { failureMessages } of results) expect(failureMessages[0]).toContain(shown)
 })
 
 test('an idempotent producer is the remedy', async ({ skip }) => {

@@ -1,6 +1,6 @@
 /**
  * The programs of `docs/` run as they stand there. Those that begin in the middle get the import that they leave out; those for
- * vitest and fast-check have tests of their own.
+ * vitest and fast-check, and the billing service, have tests of their own.
  */
 
 import { execFile } from 'node:child_process'
@@ -26,7 +26,9 @@ const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8
 )
 const programs = pages.flatMap((page) => {
   const blocks = [...readFileSync(join(root, 'docs', page), 'utf8').matchAll(/^```ts\n([\s\S]*?)^```$/gm)]
-  return blocks.map(([, program]) => program!).filter((program) => !/from '(vitest|fast-check)'/.test(program))
+  return blocks
+    .map(([, program]) => program!)
+    .filter((program) => !/from '(vitest|fast-check|\.\/billing\.ts)'/.test(program))
 })
 
 test('there are programs', () => expect(programs.length).toBeGreaterThanOrEqual(3))

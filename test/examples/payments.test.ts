@@ -20,8 +20,8 @@ test('the double charge is found, replayed from another folder, and kept as a te
   const found = await samsa.run('chaos', '--app', 'payments.sim.ts', '--jobs', '1')
   expect(found.code, outputOf(found)).toBe(10)
   const story = /^CHECK FAILED.*\n(?=Shrunk)/ms.exec(found.stdout)![0]
+  expect(read('docs/testing/first-tests.md')).toContain(files['payments.sim.ts'])
   for (const page of ['README.md', 'README.ko.md']) {
-    expect(read(page)).toContain(files['payments.sim.ts'])
     expect(read(page).replaceAll('examples/payments/', '')).toContain(story)
   }
   const [, plan] = /^Replay it: npx samsa replay (.*)$/m.exec(found.stdout)!

@@ -186,7 +186,7 @@ const fixture: Readonly<Record<string, string>> = JSON.parse(
 
 describe('batches of other people’s programs', () => {
   const names = Object.keys(fixture).filter((name) => name !== 'source')
-  it.each(names)('%s: every record is read, and again after it was compressed again', (name) => {
+  it.each(names)('%s: every record is read, and again after recompression', (name) => {
     const batch = Uint8Array.from(Buffer.from(fixture[name]!, 'hex'))
     const plain = decompressBatch(batch, 0, simCodecs) as Uint8Array
     const records = decodeRecords(plain, 0)

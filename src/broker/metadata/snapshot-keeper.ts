@@ -1,6 +1,7 @@
 /**
  * Schedules metadata snapshots, one at a time: after a number of bytes or an interval (KIP-630), and after a start that
- * replayed many records (docs/internals/decisions/0016). Retention runs after each snapshot and once a minute.
+ * replayed many records (docs/internals/decisions/0016-snapshot-after-a-long-start.md). Retention runs after each
+ * snapshot and once a minute.
  */
 
 import { assert } from '../../world/assert.ts'

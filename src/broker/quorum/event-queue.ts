@@ -2,7 +2,8 @@
  * The event queue of a quorum node. Events are handled one at a time, as on Kafka's single Raft thread.
  *
  * The queue starts held, and is held while an event is handled; `release` starts the next one. Its length is bounded by
- * the number of connections, because each has one request in flight. See docs/internals/decisions/0010.
+ * the number of connections, because each has one request in flight.
+ * See docs/internals/decisions/0010-one-event-at-a-time.md.
  */
 
 import { assert } from '../../world/assert.ts'

@@ -70,7 +70,7 @@ export function addBench(program: Command, argv: readonly string[], done: (code:
       'records per second at which linger times are compared (default: 5000), or the mean rate of --workload',
       integerIn(1, 1_000_000),
     )
-    .option('--quick', 'a smoke test of a few seconds; its figures are not reliable')
+    .option('--quick', 'a smoke test of up to half a minute; its figures are not reliable')
     .option('--json <file>', 'also write the result as JSON')
     .addOption(new Option('--csv <file>', 'also write the figures as CSV').conflicts(['image', 'workload']))
     .option('--svg <file>', 'write the first chart as SVG')

@@ -55,7 +55,7 @@ export function openBenchmark(lab: Lab): void {
   const src = `data:image/svg+xml,${elementOf('benchmark').textContent}`
   const note = t(
     'Virtual time has no processor cost, so this lesson cannot show throughput. docs/measuring/performance.md has the setup of this chart; “npx samsa bench” measures your own machine.',
-    '가상 시간에서는 CPU 시간이 들지 않으므로 처리량은 이 레슨에서 잴 수 없습니다. 측정 환경은 docs/performance.md에 있고, “npx samsa bench”로 직접 측정할 수 있습니다.',
+    '가상 시간에서는 CPU 시간이 들지 않으므로 처리량은 이 레슨에서 잴 수 없습니다. 측정 환경은 docs/measuring/performance.md에 있고, “npx samsa bench”로 직접 측정할 수 있습니다.',
   )
   openDialog(lab, title, element('img', { src, alt: title }), element('p', {}, note))
 }
