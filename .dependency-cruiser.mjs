@@ -5,8 +5,8 @@
 export const layers = [
   ['world'],
   ['compression', 'render'],
-  ['protocol'],
-  ['wire', 'real', 'faults'],
+  ['protocol', 'real'],
+  ['wire', 'faults'],
   ['client', 'broker'],
   ['services'],
   ['workloads', 'cluster'],

@@ -1,6 +1,6 @@
 /** The data of the micro-benchmarks. It never changes, so that runs can be compared. */
 
-import type { Crc32c } from '../protocol/crc32c.ts'
+import type { Crc32c } from '../compression/crc32c.ts'
 import { encodeBatch } from '../protocol/record-batch-encode.ts'
 
 /** A typical batch of records with values of 100 bytes and keys of 10. Their content is a fixed pattern. */

@@ -3,9 +3,9 @@
  * codec if the batch is compressed, and validating the batch in place.
  */
 
+import { crc32c } from '../compression/crc32c.ts'
 import { apis } from '../protocol/apis.ts'
 import { decodeMessage, encodeMessage } from '../protocol/codec.ts'
-import { crc32c } from '../protocol/crc32c.ts'
 import { BATCH_HEADER_BYTES } from '../protocol/record-batch.ts'
 import { validateBatch } from '../protocol/record-batch-validation.ts'
 import { nativeCodecs } from '../real/codecs.ts'

@@ -2,8 +2,6 @@
 
 import { ExitCode } from './exit-codes.ts'
 
-export { messageOf } from '../world/message-of.ts'
-
 export class CommandError extends Error {
   override readonly name = 'CommandError'
   readonly exitCode: ExitCode
@@ -22,9 +20,4 @@ export function wrongUsage(message: string): CommandError {
 /** The command is valid, but the disk, the network or a broker failed. */
 export function operatingFailure(message: string, cause?: unknown): CommandError {
   return new CommandError(ExitCode.failed, message, { cause })
-}
-
-/** The `code` of whatever was thrown, such as ENOENT. Empty if it has none. */
-export function systemCodeOf(thrown: unknown): string {
-  return thrown instanceof Error && 'code' in thrown ? String(thrown.code) : ''
 }

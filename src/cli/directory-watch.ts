@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { META_PROPERTIES } from '../broker/log/directory/file-names.ts'
-import { systemCodeOf } from './command-error.ts'
+import { systemCodeOf } from '../real/system-errors.ts'
 
 const CHECK_INTERVAL_MS = 1000
 

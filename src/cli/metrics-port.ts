@@ -2,8 +2,10 @@
 
 import type { MonitoredNode } from '../broker/broker.ts'
 import { endpointOf } from '../cluster/endpoint.ts'
+import { systemCodeOf } from '../real/system-errors.ts'
 import type { MetricsServer } from '../services/metrics/server.ts'
-import { messageOf, operatingFailure, systemCodeOf, wrongUsage } from './command-error.ts'
+import { messageOf } from '../world/message-of.ts'
+import { operatingFailure, wrongUsage } from './command-error.ts'
 import { say, sayLogLine } from './log-lines.ts'
 
 export interface MetricsOptions {

@@ -2,9 +2,9 @@
 
 import { DirectoryError } from '../broker/log/directory/meta-properties.ts'
 import { ClusterError } from '../cluster/cluster-error.ts'
+import { systemCodeOf } from '../real/system-errors.ts'
 import { DiskError } from '../world/disk.ts'
 import { NetworkError } from '../world/network.ts'
-import { systemCodeOf } from './command-error.ts'
 
 const FEWER_JOBS = 'free some memory, or use fewer --jobs'
 const MORE_FILES = 'raise the limit of open files: ulimit -n 65536'

@@ -4,8 +4,9 @@ import { closeSync, existsSync, openSync, rmSync } from 'node:fs'
 import { InvalidArgumentError } from 'commander'
 import { hostOrEndpoint } from '../cluster/endpoint.ts'
 import { COMPRESSIONS, type Compression } from '../protocol/record-batch.ts'
+import { messageOf } from '../world/message-of.ts'
 import type { Address } from '../world/network.ts'
-import { messageOf, wrongUsage } from './command-error.ts'
+import { wrongUsage } from './command-error.ts'
 import type { StartingTopics } from './starting-topics.ts'
 
 /** A parser of decimal integers in `[min, max]`. */

@@ -3,8 +3,11 @@
  * UTF-16. Line ends are not changed.
  */
 
-import { closeSync, openSync, readSync, statSync } from 'node:fs'
-import { messageOf, systemCodeOf, wrongUsage } from './command-error.ts'
+import { statSync } from 'node:fs'
+import { encodingOf, readAtMost } from '../real/file-start.ts'
+import { systemCodeOf } from '../real/system-errors.ts'
+import { messageOf } from '../world/message-of.ts'
+import { wrongUsage } from './command-error.ts'
 
 /** Room for a plan at all its limits, indented and in UTF-16. */
 const TEXT_FILE_BYTES_MAX = 8 * 2 ** 20
@@ -43,23 +46,6 @@ export function readFileStart(path: string, bytesMax: number, advice: string): U
   }
 }
 
-/** Reads until the end or the limit. It does not rely on the file's size, because pipes and devices have none. */
-export function readAtMost(path: string | Buffer, bytesMax: number): Uint8Array {
-  const file = openSync(path, 'r')
-  try {
-    const buffer = Buffer.allocUnsafe(bytesMax)
-    let length = 0
-    while (length < bytesMax) {
-      const count = readSync(file, buffer, length, bytesMax - length, null)
-      if (count === 0) break
-      length += count
-    }
-    return buffer.subarray(0, length)
-  } finally {
-    closeSync(file)
-  }
-}
-
 export function isFolder(path: string): boolean {
   try {
     return statSync(path).isDirectory()
@@ -77,14 +63,6 @@ const reasons: Readonly<Record<string, string>> = {
 
 function reasonOf(error: unknown): string {
   return reasons[systemCodeOf(error)] ?? messageOf(error)
-}
-
-/** Detects the encoding from the byte-order mark, or from the zero byte that UTF-16 adds to a leading ASCII character. */
-export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  if (first === 0xff && second === 0xfe) return 'utf-16le'
-  if (first === 0xfe && second === 0xff) return 'utf-16be'
-  if (second === 0 && first !== 0) return 'utf-16le'
-  return first === 0 && second !== undefined && second !== 0 ? 'utf-16be' : 'utf-8'
 }
 
 /** The first line, counted from 1, that is not valid UTF-8. */

@@ -7,7 +7,7 @@
  * before it.
  */
 
-import type { Crc32c } from '../protocol/crc32c.ts'
+import type { Crc32c } from '../compression/crc32c.ts'
 import { errorCode, errorName } from '../protocol/errors.ts'
 import {
   batchBytes,

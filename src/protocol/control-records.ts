@@ -8,9 +8,9 @@
  * Unknown types are skipped, as in Kafka's clients.
  */
 
+import type { Crc32c } from '../compression/crc32c.ts'
 import { assert } from '../world/assert.ts'
 import { decodeMessage, encodeMessage } from './codec.ts'
-import type { Crc32c } from './crc32c.ts'
 import { Reader } from './reader.ts'
 import { encodeBatch } from './record-batch-encode.ts'
 import { RecordCursor } from './records.ts'

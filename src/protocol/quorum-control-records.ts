@@ -10,10 +10,10 @@
  * Each value starts with its version. A batch may have several, as at the start of a leader's epoch.
  */
 
+import type { Crc32c } from '../compression/crc32c.ts'
 import { assert } from '../world/assert.ts'
 import { decodeMessage, encodeMessage } from './codec.ts'
 import { controlKey, decodeControlType } from './control-records.ts'
-import type { Crc32c } from './crc32c.ts'
 import { Reader } from './reader.ts'
 import { encodeBatch } from './record-batch-encode.ts'
 import {

@@ -6,8 +6,8 @@
  * `record-batch.ts` and `records.ts`.
  */
 
+import type { Crc32c } from '../compression/crc32c.ts'
 import { assert } from '../world/assert.ts'
-import type { Crc32c } from './crc32c.ts'
 import {
   BATCH_ATTRIBUTE,
   BATCH_FIELD,

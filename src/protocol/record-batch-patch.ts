@@ -6,8 +6,8 @@
  * recomputed only if a timestamp changes. Source: KIP-98; KIP-32 for the timestamp types.
  */
 
+import type { Crc32c } from '../compression/crc32c.ts'
 import { assert } from '../world/assert.ts'
-import type { Crc32c } from './crc32c.ts'
 import { BATCH_ATTRIBUTE, BATCH_FIELD, batchAttributes, batchBytes, batchMaxTimestamp } from './record-batch.ts'
 import { RecordCursor } from './records.ts'
 

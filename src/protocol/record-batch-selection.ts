@@ -6,8 +6,8 @@
  * rewritten. Sources: KIP-98; KIP-534; Kafka's `MemoryRecords.filterTo`.
  */
 
+import type { Crc32c } from '../compression/crc32c.ts'
 import type { Codecs } from '../world/codecs.ts'
-import type { Crc32c } from './crc32c.ts'
 import {
   BATCH_ATTRIBUTE,
   BATCH_FIELD,

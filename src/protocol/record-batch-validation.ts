@@ -10,8 +10,8 @@
  * Kafka 4.2's `LogValidator`.
  */
 
+import type { Crc32c } from '../compression/crc32c.ts'
 import { CompressionError } from '../world/codecs.ts'
-import type { Crc32c } from './crc32c.ts'
 import { scanOrdinaryRecords } from './ordinary-records.ts'
 import {
   BATCH_FIELD,

@@ -6,7 +6,7 @@
  */
 
 import { createRequire } from 'node:module'
-import { type Crc32c, crc32c as portable } from '../protocol/crc32c.ts'
+import { type Crc32c, crc32c as portable } from '../compression/crc32c.ts'
 
 export const crc32c: Crc32c = loadAddon() ?? portableWithWarning()
 

@@ -22,7 +22,7 @@ import { DiskError, type DiskLock } from '../world/disk.ts'
 import { isHeldByPosixLock } from './java-lock.ts'
 import type { Life } from './life.ts'
 import { nativeSetTimeout } from './native-timers.ts'
-import { asError, diskError } from './system-errors.ts'
+import { asError, diskError, systemCodeOf } from './system-errors.ts'
 
 type Done = (error: DiskError | undefined, lock: DiskLock | undefined) => void
 
@@ -49,7 +49,7 @@ function tryLock(life: Life, { directory, name, retries }: Attempt, done: Done):
     lockFile = openLockFile(directory)
   } catch (error) {
     const cause = asError(error)
-    if (codeOf(cause) === 'EBUSY' && retries > 0) {
+    if (systemCodeOf(cause) === 'EBUSY' && retries > 0) {
       nativeSetTimeout(() => tryLock(life, { directory, name, retries: retries - 1 }, done), BUSY_RETRY_MS)
     } else life.later(() => fail(isHeld(cause) ? locked(name) : diskError(cause, name)))
     return
@@ -72,7 +72,7 @@ function tryLock(life: Life, { directory, name, retries }: Attempt, done: Done):
     listener = server
     if (server !== undefined && !isHeldByPosixLock(lockFile.stats)) return done(undefined, { release })
     release()
-    fail(server !== undefined || codeOf(error) === 'EADDRINUSE' ? locked(name) : diskError(error, name))
+    fail(server !== undefined || systemCodeOf(error) === 'EADDRINUSE' ? locked(name) : diskError(error, name))
   })
 }
 
@@ -108,7 +108,7 @@ const EXLOCK_FLAGS: Partial<Record<NodeJS.Platform, number>> = {
 }
 
 function isHeld(error: Error): boolean {
-  return codeOf(error) === 'EAGAIN' || codeOf(error) === 'EBUSY'
+  return systemCodeOf(error) === 'EAGAIN' || systemCodeOf(error) === 'EBUSY'
 }
 
 /** Opens and locks a file. Returns undefined if the file system refuses or ignores locks. @throws if it is locked. */
@@ -147,7 +147,7 @@ function listenExclusively(
   const server = createServer((visitor) => visitor.destroy())
   server.once('error', (error) => {
     if (life.isOver) return
-    if (codeOf(error) === 'EADDRINUSE' && isSocketFile) removeStaleSocket(life, address, error, done)
+    if (systemCodeOf(error) === 'EADDRINUSE' && isSocketFile) removeStaleSocket(life, address, error, done)
     else done(error, undefined)
   })
   server.listen({ path: address, exclusive: true }, () => {
@@ -175,7 +175,7 @@ function removeStaleSocket(
   })
   probe.once('error', (error) => {
     if (life.isOver) return
-    if (codeOf(error) !== 'ECONNREFUSED' && codeOf(error) !== 'ENOENT') done(inUse, undefined)
+    if (systemCodeOf(error) !== 'ECONNREFUSED' && systemCodeOf(error) !== 'ENOENT') done(inUse, undefined)
     else {
       rmSync(address, { force: true })
       listenExclusively(life, address, done)
@@ -186,8 +186,4 @@ function removeStaleSocket(
 function locked(name: string): DiskError {
   const where = name === '' ? 'it' : name
   return new DiskError('LOCKED', name, `${where} is in use by another process`)
-}
-
-function codeOf(error: Error): string {
-  return 'code' in error && typeof error.code === 'string' ? error.code : ''
 }

@@ -45,12 +45,12 @@ const networkCodes: Readonly<Record<string, NetworkErrorCode>> = {
 export function diskError(cause: Error, path: string): DiskError {
   if (cause instanceof DiskError) return cause
   const message = path === '' ? cause.message : `${path}: ${cause.message}`
-  return new DiskError(diskCodes[codeOf(cause)] ?? 'IO', path, message, { cause })
+  return new DiskError(diskCodes[systemCodeOf(cause)] ?? 'IO', path, message, { cause })
 }
 
 /** Converts a socket error to a `NetworkError`. */
 export function networkError(cause: Error): NetworkError {
-  return new NetworkError(networkCodes[codeOf(cause)] ?? 'OTHER', cause.message, { cause })
+  return new NetworkError(networkCodes[systemCodeOf(cause)] ?? 'OTHER', cause.message, { cause })
 }
 
 /** Runs a system call on `path`, and rethrows its error as a `DiskError`. */
@@ -62,8 +62,9 @@ export function orDiskError<T>(path: string, call: () => T): T {
   }
 }
 
-function codeOf(error: Error): string {
-  return 'code' in error && typeof error.code === 'string' ? error.code : ''
+/** The `code` of whatever was thrown, such as ENOENT, or ''. Under jest, Node's errors are not instances of `Error`. */
+export function systemCodeOf(thrown: unknown): string {
+  return typeof thrown === 'object' && thrown !== null && 'code' in thrown ? String(thrown.code) : ''
 }
 
 /** Wraps a thrown value in an `Error`, unless it is one. */

@@ -1,7 +1,5 @@
 /** Number formatting for reports. */
 
-import type { PlanSize } from '../sim/shrink/plan-size.ts'
-
 /** An integer in groups of three digits: `1 234 567`. */
 export function grouped(value: number): string {
   return String(Math.round(value)).replace(/\B(?=(\d{3})+$)/g, ' ')
@@ -31,17 +29,4 @@ export function abridged(items: readonly (string | number)[], shownMax: number):
 /** Virtual time as `12.345678 s`, to the microsecond. */
 export function instant(us: number): string {
   return `${Math.floor(us / 1_000_000)}.${String(us % 1_000_000).padStart(6, '0')} s`
-}
-
-/** How far a plan shrank: `34 faults → 1, 50 operations → 2`. */
-export function shrunkBy(before: PlanSize, after: PlanSize): string {
-  const parts: string[] = []
-  const add = (noun: string, from: number, to: number) => {
-    if (from > 0) parts.push(`${counted(from, noun)} → ${grouped(to)}`)
-  }
-  add('fault', before.faults, after.faults)
-  add('operation', before.operations, after.operations)
-  add('step', before.steps, after.steps)
-  add('setting', before.settings, after.settings)
-  return parts.join(', ')
 }

@@ -1,25 +1,25 @@
 /** Checks that the cluster can be used from here, before anything is created in it. The checks are those of `samsa doctor`. */
 
-import { operatingFailure } from '../cli/command-error.ts'
-import { sayFailure } from '../cli/log-lines.ts'
 import { endpointOf } from '../cluster/endpoint.ts'
 import type { MetadataResponse } from '../protocol/messages/03-metadata.ts'
 import { printable } from '../render/printable.ts'
-import type { ClientSecurity } from '../wire/client-security.ts'
-import type { Address } from '../world/network.ts'
 import { checkAdvertised } from './doctor/advertised.ts'
 import { systemLookUp } from './doctor/conversation.ts'
 import { Deadline } from './doctor/deadline.ts'
 import { identifyListener } from './doctor/listener.ts'
+import type { VerifyOptions } from './options.ts'
+import { VerifyError } from './verify-error.ts'
 
 const CHECK_MS = 10_000
 const NEEDS_CONFIG = 'pass the settings of a client with --command-config client.properties'
 
-/** The cluster behind the first address that works. @throws {CommandError} if none does. */
+export type FoundCluster = Pick<MetadataResponse, 'clusterId' | 'brokers'>
+
+/** The cluster behind the first address that works. @throws {VerifyError} if none does. */
 export async function findCluster(
-  bootstrap: readonly Address[],
-  security?: ClientSecurity,
-): Promise<Pick<MetadataResponse, 'clusterId' | 'brokers'>> {
+  { bootstrap, security }: Pick<VerifyOptions, 'bootstrap' | 'security'>,
+  warn: (message: string) => void,
+): Promise<FoundCluster> {
   const problems: string[] = []
   for (const address of bootstrap) {
     const around = { lookUp: systemLookUp, deadline: new Deadline(CHECK_MS), security }
@@ -42,8 +42,8 @@ export async function findCluster(
       cannotUse(wrong[0] ?? 'it lists no brokers; wait until the cluster has started')
       continue
     }
-    for (const warning of [...problems, ...wrong]) sayFailure(`warning: ${printable(warning)}`)
+    for (const warning of [...problems, ...wrong]) warn(`warning: ${printable(warning)}`)
     return { clusterId, brokers: brokers.toSorted((left, right) => left.nodeId - right.nodeId) }
   }
-  throw operatingFailure(problems.join('\n'))
+  throw new VerifyError('UNUSABLE_CLUSTER', problems.join('\n'))
 }

@@ -5,8 +5,6 @@
 
 import { randomBytes } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
-import { operatingFailure, wrongUsage } from '../cli/command-error.ts'
-import { PARTITIONS_MAX, type VerifyOptions } from '../cli/verify/options.ts'
 import type { Client } from '../client/client.ts'
 import type { PartitionMetadata } from '../client/metadata.ts'
 import type { Failure } from '../client/outcomes.ts'
@@ -14,7 +12,9 @@ import { endpointOf } from '../cluster/endpoint.ts'
 import { asTyped } from '../real/shell.ts'
 import { counted } from '../render/figures.ts'
 import { printable } from '../render/printable.ts'
+import { PARTITIONS_MAX, type VerifyOptions } from './options.ts'
 import type { Leftover, VerifySettings } from './report/report.ts'
+import { VerifyError } from './verify-error.ts'
 
 /** The topic as the cluster describes it. */
 export interface CreatedTopic
@@ -68,13 +68,14 @@ export class OwnResources {
     return [...this.#existing].map((each) => this.#removalCommand(each))
   }
 
-  /** Creates the topic and waits until a broker describes it. @throws {CommandError} */
+  /** Creates the topic and waits until a broker describes it. @throws {VerifyError} */
   async createTopic(brokerCount: number, name = this.name): Promise<CreatedTopic> {
     const { minInsyncReplicas, set } = this.#options
     const { partitions = Math.min(2 * brokerCount, PARTITIONS_MAX), replicas = Math.min(3, brokerCount) } =
       this.#options
     if (minInsyncReplicas !== undefined && minInsyncReplicas > replicas) {
-      throw wrongUsage(
+      throw new VerifyError(
+        'INVALID_OPTIONS',
         `--min-insync-replicas ${minInsyncReplicas} is more than the topic's ${counted(replicas, 'replica')}`,
       )
     }
@@ -120,7 +121,10 @@ export class OwnResources {
       if (partitions.length === count && partitions.every(({ leader }) => leader >= 0)) return partitions
       if (!isOverdue()) continue
       const reason = outcome.kind === 'ok' ? 'not every partition has a leader' : printable(outcome.message)
-      throw operatingFailure(`the new topic did not become ready: ${reason}; "samsa doctor" checks the cluster`)
+      throw new VerifyError(
+        'UNUSABLE_CLUSTER',
+        `the new topic did not become ready: ${reason}; "samsa doctor" checks the cluster`,
+      )
     }
   }
 
@@ -158,5 +162,5 @@ export class OwnResources {
 
 function notCreated({ error, message }: Failure): Error {
   const advice = ADVICE[error] ?? '"samsa doctor" checks the cluster'
-  return operatingFailure(`cannot create its topic: ${printable(message)}; ${advice}`)
+  return new VerifyError('UNUSABLE_CLUSTER', `cannot create its topic: ${printable(message)}; ${advice}`)
 }

@@ -78,6 +78,7 @@ describe('an address that cannot be used is explained', () => {
     ['TLS', () => broker({ tls: selfSigned() }), /expects TLS; .*--command-config/],
     ['SASL', () => broker({ sasl: ['PLAIN'] }), /log in with SASL \(PLAIN\); .*--command-config/],
   ])('%s', async (_name, listen, message) => {
-    await expect(findCluster([{ host: '127.0.0.1', port: await listen() }])).rejects.toThrow(message)
+    const bootstrap = [{ host: '127.0.0.1', port: await listen() }]
+    await expect(findCluster({ bootstrap }, () => undefined)).rejects.toThrow(message)
   })
 })

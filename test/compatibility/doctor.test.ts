@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest'
-import { checkCluster } from '../../src/cli/verify/doctor.ts'
+import { checkCluster } from '../../src/verify/doctor/check-cluster.ts'
 import { Deadline } from '../../src/verify/doctor/deadline.ts'
 import { lineOf } from '../../src/verify/doctor/finding.ts'
 import { selfSigned } from '../support/certificate.ts'

@@ -1,8 +1,8 @@
 /** The limits of docs/reference/limits.md, leant on by strange peers, in both worlds. */
 
 import { afterEach, describe, expect, it } from 'vitest'
+import { crc32c } from '../../src/compression/crc32c.ts'
 import { apis } from '../../src/protocol/apis.ts'
-import { crc32c } from '../../src/protocol/crc32c.ts'
 import { encodeBatch } from '../../src/protocol/record-batch-encode.ts'
 import { type RawPeer, type ServedBroker, worlds } from './served-broker.ts'
 

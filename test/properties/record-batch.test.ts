@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { crc32c } from '../../src/protocol/crc32c.ts'
+import { crc32c } from '../../src/compression/crc32c.ts'
 import { ProtocolError } from '../../src/protocol/protocol-error.ts'
 import { BATCH_HEADER_BYTES, readBatchHeader } from '../../src/protocol/record-batch.ts'
 import { encodeBatch, type RecordInput } from '../../src/protocol/record-batch-encode.ts'

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { crc32c } from '../../src/protocol/crc32c.ts'
+import { crc32c } from '../../src/compression/crc32c.ts'
 import { BATCH_HEADER_BYTES } from '../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../src/protocol/record-batch-encode.ts'
 import { RecordCursor } from '../../src/protocol/records.ts'

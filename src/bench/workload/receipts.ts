@@ -1,6 +1,6 @@
 /** Counts records by key and sums their checksums, so that what a reader received can be compared with what was sent. */
 
-import type { Crc32c } from '../../protocol/crc32c.ts'
+import type { Crc32c } from '../../compression/crc32c.ts'
 
 export class Receipts {
   readonly #crc32c: Crc32c

@@ -6,7 +6,8 @@ import { PAYLOAD_RECORD_BYTES_MAX, type Payload, payloadOf } from '../../bench/c
 import { POOL_BYTES } from '../../bench/load/batch-pool.ts'
 import { abridged, grouped } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
-import { messageOf, wrongUsage } from '../command-error.ts'
+import { messageOf } from '../../world/message-of.ts'
+import { wrongUsage } from '../command-error.ts'
 import { readFileStart } from '../text-file.ts'
 import { containerFormatOf } from './container-formats.ts'
 

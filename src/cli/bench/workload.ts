@@ -2,9 +2,9 @@
 
 import type { Percentile } from '../../bench/figures/histogram.ts'
 import type { WorkloadBenchmark, WorkloadBenchmarkOptions } from '../../bench/workload/run-workload-benchmark.ts'
+import { columnsText } from '../../render/columns.ts'
 import { trafficProfiles } from '../../workloads/traffic/profiles.ts'
 import { wrongUsage } from '../command-error.ts'
-import { printColumns } from '../kafka/columns.ts'
 import { namesIn } from '../plan-options.ts'
 import type { BenchOptions } from './options.ts'
 
@@ -23,7 +23,7 @@ export function workloadChoice(options: BenchOptions): Pick<WorkloadBenchmarkOpt
 /** Prints one line per run. */
 export function printWorkloadRuns({ runs }: WorkloadBenchmark): void {
   if (runs.length === 0) return
-  printColumns(
+  const table = columnsText(
     ['workload', 'broker', 'records/s', 'kB/s', 'ack p50', 'p99', 'end-to-end p50', 'p99', 'delay p99', 'broker CPU %'],
     runs.map(({ workload, target, records, bytes, tookMs, acknowledged, endToEnd, delay, brokerCpuPercent }) => [
       ...[workload, target, Math.round((records * 1000) / tookMs), Math.round(bytes / tookMs)],
@@ -32,7 +32,7 @@ export function printWorkloadRuns({ runs }: WorkloadBenchmark): void {
     ]),
   )
   process.stdout.write(
-    '\nLatencies are in ms from the time a record was due, and include the delay of the load generator.\n' +
+    `${table}\nLatencies are in ms from the time a record was due, and include the delay of the load generator.\n` +
       'In these runs every reader received every record intact, in order for each key.\n',
   )
 }

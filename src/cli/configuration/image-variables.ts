@@ -8,7 +8,7 @@
 import type { ReportProblem } from '../../broker/config/setting.ts'
 import type { TopicOptions } from '../../cluster/create-topics.ts'
 import { parseLoginModule } from '../../wire/sasl/jaas.ts'
-import { messageOf } from '../command-error.ts'
+import { messageOf } from '../../world/message-of.ts'
 import { startingTopic } from '../option-values.ts'
 import type { StartingTopics } from '../starting-topics.ts'
 import { readImageSecrets, SECRET_VARIABLES } from './image-secrets.ts'

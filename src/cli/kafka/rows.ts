@@ -1,6 +1,6 @@
 /** The output of `samsa topics`, `groups` and `transactions`: a table, or one JSON object per row. */
 
-import { printColumns } from './columns.ts'
+import { columnsText } from '../../render/columns.ts'
 
 export type Format = 'text' | 'json'
 
@@ -23,7 +23,7 @@ export function printRows<Key extends string>(
     return
   }
   const cells = rows.map((row) => keys.map((key) => shown(row[key])))
-  printColumns(Object.values(headings), cells)
+  process.stdout.write(columnsText(Object.values(headings), cells))
 }
 
 function shown(cell: Cell): string | number {

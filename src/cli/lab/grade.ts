@@ -8,11 +8,9 @@ import type { Language } from '../../lab/bilingual.ts'
 import type { Lesson } from '../../lab/lessons/lesson.ts'
 import { lessons } from '../../lab/lessons/table.ts'
 import { csvOf, gradescopeOf } from '../../lab/node/grade/grade-files.ts'
-import { type Graded, nameOf, printGrades, type Report } from '../../lab/node/grade/grade-report.ts'
-import { gradeAll } from '../../lab/node/grade/graders.ts'
-import { problems } from '../../lab/node/grade/problems.ts'
-import { submissionsIn } from '../../lab/node/grade/submissions.ts'
-import { submittedFiles } from '../../lab/node/grade/submitted-files.ts'
+import { gradePaths } from '../../lab/node/grade/grade-paths.ts'
+import { gradesText, nameOf } from '../../lab/node/grade/grade-report.ts'
+import { InvalidPaths, problems } from '../../lab/node/grade/problems.ts'
 import { printable } from '../../render/printable.ts'
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
@@ -32,12 +30,12 @@ export async function grade(paths: readonly string[], options: GradeOptions): Pr
   const { csv, gradescope, lang } = options
   const counted = countedLessons(options.lessons, lang)
   for (const file of [csv, gradescope]) if (file !== undefined) checkWritable(file)
-  const { submissions, ungraded } = submissionsIn(submittedFiles(paths, lang))
-  const grades = await gradeAll(submissions.map(({ lines }) => ({ lines, lessons: counted.map(({ id }) => id) })))
-  const graded: readonly Graded[] = submissions.map((submission, index) => ({ ...submission, grades: grades[index]! }))
-  const report: Report = { graded, ungraded, counted, language: lang }
+  const report = await gradePaths(paths, counted, lang).catch((error: unknown) => {
+    throw error instanceof InvalidPaths ? wrongUsage(error.message) : error
+  })
+  const { graded, ungraded } = report
   const isMixed = gradescope !== undefined && graded.length > 1
-  printGrades(report)
+  process.stdout.write(gradesText(report))
   const warnings = [
     ...ungraded.map(({ path, problem }) => `${path}: ${problem[lang]}`),
     ...graded.flatMap((each) => (each.doubt === undefined ? [] : `${nameOf(each, lang)}: ${each.doubt[lang]}`)),

@@ -1,16 +1,18 @@
 /** `samsa lab`: opens the page that shows Kafka at work. The page is a single file that needs no server. */
 
 import { spawn } from 'node:child_process'
-import { lstatSync, mkdirSync, mkdtempSync } from 'node:fs'
+import { mkdtempSync } from 'node:fs'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { readLabPage } from '../../campaign/report/lab-file.ts'
 import { runPage } from '../../campaign/report/run-page.ts'
+import { lastingFolder, withScene } from '../../lab/node/page-file.ts'
 import { asTyped } from '../../real/shell.ts'
+import { messageOf } from '../../world/message-of.ts'
 import type { Address } from '../../world/network.ts'
-import { messageOf, operatingFailure, wrongUsage } from '../command-error.ts'
+import { operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { planInFile } from '../plan-file.ts'
 
@@ -46,20 +48,6 @@ export async function lab(shown: string | undefined, { out, serve }: LabOptions)
   return ExitCode.ok
 }
 
-/**
- * A temporary folder with the same path each time, because some browsers store a student's work per file. Undefined if
- * another user could change its contents.
- */
-function lastingFolder(): string | undefined {
-  // Windows has no user ids, and a temporary directory for each user.
-  const user = process.getuid?.()
-  const folder = join(tmpdir(), `samsa-lab-of-${user ?? 'user'}`)
-  if (lstatSync(folder, { throwIfNoEntry: false }) === undefined) mkdirSync(folder, { recursive: true, mode: 0o700 })
-  const stats = lstatSync(folder)
-  const isPrivate = user === undefined || (stats.uid === user && (stats.mode & 0o022) === 0)
-  return stats.isDirectory() && isPrivate ? folder : undefined
-}
-
 /** Validates a scene and returns its canonical form, in which all free text is percent-encoded. */
 async function checkedScene(text: string): Promise<string> {
   const { addressOfText, textOfAddress } = await import('../../lab/sharing/address.ts')
@@ -68,14 +56,6 @@ async function checkedScene(text: string): Promise<string> {
   if (address === undefined) throw wrongUsage(`this scene names no lesson of this version; ${advice}`)
   if (address.ignored > 0) throw wrongUsage(`this scene has invalid script lines (${address.ignored}); ${advice}`)
   return textOfAddress(address)
-}
-
-/**
- * Embeds the scene in the page, because systems drop the `#` part when they open a file, and a short link gives a small
- * QR code.
- */
-function withScene(html: string, scene: string): string {
-  return html.replace('name="scene" content=""', () => `name="scene" content="${scene.replaceAll('&', '&amp;')}"`)
 }
 
 /** Returns the absolute path. */

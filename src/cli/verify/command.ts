@@ -1,10 +1,10 @@
 /** Declares the command `verify` and its options. */
 
 import { type Command, InvalidArgumentError, Option } from 'commander'
+import { PARTITIONS_MAX, type VerifyOptions } from '../../verify/options.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { aliasOf, brokerCommand } from '../kafka/commands.ts'
 import { integerIn, keyValue, secondsUpTo } from '../option-values.ts'
-import { PARTITIONS_MAX, type VerifyOptions } from './options.ts'
 
 const HOUR_SECONDS = 3600
 const replicas = integerIn(1, 100)

@@ -3,8 +3,8 @@
  * including browsers.
  */
 
+import { crc32c } from '../../compression/crc32c.ts'
 import { compressPortably, decompressPortably } from '../../compression/portable-codecs.ts'
-import { crc32c } from '../../protocol/crc32c.ts'
 import type { Codecs } from '../../world/codecs.ts'
 
 /** Stateless, and shared by all nodes. */

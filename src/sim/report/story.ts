@@ -5,9 +5,10 @@
  * The events are selected from the timeline of the shrunk run. The story of a user's application is longer.
  */
 
-import { counted, instant, shrunkBy } from '../../render/figures.ts'
+import { counted, grouped, instant } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import type { TimelineEntry, Violation } from '../run/verdict.ts'
+import type { PlanSize } from '../shrink/plan-size.ts'
 import { processEntries, selectProcessEntries } from '../story/process-story.ts'
 import { selectEntries } from '../story/select.ts'
 import { applicationStoryLines, debugCommand, regressionLine } from './application-story.ts'
@@ -91,4 +92,17 @@ export function storyEntries({
 }): readonly TimelineEntry[] {
   if (plan?.application !== undefined) return selectProcessEntries(processEntries(timeline, violation))
   return selectEntries(timeline, violation, SENTENCES_MAX)
+}
+
+/** How far a plan shrank: `34 faults → 1, 50 operations → 2`. */
+export function shrunkBy(before: PlanSize, after: PlanSize): string {
+  const parts: string[] = []
+  const add = (noun: string, from: number, to: number) => {
+    if (from > 0) parts.push(`${counted(from, noun)} → ${grouped(to)}`)
+  }
+  add('fault', before.faults, after.faults)
+  add('operation', before.operations, after.operations)
+  add('step', before.steps, after.steps)
+  add('setting', before.settings, after.settings)
+  return parts.join(', ')
 }

@@ -14,9 +14,10 @@ import {
 } from '../../broker/log/directory/meta-properties.ts'
 import { levelProblem, METADATA_VERSION, RELEASES, SUPPORTED_FEATURES } from '../../broker/metadata/features.ts'
 import { readQuorumState } from '../../broker/quorum/quorum-state.ts'
-import { messageOf, systemCodeOf } from '../../cli/command-error.ts'
+import { systemCodeOf } from '../../real/system-errors.ts'
 import { createRealWorld, type RealWorld } from '../../real/world.ts'
 import { DiskError } from '../../world/disk.ts'
+import { messageOf } from '../../world/message-of.ts'
 import { metadataVersionOf } from './directory-level.ts'
 import type { Finding } from './finding.ts'
 

@@ -5,9 +5,10 @@
 
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
-import { messageOf, systemCodeOf } from '../../cli/command-error.ts'
 import { endpointOf } from '../../cluster/endpoint.ts'
 import { openFilesMax, shareHandles } from '../../real/process-limits.ts'
+import { systemCodeOf } from '../../real/system-errors.ts'
+import { messageOf } from '../../world/message-of.ts'
 import type { Address } from '../../world/network.ts'
 import type { Surroundings } from './conversation.ts'
 import { checkDirectory, checkSpace } from './directory.ts'

@@ -5,8 +5,8 @@
  */
 
 import { handlersOf } from '../../../src/broker/handlers/table.ts'
+import { crc32c } from '../../../src/compression/crc32c.ts'
 import type { Api } from '../../../src/protocol/apis.ts'
-import { crc32c } from '../../../src/protocol/crc32c.ts'
 import type { Field, Fields, Primitive } from '../../../src/protocol/field.ts'
 import { encodeRequest } from '../../../src/protocol/headers.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'

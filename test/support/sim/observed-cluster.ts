@@ -1,8 +1,8 @@
 /** A model and some invariants without a simulation. A test feeds in the facts by hand, and reads the violations. */
 
 import type { BrokerEvent } from '../../../src/broker/observe/events.ts'
+import { crc32c } from '../../../src/compression/crc32c.ts'
 import type { Api } from '../../../src/protocol/apis.ts'
-import { crc32c } from '../../../src/protocol/crc32c.ts'
 import { encodeMetadataRecord, type MetadataRecordInput } from '../../../src/protocol/metadata-records/table.ts'
 import { readBatchHeader } from '../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Consumer, PollOutcome } from '../../../src/client/consumer.ts'
+import { crc32c } from '../../../src/compression/crc32c.ts'
 import { apis } from '../../../src/protocol/apis.ts'
-import { crc32c } from '../../../src/protocol/crc32c.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
 import { setLogAppendTime } from '../../../src/protocol/record-batch-patch.ts'

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { crc32c } from '../../../src/compression/crc32c.ts'
 import { controlKey, decodeControlType, endTxnMarker } from '../../../src/protocol/control-records.ts'
-import { crc32c } from '../../../src/protocol/crc32c.ts'
 import {
   decodeMetadataRecord,
   encodeMetadataRecord,

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { crc32c } from '../../../src/compression/crc32c.ts'
 import { controlKey, encodeEndTxnMarker } from '../../../src/protocol/control-records.ts'
-import { crc32c } from '../../../src/protocol/crc32c.ts'
 import { ProtocolError } from '../../../src/protocol/protocol-error.ts'
 import {
   decodeQuorumControlRecord,

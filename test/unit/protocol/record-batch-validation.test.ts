@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { crc32c } from '../../../src/compression/crc32c.ts'
 import { encodeEndTxnMarker } from '../../../src/protocol/control-records.ts'
-import { crc32c } from '../../../src/protocol/crc32c.ts'
 import { BATCH_FIELD } from '../../../src/protocol/record-batch.ts'
 import { compressBatch } from '../../../src/protocol/record-batch-compression.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'

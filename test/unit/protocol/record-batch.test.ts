@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { crc32c } from '../../../src/compression/crc32c.ts'
 import { decodeControlType, decodeEndTxnMarker, encodeEndTxnMarker } from '../../../src/protocol/control-records.ts'
-import { crc32c } from '../../../src/protocol/crc32c.ts'
 import { ProtocolError } from '../../../src/protocol/protocol-error.ts'
 import { batchBytes, batchLastSequence, nextSequence, readBatchHeader } from '../../../src/protocol/record-batch.ts'
 import { encodeBatch, recordBytes } from '../../../src/protocol/record-batch-encode.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { counted, duration, grouped, instant, shrunkBy } from '../../../src/render/figures.ts'
+import { counted, duration, grouped, instant } from '../../../src/render/figures.ts'
 
 test('numbers are grouped in threes and nouns agree with them', () => {
   expect([0, 999, 1_000, 1_234_567].map(grouped)).toEqual(['0', '999', '1 000', '1 234 567'])
@@ -14,9 +14,4 @@ test('durations are printed in the unit that fits', () => {
 
 test('virtual time is exact to the microsecond', () => {
   expect([0, 1, 12_345_678].map(instant)).toEqual(['0.000000 s', '0.000001 s', '12.345678 s'])
-})
-
-test('what a plan never had is not said to have shrunk', () => {
-  const before = { faults: 1, operations: 0, steps: 0, settings: 3 }
-  expect(shrunkBy(before, { ...before, settings: 0 })).toBe('1 fault → 1, 3 settings → 0')
 })

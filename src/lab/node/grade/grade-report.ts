@@ -1,6 +1,6 @@
 /** Grades for the terminal: one line per student, then the reason and the attempt for each unsolved task. */
 
-import { printColumns } from '../../../cli/kafka/columns.ts'
+import { columnsText } from '../../../render/columns.ts'
 import { printable } from '../../../render/printable.ts'
 import type { Bilingual, Language } from '../../bilingual.ts'
 import type { TaskGrade } from '../../grading/student-grades.ts'
@@ -49,7 +49,7 @@ export function unreadableIn({ graded, ungraded }: Report): readonly Ungraded[] 
   return ungraded.filter(({ path }) => !read.has(path))
 }
 
-export function printGrades(report: Report): void {
+export function gradesText(report: Report): string {
   const { graded, counted, language } = report
   const heads = counted.map((lesson) =>
     counted.length > NAMED_COLUMNS_MAX ? String(lessons.indexOf(lesson) + 1) : lesson.id,
@@ -60,9 +60,8 @@ export function printGrades(report: Report): void {
     nameOf(each, language),
   ])
   const unreadable = unreadableIn(report).map(({ path }) => ['?', ...heads.map(() => ''), path])
-  printColumns(['✓', ...heads, words.student[language]], [...rows, ...unreadable])
-  process.stdout.write(`\n${words.legend[language]}\n`)
-  for (const each of graded) printReasons(each, language)
+  const table = columnsText(['✓', ...heads, words.student[language]], [...rows, ...unreadable])
+  return `${table}\n${words.legend[language]}\n${graded.map((each) => reasonsText(each, language)).join('')}`
 }
 
 function markOf({ isSolved, line }: TaskGrade): string {
@@ -70,15 +69,15 @@ function markOf({ isSolved, line }: TaskGrade): string {
   return line === undefined ? '-' : '✗'
 }
 
-function printReasons(graded: Graded, language: Language): void {
+function reasonsText(graded: Graded, language: Language): string {
   const { grades } = graded
   const missed = grades.filter(({ isSolved, line }) => !isSolved && line !== undefined)
   const untried = grades.filter(({ line }) => line === undefined)
-  if (missed.length + untried.length === 0) return
+  if (missed.length + untried.length === 0) return ''
   const lines = [
     nameOf(graded, language),
     ...missed.flatMap((grade) => [`  ${taskLabel(grade)}: ${grade.says[language]}`, `    ${grade.line}`]),
     ...(untried.length === 0 ? [] : [`  ${words.notTried[language]}: ${untried.map(taskLabel).join(', ')}`]),
   ]
-  process.stdout.write(`\n${lines.map(printable).join('\n')}\n`)
+  return `\n${lines.map(printable).join('\n')}\n`
 }

@@ -13,6 +13,11 @@ export class UnreadableFile extends Error {
   }
 }
 
+/** The given paths cannot be graded at all. */
+export class InvalidPaths extends Error {
+  override readonly name = 'InvalidPaths'
+}
+
 const ADVICE = inBoth(
   'give files that students have handed in, or folders or zip archives of them',
   '학생이 제출한 파일이나, 그 파일이 든 폴더 또는 zip 파일을 지정하세요',

@@ -2,11 +2,12 @@
 
 import { closeSync, fstatSync, lstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs'
 import { join, normalize, sep } from 'node:path'
-import { messageOf, systemCodeOf, wrongUsage } from '../../../cli/command-error.ts'
-import { encodingOf, readAtMost } from '../../../cli/text-file.ts'
+import { encodingOf, readAtMost } from '../../../real/file-start.ts'
+import { systemCodeOf } from '../../../real/system-errors.ts'
+import { messageOf } from '../../../world/message-of.ts'
 import type { Bilingual, Language } from '../../bilingual.ts'
 import { decodeFileName, isSystemFile } from './file-names.ts'
-import { problems, UnreadableFile } from './problems.ts'
+import { InvalidPaths, problems, UnreadableFile } from './problems.ts'
 import { type ByteSource, isZip, type ZipEntry, zipEntriesOf } from './zip.ts'
 
 /** The path of a file in an archive continues the archive's path. */
@@ -35,7 +36,7 @@ interface Budget {
   bytes: number
 }
 
-/** Yields each file once, and reads it only then. @throws {CommandError} if a given path cannot be read. */
+/** Yields each file once, and reads it only then. @throws {InvalidPaths} if a given path cannot be read. */
 export function* submittedFiles(paths: readonly string[], language: Language): Generator<SubmittedFile> {
   let count = 0
   const seen = new Set<string>()
@@ -43,7 +44,7 @@ export function* submittedFiles(paths: readonly string[], language: Language): G
     const place = { path, bytes: Buffer.from(path) }
     for (const file of guarded(path, () => (isFolder(path, language) ? inFolder(place, seen) : onDisk(place, seen)))) {
       // Stop at once, because a wrong folder may hold millions of files.
-      if (++count > FILES_MAX) throw wrongUsage(problems.tooManyFiles(FILES_MAX)[language])
+      if (++count > FILES_MAX) throw new InvalidPaths(problems.tooManyFiles(FILES_MAX)[language])
       yield file
     }
   }
@@ -53,8 +54,8 @@ function isFolder(path: string, language: Language): boolean {
   try {
     return statSync(path).isDirectory()
   } catch (error) {
-    if (systemCodeOf(error) === 'ENOENT') throw wrongUsage(problems.missing(path)[language])
-    throw wrongUsage(`${path}: ${problems.systemError(messageOf(error))[language]}`)
+    if (systemCodeOf(error) === 'ENOENT') throw new InvalidPaths(problems.missing(path)[language])
+    throw new InvalidPaths(`${path}: ${problems.systemError(messageOf(error))[language]}`)
   }
 }
 

@@ -2,7 +2,7 @@
 
 /// <reference path="./uqr.d.ts" />
 
-import { systemCodeOf } from '../../../cli/command-error.ts'
+import { systemCodeOf } from '../../../real/system-errors.ts'
 
 /** The quiet zone that scanners need, in modules. */
 const BORDER = 4

@@ -2,7 +2,7 @@
 
 import type { StartingPoint } from '../../../client/assigned-partition.ts'
 import type { ConsumerSettings } from '../../../client/options.ts'
-import { crc32c } from '../../../protocol/crc32c.ts'
+import { crc32c } from '../../../compression/crc32c.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { FetchResponse } from '../../../protocol/messages/01-fetch.ts'
 import { batchBytes } from '../../../protocol/record-batch.ts'

@@ -9,7 +9,7 @@ import type { FetchTarget } from '../../../../src/broker/fetch/fetch-sessions.ts
 import type { Fetched } from '../../../../src/broker/fetch/fetched.ts'
 import type { LogRead, ReadDone } from '../../../../src/broker/log/segments/log-read.ts'
 import type { Reader } from '../../../../src/broker/replication/partition.ts'
-import { crc32c } from '../../../../src/protocol/crc32c.ts'
+import { crc32c } from '../../../../src/compression/crc32c.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { BufferPool } from '../../../../src/world/buffer-pool.ts'

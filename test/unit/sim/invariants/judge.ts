@@ -1,8 +1,8 @@
 /** One broker whose records and disk are checked, with batches and responses made by hand. */
 
 import type { BrokerEvent } from '../../../../src/broker/observe/events.ts'
+import { crc32c } from '../../../../src/compression/crc32c.ts'
 import { type Api, apis } from '../../../../src/protocol/apis.ts'
-import { crc32c } from '../../../../src/protocol/crc32c.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import { batchBytes, readBatchHeader } from '../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'

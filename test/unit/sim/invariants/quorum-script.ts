@@ -1,8 +1,8 @@
 /** Three voters whose quorum events a test scripts by hand, observed by the invariants that check the committed metadata. */
 
 import type { QuorumRole } from '../../../../src/broker/observe/events.ts'
+import { crc32c } from '../../../../src/compression/crc32c.ts'
 import type { Api } from '../../../../src/protocol/apis.ts'
-import { crc32c } from '../../../../src/protocol/crc32c.ts'
 import type { MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeMetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'

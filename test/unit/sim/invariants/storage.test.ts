@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { crc32c } from '../../../../src/protocol/crc32c.ts'
+import { crc32c } from '../../../../src/compression/crc32c.ts'
 import { batch, concatenated, Judge, logName, orders, positionsOf } from './judge.ts'
 
 const S20 = 'S20 storage refinement'

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { crc32c } from '../../../../src/compression/crc32c.ts'
 import { encodeEndTxnMarker } from '../../../../src/protocol/control-records.ts'
-import { crc32c } from '../../../../src/protocol/crc32c.ts'
 import { assignOffsets, setLogAppendTime } from '../../../../src/protocol/record-batch-patch.ts'
 import { type BatchOfTest, batch, Judge } from './judge.ts'
 

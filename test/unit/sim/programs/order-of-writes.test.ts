@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { crc32c } from '../../../../src/protocol/crc32c.ts'
+import { crc32c } from '../../../../src/compression/crc32c.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { parseUuid } from '../../../../src/protocol/uuid.ts'
 import { checkpointsFollowOutput } from '../../../../src/sim/programs/processors/checkpoints-follow-output.ts'

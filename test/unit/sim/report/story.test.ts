@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { STORY_LINES_MAX, storyLines } from '../../../../src/sim/report/story.ts'
+import { STORY_LINES_MAX, shrunkBy, storyLines } from '../../../../src/sim/report/story.ts'
 import type { TimelineEntry, Violation } from '../../../../src/sim/run/verdict.ts'
 import { lostRecord } from '../../campaign/fake-simulator.ts'
 import { longTimeline, shrunkFailure } from '../../campaign/report/made-up-report.ts'
@@ -108,4 +108,9 @@ describe('the story of a failure', () => {
       /^SIMULATOR BUG: acknowledged records, topics and producer ids survive crashes/,
     )
   })
+})
+
+test('what a plan never had is not said to have shrunk', () => {
+  const before = { faults: 1, operations: 0, steps: 0, settings: 3 }
+  expect(shrunkBy(before, { ...before, settings: 0 })).toBe('1 fault → 1, 3 settings → 0')
 })

@@ -1,5 +1,6 @@
 /** Loads the schema formats whose optional packages are installed. */
 
+import { systemCodeOf } from '../../../../real/system-errors.ts'
 import type { SchemaFormat, SchemaFormats } from '../../formats/format.ts'
 import { coreFormats } from '../../formats/table.ts'
 import { loadXmlFormat } from './xml.ts'
@@ -16,8 +17,7 @@ export async function loadFormats(): Promise<SchemaFormats> {
 }
 
 function ifMissing(error: unknown): SchemaFormat | string {
-  // Under jest, errors of Node are not instances of this realm's Error.
-  const code = typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined
+  const code = systemCodeOf(error)
   if (code !== 'ERR_MODULE_NOT_FOUND' && code !== 'MODULE_NOT_FOUND') throw error
   return `the registry needs a package for it; restart it after: ${INSTALL_LINE}`
 }

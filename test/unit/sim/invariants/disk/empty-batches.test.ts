@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { crc32c } from '../../../../../src/protocol/crc32c.ts'
+import { crc32c } from '../../../../../src/compression/crc32c.ts'
 import { emptiedBatch } from '../../../../../src/protocol/record-batch-selection.ts'
 import { emptyBatches } from '../../../../../src/sim/invariants/disk/empty-batches.ts'
 import { batch, concatenated, logName, orders } from '../judge.ts'

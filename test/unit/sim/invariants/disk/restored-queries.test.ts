@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { crc32c } from '../../../../../src/protocol/crc32c.ts'
+import { crc32c } from '../../../../../src/compression/crc32c.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import { emptiedBatch } from '../../../../../src/protocol/record-batch-selection.ts'
 import { Batch } from '../../../../../src/sim/facts/batch.ts'

@@ -1,10 +1,10 @@
 /** One invariant that watches a coordinator of the group `billing`. A test plays the coordinator, and reads the violations. */
 
 import type { GroupChange } from '../../../../../src/broker/observe/group-events.ts'
+import { crc32c } from '../../../../../src/compression/crc32c.ts'
 import { type Api, apis } from '../../../../../src/protocol/apis.ts'
 import { readMessage, writeMessage } from '../../../../../src/protocol/codec.ts'
 import { encodeEndTxnMarker } from '../../../../../src/protocol/control-records.ts'
-import { crc32c } from '../../../../../src/protocol/crc32c.ts'
 import type { ErrorCode } from '../../../../../src/protocol/errors.ts'
 import { encodeGroupRecord, type GroupRecordInput } from '../../../../../src/protocol/group-records/table.ts'
 import { encodeResponse } from '../../../../../src/protocol/headers.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
+import { crc32c } from '../../../../../src/compression/crc32c.ts'
 import { encodeEndTxnMarker } from '../../../../../src/protocol/control-records.ts'
-import { crc32c } from '../../../../../src/protocol/crc32c.ts'
 import { readBatchHeader } from '../../../../../src/protocol/record-batch.ts'
 import { assignOffsets } from '../../../../../src/protocol/record-batch-patch.ts'
 import { selectRecords } from '../../../../../src/protocol/record-batch-selection.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { crc32c } from '../../../../../src/compression/crc32c.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
-import { crc32c } from '../../../../../src/protocol/crc32c.ts'
 import { compressBatch } from '../../../../../src/protocol/record-batch-compression.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import { setLogAppendTime } from '../../../../../src/protocol/record-batch-patch.ts'

@@ -3,9 +3,9 @@
  * `__consumer_offsets-0` and both partitions of `orders`. One invariant watches it.
  */
 
+import { crc32c } from '../../../../../src/compression/crc32c.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { encodeEndTxnMarker } from '../../../../../src/protocol/control-records.ts'
-import { crc32c } from '../../../../../src/protocol/crc32c.ts'
 import { encodeGroupRecord } from '../../../../../src/protocol/group-records/table.ts'
 import { readBatchHeader } from '../../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'

@@ -1,26 +1,23 @@
-/**
- * Writes the progress of a run to standard error: changes in the cluster as they are noticed, and the totals every few
- * seconds. It writes whole lines, because the operator's script writes to the same terminal.
- */
+/** The progress of a run as lines: changes in the cluster as they are noticed, and the totals every few seconds. */
 
-import { counted, grouped } from '../../render/figures.ts'
-import { printable } from '../../render/printable.ts'
-import type { Verification, VerificationProgress } from '../../verify/load/verification.ts'
-import { eventEntries, timeOfDay } from '../../verify/report/chronology.ts'
-import { partitionList } from '../../verify/report/report.ts'
+import { counted, grouped } from '../render/figures.ts'
+import { printable } from '../render/printable.ts'
+import type { Verification, VerificationProgress } from './load/verification.ts'
+import { eventEntries, timeOfDay } from './report/chronology.ts'
+import { partitionList } from './report/report.ts'
 
 const EVENTS_EVERY_MS = 1000
 const TOTALS_EVERY_MS = 5000
 
 export class Progress {
   readonly #verification: Verification
-  readonly #startedAt: string
+  readonly #write: (atMs: number, text: string) => void
   readonly #timers: readonly NodeJS.Timeout[]
   #eventsShown = 0
 
-  constructor(verification: Verification, startedAt: string) {
+  constructor(verification: Verification, startedAt: string, show: (line: string) => void) {
     this.#verification = verification
-    this.#startedAt = startedAt
+    this.#write = (atMs, text) => show(`${timeOfDay(startedAt, atMs)}  ${printable(text)}`)
     this.#timers = [
       setInterval(() => this.#showEvents(), EVENTS_EVERY_MS),
       setInterval(() => this.say(totalsText(verification.progress())), TOTALS_EVERY_MS),
@@ -40,10 +37,6 @@ export class Progress {
     const { events } = this.#verification.progress()
     for (const { atMs, text } of eventEntries(events.slice(this.#eventsShown))) this.#write(atMs, text)
     this.#eventsShown = events.length
-  }
-
-  #write(atMs: number, text: string): void {
-    process.stderr.write(`${timeOfDay(this.#startedAt, atMs)}  ${printable(text)}\n`)
   }
 }
 

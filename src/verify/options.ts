@@ -1,7 +1,7 @@
 /** The options of `samsa verify`. Times without a unit in their name are in seconds. */
 
-import type { ClientSecurity } from '../../wire/client-security.ts'
-import type { Address } from '../../world/network.ts'
+import type { ClientSecurity } from '../wire/client-security.ts'
+import type { Address } from '../world/network.ts'
 
 export interface VerifyOptions {
   readonly bootstrap: readonly Address[]

@@ -1,7 +1,7 @@
 import { crc32c as native } from '@node-rs/crc32'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { crc32c } from '../../../src/protocol/crc32c.ts'
+import { crc32c } from '../../../src/compression/crc32c.ts'
 
 describe('CRC-32C', () => {
   it('has the check value of the algorithm', () => {

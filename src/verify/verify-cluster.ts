@@ -1,0 +1,163 @@
+/**
+ * Writes to and reads from a Kafka cluster while the operator restarts or upgrades it, and reports what
+ * was lost, duplicated or reordered, and when the cluster was unavailable.
+ *
+ * The steps are: create the topic, wait until the load works, warm up, run the script, cool down,
+ * read everything again, and remove the topic and the group. An interruption skips to the final read.
+ */
+
+import { Client } from '../client/client.ts'
+import { endpointOf } from '../cluster/endpoint.ts'
+import { createRealWorld } from '../real/world.ts'
+import { counted, duration } from '../render/figures.ts'
+import { printable } from '../render/printable.ts'
+import type { World } from '../world/world.ts'
+import { within } from './doctor/deadline.ts'
+import type { FoundCluster } from './find-cluster.ts'
+import { Verification } from './load/verification.ts'
+import type { VerifyOptions } from './options.ts'
+import { OwnResources } from './own-resources.ts'
+import { Progress } from './progress.ts'
+import type { ScriptResult, VerifyRun } from './report/report.ts'
+import { runScript } from './script.ts'
+
+/** Retries are prompt, so that a gap ends soon after the cluster has recovered. */
+const PROMPT_RETRIES = {
+  retryBackoffMs: 50,
+  retryBackoffMaxMs: 200,
+  reconnectBackoffMaxMs: 200,
+  metadataMaxAgeMs: 10_000,
+}
+/** After an interruption, no step waits longer than this. */
+const HURRIED_MS = 10_000
+
+/** The caller's side of a run. */
+export interface Operator {
+  readonly interruption: { readonly wasAsked: boolean; readonly asked: Promise<void> }
+  /** Called before the load starts. If it throws, the topic is removed. */
+  readonly onTopicCreated: (name: string) => void
+  readonly showProgress: (line: string) => void
+  readonly warn: (message: string) => void
+}
+
+type Run = Omit<VerifyRun, 'command' | 'samsaVersion'>
+
+interface Context extends Operator {
+  readonly options: VerifyOptions
+  readonly cluster: FoundCluster
+  readonly world: World
+  readonly client: Client
+  readonly own: OwnResources
+  /** How long a step may wait for the cluster. */
+  readonly patienceMs: () => number
+}
+
+/** @throws {VerifyError} if the topic cannot be created. */
+export async function verifyCluster(cluster: FoundCluster, options: VerifyOptions, operator: Operator): Promise<Run> {
+  const { requestTimeoutMs } = options
+  const { interruption, warn } = operator
+  const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
+  const client = new Client(world, {
+    ...PROMPT_RETRIES,
+    // The given address may be that of the broker that is restarted.
+    bootstrap: [...options.bootstrap, ...cluster.brokers.map(({ host, port }) => ({ host, port }))],
+    security: options.security ?? {},
+    clientId: 'samsa-verify',
+    requestTimeoutMs,
+    socketConnectionSetupTimeoutMs: requestTimeoutMs,
+    defaultApiTimeoutMs: 2 * requestTimeoutMs,
+  })
+  const patienceMs = () => Math.min(options.timeout * 1000, interruption.wasAsked ? HURRIED_MS : Infinity)
+  const own = new OwnResources(client, options, () => {
+    const sinceMs = performance.now()
+    return () => performance.now() - sinceMs > patienceMs()
+  })
+  const nameLeftovers = () => {
+    for (const command of own.removalCommands) warn(`this may be left in the cluster; to remove it: ${command}`)
+  }
+  process.once('exit', nameLeftovers)
+  try {
+    const run = await observe({ ...operator, options, cluster, world, client, own, patienceMs })
+    return { ...run, leftovers: await own.remove() }
+  } finally {
+    for (const { kind, reason, command } of await own.remove()) {
+      warn(`its ${kind} could not be removed: ${printable(reason)}; to remove it: ${command}`)
+    }
+    process.off('exit', nameLeftovers)
+    client.close()
+    world.close()
+  }
+}
+
+async function observe(context: Context): Promise<Omit<Run, 'leftovers'>> {
+  const { options, cluster, world, client, own, interruption, patienceMs } = context
+  const { partitions, ...topic } = await own.createTopic(cluster.brokers.length)
+  const transactionTopic = `${own.name}-transactions`
+  if (options.transactions === true) await own.createTopic(cluster.brokers.length, transactionTopic)
+  context.onTopicCreated(own.name)
+  const settings = {
+    topic: own.name,
+    group: options.group ? own.claimGroup() : null,
+    ...(options.transactions === true ? { transactionTopic } : {}),
+    partitions: partitions.length,
+    ...topic,
+    rate: options.rate,
+    acks: options.acks === 'all' ? ('all' as const) : (1 as const),
+    idempotent: options.idempotence && options.acks === 'all',
+    requestTimeoutMs: options.requestTimeoutMs,
+    gapMsMin: options.minGapMs,
+    gapMsMax: options.maxGapMs ?? null,
+  }
+  const startedAt = new Date().toISOString()
+  const verification = new Verification(world, client, settings, { brokers: cluster.brokers, partitions })
+  const isOverdue = (sinceMs: number) => verification.session.nowMs() - sinceMs > patienceMs()
+  const progress = new Progress(verification, startedAt, context.showProgress)
+  try {
+    const shape = `${counted(partitions.length, 'partition')} with ${counted(topic.replicationFactor, 'replica')}`
+    progress.say(`created the topic ${own.name}: ${shape} (times are UTC)`)
+    const wasEstablished = await verification.establish((sinceMs) => interruption.wasAsked || isOverdue(sinceMs))
+    const script = wasEstablished ? await keepLoaded(context, verification, progress) : null
+    progress.say('ending the load, and reading every record again')
+    const result = await verification.finish(isOverdue)
+    const brokers = cluster.brokers.map((broker) => ({ id: broker.nodeId, address: endpointOf(broker) }))
+    const wasInterrupted = interruption.wasAsked
+    return {
+      startedAt,
+      clusterId: cluster.clusterId,
+      brokers,
+      settings,
+      wasEstablished,
+      wasInterrupted,
+      script,
+      ...result,
+    }
+  } finally {
+    progress.stop()
+  }
+}
+
+/** Waits for as long as the load must run. Returns null if there is no script. */
+async function keepLoaded(
+  context: Context,
+  { session }: Verification,
+  progress: Progress,
+): Promise<ScriptResult | null> {
+  const { options, own, interruption } = context
+  const { during: command } = options
+  const wait = (seconds: number) => within(seconds * 1000, interruption.asked, undefined)
+  if (command === undefined) {
+    progress.say(`the load runs for ${duration(options.duration * 1000)}; restart or upgrade the brokers now`)
+    await wait(options.duration)
+    return null
+  }
+  await wait(options.warmUp)
+  const fromMs = session.nowMs()
+  if (interruption.wasAsked) return { command, fromMs, toMs: fromMs, failure: 'was not started' }
+  progress.say(`running ${command}`)
+  const env = { SAMSA_VERIFY_TOPIC: own.name, SAMSA_VERIFY_BOOTSTRAP: options.bootstrap.map(endpointOf).join() }
+  const failure = await runScript(command, env, interruption.asked)
+  const toMs = session.nowMs()
+  progress.say(`the script ${failure ?? 'ended'}`)
+  await wait(options.coolDown)
+  return { command, fromMs, toMs, failure }
+}
