@@ -7,10 +7,10 @@
 
 export { type BenchmarkOptions, benchmark } from './bench/cluster/benchmark.ts'
 export type { BenchSettings, ClusterBenchmark } from './bench/cluster/cluster-benchmark.ts'
+export { writeBenchReport } from './bench/report/write-report.ts'
 export { Broker, type BrokerOptions } from './broker/broker.ts'
 export type { LogLevel } from './broker/observe/observer.ts'
 export { nodeHost } from './campaign/node-host.ts'
-export { writeBenchReport } from './campaign/report/write-report.ts'
 export type { Acl, AclFilter } from './client/acl-admin.ts'
 export type { Client } from './client/client.ts'
 export type { Assignment, Consumer, PollOutcome } from './client/consumer.ts'

@@ -9,11 +9,11 @@
  */
 
 import { CampaignFold, type CampaignTotals } from './campaign-fold.ts'
-import { EndlessLoop } from './endless-loop.ts'
 import { crashedOutcome, type SeedOutcome } from './outcome.ts'
 import type { SeedBatch } from './run-seeds.ts'
 import type { PlanChoice } from './simulator.ts'
-import type { WorkPool } from './work-pool.ts'
+import { EndlessLoop } from './workers/endless-loop.ts'
+import type { WorkPool } from './workers/work-pool.ts'
 
 export interface CampaignOptions {
   readonly from: number

@@ -5,7 +5,7 @@
 
 import { EventHash } from '../sim/loop/event-hash.ts'
 import type { RunResult, RunTallies, SeedDifference, Violation } from '../sim/run/verdict.ts'
-import { EndlessLoop } from './endless-loop.ts'
+import { EndlessLoop } from './workers/endless-loop.ts'
 
 export interface SeedOutcome extends RunTallies {
   readonly seed: number

@@ -6,10 +6,10 @@
 import { CommanderError } from 'commander'
 import { CommandError } from './command-error.ts'
 import { ExitCode } from './exit-codes.ts'
-import { sayFailure } from './log-lines.ts'
 import { operatingMessage } from './operating-errors.ts'
+import { sayFailure } from './process/log-lines.ts'
+import { endWhenOutputFails } from './process/standard-output.ts'
 import { samsaProgram } from './program.ts'
-import { endWhenOutputFails } from './standard-output.ts'
 
 /** Runs `samsa` with these arguments (without program names) and sets the exit code of the process. */
 export async function main(argv: readonly string[]): Promise<void> {

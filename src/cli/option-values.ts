@@ -6,8 +6,8 @@ import { hostOrEndpoint } from '../cluster/endpoint.ts'
 import { COMPRESSIONS, type Compression } from '../protocol/record-batch.ts'
 import { messageOf } from '../world/message-of.ts'
 import type { Address } from '../world/network.ts'
+import type { StartingTopics } from './broker/starting-topics.ts'
 import { wrongUsage } from './command-error.ts'
-import type { StartingTopics } from './starting-topics.ts'
 
 /** A parser of decimal integers in `[min, max]`. */
 export function integerIn(min: number, max: number): (text: string) => number {

@@ -7,14 +7,14 @@ import { Command, Option } from 'commander'
 import { packageVersion } from '../real/package-version.ts'
 import type { Address } from '../world/network.ts'
 import { addBench } from './bench/command.ts'
+import { addFormatCommands } from './broker/format-commands.ts'
+import { addChaos, addDemo, addMerge, addMutants, addReplay } from './campaign/commands.ts'
 import { withCommandConfig } from './command-config-option.ts'
 import type { UpFlags } from './configuration/configured.ts'
 import type { ExitCode } from './exit-codes.ts'
-import { addFormatCommands } from './format-commands.ts'
 import { addKafkaCommands } from './kafka/commands.ts'
 import type { GradeOptions } from './lab/grade.ts'
 import type { LabOptions } from './lab/lab.ts'
-import { logAs, logFormats } from './log-lines.ts'
 import { addMirror } from './mirror/command.ts'
 import {
   advertisedAddress,
@@ -25,9 +25,9 @@ import {
   UP_DEFAULTS,
   words,
 } from './option-values.ts'
+import { logAs, logFormats } from './process/log-lines.ts'
+import { STOP_ON_EOF } from './process/stop-requests.ts'
 import { addRegistry } from './registry/command.ts'
-import { addChaos, addDemo, addMerge, addMutants, addReplay } from './simulator-commands.ts'
-import { STOP_ON_EOF } from './stop-requests.ts'
 import { typedOnly } from './typed-options.ts'
 import { addVerify } from './verify/command.ts'
 import type { DoctorOptions } from './verify/doctor.ts'
@@ -121,7 +121,7 @@ function addUp(program: Command, done: (code: ExitCode) => void): void {
       const options = configured(flags, process.env)
       if (brokers === undefined) {
         logAs(log, Number(options.set['node.id'] ?? 1))
-        const { up } = await import('./up.ts')
+        const { up } = await import('./broker/up.ts')
         return done(await up(options))
       }
       const { upCluster } = await import('./local-cluster/up-cluster.ts')

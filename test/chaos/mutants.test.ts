@@ -5,9 +5,9 @@
 
 import { availableParallelism } from 'node:os'
 import { afterAll, describe, expect, test } from 'vitest'
-import { openWorkPool } from '../../src/campaign/open-work-pool.ts'
 import { realSimulator } from '../../src/campaign/real-simulator.ts'
-import type { WorkPool } from '../../src/campaign/work-pool.ts'
+import { openWorkPool } from '../../src/campaign/workers/open-work-pool.ts'
+import type { WorkPool } from '../../src/campaign/workers/work-pool.ts'
 import { counted } from '../../src/render/figures.ts'
 import { mutants } from '../../src/sim/mutants/table.ts'
 import { parsePlan } from '../../src/sim/parse/parse.ts'
@@ -35,7 +35,7 @@ const hunted = mutants.filter(({ name }) =>
 )
 
 /** Only the built package can use worker threads, so the sample runs in this thread. */
-const built = new URL('../../dist/campaign/open-work-pool.js', import.meta.url).href
+const built = new URL('../../dist/campaign/workers/open-work-pool.js', import.meta.url).href
 const pool: WorkPool =
   pattern !== undefined ? (await import(built)).openWorkPool(availableParallelism()) : openWorkPool(1)
 const simulator = realSimulator()

@@ -3,6 +3,7 @@
  * has its own topic. A run fails if the records that it reads back differ from the acknowledged ones.
  */
 
+import { messageOf } from '../../world/message-of.ts'
 import type { World } from '../../world/world.ts'
 import type { LoadGenerator } from '../load/load-generator.ts'
 import type { LoadJob, LoadOutcome, LoadPlace, Tally } from '../load/load-jobs.ts'
@@ -91,7 +92,7 @@ export class BenchSession {
     try {
       return await measure()
     } catch (error) {
-      this.failures.push(`${label}: ${error instanceof Error ? error.message : String(error)}`)
+      this.failures.push(`${label}: ${messageOf(error)}`)
       return undefined
     }
   }

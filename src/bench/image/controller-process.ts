@@ -15,6 +15,7 @@ import { snapshotRules } from '../../broker/quorum/snapshots/rules.ts'
 import { snapshotPath } from '../../broker/quorum/snapshots/snapshot-files.ts'
 import type { SnapshotId } from '../../broker/quorum/snapshots/snapshot-id.ts'
 import { createRealWorld, MemoryStorage, type RealWorld } from '../../real/world.ts'
+import { messageOf } from '../../world/message-of.ts'
 import type { ControllerAnswer, ControllerJob, NodeOptions } from './controller-jobs.ts'
 import { CLUSTER_ID } from './controller-requests.ts'
 import { LoopWatch } from './loop-watch.ts'
@@ -34,9 +35,7 @@ process.on('SIGINT', () => undefined)
 process.on('disconnect', () => process.exit())
 process.on('message', (job: ControllerJob) => {
   answerTo(job)
-    .catch(
-      (error): ControllerAnswer => ({ kind: 'failed', reason: error instanceof Error ? error.message : `${error}` }),
-    )
+    .catch((error): ControllerAnswer => ({ kind: 'failed', reason: messageOf(error) }))
     .then((answer) => process.send?.(answer))
 })
 

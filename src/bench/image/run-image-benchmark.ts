@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createRealWorld } from '../../real/world.ts'
+import { messageOf } from '../../world/message-of.ts'
 import type { World } from '../../world/world.ts'
 import type { BenchWatcher } from '../cluster/bench-session.ts'
 import { probeDisk } from '../cluster/disk-probe.ts'
@@ -75,7 +76,7 @@ async function measure(
       try {
         runs.push(await runImage(world, setup, partitions, join(folder, `run-${done}`)))
       } catch (error) {
-        failures.push(`${partitions} partitions, ${setup.name}: ${error instanceof Error ? error.message : `${error}`}`)
+        failures.push(`${partitions} partitions, ${setup.name}: ${messageOf(error)}`)
       }
       done++
     }

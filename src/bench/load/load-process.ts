@@ -4,6 +4,7 @@
  */
 
 import { createRealWorld } from '../../real/world.ts'
+import { messageOf } from '../../world/message-of.ts'
 import { batchPool, exampleValues, type LoadBatch, recordsInLinger } from './batch-pool.ts'
 import { measureCodec } from './codec-cost.ts'
 import { commitInTurn } from './commit-in-turn.ts'
@@ -46,7 +47,7 @@ async function outcomeOf(job: LoadJob): Promise<LoadOutcome> {
         return measureCodec(job, poolOf({ ...job.shape, codec: 'none' }), poolOf(job.shape))
     }
   } catch (error) {
-    return { kind: 'failed', reason: error instanceof Error ? error.message : String(error) }
+    return { kind: 'failed', reason: messageOf(error) }
   }
 }
 

@@ -10,7 +10,7 @@
 import type { ClusterBenchmark, ThroughputResult } from '../cluster/cluster-benchmark.ts'
 import { usualSettings } from '../cluster/settings.ts'
 import { highest, percentileOf, scaled, sweepOf, written } from './results.ts'
-import { batchesOf, codecName, networkName, sizeName } from './words.ts'
+import { batchesOf, codecName, networkName, sizeName } from './units.ts'
 
 const BUDGETS_MS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000] as const
 /** A setting is nearly equal to the best if it carries this share of it. */

@@ -13,7 +13,7 @@ import {
 import type { Measure } from '../compare/figure.ts'
 import { medianOf } from '../figures/statistics.ts'
 import { aligned } from './tables.ts'
-import { listed, ratioText, sizeName } from './words.ts'
+import { listed, ratioText, sizeName } from './units.ts'
 
 const TITLES = [
   'measure',

@@ -17,7 +17,7 @@ import { comparisonQuestion, floorSentence, resourceQuestion, throughputQuestion
 import { transactionQuestion } from './questions/transactions.ts'
 import { precisionOf, reliabilityOf, warningsOf } from './reliability.ts'
 import { highest, overallRatio, ratioOf, sweepOf, written } from './results.ts'
-import { batchesOf, codecName, ratioText, rough } from './words.ts'
+import { batchesOf, codecName, ratioText, rough } from './units.ts'
 
 /** Returns at least one finding. The first is the headline, which ends in advice. */
 export function benchFindings(benchmark: ClusterBenchmark): readonly string[] {

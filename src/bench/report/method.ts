@@ -4,7 +4,7 @@ import { counted, duration, grouped } from '../../render/figures.ts'
 import { definitions } from '../../render/page-frame.ts'
 import type { ClusterBenchmark } from '../cluster/cluster-benchmark.ts'
 import { basePoint } from '../cluster/sweep-points.ts'
-import { list, machineRows } from './bench-parts.ts'
+import { list, machineRows } from './page-parts.ts'
 
 /** The setup in short, for readers of the charts. */
 export function setupSentence(benchmark: ClusterBenchmark): string {

@@ -6,7 +6,7 @@ import { pairsOf } from '../cluster/compare-targets.ts'
 import { estimateOf, marginOf } from '../figures/estimate.ts'
 import { medianOf } from '../figures/statistics.ts'
 import { isGeneratorLimit, ratioOf, sweepOf, written } from './results.ts'
-import { listed, percent, spanText } from './words.ts'
+import { listed, percent, spanText } from './units.ts'
 
 /** From this share of the machine on, other programs affect the results. */
 const BUSY_SHARE = 0.1

@@ -6,7 +6,7 @@ import { pairsOf } from '../cluster/compare-targets.ts'
 import { variationOf } from '../cluster/sweep-points.ts'
 import { differenceOf, type Interval, type Summary } from '../figures/statistics.ts'
 import { isGeneratorLimit, megabytesOf, percentileOf, ratioOf, scaled, written } from './results.ts'
-import { digits, rate, ratioText, sizeName, withInterval } from './words.ts'
+import { digits, rate, ratioText, sizeName, withInterval } from './units.ts'
 
 export interface BenchTable {
   readonly title: string

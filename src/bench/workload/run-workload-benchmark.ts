@@ -4,6 +4,7 @@ import { Client } from '../../client/client.ts'
 import { changelogTopicOf } from '../../services/streams/changelog-topic.ts'
 import { Processor } from '../../services/streams/processor.ts'
 import type { TrafficProfile } from '../../workloads/traffic/profiles.ts'
+import { messageOf } from '../../world/message-of.ts'
 import { sleep } from '../../world/sleep.ts'
 import type { World } from '../../world/world.ts'
 import type { BenchWatcher } from '../cluster/bench-session.ts'
@@ -69,7 +70,7 @@ export function runWorkloadBenchmark(options: WorkloadBenchmarkOptions): Promise
         const run = await measure(world, place, profile, options)
         if (run !== undefined) runs.push(run)
       } catch (error) {
-        failures.push(`${label}: ${error instanceof Error ? error.message : String(error)}`)
+        failures.push(`${label}: ${messageOf(error)}`)
       }
     }
     return {

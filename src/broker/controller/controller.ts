@@ -11,6 +11,7 @@
 import { errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { assert } from '../../world/assert.ts'
+import { messageOf } from '../../world/message-of.ts'
 import { inSlices } from '../delayed/slices.ts'
 import type { CommittedRecords, SnapshotReceiver } from '../quorum/quorum.ts'
 import type { SnapshotId } from '../quorum/snapshots/snapshot-id.ts'
@@ -343,7 +344,7 @@ export class Controller implements Decider {
         state.apply(record, offsetOf(index))
       } catch (cause) {
         if (rules.afterFailedApply() === 'go-on') continue
-        const why = cause instanceof Error ? cause.message : String(cause)
+        const why = messageOf(cause)
         const what = `${record.type} at offset ${offsetOf(index)}`
         observer.warn(`stopping this node, because a metadata record could not be applied: ${what}: ${why}`)
         this.#isHalted = true

@@ -7,7 +7,7 @@ import { abridged, counted, duration, grouped } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import { applicationLines, countsOf, warningLines } from '../../sim/report/application-counts.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
-import { beyondThePromise, clusterEvents, clusterStrikes, strikeWords } from '../../sim/report/words.ts'
+import { beyondThePromise, clusterEvents, clusterStrikes, strikeWords } from '../../sim/report/fault-and-event-words.ts'
 import { causesOf, planOptions } from './causes.ts'
 import { type Gap, gapsOf, namesIn } from './gaps.ts'
 

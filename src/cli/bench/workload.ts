@@ -4,8 +4,8 @@ import type { Percentile } from '../../bench/figures/histogram.ts'
 import type { WorkloadBenchmark, WorkloadBenchmarkOptions } from '../../bench/workload/run-workload-benchmark.ts'
 import { columnsText } from '../../render/columns.ts'
 import { trafficProfiles } from '../../workloads/traffic/profiles.ts'
+import { namesIn } from '../campaign/plan-options.ts'
 import { wrongUsage } from '../command-error.ts'
-import { namesIn } from '../plan-options.ts'
 import type { BenchOptions } from './options.ts'
 
 /** @throws {CommandError} on an unknown workload or several partition counts */

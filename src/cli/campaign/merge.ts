@@ -10,7 +10,6 @@ import { counted } from '../../render/figures.ts'
 import type { ChaosReport, Provenance } from '../../sim/report/chaos-report.ts'
 import { wrongUsage } from '../command-error.ts'
 import type { ExitCode } from '../exit-codes.ts'
-import { seedOptions } from '../plan-options.ts'
 import { chaosReport, replayShrunkCommand } from './chaos-report.ts'
 import {
   annotate,
@@ -22,6 +21,7 @@ import {
   reportFolder,
   titleOf,
 } from './outputs.ts'
+import { seedOptions } from './plan-options.ts'
 import { readShardFile, type ShardResult, thisBuild } from './shard-file.ts'
 import { completeShards } from './shard-set.ts'
 

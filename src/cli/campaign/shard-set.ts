@@ -5,7 +5,7 @@ import { seedsOfShard } from '../../campaign/shards.ts'
 import { abridged, counted } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import { wrongUsage } from '../command-error.ts'
-import { seedOptions } from '../plan-options.ts'
+import { seedOptions } from './plan-options.ts'
 import type { ShardResult } from './shard-file.ts'
 
 export interface ShardFile {

@@ -3,7 +3,7 @@
  * end of a line, so both become part of the value, here as in Kafka.
  */
 
-import { sayLogLine } from '../log-lines.ts'
+import { sayLogLine } from '../process/log-lines.ts'
 import type { GivenSetting, GivenSettings } from './source.ts'
 
 /** What probably made a value invalid, or undefined if it looks ordinary. */

@@ -4,7 +4,7 @@
  */
 
 import type { SettingProblem } from '../../broker/config/setting.ts'
-import { sayLogLine } from '../log-lines.ts'
+import { sayLogLine } from '../process/log-lines.ts'
 import type { GivenSettings } from './source.ts'
 
 const CONNECT = 'zookeeper.connect'

@@ -5,12 +5,12 @@ import { printable } from '../../render/printable.ts'
 import { withCommandConfig } from '../command-config-option.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { hostsAndPorts, integerIn, keyValue } from '../option-values.ts'
-import { STOP_ON_EOF } from '../stop-requests.ts'
+import { STOP_ON_EOF } from '../process/stop-requests.ts'
 import type { BootstrapOptions } from './connection.ts'
-import type { ConsumeOptions } from './consume.ts'
 import type { GroupsOptions, ResetGroupOptions } from './groups.ts'
 import type { Place } from './places.ts'
-import type { ProduceOptions } from './produce.ts'
+import type { ConsumeOptions } from './records/consume.ts'
+import type { ProduceOptions } from './records/produce.ts'
 import type { FormatOptions } from './rows.ts'
 import type { AlterTopicOptions, CreateTopicOptions, ListTopicsOptions } from './topics.ts'
 import type { AbortOptions, HangingOptions, ListTransactionsOptions } from './transactions.ts'
@@ -125,7 +125,7 @@ function addProduce(program: Command, done: Done): void {
     .option('--partition <n>', 'the partition for all records (default: that of a JSON line, or by the key)', partition)
     .addOption(new Option('--repartition', 'ignore the partitions of JSON lines').conflicts('partition'))
     .action(async (topic: string | undefined, options: ProduceOptions) =>
-      done(await (await import('./produce.ts')).produce({ ...options, topic })),
+      done(await (await import('./records/produce.ts')).produce({ ...options, topic })),
     )
 }
 
@@ -159,7 +159,7 @@ function addConsume(program: Command, done: Done): void {
         .default('read_uncommitted'),
     )
     .action(async (topic: string | undefined, options: ConsumeOptions) =>
-      done(await (await import('./consume.ts')).consume(topic, options)),
+      done(await (await import('./records/consume.ts')).consume(topic, options)),
     )
 }
 

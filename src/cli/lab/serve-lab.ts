@@ -11,7 +11,7 @@ import { messageOf } from '../../world/message-of.ts'
 import type { Address } from '../../world/network.ts'
 import { operatingFailure } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
-import { SignalSupervision } from '../supervision.ts'
+import { SignalSupervision } from '../process/supervision.ts'
 
 /** Without an address, it listens on a free port of all interfaces. */
 export async function serveLab(html: string, address: Address | undefined): Promise<ExitCode> {

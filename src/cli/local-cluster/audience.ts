@@ -2,7 +2,7 @@
 
 import type { LogLevel } from '../../broker/observe/observer.ts'
 import { printable } from '../../render/printable.ts'
-import { say, sayEntry } from '../log-lines.ts'
+import { say, sayEntry } from '../process/log-lines.ts'
 import { brokerNews, partitionNews } from './cluster-news.ts'
 import type { ClusterView } from './cluster-view.ts'
 

@@ -14,7 +14,7 @@ import { freePorts, prepareQuorum, within } from '../../cluster/prepare-quorum.t
 import { type TwoListeners, twoListeners } from '../../cluster/two-listeners.ts'
 import type { Address } from '../../world/network.ts'
 import { promised } from '../../world/promises.ts'
-import { type MetricsOptions, metricsArguments } from '../metrics-port.ts'
+import { type MetricsOptions, metricsArguments } from '../broker/metrics-port.ts'
 import { BrokerProcess } from './broker-process.ts'
 import { Guard } from './guard.ts'
 

@@ -7,8 +7,8 @@
 import type { Broker } from '../../broker/broker.ts'
 import { wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
-import { CONSOLE_SIGNALS } from '../stop-requests.ts'
-import type { Supervision } from '../supervision.ts'
+import { CONSOLE_SIGNALS } from '../process/stop-requests.ts'
+import type { Supervision } from '../process/supervision.ts'
 import type { FromMember, ToMember } from './member-messages.ts'
 
 /** A terminal sends these to all of its processes. */

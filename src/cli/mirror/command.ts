@@ -4,9 +4,9 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import { COMPRESSIONS } from '../../protocol/record-batch.ts'
 import { mirrorDefaults as usual } from '../../services/mirror/settings.ts'
 import type { ExitCode } from '../exit-codes.ts'
-import { logFormats } from '../log-lines.ts'
 import { hostsAndPorts, integerIn } from '../option-values.ts'
-import { STOP_ON_EOF } from '../stop-requests.ts'
+import { logFormats } from '../process/log-lines.ts'
+import { STOP_ON_EOF } from '../process/stop-requests.ts'
 import type { MirrorOptions } from './mirror.ts'
 
 const DAY_MS = 86_400_000

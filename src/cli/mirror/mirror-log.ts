@@ -1,7 +1,7 @@
 /** Prints the log lines of a mirror. A repeated line is printed at most once a minute. */
 
 import type { MirrorContext } from '../../services/mirror/context.ts'
-import { sayLogLine } from '../log-lines.ts'
+import { sayLogLine } from '../process/log-lines.ts'
 
 const QUIET_MS = 60_000
 

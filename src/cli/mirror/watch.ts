@@ -6,7 +6,7 @@ import type { Mirror, MirrorStatus } from '../../services/mirror/mirror.ts'
 import { MirrorError } from '../../services/mirror/mirror-error.ts'
 import { partitionName } from '../../services/mirror/topic-names.ts'
 import { operatingFailure } from '../command-error.ts'
-import type { LogFormat } from '../log-lines.ts'
+import type { LogFormat } from '../process/log-lines.ts'
 
 export interface WatchOptions {
   readonly statusIntervalMs: number

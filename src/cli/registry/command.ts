@@ -6,8 +6,8 @@ import type { Address } from '../../world/network.ts'
 import { withCommandConfig } from '../command-config-option.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { hostsAndPorts, integerIn } from '../option-values.ts'
-import type { RegistryCommandOptions } from '../registry.ts'
-import { STOP_ON_EOF } from '../stop-requests.ts'
+import { STOP_ON_EOF } from '../process/stop-requests.ts'
+import type { RegistryCommandOptions } from './registry.ts'
 
 export function addRegistry(program: Command, done: (code: ExitCode) => void): void {
   withCommandConfig(program.command('registry'))
@@ -32,7 +32,7 @@ export function addRegistry(program: Command, done: (code: ExitCode) => void): v
     )
     .option(...STOP_ON_EOF)
     .action(async (options: RegistryCommandOptions) => {
-      const { registry } = await import('../registry.ts')
+      const { registry } = await import('./registry.ts')
       done(await registry(options))
     })
 }

@@ -1,20 +1,20 @@
 /** `samsa verify`: verifies a cluster, prints the progress and the report, and chooses the exit code. */
 
 import { join } from 'node:path'
-import { writeJson, writeVerifyReport } from '../../campaign/report/write-report.ts'
 import { packageVersion } from '../../real/package-version.ts'
+import { writeJson, writeReportFolder } from '../../real/report-files.ts'
 import { printable } from '../../render/printable.ts'
 import { findCluster } from '../../verify/find-cluster.ts'
 import type { VerifyOptions } from '../../verify/options.ts'
-import { verifyLines } from '../../verify/report/page.ts'
 import { type VerifyReport, verifyReport } from '../../verify/report/report.ts'
+import { verifyLines, verifyPage } from '../../verify/report/verify-page.ts'
 import { verifyCluster } from '../../verify/verify-cluster.ts'
 import { VerifyError } from '../../verify/verify-error.ts'
 import { prepareOutputs, print } from '../campaign/outputs.ts'
 import { operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
-import { Interruption } from '../interruption.ts'
-import { sayFailure } from '../log-lines.ts'
+import { Interruption } from '../process/interruption.ts'
+import { sayFailure } from '../process/log-lines.ts'
 import { provenanceOf } from '../provenance.ts'
 
 const ENTRIES_IN_TERMINAL_MAX = 80
@@ -55,7 +55,7 @@ function asCommandError(error: unknown): never {
 function publish(report: VerifyReport, folder: string, json: string | undefined): void {
   for (const line of verifyLines(report, ENTRIES_IN_TERMINAL_MAX)) print(printable(line))
   if (json !== undefined) writeJson(json, report)
-  print(`\nReport: ${writeVerifyReport(folder, report)}`)
+  print(`\nReport: ${writeReportFolder(folder, verifyPage(report), report)}`)
 }
 
 function exitCodeOf({ wasInterrupted, hasDamage, script, verdict, leftovers }: VerifyReport): ExitCode {

@@ -10,6 +10,7 @@ import { createSimulatedMachines, type SimulatedMachines } from '../../sim/devic
 import { EventKind } from '../../sim/loop/event-kinds.ts'
 import { nobody } from '../../sim/loop/event-queue.ts'
 import type { Host } from '../../sim/loop/host.ts'
+import { messageOf } from '../../world/message-of.ts'
 import { offsetsInSegment } from '../recording/batch-content.ts'
 import type { RecordedScene } from '../recording/recorded-scene.ts'
 import { SceneRecorder } from '../recording/scene-recorder.ts'
@@ -119,7 +120,7 @@ export class SceneRun {
   }
 
   #fail(error: unknown): void {
-    this.#problem ??= error instanceof Error ? error.message : String(error)
+    this.#problem ??= messageOf(error)
   }
 }
 

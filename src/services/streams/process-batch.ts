@@ -2,6 +2,7 @@
 
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { ProducerRecord } from '../../client/record-to-send.ts'
+import { messageOf } from '../../world/message-of.ts'
 import type { Process, StateTable } from './process.ts'
 import { ProcessorError } from './processor-error.ts'
 import type { StreamRules } from './rules.ts'
@@ -42,7 +43,7 @@ function processRecord(process: Process, record: ConsumedRecord, table: StateTab
     if (result instanceof Promise) throw new TypeError('it returned a promise, but must be synchronous')
     return output
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : String(cause)
+    const reason = messageOf(cause)
     const message = `process failed at offset ${offset} of ${topic}-${partition}: ${reason}. The next start processes this record again.`
     throw new ProcessorError('PROCESS_FAILED', message, { cause })
   }

@@ -6,7 +6,7 @@
  * (`--minutes`) it stops and reports what it has done.
  */
 
-/// <reference path="../../../src/render/cli-progress.d.ts" />
+/// <reference path="../../../src/cli/cli-progress.d.ts" />
 
 import { SingleBar } from 'cli-progress'
 import type { AttackTally } from '../hostile/attack.ts'

@@ -9,7 +9,7 @@
  * Needs SAMSA_APACHE_KAFKA. 20 000 sequences take an hour or more on two cores.
  */
 
-/// <reference path="../../../src/render/cli-progress.d.ts" />
+/// <reference path="../../../src/cli/cli-progress.d.ts" />
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

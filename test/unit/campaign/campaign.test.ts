@@ -4,7 +4,7 @@ import { type CampaignOptions, runCampaign } from '../../../src/campaign/campaig
 import type { SeedBatch } from '../../../src/campaign/run-seeds.ts'
 import { runSeeds } from '../../../src/campaign/run-seeds.ts'
 import type { Simulator } from '../../../src/campaign/simulator.ts'
-import { poolInThisThread, type WorkPool } from '../../../src/campaign/work-pool.ts'
+import { poolInThisThread, type WorkPool } from '../../../src/campaign/workers/work-pool.ts'
 import { madeUpPlan, madeUpResult, madeUpSimulator } from './fake-simulator.ts'
 
 const brokenEvery50 = madeUpSimulator(({ seed }) => seed % 50 === 0)

@@ -2,7 +2,7 @@
 import { runCampaign } from '../../../src/campaign/campaign.ts'
 import type { SeedRange, ShardTotals } from '../../../src/campaign/shards.ts'
 import type { Simulator } from '../../../src/campaign/simulator.ts'
-import { poolInThisThread } from '../../../src/campaign/work-pool.ts'
+import { poolInThisThread } from '../../../src/campaign/workers/work-pool.ts'
 import type { Fault, Plan } from '../../../src/sim/plan/plan.ts'
 import type { RunResult, Violation } from '../../../src/sim/run/verdict.ts'
 

@@ -5,8 +5,8 @@ import { grouped } from '../../../render/figures.ts'
 import type { Summary } from '../../figures/statistics.ts'
 import type { ImageBenchmark, ImageResult } from '../../image/image-benchmark.ts'
 import { imageSteps } from '../../image/image-benchmark.ts'
-import type { BenchChart } from '../bench-parts.ts'
-import { digits } from '../words.ts'
+import type { BenchChart } from '../page-parts.ts'
+import { digits } from '../units.ts'
 import { HOLD_MS_MAX } from './image-findings.ts'
 
 /** Returns the charts for which there are results. */

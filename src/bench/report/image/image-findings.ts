@@ -3,7 +3,7 @@
 import { duration, grouped } from '../../../render/figures.ts'
 import type { ImageBenchmark, ImageResult } from '../../image/image-benchmark.ts'
 import { imageSteps } from '../../image/image-benchmark.ts'
-import { digits } from '../words.ts'
+import { digits } from '../units.ts'
 
 /** The longest time for which an active controller may block its event loop, in ms. */
 export const HOLD_MS_MAX = 50

@@ -5,7 +5,7 @@ import type { Summary } from '../../figures/statistics.ts'
 import type { ImageBenchmark, ImageResult } from '../../image/image-benchmark.ts'
 import { imageSteps } from '../../image/image-benchmark.ts'
 import { aligned } from '../tables.ts'
-import { digits } from '../words.ts'
+import { digits } from '../units.ts'
 
 /** Titles of `stepRows`. */
 export const STEP_TITLES = [

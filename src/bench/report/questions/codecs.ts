@@ -3,7 +3,7 @@
 import type { ClusterBenchmark, ThroughputResult } from '../../cluster/cluster-benchmark.ts'
 import { basePoint, codecBatchBytes } from '../../cluster/sweep-points.ts'
 import { highest, scaled, sweepOf } from '../results.ts'
-import { batchesOf, percent, rough } from '../words.ts'
+import { batchesOf, percent, rough } from '../units.ts'
 import { byTarget, pointOf, type Question, THINGS } from './question.ts'
 
 export function codecQuestion(benchmark: ClusterBenchmark): Question | undefined {

@@ -3,7 +3,7 @@
 import type { ClusterBenchmark, ThroughputResult } from '../../cluster/cluster-benchmark.ts'
 import { basePoint } from '../../cluster/sweep-points.ts'
 import { isGeneratorLimit, megabytesOf, overallRatio, sweepOf } from '../results.ts'
-import { codecName, ratioText, rough, spanText, withInterval } from '../words.ts'
+import { codecName, ratioText, rough, spanText, withInterval } from '../units.ts'
 import { byTarget, onOneScale, pointOf, type Question, SIZE_LABEL, sizePlace, sizePlaces } from './question.ts'
 
 export function consumingQuestion(benchmark: ClusterBenchmark): Question | undefined {

@@ -7,7 +7,7 @@ import type {
   OpenLoopResult,
 } from '../../cluster/cluster-benchmark.ts'
 import { highest, percentileOf } from '../results.ts'
-import { listed, rate, rough, sizeName } from '../words.ts'
+import { listed, rate, rough, sizeName } from '../units.ts'
 import { byTarget, onOneScale, pointOf, type Question, SIZE_LABEL, sizePlace, sizePlaces, THINGS } from './question.ts'
 
 const LATE = ' A hollow point means that the broker did not keep up, so the latency grows with the length of the run.'

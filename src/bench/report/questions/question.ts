@@ -4,7 +4,7 @@ import type { ChartPoint, ChartSeries } from '../../../render/chart-marks.ts'
 import { type ValueChart, valuesOf } from '../../../render/value-chart.ts'
 import type { ClusterBenchmark } from '../../cluster/cluster-benchmark.ts'
 import type { Interval } from '../../figures/statistics.ts'
-import { rough } from '../words.ts'
+import { rough } from '../units.ts'
 
 export interface Question {
   readonly title: string

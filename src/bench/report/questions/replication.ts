@@ -5,7 +5,7 @@ import type { ClusterBenchmark, ReplicationResult } from '../../cluster/cluster-
 import { differenceOf } from '../../figures/statistics.ts'
 import { replicationDrift } from '../reliability.ts'
 import { isGeneratorLimit, ratioOf, scaled, written } from '../results.ts'
-import { batchesOf, percent } from '../words.ts'
+import { batchesOf, percent } from '../units.ts'
 import { byTarget, type Panel, pointOf, type Question } from './question.ts'
 
 export function replicationQuestion(benchmark: ClusterBenchmark): Question | undefined {

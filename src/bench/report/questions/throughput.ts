@@ -6,7 +6,7 @@ import { type ClusterBenchmark, MINIMAL_PATH, type ThroughputResult } from '../.
 import { pairsOf } from '../../cluster/compare-targets.ts'
 import { differenceOf } from '../../figures/statistics.ts'
 import { highest, isGeneratorLimit, overallRatio, ratioOf, scaled, sweepOf, written } from '../results.ts'
-import { batchesOf, codecName, listed, ratioText, rough, sizeName, spanText, withInterval } from '../words.ts'
+import { batchesOf, codecName, listed, ratioText, rough, sizeName, spanText, withInterval } from '../units.ts'
 import {
   byTarget,
   onOneScale,

@@ -3,7 +3,7 @@
 import { counted } from '../../../render/figures.ts'
 import type { ClusterBenchmark, TransactionResult } from '../../cluster/cluster-benchmark.ts'
 import { isGeneratorLimit, ratioOf, scaled } from '../results.ts'
-import { ratioText, rough, withInterval } from '../words.ts'
+import { ratioText, rough, withInterval } from '../units.ts'
 import { byTarget, pointOf, type Question } from './question.ts'
 
 export function transactionQuestion(benchmark: ClusterBenchmark): Question | undefined {

@@ -2,7 +2,7 @@
 
 import { printable } from '../../../render/printable.ts'
 import { wrongUsage } from '../../command-error.ts'
-import { sayLogLine } from '../../log-lines.ts'
+import { sayLogLine } from '../../process/log-lines.ts'
 import { providedValue } from '../config-providers.ts'
 import { readPropertiesFile } from '../properties-file.ts'
 import type { GivenSetting, GivenSettings } from '../source.ts'

@@ -10,6 +10,7 @@ import type { Plan } from '../../../sim/plan/plan.ts'
 import { hostNameOf } from '../../../sim/plan/topology.ts'
 import { asClause, sentence, storyEntries, whatIsWrong } from '../../../sim/report/story.ts'
 import type { TimelineEntry, Violation } from '../../../sim/run/verdict.ts'
+import { messageOf } from '../../../world/message-of.ts'
 import { influencedAt, offsetConcerned, partitionConcerned } from '../../explanations/failure.ts'
 import { subjectOfRun } from '../../motion/film/run-subject.ts'
 import type { Subject } from '../../motion/film/subject.ts'
@@ -101,7 +102,7 @@ export class FailurePage {
       this.#player.goTo(violation === undefined ? 0 : violation.atUs - 1)
     } catch (error) {
       elementOf('title').textContent = 'The run failed'
-      elementOf('expected').textContent = error instanceof Error ? error.message : String(error)
+      elementOf('expected').textContent = messageOf(error)
     }
   }
 

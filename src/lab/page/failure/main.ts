@@ -1,6 +1,7 @@
 /** The entry point of a failure page, which shows the run of the plan that is embedded in it. */
 
 import { parsePlan } from '../../../sim/parse/parse.ts'
+import { messageOf } from '../../../world/message-of.ts'
 import { elementOf } from '../elements.ts'
 import { FailurePage } from './failure-page.ts'
 
@@ -18,6 +19,6 @@ function planIn(text: string): ReturnType<typeof parsePlan> | { readonly problem
   try {
     return parsePlan(JSON.parse(text))
   } catch (error) {
-    return { problem: error instanceof Error ? error.message : String(error) }
+    return { problem: messageOf(error) }
   }
 }

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import type { ClusterBenchmark } from '../../../../src/bench/cluster/cluster-benchmark.ts'
-import { benchPage } from '../../../../src/bench/report/page.ts'
+import { benchPage } from '../../../../src/bench/report/bench-page.ts'
 import { benchPicture } from '../../../../src/bench/report/picture.ts'
 import { loadValueCharts } from '../../../../src/render/value-chart.ts'
 

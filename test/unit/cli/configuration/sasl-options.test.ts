@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
+import { scramUsers } from '../../../../src/cli/broker/scram-option.ts'
 import { configured } from '../../../../src/cli/configuration/configured.ts'
-import { scramUsers } from '../../../../src/cli/scram-option.ts'
 import { LOGIN_MODULES } from '../../../../src/wire/sasl/login-modules.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-jaas-'))

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
 import { defaultDiskProfile } from '../../../../src/sim/devices/sim-disk/disk-profile.ts'
 import { defaultNetworkProfile } from '../../../../src/sim/devices/sim-network/network-profile.ts'
-import { strikeWords } from '../../../../src/sim/report/words.ts'
+import { strikeWords } from '../../../../src/sim/report/fault-and-event-words.ts'
 import { workloads } from '../../../../src/workloads/table.ts'
 
 const page = readFileSync(new URL('../../../../docs/testing/plans.md', import.meta.url), 'utf8')

@@ -1,0 +1,110 @@
+/**
+ * The page of a benchmark: the finding and the advice, then each question with its answer and its chart, then how far the
+ * figures can be trusted. The method and the tables of all results are collapsed.
+ */
+
+import { thingClass } from '../../render/chart-style.ts'
+import { escapeHtml, prose as plainProse } from '../../render/html.ts'
+import { folded, pageFrame } from '../../render/page-frame.ts'
+import type { DrawValues } from '../../render/value-chart.ts'
+import type { ClusterBenchmark } from '../cluster/cluster-benchmark.ts'
+import { adviceSentence, networkMegabitsOf, recommendations } from './advice.ts'
+import { mainFinding, questionsOf } from './findings.ts'
+import { limitations, methodCard, setupSentence } from './method.ts'
+import { list, table } from './page-parts.ts'
+import { chartOf, legendOf, type Question } from './questions/question.ts'
+import { precisionOf, reliabilityOf, warningsOf } from './reliability.ts'
+import { benchTables, TABLE_KEY } from './tables.ts'
+import { networkName, percent, rate, rough, sizeName } from './units.ts'
+
+/** Returns the HTML. */
+export function benchPage(benchmark: ClusterBenchmark, draw: DrawValues): string {
+  const [finding, advice] = [mainFinding(benchmark), adviceSentence(benchmark)]
+  const warnings = list(warningsOf(benchmark))
+  const reliability = list(reliabilityOf(benchmark))
+  const tables = benchTables(benchmark).map(({ title, titles, rows }) => table(title, titles, rows))
+  const parts = [
+    `<h1>${prose(finding)}${advice === undefined ? '' : ` <span>${prose(advice)}</span>`}</h1>`,
+    warnings === '' ? '' : `<aside>${warnings}</aside>`,
+    `<p class="soft">${prose([setupSentence(benchmark), ...precisionOf(benchmark)].join(' '))}</p>`,
+    `<div class="questions">${[adviceSection(benchmark), ...questionsOf(benchmark).map((each) => section(each, draw))].join('\n')}</div>`,
+    reliability === ''
+      ? ''
+      : `<section class="trust"><h2>How far can these figures be trusted?</h2>${reliability}</section>`,
+    folded('Method and machine', [methodCard(benchmark)]),
+    folded('Limitations', [limitations(benchmark)], benchmark.failures.length > 0),
+    folded('All results', [`<p class="soft">${TABLE_KEY}</p>`, ...tables]),
+  ]
+  return pageFrame(`samsa bench: ${finding}`, parts, STYLE)
+}
+
+function adviceSection(benchmark: ClusterBenchmark): string {
+  const rows = recommendations(benchmark).flatMap(
+    ({ budgetMs, latency, result, capacity, limit, producerCpu, brokerCpu }) => {
+      if (budgetMs === undefined || latency === undefined) return []
+      const { shape, compressionRatio } = result
+      const cells = [
+        ...[`${budgetMs} ms`, sizeName(shape.batchBytes), `${latency.lingerMs} ms`, shape.codec],
+        ...[`${rough(capacity)} MB/s`, limit, percent(Math.max(0, 1 - 1 / compressionRatio))],
+        ...[producerCpu === 0 ? '–' : rough(producerCpu), brokerCpu === undefined ? '–' : rough(brokerCpu)],
+      ]
+      return `<tr>${cells.map((cell) => `<td>${prose(cell)}</td>`).join('')}</tr>`
+    },
+  )
+  if (rows.length === 0) return ''
+  const { targets, batching = [], settings } = benchmark
+  const titles = [
+    ...['latency budget', 'batch size', 'linger', 'codec'],
+    ...['carries up to', 'limited by', 'bytes saved', 'producer CPU s/GB', 'broker CPU s/GB'],
+  ]
+  const note =
+    `The budget is for 99 % of the records, from producer to consumer at ${rate(batching[0]!.offeredPerSecond)} records per second: ` +
+    'the measured latency plus the codec’s time for one batch. Add your network’s round trip. ' +
+    `Capacity is computed as the least of the broker’s measured rate, a ${networkName(networkMegabitsOf(benchmark))} network, ` +
+    `and ${settings.producers[0]} cores for compressing. Near that capacity, records wait longer. ` +
+    'Batch sizes are before compression; the batch.size of Java’s producer counts compressed bytes.'
+  const head = `<thead><tr>${titles.map((title) => `<th>${title}</th>`).join('')}</tr></thead>`
+  const body = `<table class="figures">${head}<tbody>${rows.join('')}</tbody></table><p class="note">${prose(note)}</p>`
+  return `<section class="full"><h2>${prose(`Which settings suit ${targets[0]}?`)}</h2>${body}</section>`
+}
+
+/** The width of a section on a wide page, in the units of its charts. */
+const WIDTHS = { full: 1_160, half: 570 } as const
+const PANEL_WIDTH_MAX = 400
+
+function section(question: Question, draw: DrawValues): string {
+  const { title, answer, size } = question
+  const chart = question.panels.length === 0 ? '' : figure(question, draw)
+  return `<section class="${size}"><h2>${prose(title)}</h2><p class="answer">${prose(answer)}</p>${chart}</section>`
+}
+
+function figure(question: Question, draw: DrawValues): string {
+  const { panels, unit, note, size } = question
+  const width = Math.min(PANEL_WIDTH_MAX, Math.floor(WIDTHS[size] / panels.length))
+  const legend = legendOf(question).map((series) => {
+    return `<span><span class="${thingClass(series.thing)}">${series.mark}</span> ${escapeHtml(series.name)}</span>`
+  })
+  const key = `<p class="key">${unit === undefined ? '' : `<span class="unit">${escapeHtml(unit)}</span>`}${legend.join('')}</p>`
+  const charts = `<div class="panels" style="--panel: ${width}px">${panels.map((panel) => draw(chartOf(panel, unit), width)).join('')}</div>`
+  return `<figure>${key}${charts}<figcaption class="note">${prose(note)}</figcaption></figure>`
+}
+
+/** Also keeps a number on one line with its unit, and the ends of an interval with each other. */
+function prose(text: string): string {
+  return plainProse(text)
+    .replace(/(?<=\d) (?=%|(?:ms|B|[KM]iB|MB|[MG]bit)\b)/g, '\u00a0')
+    .replace(/(?<=\d)–(?=\d)/g, '\u2060–\u2060')
+}
+
+const STYLE = `
+h1 { max-width: none; text-wrap: pretty; } h1 span { display: block; font-size: .8em; font-weight: 400; margin-top: .5rem; } h1 ~ .soft { max-width: none; font-size: .875rem; }
+aside { border-left: 3px solid var(--bad); background: var(--card); padding: .5rem .9rem; margin: .8rem 0; } aside ul { margin: 0; padding: 0; list-style: none; } aside li, .trust li { max-width: none; }
+.y-label { font-weight: 600; }
+.questions { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 30rem), 1fr)); column-gap: 2.5rem; }
+.questions section, .trust { border-top: 1px solid var(--line); padding: 1.1rem 0 1.3rem; min-width: 0; break-inside: avoid; }
+.questions .full { grid-column: 1 / -1; } .questions .half { display: grid; grid-row: span 3; grid-template: subgrid / minmax(0, 1fr); }
+section h2 { margin: 0 0 .25rem; } .answer { margin: 0 0 .8rem; max-width: 62rem; } .trust ul { margin: .4rem 0 0; padding-left: 1.2rem; }
+.questions figure { max-width: none; } .note { color: var(--soft); font-size: .875rem; line-height: 1.4; margin: .3rem 0 0; max-width: 62rem; }
+.key { display: flex; flex-wrap: wrap; gap: 0 1.1rem; font-size: .875rem; margin: 0 0 .4rem; max-width: none; } .key .unit { color: var(--soft); } .half .unit { flex-basis: 100%; }
+.panels { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, calc(var(--panel) * .7)), 1fr)); } .panels svg { max-width: calc(var(--panel) * 1.25); }
+`

@@ -1,0 +1,215 @@
+/**
+ * The page of a campaign: the result as its headline; for a failure, what happened, the violated invariant and the
+ * replay command; then what was checked, what was not tested, and what was tried.
+ */
+
+import type { Charts } from '../../render/count-charts.ts'
+import { abridged, counted, grouped, instant } from '../../render/figures.ts'
+import { countTable, escapeHtml, prose } from '../../render/html.ts'
+import { definitions, folded, pageFrame } from '../../render/page-frame.ts'
+import { mutantNamed } from '../../sim/mutants/table.ts'
+import { applicationLines, warningLines } from '../../sim/report/application-counts.ts'
+import type { ChaosReport, ShrunkFailure } from '../../sim/report/chaos-report.ts'
+import { eventWords, strikeWords } from '../../sim/report/fault-and-event-words.ts'
+import { checkedInvariants, statementOf } from '../../sim/report/invariant-catalog.ts'
+import {
+  reproducedClause,
+  sentence,
+  shrinkingClause,
+  storyEntries,
+  violationHeadline,
+  whatIsWrong,
+} from '../../sim/report/story.ts'
+import { timelineLines } from '../../sim/report/timeline.ts'
+import { causesOf } from './causes.ts'
+import { gapsOf } from './gaps.ts'
+import { differenceLines, sizeLine, summaryLine, verdictLines } from './tally.ts'
+
+/**
+ * Returns the HTML, with one section per report. `failurePage` is the name of a file in the same folder that shows
+ * the first explained failure.
+ */
+export function chaosPage(
+  reports: readonly { readonly title: string; readonly report: ChaosReport }[],
+  charts: Charts,
+  failurePage?: string,
+): string {
+  const first = reports.find(({ report }) => report.shrunk !== undefined)?.report
+  const sections = reports.map(({ title, report }) => {
+    const link = failurePage === undefined || report !== first ? '' : linkTo(failurePage, report)
+    return section({ title, report, charts, link })
+  })
+  return pageFrame(`samsa: ${reports[0]?.title ?? 'chaos'}`, sections)
+}
+
+function linkTo(failurePage: string, { application }: ChaosReport): string {
+  const how =
+    application === undefined
+      ? 'the brokers run it again in your browser, step by step'
+      : 'the steps of each process, side by side'
+  return `<p><a href="${escapeHtml(failurePage)}"><b>Watch it happen</b></a>: ${how}.</p>`
+}
+
+interface Section {
+  readonly title: string
+  readonly report: ChaosReport
+  readonly charts: Charts
+  /** The HTML of the link to the failure page. */
+  readonly link: string
+}
+
+function section({ title, report, charts, link }: Section): string {
+  const isFine = report.broken.length + report.differences.length === 0
+  const isAsExpected = report.mutant === null ? isFine : report.broken.length > 0 && !isOfCorrectBroker(report)
+  const differences = differenceLines(report).map((line) => `<p>${escapeHtml(line)}</p>`)
+  return [
+    `<h1 class="${isAsExpected ? 'fine' : 'broken'}">${prose(headline(report))}</h1>`,
+    `<p class="soft">${prose([`${title}.`, ...verdictLines(report).filter((line) => line !== 'No invariant was violated.')].join(' '))}</p>`,
+    ...warningLines(report).map((line) => `<p><strong>${prose(line)}</strong></p>`),
+    link,
+    mutantSection(report.mutant),
+    report.shrunk === undefined ? '' : failureSection(report.shrunk),
+    differences.join(''),
+    brokenSection(report),
+    checkedSection(report),
+    untestedSection(report),
+    triedSection(report, charts),
+    folded('Command and machine', [provenance(report)]),
+  ]
+    .filter((part) => part !== '')
+    .join('\n')
+}
+
+/** Whether a campaign with a mutant found a failure that also occurs without it. */
+function isOfCorrectBroker({ mutant, shrunk }: ChaosReport): boolean {
+  return mutant !== null && shrunk?.plan.mutant === null
+}
+
+/** The result in one line. */
+function headline(report: ChaosReport): string {
+  const { mutant, seeds, broken, differences } = report
+  const runs = counted(seeds, 'run')
+  const first = report.shrunk?.violation ?? broken[0]?.violation
+  if (first?.kind === 'simulator') return 'The simulator has a bug, so these results are not reliable'
+  if (isOfCorrectBroker(report)) {
+    return 'The correct broker violates an invariant, even without the planted bug'
+  }
+  if (mutant !== null) {
+    return first === undefined ? `The planted bug was not caught in ${runs}` : 'The planted bug was caught'
+  }
+  if (first !== undefined)
+    return report.application === undefined ? violationHeadline(first) : `Check failed: ${first.invariant}`
+  if (differences.length > 0) return `${counted(differences.length, 'plan')} did not run the same way twice`
+  return `${report.application === undefined ? 'No invariant was violated' : 'No check failed'} in ${runs} under faults`
+}
+
+function mutantSection(name: string | null): string {
+  const mutant = name === null ? undefined : mutantNamed(name)
+  if (mutant === undefined) return ''
+  return `<h2>The bug</h2>
+<p>${prose(mutant.story)}</p>
+<p class="soft">Source: ${escapeHtml(mutant.source)}. Mutant: <code>${escapeHtml(mutant.name)}</code></p>`
+}
+
+function failureSection(shrunk: ShrunkFailure): string {
+  const { violation } = shrunk
+  const entries = storyEntries(shrunk).map(({ atUs, who, what }) => {
+    return `<li><span class="soft">${instant(atUs)}</span> <b>${escapeHtml(who)}</b> ${prose(what)}</li>`
+  })
+  return `<h2>What happened</h2>
+<p>${prose(sentence(violation.message))}</p>
+<h2>Why that is wrong</h2>
+<p>${statementOf(violation.invariant) === undefined ? '' : 'The invariant: '}${prose(whatIsWrong(violation))} <span class="soft">(${escapeHtml(violation.invariant)})</span></p>
+<h2>What led to it</h2>
+<ol class="story">${entries.join('\n')}</ol>
+<p>Replay it:</p>
+<pre class="command">${escapeHtml(shrunk.command)}</pre>
+<p class="soft">${prose(`Shrunk ${shrinkingClause(shrunk)}; ${reproducedClause(shrunk)}. Hash ${shrunk.hash}.`)}</p>
+${folded(`The full timeline, ${counted(shrunk.timeline.length, 'line')}`, [
+  `<pre>${escapeHtml(timelineLines(shrunk.timeline).join('\n'))}</pre>`,
+])}
+${folded('The smallest plan', [`<pre>${escapeHtml(JSON.stringify(shrunk.plan, null, 2))}</pre>`])}`
+}
+
+/** One row for each cause. */
+function brokenSection(report: ChaosReport): string {
+  const causes = causesOf(report)
+  if (causes.length === 0) return ''
+  const rows = causes.map(({ violation, seeds, command }) => {
+    return `<tr><td>${prose(counted(seeds.length, 'run'))} <span class="soft">(${abridged(seeds, 20)})</span></td><td>${prose(violation.message)}</td><td>${prose(whatIsWrong(violation))} <span class="soft">(${escapeHtml(violation.invariant)})</span></td><td><code>${escapeHtml(command)}</code></td></tr>`
+  })
+  return folded(`All failed runs (${grouped(report.broken.length)}), by cause (${grouped(causes.length)})`, [
+    `<table><thead><tr><th>seeds</th><th>observed</th><th>invariant</th><th>replay</th></tr></thead><tbody>${rows.join('\n')}</tbody></table>`,
+  ])
+}
+
+/** The invariants that applied to at least one run. */
+function checkedSection(report: ChaosReport): string {
+  const checked = checkedInvariants(report).filter(({ runs }) => runs > 0)
+  const sections = [...new Set(checked.map(({ area }) => area))].map((area) => {
+    const items = checked
+      .filter((invariant) => invariant.area === area)
+      .map(({ statement, runs }) => {
+        return `<li>${prose(statement)} <span class="soft">(${grouped(runs)} of ${counted(report.seeds, 'run')})</span></li>`
+      })
+    return `<section><h3>${escapeHtml(area)}</h3><ul>${items.join('')}</ul></section>`
+  })
+  return `<h2>What was checked</h2><div class="promises">${sections.join('\n')}</div>`
+}
+
+function untestedSection(report: ChaosReport): string {
+  if (report.application !== undefined) {
+    return `<h2>What the application did</h2>${applicationLines(report)
+      .map((line) => `<p>${prose(line)}</p>`)
+      .join('')}`
+  }
+  const gaps = Object.values(gapsOf(report)).filter(({ untested }) => untested.length > 0)
+  const lists = gaps.map(({ label, untested, total }) => {
+    const items = untested.map(({ name, description }) => {
+      return `<li><code>${escapeHtml(name)}</code>${description === undefined ? '' : `: ${prose(description)}`}</li>`
+    })
+    return folded(`${label} (${untested.length} of ${total})`, [`<ul>${items.join('')}</ul>`])
+  })
+  return lists.length === 0 ? '' : `<h2>What was not tested</h2>\n${lists.join('\n')}`
+}
+
+function triedSection(report: ChaosReport, charts: Charts): string {
+  const struck = [...report.struck].sort(([, a], [, b]) => b - a)
+  const coverage = [...report.coverage].map(([name, count]) => [inWords(name, eventWords), grouped(count)] as const)
+  const bars = struck.length > 0 ? charts.bars('Injected faults, by kind', struck) : ''
+  const sizes =
+    report.eventsPerRun.length > 0 ? charts.histogram('Runs by their number of events', report.eventsPerRun) : ''
+  return `<h2>What was tried</h2>
+<p>${prose(summaryLine(report))}</p>
+<div class="charts">${figure('Injected faults', bars)}${figure('Runs, by their number of events', sizes)}</div>
+${folded('What each fault does, and how often it was injected', [
+  countTable(
+    'times',
+    struck.map(([name, count]) => [inWords(name, strikeWords), grouped(count)] as const),
+  ),
+])}
+${folded('All counters: events, requests, states, settings and checks', [countTable('times', coverage)])}`
+}
+
+function figure(title: string, svg: string): string {
+  return svg === '' ? '' : `<figure><h3>${escapeHtml(title)}</h3>${svg}</figure>`
+}
+
+function provenance(report: ChaosReport): string {
+  const { command, node, machine } = report.provenance
+  const seeds = `${report.from} to ${report.from + report.seeds - 1}`
+  return definitions([
+    ['command', command],
+    ['seeds', report.seeds === 0 ? 'none' : seeds],
+    ['broker', report.mutant ?? 'the correct one'],
+    ['result', sizeLine(report)],
+    ['Node', node],
+    ['machine', machine],
+  ])
+}
+
+/** `power-loss: the power fails`, or only the name if it has no description. */
+function inWords(name: string, words: Readonly<Record<string, string>>): string {
+  const clause = words[name]
+  return clause === undefined ? name : `${name}: ${clause}`
+}

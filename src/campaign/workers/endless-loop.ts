@@ -1,0 +1,66 @@
+/** The failure of a run in which one event never ends, and a way to see where a busy worker thread is. */
+
+import type { Violation } from '../../sim/run/verdict.ts'
+
+/** How long a thread may take to report its stack. */
+const STACK_WAIT_MS = 2000
+const FRAMES_MAX = 6
+
+export class EndlessLoop extends Error {
+  override readonly name = 'EndlessLoop'
+
+  /** `frames` are the innermost calls of the thread, if they are known. */
+  constructor(seed: number, stuckMs: number, frames: readonly string[]) {
+    const where = frames.length === 0 ? '' : `: ${frames.join(', ')}`
+    super(
+      `one event of seed ${seed} ran for ${stuckMs / 1000} s, so the simulated code is probably in an endless loop${where}`,
+    )
+  }
+
+  /** The run was ended from outside, so its virtual time is unknown. */
+  get violation(): Violation {
+    return { kind: 'liveness', invariant: 'time goes on', message: this.message, atUs: 0, event: 0 }
+  }
+}
+
+/**
+ * Returns the innermost calls of a worker thread that never yields, or none if Node cannot report them. The inspector
+ * evaluates an expression on top of the running code, within this process and without opening a port.
+ */
+export async function framesOf(threadId: number): Promise<readonly string[]> {
+  const stack = await stackOf(threadId).catch(() => '')
+  const { sourceFrames } = await import('../../testing/simulated/code/source-frames.ts')
+  const own = await sourceFrames(stack).catch(() => [])
+  if (own.length > 0) return own.slice(0, FRAMES_MAX)
+  const frames = stack.split('\n').filter((line) => line.includes('file:'))
+  return frames.slice(0, FRAMES_MAX).map((line) => line.trim().replace(/file:.*\/dist\//, ''))
+}
+
+async function stackOf(threadId: number): Promise<string> {
+  // Node can be built without the inspector.
+  const { Session } = await import('node:inspector')
+  const session = new Session()
+  const isThread = `require('node:worker_threads').threadId === ${threadId}`
+  const expression = `${isThread} && (Error.stackTraceLimit = ${2 * FRAMES_MAX}, new Error().stack)`
+  const params = { expression, includeCommandLineAPI: true }
+  const message = JSON.stringify({ id: 1, method: 'Runtime.evaluate', params })
+  let timer: NodeJS.Timeout | undefined
+  session.connect()
+  try {
+    return await new Promise<string>((resolve) => {
+      timer = setTimeout(() => resolve(''), STACK_WAIT_MS)
+      session.on('NodeWorker.attachedToWorker', ({ params: { sessionId } }) =>
+        session.post('NodeWorker.sendMessageToWorker', { sessionId, message }),
+      )
+      session.on('NodeWorker.receivedMessageFromWorker', ({ params: received }) => {
+        const value: unknown = JSON.parse(received.message).result?.result?.value
+        // A session must not be closed from within its own notification.
+        if (typeof value === 'string') setImmediate(() => resolve(value))
+      })
+      session.post('NodeWorker.enable', { waitForDebuggerOnStart: false })
+    })
+  } finally {
+    clearTimeout(timer)
+    session.disconnect()
+  }
+}

@@ -1,0 +1,115 @@
+/**
+ * Runs the tasks of a campaign in worker threads or in the current thread.
+ *
+ * If a worker dies, its task's promise rejects and a new worker replaces it. A worker whose run loops forever
+ * within one event is ended, and its task rejects with an `EndlessLoop`.
+ */
+
+import { Piscina } from 'piscina'
+import type { RunResult } from '../../sim/run/verdict.ts'
+import { type HuntOutcome, type HuntTask, hunt } from '../hunt.ts'
+import type { SeedOutcome } from '../outcome.ts'
+import { runSeeds, type SeedBatch } from '../run-seeds.ts'
+import type { Rehearsal, RunTask, Simulator } from '../simulator.ts'
+import { EndlessLoop, framesOf } from './endless-loop.ts'
+import { watchPulse } from './pulse.ts'
+
+export interface WorkPool {
+  /** How many tasks run in parallel. */
+  readonly jobs: number
+  /** Runs a batch; rejects if the worker dies. */
+  runSeeds(batch: SeedBatch): Promise<SeedOutcome[]>
+  /** Searches for a mutant; rejects if the worker dies. */
+  hunt(task: HuntTask): Promise<HuntOutcome>
+  /** Runs one plan; rejects if the worker dies. */
+  run(task: RunTask): Promise<RunResult>
+  /** Runs the application in a file once without faults; rejects if the worker dies. */
+  rehearse(file: string): Promise<Rehearsal>
+  /** Stops the workers. */
+  close(): Promise<void>
+}
+
+/** Timeouts for tasks, so that a run that never ends cannot block the campaign. */
+export interface TaskLimits {
+  readonly batchMs: number
+  /** A search runs hundreds of plans, and hundreds more to shrink what it finds. */
+  readonly huntMs: number
+  /** How long a worker may run without yielding. */
+  readonly stuckMs: number
+}
+
+const taskLimits: TaskLimits = { batchMs: 600_000, huntMs: 3_600_000, stuckMs: 20_000 }
+
+/** Starts `jobs` threads that load `worker`, a module with the exports of `worker.ts`. */
+export function workerPool(jobs: number, worker: URL, limits = taskLimits): WorkPool {
+  const pool = new Piscina({ filename: worker.href, minThreads: jobs, maxThreads: jobs })
+  const turns = new Turns(jobs)
+  // A worker that fails to load rejects no task, so without this the tasks would wait forever.
+  const broken = new Promise<never>((_, reject) => pool.once('error', reject))
+  broken.catch(() => undefined)
+  const watched = async <T>(name: string, task: object, msMax: number): Promise<T> => {
+    const abort = new AbortController()
+    const timer = setTimeout(() => abort.abort(), msMax)
+    const { pulse, stop } = watchPulse(limits.stuckMs, async ({ threadId, seed }) =>
+      abort.abort(new EndlessLoop(seed, limits.stuckMs, await framesOf(threadId))),
+    )
+    try {
+      return await pool.run({ ...task, pulse }, { name, signal: abort.signal })
+    } catch (error) {
+      throw abort.signal.reason instanceof EndlessLoop ? abort.signal.reason : error
+    } finally {
+      clearTimeout(timer)
+      stop()
+    }
+  }
+  const run = <T>(name: string, task: object, msMax: number): Promise<T> =>
+    Promise.race([broken, turns.take(() => watched<T>(name, task, msMax))])
+  return {
+    jobs,
+    runSeeds: (batch) => run('runSeeds', batch, limits.batchMs),
+    hunt: (task) => run('hunt', task, limits.huntMs),
+    run: (task) => run('run', task, limits.huntMs),
+    rehearse: (file) => run('rehearse', { file }, limits.batchMs),
+    close: () => pool.destroy(),
+  }
+}
+
+/** Queues tasks until a worker is free, so that a task's timeout starts only when the task does. */
+class Turns {
+  readonly #waiting: (() => void)[] = []
+  #free: number
+
+  constructor(count: number) {
+    this.#free = count
+  }
+
+  async take<T>(work: () => Promise<T>): Promise<T> {
+    if (this.#free > 0) this.#free--
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve))
+    try {
+      return await work()
+    } finally {
+      const next = this.#waiting.shift()
+      if (next === undefined) this.#free++
+      else next()
+    }
+  }
+}
+
+/** Runs one task at a time in the current thread. */
+export function poolInThisThread(simulator: Simulator): WorkPool {
+  let last: Promise<unknown> = Promise.resolve()
+  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
+    const mine = last.then(work)
+    last = mine.catch(() => undefined)
+    return mine
+  }
+  return {
+    jobs: 1,
+    runSeeds: (batch) => inTurn(() => runSeeds(batch, simulator)),
+    hunt: (task) => inTurn(() => hunt(task, simulator)),
+    run: ({ plan, options }) => inTurn(() => simulator.run(plan, options)),
+    rehearse: (file) => inTurn(async () => (await import('../applications.ts')).rehearseApplication(file)),
+    close: async () => undefined,
+  }
+}

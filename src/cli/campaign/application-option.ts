@@ -1,0 +1,64 @@
+/** `--app FILE`: finds a user's simulation, and tries it once before anything else is run. */
+
+import { existsSync } from 'node:fs'
+import { dirname, join, relative, resolve, sep } from 'node:path'
+import type { ApplicationChoice } from '../../campaign/simulator.ts'
+import { EndlessLoop } from '../../campaign/workers/endless-loop.ts'
+import type { WorkPool } from '../../campaign/workers/work-pool.ts'
+import { printable } from '../../render/printable.ts'
+import type { Plan } from '../../sim/plan/plan.ts'
+import type { Violation } from '../../sim/run/verdict.ts'
+import { CAN_BE_SIMULATED } from '../../testing/simulated/application-error.ts'
+import { CommandError, wrongUsage } from '../command-error.ts'
+import { ExitCode } from '../exit-codes.ts'
+import type { PlanOptions } from './plan-options.ts'
+
+/** Returns the choice of the application's plans. @throws {CommandError} if it cannot be simulated */
+export async function rehearsed(file: string, options: PlanOptions, pool: WorkPool): Promise<ApplicationChoice> {
+  const { controllers, brokers, workload, with: services, defaultPlans } = options
+  if ((controllers ?? brokers ?? workload ?? services ?? defaultPlans) !== undefined) {
+    throw wrongUsage('--app cannot be combined with other options that choose plans; describe the cluster in its file')
+  }
+  const rehearsal = await pool.rehearse(portable(file)).catch((error: unknown) => {
+    if (!(error instanceof EndlessLoop)) throw error
+    const message = error.message.replace(/^one event of seed \d+/, 'without any fault, one callback')
+    throw new CommandError(ExitCode.noProgress, message)
+  })
+  if ('problem' in rehearsal) throw refusal(rehearsal.problem)
+  return rehearsal
+}
+
+/** A run that could not be simulated is neither a pass nor a finding. `where` introduces its message. @throws {CommandError} */
+export function checkSimulated({ invariant, message }: Violation, where = ''): void {
+  if (invariant === CAN_BE_SIMULATED) throw refusal(where + message)
+}
+
+/**
+ * Returns the plan with the present path of its application. That is `given`, or the saved path from the current directory
+ * or from a directory above the plan's file. @throws {CommandError}
+ */
+export function withApplicationFound(plan: Plan, planPath: string, given: string | undefined): Plan {
+  const { application } = plan
+  if (application === undefined) {
+    if (given === undefined) return plan
+    throw wrongUsage(`${planPath} is a plan of the broker, not of an application; omit --app`)
+  }
+  const places = ['.', ...foldersAbove(resolve(planPath))].map((folder) => join(folder, application.file))
+  const file = given ?? [application.file, ...places].find((path) => existsSync(path))
+  if (file !== undefined) return { ...plan, application: { ...application, file: portable(file) } }
+  throw refusal(`${planPath} runs ${application.file}, which is not here; name that file with --app FILE`)
+}
+
+function foldersAbove(path: string): readonly string[] {
+  const parent = dirname(path)
+  return parent === path ? [] : [parent, ...foldersAbove(parent)]
+}
+
+/** The path from the current directory, with slashes, so that a plan works on another machine. */
+function portable(path: string): string {
+  return relative('.', path).replaceAll(sep, '/')
+}
+
+function refusal(message: string): CommandError {
+  return wrongUsage(message.split('\n').map(printable).join('\n'))
+}

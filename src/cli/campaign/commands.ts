@@ -1,0 +1,113 @@
+/** The commands and options of the simulator: `chaos`, `merge`, `replay`, `mutants` and `demo`. Each is loaded when it is run. */
+
+import { availableParallelism } from 'node:os'
+import type { Command } from 'commander'
+import { BROKERS_MAX, CONTROLLERS_MAX } from '../../sim/swarm/nodes.ts'
+import type { ExitCode } from '../exit-codes.ts'
+import { integerIn, positiveMinutes, shardOfCount } from '../option-values.ts'
+import { provenanceOf } from '../provenance.ts'
+import type { ChaosOptions } from './chaos.ts'
+import type { DemoOptions } from './demo.ts'
+import type { MutantsOptions } from './mutants.ts'
+import type { OutputOptions } from './outputs.ts'
+import type { ReplayOptions } from './replay.ts'
+
+type Done = (code: ExitCode) => void
+
+const count = integerIn(1, 1_000_000_000)
+const seed = integerIn(0, Number.MAX_SAFE_INTEGER - 1_000_000_000)
+const jobs = integerIn(1, 256)
+
+export function addChaos(program: Command, argv: readonly string[], done: Done): void {
+  program
+    .command('chaos')
+    .description('simulate many seeds with random faults, and check invariants in each run')
+    .option('--app <file>', 'test your own application: the file that exports defineSimulation({ ... })')
+    .option('--seeds <n>', 'number of seeds (default: 200, or as many as --minutes allow)', count)
+    .option('--from <seed>', 'the first seed', seed, 1)
+    .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
+    .option('--minutes <m>', 'stop after this many minutes', positiveMinutes)
+    .option(
+      '--mutant <name>',
+      'plant a known bug in the broker; stops at the first catch unless --seeds or --minutes is given',
+    )
+    .option('--twice', 'run each seed twice and check that both runs are identical')
+    .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
+    .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
+    .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
+    .option('--with <services>', 'also run these services, separated by commas: registry, mirror, processors')
+    .option('--default-plans', 'give a mutant the same plans as the correct broker')
+    .option('--shard <i/n>', 'run only the i-th of n equal parts of the seeds, for "samsa merge"', shardOfCount)
+    .option('--json <file>', 'write the result as JSON')
+    .option('--junit <file>', 'write the result as JUnit XML')
+    .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')
+    .action(async (options: ChaosOptions) => {
+      const { chaos } = await import('./chaos.ts')
+      done(await chaos(options, provenanceOf(argv)))
+    })
+}
+
+export function addMerge(program: Command, argv: readonly string[], done: Done): void {
+  program
+    .command('merge')
+    .description('combine the shards of a campaign into one result')
+    .argument('<files...>', 'the --json file, or the --report folder, of each "samsa chaos --shard"')
+    .option('--json <file>', 'write the result as JSON')
+    .option('--junit <file>', 'write the result as JUnit XML')
+    .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')
+    .action(async (files: readonly string[], options: OutputOptions) => {
+      const { merge } = await import('./merge.ts')
+      done(await merge(files, options, provenanceOf(argv)))
+    })
+}
+
+export function addReplay(program: Command, done: Done): void {
+  program
+    .command('replay')
+    .description('run one seed or plan and show what happened')
+    .argument('<seed|plan.json>', 'a seed, or the path of a plan')
+    .option('--app <file>', 'the simulation of your own application (default for a plan: the file that it names)')
+    .option('--faults <json>', 'inject these faults instead of those of the seed or plan')
+    .option('--mutant <name>', "plant a known bug in the broker (replaces the plan's own)")
+    .option('--controllers <n>', 'only clusters with this many controllers (1 to 5)', integerIn(1, CONTROLLERS_MAX))
+    .option('--brokers <n>', 'only clusters with this many brokers (0 to 5)', integerIn(0, BROKERS_MAX))
+    .option('--workload <names>', 'only clusters that run one of these workloads, separated by commas')
+    .option('--with <services>', 'also run these services, separated by commas: registry, mirror, processors')
+    .option('--default-plans', 'give a mutant the same plans as the correct broker')
+    .option('--search [runs]', 'if the plan does not fail, try nearby fault timings (default: 500 runs)', count)
+    .option('--json', 'print one JSON object instead of the timeline')
+    .option('--html <file>', 'write a page that shows the run in a browser, step by step')
+    .action(async (what: string, options: ReplayOptions) => {
+      const { replay } = await import('./replay.ts')
+      done(await replay(what, options))
+    })
+}
+
+export function addMutants(program: Command, argv: readonly string[], done: Done): void {
+  program
+    .command('mutants')
+    .description('plant known bugs, one at a time, and check that the simulator catches each')
+    .option('--seeds <n>', 'maximum number of seeds for each mutant', count, 500)
+    .option('--jobs <n>', 'number of mutants tested in parallel', jobs, availableParallelism())
+    .option('--list', 'print the name and description of each mutant, and run nothing')
+    .option('--only <name>', 'test only this mutant')
+    .option('--default-plans', 'give each mutant the same plans as the correct broker')
+    .option('--no-shrink', 'stop at the first seed that catches a mutant, and do not shrink its plan')
+    .option('--json <file>', 'write the result as JSON')
+    .action(async (options: MutantsOptions) => {
+      const { mutants } = await import('./mutants.ts')
+      done(await mutants(options, provenanceOf(argv)))
+    })
+}
+
+export function addDemo(program: Command, argv: readonly string[], done: Done): void {
+  program
+    .command('demo')
+    .description('a short tour: a historical bug is caught and explained, then the correct broker is tested')
+    .option('--seeds <n>', 'number of seeds for the correct broker', count, 200)
+    .option('--jobs <n>', 'number of parallel runs', jobs, availableParallelism())
+    .action(async (options: DemoOptions) => {
+      const { demo } = await import('./demo.ts')
+      done(await demo(options, provenanceOf(argv)))
+    })
+}

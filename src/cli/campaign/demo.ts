@@ -1,0 +1,107 @@
+/**
+ * `samsa demo`, which `npm start` runs. It finds the bug of the example service. It then puts a historical bug back into the
+ * broker, catches it and explains it, and runs a campaign on the correct broker.
+ */
+
+import { existsSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { fileURLToPath } from 'node:url'
+import type { HuntOutcome } from '../../campaign/hunt.ts'
+import { realSimulator } from '../../campaign/real-simulator.ts'
+import { sizeLine, summaryLine, verdictLines } from '../../campaign/report/tally.ts'
+import { writeReport } from '../../campaign/report/write-report.ts'
+import { openWorkPool } from '../../campaign/workers/open-work-pool.ts'
+import { counted } from '../../render/figures.ts'
+import { directoryNotSynced } from '../../sim/mutants/kafka-3968-directory-not-synced.ts'
+import type { Mutant } from '../../sim/mutants/mutant.ts'
+import type { ChaosReport, Provenance } from '../../sim/report/chaos-report.ts'
+import { storyLines } from '../../sim/report/story.ts'
+import { ExitCode } from '../exit-codes.ts'
+import { campaignReport } from './chaos.ts'
+import { chaosReport, shrunkFailure } from './chaos-report.ts'
+import { exitCodeOf, print, printPage, printReport, reportFolder, titleOf } from './outputs.ts'
+
+export interface DemoOptions {
+  readonly seeds: number
+  readonly jobs: number
+}
+
+const FOLDER = 'reports/chaos/demo'
+const EXAMPLE = new URL('../../../examples/payments/payments.sim.ts', import.meta.url)
+const FIRST_SEED = 1
+const HUNT_SEEDS_MAX = 200
+
+/** Runs the command and returns its exit code. */
+export async function demo(options: DemoOptions, provenance: Provenance): Promise<ExitCode> {
+  const showsExample = hasExample()
+  if (showsExample) await showExample(provenance)
+  const part = showsExample ? 2 : 1
+  // It loses acknowledged records, which needs no explanation, and few seeds are needed to catch it.
+  const mutant = directoryNotSynced
+  print(`${part}. A historical bug is put back into the broker: ${mutant.name}.`)
+  print(mutant.story)
+  print('The simulator injects random faults until the bug shows, then shrinks the run.')
+  print('')
+  const hunted = await huntReport(mutant, provenance)
+  if (hunted.shrunk === undefined) print(`The bug was not caught in ${counted(hunted.seeds, 'seed')}.`)
+  else for (const line of storyLines(hunted.shrunk)) print(line)
+  // The story ends with a command, which must work while the campaign still runs.
+  await writeReport(FOLDER, [titled(hunted)])
+  print('')
+  print(`${part + 1}. The correct broker under the same kinds of faults.`)
+  const { report } = await campaignReport({ ...options, from: FIRST_SEED }, null, provenance)
+  if (exitCodeOf(report) !== ExitCode.ok) {
+    printReport(report)
+    printPage(await writeReport(reportFolder({}, report), [titled(report)]))
+    return exitCodeOf(report)
+  }
+  for (const line of [...verdictLines(report), sizeLine(report), summaryLine(report), '']) print(line)
+  printPage(await writeReport(FOLDER, [hunted, report].map(titled)))
+  print('Next: "npx samsa chaos --app FILE" simulates your own service, and "npx samsa up" starts a real broker.')
+  return hunted.shrunk === undefined ? ExitCode.promiseBroken : ExitCode.ok
+}
+
+/** The example needs kafkajs, which an installed package does not bring. */
+function hasExample(): boolean {
+  const folders = createRequire(EXAMPLE).resolve.paths('kafkajs') ?? []
+  return existsSync(EXAMPLE) && folders.some((folder) => existsSync(`${folder}/kafkajs`))
+}
+
+async function showExample(provenance: Provenance): Promise<void> {
+  print('1. A billing service on kafkajs runs unmodified in the simulator, while it and its brokers fail.')
+  const options = { app: fileURLToPath(EXAMPLE), from: FIRST_SEED, jobs: 1, report: `${FOLDER}-payments` }
+  const { report } = await campaignReport(options, null, provenance)
+  const lines = report.shrunk === undefined ? verdictLines(report) : storyLines(report.shrunk)
+  // The commands for a debugger and for a test are of no use in a tour.
+  for (const line of ['', ...lines.filter((each) => !/^(Debug|Keep) it/.test(each)), '']) print(line)
+  await writeReport(options.report, [titled(report)])
+}
+
+function titled(report: ChaosReport): { readonly title: string; readonly report: ChaosReport } {
+  return { title: titleOf(report), report }
+}
+
+async function huntReport(mutant: Mutant, provenance: Provenance): Promise<ChaosReport> {
+  const startedMs = performance.now()
+  const { totals, caught } = await hunt(mutant)
+  return chaosReport({
+    totals,
+    mutant: mutant.name,
+    from: FIRST_SEED,
+    twice: false,
+    wasInterrupted: false,
+    provenance,
+    wallMs: performance.now() - startedMs,
+    simulator: realSimulator(),
+    shrunk: caught && shrunkFailure(caught.seed, caught.investigation, FOLDER),
+  })
+}
+
+async function hunt(mutant: Mutant): Promise<HuntOutcome> {
+  const pool = openWorkPool(1)
+  try {
+    return await pool.hunt({ mutant: mutant.name, from: FIRST_SEED, seeds: HUNT_SEEDS_MAX, topology: mutant.topology })
+  } finally {
+    await pool.close()
+  }
+}

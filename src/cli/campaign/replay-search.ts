@@ -1,0 +1,73 @@
+/** `samsa replay --search`: looks for a failure near a plan that passes, and saves the plan that fails. */
+
+import { changesOf, isSavedViolation, violationLine } from '../../campaign/report/replayed.ts'
+import { type SearchResult, searchNearby } from '../../campaign/search-nearby.ts'
+import type { Simulator } from '../../campaign/simulator.ts'
+import { makeDirectories } from '../../real/make-directories.ts'
+import { writeJson } from '../../real/report-files.ts'
+import { asTyped } from '../../real/shell.ts'
+import { counted } from '../../render/figures.ts'
+import type { Plan } from '../../sim/plan/plan.ts'
+import { messageOf } from '../../world/message-of.ts'
+import { operatingFailure } from '../command-error.ts'
+import { withFailure } from '../plan-file.ts'
+import { Interruption } from '../process/interruption.ts'
+
+export interface Searched extends SearchResult {
+  readonly wasInterrupted: boolean
+  /** Where the failing plan was saved. */
+  readonly path: string | undefined
+}
+
+const RUNS_DEFAULT = 500
+const PROGRESS_EVERY_RUNS = 50
+const FOLDER = 'reports/replay'
+
+/** Searches with at most `runs` runs, or the default number. */
+export async function search(plan: Plan, runs: number | true, simulator: Simulator): Promise<Searched> {
+  const runsMax = runs === true ? RUNS_DEFAULT : runs
+  process.stderr.write(`Trying up to ${counted(runsMax, 'nearby timing')}.\n`)
+  const interruption = new Interruption('finishing this run')
+  try {
+    const result = await searchNearby(plan, simulator, {
+      runsMax,
+      isWanted: (violation) => isSavedViolation(plan, violation),
+      onProgress: (done) => {
+        if (done % PROGRESS_EVERY_RUNS === 0) process.stderr.write(`${done} of ${counted(runsMax, 'run')}\n`)
+      },
+      shouldStop: () => interruption.wasAsked,
+    })
+    const { found } = result
+    const path = found && save(withFailure(found.plan, found), `${FOLDER}/${found.hash}.json`)
+    return { ...result, path, wasInterrupted: interruption.wasAsked }
+  } finally {
+    interruption.dispose()
+  }
+}
+
+export function searchLines(plan: Plan, { runs, found, path }: Searched): readonly string[] {
+  if (found === undefined) return ['', `No invariant was violated in ${counted(runs, 'run')} with nearby timings.`]
+  const what = isSavedViolation(plan, found.violation) ? 'A failure' : 'A different failure'
+  return [
+    '',
+    `${what} shows with ${changesOf(plan, found.plan).join(', ')} (${counted(runs, 'run')} tried):`,
+    violationLine(found.violation),
+    `Replay it: npx samsa replay ${asTyped(path!)}`,
+  ]
+}
+
+export function searchJson(plan: Plan, { runs, found, path }: Searched): object {
+  if (found === undefined) return { runs, found: null }
+  const { violation, hash } = found
+  return { runs, found: { violation, hash, changes: changesOf(plan, found.plan), path } }
+}
+
+function save(plan: Plan, path: string): string {
+  try {
+    makeDirectories(FOLDER)
+    writeJson(path, plan)
+    return path
+  } catch (error) {
+    throw operatingFailure(`cannot write ${path}: ${messageOf(error)}; run the command in a writable directory`, error)
+  }
+}

@@ -1,0 +1,168 @@
+/**
+ * `samsa replay`: runs one seed or plan file and prints a timeline that ends with the hash, or one JSON object. The same plan
+ * always gives the same output. With `--search`, a plan that no longer fails is run again with nearby timings.
+ */
+
+import { isSavedViolation, replayLines, unfiredFaults } from '../../campaign/report/replayed.ts'
+import { writeRunPage } from '../../campaign/report/write-report.ts'
+import type { PlanChoice, Simulator } from '../../campaign/simulator.ts'
+import { openWorkPool, withWatchedSimulator } from '../../campaign/workers/open-work-pool.ts'
+import { asTyped } from '../../real/shell.ts'
+import { instant } from '../../render/figures.ts'
+import { printable } from '../../render/printable.ts'
+import { parsePlan } from '../../sim/parse/parse.ts'
+import type { Plan } from '../../sim/plan/plan.ts'
+import { warningLines, warningsOf } from '../../sim/report/application-counts.ts'
+import { entryLines } from '../../sim/report/application-story.ts'
+import { timelineLines } from '../../sim/report/timeline.ts'
+import type { RunResult } from '../../sim/run/verdict.ts'
+import { processEntries } from '../../sim/story/process-story.ts'
+import { messageOf } from '../../world/message-of.ts'
+import { CommandError, operatingFailure, wrongUsage } from '../command-error.ts'
+import { ExitCode, exitCodeFor } from '../exit-codes.ts'
+import { parseJson } from '../json-text.ts'
+import { knownMutant } from '../known-mutant.ts'
+import { planInFile } from '../plan-file.ts'
+import { checkSimulated, rehearsed, withApplicationFound } from './application-option.ts'
+import { print } from './outputs.ts'
+import { type PlanOptions, seedOptions, topologyOf } from './plan-options.ts'
+import { search, searchJson, searchLines } from './replay-search.ts'
+
+export interface ReplayOptions extends PlanOptions {
+  /** Replaces the plan's own mutant. */
+  readonly mutant?: string
+  /** Replaces the plan's faults, as JSON. */
+  readonly faults?: string
+  readonly json?: boolean
+  /** The file for a page that shows the run in a browser. With it, the timeline is not printed. */
+  readonly html?: string
+  /** Try nearby timings if the plan does not fail; a number limits the runs. */
+  readonly search?: number | true
+}
+
+/** Runs the command on a seed (digits) or the path of a plan, and returns its exit code. */
+export function replay(what: string, options: ReplayOptions): Promise<ExitCode> {
+  return withWatchedSimulator((simulator) => replayWith(guarded(simulator), what, options))
+}
+
+async function replayWith(simulator: Simulator, what: string, options: ReplayOptions): Promise<ExitCode> {
+  const isSeed = /^\d+$/.test(what)
+  const plan = withFaults(
+    isSeed ? await planOfSeed(what, options, simulator) : planOfFile(what, options),
+    options.faults,
+  )
+  const { html, json = false } = options
+  const printsTimeline = !json && html === undefined && options.search === undefined
+  const result = await simulator.run(plan, { record: printsTimeline })
+  for (const violation of result.violations) checkSimulated(violation)
+  const stillFails = result.violations.some((violation) => isSavedViolation(plan, violation))
+  if (!json) {
+    const advises = !isSeed && options.search === undefined && result.violations.length === 0
+    printResult(plan, result, advises ? searchAdvice(what, options) : [])
+  }
+  const searched =
+    options.search === undefined || stillFails ? undefined : await search(plan, options.search, simulator)
+  const found = searched?.found
+  if (html !== undefined) await writePage(html, found?.plan ?? plan, simulator)
+  if (json)
+    print(JSON.stringify({ ...resultJson(plan, result, stillFails), search: searched && searchJson(plan, searched) }))
+  else if (searched !== undefined) for (const line of searchLines(plan, searched)) print(printable(line))
+  if (html !== undefined && !json) print(`Watch it in a browser: ${html}`)
+  if (searched?.wasInterrupted) return ExitCode.interrupted
+  const violation = result.violations[0] ?? found?.violation
+  return exitCodeFor(violation === undefined ? [] : [violation.kind])
+}
+
+async function planOfSeed(digits: string, options: ReplayOptions, simulator: Simulator): Promise<Plan> {
+  const mutant = options.mutant === undefined ? null : knownMutant(options.mutant).name
+  const seed = Number(digits)
+  if (Number.isSafeInteger(seed)) return simulator.plan(seed, mutant, await choiceOf(options))
+  throw wrongUsage(`${digits} is too large for a seed; seeds are integers from 0 to ${Number.MAX_SAFE_INTEGER}`)
+}
+
+async function choiceOf(options: ReplayOptions): Promise<PlanChoice | undefined> {
+  if (options.app === undefined) return topologyOf(options)
+  const pool = openWorkPool(1)
+  try {
+    return await rehearsed(options.app, options, pool)
+  } finally {
+    await pool.close()
+  }
+}
+
+function withFaults(plan: Plan, faults: string | undefined): Plan {
+  if (faults === undefined) return plan
+  const json = parseJson(faults)
+  if ('problem' in json) throw wrongUsage(`--faults is not JSON: ${json.problem}`)
+  // A saved failure was that of other faults.
+  const { failure: _, ...rest } = plan
+  const parsed = parsePlan({ ...rest, faults: json.value })
+  if ('problem' in parsed) throw wrongUsage(printable(`--faults does not fit the plan: ${parsed.problem}`))
+  return parsed.plan
+}
+
+function planOfFile(path: string, options: ReplayOptions): Plan {
+  const mutant = options.mutant === undefined ? undefined : knownMutant(options.mutant).name
+  const plan = planInFile(path, 'give a seed, or the path of a plan', mutant)
+  const unused = seedOptions(topologyOf(options))
+  if (unused !== '') process.stderr.write(`Ignoring${unused}: a plan file has its own nodes and workload.\n`)
+  return withApplicationFound(plan, path, options.app)
+}
+
+async function writePage(path: string, plan: Plan, simulator: Simulator): Promise<void> {
+  const recorded = plan.application && (await simulator.run(plan, { record: true }))
+  try {
+    writeRunPage(path, plan, recorded && { timeline: recorded.timeline, violation: recorded.violations[0] })
+  } catch (error) {
+    throw operatingFailure(`cannot write ${path}: ${messageOf(error)}; choose another file with --html FILE`, error)
+  }
+}
+
+/** Turns a run that throws into the exit code for a simulator bug. */
+function guarded(simulator: Simulator): Simulator {
+  const run: Simulator['run'] = (plan, options) =>
+    simulator.run(plan, options).catch((error: unknown) => {
+      const stack = error instanceof Error ? (error.stack ?? error.message) : String(error)
+      throw new CommandError(ExitCode.simulatorBug, `a bug in the simulator ended the run; please report it:\n${stack}`)
+    })
+  return { ...simulator, run }
+}
+
+/** Older plan files do not record their failure, so every file that passes gets this advice. */
+function searchAdvice(path: string, { mutant }: ReplayOptions): readonly string[] {
+  const command = `npx samsa replay ${asTyped(path)}${mutant === undefined ? '' : ` --mutant ${mutant}`} --search`
+  return [`If this plan used to fail, the bug is fixed or its timing has moved. Try nearby timings: ${command}`]
+}
+
+function printResult(plan: Plan, result: RunResult, advice: readonly string[]): void {
+  const { events, virtualUs, hash, timeline } = result
+  const lines = [
+    ...(plan.application === undefined
+      ? timelineLines(timeline)
+      : entryLines(processEntries(timeline, result.violations[0]))),
+    ...(timeline.length > 0 ? [''] : []),
+    `seed ${plan.seed}, ${plan.application?.file ?? plan.mutant ?? 'correct broker'}: ${events} events, ${instant(virtualUs)} of virtual time`,
+    ...replayLines(plan, result),
+    ...warningLines({ coverage: result.coverage, seeds: 1 }),
+    ...advice,
+    `hash ${hash}`,
+  ]
+  // A plan from someone else may have control characters in its names and notes. Stack traces keep their line breaks.
+  for (const line of lines) print(line.split('\n').map(printable).join('\n'))
+}
+
+function resultJson(plan: Plan, result: RunResult, reproduced: boolean): object {
+  return {
+    seed: plan.seed,
+    mutant: plan.mutant,
+    hash: result.hash,
+    violations: result.violations,
+    events: result.events,
+    virtualMs: Math.round(result.virtualUs / 1_000),
+    struck: Object.fromEntries(result.struck),
+    coverage: Object.fromEntries(result.coverage),
+    neverFired: unfiredFaults(plan, result),
+    warnings: plan.application && warningsOf({ coverage: result.coverage, seeds: 1 }),
+    savedFailure: plan.failure && { ...plan.failure, reproduced },
+  }
+}

@@ -1,0 +1,72 @@
+/**
+ * Splits a byte stream into lines. Only the line ends (LF or CR LF) and a leading byte-order mark are removed. The last
+ * line needs no line end. Input with a UTF-16 mark, which PowerShell writes, is converted to UTF-8.
+ */
+
+import type { Readable } from 'node:stream'
+import { TextDecoder } from 'node:util'
+import { operatingFailure } from '../../command-error.ts'
+
+export interface InputLine {
+  /** Counted from 1. */
+  readonly number: number
+  readonly bytes: Uint8Array
+}
+
+const LF = 0x0a
+const CR = 0x0d
+const UTF8_MARK = Buffer.from([0xef, 0xbb, 0xbf])
+/** The byte-order marks of UTF-16. */
+const UTF16_MARKS = [
+  { mark: Buffer.from([0xff, 0xfe]), encoding: 'utf-16le' },
+  { mark: Buffer.from([0xfe, 0xff]), encoding: 'utf-16be' },
+] as const
+
+/** @throws {CommandError} for a line of more than `bytesMax`. */
+export async function* inputLines(input: Readable, bytesMax: number): AsyncGenerator<InputLine, void> {
+  let number = 0
+  let rest: Buffer = Buffer.alloc(0)
+  const line = (bytes: Buffer): InputLine => {
+    number++
+    const [start, end] = [number === 1 && startsWith(bytes, UTF8_MARK) ? 3 : 0, bytes.at(-1) === CR ? -1 : bytes.length]
+    const content = bytes.subarray(start, end)
+    if (content.length > bytesMax) throw tooLong(number, bytesMax)
+    return { number, bytes: content }
+  }
+  for await (const chunk of inUtf8(input)) {
+    let bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk])
+    for (let end = bytes.indexOf(LF); end >= 0; end = bytes.indexOf(LF)) {
+      yield line(bytes.subarray(0, end))
+      bytes = bytes.subarray(end + 1)
+    }
+    // The rest is an unfinished line. Check it now, because input without line ends would fill the memory.
+    if (bytes.length > bytesMax + UTF8_MARK.length + 1) throw tooLong(number + 1, bytesMax)
+    rest = bytes
+  }
+  if (rest.length > 0) yield line(rest)
+}
+
+/** Converts input with a UTF-16 mark to UTF-8, without the mark. Other input passes through unchanged. */
+async function* inUtf8(input: Readable): AsyncGenerator<Buffer, void> {
+  let start: Buffer | undefined = Buffer.alloc(0)
+  let decoder: TextDecoder | undefined
+  for await (const chunk of input as AsyncIterable<Buffer>) {
+    const bytes: Buffer = start === undefined || start.length === 0 ? chunk : Buffer.concat([start, chunk])
+    if (start !== undefined) {
+      start = bytes.length < 2 ? bytes : undefined
+      if (start !== undefined) continue
+      const found = UTF16_MARKS.find(({ mark }) => startsWith(bytes, mark))
+      if (found !== undefined) decoder = new TextDecoder(found.encoding)
+    }
+    yield decoder === undefined ? bytes : Buffer.from(decoder.decode(bytes, { stream: true }))
+  }
+  if (start !== undefined) yield start
+}
+
+function startsWith(bytes: Buffer, mark: Buffer): boolean {
+  return bytes.subarray(0, mark.length).equals(mark)
+}
+
+function tooLong(number: number, bytesMax: number): Error {
+  return operatingFailure(`line ${number} is longer than the limit of ${bytesMax} bytes`)
+}

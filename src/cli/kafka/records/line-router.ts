@@ -1,0 +1,92 @@
+/**
+ * Chooses the topic and partition of each input line. The command's arguments override the fields of a JSON line.
+ *
+ * A line that names a missing partition is rejected, unless `consume` wrote it: a topic can be copied into a smaller one. Those
+ * records are placed by their keys, with a warning.
+ */
+
+import type { ProducerRecord } from '../../../client/record-to-send.ts'
+import { sayFailure } from '../../process/log-lines.ts'
+import type { InputLine } from './input-lines.ts'
+import type { LineSender } from './line-sender.ts'
+import type { LineRecord } from './record-json.ts'
+
+export interface RouteOptions {
+  /** Default: the `topic` of each line. */
+  readonly topic?: string | undefined
+  /** Default: the `partition` of each line, or else by the key. */
+  readonly partition?: number
+  /** Ignores the `partition` of lines. */
+  readonly repartition?: boolean
+}
+
+/** What is known of a topic's partitions: those up to `highestFound` exist, and those from `lowestMissing` on do not. */
+interface PartitionBounds {
+  highestFound: number
+  lowestMissing: number
+}
+
+export class LineRouter {
+  readonly #sender: LineSender
+  readonly #options: RouteOptions
+  readonly #bounds = new Map<string, PartitionBounds>()
+  #hasWarnedOfSeconds = false
+
+  constructor(sender: LineSender, options: RouteOptions) {
+    this.#sender = sender
+    this.#options = options
+  }
+
+  /** Passes a record to the sender. Resolves with the reason if the line is rejected. */
+  async send(
+    line: InputLine,
+    { topic: named, partition, isCopy, ...content }: LineRecord,
+  ): Promise<string | undefined> {
+    const topic = this.#options.topic ?? named
+    if (topic === undefined) return 'it has no `topic`; add one, or name a topic after samsa produce'
+    if (named !== undefined && named !== topic && isCopy !== true) {
+      return `its \`topic\` is ${named}, not ${topic}; remove the field, or omit ${topic} to send each line to its own topic`
+    }
+    if (isCopy !== true) this.#checkTimestamp(line, content.timestampMs)
+    const record = { ...content, topic }
+    const wanted = this.#options.partition ?? (this.#options.repartition === true ? undefined : partition)
+    if (wanted !== undefined && (await this.#sendTo(line, { ...record, partition: wanted }))) return undefined
+    if (wanted !== undefined && (isCopy !== true || this.#options.partition !== undefined)) {
+      return `${topic} has no partition ${wanted}; samsa topics alter ${topic} --partitions ${wanted + 1} adds it`
+    }
+    if (wanted !== undefined) this.#noteMissing(topic, wanted)
+    this.#sender.send(line, record)
+    return undefined
+  }
+
+  /** Resolves with false if the partition does not exist. Only the first record of a higher partition is waited for. */
+  async #sendTo(line: InputLine, record: ProducerRecord & { readonly partition: number }): Promise<boolean> {
+    const { topic, partition } = record
+    const bounds = this.#bounds.get(topic) ?? { highestFound: 0, lowestMissing: Number.POSITIVE_INFINITY }
+    this.#bounds.set(topic, bounds)
+    if (partition >= bounds.lowestMissing) return false
+    if (partition <= bounds.highestFound) this.#sender.send(line, record)
+    else if (await this.#sender.sendIfPartitionExists(line, record)) bounds.highestFound = partition
+    else return false
+    return true
+  }
+
+  /** Ten digits are a recent time in seconds. As milliseconds they are in 1970, so retention deletes the record at its next check. */
+  #checkTimestamp({ number }: InputLine, timestampMs = 0): void {
+    if (this.#hasWarnedOfSeconds || timestampMs < 1e9 || timestampMs >= 1e10) return
+    this.#hasWarnedOfSeconds = true
+    sayFailure(
+      `line ${number}: \`timestamp\` is in 1970, so retention may delete the record soon; it takes milliseconds, not seconds`,
+    )
+  }
+
+  #noteMissing(topic: string, partition: number): void {
+    const bounds = this.#bounds.get(topic)!
+    if (bounds.lowestMissing === Number.POSITIVE_INFINITY) {
+      sayFailure(
+        `${topic} has no partition ${partition}, so records of missing partitions are placed by their keys; --repartition does that for all records`,
+      )
+    }
+    bounds.lowestMissing = Math.min(bounds.lowestMissing, partition)
+  }
+}

@@ -1,0 +1,118 @@
+/** The two readers of `samsa consume`: one with assigned partitions, and one that is a member of a group. */
+
+import type { Client } from '../../../client/client.ts'
+import type { Assignment } from '../../../client/consumer.ts'
+import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import type { GroupConsumer } from '../../../client/group/group-consumer.ts'
+import type { GroupConsumerOptions } from '../../../client/group/group-options.ts'
+import type { IsolationLevel } from '../../../client/options.ts'
+import type { Failure } from '../../../client/outcomes.ts'
+import type { EndOffset } from '../../../client/topic-partition.ts'
+import { printable } from '../../../render/printable.ts'
+import { sayFailure } from '../../process/log-lines.ts'
+import { failed, resultOf } from '../connection.ts'
+import { keyOf, offsetsAt } from '../places.ts'
+
+export interface Reader {
+  /** Returns the next records, or none if the poll timed out. */
+  poll(): Promise<readonly ConsumedRecord[]>
+  /** Reports that the records of the last poll have been printed, except these. */
+  printed(except: readonly ConsumedRecord[]): Promise<void>
+  /** Whether everything below these offsets that this reader is responsible for has been read. */
+  hasReached(ends: readonly EndOffset[]): Promise<boolean>
+  /** Must be called after a failure too. */
+  end(): Promise<void>
+}
+
+const POLL_MS = 500
+
+/** Reads these partitions, and commits nothing. */
+export function loneReader(client: Client, starts: readonly Assignment[], isolationLevel: IsolationLevel): Reader {
+  const consumer = client.consumer({ autoOffsetReset: 'earliest', isolationLevel })
+  consumer.assign(starts)
+  return {
+    poll: async () => {
+      const outcome = await consumer.poll(POLL_MS)
+      if (outcome.kind === 'failed') throw failed(outcome)
+      return outcome.records
+    },
+    printed: async () => undefined,
+    hasReached: async (ends) => ends.every((end) => (consumer.position(end.topic, end.partition) ?? -1) >= end.offset),
+    end: async () => consumer.close(),
+  }
+}
+
+/**
+ * Commits its position in every partition that it owns, also where it has printed nothing: the group then continues there, whatever
+ * `--from` says next time, and its lag counts all partitions.
+ */
+export class MemberReader implements Reader {
+  readonly #client: Client
+  readonly #groupId: string
+  readonly #member: GroupConsumer
+  /** For each partition, the first offset that was polled but not printed. Commits never go past it. */
+  readonly #unprinted = new Map<string, number>()
+  readonly #committed = new Map<string, number>()
+  #refusal: Failure | undefined
+  /** Whether the last poll returned neither records nor a change of assignment. */
+  #wasIdle = false
+
+  constructor(client: Client, options: GroupConsumerOptions) {
+    this.#client = client
+    this.#groupId = options.groupId
+    this.#member = client.groupConsumer(options)
+  }
+
+  async poll(): Promise<readonly ConsumedRecord[]> {
+    const outcome = await this.#member.poll(POLL_MS)
+    if (outcome.kind === 'failed') throw failed(outcome)
+    this.#wasIdle = outcome.kind === 'records' && outcome.records.length === 0
+    if (outcome.kind === 'records') return outcome.records
+    if (outcome.kind === 'assigned') {
+      // Other members may have committed later offsets in the meantime.
+      for (const key of outcome.partitions.map(keyOf)) {
+        this.#unprinted.delete(key)
+        this.#committed.delete(key)
+      }
+    }
+    return []
+  }
+
+  async printed(except: readonly ConsumedRecord[]): Promise<void> {
+    for (const record of except) {
+      if (!this.#unprinted.has(keyOf(record))) this.#unprinted.set(keyOf(record), record.offset)
+    }
+    const moved = this.#member.assignment.flatMap((own) => {
+      const offset = this.#unprinted.get(keyOf(own)) ?? this.#member.position(own.topic, own.partition)
+      return offset === undefined || offset === this.#committed.get(keyOf(own)) ? [] : [{ ...own, offset }]
+    })
+    if (moved.length === 0) return
+    const outcome = await this.#member.commit(moved)
+    if (outcome.kind === 'failed' && outcome.certainty === 'indefinite') throw failed(outcome)
+    // Commits fail during a rebalance. The next poll retries; at worst another member prints these records again.
+    this.#refusal = outcome.kind === 'failed' ? outcome : undefined
+    if (outcome.kind === 'ok') for (const each of moved) this.#committed.set(keyOf(each), each.offset)
+  }
+
+  async hasReached(ends: readonly EndOffset[]): Promise<boolean> {
+    const member = this.#member
+    const own = new Set(member.assignment.map(keyOf))
+    const due = ends.filter((end) => own.has(keyOf(end)))
+    if (due.length > 0) return due.every((end) => (member.position(end.topic, end.partition) ?? -1) >= end.offset)
+    // A member without partitions may still get some, so it finishes only when the group has committed everything.
+    return this.#wasIdle && member.generation >= 0 && (await this.#hasGroupReached(ends))
+  }
+
+  async end(): Promise<void> {
+    await this.#member.leave()
+    if (this.#refusal === undefined) return
+    sayFailure(`the group may read the last records again: ${printable(this.#refusal.message)}`)
+  }
+
+  async #hasGroupReached(ends: readonly EndOffset[]): Promise<boolean> {
+    const starts = await offsetsAt(this.#client, ends, 'beginning')
+    const committed = resultOf(await this.#client.committedOffsets(this.#groupId, { requireStable: false }))
+    const offsets = new Map(committed.map((each) => [keyOf(each), each.offset]))
+    return ends.every((end, index) => Math.max(offsets.get(keyOf(end)) ?? -1, starts[index]!.offset) >= end.offset)
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * Handles Ctrl-C. The first one asks a command to finish with its results so far, and the second ends the process at
+ * once.
+ */
+
+import { ExitCode } from '../exit-codes.ts'
+
+interface InterruptionOptions {
+  /** The signals that count as Ctrl-C. Default: SIGINT. */
+  readonly signals?: readonly NodeJS.Signals[]
+  /** A signal this soon after the first is ignored, because a parent such as npm may forward the same Ctrl-C. Default 0. */
+  readonly repeatMs?: number
+}
+
+export class Interruption {
+  wasAsked = false
+  /** Resolves at the first Ctrl-C. */
+  readonly asked: Promise<void>
+  readonly #signals: readonly NodeJS.Signals[]
+  readonly #onSignal: () => void
+
+  /** Starts listening. `next` tells the user what happens after the first Ctrl-C. */
+  constructor(
+    next = 'finishing the current work and writing the report',
+    { signals = ['SIGINT'], repeatMs = 0 }: InterruptionOptions = {},
+  ) {
+    this.#signals = signals
+    let askedMs = 0
+    let resolveAsked: () => void = () => undefined
+    this.asked = new Promise((resolve) => {
+      resolveAsked = resolve
+    })
+    this.#onSignal = () => {
+      if (this.wasAsked && performance.now() - askedMs < repeatMs) return
+      if (this.wasAsked) process.exit(ExitCode.interrupted)
+      askedMs = performance.now()
+      this.wasAsked = true
+      process.stderr.write(`\nInterrupted: ${next}. Press Ctrl-C again to exit at once.\n`)
+      resolveAsked()
+    }
+    for (const signal of signals) process.on(signal, this.#onSignal)
+  }
+
+  /** Restores the previous behaviour of Ctrl-C. */
+  dispose(): void {
+    for (const signal of this.#signals) process.off(signal, this.#onSignal)
+  }
+}

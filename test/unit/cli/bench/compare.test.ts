@@ -1,0 +1,137 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test, vi } from 'vitest'
+import type { ClusterBenchmark } from '../../../../src/bench/cluster/cluster-benchmark.ts'
+import { Histogram } from '../../../../src/bench/figures/histogram.ts'
+import { latencyFiguresOf } from '../../../../src/bench/figures/latency-figures.ts'
+import { compare } from '../../../../src/cli/bench/compare.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+const read = (report: string): Required<ClusterBenchmark> => JSON.parse(readFileSync(`${report}/result.json`, 'utf8'))
+const [sample, released] = [read('reports/samples/benchmark'), read('test/released/benchmark')]
+const LISTS = ['throughput', 'tail', 'latency', 'batching', 'codecs', 'replication', 'transactions'] as const
+
+function compared(after: object, before: object = sample, options = {}) {
+  const paths = [join(folder, 'before.json'), join(folder, 'after.json')] as const
+  writeFileSync(paths[0], JSON.stringify(before))
+  writeFileSync(paths[1], JSON.stringify(after))
+  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
+  try {
+    return { code: compare(...paths, { threshold: 10, ...options }), text: write.mock.calls.join() }
+  } finally {
+    write.mockRestore()
+  }
+}
+
+function times(value: unknown, factor: number): unknown {
+  return JSON.parse(JSON.stringify(value), (_, each) => (typeof each === 'number' ? each * factor : each))
+}
+
+/** A copy of a result in which one field of the first row of a list has changed. */
+function changed(list: (typeof LISTS)[number], field: string, change: (value: unknown) => unknown, result = sample) {
+  const [row, ...rest] = result[list]
+  return { ...result, [list]: [{ ...row, [field]: change(Reflect.get(row!, field)) }, ...rest] }
+}
+
+test.for([
+  ['throughput', 'produceRecords', 0],
+  ['throughput', 'consumeCpuSecondsPerGigabyte', 10],
+  ['throughput', 'residentBytes', 2],
+  ['replication', 'produceRecords', 0.1],
+  ['transactions', 'transactions', 0.1],
+  ['latency', 'publish', 100],
+  ['latency', 'answeredPerSecond', 0.5],
+  ['batching', 'endToEnd', 100],
+  ['codecs', 'compressCpuSecondsPerGigabyte', 100],
+  ['codecs', 'decompressCpuSecondsPerGigabyte', 1_000],
+] as const)('at one point of %s, %s times %f is a regression', ([list, field, factor]) => {
+  expect(compared(changed(list, field, (value) => times(value, factor)))).toEqual({
+    code: 10,
+    text: expect.stringContaining('REGRESSION'),
+  })
+})
+
+test('a codec that no longer compresses is a regression', () => {
+  expect(
+    compared({ ...sample, throughput: sample.throughput.map((row) => ({ ...row, compressionRatio: 1 })) }).code,
+  ).toBe(10)
+})
+
+test('latencies without intervals fail only beyond the assumed noise', () => {
+  const slower = (factor: number) =>
+    compared(
+      changed('latency', 'endToEnd', (value) => times(value, factor), released),
+      released,
+    ).code
+  expect([slower(1.5), slower(3)]).toEqual([0, 10])
+})
+
+test('a median latency that has doubled in every round is a regression, even if a stall widens its pooled interval', () => {
+  const round = (us: number) => {
+    const histogram = new Histogram()
+    for (let sample = 0; sample < 20; sample++) histogram.record(sample === 0 ? 50_000 : us)
+    return histogram.data()
+  }
+  const withMedians = (...us: number[]) => changed('latency', 'publish', () => latencyFiguresOf(us.map(round)))
+  expect(compared(withMedians(200, 210, 220, 230), withMedians(100, 105, 110, 115)).text).toMatch(
+    /ack p50 .*REGRESSION/,
+  )
+})
+
+test('a broker that no longer keeps up fails', () => {
+  expect(compared(changed('latency', 'keptUp', () => false))).toEqual({
+    code: 10,
+    text: expect.stringContaining('FELL BEHIND'),
+  })
+})
+
+test.for(LISTS)('a point of %s that has vanished fails', (list) => {
+  expect(compared({ ...sample, [list]: sample[list].slice(1) })).toEqual({
+    code: 10,
+    text: expect.stringContaining('MISSING'),
+  })
+})
+
+test('a benchmark without any figure fails', () => {
+  expect(compared({ ...sample, ...Object.fromEntries(LISTS.map((list) => [list, []])) }).code).toBe(10)
+})
+
+test('what was not asked for is not missing, but can be required', () => {
+  const settings = { ...sample.settings, loadPercents: [], lingerMs: [], transactionRecords: [], replication: false }
+  const fewer = { ...sample, settings, latency: [], batching: [], transactions: [], replication: [] }
+  expect(compared(fewer)).toEqual({ code: 0, text: expect.stringMatching(/Not compared: .*transactions/) })
+  expect(compared(fewer, sample, { require: ['transactions'] }).code).toBe(11)
+  expect(compared(released).text + compared(sample, released).text).not.toContain('MISSING')
+})
+
+test('a run that fails only the second time fails the comparison, unless it is that of another broker', () => {
+  const failing = (target: string, partitions = 1) => ({
+    ...sample,
+    failures: [`${target}, 1 KiB, partitions: ${partitions}: records are lost`],
+  })
+  expect(compared(failing('samsa'), failing('samsa', 2))).toEqual({
+    code: 10,
+    text: expect.stringContaining('records are lost'),
+  })
+  expect(compared(failing('samsa'), failing('samsa')).code).toBe(0)
+  expect(compared(failing(sample.targets[1]!)).code).toBe(0)
+})
+
+test('a figure with too few runs makes the comparison inconclusive', () => {
+  expect(compared(changed('tail', 'records', () => ({ runs: [1] }))).code).toBe(11)
+})
+
+test('a loss that the noise hides is named, with the loss that would have shown, and fails if the measure is required', () => {
+  const noisy = (factor: number) => changed('tail', 'records', () => times({ runs: [80, 90, 100, 120] }, factor))
+  const { code, text } = compared(noisy(0.85), noisy(1))
+  expect(text).toMatch(/tail read +1 +0 +1 +40 % less.*Suspected: tail read is typically 15 % worse/s)
+  const required = (threshold: number) => compared(noisy(0.85), noisy(1), { require: ['tail read'], threshold }).code
+  expect([code, required(10), required(50)]).toEqual([0, 11, 0])
+})
+
+test('a damaged latency is refused with its place', () => {
+  expect(() => compared(changed('batching', 'publish', () => null))).toThrow(/batching\[0\]\.publish/)
+})
