@@ -7,14 +7,14 @@ import { Command, Option } from 'commander'
 import { packageVersion } from '../real/package-version.ts'
 import type { Address } from '../world/network.ts'
 import { addBench } from './bench/command.ts'
+import { addFormatCommands } from './broker/format-commands.ts'
+import { addChaos, addDemo, addMerge, addMutants, addReplay } from './campaign/commands.ts'
 import { withCommandConfig } from './command-config-option.ts'
 import type { UpFlags } from './configuration/configured.ts'
 import type { ExitCode } from './exit-codes.ts'
-import { addFormatCommands } from './format-commands.ts'
 import { addKafkaCommands } from './kafka/commands.ts'
 import type { GradeOptions } from './lab/grade.ts'
 import type { LabOptions } from './lab/lab.ts'
-import { logAs, logFormats } from './log-lines.ts'
 import { addMirror } from './mirror/command.ts'
 import {
   advertisedAddress,
@@ -25,16 +25,17 @@ import {
   UP_DEFAULTS,
   words,
 } from './option-values.ts'
+import { logAs, logFormats } from './process/log-lines.ts'
+import { STOP_ON_EOF } from './process/stop-requests.ts'
 import { addRegistry } from './registry/command.ts'
-import { addChaos, addDemo, addMerge, addMutants, addReplay } from './simulator-commands.ts'
-import { STOP_ON_EOF } from './stop-requests.ts'
 import { typedOnly } from './typed-options.ts'
 import { addVerify } from './verify/command.ts'
 import type { DoctorOptions } from './verify/doctor.ts'
 
 const EXIT_CODES = `
-Exit codes: 0 success, 10 invariant violated, 11 no progress, 12 two runs differ, 64 usage error, 70 a bug in
-samsa, 130 interrupted, 1 any other failure.`
+Exit codes: 0 success, 10 invariant violated, 11 no progress, 12 two runs
+differ, 64 usage error, 70 a bug in samsa, 130 interrupted, 1 any other
+failure.`
 
 /** Builds the program. `done` receives the exit code of the command that ran. */
 export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => void): Command {
@@ -46,22 +47,28 @@ export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => 
     .showHelpAfterError('(add --help for usage)')
     .addHelpText('after', EXIT_CODES)
     .exitOverride()
+  // The groups are those of docs/README.md.
+  program.commandsGroup('Testing:')
+  addDemo(program, argv, done)
   addChaos(program, argv, done)
-  addMerge(program, argv, done)
   addReplay(program, done)
+  addMerge(program, argv, done)
   addMutants(program, argv, done)
-  addUp(program, done)
-  addKafkaCommands(program, done)
-  addRegistry(program, done)
-  addMirror(program, done)
-  addDoctor(program, done)
-  addVerify(program, argv, done)
-  addFormatCommands(program, done)
+  program.commandsGroup('Measuring:')
   addBench(program, argv, done)
+  addVerify(program, argv, done)
+  addDoctor(program, done)
+  program.commandsGroup('Teaching:')
   addLab(program, done)
   addGrade(program, done)
-  addDemo(program, argv, done)
-  return program
+  program.commandsGroup('Running:')
+  addUp(program, done)
+  addFormatCommands(program, done)
+  addRegistry(program, done)
+  addMirror(program, done)
+  program.commandsGroup('Clients:')
+  addKafkaCommands(program, done)
+  return program.commandsGroup('Help:').helpCommand(true)
 }
 
 function addUp(program: Command, done: (code: ExitCode) => void): void {
@@ -114,7 +121,7 @@ function addUp(program: Command, done: (code: ExitCode) => void): void {
       const options = configured(flags, process.env)
       if (brokers === undefined) {
         logAs(log, Number(options.set['node.id'] ?? 1))
-        const { up } = await import('./up.ts')
+        const { up } = await import('./broker/up.ts')
         return done(await up(options))
       }
       const { upCluster } = await import('./local-cluster/up-cluster.ts')

@@ -16,23 +16,19 @@ import { benchCsv } from '../../bench/report/csv.ts'
 import { benchFindings } from '../../bench/report/findings.ts'
 import { imageFindings } from '../../bench/report/image/image-findings.ts'
 import { imageTableLines } from '../../bench/report/image/image-table.ts'
-import { startBenchProgress } from '../../bench/report/progress.ts'
 import { benchTableLines } from '../../bench/report/tables.ts'
+import { writeBenchPicture, writeBenchReport, writeImageReport } from '../../bench/report/write-report.ts'
 import { runWorkloadBenchmark } from '../../bench/workload/run-workload-benchmark.ts'
-import {
-  withoutCharts,
-  writeBenchPicture,
-  writeBenchReport,
-  writeImageReport,
-  writeJson,
-} from '../../campaign/report/write-report.ts'
+import { writeJson } from '../../real/report-files.ts'
 import { printable } from '../../render/printable.ts'
-import { messageOf, operatingFailure, wrongUsage } from '../command-error.ts'
+import { messageOf } from '../../world/message-of.ts'
+import { operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
-import { Interruption } from '../interruption.ts'
 import { checkWritable } from '../option-values.ts'
+import { Interruption } from '../process/interruption.ts'
 import { withClientConfigs } from './client-configs.ts'
 import type { BenchOptions } from './options.ts'
+import { startBenchProgress } from './progress.ts'
 import { sweepChoice } from './sweep-choice.ts'
 import { printWorkloadRuns, workloadChoice } from './workload.ts'
 
@@ -79,16 +75,14 @@ async function benchImage(
 }
 
 /** Prints the results, and writes the JSON file if one was requested. */
-async function printResults(
+function printResults(
   { json }: Pick<BenchOptions, 'json'>,
   result: ClusterBenchmark | ImageBenchmark,
   page: string,
   lines: readonly string[],
-): Promise<ExitCode> {
+): ExitCode {
   if (json !== undefined) writeJson(json, result)
-  const missing = await withoutCharts()
-  const last = [`The report: ${page}`, ...(missing === undefined ? [] : [missing])]
-  process.stdout.write(`${[...lines, '', ...last].join('\n')}\n`)
+  process.stdout.write(`${[...lines, '', `The report: ${page}`].join('\n')}\n`)
   return reportFailures(result)
 }
 

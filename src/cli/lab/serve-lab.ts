@@ -7,10 +7,11 @@ import { endpointOf } from '../../cluster/endpoint.ts'
 import { linksTo } from '../../lab/node/server/links.ts'
 import { pageServer } from '../../lab/node/server/page-server.ts'
 import { qrCodeOf } from '../../lab/node/server/qr-code.ts'
+import { messageOf } from '../../world/message-of.ts'
 import type { Address } from '../../world/network.ts'
-import { messageOf, operatingFailure } from '../command-error.ts'
+import { operatingFailure } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
-import { SignalSupervision } from '../supervision.ts'
+import { SignalSupervision } from '../process/supervision.ts'
 
 /** Without an address, it listens on a free port of all interfaces. */
 export async function serveLab(html: string, address: Address | undefined): Promise<ExitCode> {
