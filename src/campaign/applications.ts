@@ -1,4 +1,4 @@
-/** The users' applications that this thread has compiled. It is loaded only when one is needed, because it loads a bundler. */
+/** The users' applications that this thread has compiled. It is loaded only when one is needed, because it loads compilers. */
 
 import type { Host } from '../sim/loop/host.ts'
 import type { Plan } from '../sim/plan/plan.ts'

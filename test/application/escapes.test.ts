@@ -47,15 +47,9 @@ test.for([
   ["require('node:crypto').createECDH('prime256v1').generateKeys()", 'real random numbers'],
   ["new (require('node:zlib').Gzip)().end('a')", 'a stream class of node:zlib'],
   ["process.env.TZ = 'Pacific/Chatham'; new Date().getHours()", 'cannot change its time zone'],
-  ['try { for (undeclared of [1]); } catch (error) { console.log(error.message) }', 'strict mode'],
-  ["require('node:module')._resolveFilename = () => ''; try { require('@lib/a') } catch {}", 'the module @lib/a'],
+  ["require('node:module').register('./hooks.mjs')", "a hook into Node's loader"],
 ])('%s gets a warning', async ([call, warning]) => {
   expect(await runMain(call!)).toMatchObject({ violations: [], warnings: [expect.stringContaining(warning!)] })
-})
-
-test('a call of an imported namespace gets a warning', async () => {
-  const { warnings } = await runMain('try { ok(1) } catch {}', { head: "import * as ok from 'node:assert'" })
-  expect(warnings).toEqual([expect.stringMatching(/app\.sim\.mjs:4: .*esModuleInterop/)])
 })
 
 test('local time gets a warning unless the zone is UTC', async () => {

@@ -39,13 +39,13 @@ test.for([
   "(await import(new URL('list.mjs', import.meta.url))).list",
   "(await import(here('list.ts'))).list",
   "(await import(here('indirect.js'))).list",
+  "Function('return this')().list ??= []",
+  "require('./sloppy.cjs')",
 ])('a kill loses %s', async (list) => {
   expect(await killedWith(list)).toMatchObject({ logs: ['2', '2'], warnings: [] })
 })
 
 test.for([
-  ["Function('return this')().list ??= []", 'globalThis.list'],
-  ["require(here('sloppy.cjs'))", 'globalThis.implicit'],
   ['Math.list ??= []', 'Math.list'],
   ["require('node:util').list ??= []", 'util.list'],
 ])('%s survives a kill with a warning, but not the run', async ([list, name]) => {
@@ -73,11 +73,6 @@ describe('global variables', () => {
     const { warnings } = await runMain('charges.push(1)', options)
     expect(warnings).toEqual([expect.stringContaining('the checks read globalThis.charges')])
   })
-})
-
-test('a file that is loaded by a literal and by a computed name gets a warning', async () => {
-  const { warnings } = await runMain("require('./list.cjs'); require(here('list.cjs'))", { head, files })
-  expect(warnings).toEqual([expect.stringMatching(/a second copy of .*list\.cjs/)])
 })
 
 test("loadEnvFile fills only the caller's environment, and keeps what is set", async () => {

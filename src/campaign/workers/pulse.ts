@@ -4,6 +4,7 @@
  */
 
 import { threadId } from 'node:worker_threads'
+import { slowWork } from '../../testing/simulated/slow-work.ts'
 
 const BEAT_MS = 250
 /** The layout of the shared memory: `[count i32][thread id i32][seed f64]`. */
@@ -16,11 +17,14 @@ export type WithPulse<Task> = Task & { readonly pulse: Int32Array }
 export async function withPulse<Result>(pulse: Int32Array, work: () => Promise<Result>): Promise<Result> {
   Atomics.store(pulse, THREAD_INDEX, threadId)
   Atomics.add(pulse, 0, 1)
-  const timer = setInterval(() => Atomics.add(pulse, 0, 1), BEAT_MS)
+  const beat = () => void Atomics.add(pulse, 0, 1)
+  const timer = setInterval(beat, BEAT_MS)
+  slowWork.subscribe(beat)
   try {
     return await work()
   } finally {
     clearInterval(timer)
+    slowWork.unsubscribe(beat)
   }
 }
 

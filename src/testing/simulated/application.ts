@@ -1,6 +1,6 @@
 /** A user's application, loaded into this thread, and ready to run plans. */
 
-import { statSync } from 'node:fs'
+import { realpathSync, statSync } from 'node:fs'
 import { url as inspectorUrl } from 'node:inspector'
 import { resolve } from 'node:path'
 import type { Host } from '../../sim/loop/host.ts'
@@ -11,7 +11,6 @@ import { type SimulateOptions, simulate } from '../../sim/run/simulate.ts'
 import type { RunResult } from '../../sim/run/verdict.ts'
 import { ApplicationError } from './application-error.ts'
 import { ApplicationCode } from './code/application-code.ts'
-import { bundle } from './code/bundle.ts'
 import { Globals } from './code/globals.ts'
 import type { Simulation } from './definition.ts'
 import { BuiltIns } from './limits/built-ins.ts'
@@ -46,15 +45,14 @@ export class Application {
     this.code = code
   }
 
-  /** Compiles the simulation in a file, and replaces Node's APIs in this thread. @throws {ApplicationError} */
+  /** Opens the simulation in a file, and replaces Node's APIs in this thread. @throws {ApplicationError} */
   static async open(file: string): Promise<Application> {
     const path = resolve(file)
     if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) {
       throw new ApplicationError(`${file} is not a file; give the file whose default export is defineSimulation({ … })`)
     }
-    const bundled = await bundle(path)
     installSandboxes()
-    return new Application(file, new ApplicationCode(path, bundled, inspectorUrl() !== undefined))
+    return new Application(file, new ApplicationCode(realpathSync.native(path), inspectorUrl() !== undefined))
   }
 
   /** @throws {ApplicationError} if the file does not define a simulation */

@@ -38,6 +38,9 @@ const topicFields: FieldKinds<TopicOptions> = {
   configs: 'an object',
 }
 const processFields: FieldKinds<SimulatedProcess> = {
+  file: 'text',
+  args: 'a list',
+  env: 'an object',
   main: 'a function',
   count: 'a number',
   restart: ['on-failure', 'always', 'never'],
@@ -82,7 +85,9 @@ function partsProblem(simulation: Simulation<unknown>): string | undefined {
   const names = [...Object.keys(processes), ...workloads.map(({ name }) => name)]
   return [
     clusterProblem(simulation),
-    names.length === 0 ? 'it has no processes; add one, such as processes: { billing: { main } }' : undefined,
+    names.length === 0
+      ? "it has no processes; add one, such as processes: { billing: { file: 'src/main.ts' } }"
+      : undefined,
     rangeProblem(names.length, 'the number of processes and workloads', PROCESSES_MAX),
     ...names.map((name, index) => nameProblem(name, names.indexOf(name) === index)),
     ...workloads.flatMap(({ name, actors, operations }) => [
@@ -128,8 +133,14 @@ function processProblem(name: string, process: SimulatedProcess<unknown>): strin
   const what = `the process ${name}`
   const problem = fieldProblem(process, what, processFields)
   if (problem !== undefined) return problem
-  const { main, count, faults = true } = process
-  if (main === undefined) return `${what} has no main; add the function that starts it`
+  const { main, file, args, env = {}, count, faults = true } = process
+  if (main === undefined && file === undefined)
+    return `${what} has no main and no file; add its entry file, or the function that starts it`
+  if (args !== undefined && (file === undefined || args.some((each) => typeof each !== 'string')))
+    return `args of ${what} must be a list of texts, and needs a file`
+  const [variable] =
+    Object.entries(env).find(([, value]) => !['string', 'number', 'boolean'].includes(typeof value)) ?? []
+  if (variable !== undefined) return `${variable} in env of ${what} must be text, not ${inspect(env[variable])}`
   const areKnown = Array.isArray(faults)
     ? faults.every((kind) => processFaults.includes(kind))
     : typeof faults === 'boolean'

@@ -46,11 +46,17 @@ export interface SimulatedCluster {
 }
 
 export interface SimulatedProcess<Outside = undefined> {
+  /** The entry file, in JavaScript or TypeScript, relative to the simulation's file. It runs as the main module, after `main`. */
+  readonly file?: string
+  /** What follows `file` in `process.argv`. */
+  readonly args?: readonly string[]
+  /** Added to the environment of the command. */
+  readonly env?: Readonly<Record<string, string | number | boolean>>
   /**
    * Starts one incarnation, with modules of its own. As in Node, the process lives while it has sockets or timers, and an
-   * uncaught error or `process.exit` ends it.
+   * uncaught error or `process.exit` ends it. A process needs `main` or `file`.
    */
-  readonly main: (context: ProcessContext<Outside>) => unknown
+  readonly main?: (context: ProcessContext<Outside>) => unknown
   /** The number of instances, from 1 to 9. Default 1. */
   readonly count?: number
   /** `on-failure` (the default) restarts it unless it exits with code 0. Faults do not kill a process that `never` restarts. */

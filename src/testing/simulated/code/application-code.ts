@@ -1,84 +1,60 @@
-/** The compiled code of a simulation. It can be evaluated any number of times, and maps stack traces back to the sources. */
+/** The code of a simulation. It can be evaluated any number of times, and maps stack traces back to the sources. */
 
 import { Console } from 'node:console'
-import { isBuiltin, SourceMap, type SourceMapping } from 'node:module'
 import { dirname, relative, resolve, sep } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { compileFunction } from 'node:vm'
+import { ApplicationError } from '../application-error.ts'
 import type { BuiltIns } from '../limits/built-ins.ts'
 import type { Sandbox } from '../sandbox/sandbox.ts'
-import { BUNDLE_SUFFIX, type Bundle, EXPORT, LOAD } from './bundle.ts'
 import type { Globals } from './globals.ts'
-import { ModuleLoader } from './module-loader.ts'
-import { ownNames, UnbundledFiles } from './unbundled-files.ts'
+import { type LoaderOptions, ModuleLoader } from './module-loader.ts'
+import { SourceFiles } from './source-files.ts'
 
 /** What the evaluations of one run have in common. */
-export interface Realm {
+export interface Realm extends Partial<Pick<LoaderOptions, 'onCompileError'>> {
   readonly globals: Globals
   readonly builtIns: BuiltIns
 }
 
-type Evaluate = (
-  onExports: (exports: { default?: unknown }) => void,
-  load: (id: string, isShared: boolean) => unknown,
-  require: (id: string) => unknown,
-  ...own: unknown[]
-) => Promise<void>
+/** undici would otherwise use the pool of Node's own copy, which outlives a run. */
+const dispatchers = Object.fromEntries(
+  [1, 2].map((version) => [Symbol.for(`undici.globalDispatcher.${version}`), undefined]),
+)
 
 export class ApplicationCode {
-  readonly warnings: readonly string[]
-  readonly #files = new UnbundledFiles()
+  readonly files: SourceFiles
   readonly #path: string
-  readonly #url: string
-  readonly #evaluate: Evaluate
-  readonly #sourceMap: string
-  #parsedMap: SourceMap | undefined
-  #bundled: ReadonlySet<string> | undefined
+  readonly #loaders = new WeakMap<Sandbox, ModuleLoader>()
 
-  /** `path` is the absolute path of the simulation's file. With `isDebugged`, a debugger shows the original sources. */
-  constructor(path: string, { script, sourceMap, warnings }: Bundle, isDebugged: boolean) {
-    this.warnings = warnings
+  /** `path` is the real path of the simulation's file. With `isDebugged`, a debugger shows the original sources. */
+  constructor(path: string, isDebugged: boolean) {
     this.#path = path
-    this.#url = pathToFileURL(path).href + BUNDLE_SUFFIX
-    this.#sourceMap = sourceMap
-    const map = isDebugged
-      ? `//# sourceMappingURL=data:application/json;base64,${Buffer.from(sourceMap).toString('base64')}`
-      : ''
-    // The script starts on the first line, so that its source map fits.
-    const body = `'use strict';return (async () => {${script}\n})()\n${map}`
-    this.#evaluate = compileFunction(body, [EXPORT, LOAD, 'require', ...ownNames], {
-      filename: this.#url,
-    }) as Evaluate
+    this.files = new SourceFiles(isDebugged)
   }
 
-  /** Evaluates all modules from scratch, with the sandbox's own global variables. Resolves to the file's default export. */
-  async evaluate(sandbox: Sandbox, { globals, builtIns }: Realm): Promise<unknown> {
-    let exported: unknown
-    const ownConsole = new Console({
-      stdout: process.stdout,
-      stderr: process.stderr,
-      colorMode: false,
-      ignoreErrors: false,
-    })
-    const view = globals.viewOf(sandbox)
-    Object.assign(sandbox.globals, { console: Object.assign(ownConsole, { Console }), globalThis: view, global: view })
-    const loader = new ModuleLoader({
-      sandbox,
-      builtIns,
-      files: this.#files,
-      isBundled: (path) => this.#isBundled(path),
-    })
-    const require = loader.requireOf(() => this.#callerPath() ?? this.#path)
-    const load = (id: string, isShared: boolean) => loader.load(id, this.#path, isShared)
-    Object.assign(sandbox.globals.process, {
-      getBuiltinModule: (id: string) => (isBuiltin(id) ? load(id, false) : undefined),
-    })
-    const onExports = (exports: { default?: unknown }): void => {
-      exported = exports.default
+  /** Evaluates the simulation's file with the sandbox's own modules and global variables. Resolves to its default export. */
+  async evaluate(sandbox: Sandbox, realm: Realm): Promise<unknown> {
+    const exports = Object(await this.#loaderOf(sandbox, realm).run(this.#path, false))
+    return 'default' in exports || exports.__esModule || Object.keys(exports).length === 0 ? exports.default : exports
+  }
+
+  /** Runs the `file` of a process as its main module. */
+  async start(file: string, sandbox: Sandbox, realm: Realm): Promise<void> {
+    await this.#loaderOf(sandbox, realm).run(this.entryOf(file), true)
+  }
+
+  /** Looks for the `file` of a process from the simulation's folder, and then from the current one. @throws {ApplicationError} */
+  entryOf(file: string): string {
+    for (const folder of [dirname(this.#path), '.']) {
+      try {
+        return this.files.resolve(resolve(folder, file), { filename: this.#path, paths: [] }, 'require')
+      } catch {
+        // The message below says more than Node's.
+      }
     }
-    await this.#evaluate(onExports, load, require, ...ownNames.map((name) => sandbox.globals[name]))
-    // A CommonJS file may have been compiled from an ES module.
-    return typeof exported === 'object' && exported !== null && 'default' in exported ? exported.default : exported
+    const path = relative('.', resolve(dirname(this.#path), file))
+    throw new ApplicationError(
+      `${path} does not exist; give the \`file\` of a process relative to the simulation's file`,
+    )
   }
 
   /** The places of a stack trace in the application, innermost first, as `src/app.ts:12`. */
@@ -109,52 +85,45 @@ export class ApplicationCode {
     if (!(error instanceof Error)) return String(error)
     const places = this.placesIn(error.stack ?? '')
     const place = places.find((each) => !each.includes('node_modules/'))
-    return `${error.name}: ${error.message}${place === undefined ? '' : ` (${place})`}`
+    return `${error.name}: ${error.message.split('\nRequire stack:')[0]}${place === undefined ? '' : ` (${place})`}`
   }
 
   #callerPath(): string | undefined {
     return this.#placesIn(deepStack())[0]?.path
   }
 
-  #placesIn(stack: string): readonly Place[] {
-    return stack
-      .split('\n')
-      .flatMap((frame) => (frame.includes(this.#url) ? this.#bundledPlace(frame) : this.#unbundledPlace(frame)) ?? [])
+  #placesIn(stack: string): readonly Omit<Frame, 'column'>[] {
+    return framesIn(stack).flatMap(({ path, ...at }) => {
+      const line = this.files.lineAt(path, at.line, at.column)
+      return line === undefined ? [] : { path, line }
+    })
   }
 
-  #bundledPlace(frame: string): Place | undefined {
-    this.#parsedMap ??= new SourceMap(JSON.parse(this.#sourceMap))
-    const [, line, column] = /^:(\d+):(\d+)/.exec(frame.split(this.#url)[1]!) ?? []
-    const { originalSource: source, originalLine = 0 } = entryAt(this.#parsedMap, line, column)
-    if (source === undefined || /<stdin>|^run-time:/.test(source)) return undefined
-    return { path: this.#pathOf(source), line: originalLine + 1 }
-  }
-
-  #unbundledPlace(frame: string): Place | undefined {
-    const [, path = '', line, column] = /^\s*at (?:.*? \(|async )?(.*):(\d+):(\d+)\)?$/.exec(frame) ?? []
-    const { sourceMaps } = this.#files
-    if (!sourceMaps.has(path)) return undefined
-    const { originalLine = Number(line) - 1 } = entryAt(sourceMaps.get(path), line, column)
-    return { path, line: originalLine + 1 }
-  }
-
-  #isBundled(path: string): boolean {
-    this.#bundled ??= new Set(JSON.parse(this.#sourceMap).sources.map((source: string) => this.#pathOf(source)))
-    return this.#bundled.has(path)
-  }
-
-  #pathOf(source: string): string {
-    return resolve(dirname(this.#path), decodeURIComponent(source))
+  #loaderOf(sandbox: Sandbox, { globals, builtIns, onCompileError = () => undefined }: Realm): ModuleLoader {
+    const known = this.#loaders.get(sandbox)
+    if (known !== undefined) return known
+    const { stdout, stderr } = process
+    const console = Object.assign(new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }), { Console })
+    const view = globals.viewOf(sandbox)
+    Object.assign(sandbox.globals, dispatchers, { console, globalThis: view, global: view })
+    const loader = new ModuleLoader({ sandbox, builtIns, files: this.files, onCompileError })
+    this.#loaders.set(sandbox, loader)
+    return loader
   }
 }
 
-interface Place {
+interface Frame {
   readonly path: string
   readonly line: number
+  readonly column: number
 }
 
-function entryAt(map: SourceMap | undefined, line?: string, column?: string): Partial<SourceMapping> {
-  return map === undefined || line === undefined ? {} : map.findEntry(Number(line) - 1, Number(column) - 1)
+export function framesIn(stack: string): readonly Frame[] {
+  return [...stack.matchAll(/^ +at (?:.*? \((?=.*\)$)|async )?(.*):(\d+):(\d+)\)?$/gm)].map(
+    ([, path, line, column]) => {
+      return { path: path!, line: Number(line), column: Number(column) }
+    },
+  )
 }
 
 /** A stack trace that reaches the user's code through the frames of several libraries. */

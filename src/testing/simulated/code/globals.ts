@@ -21,7 +21,9 @@ export class Globals {
   readonly #setByProcesses = new Map<Key, unknown>()
   /** True if the reader was not a package. */
   readonly #readByChecks = new Map<Key, boolean>()
+  readonly #ofNode = new Set(Object.getOwnPropertyNames(globalThis))
   #ofChecks: Variables | undefined
+  #running: Variables | undefined
 
   /** The function tells whether its caller is the user's own code, and not a package. */
   constructor(isOwnCodeCalling: () => boolean) {
@@ -50,6 +52,19 @@ export class Globals {
     return view
   }
 
+  /** Code in sloppy mode creates variables on the real object. They go to the sandbox that has run, before another one runs. */
+  switchTo(sandbox: Sandbox | undefined): void {
+    const own = this.#running
+    this.#running = sandbox?.globals
+    if (own === undefined || own === this.#running) return
+    for (const key of Object.keys(globalThis).filter((each) => !this.#ofNode.has(each))) {
+      const value = Reflect.get(globalThis, key)
+      if (!Reflect.deleteProperty(globalThis, key)) continue
+      this.#prepareWrite(own, key, value)
+      own[key] = value
+    }
+  }
+
   /** The modules of the checks are loaded. What `outside()` and the handlers set from now on is meant for all processes. */
   startChecks({ globals }: Sandbox): void {
     this.#ofChecks = globals
@@ -57,6 +72,7 @@ export class Globals {
 
   /** Removes the accessors. Returns warnings about the variables with which the simulation has tried to share state. */
   close(): readonly string[] {
+    this.switchTo(undefined)
     for (const [key, descriptor] of this.#replaced) {
       if (descriptor === undefined) Reflect.deleteProperty(globalThis, key)
       else Reflect.defineProperty(globalThis, key, descriptor)

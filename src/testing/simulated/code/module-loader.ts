@@ -1,121 +1,166 @@
 /**
- * Loads what a bundle does not contain, for one evaluation of it. Files whose names are computed are evaluated again each time,
- * in the sandbox of their caller. Node's modules, native addons and `sharedPackages` are loaded once for all runs.
+ * The modules of one incarnation. Each file is evaluated again for it, which is how a process loses its memory when it is
+ * killed. Node's modules, native addons and `sharedPackages` are loaded once for all runs.
  */
 
-import nodeModule from 'node:module'
-import { dirname, relative, sep } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { createRequire, isBuiltin } from 'node:module'
+import { extname, isAbsolute } from 'node:path'
+import { ApplicationError } from '../application-error.ts'
 import type { BuiltIns } from '../limits/built-ins.ts'
 import { loadAddon } from '../sandbox/addons.ts'
 import { type Sandbox, withoutSandbox } from '../sandbox/sandbox.ts'
-import { nativeClients, sharedPackages } from './bundle.ts'
-import { ownNames, type UnbundledFiles } from './unbundled-files.ts'
+import {
+  type ModuleClass,
+  type ModuleHost,
+  moduleClassOf,
+  type OwnModule,
+  ownExtensions,
+  requireOf,
+} from './module-class.ts'
+import { type Dependency, type InstanceHost, isNamespace, ModuleInstance } from './module-instance.ts'
+import { type Condition, isPackageFile } from './resolver.ts'
+import { ownNames, type SourceFile, type SourceFiles } from './source-files.ts'
+import { sharedPackages, standInFor } from './special-packages.ts'
 
 export interface LoaderOptions {
   readonly sandbox: Sandbox
   readonly builtIns: BuiltIns
-  readonly files: UnbundledFiles
-  isBundled(path: string): boolean
+  readonly files: SourceFiles
+  /** One of the user's own files does not compile. The code may catch that error, so it is reported here too. */
+  onCompileError(error: ApplicationError): void
 }
-
-/** Inside a run, `samsa/sim` only has to hand a definition through. */
-const same = <T>(definition: T): T => definition
-const samsaSim = { defineSimulation: same, defineWorkload: same, defineInvariant: same }
-
-/** The function of `node:module` that packages such as module-alias replace. */
-const RESOLVE_HOOK = '_resolveFilename'
 
 export class ModuleLoader {
   readonly #options: LoaderOptions
-  readonly #cache: Record<string, { exports: unknown }> = Object.create(null)
-  readonly #extensions = { ...Reflect.get(nodeModule, '_extensions') }
-  readonly #nodeModule = {
-    ...nodeModule,
-    createRequire: (from: string | URL) =>
-      this.requireOf(() => (String(from).startsWith('file:') ? fileURLToPath(from) : String(from))),
-  }
+  readonly #Module: ModuleClass
+  readonly #host: InstanceHost
+  /** Only ES modules have one that lasts. */
+  readonly #instances = new Map<OwnModule, ModuleInstance>()
 
   constructor(options: LoaderOptions) {
+    const { sandbox, files } = options
+    const { process } = sandbox.globals
+    const host: ModuleHost = {
+      process,
+      alias: (id, from) => (isNamed(id) ? id : files.alias(id, from.filename)),
+      resolve: (id, from) => (isNamed(id) ? id : files.resolve(id, from, 'require')),
+      load: (id, from) => this.#require(id, from),
+      evaluate: (module, code, path) =>
+        void new ModuleInstance(
+          module,
+          withoutSandbox(() => files.compile(`${path}.cjs`, code)),
+          this.#host,
+        ).evaluate(),
+      warn: sandbox.warn,
+    }
     this.#options = options
+    this.#Module = moduleClassOf(host)
+    this.#host = {
+      globals: ownNames.map((name) => sandbox.globals[name]),
+      requireOf: (module) => requireOf(module, this.#Module, host),
+      isMain: (module) => module === host.process.mainModule,
+      pathOf: (id, from, condition) => this.#pathOf(id, from, condition),
+      find: (id, from, condition) => this.#find(id, from, condition),
+    }
+    Object.assign(process, { getBuiltinModule: (id: string) => (isBuiltin(id) ? this.#builtIn(id) : undefined) })
   }
 
-  /** Returns a `require`. `from` returns the path of the file that is calling it. */
-  requireOf(from: () => string): (id: string) => unknown {
-    const require = (id: string) => this.load(String(id), from())
-    const ofNode = () => nodeModule.createRequire(from()).resolve
-    const resolve = (id: string, options?: { paths?: string[] }) => ofNode()(id, options)
-    resolve.paths = (id: string) => ofNode().paths(id)
-    return Object.assign(require, { resolve, extensions: this.#extensions, cache: this.#cache, main: undefined })
+  /** Resolves to the exports of the file at a real path. With `isMain`, it runs as `node FILE` would run it. */
+  async run(path: string, isMain: boolean): Promise<unknown> {
+    const instance = this.#instantiate(path, isMain ? null : new this.#Module(path))
+    if (isMain)
+      Object.assign(this.#options.sandbox.globals.process, { mainModule: Object.assign(instance.module, { id: '.' }) })
+    await instance.evaluate()
+    return instance.module.exports
   }
 
-  load(id: string, from: string, isShared = sharedPackages.includes(id)): unknown {
+  #pathOf(name: string, from: OwnModule, condition: Condition): string {
+    const { files } = this.#options
+    const id = files.alias(name, from.filename)
+    return condition === 'import' ? files.resolve(id, from, condition) : this.#Module._resolveFilename(id, from)
+  }
+
+  #find(id: string, from: OwnModule, condition: Condition): Dependency {
+    if (isNamed(id) || sharedPackages.includes(id)) return () => this.#require(id, from)
+    const path = this.#pathOf(id, from, condition)
+    if (!/\.[cm]?[jt]sx?$/.test(path) || this.#fileAt(path).syntax === undefined) {
+      return condition === 'import' ? () => this.#requirePath(path, from) : () => from.require(id)
+    }
+    const known = this.#Module._cache[path]
+    return known === undefined ? this.#instantiate(path, from) : (this.#instances.get(known) ?? (() => known.exports))
+  }
+
+  #require(id: string, from: OwnModule): unknown {
+    const standIn = standInFor(id)
+    if (standIn !== undefined) return standIn(this.#options.sandbox, id)
+    const path = this.#Module._resolveFilename(id, from)
+    return sharedPackages.includes(id) ? loadOnce(path) : this.#requirePath(path, from)
+  }
+
+  #requirePath(path: string, from: OwnModule): unknown {
+    const { _cache: cache, _extensions: extensions } = this.#Module
+    const known = cache[path]
+    if (known !== undefined && !this.#instances.has(known)) return known.exports
+    if (!isAbsolute(path)) return this.#builtIn(path)
+    const extension = extname(path)
+    if (extension === '.node') return loadAddon(this.#options.sandbox, path, () => loadOnce(path))
+    if (!ownExtensions.includes(extension) && extensions[extension] !== undefined) {
+      cache[path] = new this.#Module(path, from)
+      extensions[extension](cache[path], path)
+      return cache[path].exports
+    }
+    const instance = known === undefined ? this.#instantiate(path, from) : this.#instances.get(known)!
+    try {
+      if (instance.evaluate() !== undefined) {
+        throw Object.assign(new Error(`require() cannot load ${path}, which has a top-level await`), {
+          code: 'ERR_REQUIRE_ASYNC_MODULE',
+        })
+      }
+    } catch (error) {
+      if (!this.#instances.has(instance.module)) delete cache[path]
+      throw error
+    }
+    const { exports } = instance.module
+    return isNamespace(exports) ? (Object(exports)['module.exports'] ?? exports) : exports
+  }
+
+  #instantiate(path: string, parent: OwnModule | null): ModuleInstance {
+    const file = this.#fileAt(path)
+    const instance = new ModuleInstance(new this.#Module(path, parent), file, this.#host)
+    this.#Module._cache[path] = instance.module
+    if (file.syntax !== undefined) this.#instances.set(instance.module, instance)
+    return instance
+  }
+
+  #fileAt(path: string): SourceFile {
+    try {
+      return this.#options.files.at(path)
+    } catch (error) {
+      if (error instanceof ApplicationError && !isPackageFile(path)) this.#options.onCompileError(error)
+      throw error
+    }
+  }
+
+  #builtIn(id: string): unknown {
     const { sandbox, builtIns } = this.#options
     const name = id.replace(/^node:/, '')
-    // Only the first process would otherwise pay for the random numbers and timers of a shared module.
-    const loadOnce = (): object => withoutSandbox(() => nodeModule.createRequire(from)(id))
     if (name === 'process' || name === 'console') return sandbox.globals[name]
-    if (name === 'samsa/sim') return samsaSim
-    if (name === 'module') return this.#nodeModule
-    if (nativeClients.test(name)) {
-      sandbox.refuse(
-        `the native client ${name}`,
-        'test it in real time with assertUnderFaults from samsa/fast-check, or use kafkajs or @platformatic/kafka',
-      )
-    }
-    if (isShared) return loadOnce()
-    if (id === 'node:sqlite') return loadAddon(sandbox, id, loadOnce)
-    if (id.startsWith('node:') || nodeModule.isBuiltin(id)) {
-      const exports = loadOnce()
-      builtIns.watch(name, exports)
-      return exports
-    }
-    const path = this.#resolve(id, from)
-    return path.endsWith('.node') ? loadAddon(sandbox, path, loadOnce) : this.#evaluate(path, from)
+    if (name === 'module') return this.#Module
+    if (name === 'sqlite') return loadAddon(sandbox, id, () => loadOnce(id))
+    const exports = loadOnce(id)
+    builtIns.watch(name, exports)
+    return exports
   }
+}
 
-  #resolve(id: string, from: string): string {
-    const { files, sandbox } = this.#options
-    try {
-      return files.resolve(id, from)
-    } catch (error) {
-      if (Reflect.get(this.#nodeModule, RESOLVE_HOOK) !== Reflect.get(nodeModule, RESOLVE_HOOK)) {
-        const advice = 'if it is an alias, add it to `paths` in tsconfig.json'
-        sandbox.warn(`the module ${id}`, `it was not found, and hooks into Node's loader have no effect; ${advice}`)
-      }
-      throw error
-    }
-  }
+/** Whether the module has no file. */
+function isNamed(id: string): boolean {
+  return !id.startsWith('.') && (id.startsWith('node:') || isBuiltin(id) || standInFor(id) !== undefined)
+}
 
-  #evaluate(path: string, from: string): unknown {
-    const { files, sandbox, isBundled } = this.#options
-    if (path in this.#cache) return this.#cache[path]!.exports
-    if (!/node_modules|\.json$/.test(path) && isBundled(path)) {
-      sandbox.warn(
-        `a second copy of ${relative('.', path).replaceAll(sep, '/')}`,
-        'modules that are loaded by a computed name share no variables with the others, so import them by literal names',
-      )
-    }
-    const require = this.requireOf(() => path)
-    const parent = this.#cache[from] ?? { filename: from }
-    const module = {
-      id: path,
-      filename: path,
-      path: dirname(path),
-      paths: [],
-      children: [],
-      parent,
-      require,
-      exports: {},
-    }
-    this.#cache[path] = module
-    try {
-      const evaluate = files.compiled(path)(...ownNames.map((name) => sandbox.globals[name]))
-      evaluate.call(module.exports, module.exports, require, module, path, module.path)
-    } catch (error) {
-      delete this.#cache[path]
-      throw error
-    }
-    return module.exports
-  }
+const nodeRequire = createRequire(import.meta.url)
+
+/** Only the first process would otherwise pay for the random numbers and timers of a shared module. */
+function loadOnce(id: string): object {
+  return withoutSandbox(() => nodeRequire(id))
 }

@@ -1,13 +1,11 @@
 /** Maps a stack trace of another thread to the sources of the application that it runs. */
 
-import { fileURLToPath } from 'node:url'
-import { ApplicationCode } from './application-code.ts'
-import { BUNDLE_SUFFIX, bundle } from './bundle.ts'
+import { isAbsolute } from 'node:path'
+import { ApplicationCode, framesIn } from './application-code.ts'
 
-/** Returns the frames that are in an application, as `at src/app.ts:12`. */
+/** Returns the frames that are in an application, as `at src/app.ts:12`. Those of samsa have URLs instead of paths. */
 export async function sourceFrames(stack: string): Promise<readonly string[]> {
-  const url = /file:\S+/.exec(stack.split('\n').find((frame) => frame.includes(BUNDLE_SUFFIX)) ?? '')?.[0]
-  if (url === undefined) return []
-  const path = fileURLToPath(url.slice(0, url.lastIndexOf(BUNDLE_SUFFIX)))
-  return new ApplicationCode(path, await bundle(path), false).placesIn(stack).map((place) => `at ${place}`)
+  const code = new ApplicationCode('', false)
+  for (const { path } of framesIn(stack)) if (isAbsolute(path) && !path.includes('piscina')) code.files.at(path)
+  return code.placesIn(stack).map((place) => `at ${place}`)
 }

@@ -14,7 +14,7 @@ export interface Mistake {
 }
 
 export const START_IT =
-  'check that `main` starts it: no file is the main module, so code behind `require.main === module` or `import.meta.main` does not run, and nobody connects to its servers'
+  'check that it starts and gets input: code behind `require.main === module` or `import.meta.main` runs only in the `file` of a process, and a server needs a process that calls it'
 
 /** `running` has the processes that are still alive at the end of the run. */
 export function idleMistakes(

@@ -13,7 +13,7 @@ export class Warnings {
   }
 
   get all(): readonly string[] {
-    return [...this.#code.warnings, ...this.#bySubject.values()]
+    return [...this.#bySubject.values()]
   }
 
   /** For the end of an error's message. */
@@ -29,15 +29,6 @@ export class Warnings {
   /** Warns about something that the calling code uses, with its line. */
   addUse(what: string, consequence: string): void {
     if (this.#accepts(what)) this.add(`the code uses ${what}${this.#code.callerClause()}; ${consequence}`, what)
-  }
-
-  /** Looks in a log line or an error for a failure that the compilation may have caused. Clients catch and log a handler's errors. */
-  scan(text: string): void {
-    const error = text.includes(' is not defined') ? /[\w$]{1,80} is not defined/.exec(text)?.[0] : undefined
-    if (error === undefined) return
-    this.add(
-      `the code has failed with "${error}"; if it works in Node, declare that name in a source file, because samsa compiles in strict mode and reads no .d.ts files`,
-    )
   }
 
   #accepts(subject: string): boolean {

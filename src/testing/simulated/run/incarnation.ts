@@ -15,6 +15,8 @@ import { later, type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
 export interface IncarnationOptions extends Pick<Sandbox, 'network' | 'refuse' | 'warn'> {
   readonly machine: Machine
   print(text: string): void
+  /** Called before each of its events. */
+  onEnter(): void
   /** Called when it ends by itself. Returns the time until its restart, in milliseconds. */
   onExit(exit: Exit): number
 }
@@ -75,6 +77,7 @@ export class Incarnation implements Sandbox {
   enter(callback: () => void): void {
     if (!this.isAlive) return
     this.#clockReads = 0
+    this.#options.onEnter()
     this.#options.machine.world.promises.mark()
     withSandbox(this, () => {
       try {

@@ -40,8 +40,11 @@ export async function loadDefinition({ scope, code, file, seed, nowUs }: LoadOpt
     warn: (what, consequence) => scope.warnings.addUse(what, consequence),
   })
   let loaded: LoadedDefinition | undefined
+  scope.globals.switchTo(sandbox)
   withSandbox(sandbox, async () => {
     const simulation = checkedDefinition(await code.evaluate(sandbox, scope), file)
+    for (const process of Object.values(simulation.processes ?? {}))
+      if (process.file !== undefined) code.entryOf(process.file)
     scope.globals.startChecks(sandbox)
     loaded = { scope, simulation, outside: await simulation.outside?.(), sandbox }
   }).catch((error: unknown) => sandbox.fail(error, 'unhandledRejection'))
@@ -51,7 +54,6 @@ export async function loadDefinition({ scope, code, file, seed, nowUs }: LoadOpt
   if (error instanceof ApplicationError) throw error
   if (errors.length > 0) {
     const message = `${file} cannot be loaded: ${code.describe(error)}`
-    scope.warnings.scan(message)
     throw new ApplicationError([message, ...scope.warnings.lines].join('\n'))
   }
   if (loaded !== undefined) return loaded

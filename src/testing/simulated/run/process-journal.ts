@@ -29,9 +29,9 @@ export class ProcessJournal {
 
   addOutput(instance: string, text: string): void {
     const lines = stripVTControlCharacters(text).split('\n')
-    // The frames of a stack trace would name the bundle.
+    // The frames of a stack trace would name lines of compiled code.
     for (const line of lines)
-      if (!/^\s*($|at )/.test(line)) this.add(instance, 'Log', `logs: ${withoutJson(line.trim())}`)
+      if (!/^\s*$|^\s+at /.test(line)) this.add(instance, 'Log', `logs: ${withoutJson(line.trim())}`)
   }
 
   /** Adds where the run has ended: whether the groups have read everything, and what is outside. */

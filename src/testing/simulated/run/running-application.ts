@@ -223,7 +223,7 @@ export class RunningApplication implements RunningProgram {
     return names.map((name) => {
       const instance = this.#addInstance(name, process)
       const main = (machine: Machine) =>
-        this.#start(instance, machine, (own, context) => own.processes![process]!.main(context))
+        this.#start(instance, machine, (own, context) => own.processes![process]!.main!(context))
       const onExit = () => closeConnections(instance)
       return name === spare ? { name, restart: 'never', main, onExit } : { name, restart, spare, main, onExit }
     })
@@ -266,17 +266,15 @@ export class RunningApplication implements RunningProgram {
     run: (own: Simulation<unknown>, context: ProcessContext<unknown>) => unknown,
   ): Promise<void> {
     const { name } = instance
-    const { outside, scope } = this.#definition
+    const { simulation, outside, scope } = this.#definition
     const part = this.participation.of(instance.process)
     const brokers = bootstrapOf(this.#run.plan)
     const { party, effect } = this.#steps.open(instance, machine, () => incarnation)
     const incarnation: Incarnation = new Incarnation({
       machine,
       network: this.#router.networkOf(party),
-      print: (text) => {
-        scope.warnings.scan(text)
-        this.#journal?.addOutput(name, text)
-      },
+      print: (text) => this.#journal?.addOutput(name, text),
+      onEnter: () => scope.globals.switchTo(incarnation),
       warn: (what, consequence) => scope.warnings.addUse(what, consequence),
       refuse: (what, advice) => {
         party.refuse(what + party.place()(), advice)
@@ -296,8 +294,15 @@ export class RunningApplication implements RunningProgram {
       },
       effect,
     }
+    const realm = { ...scope, onCompileError: ({ message }: Error) => this.#refuse(message) }
+    const { file, args = [], env = {}, main: ownMain } = simulation.processes?.[instance.process] ?? {}
     const main = async (): Promise<void> => {
-      await run((await this.#code.evaluate(incarnation, scope)) as Simulation<unknown>, context)
+      const { process } = incarnation.globals
+      for (const [variable, value] of Object.entries(env)) process.env[variable] = String(value)
+      if (file !== undefined) process.argv.push(this.#code.entryOf(file), ...args)
+      if (file === undefined || ownMain !== undefined)
+        await run((await this.#code.evaluate(incarnation, realm)) as Simulation<unknown>, context)
+      if (file !== undefined) await this.#code.start(file, incarnation, realm)
     }
     later(incarnation, 0, () => void main().catch((error: unknown) => incarnation.fail(error, 'uncaughtException')))
     return machine.serve().then(() => {
@@ -309,7 +314,6 @@ export class RunningApplication implements RunningProgram {
   #exited(instance: Instance, exit: Exit): number {
     this.#journal?.add(instance.name, 'Exit', describeExit(exit, this.#code))
     if (exit.cause === 'error') this.#run.covered(applicationCounter('crash', instance.process))
-    if (exit.detail instanceof ReferenceError) this.#definition.scope.warnings.scan(exit.detail.message)
     if (exit.code !== 0 && exit.cause !== 'signal') this.participation.of(instance.process).failures++
     instance.exits.push(exit)
     return Math.min(RESTART_MS.max, RESTART_MS.first << Math.min(instance.exits.length - 1, 8))

@@ -1,0 +1,137 @@
+/**
+ * Finds the file that a module's name stands for. It accepts what Node accepts, and what the tools that run TypeScript add:
+ * `paths` and `baseUrl`, a missing extension in an import, and `.js` for a file that ends in `.ts`.
+ */
+
+import { readFileSync, realpathSync, statSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { createPathsMatcher, parseTsconfig, type TsConfigResult } from 'get-tsconfig'
+import { parse } from 'jsonc-parser'
+import { type PathConditions, type PathConditionsMap, resolveExports, resolveImports } from 'resolve-pkg-maps'
+
+export type Condition = 'import' | 'require'
+
+interface Manifest {
+  readonly folder: string
+  readonly name?: string
+  readonly type?: string
+  readonly main?: string
+  readonly exports?: PathConditions
+  readonly imports?: PathConditionsMap
+}
+
+const scripts = ['.js', '.json', '.node', '.jsx']
+const typed = ['.ts', '.tsx']
+
+export const isPackageFile = (path: string): boolean => /[\\/]node_modules[\\/]/.test(path)
+const isPath = (id: string): boolean => /^\.\.?([\\/]|$)/.test(id) || isAbsolute(id)
+
+export class Resolver {
+  /** The package.json and the tsconfig.json that apply in a folder. */
+  readonly manifestOf = nearest(['package.json'], (path): Manifest => ({ ...readJson(path), folder: dirname(path) }))
+  readonly configOf = nearest(['tsconfig.json', 'jsconfig.json'], readConfig)
+
+  /** Returns undefined unless the name is an alias of the project's configuration. */
+  alias(id: string, from: string): string | undefined {
+    const config = isPath(id) || isPackageFile(from) ? undefined : this.configOf(dirname(from))
+    return config
+      ?.match?.(id)
+      .map((path) => this.#entryAt(path, from))
+      .find((path) => path !== undefined && !path.endsWith('.d.ts'))
+  }
+
+  /** `folders` are searched for packages. @throws Node's error if there is no such module */
+  resolve(name: string, from: string, condition: Condition, folders: readonly string[]): string {
+    const id = name.startsWith('file:') ? fileURLToPath(name) : name
+    const path = isPath(id)
+      ? this.#entryAt(resolve(dirname(from), id), from, /(^|\/)\.{0,2}$/.test(id))
+      : this.#inPackage(id, from, condition, folders)
+    return path ?? createRequire(from).resolve(id)
+  }
+
+  #inPackage(id: string, from: string, condition: Condition, folders: readonly string[]): string | undefined {
+    const own = this.manifestOf(dirname(from))
+    if (id.startsWith('#') && own?.imports) {
+      const target = mapped((conditions) => resolveImports(own.imports!, id, conditions), condition)
+      return target && this.resolve(target, join(own.folder, 'package.json'), condition, folders)
+    }
+    const [, name = '', subpath = ''] = /^((?:@[^/]+\/)?[^/]*)\/?(.*)$/.exec(id) ?? []
+    for (const root of own?.name === name && own.exports ? [own.folder] : folders.map((each) => join(each, name))) {
+      const { exports } = this.#manifestIn(root) ?? {}
+      const target = exports ? mapped((conditions) => resolveExports(exports, subpath, conditions), condition) : subpath
+      const path = target === undefined ? undefined : this.#entryAt(join(root, target), from)
+      if (path !== undefined || exports) return path
+    }
+    return undefined
+  }
+
+  /** The real path of the file, or of the folder's entry. */
+  #entryAt(path: string, from: string, isFolder = false): string | undefined {
+    const extensions = /tsx?$/.test(from) && !isPackageFile(path) ? [...typed, ...scripts] : [...scripts, ...typed]
+    const fileAt = (base: string) =>
+      [base, ...extensions.map((each) => base + each), base.replace(/(?<=\.[cm]?)j(?=sx?$)/, 't')].find(isFile)
+    const inFolder = (): string | undefined => {
+      const main = join(path, this.#manifestIn(path)?.main || 'index')
+      return fileAt(main) ?? fileAt(join(main, 'index')) ?? fileAt(join(path, 'index'))
+    }
+    const file = (isFolder ? undefined : fileAt(path)) ?? inFolder()
+    return file && realpathSync.native(file)
+  }
+
+  #manifestIn(folder: string): Manifest | undefined {
+    const manifest = this.manifestOf(folder)
+    return manifest?.folder === folder ? manifest : undefined
+  }
+}
+
+/** If a package has a file only for the other way of loading, that one is taken. */
+function mapped(lookUp: (conditions: string[]) => string[], condition: Condition): string | undefined {
+  for (const ways of [[condition], ['import', 'require']]) {
+    try {
+      return lookUp(['node', 'module-sync', ...ways])[0]
+    } catch {
+      // Node's own resolver reports the reason.
+    }
+  }
+  return undefined
+}
+
+/** Returns a function that reads the first of these files in a folder or above it, once. */
+function nearest<T>(names: readonly string[], read: (path: string) => T): (folder: string) => T | undefined {
+  const known = new Map<string, T | undefined>()
+  const find = (folder: string): T | undefined => {
+    if (!known.has(folder) && basename(folder) !== 'node_modules') {
+      const path = names.map((name) => join(folder, name)).find(isFile)
+      if (path !== undefined) known.set(folder, read(path))
+      else if (dirname(folder) !== folder) known.set(folder, find(dirname(folder)))
+    }
+    return known.get(folder)
+  }
+  return find
+}
+
+function readConfig(path: string): TsConfigResult & { readonly match: ReturnType<typeof createPathsMatcher> } {
+  try {
+    const result = { path, config: parseTsconfig(path) }
+    return { ...result, match: createPathsMatcher(result) }
+  } catch {
+    // The configuration that it extends may be in a package that is not installed.
+    const { compilerOptions } = readJson(path) as TsConfigResult['config']
+    const result = { path, config: { compilerOptions: { baseUrl: '.', ...compilerOptions } } }
+    return { ...result, match: createPathsMatcher(result) }
+  }
+}
+
+function readJson(path: string): object {
+  return parse(readFileSync(path, 'utf8').replace(/^\ufeff/, '')) ?? {}
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path, { throwIfNoEntry: false })?.isFile() === true
+  } catch {
+    return false
+  }
+}
