@@ -32,3 +32,14 @@ test.for([
   const { violations } = await runMain(call, { head: "import { connect } from 'node:net'" })
   expect(violations[0]?.message).toMatch(message)
 })
+
+test('the schema registry answers at any address, and checks compatibility', async () => {
+  const body = `console.log((await (await fetch('https://registry.test/schemas/ids/1')).json()).schema)
+    for (const schema of ['"string"', '"long"'])
+      console.log((await fetch('http://localhost:8081/subjects/a/versions', { method: 'POST', body: JSON.stringify({ schema }) })).status)`
+  const withSchema = (schema: string) =>
+    runMain(body, { fields: `registry: { subjects: { a: { schema: '${schema}' } } },` })
+  expect((await withSchema('"int"')).logs).toEqual(['"int"', '409', '200'])
+  await expect(withSchema('{')).rejects.toThrow('the registry refuses the subject a: ')
+  expect((await runMain(body)).violations[0]?.message).toContain('add `registry: true`')
+})

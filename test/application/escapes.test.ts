@@ -11,16 +11,17 @@ import { pathOfPackage, runMain, written } from './one-process.ts'
 const head = "const here = (name) => import.meta.dirname + '/' + name"
 const files = {
   'database.cjs': "\nrequire('node:net').connect(__dirname + '/socket')",
-  'store.ts': "import { mkdirSync } from 'node:fs'\ninterface Unused {}\nmkdirSync(import.meta.dirname + '/data')",
+  'store.ts':
+    "import { symlinkSync } from 'node:fs'\ninterface Unused {}\nsymlinkSync('.', import.meta.dirname + '/data')",
   'node_modules/classic-level/level.node': '',
 }
 
 test.for([
   ["require(here('database.cjs'))", /a connection to .*database\.cjs:2,/],
-  ["await import(here('store.ts'))", /fs\.mkdirSync .*store\.ts:3,/],
+  ["await import(here('store.ts'))", /fs\.symlinkSync .*store\.ts:3,/],
   ["require('classic-level/level.node')", /the native addon classic-level/],
   ["process.dlopen({}, here('node_modules/classic-level/level.node'))", /the native addon classic-level/],
-  ["require('node:fs').readFileSync(here('new'), { encoding: 'utf8', flag: 'a+' })", /writing to .*new/],
+  ["await require('node:fs').promises.open(here('new'), 'w')", /a FileHandle .*new/],
   ["require('node:v8').writeHeapSnapshot(here('heap'))", /a heap snapshot/],
 ] as const)('%s is refused', async ([call, message]) => {
   const { violations } = await runMain(`try { ${call} } catch {}`, { head, files })

@@ -100,6 +100,15 @@ test('a socket reaches a broker by its name or its address, and sees a refusal, 
   expect(logs).toEqual(['ECONNREFUSED', '7', '[ false ]'])
 })
 
+test('Web Crypto completes in virtual time', async () => {
+  const { logs } = await runMain(`const [start, data] = [Date.now(), Buffer.from('a')]
+    const key = await crypto.subtle.importKey('raw', data, { name: 'HMAC', hash: 'SHA-256' }, false, ['sign'])
+    const expected = require('node:crypto').createHmac('sha256', data).update(data).digest()
+    console.log(expected.equals(Buffer.from(await crypto.subtle.sign('HMAC', key, data))), Date.now() - start <= 1)
+    await crypto.subtle.digest('none', data).catch(({ name }) => console.log(name))`)
+  expect(logs).toEqual(['true true', 'NotSupportedError'])
+})
+
 test('an HTTP server sets no real timer', async () => {
   const { logs } = await runMain(
     `let timers = 0
@@ -136,9 +145,9 @@ describe('what cannot be simulated', () => {
     ["(await import('node:child_process')).execSync('true')", 'a child process'],
     ["new (await import('node:worker_threads')).Worker('', { eval: true })", 'a worker thread'],
     ["(await import('node:dgram')).createSocket('udp4').bind(0, '127.0.0.1')", 'UDP'],
-    ["(await import('node:fs')).writeFileSync(import.meta.dirname + '/state', '')", 'fs.writeFileSync'],
+    ["(await import('node:fs')).truncateSync(import.meta.filename)", 'fs.truncateSync'],
     ["await import('node-rdkafka')", 'the native client node-rdkafka'],
-    ["await crypto.subtle.digest('SHA-256', new Uint8Array())", 'crypto.subtle'],
+    ["await crypto.subtle.generateKey('Ed25519', true, ['sign'])", 'the generation of a key'],
   ])('%s is refused by name and line, even if the error is caught', async ([call, name]) => {
     const { violations } = await runMain(`try { ${call} } catch {}`)
     expect(violations[0]).toMatchObject({ invariant: 'the application can be simulated' })

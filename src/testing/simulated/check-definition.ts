@@ -21,6 +21,7 @@ const simulationFields: FieldKinds<Simulation> = {
   workloads: 'a list',
   invariants: 'a list',
   http: 'an object',
+  registry: 'true, false or an object',
   always: 'an object',
   eventually: 'an object',
   sometimes: 'an object',
@@ -81,10 +82,11 @@ function extensionsProblem({ workloads = [], invariants = [] }: Simulation<unkno
 }
 
 function partsProblem(simulation: Simulation<unknown>): string | undefined {
-  const { processes = {}, workloads = [], settleMs } = simulation
+  const { processes = {}, workloads = [], registry, settleMs } = simulation
   const names = [...Object.keys(processes), ...workloads.map(({ name }) => name)]
   return [
     clusterProblem(simulation),
+    typeof registry === 'object' ? fieldProblem(registry, 'registry', { subjects: 'an object' }) : undefined,
     names.length === 0
       ? "it has no processes; add one, such as processes: { billing: { file: 'src/main.ts' } }"
       : undefined,

@@ -20,6 +20,8 @@ export interface Simulation<Outside = undefined> {
   readonly invariants?: readonly AnyInvariant[]
   /** Serves `fetch`, `node:http` and `node:https`, by host name. Each call is an effect, and may be late or lost. */
   readonly http?: Readonly<Record<string, HttpHandler<NoInfer<Outside>>>>
+  /** Adds a schema registry. It answers at `http://schema-registry:8081`, and at whatever address the code uses. Default: none. */
+  readonly registry?: boolean | SimulatedRegistry
   /** Must hold after each effect, send and commit. */
   readonly always?: Checks<NoInfer<Outside>>
   /** Must hold once the faults have ended and the application has had time to catch up. */
@@ -32,6 +34,13 @@ export interface Simulation<Outside = undefined> {
    * transactions.
    */
   readonly settleMs?: number
+}
+
+export interface SimulatedRegistry {
+  /** The schemas that are registered at the start, by subject, each as the body of its request. Their ids count from 1. */
+  readonly subjects?: Readonly<
+    Record<string, { readonly schema: string; readonly schemaType?: string; readonly references?: readonly object[] }>
+  >
 }
 
 export interface SimulatedCluster {

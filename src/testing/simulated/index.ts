@@ -17,6 +17,7 @@ export type {
   ProcessContext,
   SimulatedCluster,
   SimulatedProcess,
+  SimulatedRegistry,
   Simulation,
 } from './definition.ts'
 export type { Fact, Invariant, OperationContext, RecordCommitted, Workload } from './extensions.ts'

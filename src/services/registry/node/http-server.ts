@@ -60,7 +60,7 @@ function decoded({ method = 'GET', url = '/', headers }: IncomingMessage, bytes:
 }
 
 /** The path is split before it is decoded, because a subject may contain slashes. @throws {Refusal} */
-function decodedUrl(url: string): Pick<RegistryRequest, 'path' | 'query'> {
+export function decodedUrl(url: string): Pick<RegistryRequest, 'path' | 'query'> {
   // Node reads unescaped bytes as Latin-1, but clients mean UTF-8.
   const escaped = url.replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16)}`)
   const [path = '', query = ''] = escaped.split(/\?(.*)/s)

@@ -1,5 +1,6 @@
 /** The packages that are not evaluated for each incarnation as they are. */
 
+import { EventEmitter } from 'node:events'
 import type { Sandbox } from '../sandbox/sandbox.ts'
 
 /**
@@ -15,6 +16,34 @@ type StandIn = (sandbox: Sandbox, id: string) => unknown
 const same = <T>(definition: T): T => definition
 const nothing = (): void => undefined
 
+/** pino runs its transports in a worker thread, through this class. Their input goes into the story instead. */
+class LogTransport extends EventEmitter {
+  readonly ready = true
+  readonly writable = true
+  readonly flushSync = nothing
+  readonly ref = nothing
+  readonly unref = nothing
+  closed = false
+
+  constructor() {
+    super()
+    process.nextTick(() => this.emit('ready'))
+  }
+
+  write(text: string): boolean {
+    return process.stdout.write(text)
+  }
+
+  flush(done = nothing): void {
+    process.nextTick(done)
+  }
+
+  end(): void {
+    this.closed = true
+    for (const event of ['finish', 'close']) process.nextTick(() => this.emit(event))
+  }
+}
+
 const standIns: readonly (readonly [RegExp, StandIn])[] = [
   // Inside a run, it only has to hand a definition through.
   [/^samsa\/sim$/, () => ({ defineSimulation: same, defineWorkload: same, defineInvariant: same })],
@@ -23,6 +52,7 @@ const standIns: readonly (readonly [RegExp, StandIn])[] = [
     /^(ts-node|tsx|tsconfig-paths|source-map-support|esbuild-register|@(babel|swc|swc-node)\/register)(\/(register.*|cjs|esm))?$/,
     () => Object.assign(() => undefined, { register: nothing, install: nothing }),
   ],
+  [/^thread-stream$/, () => LogTransport],
   // Their work is done by native threads.
   [
     /^(node-rdkafka|@confluentinc\/kafka-javascript|kafka-crab-js)(\/|$)/,

@@ -9,12 +9,13 @@ import { Timeout } from '../sandbox/timers.ts'
 
 /** `setTimer` belongs to no process. Everything else is the caller's. */
 export function actionSandbox(caller: Sandbox, setTimer: Clock['setTimer']): Sandbox {
-  const { name, clock, random, network, globals, refuse, warn } = caller
+  const { name, clock, random, network, files, globals, refuse, warn } = caller
   const sandbox: Sandbox = {
     name,
     clock: { wallMs: () => clock.wallMs(), monotonicUs: () => clock.monotonicUs(), setTimer },
     random,
     network,
+    files,
     globals,
     enter(callback) {
       withSandbox(sandbox, () => {

@@ -12,7 +12,7 @@ import type { Random } from '../../../world/random.ts'
 import { ownProcess } from '../sandbox/own-process.ts'
 import { later, type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
 
-export interface IncarnationOptions extends Pick<Sandbox, 'network' | 'refuse' | 'warn'> {
+export interface IncarnationOptions extends Pick<Sandbox, 'network' | 'files' | 'refuse' | 'warn'> {
   readonly machine: Machine
   print(text: string): void
   /** Called before each of its events. */
@@ -36,6 +36,7 @@ export class Incarnation implements Sandbox {
   readonly clock: Clock
   readonly random: Random
   readonly network: Sandbox['network']
+  readonly files: Sandbox['files']
   readonly globals: Sandbox['globals']
   readonly warn: Sandbox['warn']
   readonly refuse: Sandbox['refuse']
@@ -52,6 +53,7 @@ export class Incarnation implements Sandbox {
     this.name = name
     this.random = world.random
     this.network = options.network
+    this.files = options.files
     this.refuse = options.refuse
     this.warn = options.warn
     this.clock = {

@@ -6,6 +6,7 @@ import { checkedDefinition } from '../check-definition.ts'
 import type { ApplicationCode, Realm } from '../code/application-code.ts'
 import type { Simulation } from '../definition.ts'
 import type { Warnings } from '../limits/warnings.ts'
+import { REGISTRY_HOST } from '../network/router.ts'
 import { type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
 import { observerSandbox } from './observer-sandbox.ts'
 
@@ -56,8 +57,15 @@ export async function loadDefinition({ scope, code, file, seed, nowUs }: LoadOpt
     const message = `${file} cannot be loaded: ${code.describe(error)}`
     throw new ApplicationError([message, ...scope.warnings.lines].join('\n'))
   }
-  if (loaded !== undefined) return loaded
+  if (loaded !== undefined) return { ...loaded, simulation: await withRegistry(loaded.simulation) }
   throw new ApplicationError(
     `${file} waits for a timer or a file while it loads, but time passes only in a process; move that \`await\` into main`,
   )
+}
+
+async function withRegistry(simulation: Simulation<unknown>): Promise<Simulation<unknown>> {
+  const { registry, http } = simulation
+  if (!registry) return simulation
+  const { registryHandler } = await import('../outside/http/registry-handler.ts')
+  return { ...simulation, http: { [REGISTRY_HOST]: await registryHandler(registry === true ? {} : registry), ...http } }
 }

@@ -7,6 +7,7 @@ import { MachineClock } from '../../../sim/devices/sim-clock.ts'
 import { KeyedDraws } from '../../../sim/draws/keyed-draws.ts'
 import { KeyedRandom } from '../../../sim/draws/keyed-random.ts'
 import { ApplicationError } from '../application-error.ts'
+import { OwnFiles } from '../sandbox/own-files.ts'
 import { ownProcess } from '../sandbox/own-process.ts'
 import { type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
 
@@ -38,6 +39,7 @@ export function observerSandbox({ seed, nowUs, onError, warn }: ObserverOptions)
       addressOf: () => '127.0.0.1',
       openCall: ({ host }) => refuse(`a call of ${host}`),
     },
+    files: new OwnFiles(),
     globals: { __proto__: null, process },
     enter: (callback) => withSandbox(sandbox, callback),
     hold: () => undefined,

@@ -27,6 +27,7 @@ import type { Observations } from '../limits/observations.ts'
 import { Participation } from '../limits/participation.ts'
 import { Listeners } from '../network/listeners.ts'
 import { Router } from '../network/router.ts'
+import { OwnFiles } from '../sandbox/own-files.ts'
 import { later } from '../sandbox/sandbox.ts'
 import { LateRequests } from '../transactions/late-requests.ts'
 import { Activity } from './activity.ts'
@@ -254,7 +255,7 @@ export class RunningApplication implements RunningProgram {
   }
 
   #addInstance(name: string, process: string): Instance {
-    const instance = { name, process, exits: [] }
+    const instance = { name, process, exits: [], files: new OwnFiles() }
     this.instances.set(name, instance)
     return instance
   }
@@ -273,6 +274,7 @@ export class RunningApplication implements RunningProgram {
     const incarnation: Incarnation = new Incarnation({
       machine,
       network: this.#router.networkOf(party),
+      files: instance.files,
       print: (text) => this.#journal?.addOutput(name, text),
       onEnter: () => scope.globals.switchTo(incarnation),
       warn: (what, consequence) => scope.warnings.addUse(what, consequence),

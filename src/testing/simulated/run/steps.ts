@@ -35,6 +35,7 @@ export interface Instance {
   readonly process: string
   /** Its exits since its last step. */
   readonly exits: Exit[]
+  readonly files: Sandbox['files']
   incarnation?: Incarnation
   party?: Party
 }

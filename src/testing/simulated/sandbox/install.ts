@@ -16,6 +16,7 @@ import { installSockets } from './sockets.ts'
 import { installThreadPool } from './thread-pool.ts'
 import { installTimeZone } from './time-zone.ts'
 import { installTimers } from './timers.ts'
+import { installWebCrypto } from './web-crypto.ts'
 
 let isInstalled = false
 
@@ -32,6 +33,7 @@ export function installSandboxes(): void {
   installNames()
   installHttpClients()
   installThreadPool()
+  installWebCrypto()
   installFiles()
   installRefusals()
   installRealInputs()

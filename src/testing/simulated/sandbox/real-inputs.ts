@@ -38,13 +38,18 @@ export function installRealInputs(): void {
 
 const temporalReads = ['instant', 'zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO']
 
+const random = 'cryptography with real random numbers'
+
+export function warnOfRandomness(sandbox: Sandbox): void {
+  sandbox.warn(random, MAY_DIFFER)
+}
+
 function installRealRandomness(): void {
-  const random = 'cryptography with real random numbers'
   warnOf(crypto, ['publicEncrypt', 'generatePrimeSync'], random)
   for (const { prototype } of [crypto.ECDH, crypto.DiffieHellman, crypto.DiffieHellmanGroup]) {
     warnOf(prototype, ['generateKeys'], random)
   }
-  const onSign = (sandbox: Sandbox, key: unknown) => signsRandomly(key) && sandbox.warn(random, MAY_DIFFER)
+  const onSign = (sandbox: Sandbox, key: unknown) => signsRandomly(key) && warnOfRandomness(sandbox)
   beforeUse(crypto.Sign.prototype, 'sign', onSign)
   beforeUse(crypto, 'sign', (sandbox, _algorithm, _data, key) => onSign(sandbox, key))
   for (const name of ['openSync', 'readFileSync']) {

@@ -26,18 +26,11 @@ export function installRefusals(): void {
   )
   refuse(http2, ['connect'], 'HTTP/2 or gRPC', IN_REAL_TIME)
   refuse(dgram.Socket.prototype, ['bind', 'connect', 'send'], 'UDP', 'turn its user off in the simulation')
-  const { subtle } = globalThis.crypto
-  const methods = Object.getOwnPropertyNames(Object.getPrototypeOf(subtle)).filter((name) => name !== 'constructor')
-  refuse(subtle, methods, 'crypto.subtle', 'use the synchronous functions of node:crypto')
   const keys = ['generateKey', 'generateKeySync', 'generateKeyPair', 'generateKeyPairSync']
-  refuse(crypto, keys, 'the generation of a key', 'give the process a fixed key')
+  for (const owner of [crypto, crypto.subtle])
+    refuse(owner, keys, 'the generation of a key', 'give the process a fixed key')
   refuse(process, ['exit', 'abort', 'kill'], 'a call that ends the real process', 'use `process` instead')
-  refuse(
-    workerThreads,
-    ['Worker'],
-    'a worker thread',
-    "do its work in the main thread, and turn a logger's transports off",
-  )
+  refuse(workerThreads, ['Worker'], 'a worker thread', 'do its work in the main thread')
   refuse(BroadcastChannel.prototype, ['postMessage'], 'a BroadcastChannel', USE_EFFECT)
   refuse(process, ['execve'], 'process.execve', USE_EFFECT)
   refuse(inspector, ['open'], 'the inspector', 'replay the run under node --inspect-brk')

@@ -71,7 +71,7 @@ function installWebAssembly(): void {
 /** Replaces a function that takes a callback by its synchronous form. */
 export function runAtOnce(owner: object, name: string): void {
   replace(owner, name, ({ sandbox }, ...args: unknown[]) => {
-    const done = args.pop() as AnyFunction
+    const done = typeof args.at(-1) === 'function' ? (args.pop() as AnyFunction) : () => undefined
     complete(
       sandbox,
       () => synchronous(owner, name)(...args),
