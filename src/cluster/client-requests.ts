@@ -1,12 +1,9 @@
 /** Counts the requests that the clients of a test send. Requests of the brokers and of the cluster's own client are not counted. */
 
 import type { InterceptedRequest } from '../broker/handlers/interceptor.ts'
-import { apis } from '../protocol/apis.ts'
+import { type ApiName, apis } from '../protocol/apis.ts'
 import type { FetchRequest } from '../protocol/messages/01-fetch.ts'
 import type { JoinGroupRequest } from '../protocol/messages/11-join-group.ts'
-
-/** Kafka's name of an API: `Produce`, `Fetch`, `Metadata`, … Only APIs that brokers serve to clients can be scripted. */
-export type ApiName = Capitalize<keyof typeof apis & string>
 
 /** The client id of the cluster's own requests. */
 export const OWN_CLIENT_ID = 'samsa-cluster'

@@ -1,9 +1,9 @@
 /** Which requests a script affects, and how a request is described to a person whose script did not fire. */
 
 import type { InterceptedRequest } from '../broker/handlers/interceptor.ts'
-import { apis } from '../protocol/apis.ts'
+import { type ApiName, apis } from '../protocol/apis.ts'
 import type { FindCoordinatorRequest } from '../protocol/messages/10-find-coordinator.ts'
-import { type ApiName, isFromBroker } from './client-requests.ts'
+import { isFromBroker } from './client-requests.ts'
 
 /** A request must match every field that is given. */
 export interface RequestFilter {

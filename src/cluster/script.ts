@@ -2,10 +2,11 @@
 
 import { inspect } from 'node:util'
 import type { InterceptedRequest } from '../broker/handlers/interceptor.ts'
+import type { ApiName } from '../protocol/apis.ts'
 import type { ErrorName } from '../protocol/errors.ts'
 import { nativeMonotonicMs, nativeSetTimeout } from '../real/native-timers.ts'
 import { checkFields, checkWait, WAIT_MS } from './checked-fields.ts'
-import { type ApiName, isFromBroker, type RequestCounts } from './client-requests.ts'
+import { isFromBroker, type RequestCounts } from './client-requests.ts'
 import { ClusterError } from './cluster-error.ts'
 import { describeRequest, matches, type RequestFilter } from './request-filter.ts'
 

@@ -8,14 +8,14 @@
 
 import type { InterceptedRequest, Interception } from '../broker/handlers/interceptor.ts'
 import { handlersOf } from '../broker/handlers/table.ts'
-import { apis } from '../protocol/apis.ts'
+import { type ApiName, apis } from '../protocol/apis.ts'
 import { errorAnswer } from '../protocol/error-answer.ts'
 import { type ErrorName, errorCode } from '../protocol/errors.ts'
 import type { ProduceRequest } from '../protocol/messages/00-produce.ts'
 import type { MetadataResponseInput } from '../protocol/messages/03-metadata.ts'
 import type { Encodable, Message } from '../protocol/schema.ts'
 import { checkFields, type FieldKinds } from './checked-fields.ts'
-import { type ApiName, type ClientRequests, OWN_CLIENT_ID } from './client-requests.ts'
+import { type ClientRequests, OWN_CLIENT_ID } from './client-requests.ts'
 import { ClusterError } from './cluster-error.ts'
 import { filterProblem } from './request-filter.ts'
 import { type Script, type ScriptedAnswer, WrittenScript } from './script.ts'
@@ -24,7 +24,7 @@ import { type Script, type ScriptedAnswer, WrittenScript } from './script.ts'
 export type ClusterFacts = Pick<MetadataResponseInput, 'brokers' | 'clusterId' | 'controllerId'>
 
 /** The longest delay that a timer allows, in ms. */
-const DELAY_MS_MAX = 2 ** 31 - 1
+export const DELAY_MS_MAX = 2 ** 31 - 1
 
 /** The scripts of a cluster. */
 export class ScriptedAnswers {

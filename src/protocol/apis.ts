@@ -236,3 +236,6 @@ const byKey: ReadonlyMap<number, Api> = new Map(Object.values(apis).map((each): 
 export function apiByKey(key: number): Api | undefined {
   return byKey.get(key)
 }
+
+/** Kafka's name of an API: `Produce`, `Fetch`, `Metadata`, … */
+export type ApiName = Capitalize<keyof typeof apis & string>

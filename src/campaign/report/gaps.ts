@@ -77,7 +77,7 @@ function states({ coverage }: Counts): readonly Subject[] {
 /** A fault that was declined does not count. */
 function faults({ struck }: Counts): readonly Subject[] {
   return faultKinds
-    .filter(({ needs }) => needs !== 'application')
+    .filter(({ draw, needs }) => draw !== undefined && needs !== 'application')
     .map(({ kind, summary }) => ({ name: kind, description: summary, isTested: struck.has(kind) }))
 }
 

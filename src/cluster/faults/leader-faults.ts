@@ -8,16 +8,19 @@
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
 import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
 import type { Client } from '../../client/client.ts'
-import { FAILOVER_BROKERS, type LeaderFault } from '../../testing/live/faults/cluster-faults.ts'
-import { becomesTrue } from '../../testing/live/polling.ts'
+import type { FaultIn, KindAt } from '../../faults/catalogue.ts'
+import { FAILOVER_BROKERS } from '../../faults/entries/leader.ts'
 import { OWN_CLIENT_ID } from '../client-requests.ts'
 import type { Cluster } from '../cluster.ts'
 import type { ClusterBroker } from '../cluster-broker.ts'
 import { ClusterError } from '../cluster-error.ts'
 import type { ClusterTopic } from '../cluster-view.ts'
+import { becomesTrue, pause } from '../polling.ts'
 
 /** How long an election or the catching up of a replica may take, in ms. */
 const SETTLING_MS_MAX = 30_000
+
+export type LeaderFault = FaultIn<'cluster', KindAt<'leader'>>
 
 type Partition = ClusterTopic['partitions'][number]
 
@@ -38,13 +41,13 @@ export class LeaderFaults {
   /** Returns false if there is no such partition, or no other replica that could take it over. */
   async inject(fault: LeaderFault): Promise<boolean> {
     if (this.#cluster.brokers.length < FAILOVER_BROKERS) {
-      throw new ClusterError(`the fault ${fault.fault} needs at least ${FAILOVER_BROKERS} brokers`)
+      throw new ClusterError(`the fault ${fault.kind} needs at least ${FAILOVER_BROKERS} brokers`)
     }
     await this.end()
     const leader = await this.#leaderFor(fault)
     if (leader === undefined) return false
-    if (fault.fault === 'move-leader') await restartCleanly(leader)
-    else if (fault.fault === 'failover') await this.#crash(leader)
+    if (fault.kind === 'move-leader') await restartCleanly(leader)
+    else if (fault.kind === 'failover') await this.#crash(leader)
     else this.#isolate(leader)
     return true
   }
@@ -170,7 +173,8 @@ function isInSync({ replicas, isr }: Partition): boolean {
   return isr.length === replicas.length
 }
 
-async function restartCleanly(broker: ClusterBroker): Promise<void> {
+export async function restartCleanly(broker: ClusterBroker, downMs = 0): Promise<void> {
   await broker.stop()
+  if (downMs > 0) await pause(downMs)
   await broker.start()
 }

@@ -7,11 +7,18 @@ import type { Services } from '../../client/services.ts'
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { ElectLeadersResponse } from '../../protocol/messages/43-elect-leaders.ts'
-import type { Membership } from '../../testing/live/processes/traffic.ts'
 import { OWN_CLIENT_ID } from '../client-requests.ts'
 import type { Cluster } from '../cluster.ts'
 
 const TIMEOUT_MS = 5000
+
+/** A member of a consumer group, of either protocol. */
+export interface Membership {
+  readonly groupId: string
+  readonly memberId: string
+  /** The instance id of a static member. */
+  readonly instanceId: string | null
+}
 
 /** Removes a member from its group, which then rebalances as if the member's session had expired. */
 export function removeMember(cluster: Cluster, { groupId, memberId, instanceId }: Membership): Promise<void> {

@@ -172,7 +172,7 @@ export class FaultEngine {
     const client = this.#clientNamed(name)
     if (client === undefined) return this.#fired(fault, true, NO_NODE)
     const kind = kindOf(fault.strike)
-    const isAllowed = kind.clients !== 'services' || this.#options.services?.processOn(client) !== undefined
+    const isAllowed = kind.targets.includes('client') || this.#options.services?.processOn(client) !== undefined
     this.#fired(fault, !isAllowed, client)
     if (isAllowed) kind.inject?.(fault.strike, this.#target(fault, client))
   }

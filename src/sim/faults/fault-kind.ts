@@ -1,10 +1,9 @@
 /**
- * The contract of a fault kind. One object holds all that is known about a kind: its fields, how it is drawn, whether the
- * loss budget allows it, how it is injected, whom it disturbs, how it shrinks, and how it is described. A new kind takes one
- * file in `kinds/` and one line in `kinds/table.ts`.
+ * What the simulator adds to an entry of the fault catalogue: how the fault is drawn, whether the loss budget allows it, how it
+ * is injected, whom it disturbs, and how a timeline describes it.
  */
 
-import type { Check } from '../checks/checks.ts'
+import type { FaultIn, Kind, KindIn } from '../../faults/catalogue.ts'
 import type { DiskOperation, DiskOperationKind, DiskVerdict } from '../devices/sim-disk/disk-faults.ts'
 import type { SegmentVerdict } from '../devices/sim-network/network-faults.ts'
 import type { Chooser } from '../draws/chooser.ts'
@@ -12,23 +11,22 @@ import type { LossBudget } from './loss-budget.ts'
 import type { CallVerdict } from './step.ts'
 import type { Target } from './target.ts'
 
-/** `S` is the kind's entry in a plan. `Milder` lists the other kinds that it can shrink to. */
-export interface FaultKind<S extends { readonly kind: string }, Milder = never> {
-  readonly kind: S['kind']
-  /** What it does, as a clause for reports. */
-  readonly summary: string
-  readonly fields: { readonly [Field in Exclude<keyof S, 'kind'>]-?: Check }
+export type StrikeOf<K extends Kind> = FaultIn<'plan' | 'application', K>
+
+/** An injector for each of these entries that has a simulated mode. */
+export type Injectors<Entries> = {
+  readonly [K in keyof Entries & KindIn<'plan' | 'application'>]: Injector<StrikeOf<K>>
+}
+
+export interface Injector<S> {
   /** What a plan must have for this kind to be drawn. Default: nothing. */
   readonly needs?: 'several-nodes' | 'replicas' | 'second-cluster' | 'beyond-the-promise' | 'application'
-  /** The clients that it can target besides nodes: all of them, or only the machines of services. Default: none. */
-  readonly clients?: 'all' | 'services'
   /** Whether the broker's process ends and starts again. Default: false. */
   readonly restarts?: boolean
   /** For a kind that is meant for a disk operation: those on which it is drawn. Repeat one to make it more likely. */
   readonly operations?: readonly DiskOperationKind[]
-  /** How often it is drawn as an independent fault, relative to other kinds. With 0, only scenarios use it. */
-  readonly weight: number
-  draw(choose: Chooser, scope: DrawScope): Omit<S, 'kind'>
+  /** Without this method, only written plans have the fault. */
+  draw?(choose: Chooser, scope: DrawScope): Omit<S, 'kind'>
   /** Whether it stays within the durability contract. If not, it is declined. Default: it always does. */
   isAllowed?(strike: S, budget: LossBudget, node: number, operation?: DiskOperationKind): boolean
   /** Injects it between two events. Without this method, a kind needs a trigger for `onDisk`, `onMessage` or `onCall`. */
@@ -41,8 +39,6 @@ export interface FaultKind<S extends { readonly kind: string }, Milder = never> 
   onCall?(strike: S): CallVerdict
   /** Whom it disturbs and for how long, if its target is `node`. Default: nobody beyond the moment. */
   disturbs?(strike: S, node: number): Disturbance
-  /** Milder versions for the shrinker to try, the mildest first. Repeating this step must come to an end. */
-  simpler?(strike: S): readonly (S | Milder)[]
   /** What it did, as a clause for a timeline. */
   describe(strike: S, victim: VictimName): string
 }

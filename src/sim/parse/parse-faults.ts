@@ -1,7 +1,9 @@
-/** Checks the faults of a plan: their triggers, their targets, and the fields that their kinds declare. */
+/** Checks the faults of a plan: their triggers, their targets, and the fields that the catalogue declares. */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { namedStates } from '../../broker/observe/states.ts'
+import { isKind, kindsIn, refusalIn } from '../../faults/catalogue.ts'
+import { expectedOf, type Field, mismatchOf, type Ranges } from '../../faults/field.ts'
 import { apiByKey } from '../../protocol/apis.ts'
 import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
@@ -17,16 +19,19 @@ import {
   oneOf,
   optional,
   pathText,
+  similar,
   text,
   unknownField,
   wrong,
 } from '../checks/checks.ts'
 import { planLimits } from '../checks/limits.ts'
 import { diskOperations } from '../devices/sim-disk/disk-faults.ts'
+import { logDefects } from '../faults/backup/log-defects.ts'
+import { defects } from '../faults/backup/metadata-restorer.ts'
 import type { Fault, Trigger } from '../faults/fault.ts'
-import { nodeSet, optionalNodeSet } from '../faults/kinds/node-sets.ts'
 import { faultKinds, kindOf } from '../faults/kinds/table.ts'
 import { stepKinds } from '../faults/step.ts'
+import { invalidRequests } from '../faults/stranger/stranger.ts'
 
 /** Every field of `Kind`, so that none is forgotten here. */
 type ChecksOf<Kind> = { readonly [Field in Exclude<keyof Kind, 'on'>]-?: Check }
@@ -143,21 +148,37 @@ const triggers: { readonly [On in Trigger['on']]: ChecksOf<Trigger & { on: On }>
   },
 }
 
-const fault: Check = object({
-  id: itemId,
-  after: optional(itemId),
-  waitMs: optional(milliseconds),
-  trigger: oneKindOf('on', triggers),
-  node: optional(target),
-  client: optional(text),
-  strike: oneKindOf('kind', Object.fromEntries(faultKinds.map(({ kind, fields }) => [kind, fields]))),
-})
+const ranges: Ranges = {
+  duration: { maximum: planLimits.timeMs },
+  node: { minimum: 0 },
+  defect: { enum: Object.keys(defects) },
+  'log-defect': { enum: Object.keys(logDefects) },
+  'invalid-request': { enum: Object.keys(invalidRequests) },
+}
+
+type SimulatedMode = 'plan' | 'application'
+
+const faultIn = (mode: SimulatedMode): Check =>
+  object({
+    id: itemId,
+    after: optional(itemId),
+    waitMs: optional(milliseconds),
+    trigger: oneKindOf('on', triggers),
+    node: optional(target),
+    client: optional(text),
+    strike: strikeIn(mode),
+  })
 
 /** Returns the first problem in the faults of a plan with these nodes, or undefined. */
-export function faultsProblem(faults: unknown, nodes: readonly number[], hasServices: boolean): Problem | undefined {
+export function faultsProblem(
+  faults: unknown,
+  mode: SimulatedMode,
+  nodes: readonly number[],
+  hasServices: boolean,
+): Problem | undefined {
   const ids = new Set<number>()
   return (
-    listOf(fault, planLimits.faults)(faults, ['faults']) ??
+    listOf(faultIn(mode), planLimits.faults)(faults, ['faults']) ??
     first(faults as readonly Fault[], (each, index) => {
       const at = ['faults', index]
       if (ids.has(each.id)) return wrong(each.id, [...at, 'id'], 'unique among the faults')
@@ -167,14 +188,35 @@ export function faultsProblem(faults: unknown, nodes: readonly number[], hasServ
   )
 }
 
+function strikeIn(mode: SimulatedMode): Check {
+  const kinds = kindsIn(mode).map((kind) => {
+    const checks = Object.entries(kindOf({ kind }).fields).map(([name, field]) => [name, checkOf(field)])
+    return [kind, Object.fromEntries(checks)]
+  })
+  const check = oneKindOf('kind', Object.fromEntries(kinds))
+  return (value, at) => {
+    const refusal = isObject(value) && isKind(value['kind']) ? refusalIn(mode, value['kind']) : undefined
+    return refusal === undefined ? check(value, at) : { at: [...at, 'kind'], problem: `${pathText(at)}: ${refusal}` }
+  }
+}
+
+function checkOf(declared: Field): Check {
+  return (given, at) => {
+    const mismatch = mismatchOf(declared, given, ranges)
+    if (mismatch === undefined) return undefined
+    const { value, field } = mismatch
+    return wrong(value, [...at, ...mismatch.at], expectedOf(field), similar(value, field.enum?.map(String) ?? []))
+  }
+}
+
 function clientProblem({ client, node, strike }: Fault, at: JsonPath, hasServices: boolean): Problem | undefined {
   if (client === undefined) return undefined
   const place = [...at, 'client']
   if (node !== undefined)
     return { at: place, problem: `${pathText(place)} and node cannot both be given: a fault has one target` }
-  const { clients } = kindOf(strike)
-  if (clients === 'all' || (clients === 'services' && hasServices)) return undefined
-  const ofClients = faultKinds.filter((each) => each.clients === 'all').map(({ kind }) => kind)
+  const { targets } = kindOf(strike)
+  if (targets.includes('client') || (targets.includes('process') && hasServices)) return undefined
+  const ofClients = faultKinds.filter((each) => each.targets.includes('client')).map(({ kind }) => kind)
   return {
     at: place,
     problem: `${pathText(place)} is allowed only with ${ofClients.join(', ')}, not with ${strike.kind}`,
@@ -199,8 +241,8 @@ function unknownNodeProblem(
   const named: readonly (readonly [unknown, JsonPath])[] = [
     [node, [...at, 'node']],
     ['node' in trigger ? trigger.node : undefined, [...at, 'trigger', 'node']],
-    ...Object.entries(kindOf(strike).fields).flatMap(([field, check]) => {
-      const set = check === nodeSet || check === optionalNodeSet ? ((fields[field] ?? []) as readonly unknown[]) : []
+    ...Object.entries(kindOf(strike).fields).flatMap(([field, { items }]) => {
+      const set = items?.role === 'node' ? ((fields[field] ?? []) as readonly unknown[]) : []
       return set.map((one, index) => [one, [...at, 'strike', field, index]] as const)
     }),
   ]

@@ -4,6 +4,7 @@
  */
 
 import { settingsRefusal } from '../../broker/config/broker-settings.ts'
+import { withDefaults } from '../../faults/catalogue.ts'
 import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
   anyText,
@@ -137,13 +138,18 @@ export function parsePlanWith(json: unknown, programs: readonly Program[]): Pars
     const problem = `it has version ${shown(version)}, and this samsa reads versions ${PLAN_VERSION} and ${SERVICES_PLAN_VERSION}`
     return { at: ['version'], problem }
   }
-  return plan(json, []) ?? namesProblem(json, catalog) ?? { plan: json as unknown as Plan }
+  return plan(json, []) ?? namesProblem(json, catalog) ?? { plan: withFaultDefaults(json as unknown as Plan) }
+}
+
+function withFaultDefaults(plan: Plan): Plan {
+  return { ...plan, faults: plan.faults.map((fault) => ({ ...fault, strike: withDefaults(fault.strike) })) }
 }
 
 /** Checks the parts of a plan that refer to other parts. */
 function namesProblem(json: Json, catalog: Catalog): Problem | undefined {
   const { nodes, settings, leftBroken = [], services, secondCluster } = json as unknown as Plan
   const ids = nodes.map(({ id }) => id)
+  const mode = json['application'] === undefined ? 'plan' : 'application'
   // Faults do not kill the actors of the built-in workloads.
   const mayKillClients = services !== undefined || catalog.hasOwnPrograms
   return (
@@ -156,7 +162,7 @@ function namesProblem(json: Json, catalog: Catalog): Problem | undefined {
     servicesProblem(json as unknown as Plan, catalog.services) ??
     securityProblem(json as unknown as Plan) ??
     totalsProblem(json as unknown as Plan) ??
-    faultsProblem(json['faults'], [...ids, ...(secondCluster?.nodes ?? []).map(({ id }) => id)], mayKillClients)
+    faultsProblem(json['faults'], mode, [...ids, ...(secondCluster?.nodes ?? []).map(({ id }) => id)], mayKillClients)
   )
 }
 

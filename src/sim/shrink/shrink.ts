@@ -7,10 +7,10 @@
  * The result is a function of the plan and the predicate.
  */
 
+import { simplerFaults } from '../../faults/simpler.ts'
 import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
 import type { Violation } from '../facts/violation.ts'
-import { simplerStrikes } from '../faults/kinds/table.ts'
 import { allOperations, withHalfCount } from '../plan/all-operations.ts'
 import type { Plan } from '../plan/plan.ts'
 import { type Family, familiesOf, faults } from './families.ts'
@@ -135,7 +135,7 @@ export class Search {
   /** Replaces each fault by the mildest version with which the plan still fails. */
   async #weakenFaults(): Promise<void> {
     for (const fault of this.#plan.faults) {
-      for (const strike of simplerStrikes(fault.strike)) {
+      for (const strike of simplerFaults(fault.strike)) {
         const weakened = this.#plan.faults.map((each) => (each === fault ? { ...fault, strike } : each))
         if (await this.#accepts({ ...this.#plan, faults: weakened })) break
       }

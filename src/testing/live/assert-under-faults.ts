@@ -8,11 +8,11 @@
 import fc from 'fast-check'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { ClusterError } from '../../cluster/cluster-error.ts'
+import { type GivenFault, nameOf } from '../../faults/spellings.ts'
 import { nativeMonotonicMs } from '../../real/native-timers.ts'
 import { type FaultReport, faultReport, printReport, Tally } from './fault-report.ts'
 import { type AnyFaultTest, checkTest, type FaultTest } from './fault-test.ts'
-import type { Fault } from './faults/cluster-faults.ts'
-import { isProcessFault, isSignalFault } from './faults/process-faults.ts'
+import { awaitedApi, isProcessFault } from './faults/process-faults.ts'
 import { type GeneratedRun, Runner } from './run/runner.ts'
 import { isFault, type RunStep } from './run/steps.ts'
 import { errorOf, REPEATS } from './search/counterexample.ts'
@@ -55,7 +55,11 @@ async function runGiven<App, Act>(test: FaultTest<App, Act>, steps: readonly Run
   return faultReport({ ...tally.totals, warnings: [], untested: [], tookMs: Math.round(nativeMonotonicMs() - startMs) })
 }
 
-function neverFired<Act>(fault: Fault, index: number, { steps, requests, processes }: GeneratedRun<Act>): ClusterError {
+function neverFired<Act>(
+  fault: GivenFault,
+  index: number,
+  { steps, requests, processes }: GeneratedRun<Act>,
+): ClusterError {
   const before = requests[steps.slice(0, index).filter((step) => 'act' in step).length] ?? {}
   const counts = Object.entries(requests.at(-1) ?? {})
   const sent = counts.filter(([api, count]) => count > (before[api as keyof typeof before] ?? 0)).map(([api]) => api)
@@ -69,15 +73,10 @@ function neverFired<Act>(fault: Fault, index: number, { steps, requests, process
   return new ClusterError(`${step}, so the test shows nothing about it. ${why}`)
 }
 
-function awaitedApi(fault: Fault): string | undefined {
-  if (isProcessFault(fault)) return isSignalFault(fault) ? (fault.before ?? fault.after) : undefined
-  return 'api' in fault ? fault.api : undefined
-}
-
-function needOf(fault: Fault, processes: readonly string[]): string {
-  if (fault.fault === 'second-instance')
+function needOf(fault: GivenFault, processes: readonly string[]): string {
+  if (nameOf(fault) === 'second-instance')
     return ['The new process must start beside the others; env can give it a port of its own.', ...processes].join('\n')
-  if (fault.fault === 'preferred-election')
+  if (nameOf(fault) === 'preferred-election')
     return 'It needs an earlier fault that moves a leadership, such as move-leader.'
   if (isProcessFault(fault)) return ['The process was not running.', ...processes].join('\n')
   return 'It needs an existing topic or consumer group with more than one replica.'

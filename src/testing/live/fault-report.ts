@@ -1,7 +1,7 @@
 /** What a test that passed has tried, as data and as text. A pass means only as much as this report says. */
 
-import type { ApiName } from '../../cluster/client-requests.ts'
-import type { Fault, FaultKind } from './faults/cluster-faults.ts'
+import { type FaultName, type GivenFault, nameOf } from '../../faults/spellings.ts'
+import type { ApiName } from '../../protocol/apis.ts'
 import type { RunResult } from './run/run-steps.ts'
 
 /** How far one phase of the search got. */
@@ -22,7 +22,7 @@ export interface FaultReport {
   }
   readonly acts: { readonly done: number; readonly failed: number }
   /** How many faults of each kind took effect. */
-  readonly faults: Readonly<Partial<Record<FaultKind, number>>>
+  readonly faults: Readonly<Partial<Record<FaultName, number>>>
   /** The APIs of which at least one request was affected. */
   readonly apis: readonly ApiName[]
   /** What lay outside the search, such as APIs that no fault affected. */
@@ -37,7 +37,7 @@ export interface FaultReport {
 export class Tally {
   #runs = 0
   readonly #acts = { done: 0, failed: 0 }
-  readonly #faults: Partial<Record<FaultKind, number>> = {}
+  readonly #faults: Partial<Record<FaultName, number>> = {}
   readonly #apis = new Set<ApiName>()
 
   add({ acts, injected }: RunResult<unknown>): void {
@@ -51,8 +51,8 @@ export class Tally {
     return { runs: this.#runs, acts: { ...this.#acts }, faults: { ...this.#faults }, apis: [...this.#apis] }
   }
 
-  #count(fault: Fault): void {
-    this.#faults[fault.fault] = (this.#faults[fault.fault] ?? 0) + 1
+  #count(fault: GivenFault): void {
+    this.#faults[nameOf(fault)] = (this.#faults[nameOf(fault)] ?? 0) + 1
     if ('api' in fault) this.#apis.add(fault.api)
   }
 }

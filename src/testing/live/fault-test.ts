@@ -4,19 +4,21 @@ import type fc from 'fast-check'
 import { checkFields, type FieldKinds } from '../../cluster/checked-fields.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { ClusterError } from '../../cluster/cluster-error.ts'
+import { checkedFault, checkMode, kindNamed } from '../../cluster/faults/check-fault.ts'
+import { FAILOVER_BROKERS } from '../../faults/entries/leader.ts'
 import type { FaultReport } from './fault-report.ts'
-import { checkFault, checkFaultOptions, FAILOVER_BROKERS, type FaultOptions } from './faults/cluster-faults.ts'
+import { checkFaultOptions, type FaultOptions } from './faults/cluster-faults.ts'
 import { checkProcessFault, isProcessFault, type ProcessScope } from './faults/process-faults.ts'
 import { type Command, checkSurroundings, commandSettings } from './processes/command.ts'
 import { isSizeOpen } from './run/run-cluster.ts'
 import type { Application } from './run/run-steps.ts'
-import { isFault, type RecoveryStep, type RunStep, type Step } from './run/steps.ts'
+import { isFault, type RunStep } from './run/steps.ts'
 
 /** The options of `assertUnderFaults`. */
 export interface FaultTest<App, Act> extends Application<App, Act> {
   /** The actions of the application. Default: each action is its number in the run, starting at 1. */
   readonly acts?: fc.Arbitrary<Act>
-  /** Which faults are injected. Default: all kinds, on the requests and topics that the application uses. */
+  /** Which faults are injected. Default: those of `FaultOptions`, on the requests and topics that the application uses. */
   readonly faults?: Omit<FaultOptions, 'brokers'>
   /** Whether further actions must succeed after an action has failed because of a fault. Default true. */
   readonly mustRecover?: boolean
@@ -33,7 +35,7 @@ export interface FaultTest<App, Act> extends Application<App, Act> {
   /** The seed of the random steps. Default: a new one each time. */
   readonly seed?: number
   /** Runs only these steps, three times. A failure prints this line. The test fails if one of the faults never takes effect. */
-  readonly steps?: readonly (Step<Act> | RecoveryStep)[]
+  readonly steps?: readonly RunStep<Act>[]
   /** Receives what was tried when the test passes. Default: prints it. */
   readonly onReport?: (report: FaultReport) => void
 }
@@ -89,11 +91,7 @@ export function checkTest<App, Act>(test: FaultTest<App, Act>): void {
   const count = test.command === undefined ? 0 : commandSettings(test.command).count
   if (count > 0) checkSurroundings(test.cluster)
   const brokers = isSizeOpen(test.cluster) ? FAILOVER_BROKERS : (test.cluster?.brokers ?? 1)
-  for (const fault of test.faults?.kinds ?? []) {
-    // With the field broker, only the kinds that brokers lack count as faults of processes.
-    const ofBroker = { fault, broker: 1 }
-    if (count === 0 && isProcessFault(ofBroker)) throw new ClusterError(`the fault ${fault} needs the option command`)
-  }
+  if (count === 0) for (const name of test.faults?.kinds ?? []) checkMode('cluster', kindNamed(name))
   for (const step of test.steps ?? []) checkStep(step, { count, brokers })
 }
 
@@ -103,7 +101,7 @@ function checkStep<Act>(step: RunStep<Act>, scope: Pick<ProcessScope, 'count' | 
   }
   if (isFault(step)) {
     if (isProcessFault(step)) checkProcessFault(step, scope)
-    else checkFault(step)
+    else checkedFault('cluster', step)
   } else if ('act' in step) checkFields(step, 'a step with an action', { act: 'anything' })
   else checkFields(step, 'a step with expect', { expect: ['recovery'] })
 }

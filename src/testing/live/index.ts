@@ -4,11 +4,11 @@
  */
 
 export { Trouble } from '../../cluster/faults/trouble.ts'
+export type { ClusterFault, ClusterFaultKind, LiveFault, ProcessFault } from '../../faults/spellings.ts'
 export { assertUnderFaults } from './assert-under-faults.ts'
 export type { FaultReport } from './fault-report.ts'
 export type { CommandTest, FaultTest } from './fault-test.ts'
-export { type ClusterFault, type ClusterFaultKind, type FaultOptions, faults } from './faults/cluster-faults.ts'
-export type { ProcessFault } from './faults/process-faults.ts'
+export { type FaultOptions, faults } from './faults/cluster-faults.ts'
 export { type PlanOptions, plans } from './plans.ts'
 export type { Command, CommandOptions, ProcessContext } from './processes/command.ts'
 export type { Acts, Application } from './run/run-steps.ts'

@@ -1,7 +1,7 @@
-/** How the durations of faults are drawn and shrunk. All are in milliseconds. */
+/** How the durations of faults are drawn, and what their target does meanwhile. All are in milliseconds. */
 
 import type { Chooser } from '../../draws/chooser.ts'
-import type { DrawScope } from '../fault-kind.ts'
+import type { Disturbance, DrawScope } from '../fault-kind.ts'
 
 /** How long a process stays down: from an immediate restart to longer than most sessions. */
 export function drawDownMs(choose: Chooser, { durationMs }: DrawScope): number {
@@ -18,12 +18,14 @@ export function drawLongMs(choose: Chooser, { durationMs }: DrawScope): number {
   return durationMs ?? choose.pick('for', [300, 1500, 4000, 10_000])
 }
 
-const shrunkMs = [1, 100, 1000, 5000]
+export function whileRunning({ forMs }: { readonly forMs: number }, node: number): Disturbance {
+  return { nodes: [node], forMs, process: 'running' }
+}
 
-/** Copies of a fault with a shorter, round duration in `field`, the shortest first. */
-export function shorter<Field extends string, S extends Readonly<Record<Field, number>>>(
-  strike: S,
-  field: Field,
-): readonly S[] {
-  return shrunkMs.filter((ms) => ms < strike[field]).map((ms) => ({ ...strike, [field]: ms }))
+export function whileFrozen({ forMs }: { readonly forMs: number }, node: number): Disturbance {
+  return { nodes: [node], forMs, process: 'frozen' }
+}
+
+export function whileDown({ downMs }: { readonly downMs: number }, node: number): Disturbance {
+  return { nodes: [node], forMs: downMs, process: 'down' }
 }

@@ -1,13 +1,7 @@
-/** The fields of faults that name several nodes. */
+/** The two sides of a fault between nodes. */
 
-import { integer, listOf, optional } from '../../checks/checks.ts'
-import { planLimits } from '../../checks/limits.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Disturbance } from '../fault-kind.ts'
-
-/** A list of node ids. The parser also checks that the plan has these nodes. */
-export const nodeSet = listOf(integer(0), planLimits.nodes)
-export const optionalNodeSet = optional(nodeSet)
 
 /** Two sets of nodes. */
 export interface Sides {

@@ -1,22 +1,16 @@
 /** What the generator must know about a user's application. */
 
+import { catalogue, type KindAt, type KindIn, kindsIn } from '../../../faults/catalogue.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
 import type { Step } from '../../faults/step.ts'
 import type { Plan, PlannedApplication } from '../../plan/plan.ts'
 
 /** The kinds of faults that can target a process of an application. */
-export const processFaults = [
-  'process-kill',
-  'clean-restart',
-  'pause',
-  'second-instance',
-  'broker-cut',
-  'reset-connections',
-  'slow-call',
-  'lost-call',
-] as const
+export type ProcessFault = KindIn<'application'> & KindAt<'process' | 'call'>
 
-export type ProcessFault = (typeof processFaults)[number]
+export const processFaults = kindsIn('application').filter((kind): kind is ProcessFault =>
+  catalogue[kind].targets.some((target) => target === 'process' || target === 'call'),
+)
 
 /** The application as it is defined, and as it behaved in a run without faults. */
 export interface ApplicationProfile extends PlannedApplication {

@@ -6,7 +6,7 @@ import { type Api, apis } from '../../../protocol/apis.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { DrawScope } from '../../faults/fault-kind.ts'
-import { type AnyFaultKind, faultKinds, kindOf, type Strike, type StrikeKind } from '../../faults/kinds/table.ts'
+import { type AnyFaultKind, drawOfKind, kindOf, type Strike, type StrikeKind } from '../../faults/kinds/table.ts'
 import { fetchTimeoutMs, nodesIn } from '../../plan/topology.ts'
 import { type Draft, type Member, membersOf, replicationFactorOf, type Transacting, transactionsOf } from '../draft.ts'
 
@@ -106,11 +106,11 @@ export function drawStrike(
   const possible = kinds
     .map((kind) => (kind === 'power-loss' && !scope.cutsPower ? 'process-kill' : kind))
     .filter((kind) => isPossible(kindOf({ kind }), scope))
-  const { kind, draw } = kindOf({ kind: choose.pick('kind', possible) })
-  return {
-    kind,
-    ...draw(choose.within('fields'), durationMs === undefined ? scope : { ...scope, durationMs }),
-  } as Strike
+  return drawOfKind(
+    choose.pick('kind', possible),
+    choose.within('fields'),
+    durationMs === undefined ? scope : { ...scope, durationMs },
+  )
 }
 
 /** A restart after which the process is back before anyone misses it. */
@@ -141,9 +141,43 @@ export function drawBusyPartition(choose: Chooser, scope: FaultScope, afterMs: n
   return { topic, partition: choose.between('partition', 0, partitions - 1) }
 }
 
+/** How often each kind is drawn as an independent fault. Only scenarios use the others. The plans of seeds depend on the order. */
+const weights: { readonly [Kind in StrikeKind]?: number } = {
+  'process-kill': 3,
+  'power-loss': 6,
+  'clean-restart': 3,
+  pause: 1,
+  partition: 1,
+  stall: 2,
+  'reset-connections': 5,
+  'refuse-connections': 1,
+  'slow-disk': 1,
+  'full-disk': 1,
+  'disk-error': 1,
+  'torn-append': 1,
+  'stalled-append': 1,
+  'slow-operation': 2,
+  'late-message': 2,
+  'lost-message': 3,
+  'clock-jump': 1,
+  'failed-apply': 3,
+  rot: 4,
+  'wiped-disk': 2,
+  'network-split': 4,
+  deaf: 2,
+  mute: 2,
+  'cut-off': 2,
+  'held-messages': 3,
+  'blocked-port': 2,
+  'power-outage': 3,
+  'lost-disk': 1,
+}
+
 /** Half of the kinds, and a favourite. Leaving kinds out finds bugs that they would mask (Groce et al., "Swarm Testing"). */
 function drawKinds(choose: Chooser, scope: Omit<FaultScope, 'kinds'>): readonly StrikeKind[] {
-  const possible = faultKinds.filter((each) => each.weight > 0 && isPossible(each, scope))
+  const possible = Object.entries(weights)
+    .map(([kind, weight]) => ({ kind: kind as StrikeKind, weight }))
+    .filter((each) => isPossible(kindOf(each), scope))
   const favourite = choose.weighted('favourite', possible, ({ weight }) => weight).kind
   const enabled = possible.filter(({ kind }) => choose.oneIn(kind, 2))
   return [

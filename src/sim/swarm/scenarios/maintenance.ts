@@ -1,6 +1,6 @@
 /** What operators do to a cluster under load. Sources: KIP-455, KIP-460, KIP-903. */
 
-import { reassignment } from '../../faults/kinds/operator/reassignment.ts'
+import { drawOfKind } from '../../faults/kinds/table.ts'
 import { afterMs, type Chain, type Link } from '../faults/chain.ts'
 import type { Scenario } from '../faults/scenario.ts'
 import { drawQuickRestart, drawStrike, type FaultScope } from '../faults/scope.ts'
@@ -11,9 +11,9 @@ export const partitionMove: Scenario = {
   weight: withReplicas(4),
   roundMs: 2500,
   draw: (choose, scope) => {
-    const move = { kind: 'reassignment', ...reassignment.draw(choose, scope) } as const
+    const move = drawOfKind('reassignment', choose, scope)
     const { nodes: _, ...cancel } = move
-    const another = { ...move, nodes: reassignment.draw(choose.within('another'), scope).nodes! }
+    const another = { ...move, nodes: drawOfKind('reassignment', choose.within('another'), scope).nodes! }
     return [
       { trigger: afterMs(0), strike: move },
       {

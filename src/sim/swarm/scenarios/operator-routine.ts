@@ -4,7 +4,7 @@
  */
 
 import type { Chooser } from '../../draws/chooser.ts'
-import { emptyTopic } from '../../faults/kinds/operator/empty-topic.ts'
+import { drawOfKind } from '../../faults/kinds/table.ts'
 import { EMPTY_TOPIC } from '../../faults/target.ts'
 import { afterMs, type Chain } from '../faults/chain.ts'
 import { drawStrike, type FaultScope } from '../faults/scope.ts'
@@ -12,9 +12,9 @@ import { drawStrike, type FaultScope } from '../faults/scope.ts'
 /** The chains for two of three plans with several brokers. */
 export function operatorRoutine(choose: Chooser, scope: FaultScope): readonly Chain[] {
   if (scope.brokers.length < 2 || choose.oneIn('none', 3)) return []
-  const topic = emptyTopic.draw(choose.within('topic'), scope)
+  const topic = drawOfKind('empty-topic', choose.within('topic'), scope)
   const tasks = choose.several('tasks', 3, 8, (each) => drawTask(each, scope, topic.partitions))
-  return [[{ trigger: afterMs(0), strike: { kind: 'empty-topic', ...topic } }], ...tasks]
+  return [[{ trigger: afterMs(0), strike: topic }], ...tasks]
 }
 
 function drawTask(choose: Chooser, scope: FaultScope, partitions: number): Chain {

@@ -6,7 +6,7 @@
 import type { StateName } from '../../../broker/observe/states.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Trigger } from '../../faults/fault.ts'
-import { DOWNLOAD } from '../../faults/kinds/disk/damaged-download.ts'
+import { DOWNLOAD } from '../../faults/kinds/disk.ts'
 import type { StrikeKind } from '../../faults/kinds/table.ts'
 import { afterMs, type Chain, delayedBy } from '../faults/chain.ts'
 import { drawStrike, type FaultScope } from '../faults/scope.ts'

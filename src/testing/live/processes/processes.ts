@@ -8,16 +8,21 @@
 import type { InterceptedRequest, Interception } from '../../../broker/handlers/interceptor.ts'
 import type { Cluster } from '../../../cluster/cluster.ts'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
+import { checkedFault } from '../../../cluster/faults/check-fault.ts'
 import { createOffsetsTopic } from '../../../cluster/faults/operator.ts'
+import { becomesTrue } from '../../../cluster/polling.ts'
 import type { Tap } from '../../../cluster/start-cluster.ts'
+import type { FaultIn } from '../../../faults/catalogue.ts'
+import type { GivenFault } from '../../../faults/spellings.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
-import { isSignalFault, type ProcessFault, type SignalFault } from '../faults/process-faults.ts'
-import { becomesTrue } from '../polling.ts'
+import { awaitedApi, type SignalFault } from '../faults/process-faults.ts'
 import type { CommandSettings } from './command.ts'
 import { Instance, type Surroundings } from './instance.ts'
 
 /** The command does not work even before any fault, so there is nothing to search or shrink. */
 export class CommandFailed extends ClusterError {}
+
+type ProcessFault = FaultIn<'command'>
 
 /** A fault that waits for a request. */
 interface Armed {
@@ -38,6 +43,8 @@ export class Processes<App> {
   readonly #regular: readonly Instance<App>[]
   /** The process of `second-instance`. */
   readonly #extra: Instance<App>
+  /** The faults as they were given, by their checked form. */
+  readonly #given = new Map<ProcessFault, GivenFault>()
   readonly #injected: ProcessFault[] = []
   #armed: Armed[] = []
   #surroundings: Surroundings<App> | undefined
@@ -53,9 +60,9 @@ export class Processes<App> {
     this.taps = new Map(this.#all.map((each) => [each.listener, (request, broker) => this.#see(each, request, broker)]))
   }
 
-  /** The faults that have taken effect. */
-  get injected(): readonly ProcessFault[] {
-    return this.#injected
+  /** Whether an object that was passed to `strike` has taken effect. */
+  hasInjected(given: GivenFault): boolean {
+    return this.#injected.some((fault) => this.#given.get(fault) === given)
   }
 
   /** How each process ended, and its last lines of output. */
@@ -77,23 +84,29 @@ export class Processes<App> {
   }
 
   /** Injects a fault, or arms it if it waits for a request. Resolves when the next step may begin. */
-  async strike(fault: ProcessFault): Promise<void> {
-    if (fault.fault === 'second-instance') return this.#double(fault)
-    if (isSignalFault(fault) && (fault.before ?? fault.after) !== undefined) {
-      this.#armed.push({ fault, remaining: fault.nth ?? 1 })
-      return
-    }
-    const instance = this.#regular[(fault.process ?? 1) - 1]!
-    await instance.whenSteady()
-    if (!instance.isExposed) return
-    if (isSignalFault(fault)) return this.#signal(instance, fault, '')
-    this.#injected.push(fault)
-    if (fault.fault === 'reset-connections') {
-      instance.traffic.resetConnections()
-      instance.note('its connections are reset')
-    } else {
-      instance.traffic.cut(fault.broker, fault.forMs)
-      instance.note(`cannot reach broker ${fault.broker} for ${fault.forMs} ms`)
+  strike(given: GivenFault): Promise<void> {
+    const fault = checkedFault('command', given)
+    this.#given.set(fault, given)
+    switch (fault.kind) {
+      case 'process-kill':
+      case 'clean-restart':
+      case 'pause':
+        if (awaitedApi(fault) === undefined)
+          return this.#whenRunning(fault, (instance) => this.#signal(instance, fault, ''))
+        this.#armed.push({ fault, remaining: fault.nth ?? 1 })
+        return Promise.resolve()
+      case 'second-instance':
+        return this.#double(fault)
+      case 'reset-connections':
+        return this.#whenRunning(fault, (instance) => {
+          instance.traffic.resetConnections()
+          instance.note('its connections are reset')
+        })
+      case 'broker-cut':
+        return this.#whenRunning(fault, (instance) => {
+          for (const broker of fault.nodes) instance.traffic.cut(broker, fault.forMs)
+          instance.note(`cannot reach broker ${fault.nodes.join(', ')} for ${fault.forMs} ms`)
+        })
     }
   }
 
@@ -132,6 +145,18 @@ export class Processes<App> {
     return [...this.#regular, this.#extra]
   }
 
+  /** Injects a fault when its process has recovered from earlier ones, unless the process has ended. */
+  async #whenRunning(
+    fault: ProcessFault & { process?: number },
+    inject: (instance: Instance<App>) => void,
+  ): Promise<void> {
+    const instance = this.#regular[(fault.process ?? 1) - 1]!
+    await instance.whenSteady()
+    if (!instance.isExposed) return
+    this.#injected.push(fault)
+    inject(instance)
+  }
+
   #see(instance: Instance<App>, request: InterceptedRequest, broker: number): Interception | undefined {
     const dropped = instance.traffic.see(request, broker)
     if (dropped !== undefined) return dropped
@@ -140,7 +165,7 @@ export class Processes<App> {
     if (this.#armed.length === 0 || !instance.isExposed) return undefined
     const fired = this.#trigger(instance, 'before', api)
     // A request that has not left a killed process is lost with it.
-    if (fired?.fault === 'process-kill') return { carriedOut: false, answer: 'close', delayUs: 0 }
+    if (fired?.kind === 'process-kill') return { carriedOut: false, answer: 'close', delayUs: 0 }
     const isAwaited = this.#armed.some(({ fault }) => fault.after === api)
     if (!isAwaited) return undefined
     return { carriedOut: true, answer: undefined, delayUs: 0, onAnswer: () => this.#trigger(instance, 'after', api) }
@@ -160,19 +185,19 @@ export class Processes<App> {
       moment === 'before'
         ? `before the broker executed its ${api} request`
         : `after the broker executed its ${api} request, before the response`
+    this.#injected.push(due.fault)
     this.#signal(instance, due.fault, ` ${when}`)
     return due.fault
   }
 
   #signal(instance: Instance<App>, fault: SignalFault, when: string): void {
-    this.#injected.push(fault)
-    if (fault.fault === 'pause') instance.freeze(when, this.#lasting(fault.forMs))
-    else if (fault.fault === 'process-kill') instance.kill(when, this.#lasting(fault.downMs ?? 0))
-    else instance.terminate(when, this.#lasting(fault.downMs ?? 0))
+    if (fault.kind === 'pause') instance.freeze(when, this.#lasting(fault.forMs))
+    else if (fault.kind === 'process-kill') instance.kill(when, this.#lasting(fault.downMs))
+    else instance.terminate(when, this.#lasting(fault.downMs))
   }
 
   /** The next step waits for the new process, because it would otherwise be over before that has joined its group. */
-  async #double(fault: Extract<ProcessFault, { fault: 'second-instance' }>): Promise<void> {
+  async #double(fault: FaultIn<'command', 'second-instance'>): Promise<void> {
     if (this.#extra.isBusy) return
     const lasting = this.#lasting(fault.forMs)
     const problem = await this.#extra.runFor((ready) => ready.then(lasting))

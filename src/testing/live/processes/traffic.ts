@@ -4,15 +4,8 @@
  */
 
 import type { InterceptedRequest, Interception } from '../../../broker/handlers/interceptor.ts'
+import type { Membership } from '../../../cluster/faults/operator.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
-
-/** A member of a consumer group, of either protocol. */
-export interface Membership {
-  readonly groupId: string
-  readonly memberId: string
-  /** The instance id of a static member. */
-  readonly instanceId: string | null
-}
 
 interface MemberFields {
   readonly groupId?: string

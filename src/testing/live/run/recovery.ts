@@ -6,8 +6,8 @@
  * partition's leader still reaches the other partitions.
  */
 
+import { pause } from '../../../cluster/polling.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
-import { pause } from '../polling.ts'
 
 /** The application has recovered after this many successes in a row, or after successes for this many ms. */
 const SUCCESSES = 30

@@ -1,7 +1,11 @@
 /** The cluster of one run: the test's options, a size that suits the run's faults, and settings that keep the run short. */
 
+import { brokersNamedBy, kindNamed } from '../../../cluster/faults/check-fault.ts'
 import type { ClusterOptions } from '../../../cluster/start-cluster.ts'
-import { FAILOVER_BROKERS, type Fault, isLeaderFault } from '../faults/cluster-faults.ts'
+import { catalogue } from '../../../faults/catalogue.ts'
+import { FAILOVER_BROKERS } from '../../../faults/entries/leader.ts'
+import { type GivenFault, nameOf } from '../../../faults/spellings.ts'
+import { isLeaderFault } from '../faults/cluster-faults.ts'
 
 type Options = Omit<ClusterOptions, 'directory'>
 
@@ -33,8 +37,6 @@ const ofFailovers = {
 /** With the consumer protocol the broker sets the heartbeat interval, and each step of a rebalance waits for a heartbeat. */
 const ofProcesses = { 'group.consumer.heartbeat.interval.ms': '200', 'group.consumer.min.heartbeat.interval.ms': '200' }
 
-const OF_SEVERAL_BROKERS: readonly string[] = ['cut-off', 'network-split', 'preferred-election']
-
 /** Settings that describe one particular broker. */
 const OF_ONE_BROKER = /listener|^(node|broker)\.id$|^process\.roles$|^controller\.quorum\.voters$/
 
@@ -44,16 +46,16 @@ export function isSizeOpen({ brokers, port = 0, settings = {} }: Options = {}): 
 }
 
 /** How many brokers a run with these faults has. */
-export function brokersFor(options: Options | undefined, faults: readonly Fault[]): number {
-  const needsSeveral = (fault: Fault): boolean =>
-    isLeaderFault(fault) || OF_SEVERAL_BROKERS.includes(fault.fault) || ('broker' in fault && fault.broker > 1)
+export function brokersFor(options: Options | undefined, faults: readonly GivenFault[]): number {
+  const needsSeveral = (fault: GivenFault): boolean =>
+    Math.max(catalogue[kindNamed(nameOf(fault))].brokersMin ?? 1, ...brokersNamedBy(fault)) > 1
   return isSizeOpen(options) && faults.some(needsSeveral) ? FAILOVER_BROKERS : (options?.brokers ?? 1)
 }
 
 /** The options of `startCluster` for a run with these faults. */
 export function runCluster(
   options: Options | undefined,
-  faults: readonly Fault[],
+  faults: readonly GivenFault[],
   hasProcesses = false,
 ): ClusterOptions {
   const brokers = brokersFor(options, faults)

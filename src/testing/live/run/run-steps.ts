@@ -5,10 +5,11 @@
 import type { RequestCounts } from '../../../cluster/client-requests.ts'
 import type { Cluster } from '../../../cluster/cluster.ts'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
-import { Trouble } from '../../../cluster/faults/trouble.ts'
+import { type GivenClusterFault, Trouble } from '../../../cluster/faults/trouble.ts'
 import { type ClusterOptions, startTappedCluster } from '../../../cluster/start-cluster.ts'
+import type { GivenFault } from '../../../faults/spellings.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
-import { type ClusterFault, type Fault, isLeaderFault } from '../faults/cluster-faults.ts'
+import { isLeaderFault } from '../faults/cluster-faults.ts'
 import { isProcessFault } from '../faults/process-faults.ts'
 import { type Command, commandSettings } from '../processes/command.ts'
 import { CommandFailed, Processes } from '../processes/processes.ts'
@@ -63,7 +64,7 @@ export interface RunResult<Act> {
   readonly isAbandoned: boolean
   /** The steps that had an effect: without faults that never fired, steps that were not reached, and a needless recovery. */
   readonly effective: ReadonlySet<RunStep<Act>>
-  readonly injected: readonly Fault[]
+  readonly injected: readonly GivenFault[]
   /** How each child process ended, and its last lines of output. */
   readonly processes: readonly string[]
   readonly acts: Acts<Act>
@@ -117,6 +118,7 @@ class Run<App, Act> {
   readonly #acts = { done: [] as Act[], failed: [] as Act[] }
   readonly #taken: RunStep<Act>[] = []
   readonly #requests: RequestCounts[] = []
+  #faults: readonly GivenFault[] = []
   #actingMs = 0
   #processReport: readonly string[] = []
   /** Runs with leader faults have broker sessions so short that a busy machine can cause a failover at any time. */
@@ -144,9 +146,9 @@ class Run<App, Act> {
   }
 
   async perform(steps: readonly RunStep<Act>[]): Promise<void> {
-    const faults = steps.filter(isFault)
-    this.#mayFailOverEarly = faults.some(isLeaderFault)
-    await this.#trouble.prepare(faults.filter((fault): fault is ClusterFault => !isProcessFault(fault)))
+    this.#faults = steps.filter(isFault)
+    this.#mayFailOverEarly = this.#faults.some(isLeaderFault)
+    await this.#trouble.prepare(this.#faults)
     const app = await this.#inTime('start', () => this.#application.start(this.#cluster))
     const failure = await failureOf(this.#takeAndCheck(app, steps))
     this.#processReport = this.#processes?.report ?? []
@@ -158,8 +160,8 @@ class Run<App, Act> {
     if (first !== undefined) throw first.cause
   }
 
-  get #injected(): readonly Fault[] {
-    return [...this.#trouble.injected, ...(this.#processes?.injected ?? [])]
+  get #injected(): readonly GivenFault[] {
+    return this.#faults.filter((fault) => this.#trouble.hasInjected(fault) || this.#processes?.hasInjected(fault))
   }
 
   async #takeAndCheck(app: App, steps: readonly RunStep<Act>[]): Promise<void> {
@@ -170,7 +172,8 @@ class Run<App, Act> {
     const endsInRecovery = steps.length > 0 && 'expect' in steps.at(-1)!
     let skipsActs = false
     for (const [index, step] of steps.entries()) {
-      if (isFault(step)) await (isProcessFault(step) ? this.#processes?.strike(step) : this.#trouble.strike(step))
+      if (isFault(step))
+        await (isProcessFault(step) ? this.#processes?.strike(step) : this.#trouble.strike(step as GivenClusterFault))
       else if ('act' in step) {
         if (skipsActs) continue
         this.#taken.push(step)

@@ -1,25 +1,25 @@
 /** The steps of a run: actions of the application, faults, and the check that the application recovers. */
 
 import fc from 'fast-check'
-import type { Fault } from '../faults/cluster-faults.ts'
+import type { ClusterFault, GivenFault, LiveFault, ProcessFault } from '../../../faults/spellings.ts'
 import { generate, type Item } from '../shrink.ts'
 
 /** One action of the application, or one fault. */
-export type Step<Act = number> = { readonly act: Act } | Fault
+export type Step<Act = number> = { readonly act: Act } | ClusterFault | ProcessFault
 
 /** If an action has failed, the application must now carry out further actions successfully. See `recovery.ts`. */
 export interface RecoveryStep {
   readonly expect: 'recovery'
 }
 
-export type RunStep<Act> = Step<Act> | RecoveryStep
+export type RunStep<Act> = Step<Act> | LiveFault | RecoveryStep
 
 /** Generated steps, which can be shrunk. */
 export type Items<Act> = readonly Item<RunStep<Act>>[]
 
 export const recoveryStep: RecoveryStep = { expect: 'recovery' }
 
-export function isFault<Act>(step: RunStep<Act>): step is Fault {
+export function isFault<Act>(step: RunStep<Act>): step is GivenFault {
   return !('act' in step) && !('expect' in step)
 }
 

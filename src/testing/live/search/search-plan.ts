@@ -4,18 +4,13 @@
  */
 
 import fc from 'fast-check'
+import { commitErrorsOfMembers } from '../../../cluster/faults/transient-errors.ts'
+import { FAILOVER_BROKERS } from '../../../faults/entries/leader.ts'
+import type { GivenFault } from '../../../faults/spellings.ts'
 import type { FaultReport } from '../fault-report.ts'
 import type { FaultTest } from '../fault-test.ts'
-import {
-  FAILOVER_BROKERS,
-  type Fault,
-  type FaultOptions,
-  faults,
-  faultsIfAny,
-  leaderKinds,
-} from '../faults/cluster-faults.ts'
+import { type FaultOptions, faults, faultsIfAny, leaderKinds } from '../faults/cluster-faults.ts'
 import { momentApis, processFaults, processKinds, singleProcessFaults } from '../faults/process-faults.ts'
-import { commitErrorsOfMembers } from '../faults/transient-errors.ts'
 import { commandSettings } from '../processes/command.ts'
 import { isSizeOpen } from '../run/run-cluster.ts'
 import type { RunResult } from '../run/run-steps.ts'
@@ -43,8 +38,8 @@ export class SearchPlan<App, Act> {
   readonly #randomOfActs: fc.Random
   readonly #brokersMax: number
   /** The faults of random runs, on the cluster's usual size and on its largest. */
-  readonly #usual: fc.Arbitrary<Fault>
-  readonly #largest: fc.Arbitrary<Fault>
+  readonly #usual: fc.Arbitrary<GivenFault>
+  readonly #largest: fc.Arbitrary<GivenFault>
 
   /** `topics` are those that the run without faults wrote to. @throws {ClusterError} if the options leave no fault */
   constructor(test: FaultTest<App, Act>, seed: number, calm: RunResult<Act>, topics: readonly string[]) {
@@ -126,6 +121,6 @@ export class SearchPlan<App, Act> {
   }
 }
 
-function either(one: fc.Arbitrary<Fault> | undefined, other: fc.Arbitrary<Fault> | undefined) {
+function either(one: fc.Arbitrary<GivenFault> | undefined, other: fc.Arbitrary<GivenFault> | undefined) {
   return one === undefined || other === undefined ? (one ?? other) : fc.oneof(one, other)
 }

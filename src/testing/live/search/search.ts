@@ -5,10 +5,10 @@
  * can crowd out another. The remaining runs are made while the time lasts, and the report says which were not.
  */
 
+import { FAILOVER_BROKERS } from '../../../faults/entries/leader.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
 import { type FaultReport, faultReport, Tally } from '../fault-report.ts'
 import type { FaultTest } from '../fault-test.ts'
-import { FAILOVER_BROKERS } from '../faults/cluster-faults.ts'
 import { brokersFor, isSizeOpen } from '../run/run-cluster.ts'
 import { messageOf } from '../run/run-steps.ts'
 import { Runner } from '../run/runner.ts'

@@ -3,17 +3,18 @@
  * often come first, because a slow application may not get further.
  */
 
-import type { ApiName, RequestCounts } from '../../../cluster/client-requests.ts'
+import type { RequestCounts } from '../../../cluster/client-requests.ts'
+import { transientErrors } from '../../../cluster/faults/transient-errors.ts'
+import { FAILOVER_BROKERS } from '../../../faults/entries/leader.ts'
+import type { ClusterFault } from '../../../faults/spellings.ts'
+import type { ApiName } from '../../../protocol/apis.ts'
 import {
-  type ClusterFault,
   coordinatorsOf,
-  FAILOVER_BROKERS,
   type FaultOptions,
   faultDefaults,
-  kindsIn,
+  generatedKinds,
   networkSplit,
 } from '../faults/cluster-faults.ts'
-import { transientErrors } from '../faults/transient-errors.ts'
 
 /** The APIs that an application called in a run without faults. */
 export interface UsedApis {
@@ -60,7 +61,7 @@ export function singleRequestFaults(options: FaultOptions, used: UsedApis): read
   return ranked
     .sort((a, b) => a.rank - b.rank)
     .map(({ fault }) => fault)
-    .filter(({ fault }) => kindsIn(options).includes(fault))
+    .filter(({ fault }) => generatedKinds(options).includes(fault))
 }
 
 /**
@@ -94,5 +95,5 @@ export function singleBrokerFaults(
       .slice(0, 1)
       .map((moved): ClusterFault[] => [...moved, { fault: 'preferred-election' }]),
   ]
-  return entries.filter((faults) => kindsIn(options).includes(faults.at(-1)!.fault))
+  return entries.filter((faults) => generatedKinds(options).includes(faults.at(-1)!.fault))
 }

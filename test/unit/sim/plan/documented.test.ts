@@ -5,7 +5,6 @@ import { expect, test } from 'vitest'
 import { realSimulator } from '../../../../src/campaign/real-simulator.ts'
 import { defaultDiskProfile } from '../../../../src/sim/devices/sim-disk/disk-profile.ts'
 import { defaultNetworkProfile } from '../../../../src/sim/devices/sim-network/network-profile.ts'
-import { strikeWords } from '../../../../src/sim/report/fault-and-event-words.ts'
 import { workloads } from '../../../../src/workloads/table.ts'
 
 const page = readFileSync(new URL('../../../../docs/testing/plans.md', import.meta.url), 'utf8')
@@ -15,7 +14,7 @@ test('the example runs, and its fault fires', async () => {
   expect([violations, [...struck]]).toEqual([[], [['power-loss', 1]]])
 })
 
-test('every fault, workload and device field is documented', () => {
-  const fields = Object.keys({ ...strikeWords, ...defaultDiskProfile, ...defaultNetworkProfile })
+test('every workload and device field is documented', () => {
+  const fields = Object.keys({ ...defaultDiskProfile, ...defaultNetworkProfile })
   expect([...fields, ...workloads.map(({ name }) => name)].filter((name) => !page.includes(`\`${name}\``))).toEqual([])
 })

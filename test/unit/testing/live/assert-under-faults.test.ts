@@ -225,7 +225,7 @@ test.each([
   [{ act: 'place' }, "act in the options object of assertUnderFaults must be a function, not 'place'"],
   [{ check: undefined }, 'assertUnderFaults needs the function check'],
   [{ cluster: { directory: 'data' } }, 'each run has a cluster of its own, in memory; leave out cluster.directory'],
-  [{ faults: { kinds: ['lost'] } }, 'no fault is called lost; there are: lost-answer, lost-request, error'],
+  [{ faults: { kinds: ['lost'] } }, 'no fault is called lost; there are: process-kill, clean-restart, '],
   [{ faults: { errors: { Produce: ['OOPS'] } } }, 'OOPS is not a Kafka error'],
   [{ steps: [{ fault: 'quake' }] }, 'no fault is called quake'],
   [{ steps: [{ fault: 'restart', broker: 1, downMS: 5 }] }, 'the fault restart has no field downMS'],

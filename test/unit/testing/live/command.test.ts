@@ -183,7 +183,7 @@ test.for<[object, string]>([
   [{ command: 'a', steps: [{ fault: 'process-kill', nth: 2 }] }, 'needs before or after'],
   [{ command: 'a', steps: [{ fault: 'process-kill', after: 'Commit' }] }, 'brokers do not serve this API'],
   [{ start: () => 1, steps: [{ fault: 'process-kill' }] }, 'needs the field broker, or the option command'],
-  [{ start: () => 1, faults: { kinds: ['second-instance'] } }, 'the fault second-instance needs the option command'],
+  [{ start: () => 1, faults: { kinds: ['second-instance'] } }, 'and in assertUnderFaults with the option command'],
   [{}, 'needs the function start, or the option command'],
 ])('%j is refused', async ([options, message]) => {
   await expect(assertUnderFaults({ ...idle, ...options } as unknown as CommandTest<number>)).rejects.toThrow(message)

@@ -1,0 +1,75 @@
+/** How each fault of the catalogue is injected into a real-time cluster. An injector resolves when the next step may begin. */
+
+import type { FaultIn, KindIn } from '../../faults/catalogue.ts'
+import type { Cluster } from '../cluster.ts'
+import { ClusterError } from '../cluster-error.ts'
+import { pause } from '../polling.ts'
+import type { Script } from '../script.ts'
+import type { LastingFaults } from './lasting-faults.ts'
+import { type LeaderFault, type LeaderFaults, restartCleanly } from './leader-faults.ts'
+import { electPreferredLeaders } from './operator.ts'
+import { errorsAfterExecution } from './transient-errors.ts'
+
+/** What a fault can act on. */
+export interface Target {
+  readonly cluster: Cluster
+  readonly lasting: LastingFaults
+  readonly leaders: LeaderFaults
+}
+
+/** Returns the script that waits for the fault's request, or else whether the fault took effect. */
+export type Injector<Fault> = (fault: Fault, target: Target) => Script | Promise<boolean>
+
+export const injectors: { readonly [K in KindIn<'cluster'>]: Injector<FaultIn<'cluster', K>> } = {
+  'lost-message': ({ api, direction }, { cluster }) =>
+    cluster.respond(api, { closeConnection: true, carriedOut: direction !== 'request' }),
+  'late-message': ({ api, byMs }, { cluster }) => cluster.respond(api, { delayMs: byMs }),
+  error: ({ api, error }, { cluster }) =>
+    cluster.respond(api, { error, carriedOut: errorsAfterExecution.includes(error) }),
+  'process-kill': async ({ broker: id, afterMs = 0, downMs }, { lasting }) => {
+    await lasting.begin([id], async (broker) => {
+      if (afterMs > 0) await pause(afterMs)
+      broker.kill()
+      if (downMs > 0) await pause(downMs)
+      await broker.start()
+    })
+    if (afterMs + downMs === 0) await lasting.whenOver([id])
+    return true
+  },
+  'clean-restart': async ({ broker: id, downMs }, { lasting }) => {
+    await lasting.begin([id], (broker) => restartCleanly(broker, downMs))
+    if (downMs === 0) await lasting.whenOver([id])
+    return true
+  },
+  pause: ({ broker: id, forMs }, { lasting }) =>
+    lasting.begin([id], async (broker) => {
+      broker.pause()
+      await pause(forMs)
+      broker.resume()
+    }),
+  'cut-off': ({ broker, forMs }, { cluster, lasting }) => {
+    const others = cluster.brokers.map(({ id }) => id).filter((id) => id !== broker)
+    if (others.length === 0) throw new ClusterError('the fault cut-off needs several brokers')
+    return lasting.split({ a: [broker], b: others }, forMs)
+  },
+  'network-split': ({ a, b, forMs }, { lasting }) => {
+    if (a.some((id) => b.includes(id)))
+      throw new ClusterError('the fault network-split needs different brokers in a and b')
+    return lasting.split({ a, b }, forMs)
+  },
+  'preferred-election': async (_fault, { cluster, lasting, leaders }) => {
+    await lasting.whenOver()
+    await leaders.end()
+    await leaders.whenInSync()
+    return electPreferredLeaders(cluster)
+  },
+  'time-passes': ({ minutes }, { cluster }) => cluster.advance({ minutes }).then(() => true),
+  failover: atLeader,
+  'isolate-leader': atLeader,
+  'move-leader': atLeader,
+}
+
+async function atLeader(fault: LeaderFault, { lasting, leaders }: Target): Promise<boolean> {
+  await lasting.whenOver()
+  return leaders.inject(fault)
+}

@@ -1,0 +1,99 @@
+/** The faults of disks and files. */
+
+import { BUSY_WAIT_MS } from '../../world/disk.ts'
+import { type Entries, simulated } from '../entry.ts'
+import { downMs, duration, integer, milliseconds, text } from '../field.ts'
+
+export const diskEntries = {
+  'slow-disk': {
+    summary: 'the disk is slow',
+    details: 'Every sync and read takes `byMs` longer.',
+    targets: ['node'],
+    fields: { byMs: milliseconds, forMs: duration },
+    modes: simulated,
+  },
+  'slow-operation': {
+    summary: 'one sync or read is slow',
+    details: 'The process keeps running meanwhile.',
+    targets: ['disk operation'],
+    fields: { byMs: duration },
+    modes: simulated,
+  },
+  'stalled-append': {
+    summary: 'an append blocks the process',
+    details: 'Without a `disk` trigger, it is a pause.',
+    targets: ['disk operation', 'node'],
+    fields: { forMs: duration },
+    modes: simulated,
+  },
+  'full-disk': {
+    summary: 'the disk is full',
+    details: 'Only `leftBytes` are free.',
+    targets: ['node'],
+    fields: { leftBytes: integer(0), forMs: duration },
+    modes: simulated,
+  },
+  'no-space': {
+    summary: 'the disk fills up during an operation',
+    details: 'The operation fails.',
+    targets: ['disk operation'],
+    fields: { forMs: duration },
+    modes: simulated,
+  },
+  'disk-error': {
+    summary: 'a disk operation fails',
+    details: 'A failed sync drops its dirty pages.',
+    targets: ['disk operation'],
+    fields: {},
+    modes: simulated,
+  },
+  'torn-append': {
+    summary: 'an append fails after a partial write',
+    details: 'Any other operation just fails.',
+    targets: ['disk operation'],
+    fields: {},
+    modes: simulated,
+  },
+  'busy-file': {
+    summary: 'another program holds a file',
+    details: 'A `create`, `rename` or `remove` is refused meanwhile, for at most as long as a broker waits.',
+    targets: ['disk operation'],
+    fields: { forMs: { ...duration, maximum: BUSY_WAIT_MS } },
+    modes: simulated,
+  },
+  'damaged-download': {
+    summary: 'a downloaded snapshot is damaged',
+    details: 'The bit that `at` selects flips before the node verifies the file. Other files are not affected.',
+    targets: ['disk operation'],
+    fields: { at: integer(0) },
+    modes: simulated,
+  },
+  'replaced-disk': {
+    summary: 'a node starts on an empty disk',
+    details: 'Declined unless the other nodes have its data.',
+    targets: ['node'],
+    fields: { downMs },
+    modes: simulated,
+  },
+  'lost-disk': {
+    summary: 'a node loses its disk permanently',
+    details: 'It never returns.',
+    targets: ['node'],
+    fields: {},
+    modes: simulated,
+  },
+  'wiped-disk': {
+    summary: 'the disk is replaced by an empty one',
+    details: 'Needs the profile `beyond-the-promise`.',
+    targets: ['node'],
+    fields: { downMs },
+    modes: simulated,
+  },
+  rot: {
+    summary: 'a bit on the disk flips',
+    details: '`at` selects the bit, in a file whose path contains `path`. Needs the profile `beyond-the-promise`.',
+    targets: ['node'],
+    fields: { path: text, at: integer(0) },
+    modes: simulated,
+  },
+} as const satisfies Entries

@@ -1,0 +1,49 @@
+/** The faults of requests and responses. */
+
+import { atRequest, type Entries, simulated } from '../entry.ts'
+import { duration, flag, integer, listOf, oneOf, optional } from '../field.ts'
+
+export const messageEntries = {
+  'lost-message': {
+    summary: 'one message is lost with its connection',
+    details: 'If it is a response, the client cannot know that its request was executed.',
+    targets: ['message'],
+    fields: {},
+    modes: { ...simulated, cluster: { ...atRequest, direction: optional(oneOf('request', 'response')) } },
+  },
+  'late-message': {
+    summary: 'one message arrives late',
+    details:
+      'So does what follows on its connection. With `resetsSender`, the sender sees a reset, and its retry overtakes the message.',
+    targets: ['message'],
+    fields: { resetsSender: optional({ ...flag, shrinks: 'off', simulatedOnly: [true] }), byMs: duration },
+    modes: { ...simulated, cluster: atRequest },
+  },
+  'torn-message': {
+    summary: 'a connection is reset in the middle of a message',
+    targets: ['message'],
+    fields: {},
+    modes: simulated,
+  },
+  error: {
+    summary: 'a response has a Kafka error',
+    details: 'The request is executed if the error implies that, as `REQUEST_TIMED_OUT` does.',
+    targets: ['message'],
+    fields: { error: { type: 'string', role: 'error' } },
+    modes: { cluster: atRequest },
+  },
+  'failing-requests': {
+    summary: 'the requests of some APIs keep failing',
+    details: 'Each request with one of these API keys is lost with its connection.',
+    targets: ['cluster'],
+    fields: { apis: listOf(integer(0), 16), forMs: duration },
+    modes: simulated,
+  },
+  'invalid-requests': {
+    summary: 'a controller receives invalid requests',
+    details: 'It must refuse each, except those named `valid-…`. `src/sim/faults/stranger` lists them.',
+    targets: ['node'],
+    fields: { requests: { ...listOf({ type: 'string', role: 'invalid-request' }, 1000), shrinks: 'one-item' } },
+    modes: simulated,
+  },
+} as const satisfies Entries

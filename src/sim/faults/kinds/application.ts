@@ -1,0 +1,21 @@
+/** Simulates the faults of what an application uses outside Kafka. */
+
+import type { applicationEntries } from '../../../faults/entries/application.ts'
+import type { Injectors } from '../fault-kind.ts'
+import { drawLongMs } from './durations.ts'
+
+export const applicationInjectors: Injectors<typeof applicationEntries> = {
+  'slow-call': {
+    needs: 'application',
+    draw: (choose, scope) => ({ byMs: drawLongMs(choose, scope) }),
+    onCall: ({ byMs }) => ({ delayMs: byMs, isLost: false }),
+    disturbs: ({ byMs }, node) => ({ nodes: [node], forMs: byMs, process: 'running' }),
+    describe: ({ byMs }, victim) => `a call${victim.of} is delayed by ${byMs} ms`,
+  },
+  'lost-call': {
+    needs: 'application',
+    draw: () => ({}),
+    onCall: () => ({ delayMs: 0, isLost: true }),
+    describe: (_strike, victim) => `a call${victim.of} is lost`,
+  },
+}

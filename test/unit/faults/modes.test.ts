@@ -1,0 +1,111 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { checkedFault } from '../../../src/cluster/faults/check-fault.ts'
+import { catalogue, kindsIn } from '../../../src/faults/catalogue.ts'
+import { asResult } from '../../../src/faults/spellings.ts'
+import { parsePlan } from '../../../src/sim/parse/parse.ts'
+import { generateClusterPlan } from '../../../src/sim/swarm/cluster-plan.ts'
+import { assertUnderFaults, type FaultReport, faults } from '../../../src/testing/live/index.ts'
+
+const plan = generateClusterPlan(1, { brokers: 3 })
+const parsed = (strike: object) =>
+  parsePlan({ ...plan, faults: [{ id: 1, trigger: { on: 'response', api: 0, nth: 1 }, strike }] })
+const api = 'Produce'
+
+test.for([
+  ['cluster', { kind: 'late-message', byMs: 5 }, { api }, { fault: 'late-answer', delayMs: 5 }],
+  ['cluster', { kind: 'late-message', byMs: 5 }, { api }, { fault: 'late-message', delayMs: 5 }],
+  ['cluster', { kind: 'process-kill' }, { broker: 1 }, { fault: 'restart' }],
+  ['cluster', { kind: 'pause', forMs: 3 }, { broker: 1 }, { fault: 'pause', forMs: 2.5 }],
+  [
+    'cluster',
+    { kind: 'network-split', a: [1], b: [2], forMs: 5 },
+    {},
+    { fault: 'network-split', a: [1], b: [2], forMs: 5 },
+  ],
+  [
+    'command',
+    { kind: 'broker-cut', nodes: [2], forMs: 5 },
+    { process: 1 },
+    { fault: 'broker-cut', broker: 2, forMs: 5 },
+  ],
+] as const)('the mode %s reads %j as a plan does, in either spelling', ([mode, strike, place, other]) => {
+  const result = parsed(strike)
+  if ('problem' in result) throw new Error(result.problem)
+  for (const spelling of [strike, other]) {
+    expect(checkedFault(mode, { ...spelling, ...place } as never)).toEqual({
+      ...result.plan.faults[0]!.strike,
+      ...place,
+    })
+  }
+})
+
+test.for([
+  [
+    { kind: 'failover' },
+    'the fault failover does not work in plans of the built-in workloads; it works in real-time clusters',
+  ],
+  [
+    { kind: 'second-instance', forMs: 1 },
+    'it works in simulated applications and in assertUnderFaults with the option command',
+  ],
+  [{ kind: 'restored-log', defects: ['no-indexs'], at: 0 }, 'did you mean no-indexes?'],
+  [{ kind: 'busy-file', forMs: 10_001 }, 'from 0 to 10000'],
+] as const)('a plan refuses %j', ([strike, message]) => {
+  expect(parsed(strike)).toMatchObject({ problem: expect.stringContaining(message) })
+})
+
+test.for([
+  [
+    { kind: 'power-loss', broker: 1 },
+    'does not work in real-time clusters; it works in plans of the built-in workloads and in simulated applications',
+  ],
+  [{ kind: 'late-message', api, byMs: 1, resetsSender: true }, 'works with resetsSender: true only in plans'],
+  [{ kind: 'late-message', api, byMs: 1, delayMs: 2 }, 'has no field delayMs'],
+  [{ kind: 'failover', fault: 'move-leader' }, 'has no field fault'],
+  [{ fault: 'lost-answer', api, direction: 'request' }, 'has no field direction'],
+  [{ kind: 'network-split', a: [], b: [1], forMs: 1 }, 'needs at least one item in a'],
+  [{ kind: 'network-split', a: ['2'], b: [1], forMs: 1 }, "needs a whole number of at least 0 in a, not '2'"],
+  [{ kind: 'error', api, error: 'OOPS' }, 'OOPS is not a Kafka error'],
+  [{ kind: 'toString' }, 'no fault is called toString'],
+  [{}, 'a fault needs the field kind'],
+  [null, 'a fault is an object'],
+] as const)('a real-time cluster refuses %j', ([fault, message]) => {
+  expect(() => checkedFault('cluster', fault as never)).toThrow(message)
+})
+
+test('every fault of a real-time cluster can be generated, and no other', () => {
+  for (const kind of kindsIn('cluster')) {
+    const generated = fc.sample(faults({ kinds: [kind], brokers: 3 }), { seed: 1, numRuns: 10 })
+    for (const fault of generated) expect(checkedFault('cluster', fault).kind).toBe(kind)
+  }
+  expect(() => faults({ kinds: ['rot' as never] })).toThrow('it works in plans')
+})
+
+test('the fields that place a fault never hide its own', () => {
+  for (const { fields, modes } of Object.values(catalogue)) {
+    expect(
+      Object.values(modes)
+        .flatMap(Object.keys)
+        .filter((name) => name in fields),
+    ).toEqual([])
+  }
+})
+
+test('results have the field fault, whichever spelling was given', () => {
+  expect(asResult({ kind: 'late-message', api, byMs: 5 })).toEqual({ fault: 'late-message', api, delayMs: 5 })
+  expect(asResult({ kind: 'process-kill', broker: 1 })).toEqual({ fault: 'process-kill', broker: 1 })
+})
+
+test('steps can mix the spellings, and are reported by the names that they have', async () => {
+  const reports: FaultReport[] = []
+  await assertUnderFaults({
+    cluster: { topics: ['orders'] },
+    start: (cluster) => cluster.client().producer({ lingerMs: 0 }),
+    act: (producer) => producer.send({ topic: 'orders', key: 'a', value: null }),
+    check: () => true,
+    steps: [{ kind: 'late-message', api, byMs: 1 }, { act: 1 }, { fault: 'restart', broker: 1 }],
+    onReport: (report) => reports.push(report),
+  })
+  expect(reports).toMatchObject([{ faults: { 'late-message': 3, restart: 3 }, apis: [api] }])
+})
