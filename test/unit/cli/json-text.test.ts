@@ -21,6 +21,8 @@ describe('JSON that people hand in', () => {
     ['{ "a" 1 }', 'line 1 has "1" where a colon belongs'],
     ['{ a: 1 }', 'line 1 has "a" where a name in double quotes belongs'],
     ['[1, NaN]', 'line 1 has "NaN" where a value belongs'],
+    ['[1, 5s]', 'line 1 has "5s" where a value belongs'],
+    ['[true; 1]', 'line 1 has ";" where a comma belongs'],
     ['seed: 4', 'line 1 has "seed" where a value belongs'],
     ['["\u0001"]', 'a string in it has a control character'],
   ])('is refused with its line and the cause: %j', (text, problem) => {
@@ -28,7 +30,8 @@ describe('JSON that people hand in', () => {
   })
 
   test('is refused however deep it goes', () => {
-    expect(parseJson('['.repeat(200_000))).toEqual({ problem: expect.stringContaining('ends too early, in line 1') })
+    expect(parseJson('['.repeat(200_000))).toEqual({ problem: expect.stringContaining('thousands of brackets') })
+    expect(lineOfValue(`{\n"a": ${'['.repeat(200_000)}${']'.repeat(200_000)}}`, ['a'])).toBe(2)
   })
 
   test('is read as JSON reads it', () => {

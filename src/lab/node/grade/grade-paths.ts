@@ -13,7 +13,7 @@ export async function gradePaths(
   counted: readonly Lesson[],
   language: Language,
 ): Promise<Report> {
-  const { submissions, ungraded } = submissionsIn(submittedFiles(paths, language))
+  const { submissions, ungraded } = await submissionsIn(submittedFiles(paths, language))
   const grades = await gradeAll(submissions.map(({ lines }) => ({ lines, lessons: counted.map(({ id }) => id) })))
   const graded = submissions.map((submission, index) => ({ ...submission, grades: grades[index]! }))
   return { graded, ungraded, counted, language }

@@ -41,10 +41,10 @@ interface Collected {
   readonly lines: Set<string>
 }
 
-export function submissionsIn(files: Iterable<SubmittedFile>): Submissions {
+export async function submissionsIn(files: AsyncIterable<SubmittedFile>): Promise<Submissions> {
   const ungraded: Ungraded[] = []
   const students = new Map<string, Collected>()
-  for (const file of files) {
+  for await (const file of files) {
     const { path } = file
     const read = 'text' in file ? linesIn(file.text) : file
     if ('problem' in read) {

@@ -13,6 +13,8 @@ import { type ByteSource, isZip, type ZipEntry, zipEntriesOf } from './zip.ts'
 /** The path of a file in an archive continues the archive's path. */
 export type SubmittedFile = { readonly path: string } & ({ readonly text: string } | { readonly problem: Bilingual })
 
+type Files = AsyncIterable<SubmittedFile>
+
 const TEXT_BYTES_MAX = 1_000_000
 const FILES_MAX = 5000
 /** An archive of the class may hold a student's archive, which may hold another. */
@@ -37,12 +39,13 @@ interface Budget {
 }
 
 /** Yields each file once, and reads it only then. @throws {InvalidPaths} if a given path cannot be read. */
-export function* submittedFiles(paths: readonly string[], language: Language): Generator<SubmittedFile> {
+export async function* submittedFiles(paths: readonly string[], language: Language): Files {
   let count = 0
   const seen = new Set<string>()
   for (const path of paths) {
     const place = { path, bytes: Buffer.from(path) }
-    for (const file of guarded(path, () => (isFolder(path, language) ? inFolder(place, seen) : onDisk(place, seen)))) {
+    const read = () => (isFolder(path, language) ? inFolder(place, seen) : onDisk(place, seen))
+    for await (const file of guarded(path, read)) {
       // Stop at once, because a wrong folder may hold millions of files.
       if (++count > FILES_MAX) throw new InvalidPaths(problems.tooManyFiles(FILES_MAX)[language])
       yield file
@@ -60,7 +63,7 @@ function isFolder(path: string, language: Language): boolean {
 }
 
 /** Turns a failure to read this path into its problem. */
-function* guarded(path: string, read: () => Iterable<SubmittedFile>): Generator<SubmittedFile> {
+async function* guarded(path: string, read: () => Files): Files {
   try {
     yield* read()
   } catch (error) {
@@ -71,22 +74,22 @@ function* guarded(path: string, read: () => Iterable<SubmittedFile>): Generator<
 }
 
 /** Does not follow symbolic links. */
-function* inFolder(folder: Place, seen: Set<string>): Generator<SubmittedFile> {
+async function* inFolder(folder: Place, seen: Set<string>): Files {
   const places = readdirSync(folder.bytes, 'buffer').flatMap((bytes) => {
     const name = decodeFileName(bytes)
     if (isSystemFile(name)) return []
     return { path: join(folder.path, name), bytes: Buffer.concat([folder.bytes, Buffer.from(sep), bytes]) }
   })
   for (const place of places.sort((a, b) => a.path.localeCompare(b.path))) {
-    yield* guarded(place.path, () => {
+    yield* guarded(place.path, async function* () {
       const stats = lstatSync(place.bytes)
-      if (stats.isDirectory()) return inFolder(place, seen)
-      return stats.isFile() ? onDisk(place, seen) : []
+      if (stats.isDirectory()) yield* inFolder(place, seen)
+      else if (stats.isFile()) yield* onDisk(place, seen)
     })
   }
 }
 
-function* onDisk({ path, bytes }: Place, seen: Set<string>): Generator<SubmittedFile> {
+async function* onDisk({ path, bytes }: Place, seen: Set<string>): Files {
   const key = normalize(bytes.toString('latin1'))
   if (seen.has(key)) return
   seen.add(key)
@@ -104,26 +107,27 @@ function* onDisk({ path, bytes }: Place, seen: Set<string>): Generator<Submitted
   }
 }
 
-function* inSource(path: string, source: ByteSource, budget: Budget, depth: number): Generator<SubmittedFile> {
+async function* inSource(path: string, source: ByteSource, budget: Budget, depth: number): Files {
   if (OTHER_ARCHIVE.test(path)) throw new UnreadableFile(problems.otherArchive)
   if (!isZip(source) || DOCUMENT.test(path)) return yield textOf(path, source.read(0, TEXT_BYTES_MAX + 1))
   if (depth === ARCHIVE_DEPTH_MAX) throw new UnreadableFile(problems.archiveTooLarge)
-  const entries = zipEntriesOf(source).filter(({ name }) => !name.split('/').some(isSystemFile))
+  const entries = (await zipEntriesOf(source)).filter(({ name }) => !name.split('/').some(isSystemFile))
   if (entries.length === 0) throw new UnreadableFile(problems.noFiles)
   if (entries.length > FILES_MAX) throw new UnreadableFile(problems.tooManyEntries)
   for (const entry of entries) {
     const inner = `${path}/${entry.name}`
-    yield* guarded(inner, () => inSource(inner, inflated(entry, budget), budget, depth + 1))
+    yield* guarded(inner, () => inEntry(inner, entry, budget, depth + 1))
   }
 }
 
-function inflated(entry: ZipEntry, budget: Budget): ByteSource {
+async function* inEntry(path: string, entry: ZipEntry, budget: Budget, depth: number): Files {
   const isArchive = /\.zip$/i.test(entry.name)
   if (!isArchive && entry.size > TEXT_BYTES_MAX) throw new UnreadableFile(problems.tooLarge(TEXT_BYTES_MAX))
   if (entry.size > Math.min(INNER_ARCHIVE_BYTES_MAX, budget.bytes)) throw new UnreadableFile(problems.archiveTooLarge)
   budget.bytes -= entry.size
-  const bytes = entry.read()
-  return { size: bytes.length, read: (position, length) => bytes.subarray(position, position + length) }
+  const bytes = await entry.read()
+  const read = (position: number, length: number) => bytes.subarray(position, position + length)
+  yield* inSource(path, { size: bytes.length, read }, budget, depth)
 }
 
 /** Attempt lines are ASCII, so they survive being read as UTF-8 from any other single-byte or Korean encoding. */

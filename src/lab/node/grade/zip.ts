@@ -1,11 +1,11 @@
 /**
- * Reads zip archives as learning management systems and desktop programs write them: stored or deflated entries, data
- * descriptors, and ZIP64. It writes nothing to disk, and inflates no entry beyond its declared size.
- *
- * Source: PKWARE's APPNOTE.TXT, sections 4.3 to 4.6.
+ * Reads zip archives with yauzl, and adds what it leaves to its caller: bounds, checksums and names in Korean encodings.
+ * It writes nothing to disk, and inflates no entry beyond its declared size.
  */
 
+import { callbackify } from 'node:util'
 import { crc32, inflateRawSync } from 'node:zlib'
+import { type Entry, fromRandomAccessReaderPromise, RandomAccessReader, type ZipFile } from 'yauzl'
 import { decodeFileName } from './file-names.ts'
 import { problems, UnreadableFile } from './problems.ts'
 
@@ -22,135 +22,82 @@ export interface ZipEntry {
   /** The declared size after inflation. The caller checks it before calling `read`. */
   readonly size: number
   /** @throws {UnreadableFile} */
-  read(): Buffer
+  read(): Promise<Buffer>
 }
 
-const Signature = { local: 0x04034b50, central: 0x02014b50, end: 0x06054b50, locator64: 0x07064b50 } as const
-const Method = { stored: 0, deflated: 8 } as const
-const Extra = { zip64: 0x0001, unicodePath: 0x7075 } as const
-const ENCRYPTED_FLAG = 1
-const LOCAL_HEADER_BYTES = 30
-const CENTRAL_HEADER_BYTES = 46
+const Signature = { local: 'PK\x03\x04', central: 'PK\x01\x02', end: 'PK\x05\x06' } as const
+const UNICODE_PATH = 0x7075
 const END_BYTES = 22
-const LOCATOR_BYTES = 20
-const END64_BYTES = 56
 const COMMENT_BYTES_MAX = 0xffff
 const DIRECTORY_BYTES_MAX = 16 * 2 ** 20
-/** A 32-bit field with this value stands for a field of the ZIP64 extension. */
-const IN_ZIP64 = 0xffffffff
-
-/** An entry of the central directory. */
-interface Header {
-  readonly name: string
-  readonly flags: number
-  readonly method: number
-  readonly crc: number
-  readonly size: number
-  readonly compressedSize: number
-  readonly position: number
-}
 
 export function isZip(source: ByteSource): boolean {
-  const start = source.read(0, 4)
-  return start.length === 4 && (start.readUInt32LE() === Signature.local || start.readUInt32LE() === Signature.end)
+  const start = source.read(0, 4).toString()
+  return start === Signature.local || start === Signature.end
 }
 
 /** The files of an archive, without its folders. @throws {UnreadableFile} */
-export function zipEntriesOf(source: ByteSource): readonly ZipEntry[] {
-  const directory = directoryOf(source)
+export function zipEntriesOf(source: ByteSource): Promise<readonly ZipEntry[]> {
+  return entriesOf(source).catch(throwUnreadable)
+}
+
+async function entriesOf(source: ByteSource): Promise<readonly ZipEntry[]> {
+  const options = { autoClose: false, decodeStrings: false, validateEntrySizes: false }
+  const zip = await fromRandomAccessReaderPromise(readerOf(source), archiveBytesOf(source), options)
+  const position = () => Number(zip.readEntryCursor)
+  const positionMax = position() + DIRECTORY_BYTES_MAX
   const entries: ZipEntry[] = []
-  for (let at = 0; at < directory.length; ) {
-    const fixed = part(directory, at, CENTRAL_HEADER_BYTES)
-    check(fixed.readUInt32LE() === Signature.central)
-    const name = part(directory, at + fixed.length, fixed.readUInt16LE(28))
-    const extra = part(directory, at + fixed.length + name.length, fixed.readUInt16LE(30))
-    at += fixed.length + name.length + extra.length + fixed.readUInt16LE(32)
-    const header = headerOf(fixed, name, extraFieldsIn(extra))
-    if (header.name.endsWith('/')) continue
-    entries.push({ name: header.name, size: header.size, read: () => contentOf(source, header) })
+  for await (const entry of zip.eachEntry()) {
+    if (position() > positionMax) throw new UnreadableFile(problems.tooManyEntries)
+    // [version u8][CRC of the other name u32][name in UTF-8]
+    const unicodeName = entry.extraFields.find(({ id }) => id === UNICODE_PATH)?.data.subarray(5)
+    const name = decodeFileName(unicodeName?.length ? unicodeName : entry.fileNameRaw).replaceAll('\\', '/')
+    const read = () => contentOf(source, zip, entry).catch(throwUnreadable)
+    if (!name.endsWith('/')) entries.push({ name, size: entry.uncompressedSize, read })
   }
+  // If the declared number of entries is too low, submissions would be lost silently.
+  check(source.read(position(), 4).toString() !== Signature.central)
   return entries
 }
 
-function directoryOf(source: ByteSource): Buffer {
-  const tailBytes = Math.min(source.size, LOCATOR_BYTES + END_BYTES + COMMENT_BYTES_MAX)
-  const tail = readExactly(source, source.size - tailBytes, tailBytes)
-  const at = tail.lastIndexOf('PK\x05\x06', -END_BYTES, 'latin1')
-  const end = part(tail, at, END_BYTES)
-  let [length, position] = [end.readUInt32LE(12), end.readUInt32LE(16)]
-  if (at >= LOCATOR_BYTES && tail.readUInt32LE(at - LOCATOR_BYTES) === Signature.locator64) {
-    const end64 = readExactly(source, uint64(tail, at - LOCATOR_BYTES + 8), END64_BYTES)
-    length = uint64(end64, 40)
-    position = uint64(end64, 48)
-  }
-  if (length > DIRECTORY_BYTES_MAX) throw new UnreadableFile(problems.tooManyEntries)
-  return readExactly(source, position, length)
+function readerOf(source: ByteSource): RandomAccessReader {
+  const reader = new (class extends RandomAccessReader {})()
+  reader.read = callbackify(async (target: Buffer, offset: number, length: number, position: number) => {
+    check(position + length <= source.size)
+    return source.read(position, length).copy(target, offset)
+  })
+  return reader
 }
 
-function headerOf(fixed: Buffer, name: Buffer, extra: ReadonlyMap<number, Buffer>): Header {
-  let next = 0
-  // The extension has only the fields that need it, in this order.
-  const [size, compressedSize, position] = [24, 20, 42].map((at) => {
-    const value = fixed.readUInt32LE(at)
-    return value === IN_ZIP64 ? uint64(extra.get(Extra.zip64) ?? Buffer.alloc(0), 8 * next++) : value
-  }) as [number, number, number]
-  // [version u8][CRC of the other name u32][name in UTF-8]
-  const unicodeName = extra.get(Extra.unicodePath)?.subarray(5)
-  return {
-    name: decodeFileName(unicodeName?.length ? unicodeName : name).replaceAll('\\', '/'),
-    flags: fixed.readUInt16LE(8),
-    method: fixed.readUInt16LE(10),
-    crc: fixed.readUInt32LE(16),
-    size,
-    compressedSize,
-    position,
-  }
+/** Some programs and web servers append padding or a line break to an archive, which yauzl would reject. */
+function archiveBytesOf(source: ByteSource): number {
+  const start = Math.max(0, source.size - END_BYTES - COMMENT_BYTES_MAX)
+  const tail = source.read(start, source.size - start)
+  const at = tail.lastIndexOf(Signature.end, -END_BYTES)
+  check(at >= 0)
+  const commentBytes = tail.readUInt16LE(at + END_BYTES - 2)
+  return start + at + END_BYTES + commentBytes
 }
 
-/** `[id u16][length u16][data]`, repeated. */
-function extraFieldsIn(extra: Buffer): ReadonlyMap<number, Buffer> {
-  const fields = new Map<number, Buffer>()
-  for (let at = 0; at + 4 <= extra.length; at += 4 + extra.readUInt16LE(at + 2)) {
-    fields.set(extra.readUInt16LE(at), extra.subarray(at + 4, at + 4 + extra.readUInt16LE(at + 2)))
-  }
-  return fields
-}
-
-function contentOf(source: ByteSource, { flags, method, crc, size, compressedSize, position }: Header): Buffer {
-  if ((flags & ENCRYPTED_FLAG) !== 0) throw new UnreadableFile(problems.encrypted)
-  if (method !== Method.stored && method !== Method.deflated) throw new UnreadableFile(problems.otherArchive)
+async function contentOf(source: ByteSource, zip: ZipFile, entry: Entry): Promise<Buffer> {
+  const { compressedSize, uncompressedSize: size } = entry
+  if (entry.isEncrypted()) throw new UnreadableFile(problems.encrypted)
+  if (!entry.canDecodeFileData()) throw new UnreadableFile(problems.otherArchive)
   // Deflate adds only a few bytes per block, so this bounds the read by the size that the caller has accepted.
   check(compressedSize <= 2 * size + 1024)
-  const local = readExactly(source, position, LOCAL_HEADER_BYTES)
-  check(local.readUInt32LE() === Signature.local)
-  const start = position + local.length + local.readUInt16LE(26) + local.readUInt16LE(28)
-  const stored = readExactly(source, start, compressedSize)
-  const content = method === Method.stored || size === 0 ? stored.subarray(0, size) : inflate(stored, size)
-  check(content.length === size && crc32(content) === crc)
+  const { fileDataStart } = await zip.readLocalFileHeaderPromise(entry, { minimal: true })
+  const stored = source.read(fileDataStart, compressedSize)
+  const isDeflated = entry.isCompressed() && size > 0
+  const content = isDeflated ? inflateRawSync(stored, { maxOutputLength: size }) : stored.subarray(0, size)
+  check(content.length === size && crc32(content) === entry.crc32)
   return content
 }
 
-function inflate(compressed: Buffer, size: number): Buffer {
-  try {
-    return inflateRawSync(compressed, { maxOutputLength: size })
-  } catch (cause) {
-    throw new UnreadableFile(problems.damagedZip, { cause })
-  }
-}
-
-function readExactly(source: ByteSource, position: number, length: number): Buffer {
-  check(position + length <= source.size)
-  return part(source.read(position, length), 0, length)
-}
-
-function part(bytes: Buffer, at: number, length: number): Buffer {
-  check(at >= 0 && at + length <= bytes.length)
-  return bytes.subarray(at, at + length)
-}
-
-/** Values beyond 2^53 lose precision, but then fail the comparison with the file's size. */
-function uint64(bytes: Buffer, at: number): number {
-  return Number(part(bytes, at, 8).readBigUInt64LE())
+/** An error of yauzl or zlib means that the archive is damaged. One of the operating system does not. */
+function throwUnreadable(cause: Error): never {
+  throw cause instanceof UnreadableFile || 'syscall' in cause
+    ? cause
+    : new UnreadableFile(problems.damagedZip, { cause })
 }
 
 function check(isIntact: boolean): void {
