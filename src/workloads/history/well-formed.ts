@@ -1,9 +1,9 @@
 /**
- * The rules of a history. The recorder asserts them, and the parser checks files against them.
+ * The rules of a history. The recorder asserts them.
  *
  * For each process: idle → (`invoke`) → busy → (`ok`, `fail`) → idle, or busy → (`info`) → retired permanently. An
  * operation with an unknown outcome may still take effect at any later time, so it is concurrent with everything that
- * follows (Jepsen). For the whole history: indexes have no gaps, time never goes back, and no value is sent twice to
+ * follows (Jepsen). For the whole history: time never goes back, and no value is sent twice to
  * one partition. A transaction begins once, before its other operations, and nothing is added to it after its commit
  * was invoked.
  */
@@ -13,7 +13,6 @@ import { transactionOf } from './transactions.ts'
 
 /** Checks a history entry by entry. */
 export class WellFormedness {
-  #count = 0
   #timeUs = 0
   readonly #busy = new Map<number, Operation>()
   readonly #retired = new Set<number>()
@@ -27,9 +26,7 @@ export class WellFormedness {
 
   /** Accepts the next entry, or returns the rule that it violates. After a violation this object must not be used. */
   admit(operation: Operation): string | undefined {
-    if (operation.index !== this.#count) return `the operation at position ${this.#count} has that index`
     if (operation.timeUs < this.#timeUs) return 'time never goes back along a history'
-    this.#count += 1
     this.#timeUs = operation.timeUs
     return operation.type === 'invoke' ? this.#begin(operation) : this.#end(operation)
   }

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import { partsOf } from '../../../src/workloads/actor/record-content.ts'
-import { toJson } from '../../../src/workloads/history/json.ts'
 import type { Operation } from '../../../src/workloads/history/operation.ts'
 import { judgeHistory } from '../../../src/workloads/judge-history.ts'
 import { workloadNamed, workloads } from '../../../src/workloads/table.ts'
@@ -112,7 +111,7 @@ describe.each(withHistory)('the workload $name', (workload) => {
   it('writes the same history whenever it is run from the same plan and seed', async () => {
     const plan = workload.generate(chooseBy(9), 20)
     const [first, second] = [await simulate(workload, plan, 9), await simulate(workload, plan, 9)]
-    expect(toJson(second)).toBe(toJson(first))
+    expect(second).toEqual(first)
   })
 
   it('sends what an operation has to send whether or not others are left out', async () => {

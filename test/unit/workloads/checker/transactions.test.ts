@@ -1,7 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import type { TornTransaction } from '../../../../src/workloads/checker/torn-transactions.ts'
-import { toEdn } from '../../../../src/workloads/history/edn.ts'
-import { HistoryFormatError, parseHistory, toJson } from '../../../../src/workloads/history/json.ts'
 import { Scenario } from './scenario.ts'
 
 /** Transaction t has written `a` to x-0 and `b` to y-0, and is still open. */
@@ -134,17 +132,10 @@ describe('a late EndTxn of the old protocol', () => {
   })
 })
 
-describe('a transaction in a file', () => {
-  it('is the same after a round trip through JSON', () => {
-    const story = written()
-    story.finish(0, 't', 'commit', 'info')
-    expect(parseHistory(toJson(story.history.operations))).toEqual(story.history.operations)
-  })
-
-  it('is refused if it never began', () => {
-    const text = toJson(written().history.operations).replaceAll('"name":"t"', '"name":"u"')
-    expect(parseHistory(text)).toEqual(
-      new HistoryFormatError('Operation 2 breaks the rule: transaction t begins before it is used.'),
+describe('the history of a transaction', () => {
+  it('takes no records before it begins', () => {
+    expect(() => written().send(0, 'x-0', [[2, 'c']], { transaction: 'u' })).toThrow(
+      'transaction u begins before it is used',
     )
   })
 
@@ -152,19 +143,5 @@ describe('a transaction in a file', () => {
     const story = written()
     story.finish(0, 't', 'commit')
     expect(() => story.send(0, 'x-0', [[2, 'c']], { transaction: 't' })).toThrow('nothing is added to transaction t')
-  })
-
-  it('is one operation in EDN, with the polls of its process', () => {
-    const story = written()
-    story.poll(1, 'x-0', [])
-    story.poll(0, 'x-0', [[0, 'a']])
-    story.finish(0, 't', 'abort')
-    expect(toEdn(story.history.operations).split('\n')).toEqual([
-      '{:index 0, :time 1000, :type :invoke, :process 0, :f :txn, :value [[:send 0 "a"] [:send 1 "b"] [:poll]]}',
-      '{:index 1, :time 7000, :type :invoke, :process 1, :f :poll, :value [[:poll]]}',
-      '{:index 2, :time 8000, :type :ok, :process 1, :f :poll, :value [[:poll {}]]}',
-      '{:index 3, :time 12000, :type :fail, :process 0, :f :txn, :value [[:send 0 [0 "a"]] [:send 1 [0 "b"]] [:poll {0 [[0 "a"]]}]]}',
-      '',
-    ])
   })
 })

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest'
 import { History } from '../../../../src/workloads/history/history.ts'
-import { parseHistory, toJson } from '../../../../src/workloads/history/json.ts'
 import type { Fields } from '../../../../src/workloads/history/operation.ts'
 import type { RequestCopy } from '../../../../src/workloads/history/request-copies.ts'
 import { judgeHistory } from '../../../../src/workloads/judge-history.ts'
@@ -177,14 +176,13 @@ describe('what the administrators were answered', () => {
     expect(renewed).toEqual([])
   })
 
-  test('can be kept as JSON and read again', () => {
+  test('has no miscounted topic after a deletion with an unknown outcome', () => {
     const history = new Written()
     history.create(0).ok()
     history.set(0, '1').ok()
     history.remove(1).info()
     history.describe('1')
     const { operations } = history.history
-    expect(parseHistory(toJson(operations))).toEqual(operations)
     expect(miscountedTopics(operations)).toEqual([])
   })
 })
