@@ -5,15 +5,14 @@
  */
 
 import { createHash } from 'node:crypto'
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
-import { join, relative } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { mkdir, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { build } from 'esbuild'
+import { dist, NODE_BUNDLE, originalUrls, specifierOf } from './node-bundle.mjs'
 
-const dist = fileURLToPath(new URL('../dist', import.meta.url))
 const outdir = join(dist, 'command')
 /** The loader resolves paths from its own folder. */
-const fromLoader = (path) => `./${relative(join(dist, 'cli'), path).replaceAll('\\', '/')}`
+const loaderFolder = join(dist, 'cli')
 
 /** Leaves out the commands that `bin/samsa.js` never runs from the bundle, and with them the simulator. */
 const withoutOtherCommands = {
@@ -23,20 +22,9 @@ const withoutOtherCommands = {
       { filter: /\/(bench|chaos|compare|demo|grade|lab|merge|mutants|registry|replay|verify)\.js$/ },
       ({ kind, path, resolveDir }) => {
         if (kind !== 'dynamic-import') return undefined
-        return { path: fromLoader(join(resolveDir, path)), external: true }
+        return { path: specifierOf(loaderFolder, join(resolveDir, path)), external: true }
       },
     )
-  },
-}
-
-/** Keeps `import.meta.url` pointing at the original module, so that it finds its workers and other files. */
-const originalUrls = {
-  name: 'original URLs',
-  setup({ onLoad }) {
-    onLoad({ filter: /\.js$/ }, async ({ path }) => {
-      const url = `(new URL(${JSON.stringify(fromLoader(path))}, __loaderUrl).href)`
-      return { contents: (await readFile(path, 'utf8')).replaceAll('import.meta.url', url) }
-    })
   },
 }
 
@@ -58,19 +46,14 @@ const onFirstUse = {
 }
 
 const { outputFiles } = await build({
+  ...NODE_BUNDLE,
   entryPoints: [join(dist, 'cli/main.js')],
   write: false,
-  bundle: true,
-  platform: 'node',
-  format: 'cjs',
-  target: 'node20.19',
-  packages: 'external',
-  // Names stay, for stack traces.
+  // Every start reads the whole script. Names stay, for stack traces.
   minifyWhitespace: true,
   minifySyntax: true,
   lineLimit: 120,
-  logLevel: 'warning',
-  plugins: [withoutOtherCommands, originalUrls, onFirstUse],
+  plugins: [withoutOtherCommands, originalUrls(loaderFolder), onFirstUse],
 })
 
 // A script that was compiled from a cache cannot import, so the loader does it.
@@ -79,4 +62,4 @@ const hash = createHash('sha256').update(code).digest('hex').slice(0, 16)
 await rm(outdir, { recursive: true, force: true })
 await rm(join(dist, '.cache'), { recursive: true, force: true })
 await mkdir(outdir)
-await writeFile(join(outdir, 'main.cjs'), `// ${hash}\n(function (module, require, __import, __loaderUrl) {${code}})\n`)
+await writeFile(join(outdir, 'main.cjs'), `// ${hash}\n(function (module, require, __import, __baseUrl) {${code}})\n`)

@@ -1,15 +1,14 @@
 /**
- * Builds the lab as one file that needs no server: `dist/lab/lab.html`. It fails if the page names a place in the source
- * that does not exist. With `--watch` (`npm run lab`) it builds again after each change in `src`.
+ * Builds the two pages of the lab, each one file that needs no server: `dist/lab/lab.html` has the lessons, and
+ * `failure.html` shows a run. It fails if a page names a place in the source that does not exist. With `--watch`
+ * (`npm run lab`) it builds again after each change in `src`.
  */
 
 import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, watch, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
 import { build, transform } from 'esbuild'
 
-const OUTPUT = { minify: true, target: 'es2023', charset: 'utf8', logLevel: 'warning' }
 const STYLES = [
   'styles/base',
   'styles/stage',
@@ -25,8 +24,6 @@ const LESSON_STYLES = ['styles/exhibit', 'styles/lesson', 'styles/task']
 
 const root = new URL('../', import.meta.url)
 const target = new URL('dist/lab/lab.html', root)
-const compressed = (text) => gzipSync(text, { level: 9 })
-const packed = (text) => brotliCompressSync(text, { params: { [constants.BROTLI_PARAM_QUALITY]: 5 } })
 const read = (path) => readFileSync(new URL(path, root), 'utf8')
 
 async function checkCodePlaces() {
@@ -39,31 +36,19 @@ async function checkCodePlaces() {
   }
 }
 
-/** A module as a classic script, because browsers load no modules from a file. It can import only the shared module. */
-async function classicScript({ text }) {
-  const { code } = await transform(text, { ...OUTPUT, format: 'cjs' })
-  return `((module,require)=>{"use strict";${code};return module.exports})({},()=>samsaShared)`
-}
-
-/** The text of a script element. */
-const inlined = (script) => script.replaceAll('</script', '<\\/script')
-
-/** The code of the lessons, that of failure pages, and what they share, which is mostly the broker. */
-async function buildScripts() {
+/** The text of a script element. It is a classic script, because browsers load no modules from a file. */
+async function scriptOf(entry) {
   const { outputFiles } = await build({
-    ...OUTPUT,
-    absWorkingDir: fileURLToPath(root),
-    entryPoints: { lessons: 'src/lab/page/main.ts', failure: 'src/lab/page/failure/main.ts' },
-    chunkNames: 'shared',
-    outdir: 'dist/lab',
+    entryPoints: [fileURLToPath(new URL(entry, root))],
     bundle: true,
-    splitting: true,
-    format: 'esm',
+    format: 'iife',
+    target: 'es2023',
+    minify: true,
+    charset: 'utf8',
+    logLevel: 'warning',
     write: false,
   })
-  const scriptOf = (name) => classicScript(outputFiles.find(({ path }) => path.endsWith(`${name}.js`)))
-  const [shared, lessons, failure] = await Promise.all(['shared', 'lessons', 'failure'].map(scriptOf))
-  return { shared: inlined(`const samsaShared=${shared}`), lessons: inlined(lessons), failure: inlined(failure) }
+  return outputFiles[0].text
 }
 
 async function styleElement(name) {
@@ -74,15 +59,14 @@ async function styleElement(name) {
 
 async function buildPage() {
   await checkCodePlaces()
-  const { shared, lessons, failure } = await buildScripts()
+  const [lessons, failure] = await Promise.all(['src/lab/page/main.ts', 'src/lab/page/failure/main.ts'].map(scriptOf))
   const styles = await Promise.all(STYLES.map(styleElement))
-  const digest = createHash('sha256').update(shared).update(lessons).digest('hex').slice(0, 8)
+  const digest = createHash('sha256').update(lessons).digest('hex').slice(0, 8)
   const parts = {
     '{build}': `${JSON.parse(read('package.json')).version}-${digest}`,
     '{benchmark}': encodeURIComponent(read('docs/images/benchmark.svg')),
     '<!-- styles -->': styles.join(''),
     '<!-- failure.html -->': read('src/lab/page/failure/failure.html'),
-    '/* shared.js */': shared,
     '/* lessons.js */': lessons,
     '/* failure.js */': failure,
   }
@@ -93,18 +77,13 @@ async function buildPage() {
   const without = (name) =>
     page.replace(new RegExp(`<(script|style|header|main) [^>]*data-only="${name}">.*?</\\1>`, 'gs'), '')
   mkdirSync(new URL('.', target), { recursive: true })
-  // The package contains only this file. It has both scripts, of which `readLabPage` keeps one.
-  writeFileSync(new URL('lab.html.br', target), packed(page))
   writeFileSync(target, without('failure'))
-  return compressed(without('failure')).length
+  writeFileSync(new URL('failure.html', target), without('lessons'))
 }
 
 function buildAndReport() {
   return buildPage().then(
-    (bytes) =>
-      process.stdout.write(
-        `${target.href} (${Math.round(bytes / 1000)} kB compressed); watching src, Ctrl-C ends it\n`,
-      ),
+    () => process.stdout.write(`${target.href}; watching src, Ctrl-C ends it\n`),
     (error) => process.stderr.write(`${error.message}\n`),
   )
 }
