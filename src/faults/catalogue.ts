@@ -36,7 +36,7 @@ export type KindAt<Target> = { [K in Kind]: Target extends Catalogue[K]['targets
 export type FaultIn<M extends Mode, K extends Kind = Kind> = Shaped<M, K, { isOptional: true }>
 
 /** A fault as a user writes it. */
-export type WrittenIn<M extends Mode> = Shaped<M, Kind, { isOptional: true } | { default: unknown }>
+export type WrittenIn<M extends Mode, K = Kind> = Shaped<M, K, { isOptional: true } | { default: unknown }>
 
 type Shaped<M, K, Omissible> = K extends Kind
   ? M extends keyof Catalogue[K]['modes']

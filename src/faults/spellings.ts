@@ -24,6 +24,8 @@ export type ClusterFaultKind = ClusterFault['fault']
 /** A fault of the processes that `command` starts. */
 export type ProcessFault =
   | Respelt<Exclude<WrittenIn<'command'>, { kind: 'broker-cut' }>>
+  // As one member, because the compiler cannot match a union of both names against two members with a union of APIs.
+  | ({ readonly fault: 'process-kill' | 'clean-restart' } & Omit<WrittenIn<'command', 'clean-restart'>, 'kind'>)
   | { readonly fault: 'broker-cut'; readonly process?: number; readonly broker: number; readonly forMs: number }
 
 /** A real-time fault in either spelling. */

@@ -209,6 +209,7 @@ export class FaultEngine {
         return victim
       },
       after: (ms) => machines.loop.nowUs + ms * 1000,
+      later: (ms, act) => this.#later(ms, act),
       failRequests: (api, untilUs) => void this.#failsUntilUs.set(api, untilUs),
       refuseConnections: (untilUs) => void this.#refusesUntilUs.set(node, untilUs),
     }

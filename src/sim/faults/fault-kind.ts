@@ -25,7 +25,7 @@ export interface Injector<S> {
   readonly restarts?: boolean
   /** For a kind that is meant for a disk operation: those on which it is drawn. Repeat one to make it more likely. */
   readonly operations?: readonly DiskOperationKind[]
-  /** Without this method, only written plans have the fault. */
+  /** Draws its fields, if it has any. Without that, only written plans have the fault. */
   draw?(choose: Chooser, scope: DrawScope): Omit<S, 'kind'>
   /** Whether it stays within the durability contract. If not, it is declined. Default: it always does. */
   isAllowed?(strike: S, budget: LossBudget, node: number, operation?: DiskOperationKind): boolean
@@ -37,7 +37,7 @@ export interface Injector<S> {
   onMessage?(strike: S, earlier: SegmentVerdict | undefined): SegmentVerdict
   /** Injects it into the effect of an application that triggered it. */
   onCall?(strike: S): CallVerdict
-  /** Whom it disturbs and for how long, if its target is `node`. Default: nobody beyond the moment. */
+  /** Whom it disturbs and for how long, if its target is `node`. Default: its target, for its `forMs` or `downMs`. */
   disturbs?(strike: S, node: number): Disturbance
   /** What it did, as a clause for a timeline. */
   describe(strike: S, victim: VictimName): string

@@ -27,6 +27,8 @@ export interface Target extends FaultEnvironment {
   victim(node?: number): Victim
   /** The virtual time that is `ms` from now, in microseconds. */
   after(ms: number): number
+  /** Runs a further step of the fault after `ms`, unless the faults have been healed by then. */
+  later(ms: number, act: () => void): void
   refuseConnections(untilUs: number): void
   /** Resets every connection on which a request of this API is sent. */
   failRequests(api: number, untilUs: number): void

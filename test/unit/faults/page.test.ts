@@ -10,7 +10,7 @@ const code = (value: unknown) => `\`${value}\``
 function fieldText([name, field]: [string, Field]): string {
   const head = code(field.default === undefined ? `${name}${field.isOptional ? '?' : ''}` : `${name}=${field.default}`)
   if (field.enum !== undefined) return `${head} (${field.enum.join(', ')})`
-  return field.maximum === undefined ? head : `${head} (up to ${field.maximum})`
+  return field.maximum === undefined ? head : `${head} (${field.minimum} to ${field.maximum})`
 }
 
 const fieldsText = (fields: Fields) => Object.entries(fields).map(fieldText).join(', ')

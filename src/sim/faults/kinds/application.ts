@@ -14,7 +14,6 @@ export const applicationInjectors: Injectors<typeof applicationEntries> = {
   },
   'lost-call': {
     needs: 'application',
-    draw: () => ({}),
     onCall: () => ({ delayMs: 0, isLost: true }),
     describe: (_strike, victim) => `a call${victim.of} is lost`,
   },

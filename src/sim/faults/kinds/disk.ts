@@ -7,7 +7,7 @@ import { EventKind } from '../../loop/event-kinds.ts'
 import { nobody } from '../../loop/event-queue.ts'
 import type { Injectors } from '../fault-kind.ts'
 import type { Target } from '../target.ts'
-import { drawDownMs, drawForMs, drawLongMs, whileDown, whileFrozen, whileRunning } from './durations.ts'
+import { drawDownMs, drawForMs, drawLongMs, whileFrozen } from './durations.ts'
 
 /** The ending of the path of a download. */
 export const DOWNLOAD = '-download.checkpoint.part'
@@ -19,7 +19,6 @@ export const diskInjectors: Injectors<typeof diskEntries> = {
   'slow-disk': {
     draw: (choose, scope) => ({ byMs: choose.pick('by', [5, 50, 400]), forMs: drawForMs(choose, scope) }),
     inject: ({ byMs, forMs }, { machines, node, after }) => machines.node(node).disk.slow(byMs * 1000, after(forMs)),
-    disturbs: whileRunning,
     describe: ({ byMs, forMs }, victim) => `the disk${victim.of} is ${byMs} ms slower for ${forMs} ms`,
   },
   'slow-operation': {
@@ -43,7 +42,6 @@ export const diskInjectors: Injectors<typeof diskEntries> = {
       forMs: drawForMs(choose, scope),
     }),
     inject: ({ leftBytes, forMs }, target) => fill(leftBytes, forMs, target),
-    disturbs: whileRunning,
     describe: ({ leftBytes }, victim) => `the disk${victim.of} has only ${leftBytes} bytes free`,
   },
   'no-space': {
@@ -55,12 +53,10 @@ export const diskInjectors: Injectors<typeof diskEntries> = {
         ? { kind: 'full' }
         : { kind: 'delay', us: 0 }
     },
-    disturbs: whileRunning,
     describe: (_strike, victim) => `the disk${victim.of} runs out of space`,
   },
   'disk-error': {
     operations: ['append', 'append', 'sync', 'sync', 'read', 'rename', 'syncDirectory', 'create', 'truncate', 'remove'],
-    draw: () => ({}),
     isAllowed: (_strike, budget, node, operation) =>
       budget.allowsCrash(node) && (!isSync(operation) || budget.allowsPowerLoss([node])),
     onDisk: (_strike, target, { kind }) => {
@@ -71,7 +67,6 @@ export const diskInjectors: Injectors<typeof diskEntries> = {
   },
   'torn-append': {
     operations: ['append'],
-    draw: () => ({}),
     isAllowed: (_strike, budget, node) => budget.allowsCrash(node),
     onDisk: (_strike, _target, { kind }) => ({ kind: kind === 'append' ? 'torn' : 'error' }),
     describe: (_strike, victim) => `an append${victim.of} fails after a partial write`,
@@ -83,7 +78,6 @@ export const diskInjectors: Injectors<typeof diskEntries> = {
       machines.node(node).disk.heldUntilUs.set(path, after(forMs))
       return { kind: 'delay', us: 0 }
     },
-    disturbs: whileRunning,
     describe: ({ forMs }, victim) => `another program holds a file${victim.of} for ${forMs} ms`,
   },
   'damaged-download': {
@@ -104,12 +98,10 @@ export const diskInjectors: Injectors<typeof diskEntries> = {
     draw: (choose, scope) => ({ downMs: drawDownMs(choose, scope) }),
     isAllowed: (_strike, budget, node) => budget.allowsEmptyDisk(node),
     inject: ({ downMs }, target) => target.victim().wipe(downMs, true),
-    disturbs: whileDown,
     describe: (_strike, victim) => `${victim.name} restarts on an empty disk`,
   },
   'lost-disk': {
     needs: 'several-nodes',
-    draw: () => ({}),
     isAllowed: (_strike, budget, node) => budget.takeDisk(node),
     inject: (_strike, target) => target.victim().loseDisk(),
     describe: (_strike, victim) => `the disk${victim.of} is lost permanently`,
@@ -119,7 +111,6 @@ export const diskInjectors: Injectors<typeof diskEntries> = {
     draw: (choose, scope) => ({ downMs: drawDownMs(choose, scope) }),
     isAllowed: (_strike, budget) => budget.allowsDamage,
     inject: ({ downMs }, target) => target.victim().wipe(downMs, false),
-    disturbs: whileDown,
     describe: (_strike, victim) => `the disk${victim.of} is replaced by an empty one`,
   },
   rot: {

@@ -21,7 +21,6 @@ const NAMED_MAX = 8
 
 export const messageInjectors: Injectors<typeof messageEntries> = {
   'lost-message': {
-    draw: () => ({}),
     onMessage: () => ({ kind: 'reset' }),
     describe: (_strike, victim) => `a connection${victim.of} is reset, and the message on it is lost`,
   },
@@ -40,6 +39,7 @@ export const messageInjectors: Injectors<typeof messageEntries> = {
   },
   'torn-message': {
     // It is not drawn, because it tests the client library instead of the application.
+    needs: 'application',
     onMessage: () => ({ kind: 'torn' }),
     describe: (_strike, victim) => `a connection${victim.of} is reset in the middle of a message`,
   },

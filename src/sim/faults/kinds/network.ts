@@ -3,9 +3,8 @@
 import type { networkEntries } from '../../../faults/entries/network.ts'
 import { BROKER_PORT, CONTROLLER_PORT } from '../../devices/ports.ts'
 import { NO_NODE } from '../../loop/event-queue.ts'
-import type { Injectors } from '../fault-kind.ts'
-import type { Target } from '../target.ts'
-import { drawForMs, drawLongMs, whileRunning } from './durations.ts'
+import type { Injector, Injectors } from '../fault-kind.ts'
+import { drawForMs, drawLongMs } from './durations.ts'
 import { disturbsSmallerSide, drawSides, pairsOf } from './node-sets.ts'
 
 export const networkInjectors: Injectors<typeof networkEntries> = {
@@ -20,7 +19,6 @@ export const networkInjectors: Injectors<typeof networkEntries> = {
         if (id !== node && id !== NO_NODE) machines.network.partition(id, node, way, after(forMs))
       }
     },
-    disturbs: whileRunning,
     describe: ({ direction, forMs }, victim) => {
       if (direction === 'both') return `${victim.name} is cut off for ${forMs} ms`
       return `traffic ${direction === 'requests' ? 'to' : 'from'} ${victim.name} is blocked for ${forMs} ms`
@@ -34,7 +32,6 @@ export const networkInjectors: Injectors<typeof networkEntries> = {
     inject: ({ direction, forMs }, { machines, node, after }) => {
       machines.network.stall(direction === 'requests' ? { to: node } : { from: node }, after(forMs))
     },
-    disturbs: whileRunning,
     describe: ({ direction, forMs }, victim) =>
       `traffic ${direction === 'requests' ? 'to' : 'from'} ${victim.name} is held back for ${forMs} ms`,
   },
@@ -44,41 +41,20 @@ export const networkInjectors: Injectors<typeof networkEntries> = {
     inject: ({ nodes, forMs }, { machines, node, after }) => {
       for (const other of nodes) if (other !== node) machines.network.partition(other, node, 'both', after(forMs))
     },
-    disturbs: whileRunning,
     describe: ({ nodes, forMs }, victim) => `${victim.name} cannot reach broker ${nodes.join(', ')} for ${forMs} ms`,
   },
   'reset-connections': {
-    draw: () => ({}),
     inject: (_strike, { machines, node }) => void machines.network.resetConnections({ to: node }),
     describe: (_strike, victim) => `every connection${victim.of} is reset`,
   },
   'refuse-connections': {
     draw: (choose, scope) => ({ forMs: drawForMs(choose, scope) }),
     inject: ({ forMs }, target) => target.refuseConnections(target.after(forMs)),
-    disturbs: whileRunning,
     describe: ({ forMs }, victim) => `${victim.name} refuses connections for ${forMs} ms`,
   },
-  'cut-off': {
-    needs: 'several-nodes',
-    draw: (choose, scope) => ({ forMs: drawLongMs(choose, scope) }),
-    inject: ({ forMs }, target) => separate('both', forMs, target),
-    disturbs: whileRunning,
-    describe: ({ forMs }, victim) => `${victim.name} is cut off from the other nodes for ${forMs} ms`,
-  },
-  deaf: {
-    needs: 'several-nodes',
-    draw: (choose, scope) => ({ forMs: drawLongMs(choose, scope) }),
-    inject: ({ forMs }, target) => separate('aToB', forMs, target),
-    disturbs: whileRunning,
-    describe: ({ forMs }, victim) => `${victim.name} receives nothing from other nodes for ${forMs} ms`,
-  },
-  mute: {
-    needs: 'several-nodes',
-    draw: (choose, scope) => ({ forMs: drawLongMs(choose, scope) }),
-    inject: ({ forMs }, target) => separate('bToA', forMs, target),
-    disturbs: whileRunning,
-    describe: ({ forMs }, victim) => `other nodes receive nothing from ${victim.name} for ${forMs} ms`,
-  },
+  'cut-off': separation('both', (name) => `${name} is cut off from the other nodes`),
+  deaf: separation('aToB', (name) => `${name} receives nothing from other nodes`),
+  mute: separation('bToA', (name) => `other nodes receive nothing from ${name}`),
   'network-split': {
     needs: 'several-nodes',
     draw: (choose, scope) => ({
@@ -129,19 +105,20 @@ export const networkInjectors: Injectors<typeof networkEntries> = {
       const a = all.filter((id) => !b.includes(id))
       for (const [first, second] of pairsOf({ a, b })) machines.network.partition(first, second, 'both', after(forMs))
     },
-    disturbs: whileRunning,
     describe: ({ forMs }) => `the two clusters cannot reach each other for ${forMs} ms`,
   },
 }
 
 /** Blocks the traffic between the other nodes (a) and the target (b). */
-function separate(
-  direction: 'both' | 'aToB' | 'bToA',
-  forMs: number,
-  { machines, victims, node, after }: Target,
-): void {
-  for (const other of victims.keys())
-    if (other !== node) machines.network.partition(other, node, direction, after(forMs))
+function separation(way: 'both' | 'aToB' | 'bToA', words: (name: string) => string): Injector<{ forMs: number }> {
+  return {
+    needs: 'several-nodes',
+    draw: (choose, scope) => ({ forMs: drawLongMs(choose, scope) }),
+    inject: ({ forMs }, { machines, victims, node, after }) => {
+      for (const other of victims.keys()) if (other !== node) machines.network.partition(other, node, way, after(forMs))
+    },
+    describe: ({ forMs }, { name }) => `${words(name)} for ${forMs} ms`,
+  }
 }
 
 function named(nodes: readonly number[]): string {

@@ -9,7 +9,6 @@ import { EMPTY_TOPIC } from '../target.ts'
 export const operatorInjectors: Injectors<typeof operatorEntries> = {
   'preferred-election': {
     needs: 'replicas',
-    draw: () => ({}),
     isAllowed: (_strike, budget) => budget.hasSeveralBrokers,
     inject: (_strike, { operator }) => operator?.electPreferredLeaders(),
     describe: () => 'an operator elects the preferred leaders',
@@ -62,7 +61,6 @@ export const operatorInjectors: Injectors<typeof operatorEntries> = {
   },
   unregistration: {
     needs: 'several-nodes',
-    draw: () => ({}),
     // The controller can no longer tell whether that broker has all its records.
     isAllowed: (_strike, budget) => budget.allowsLossOfRecords,
     inject: (_strike, { operator, node }) => operator?.unregister(node),

@@ -2,8 +2,9 @@
 
 import type { processEntries } from '../../../faults/entries/process.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
-import type { Injectors } from '../fault-kind.ts'
-import { drawDownMs, drawForMs, drawLongMs, whileDown, whileFrozen, whileRunning } from './durations.ts'
+import type { Chooser } from '../../draws/chooser.ts'
+import type { DrawScope, Injectors } from '../fault-kind.ts'
+import { drawDownMs, drawForMs, drawLongMs, whileFrozen } from './durations.ts'
 import { drawSides } from './node-sets.ts'
 
 /** Without a type, the next record is usually about a broker. */
@@ -18,13 +19,14 @@ const recordTypes: readonly (MetadataRecord['type'] | undefined)[] = [
   ...(['ConfigRecord', 'RegisterBrokerRecord', 'ProducerIdsRecord', undefined, undefined] as const),
 ]
 
+function drawCrash(choose: Chooser, scope: DrawScope) {
+  return { downMs: drawDownMs(choose, scope), when: choose.pick('when', ['before', 'during', 'after']) }
+}
+
 export const processInjectors: Injectors<typeof processEntries> = {
   'process-kill': {
     restarts: true,
-    draw: (choose, scope) => ({
-      downMs: drawDownMs(choose, scope),
-      when: choose.pick('when', ['before', 'during', 'after']),
-    }),
+    draw: drawCrash,
     isAllowed: (_strike, budget, node) => budget.allowsCrash(node),
     inject: ({ downMs }, target) => {
       const service = target.services?.processOn(target.node)
@@ -35,22 +37,17 @@ export const processInjectors: Injectors<typeof processEntries> = {
       target.victim().crashing(downMs)
       return { kind: 'crash', when, how: 'kill' }
     },
-    disturbs: whileDown,
     describe: (_strike, victim) => `${victim.name} is killed`,
   },
   'power-loss': {
     restarts: true,
-    draw: (choose, scope) => ({
-      downMs: drawDownMs(choose, scope),
-      when: choose.pick('when', ['before', 'during', 'after']),
-    }),
+    draw: drawCrash,
     isAllowed: (_strike, budget, node) => budget.allowsPowerLoss([node]),
     inject: ({ downMs }, target) => target.victim().crash('power-loss', downMs, target.faultId),
     onDisk: ({ downMs, when = 'after' }, target) => {
       target.victim().crashing(downMs)
       return { kind: 'crash', when, how: 'powerLoss' }
     },
-    disturbs: whileDown,
     describe: (_strike, victim) => `the power${victim.of} fails`,
   },
   'power-outage': {
@@ -75,7 +72,6 @@ export const processInjectors: Injectors<typeof processEntries> = {
       if (service === undefined) target.victim().restartCleanly(downMs)
       else service.terminate(downMs)
     },
-    disturbs: whileDown,
     describe: (_strike, victim) => `${victim.name} is restarted cleanly`,
   },
   pause: {
@@ -88,7 +84,6 @@ export const processInjectors: Injectors<typeof processEntries> = {
     needs: 'application',
     draw: (choose, scope) => ({ forMs: drawLongMs(choose, scope) }),
     inject: ({ forMs }, { services, node }) => services?.processOn(node)?.double(forMs),
-    disturbs: whileRunning,
     describe: ({ forMs }, victim) => `another instance runs beside ${victim.name} for ${forMs} ms`,
   },
   'clock-jump': {

@@ -7,6 +7,7 @@ import type { Chooser } from '../../draws/chooser.ts'
 import type { DrawScope, Injector, Injectors, StrikeOf } from '../fault-kind.ts'
 import { applicationInjectors } from './application.ts'
 import { diskInjectors } from './disk.ts'
+import { whileDown, whileRunning } from './durations.ts'
 import { messageInjectors } from './message.ts'
 import { networkInjectors } from './network.ts'
 import { operatorInjectors } from './operator.ts'
@@ -31,6 +32,7 @@ export type AnyFaultKind = { readonly kind: StrikeKind } & Entry & Injector<Stri
 export const faultKinds: readonly AnyFaultKind[] = kindsIn('plan', 'application').map((kind) => ({
   kind,
   ...catalogue[kind],
+  ...impliedBy(catalogue[kind]),
   ...injectors[kind],
 }))
 
@@ -38,6 +40,13 @@ const byName: ReadonlyMap<StrikeKind, AnyFaultKind> = new Map(faultKinds.map((ea
 
 export function kindOf({ kind }: Pick<Strike, 'kind'>): AnyFaultKind {
   return byName.get(kind)!
+}
+
+/** The parts of an injector that follow from the fields of its fault. */
+function impliedBy({ fields }: Entry): Partial<Injector<never>> {
+  if (Object.keys(fields).length === 0) return { draw: () => ({}) }
+  if ('downMs' in fields) return { disturbs: whileDown }
+  return 'forMs' in fields ? { disturbs: whileRunning } : {}
 }
 
 /** A fault of this kind with random fields. */
