@@ -41,6 +41,13 @@ export const injectors: { readonly [K in KindIn<'cluster'>]: Injector<FaultIn<'c
     if (downMs === 0) await lasting.whenOver([id])
     return true
   },
+  'rolling-restart': ({ nodes, downMs, gapMs }, { lasting }) =>
+    lasting.begin(nodes, async (...brokers) => {
+      for (const [index, broker] of brokers.entries()) {
+        if (index > 0) await pause(gapMs)
+        await restartCleanly(broker, downMs)
+      }
+    }),
   pause: ({ broker: id, forMs }, { lasting }) =>
     lasting.begin([id], async (broker) => {
       broker.pause()

@@ -1,7 +1,7 @@
 /** The faults of maintenance: what an operator does to a running cluster. */
 
 import { type Entries, simulated } from '../entry.ts'
-import { fieldLimits, flag, integer, listOf, nodeIds, oneOf, optional, text } from '../field.ts'
+import { downMs, duration, fieldLimits, flag, integer, listOf, nodeIds, oneOf, optional, text } from '../field.ts'
 
 const partitions = integer(1, fieldLimits.partitions)
 const replicas = integer(1, fieldLimits.nodes)
@@ -14,6 +14,13 @@ export const operatorEntries = {
     fields: {},
     modes: { ...simulated, cluster: {} },
     brokersMin: 2,
+  },
+  'rolling-restart': {
+    summary: 'nodes restart cleanly one after the other, as in an upgrade',
+    details: 'Each stops `gapMs` after the previous one is back. In a plan, healing skips those that are left.',
+    targets: ['cluster'],
+    fields: { nodes: { ...nodeIds, shrinks: 'fewer-items' }, downMs, gapMs: duration },
+    modes: { ...simulated, cluster: {} },
   },
   reassignment: {
     summary: 'a partition is moved, or its move is cancelled',

@@ -6,12 +6,34 @@ import { type DefectName, defects } from '../backup/metadata-restorer.ts'
 import type { Injectors } from '../fault-kind.ts'
 import { EMPTY_TOPIC } from '../target.ts'
 
+/** How often a rolling restart looks whether a node is back, and how long it expects a stop and a start to take. */
+const POLL_MS = 50
+const RESTART_MS = 5000
+
 export const operatorInjectors: Injectors<typeof operatorEntries> = {
   'preferred-election': {
     needs: 'replicas',
     isAllowed: (_strike, budget) => budget.hasSeveralBrokers,
     inject: (_strike, { operator }) => operator?.electPreferredLeaders(),
     describe: () => 'an operator elects the preferred leaders',
+  },
+  'rolling-restart': {
+    inject({ nodes, downMs, gapMs }, { victim, later }) {
+      const restart = ([node, ...rest]: readonly number[]): void => {
+        if (node === undefined) return
+        const poll = (): void =>
+          victim(node).appliedEnd > 0 ? later(gapMs, () => restart(rest)) : later(POLL_MS, poll)
+        victim(node).restartCleanly(downMs)
+        later(downMs + POLL_MS, poll)
+      }
+      restart(nodes)
+    },
+    disturbs: ({ nodes, downMs, gapMs }) => ({
+      nodes,
+      forMs: nodes.length * (downMs + gapMs + RESTART_MS),
+      process: 'down',
+    }),
+    describe: ({ nodes }) => `an operator restarts nodes ${nodes.join(', ')} in turn`,
   },
   reassignment: {
     needs: 'replicas',
