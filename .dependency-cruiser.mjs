@@ -140,17 +140,10 @@ export default {
     },
     {
       name: 'no-circular',
-      severity: 'error',
-      from: { path: '^src/' },
-      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
-    },
-    {
-      name: 'no-circular-types',
       comment:
         'A file that imports its importer, even as a type, can call back into it. Depend on an interface instead.',
       severity: 'error',
-      // The parts of the simulator's model, and of a run, refer to the whole that they belong to.
-      from: { path: '^src/', pathNot: '^src/sim/' },
+      from: { path: '^src/' },
       to: { circular: true },
     },
     {

@@ -33,7 +33,7 @@ describe('the import rules', () => {
       'broker-has-a-place-for-it: src/broker/pantry/unknown-room.ts',
       'broker-has-a-place-for-what-is-imported: src/broker/log/imports-an-unknown-room.ts',
       'broker-log-looks-down-only: src/broker/log/looks-up.ts',
-      'no-circular-types: src/client/owner.ts',
+      'no-circular: src/client/owner.ts',
       'no-circular: src/sim/loop/goes-round-again.ts',
       'no-node-in-the-core: src/broker/log/reads-a-file.ts',
       'no-orphans: src/sim/loop/nobody-uses-it.ts',

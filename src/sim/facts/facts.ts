@@ -16,6 +16,8 @@ export interface AtNode {
 /** A trace event, with the node that emitted it. */
 export type TraceFact = BrokerEvent & AtNode
 
+export type TraceOf<Type extends TraceFact['type']> = TraceFact & { readonly type: Type }
+
 type Apis = typeof apis
 
 /** The capitalised keys of `apis`: `JoinGroup`. */

@@ -16,9 +16,9 @@ import type { IncrementalAlterConfigsRequest } from '../../protocol/messages/44-
 import type { EnvelopeRequest } from '../../protocol/messages/58-envelope.ts'
 import { type ChangeSubject, commitSubject, type RequestCopy } from '../../workloads/history/request-copies.ts'
 import type { SeenRequest } from '../facts/wire-tap.ts'
+import type { Basis } from './basis.ts'
 import type { FactBus } from './fact-bus.ts'
 import { RESOURCE_TOPIC } from './metadata/cluster-state.ts'
-import type { Model } from './model.ts'
 
 interface Noted extends ChangeSubject {
   readonly sentUs: number
@@ -29,12 +29,12 @@ interface Noted extends ChangeSubject {
 const NEVER = Number.MAX_SAFE_INTEGER
 
 export class CopiesOnWire {
-  readonly #model: Model
+  readonly #model: Pick<Basis, 'nowUs' | 'voters'>
   readonly #noted: Noted[] = []
   /** The copies in the requests that can still take effect. */
   readonly #open = new Map<SeenRequest, readonly Noted[]>()
 
-  constructor(model: Model, bus: FactBus) {
+  constructor(model: Pick<Basis, 'nowUs' | 'voters'>, bus: FactBus) {
     this.#model = model
     bus.addPart({
       Request: ({ request }) => this.#note(request),

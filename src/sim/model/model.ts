@@ -21,10 +21,12 @@ import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import { NEVER } from '../loop/event-loop.ts'
 import { Clients } from './clients/clients.ts'
 import type { UndisturbedClock } from './clock.ts'
+import type { Cluster } from './cluster.ts'
 import { Controllers } from './controller/controllers.ts'
 import { CopiesOnWire } from './copies-on-wire.ts'
 import { FactBus } from './fact-bus.ts'
 import { type Fact, type FactOf, type Listeners, type OutsideFact, type ReplicaEvent, replicaEvents } from './facts.ts'
+import type { Catalogs } from './groups/catalog.ts'
 import { Coordinators } from './groups/coordinators.ts'
 import type { ClusterState } from './metadata/cluster-state.ts'
 import { CommittedLog } from './metadata/committed-log.ts'
@@ -32,14 +34,12 @@ import { MetadataHistory } from './metadata/metadata-history.ts'
 import { Settings } from './metadata/settings.ts'
 import { isExcused, type Subject } from './nodes/damage.ts'
 import { Inspections } from './nodes/inspections.ts'
-import { type Node, type NodeOptions, NodeState } from './nodes/node.ts'
-import type { Replica } from './nodes/replica.ts'
+import { type Node, type NodeOptions, NodeState, type PartitionLog, type Replica } from './nodes/node.ts'
 import { ReplicaTracker } from './nodes/replica-tracker.ts'
 import { DeletionReasons } from './partitions/deletion-reason.ts'
 import { IsrProposals } from './partitions/isr-proposals.ts'
 import { Leaderships } from './partitions/leaderships.ts'
 import { LossWindows } from './partitions/loss-windows.ts'
-import type { PartitionLog } from './partitions/partition-log.ts'
 import { Partitions } from './partitions/partitions.ts'
 import { Releases } from './partitions/releases.ts'
 import { QuorumRoles } from './quorum/quorum-roles.ts'
@@ -76,7 +76,7 @@ const factTypesOf: ReadonlyMap<Api, { readonly request: string; readonly respons
   }),
 )
 
-export class ModelState {
+export class ModelState implements Cluster {
   readonly isCluster: boolean
   readonly latencyUs: number
   readonly clock: View<UndisturbedClock>
@@ -168,6 +168,10 @@ export class ModelState {
   /** The state that the committed metadata describes. */
   get metadata(): ClusterState {
     return this.#metadataHistory.current
+  }
+
+  get catalogs(): View<Catalogs> {
+    return this.#groups.catalogs
   }
 
   get metadataHistory(): View<MetadataHistory> {
@@ -286,7 +290,7 @@ export class ModelState {
       },
       DiskReplaced: (fact) => {
         at(fact).lastEnd = 'none'
-        if (!fact.isCovered) at(fact).damage.applyWipe()
+        if (!fact.isCovered) at(fact).damage.applyWipe(this.quorum.voteOf(fact.node) !== undefined)
         if (this.nodes.length === 1) this.#forgetMetadata()
       },
       FileCorrupted: (fact) => at(fact).damage.applyCorruption(fact.path),

@@ -3,7 +3,7 @@
 import type { Failure } from '../../client/outcomes.ts'
 import { errorName } from '../../protocol/errors.ts'
 import type { Attempt } from '../model/clients/attempt.ts'
-import type { ClientFact } from '../model/clients/clients.ts'
+import type { ClientFact } from '../model/clients/facts.ts'
 
 /** The client's last responses and then the step itself, each with its time. */
 export function clientLines(fact: ClientFact): readonly { readonly atUs: number; readonly what: string }[] {

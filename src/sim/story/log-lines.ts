@@ -2,7 +2,7 @@
 
 import { readEndTxnMarker } from '../../protocol/control-records.ts'
 import type { Batch } from '../facts/batch.ts'
-import type { Replica } from '../model/nodes/replica.ts'
+import type { Replica } from '../model/nodes/node.ts'
 import { isStatePartition, producerOf } from '../model/transactions/stored-state.ts'
 import type { Line } from './entry.ts'
 import { type Narration, offsetRange } from './narration.ts'

@@ -1,6 +1,6 @@
 /** Describes the decisions of leaders and followers, each with the state that shows whether it was right. */
 
-import type { PartitionLog } from '../model/partitions/partition-log.ts'
+import type { PartitionLog } from '../model/nodes/node.ts'
 import { decision } from './log-lines.ts'
 import type { Narration } from './narration.ts'
 

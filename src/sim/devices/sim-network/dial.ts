@@ -10,12 +10,11 @@ import type { Address, ConnectionOwner } from '../../../world/network.ts'
 import { EventKind } from '../../loop/event-kinds.ts'
 import { NO_NODE, nobody } from '../../loop/event-queue.ts'
 import type { Incarnation } from '../incarnation.ts'
-import { Endpoint } from './endpoint.ts'
+import { Endpoint, type EndpointWire } from './endpoint.ts'
 import type { Host, OpenListener } from './host.ts'
 import { Pipe } from './pipe.ts'
 import { PipeDraws } from './pipe-draws.ts'
 import type { PipeIdentity } from './pipe-identity.ts'
-import type { Wire } from './wire.ts'
 
 const FIRST_INTERVAL_US = 1_000_000
 
@@ -34,13 +33,13 @@ export interface DialOptions {
 export class Dial {
   /** The opener's side. */
   readonly endpoint: Endpoint
-  readonly #wire: Wire
+  readonly #wire: EndpointWire
   readonly #options: DialOptions
   readonly #identity: PipeIdentity
   readonly #draws: PipeDraws
   #intervalUs = FIRST_INTERVAL_US
 
-  constructor(wire: Wire, options: DialOptions, owner: ConnectionOwner) {
+  constructor(wire: EndpointWire, options: DialOptions, owner: ConnectionOwner) {
     this.#wire = wire
     this.#options = options
     const { opener, target, address, connection, pairOrdinal } = options

@@ -15,6 +15,11 @@ import type { Incarnation } from '../incarnation.ts'
 import type { Pipe } from './pipe.ts'
 import type { Wire } from './wire.ts'
 
+export interface EndpointWire extends Wire {
+  /** Removes an endpoint that is gone. */
+  forget(endpoint: Endpoint): void
+}
+
 export class Endpoint implements Connection {
   readonly incarnation: Incarnation
   readonly remote: Address
@@ -25,14 +30,14 @@ export class Endpoint implements Connection {
   /** The timeout of the connection attempt. */
   deadline: ScheduledEvent | undefined
 
-  readonly #wire: Wire
+  readonly #wire: EndpointWire
   #paused = false
   #gone = false
   #endCalled = false
   #peerEnded = false
   #wantsWritable = false
 
-  constructor(wire: Wire, incarnation: Incarnation, remote: Address, owner?: ConnectionOwner) {
+  constructor(wire: EndpointWire, incarnation: Incarnation, remote: Address, owner?: ConnectionOwner) {
     this.#wire = wire
     this.incarnation = incarnation
     this.remote = remote

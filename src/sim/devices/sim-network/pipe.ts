@@ -17,14 +17,13 @@ import { EventKind } from '../../loop/event-kinds.ts'
 import { NEVER } from '../../loop/event-loop.ts'
 import { nobody, type ScheduledEvent } from '../../loop/event-queue.ts'
 import { Alarm } from './alarm.ts'
-import type { Endpoint } from './endpoint.ts'
 import type { Flow, SegmentVerdict } from './network-faults.ts'
 import { PipeBuffer } from './pipe-buffer.ts'
 import { PipeDraws } from './pipe-draws.ts'
 import type { PipeIdentity } from './pipe-identity.ts'
 import { SegmentKind } from './segment-queue.ts'
 import { SendTimeout } from './send-timeout.ts'
-import type { Wire } from './wire.ts'
+import type { PipeEnd, Wire } from './wire.ts'
 
 export class Pipe implements Flow {
   readonly from: number
@@ -37,9 +36,9 @@ export class Pipe implements Flow {
   /** True once the FIN has been sent. */
   endSent = false
 
-  sender!: Endpoint
+  sender!: PipeEnd
   /** Set before `attach`. */
-  receiver!: Endpoint
+  receiver!: PipeEnd
   opposite!: Pipe
 
   readonly #wire: Wire
@@ -103,7 +102,7 @@ export class Pipe implements Flow {
   /** Allows data to be sent. */
   open(): void {
     this.#open = true
-    if (this.#resetPending) this.#wire.cut(this)
+    if (this.#resetPending) this.cut()
     this.pump()
   }
 
@@ -162,6 +161,15 @@ export class Pipe implements Flow {
     if (this.#draws.resetLoses()) this.#buffer.clear()
     this.#push(SegmentKind.reset, 0, departUs)
     this.arm()
+  }
+
+  /** Resets both directions of the connection. */
+  cut(): void {
+    const { loop, counters } = this.#wire
+    counters.resets++
+    loop.onDisturbance?.({ node: this.from, peer: this.to, resource: 'network', untilUs: loop.nowUs })
+    this.breakOff(loop.nowUs)
+    this.opposite.breakOff(loop.nowUs)
   }
 
   /** Discards the bytes that a dead process had not yet sent. */
@@ -262,7 +270,7 @@ export class Pipe implements Flow {
     this.arm()
   }
 
-  #deliver(receiver: Endpoint): void {
+  #deliver(receiver: PipeEnd): void {
     const { loop } = this.#wire
     const buffer = receiver.buffer()
     if (buffer === undefined) return
@@ -274,7 +282,7 @@ export class Pipe implements Flow {
     receiver.received(count)
     // A sender that has been reset does not send the rest of a message that exceeded the window.
     const isCutShort = this.#resetAfterBytes < NEVER && this.sender.gone && this.#segments.length === 0
-    if (isCutShort || this.deliveredBytes >= this.#resetAfterBytes) this.#wire.cut(this)
+    if (isCutShort || this.deliveredBytes >= this.#resetAfterBytes) this.cut()
   }
 
   /** Notifies the sender, one latency later, that the window has room. */
@@ -313,7 +321,7 @@ export class Pipe implements Flow {
       this.#resetAfterBytes = Math.min(this.#resetAfterBytes, endByte)
     } else {
       this.#resetPending = !this.#attached
-      this.#wire.cut(this)
+      this.cut()
       return false
     }
     return true

@@ -5,16 +5,21 @@
 
 import { EventKind } from '../../loop/event-kinds.ts'
 import type { ScheduledEvent } from '../../loop/event-queue.ts'
-import type { Endpoint } from './endpoint.ts'
-import type { Pipe } from './pipe.ts'
-import type { Wire } from './wire.ts'
+import type { PipeEnd, Wire } from './wire.ts'
+
+interface WatchedPipe {
+  readonly sender: PipeEnd
+  readonly heldUntilUs: number
+  readonly oldestDepartUs: number | undefined
+  abandon(): void
+}
 
 export class SendTimeout {
   readonly #wire: Wire
-  readonly #pipe: Pipe
+  readonly #pipe: WatchedPipe
   #end: ScheduledEvent | undefined = undefined
 
-  constructor(wire: Wire, pipe: Pipe) {
+  constructor(wire: Wire, pipe: WatchedPipe) {
     this.#wire = wire
     this.#pipe = pipe
   }
@@ -23,7 +28,7 @@ export class SendTimeout {
   watch(): void {
     const { loop, profile } = this.#wire
     // The listener's direction has no sender until the connection is accepted.
-    const sender: Endpoint | undefined = this.#pipe.sender
+    const sender: PipeEnd | undefined = this.#pipe.sender
     if (this.#end !== undefined || sender === undefined || sender.gone) return
     if (this.#pipe.heldUntilUs - loop.nowUs <= profile.giveUpUs) return
     const oldestUs = this.#pipe.oldestDepartUs

@@ -13,13 +13,12 @@ import type { KeyedDraws } from '../../draws/keyed-draws.ts'
 import type { EventLoop } from '../../loop/event-loop.ts'
 import type { Incarnation } from '../incarnation.ts'
 import { Dial } from './dial.ts'
-import type { Endpoint } from './endpoint.ts'
+import type { Endpoint, EndpointWire } from './endpoint.ts'
 import { Host, isOwnName } from './host.ts'
 import type { FlowFilter, NetworkCounters, NetworkInjector } from './network-faults.ts'
 import { defaultNetworkProfile, type NetworkProfile } from './network-profile.ts'
 import type { Pipe } from './pipe.ts'
 import { NODES_MAX } from './pipe-draws.ts'
-import type { Wire } from './wire.ts'
 
 /** Which way a partition blocks. */
 export type PartitionDirection = 'both' | 'aToB' | 'bToA'
@@ -27,7 +26,7 @@ export type PartitionDirection = 'both' | 'aToB' | 'bToA'
 const ALL_PORTS = 0
 const PORTS = 65_536
 
-export class SimNetwork implements Wire {
+export class SimNetwork implements EndpointWire {
   readonly loop: EventLoop
   readonly draws: KeyedDraws
   readonly profile: NetworkProfile
@@ -111,7 +110,7 @@ export class SimNetwork implements Wire {
   /** Resets every connection with a matching direction, and returns their count. */
   resetConnections(filter: FlowFilter): number {
     const affected = [...this.#connections].filter((pipe) => matches(filter, pipe) || matches(filter, pipe.opposite))
-    for (const pipe of affected) this.cut(pipe)
+    for (const pipe of affected) pipe.cut()
     return affected.length
   }
 
@@ -164,13 +163,6 @@ export class SimNetwork implements Wire {
     const blocked = this.#blocked
     if (blocked.size === 0) return 0
     return Math.max(blocked.get(routeOf(from, to, ALL_PORTS)) ?? 0, blocked.get(routeOf(from, to, port)) ?? 0)
-  }
-
-  cut(pipe: Pipe): void {
-    this.counters.resets++
-    this.loop.onDisturbance?.({ node: pipe.from, peer: pipe.to, resource: 'network', untilUs: this.loop.nowUs })
-    pipe.breakOff(this.loop.nowUs)
-    pipe.opposite.breakOff(this.loop.nowUs)
   }
 
   forget(endpoint: Endpoint): void {

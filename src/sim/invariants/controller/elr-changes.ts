@@ -1,6 +1,6 @@
 import { apis } from '../../../protocol/apis.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
-import type { PartitionChange } from '../../model/controller/controllers.ts'
+import type { PartitionChange } from '../../model/controller/facts.ts'
 import { ELR_FEATURE, MIN_IN_SYNC, RESOURCE_BROKER, RESOURCE_TOPIC } from '../../model/metadata/cluster-state.ts'
 import { listed, sameMembers, without } from '../../model/metadata/node-lists.ts'
 import type { Invariant } from '../invariant.ts'

@@ -1,4 +1,4 @@
-import type { PartitionChange } from '../../model/controller/controllers.ts'
+import type { PartitionChange } from '../../model/controller/facts.ts'
 import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import type { Invariant } from '../invariant.ts'

@@ -2,7 +2,7 @@
 
 import { apis } from '../../../protocol/apis.ts'
 import type { AlterPartitionRequest } from '../../../protocol/messages/56-alter-partition.ts'
-import type { PartitionChange } from '../../model/controller/controllers.ts'
+import type { PartitionChange } from '../../model/controller/facts.ts'
 import type { Term } from '../../model/controller/term.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'

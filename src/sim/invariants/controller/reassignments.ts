@@ -1,5 +1,5 @@
 import { apis } from '../../../protocol/apis.ts'
-import type { PartitionChange } from '../../model/controller/controllers.ts'
+import type { PartitionChange } from '../../model/controller/facts.ts'
 import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import { listed, sameMembers, sameOrder, without } from '../../model/metadata/node-lists.ts'
 import type { Invariant } from '../invariant.ts'

@@ -9,7 +9,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { firstFileFrom } from '../../facts/listing.ts'
 import { offsetCheckpointOn } from '../../facts/log-files.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
 const OFFSET_CHECKPOINTS = [START_OFFSETS, RECOVERY_POINTS, CLEANED_OFFSETS, HIGH_WATERMARKS]

@@ -1,7 +1,7 @@
 import { batchDeleteHorizon } from '../../../protocol/record-batch.ts'
 import { abortedBatches } from '../../facts/last-records.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
 
 /** The state has the wall time at which the last cleaning of each replica began, if no other replica could hold tombstones back. */

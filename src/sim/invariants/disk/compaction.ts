@@ -4,8 +4,8 @@ import { abortedBatches, lastRecords } from '../../facts/last-records.ts'
 import { firstOpenOffset, transactionsIn } from '../../facts/transactions-in.ts'
 import type { AtReplica } from '../../model/facts.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import { lastInEpoch } from '../../model/nodes/producers.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
 import type { Invariant, Problem } from '../invariant.ts'
 
 /** What is known about the cleanings of one replica. */

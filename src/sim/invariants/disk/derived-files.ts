@@ -5,8 +5,8 @@ import { simCodecs } from '../../devices/sim-codecs.ts'
 import { type Batch, epochStartsIn, firstBatchFrom } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { checkpointEntries, type DiskSegment } from '../../facts/log-files.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import { lastSequenceOf } from '../../model/nodes/producers.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
 
 /** The content of a segment's index, or undefined if it has none. */
 export function indexFile(disk: DiskView, partition: string, offset: number, kind: string): DataView | undefined {

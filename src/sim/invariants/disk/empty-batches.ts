@@ -1,7 +1,7 @@
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import { epochStartsIn } from '../../facts/batch.ts'
 import { segmentsOn } from '../../facts/log-files.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
 
 /** A producer has at most this many batches in flight. */

@@ -1,6 +1,6 @@
 import { BATCH_HEADER_BYTES, batchBaseOffset } from '../../../protocol/record-batch.ts'
 import { firstFileFrom } from '../../facts/listing.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
 /** The state has the replicas whose truncation must be durable before their next append. */

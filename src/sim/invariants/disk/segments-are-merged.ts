@@ -1,4 +1,4 @@
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import type { Invariant } from '../invariant.ts'
 
 /** An index stores offsets relative to its segment in 31 bits. */

@@ -2,7 +2,7 @@ import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import { type BatchHeader, batchMaxTimestamp } from '../../../protocol/record-batch.ts'
 import type { AtReplica } from '../../model/facts.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import type { Invariant, Outcome } from '../invariant.ts'
 
 const OFFSET_ENTRY_BYTES = 8

@@ -1,7 +1,7 @@
 import { sameBatch, sameBytes } from '../../facts/batch.ts'
 import type { DiskSegment } from '../../facts/log-files.ts'
 import type { FactOf } from '../../model/facts.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import type { Invariant, Problem } from '../invariant.ts'
 import { epochCheckpointProblem, indexProblem, snapshotProblem, timeIndexProblem } from './derived-files.ts'
 

@@ -4,7 +4,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { batchBytes, LOG_OVERHEAD } from '../../../protocol/record-batch.ts'
 import type { AtReplica, FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import type { Invariant, Outcome } from '../invariant.ts'
 
 /** More syncs than the quorum makes between two of its events, with slow ones counted several times. */

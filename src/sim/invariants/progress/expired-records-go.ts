@@ -1,7 +1,7 @@
 import { bytesOf, firstBatchFrom } from '../../facts/batch.ts'
 import { type FileName, firstFileFrom } from '../../facts/listing.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
 import { Waits } from './waits.ts'
 

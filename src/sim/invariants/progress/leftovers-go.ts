@@ -1,6 +1,5 @@
 import type { Model } from '../../model/model.ts'
-import type { Node } from '../../model/nodes/node.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Node, Replica } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 import { Waits } from './waits.ts'
 

@@ -1,7 +1,7 @@
 import { RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
 import { offsetCheckpointOn } from '../../facts/log-files.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 import { Waits } from './waits.ts'
 

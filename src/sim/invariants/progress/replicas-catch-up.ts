@@ -1,5 +1,5 @@
 import type { Model } from '../../model/model.ts'
-import type { PartitionLog } from '../../model/partitions/partition-log.ts'
+import type { PartitionLog } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
 export const replicasCatchUp: Invariant = {

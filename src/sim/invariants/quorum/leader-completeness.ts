@@ -6,7 +6,7 @@
 import type { Batch } from '../../facts/batch.ts'
 import { listed } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import type { Invariant } from '../invariant.ts'
 import { atOffset, hasBatch, isAsRecent, isMajorityOf, logEndOf, reportsCommitted } from './metadata-batches.ts'
 

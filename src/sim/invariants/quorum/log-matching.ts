@@ -1,5 +1,5 @@
 import { type Batch, sameBytes } from '../../facts/batch.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import type { Invariant } from '../invariant.ts'
 import { atOffset, placeOf, reportsCommitted } from './metadata-batches.ts'
 

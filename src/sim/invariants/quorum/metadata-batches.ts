@@ -5,7 +5,7 @@ import type { FetchRequest } from '../../../protocol/messages/01-fetch.ts'
 import { METADATA_TOPIC_ID } from '../../../protocol/uuid.ts'
 import { type Batch, sameBytes } from '../../facts/batch.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 
 /** A violation at an offset of the metadata log. */
 export function atOffset(offset: number, message: string) {

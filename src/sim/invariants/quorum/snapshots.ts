@@ -1,5 +1,5 @@
 import { snapshotEndsOn } from '../../facts/log-files.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import type { Invariant } from '../invariant.ts'
 import { atOffset } from './metadata-batches.ts'
 

@@ -16,7 +16,7 @@ import { type Batch, sameBatch, sameBytes } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { latestSnapshotOn, segmentsOn, snapshotEndsOn } from '../../facts/log-files.ts'
 import { MetadataTransaction } from '../../model/metadata/metadata-transaction.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import type { Invariant, Outcome } from '../invariant.ts'
 
 /** The metadata changes that a single node has acknowledged. In a cluster, the invariants of the quorum cover this. */

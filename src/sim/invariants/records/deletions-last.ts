@@ -1,5 +1,5 @@
 import { errorCode } from '../../../protocol/errors.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import type { Invariant } from '../invariant.ts'
 
 /** The state has the highest log start offset that each replica has acknowledged. */

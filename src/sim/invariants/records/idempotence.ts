@@ -1,7 +1,7 @@
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import { type BatchHeader, isSequenceRewound, nextSequence, readBatchHeader } from '../../../protocol/record-batch.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import { lastSequenceOf } from '../../model/nodes/producers.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
 import type { Invariant } from '../invariant.ts'
 
 /** The number of batches of each producer that a broker must recognise. */

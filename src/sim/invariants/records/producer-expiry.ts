@@ -1,5 +1,5 @@
 import type { AtReplica } from '../../model/facts.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
 import { Waits } from '../progress/waits.ts'
 

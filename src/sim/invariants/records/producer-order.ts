@@ -1,6 +1,6 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { batchProducerId } from '../../../protocol/record-batch.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import type { Invariant } from '../invariant.ts'
 
 /** The state has the last acknowledged offset of each connection, for each replica. */

@@ -1,5 +1,5 @@
 import { CLEAN_SHUTDOWN_MARKER } from '../../../broker/log/directory/file-names.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import type { Invariant } from '../invariant.ts'
 
 interface State {

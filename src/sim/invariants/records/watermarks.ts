@@ -1,6 +1,6 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { batchBytes, batchLastOffset } from '../../../protocol/record-batch.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import type { Invariant, Outcome } from '../invariant.ts'
 
 export const watermarks: Invariant = {

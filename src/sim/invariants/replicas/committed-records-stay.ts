@@ -1,7 +1,6 @@
 import { firstBatchFrom } from '../../facts/batch.ts'
 import type { FactOf } from '../../model/facts.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
-import type { PartitionLog } from '../../model/partitions/partition-log.ts'
+import type { PartitionLog, Replica } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
 /** The state has the offset up to which each replica has been compared with the committed log. */

@@ -1,5 +1,4 @@
-import type { Node } from '../../model/nodes/node.ts'
-import type { PartitionLog } from '../../model/partitions/partition-log.ts'
+import type { Node, PartitionLog } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
 
 interface State {

@@ -1,5 +1,5 @@
 import { type Batch, sameBatch } from '../../facts/batch.ts'
-import type { PartitionLog } from '../../model/partitions/partition-log.ts'
+import type { PartitionLog } from '../../model/nodes/node.ts'
 import type { Invariant } from '../invariant.ts'
 
 /** The state has every batch that was ever in a log, by partition, epoch and base offset. */

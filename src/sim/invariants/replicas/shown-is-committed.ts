@@ -1,8 +1,7 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { batchBaseOffset, batchBytes, batchLastOffset } from '../../../protocol/record-batch.ts'
 import { sameBatch } from '../../facts/batch.ts'
-import type { Node } from '../../model/nodes/node.ts'
-import type { PartitionLog } from '../../model/partitions/partition-log.ts'
+import type { Node, PartitionLog } from '../../model/nodes/node.ts'
 import type { Invariant, Problem } from '../invariant.ts'
 
 /** The timestamp that asks for the end of a log. */

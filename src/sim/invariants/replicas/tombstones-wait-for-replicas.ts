@@ -1,6 +1,6 @@
 import { batchDeleteHorizon } from '../../../protocol/record-batch.ts'
 import { abortedBatches, lastRecords } from '../../facts/last-records.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import { checkEach, type Invariant } from '../invariant.ts'
 
 /** The state has the offsets of the tombstones and markers that the current cleaning of each replica must keep. */

@@ -1,7 +1,7 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import type { Invariant, Outcome } from '../invariant.ts'
 import { byReplica } from './followers.ts'
 

@@ -2,8 +2,8 @@
 
 import { without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
-import type { FollowerFetch, Leadership } from '../../model/partitions/leaderships.ts'
+import type { Replica } from '../../model/nodes/node.ts'
+import type { FollowerFetch, Leadership } from '../../model/partitions/facts.ts'
 
 export function lagUsOf({ node }: Replica): number {
   return node.setting('replica.lag.time.max.ms') * 1000

@@ -1,8 +1,8 @@
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import { listed, without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
-import type { FollowerFetch, Leadership } from '../../model/partitions/leaderships.ts'
+import type { Replica } from '../../model/nodes/node.ts'
+import type { FollowerFetch, Leadership } from '../../model/partitions/facts.ts'
 import type { Invariant } from '../invariant.ts'
 import { byReplica, isEligible, lagUsOf, maximalIsr } from './followers.ts'
 

@@ -1,8 +1,8 @@
 import type { FactOf } from '../../model/facts.ts'
 import { listed, sameMembers, without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
-import type { FollowerFetch, Leadership } from '../../model/partitions/leaderships.ts'
+import type { Replica } from '../../model/nodes/node.ts'
+import type { FollowerFetch, Leadership } from '../../model/partitions/facts.ts'
 import type { Invariant } from '../invariant.ts'
 import { byReplica, isEligible, lagUsOf } from './followers.ts'
 

@@ -1,5 +1,5 @@
 import { without } from '../../model/metadata/node-lists.ts'
-import type { Leadership } from '../../model/partitions/leaderships.ts'
+import type { Leadership } from '../../model/partitions/facts.ts'
 import type { Invariant } from '../invariant.ts'
 import { byReplica, lagUsOf } from './followers.ts'
 

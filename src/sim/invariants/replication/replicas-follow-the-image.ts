@@ -1,8 +1,7 @@
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Model } from '../../model/model.ts'
-import type { Node } from '../../model/nodes/node.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Node, Replica } from '../../model/nodes/node.ts'
 import type { Invariant } from '../invariant.ts'
 import { byReplica } from './followers.ts'
 

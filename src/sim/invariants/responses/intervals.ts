@@ -6,7 +6,7 @@ import type { OnWire } from '../../facts/facts.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 
 /** A partition as a request names it. The version decides whether the name is empty or the id is zero. */
 export interface Address {

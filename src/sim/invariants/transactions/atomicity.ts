@@ -1,6 +1,7 @@
 import type { FactOf } from '../../model/facts.ts'
 import { isOffsetsPartition, OFFSETS_TOPIC } from '../../model/groups/stored-group.ts'
 import type { Model } from '../../model/model.ts'
+import type { Transaction } from '../../model/transactions/facts.ts'
 import {
   describeState,
   isIdle,
@@ -8,7 +9,6 @@ import {
   producerOf,
   type StateRecord,
 } from '../../model/transactions/stored-state.ts'
-import type { Transaction } from '../../model/transactions/transactions.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 
 /** The state has the end of the coordinator's image when it wrote each decision. */

@@ -1,6 +1,6 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { BATCH_HEADER_BYTES, readBatchHeader } from '../../../protocol/record-batch.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import { producerOf } from '../../model/transactions/stored-state.ts'
 import type { Invariant } from '../invariant.ts'
 

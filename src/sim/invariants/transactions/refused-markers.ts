@@ -1,7 +1,7 @@
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { AtReplica, FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/replica.ts'
+import type { Replica } from '../../model/nodes/node.ts'
 import { producerOf } from '../../model/transactions/stored-state.ts'
 import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
 

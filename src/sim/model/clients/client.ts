@@ -4,7 +4,7 @@ import type { ClientSettings } from '../../../client/options.ts'
 import type { ClientTrace, TracedCall, TracedError } from '../../../client/trace.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { errorName } from '../../../protocol/errors.ts'
-import type { Model } from '../model.ts'
+import type { Basis } from '../basis.ts'
 import type { View } from '../view.ts'
 import type { Attempt } from './attempt.ts'
 import type { ConsumerState } from './consumer.ts'
@@ -40,12 +40,12 @@ export class ClientState {
   /** When it last started and ended a Metadata request. */
   refreshStartedUs = -1
   refreshedUs = -1
-  readonly #model: Model
+  readonly #model: Pick<Basis, 'nowUs' | 'clock'>
   readonly #machine: number
   readonly #errorsUs = new Map<string, number>()
   #connectionWaits = 0
 
-  constructor(model: Model, machine: number, { settings }: ClientTrace) {
+  constructor(model: Pick<Basis, 'nowUs' | 'clock'>, machine: number, { settings }: ClientTrace) {
     this.#model = model
     this.#machine = machine
     this.name = settings.clientId

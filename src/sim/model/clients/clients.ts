@@ -1,41 +1,29 @@
 /** Turns the trace events of samsa's clients into facts, and applies them to the model of each client. */
 
-import type { ClientEvent, ClientTrace, ClientTraced, TracedAttempt } from '../../../client/trace.ts'
+import type { ClientTrace, ClientTraced, TracedAttempt } from '../../../client/trace.ts'
+import type { Basis } from '../basis.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { Fact, Listeners } from '../facts.ts'
-import type { Model } from '../model.ts'
 import { Attempt } from './attempt.ts'
-import { type Client, ClientState } from './client.ts'
+import { ClientState } from './client.ts'
 import { ConsumerState } from './consumer.ts'
+import type { AttemptEvent, ClientFact } from './facts.ts'
 import { MemberState } from './member.ts'
 import { ProducerState } from './producer.ts'
-
-type AttemptEvent = Extract<ClientEvent, { readonly attempt: TracedAttempt }>
-
-export type ClientFact = { readonly client: Client } & (
-  | Exclude<ClientEvent, AttemptEvent>
-  | { readonly type: 'AttemptStarted'; readonly attempt: Attempt }
-  /** The attempt already has its request. */
-  | { readonly type: 'AttemptSent'; readonly attempt: Attempt }
-  /** The attempt already has its outcome. */
-  | { readonly type: 'AttemptEnded'; readonly attempt: Attempt }
-  /** With every `Tick`, for each client that has a pending call or is a member of a group. */
-  | { readonly type: 'ClientTick' }
-)
 
 export function isClientFact(fact: Fact): fact is ClientFact {
   return 'client' in fact && fact.client instanceof ClientState
 }
 
 export class Clients {
-  readonly #model: Model
+  readonly #model: Pick<Basis, 'nowUs' | 'clock'>
   readonly #bus: FactBus
   readonly #clients = new WeakMap<ClientTrace, ClientState>()
   /** Those that may need ticks. */
   readonly #active = new Set<ClientTrace>()
   readonly #attempts = new Map<TracedAttempt, Attempt>()
 
-  constructor(model: Model, bus: FactBus) {
+  constructor(model: Pick<Basis, 'nowUs' | 'clock'>, bus: FactBus) {
     this.#model = model
     this.#bus = bus
     for (const part of [connectionPart, producerPart, consumerPart, memberPart]) bus.addPart(part)

@@ -4,10 +4,9 @@ import type { ConsumerSettings } from '../../../client/options.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
-import type { FactOf } from '../facts.ts'
 import type { Attempt } from './attempt.ts'
-import type { ClientState } from './client.ts'
 import { type NextFetch, ReadPartition } from './read-partition.ts'
+import type { EventOf, RoleClient } from './role.ts'
 
 /** One partition of a fetch, whether the request lists it or its session implies it. */
 export interface FetchedPosition {
@@ -42,10 +41,10 @@ export class ConsumerState {
   /** By broker. */
   readonly sessions = new Map<number, Session>()
   readonly fetches = new Map<Attempt, PendingFetch>()
-  readonly #client: ClientState
+  readonly #client: RoleClient
   #emptyPollUs = -1
 
-  constructor(client: ClientState, settings: ConsumerSettings) {
+  constructor(client: RoleClient, settings: ConsumerSettings) {
     this.#client = client
     this.settings = settings
   }
@@ -77,7 +76,7 @@ export class ConsumerState {
     return fetch.positions
   }
 
-  applyAssignment({ assignments }: FactOf<'ConsumerAssigned'>): void {
+  applyAssignment({ assignments }: EventOf<'ConsumerAssigned'>): void {
     const partitions = assignments.map(
       ({ topic, partition, from, leaderEpoch }) => new ReadPartition(topic, partition, from, leaderEpoch),
     )
@@ -91,14 +90,14 @@ export class ConsumerState {
     this.poll = { startedUs: nowUs, maxWaitMs, isInterrupted: false }
   }
 
-  applyPollEnd({ outcome }: FactOf<'PollEnded'>): void {
+  applyPollEnd({ outcome }: EventOf<'PollEnded'>): void {
     this.poll = undefined
     if (outcome.kind === 'failed') return
     if (outcome.records.length === 0) this.#emptyPollUs = this.#client.nowUs
     for (const { topic, partition } of outcome.records) this.assignment.get(`${topic}-${partition}`)?.buffered.shift()
   }
 
-  applyPartitionFailure({ topic, partition }: FactOf<'PartitionFailed'>): void {
+  applyPartitionFailure({ topic, partition }: EventOf<'PartitionFailed'>): void {
     const read = this.assignment.get(`${topic}-${partition}`)
     if (read !== undefined) Object.assign(read, { problem: undefined, failure: undefined })
   }

@@ -6,9 +6,8 @@ import { apis } from '../../../protocol/apis.ts'
 import { consumerProtocolAssignment, decodeConsumerProtocol } from '../../../protocol/consumer-protocol.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { JoinGroupResponse } from '../../../protocol/messages/11-join-group.ts'
-import type { FactOf } from '../facts.ts'
 import type { Attempt } from './attempt.ts'
-import type { ClientState } from './client.ts'
+import type { EventOf, RoleClient } from './role.ts'
 
 /** After these errors, other members may own the member's partitions. */
 const REMOVAL_ERRORS: readonly string[] = [
@@ -46,13 +45,13 @@ export class MemberState {
   isLeaving = false
   /** The OffsetCommit requests that have ended since it last had no pending commit, and the number of calls since then. */
   commits = { pending: 0, started: 0, attempts: [] as Attempt[] }
-  readonly #client: ClientState
+  readonly #client: RoleClient
   /** `topic-partition` in a classic group, and `topicId-partition` otherwise. */
   #granted: ReadonlySet<string> = new Set()
   #revoking: readonly TopicPartition[] = []
   #polledUs: number
 
-  constructor(client: ClientState, settings: GroupSettings) {
+  constructor(client: RoleClient, settings: GroupSettings) {
     this.#client = client
     this.settings = settings
     this.#polledUs = client.nowUs
@@ -82,7 +81,7 @@ export class MemberState {
     this.#revoking = []
   }
 
-  applyPollEnd({ outcome }: FactOf<'MemberPollEnded'>): void {
+  applyPollEnd({ outcome }: EventOf<'MemberPollEnded'>): void {
     this.#polled()
     this.poll = undefined
     if (outcome.kind === 'revoking') this.#revoking = outcome.partitions
@@ -100,13 +99,13 @@ export class MemberState {
     this.commits.started++
   }
 
-  applyCall({ call: { api } }: FactOf<'CallStarted'>): void {
+  applyCall({ call: { api } }: EventOf<'CallStarted'>): void {
     if (api === apis.joinGroup) this.joinStartedUs = this.#client.nowUs
     if (api === apis.syncGroup) this.syncStartedUs = this.#client.nowUs
     if (api === apis.joinGroup || api === apis.leaveGroup) this.session = undefined
   }
 
-  applyCallEnd({ call: { api } }: FactOf<'CallEnded'>): void {
+  applyCallEnd({ call: { api } }: EventOf<'CallEnded'>): void {
     const isHeartbeat = api === apis.heartbeat || api === apis.consumerGroupHeartbeat
     if (isHeartbeat && this.session !== undefined) this.session.heartbeatUs = this.#client.nowUs
   }

@@ -4,9 +4,8 @@ import type { ProducerSettings } from '../../../client/options.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { type BatchHeader, readBatchHeader } from '../../../protocol/record-batch.ts'
 import type { RecordInput } from '../../../protocol/record-batch-encode.ts'
-import type { FactOf } from '../facts.ts'
 import type { Attempt } from './attempt.ts'
-import type { ClientState } from './client.ts'
+import type { EventOf, RoleClient } from './role.ts'
 
 /** A leader may return these after it has appended the batch. */
 const ERRORS_AFTER_APPEND: readonly number[] = [
@@ -84,17 +83,17 @@ export class ProducerState {
   failedUs = -1
   /** The open transaction, or the next. */
   transaction = newTransaction(0)
-  readonly #client: ClientState
+  readonly #client: RoleClient
   /** The sends that wait for metadata, by topic. They keep their order, so one also waits for those before it. */
   readonly #unplaced = new Map<string, Set<PendingSend>>()
 
-  constructor(client: ClientState, { settings, isTransactional }: FactOf<'ProducerOpened'>) {
+  constructor(client: RoleClient, { settings, isTransactional }: EventOf<'ProducerOpened'>) {
     this.#client = client
     this.settings = settings
     this.isTransactional = isTransactional
   }
 
-  applySend({ record, topic, partition }: FactOf<'SendStarted'>): void {
+  applySend({ record, topic, partition }: EventOf<'SendStarted'>): void {
     const send: PendingSend = {
       record,
       topic,
@@ -117,7 +116,7 @@ export class ProducerState {
     for (const send of this.sends.values()) send.flushedUs = Math.min(send.flushedUs, this.#client.nowUs)
   }
 
-  applyBatch({ topic, partition, records, bytes }: FactOf<'BatchEncoded'>): void {
+  applyBatch({ topic, partition, records, bytes }: EventOf<'BatchEncoded'>): void {
     const sends = records.flatMap((record) => this.sends.get(record) ?? [])
     this.batches.push({ topic, partition, header: readBatchHeader(bytes, 0), sends })
   }
@@ -146,7 +145,7 @@ export class ProducerState {
     this.inFlight.delete(attempt)
   }
 
-  applySendEnd({ record, outcome }: FactOf<'SendEnded'>): void {
+  applySendEnd({ record, outcome }: EventOf<'SendEnded'>): void {
     const send = this.sends.get(record)
     this.sends.delete(record)
     if (send === undefined || outcome.kind !== 'failed') return
@@ -156,7 +155,7 @@ export class ProducerState {
     this.#place(send.topic)
   }
 
-  applyStepEnd({ outcome }: FactOf<'TransactionStepEnded'>): void {
+  applyStepEnd({ outcome }: EventOf<'TransactionStepEnded'>): void {
     if (outcome.kind === 'ok' || outcome.recovery === 'none') this.transaction = newTransaction(this.#client.nowUs)
   }
 

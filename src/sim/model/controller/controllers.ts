@@ -7,46 +7,14 @@ import type { Api } from '../../../protocol/apis.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { Decoded, Message } from '../../../protocol/schema.ts'
 import type { Batch } from '../../facts/batch.ts'
-import type { AtNode } from '../../facts/facts.ts'
+import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf } from '../facts.ts'
-import type { CommittedPartition } from '../metadata/cluster-state.ts'
 import type { PastState } from '../metadata/metadata-history.ts'
-import type { Model } from '../model.ts'
-import { type ControllerRequest, type Term, TermState } from './term.ts'
+import type { PartitionChange } from './facts.ts'
+import { type Term, TermState } from './term.ts'
 
-/** A partition before and after a decision. */
-export interface PartitionChange {
-  readonly name: string
-  readonly from: CommittedPartition
-  readonly to: CommittedPartition
-}
-
-export type ControllerFact = AtNode & {
-  readonly term: Term
-} /** The active controller has appended a batch or the end of a transaction. */ & (
-    | {
-        readonly type: 'ControllerDecided'
-        readonly records: readonly MetadataRecord[]
-        /** The offset of its first batch. */
-        readonly offset: number
-        readonly before: PastState
-        readonly after: PastState
-        /** The existing partitions that have exactly one change record, in a decision that clears no ELR. */
-        readonly changes: readonly PartitionChange[]
-      }
-    /** The active controller has appended a NoOp record. */
-    | { readonly type: 'ControllerIdled' }
-    /** A controller has responded to a request, and has been active since the request arrived. */
-    | {
-        readonly type: 'ControllerResponded'
-        readonly request: ControllerRequest
-        readonly response: unknown
-        /** The controller's states from the request's arrival until now, and those of them that are committed. */
-        readonly states: readonly PastState[]
-        readonly committed: readonly PastState[]
-      }
-  )
+type Needs = Pick<Cluster, 'nowUs' | 'metadata' | 'settings' | 'node'>
 
 /** Returns the bodies of a request and its response, if they belong to this API. */
 export function exchangeOf<Request extends Message, Response extends Message>(
@@ -59,12 +27,12 @@ export function exchangeOf<Request extends Message, Response extends Message>(
 }
 
 export class Controllers {
-  readonly #model: Model
+  readonly #model: Needs
   readonly #bus: FactBus
   readonly #terms = new Map<number, TermState>()
   readonly #snapshotOffsets = new Map<number, number>()
 
-  constructor(model: Model, bus: FactBus) {
+  constructor(model: Needs, bus: FactBus) {
     this.#model = model
     this.#bus = bus
     bus.addPart({

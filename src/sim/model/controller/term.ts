@@ -7,14 +7,17 @@ import { type Api, apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { BrokerRegistrationRequest } from '../../../protocol/messages/62-broker-registration.ts'
 import type { BrokerHeartbeatRequest, BrokerHeartbeatResponse } from '../../../protocol/messages/63-broker-heartbeat.ts'
+import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { Decoded, Message } from '../../../protocol/schema.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
-import type { FactOf } from '../facts.ts'
+import type { TraceOf } from '../../facts/facts.ts'
+import type { Cluster } from '../cluster.ts'
 import { type MIN_IN_SYNC, RESOURCE_BROKER } from '../metadata/cluster-state.ts'
 import { MetadataHistory, type PastState } from '../metadata/metadata-history.ts'
-import type { Model } from '../model.ts'
 import type { Node } from '../nodes/node.ts'
 import type { View } from '../view.ts'
+
+type Needs = Pick<Cluster, 'nowUs' | 'metadata' | 'settings' | 'node'>
 
 export interface ControllerRequest<Body = unknown> {
   readonly api: number
@@ -52,10 +55,10 @@ export class TermState {
   /** The last offset of the snapshot that the node has loaded, or −1. The controller assigns this offset to all its records. */
   readonly snapshotOffset: number
   readonly sessions = new Map<number, Session>()
-  readonly #model: Model
+  readonly #model: Needs
   readonly #pending = new Map<unknown, ControllerRequest>()
 
-  constructor(model: Model, node: number, epoch: number, snapshotOffset: number) {
+  constructor(model: Needs, node: number, epoch: number, snapshotOffset: number) {
     this.#model = model
     this.node = model.node(node)
     this.epoch = epoch
@@ -117,7 +120,7 @@ export class TermState {
     return this.topicSetting(state, topicId, 'unclean.leader.election.enable').trim().toLowerCase() === 'true'
   }
 
-  applyRequest({ api, version, request: body }: FactOf<'ControllerRequestStarted'>): void {
+  applyRequest({ api, version, request: body }: TraceOf<'ControllerRequestStarted'>): void {
     const { nowUs } = this.#model
     const { endOffset, brokers } = this.history.current
     const sessions = new Map(this.sessions)
@@ -137,7 +140,7 @@ export class TermState {
   }
 
   /** Returns the request, unless it arrived before this term. */
-  applyResponse({ api, request: body, response }: FactOf<'ControllerRequestAnswered'>): ControllerRequest | undefined {
+  applyResponse({ api, request: body, response }: TraceOf<'ControllerRequestAnswered'>): ControllerRequest | undefined {
     const request = this.#pending.get(body)
     this.#pending.delete(body)
     if (api !== apis.brokerHeartbeat.key || request === undefined) return request
@@ -167,7 +170,7 @@ export class TermState {
     }
   }
 
-  applyDecision({ records, after }: FactOf<'ControllerDecided'>): void {
+  applyDecision({ records, after }: { readonly records: readonly MetadataRecord[]; readonly after: PastState }): void {
     for (const record of records) {
       if (!('brokerId' in record)) continue
       const [session, broker] = [this.sessions.get(record.brokerId), after.brokers.get(record.brokerId)]

@@ -10,7 +10,6 @@ import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import type { Decoded } from '../../../protocol/schema.ts'
 import type { Catalog } from './catalog.ts'
 import type { StoredGroup } from './stored-group.ts'
-import type { GroupState, Term } from './term.ts'
 
 const groupApis = [
   'joinGroup',
@@ -49,19 +48,11 @@ export type GroupRequest<Name extends GroupApi = GroupApi> = {
 
 export type Call<Name extends GroupApi = GroupApi> = GroupRequest<Name> & CallState
 
-/** A call with the response that it got. `error` is the error for its group. */
-export type AnsweredCall<Name extends GroupApi = GroupApi> = {
-  readonly [Each in Name]: Call<Each> & { readonly response: ResponseOf<Each>; readonly error: number }
-}[Name]
-
 interface CallState {
   readonly groupId: string
   /** Whether its request is about no other group. */
   readonly isAlone: boolean
   readonly catalog: Catalog
-  /** Both are undefined if the broker does not serve the group. */
-  readonly term: Term | undefined
-  readonly group: GroupState | undefined
   /** The stored group before and after the records that the call has written. */
   readonly before: StoredGroup
   after: StoredGroup
@@ -115,39 +106,6 @@ export function groupIdsOf(request: GroupRequest): readonly string[] {
       return []
     default:
       return [request.body.groupId]
-  }
-}
-
-const partitionErrors: readonly number[] = [
-  errorCode.UNKNOWN_TOPIC_ID,
-  errorCode.UNKNOWN_TOPIC_OR_PARTITION,
-  errorCode.OFFSET_METADATA_TOO_LARGE,
-]
-
-/** The error of the group in a response, or UNKNOWN_SERVER_ERROR if the response omits the group. */
-export function groupErrorOf(call: Omit<AnsweredCall, 'error'>): number {
-  const answered = call as AnsweredCall
-  const among = (results: readonly { readonly groupId: string; readonly errorCode: number }[]): number =>
-    results.find(({ groupId }) => groupId === call.groupId)?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR
-  const ofPartitions = (
-    topics: readonly { readonly partitions: readonly { readonly errorCode: number }[] }[],
-  ): number =>
-    topics.flatMap(({ partitions }) => partitions).find((one) => !partitionErrors.includes(one.errorCode))?.errorCode ??
-    errorCode.NONE
-  switch (answered.api) {
-    case 'OffsetCommit':
-    case 'TxnOffsetCommit':
-      return ofPartitions(answered.response.topics)
-    case 'OffsetFetch':
-      if (answered.version === 1) return ofPartitions(answered.response.topics)
-      return answered.version < 8 ? answered.response.errorCode : among(answered.response.groups)
-    case 'DeleteGroups':
-      return among(answered.response.results)
-    case 'DescribeGroups':
-    case 'ConsumerGroupDescribe':
-      return among(answered.response.groups)
-    default:
-      return answered.response.errorCode
   }
 }
 

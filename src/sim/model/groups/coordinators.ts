@@ -10,16 +10,14 @@ import { decodeResponse } from '../../../protocol/headers.ts'
 import type { Batch } from '../../facts/batch.ts'
 import type { AtNode } from '../../facts/facts.ts'
 import { joined } from '../../facts/wire-tap.ts'
+import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf, Listeners } from '../facts.ts'
-import type { Model } from '../model.ts'
 import {
-  type AnsweredCall,
   type Call,
   fail,
   type GroupRequest,
   groupApisByKey,
-  groupErrorOf,
   groupIdsOf,
   isProducerError,
   type ResponseOf,
@@ -28,15 +26,17 @@ import { type Catalog, Catalogs, topicNamed } from './catalog.ts'
 import { applyChange, endReplacement } from './classic/changes.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
 import { applyRejoinDecision, deferralOf, startAfterJoin } from './consumer-requests.ts'
-import { decide, reachesGroup, validationErrors } from './requests.ts'
+import { decide, groupErrorOf, reachesGroup, validationErrors } from './requests.ts'
 import { isOffsetsPartition, OFFSETS_TOPIC, recordsByGroup, withRecord } from './stored-group.ts'
-import { type GroupState, Term } from './term.ts'
+import { type AnsweredCall, type GroupState, type RoutedCall, Term } from './term.ts'
 import { errorForProducer } from './transactional-commits.ts'
 import { applyLoad, applyMarker, applyRecords, applyWrite } from './writes.ts'
 
+type Needs = Pick<Cluster, 'nowUs' | 'settings' | 'catalogs' | 'node'>
+
 interface Pending {
   readonly request: GroupRequest
-  readonly calls: readonly Call[]
+  readonly calls: readonly RoutedCall[]
 }
 
 interface AtBroker {
@@ -44,12 +44,12 @@ interface AtBroker {
   readonly terms: Map<string, Term>
   readonly pending: Map<TracedRequest, Pending>
   /** The calls of the request that the broker is handling in this instant. */
-  current: readonly Call[]
+  current: readonly RoutedCall[]
 }
 
 export class Coordinators {
   readonly catalogs = new Catalogs()
-  readonly #model: Model
+  readonly #model: Needs
   readonly #bus: FactBus
   readonly #brokers = new Map<number, AtBroker>()
   /** The groups that were used in this event. */
@@ -57,7 +57,7 @@ export class Coordinators {
   /** Groups that were just downgraded. The reports before `GroupConverted` are about the consumer group that they were. */
   readonly #converted = new Set<GroupState>()
 
-  constructor(model: Model, bus: FactBus) {
+  constructor(model: Needs, bus: FactBus) {
     this.#model = model
     this.#bus = bus
     bus.addPart(this.#part())
@@ -68,7 +68,7 @@ export class Coordinators {
   }
 
   /** The calls that a node has started and not answered. */
-  callsAt(node: number): readonly Call[] {
+  callsAt(node: number): readonly RoutedCall[] {
     return [...this.#at(node).pending.values()].flatMap(({ calls }) => calls)
   }
 
@@ -94,7 +94,7 @@ export class Coordinators {
       CoordinatorLoading: ({ node, partition }) => {
         if (!isOffsetsPartition(partition)) return
         const replica = this.#model.node(node).replicas.get(partition)!
-        this.#at(node).terms.set(partition, new Term(this.#model, this.catalogs, replica))
+        this.#at(node).terms.set(partition, new Term(this.#model, replica))
       },
       CoordinatorLoaded: (fact) => this.#inTerm(fact, (term) => this.#load(term)),
       CoordinatorLoadFailed: (fact) => this.#inTerm(fact, (term) => Object.assign(term, { state: 'failed' })),
@@ -156,7 +156,7 @@ export class Coordinators {
       this.#at(node).current = []
   }
 
-  #noteWrite(term: Term, call: Call, error: Call['success'], endOffset: number): void {
+  #noteWrite(term: Term, call: RoutedCall, error: Call['success'], endOffset: number): void {
     const { consumer } = call.group!.stored
     if (call.writes.length === 0 && consumer !== undefined && (call.api === 'SyncGroup' || call.api === 'Heartbeat')) {
       applyRejoinDecision(term, call.group!, call, false)
@@ -172,7 +172,7 @@ export class Coordinators {
     call.awaitsEnd = endOffset
   }
 
-  #applyBatch(term: Term, batch: Batch, calls: readonly Call[]): void {
+  #applyBatch(term: Term, batch: Batch, calls: readonly RoutedCall[]): void {
     const endOffset = batch.header.lastOffset + 1
     if (batch.header.isControl) applyMarker(term, batch)
     for (const [id, records] of recordsByGroup(batch)) {
@@ -236,13 +236,13 @@ export class Coordinators {
     request: GroupRequest,
     groupId: string,
     { isAlone, refusal = errorCode.NONE }: { readonly isAlone: boolean; readonly refusal?: ErrorCode },
-  ): Call {
+  ): RoutedCall {
     const node = this.#model.node(nodeId)
     const found = this.#termFor(nodeId, groupId)
     const term = found?.state === 'serving' && found.replica.role === 'leader' ? found : undefined
     const group = term?.group(groupId)
     const before = group?.stored ?? { offsets: [] }
-    const call: Call = {
+    const call: RoutedCall = {
       ...{ ...request, groupId, isAlone, catalog: this.#catalogAt(nodeId), term, group, before, after: before },
       ...{ errors: [], possibleErrors: [], success: errorCode.NONE, isImpostor: false, writes: [] },
       ...{ waitsFor: 'nothing', waitsSinceUs: this.#model.nowUs, needsEnd: term?.appliedEnd ?? 0, awaitsEnd: 0 },

@@ -2,10 +2,10 @@
 
 import type { GroupChange } from '../../../broker/observe/group-events.ts'
 import type { AtNode } from '../../facts/facts.ts'
-import type { AnsweredCall, Call, GroupRequest, ResponseOf } from './call.ts'
+import type { GroupRequest, ResponseOf } from './call.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
 import type { LoggedRecord, StoredGroup } from './stored-group.ts'
-import type { GroupState, Term } from './term.ts'
+import type { AnsweredCall, GroupState, RoutedCall, Term } from './term.ts'
 
 export interface AtGroup extends AtNode {
   readonly term: Term
@@ -26,13 +26,13 @@ export type GroupFact =
       readonly records: readonly LoggedRecord[]
       readonly before: StoredGroup
       readonly after: StoredGroup
-      readonly call: Call | undefined
+      readonly call: RoutedCall | undefined
     })
   | (AtGroup & {
       readonly type: 'ClassicGroupChanged'
       readonly classic: ClassicGroup
       readonly change: GroupChange
-      readonly call: Call | undefined
+      readonly call: RoutedCall | undefined
     })
   /** An event has ended in which the group was used, so everything that must follow at once has happened. */
   | (AtGroup & { readonly type: 'GroupSettled' })

@@ -10,7 +10,7 @@ import { usesClassicProtocol } from './consumer-group.ts'
 import * as consumer from './consumer-requests.ts'
 import { refuse } from './identity.ts'
 import { isSubscribed } from './retention.ts'
-import type { GroupState, Term } from './term.ts'
+import type { AnsweredCall, GroupState, RoutedCall, Term } from './term.ts'
 import { commitInTransaction } from './transactional-commits.ts'
 
 /** The errors that do not depend on the group. */
@@ -166,7 +166,7 @@ function requireGroup({ exists, mayLinger }: GroupState, call: Call, hasRightTyp
 }
 
 /** The errors with which a call may be answered now, including NONE. */
-export function acceptableErrors(call: Call): readonly ErrorCode[] {
+export function acceptableErrors(call: RoutedCall): readonly ErrorCode[] {
   const { term, errors, waitsFor } = call
   const possible = [...call.possibleErrors, ...applicable([term?.state === 'over', errorCode.NOT_COORDINATOR])]
   const errorsWait = call.api === 'DeleteGroups' && waitsFor === 'commit'
@@ -181,4 +181,37 @@ export function acceptableErrors(call: Call): readonly ErrorCode[] {
     ...possible,
     ...term.commitFailuresOf(call),
   ]
+}
+
+const partitionErrors: readonly number[] = [
+  errorCode.UNKNOWN_TOPIC_ID,
+  errorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  errorCode.OFFSET_METADATA_TOO_LARGE,
+]
+
+/** The error of the group in a response, or UNKNOWN_SERVER_ERROR if the response omits the group. */
+export function groupErrorOf(call: Omit<AnsweredCall, 'error'>): number {
+  const answered = call as AnsweredCall
+  const among = (results: readonly { readonly groupId: string; readonly errorCode: number }[]): number =>
+    results.find(({ groupId }) => groupId === call.groupId)?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR
+  const ofPartitions = (
+    topics: readonly { readonly partitions: readonly { readonly errorCode: number }[] }[],
+  ): number =>
+    topics.flatMap(({ partitions }) => partitions).find((one) => !partitionErrors.includes(one.errorCode))?.errorCode ??
+    errorCode.NONE
+  switch (answered.api) {
+    case 'OffsetCommit':
+    case 'TxnOffsetCommit':
+      return ofPartitions(answered.response.topics)
+    case 'OffsetFetch':
+      if (answered.version === 1) return ofPartitions(answered.response.topics)
+      return answered.version < 8 ? answered.response.errorCode : among(answered.response.groups)
+    case 'DeleteGroups':
+      return among(answered.response.results)
+    case 'DescribeGroups':
+    case 'ConsumerGroupDescribe':
+      return among(answered.response.groups)
+    default:
+      return answered.response.errorCode
+  }
 }

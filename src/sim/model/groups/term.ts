@@ -3,22 +3,32 @@
 import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
 import type { MemberTimeout } from '../../../broker/observe/group-events.ts'
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import type { Model } from '../model.ts'
-import type { Node } from '../nodes/node.ts'
-import type { Replica } from '../nodes/replica.ts'
-import type { View } from '../view.ts'
-import type { Call } from './call.ts'
-import type { Catalog, Catalogs } from './catalog.ts'
+import type { Basis } from '../basis.ts'
+import type { Node, Replica } from '../nodes/node.ts'
+import type { Call, GroupApi, ResponseOf } from './call.ts'
+import type { Catalog } from './catalog.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
 import { type Deadline, mayHaveExpired, mustHaveExpired } from './deadline.ts'
-import type { StoredGroup } from './stored-group.ts'
-import { hasOffsets } from './stored-group.ts'
+import { hasOffsets, type StoredGroup } from './stored-group.ts'
+
+type Needs = Pick<Basis, 'nowUs' | 'settings' | 'catalogs'>
 
 /** A coordinator retries the removal of a member after this time, if it could not write it. */
 const WRITE_RETRY_US = 1_000_000
 
 /** Slices for the offsets that a sweep has already deleted. */
 const SWEEP_SLICES_SPARE = 50
+
+/** A call at its coordinator. `term` and `group` are undefined if the broker does not serve the group. */
+export type RoutedCall<Name extends GroupApi = GroupApi> = Call<Name> & {
+  readonly term: Term | undefined
+  readonly group: GroupState | undefined
+}
+
+/** A call with the response that it got. `error` is the error for its group. */
+export type AnsweredCall<Name extends GroupApi = GroupApi> = {
+  readonly [Each in Name]: RoutedCall<Each> & { readonly response: ResponseOf<Each>; readonly error: number }
+}[Name]
 
 export class GroupState {
   readonly id: string
@@ -76,12 +86,10 @@ export class Term {
   hasRefusedBatch = false
   /** The latest wall time of the node. Its clock may have jumped back since. */
   latestWallMs = 0
-  readonly #model: Model
-  readonly #catalogs: View<Catalogs>
+  readonly #model: Needs
 
-  constructor(model: Model, catalogs: View<Catalogs>, replica: Replica) {
+  constructor(model: Needs, replica: Replica) {
     this.#model = model
-    this.#catalogs = catalogs
     this.node = replica.node
     this.replica = replica
     this.startedUs = model.nowUs
@@ -92,12 +100,12 @@ export class Term {
   }
 
   get catalog(): Catalog {
-    return this.#catalogs.at(this.node.imageEnd)
+    return this.#model.catalogs.at(this.node.imageEnd)
   }
 
   /** The committed metadata. A coordinator may act on it before its node reports the image. */
   get latestCatalog(): Catalog {
-    return this.#catalogs.at(Infinity)
+    return this.#model.catalogs.at(Infinity)
   }
 
   /** Since when nothing has kept the coordinator from acting on its timeouts. */

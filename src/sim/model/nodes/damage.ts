@@ -12,9 +12,21 @@
  */
 
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
-import type { Model } from '../model.ts'
-import type { PartitionLog } from '../partitions/partition-log.ts'
-import type { Node } from './node.ts'
+import type { Basis } from '../basis.ts'
+import type { Copy, PartitionLogState } from '../partitions/partition-log.ts'
+import type { View } from '../view.ts'
+import type { Host, ReplicaState } from './replica.ts'
+
+type Needs = Pick<Basis, 'isCluster' | 'voters'>
+
+type PartitionLog = View<PartitionLogState<Copy>>
+
+interface DamagedNode {
+  readonly id: number
+  readonly damage: Damage
+  readonly replicas: ReadonlyMap<string, Pick<ReplicaState<Host>, 'log' | 'role'>>
+  readonly metadataLog: { readonly endOffset: number }
+}
 
 /** What a violation is about. */
 export interface Subject {
@@ -28,7 +40,10 @@ export interface Subject {
 }
 
 /** Whether damage on any node may have caused a violation. */
-export function isExcused({ nodes, isCluster }: Model, { partition, node, isLocal, isLiveness }: Subject): boolean {
+export function isExcused(
+  { nodes, isCluster }: Needs & { readonly nodes: readonly DamagedNode[] },
+  { partition, node, isLocal, isLiveness }: Subject,
+): boolean {
   return nodes.some(({ id, damage }) => {
     if (id === node && damage.affects(partition)) return true
     // A single broker on a new disk is a new cluster, which must be correct in itself.
@@ -44,8 +59,8 @@ export class Damage {
   hasOccurred = false
   /** The node may have forgotten its vote, or metadata that it acknowledged. A static voter keeps its id on an empty disk. */
   harmsQuorum = false
-  readonly #model: Model
-  readonly #node: Node
+  readonly #model: Needs
+  readonly #node: DamagedNode
   /** The damaged directories of the current disk, each with its partition if that is known. */
   readonly #directories = new Map<string, PartitionLog | undefined>()
   /** The partitions whose committed records may have changed because of this node. */
@@ -53,7 +68,7 @@ export class Damage {
   /** Those of them that are only corrupt here, and that this node has not led since. */
   readonly #confined = new Set<PartitionLog>()
 
-  constructor(model: Model, node: Node) {
+  constructor(model: Needs, node: DamagedNode) {
     this.#model = model
     this.#node = node
   }
@@ -106,9 +121,9 @@ export class Damage {
   }
 
   /** The loss windows decide for replicated partitions whether the wipe has exceeded their budget. */
-  applyWipe(): void {
-    const { metadataLog, replicas, id } = this.#node
-    const hadPromised = metadataLog.endOffset > 0 || this.#model.quorum.voteOf(id) !== undefined
+  applyWipe(hadVoted: boolean): void {
+    const { metadataLog, replicas } = this.#node
+    const hadPromised = metadataLog.endOffset > 0 || hadVoted
     this.#directories.clear()
     this.#confined.clear()
     this.harmsQuorum ||= this.#isVoter && (hadPromised || !this.#model.isCluster)

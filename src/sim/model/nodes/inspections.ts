@@ -7,8 +7,8 @@ import type { DiskView } from '../../facts/disk-view.ts'
 import { partitionsOn, segmentsOn } from '../../facts/log-files.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { AtReplica } from '../facts.ts'
-import type { Node } from './node.ts'
-import { type Replica, ReplicaState } from './replica.ts'
+import type { Node, Replica } from './node.ts'
+import { ReplicaState } from './replica.ts'
 
 const EVENTS_BETWEEN_SAMPLES = 4096
 

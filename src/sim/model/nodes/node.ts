@@ -7,10 +7,13 @@ import type { Uuid } from '../../../protocol/uuid.ts'
 import { DiskView, type ViewedDisk } from '../../facts/disk-view.ts'
 import type { ProcessEnd } from '../../facts/facts.ts'
 import type { Resource } from '../../loop/disturbance.ts'
-import type { Model } from '../model.ts'
+import type { Basis } from '../basis.ts'
+import type { PartitionLogState } from '../partitions/partition-log.ts'
 import type { View } from '../view.ts'
 import { Damage } from './damage.ts'
-import { type Replica, ReplicaState } from './replica.ts'
+import { ReplicaState } from './replica.ts'
+
+type Needs = Pick<Basis, 'nowUs' | 'clock' | 'isCluster' | 'voters' | 'metadataHistory' | 'settings' | 'topicNames'>
 
 export interface NodeOptions {
   readonly id: number
@@ -31,16 +34,19 @@ export interface NodeOptions {
 const RESERVE_FILE = '.samsa-reserve'
 const SMALL_FILES_BYTES = 2048
 
+// These three refer to each other. A replica and a log know only what they read of the others, so the types are joined here.
 export type Node = View<NodeState>
+export type Replica = View<ReplicaState<Node>>
+export type PartitionLog = View<PartitionLogState<Replica>>
 
 export class NodeState {
   readonly id: number
   readonly options: NodeOptions
   readonly damage: Damage
   /** By the name of their directory. */
-  readonly replicas = new Map<string, ReplicaState>()
+  readonly replicas = new Map<string, ReplicaState<Node>>()
   /** The last replica of each name that the node has removed. Its files may still be there. */
-  readonly removed = new Map<string, ReplicaState>()
+  readonly removed = new Map<string, ReplicaState<Node>>()
   /** Counts the processes, from 1. */
   incarnation = 0
   /** Counts the `NodeTick` facts. */
@@ -60,7 +66,7 @@ export class NodeState {
   readonly momentUs: number
   /** What some dozen consecutive syncs may take. */
   readonly slackUs: number
-  readonly #model: Model
+  readonly #model: Needs
   readonly #disk: DiskView
   /** When the previous process ended. */
   #previousEndUs = 0
@@ -68,7 +74,7 @@ export class NodeState {
   /** The ends of the earlier images that work in progress may be using, and when each was replaced. */
   #earlierImages: { readonly endOffset: number; readonly untilUs: number }[] = []
 
-  constructor(model: Model, options: NodeOptions) {
+  constructor(model: Needs, options: NodeOptions) {
     this.#model = model
     this.#disk = new DiskView(options.disk)
     this.id = options.id
@@ -114,7 +120,7 @@ export class NodeState {
 
   /** The node's copy of the metadata log. */
   get metadataLog(): Replica {
-    return this.replicas.get(METADATA_DIRECTORY) ?? new ReplicaState(this, METADATA_DIRECTORY, 0)
+    return this.replicas.get(METADATA_DIRECTORY) ?? new ReplicaState<Node>(this, METADATA_DIRECTORY, 0)
   }
 
   disk(): DiskView {
@@ -173,7 +179,10 @@ export class NodeState {
    * The configurations of a replica, oldest first: the one in the image and those that the node is applying, also the recently
    * replaced ones, or all that its topic ever had.
    */
-  logConfigs({ topicId }: Replica, period: 'current' | 'recent' | 'all'): readonly LogConfig[] {
+  logConfigs(
+    { topicId }: { readonly topicId: Uuid | undefined },
+    period: 'current' | 'recent' | 'all',
+  ): readonly LogConfig[] {
     const { settings } = this.#model
     if (period === 'all') return settings.logConfigs(this.id, topicId, 0, Infinity)
     const from = period === 'recent' ? this.recentImageEnd : this.imageEnd

@@ -10,22 +10,23 @@ import { BatchCopies } from '../../facts/batch.ts'
 import type { OnWire } from '../../facts/facts.ts'
 import { batchesOn, topicIdOn } from '../../facts/log-files.ts'
 import type { PartitionResponse } from '../../facts/partition-responses.ts'
+import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { AtReplica, Fact, Listeners, ReplicaEvent } from '../facts.ts'
-import type { Model } from '../model.ts'
-import type { PartitionLog } from '../partitions/partition-log.ts'
-import type { NodeState } from './node.ts'
+import type { Node, NodeState, PartitionLog } from './node.ts'
 import { ReplicaState } from './replica.ts'
 
+type Needs = Pick<Cluster, 'nowUs' | 'topicNames' | 'node'>
+
 export class ReplicaTracker {
-  readonly #model: Model
+  readonly #model: Needs
   readonly #bus: FactBus
   readonly #logOf: (topicId: Uuid, name: string) => PartitionLog
   /** The replicas of earlier processes that the current process of their node has not loaded yet. */
-  readonly #awaited = new Set<ReplicaState>()
+  readonly #awaited = new Set<ReplicaState<Node>>()
   readonly #copies = new BatchCopies()
 
-  constructor(model: Model, bus: FactBus, logOf: (topicId: Uuid, name: string) => PartitionLog) {
+  constructor(model: Needs, bus: FactBus, logOf: (topicId: Uuid, name: string) => PartitionLog) {
     this.#model = model
     this.#bus = bus
     this.#logOf = logOf
@@ -63,7 +64,7 @@ export class ReplicaTracker {
     const [current, removed] = [node.replicas.get(name), node.removed.get(name)]
     const known = [current, removed].filter((one) => one !== undefined && (topicId ?? one.topicId) === one.topicId)
     if (known.length === 2 && current!.createdUs >= request.atUs) return
-    const replica = known[0] ?? new ReplicaState(node, name, 0)
+    const replica = known[0] ?? new ReplicaState<Node>(node, name, 0)
     this.#bus.emit(Object.assign(response, { node: node.id, replica, request }))
   }
 
@@ -76,7 +77,7 @@ export class ReplicaTracker {
     }
   }
 
-  #isOfAnotherLog(replica: ReplicaState, event: ReplicaEvent): boolean {
+  #isOfAnotherLog(replica: ReplicaState<Node>, event: ReplicaEvent): boolean {
     if (replica.topicId === undefined) return false
     if (event.type === 'ReplicaRoleChanged') return event.topicId !== replica.topicId
     if (event.type !== 'LogLoaded') return false
@@ -85,24 +86,24 @@ export class ReplicaTracker {
     return (topicIdOn(replica.node.disk(), replica.name) ?? replica.topicId) !== replica.topicId
   }
 
-  #notLoaded(node: NodeState, replica: ReplicaState): ReplicaState {
+  #notLoaded(node: NodeState, replica: ReplicaState<Node>): ReplicaState<Node> {
     this.#awaited.delete(replica)
     if (replica.wasMovedAway) return Object.assign(this.#create(node, replica.name), { log: replica.log })
     if (replica.endOffset > 0) this.#bus.emit({ type: 'LogMissing', node: node.id, replica })
     return replica
   }
 
-  #create(node: NodeState, name: string): ReplicaState {
+  #create(node: NodeState, name: string): ReplicaState<Node> {
     const before = node.replicas.get(name)
     if (before !== undefined) this.#remove(node, before)
-    const replica = new ReplicaState(node, name, this.#model.nowUs)
+    const replica = new ReplicaState<Node>(node, name, this.#model.nowUs)
     // An empty log that was moved away and back looks like a new one, and may still name its epochs.
     if (before?.wasMovedAway) inheritEpochs(replica, before)
     node.replicas.set(name, replica)
     return replica
   }
 
-  #remove(node: NodeState, replica: ReplicaState): void {
+  #remove(node: NodeState, replica: ReplicaState<Node>): void {
     this.#awaited.delete(replica)
     node.replicas.delete(replica.name)
     node.removed.set(replica.name, replica)
@@ -144,7 +145,7 @@ export class ReplicaTracker {
     }
   }
 
-  #load(replica: ReplicaState, startOffset: number, endOffset: number): void {
+  #load(replica: ReplicaState<Node>, startOffset: number, endOffset: number): void {
     const { node, name, log } = replica
     const tracedEnd = replica.endOffset
     this.#awaited.delete(replica)
@@ -158,13 +159,13 @@ export class ReplicaTracker {
   }
 }
 
-function inheritEpochs(replica: ReplicaState, { epochsLed, epochsLost }: ReplicaState): void {
+function inheritEpochs(replica: ReplicaState<Node>, { epochsLed, epochsLost }: ReplicaState<Node>): void {
   for (const epoch of [...epochsLed, ...epochsLost]) replica.epochsLost.add(epoch)
 }
 
 /** Facts carry the read-only view of a replica. Only the model may change it. */
-function stateOf({ replica }: AtReplica): ReplicaState {
-  return replica as ReplicaState
+function stateOf({ replica }: AtReplica): ReplicaState<Node> {
+  return replica as ReplicaState<Node>
 }
 
 function set(fact: AtReplica, field: 'activeBase' | 'highWatermark' | 'startOffset' | 'exposedEnd', to: number): void {

@@ -8,23 +8,29 @@ import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.
 import type { ReplicaRole } from '../../../broker/observe/events.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { type Batch, batchAt, firstBatchFrom, sameBytes } from '../../facts/batch.ts'
+import type { DiskView } from '../../facts/disk-view.ts'
+import type { ProcessEnd, TraceOf } from '../../facts/facts.ts'
 import { batchesOn } from '../../facts/log-files.ts'
-import type { FactOf } from '../facts.ts'
 import { hasPolicy } from '../metadata/settings.ts'
-import type { PartitionLog } from '../partitions/partition-log.ts'
+import type { PartitionLogState } from '../partitions/partition-log.ts'
 import type { View } from '../view.ts'
-import type { Node } from './node.ts'
 import { type LoggedTransaction, type Producer, Producers } from './producers.ts'
 
-export type Replica = View<ReplicaState>
+/** What a replica reads of its node. */
+export interface Host {
+  readonly isInCluster: boolean
+  readonly lastEnd: ProcessEnd | 'none'
+  disk(): DiskView
+  logConfigs(of: { readonly topicId: Uuid | undefined }, period: 'current' | 'recent' | 'all'): readonly LogConfig[]
+}
 
-export class ReplicaState {
+export class ReplicaState<Node extends Host> {
   readonly node: Node
   /** The name of its directory: `orders-0`. */
   readonly name: string
   readonly createdUs: number
   /** The partition that it belongs to. Undefined for the metadata log, and until the broker has reported a role. */
-  log: PartitionLog | undefined
+  log: View<PartitionLogState<View<ReplicaState<Node>>>> | undefined
   /** `none` until the current process has reported a role. */
   role: ReplicaRole = 'none'
   leaderEpoch = -1
@@ -159,7 +165,7 @@ export class ReplicaState {
     this.#startAtLastFlush = this.startOffset
   }
 
-  applyRole({ role, leaderEpoch, highWatermark }: FactOf<'ReplicaRoleChanged'>, nowUs: number): void {
+  applyRole({ role, leaderEpoch, highWatermark }: TraceOf<'ReplicaRoleChanged'>, nowUs: number): void {
     if (leaderEpoch !== this.leaderEpoch) this.leaderEpochSinceUs = nowUs
     Object.assign(this, { role, leaderEpoch, highWatermark })
     if (role === 'leader') this.epochsLed.add(leaderEpoch)

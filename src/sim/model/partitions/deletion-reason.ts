@@ -6,7 +6,7 @@ import { bytesOf } from '../../facts/batch.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { FactBus } from '../fact-bus.ts'
 import { hasPolicy } from '../metadata/settings.ts'
-import type { Replica } from '../nodes/replica.ts'
+import type { Replica } from '../nodes/node.ts'
 
 export class DeletionReasons {
   /** The offsets in DeleteRecords requests without a successful response, by node and directory. They may still arrive. */

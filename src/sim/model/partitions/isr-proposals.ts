@@ -5,18 +5,18 @@
 
 import type { AlterPartitionRequest } from '../../../protocol/messages/56-alter-partition.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
+import type { Basis } from '../basis.ts'
 import type { FactBus } from '../fact-bus.ts'
-import type { Model } from '../model.ts'
-import type { PartitionLog } from './partition-log.ts'
+import type { PartitionLog } from '../nodes/node.ts'
 
 type Proposal = AlterPartitionRequest['topics'][number]['partitions'][number]
 
 export class IsrProposals {
-  readonly #model: Model
+  readonly #model: Pick<Basis, 'metadata'>
   /** By `PartitionLog.key`. */
   readonly #proposals = new Map<string, Map<SeenRequest, Proposal>>()
 
-  constructor(model: Model, bus: FactBus) {
+  constructor(model: Pick<Basis, 'metadata'>, bus: FactBus) {
     this.#model = model
     bus.addPart({
       AlterPartitionRequest: ({ request, body }) => {

@@ -4,57 +4,24 @@
  * then. Source: the documentation of `replica.lag.time.max.ms`; KIP-497.
  */
 
+import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
-import type { AtReplica, FactOf } from '../facts.ts'
-import type { Model } from '../model.ts'
-import type { Replica } from '../nodes/replica.ts'
-
-export interface FollowerFetch {
-  readonly offset: number
-  readonly logStartOffset: number
-  readonly brokerEpoch: number
-  readonly atUs: number
-  /** The leader's log end at that time. */
-  readonly leaderEnd: number
-}
-
-export interface Leadership {
-  /** The leader's log end when the epoch began. */
-  readonly epochStart: number
-  readonly isr: readonly number[]
-  /** −1 until the leader has adopted an ISR. */
-  readonly partitionEpoch: number
-  /** The ISR of the pending change. */
-  readonly proposed: readonly number[] | undefined
-  /** When the leader last adopted an ISR. */
-  readonly adoptedUs: number
-  /** The end of its image at that time. An ISR from the controller's response may be newer than the image. */
-  readonly adoptedImageEnd: number
-  /** The last fetch of each follower in this epoch. */
-  readonly fetches: ReadonlyMap<number, FollowerFetch>
-  /** When each follower was last caught up. The members of the ISR are when the epoch begins. */
-  readonly caughtUpUs: ReadonlyMap<number, number>
-}
+import type { FactOf } from '../facts.ts'
+import type { Replica } from '../nodes/node.ts'
+import type { FollowerFetch, Leadership } from './facts.ts'
 
 type LeadershipState = { -readonly [Field in keyof Leadership]: Leadership[Field] } & {
   readonly fetches: Map<number, FollowerFetch>
   readonly caughtUpUs: Map<number, number>
 }
 
-/** An event has ended in which a leader had a reason to advance its high watermark or to extend its ISR, at `sinceUs`. */
-export type LeaderFact = AtReplica & {
-  readonly type: 'LeaderSettled'
-  readonly leadership: Leadership
-  readonly sinceUs: number
-}
-
 export class Leaderships {
-  readonly #model: Model
+  readonly #model: Pick<Cluster, 'nowUs' | 'node'>
   readonly #bus: FactBus
   readonly #byReplica = new WeakMap<Replica, LeadershipState>()
   readonly #unsettled = new Map<Replica, number>()
 
-  constructor(model: Model, bus: FactBus) {
+  constructor(model: Pick<Cluster, 'nowUs' | 'node'>, bus: FactBus) {
     this.#model = model
     this.#bus = bus
     bus.addPart({

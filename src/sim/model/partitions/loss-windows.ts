@@ -18,9 +18,11 @@ import { decodeText } from '../../../broker/log/checkpoint-text.ts'
 import { CLEAN_SHUTDOWN_MARKER } from '../../../broker/log/directory/file-names.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { LossCause } from '../../faults/loss-budget.ts'
+import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
-import type { Model } from '../model.ts'
-import type { PartitionLog } from './partition-log.ts'
+import type { PartitionLog } from '../nodes/node.ts'
+
+type Needs = Pick<Cluster, 'metadata' | 'topicNames' | 'node' | 'logs'>
 
 interface Crash {
   readonly brokerEpoch: number
@@ -32,12 +34,12 @@ interface Crash {
 }
 
 export class LossWindows {
-  readonly #model: Model
+  readonly #model: Needs
   readonly #isBeyondContract: boolean
   readonly #windows = new Map<PartitionLog, Map<number, Crash>>()
   readonly #incarnationIds = new Map<number, readonly Uuid[]>()
 
-  constructor(model: Model, bus: FactBus, isBeyondContract: boolean) {
+  constructor(model: Needs, bus: FactBus, isBeyondContract: boolean) {
     this.#isBeyondContract = isBeyondContract
     this.#model = model
     bus.addPart({

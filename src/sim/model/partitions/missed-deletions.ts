@@ -4,8 +4,7 @@ import type { Batch } from '../../facts/batch.ts'
 import { lastRecords } from '../../facts/last-records.ts'
 import { transactionsIn } from '../../facts/transactions-in.ts'
 import type { FactOf } from '../facts.ts'
-import type { Replica } from '../nodes/replica.ts'
-import type { PartitionLog } from './partition-log.ts'
+import type { PartitionLog, Replica } from '../nodes/node.ts'
 
 type Missed = Pick<FactOf<'DeletionMissed'>, 'what' | 'offset' | 'keptOffset'>
 

@@ -8,14 +8,24 @@
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { Release } from '../../../workloads/checker/releases.ts'
 import { type Batch, batchAt, firstBatchFrom, sameBatch } from '../../facts/batch.ts'
+import type { Basis } from '../basis.ts'
 import type { CommittedPartition } from '../metadata/cluster-state.ts'
-import type { Model } from '../model.ts'
-import type { Replica } from '../nodes/replica.ts'
-import type { View } from '../view.ts'
 
-export type PartitionLog = View<PartitionLogState>
+/** What the log reads of a replica. */
+export interface Copy {
+  readonly log: object | undefined
+  readonly batches: readonly Batch[]
+  readonly leaderEpoch: number
+  readonly highWatermark: number
+  readonly recentConfigs: readonly { readonly minInsyncReplicas: number }[]
+}
 
-export class PartitionLogState {
+interface Needs<Replica> extends Pick<Basis, 'nowUs' | 'metadata'> {
+  readonly nodes: readonly { readonly replicas: ReadonlyMap<string, Replica> }[]
+  node(id: number): { readonly replicas: ReadonlyMap<string, Replica> }
+}
+
+export class PartitionLogState<Replica extends Copy> {
   readonly topicId: Uuid
   readonly index: number
   /** The key of the partition in the committed metadata: the topic id, a slash and the index. */
@@ -34,13 +44,13 @@ export class PartitionLogState {
   readonly expiredEnds = new Map<number, number>()
   /** In the order of their times. */
   readonly releases: Release[] = []
-  readonly #model: Model
+  readonly #model: Needs<Replica>
   readonly #batches: Batch[] = []
   /** The records below `endOffset` were committed by a leader of `epoch` or of an earlier one. */
   readonly #epochEnds: { readonly epoch: number; endOffset: number }[] = []
   readonly #epochStarts: { readonly epoch: number; readonly atUs: number }[] = []
 
-  constructor(model: Model, topicId: Uuid, name: string) {
+  constructor(model: Needs<Replica>, topicId: Uuid, name: string) {
     this.#model = model
     this.topicId = topicId
     this.name = name
@@ -124,7 +134,7 @@ export class PartitionLogState {
   }
 
   /** Whether a cleaning has reached the batch, and the replica has copied the log without it. */
-  isCompactedAway({ header }: Batch, replica: Replica): boolean {
+  isCompactedAway({ header }: Batch, replica: Copy): boolean {
     const isCleaned = this.releases.some(
       ({ reason, endOffset }) => reason === 'compaction' && header.lastOffset < endOffset,
     )
@@ -136,7 +146,7 @@ export class PartitionLogState {
   }
 
   /** Commits what the leader has below its high watermark. */
-  applyCommit({ batches, leaderEpoch: epoch, highWatermark }: Replica): void {
+  applyCommit({ batches, leaderEpoch: epoch, highWatermark }: Copy): void {
     const [from, to] = [firstBatchFrom(batches, this.endOffset), firstBatchFrom(batches, highWatermark)]
     for (let at = from; at < to; at++) this.#batches.push(batches[at]!)
     this.endOffset = highWatermark

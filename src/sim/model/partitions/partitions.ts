@@ -1,20 +1,23 @@
 /** The reference logs of all partitions, by topic id and index. Commits what leaders commit, and reports what has changed. */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
+import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { AtReplica, FactOf } from '../facts.ts'
-import type { Model } from '../model.ts'
+import type { Node, PartitionLog, Replica } from '../nodes/node.ts'
 import type { ReplicaState } from '../nodes/replica.ts'
-import { type PartitionLog, PartitionLogState } from './partition-log.ts'
+import { PartitionLogState } from './partition-log.ts'
+
+type Needs = Pick<Cluster, 'nowUs' | 'metadata' | 'node' | 'nodes'>
 
 export class Partitions {
   /** By `PartitionLog.key`, including those of deleted topics. */
-  readonly logs = new Map<string, PartitionLogState>()
-  readonly #model: Model
+  readonly logs = new Map<string, PartitionLogState<Replica>>()
+  readonly #model: Needs
   readonly #bus: FactBus
   readonly #unsettled = new Set<PartitionLog>()
 
-  constructor(model: Model, bus: FactBus) {
+  constructor(model: Needs, bus: FactBus) {
     this.#model = model
     this.#bus = bus
     const changed = ({ replica: { log } }: AtReplica) => log && this.#unsettled.add(log)
@@ -32,7 +35,7 @@ export class Partitions {
 
   /** Returns the log of a partition, which is created when its first replica appears. */
   logOf(topicId: Uuid, name: string): PartitionLog {
-    const created = new PartitionLogState(this.#model, topicId, name)
+    const created = new PartitionLogState<Replica>(this.#model, topicId, name)
     if (!this.logs.has(created.key)) this.logs.set(created.key, created)
     return this.logs.get(created.key)!
   }
@@ -62,7 +65,7 @@ export class Partitions {
       if (log === undefined) continue
       this.#unsettled.add(log)
       log.applyEpoch(log.partition?.leaderEpoch ?? 0)
-      for (const replica of log.replicas as readonly ReplicaState[]) {
+      for (const replica of log.replicas as readonly ReplicaState<Node>[]) {
         if (record.replicas?.includes(replica.node.id) === false) replica.wasMovedAway = true
       }
     }

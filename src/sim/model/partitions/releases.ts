@@ -15,18 +15,21 @@ import { CompressionError } from '../../../world/codecs.ts'
 import { simCodecs } from '../../devices/sim-codecs.ts'
 import { type Batch, sameBytes } from '../../facts/batch.ts'
 import { NEVER } from '../../loop/event-loop.ts'
+import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { AtReplica, FactOf } from '../facts.ts'
 import { commitsIn, groupsChangedIn, OFFSETS_TOPIC } from '../groups/stored-group.ts'
-import type { Model } from '../model.ts'
-import type { Replica } from '../nodes/replica.ts'
+import type { PartitionLog, Replica } from '../nodes/node.ts'
+import type { DeletionReasons } from './deletion-reason.ts'
 import { missedDeletions } from './missed-deletions.ts'
-import type { PartitionLog, PartitionLogState } from './partition-log.ts'
+import type { PartitionLogState } from './partition-log.ts'
+
+type Needs = Pick<Cluster, 'nowUs' | 'metadata' | 'node' | 'logs'> & { readonly deletionReasons: DeletionReasons }
 
 const ACKS_LEADER = 1
 
 export class Releases {
-  readonly #model: Model
+  readonly #model: Needs
   readonly #bus: FactBus
   /** Batches of replicated partitions that were acknowledged with acks=1 and are not committed yet. */
   readonly #acknowledged = new Map<PartitionLog, Batch[]>()
@@ -37,7 +40,7 @@ export class Releases {
   /** The swaps in the release of each replica's latest cleaning. */
   readonly #swaps = new WeakMap<Replica, Swap[]>()
 
-  constructor(model: Model, bus: FactBus) {
+  constructor(model: Needs, bus: FactBus) {
     this.#model = model
     this.#bus = bus
   }
@@ -124,7 +127,7 @@ export class Releases {
   }
 
   #delete({ replica, startOffset }: FactOf<'LogStartMoved'>): void {
-    const log = replica.log as PartitionLogState | undefined
+    const log = replica.log as PartitionLogState<Replica> | undefined
     if (log === undefined || startOffset <= log.startOffset) return
     const reason = this.#model.deletionReasons.of(replica, startOffset)
     const range = this.#range(log, log.startOffset, startOffset)
@@ -155,7 +158,7 @@ export class Releases {
       : {}
     const range = this.#range(log, endOffset, before, node.lastLossUs)
     log.releases.push({ reason: 'power-loss', ...range, ...ofGroups, rewinds: [] })
-    ;(log as PartitionLogState).applyCut(endOffset)
+    ;(log as PartitionLogState<Replica>).applyCut(endOffset)
   }
 
   #noteRewind({ replica, errorCode: code, divergingOffset }: FactOf<'Fetched'>): void {
@@ -166,7 +169,7 @@ export class Releases {
   }
 
   #compact({ replica, endOffset }: FactOf<'CleaningBegun'>): void {
-    const log = replica.log as PartitionLogState | undefined
+    const log = replica.log as PartitionLogState<Replica> | undefined
     if (log === undefined) return
     log.wasCompacted = true
     const includesDeletions = this.mayRemoveDeletions(replica)

@@ -2,8 +2,10 @@
 
 import type { QuorumRole } from '../../../broker/observe/events.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
+import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
-import type { Model } from '../model.ts'
+
+type Needs = Pick<Cluster, 'nowUs' | 'voters' | 'node'>
 
 export interface QuorumPart {
   readonly role: QuorumRole
@@ -39,11 +41,11 @@ export class QuorumRoles {
   readonly #wiped = new Map<number, number>()
   /** What each node had flushed when its last process before a wipe ended. */
   readonly #flushedAtEnd = new Map<number, Flushed>()
-  readonly #model: Model
+  readonly #model: Needs
   #lastEpoch = -1
   #highWatermark = 0
 
-  constructor(model: Model, bus: FactBus) {
+  constructor(model: Needs, bus: FactBus) {
     this.#model = model
     bus.addPart({
       BrokerStarting: ({ node }) => this.#parts.delete(node),

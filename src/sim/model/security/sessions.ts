@@ -7,56 +7,19 @@ import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Decoded } from '../../../protocol/schema.ts'
 import { textOfBytes } from '../../../wire/sasl/text.ts'
-import type { AtNode, OnWire } from '../../facts/facts.ts'
+import type { OnWire } from '../../facts/facts.ts'
 import { isTenant } from '../../facts/tenants.ts'
 import type { SeenRequest, SeenResponse } from '../../facts/wire-tap.ts'
 import type { UndisturbedClock } from '../clock.ts'
+import type { Cluster } from '../cluster.ts'
+import type { Controllers } from '../controller/controllers.ts'
 import type { FactBus } from '../fact-bus.ts'
-import type { Model } from '../model.ts'
+import type { Session } from './facts.ts'
 import { isComplete, isValid, type Login, remainingMs, userOf } from './login.ts'
 import { quotaOf, type SecurityState } from './security-state.ts'
 
-export interface Session {
-  readonly user: string
-  /** The virtual time by which the broker's own clock has passed the session's end. Infinite if it has none. */
-  readonly expiredUs: number
-}
-
-export type SecurityFact =
-  /** An authentication has ended. */
-  | (OnWire & {
-      readonly type: 'LoginEnded'
-      readonly mechanism: string
-      readonly user: string
-      readonly isAccepted: boolean
-      /** For each state that the node has had since the login began, whether the credentials were right. */
-      readonly verdicts: readonly boolean[]
-      /** The session that is being renewed, if any. */
-      readonly previous: Session | undefined
-    })
-  /** A node of a secured cluster has responded to a request that is not part of an authentication. */
-  | (OnWire & {
-      readonly type: 'Served'
-      readonly body: unknown
-      /** Undefined if the connection has not authenticated. */
-      readonly session: Session | undefined
-      /** The states that the node has had since the request was sent, oldest first. */
-      readonly states: readonly SecurityState[]
-      /** The same for all controllers, which may have handled the request in its place. */
-      statesOfControllers(): readonly SecurityState[]
-      /** The committed states since the request was sent. */
-      committedStates(): readonly SecurityState[]
-    })
-
-/** A tenant has had no response for a while, although its connection is open and its throttle time is over. */
-export interface TenantWaited extends AtNode {
-  readonly type: 'TenantWaited'
-  readonly tenant: string
-  /** When it sent the request that was throttled. */
-  readonly sinceUs: number
-  readonly throttleMs: number
-  /** How much longer than the throttle time it has waited. */
-  readonly overdueMs: number
+type Needs = Pick<Cluster, 'nowUs' | 'voters' | 'metadata' | 'metadataHistory' | 'node' | 'nodes'> & {
+  readonly controllers: Controllers
 }
 
 /** The ends of images when a request was sent. */
@@ -75,13 +38,13 @@ interface Connection {
 const MUTED_US_MAX = 1_000_000
 
 export class Sessions {
-  readonly #model: Model
+  readonly #model: Needs
   readonly #bus: FactBus
   readonly #clock: UndisturbedClock
   readonly #connections = new Map<number, Connection>()
   readonly #sent = new WeakMap<SeenRequest, Sent>()
 
-  constructor(model: Model, bus: FactBus, clock: UndisturbedClock) {
+  constructor(model: Needs, bus: FactBus, clock: UndisturbedClock) {
     this.#model = model
     this.#bus = bus
     this.#clock = clock

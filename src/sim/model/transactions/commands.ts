@@ -1,9 +1,9 @@
 /** What requests ask of a transaction coordinator, whatever their API and version. */
 
 import type { ApiName, RequestFact } from '../../facts/facts.ts'
+import type { Cluster } from '../cluster.ts'
 import { topicNamed } from '../groups/catalog.ts'
 import { OFFSETS_TOPIC } from '../groups/stored-group.ts'
-import type { Model } from '../model.ts'
 import { indexFor, type ProducerIdentity } from './stored-state.ts'
 
 /** The first versions of the requests that belong to version 2 of the protocol (KIP-890). */
@@ -58,7 +58,11 @@ export function addCommands(version: number, body: Request<'AddPartitionsToTxn'>
   }))
 }
 
-export function addOffsetsCommand(model: Model, node: number, body: Request<'AddOffsetsToTxn'>): AddCommand {
+export function addOffsetsCommand(
+  model: Pick<Cluster, 'catalogs' | 'node'>,
+  node: number,
+  body: Request<'AddOffsetsToTxn'>,
+): AddCommand {
   const { groupId, ...producer } = body
   return { ...producer, kind: 'add', partitions: [offsetsPartitionOf(model, node, groupId)] }
 }
@@ -68,7 +72,7 @@ export function endCommand(version: number, { committed, ...producer }: Request<
 }
 
 /** The partition that stores a group. Until its topic exists, the node's setting gives the number of partitions. */
-export function offsetsPartitionOf(model: Model, node: number, groupId: string): string {
-  const count = topicNamed(model.groups.catalogs.at(Infinity), OFFSETS_TOPIC)?.partitions
+export function offsetsPartitionOf(model: Pick<Cluster, 'catalogs' | 'node'>, node: number, groupId: string): string {
+  const count = topicNamed(model.catalogs.at(Infinity), OFFSETS_TOPIC)?.partitions
   return `${OFFSETS_TOPIC}-${indexFor(groupId, count ?? model.node(node).setting('offsets.topic.num.partitions'))}`
 }

@@ -6,12 +6,11 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Batch } from '../../facts/batch.ts'
 import type { AtNode, OnWire } from '../../facts/facts.ts'
+import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf, Listeners } from '../facts.ts'
 import { topicNamed } from '../groups/catalog.ts'
-import type { Model } from '../model.ts'
-import type { Node } from '../nodes/node.ts'
-import type { PartitionLog } from '../partitions/partition-log.ts'
+import type { Node, PartitionLog } from '../nodes/node.ts'
 import { type AddCommand, addCommands, addOffsetsCommand, endCommand, initCommand } from './commands.ts'
 import type { Transition } from './facts.ts'
 import { PendingCommands } from './pending-commands.ts'
@@ -26,8 +25,10 @@ import {
 } from './stored-state.ts'
 import { type Term, TermState } from './term.ts'
 
+type Needs = Pick<Cluster, 'nowUs' | 'metadataHistory' | 'catalogs' | 'node'>
+
 export class TransactionCoordinators {
-  readonly #model: Model
+  readonly #model: Needs
   readonly #bus: FactBus
   /** All terms so far, oldest first. */
   readonly #terms: TermState[] = []
@@ -37,7 +38,7 @@ export class TransactionCoordinators {
   /** The nodes whose current process has issued a producer id. A run never uses up the rest of that block. */
   readonly #withProducerIds = new Set<number>()
 
-  constructor(model: Model, bus: FactBus) {
+  constructor(model: Needs, bus: FactBus) {
     this.#model = model
     this.#bus = bus
     bus.addPart(this.#requestPart())
@@ -46,7 +47,7 @@ export class TransactionCoordinators {
 
   /** The partition that stores an id, or undefined until the topic exists. */
   partitionOf(transactionalId: string): string | undefined {
-    const count = topicNamed(this.#model.groups.catalogs.at(Infinity), STATE_TOPIC)?.partitions
+    const count = topicNamed(this.#model.catalogs.at(Infinity), STATE_TOPIC)?.partitions
     return count === undefined ? undefined : `${STATE_TOPIC}-${indexFor(transactionalId, count)}`
   }
 

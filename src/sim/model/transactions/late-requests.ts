@@ -14,15 +14,18 @@ import { BATCH_HEADER_BYTES, readBatchHeader } from '../../../protocol/record-ba
 import type { TornTransaction } from '../../../workloads/checker/torn-transactions.ts'
 import { Batch, sameBytes } from '../../facts/batch.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
+import type { Basis } from '../basis.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf } from '../facts.ts'
 import { commitsIn } from '../groups/stored-group.ts'
-import type { Model } from '../model.ts'
 import { valuesOf } from '../partitions/releases.ts'
 import { addCommands, BATCHED_SINCE, endCommand } from './commands.ts'
+import type { Placement, Transaction } from './facts.ts'
 import type { SentWrite } from './sent-writes.ts'
 import type { ProducerIdentity } from './stored-state.ts'
-import type { Placement, Transaction } from './transactions.ts'
+import type { Transactions } from './transactions.ts'
+
+type Needs = Pick<Basis, 'nowUs'> & { readonly transactions: Transactions }
 
 /** A transaction as its client sees it. */
 interface ClientTransaction {
@@ -50,7 +53,7 @@ interface Landed {
 export class LateRequests {
   /** Whether a torn transaction is a violation. */
   readonly isStrict: boolean
-  readonly #model: Model
+  readonly #model: Needs
   readonly #bus: FactBus
   /** By producer id and epoch, oldest first. */
   readonly #sent = new Map<string, ClientTransaction[]>()
@@ -60,7 +63,7 @@ export class LateRequests {
   readonly #undecided = new Map<Transaction, Landed[]>()
   readonly #torn = new Map<ClientTransaction, Omit<TornTransaction, 'values' | 'offsets'>>()
 
-  constructor(model: Model, bus: FactBus, isStrict: boolean) {
+  constructor(model: Needs, bus: FactBus, isStrict: boolean) {
     this.#model = model
     this.#bus = bus
     this.isStrict = isStrict

@@ -2,10 +2,12 @@
 
 import { BATCH_HEADER_BYTES, readBatchHeader } from '../../../protocol/record-batch.ts'
 import type { TornTransaction } from '../../../workloads/checker/torn-transactions.ts'
-import type { FactOf } from '../facts.ts'
-import type { Model } from '../model.ts'
+import type { RequestFact } from '../../facts/facts.ts'
+import type { Cluster } from '../cluster.ts'
 import { offsetsPartitionOf, VERSION_2_SINCE } from './commands.ts'
 import type { ProducerIdentity } from './stored-state.ts'
+
+type Needs = Pick<Cluster, 'topicNames' | 'catalogs' | 'node'>
 
 export interface SentWrite extends ProducerIdentity {
   readonly transactionalId: string
@@ -17,7 +19,7 @@ export interface SentWrite extends ProducerIdentity {
   readonly offsets?: TornTransaction['offsets']
 }
 
-export function producedWrites(model: Model, { request, body }: FactOf<'ProduceRequest'>): readonly SentWrite[] {
+export function producedWrites(model: Needs, { request, body }: RequestFact<'Produce'>): readonly SentWrite[] {
   const { transactionalId, topicData } = body
   if (transactionalId === null) return []
   const isVersion2 = request.version >= VERSION_2_SINCE.produce
@@ -31,7 +33,7 @@ export function producedWrites(model: Model, { request, body }: FactOf<'ProduceR
   )
 }
 
-export function offsetsWrite(model: Model, { node, request, body }: FactOf<'TxnOffsetCommitRequest'>): SentWrite {
+export function offsetsWrite(model: Needs, { node, request, body }: RequestFact<'TxnOffsetCommit'>): SentWrite {
   const { transactionalId, producerId, producerEpoch, groupId: group } = body
   return {
     ...{ transactionalId, producerId, producerEpoch },

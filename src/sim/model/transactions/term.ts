@@ -1,7 +1,6 @@
 /** One period in which a node coordinates a partition of `__transaction_state`, and the states that it has loaded or written. */
 
-import type { Node } from '../nodes/node.ts'
-import type { Replica } from '../nodes/replica.ts'
+import type { Node, Replica } from '../nodes/node.ts'
 import type { View } from '../view.ts'
 import type { KnownState } from './specification.ts'
 import type { StateRecord } from './stored-state.ts'

@@ -6,45 +6,23 @@
  * is committed, because a deposed leader may append anything.
  */
 
-import { type EndTxnMarker, readEndTxnMarker } from '../../../protocol/control-records.ts'
+import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
+import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf } from '../facts.ts'
-import type { Model } from '../model.ts'
-import type { Replica } from '../nodes/replica.ts'
-import type { PartitionLog } from '../partitions/partition-log.ts'
+import type { PartitionLog, Replica } from '../nodes/node.ts'
+import type { TransactionCoordinators } from './coordinators.ts'
+import type { Placement, Transaction } from './facts.ts'
 import { offsetsWrite, producedWrites } from './sent-writes.ts'
-import { isPreparing, type ProducerIdentity, type StateRecord, type StoredState } from './stored-state.ts'
+import { isPreparing, type ProducerIdentity, type StateRecord } from './stored-state.ts'
 
-/** Its epoch is that of its records. */
-export interface Transaction extends ProducerIdentity {
-  readonly transactionalId: string
-  partitions: readonly string[]
-  /** The committed PrepareCommit or PrepareAbort, which has the epoch of the markers. */
-  decision: (StateRecord & { readonly state: StoredState }) | undefined
-  /** The partitions that have committed its marker. */
-  readonly marked: Set<string>
-}
-
-/** What a batch meant when its leader appended it. */
-export interface Placement {
-  readonly transactionalId: string
-  /** The committed state of that id. */
-  readonly state: StoredState | undefined
-  /**
-   * For records, the transaction that has the partition and has not marked it yet. For a marker, the latest transaction with that
-   * decision. Undefined if there is none.
-   */
-  readonly transaction: Transaction | undefined
-  readonly marker: EndTxnMarker | undefined
-  /** The placement of the producer's previous records, if they were still open. */
-  readonly open: Placement | undefined
-  /** Records of the old protocol whose verification was disabled, or may have come from a deposed coordinator. */
-  readonly isUnverified: boolean
+type Needs = Pick<Cluster, 'settings' | 'topicNames' | 'catalogs' | 'node' | 'logs' | 'isDamaged'> & {
+  readonly transactionCoordinators: TransactionCoordinators
 }
 
 export class Transactions {
-  readonly #model: Model
+  readonly #model: Needs
   readonly #bus: FactBus
   /** The last committed record of each transactional id. */
   readonly #committed = new Map<string, StateRecord>()
@@ -57,7 +35,7 @@ export class Transactions {
   readonly #repeated = new Set<string>()
 
   /** Must be added to the bus before the replicas, so that it sees a replica without the batch that it places. */
-  constructor(model: Model, bus: FactBus) {
+  constructor(model: Needs, bus: FactBus) {
     this.#model = model
     this.#bus = bus
     bus.addPart({
@@ -129,7 +107,7 @@ export class Transactions {
   /** A topic may be deleted before it has a log. */
   #wasDeleted(partition: string): boolean {
     const topic = partition.slice(0, partition.lastIndexOf('-'))
-    return this.#model.groups.catalogs.at(Infinity).deleted.some(({ name }) => name === topic)
+    return this.#model.catalogs.at(Infinity).deleted.some(({ name }) => name === topic)
   }
 
   #noteClientMarker(marker: FactOf<'WriteTxnMarkersRequest'>['body']['markers'][number]): void {

@@ -7,7 +7,7 @@ import { plainRecords } from '../../../protocol/record-batch-compression.ts'
 import { RecordCursor } from '../../../protocol/records.ts'
 import { simCodecs } from '../../../sim/devices/sim-codecs.ts'
 import type { Batch } from '../../../sim/facts/batch.ts'
-import type { PartitionLog } from '../../../sim/model/partitions/partition-log.ts'
+import type { PartitionLog } from '../../../sim/model/nodes/node.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
 import { TransactionOutcomes } from '../transactions/transaction-outcomes.ts'
 

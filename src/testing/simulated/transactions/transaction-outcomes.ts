@@ -8,7 +8,7 @@
 
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import type { Batch } from '../../../sim/facts/batch.ts'
-import type { PartitionLog } from '../../../sim/model/partitions/partition-log.ts'
+import type { PartitionLog } from '../../../sim/model/nodes/node.ts'
 
 /** What a transaction has written to one partition. */
 interface Part {

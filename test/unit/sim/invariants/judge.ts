@@ -20,6 +20,7 @@ import { producerOrder } from '../../../../src/sim/invariants/records/producer-o
 import { retention } from '../../../../src/sim/invariants/records/retention.ts'
 import { timestamps } from '../../../../src/sim/invariants/records/timestamps.ts'
 import { watermarks } from '../../../../src/sim/invariants/records/watermarks.ts'
+import type { Node } from '../../../../src/sim/model/nodes/node.ts'
 import type { ReplicaState } from '../../../../src/sim/model/nodes/replica.ts'
 import { configRecord, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
@@ -89,7 +90,7 @@ export class Judge extends ObservedCluster {
     this.epochMs = ms - this.nowUs / 1000
   }
 
-  replica(partition = orders): ReplicaState {
+  replica(partition = orders): ReplicaState<Node> {
     return this.node.replicas.get(partition)!
   }
 

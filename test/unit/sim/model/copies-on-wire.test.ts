@@ -6,7 +6,6 @@ import type { SeenRequest } from '../../../../src/sim/facts/wire-tap.ts'
 import { CopiesOnWire } from '../../../../src/sim/model/copies-on-wire.ts'
 import { FactBus } from '../../../../src/sim/model/fact-bus.ts'
 import type { Fact } from '../../../../src/sim/model/facts.ts'
-import type { Model } from '../../../../src/sim/model/model.ts'
 
 const CLIENT = 10
 /** Nodes 1 and 2 are controllers, node 2 is a broker too; nodes 2 to 4 are brokers. */
@@ -17,7 +16,7 @@ function noting() {
     bus.emit(fact as Fact)
   }
   return {
-    copies: new CopiesOnWire(model as unknown as Model, bus).copies,
+    copies: new CopiesOnWire(model, bus).copies,
     onRequest: (request: SeenRequest) => emit({ type: 'Request', request }),
     onResponse: (request: SeenRequest, nowUs: number) => emit({ type: 'Response', request }, nowUs),
     onProcessEnded: (node: number, nowUs: number) => emit({ type: 'ProcessEnded', node }, nowUs),

@@ -1,5 +1,4 @@
 import { errorCode } from '../../../../protocol/errors.ts'
-import type { AnsweredCall } from '../../../model/groups/call.ts'
 import type { Catalog } from '../../../model/groups/catalog.ts'
 import {
   assignmentIn,
@@ -10,7 +9,7 @@ import {
   type PartitionKeys,
 } from '../../../model/groups/partition-keys.ts'
 import { AWAY_EPOCH, type ConsumerMember } from '../../../model/groups/stored-group.ts'
-import { groupSettingOf } from '../../../model/groups/term.ts'
+import { type AnsweredCall, groupSettingOf } from '../../../model/groups/term.ts'
 import type { Invariant } from '../../invariant.ts'
 import { differenceOf, nameOf } from '../messages.ts'
 

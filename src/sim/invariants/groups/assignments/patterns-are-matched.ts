@@ -33,7 +33,7 @@ export const patternsAreMatched: Invariant<{ readonly lacks: WeakMap<GroupState,
       return checkEach(fact.records, ({ record }) => {
         if (record.type !== 'ConsumerGroupRegularExpression' || record.value === null) return undefined
         const { regularExpression: pattern } = record.key
-        const expected = matchesOf(known, model.groups.catalogs.at(Number(record.value.version) + 1), pattern)
+        const expected = matchesOf(known, model.catalogs.at(Number(record.value.version) + 1), pattern)
         const problem = differenceOf(expected, record.value.topics, 'topics')
         return inGroup(fact, problem && `the matches of ${pattern} are wrong: ${problem}`)
       })

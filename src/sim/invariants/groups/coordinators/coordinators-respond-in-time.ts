@@ -1,11 +1,10 @@
-import type { Call } from '../../../model/groups/call.ts'
 import { isOffsetsPartition } from '../../../model/groups/stored-group.ts'
-import type { Term } from '../../../model/groups/term.ts'
+import type { RoutedCall, Term } from '../../../model/groups/term.ts'
 import type { Model } from '../../../model/model.ts'
 import type { Invariant } from '../../invariant.ts'
 import { findProblem, nameOf } from '../messages.ts'
 
-export const coordinatorsRespondInTime: Invariant<WeakMap<Call, number>> = {
+export const coordinatorsRespondInTime: Invariant<WeakMap<RoutedCall, number>> = {
   name: 'L2 coordinators respond in time',
   statement:
     'The leader of a partition of __consumer_offsets loads it, and fails to only if it cannot be read. A request is answered as ' +
@@ -62,7 +61,7 @@ function problemOfLoad({ clock }: Model, partition: string, term: Term | undefin
     : undefined
 }
 
-function problemOfCall(readySince: WeakMap<Call, number>, call: Call): string | undefined {
+function problemOfCall(readySince: WeakMap<RoutedCall, number>, call: RoutedCall): string | undefined {
   const { term, waitsFor } = call
   if (term === undefined || !call.isAlone || (waitsFor === 'members' && term.state !== 'over')) return undefined
   const isReady =

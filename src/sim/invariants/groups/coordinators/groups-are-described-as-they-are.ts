@@ -1,7 +1,6 @@
 import { NO_AUTHORIZED_OPERATIONS } from '../../../../protocol/authorized-operations.ts'
 import { errorCode } from '../../../../protocol/errors.ts'
 import type { FactOf } from '../../../model/facts.ts'
-import type { AnsweredCall } from '../../../model/groups/call.ts'
 import { NO_BYTES } from '../../../model/groups/classic/classic-group.ts'
 import {
   membersOf,
@@ -11,7 +10,7 @@ import {
   usesClassicProtocol,
 } from '../../../model/groups/consumer-group.ts'
 import { existing, keysOf } from '../../../model/groups/partition-keys.ts'
-import type { Term } from '../../../model/groups/term.ts'
+import type { AnsweredCall, Term } from '../../../model/groups/term.ts'
 import type { Invariant } from '../../invariant.ts'
 import { differenceOf, findProblem, nameOf } from '../messages.ts'
 

@@ -1,5 +1,6 @@
 import { errorCode, errorName } from '../../../../protocol/errors.ts'
-import { type Call, isCommit } from '../../../model/groups/call.ts'
+import { isCommit } from '../../../model/groups/call.ts'
+import type { RoutedCall } from '../../../model/groups/term.ts'
 import type { Invariant } from '../../invariant.ts'
 import { nameOf } from '../messages.ts'
 
@@ -21,6 +22,6 @@ export const onlyMembersAreAnsweredAsMembers: Invariant = {
   },
 }
 
-function accepted(call: Call): string {
+function accepted(call: RoutedCall): string {
   return `${call.term?.node.name} accepted ${nameOf(call)}, but it must fail with ${errorName(call.errors[0]!)}`
 }

@@ -1,8 +1,9 @@
 import { errorCode } from '../../../../protocol/errors.ts'
-import { type AnsweredCall, applicable, type CommitApi, isCommit } from '../../../model/groups/call.ts'
+import { applicable, type CommitApi, isCommit } from '../../../model/groups/call.ts'
 import { topicIn, topicNamed } from '../../../model/groups/catalog.ts'
 import { isOfDeletedTopic } from '../../../model/groups/retention.ts'
 import { isSamePartition, type StoredOffset } from '../../../model/groups/stored-group.ts'
+import type { AnsweredCall } from '../../../model/groups/term.ts'
 import type { Invariant } from '../../invariant.ts'
 import { differenceOf, findProblem, nameOf } from '../messages.ts'
 

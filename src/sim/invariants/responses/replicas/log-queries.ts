@@ -1,7 +1,7 @@
 /** What a replica's batches imply for the requests that read it. Nothing here uses the broker's indexes or caches. */
 
 import type { Batch } from '../../../facts/batch.ts'
-import type { Replica } from '../../../model/nodes/replica.ts'
+import type { Replica } from '../../../model/nodes/node.ts'
 
 /** The batches that end at or above the offset, as compaction has left them. Undefined while segments are being swapped. */
 export function storedBatches(replica: Replica, offset: number): readonly Batch[] | undefined {

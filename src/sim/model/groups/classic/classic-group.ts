@@ -4,10 +4,10 @@
  */
 
 import { sameBytes } from '../../../facts/batch.ts'
+import type { Node } from '../../nodes/node.ts'
 import type { Call } from '../call.ts'
 import type { Deadline } from '../deadline.ts'
 import type { ClassicRecord } from '../stored-group.ts'
-import type { Term } from '../term.ts'
 
 export const NO_BYTES = new Uint8Array(0)
 
@@ -67,7 +67,7 @@ export class ClassicGroup {
   proposal: Call<'SyncGroup'> | undefined
 
   /** The group that a coordinator loads from a record. */
-  static from(term: Term, record: ClassicRecord): ClassicGroup {
+  static from(term: { readonly node: Node; deadline(ms: number): Deadline }, record: ClassicRecord): ClassicGroup {
     const { generation, protocolType, protocol, leader: leaderId, currentStateTimestamp: emptySinceMs } = record
     const group = Object.assign(new ClassicGroup(), { generation, protocolType, protocol, leaderId, emptySinceMs })
     for (const { memberId: id, groupInstanceId: instanceId, clientId, assignment, ...member } of record.members) {

@@ -1,0 +1,47 @@
+/** The facts about the sessions and tenants of a secured cluster. */
+
+import type { AtNode, OnWire } from '../../facts/facts.ts'
+import type { SecurityState } from './security-state.ts'
+
+export interface Session {
+  readonly user: string
+  /** The virtual time by which the broker's own clock has passed the session's end. Infinite if it has none. */
+  readonly expiredUs: number
+}
+
+export type SecurityFact =
+  /** An authentication has ended. */
+  | (OnWire & {
+      readonly type: 'LoginEnded'
+      readonly mechanism: string
+      readonly user: string
+      readonly isAccepted: boolean
+      /** For each state that the node has had since the login began, whether the credentials were right. */
+      readonly verdicts: readonly boolean[]
+      /** The session that is being renewed, if any. */
+      readonly previous: Session | undefined
+    })
+  /** A node of a secured cluster has responded to a request that is not part of an authentication. */
+  | (OnWire & {
+      readonly type: 'Served'
+      readonly body: unknown
+      /** Undefined if the connection has not authenticated. */
+      readonly session: Session | undefined
+      /** The states that the node has had since the request was sent, oldest first. */
+      readonly states: readonly SecurityState[]
+      /** The same for all controllers, which may have handled the request in its place. */
+      statesOfControllers(): readonly SecurityState[]
+      /** The committed states since the request was sent. */
+      committedStates(): readonly SecurityState[]
+    })
+
+/** A tenant has had no response for a while, although its connection is open and its throttle time is over. */
+export interface TenantWaited extends AtNode {
+  readonly type: 'TenantWaited'
+  readonly tenant: string
+  /** When it sent the request that was throttled. */
+  readonly sinceUs: number
+  readonly throttleMs: number
+  /** How much longer than the throttle time it has waited. */
+  readonly overdueMs: number
+}
