@@ -67,6 +67,7 @@ const nodeAllowed = [
   'cli',
   'index',
 ]
+const packages = ['npm', 'npm-dev', 'npm-optional', 'npm-peer', 'npm-no-pkg', 'npm-unknown']
 const packagesAllowed = [...nodeAllowed, 'world/re2-patterns', 'render']
 
 /** A folder of that name in `root`, or a file. */
@@ -136,7 +137,14 @@ export default {
       comment: 'The core stays free of packages; what packages do reaches it through the world.',
       severity: 'error',
       from: { path: '^src/', pathNot: packagesAllowed.map((name) => at('src', name)) },
-      to: { dependencyTypes: ['npm', 'npm-dev', 'npm-optional', 'npm-peer', 'npm-no-pkg', 'npm-unknown'] },
+      to: { dependencyTypes: packages },
+    },
+    {
+      name: 'portable-parts-of-products',
+      comment: 'Reports only turn data into text, and the load of verify is given a world.',
+      severity: 'error',
+      from: { path: '^src/(verify/load|(bench|verify|campaign)/report)/', pathNot: '/(write-report|lab-file)\\.ts$' },
+      to: { dependencyTypes: ['core', ...packages] },
     },
     {
       name: 'no-circular',

@@ -33,17 +33,25 @@ describe('the import rules', () => {
       'broker-has-a-place-for-it: src/broker/pantry/unknown-room.ts',
       'broker-has-a-place-for-what-is-imported: src/broker/log/imports-an-unknown-room.ts',
       'broker-log-looks-down-only: src/broker/log/looks-up.ts',
-      'no-circular: src/client/owner.ts',
       'no-circular: src/sim/loop/goes-round-again.ts',
+      'no-circular: src/sim/model/owner.ts',
       'no-node-in-the-core: src/broker/log/reads-a-file.ts',
+      'no-node-in-the-core: src/lab/reads-a-file.ts',
+      'no-node-in-the-core: src/render/reads-a-file.ts',
+      'no-node-in-the-core: src/services/registry/reads-a-file.ts',
       'no-orphans: src/sim/loop/nobody-uses-it.ts',
       'no-packages-in-the-core: src/broker/log/uses-a-package.ts',
+      'portable-parts-of-products: src/bench/report/reads-a-file.ts',
+      'portable-parts-of-products: src/verify/load/reads-a-file.ts',
       'resolvable: src/sim/loop/leads-nowhere.ts',
+      'services-mirror-looks-down-only: src/services/mirror/sees-its-neighbour.ts',
       'sim-model-looks-down-only: src/sim/model/looks-up.ts',
       'src-has-a-place-for-it: src/cellar/unknown-module.ts',
       'src-has-a-place-for-what-is-imported: src/client/imports-the-unknown.ts',
-      'src-wire-looks-down-only: src/wire/sees-its-neighbour.ts',
+      'src-protocol-looks-down-only: src/protocol/sees-its-neighbour.ts',
       'src-world-looks-down-only: src/world/looks-up.ts',
+      'testing-live-looks-down-only: src/testing/live/sees-its-neighbour.ts',
+      'testing-simulated-looks-down-only: src/testing/simulated/sees-its-neighbour.ts',
     ])
   })
 
@@ -209,7 +217,7 @@ describe('the banned phrases', () => {
 
 describe('what a reader finds', () => {
   test('every module, and every room of the broker and the simulator, says in a README what it is', () => {
-    const rooms = ['src', 'src/broker', 'src/sim'].flatMap(foldersIn)
+    const rooms = ['src', 'src/broker', 'src/sim', 'src/services', 'src/testing'].flatMap(foldersIn)
     expect(rooms.filter((room) => !isThere(`${room}/README.md`))).toEqual([])
   })
 

@@ -26,7 +26,7 @@ export function abridged(items: readonly (string | number)[], shownMax: number):
   return items.length > shownMax ? `${shown} and ${grouped(items.length - shownMax)} more` : shown
 }
 
-/** Virtual time as `12.345678 s`, to the microsecond. */
+/** A time as `12.345678 s`, to the microsecond. */
 export function instant(us: number): string {
   return `${Math.floor(us / 1_000_000)}.${String(us % 1_000_000).padStart(6, '0')} s`
 }

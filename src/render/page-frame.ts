@@ -46,9 +46,7 @@ h1 { font-size: clamp(1.25rem, 5vw, 1.6rem); line-height: 1.25; margin: 0 0 .6re
 p, li { max-width: 48rem; } .soft { color: var(--soft); margin: .2rem 0 1rem; } .warning { font-weight: 600; color: var(--bad); }
 .charts { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 20rem), 1fr)); gap: 1.5rem 2rem; margin: 1rem 0 1.5rem; }
 figure { margin: 0; max-width: 27rem; } figcaption { color: var(--soft); font-size: .875rem; line-height: 1.4; margin-top: .3rem; }
-.promises { columns: 19rem; column-gap: 2rem; font-size: .9375rem; } .promises h3 { break-after: avoid; } .promises section { margin-bottom: 1.2rem; } .promises ul { margin: .2rem 0 0; padding-left: 1.1rem; } .promises li { break-inside: avoid; margin-bottom: .15rem; }
 .fine::before, .broken::before { content: ""; display: inline-block; width: .7em; height: .7em; border-radius: 50%; margin-right: .5em; background: var(--good); } .broken::before { border-radius: 0; background: var(--bad); }
-.story li { margin: .2rem 0; } .story .soft { font-variant-numeric: tabular-nums; margin-right: .4rem; }
 body > h1 ~ h1 { margin-top: 3rem; border-top: 1px solid var(--line); padding-top: 1.5rem; }
 .hollow { fill: var(--ground); }
 details { border-top: 1px solid var(--line); padding: .7rem 0; } details details { border: 0; padding: .3rem 0; } summary { cursor: pointer; font-weight: 600; } details > :nth-child(2) { margin-top: .8rem; }

@@ -39,7 +39,7 @@ export function chaosPage(
     const link = failurePage === undefined || report !== first ? '' : linkTo(failurePage, report)
     return section({ title, report, charts, link })
   })
-  return pageFrame(`samsa: ${reports[0]?.title ?? 'chaos'}`, sections)
+  return pageFrame(`samsa: ${reports[0]?.title ?? 'chaos'}`, sections, STYLE)
 }
 
 function linkTo(failurePage: string, { application }: ChaosReport): string {
@@ -213,3 +213,7 @@ function inWords(name: string, words: Readonly<Record<string, string>>): string 
   const clause = words[name]
   return clause === undefined ? name : `${name}: ${clause}`
 }
+
+const STYLE = `
+.promises { columns: 19rem; column-gap: 2rem; font-size: .9375rem; } .promises h3 { break-after: avoid; } .promises section { margin-bottom: 1.2rem; } .promises ul { margin: .2rem 0 0; padding-left: 1.1rem; } .promises li { break-inside: avoid; margin-bottom: .15rem; }
+.story li { margin: .2rem 0; } .story .soft { font-variant-numeric: tabular-nums; margin-right: .4rem; }`

@@ -103,7 +103,7 @@ export interface PlannedApplication {
 
 /** A program beside the cluster, and what its users do. */
 export interface PlannedService {
-  /** The name of a kind in `services/table.ts`. */
+  /** The name of a kind in `programs/table.ts`. */
   readonly kind: string
   /** Names of the machines that run it. Faults name them as `client`. */
   readonly nodes: readonly string[]

@@ -7,7 +7,7 @@ type Details = Partial<Omit<Violation, 'invariant' | 'message' | 'atUs' | 'event
 /** Thrown by a program, or by a phase of the run, to report a violation. */
 export class CheckFailed extends Error {
   override readonly name = 'CheckFailed'
-  /** The name of the check. `reporters/promises.ts` describes those of the built-in programs. */
+  /** The name of the check. `report/invariant-catalog.ts` describes those of the built-in programs. */
   readonly invariant: string
   /** The kind, which is `safety` by default, and what the violation concerns. */
   readonly details: Details

@@ -1,6 +1,6 @@
 /**
  * The data of a campaign report, from which the terminal output, the JSON and the page are made. The caller fills it
- * in; reporters never run a simulation.
+ * in; a report never runs a simulation.
  */
 
 import type { Plan } from '../plan/plan.ts'

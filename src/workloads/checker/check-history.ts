@@ -3,7 +3,7 @@
  *
  * `anomalies.ts` lists what it can find. It never looks inside a broker. From outside it learns only what power losses
  * removed (`lost-suffix.ts`), how far retention may have deleted (`deleted-prefix.ts`), what compaction may have
- * removed, and which administrative requests were in flight (`../request-copies.ts`). It raises no false alarms: if a
+ * removed, and which administrative requests were in flight (`../history/request-copies.ts`). It raises no false alarms: if a
  * correct cluster could have produced the history, it finds nothing. Its time is n log n in the number of records sent
  * and polled, times the few losses of a partition.
  *

@@ -3,7 +3,7 @@
  * follows the metrics. A batch job archives the logs; each run is a new consumer that starts at the offset of the last one.
  *
  * Operations: `send-metrics` (`count` samples, acks=1), `send-logs` (`count` lines, idempotent), `watch` and `archive` (`count`
- * polls). Oracles: `archive-contents.ts`, `../positions-lost.ts`.
+ * polls). Oracles: `archive-contents.ts`, `../oracles/positions-lost.ts`.
  */
 
 import type { Consumer } from '../../client/consumer.ts'

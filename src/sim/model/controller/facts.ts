@@ -13,10 +13,9 @@ export interface PartitionChange {
   readonly to: CommittedPartition
 }
 
-export type ControllerFact = AtNode & {
-  readonly term: Term
-} /** The active controller has appended a batch or the end of a transaction. */ & (
+export type ControllerFact = AtNode & { readonly term: Term } & (
     | {
+        /** The active controller has appended a batch or the end of a transaction. */
         readonly type: 'ControllerDecided'
         readonly records: readonly MetadataRecord[]
         /** The offset of its first batch. */

@@ -1,6 +1,6 @@
 /**
  * The benchmark that is kept in version control: its page, and the picture in the README, are what is drawn from its JSON today.
- * Where drawing has changed, `npx vitest run test/unit/campaign/report/sample-report.test.ts -u` draws them again.
+ * Where drawing has changed, `npx vitest run test/unit/bench/report/sample-report.test.ts -u` draws them again.
  */
 
 import { readFileSync } from 'node:fs'

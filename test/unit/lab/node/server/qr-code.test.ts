@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import { encode } from 'uqr'
 import { expect, test } from 'vitest'
-import { qrCodeOf } from '../../../../src/lab/node/server/qr-code.ts'
+import { qrCodeOf } from '../../../../../src/lab/node/server/qr-code.ts'
 
 test('two rows of a QR code stand in a line, dark on light, with a border', async () => {
   const link = 'http://192.0.2.7:8080/'

@@ -1,6 +1,6 @@
 import type { NetworkInterfaceInfo } from 'node:os'
 import { expect, test } from 'vitest'
-import { linksTo } from '../../../../src/lab/node/server/links.ts'
+import { linksTo } from '../../../../../src/lab/node/server/links.ts'
 
 const address = (text: string, internal = false): NetworkInterfaceInfo => {
   const rest = { address: text, netmask: '', mac: '', internal, cidr: null }

@@ -1,0 +1,4 @@
+/** Planted: rendering uses Node. */
+import { readFileSync } from 'node:fs'
+
+export const planted = readFileSync

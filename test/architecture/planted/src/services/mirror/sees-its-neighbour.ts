@@ -1,0 +1,4 @@
+/** Planted: a service imports another. */
+import { device } from '../registry/node/device.ts'
+
+export const planted = device

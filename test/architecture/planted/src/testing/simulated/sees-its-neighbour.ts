@@ -1,0 +1,4 @@
+/** Planted: `simulated` imports `live`. */
+import { device } from '../live/device.ts'
+
+export const planted = device
