@@ -4,7 +4,7 @@ import { nearestName } from '../broker/config/nearest-name.ts'
 import type { Client } from '../client/client.ts'
 import type { GroupMember } from '../client/group/group-admin.ts'
 import type { ClusterView } from './cluster-view.ts'
-import { hasTransactions } from './pending-markers.ts'
+import { hasTransactions } from './topics/pending-markers.ts'
 
 /** What a test was waiting for. */
 export interface StatusSubject {

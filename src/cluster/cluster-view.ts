@@ -2,7 +2,7 @@
 
 import type { ConsumedRecord } from '../client/fetched-records.ts'
 import type { ReadOptions } from '../client/options.ts'
-import type { ClusterBroker } from './cluster-broker.ts'
+import type { ClusterBroker } from './brokers/cluster-broker.ts'
 
 /** A topic, as `topics` returns it. */
 export interface ClusterTopic {

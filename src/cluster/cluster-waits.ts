@@ -6,15 +6,20 @@ import { readFields } from '../client/option-fields.ts'
 import type { ReadOptions } from '../client/options.ts'
 import type { Clock } from '../world/clock.ts'
 import { checkFields, WAIT_MS } from './checked-fields.ts'
-import type { ClientRequests } from './client-requests.ts'
 import { ClusterError } from './cluster-error.ts'
 import type { StatusSubject } from './cluster-status.ts'
 import type { ClusterView } from './cluster-view.ts'
-import { compareTopic, equalsDeeply } from './compare-topic.ts'
-import type { ExpectedRecord } from './expected-record.ts'
-import { type AssignedMember, type AssignmentOptions, assignmentOf, checkAssignmentWait } from './group-assignment.ts'
-import { groupLag } from './group-lag.ts'
-import { suggestingTopic } from './suggest-topic.ts'
+import {
+  type AssignedMember,
+  type AssignmentOptions,
+  assignmentOf,
+  checkAssignmentWait,
+} from './groups/group-assignment.ts'
+import { groupLag } from './groups/group-lag.ts'
+import type { ClientRequests } from './requests/client-requests.ts'
+import { compareTopic, equalsDeeply } from './topics/compare-topic.ts'
+import type { ExpectedRecord } from './topics/expected-record.ts'
+import { suggestingTopic } from './topics/suggest-topic.ts'
 
 /** The polling interval of a wait, in ms. */
 const POLL_MS = 20

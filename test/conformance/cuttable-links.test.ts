@@ -1,7 +1,7 @@
 /** The network between brokers of a cluster in one process keeps the contract, and holds everything back while it is cut. */
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { NetworkCuts } from '../../src/cluster/network-cuts.ts'
+import { NetworkCuts } from '../../src/cluster/brokers/network-cuts.ts'
 import type { Arm, ArmKind, Machine } from '../support/worlds/arm.ts'
 import { realArm } from '../support/worlds/real-arm.ts'
 import { bytesOf, textOf } from './answers.ts'

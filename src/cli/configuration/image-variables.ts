@@ -6,7 +6,7 @@
  */
 
 import type { ReportProblem } from '../../broker/config/setting.ts'
-import type { TopicOptions } from '../../cluster/create-topics.ts'
+import type { TopicOptions } from '../../cluster/topics/create-topics.ts'
 import { parseLoginModule } from '../../wire/sasl/jaas.ts'
 import { messageOf } from '../../world/message-of.ts'
 import type { StartingTopics } from '../broker/starting-topics.ts'

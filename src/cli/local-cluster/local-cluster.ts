@@ -7,11 +7,11 @@
  */
 
 import { isEveryAddress } from '../../broker/config/node-listeners.ts'
-import { clusterDefaults } from '../../cluster/cluster-defaults.ts'
-import { clusterDirectories } from '../../cluster/cluster-directories.ts'
+import { clusterDefaults } from '../../cluster/brokers/cluster-defaults.ts'
+import { clusterDirectories } from '../../cluster/brokers/cluster-directories.ts'
+import { freePorts, prepareQuorum, within } from '../../cluster/brokers/prepare-quorum.ts'
+import { type TwoListeners, twoListeners } from '../../cluster/brokers/two-listeners.ts'
 import { endpointOf } from '../../cluster/endpoint.ts'
-import { freePorts, prepareQuorum, within } from '../../cluster/prepare-quorum.ts'
-import { type TwoListeners, twoListeners } from '../../cluster/two-listeners.ts'
 import type { Address } from '../../world/network.ts'
 import { promised } from '../../world/promises.ts'
 import { type MetricsOptions, metricsArguments } from '../broker/metrics-port.ts'

@@ -5,7 +5,7 @@ import { type FaultIn, fieldsIn, isKind, type Kind, kindsIn, refusalIn, withDefa
 import { expectedOf, type Field, mismatchOf, type Ranges } from '../../faults/field.ts'
 import { aliases, type GivenFault, nameOf, translated } from '../../faults/spellings.ts'
 import { ClusterError } from '../cluster-error.ts'
-import { checkScript, DELAY_MS_MAX } from '../scripted-answers.ts'
+import { checkScript, DELAY_MS_MAX } from '../requests/scripted-answers.ts'
 
 const defaultRanges: Ranges = { duration: { maximum: DELAY_MS_MAX }, node: { minimum: 0 } }
 

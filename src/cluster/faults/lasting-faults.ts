@@ -3,8 +3,8 @@
  * broker follow one another, and none overlaps with a fault that moves a leader.
  */
 
+import type { ClusterBroker } from '../brokers/cluster-broker.ts'
 import type { Cluster } from '../cluster.ts'
-import type { ClusterBroker } from '../cluster-broker.ts'
 import { pause } from '../polling.ts'
 import type { LeaderFaults } from './leader-faults.ts'
 

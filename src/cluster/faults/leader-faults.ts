@@ -10,12 +10,12 @@ import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
 import type { Client } from '../../client/client.ts'
 import type { FaultIn, KindAt } from '../../faults/catalogue.ts'
 import { FAILOVER_BROKERS } from '../../faults/entries/leader.ts'
-import { OWN_CLIENT_ID } from '../client-requests.ts'
+import type { ClusterBroker } from '../brokers/cluster-broker.ts'
 import type { Cluster } from '../cluster.ts'
-import type { ClusterBroker } from '../cluster-broker.ts'
 import { ClusterError } from '../cluster-error.ts'
 import type { ClusterTopic } from '../cluster-view.ts'
 import { becomesTrue, pause } from '../polling.ts'
+import { OWN_CLIENT_ID } from '../requests/client-requests.ts'
 
 /** How long an election or the catching up of a replica may take, in ms. */
 const SETTLING_MS_MAX = 30_000

@@ -7,8 +7,8 @@ import type { Services } from '../../client/services.ts'
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { ElectLeadersResponse } from '../../protocol/messages/43-elect-leaders.ts'
-import { OWN_CLIENT_ID } from '../client-requests.ts'
 import type { Cluster } from '../cluster.ts'
+import { OWN_CLIENT_ID } from '../requests/client-requests.ts'
 
 const TIMEOUT_MS = 5000
 

@@ -5,7 +5,7 @@ import { asResult, type ClusterFault, type GivenFault, nameOf } from '../../faul
 import type { Cluster } from '../cluster.ts'
 import { ClusterError } from '../cluster-error.ts'
 import { becomesTrue } from '../polling.ts'
-import type { Script } from '../script.ts'
+import type { Script } from '../requests/script.ts'
 import { brokersNamedBy, checkedFault } from './check-fault.ts'
 import { type Injector, injectors } from './injectors.ts'
 import { LastingFaults } from './lasting-faults.ts'

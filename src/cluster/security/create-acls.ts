@@ -2,8 +2,8 @@
 
 import type { Acl } from '../../client/acl-admin.ts'
 import type { Client } from '../../client/client.ts'
+import type { ClusterBroker } from '../brokers/cluster-broker.ts'
 import { WAIT_MS } from '../checked-fields.ts'
-import type { ClusterBroker } from '../cluster-broker.ts'
 import { ClusterError } from '../cluster-error.ts'
 
 const POLL_MS = 2

@@ -2,7 +2,7 @@
 
 import { isEveryAddress } from '../../broker/config/node-listeners.ts'
 import type { Address } from '../../world/network.ts'
-import { type NamedListener, settingsOfListeners } from '../two-listeners.ts'
+import { type NamedListener, settingsOfListeners } from '../brokers/two-listeners.ts'
 import { type ClusterSecurity, INTERNAL } from './cluster-security.ts'
 
 export interface BrokerAddresses {

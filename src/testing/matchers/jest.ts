@@ -6,7 +6,7 @@
 import { createRequire } from 'node:module'
 import { type SamsaMatchers, samsaMatchers, type Verdict } from './matchers.ts'
 
-export type { ExpectedContent, ExpectedRecord } from '../../cluster/expected-record.ts'
+export type { ExpectedContent, ExpectedRecord } from '../../cluster/topics/expected-record.ts'
 export type { SamsaMatchers } from './matchers.ts'
 
 declare global {

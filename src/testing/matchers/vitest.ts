@@ -6,7 +6,7 @@
 import { expect } from 'vitest'
 import { type SamsaMatchers, samsaMatchers } from './matchers.ts'
 
-export type { ExpectedContent, ExpectedRecord } from '../../cluster/expected-record.ts'
+export type { ExpectedContent, ExpectedRecord } from '../../cluster/topics/expected-record.ts'
 export type { SamsaMatchers } from './matchers.ts'
 
 declare module 'vitest' {

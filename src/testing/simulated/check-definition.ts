@@ -1,7 +1,7 @@
 /** Validates the default export of a simulation's file, which no type checker may have seen. */
 
 import { inspect } from 'node:util'
-import type { TopicOptions } from '../../cluster/create-topics.ts'
+import type { TopicOptions } from '../../cluster/topics/create-topics.ts'
 import { NODE_ID_MAX } from '../../sim/plan/topology.ts'
 import { processFaults } from '../../sim/swarm/application/profile.ts'
 import { type FieldKinds, fieldProblem, textsProblem } from '../../world/field-problem.ts'

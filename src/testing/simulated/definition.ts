@@ -2,7 +2,7 @@
 
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { ReadOptions } from '../../client/options.ts'
-import type { TopicsToCreate } from '../../cluster/create-topics.ts'
+import type { TopicsToCreate } from '../../cluster/topics/create-topics.ts'
 import type { ProcessFault } from '../../sim/swarm/application/profile.ts'
 import type { AnyInvariant, Workload } from './extensions.ts'
 

@@ -6,7 +6,7 @@ import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { ProducerOptions } from '../../client/options.ts'
 import type { SendOutcome } from '../../client/producer-batch.ts'
 import type { ProducerRecord } from '../../client/record-to-send.ts'
-import type { TopicsToCreate } from '../../cluster/create-topics.ts'
+import type { TopicsToCreate } from '../../cluster/topics/create-topics.ts'
 
 /** Random operations that samsa's own client performs. They are part of the plan, so a failure is shrunk to a few. */
 export interface Workload<Operation = unknown> {

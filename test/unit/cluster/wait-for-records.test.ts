@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { equalsDeeply } from '../../../src/cluster/compare-topic.ts'
 import { startCluster } from '../../../src/cluster/start-cluster.ts'
+import { equalsDeeply } from '../../../src/cluster/topics/compare-topic.ts'
 
 describe('waitForRecords', () => {
   test('waits for the topic and for its records', async () => {

@@ -2,10 +2,10 @@
  * One run: it starts a cluster and the application, takes the steps in order, ends every fault, and calls the test's `check`.
  */
 
-import type { RequestCounts } from '../../../cluster/client-requests.ts'
 import type { Cluster } from '../../../cluster/cluster.ts'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { type GivenClusterFault, Trouble } from '../../../cluster/faults/trouble.ts'
+import type { RequestCounts } from '../../../cluster/requests/client-requests.ts'
 import { type ClusterOptions, startTappedCluster } from '../../../cluster/start-cluster.ts'
 import type { GivenFault } from '../../../faults/spellings.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'

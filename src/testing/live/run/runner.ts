@@ -1,7 +1,7 @@
 /** Runs generated steps of one test. */
 
-import { OWN_CLIENT_ID } from '../../../cluster/client-requests.ts'
 import type { Cluster } from '../../../cluster/cluster.ts'
+import { OWN_CLIENT_ID } from '../../../cluster/requests/client-requests.ts'
 import type { FaultTest } from '../fault-test.ts'
 import { randomOf } from '../shrink.ts'
 import { type RunResult, runSteps } from './run-steps.ts'

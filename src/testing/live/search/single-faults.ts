@@ -3,8 +3,8 @@
  * often come first, because a slow application may not get further.
  */
 
-import type { RequestCounts } from '../../../cluster/client-requests.ts'
 import { transientErrors } from '../../../cluster/faults/transient-errors.ts'
+import type { RequestCounts } from '../../../cluster/requests/client-requests.ts'
 import { FAILOVER_BROKERS } from '../../../faults/entries/leader.ts'
 import type { ClusterFault } from '../../../faults/spellings.ts'
 import type { ApiName } from '../../../protocol/apis.ts'

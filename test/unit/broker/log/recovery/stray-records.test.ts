@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { Broker } from '../../../../../src/broker/broker.ts'
 import { Client } from '../../../../../src/client/client.ts'
-import { within } from '../../../../../src/cluster/prepare-quorum.ts'
+import { within } from '../../../../../src/cluster/brokers/prepare-quorum.ts'
 
 const LONGEST_NAME = 'o'.repeat(249)
 const VALUES = ['0', '1', '2', '3', '4']

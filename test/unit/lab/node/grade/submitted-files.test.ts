@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { afterAll, expect, test } from 'vitest'
-import { csvOf } from '../../../../src/lab/node/grade/grade-files.ts'
-import { submissionsIn } from '../../../../src/lab/node/grade/submissions.ts'
-import { type SubmittedFile, submittedFiles } from '../../../../src/lab/node/grade/submitted-files.ts'
-import { zipOf } from '../../../support/lab/zip.ts'
+import { csvOf } from '../../../../../src/lab/node/grade/grade-files.ts'
+import { submissionsIn } from '../../../../../src/lab/node/grade/submissions.ts'
+import { type SubmittedFile, submittedFiles } from '../../../../../src/lab/node/grade/submitted-files.ts'
+import { zipOf } from '../../../../support/lab/zip.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'samsa-submitted-'))
 afterAll(() => rmSync(folder, { recursive: true }))

@@ -6,9 +6,9 @@
  * order. If this side has reset the connection meanwhile, the peer learns that only then.
  */
 
-import type { Clock } from '../world/clock.ts'
-import type { Address, Connection, ConnectionOwner, Network, NetworkError } from '../world/network.ts'
-import type { TlsOptions } from '../world/tls.ts'
+import type { Clock } from '../../world/clock.ts'
+import type { Address, Connection, ConnectionOwner, Network, NetworkError } from '../../world/network.ts'
+import type { TlsOptions } from '../../world/tls.ts'
 
 export interface CuttableConnectionOptions {
   readonly network: Network

@@ -1,9 +1,9 @@
 /** Counts the requests that the clients of a test send. Requests of the brokers and of the cluster's own client are not counted. */
 
-import type { InterceptedRequest } from '../broker/handlers/interceptor.ts'
-import { type ApiName, apis } from '../protocol/apis.ts'
-import type { FetchRequest } from '../protocol/messages/01-fetch.ts'
-import type { JoinGroupRequest } from '../protocol/messages/11-join-group.ts'
+import type { InterceptedRequest } from '../../broker/handlers/interceptor.ts'
+import { type ApiName, apis } from '../../protocol/apis.ts'
+import type { FetchRequest } from '../../protocol/messages/01-fetch.ts'
+import type { JoinGroupRequest } from '../../protocol/messages/11-join-group.ts'
 
 /** The client id of the cluster's own requests. */
 export const OWN_CLIENT_ID = 'samsa-cluster'

@@ -1,9 +1,9 @@
 /** Creates the topics that a test asks for, and waits until they can be used. */
 
 import { inspect } from 'node:util'
-import type { Client } from '../client/client.ts'
-import { checkFields, checkTexts, type FieldKinds } from './checked-fields.ts'
-import { ClusterError } from './cluster-error.ts'
+import type { Client } from '../../client/client.ts'
+import { checkFields, checkTexts, type FieldKinds } from '../checked-fields.ts'
+import { ClusterError } from '../cluster-error.ts'
 
 /** The options of a new topic. */
 export interface TopicOptions {

@@ -1,8 +1,8 @@
 /** Which requests a script affects, and how a request is described to a person whose script did not fire. */
 
-import type { InterceptedRequest } from '../broker/handlers/interceptor.ts'
-import { type ApiName, apis } from '../protocol/apis.ts'
-import type { FindCoordinatorRequest } from '../protocol/messages/10-find-coordinator.ts'
+import type { InterceptedRequest } from '../../broker/handlers/interceptor.ts'
+import { type ApiName, apis } from '../../protocol/apis.ts'
+import type { FindCoordinatorRequest } from '../../protocol/messages/10-find-coordinator.ts'
 import { isFromBroker } from './client-requests.ts'
 
 /** A request must match every field that is given. */

@@ -6,7 +6,7 @@
  * client would be removed for being silent.
  */
 
-import type { Clock, Timer } from '../world/clock.ts'
+import type { Clock, Timer } from '../../world/clock.ts'
 
 /** How far the wall clock of a cluster is ahead, in ms. All of its brokers share this object. */
 export interface WallShift {

@@ -1,12 +1,13 @@
 /** Chooses what the brokers must agree on before the first one starts: the cluster id and the controllers' addresses. */
 
-import { readMetaProperties } from '../broker/log/directory/meta-properties.ts'
-import { newUuid } from '../broker/log/directory/uuids.ts'
-import { createRealWorld, type RealWorld } from '../real/world.ts'
-import type { Address } from '../world/network.ts'
-import { promised } from '../world/promises.ts'
-import { ClusterError } from './cluster-error.ts'
-import { endpointOf } from './endpoint.ts'
+import { readMetaProperties } from '../../broker/log/directory/meta-properties.ts'
+import { newUuid } from '../../broker/log/directory/uuids.ts'
+import { createRealWorld, type RealWorld } from '../../real/world.ts'
+import { messageOf } from '../../world/message-of.ts'
+import type { Address } from '../../world/network.ts'
+import { promised } from '../../world/promises.ts'
+import { ClusterError } from '../cluster-error.ts'
+import { endpointOf } from '../endpoint.ts'
 
 export interface QuorumOptions {
   /** Where the controllers listen. */
@@ -73,8 +74,7 @@ export function freePorts(host: string, count: number, first = 0): Promise<reado
       } catch (error) {
         const which =
           first === 0 ? '' : `; ports ${first} to ${first + count - 1} are needed: choose another first port`
-        const why = error instanceof Error ? error.message : String(error)
-        throw new ClusterError(`cannot listen at ${endpointOf(address)}: ${why}${which}`, { cause: error })
+        throw new ClusterError(`cannot listen at ${endpointOf(address)}: ${messageOf(error)}${which}`, { cause: error })
       }
     }
     return ports

@@ -6,17 +6,18 @@
  * The broker keeps its id and its ports across restarts.
  */
 
-import { Broker } from '../broker/broker.ts'
-import type { OpenListener } from '../broker/config/node-listeners.ts'
-import type { ScramUser } from '../broker/controller/scram-credentials.ts'
-import type { Interceptor } from '../broker/handlers/interceptor.ts'
-import type { MetadataImage } from '../broker/metadata/image.ts'
-import type { LogLevel } from '../broker/observe/observer.ts'
-import { createRealWorld, type MemoryStorage, type RealWorld } from '../real/world.ts'
-import type { MetricsServer } from '../services/metrics/server.ts'
-import type { Address } from '../world/network.ts'
-import { ClusterError } from './cluster-error.ts'
-import { endpointOf } from './endpoint.ts'
+import { Broker } from '../../broker/broker.ts'
+import type { OpenListener } from '../../broker/config/node-listeners.ts'
+import type { ScramUser } from '../../broker/controller/scram-credentials.ts'
+import type { Interceptor } from '../../broker/handlers/interceptor.ts'
+import type { MetadataImage } from '../../broker/metadata/image.ts'
+import type { LogLevel } from '../../broker/observe/observer.ts'
+import { createRealWorld, type MemoryStorage, type RealWorld } from '../../real/world.ts'
+import type { MetricsServer } from '../../services/metrics/server.ts'
+import { messageOf } from '../../world/message-of.ts'
+import type { Address } from '../../world/network.ts'
+import { ClusterError } from '../cluster-error.ts'
+import { endpointOf } from '../endpoint.ts'
 import type { NetworkCuts } from './network-cuts.ts'
 import { ShiftedClock, type WallShift } from './shifted-clock.ts'
 import { withTakenPorts } from './two-listeners.ts'
@@ -241,7 +242,7 @@ export class ClusterBroker {
   }
 
   async #serveMetrics(): Promise<MetricsServer> {
-    const { MetricsServer } = await import('../services/metrics/server.ts')
+    const { MetricsServer } = await import('../../services/metrics/server.ts')
     const server = await MetricsServer.start({
       listen: { host: METRICS_HOST, port: this.#metricsPort },
       node: () => (this.isPaused ? undefined : this.#life?.broker.monitored),
@@ -280,8 +281,7 @@ export class ClusterBroker {
   }
 
   #unstarted(cause: unknown): ClusterError {
-    const why = cause instanceof Error ? cause.message : String(cause)
-    return new ClusterError(`broker ${this.id} could not be started: ${why}`, { cause })
+    return new ClusterError(`broker ${this.id} could not be started: ${messageOf(cause)}`, { cause })
   }
 
   #halted(reason: Error): Error {

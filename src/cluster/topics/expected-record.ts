@@ -5,8 +5,8 @@
  * `expect.stringMatching(…)`, receives the text. Any other object is compared with the text parsed as JSON.
  */
 
-import type { ConsumedRecord } from '../client/fetched-records.ts'
-import { checkFields, type FieldKinds } from './checked-fields.ts'
+import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import { checkFields, type FieldKinds } from '../checked-fields.ts'
 
 /** Text, bytes, null, an asymmetric matcher of a test framework, or an object that is compared as JSON. */
 export type ExpectedContent = string | Uint8Array | null | object

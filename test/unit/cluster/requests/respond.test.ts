@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import type { Cluster } from '../../../src/cluster/cluster.ts'
-import type { ScriptedAnswer } from '../../../src/cluster/script.ts'
-import { startCluster } from '../../../src/cluster/start-cluster.ts'
-import { type ApiName, apis } from '../../../src/protocol/apis.ts'
+import type { Cluster } from '../../../../src/cluster/cluster.ts'
+import type { ScriptedAnswer } from '../../../../src/cluster/requests/script.ts'
+import { startCluster } from '../../../../src/cluster/start-cluster.ts'
+import { type ApiName, apis } from '../../../../src/protocol/apis.ts'
 
 const value = new Uint8Array([1])
 

@@ -1,9 +1,9 @@
 /** Lowers the timeouts that consumers put into their requests, so that a test does not have to wait for them. */
 
-import type { InterceptedRequest, Interception } from '../broker/handlers/interceptor.ts'
-import { apis } from '../protocol/apis.ts'
-import type { FetchRequest } from '../protocol/messages/01-fetch.ts'
-import type { JoinGroupRequest } from '../protocol/messages/11-join-group.ts'
+import type { InterceptedRequest, Interception } from '../../broker/handlers/interceptor.ts'
+import { apis } from '../../protocol/apis.ts'
+import type { FetchRequest } from '../../protocol/messages/01-fetch.ts'
+import type { JoinGroupRequest } from '../../protocol/messages/11-join-group.ts'
 
 export interface WaitLimits {
   /**

@@ -1,8 +1,8 @@
 /** Adds the topic that was probably meant to an error about a topic that does not exist. */
 
-import { ClusterError } from './cluster-error.ts'
-import { suggestion } from './cluster-status.ts'
-import type { ClusterView } from './cluster-view.ts'
+import { ClusterError } from '../cluster-error.ts'
+import { suggestion } from '../cluster-status.ts'
+import type { ClusterView } from '../cluster-view.ts'
 
 /** The end of an error message, or an empty string if no topic has a similar name. */
 export function suggestTopic({ brokers }: ClusterView, topic: string): string {

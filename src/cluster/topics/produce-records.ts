@@ -1,8 +1,8 @@
 /** Writes a test's records to a topic. */
 
-import type { Client } from '../client/client.ts'
-import { checkFields, type FieldKinds } from './checked-fields.ts'
-import { ClusterError } from './cluster-error.ts'
+import type { Client } from '../../client/client.ts'
+import { checkFields, type FieldKinds } from '../checked-fields.ts'
+import { ClusterError } from '../cluster-error.ts'
 
 /** Text is written as UTF-8, and any other object as JSON. */
 export type Content = string | Uint8Array | null | object

@@ -6,17 +6,17 @@
  * those that read a topic.
  */
 
-import type { InterceptedRequest, Interception } from '../broker/handlers/interceptor.ts'
-import { handlersOf } from '../broker/handlers/table.ts'
-import { type ApiName, apis } from '../protocol/apis.ts'
-import { errorAnswer } from '../protocol/error-answer.ts'
-import { type ErrorName, errorCode } from '../protocol/errors.ts'
-import type { ProduceRequest } from '../protocol/messages/00-produce.ts'
-import type { MetadataResponseInput } from '../protocol/messages/03-metadata.ts'
-import type { Encodable, Message } from '../protocol/schema.ts'
-import { checkFields, type FieldKinds } from './checked-fields.ts'
+import type { InterceptedRequest, Interception } from '../../broker/handlers/interceptor.ts'
+import { handlersOf } from '../../broker/handlers/table.ts'
+import { type ApiName, apis } from '../../protocol/apis.ts'
+import { errorAnswer } from '../../protocol/error-answer.ts'
+import { type ErrorName, errorCode } from '../../protocol/errors.ts'
+import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
+import type { MetadataResponseInput } from '../../protocol/messages/03-metadata.ts'
+import type { Encodable, Message } from '../../protocol/schema.ts'
+import { checkFields, type FieldKinds } from '../checked-fields.ts'
+import { ClusterError } from '../cluster-error.ts'
 import { type ClientRequests, OWN_CLIENT_ID } from './client-requests.ts'
-import { ClusterError } from './cluster-error.ts'
 import { filterProblem } from './request-filter.ts'
 import { type Script, type ScriptedAnswer, WrittenScript } from './script.ts'
 

@@ -1,8 +1,8 @@
 /** Checks whether a topic has the records that a test expects, and no others. */
 
 import { isDeepStrictEqual } from 'node:util'
-import type { ReadOptions } from '../client/options.ts'
-import type { ClusterView } from './cluster-view.ts'
+import type { ReadOptions } from '../../client/options.ts'
+import type { ClusterView } from '../cluster-view.ts'
 import { checkExpected, type Equals, type ExpectedRecord, isMatcher, shownAs, wanted } from './expected-record.ts'
 import { pairUp } from './pair-up.ts'
 

@@ -3,10 +3,10 @@
  * test that reads right afterwards would otherwise miss the transaction's records and offsets.
  */
 
-import { internalTopics } from '../broker/coordinator/internal-topics.ts'
-import type { Client } from '../client/client.ts'
-import { nativeMonotonicMs, nativeSetTimeout } from '../real/native-timers.ts'
-import type { ClusterView } from './cluster-view.ts'
+import { internalTopics } from '../../broker/coordinator/internal-topics.ts'
+import type { Client } from '../../client/client.ts'
+import { nativeMonotonicMs, nativeSetTimeout } from '../../real/native-timers.ts'
+import type { ClusterView } from '../cluster-view.ts'
 
 /** A marker takes longer only if its partition is unavailable. The read then returns what is committed so far. */
 const WITHIN_MS = 2000

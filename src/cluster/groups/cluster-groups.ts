@@ -1,8 +1,8 @@
 /** Lists the consumer groups of a cluster with their offsets. */
 
-import type { Client } from '../client/client.ts'
-import type { Outcome } from '../client/outcomes.ts'
-import { ClusterError } from './cluster-error.ts'
+import type { Client } from '../../client/client.ts'
+import type { Outcome } from '../../client/outcomes.ts'
+import { ClusterError } from '../cluster-error.ts'
 
 /** A consumer group and its committed offsets. */
 export interface ClusterGroup {

@@ -1,13 +1,13 @@
 /** One scripted response: which requests it affects, how many are left, and the wait until it has fired. */
 
 import { inspect } from 'node:util'
-import type { InterceptedRequest } from '../broker/handlers/interceptor.ts'
-import type { ApiName } from '../protocol/apis.ts'
-import type { ErrorName } from '../protocol/errors.ts'
-import { nativeMonotonicMs, nativeSetTimeout } from '../real/native-timers.ts'
-import { checkFields, checkWait, WAIT_MS } from './checked-fields.ts'
+import type { InterceptedRequest } from '../../broker/handlers/interceptor.ts'
+import type { ApiName } from '../../protocol/apis.ts'
+import type { ErrorName } from '../../protocol/errors.ts'
+import { nativeMonotonicMs, nativeSetTimeout } from '../../real/native-timers.ts'
+import { checkFields, checkWait, WAIT_MS } from '../checked-fields.ts'
+import { ClusterError } from '../cluster-error.ts'
 import { isFromBroker, type RequestCounts } from './client-requests.ts'
-import { ClusterError } from './cluster-error.ts'
 import { describeRequest, matches, type RequestFilter } from './request-filter.ts'
 
 /** Which requests are affected, and how. It needs at least one of `error`, `closeConnection` and `delayMs`. */

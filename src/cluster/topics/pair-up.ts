@@ -1,6 +1,6 @@
 /** Pairs actual records with expected ones: by position if the order matters, and otherwise by a maximum matching. */
 
-import type { ConsumedRecord } from '../client/fetched-records.ts'
+import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import { type Equals, type ExpectedRecord, isExpected } from './expected-record.ts'
 
 /**

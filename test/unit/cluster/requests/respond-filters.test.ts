@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { startCluster } from '../../../src/cluster/start-cluster.ts'
+import { startCluster } from '../../../../src/cluster/start-cluster.ts'
 
 test('a script for one partition leaves requests for other partitions alone, and can be awaited', async () => {
   await using cluster = await startCluster({ topics: { orders: { partitions: 2 } } })

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { clusterDirectories } from '../../../src/cluster/cluster-directories.ts'
+import { clusterDirectories } from '../../../../src/cluster/brokers/cluster-directories.ts'
 
 let folder = ''
 beforeEach(() => {

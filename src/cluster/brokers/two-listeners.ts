@@ -3,9 +3,9 @@
  * containers or on other machines. Each client receives the advertised address of the listener that it used.
  */
 
-import type { SecurityProtocol } from '../broker/config/listener-parsing.ts'
-import type { Address } from '../world/network.ts'
-import { endpointOf } from './endpoint.ts'
+import type { SecurityProtocol } from '../../broker/config/listener-parsing.ts'
+import type { Address } from '../../world/network.ts'
+import { endpointOf } from '../endpoint.ts'
 
 export interface TwoListeners {
   /** The listener for this machine. */

@@ -1,7 +1,7 @@
 /** Finds the records of a topic that a consumer group has not committed yet. */
 
-import type { Client } from '../client/client.ts'
-import { openTransactionsIn, readTopic } from './read-topic.ts'
+import type { Client } from '../../client/client.ts'
+import { openTransactionsIn, readTopic } from '../topics/read-topic.ts'
 
 /**
  * Describes the lag. Returns undefined if the group has committed every record that is in the topic now, except for

@@ -1,11 +1,11 @@
 /** Reads a whole topic, from the log start offset to the last record that can be read now. */
 
-import type { Client } from '../client/client.ts'
-import type { ConsumedRecord } from '../client/fetched-records.ts'
-import type { IsolationLevel } from '../client/options.ts'
-import type { Outcome } from '../client/outcomes.ts'
-import type { EndOffset } from '../client/topic-partition.ts'
-import { ClusterError } from './cluster-error.ts'
+import type { Client } from '../../client/client.ts'
+import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import type { IsolationLevel } from '../../client/options.ts'
+import type { Outcome } from '../../client/outcomes.ts'
+import type { EndOffset } from '../../client/topic-partition.ts'
+import { ClusterError } from '../cluster-error.ts'
 
 /** How long one poll waits, in ms. It can be short, because the end of the log is recognized by its offset. */
 const POLL_MS = 20

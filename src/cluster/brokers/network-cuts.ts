@@ -6,9 +6,9 @@
  * both directions (`cuttable-connection.ts`).
  */
 
-import type { Address, Network } from '../world/network.ts'
-import type { World } from '../world/world.ts'
-import { ClusterError } from './cluster-error.ts'
+import type { Address, Network } from '../../world/network.ts'
+import type { World } from '../../world/world.ts'
+import { ClusterError } from '../cluster-error.ts'
 import { CuttableConnection } from './cuttable-connection.ts'
 
 /** One broker id, or a list of them. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { startCluster } from '../../../src/cluster/start-cluster.ts'
+import { startCluster } from '../../../../src/cluster/start-cluster.ts'
 
 test('the fetches of followers are not counted, and use up only a script that names their broker', async () => {
   await using cluster = await startCluster({ brokers: 2, topics: ['orders'] })

@@ -1,10 +1,10 @@
 /** Decides whether the members of a consumer group are ready to read a topic. */
 
-import type { GroupDescription } from '../client/group/group-admin.ts'
-import { checkFields, checkWait } from './checked-fields.ts'
-import type { ClientRequests } from './client-requests.ts'
-import { ClusterError } from './cluster-error.ts'
-import type { ClusterTopic } from './cluster-view.ts'
+import type { GroupDescription } from '../../client/group/group-admin.ts'
+import { checkFields, checkWait } from '../checked-fields.ts'
+import { ClusterError } from '../cluster-error.ts'
+import type { ClusterTopic } from '../cluster-view.ts'
+import type { ClientRequests } from '../requests/client-requests.ts'
 
 /** The options of `waitForAssignment`. */
 export interface AssignmentOptions {

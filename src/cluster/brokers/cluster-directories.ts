@@ -7,9 +7,10 @@
 
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { META_PROPERTIES } from '../broker/log/directory/file-names.ts'
-import { makeDirectories } from '../real/make-directories.ts'
-import { ClusterError } from './cluster-error.ts'
+import { META_PROPERTIES } from '../../broker/log/directory/file-names.ts'
+import { makeDirectories } from '../../real/make-directories.ts'
+import { messageOf } from '../../world/message-of.ts'
+import { ClusterError } from '../cluster-error.ts'
 
 /**
  * Returns the directories of brokers 1 to `count`, and creates the missing ones. @throws {ClusterError} if the
@@ -36,8 +37,9 @@ export function clusterDirectories(directory: string, count: number): readonly s
     })
   } catch (error) {
     if (error instanceof ClusterError) throw error
-    const why = error instanceof Error ? error.message : String(error)
-    throw new ClusterError(`the directory ${directory} cannot be used: ${why}; choose another`, { cause: error })
+    throw new ClusterError(`the directory ${directory} cannot be used: ${messageOf(error)}; choose another`, {
+      cause: error,
+    })
   }
 }
 
