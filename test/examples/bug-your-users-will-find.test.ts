@@ -6,25 +6,21 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { kafkaJs } from '../support/processes/npm-clients.ts'
 import { newFolder, pack, printed, root, unpack } from '../support/processes/packed.ts'
 
 const RUNS = 20
 const { folder, remove } = newFolder()
-const clients = join(root, 'test', 'compatibility', 'clients', 'node_modules')
 const guide = readFileSync(join(root, 'docs/testing/first-tests.md'), 'utf8')
 const blocksOf = (text: string) => [...text.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, block]) => block!)
 const example = blocksOf(guide).find((block) => block.includes('assertUnderFaults'))
 
 beforeAll(async () => {
-  if (kafkaJs === undefined) return
   await unpack((await pack(folder)).file, folder)
   const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { dependencies: object }
-  for (const name of [...Object.keys(dependencies), 'vitest', 'fast-check']) {
+  for (const name of [...Object.keys(dependencies), 'vitest', 'fast-check', 'kafkajs']) {
     mkdirSync(join(folder, 'node_modules', name, '..'), { recursive: true })
     symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name))
   }
-  symlinkSync(join(clients, 'kafkajs'), join(folder, 'node_modules', 'kafkajs'))
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
 }, 120_000)
 afterAll(remove)
@@ -46,23 +42,20 @@ async function run(name: string, program: string, times: number) {
   return testResults.flatMap(({ assertionResults }) => assertionResults)
 }
 
-test(`it finds its duplicate in ${RUNS} runs of ${RUNS}`, async ({ skip }) => {
-  skip(kafkaJs === undefined, 'kafkajs is not installed')
+test(`it finds its duplicate in ${RUNS} runs of ${RUNS}`, async () => {
   const results = await run('shop', example!, RUNS)
   const shown = /```text\n([^`]*^steps: [^`]*)```/m.exec(guide)![1]!.trim()
   expect(results.map(({ status }) => status)).toEqual(Array.from({ length: RUNS }, () => 'failed'))
   for (const { failureMessages } of results) expect(failureMessages[0]).toContain(shown)
 })
 
-test('an idempotent producer is the remedy', async ({ skip }) => {
-  skip(kafkaJs === undefined, 'kafkajs is not installed')
+test('an idempotent producer is the remedy', async () => {
   const remedy = example!.replace('.producer()', '.producer({ idempotent: true })')
   expect(remedy).not.toBe(example)
   expect(await run('remedied', remedy, 1)).toMatchObject([{ status: 'passed' }])
 })
 
-test('plans are generated and simulated as the page shows', async ({ skip }) => {
-  skip(kafkaJs === undefined, 'the project was not made')
+test('plans are generated and simulated as the page shows', async () => {
   const page = readFileSync(join(root, 'docs/testing/application-tests.md'), 'utf8')
   const program = blocksOf(page).find((block) => block.includes('plans({'))!
   writeFileSync(join(folder, 'plans.mjs'), program.replace('numRuns: 20', 'numRuns: 3'))
