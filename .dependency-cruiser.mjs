@@ -67,6 +67,7 @@ const nodeAllowed = [
   'cli',
   'index',
 ]
+const packages = ['npm', 'npm-dev', 'npm-optional', 'npm-peer', 'npm-no-pkg', 'npm-unknown']
 const packagesAllowed = [...nodeAllowed, 'world/re2-patterns', 'render']
 
 /** A folder of that name in `root`, or a file. */
@@ -136,21 +137,21 @@ export default {
       comment: 'The core stays free of packages; what packages do reaches it through the world.',
       severity: 'error',
       from: { path: '^src/', pathNot: packagesAllowed.map((name) => at('src', name)) },
-      to: { dependencyTypes: ['npm', 'npm-dev', 'npm-optional', 'npm-peer', 'npm-no-pkg', 'npm-unknown'] },
+      to: { dependencyTypes: packages },
+    },
+    {
+      name: 'portable-parts-of-products',
+      comment: 'Reports only turn data into text, and the load of verify is given a world.',
+      severity: 'error',
+      from: { path: '^src/(verify/load|(bench|verify|campaign)/report)/', pathNot: '/(write-report|lab-file)\\.ts$' },
+      to: { dependencyTypes: ['core', ...packages] },
     },
     {
       name: 'no-circular',
-      severity: 'error',
-      from: { path: '^src/' },
-      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
-    },
-    {
-      name: 'no-circular-types',
       comment:
         'A file that imports its importer, even as a type, can call back into it. Depend on an interface instead.',
       severity: 'error',
-      // The parts of the simulator's model, and of a run, refer to the whole that they belong to.
-      from: { path: '^src/', pathNot: '^src/sim/' },
+      from: { path: '^src/' },
       to: { circular: true },
     },
     {

@@ -172,7 +172,7 @@ export class FaultEngine {
     const client = this.#clientNamed(name)
     if (client === undefined) return this.#fired(fault, true, NO_NODE)
     const kind = kindOf(fault.strike)
-    const isAllowed = kind.clients !== 'services' || this.#options.services?.processOn(client) !== undefined
+    const isAllowed = kind.targets.includes('client') || this.#options.services?.processOn(client) !== undefined
     this.#fired(fault, !isAllowed, client)
     if (isAllowed) kind.inject?.(fault.strike, this.#target(fault, client))
   }
@@ -209,6 +209,7 @@ export class FaultEngine {
         return victim
       },
       after: (ms) => machines.loop.nowUs + ms * 1000,
+      later: (ms, act) => this.#later(ms, act),
       failRequests: (api, untilUs) => void this.#failsUntilUs.set(api, untilUs),
       refuseConnections: (untilUs) => void this.#refusesUntilUs.set(node, untilUs),
     }
