@@ -105,7 +105,9 @@ const shapeOf = ({ workloads }: Catalog): Check =>
     strictTransactions: optional(trueOrFalse),
     security: optional(securityShape),
     secondCluster: optional(object({ nodes: listOf(secondNode, NODE_ID_MAX), settings: settingsShape })),
-    application: optional(object({ file: anyText, busyMs: milliseconds, quietMs: milliseconds })),
+    application: optional(
+      object({ file: anyText, busyMs: milliseconds, quietMs: milliseconds, databases: optional(settingsShape) }),
+    ),
     leftBroken: optional(listOf(object({ node: nodeId, how: oneOf('down', 'deaf', 'mute', 'cut-off') }), NODE_ID_MAX)),
     overtimeMs: optional(integer(0, planLimits.timeMs, 'a whole number of milliseconds')),
     finalRestarts: optional(listOf(oneOf('controller', 'broker'), NODE_ID_MAX)),

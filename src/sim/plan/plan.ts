@@ -99,6 +99,8 @@ export interface PlannedApplication {
   readonly busyMs: number
   /** After this many milliseconds without a step or a rebalance, it counts as idle. With 0, it always does. */
   readonly quietMs: number
+  /** The version of each database's server, by the name of the database. Another version may answer differently. */
+  readonly databases?: Readonly<Record<string, string>>
 }
 
 /** A program beside the cluster, and what its users do. */

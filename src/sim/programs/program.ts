@@ -156,6 +156,8 @@ export interface ProgramContext {
   nowUs(): number
   /** Sets a timer that belongs to no process, so that no fault delays or cancels it. */
   readonly setTimer: Clock['setTimer']
+  /** Mixes something that comes from outside the simulator into the hash of the run. */
+  hash(text: string): void
   /** Counts an occurrence for the campaign's coverage. */
   covered(what: string): void
   /** Whether a fault outside the durability contract was injected. */

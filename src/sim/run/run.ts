@@ -10,6 +10,7 @@ import { AssertionFailed } from '../../world/assert.ts'
 import type { TraceEvent } from '../../world/trace.ts'
 import type { SegmentVerdict } from '../devices/sim-network/network-faults.ts'
 import { createSimulatedMachines, type SimulatedMachines } from '../devices/simulated-machines.ts'
+import { hashText } from '../draws/mixing.ts'
 import { type SeenRequest, type SeenResponse, WireTap } from '../facts/wire-tap.ts'
 import { SPARE } from '../faults/backup/spare-machine.ts'
 import { FaultEngine } from '../faults/fault-engine.ts'
@@ -212,6 +213,7 @@ export class Run implements RunContext {
         fail: (failure) => this.failed(failure),
         nowUs: () => machines.loop.nowUs,
         covered: (what) => this.covered(what),
+        hash: (text) => machines.hash.note(hashText(text)),
         isDamaged: () => this.isDamaged,
         excuses: () => {
           const { model } = this.sites[0]

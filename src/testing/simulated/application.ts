@@ -16,6 +16,8 @@ import type { Simulation } from './definition.ts'
 import { BuiltIns } from './limits/built-ins.ts'
 import { Observations } from './limits/observations.ts'
 import { Warnings } from './limits/warnings.ts'
+import { Databases } from './outside/databases/databases.ts'
+import type { RunningDatabase } from './outside/databases/running-database.ts'
 import { loadDefinition, type RunScope } from './run/load-definition.ts'
 import { RunningApplication } from './run/running-application.ts'
 import { installSandboxes } from './sandbox/install.ts'
@@ -39,10 +41,12 @@ export class Application {
   /** The simulation's file, as plans and messages name it. */
   readonly file: string
   readonly code: ApplicationCode
+  readonly databases: Databases
 
   private constructor(file: string, code: ApplicationCode) {
     this.file = file
     this.code = code
+    this.databases = new Databases(file)
   }
 
   /** Opens the simulation in a file, and replaces Node's APIs in this thread. @throws {ApplicationError} */
@@ -72,17 +76,19 @@ export class Application {
       let running: RunningApplication | undefined
       const observations = observe ? new Observations(() => nowUs()) : undefined
       const definition = await loadDefinition({ scope, code, file, seed: plan.seed, nowUs: () => nowUs() })
-      const program: Program = {
+      const programWith = (databases: readonly RunningDatabase[]): Program => ({
         name: APPLICATION,
         operationKinds: [RUN_OPERATION],
         needs: { records: true, durableCluster: true },
         start(context) {
           nowUs = context.nowUs
-          running = new RunningApplication(context, code, definition, observations)
+          running = new RunningApplication(context, { code, definition, databases, observations })
           return running
         },
-      }
-      const result = await simulate(plan, host, { ...options, programs: [program] })
+      })
+      const result = await this.databases.during(plan, definition, (databases) =>
+        simulate(plan, host, { ...options, programs: [programWith(databases)] }),
+      )
       observations?.add('outside', definition.outside)
       observations?.add('the failure', result.violations[0]?.message ?? 'none')
       return { result: { ...result, observations: observations?.all }, running: running!, warnings: scope.warnings }

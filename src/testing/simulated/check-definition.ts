@@ -8,6 +8,7 @@ import { type FieldKinds, fieldProblem, textsProblem } from '../../world/field-p
 import { ApplicationError } from './application-error.ts'
 import { invariantProblem, workloadProblem } from './check-extensions.ts'
 import { checkKinds, type SimulatedCluster, type SimulatedProcess, type Simulation } from './definition.ts'
+import { databaseProblem } from './outside/databases/kinds.ts'
 
 const INSTANCES_MAX = 9
 const PROCESSES_MAX = 9
@@ -16,6 +17,7 @@ const SETTLE_MS_MAX = 3_600_000
 
 const simulationFields: FieldKinds<Simulation> = {
   cluster: 'an object',
+  databases: 'an object',
   outside: 'a function',
   processes: 'an object',
   workloads: 'a list',
@@ -101,6 +103,11 @@ function partsProblem(simulation: Simulation<unknown>): string | undefined {
       Object.entries(simulation[field] ?? {}).map(([name, value]) =>
         typeof value === 'function' ? undefined : `"${name}" in ${field} must be a function, not ${inspect(value)}`,
       ),
+    ),
+    ...Object.entries(simulation.databases ?? {}).map(([name, database]) =>
+      names.includes(name)
+        ? `a process and a database are called ${name}; give each its own name`
+        : databaseProblem(name, database),
     ),
     checksProblem(simulation),
     rangeProblem(settleMs, 'settleMs', SETTLE_MS_MAX),

@@ -5,11 +5,14 @@ import type { ReadOptions } from '../../client/options.ts'
 import type { TopicsToCreate } from '../../cluster/topics/create-topics.ts'
 import type { ProcessFault } from '../../sim/swarm/application/profile.ts'
 import type { AnyInvariant, Workload } from './extensions.ts'
+import type { DatabaseDefinitions, DatabaseKinds, DatabaseViews } from './outside/databases/definition.ts'
 
-/** `Outside` is the state of everything that is neither Kafka nor a process: a database, a bank, a mail server. */
-export interface Simulation<Outside = undefined> {
+/** `Outside` is the state of everything that is not Kafka, a database or a process: a bank, a mail server. */
+export interface Simulation<Outside = undefined, Kinds extends DatabaseKinds = DatabaseKinds> {
   /** What is left out differs from run to run. */
   readonly cluster?: SimulatedCluster
+  /** Real servers that samsa starts and runs in virtual time, by host name. */
+  readonly databases?: DatabaseDefinitions<Kinds>
   /** Called once for each run. The result survives the crashes of processes. Default: `outside` is undefined. */
   readonly outside?: () => Outside
   /** By name. The instances of `billing` are called `billing-1`, `billing-2` and so on. */
@@ -19,15 +22,15 @@ export interface Simulation<Outside = undefined> {
   /** Made by `defineInvariant`. */
   readonly invariants?: readonly AnyInvariant[]
   /** Serves `fetch`, `node:http` and `node:https`, by host name. Each call is an effect, and may be late or lost. */
-  readonly http?: Readonly<Record<string, HttpHandler<NoInfer<Outside>>>>
+  readonly http?: Readonly<Record<string, HttpHandler<NoInfer<Outside>, NoInfer<Kinds>>>>
   /** Adds a schema registry. It answers at `http://schema-registry:8081`, and at whatever address the code uses. Default: none. */
   readonly registry?: boolean | SimulatedRegistry
   /** Must hold after each effect, send and commit. */
-  readonly always?: Checks<NoInfer<Outside>>
+  readonly always?: Checks<NoInfer<Outside>, NoInfer<Kinds>>
   /** Must hold once the faults have ended and the application has had time to catch up. */
-  readonly eventually?: Checks<NoInfer<Outside>>
+  readonly eventually?: Checks<NoInfer<Outside>, NoInfer<Kinds>>
   /** Should hold at some moment of some run. The report names those that never did. */
-  readonly sometimes?: Checks<NoInfer<Outside>>
+  readonly sometimes?: Checks<NoInfer<Outside>, NoInfer<Kinds>>
   /**
    * How long the application may take to catch up after the faults, in virtual milliseconds, beyond the time that it needs
    * without faults. Default: a minute, plus the session and rebalance timeouts of its consumers and the timeout of its
@@ -89,8 +92,9 @@ export interface ProcessContext<Outside = undefined> {
   effect<Result>(name: string, action: () => Result): Promise<Awaited<Result>>
 }
 
-export interface CheckContext<Outside = undefined> {
+export interface CheckContext<Outside = undefined, Kinds extends DatabaseKinds = DatabaseKinds> {
   readonly outside: Outside
+  readonly databases: DatabaseViews<Kinds>
   /**
    * The committed records of a topic, ordered by partition and offset. The records of a transaction appear in all topics at
    * once, when it commits. With `isolationLevel: 'read_uncommitted'`, those of aborted and open transactions are included.
@@ -99,11 +103,13 @@ export interface CheckContext<Outside = undefined> {
 }
 
 /** By name. A check fails if it throws, or returns false, null, 0 or NaN. It must be synchronous, and must change nothing. */
-export type Checks<Outside = undefined> = Readonly<Record<string, (context: CheckContext<Outside>) => unknown>>
+export type Checks<Outside = undefined, Kinds extends DatabaseKinds = DatabaseKinds> = Readonly<
+  Record<string, (context: CheckContext<Outside, Kinds>) => unknown>
+>
 
-export type HttpHandler<Outside = undefined> = (
+export type HttpHandler<Outside = undefined, Kinds extends DatabaseKinds = DatabaseKinds> = (
   request: Request,
-  context: CheckContext<Outside>,
+  context: CheckContext<Outside, Kinds>,
 ) => Response | Promise<Response>
 
 export const checkKinds = ['always', 'eventually', 'sometimes'] as const

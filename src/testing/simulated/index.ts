@@ -2,6 +2,7 @@
 
 import type { Simulation } from './definition.ts'
 import type { Invariant, Workload } from './extensions.ts'
+import type { DatabaseKinds } from './outside/databases/definition.ts'
 
 export type { ProcessFault } from '../../sim/swarm/application/profile.ts'
 export {
@@ -21,9 +22,12 @@ export type {
   Simulation,
 } from './definition.ts'
 export type { Fact, Invariant, OperationContext, RecordCommitted, Workload } from './extensions.ts'
+export type { PostgresDefinition, PostgresView } from './outside/databases/definition.ts'
 
 /** Describes a simulation. Make the result the default export of a file, and give that file to `samsa chaos --app`. */
-export function defineSimulation<Outside = undefined>(simulation: Simulation<Outside>): Simulation<Outside> {
+export function defineSimulation<Outside = undefined, Kinds extends DatabaseKinds = DatabaseKinds>(
+  simulation: Simulation<Outside, Kinds>,
+): Simulation<Outside, Kinds> {
   return simulation
 }
 

@@ -36,7 +36,11 @@ export async function rehearse(application: Application, host: Host): Promise<Ap
   const parsed = parsePlan(plan)
   if ('problem' in parsed) throw new ApplicationError(`${file}: the cluster is invalid: ${parsed.problem}`)
   const run = await application.run(plan, host)
-  const profile = observedProfile(defined, run)
+  const { versions } = application.databases
+  const profile = observedProfile(
+    Object.keys(versions).length === 0 ? defined : { ...defined, databases: versions },
+    run,
+  )
   const mistake = mistakeIn(run, application) ?? (await idleMistakeIn(run, profile, application, host))
   if (mistake === undefined) return profile
   const { message, process } = mistake
@@ -120,7 +124,11 @@ function mistakeIn({ result, running }: ApplicationRun, { code, file }: Applicat
       message: `${file}: a check reads the topic ${topic}, which does not exist; correct its name, or add it to cluster.topics`,
     }
   }
-  if (running.steps.size > STEPS_MAX) {
+  const [unread] = running.unreadChecks
+  if (unread !== undefined && violation?.kind !== 'safety') {
+    return { message: `${file}: ${unread}; correct the query, or create what it needs in \`schema\` or \`migrate\`` }
+  }
+  if ([...running.steps.values()].filter(({ access }) => access === undefined).length > STEPS_MAX) {
     return {
       message: `${file}: effects have more than ${STEPS_MAX} names; name what an effect does, such as 'charge', and leave ids out`,
     }

@@ -12,7 +12,7 @@ import type { Draft } from '../draft.ts'
 import { afterMs, aroundRequest, type Chain } from '../faults/chain.ts'
 import { drawChains } from '../faults/draw-chains.ts'
 import { drawStrike, type FaultScope, faultScopeOf, memberApis } from '../faults/scope.ts'
-import type { ApplicationProfile, CountedStep, ProcessFault } from './profile.ts'
+import type { Access, ApplicationProfile, CountedStep, ProcessFault } from './profile.ts'
 
 interface Scope extends FaultScope {
   readonly profile: ApplicationProfile
@@ -24,6 +24,7 @@ type Theme = (choose: Chooser, scope: Scope, round: number) => Chain | undefined
 const themes: readonly Theme[] = [
   onProcess('process-kill', 'after'),
   onProcess('process-kill', 'before'),
+  lateCommit,
   lostResponse,
   onProcess('slow-call'),
   onProcess('second-instance'),
@@ -42,6 +43,8 @@ const themes: readonly Theme[] = [
   troubledTransaction,
 ]
 
+/** How often a fault lands on each kind of statement. Other steps count as writes. */
+const accessWeights: Readonly<Record<Access, number>> = { read: 1, write: 4, commit: 8 }
 const sides = ['before', 'after'] as const
 const brokerFaults: readonly StrikeKind[] = ['process-kill', 'power-loss', 'clean-restart', 'pause', 'partition']
 const clientApis = [apis.produce, apis.produce, apis.fetch, apis.metadata, ...memberApis.classic]
@@ -82,8 +85,8 @@ function onProcess(kind: ProcessFault, when?: 'before' | 'after'): Theme {
   const isOfCall = kind === 'slow-call' || kind === 'lost-call'
   return (choose, scope, round) => {
     const processes = scope.profile.processes.filter(({ faults }) => faults.includes(kind))
-    const steps = scope.profile.steps.filter(({ process, step, isHttp }) => {
-      const fits = kind === 'lost-call' ? isHttp : !isOfCall || step === 'effect'
+    const steps = scope.profile.steps.filter(({ process, step, canBeLost }) => {
+      const fits = kind === 'lost-call' ? canBeLost : !isOfCall || step === 'effect'
       return fits && processes.some(({ name }) => name === process)
     })
     if (processes.length === 0 || (isOfCall && steps.length === 0)) return undefined
@@ -104,6 +107,15 @@ function drawDurationMs(choose: Chooser, { profile }: Scope, kind: ProcessFault)
   if (kind === 'second-instance') return choose.pick('for', [8000, 20_000])
   if (choose.oneIn('short', 4)) return choose.pick('for', [300, 3000])
   return (profile.sessionMs || 30_000) + choose.between('beyond', 6000, 15_000)
+}
+
+/** A database transaction commits after others that began later, so its rows appear out of the order of their ids. */
+function lateCommit(choose: Chooser, { profile }: Scope, round: number): Chain | undefined {
+  const slowed = profile.processes.filter(({ faults }) => faults.includes('slow-call')).map(({ name }) => name)
+  const commits = profile.steps.filter(({ access, process }) => access === 'commit' && slowed.includes(process))
+  if (commits.length === 0) return undefined
+  const byMs = choose.pick('by', [1500, 4000, 12_000])
+  return [{ trigger: drawStep(choose, commits, round, 'before'), strike: { kind: 'slow-call', byMs } }]
 }
 
 /** The brokers handle a request, but the client does not learn that, and retries. */
@@ -196,7 +208,10 @@ function clusterScenario(choose: Chooser, { profile, draft }: Scope): Chain | un
 function drawStep(choose: Chooser, steps: readonly CountedStep[], round: number, when?: 'before' | 'after'): Trigger {
   const effects = steps.filter(({ step }) => step === 'effect')
   const isOnEffect = effects.length > 0 && round < (when === undefined ? 2 : 1)
-  const { step, name, process, count } = choose.pick('step', isOnEffect ? effects : steps)
+  const candidates = isOnEffect ? effects : steps
+  const { step, name, process, count } = candidates.some(({ access }) => access !== undefined)
+    ? choose.weighted('step', candidates, ({ access = 'write' }) => accessWeights[access])
+    : choose.pick('step', candidates)
   return {
     on: 'step',
     step,

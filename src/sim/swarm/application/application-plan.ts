@@ -35,7 +35,7 @@ export function rehearsalPlan(profile: ApplicationProfile): Plan {
 }
 
 function withoutFaults(choose: Chooser, seed: number, profile: ApplicationProfile): Plan {
-  const { file, busyMs, quietMs } = profile
+  const { file, busyMs, quietMs, databases } = profile
   const needed = Math.max(1, ...profile.topics.map(({ replicas = 1 }) => replicas))
   const brokers = profile.brokers ?? Math.max(needed, choose.pick('brokers', [1, 3, 3]))
   return {
@@ -52,7 +52,7 @@ function withoutFaults(choose: Chooser, seed: number, profile: ApplicationProfil
     disk: { syncMeanUs: choose.pick('sync', [700, 1500, 8000]) },
     clock: {},
     workload: APPLICATION,
-    application: { file, busyMs, quietMs },
+    application: { file, busyMs, quietMs, ...(databases && { databases }) },
     topics: profile.topics.map((topic) => {
       return { ...topic, partitions: topic.partitions ?? choose.within(topic.name).pick('partitions', [1, 2, 3, 4]) }
     }),

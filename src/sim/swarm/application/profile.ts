@@ -47,6 +47,11 @@ export interface ProfiledWorkload {
 /** How often the instances of a process took one kind of step. */
 export interface CountedStep extends Pick<Step, 'step' | 'name' | 'process'> {
   readonly count: number
-  /** Whether it is an HTTP call, which can be lost. */
-  readonly isHttp: boolean
+  /** Whether it travels on a connection, as HTTP calls and statements do. */
+  readonly canBeLost: boolean
+  /** Set if it is a request to a database. */
+  readonly access?: Access
 }
+
+/** A `read` has changed nothing, whatever its verb. A `commit` has ended a transaction of several requests with a `write`. */
+export type Access = 'read' | 'write' | 'commit'

@@ -2,10 +2,21 @@
 
 import type { SimWorld } from '../../../sim/devices/sim-node.ts'
 import type { CallVerdict, Step } from '../../../sim/faults/step.ts'
+import type { Access } from '../../../sim/swarm/application/profile.ts'
 import type { HttpCall } from '../sandbox/sandbox.ts'
 
 /** Ends the run after the current event, because `what` cannot be simulated. */
 export type Refuse = (what: string, advice: string) => void
+
+/** Its requests to databases. They are named like `db INSERT outbox`. */
+export interface Statements {
+  /** As `Party.step`. The step may be a poll, so it is counted only when the process next does something. */
+  step(name: string, when: Step['when']): CallVerdict | undefined
+  /** The request has changed data. */
+  changed(name: string, access: Access): void
+  /** Adds a clause to the story. Repeated clauses with the same `poll` are folded. */
+  log(what: () => string, poll: string | undefined): void
+}
 
 export interface Party {
   /** `billing-1`, and `billing`. */
@@ -17,6 +28,7 @@ export interface Party {
   readonly deathListeners: Set<() => void>
   /** Returns undefined if the step triggers no fault. A kill or a pause takes effect after the current event. */
   step(step: Pick<Step, 'step' | 'when' | 'name'>): CallVerdict | undefined
+  readonly statements: Statements
   /** Adds a clause to the story: `responds 201 to PUT /orders/7`. */
   log(what: string): void
   /** Notes that the application is not idle, and evaluates its checks. `when` completes the message of a failure. */

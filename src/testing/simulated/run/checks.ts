@@ -5,6 +5,7 @@ import type { ProgramContext } from '../../../sim/programs/program.ts'
 import { applicationCounter } from '../../../sim/run/counters.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
 import { type CheckContext, type CheckKind, checkKinds } from '../definition.ts'
+import { NotReadable } from '../outside/databases/engine.ts'
 import { withSandbox } from '../sandbox/sandbox.ts'
 import type { LoadedDefinition } from './load-definition.ts'
 
@@ -22,11 +23,19 @@ export class Checks {
   readonly #options: ChecksOptions
   /** The `sometimes` checks that have held in this run. */
   readonly #held = new Set<string>()
+  /** The checks whose last evaluation has met a missing or locked table, with the server's message. */
+  readonly #unread = new Map<string, string>()
   #hasFailed = false
 
   constructor(options: ChecksOptions) {
     this.#options = options
     for (const kind of checkKinds) for (const name of this.#names(kind)) options.covered(applicationCounter(kind, name))
+  }
+
+  get unread(): readonly string[] {
+    return [...this.#unread].map(
+      ([name, why]) => `the check "${name}" cannot read its database at the end of a run: ${why}`,
+    )
   }
 
   /** Evaluates `always` and `sometimes`. `when` completes the message of a failure: `after billing-1 commits`. */
@@ -40,7 +49,7 @@ export class Checks {
     }
     for (const name of this.#names('always')) {
       const problem = this.#problemOf('always', name)
-      if (problem === undefined) continue
+      if (problem === undefined || this.#unread.has(name)) continue
       this.#hasFailed = true
       fail(new CheckFailed(name, `the check ${problem} ${when}${caveat()}`))
       return
@@ -65,6 +74,7 @@ export class Checks {
 
   #problemOf(kind: CheckKind, name: string): string | undefined {
     const { definition, context, code, refuse } = this.#options
+    this.#unread.delete(name)
     try {
       const result = withSandbox(definition.sandbox, () => definition.simulation[kind]![name]!(context))
       if (result instanceof Promise)
@@ -81,6 +91,7 @@ export class Checks {
       // A check that only asserts returns undefined.
       return result || result === undefined ? undefined : `returns ${result}`
     } catch (error) {
+      if (error instanceof NotReadable) this.#unread.set(name, error.message)
       return `throws ${code.describe(error)}`
     }
   }

@@ -14,6 +14,8 @@ export class ProcessJournal {
   readonly #timeline: Timeline
   readonly #code: ApplicationCode
   readonly #outside: unknown
+  /** By instance: the polls that it has made since its last other line, and how many repeats are not shown. */
+  readonly #polls = new Map<string, { readonly shown: Set<string>; repeats: number }>()
   #snapshot: Snapshot
 
   constructor(timeline: Timeline, code: ApplicationCode, outside: unknown) {
@@ -24,6 +26,34 @@ export class ProcessJournal {
   }
 
   add(instance: string, type: ProcessLineType, what: string): void {
+    if (type !== 'Log') {
+      this.#addRepeats(instance)
+      this.#polls.delete(instance)
+    }
+    this.#write(instance, type, what)
+  }
+
+  /** Adds a statement that has changed nothing, unless the instance is repeating it. */
+  addPoll(instance: string, key: string, what: () => string): void {
+    const polls = this.#polls.get(instance) ?? { shown: new Set(), repeats: 0 }
+    this.#polls.set(instance, polls)
+    if (polls.shown.has(key)) polls.repeats++
+    else {
+      this.#addRepeats(instance)
+      polls.shown.add(key)
+      this.#write(instance, 'Effect', what())
+    }
+  }
+
+  #addRepeats(instance: string): void {
+    const polls = this.#polls.get(instance)
+    if (polls === undefined || polls.repeats === 0) return
+    const statements = polls.repeats === 1 ? 'a statement' : `${polls.repeats} statements`
+    this.#write(instance, 'Effect', `has repeated ${statements} without changing anything`)
+    polls.repeats = 0
+  }
+
+  #write(instance: string, type: ProcessLineType, what: string): void {
     this.#timeline.add(instance, what.length > LINE_LENGTH_MAX ? `${what.slice(0, LINE_LENGTH_MAX)}…` : what, type)
   }
 
@@ -36,6 +66,7 @@ export class ProcessJournal {
 
   /** Adds where the run has ended: whether the groups have read everything, and what is outside. */
   addState(lags: readonly string[]): void {
+    for (const instance of this.#polls.keys()) this.#addRepeats(instance)
     for (const lag of lags) this.add('cluster', 'State', lag)
     if (this.#outside !== undefined) this.add('outside', 'State', `is ${summaryOf(this.#outside)}`)
   }

@@ -27,6 +27,8 @@ import type { Observations } from '../limits/observations.ts'
 import { Participation } from '../limits/participation.ts'
 import { Listeners } from '../network/listeners.ts'
 import { Router } from '../network/router.ts'
+import type { DatabaseViews } from '../outside/databases/definition.ts'
+import type { RunningDatabase } from '../outside/databases/running-database.ts'
 import { OwnFiles } from '../sandbox/own-files.ts'
 import { later } from '../sandbox/sandbox.ts'
 import { LateRequests } from '../transactions/late-requests.ts'
@@ -48,6 +50,13 @@ const GROUP_KEY = 0
 /** The delay before a restart doubles with each exit that no step has preceded, as an init system's does. */
 const RESTART_MS = { first: 500, max: 8000 }
 
+export interface ApplicationParts {
+  readonly code: ApplicationCode
+  readonly definition: LoadedDefinition
+  readonly databases: readonly RunningDatabase[]
+  readonly observations: Observations | undefined
+}
+
 export class RunningApplication implements RunningProgram {
   readonly processes: readonly ProgramProcess[]
   readonly invariants: readonly AnyInvariant[]
@@ -64,6 +73,7 @@ export class RunningApplication implements RunningProgram {
   readonly #code: ApplicationCode
   readonly #definition: LoadedDefinition
   readonly #checkContext: CheckContext<unknown>
+  readonly #databases: readonly RunningDatabase[]
   readonly #checks: Checks
   /** The instances that have looked for a group's coordinator. */
   readonly #members = new Set<string | undefined>()
@@ -74,7 +84,7 @@ export class RunningApplication implements RunningProgram {
   readonly #router: Router
   #positions: GroupPositions | undefined
 
-  constructor(run: ProgramContext, code: ApplicationCode, definition: LoadedDefinition, observations?: Observations) {
+  constructor(run: ProgramContext, { code, definition, databases, observations }: ApplicationParts) {
     const { simulation, outside } = definition
     this.participation = new Participation(simulation)
     this.#observations = observations
@@ -82,7 +92,9 @@ export class RunningApplication implements RunningProgram {
     this.#code = code
     this.#definition = definition
     this.#journal = run.timeline && new ProcessJournal(run.timeline, code, outside)
-    this.#checkContext = { outside, records: (topic, options) => this.#recordsOf(topic, options) }
+    this.#databases = databases
+    const views = Object.fromEntries(databases.map((database) => [database.key, database.join(run)])) as DatabaseViews
+    this.#checkContext = { outside, databases: views, records: (topic, options) => this.#recordsOf(topic, options) }
     const caveat = () => this.#lateRequests.clause(run.nameOf)
     this.#checks = new Checks({
       ...run,
@@ -116,7 +128,7 @@ export class RunningApplication implements RunningProgram {
     this.#router = new Router({
       clock: run,
       brokers: bootstrapOf(run.plan),
-      databases: [],
+      databases,
       handlers: Object.keys(handlers),
       listeners: this.listeners,
     })
@@ -142,6 +154,11 @@ export class RunningApplication implements RunningProgram {
             `${waitedUs < 1e6 ? '' : `${Math.floor(waitedUs / 1e6)} s `}after the faults have ended${this.#stoppedClause()}`,
         ),
     }
+  }
+
+  /** One clause for each check that could not read a database when it was last evaluated. */
+  get unreadChecks(): readonly string[] {
+    return this.#checks.unread
   }
 
   observe(model: ObservedModel): void {
@@ -189,6 +206,7 @@ export class RunningApplication implements RunningProgram {
     const { mistake } = this.listeners
     if (mistake !== undefined) this.#refuse(mistake)
     this.#checks.afterStep('at the end of the run')
+    for (const clause of this.unreadChecks) this.#definition.scope.warnings.add(clause)
   }
 
   /** One clause for each part of the simulation that this run has not used. */
@@ -200,6 +218,9 @@ export class RunningApplication implements RunningProgram {
         : this.participation.unreadInputs.filter((topic) => !this.records.wasRequested(topic))
     return [
       ...unread.map((topic) => `no process or check has read the records of ${topic}`),
+      ...this.#databases.flatMap(({ key, hasBeenUsed }) =>
+        hasBeenUsed ? [] : `no process has connected to the database ${key}`,
+      ),
       ...hosts.map((host) => `the handler for ${host} has answered no call`),
       ...this.records.emptyTopics.map((topic) => `the topic ${topic}, which a check reads, has stayed empty`),
     ]

@@ -10,7 +10,7 @@ import { deepStack } from '../code/application-code.ts'
 import type { ProcessContext } from '../definition.ts'
 import type { Observations } from '../limits/observations.ts'
 import type { Participation } from '../limits/participation.ts'
-import type { Party } from '../network/party.ts'
+import type { Party, Statements } from '../network/party.ts'
 import type { Sandbox } from '../sandbox/sandbox.ts'
 import { actionSandbox } from './action-sandbox.ts'
 import type { Activity } from './activity.ts'
@@ -60,22 +60,19 @@ export class Steps {
   /** The hosts whose handlers have returned a response. */
   readonly served = new Set<string>()
   readonly #options: StepsOptions
+  /** How often each process has sent each statement since it last did something. */
+  readonly #uncounted = new Map<string, Map<string, number>>()
 
   constructor(options: StepsOptions) {
     this.#options = options
   }
 
-  take(instance: Instance, step: Pick<Step, 'step' | 'when' | 'name'>, isHttp = false): CallVerdict | undefined {
-    const { run, participation } = this.#options
+  take(instance: Instance, step: Pick<Step, 'step' | 'when' | 'name'>, canBeLost = false): CallVerdict | undefined {
+    const { run } = this.#options
     const { process } = instance
     if (step.when === 'before') {
       const { when: _, ...kind } = step
-      const call = isHttp && step.name === RESPOND ? 'responds' : `calls ${step.name}`
-      const label = `${process} ${step.step === 'effect' ? call : stepWords[step.step][0]}`
-      this.counted.set(label, { ...kind, process, isHttp, count: (this.counted.get(label)?.count ?? 0) + 1 })
-      run.covered(applicationCounter('step', label))
-      participation.of(process).noteStep(step.step)
-      instance.exits.length = 0
+      this.#noteWork(instance, { ...kind, process, canBeLost, count: 1 })
     }
     return run.onStep({ ...step, process, instance: instance.name })
   }
@@ -102,6 +99,7 @@ export class Steps {
       world,
       deathListeners: new Set(),
       step: (step) => (world.alive ? this.take(instance, step, step.step === 'effect') : undefined),
+      statements: this.#statementsOf(instance, machine),
       log: (what) => journal?.add(name, 'Effect', what),
       acted(when) {
         activity.note()
@@ -117,6 +115,49 @@ export class Steps {
       refuse: (what, advice) => refuse(`${name} uses ${what}, which cannot be simulated; ${advice}`),
     }
     return { party, effect: (effectName, action) => effect(sandbox(), listener, effectName, action) as Promise<never> }
+  }
+
+  #noteWork(instance: Instance, step: CountedStep): void {
+    const { process } = instance
+    for (const [name, count] of this.#uncounted.get(process) ?? []) {
+      this.#count({ step: 'effect', name, process, canBeLost: true, access: 'read', count })
+    }
+    this.#uncounted.delete(process)
+    this.#count(step)
+    this.#options.participation.of(process).noteStep(step.step)
+    instance.exits.length = 0
+  }
+
+  /** A statement that has changed data once stays a write. */
+  #count(step: CountedStep): void {
+    const call = step.canBeLost && step.name === RESPOND ? 'responds' : `calls ${step.name}`
+    const label = `${step.process} ${step.step === 'effect' ? call : stepWords[step.step][0]}`
+    const before = this.counted.get(label)
+    const kept = step.access === 'read' ? (before ?? step) : step
+    this.counted.set(label, { ...kept, count: (before?.count ?? 0) + step.count })
+    for (let left = step.count; left > 0; left--) this.#options.run.covered(applicationCounter('step', label))
+  }
+
+  #statementsOf(instance: Instance, { world }: Machine): Statements {
+    const { run, journal, participation } = this.#options
+    const { process } = instance
+    return {
+      step: (name, when) => {
+        if (!world.alive) return undefined
+        if (when === 'before') {
+          const counts = this.#uncounted.get(process) ?? new Map<string, number>()
+          this.#uncounted.set(process, counts.set(name, (counts.get(name) ?? 0) + 1))
+        }
+        return run.onStep({ step: 'effect', when, name, process, instance: instance.name })
+      },
+      changed: (name, access) =>
+        this.#noteWork(instance, { step: 'effect', name, process, canBeLost: true, access, count: 0 }),
+      log(what, poll) {
+        participation.of(process).hasConnected = true
+        if (poll === undefined) journal?.add(instance.name, 'Effect', what())
+        else journal?.addPoll(instance.name, poll, what)
+      },
+    }
   }
 
   #effectListener(instance: Instance, { world }: Machine): EffectListener {

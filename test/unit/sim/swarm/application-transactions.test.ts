@@ -15,7 +15,7 @@ function triggersOf(steps: readonly StepKind[]): readonly (string | undefined)[]
     topics: [{ name: 'orders', partitions: 2, settings: {} }],
     processes: [{ name: 'app', instances: ['app-1'], faults: processFaults }],
     workloads: [],
-    steps: steps.map((step) => ({ step, process: 'app', count: 10, isHttp: false })),
+    steps: steps.map((step) => ({ step, process: 'app', count: 10, canBeLost: false })),
   }
   return Array.from({ length: 60 }, (_, seed) => generateApplicationPlan(seed, profile, null)).flatMap((plan) => {
     expect(parsePlan(plan)).not.toHaveProperty('problem')

@@ -1,0 +1,151 @@
+/**
+ * The server's end of one connection to a database. It hands the engine one request at a time, with a step on each side:
+ *
+ *     request travels ─▶ step "before" ─▶ the server works or waits ─▶ checks, step "after" ─▶ answer travels
+ *
+ * A lost call drops the connection. If that happens after a commit, the client gets an error although it has committed.
+ */
+
+import type { CallVerdict } from '../../../../sim/faults/step.ts'
+import type { Party } from '../../network/party.ts'
+import type { DelayedWire, RunClock, Wire } from '../../network/wire.ts'
+import type { Answer, Client, Request, Session } from './engine.ts'
+
+export interface SessionWireOptions {
+  /** The name of the database. */
+  readonly name: string
+  readonly party: Party
+  readonly clock: RunClock
+  readonly toClient: DelayedWire
+  open(client: Client): Session
+  hash(text: string): void
+}
+
+/** A line of the story must have room for the outcome. */
+const STATEMENT_LENGTH_MAX = 260
+
+export class SessionWire implements Wire {
+  readonly #options: SessionWireOptions
+  readonly #session: Session
+  /** It is `held` while a fault delays a request, and between an answer and the next event. */
+  #state: 'idle' | 'held' | 'running' | 'closed' = 'idle'
+  #hasClientEnded = false
+
+  constructor(options: SessionWireOptions) {
+    const { party, toClient } = options
+    this.#options = options
+    this.#session = options.open({
+      random: party.world.random,
+      refuse: party.refuse,
+      push: (bytes) => {
+        this.#observe(bytes)
+        toClient.data(bytes)
+      },
+      end: () => {
+        if (this.#state !== 'closed') toClient.end()
+        this.#state = 'closed'
+      },
+    })
+  }
+
+  data(bytes: Buffer): void {
+    if (this.#state === 'closed') return
+    this.#session.receive(bytes)
+    if (this.#state === 'idle') this.#advance()
+  }
+
+  end(): void {
+    this.#hasClientEnded = true
+    if (this.#state === 'idle') this.#close('end')
+    else if (this.#state === 'running') this.#session.abandon?.()
+  }
+
+  reset(): void {
+    this.end()
+  }
+
+  #advance(): void {
+    this.#state = 'idle'
+    const request = this.#session.next()
+    if (request === undefined) {
+      if (this.#hasClientEnded) this.#close('end')
+      return
+    }
+    const verdict = this.#step(request, 'before')
+    if (verdict === undefined) this.#run(request)
+    else this.#hold(request, verdict)
+  }
+
+  /** A fault before a request acts as if the request had not left: it waits during a pause, and a kill discards it. */
+  #hold(request: Request, { isLost, delayMs }: CallVerdict): void {
+    const { party } = this.#options
+    const discard = () => this.#later(0, () => this.#close('reset'))
+    this.#state = 'held'
+    party.deathListeners.add(discard)
+    party.world.clock.setTimer(0, () => {
+      party.deathListeners.delete(discard)
+      if (isLost) discard()
+      else this.#later(delayMs * 1000, () => this.#run(request))
+    })
+  }
+
+  #run(request: Request): void {
+    this.#state = 'running'
+    request.run((answer) => this.#answer(request, answer))
+    if (this.#state !== 'running') return
+    this.#log(request, 'waits', true)
+    if (this.#hasClientEnded) this.#session.abandon?.()
+  }
+
+  /** The engine is on the stack, so nothing but its view is used before the next event. */
+  #answer(request: Request, { bytes, access, outcome, mayVary = false }: Answer): void {
+    const { name, party, toClient } = this.#options
+    if (this.#state === 'closed') return
+    this.#state = 'held'
+    if (!mayVary) this.#observe(bytes)
+    if (outcome !== undefined) this.#log(request, outcome, access === 'read')
+    if (access !== 'read' && request.step !== undefined) {
+      party.statements.changed(`${name} ${request.step}`, access)
+      party.acted(`after ${party.name} has called ${name} ${request.step}`)
+    }
+    const { isLost = false, delayMs = 0 } = this.#step(request, 'after') ?? {}
+    toClient.stall(delayMs)
+    if (!isLost && bytes.length > 0) toClient.data(bytes)
+    this.#later(0, () => (isLost ? this.#close('reset') : this.#advance()))
+  }
+
+  #step({ step }: Request, when: 'before' | 'after'): CallVerdict | undefined {
+    const { name, party } = this.#options
+    return step === undefined ? undefined : party.statements.step(`${name} ${step}`, when)
+  }
+
+  #log(request: Request, outcome: string, isPoll: boolean): void {
+    const { name, party } = this.#options
+    if (request.pattern === '') return
+    const line = (): string => {
+      const text = request.describe()
+      const half = STATEMENT_LENGTH_MAX / 2
+      const shown = text.length > STATEMENT_LENGTH_MAX ? `${text.slice(0, half)} … ${text.slice(-half)}` : text
+      return `${name}: ${shown}${outcome === '' ? '' : ` → ${outcome}`}`
+    }
+    party.statements.log(line, isPoll ? `${name} ${request.pattern} ${outcome}` : undefined)
+  }
+
+  #observe(bytes: Buffer): void {
+    const { name, party, hash } = this.#options
+    const text = bytes.toString('latin1')
+    hash(text)
+    party.observe(`the answer of ${name} to ${party.name}`, text)
+  }
+
+  #later(delayUs: number, act: () => void): void {
+    this.#options.clock.setTimer(delayUs, () => this.#state !== 'closed' && act())
+  }
+
+  #close(how: 'end' | 'reset'): void {
+    if (this.#state === 'closed') return
+    this.#state = 'closed'
+    this.#session.close()
+    this.#options.toClient[how]()
+  }
+}

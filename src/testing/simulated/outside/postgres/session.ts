@@ -1,0 +1,206 @@
+/** One client's session after its login: its real process, its transaction, and its timeouts in virtual time. */
+
+import type { Timer } from '../../../../world/clock.ts'
+import { IN_REAL_TIME } from '../../sandbox/sandbox.ts'
+import type { Answer, Client, EngineContext, Request } from '../databases/engine.ts'
+import type { Lockstep } from './lockstep.ts'
+import type { Backend } from './protocol/backend.ts'
+import { type Batch, Batches, describeExecution, type Execution } from './protocol/batches.ts'
+import { Exchange } from './protocol/exchange.ts'
+import { encode, errorMessage, Fields, int32, type Message, type MessageReader, SYNC } from './protocol/messages.ts'
+import type { Server } from './server/server.ts'
+import { SessionFile } from './server/session-file.ts'
+import { type Timeout, timerSettings } from './sql/rewrite.ts'
+import type { SqlReader } from './sql/sql.ts'
+import { Timeouts } from './timeouts.ts'
+import { outcomeOf, Transaction, tagsOf } from './transaction.ts'
+
+/** What the sessions of one run have in common. */
+export interface Shared {
+  readonly server: Server
+  readonly context: EngineContext
+  readonly sql: SqlReader
+  readonly control: Backend
+  readonly lockstep: Lockstep
+  /** The open sessions, by the id that clients take for a process id. */
+  readonly sessions: Map<number, PostgresSession>
+  /** The real process id of each session that has been opened. */
+  readonly pids: number[]
+}
+
+const FIRST_ID = 1001
+export const SHUTDOWN = errorMessage('FATAL', '57P01', 'terminating connection due to administrator command')
+const CANCELED = errorMessage('ERROR', '57014', 'canceling statement due to user request')
+const STATEMENT_TIMEOUT = errorMessage('ERROR', '57014', 'canceling statement due to statement timeout')
+const timedOut = (code: string, what: string) =>
+  errorMessage('FATAL', code, `terminating connection due to ${what} timeout`)
+
+export class PostgresSession {
+  readonly id: number
+  readonly #shared: Shared
+  readonly #client: Client
+  readonly #backend: Backend
+  readonly #batches: Batches
+  readonly #file: SessionFile
+  readonly #timeouts: Timeouts
+  /** The latest request. */
+  #exchange: Exchange | undefined
+  /** Undefined while the session is idle. */
+  #transaction: Transaction | undefined
+  #timers: Timer[] = []
+  #mayListen = false
+
+  constructor(shared: Shared, client: Client, backend: Backend, reader: MessageReader) {
+    this.id = FIRST_ID + shared.pids.push(backend.pid) - 1
+    this.#shared = shared
+    this.#client = client
+    this.#backend = backend
+    this.#batches = new Batches(reader, (text) => shared.sql.read(text))
+    this.#timeouts = new Timeouts(backend)
+    this.#file = new SessionFile(shared.server.folder.path, backend.pid, this.id)
+    this.#file.write(shared.context.nowUs())
+    shared.sessions.set(this.id, this)
+    this.#setTimers('idle')
+  }
+
+  next(): Request | undefined {
+    const batch = this.#batches.next(this.#exchange?.copying !== undefined)
+    if (batch === undefined || !batch.executions.every((execution) => this.#accepts(execution))) return undefined
+    if (batch.messages.at(-1)!.type === 'X') return void this.close()
+    const shown = batch.executions.length > 0 ? batch.executions : batch.parsed.map((sql) => ({ sql, parameters: [] }))
+    const statements = batch.executions.flatMap(({ sql }) => sql.statements)
+    return {
+      step: (this.#transaction ?? new Transaction(0)).stepOf(statements),
+      pattern: shown.map(({ sql }) => sql.pattern).join(),
+      describe: () => shown.map(describeExecution).join('; '),
+      run: (answer) => this.#run(batch, answer),
+    }
+  }
+
+  cancel(error = CANCELED): void {
+    this.#shared.lockstep.cancel(this.#backend.pid, error)
+  }
+
+  /** Ends the session, and lets those continue that have waited for it. */
+  close(error?: Message): void {
+    this.drop(error)
+    this.#shared.lockstep.settle()
+  }
+
+  drop(error?: Message): void {
+    this.#shared.lockstep.abort(this.#backend.pid)
+    this.#backend.close()
+    this.discard()
+    if (error !== undefined) this.#client.push(encode([error]))
+    this.#client.end()
+  }
+
+  /** Frees what it holds in this process, without waiting for the server. */
+  discard(): void {
+    for (const timer of this.#timers) timer.cancel()
+    this.#backend.discard()
+    if (this.#shared.sessions.delete(this.id)) this.#file.remove()
+  }
+
+  #accepts({ sql, parameters }: Execution): boolean {
+    const setting = parameters.find(
+      (value) => timerSettings.includes(value ?? '') && sql.pattern.includes('set_config'),
+    )
+    if (setting !== undefined)
+      this.#client.refuse(`set_config with ${setting} as a parameter`, 'write that name into the statement')
+    if (sql.refused !== undefined) this.#client.refuse(sql.refused, IN_REAL_TIME)
+    for (const warning of sql.warnings) this.#shared.context.warn(`a statement uses ${warning}`)
+    return (setting ?? sql.refused) === undefined
+  }
+
+  #run({ messages, executions }: Batch, answer: (answer: Answer) => void): void {
+    const { context, lockstep } = this.#shared
+    const startUs = context.nowUs()
+    const roles = executions.flatMap(({ sql }) => sql.statements.map(({ role }) => role))
+    const transaction = this.#transaction ?? new Transaction(startUs)
+    this.#transaction = transaction
+    for (const { sql } of executions) {
+      this.#timeouts.expect(sql)
+      this.#mayListen ||= /\blisten\b/i.test(sql.shown)
+    }
+    const isCopy = this.#exchange?.copying !== undefined
+    const hasWritten = roles.includes('opaque') ? this.#watchWrites() : () => isCopy
+    const writeTime = () => this.#file.write(context.nowUs(), startUs, transaction.startUs)
+    writeTime()
+    this.#setTimers('busy')
+    const exchange = new Exchange(this.#backend, messages, this.#exchange)
+    this.#exchange = exchange
+    const onDone = (): void => {
+      this.#finish(exchange)
+      answer({
+        bytes: this.#encode(exchange.answer),
+        access: transaction.accessOf(exchange, hasWritten()),
+        outcome: outcomeOf(exchange),
+        mayVary: roles.includes('bookkeeping'),
+      })
+      if (exchange.isClosed) this.drop()
+      const mayHaveNotified = roles.length === 0 || roles.some((role) => role !== 'read')
+      if (mayHaveNotified) for (const session of this.#shared.sessions.values()) session.#deliverNotifications()
+    }
+    lockstep.run({
+      pid: this.#backend.pid,
+      exchange,
+      lockTimeoutUs: this.#timeouts.us('lock_timeout'),
+      onResume: writeTime,
+      onDone,
+    })
+  }
+
+  #finish(exchange: Exchange): void {
+    const { context, sessions } = this.#shared
+    const { status, calls } = exchange
+    if (status === 'I') this.#transaction = undefined
+    else if (tagsOf(exchange).includes('COMMIT')) this.#transaction = new Transaction(context.nowUs())
+    if (status === 'I' || status === 'T') this.#timeouts.refresh()
+    this.#setTimers(status === undefined ? 'busy' : 'idle')
+    for (const { name, argument: id } of calls) {
+      context.setTimer(0, () => (name === 'cancel' ? sessions.get(id)?.cancel() : sessions.get(id)?.close(SHUTDOWN)))
+    }
+  }
+
+  /** Returns a test whether the transaction has written by then. It gets an id when it first does. */
+  #watchWrites(): () => boolean {
+    const { control } = this.#shared
+    const nextId = `age('3'::xid)`
+    const [before] = control.column(`SELECT ${nextId}`)
+    const test = `SELECT FROM pg_stat_get_activity(${this.#backend.pid}) WHERE backend_xid IS NOT NULL OR ${nextId} > ${before}`
+    return () => control.column(test).length > 0
+  }
+
+  /** A commit signals the listeners before it is answered, and a listener sends what is pending before it answers a Sync. */
+  #deliverNotifications(): void {
+    if (!this.#mayListen || this.#transaction !== undefined) return
+    this.#backend.call([SYNC])
+    const notifications = this.#backend.notifications.splice(0)
+    if (notifications.length > 0) this.#client.push(this.#encode(notifications))
+  }
+
+  /** Hides real process ids, and the names under which timeouts are stored. */
+  #encode(messages: readonly Message[]): Buffer {
+    const bodyOf = ({ type, body }: Message): string => {
+      if (type === 'A') return int32(FIRST_ID + this.#shared.pids.lastIndexOf(new Fields(body).int32())) + body.slice(4)
+      return type === 'T' ? body.replace(/^(..)samsa\./s, '$1') : body
+    }
+    return encode(messages.map((message) => ({ type: message.type, body: bodyOf(message) })))
+  }
+
+  #setTimers(state: 'idle' | 'busy'): void {
+    const { nowUs, setTimer } = this.#shared.context
+    const transaction = this.#transaction
+    for (const timer of this.#timers.splice(0)) timer.cancel()
+    const after = (name: Timeout, fire: () => void, spentUs = 0): void => {
+      const us = this.#timeouts.us(name)
+      if (us > 0) this.#timers.push(setTimer(Math.max(0, us - spentUs), fire))
+    }
+    if (transaction === undefined)
+      return void after('idle_session_timeout', () => this.close(timedOut('57P05', 'idle-session')))
+    after('transaction_timeout', () => this.close(timedOut('25P04', 'transaction')), nowUs() - transaction.startUs)
+    if (state === 'busy') after('statement_timeout', () => this.cancel(STATEMENT_TIMEOUT))
+    else after('idle_in_transaction_session_timeout', () => this.close(timedOut('25P03', 'idle-in-transaction')))
+  }
+}

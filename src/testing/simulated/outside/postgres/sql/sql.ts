@@ -1,0 +1,74 @@
+/** Everything that samsa needs to know about the text of one Query or Parse message. */
+
+import { toText } from '../protocol/messages.ts'
+import { type Findings, rewrite } from './rewrite.ts'
+import { type Statement, statementOf } from './statement.ts'
+import { outlineOf, type Token, tokensOf } from './tokens.ts'
+
+export interface Sql extends Findings {
+  readonly rewritten: string
+  /** The original on one line. */
+  readonly shown: string
+  /** The original without its literals. */
+  readonly pattern: string
+  readonly statements: readonly Statement[]
+  /** What it uses that would reach a real host or file. */
+  readonly refused: string | undefined
+}
+
+const CACHE = { entriesMax: 2000, lengthMax: 20_000 }
+
+/** These match the outline of a statement. */
+const refusals: readonly (readonly [RegExp, string])[] = [
+  [/^copy (\(.*\) |[^(]*(\([^)]*\) )?)(from|to) (program )?' /, 'COPY with a file or a program of the server'],
+  [/^create (server|subscription) |\bdblink\w* \( /, 'a connection from PostgreSQL to another server'],
+  [/^alter system |^create tablespace |\blo_export \( /, 'a change to the files of the server'],
+]
+const leaks =
+  /\b(pgp_(sym|pub)_encrypt\w*|array_shuffle|array_sample|tablesample(?!.* repeatable )|pg_stat_\w+|pg_current_wal\w+) /
+
+export class SqlReader {
+  readonly #builtIns: ReadonlySet<string>
+  readonly #cache = new Map<string, Sql>()
+
+  /** Takes the server's keywords and the names of its functions. */
+  constructor(builtIns: Iterable<string>) {
+    this.#builtIns = new Set(builtIns)
+  }
+
+  /** `text` has one character for each byte. */
+  read(text: string): Sql {
+    const sql = this.#cache.get(text) ?? this.#analyse(text)
+    if (this.#cache.size === CACHE.entriesMax) this.#cache.clear()
+    if (text.length <= CACHE.lengthMax) this.#cache.set(text, sql)
+    return sql
+  }
+
+  #analyse(text: string): Sql {
+    const tokens = tokensOf(text)
+    const parts: Token[][] = [[]]
+    for (const token of tokens) {
+      if (token.text === ';') parts.push([])
+      else parts.at(-1)!.push(token)
+    }
+    const outlines = parts.map(outlineOf)
+    const findings: Findings = { timeouts: new Map(), warnings: [] }
+    const rewritten = rewrite(text, findings, tokens)
+    for (const [index, outline] of outlines.entries()) {
+      const leak = leaks.exec(outline)?.[1]
+      if (leak !== undefined)
+        findings.warnings.push(`${leak}; its results may differ between runs, which --twice shows`)
+      const isFunction = /^(create|alter) (or replace )?(function|procedure) /.test(outline)
+      if (isFunction && parts[index]!.some(({ value }) => /\block_timeout\b/i.test(value)))
+        findings.warnings.push('lock_timeout in a function; it has no effect there, so set it before the call')
+    }
+    return {
+      ...findings,
+      rewritten,
+      shown: toText(text).replace(/\s+/g, ' ').trim(),
+      pattern: tokens.map(({ kind, value }) => (kind === 'string' || /^\d/.test(value) ? '?' : value)).join(' '),
+      statements: parts.filter((part) => part.length > 0).map((part) => statementOf(part, this.#builtIns)),
+      refused: refusals.find(([pattern]) => outlines.some((outline) => pattern.test(outline)))?.[1],
+    }
+  }
+}
