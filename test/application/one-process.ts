@@ -45,7 +45,7 @@ export async function runMain(body: string, options: Options = {}) {
   const file = written({
     'app.sim.mjs': `${head}
 export default { outside: () => ({ calls: [] }), always: { holds: () => true }, ${fields}
-  processes: { app: { mayIdle: true, ${process} async main({ bootstrap, name, outside, effect }) {
+  processes: { app: { mayIdle: true, ${process} async main({ bootstrap, name, outside, effect, producer: input }) {
 ${body}
 } }, ${others} } }`,
     ...files,

@@ -4,7 +4,7 @@ import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { ReadOptions } from '../../client/options.ts'
 import type { TopicsToCreate } from '../../cluster/topics/create-topics.ts'
 import type { ProcessFault } from '../../sim/swarm/application/profile.ts'
-import type { AnyInvariant, Workload } from './extensions.ts'
+import type { AnyInvariant, OperationContext, Workload } from './extensions.ts'
 import type { DatabaseDefinitions, DatabaseKinds, DatabaseViews } from './outside/databases/definition.ts'
 
 /** `Outside` is the state of everything that is not Kafka, a database or a process: a bank, a mail server. */
@@ -85,6 +85,8 @@ export interface ProcessContext<Outside = undefined> {
   /** The name of this instance: `billing-1`. */
   readonly name: string
   readonly outside: Outside
+  /** Sends records with samsa's own client: idempotent, with acks=all. */
+  readonly producer: OperationContext['producer']
   /**
    * A call to something outside Kafka. It runs `action` after some virtual time, and resolves to its result after some more.
    * The process may be killed or paused just before and just after `action`, whose own timers run on meanwhile.

@@ -24,6 +24,11 @@ export class CommittedRecords {
     model.listen({ BatchesCommitted: ({ log, fromOffset }) => this.#outcomes.apply(log, fromOffset, { onEnd }) })
   }
 
+  /** The topics that have existed, except for the internal ones. */
+  get topics(): readonly string[] {
+    return [...new Set(this.#model.topicNames.values())].filter((name) => !name.startsWith('__')).sort()
+  }
+
   /** The topics that were asked for but have never existed. */
   get unknownTopics(): readonly string[] {
     const known = new Set(this.#model.topicNames.values())

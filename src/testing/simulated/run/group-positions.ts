@@ -1,55 +1,57 @@
-/** The offsets that an application's groups have committed. They tell a record that was skipped from one that is still unread. */
+/**
+ * Describes the positions of an application's groups: where they start, and what the coordinator has stored. They tell a record
+ * that was skipped from one that is still unread.
+ */
 
-import type { EndOffset } from '../../../client/topic-partition.ts'
-import { errorCode } from '../../../protocol/errors.ts'
+import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import { decodeGroupRecord } from '../../../protocol/group-records/table.ts'
+import { counted } from '../../../render/figures.ts'
 import type { FactOf } from '../../../sim/model/facts.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
-import type { CommittedRecords } from './committed-records.ts'
+import { type CommittedRecords, decodeRecords } from './committed-records.ts'
+import type { AddLine } from './process-lines.ts'
 
-interface Position extends EndOffset {
-  readonly group: string
-}
-
-type Commit = FactOf<'OffsetCommitResponse' | 'TxnOffsetCommitResponse'>
+const OFFSETS_TOPIC = '__consumer_offsets'
+/** The timestamp with which ListOffsets asks for the end of a log. */
+const LATEST = -1
 
 export class GroupPositions {
   readonly #model: ObservedModel
   readonly #records: CommittedRecords
-  /** By group, topic and partition. */
-  readonly #committed = new Map<string, Map<string, Map<number, number>>>()
-  /** The offsets of open transactions, by producer id. */
-  readonly #pending = new Map<number, Position[]>()
+  readonly #add: AddLine
+  /** The topics of each group. */
+  readonly #topics = new Map<string, Set<string>>()
+  /** The latest request for each commit, by its description. */
+  readonly #requests = new Map<string, FactOf<'OffsetCommitRequest'>>()
+  /** The partitions for which a client has found no committed offset, as `CLIENT orders-0`. */
+  readonly #unknown = new Set<string>()
 
-  constructor(model: ObservedModel, records: CommittedRecords) {
+  constructor(model: ObservedModel, records: CommittedRecords, add: AddLine) {
     this.#model = model
     this.#records = records
+    this.#add = add
     model.listen({
-      OffsetFetchRequest: ({ body }) => {
-        for (const { groupId, topics } of body.groups.length > 0 ? body.groups : [body]) {
-          for (const { name } of topics ?? []) this.#offsetsOf(groupId, name)
-        }
-      },
-      OffsetCommitResponse: (fact) => this.#commit(positionsOf(fact)),
-      TxnOffsetCommitResponse: (fact) => {
-        const producerId = Number(fact.request.body.producerId)
-        this.#pending.set(producerId, [...(this.#pending.get(producerId) ?? []), ...positionsOf(fact)])
-      },
+      OffsetFetchResponse: (fact) => this.#fetched(fact),
+      ListOffsetsResponse: (fact) => this.#listed(fact),
+      OffsetCommitRequest: (fact) => this.#requested(fact),
+      BatchesCommitted: (fact) => this.#stored(fact),
     })
-  }
-
-  endTransaction(producerId: number, isCommitted: boolean): void {
-    if (isCommitted) this.#commit(this.#pending.get(producerId) ?? [])
-    this.#pending.delete(producerId)
   }
 
   /** One clause for each group and topic: `group billing has committed all of payments`. */
   describe(): readonly string[] {
     const { logs, metadata } = this.#model
-    return [...this.#committed].flatMap(([group, topics]) =>
-      [...topics].map(([topic, offsets]) => {
+    const commits = this.#records.peek(OFFSETS_TOPIC, 'read_committed').flatMap(commitIn)
+    const offsets = new Map(commits.map(({ group, name, offset }) => [`${name} ${group}`, offset]))
+    return [...this.#topics].flatMap(([group, topics]) =>
+      [...topics].map((topic) => {
         const behind = [...logs.values()]
           .filter(({ topicId }) => metadata.topics.get(topicId) === topic)
-          .map((log) => ({ name: log.name, at: offsets.get(log.index) ?? 0, end: this.#records.endOf(log) }))
+          .map((log) => ({
+            name: log.name,
+            at: offsets.get(`${log.name} ${group}`) ?? 0,
+            end: this.#records.endOf(log),
+          }))
           .filter(({ at, end }) => at < end)
           .map(({ name, at, end }) => `${name} (${at} of ${end})`)
         return behind.length === 0
@@ -59,25 +61,80 @@ export class GroupPositions {
     )
   }
 
-  #commit(positions: readonly Position[]): void {
-    for (const { group, topic, partition, offset } of positions) this.#offsetsOf(group, topic).set(partition, offset)
+  #fetched({ request, body }: FactOf<'OffsetFetchResponse'>): void {
+    const groups = body.groups.length > 0 ? body.groups : [{ groupId: request.body.groupId, topics: body.topics }]
+    for (const { groupId, topics } of groups) {
+      for (const { name, partitions } of topics) {
+        this.#topics.set(groupId, (this.#topics.get(groupId) ?? new Set<string>()).add(name))
+        for (const { partitionIndex, committedOffset } of partitions) {
+          this.#unknown[committedOffset < 0 ? 'add' : 'delete'](`${request.client} ${name}-${partitionIndex}`)
+        }
+      }
+    }
   }
 
-  #offsetsOf(group: string, topic: string): Map<number, number> {
-    const topics = this.#committed.get(group) ?? new Map<string, Map<number, number>>()
-    const offsets = topics.get(topic) ?? new Map<number, number>()
-    this.#committed.set(group, topics.set(topic, offsets))
-    return offsets
+  #listed(fact: FactOf<'ListOffsetsResponse'>): void {
+    const { client, body: sent } = fact.request
+    for (const { name, partitions } of fact.body.topics) {
+      const asked = sent.topics.find((topic) => topic.name === name)?.partitions
+      for (const { partitionIndex: index, offset } of partitions) {
+        const isReset = offset >= 0 && this.#unknown.delete(`${client} ${name}-${index}`)
+        const isLatest = asked?.some(
+          ({ partitionIndex, timestamp }) => partitionIndex === index && timestamp === LATEST,
+        )
+        if (!isReset || !isLatest || offset === 0) continue
+        this.#add(
+          fact,
+          'State',
+          `has no offset for ${name}-${index}, and starts at the latest: it skips ${counted(Number(offset), 'record')}`,
+        )
+      }
+    }
+  }
+
+  #requested(fact: FactOf<'OffsetCommitRequest'>): void {
+    const { groupId: group, topics } = fact.body
+    for (const { name, partitions } of topics) {
+      for (const { partitionIndex, committedOffset } of partitions) {
+        this.#requests.set(
+          described({ group, name: `${name}-${partitionIndex}`, offset: Number(committedOffset) }),
+          fact,
+        )
+      }
+    }
+  }
+
+  #stored({ log, fromOffset }: FactOf<'BatchesCommitted'>): void {
+    if (this.#model.topicNames.get(log.topicId) !== OFFSETS_TOPIC) return
+    for (const batch of log.batchesFrom(fromOffset).filter(({ header }) => !header.isTransactional)) {
+      const clauses = new Map<FactOf<'OffsetCommitRequest'>, string[]>()
+      for (const what of decodeRecords(batch, OFFSETS_TOPIC, log.index).flatMap(commitIn).map(described)) {
+        const fact = this.#requests.get(what)
+        if (fact === undefined) continue
+        clauses.set(fact, [
+          ...(clauses.get(fact) ?? []),
+          `commits ${what}, generation ${fact.body.generationIdOrMemberEpoch}`,
+        ])
+      }
+      for (const [fact, own] of clauses) this.#add(fact, 'Commit', own.join('; '))
+    }
   }
 }
 
-/** The offsets that the coordinator has accepted. */
-function positionsOf({ request: { body: sent }, body }: Commit): readonly Position[] {
-  return sent.topics.flatMap(({ name: topic, partitions }, at) =>
-    partitions.flatMap(({ partitionIndex: partition, committedOffset }, index) =>
-      body.topics[at]?.partitions[index]?.errorCode === errorCode.NONE
-        ? [{ group: sent.groupId, topic, partition, offset: Number(committedOffset) }]
-        : [],
-    ),
-  )
+interface Commit {
+  readonly group: string
+  /** `orders-0`. */
+  readonly name: string
+  readonly offset: number
+}
+
+function commitIn({ key, value }: ConsumedRecord): readonly Commit[] {
+  const record = key === null ? undefined : decodeGroupRecord(key, value)
+  if (record?.type !== 'OffsetCommit' || record.value === null) return []
+  const { group, topic, partition } = record.key
+  return [{ group, name: `${topic}-${partition}`, offset: Number(record.value.offset) }]
+}
+
+function described({ group, name, offset }: Commit): string {
+  return `offset ${offset} of ${name} for ${group}`
 }

@@ -12,7 +12,7 @@ import { transactionLines } from '../transactions/transaction-lines.ts'
 import type { CommittedRecords } from './committed-records.ts'
 
 /** Adds a line for the process that has sent the request. */
-type AddLine = (fact: Pick<OnWire, 'request'>, type: ProcessLineType, what: string) => void
+export type AddLine = (fact: Pick<OnWire, 'request'>, type: ProcessLineType, what: string) => void
 
 const KEYS_SHOWN_MAX = 4
 const KEY_BYTES_SHOWN_MAX = 40
@@ -23,7 +23,6 @@ const inThirdPerson = (clause: string): string =>
     .replace(/^you are /, 'is ')
     .replace(/^you have /, 'has ')
     .replace(/^you /, '')
-    .replace(/^committed /, 'commits ')
 
 export function processLines(model: ObservedModel, records: CommittedRecords, add: AddLine): Listeners {
   const described = (name: string, from: number, end: number): string => {
@@ -64,7 +63,10 @@ export function processLines(model: ObservedModel, records: CommittedRecords, ad
     Response: (fact) => {
       const { api } = fact.request
       if (!fact.isFromClient || api === apis.joinGroup || api === apis.offsetFetch) return
-      const clauses = groupWords(fact.request, fact.body, model.topicNames).map(inThirdPerson)
+      // A commit that succeeds is described when it is stored, because its response may never leave.
+      const clauses = groupWords(fact.request, fact.body, model.topicNames)
+        .filter((clause) => !clause.startsWith('committed '))
+        .map(inThirdPerson)
       if (clauses.length > 0) add(fact, api === apis.offsetCommit ? 'Commit' : 'Rebalance', clauses.join('; '))
     },
   }

@@ -39,9 +39,9 @@ import { GroupPositions } from './group-positions.ts'
 import { type Exit, Incarnation } from './incarnation.ts'
 import type { LoadedDefinition } from './load-definition.ts'
 import { adaptInvariant } from './own-invariants.ts'
-import { ACTORS_DEFAULT, type ActorListener, act } from './own-workload.ts'
+import { ACTORS_DEFAULT, type ActorListener, act, producerOf } from './own-workload.ts'
 import { describeExit, ProcessJournal } from './process-journal.ts'
-import { processLines } from './process-lines.ts'
+import { type AddLine, processLines } from './process-lines.ts'
 import { type Instance, Steps } from './steps.ts'
 
 const SETTLE_MS = 60_000
@@ -162,8 +162,7 @@ export class RunningApplication implements RunningProgram {
   }
 
   observe(model: ObservedModel): void {
-    this.records = new CommittedRecords(model, (producerId, isCommitted) => {
-      this.#positions?.endTransaction(producerId, isCommitted)
+    this.records = new CommittedRecords(model, (_producerId, isCommitted) => {
       if (isCommitted) this.#checks.afterStep('after a transaction has committed')
     })
     const instanceOf = ({ request }: Pick<OnWire, 'request'>) =>
@@ -178,13 +177,12 @@ export class RunningApplication implements RunningProgram {
     model.listen(this.#lateRequests.listeners)
     const journal = this.#journal
     if (journal !== undefined) {
-      this.#positions = new GroupPositions(model, this.records)
-      model.listen(
-        processLines(model, this.records, (fact, type, what) => {
-          const instance = instanceOf(fact)
-          if (instance !== undefined) journal.add(instance.name, type, what)
-        }),
-      )
+      const add: AddLine = (fact, type, what) => {
+        const instance = instanceOf(fact)
+        if (instance !== undefined) journal.add(instance.name, type, what)
+      }
+      this.#positions = new GroupPositions(model, this.records, add)
+      model.listen(processLines(model, this.records, add))
     }
     model.listen({
       ProduceResponse: after('send'),
@@ -316,6 +314,7 @@ export class RunningApplication implements RunningProgram {
         return outside
       },
       effect,
+      producer: producerOf(machine, { beforeSend: () => party.step({ step: 'send', when: 'before' }) !== undefined }),
     }
     const realm = { ...scope, onCompileError: ({ message }: Error) => this.#refuse(message) }
     const { file, args = [], env = {}, main: ownMain } = simulation.processes?.[instance.process] ?? {}
