@@ -8,7 +8,7 @@ import { packageVersion } from '../real/package-version.ts'
 import type { Address } from '../world/network.ts'
 import { addBench } from './bench/command.ts'
 import { addFormatCommands } from './broker/format-commands.ts'
-import { addChaos, addDemo, addMerge, addMutants, addReplay } from './campaign/commands.ts'
+import { addChaos, addDemo, addInit, addMerge, addMutants, addReplay } from './campaign/commands.ts'
 import { withCommandConfig } from './command-config-option.ts'
 import type { UpFlags } from './configuration/configured.ts'
 import type { ExitCode } from './exit-codes.ts'
@@ -50,6 +50,7 @@ export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => 
   // The groups are those of docs/README.md.
   program.commandsGroup('Testing:')
   addDemo(program, argv, done)
+  addInit(program, done)
   addChaos(program, argv, done)
   addReplay(program, done)
   addMerge(program, argv, done)

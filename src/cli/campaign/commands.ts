@@ -1,4 +1,4 @@
-/** The commands and options of the simulator: `chaos`, `merge`, `replay`, `mutants` and `demo`. Each is loaded when it is run. */
+/** The commands and options of the simulator: `init`, `chaos`, `merge`, `replay`, `mutants` and `demo`. Each is loaded when it is run. */
 
 import { availableParallelism } from 'node:os'
 import type { Command } from 'commander'
@@ -17,6 +17,18 @@ type Done = (code: ExitCode) => void
 const count = integerIn(1, 1_000_000_000)
 const seed = integerIn(0, Number.MAX_SAFE_INTEGER - 1_000_000_000)
 const jobs = integerIn(1, 256)
+
+export function addInit(program: Command, done: Done): void {
+  program
+    .command('init')
+    .description('write a first simulation of the Node service in this folder')
+    .argument('[entry]', "the service's entry file (default: the one that package.json starts)")
+    .option('--out <file>', 'the name of the simulation file', 'service.sim.mjs')
+    .action(async (entry: string | undefined, { out }: { readonly out: string }) => {
+      const { init } = await import('./init.ts')
+      done(await init(entry, out))
+    })
+}
 
 export function addChaos(program: Command, argv: readonly string[], done: Done): void {
   program

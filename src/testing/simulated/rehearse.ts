@@ -64,7 +64,8 @@ function observedProfile(defined: ApplicationProfile, { result, running }: Appli
   }
 }
 
-function definedProfile(simulation: Simulation<unknown>, file: string): ApplicationProfile {
+/** What is known before the application has run. */
+export function definedProfile(simulation: Simulation<unknown>, file: string): ApplicationProfile {
   const { cluster = {}, processes = {} } = simulation
   const workloads = (simulation.workloads ?? []).map(
     ({ name, actors = ACTORS_DEFAULT, operations = OPERATIONS_DEFAULT }) => {

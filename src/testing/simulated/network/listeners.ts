@@ -18,6 +18,8 @@ export function isLocalHost(host: string): boolean {
 }
 
 export class Listeners {
+  /** The port on which a process has listened first. */
+  firstPort: number | undefined
   /** The process of each name of a process or an instance, in lower case as in URLs. */
   readonly #processes: ReadonlyMap<string, string>
   readonly #open = new Set<ListeningPort>()
@@ -49,6 +51,7 @@ export class Listeners {
       this.#open.delete(listening)
       party.deathListeners.delete(close)
     }
+    this.firstPort ??= port
     this.#open.add(listening)
     this.#known.add(`${party.process}:${port}`)
     party.deathListeners.add(close)

@@ -4,15 +4,16 @@
  * `const enum` in a declaration file. Then the project's own compiler does it.
  */
 
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { dirname, extname, join, relative } from 'node:path'
+import { dirname, extname, relative } from 'node:path'
 import type { TransformFailure, TransformOptions } from 'esbuild'
 import type { TsConfigResult } from 'get-tsconfig'
 import type TypeScript from 'typescript'
 import { messageOf } from '../../../../world/message-of.ts'
 import { ApplicationError } from '../../application-error.ts'
 import { slowWork } from '../../slow-work.ts'
+import { projectFiles } from '../project-files.ts'
 
 export interface Transpiled {
   readonly code: string
@@ -24,7 +25,6 @@ export interface Transpiled {
 
 const DECORATOR = /(^|[({,;])\s*(export\s+)?@[\w.]+/m
 const MESSAGES_MAX = 5
-const FOLDERS_MAX = 2000
 
 /** Also takes JavaScript that is too new for Node. @throws {ApplicationError} */
 export function transpile(path: string, source: string, config?: TsConfigResult): Transpiled {
@@ -61,13 +61,16 @@ export function compileError(path: string, problems: readonly { line: number; te
 /** The files of one tsconfig.json. */
 export class TypeScriptProject {
   readonly #config: TsConfigResult
+  /** The names of the `const enum`s in its declaration files. */
   readonly #enums: readonly string[]
   readonly #parsed = new Map<string, TypeScript.SourceFile | undefined>()
   #program: TypeScript.Program | undefined
 
   constructor(config: TsConfigResult) {
     this.#config = config
-    this.#enums = declaredEnums(dirname(config.path))
+    this.#enums = projectFiles(dirname(config.path))
+      .filter((path) => path.endsWith('.d.ts'))
+      .flatMap((path) => readFileSync(path, 'utf8').match(/(?<=\bconst enum )\w+/g) ?? [])
   }
 
   /** @throws {ApplicationError} */
@@ -141,30 +144,6 @@ export class TypeScriptProject {
       })
     const declarations = parsed.fileNames.filter((name) => name.endsWith('.d.ts'))
     return ts.createProgram([...(this.#program?.getRootFileNames() ?? declarations), entry], options, host)
-  }
-}
-
-/** The names of the `const enum`s in the declaration files below a folder. */
-function declaredEnums(root: string): readonly string[] {
-  const [folders, names] = [[root], [] as string[]]
-  for (const folder of folders) {
-    for (const entry of entriesOf(folder)) {
-      const path = join(folder, entry.name)
-      if (entry.isDirectory() && !/^(\.|node_modules$|dist$)/.test(entry.name) && folders.length < FOLDERS_MAX)
-        folders.push(path)
-      if (entry.isFile() && path.endsWith('.d.ts'))
-        names.push(...(readFileSync(path, 'utf8').match(/(?<=\bconst enum )\w+/g) ?? []))
-    }
-  }
-  return names
-}
-
-/** A project may hold a folder that its user cannot read, such as the volume of a container. */
-function entriesOf(folder: string) {
-  try {
-    return readdirSync(folder, { withFileTypes: true })
-  } catch {
-    return []
   }
 }
 

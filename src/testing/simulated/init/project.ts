@@ -1,0 +1,133 @@
+/** What the files in the current folder tell about a Node service. */
+
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { relative, sep } from 'node:path'
+import { parseEnv } from 'node:util'
+import { messageOf } from '../../../world/message-of.ts'
+import { ApplicationError } from '../application-error.ts'
+import { projectFiles } from '../code/project-files.ts'
+
+/** Paths are relative, with slashes. */
+export interface Project {
+  readonly entry: string
+  readonly hasPostgres: boolean
+  readonly hasRedis: boolean
+  readonly hasRegistry: boolean
+  /** The SQL files that create the schema, in order. */
+  readonly migrations: readonly string[]
+  readonly envFile: string | undefined
+  /** Values for the variables that the code reads without a default, as far as their names tell. */
+  readonly env: Readonly<Record<string, string>>
+}
+
+interface Manifest {
+  readonly main?: unknown
+  readonly scripts?: Readonly<Record<string, unknown>>
+  readonly dependencies?: object
+  readonly devDependencies?: object
+}
+
+const SCRIPT = /\.[cm]?[jt]s$/
+const usualEntries = ['src/', ''].flatMap((folder) => ['main', 'index', 'server', 'app'].map((name) => folder + name))
+/** `process.env.NAME`, and `config.get('NAME')` of NestJS. */
+const READ_WITHOUT_DEFAULT =
+  /(?:\benv(?:\.|\[['"])|\.get\w*(?:<\w+>)?\(['"](?=\w+['"]\)))([A-Z][A-Z\d_]+)\b(?!['"\])]*\s*(?:\|\||\?\?))/g
+
+const guesses: readonly (readonly [RegExp, string])[] = [
+  [/BROKERS?(_URLS?)?$|BOOTSTRAP|KAFKA_URL/, 'localhost:9092'],
+  [/REGISTRY_(URL|HOST)/, 'http://schema-registry:8081'],
+  [/REDIS.*_UR[IL]$/, 'redis://localhost:6379'],
+  [/(DATABASE|DB|POSTGRES|PG).*_UR[IL]$/, 'postgres://app:secret@localhost:5432/app'],
+  [/KAFKA.*PORT$/, '9092'],
+  [/REDIS.*PORT$/, '6379'],
+  [/(DATABASE|DB|POSTGRES|PG).*PORT$/, '5432'],
+  [/(^|_)PORT$/, '3000'],
+  [/HOST$/, 'localhost'],
+  [/SECRET$|PASS(WORD)?$|_USER(NAME)?$|(DATABASE|DB)_NAME$|POSTGRES_DB$|(GROUP|CLIENT)_ID$/, 'app'],
+]
+
+/** @throws {ApplicationError} */
+export function readProject(entry: string | undefined): Project {
+  const manifest = readManifest()
+  const packages = Object.keys({ ...manifest.dependencies, ...manifest.devDependencies })
+  const uses = (pattern: RegExp) => packages.some((name) => pattern.test(name))
+  const files = projectFiles('.')
+    .map(withSlashes)
+    .filter((path) => !/(^|[/._])(tests?|spec|sim)[/._]/.test(path))
+  const envFile = ['.env', '.env.example', '.env.sample'].find(isFile)
+  const given = envFile === undefined ? {} : parseEnv(readFileSync(envFile, 'utf8'))
+  const variables = files
+    .filter((path) => SCRIPT.test(path))
+    .flatMap((path) => [...readFileSync(path, 'utf8').matchAll(READ_WITHOUT_DEFAULT)].map(([, name]) => name!))
+    .filter((name) => !Reflect.get(given, name))
+  return {
+    entry: entryOf(manifest, entry),
+    hasPostgres: uses(/^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql)$/),
+    hasRedis: uses(/^(?!@types).*(redis|valkey)|^bull(mq)?$/),
+    hasRegistry: uses(/schema-?registry/),
+    migrations: migrationsIn(files),
+    envFile,
+    env: Object.fromEntries(variables.map((name) => [name, guessOf(name)]).filter(([, value]) => value !== undefined)),
+  }
+}
+
+function guessOf(name: string): string | undefined {
+  return /(^|_)TOPIC(_NAME)?$/.test(name) ? name.toLowerCase() : guesses.find(([pattern]) => pattern.test(name))?.[1]
+}
+
+function readManifest(): Manifest {
+  if (!existsSync('package.json'))
+    throw new ApplicationError('there is no package.json here; run samsa init in the folder of your service')
+  try {
+    return Object(JSON.parse(readFileSync('package.json', 'utf8').replace(/^\ufeff/, '')))
+  } catch (error) {
+    throw new ApplicationError(`cannot read package.json: ${messageOf(error)}; it must be JSON in UTF-8, as for npm`)
+  }
+}
+
+/** A source file is preferred to its compiled form, which may be missing or out of date. */
+function entryOf({ main, scripts }: Manifest, given: string | undefined): string {
+  const commands = ['start', 'start:prod', 'dev', 'start:dev', 'serve'].map((name) => String(scripts?.[name] ?? ''))
+  // The files that a command preloads come before its entry.
+  const named = commands.flatMap((command) =>
+    command
+      .split(/[\s'"]+/)
+      .filter((word) => /[./]/.test(word))
+      .reverse(),
+  )
+  const candidates = [...named, String(main ?? ''), ...usualEntries].flatMap((name) => {
+    const sources = ['src/', ''].map((folder) => name.replace(/^(\.\/)?(dist|build|lib|out)\//, folder))
+    return [...sources, name].flatMap((path) => [
+      path.replace(/js$/, 'ts'),
+      path,
+      `${path}.ts`,
+      `${path}.js`,
+      `${path}.mjs`,
+    ])
+  })
+  const isEntry = (path: string) => (SCRIPT.test(path) || /\bbin\//.test(path)) && !path.includes('node_modules')
+  const entry = (given === undefined ? candidates.filter(isEntry) : [given]).find(isFile)
+  if (entry !== undefined) return withSlashes(relative('.', entry))
+  const what =
+    given === undefined ? 'package.json does not say which file starts the service' : `${given} is not a file`
+  throw new ApplicationError(`${what}; name the entry file, as in: samsa init src/main.ts`)
+}
+
+/** A file that also holds the way down needs its own tool. */
+function migrationsIn(files: readonly string[]): readonly string[] {
+  const all = files.filter((path) => path.endsWith('.sql') && !/(\b|_)(down|undo)\b/.test(path))
+  const plain = all.filter(
+    (path) => !/^--.*(migrate:down|down migration|goose down)/im.test(readFileSync(path, 'utf8')),
+  )
+  const steps = plain.filter((path) => /(migrations?|drizzle)\//.test(path))
+  const chosen = steps.length > 0 ? steps : plain.filter((path) => /schema|init/.test(path))
+  return chosen.sort(new Intl.Collator('en', { numeric: true }).compare)
+}
+
+function isFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile()
+}
+
+function withSlashes(path: string): string {
+  return path.replaceAll(sep, '/')
+}

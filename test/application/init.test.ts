@@ -1,0 +1,60 @@
+import { readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { nodeHost } from '../../src/campaign/node-host.ts'
+import { writeFirstSimulation } from '../../src/testing/simulated/init/first-simulation.ts'
+import { readProject } from '../../src/testing/simulated/init/project.ts'
+import { pathOfPackage, written } from './one-process.ts'
+
+function enterProject(manifest: object | string, files: Readonly<Record<string, string>>): void {
+  const before = process.cwd()
+  const text = typeof manifest === 'string' ? manifest : JSON.stringify(manifest)
+  process.chdir(dirname(written({ 'package.json': text, ...files })))
+  onTestFinished(() => process.chdir(before))
+}
+
+const init = () => writeFirstSimulation(undefined, 'a.sim.mjs', nodeHost())
+
+test('a first simulation feeds the topics and the port that the service uses, and is not overwritten', async () => {
+  enterProject(
+    { scripts: { start: 'node dist/run.js' } },
+    {
+      '.env.example': 'INPUT=orders',
+      'src/run.ts': `import { Kafka } from ${pathOfPackage('kafkajs')}
+      require('http').createServer((_, response) => response.end()).listen(process.env.PORT || 4000)
+      const consumer = new Kafka({ brokers: [process.env.KAFKA_BROKER] }).consumer({ groupId: 'g' })
+      consumer.subscribe({ topic: process.env.INPUT }).then(() => consumer.run({ eachMessage() {} }))`,
+    },
+  )
+  expect(await init()).toEqual({ findings: expect.arrayContaining(['It reads orders.', 'It listens on port 4000.']) })
+  expect(readFileSync('a.sim.mjs', 'utf8')).toContain("producer.send('orders'")
+  await expect(init()).rejects.toThrow('exists already')
+})
+
+test('a service that cannot start gets its file, and the reason', async () => {
+  enterProject({}, { 'index.js': "console.error('BANK is not set'); process.exit(1)" })
+  expect((await init()).problem).toContain('BANK is not set')
+})
+
+test('the entry, the databases and the migrations are found in their usual places', () => {
+  const files = ['trace.js', 'bin/www', 'migrations/10_b.sql', 'migrations/9_a.up.sql', 'migrations/9_a.down.sql']
+  const manifest = {
+    scripts: { start: 'node -r ./trace.js ./bin/www' },
+    dependencies: { pg: '8', '@types/redis': '4' },
+  }
+  enterProject(`\ufeff${JSON.stringify(manifest)}`, Object.fromEntries(files.map((name) => [name, ''])))
+  expect(readProject(undefined)).toMatchObject({
+    entry: 'bin/www',
+    hasPostgres: true,
+    hasRedis: false,
+    migrations: [files[3], files[2]],
+  })
+})
+
+test.for([
+  ['{', 'cannot read package.json'],
+  ['null', 'name the entry file'],
+])('the manifest %s is refused with its reason', ([manifest, reason]) => {
+  enterProject(manifest!, {})
+  expect(() => readProject(undefined)).toThrow(reason)
+})
