@@ -7,7 +7,7 @@ import type { Violation } from '../facts/violation.ts'
 import type { TimelineEntry } from './entry.ts'
 import { isInjectedFault } from './select.ts'
 
-const types = ['Effect', 'Send', 'Receive', 'Commit', 'Rebalance', 'Exit', 'Log', 'State'] as const
+const types = ['Effect', 'Send', 'Receive', 'Commit', 'Rebalance', 'Exit', 'Log', 'State', 'Expiry'] as const
 
 /** The `type` of an entry whose author is a process of an application. */
 export type ProcessLineType = (typeof types)[number]
@@ -52,6 +52,7 @@ export function selectProcessEntries(entries: readonly TimelineEntry[]): readonl
     2,
     (entry) => entry.type === 'Log' && entry.atUs >= lastStepUs && /error|warn|fail/i.test(entry.what),
   )
+  takeBefore(entries.length, 2, ({ type }) => type === 'Expiry')
   takeBefore(entries.length, ENTRIES_MAX, ({ type }) => type === 'State')
   // A mark for a gap would take as much room as the one entry in it.
   const selected = entries.filter(

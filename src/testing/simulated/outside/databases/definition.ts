@@ -13,10 +13,25 @@ export interface PostgresView {
   query<Row = Record<string, unknown>>(sql: string, parameters?: readonly unknown[]): Row[]
 }
 
-export type DatabaseDefinition = PostgresDefinition
+/** Redis or Valkey. It is empty at the start of each run. */
+export interface RedisDefinition {
+  readonly kind: 'redis'
+}
+
+export interface RedisView {
+  /** Runs one read-only command on database `db` (default 0). A reply consists of text, numbers, null, arrays and objects. */
+  query<Reply = unknown>(
+    command: string,
+    args?: readonly (string | number | bigint | Uint8Array)[],
+    options?: { readonly db?: number },
+  ): Reply
+}
+
+export type DatabaseDefinition = PostgresDefinition | RedisDefinition
 
 interface Views {
   readonly postgres: PostgresView
+  readonly redis: RedisView
 }
 
 /** The kind of each database, by its name: `{ db: 'postgres' }`. */
@@ -26,6 +41,7 @@ export type DatabaseDefinitions<Kinds extends DatabaseKinds = DatabaseKinds> = {
   readonly [Name in keyof Kinds]: { readonly kind: Kinds[Name] } & DatabaseDefinition
 }
 
+/** If the compiler does not know the kind of a database, it accepts the queries of both. */
 export type DatabaseViews<Kinds extends DatabaseKinds = DatabaseKinds> = {
-  readonly [Name in keyof Kinds]: Views[Kinds[Name]]
+  readonly [Name in keyof Kinds]: keyof Views extends Kinds[Name] ? PostgresView & RedisView : Views[Kinds[Name]]
 }

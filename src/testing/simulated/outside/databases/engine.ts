@@ -28,6 +28,8 @@ export interface PreparedDatabase {
 export interface EngineContext extends RunClock {
   /** Qualifies the result of the run. */
   warn(message: string): void
+  /** Writes into the story that a key has expired. */
+  onExpiry?(key: string): void
 }
 
 export interface Engine {

@@ -15,6 +15,7 @@ const kinds: { readonly [Each in DatabaseDefinition as Each['kind']]: Kind<Each>
     fields: { kind: 'text', schema: 'text', migrate: 'a function' },
     prepare: async (definition, place) => (await import('../postgres/prepare.ts')).prepare(definition, place),
   },
+  redis: { fields: { kind: 'text' }, prepare: async () => (await import('../redis/prepare.ts')).prepare() },
 }
 
 export function kindOf({ kind }: DatabaseDefinition): Kind<DatabaseDefinition> {

@@ -34,7 +34,8 @@ export class RunningDatabase implements DatabaseServer {
   }
 
   async start(prepared: PreparedDatabase, warn: EngineContext['warn']): Promise<void> {
-    this.#engine = await prepared.start({ ...this.#clock, warn })
+    const onExpiry = (key: string) => this.#run!.timeline?.add(this.key, `expires the key ${key}`, 'Expiry')
+    this.#engine = await prepared.start({ ...this.#clock, warn, onExpiry })
   }
 
   stop(): Promise<void> {

@@ -1,0 +1,76 @@
+/** One connection to the real server. Its calls block. */
+
+import { ApplicationError } from '../../../application-error.ts'
+import { ANSWER_MS_MAX, type BlockingSocket } from '../../databases/real/bridge.ts'
+import { aggregate, bulk, encode, readValue, type Value, type Words } from './resp.ts'
+
+const MARK = '\0samsa has read everything\0'
+
+export class Connection {
+  /** What HELLO and SELECT have chosen. */
+  protocol = '2'
+  db = '0'
+  readonly #socket: BlockingSocket
+  /** The messages of RESP3 that have arrived between replies. */
+  readonly #pushes: Value[] = []
+  #unread = ''
+
+  constructor(socket: BlockingSocket) {
+    this.#socket = socket
+  }
+
+  call(words: Words): Value {
+    const reply = this.pipeline([words])[0]!
+    if (reply.type === '-') return reply
+    if (words[0] === 'SELECT') this.db = words[1]!
+    if (words[0] === 'HELLO') this.protocol = words[1] ?? this.protocol
+    if (words[0] === 'RESET') [this.protocol, this.db] = ['2', '0']
+    return reply
+  }
+
+  /** Each command must have one reply. */
+  pipeline(commands: readonly Words[]): Value[] {
+    this.#write(commands)
+    const replies: Value[] = []
+    while (replies.length < commands.length) {
+      const value = this.#read()
+      if (value.type === '>') this.#pushes.push(value)
+      else replies.push(value)
+    }
+    return replies
+  }
+
+  /** Returns everything that the server has to send, after commands with any number of replies. */
+  drain(...commands: readonly Words[]): Value[] {
+    this.#write([...commands, ['PING', MARK]])
+    const values = this.#pushes.splice(0)
+    for (let value = this.#read(); (value.items[1] ?? value).text !== MARK; value = this.#read()) values.push(value)
+    return values
+  }
+
+  close(): void {
+    this.#socket.close()
+  }
+
+  #write(commands: readonly Words[]): void {
+    const strings = (words: Words) => words.map((word) => bulk(word))
+    this.#socket.write(Buffer.from(encode(commands.map((words) => aggregate('*', strings(words)))), 'latin1'))
+  }
+
+  #read(): Value {
+    let value = readValue(this.#unread)
+    for (; value === undefined; value = readValue(this.#unread)) {
+      const bytes = this.#socket.read(ANSWER_MS_MAX)
+      if (bytes === 'closed') throw new ApplicationError('the server has closed its connection unexpectedly')
+      if (bytes === 'silent') {
+        this.close()
+        throw new ApplicationError(
+          `a command has taken more than ${ANSWER_MS_MAX / 1000} s of real time; look for an endless loop in a script, where TIME stands still`,
+        )
+      }
+      this.#unread += bytes.toString('latin1')
+    }
+    this.#unread = this.#unread.slice(value.encoded.length)
+    return value
+  }
+}
