@@ -25,6 +25,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('cli', 'metrics-port', 'registry', 'secured'),
   ...inFolder('unit', 'services/metrics/server', 'workloads/real-run'),
   ...inFolder('application', 'idle'),
+  ...inFolder('application', 'postgres/preparation', 'postgres/server'),
   ...inFolder('released', 'programs'),
   ...inFolder('package', 'installed'),
   ...inFolder('twin', 'sequences'),
@@ -34,7 +35,8 @@ export const slowSample: readonly string[] = [
 export const slowTests: readonly string[] = [
   ...slowSample,
   ...inFolder('cli', 'bench', 'bench-workload', 'demo', 'merge', 'readme', 'verify-outages'),
-  ...inFolder('examples', 'invoices'),
+  ...inFolder('examples', 'invoices', 'order-service'),
+  ...inFolder('compatibility', 'postgres-clients'),
   ...inFolder('package', 'types'),
   ...inFolder('compatibility', 'committed-reads'),
   ...inFolder('compatibility', 'apache-sasl', 'secured-clients'),

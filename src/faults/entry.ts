@@ -13,7 +13,7 @@ export const modeNames = {
 export type Mode = keyof typeof modeNames
 
 /** A `process` belongs to an application or a service. A `client` is any simulated machine that runs a Kafka client. */
-type Target = 'node' | 'leader' | 'cluster' | 'process' | 'client' | 'message' | 'disk operation' | 'call'
+type Target = 'node' | 'leader' | 'cluster' | 'process' | 'client' | 'message' | 'disk operation' | 'call' | 'database'
 
 export interface Entry {
   /** What it does, as a clause for reports. */

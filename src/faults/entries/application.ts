@@ -1,7 +1,7 @@
 /** The faults of what an application uses outside Kafka. */
 
 import type { Entries } from '../entry.ts'
-import { duration } from '../field.ts'
+import { downMs, duration, text } from '../field.ts'
 
 export const applicationEntries = {
   'slow-call': {
@@ -12,10 +12,17 @@ export const applicationEntries = {
     modes: { application: {} },
   },
   'lost-call': {
-    summary: 'an HTTP request or its response is lost',
+    summary: 'an HTTP request or a statement is lost, or its response',
     details: 'The request is lost if the trigger is `before`, and otherwise the response.',
     targets: ['call'],
     fields: {},
+    modes: { application: {} },
+  },
+  'database-restart': {
+    summary: 'a database closes its sessions, and refuses connections for a while',
+    details: 'Open transactions are rolled back, and committed data stays.',
+    targets: ['database'],
+    fields: { database: text, downMs },
     modes: { application: {} },
   },
 } as const satisfies Entries

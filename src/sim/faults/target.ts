@@ -62,6 +62,7 @@ export interface ServiceVictims {
   processOn(node: number): ServiceProcess | undefined
   /** Whether a machine belongs to the second cluster or is located with it. */
   isAtSecondCluster(node: number): boolean
+  restartDatabase(name: string, downMs: number): void
 }
 
 export interface ServiceProcess {

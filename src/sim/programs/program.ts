@@ -84,6 +84,8 @@ export interface RunningProgram {
   checkHistory?(): void
   /** Called with the model of the first cluster before it starts. */
   observe?(model: ObservedModel): void
+  /** Injects the fault `database-restart`. */
+  restartDatabase?(name: string, downMs: number): void
   /** Set by an application, whose processes do not say when they have finished. It decides when the run ends. */
   readonly progress?: Progress
 }

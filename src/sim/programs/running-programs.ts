@@ -99,6 +99,10 @@ export class RunningPrograms {
     return this.#placed[0]!.running.progress
   }
 
+  restartDatabase(name: string, downMs: number): void {
+    this.#placed[0]!.running.restartDatabase?.(name, downMs)
+  }
+
   /** Whether every process has exited and none will start again. */
   get haveEnded(): boolean {
     return [...this.#launched.values()].every(({ owner, supervisor }) => owner === undefined || supervisor.hasEnded)

@@ -17,4 +17,10 @@ export const applicationInjectors: Injectors<typeof applicationEntries> = {
     onCall: () => ({ delayMs: 0, isLost: true }),
     describe: (_strike, victim) => `a call${victim.of} is lost`,
   },
+  'database-restart': {
+    needs: 'application',
+    inject: ({ database, downMs }, { services }) => services?.restartDatabase(database, downMs),
+    disturbs: ({ downMs }) => ({ nodes: [], forMs: downMs, process: 'running' }),
+    describe: ({ database, downMs }) => `the database ${database} restarts, and is down for ${downMs} ms`,
+  },
 }

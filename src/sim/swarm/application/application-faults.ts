@@ -30,6 +30,7 @@ const themes: readonly Theme[] = [
   onProcess('second-instance'),
   brokerFailure,
   onProcess('lost-call'),
+  databaseRestart,
   onProcess('clean-restart'),
   onProcess('pause'),
   failingRequests,
@@ -111,11 +112,27 @@ function drawDurationMs(choose: Chooser, { profile }: Scope, kind: ProcessFault)
 
 /** A database transaction commits after others that began later, so its rows appear out of the order of their ids. */
 function lateCommit(choose: Chooser, { profile }: Scope, round: number): Chain | undefined {
-  const slowed = profile.processes.filter(({ faults }) => faults.includes('slow-call')).map(({ name }) => name)
-  const commits = profile.steps.filter(({ access, process }) => access === 'commit' && slowed.includes(process))
+  const commits = statementsOf(profile, 'slow-call').filter(({ access }) => access === 'commit')
   if (commits.length === 0) return undefined
   const byMs = choose.pick('by', [1500, 4000, 12_000])
   return [{ trigger: drawStep(choose, commits, round, 'before'), strike: { kind: 'slow-call', byMs } }]
+}
+
+/** To its clients this is a lost call, so it lands only on the statements of processes that may lose calls. */
+function databaseRestart(choose: Chooser, { profile }: Scope, round: number): Chain | undefined {
+  const statements = statementsOf(profile, 'lost-call')
+  if (statements.length === 0) return undefined
+  const databaseOf = ({ name }: CountedStep) => name!.split(' ')[0]!
+  const database = databaseOf(choose.pick('database', statements))
+  const own = statements.filter((step) => databaseOf(step) === database)
+  const downMs = choose.pick('down', [100, 2000, 15_000])
+  return [{ trigger: drawStep(choose, own, round), strike: { kind: 'database-restart', database, downMs } }]
+}
+
+/** The requests to databases of the processes that a kind of fault may target. */
+function statementsOf({ processes, steps }: ApplicationProfile, kind: ProcessFault): readonly CountedStep[] {
+  const targets = processes.filter(({ faults }) => faults.includes(kind)).map(({ name }) => name)
+  return steps.filter(({ access, process }) => access !== undefined && targets.includes(process))
 }
 
 /** The brokers handle a request, but the client does not learn that, and retries. */

@@ -199,6 +199,13 @@ export class RunningApplication implements RunningProgram {
     })
   }
 
+  restartDatabase(name: string, downMs: number): void {
+    const database = this.#databases.find(({ key }) => key === name)
+    if (database === undefined)
+      this.#refuse(`a fault restarts the database ${name}, which the simulation does not have`)
+    else database.restart(downMs)
+  }
+
   /** State may also have changed outside effects, and records may have been committed after their response. */
   checkHistory(): void {
     const { mistake } = this.listeners

@@ -8,7 +8,7 @@ import type { Party } from '../../network/party.ts'
 import type { DatabaseServer } from '../../network/router.ts'
 import { type Accept, DelayedWire, type RunClock } from '../../network/wire.ts'
 import { withoutSandbox } from '../../sandbox/sandbox.ts'
-import type { Engine, EngineContext, PreparedDatabase } from './engine.ts'
+import type { Client, Engine, EngineContext, PreparedDatabase } from './engine.ts'
 import { SessionWire } from './session-wire.ts'
 
 /** When every run begins, in microseconds since 1970. */
@@ -24,6 +24,9 @@ export class RunningDatabase implements DatabaseServer {
     nowUs: () => START_US + (this.#run?.nowUs() ?? 0),
     setTimer: (delayUs, fire) => this.#run!.setTimer(delayUs, () => this.#attempt(fire)),
   }
+  /** Those that have connected since the last restart. */
+  readonly #clients: Client[] = []
+  #downUntilUs = 0
   #engine!: Engine
   #run: ProgramContext | undefined
 
@@ -52,17 +55,29 @@ export class RunningDatabase implements DatabaseServer {
     return Object.fromEntries(functions)
   }
 
+  /** The real server keeps running. */
+  restart(downMs: number): void {
+    this.#downUntilUs = Math.max(this.#downUntilUs, this.#clock.nowUs() + downMs * 1000)
+    this.#attempt(() => this.#engine.dropSessions())
+    // Some may not have logged in yet.
+    for (const client of this.#clients.splice(0)) client.end()
+  }
+
   acceptFrom(party: Party): Accept {
     const clock = this.#clock
     const { random } = party.world
     return (toClient) => {
+      if (clock.nowUs() < this.#downUntilUs) return undefined
       this.hasBeenUsed = true
       const wire = new SessionWire({
         name: this.key,
         party,
         clock,
         toClient: new DelayedWire(toClient, clock, random),
-        open: (client) => this.#attempt(() => this.#engine.open(client))!,
+        open: (client) => {
+          this.#clients.push(client)
+          return this.#attempt(() => this.#engine.open(client))!
+        },
         hash: this.#run!.hash,
       })
       return new DelayedWire(wire, clock, random)

@@ -36,17 +36,22 @@ export const timeKeywords: ReadonlyMap<string, string> = new Map([
 const TIME_TEXT = /^(now(\(\))?|today|tomorrow|yesterday)$/i
 const TIME_TYPE = /^(date|time(stamp)?(tz)?)$/
 const CAST_TO_TIME = /^(:: text (\) )?)?(::|as) (date|time(stamp)?(tz)?) /
+/** Clients know the one database under any name. */
+const BEFORE_DATABASE = /\b(alter|(comment|all|privileges|connect|create|temp|temporary) on) database $/
 /** A pattern looks at this many tokens on each side. */
 const CONTEXT = 5
 
 export interface Findings {
   /** The timeouts that it mentions, each with the literal that it assigns, if any. */
   readonly timeouts: Map<string, string | undefined>
+  /** Its own tokens, and those of each function's body. */
+  readonly code: (readonly Token[])[]
   /** What is not simulated faithfully. */
   readonly warnings: string[]
 }
 
 export function rewrite(sql: string, findings: Findings, tokens = tokensOf(sql)): string {
+  findings.code.push(tokens)
   let [result, end] = ['', 0]
   for (const [index, { at, text, kind }] of tokens.entries()) {
     const replacement = kind === 'other' ? undefined : replacementOf(tokens, index, findings)
@@ -69,7 +74,7 @@ function replacementOf(tokens: readonly Token[], index: number, findings: Findin
     return isOfFunction ? `'samsa.${value}'` : `samsa.${value}`
   }
   if (kind !== 'string') {
-    if (previous?.value === 'database' && follows(/\b(alter|on) database $/)) return OWNER
+    if (previous?.value === 'database' && follows(BEFORE_DATABASE)) return OWNER
     if (isTypedTime(tokens[index], next)) return ''
     if (kind === 'name' || !timeKeywords.has(value) || follows(/(\bas|\.) $/)) return undefined
     return next?.text === '(' ? `"${value}"` : `"${value}"()`

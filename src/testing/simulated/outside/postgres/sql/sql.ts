@@ -5,7 +5,7 @@ import { type Findings, rewrite } from './rewrite.ts'
 import { type Statement, statementOf } from './statement.ts'
 import { outlineOf, type Token, tokensOf } from './tokens.ts'
 
-export interface Sql extends Findings {
+export interface Sql extends Omit<Findings, 'code'> {
   readonly rewritten: string
   /** The original on one line. */
   readonly shown: string
@@ -20,8 +20,11 @@ const CACHE = { entriesMax: 2000, lengthMax: 20_000 }
 
 /** These match the outline of a statement. */
 const refusals: readonly (readonly [RegExp, string])[] = [
-  [/^copy (\(.*\) |[^(]*(\([^)]*\) )?)(from|to) (program )?' /, 'COPY with a file or a program of the server'],
-  [/^create (server|subscription) |\bdblink\w* \( /, 'a connection from PostgreSQL to another server'],
+  [
+    /(^|begin |then |else |loop )copy (\(.*\) |[^(]*(\([^)]*\) )?)(from|to) (program )?' /,
+    'COPY with a file or a program of the server',
+  ],
+  [/\bcreate (server|subscription) |\bdblink\w* \( /, 'a connection from PostgreSQL to another server'],
   [/^alter system |^create tablespace |\blo_export \( /, 'a change to the files of the server'],
 ]
 const leaks =
@@ -52,7 +55,7 @@ export class SqlReader {
       else parts.at(-1)!.push(token)
     }
     const outlines = parts.map(outlineOf)
-    const findings: Findings = { timeouts: new Map(), warnings: [] }
+    const findings: Findings = { timeouts: new Map(), warnings: [], code: [] }
     const rewritten = rewrite(text, findings, tokens)
     for (const [index, outline] of outlines.entries()) {
       const leak = leaks.exec(outline)?.[1]
@@ -62,13 +65,15 @@ export class SqlReader {
       if (isFunction && parts[index]!.some(({ value }) => /\block_timeout\b/i.test(value)))
         findings.warnings.push('lock_timeout in a function; it has no effect there, so set it before the call')
     }
+    const { code, ...found } = findings
+    const withBodies = code.flatMap((each) => outlineOf(each).split('; '))
     return {
-      ...findings,
+      ...found,
       rewritten,
       shown: toText(text).replace(/\s+/g, ' ').trim(),
       pattern: tokens.map(({ kind, value }) => (kind === 'string' || /^\d/.test(value) ? '?' : value)).join(' '),
       statements: parts.filter((part) => part.length > 0).map((part) => statementOf(part, this.#builtIns)),
-      refused: refusals.find(([pattern]) => outlines.some((outline) => pattern.test(outline)))?.[1],
+      refused: refusals.find(([pattern]) => withBodies.some((outline) => pattern.test(outline)))?.[1],
     }
   }
 }
