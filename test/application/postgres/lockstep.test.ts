@@ -44,9 +44,10 @@ test('a statement waits for a lock until it gets it, closes a cycle, times out o
     log(await timed(c(lock(1))), await timed(c('SELECT pg_sleep(60)')))
     setTimeout(() => c('SELECT pg_cancel_backend($1)', [b.client.processID]), 3000)
     log(await timed(b(lock(1))))
+    const ended = new Promise((resolve) => a.client.once('error', resolve))
     await a('SET idle_in_transaction_session_timeout = 2000')
-    log(await timed(b(lock(1))), await a('SELECT 1'))`)
-  expect(logs).toEqual(['40P01 1 1', '55P03 2 0', '57014 1 57014 1', '57014 3', '1 2 closed'])
+    log(await timed(b(lock(1))), (await ended).code)`)
+  expect(logs).toEqual(['40P01 1 1', '55P03 2 0', '57014 1 57014 1', '57014 3', '1 2 25P03'])
 })
 
 test('sessions that one commit wakes continue oldest first', async ({ skip }) => {

@@ -23,7 +23,11 @@ test('without a server, the error says how to install one', async () => {
   expect(code).toBe(64)
 })
 
-test.for(['SIGINT', 'SIGKILL'] as const)('after %s, no process and no file is left', async (signal, { skip }) => {
+test.for([
+  ['SIGINT', 'its group'],
+  ['SIGKILL', 'its group'],
+  ['SIGKILL', 'its children too'],
+] as const)('after %s to %s, no process and no file is left', async ([signal, whom], { skip }) => {
   skip(...withoutPostgres)
   skip(process.platform !== 'linux', 'it reads /proc')
   const file = written({ 'app.sim.mjs': STUCK })
@@ -40,6 +44,7 @@ test.for(['SIGINT', 'SIGKILL'] as const)('after %s, no process and no file is le
     .map(({ pid }) => /\/[^\0]*samsa-databases-\w+/.exec(readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.[0])
     .find(Boolean)!
   expect(existsSync(folder)).toBe(true)
+  if (whom !== 'its group') for (const { pid, parent } of tree) if (parent === samsa.pid) process.kill(pid, signal)
   process.kill(-samsa.pid!, signal)
   await expect.poll(() => tree.filter(({ pid }) => (processOf(pid)?.state ?? 'Z') !== 'Z'), patience).toEqual([])
   expect(existsSync(folder)).toBe(false)

@@ -53,6 +53,7 @@ test.for([
   ['SELECT extract(epoch FROM at) FROM (SELECT * FROM outbox FOR UPDATE) o', 'read', 'SELECT outbox'],
   ['WITH n AS (SELECT 1 FROM a FOR UPDATE) DELETE FROM ONLY outbox', 'opaque', 'DELETE outbox'],
   ['SELECT place_order($1)', 'opaque', 'SELECT place_order'],
+  ['SELECT * FROM pg_temp.upsert()', 'opaque', 'SELECT upsert'],
   ['SELECT pg_advisory_lock(1)', 'opaque', 'SELECT pg_advisory_lock'],
   ['SELECT * FROM information_schema.tables', 'read', undefined],
   ['UPDATE knex_migrations_lock SET is_locked = 1', 'bookkeeping', undefined],

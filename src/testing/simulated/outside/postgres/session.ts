@@ -110,6 +110,10 @@ export class PostgresSession {
       this.#client.refuse(`set_config with ${setting} as a parameter`, 'write that name into the statement')
     if (sql.refused !== undefined) this.#client.refuse(sql.refused, IN_REAL_TIME)
     for (const warning of sql.warnings) this.#shared.context.warn(`a statement uses ${warning}`)
+    if (parameters.some((value) => /^now(\(\))?$/i.test(value ?? '')))
+      this.#shared.context.warn(
+        "a statement has the parameter 'now'; as a time it is read from the real clock, so use now()",
+      )
     return (setting ?? sql.refused) === undefined
   }
 

@@ -1,6 +1,6 @@
 /**
  * The parent of the real servers of one thread. Its channel closes however that thread ends, even by SIGKILL. It then stops
- * the servers and removes their folder.
+ * the servers and removes their folder. If it is killed too, as when all Node processes are, a shell does the same.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process'
@@ -26,6 +26,8 @@ export interface ServerCommand extends Command {
 export type Operations = typeof operations
 
 const OUTPUT_LENGTH_MAX = 4000
+/** Runs the last line of its input when that ends. */
+const SHELL_SCRIPT = 'while read line; do last=$line; done; eval "$last"; [ ! -d "$0" ] || { sleep 1; rm -rf "$0"; }'
 const STOP_MS_MAX = 10_000
 
 const servers = new Map<
@@ -33,17 +35,25 @@ const servers = new Map<
   { readonly child: ChildProcess; readonly ended: Promise<unknown>; readonly stop: Stop }
 >()
 const suspended = new Set<number>()
+let shell: ChildProcess | undefined
 let folder: string | undefined
 
 const operations = {
   createFolder(parent: string): string {
     folder = mkdtempSync(join(parent, 'samsa-databases-'))
+    if (process.platform !== 'win32') {
+      // A container may have no shell.
+      shell = spawn('/bin/sh', ['-c', SHELL_SCRIPT, folder], { stdio: ['pipe', 'ignore', 'ignore'] })
+      for (const emitter of [shell, shell.stdin]) emitter?.on('error', () => undefined)
+    }
     return folder
   },
 
   async start(name: string, command: ServerCommand): Promise<void> {
     const { child, ready, ended } = launch(command, command.readyText)
     servers.set(name, { child, ended, stop: command.stop })
+    instructShell()
+    void ended.then(instructShell)
     await ready
   },
 
@@ -62,6 +72,7 @@ const operations = {
   /** A suspended process must be continued, or it would not notice the end of its server. */
   noteSuspended(pid: number, isSuspended: boolean): void {
     suspended[isSuspended ? 'add' : 'delete'](pid)
+    instructShell()
   },
 }
 
@@ -77,10 +88,20 @@ process.on('message', async ([id, name, args]: [number | null, keyof Operations,
 for (const event of ['disconnect', 'SIGINT', 'SIGTERM', 'SIGHUP']) {
   process.on(event, async () => {
     await Promise.allSettled([...suspended].map(async (pid) => process.kill(pid, 'SIGCONT')))
+    suspended.clear()
     await Promise.allSettled([...servers.keys()].map((name) => operations.stop(name)))
     if (folder !== undefined) rmSync(folder, { recursive: true, force: true, maxRetries: 10 })
     process.exit()
   })
+}
+
+function instructShell(): void {
+  const running = [...servers.values()].filter(({ child }) => (child.exitCode ?? child.signalCode) === null)
+  const commands = [
+    ...[...suspended].map((pid) => `kill -CONT ${pid}`),
+    ...running.flatMap(({ child, stop }) => (typeof stop === 'string' ? `kill -${stop.slice(3)} ${child.pid}` : [])),
+  ]
+  shell?.stdin?.write(`${commands.join('; ')}\n`)
 }
 
 function launch({ file, args, env, user }: Command, readyText?: string) {

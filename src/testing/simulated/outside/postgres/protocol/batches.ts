@@ -38,6 +38,8 @@ export class Batches {
     for (let message = this.#reader.next(); message !== undefined; message = this.#reader.next()) {
       // The server ignores these during a COPY, unless that has failed in the meantime.
       if (isCopying && 'SH'.includes(message.type)) continue
+      // Everything before it has been answered.
+      if (message.type === 'H' && batch.messages.length === 0) continue
       this.#bytes += message.body.length + 5
       checkSize(this.#bytes)
       batch.messages.push(this.#follow(message))

@@ -50,7 +50,7 @@ function queryOf(tokens: readonly Token[], builtIns: ReadonlySet<string>): State
   )
   const role = call < 0 ? 'read' : 'opaque'
   const at = firstTableIn(tokens) ?? call
-  const isOfCatalog = at !== call && /^(pg_|information_schema$)/i.test(tokens[at]!.value)
+  const isOfCatalog = at !== call && /^(pg_(?!temp$)|information_schema$)/i.test(tokens[at]!.value)
   return at < 0 || isOfCatalog ? { role: 'read' } : named(role, 'select', tokens, at)
 }
 
