@@ -21,6 +21,9 @@ test.for([
   ["await import(here('store.ts'))", /fs\.symlinkSync .*store\.ts:3,/],
   ["require('classic-level/level.node')", /the native addon classic-level/],
   ["process.dlopen({}, here('node_modules/classic-level/level.node'))", /the native addon classic-level/],
+  ["process.dlopen({}, here('generated/libquery_engine.so.node'))", /Prisma's native query engine.*adapter-pg/],
+  ["process.chdir(here(''))", /process\.chdir/],
+  ["require('node:zlib').createGzip().flush()", /the flush of a zlib stream/],
   ["await require('node:fs').promises.open(here('new'), 'w')", /a FileHandle .*new/],
   ["require('node:v8').writeHeapSnapshot(here('heap'))", /a heap snapshot/],
 ] as const)('%s is refused', async ([call, message]) => {
@@ -43,7 +46,6 @@ test('SQLite may keep a database in memory, but not in a file', async ({ skip })
 
 test.for([
   [`require(${pathOfPackage('@node-rs/crc32')})`, 'the native code of @node-rs/crc32'],
-  ['process.memoryUsage.rss()', "the real machine's load"],
   ["require('node:vm').runInNewContext('Date.now()')", 'a context of node:vm'],
   ["require('node:crypto').createECDH('prime256v1').generateKeys()", 'real random numbers'],
   ["new (require('node:zlib').Gzip)().end('a')", 'a stream class of node:zlib'],

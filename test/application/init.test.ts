@@ -51,6 +51,14 @@ test('the entry, the databases and the migrations are found in their usual place
   })
 })
 
+test("other start scripts, tracers, and migrations with a way down or in Knex's format are recognized", () => {
+  enterProject(
+    { scripts: { 'start:api': 'node api.js' }, dependencies: { knex: '3', 'dd-trace': '5' } },
+    { 'api.js': '', 'db/migrations/1.js': '', 'migrations/1.sql': '-- migrate:down' },
+  )
+  expect(readProject(undefined)).toMatchObject({ entry: 'api.js', env: { DD_TRACE_ENABLED: 'false' }, hasWayDown: true, knexFolder: 'db/migrations' })
+})
+
 test.for([
   ['{', 'cannot read package.json'],
   ['null', 'name the entry file'],

@@ -41,13 +41,14 @@ test.for([
   "(await import(here('indirect.js'))).list",
   "Function('return this')().list ??= []",
   "require('./sloppy.cjs')",
+  "require('node:util').list ??= []",
 ])('a kill loses %s', async (list) => {
   expect(await killedWith(list)).toMatchObject({ logs: ['2', '2'], warnings: [] })
 })
 
 test.for([
   ['Math.list ??= []', 'Math.list'],
-  ["require('node:util').list ??= []", 'util.list'],
+  ['Array.list ??= []', 'Array.list'],
 ])('%s survives a kill with a warning, but not the run', async ([list, name]) => {
   const expected = { logs: ['2', '4'], warnings: [expect.stringContaining(`${name} is shared by all processes`)] }
   expect([await killedWith(list!), await killedWith(list!)]).toMatchObject([expected, expected])

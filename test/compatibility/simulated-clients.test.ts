@@ -15,7 +15,7 @@ afterAll(() => rmSync(report, { recursive: true }))
 const WHY_NOT = `needs Node 22 (or SAMSA_NODE_22), and ${INSTALL}`
 
 function samsa(node: string, args: readonly string[], bug = ''): Promise<{ code: unknown; stdout: string }> {
-  const options = { cwd: simulations, env: { ...process.env, BUG: bug } }
+  const options = { cwd: simulations, env: { ...process.env, BUG: bug, TZ: 'UTC' } }
   return new Promise((resolve) => {
     execFile(node, [join(root, 'bin/samsa.js'), ...args], options, (error, stdout) =>
       resolve({ code: error?.code ?? 0, stdout }),
@@ -46,6 +46,15 @@ test.for([
   )
   expect(found.code, found.stdout).toBe(code)
   expect(JSON.parse(readFileSync(join(report, 'plan.json'), 'utf8')).faults.length).toBeLessThanOrEqual(3)
+})
+
+test('services with the usual packages for HTTP run the same way twice, without a warning', async ({ skip }) => {
+  skip(!hasClients || newerNode === undefined, WHY_NOT)
+  const options = ['--seeds', '2', '--twice', '--jobs', '1', '--report', report]
+  const { code, stdout } = await samsa(newerNode!, ['chaos', '--app', 'web.sim.mjs', ...options])
+  expect(code, stdout).toBe(0)
+  expect(stdout).toMatch(/gateway responds.*orders calls schema-registry.*orders responds.*relay responds/)
+  expect(stdout).not.toContain('WARNING')
 })
 
 test('a campaign has the same hash on every version of Node', async ({ skip }) => {

@@ -21,6 +21,7 @@ import type { RunningDatabase } from './outside/databases/running-database.ts'
 import { loadDefinition, type RunScope } from './run/load-definition.ts'
 import { RunningApplication } from './run/running-application.ts'
 import { installSandboxes } from './sandbox/install.ts'
+import { removeLeftovers } from './sandbox/leftovers.ts'
 
 /** The result of a run, and the application as it was at the end. */
 export interface ApplicationRun {
@@ -121,6 +122,7 @@ async function inScope<T>(code: ApplicationCode, work: (scope: RunScope) => Prom
     for (const name of builtIns.restore()) {
       warnings.add(`${name} is shared by all processes and survives kills, which can hide a bug; keep it in a module`)
     }
+    removeLeftovers()
     performance.clearMarks()
     performance.clearMeasures()
   }

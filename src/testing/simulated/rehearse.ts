@@ -45,7 +45,8 @@ export async function rehearse(application: Application, host: Host): Promise<Ap
   if (mistake === undefined) return profile
   const { message, process } = mistake
   const log = process === undefined ? [] : lastLogOf(process, await application.run(plan, host, { record: true }))
-  throw new ApplicationError([message, ...log, ...run.warnings.lines].join('\n'))
+  const topics = run.running.participation.describeMissingTopics().map((clause) => `${clause}.`)
+  throw new ApplicationError([message, ...log, ...topics, ...run.warnings.lines].join('\n'))
 }
 
 function observedProfile(defined: ApplicationProfile, { result, running }: ApplicationRun): ApplicationProfile {
@@ -118,7 +119,7 @@ function mistakeIn({ result, running }: ApplicationRun, { code, file }: Applicat
     }
   }
   const { mistake } = running.listeners
-  if (mistake !== undefined) return { message: mistake }
+  if (mistake !== undefined) return mistake
   const [topic] = running.records.unknownTopics
   if (topic !== undefined && violation?.kind !== 'safety') {
     return {

@@ -8,7 +8,7 @@
 
 import { pathToFileURL } from 'node:url'
 import { types } from 'node:util'
-import type { ModuleLink, ModuleRequest } from './compile/module-syntax.ts'
+import { linkedFunction, type ModuleLink, type ModuleRequest } from './compile/module-syntax.ts'
 import type { OwnModule } from './module-class.ts'
 import { type Condition, isPackageFile } from './resolver.ts'
 import type { SourceFile } from './source-files.ts'
@@ -61,6 +61,10 @@ export class ModuleInstance implements ModuleLink {
     const { filename, path: dirname } = module
     this.#meta ??= { url: pathToFileURL(filename).href, filename, dirname, main: this.#host.isMain(module), resolve }
     return this.#meta
+  }
+
+  get Function(): ModuleLink['Function'] {
+    return linkedFunction(this)
   }
 
   value(value: unknown): unknown {

@@ -30,6 +30,9 @@ export interface LoaderOptions {
   onCompileError(error: ApplicationError): void
 }
 
+/** @fastify/autoload and some ORMs load TypeScript only if `process` has this. The simulation's own file does not set it. */
+const TS_NODE = Symbol.for('ts-node.register.instance')
+
 export class ModuleLoader {
   readonly #options: LoaderOptions
   readonly #Module: ModuleClass
@@ -68,8 +71,8 @@ export class ModuleLoader {
   /** Resolves to the exports of the file at a real path. With `isMain`, it runs as `node FILE` would run it. */
   async run(path: string, isMain: boolean): Promise<unknown> {
     const instance = this.#instantiate(path, isMain ? null : new this.#Module(path))
-    if (isMain)
-      Object.assign(this.#options.sandbox.globals.process, { mainModule: Object.assign(instance.module, { id: '.' }) })
+    const { process } = this.#options.sandbox.globals
+    if (isMain) Object.assign(process, { mainModule: Object.assign(instance.module, { id: '.' }) })
     await instance.evaluate()
     return instance.module.exports
   }
@@ -126,6 +129,8 @@ export class ModuleLoader {
 
   #instantiate(path: string, parent: OwnModule | null): ModuleInstance {
     const file = this.#fileAt(path)
+    this.#options.builtIns.patches.noteLoading()
+    if (/\.[cm]?ts$/.test(path) && parent?.filename !== path) Reflect.set(this.#options.sandbox.globals.process, TS_NODE, {})
     const instance = new ModuleInstance(new this.#Module(path, parent), file, this.#host)
     this.#Module._cache[path] = instance.module
     if (file.syntax !== undefined) this.#instances.set(instance.module, instance)

@@ -3,6 +3,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import type { Host } from '../../../sim/loop/host.ts'
 import { rehearsalPlan } from '../../../sim/swarm/application/application-plan.ts'
+import { messageOf } from '../../../world/message-of.ts'
 import { Application } from '../application.ts'
 import { ApplicationError } from '../application-error.ts'
 import { definedProfile, rehearse } from '../rehearse.ts'
@@ -28,7 +29,11 @@ export async function writeFirstSimulation(
   const project = readProject(entry)
   const findings = [`The service starts from ${project.entry}.`]
   if (Object.keys(project.env).length > 0) findings.push('The values in `env` are guessed from their names.')
-  writeFileSync(file, simulationText(project, { declared: [], topics: [], port: undefined }))
+  try {
+    writeFileSync(file, simulationText(project, { declared: [], topics: [], port: undefined }))
+  } catch (error) {
+    throw new ApplicationError(`cannot write ${file}: ${messageOf(error)}; name another file with --out`)
+  }
   try {
     const inputs = await inputsOf(await Application.open(file), host)
     if (inputs.topics.length > 0) findings.push(`It reads ${inputs.topics.join(', ')}.`)

@@ -1,7 +1,7 @@
 /** What the files in the current folder tell about a Node service. */
 
 import { existsSync, readFileSync, statSync } from 'node:fs'
-import { relative, sep } from 'node:path'
+import { dirname, relative, sep } from 'node:path'
 import { parseEnv } from 'node:util'
 import { messageOf } from '../../../world/message-of.ts'
 import { ApplicationError } from '../application-error.ts'
@@ -15,6 +15,9 @@ export interface Project {
   readonly hasRegistry: boolean
   /** The SQL files that create the schema, in order. */
   readonly migrations: readonly string[]
+  readonly hasWayDown: boolean
+  /** The folder of Knex's migrations. */
+  readonly knexFolder: string | undefined
   readonly envFile: string | undefined
   /** Values for the variables that the code reads without a default, as far as their names tell. */
   readonly env: Readonly<Record<string, string>>
@@ -28,6 +31,11 @@ interface Manifest {
 }
 
 const SCRIPT = /\.[cm]?[jt]s$/
+const ENTRIES_MAX = 5
+/** The line of a migration from which it undoes itself, for dbmate, node-pg-migrate and goose. */
+export const WAY_DOWN = /^--.*(migrate:down|down migration|goose down)/im
+/** Tracers that are slow to load or call servers of their own, and the variable that turns each off. */
+const tracers = [[/^@opentelemetry\/sdk-node$/, 'OTEL_SDK_DISABLED', 'true'], [/^dd-trace$/, 'DD_TRACE_ENABLED', 'false'], [/^newrelic$/, 'NEW_RELIC_ENABLED', 'false']] as const
 const usualEntries = ['src/', ''].flatMap((folder) => ['main', 'index', 'server', 'app'].map((name) => folder + name))
 /** `process.env.NAME`, and `config.get('NAME')` of NestJS. */
 const READ_WITHOUT_DEFAULT =
@@ -60,14 +68,18 @@ export function readProject(entry: string | undefined): Project {
     .filter((path) => SCRIPT.test(path))
     .flatMap((path) => [...readFileSync(path, 'utf8').matchAll(READ_WITHOUT_DEFAULT)].map(([, name]) => name!))
     .filter((name) => !Reflect.get(given, name))
+  const migrations = migrationsIn(files)
+  const migrationScript = files.find((path) => /(^|\/)migrations\/[^/]+\.[cm]?[jt]s$/.test(path))
   return {
-    entry: entryOf(manifest, entry),
+    entry: entryOf(manifest, entry, files),
     hasPostgres: uses(/^(pg|pg-promise|postgres|slonik|@prisma\/adapter-pg|@mikro-orm\/postgresql)$/),
     hasRedis: uses(/^(?!@types).*(redis|valkey)|^bull(mq)?$/),
     hasRegistry: uses(/schema-?registry/),
-    migrations: migrationsIn(files),
+    migrations,
+hasWayDown: migrations.some((path) => WAY_DOWN.test(readFileSync(path, 'utf8'))),
+knexFolder: uses(/^knex$/) ? migrationScript && dirname(migrationScript) : undefined,
     envFile,
-    env: Object.fromEntries(variables.map((name) => [name, guessOf(name)]).filter(([, value]) => value !== undefined)),
+    env: Object.fromEntries([...variables.map((name) => [name, guessOf(name)]).filter(([, value]) => value !== undefined), ...tracers.filter(([pattern]) => uses(pattern)).map(([, name, value]) => [name, value])]),
   }
 }
 
@@ -86,8 +98,9 @@ function readManifest(): Manifest {
 }
 
 /** A source file is preferred to its compiled form, which may be missing or out of date. */
-function entryOf({ main, scripts }: Manifest, given: string | undefined): string {
-  const commands = ['start', 'start:prod', 'dev', 'start:dev', 'serve'].map((name) => String(scripts?.[name] ?? ''))
+function entryOf({ main, scripts }: Manifest, given: string | undefined, files: readonly string[]): string {
+  const others = Object.keys(scripts ?? {}).filter((name) => /^(start|dev)\W/.test(name))
+  const commands = ['start', 'start:prod', 'dev', 'start:dev', 'serve', ...others].map((name) => String(scripts?.[name] ?? ''))
   // The files that a command preloads come before its entry.
   const named = commands.flatMap((command) =>
     command
@@ -110,17 +123,14 @@ function entryOf({ main, scripts }: Manifest, given: string | undefined): string
   if (entry !== undefined) return withSlashes(relative('.', entry))
   const what =
     given === undefined ? 'package.json does not say which file starts the service' : `${given} is not a file`
-  throw new ApplicationError(`${what}; name the entry file, as in: samsa init src/main.ts`)
+  const mains = files.filter((path) => /\/(main|server)\.[cm]?[jt]s$/.test(path)).slice(0, ENTRIES_MAX)
+  throw new ApplicationError(`${what}; name the entry file, as in: samsa init ${mains.join(' or ') || 'src/main.ts'}`)
 }
 
-/** A file that also holds the way down needs its own tool. */
 function migrationsIn(files: readonly string[]): readonly string[] {
   const all = files.filter((path) => path.endsWith('.sql') && !/(\b|_)(down|undo)\b/.test(path))
-  const plain = all.filter(
-    (path) => !/^--.*(migrate:down|down migration|goose down)/im.test(readFileSync(path, 'utf8')),
-  )
-  const steps = plain.filter((path) => /(migrations?|drizzle)\//.test(path))
-  const chosen = steps.length > 0 ? steps : plain.filter((path) => /schema|init/.test(path))
+  const steps = all.filter((path) => /(migrations?|drizzle)\//.test(path))
+  const chosen = steps.length > 0 ? steps : all.filter((path) => /schema|init/.test(path))
   return chosen.sort(new Intl.Collator('en', { numeric: true }).compare)
 }
 

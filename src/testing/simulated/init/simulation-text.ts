@@ -1,7 +1,7 @@
 /** The text of a first simulation file. */
 
 import { inspect } from 'node:util'
-import type { Project } from './project.ts'
+import { type Project, WAY_DOWN } from './project.ts'
 
 /** Where a service takes its input. */
 export interface Inputs {
@@ -53,16 +53,23 @@ export function simulationText(project: Project, inputs: Inputs): string {
   )
 }
 
-function databasesText({ hasPostgres, hasRedis, migrations }: Project): string | false {
-  const schema =
-    migrations.length === 0
-      ? '// Unless the service creates its tables, add `schema` with the SQL, or `migrate: async ({ url }) => { … }`.'
-      : `schema: ${literal(migrations).replaceAll('\n', '\n      ')}.map((path) => readFileSync(path, 'utf8')).join('\\n;'),`
+function schemaText({ migrations, hasWayDown, knexFolder }: Project): string {
+  if (migrations.length > 0) {
+    const read = `readFileSync(path, 'utf8')${hasWayDown ? `.split(${WAY_DOWN})[0]` : ''}`
+    return `schema: ${literal(migrations).replaceAll('\n', '\n      ')}.map((path) => ${read}).join('\n;'),`
+  }
+  return knexFolder === undefined
+    ? '// Unless the service creates its tables, add `schema` with the SQL, or `migrate: async ({ url }) => { … }`.'
+    : `migrate: async ({ url }) => (await import('knex')).default(url).migrate.latest({ directory: ${literal(knexFolder)} }),`
+}
+
+function databasesText(project: Project): string | false {
+  const { hasPostgres, hasRedis } = project
   return (
     (hasPostgres || hasRedis) &&
     lines(
       '  databases: {',
-      hasPostgres && lines('    db: {', "      kind: 'postgres',", `      ${schema}`, '    },'),
+      hasPostgres && lines('    db: {', "      kind: 'postgres',", `      ${schemaText(project)}`, '    },'),
       hasRedis && "    cache: { kind: 'redis' },",
       '  },',
     )

@@ -1,40 +1,52 @@
 /**
- * The objects that all processes share: the real global object, JavaScript's classes and Node's modules. A kill cannot undo
- * a change to them, so data that is left there is reported. Changes are undone after each run, except for polyfills,
+ * The objects that all processes share: the real global object, JavaScript's classes and Node's modules. A kill undoes only
+ * `patches`, so other data that is left there is reported. Changes are undone after each run, except for polyfills,
  * on which a package that is loaded once may rely.
  */
 
-type Properties = ReadonlyMap<string | symbol, PropertyDescriptor>
+import { EventEmitter } from 'node:events'
+import { sharedObjects } from '../sandbox/leftovers.ts'
+import { changesOf, Patches, type Properties, propertiesOf } from './patches.ts'
 
 /** `Reflect` is left out, because reflect-metadata changes it once for all runs. */
 const watchedGlobals = [
   ...['Object', 'Function', 'Array', 'String', 'Number', 'Symbol', 'Date', 'RegExp', 'Error', 'Promise', 'Map', 'Set'],
-  ...['JSON', 'Math', 'Intl', 'Buffer', 'URL', 'fetch', 'crypto', 'performance'],
+  ...['BigInt', 'Boolean', 'JSON', 'Math', 'Intl', 'Buffer', 'URL', 'fetch', 'crypto', 'performance'],
 ]
 
+/** Packages patch the classes of these modules too. */
+const withPatchedClasses = ['http', 'https', 'net']
+
 export class BuiltIns {
+  readonly patches = new Patches()
   readonly #watched = new Map<object, { readonly name: string; readonly before: Properties }>()
 
   constructor() {
-    for (const name of watchedGlobals) this.watch(name, Reflect.get(globalThis, name))
-    this.watch('globalThis', globalThis)
+    for (const name of watchedGlobals) this.#watch(name, Reflect.get(globalThis, name))
+    this.#watch('globalThis', globalThis)
   }
 
-  watch(name: string, owner: object | undefined): void {
-    if (owner === undefined || this.#watched.has(owner)) return
-    this.#watched.set(owner, { name, before: propertiesOf(owner) })
-    if (typeof owner === 'function') this.watch(`${name}.prototype`, owner.prototype)
+  /** Takes one of Node's modules. */
+  watch(name: string, exports: object): void {
+    if (this.#watched.has(exports)) return
+    const classes = [...(withPatchedClasses.includes(name) ? propertiesOf(exports) : [])]
+    const owners = [
+      ...this.#watch(name, exports),
+      ...classes.flatMap(([key, { value }]) => this.#watch(`${name}.${String(key)}.prototype`, value?.prototype)),
+      // Node patches the class when it loads this module, which it does only once.
+      ...(name === 'domain' ? this.#watch('events', EventEmitter) : []),
+    ]
+    for (const owner of owners) this.patches.watch(owner)
   }
 
   /** Returns the names of the variables that were left behind, such as `Math.cache`. */
   restore(): readonly string[] {
+    this.patches.switchTo(undefined)
     const left: string[] = []
     for (const [owner, { name, before }] of this.#watched) {
       const isGlobal = owner === globalThis
-      for (const [key, now] of propertiesOf(owner)) {
+      for (const [key, now] of changesOf(owner, before)) {
         const old = before.get(key)
-        // Node replaces many of its getters by their values on first use.
-        if (old !== undefined && (!('value' in old) || Object.is(old.value, now.value))) continue
         const isVariable = isGlobal ? typeof key === 'string' : old === undefined && isData(now)
         if (isVariable) left.push(`${name}.${String(key)}`)
         if (old !== undefined) Reflect.defineProperty(owner, key, old)
@@ -44,10 +56,14 @@ export class BuiltIns {
     }
     return left
   }
-}
 
-function propertiesOf(owner: object): Properties {
-  return new Map(Reflect.ownKeys(owner).map((key) => [key, Reflect.getOwnPropertyDescriptor(owner, key)!]))
+  /** Takes the present state as the one to restore. Returns the object, and its prototype if it is a class. */
+  #watch(name: string, owner: object | undefined): readonly object[] {
+    if (owner === undefined) return []
+    sharedObjects.add(owner)
+    this.#watched.set(owner, { name, before: propertiesOf(owner) })
+    return [owner, ...(typeof owner === 'function' ? this.#watch(`${name}.prototype`, owner.prototype) : [])]
+  }
 }
 
 /** Polyfills add functions, symbols and hidden constants. */

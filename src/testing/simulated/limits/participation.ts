@@ -1,9 +1,11 @@
 /** What each process has had to do in one run. Checks hold trivially for a process that does nothing. */
 
 import { apis } from '../../../protocol/apis.ts'
+import { errorCode } from '../../../protocol/errors.ts'
 import type { OnWire } from '../../../sim/facts/facts.ts'
 import type { StepKind } from '../../../sim/faults/step.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
+import { topicsOf } from '../check-definition.ts'
 import type { Simulation } from '../definition.ts'
 
 /** The part of one process, over all its instances and incarnations. */
@@ -13,10 +15,13 @@ export class Part {
   /** The topics that it has tried to fetch from, and those that it has sent to. */
   readonly inputs = new Set<string>()
   readonly outputs = new Set<string>()
+  /** The topics that it has asked for when they did not exist. */
+  readonly missingTopics = new Set<string>()
   /** The statuses of its HTTP responses. */
   readonly statuses = new Set<number>()
   hasConnected = false
   hasReceived = false
+  hasAdministered = false
   /** It has sent a record, called an effect or changed the cluster. */
   hasActed = false
   /** It has taken a step after it had received a record. */
@@ -48,8 +53,11 @@ const FAILURES_MIN = 8
 export class Participation {
   readonly #processes: NonNullable<Simulation<unknown>['processes']>
   readonly #parts: ReadonlyMap<string, Part>
+  readonly #declaredTopics: readonly string[]
 
-  constructor({ processes = {}, workloads = [] }: Simulation<unknown>) {
+  constructor(simulation: Simulation<unknown>) {
+    const { processes = {}, workloads = [] } = simulation
+    this.#declaredTopics = Object.keys(topicsOf(simulation))
     this.#processes = processes
     const names = [...Object.keys(processes), ...workloads.map(({ name }) => name)]
     this.#parts = new Map(names.map((name) => [name, new Part(name)]))
@@ -101,7 +109,13 @@ export class Participation {
         if (!fact.isFromClient) return
         const part = partOf(fact)
         part.hasConnected = true
-        part.hasActed ||= adminApis.has(fact.request.api)
+        part.hasAdministered ||= adminApis.has(fact.request.api)
+        part.hasActed ||= part.hasAdministered
+      },
+      MetadataResponse: (fact) => {
+        for (const { name, errorCode: code } of fact.body.topics) {
+          if (code !== errorCode.NONE && name !== null && !this.#declaredTopics.includes(name)) partOf(fact).missingTopics.add(name)
+        }
       },
       JoinGroupRequest: (fact) => partOf(fact).groups.add(fact.body.groupId),
       ConsumerGroupHeartbeatRequest: (fact) => partOf(fact).groups.add(fact.body.groupId),
@@ -123,6 +137,15 @@ export class Participation {
     return `${name} has received no record from ${from}${why}`
   }
 
+  /** One clause for each process that seems to have given up on a topic. One that creates topics may only have looked for it. */
+  describeMissingTopics(): readonly string[] {
+    return this.#expected.flatMap(({ name, missingTopics, inputs, outputs, hasAdministered }) => {
+      const topics = [...missingTopics].filter((topic) => !inputs.has(topic) && !outputs.has(topic)).sort()
+      if (topics.length === 0 || hasAdministered) return []
+      return `${name} has not got past the error that Kafka gives for a new topic; add ${topics.join(', ')} to cluster.topics`
+    })
+  }
+
   /** One clause for each process that this run has not tested. */
   describe(): readonly string[] {
     const stuck = this.#expected.filter(({ hasReceived, hasReacted }) => hasReceived && !hasReacted)
@@ -137,6 +160,7 @@ export class Participation {
     ]
     return [
       ...clauses.map((clause) => `${clause}; ${MAY_IDLE}`),
+      ...this.describeMissingTopics(),
       ...this.parts.flatMap(({ name, failures }) =>
         failures < FAILURES_MIN ? [] : `${name} has kept failing; a replay shows why`,
       ),

@@ -36,13 +36,17 @@ export class Listeners {
   }
 
   /** Says which connection could never have succeeded, because no process has listened there at any time. */
-  get mistake(): string | undefined {
+  get mistake(): { readonly message: string; readonly process: string | undefined } | undefined {
     const miss = [...this.#misses.values()].find(({ to }) => !this.isKnown(to))
     const ports = this.#known.size === 0 ? '' : ` (only on ${[...this.#known].join(', ')})`
-    return (
-      miss &&
-      `${miss.describe()}, but no process listens there${ports}; correct the address, add the process, or add a handler: http: { '${miss.to.host}:${miss.to.port}': (request) => … }`
-    )
+    if (miss === undefined) return undefined
+    const { host, port } = miss.to
+    const process = this.#processes.get(host)
+    const advice =
+      process === undefined
+        ? `correct the address, add the process, or add a handler: http: { '${host}:${port}': (request) => … }`
+        : `check the port, and that ${process} starts`
+    return { process, message: `${miss.describe()}, but no process listens there${ports}; ${advice}` }
   }
 
   add(listening: ListeningPort): Listener {

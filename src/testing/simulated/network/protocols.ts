@@ -1,5 +1,7 @@
 /** Tells what kind of server a client wants, from its port or from its first bytes. */
 
+import type { Target } from '../sandbox/sandbox.ts'
+
 /** The protocols that have a simulated server, and the others by the names that messages use. */
 export type Protocol = 'kafka' | 'postgres' | 'redis' | 'http' | Unsimulated
 
@@ -29,6 +31,18 @@ export const REQUEST_LINE = /^([A-Z-]{3,12}) (\S+) HTTP\/1\.[01]\r\n/
 
 export function protocolOfPort(port: number): Protocol | undefined {
   return (Object.keys(ports) as (keyof typeof ports)[]).find((protocol) => ports[protocol] === port)
+}
+
+/** For a client that has connected but says nothing yet. */
+export function protocolOfName(address: string): Protocol | undefined {
+  if (/kafka|redpanda|broker|909[2-9]$/.test(address)) return 'kafka'
+  return /redis|valkey|63[78]\d$/.test(address) ? 'redis' : undefined
+}
+
+/** Whether an HTTP request exports traces, metrics or logs: to OpenTelemetry, Zipkin, Jaeger, Loki or Sentry. */
+export function isTelemetry({ host, port, path = '' }: Target): boolean {
+  if (/\/v1\/(metrics|logs)$/.test(path)) return port === 4318 || /\b(otel|otlp)\b/.test(host + path)
+  return /\/(v1\/traces|api\/(v2\/spans|traces|\d+\/envelope\/)|loki\/api\/v1\/push)(\?|$)/.test(path)
 }
 
 export function protocolOfBytes(bytes: Buffer): Protocol | undefined {

@@ -14,7 +14,7 @@ import { IN_REAL_TIME, type SandboxNetwork, type Target } from '../sandbox/sandb
 import { isLocalHost, type Listeners } from './listeners.ts'
 import { LoginConnection } from './login-connection.ts'
 import type { Party } from './party.ts'
-import { type Protocol, protocolOfBytes, protocolOfPort, REQUEST_LINE } from './protocols.ts'
+import { isTelemetry, type Protocol, protocolOfBytes, protocolOfName, protocolOfPort, REQUEST_LINE } from './protocols.ts'
 import { SteppingConnection } from './stepping-connection.ts'
 import { UndecidedConnection } from './undecided-connection.ts'
 import type { Accept, RunClock } from './wire.ts'
@@ -53,6 +53,8 @@ export class Router {
   readonly #options: RouterOptions
   /** The names that have an IP address, in the order of those. */
   readonly #names: string[]
+  /** What clients have spoken at each address. One that connects again may be silent for long. */
+  readonly #spoken = new Map<string, Protocol | undefined>()
 
   constructor(options: RouterOptions) {
     this.#options = options
@@ -85,7 +87,10 @@ export class Router {
     if (protocol !== undefined) return this.#byProtocol(attempt, protocol)
     return new UndecidedConnection(party, to, owner, (bytes, proxy) => {
       const path = REQUEST_LINE.exec(bytes.toString('latin1'))?.[2]
-      return this.#byProtocol({ ...attempt, to: { ...to, path }, owner: proxy }, protocolOfBytes(bytes))
+      const address = `${to.host}:${to.port}`
+      const spoken = bytes.length > 0 ? protocolOfBytes(bytes) : (this.#spoken.get(address) ?? protocolOfName(address))
+      this.#spoken.set(address, spoken)
+      return this.#byProtocol({ ...attempt, to: { ...to, path }, owner: proxy }, spoken)
     })
   }
 
@@ -97,6 +102,8 @@ export class Router {
     if (protocol !== 'http' && protocol !== undefined) return refuse(attempt, IN_REAL_TIME, protocol)
     const handler = protocol && this.#handlerOf(to)
     if (handler !== undefined) return connectTo(acceptByHandler(party.openCall(handler), to), party, to, owner)
+    if (isTelemetry(to) && !listeners.isProcess(to.host))
+return connectTo(acceptByHandler(async () => new Response(), to), party, to, owner)
     if (
       /^\/(subjects|schemas)\//.test(to.path ?? '') &&
       !listeners.isProcess(to.host) &&
@@ -106,10 +113,8 @@ export class Router {
     if (isLocalHost(to.host) || listeners.isProcess(to.host)) return this.#toProcess(attempt)
     if (protocol === undefined)
       return refuse(attempt, `its protocol is not Kafka, HTTP, PostgreSQL or Redis, so ${IN_REAL_TIME}`)
-    return refuse(
-      attempt,
-      `add a handler: http: { '${authorityOf(to)}': (request) => … }, or a process called ${to.host}`,
-    )
+    const orProcess = /[.:]/.test(to.host) ? "use a process's name as the host" : `a process called ${to.host}`
+    return refuse(attempt, `add a handler: http: { '${authorityOf(to)}': (request) => … }, or ${orProcess}`)
   }
 
   #toDatabase(attempt: Attempt, kind: DatabaseServer['kind']): Connection {

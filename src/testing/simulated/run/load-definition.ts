@@ -31,6 +31,8 @@ export interface LoadOptions {
   nowUs(): number
 }
 
+const ENV_ADVICE = 'Only a process has its `env`. If a module needs that, load it as the `file` of the process, or in `main`.'
+
 /** @throws {ApplicationError} */
 export async function loadDefinition({ scope, code, file, seed, nowUs }: LoadOptions): Promise<LoadedDefinition> {
   const errors: unknown[] = []
@@ -55,7 +57,8 @@ export async function loadDefinition({ scope, code, file, seed, nowUs }: LoadOpt
   if (error instanceof ApplicationError) throw error
   if (errors.length > 0) {
     const message = `${file} cannot be loaded: ${code.describe(error)}`
-    throw new ApplicationError([message, ...scope.warnings.lines].join('\n'))
+    const advice = /\benv(ironment)?\b|[A-Z]_[A-Z]/.test(String(error)) ? [ENV_ADVICE] : []
+    throw new ApplicationError([message, ...advice, ...scope.warnings.lines].join('\n'))
   }
   if (loaded !== undefined) return { ...loaded, simulation: await withRegistry(loaded.simulation) }
   throw new ApplicationError(

@@ -209,7 +209,9 @@ export class RunningApplication implements RunningProgram {
   /** State may also have changed outside effects, and records may have been committed after their response. */
   checkHistory(): void {
     const { mistake } = this.listeners
-    if (mistake !== undefined) this.#refuse(mistake)
+    // A fault may have kept the server from starting, which is for the checks to judge.
+    if (mistake !== undefined && this.#run.plan.faults.length === 0) this.#refuse(mistake.message)
+    else if (mistake !== undefined) this.#definition.scope.warnings.add(`in a run with faults, ${mistake.message}`)
     this.#checks.afterStep('at the end of the run')
     for (const clause of this.unreadChecks) this.#definition.scope.warnings.add(clause)
   }
@@ -302,7 +304,10 @@ export class RunningApplication implements RunningProgram {
       network: this.#router.networkOf(party),
       files: instance.files,
       print: (text) => this.#journal?.addOutput(name, text),
-      onEnter: () => scope.globals.switchTo(incarnation),
+      onEnter: () => {
+scope.globals.switchTo(incarnation)
+scope.builtIns.patches.switchTo(incarnation)
+},
       warn: (what, consequence) => scope.warnings.addUse(what, consequence),
       refuse: (what, advice) => {
         party.refuse(what + party.place()(), advice)

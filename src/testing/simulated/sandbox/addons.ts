@@ -1,14 +1,18 @@
 /**
- * Native code, which no sandbox can contain. Addons that exist to reach files or servers are refused, and all others get a
+ * Native code, which no sandbox can contain. Addons that exist to reach files or servers are refused, and unknown ones get a
  * warning. A synchronous SQLite may keep a database in memory, which is a good stand-in for a real one.
  */
 
 import { basename } from 'node:path'
+import { hashInChildProcess, useSynchronousForms } from './addon-threads.ts'
 import { beforeUse } from './replace.ts'
-import type { Sandbox } from './sandbox.ts'
+import { IN_REAL_TIME, type Sandbox } from './sandbox.ts'
 
 const storesAndClients =
-  /^(@vscode\/)?sqlite3$|sqlcipher|leveldown|classic-level|rocksdb|lmdb|duckdb|realm|prisma|libpq|oracledb|odbc|ibm_db|couchbase|aerospike|zeromq|^grpc$|rdkafka|kafka-javascript|pulsar|libcurl|uwebsockets/i
+  /^(@vscode\/)?sqlite3$|sqlcipher|leveldown|classic-level|rocksdb|lmdb|duckdb|realm|libpq|oracledb|odbc|ibm_db|couchbase|aerospike|zeromq|^grpc$|rdkafka|kafka-javascript|pulsar|libcurl|uwebsockets/i
+
+/** Their results depend only on their arguments. */
+const pure = /^(bcrypt|argon2|bufferutil|utf-8-validate)$|msgpackr-extract|^@napi-rs\/snappy/
 
 /** The functions that open a database in node:sqlite, better-sqlite3 and libsql. Each takes its path first. */
 const sqliteOpeners = ['DatabaseSync', 'Database', 'databaseOpen', 'databaseOpenWithSync', 'databaseOpenWithRpcSync']
@@ -20,20 +24,34 @@ const KEEP_OUTSIDE = 'keep the data in `outside`, and change it with `effect`'
 export function loadAddon(sandbox: Sandbox, path: string, load: () => object): object {
   const name = checkAddon(sandbox, path)
   const exports = load()
-  if (!/sqlite|libsql/.test(name) || guarded.has(exports)) return exports
+  if (guarded.has(exports)) return exports
   guarded.add(exports)
+  if (/sqlite|libsql/.test(name)) refuseSqliteFiles(exports, name)
+  else if (name === 'argon2') hashInChildProcess(exports, path)
+  else useSynchronousForms(exports)
+  return exports
+}
+
+/** The engine opens its own connections. */
+export function refusePrismaEngine(sandbox: Sandbox): never {
+  const adapter = 'use @prisma/adapter-pg, with Prisma 7 or with engineType = "client" from 6.16 on'
+  return sandbox.refuse("Prisma's native query engine", `${adapter}; otherwise ${IN_REAL_TIME}`)
+}
+
+function refuseSqliteFiles(exports: object, name: string): void {
   for (const opener of sqliteOpeners) {
     beforeUse(exports, opener, (caller, file) => {
       if (file === ':memory:' || file === '') return
       caller.refuse(`the SQLite file ${file} (through ${name})`, `open ':memory:' instead, ${KEEP_OUTSIDE}`)
     })
   }
-  return exports
 }
 
 /** Refuses the addon or warns about it. Returns the name of its package, or else of its file. */
 export function checkAddon(sandbox: Sandbox, path: string): string {
   const name = /.*node_modules\/((@[^/]+\/)?[^/]+)/.exec(path.replaceAll('\\', '/'))?.[1] ?? basename(path)
+  if (/prisma|query_engine/.test(name + basename(path))) refusePrismaEngine(sandbox)
+  if (pure.test(name)) return name
   if (storesAndClients.test(name)) sandbox.refuse(`the native addon ${name}`, KEEP_OUTSIDE)
   sandbox.warn(
     `the native code of ${name}`,

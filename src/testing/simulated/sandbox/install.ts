@@ -4,6 +4,8 @@ import { syncBuiltinESMExports } from 'node:module'
 import { installClocks } from './clocks.ts'
 import { installFiles } from './files.ts'
 import { installHttpClients } from './http-clients.ts'
+import { installLeftovers } from './leftovers.ts'
+import { installMachineLoad } from './machine-load.ts'
 import { installNames } from './names.ts'
 import { installRandom } from './random.ts'
 import { installRealInputs } from './real-inputs.ts'
@@ -37,6 +39,8 @@ export function installSandboxes(): void {
   installFiles()
   installRefusals()
   installRealInputs()
+  installMachineLoad()
+  installLeftovers()
   installTimeZone()
   installOutput()
   installErrors()

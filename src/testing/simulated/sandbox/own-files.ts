@@ -13,6 +13,8 @@ const { closeSync, openSync, readFileSync, statSync } = fs
 const BYTES_MAX = 256 * 2 ** 20
 /** Above the descriptors of the real process. */
 const FIRST_DESCRIPTOR = 2 ** 24
+/** Metrics read these on Linux, and do without them elsewhere. */
+const REAL_LOAD = /^\/proc\/self\/(status|statm?|limits|fd)$/
 
 export interface Content {
   /** It may be longer than `size`. */
@@ -39,7 +41,7 @@ export class OwnFiles {
 
   /** Returns undefined if the real file system decides. */
   entryAt(path: string): Entry | undefined {
-    const own = this.#entries.get(path)
+    const own = REAL_LOAD.test(path) ? 'missing' : this.#entries.get(path)
     if (own !== undefined || this.#entries.size === 0 || dirname(path) === path) return own
     return this.entryAt(dirname(path)) === undefined ? undefined : 'missing'
   }

@@ -2,6 +2,7 @@
 
 import { EventEmitter } from 'node:events'
 import { readFileSync } from 'node:fs'
+import { PassThrough } from 'node:stream'
 import { parseEnv } from 'node:util'
 
 export interface ProcessControl {
@@ -25,6 +26,7 @@ export function ownProcess(control: ProcessControl): NodeJS.Process {
     mainModule: undefined,
     exitCode: undefined,
     send: undefined,
+    stdin: new PassThrough(),
     exit: (code?: number | string) => control.exit(Number(code ?? own.exitCode ?? 0)),
     loadEnvFile(path: string | URL = '.env') {
       for (const [name, value] of Object.entries(parseEnv(readFileSync(path, 'utf8')))) own.env[name] ??= value
@@ -39,6 +41,15 @@ export function ownProcess(control: ProcessControl): NodeJS.Process {
   // Getters of the real object work only with that object as their receiver.
   const real = new Proxy({}, { get: (_, key) => Reflect.get(process, key), has: (_, key) => key in process })
   const own: NodeJS.Process = Object.setPrototypeOf(values, real)
+  // Compiled code copies only the own properties for `import * as process`.
+  for (const key of Object.keys(process).filter((each) => !Object.hasOwn(own, each))) {
+    Reflect.defineProperty(own, key, {
+      enumerable: true,
+      configurable: true,
+      get: () => Reflect.get(process, key),
+      set: (value) => Reflect.defineProperty(own, key, { value, writable: true }),
+    })
+  }
   return own
 }
 

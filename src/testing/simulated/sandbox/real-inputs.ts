@@ -1,13 +1,10 @@
 /**
- * What still comes from the real machine. It is often harmless, as in a log line or a metric, so it gets a warning and is
+ * What still comes from the real machine. It is often harmless, as in a log line, so it gets a warning and is
  * not refused.
  */
 
 import crypto from 'node:crypto'
 import fs from 'node:fs'
-import os from 'node:os'
-import perfHooks from 'node:perf_hooks'
-import v8 from 'node:v8'
 import vm from 'node:vm'
 import zlib from 'node:zlib'
 import { checkAddon } from './addons.ts'
@@ -17,14 +14,6 @@ import type { Sandbox } from './sandbox.ts'
 const MAY_DIFFER = 'a run that depends on it cannot be replayed, which --twice shows'
 
 export function installRealInputs(): void {
-  const load = "the real machine's load"
-  warnOf(process.memoryUsage, ['rss'], load)
-  warnOf(process, ['memoryUsage', 'cpuUsage', 'resourceUsage', 'availableMemory'], load)
-  warnOf(os, ['freemem', 'loadavg'], load)
-  warnOf(v8, ['getHeapStatistics', 'getHeapSpaceStatistics'], load)
-  warnOf(performance, ['eventLoopUtilization'], load)
-  warnOf(perfHooks, ['monitorEventLoopDelay'], load)
-
   const context = 'a context of node:vm, whose clock and random numbers are real'
   warnOf(vm.Script.prototype, ['runInContext'], context)
   warnOf(MessagePort.prototype, ['postMessage'], 'a MessagePort, which delivers in real time')

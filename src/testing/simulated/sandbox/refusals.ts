@@ -6,17 +6,22 @@ import crypto from 'node:crypto'
 import dgram from 'node:dgram'
 import http2 from 'node:http2'
 import inspector from 'node:inspector'
+import { resolve } from 'node:path'
 import v8 from 'node:v8'
 import workerThreads from 'node:worker_threads'
-import { beforeUse } from './replace.ts'
-import { IN_REAL_TIME } from './sandbox.ts'
+import { refusePrismaEngine } from './addons.ts'
+import { beforeUse, replace } from './replace.ts'
+import { IN_REAL_TIME, type Sandbox } from './sandbox.ts'
 
 const USE_EFFECT = 'replace it by `effect`'
 
 export function installRefusals(): void {
   const spawns = ['spawn', 'spawnSync', 'exec', 'execSync', 'execFile', 'execFileSync', 'fork']
-  refuse(childProcess, spawns, 'a child process', USE_EFFECT)
-  refuse(childProcess.ChildProcess.prototype, ['spawn'], 'a child process', USE_EFFECT)
+  for (const name of spawns) beforeUse(childProcess, name, refuseChildProcess)
+  beforeUse(childProcess.ChildProcess.prototype, 'spawn', refuseChildProcess)
+  replace(process, 'chdir', ({ sandbox }, folder: string) => {
+    if (resolve(folder) !== process.cwd()) sandbox.refuse('process.chdir', `run the command in ${folder}`)
+  })
   refuse(cluster, ['fork'], 'cluster.fork', 'give the process a `count` instead')
   refuse(
     globalThis,
@@ -24,7 +29,7 @@ export function installRefusals(): void {
     "Node's own WebSocket or EventSource",
     'use the package ws or eventsource',
   )
-  refuse(http2, ['connect'], 'HTTP/2 or gRPC', IN_REAL_TIME)
+  refuse(http2, ['connect'], 'HTTP/2 or gRPC', `if that is OpenTelemetry, add OTEL_SDK_DISABLED: 'true' to \`env\`; otherwise ${IN_REAL_TIME}`)
   refuse(dgram.Socket.prototype, ['bind', 'connect', 'send'], 'UDP', 'turn its user off in the simulation')
   const keys = ['generateKey', 'generateKeySync', 'generateKeyPair', 'generateKeyPairSync']
   for (const owner of [crypto, crypto.subtle])
@@ -36,6 +41,12 @@ export function installRefusals(): void {
   refuse(inspector, ['open'], 'the inspector', 'replay the run under node --inspect-brk')
   refuse(v8, ['writeHeapSnapshot'], 'a heap snapshot', 'turn it off in the simulation')
   refuse(process.report, ['writeReport'], 'a diagnostic report', 'turn it off in the simulation')
+}
+
+/** Prisma may run commands to choose its engine, before it loads it. */
+function refuseChildProcess(sandbox: Sandbox): never {
+  if (/[\\/]runtime[\\/](library|binary)\.m?js:/.test(String(new Error().stack))) refusePrismaEngine(sandbox)
+  return sandbox.refuse('a child process', USE_EFFECT)
 }
 
 function refuse(owner: object, names: readonly string[], what: string, advice: string): void {

@@ -42,6 +42,18 @@ export function beforeUse(owner: object, name: string, listener: (sandbox: Sandb
   })
 }
 
+/** Gives `listener` the result after code in a sandbox has called the function or constructed the class. */
+export function afterUse<Result extends object>(owner: object, name: string, listener: (result: Result) => void): void {
+  const notify = (result: unknown): Result => {
+    if (currentSandbox() !== undefined) listener(result as Result)
+    return result as Result
+  }
+  intercept(owner, name, {
+    apply: (target, self, args) => notify(Reflect.apply(target, self, args)),
+    construct: (target, args, newTarget) => notify(Reflect.construct(target, args, newTarget)),
+  })
+}
+
 function intercept(owner: object, name: string, handler: ProxyHandler<AnyFunction>): void {
   const original: unknown = Reflect.get(owner, name)
   if (typeof original !== 'function') return

@@ -24,8 +24,12 @@ export function installThreadPool(): void {
   )
   for (const name of codecs) {
     runAtOnce(zlib, name)
-    replace(zlib, `create${name[0]!.toUpperCase()}${name.slice(1)}`, (_, options?: unknown) => {
-      return wholeStream((input) => synchronous(zlib, name)(input, options))
+    replace(zlib, `create${name[0]!.toUpperCase()}${name.slice(1)}`, ({ sandbox }, options?: unknown) => {
+      const stream = wholeStream((input) => synchronous(zlib, name)(input, options))
+      return Object.assign(stream, {
+        close: () => stream.destroy(),
+        flush: () => sandbox.refuse('the flush of a zlib stream', 'turn compression off for WebSockets and event streams'),
+      })
     })
   }
   for (const name of ['pbkdf2', 'scrypt', 'hkdf', 'argon2', 'checkPrime', 'generatePrime']) runAtOnce(crypto, name)

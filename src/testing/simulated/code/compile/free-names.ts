@@ -1,17 +1,21 @@
 /** Finds what a module's code takes from outside: its imports, `import()`, `import.meta`, and a top-level `await`. */
 
-import type { AnyNode, Identifier, Pattern, Program } from 'acorn'
+import type { AnyNode, CallExpression, Identifier, NewExpression, Pattern, Program } from 'acorn'
 
 export interface Reference {
   readonly node: Identifier
   readonly parent: AnyNode
 }
 
+export type Evaluation = CallExpression | NewExpression
+
 export interface FreeNames {
   /** The uses of the given names that no inner declaration hides. */
   readonly references: readonly Reference[]
   /** `import(…)` and `import.meta`. */
   readonly keywords: readonly AnyNode[]
+  /** The calls of `Function` and `eval`, in whose strings code hides an `import()` from its compiler. */
+  readonly evaluations: readonly Evaluation[]
   readonly isAsync: boolean
 }
 
@@ -29,6 +33,7 @@ const labels = ['key', 'property', 'label', 'meta', 'specifiers', 'exported']
 export function freeNamesOf(program: Program, names: Pick<ReadonlySet<string>, 'has'>): FreeNames {
   const found: (Reference & { readonly scope: Scope })[] = []
   const keywords: AnyNode[] = []
+  const evaluations: Evaluation[] = []
   let isAsync = false
   const visit = (node: AnyNode, parent: AnyNode, outer: Scope): void => {
     if (node.type === 'Identifier') {
@@ -37,12 +42,13 @@ export function freeNamesOf(program: Program, names: Pick<ReadonlySet<string>, '
     }
     if (node.type === 'ImportExpression' || (node.type === 'MetaProperty' && node.meta.name === 'import'))
       keywords.push(node)
+    if ('callee' in node && evaluates(node.callee)) evaluations.push(node)
     isAsync ||= outer.ofVariables === undefined && awaits(node)
     const scope = scopeOf(node, parent, outer)
     for (const child of childrenOf(node)) visit(child, node, scope)
   }
   visit(program, program, { names: [] })
-  return { references: found.filter(({ node, scope }) => !isDeclared(node.name, scope)), keywords, isAsync }
+  return { references: found.filter(({ node, scope }) => !isDeclared(node.name, scope)), keywords, evaluations, isAsync }
 }
 
 /** The names that a pattern declares. */
@@ -85,6 +91,11 @@ function childrenOf(node: AnyNode): readonly AnyNode[] {
     for (const each of Array.isArray(value) ? value : [value]) if (each?.type !== undefined) children.push(each)
   }
   return children
+}
+
+function evaluates(callee: AnyNode): boolean {
+  if (callee.type === 'SequenceExpression') return evaluates(callee.expressions.at(-1)!)
+  return callee.type === 'Identifier' && (callee.name === 'Function' || callee.name === 'eval')
 }
 
 function awaits(node: AnyNode): boolean {

@@ -14,7 +14,7 @@ import {
   type Literal,
   parse,
 } from 'acorn'
-import { freeNamesOf, namesIn, type Reference } from './free-names.ts'
+import { type FreeNames, freeNamesOf, namesIn, type Reference } from './free-names.ts'
 
 /** The name under which rewritten code gets its `ModuleLink`. */
 export const LINK = '$samsa'
@@ -28,6 +28,8 @@ export interface ModuleLink {
   readonly namespaces: unknown[]
   readonly meta: object
   import(id: unknown): Promise<unknown>
+  /** Stands for `Function` if the source has an `import()`. */
+  readonly Function: (...parts: string[]) => unknown
   export(getters: readonly (readonly [name: string, get: () => unknown])[]): void
   /** Returns its argument, so that an imported function is called without `this`. */
   value(value: unknown): unknown
@@ -66,7 +68,7 @@ export function rewriteScript(code: string): string {
     /\bimport\s*\(/.test(line) && !/^\s*(\*|\/\/|\/\*\*? *@[^*]*(\*\/)?\s*$)/.test(line)
   if (!/\bimport\s*\(/.test(code) || !code.split('\n').some(mayImport)) return code
   const program = parse(code, { ecmaVersion: 'latest', allowReturnOutsideFunction: true })
-  return edited(code, freeNamesOf(program, new Set()).keywords.map(keywordEdit))
+  return edited(code, linkEdits(code, freeNamesOf(program, new Set())))
 }
 
 class Rewriter {
@@ -84,12 +86,13 @@ class Rewriter {
   rewrite(): ModuleSyntax {
     const program = parse(this.#code, { ecmaVersion: 'latest', sourceType: 'module' })
     const requesting = program.body.filter((statement) => this.#read(statement))
-    const { references, keywords, isAsync } = freeNamesOf(program, this.#imports)
+    const free = freeNamesOf(program, this.#imports)
+const { references, isAsync } = free
     const code = edited(this.#code, [
       ...this.#edits,
       ...requesting.map(({ start, end }, index): Edit => [start, end, isAsync ? ';' : `;yield ${index};`]),
       ...references.map((reference) => this.#referenceEdit(reference)),
-      ...keywords.map(keywordEdit),
+      ...linkEdits(this.#code, free),
     ])
     const getters = [...this.#exports].map(
       ([name, local]) => `[${JSON.stringify(name)},()=>${this.#imports.get(local) ?? local}]`,
@@ -165,6 +168,27 @@ class Rewriter {
     const key = parent.type === 'Property' && parent.shorthand ? `${node.name}:` : ''
     return [node.start, node.end, isCalled ? `${LINK}.value(${value})` : key + value]
   }
+}
+
+/** The `Function` of a link. It is no arrow function, because it may be called with `new`. */
+export function linkedFunction(link: ModuleLink): ModuleLink['Function'] {
+  function create(...parts: string[]): unknown {
+    return Function(LINK, rewriteScript(`return ${Function(...parts)}`))(link)
+  }
+  return create
+}
+
+/** A direct `eval` sees the link, but the body of a `Function` does not. */
+function linkEdits(code: string, { keywords, evaluations }: FreeNames): readonly Edit[] {
+  const hidden = evaluations.flatMap(({ callee, end }): Edit[] => {
+    const imports = [...code.slice(callee.end, end).matchAll(/(?<![\w$.])import\s*\(/g)]
+      .map(({ index }) => callee.end + index)
+      .filter((at) => !keywords.some(({ start }) => start === at))
+    if (imports.length === 0) return []
+    if (code.endsWith('Function', callee.end)) return [[callee.start, callee.end, `${LINK}.Function`]]
+    return [[callee.start, callee.end, 'eval'], ...imports.map((at): Edit => [at, at, `${LINK}.`])]
+  })
+  return [...keywords.map(keywordEdit), ...hidden]
 }
 
 function keywordEdit({ type, start }: AnyNode): Edit {
