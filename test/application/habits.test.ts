@@ -50,7 +50,8 @@ test('exports of telemetry are dropped, but a similar call is not', async () => 
 })
 
 test('a client may stay silent after it has connected to a broker', async () => {
-  const body = "const socket = require('net').connect(29092, 'kafka'); await sleep(2000); console.log(socket.readyState)"
+  const body =
+    "const socket = require('net').connect(29092, 'kafka'); await sleep(2000); console.log(socket.readyState)"
   expect(await runMain(body, { head })).toMatchObject({ logs: ['open'], violations: [] })
 })
 
@@ -62,5 +63,17 @@ test('a service that gives up on a new topic and never listens gets its log and 
       const consumer = new Kafka({ brokers: ['kafka:9092'] }).consumer({ groupId: 'g' })
       consumer.subscribe({ topic: 'orders' }).catch(() => console.log('giving up'))`,
   })
-  expect(JSON.stringify(await rehearseApplication(file))).toMatch(/api starts.*giving up.*add orders to cluster\.topics/)
+  expect(JSON.stringify(await rehearseApplication(file))).toMatch(
+    /api starts.*giving up.*add orders to cluster\.topics/,
+  )
+})
+
+test("the empty group that NestJS's client joins does not make a sender an idle consumer", async () => {
+  const body = `const { Kafka } = require(${pathOfPackage('kafkajs')})
+    await new Kafka({ brokers: bootstrap }).consumer({ groupId: 'nestjs-group-client' }).run({})
+    await effect('work', () => {})`
+  expect(await runMain(body, { process: 'mayIdle: false,' })).toMatchObject({
+    warnings: [],
+    lines: expect.arrayContaining([expect.stringContaining('is assigned nothing')]),
+  })
 })

@@ -2,8 +2,10 @@ import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'
+import { transpile } from '../../src/testing/simulated/code/compile/typescript.ts'
 import { writeFirstSimulation } from '../../src/testing/simulated/init/first-simulation.ts'
 import { readProject } from '../../src/testing/simulated/init/project.ts'
+import { simulationText } from '../../src/testing/simulated/init/simulation-text.ts'
 import { pathOfPackage, written } from './one-process.ts'
 
 function enterProject(manifest: object | string, files: Readonly<Record<string, string>>): void {
@@ -53,10 +55,17 @@ test('the entry, the databases and the migrations are found in their usual place
 
 test("other start scripts, tracers, and migrations with a way down or in Knex's format are recognized", () => {
   enterProject(
-    { scripts: { 'start:api': 'node api.js' }, dependencies: { knex: '3', 'dd-trace': '5' } },
+    { scripts: { 'start:api': 'node api.js' }, dependencies: { pg: '8', knex: '3', 'dd-trace': '5' } },
     { 'api.js': '', 'db/migrations/1.js': '', 'migrations/1.sql': '-- migrate:down' },
   )
-  expect(readProject(undefined)).toMatchObject({ entry: 'api.js', env: { DD_TRACE_ENABLED: 'false' }, hasWayDown: true, knexFolder: 'db/migrations' })
+  expect(readProject(undefined)).toMatchObject({
+    entry: 'api.js',
+    env: { DD_TRACE_ENABLED: 'false' },
+    hasWayDown: true,
+    knexFolder: 'db/migrations',
+  })
+  const text = simulationText(readProject(undefined), { declared: [], topics: [], port: 80 })
+  expect(transpile('a.mjs', text).code).toContain('.split(')
 })
 
 test.for([

@@ -10,6 +10,12 @@ import type { Fault } from '../../src/sim/faults/fault.ts'
 import { warningsOf } from '../../src/sim/report/application-counts.ts'
 import { rehearsalPlan } from '../../src/sim/swarm/application/application-plan.ts'
 import { Application } from '../../src/testing/simulated/application.ts'
+import { installSandboxes } from '../../src/testing/simulated/sandbox/install.ts'
+
+// Vitest puts Node's own `nextTick` back while it reports, and can leave it there after two reports in one tick.
+installSandboxes()
+const { nextTick } = process
+Object.defineProperty(process, 'nextTick', { get: () => nextTick, set: () => undefined })
 
 interface Options {
   /** Code before the definition. */

@@ -108,7 +108,10 @@ function faultsOf({
 
 function mistakeIn({ result, running }: ApplicationRun, { code, file }: Application): Mistake | undefined {
   const [violation] = result.violations
-  if (violation?.invariant === CAN_BE_SIMULATED) return { message: violation.message }
+  const { mistake } = running.listeners
+  // That nobody listens is often the result of a failed start, which says more.
+  if (violation?.invariant === CAN_BE_SIMULATED && violation.message !== mistake?.message)
+    return { message: violation.message }
   const workers = new Set([...running.steps.values()].map(({ process }) => process))
   for (const { name, process, exits } of running.instances.values()) {
     const exit = exits.at(-1)
@@ -118,7 +121,6 @@ function mistakeIn({ result, running }: ApplicationRun, { code, file }: Applicat
       message: `${name} fails before it has done anything, although no fault was injected: it ${describeExit(exit, code)}`,
     }
   }
-  const { mistake } = running.listeners
   if (mistake !== undefined) return mistake
   const [topic] = running.records.unknownTopics
   if (topic !== undefined && violation?.kind !== 'safety') {

@@ -130,7 +130,8 @@ export class ModuleLoader {
   #instantiate(path: string, parent: OwnModule | null): ModuleInstance {
     const file = this.#fileAt(path)
     this.#options.builtIns.patches.noteLoading()
-    if (/\.[cm]?ts$/.test(path) && parent?.filename !== path) Reflect.set(this.#options.sandbox.globals.process, TS_NODE, {})
+    if (/\.[cm]?ts$/.test(path) && parent?.filename !== path)
+      Reflect.set(this.#options.sandbox.globals.process, TS_NODE, {})
     const instance = new ModuleInstance(new this.#Module(path, parent), file, this.#host)
     this.#Module._cache[path] = instance.module
     if (file.syntax !== undefined) this.#instances.set(instance.module, instance)

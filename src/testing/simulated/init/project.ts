@@ -35,7 +35,11 @@ const ENTRIES_MAX = 5
 /** The line of a migration from which it undoes itself, for dbmate, node-pg-migrate and goose. */
 export const WAY_DOWN = /^--.*(migrate:down|down migration|goose down)/im
 /** Tracers that are slow to load or call servers of their own, and the variable that turns each off. */
-const tracers = [[/^@opentelemetry\/sdk-node$/, 'OTEL_SDK_DISABLED', 'true'], [/^dd-trace$/, 'DD_TRACE_ENABLED', 'false'], [/^newrelic$/, 'NEW_RELIC_ENABLED', 'false']] as const
+const tracers = [
+  [/^@opentelemetry\/sdk-node$/, 'OTEL_SDK_DISABLED', 'true'],
+  [/^dd-trace$/, 'DD_TRACE_ENABLED', 'false'],
+  [/^newrelic$/, 'NEW_RELIC_ENABLED', 'false'],
+] as const
 const usualEntries = ['src/', ''].flatMap((folder) => ['main', 'index', 'server', 'app'].map((name) => folder + name))
 /** `process.env.NAME`, and `config.get('NAME')` of NestJS. */
 const READ_WITHOUT_DEFAULT =
@@ -76,10 +80,13 @@ export function readProject(entry: string | undefined): Project {
     hasRedis: uses(/^(?!@types).*(redis|valkey)|^bull(mq)?$/),
     hasRegistry: uses(/schema-?registry/),
     migrations,
-hasWayDown: migrations.some((path) => WAY_DOWN.test(readFileSync(path, 'utf8'))),
-knexFolder: uses(/^knex$/) ? migrationScript && dirname(migrationScript) : undefined,
+    hasWayDown: migrations.some((path) => WAY_DOWN.test(readFileSync(path, 'utf8'))),
+    knexFolder: uses(/^knex$/) ? migrationScript && dirname(migrationScript) : undefined,
     envFile,
-    env: Object.fromEntries([...variables.map((name) => [name, guessOf(name)]).filter(([, value]) => value !== undefined), ...tracers.filter(([pattern]) => uses(pattern)).map(([, name, value]) => [name, value])]),
+    env: Object.fromEntries([
+      ...variables.map((name) => [name, guessOf(name)]).filter(([, value]) => value !== undefined),
+      ...tracers.filter(([pattern]) => uses(pattern)).map(([, name, value]) => [name, value]),
+    ]),
   }
 }
 
@@ -100,7 +107,9 @@ function readManifest(): Manifest {
 /** A source file is preferred to its compiled form, which may be missing or out of date. */
 function entryOf({ main, scripts }: Manifest, given: string | undefined, files: readonly string[]): string {
   const others = Object.keys(scripts ?? {}).filter((name) => /^(start|dev)\W/.test(name))
-  const commands = ['start', 'start:prod', 'dev', 'start:dev', 'serve', ...others].map((name) => String(scripts?.[name] ?? ''))
+  const commands = ['start', 'start:prod', 'dev', 'start:dev', 'serve', ...others].map((name) =>
+    String(scripts?.[name] ?? ''),
+  )
   // The files that a command preloads come before its entry.
   const named = commands.flatMap((command) =>
     command

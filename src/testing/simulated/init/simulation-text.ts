@@ -56,7 +56,7 @@ export function simulationText(project: Project, inputs: Inputs): string {
 function schemaText({ migrations, hasWayDown, knexFolder }: Project): string {
   if (migrations.length > 0) {
     const read = `readFileSync(path, 'utf8')${hasWayDown ? `.split(${WAY_DOWN})[0]` : ''}`
-    return `schema: ${literal(migrations).replaceAll('\n', '\n      ')}.map((path) => ${read}).join('\n;'),`
+    return `schema: ${literal(migrations).replaceAll('\n', '\n      ')}.map((path) => ${read}).join('\\n;'),`
   }
   return knexFolder === undefined
     ? '// Unless the service creates its tables, add `schema` with the SQL, or `migrate: async ({ url }) => { … }`.'

@@ -35,8 +35,9 @@ export class Part {
     this.name = name
   }
 
+  /** A `ClientKafka` of NestJS joins a group for replies, even if it only sends. */
   get isConsumer(): boolean {
-    return this.groups.size + this.inputs.size > 0
+    return this.inputs.size > 0 || [...this.groups].some((group) => !group.endsWith('-client'))
   }
 
   noteStep(step: StepKind): void {
@@ -114,7 +115,8 @@ export class Participation {
       },
       MetadataResponse: (fact) => {
         for (const { name, errorCode: code } of fact.body.topics) {
-          if (code !== errorCode.NONE && name !== null && !this.#declaredTopics.includes(name)) partOf(fact).missingTopics.add(name)
+          if (code !== errorCode.NONE && name !== null && !this.#declaredTopics.includes(name))
+            partOf(fact).missingTopics.add(name)
         }
       },
       JoinGroupRequest: (fact) => partOf(fact).groups.add(fact.body.groupId),

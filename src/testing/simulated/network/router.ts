@@ -14,7 +14,14 @@ import { IN_REAL_TIME, type SandboxNetwork, type Target } from '../sandbox/sandb
 import { isLocalHost, type Listeners } from './listeners.ts'
 import { LoginConnection } from './login-connection.ts'
 import type { Party } from './party.ts'
-import { isTelemetry, type Protocol, protocolOfBytes, protocolOfName, protocolOfPort, REQUEST_LINE } from './protocols.ts'
+import {
+  isTelemetry,
+  type Protocol,
+  protocolOfBytes,
+  protocolOfName,
+  protocolOfPort,
+  REQUEST_LINE,
+} from './protocols.ts'
 import { SteppingConnection } from './stepping-connection.ts'
 import { UndecidedConnection } from './undecided-connection.ts'
 import type { Accept, RunClock } from './wire.ts'
@@ -103,7 +110,12 @@ export class Router {
     const handler = protocol && this.#handlerOf(to)
     if (handler !== undefined) return connectTo(acceptByHandler(party.openCall(handler), to), party, to, owner)
     if (isTelemetry(to) && !listeners.isProcess(to.host))
-return connectTo(acceptByHandler(async () => new Response(), to), party, to, owner)
+      return connectTo(
+        acceptByHandler(async () => new Response(), to),
+        party,
+        to,
+        owner,
+      )
     if (
       /^\/(subjects|schemas)\//.test(to.path ?? '') &&
       !listeners.isProcess(to.host) &&

@@ -31,7 +31,8 @@ export interface LoadOptions {
   nowUs(): number
 }
 
-const ENV_ADVICE = 'Only a process has its `env`. If a module needs that, load it as the `file` of the process, or in `main`.'
+const ENV_ADVICE =
+  'Only a process has its `env`. If a module needs that, load it as the `file` of the process, or in `main`.'
 
 /** @throws {ApplicationError} */
 export async function loadDefinition({ scope, code, file, seed, nowUs }: LoadOptions): Promise<LoadedDefinition> {

@@ -86,7 +86,13 @@ export class ProcessJournal {
 function withoutJson(line: string): string {
   if (!line.startsWith('{')) return line
   try {
-    const { level, message, msg = message, err, error = Object(err).message } = JSON.parse(line) as Readonly<Record<string, unknown>>
+    const {
+      level,
+      message,
+      msg = message,
+      err,
+      error = Object(err).message,
+    } = JSON.parse(line) as Readonly<Record<string, unknown>>
     if (typeof msg !== 'string') return line
     return `${typeof level === 'string' ? `${level} ` : ''}${msg}${typeof error === 'string' && error !== msg ? `: ${error}` : ''}`
   } catch {

@@ -305,9 +305,9 @@ export class RunningApplication implements RunningProgram {
       files: instance.files,
       print: (text) => this.#journal?.addOutput(name, text),
       onEnter: () => {
-scope.globals.switchTo(incarnation)
-scope.builtIns.patches.switchTo(incarnation)
-},
+        scope.globals.switchTo(incarnation)
+        scope.builtIns.patches.switchTo(incarnation)
+      },
       warn: (what, consequence) => scope.warnings.addUse(what, consequence),
       refuse: (what, advice) => {
         party.refuse(what + party.place()(), advice)

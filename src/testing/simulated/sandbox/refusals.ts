@@ -29,7 +29,12 @@ export function installRefusals(): void {
     "Node's own WebSocket or EventSource",
     'use the package ws or eventsource',
   )
-  refuse(http2, ['connect'], 'HTTP/2 or gRPC', `if that is OpenTelemetry, add OTEL_SDK_DISABLED: 'true' to \`env\`; otherwise ${IN_REAL_TIME}`)
+  refuse(
+    http2,
+    ['connect'],
+    'HTTP/2 or gRPC',
+    `if that is OpenTelemetry, add OTEL_SDK_DISABLED: 'true' to \`env\`; otherwise ${IN_REAL_TIME}`,
+  )
   refuse(dgram.Socket.prototype, ['bind', 'connect', 'send'], 'UDP', 'turn its user off in the simulation')
   const keys = ['generateKey', 'generateKeySync', 'generateKeyPair', 'generateKeyPairSync']
   for (const owner of [crypto, crypto.subtle])

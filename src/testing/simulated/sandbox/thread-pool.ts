@@ -28,7 +28,8 @@ export function installThreadPool(): void {
       const stream = wholeStream((input) => synchronous(zlib, name)(input, options))
       return Object.assign(stream, {
         close: () => stream.destroy(),
-        flush: () => sandbox.refuse('the flush of a zlib stream', 'turn compression off for WebSockets and event streams'),
+        flush: () =>
+          sandbox.refuse('the flush of a zlib stream', 'turn compression off for WebSockets and event streams'),
       })
     })
   }

@@ -11,8 +11,9 @@ async function call(method, path) {
 
 async function exchange(message) {
   const { WebSocket } = await import('ws')
-  const socket = new WebSocket('ws://gateway:3000').on('error', console.error).on('open', () => socket.send(message))
-  return String(await once(socket, 'message', { signal: AbortSignal.timeout(10_000) }).finally(() => socket.close()))
+  const socket = new WebSocket('ws://gateway:3000').on('error', () => undefined).on('open', () => socket.send(message))
+  const [answer] = await once(socket, 'message', { signal: AbortSignal.timeout(10_000) }).finally(() => socket.close())
+  return String(answer)
 }
 
 async function until(expected, attempt) {

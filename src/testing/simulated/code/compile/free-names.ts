@@ -48,7 +48,12 @@ export function freeNamesOf(program: Program, names: Pick<ReadonlySet<string>, '
     for (const child of childrenOf(node)) visit(child, node, scope)
   }
   visit(program, program, { names: [] })
-  return { references: found.filter(({ node, scope }) => !isDeclared(node.name, scope)), keywords, evaluations, isAsync }
+  return {
+    references: found.filter(({ node, scope }) => !isDeclared(node.name, scope)),
+    keywords,
+    evaluations,
+    isAsync,
+  }
 }
 
 /** The names that a pattern declares. */

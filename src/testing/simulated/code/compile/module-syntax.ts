@@ -87,7 +87,7 @@ class Rewriter {
     const program = parse(this.#code, { ecmaVersion: 'latest', sourceType: 'module' })
     const requesting = program.body.filter((statement) => this.#read(statement))
     const free = freeNamesOf(program, this.#imports)
-const { references, isAsync } = free
+    const { references, isAsync } = free
     const code = edited(this.#code, [
       ...this.#edits,
       ...requesting.map(({ start, end }, index): Edit => [start, end, isAsync ? ';' : `;yield ${index};`]),

@@ -19,5 +19,5 @@ const server = express()
   .listen(3000)
 
 new WebSocketServer({ server }).on('connection', (socket) => {
-  socket.on('error', console.error).on('message', async (id) => socket.send(await order(id).catch(String)))
+  socket.on('error', () => undefined).on('message', async (id) => socket.send(await order(id).catch(String)))
 })

@@ -1,7 +1,7 @@
 // Announces an order in Avro. It has NestJS, kafkajs and a client of the schema registry.
 import 'reflect-metadata'
 import { SchemaRegistry } from '@kafkajs/confluent-schema-registry'
-import { Controller, Module, Param, Put } from '@nestjs/common'
+import { Bind, Controller, Module, Param, Put } from '@nestjs/common'
 import { NestFactory } from '@nestjs/core'
 import { Kafka } from 'kafkajs'
 
@@ -11,7 +11,8 @@ const producer = new Kafka({ brokers: ['kafka:29092'] }).producer()
 @Controller('orders')
 class Orders {
   @Put(':id')
-  async put(@Param('id') id: string) {
+  @Bind(Param('id'))
+  async put(id: string) {
     const value = await registry.encode(await registry.getLatestSchemaId('orders-value'), { id })
     await producer.send({ topic: 'orders', messages: [{ value }] })
     return { id }

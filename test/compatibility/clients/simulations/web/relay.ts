@@ -2,4 +2,6 @@
 import autoload from '@fastify/autoload'
 import fastify from 'fastify'
 
-await fastify({ logger: true }).register(autoload, { dir: `${import.meta.dirname}/routes` }).listen({ port: 3001 })
+await fastify({ logger: true })
+  .register(autoload, { dir: `${import.meta.dirname}/routes` })
+  .listen({ port: 3001 })
