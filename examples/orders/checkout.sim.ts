@@ -1,4 +1,4 @@
-// It passes, although four handlers compete for one row. With the variable BUG set to no-inbox or cancel-on-error, it fails.
+// It passes. With the variable BUG set to no-inbox or cancel-on-error, it fails.
 
 import { defineSimulation } from 'samsa/sim'
 import { publish } from './connections.ts'
@@ -41,9 +41,5 @@ export default defineSimulation({
   eventually: {
     'every checkout ends': ({ databases: { db } }) =>
       db.query("SELECT FROM checkouts WHERE state <> 'reserved'").length === ids.length,
-  },
-  sometimes: {
-    'several sessions wait for locks': ({ databases: { db } }) =>
-      db.query('SELECT FROM pg_locks WHERE NOT granted').length > 1,
   },
 })

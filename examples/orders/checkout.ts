@@ -7,9 +7,8 @@ const { BUG } = process.env
 /** The table of checkouts is also the inbox: its key lets only the first copy of a record take an item. */
 async function reserve(id: string): Promise<void> {
   await transaction(async (client) => {
-    const { rowCount } = await client.query("INSERT INTO checkouts VALUES ($1, 'reserved') ON CONFLICT DO NOTHING", [
-      id,
-    ])
+    const insert = "INSERT INTO checkouts VALUES ($1, 'reserved') ON CONFLICT DO NOTHING"
+    const { rowCount } = await client.query(insert, [id])
     if (rowCount === 1 || BUG === 'no-inbox') await client.query('UPDATE stock SET items = items - 1')
   })
 }
@@ -41,4 +40,4 @@ const consumer = kafka.consumer({ groupId: 'checkout' })
 consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
 await consumer.connect()
 await consumer.subscribe({ topic: 'orders', fromBeginning: true })
-await consumer.run({ partitionsConsumedConcurrently: 2, eachMessage: ({ message }) => checkOut(String(message.key)) })
+await consumer.run({ partitionsConsumedConcurrently: 4, eachMessage: ({ message }) => checkOut(String(message.key)) })

@@ -26,6 +26,13 @@ test('times, random values and ids are the same in every run of a seed', async (
   expect([second.logs, second.hash, second.warnings]).toEqual([first.logs, first.hash, []])
 })
 
+test('UUIDs of version 7 ascend in virtual time', async ({ skip }) => {
+  skip(Number(/\d+/.exec(withoutPostgres[1])) < 18, 'needs PostgreSQL 18')
+  const { logs } = await runWithPostgres(`log(await (await connect())(\`SELECT uuid_extract_timestamp(uuidv7())::date,
+    bool_and(uuidv7() < uuidv7()) FROM generate_series(1, 20)\`))`)
+  expect(logs).toEqual(['2026-01-01,t'])
+})
+
 test('an answer that differs changes the hash', async () => {
   const hashOf = async (value: number) => (await runWithPostgres(`await (await connect())('SELECT ${value}')`)).hash
   expect(await hashOf(1)).not.toBe(await hashOf(2))
@@ -97,6 +104,15 @@ test('a fault before COMMIT rolls back, and one after it does not', async () => 
     },
   )
   expect(logs).toEqual(['ECONNRESET', 'ECONNRESET', '57P01', 'ECONNREFUSED', 'ok', '2 4 6'])
+})
+
+test('a check sees time pass without a commit', async () => {
+  const { violations } = await runWithPostgres(
+    `await (await connect())("SELECT now() AS at INTO t; CREATE VIEW late AS SELECT FROM t WHERE at + '1 s' < now()")
+    await effect('early', () => 1); await sleep(1000); await effect('late', () => 1)`,
+    { fields: "always: { early: ({ databases }) => databases.db.query('TABLE late').length === 0 }," },
+  )
+  expect(violations[0]?.message).toContain('has called late')
 })
 
 test('a check sees only committed rows, and the story folds polls', async () => {

@@ -3,6 +3,7 @@
 import { campaign, orderBugs, withoutPostgres } from '../../support/processes/postgres.ts'
 import { count, print, program, skip } from './program.ts'
 
+const ORDERS = 'examples/orders/orders.sim.ts'
 const FOUND_MS_MAX = 60_000
 const FAULTS_MAX = 3
 const RUNS_PER_SECOND_MIN = 1.5
@@ -23,15 +24,17 @@ for (const [service, BUG, check] of orderBugs) {
     output,
   )
 }
-for (const service of new Set(orderBugs.map(([name]) => name))) {
-  const { code, result, cpuMs, output } = await campaign(
-    `examples/orders/${service}.sim.ts`,
-    [`--seeds=${seeds}`, '--twice'],
-    { BUG: '' },
-  )
+for (const file of [ORDERS, 'examples/orders/checkout.sim.ts', 'test/long/programs/postgres-locks.sim.mjs']) {
+  const { code, result, cpuMs, output } = await campaign(file, [`--seeds=${seeds}`, '--twice'], { BUG: '' })
   const rate = (2000 * seeds) / cpuMs
-  conclude(code === 0 && result.application.neverHeld.length === 0, `${service}, correct: ${seeds} seeds twice`, output)
-  conclude(rate >= RUNS_PER_SECOND_MIN, `${service}, correct: ${rate.toFixed(2)} runs per CPU second`, output)
+  const isOk = code === 0 && result.application.neverHeld.length === 0
+  conclude(isOk, `${file}: ${seeds} seeds twice, ${rate.toFixed(2)} runs per CPU second`, output)
+  if (file === ORDERS)
+    conclude(
+      rate >= RUNS_PER_SECOND_MIN,
+      `at least ${RUNS_PER_SECOND_MIN} runs per CPU second`,
+      'The start counts too, so this needs many seeds.',
+    )
 }
 
 function conclude(isOk: boolean, line: string, output: string): void {

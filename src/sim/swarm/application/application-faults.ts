@@ -25,6 +25,7 @@ const themes: readonly Theme[] = [
   onProcess('process-kill', 'after'),
   onProcess('process-kill', 'before'),
   lateCommit,
+  unknownOutcome,
   lostResponse,
   onProcess('slow-call'),
   onProcess('second-instance'),
@@ -44,8 +45,8 @@ const themes: readonly Theme[] = [
   troubledTransaction,
 ]
 
-/** How often a fault lands on each kind of statement. Other steps count as writes. */
-const accessWeights: Readonly<Record<Access, number>> = { read: 1, write: 4, commit: 8 }
+/** How often a fault lands on each kind of statement. Other steps count as commits, because they cannot be taken back either. */
+const accessWeights: Readonly<Record<Access, number>> = { read: 1, write: 3, commit: 8 }
 const sides = ['before', 'after'] as const
 const brokerFaults: readonly StrikeKind[] = ['process-kill', 'power-loss', 'clean-restart', 'pause', 'partition']
 const clientApis = [apis.produce, apis.produce, apis.fetch, apis.metadata, ...memberApis.classic]
@@ -116,6 +117,16 @@ function lateCommit(choose: Chooser, { profile }: Scope, round: number): Chain |
   if (commits.length === 0) return undefined
   const byMs = choose.pick('by', [1500, 4000, 12_000])
   return [{ trigger: drawStep(choose, commits, round, 'before'), strike: { kind: 'slow-call', byMs } }]
+}
+
+/** A service with a database gets an error although its call has taken effect. Reads would take most of the other lost calls. */
+function unknownOutcome(choose: Chooser, { profile }: Scope, round: number): Chain | undefined {
+  const processes = statementsOf(profile, 'lost-call').map(({ process }) => process)
+  const calls = profile.steps.filter(
+    ({ process, canBeLost, access }) => canBeLost && access !== 'read' && processes.includes(process),
+  )
+  if (calls.length === 0) return undefined
+  return [{ trigger: drawStep(choose, calls, round, 'after'), strike: { kind: 'lost-call' } }]
 }
 
 /** To its clients this is a lost call, so it lands only on the statements of processes that may lose calls. */
@@ -227,7 +238,7 @@ function drawStep(choose: Chooser, steps: readonly CountedStep[], round: number,
   const isOnEffect = effects.length > 0 && round < (when === undefined ? 2 : 1)
   const candidates = isOnEffect ? effects : steps
   const { step, name, process, count } = candidates.some(({ access }) => access !== undefined)
-    ? choose.weighted('step', candidates, ({ access = 'write' }) => accessWeights[access])
+    ? choose.weighted('step', candidates, ({ access = 'commit' }) => accessWeights[access])
     : choose.pick('step', candidates)
   return {
     on: 'step',

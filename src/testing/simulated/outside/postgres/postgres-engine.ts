@@ -24,7 +24,7 @@ export class PostgresEngine implements Engine {
     const control = server.connect(VIEW_SETTINGS)
     control.column('SET seed = 0')
     const lockstep = new Lockstep(server, control, context)
-    this.#shared = { server, context, sql, control, lockstep, sessions: new Map(), pids: [] }
+    this.#shared = { server, context, sql, control, lockstep, sessions: new Map(), answers: new Map(), pids: [] }
     this.#controlFile = new SessionFile(server.folder.path, control.pid, 0)
     this.#controlFile.write(context.nowUs())
   }

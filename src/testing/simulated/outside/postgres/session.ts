@@ -24,6 +24,8 @@ export interface Shared {
   readonly lockstep: Lockstep
   /** The open sessions, by the id that clients take for a process id. */
   readonly sessions: Map<number, PostgresSession>
+  /** The answers to the queries of checks since a transaction last ended. Checks run after every step. */
+  readonly answers: Map<string, readonly Message[]>
   /** The real process id of each session that has been opened. */
   readonly pids: number[]
 }
@@ -156,10 +158,12 @@ export class PostgresSession {
   }
 
   #finish(exchange: Exchange): void {
-    const { context, sessions } = this.#shared
+    const { context, sessions, answers } = this.#shared
     const { status, calls } = exchange
+    const hasCommitted = tagsOf(exchange).includes('COMMIT')
+    if (status !== 'T' || hasCommitted) answers.clear()
     if (status === 'I') this.#transaction = undefined
-    else if (tagsOf(exchange).includes('COMMIT')) this.#transaction = new Transaction(context.nowUs())
+    else if (hasCommitted) this.#transaction = new Transaction(context.nowUs())
     if (status === 'I' || status === 'T') this.#timeouts.refresh()
     this.#setTimers(status === undefined ? 'busy' : 'idle')
     for (const { name, argument: id } of calls) {

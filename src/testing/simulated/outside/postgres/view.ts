@@ -9,14 +9,18 @@ import { Fields, fieldOf, type Message, toBytes, toText } from './protocol/messa
 import type { Shared } from './session.ts'
 
 /** The holder of a lock cannot move while a check runs, so the length of the real timeout does not matter. */
-export const VIEW_SETTINGS = { default_transaction_read_only: 'on', lock_timeout: '1' }
+export const VIEW_SETTINGS = { default_transaction_read_only: 'on', lock_timeout: '1', 'samsa.is_view': 'on' }
 
 /** A table, column, schema, function or type is missing, or a table is locked. */
 const NOT_READABLE = /^(42P01|42703|3F000|42883|42704|55P03)$/
 /** Wrong syntax, a wrong number of parameters, or a write. Other errors depend on the data, and fail the check. */
 const MISTAKE = /^(42|08|0A|25)/
 
-export function query({ control, sql }: Shared, text: string, parameters: readonly unknown[] = []): object[] {
+/** What can change without a commit, apart from the time. */
+const VOLATILE = /\bpg_|random|uuid\w* \(|last_value/
+const ANSWERS_MAX = 1000
+
+export function query({ control, sql, answers }: Shared, text: string, parameters: readonly unknown[] = []): object[] {
   if (typeof text !== 'string' || !Array.isArray(parameters))
     throw new ApplicationError(
       `query takes SQL and a list of parameters, not ${inspect([text, parameters]).slice(2, -2)}`,
@@ -26,7 +30,13 @@ export function query({ control, sql }: Shared, text: string, parameters: readon
   if (refused !== undefined || !/^[( ]*(select|with|values|table|show) /.test(pattern))
     throw mistake('it must be a SELECT')
   try {
-    return rowsOf(control.query(toText(rewritten), parameters.map(textOf)))
+    const values = parameters.map(textOf)
+    const key = JSON.stringify([text, values])
+    const answer = answers.get(key) ?? control.query(toText(rewritten), values)
+    // The server sends a notice if the query reads the clock, even through a view.
+    const isStable = !VOLATILE.test(pattern) && !answer.some(({ type }) => type === 'N')
+    if (isStable && answers.size < ANSWERS_MAX) answers.set(key, answer)
+    return rowsOf(answer)
   } catch (error) {
     if (!(error instanceof ServerError)) throw error
     const code = fieldOf(error.response, 'C')

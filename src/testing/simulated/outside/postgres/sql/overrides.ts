@@ -38,7 +38,11 @@ const timeAt = (field: number) =>
 
 const time = `
   ${rename('pg_backend_pid()')}
-  ${define('samsa_field(int, int)', 'bigint STABLE SECURITY DEFINER', `pg_read_file('session-' || $1::text, $2 * 16, 16, true)::bigint`)}
+  CREATE FUNCTION samsa_field(int, int) RETURNS bigint STABLE SECURITY DEFINER LANGUAGE plpgsql AS $$
+    BEGIN
+      IF current_setting('samsa.is_view', true) = 'on' THEN RAISE INFO 'the answer depends on the time'; END IF;
+      RETURN pg_read_file('session-' || $1::text, $2 * 16, 16, true);
+    END $$;
   ${override('now()', 'timestamptz STABLE', timeAt(1))}
   ${override('transaction_timestamp()', 'timestamptz STABLE', timeAt(1))}
   ${override('statement_timestamp()', 'timestamptz STABLE', timeAt(2))}
