@@ -1,6 +1,6 @@
 /** What the bundles of `command.mjs` and `commonjs.mjs` have in common. Both are made from the compiler's output. */
 
-import { readFile } from 'node:fs/promises'
+import { readFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -25,9 +25,11 @@ export const specifierOf = (folder, file) => `./${relative(folder, file).replace
 export const originalUrls = (folder) => ({
   name: 'original URLs',
   setup({ onLoad }) {
-    onLoad({ filter: /\.js$/ }, async ({ path }) => {
+    onLoad({ filter: /\.js$/ }, ({ path }) => {
+      const source = readFileSync(path, 'utf8')
+      if (!source.includes('import.meta.url')) return undefined
       const url = `(new URL(${JSON.stringify(specifierOf(folder, path))}, __baseUrl).href)`
-      return { contents: (await readFile(path, 'utf8')).replaceAll('import.meta.url', url) }
+      return { contents: source.replaceAll('import.meta.url', url) }
     })
   },
 })
