@@ -59,6 +59,15 @@ describe('installed into an empty project', () => {
     expect(installedPackages(project)).not.toContain('vitest')
   })
 
+  test('the entries for jest load without fast-check and jest', async ({ skip }) => {
+    skip(whyNot !== undefined, whyNot)
+    const script =
+      "[require.resolve('samsa').slice(-4), typeof require('samsa').startCluster, typeof require('samsa/sim').assertSimulation].join()"
+    expect(await printed(process.execPath, ['--no-experimental-require-module', '-p', script], project)).toBe(
+      '.cjs,function,function\n',
+    )
+  })
+
   test('samsa registry names the packages that it lacks', async ({ skip }) => {
     skip(whyNot !== undefined, whyNot)
     await using cluster = await startCluster()

@@ -1,19 +1,21 @@
 /**
- * Runs jest, mocha, node:test and vitest projects with the installed package.
+ * Runs the demo, a benchmark, and jest, mocha, node:test and vitest projects with the installed package.
  *
  * The projects of `test/package/fixtures/runners` cover `import` and `require`, TypeScript and JavaScript. The package
- * is installed from its packed file and from a git URL. Each project runs on this Node and on those that SAMSA_NODE_22
+ * is installed from its packed file and from a git URL. Each job runs on this Node and on those that SAMSA_NODE_22
  * and SAMSA_NODE_24 name.
  *
  * Needs the npm registry. Takes a few minutes.
  */
 
+import { ok } from 'node:assert'
 import { execFile } from 'node:child_process'
-import { cpSync, readdirSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
-import { install, newFolder, pack, root } from '../../support/processes/packed.ts'
+import { Option } from 'commander'
+import { install, newFolder, pack, printed, root } from '../../support/processes/packed.ts'
 import { endWhenInterrupted, print, program, skip } from './program.ts'
 
 const projects = fileURLToPath(new URL('../../package/fixtures/runners', import.meta.url))
@@ -27,12 +29,20 @@ const others = [
   'vitest@4',
   'fast-check@4',
 ]
-const TEST_MS_MAX = 120_000
+const SAMSA = '../node_modules/samsa/bin/samsa.js'
+const JEST = '../node_modules/jest/bin/jest.js'
+const SMALL_BENCH = '--quick --codecs none --no-latency --no-floor --no-replication --no-transactions'
+const JOB_MS_MAX = 300_000
+const allJobs = [...readdirSync(projects).filter((name) => !name.includes('.')), 'demo', 'bench']
 
-const { sample } = program('runners', 'Runs other test frameworks with the installed package.')
-  .option('--sample', 'install only the packed file, and run each project on one version of Node')
+const { sample, only: jobs = allJobs } = program(
+  'runners',
+  'Runs commands and other test frameworks with the installed package.',
+)
+  .option('--sample', 'install only the packed file, and run each job on one version of Node')
+  .addOption(new Option('--only <jobs...>', 'run only these jobs').choices(allJobs))
   .parse()
-  .opts<{ readonly sample?: true }>()
+  .opts<{ readonly sample?: true; readonly only?: readonly string[] }>()
 endWhenInterrupted()
 const { folder, remove } = newFolder()
 process.on('exit', remove)
@@ -40,7 +50,6 @@ const nodes = [process.execPath, process.env['SAMSA_NODE_22'], process.env['SAMS
   (node) => node !== undefined && node !== '',
 ) as readonly string[]
 
-const folders = readdirSync(projects).filter((name) => !name.includes('.'))
 let failures = 0
 const sources = [
   ['packed', (await pack(folder)).file],
@@ -52,35 +61,42 @@ for (const [name, source] of sample ? sources.slice(0, 1) : sources) {
   if (whyNot !== undefined && failures === 0) skip(`The ${name} package was not installed: ${whyNot}`)
   if (whyNot !== undefined) break
   cpSync(projects, place, { recursive: true })
-  for (const [index, project] of folders.entries()) {
-    for (const node of sample ? [nodes[index % nodes.length]!] : nodes) await run(name, place, project, node)
+  for (const [index, job] of jobs.entries()) {
+    for (const node of sample ? [nodes[index % nodes.length]!] : nodes) await run(name, place, job, node)
   }
 }
 process.exitCode = failures === 0 ? 0 : 1
 
-async function run(from: string, place: string, project: string, node: string): Promise<void> {
-  const [program, ...args] = commandOf(project)
-  const paths = program === 'node' ? args : [join(place, 'node_modules', program!), ...args]
-  const cwd = join(place, project)
+async function run(from: string, place: string, job: string, node: string): Promise<void> {
+  const cwd = join(place, job)
+  const reports = join(cwd, 'reports')
+  rmSync(reports, { recursive: true, force: true })
+  mkdirSync(cwd, { recursive: true })
+  const title = `${job}, ${from}, Node ${(await printed(node, ['--version'], cwd)).trim()}`
   const begun = performance.now()
-  const { version } = JSON.parse(
-    (await promisify(execFile)(node, ['-p', 'JSON.stringify({ version: process.version })'])).stdout,
-  )
   try {
-    await promisify(execFile)(node, paths, { cwd, timeout: TEST_MS_MAX, env: { ...process.env, NODE_OPTIONS: '' } })
-    print(`ok      ${project}, ${from}, Node ${version}: ${Math.round(performance.now() - begun)} ms`)
+    await promisify(execFile)(node, argumentsOf(job), {
+      cwd,
+      timeout: JOB_MS_MAX,
+      env: { ...process.env, NODE_OPTIONS: '' },
+    })
+    if (job === 'bench')
+      ok(readFileSync(join(reports, 'index.html'), 'utf8').includes('role="img"'), 'The report has no chart.')
+    print(`ok      ${title}: ${Math.round(performance.now() - begun)} ms`)
   } catch (error) {
     failures++
-    const { stdout = '', stderr = '' } = error as { readonly stdout?: string; readonly stderr?: string }
-    print(`FAILED  ${project}, ${from}, Node ${version}\n${stdout}${stderr}`)
+    const { stdout = '', message } = error as Error & { readonly stdout?: string }
+    print(`FAILED  ${title}\n${stdout}${message}`)
   }
 }
 
-/** A runner does not end before everything is closed. */
-function commandOf(project: string): readonly string[] {
-  if (project === 'jest-modules') return ['node', '--experimental-vm-modules', '../node_modules/jest/bin/jest.js']
-  if (project.startsWith('jest')) return ['jest/bin/jest.js']
-  if (project.startsWith('mocha')) return ['mocha/bin/mocha.js', '*.test.js']
-  if (project === 'vitest') return ['vitest/vitest.mjs', 'run']
-  return ['node', '--test']
+/** Node's arguments. A runner does not end before everything is closed. */
+function argumentsOf(job: string): readonly string[] {
+  if (job === 'demo') return [SAMSA, 'demo', '--seeds', '1', '--jobs', '1']
+  if (job === 'bench') return [SAMSA, 'bench', ...SMALL_BENCH.split(' '), '--report', 'reports']
+  if (job === 'jest-modules') return ['--experimental-vm-modules', JEST]
+  if (job.startsWith('jest')) return [JEST]
+  if (job.startsWith('mocha')) return ['../node_modules/mocha/bin/mocha.js', '*.test.js']
+  if (job === 'vitest') return ['../node_modules/vitest/vitest.mjs', 'run']
+  return ['--test']
 }
