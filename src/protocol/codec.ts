@@ -10,7 +10,7 @@ import { ProtocolError } from './protocol-error.ts'
 import { Reader } from './reader.ts'
 import { type Decoded, type Encodable, hasVersion, type Message } from './schema.ts'
 import type { MessageCodec } from './value-codec.ts'
-import { inMemory, Writer } from './writer.ts'
+import { Writer } from './writer.ts'
 
 /** Decodes bytes `[start, end)`, which must hold the message and nothing after it. */
 export function decodeMessage<M extends Message>(
@@ -37,22 +37,6 @@ export function encodeMessage<M extends Message>(schema: M, version: number, val
   const writer = new Writer({ splits: false })
   writeMessage(schema, version, value, writer)
   return writer.whole()
-}
-
-/**
- * Encodes a message into a list of parts, after a copy of `prefix`. Byte fields of 1 KiB or more become separate parts
- * without copying, and must not change until they are sent.
- */
-export function encodeMessageParts<M extends Message>(
-  schema: M,
-  version: number,
-  value: Encodable<M>,
-  prefix?: Uint8Array,
-): Uint8Array[] {
-  const writer = new Writer({ splits: true })
-  if (prefix !== undefined) writer.raw(prefix)
-  writeMessage(schema, version, value, writer)
-  return inMemory(writer.parts())
 }
 
 /** Writes the message at the writer's end. */

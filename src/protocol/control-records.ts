@@ -10,11 +10,11 @@
 
 import type { Crc32c } from '../compression/crc32c.ts'
 import { assert } from '../world/assert.ts'
-import { decodeMessage, encodeMessage } from './codec.ts'
+import { encodeMessage } from './codec.ts'
 import { Reader } from './reader.ts'
 import { encodeBatch } from './record-batch-encode.ts'
 import { RecordCursor } from './records.ts'
-import { type Decoded, int32, message } from './schema.ts'
+import { int32, message } from './schema.ts'
 
 /** The types by name. */
 export const CONTROL_TYPES = Object.freeze({
@@ -90,12 +90,6 @@ export function encodeEndTxnMarker(marker: EndTxnMarkerInput, crc32c: Crc32c): U
     { baseOffset: 0, producerId, producerEpoch, isTransactional: true, isControl: true, records },
     crc32c,
   )
-}
-
-/** The coordinator's epoch in the value of an ABORT or COMMIT. Errors: `ProtocolError`. */
-export function decodeEndTxnMarker(value: Uint8Array | null): Decoded<typeof endTxnMarker> {
-  const bytes = value ?? new Uint8Array(0)
-  return decodeMessage(endTxnMarker, new Reader(bytes).int16(), bytes, 2)
 }
 
 /** The key of a control record of this type. */

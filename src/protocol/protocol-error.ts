@@ -50,3 +50,13 @@ export class ProtocolError extends Error {
 export function located(error: unknown, segment: string): unknown {
   return error instanceof ProtocolError ? error.within(segment) : error
 }
+
+/** Returns undefined if `decode` throws a `ProtocolError`. */
+export function unlessMalformed<T>(decode: () => T): T | undefined {
+  try {
+    return decode()
+  } catch (error) {
+    if (error instanceof ProtocolError) return undefined
+    throw error
+  }
+}

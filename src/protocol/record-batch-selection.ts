@@ -8,6 +8,7 @@
 
 import type { Crc32c } from '../compression/crc32c.ts'
 import type { Codecs } from '../world/codecs.ts'
+import { joined } from './bytes.ts'
 import {
   BATCH_ATTRIBUTE,
   BATCH_FIELD,
@@ -171,14 +172,4 @@ function finished(batch: Uint8Array, crc32c: Crc32c): Uint8Array {
   writeInt32(batch, BATCH_FIELD.batchLength, batch.length - LOG_OVERHEAD)
   writeCrc(batch, 0, crc32c)
   return batch
-}
-
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0))
-  let at = 0
-  for (const part of parts) {
-    bytes.set(part, at)
-    at += part.length
-  }
-  return bytes
 }

@@ -212,12 +212,6 @@ export function batchBaseSequence(bytes: Uint8Array, at: number): number {
   return readInt32(bytes, at + BATCH_FIELD.baseSequence)
 }
 
-/** The sequence number of the last record, or -1 if there is none. Requires a base sequence in [0, 2^31). */
-export function batchLastSequence(bytes: Uint8Array, at: number): number {
-  const first = batchBaseSequence(bytes, at)
-  return first === NONE ? NONE : nextSequence(first, batchLastOffsetDelta(bytes, at))
-}
-
 /** The number of records. After compaction it can be less than the offset range, or 0. */
 export function batchRecordCount(bytes: Uint8Array, at: number): number {
   return readInt32(bytes, at + BATCH_FIELD.recordCount)

@@ -66,16 +66,6 @@ export interface RecordPlace {
   readonly headersCount: number
 }
 
-/**
- * Calls `visit` for every record of the batch at `at`, in order, reusing one `RecordPlace` object.
- * Errors: `ProtocolError`, after the earlier records were visited.
- */
-export function walkRecords(bytes: Uint8Array, at: number, visit: (record: RecordPlace) => void): void {
-  const cursor = new RecordCursor(bytes, at)
-  while (cursor.next()) visit(cursor)
-  cursor.throwProblem()
-}
-
 /** The records of the batch at `at`, as objects whose byte fields are views of `bytes`. Errors: `ProtocolError`. */
 export function decodeRecords(bytes: Uint8Array, at: number): DecodedRecord[] {
   const records: DecodedRecord[] = []

@@ -57,6 +57,13 @@ export function writeUtf8(text: string, bytes: Uint8Array, position: number): nu
   return at
 }
 
+/** Encodes `text`, for which `utf8Length` is not -1, into a new array. */
+export function encodeUtf8(text: string): Uint8Array {
+  const bytes = new Uint8Array(utf8Length(text))
+  writeUtf8(text, bytes, 0)
+  return bytes
+}
+
 /** Decodes bytes `[start, end)`. Returns undefined if they are not valid UTF-8. */
 export function decodeUtf8(bytes: Uint8Array, start: number, end: number): string | undefined {
   if (end - start <= SHORT_BYTES_MAX) return decodeShort(bytes, start, end)

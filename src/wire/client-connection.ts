@@ -142,11 +142,6 @@ export class ClientConnection implements ConnectionOwner {
     return this.#inFlight.length + this.#queued.length
   }
 
-  /** The broker's ApiVersions response. Undefined until the connection is ready. */
-  get apiVersions(): ApiVersionsResponse | undefined {
-    return this.#versions
-  }
-
   /**
    * The highest version of the API that both sides support. Undefined if there is none, or until the connection is
    * ready.

@@ -10,7 +10,7 @@ import type { ProducerEntry } from '../../src/broker/log/producers/producer-entr
 import { parseOffsetIndex, parseTimeIndex } from '../../src/broker/log/segments/offset-index.ts'
 import type { Segment } from '../../src/broker/log/segments/segment.ts'
 import { type BatchHeader, nextSequence, readBatchHeader } from '../../src/protocol/record-batch.ts'
-import { walkRecords } from '../../src/protocol/records.ts'
+import { decodeRecords } from '../../src/protocol/records.ts'
 import { lastStableOffset } from './transaction-model.ts'
 
 export interface ModelBatch {
@@ -72,9 +72,9 @@ export class LogModel {
   records(): ModelRecord[] {
     const records: ModelRecord[] = []
     for (const { bytes } of this.batches) {
-      walkRecords(bytes, 0, ({ offset, timestamp }) => {
+      for (const { offset, timestamp } of decodeRecords(bytes, 0)) {
         if (offset >= this.start) records.push({ offset, timestamp })
-      })
+      }
     }
     return records
   }

@@ -3,7 +3,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { apis } from '../../src/protocol/apis.ts'
-import { decodeMessage, encodeMessage, encodeMessageParts } from '../../src/protocol/codec.ts'
+import { decodeMessage, encodeMessage } from '../../src/protocol/codec.ts'
 import { endTxnMarker } from '../../src/protocol/control-records.ts'
 import {
   decodeRequestHeader,
@@ -31,6 +31,7 @@ import { decodeUtf8, utf8Length, writeUtf8 } from '../../src/protocol/utf8.ts'
 import { parseUuid, uuidFromBytes, uuidToBytes } from '../../src/protocol/uuid.ts'
 import { amount } from '../support/amount.ts'
 import { arbitraryMessage } from '../support/protocol/arbitrary-message.ts'
+import { encodeMessageParts } from '../support/protocol/message-parts.ts'
 
 /** What no message above uses: every type, nullable structures, structures without bytes. */
 const sampler = message(

@@ -8,7 +8,7 @@ import { BATCH_HEADER_BYTES, readBatchHeader } from '../../src/protocol/record-b
 import { encodeBatch, type RecordInput } from '../../src/protocol/record-batch-encode.ts'
 import { correctMaxTimestamp, writeCrc } from '../../src/protocol/record-batch-patch.ts'
 import { checkBatchFrame, validateBatch } from '../../src/protocol/record-batch-validation.ts'
-import { decodeRecords, walkRecords } from '../../src/protocol/records.ts'
+import { decodeRecords } from '../../src/protocol/records.ts'
 
 const field = fc.option(fc.uint8Array({ maxLength: 200 }))
 const record: fc.Arbitrary<RecordInput> = fc.record({
@@ -38,7 +38,6 @@ function examine(bytes: Uint8Array): void {
     expect(decodeRecordsOrKeyError(bytes)).toBe(true)
   }
   refusesOnlyByType(() => decodeRecords(bytes, 0))
-  refusesOnlyByType(() => walkRecords(bytes, 0, () => undefined))
   refusesOnlyByType(() => correctMaxTimestamp(bytes.slice(), 0, crc32c))
 }
 

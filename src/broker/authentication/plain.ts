@@ -1,6 +1,6 @@
 /** PLAIN (RFC 4616): one message, `authorization id NUL user NUL password`. Clients match on the texts of Kafka's errors. */
 
-import { bytesOfText } from '../../wire/sasl/text.ts'
+import { encodeUtf8 } from '../../protocol/utf8.ts'
 import type { Cryptography } from '../../world/cryptography.ts'
 import { type Evaluate, failed, otherAuthorizationId, quoted } from './mechanism.ts'
 
@@ -9,7 +9,7 @@ const INVALID = 'Authentication failed: Invalid username or password'
 /** `passwords` are by user name. */
 export function plainMechanism(cryptography: Cryptography, passwords: ReadonlyMap<string, string>): Evaluate {
   // Comparing hashes hides the length of a password, and an unknown user costs the same work as a known one.
-  const hashOf = (password: string): Uint8Array => cryptography.hash('SHA-256', bytesOfText(password))
+  const hashOf = (password: string): Uint8Array => cryptography.hash('SHA-256', encodeUtf8(password))
   const hashes = new Map([...passwords].map(([user, password]) => [user, hashOf(password)]))
   const ofNobody = hashOf('')
   return (message, done) => {

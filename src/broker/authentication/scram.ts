@@ -7,9 +7,10 @@
  * An unknown user and a wrong password get the same error. As in Kafka, an unknown user gets it one step earlier.
  */
 
+import { encodeUtf8 } from '../../protocol/utf8.ts'
 import type { ScramMechanism } from '../../wire/sasl/client-sasl.ts'
 import { attribute, ITERATIONS_MIN, newNonce, SCRAM, xor } from '../../wire/sasl/scram.ts'
-import { bytesOfText, fromBase64, toBase64, unescapeName } from '../../wire/sasl/text.ts'
+import { fromBase64, toBase64, unescapeName } from '../../wire/sasl/text.ts'
 import type { Cryptography } from '../../world/cryptography.ts'
 import type { World } from '../../world/world.ts'
 import type { ScramCredential } from '../metadata/scram-table.ts'
@@ -66,12 +67,12 @@ function verifyProof(cryptography: Cryptography, challenged: Challenged, message
   const { algorithm } = SCRAM[challenged.mechanism]
   const fields = message.split(',')
   const proof = fromBase64(attribute(fields.pop(), 'p') ?? '?')
-  if (proof === undefined || attribute(fields[0], 'c') !== toBase64(bytesOfText(challenged.header))) return malformed
+  if (proof === undefined || attribute(fields[0], 'c') !== toBase64(encodeUtf8(challenged.header))) return malformed
   if (attribute(fields[1], 'r') !== challenged.nonce) {
     const reason = 'wrong nonce; librdkafka before 2.6.1 sends one, and Kafka 4.2 rejects it too'
     return failed(reason, `Authentication failed: ${reason}`)
   }
-  const transcript = bytesOfText(`${challenged.transcript},${fields.join(',')}`)
+  const transcript = encodeUtf8(`${challenged.transcript},${fields.join(',')}`)
   const clientKey = xor(proof, cryptography.hmac(algorithm, storedKey, transcript))
   if (!cryptography.areEqual(cryptography.hash(algorithm, clientKey), storedKey)) {
     return failed(`wrong password for ${quoted(user)}`)

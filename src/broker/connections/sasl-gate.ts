@@ -16,9 +16,10 @@ import { errorCode } from '../../protocol/errors.ts'
 import { decodeRequestBody, encodeResponse } from '../../protocol/headers.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
+import { encodeUtf8 } from '../../protocol/utf8.ts'
 import { Writer } from '../../protocol/writer.ts'
 import type { ServerAnswer, ServerRequest } from '../../wire/exchange.ts'
-import { bytesOfText, textOfBytes } from '../../wire/sasl/text.ts'
+import { textOfBytes } from '../../wire/sasl/text.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { OfferedMechanism } from '../authentication/authenticator.ts'
 import { type Authenticated, type Evaluate, type Failed, failed, quoted } from '../authentication/mechanism.ts'
@@ -273,7 +274,7 @@ function responseTo<Request extends Message, Response extends Message>(
 }
 
 function replyOf({ isBare }: Attempt, request: ServerRequest, reply: string, sessionLifetimeMs: number): ServerAnswer {
-  const authBytes = bytesOfText(reply)
+  const authBytes = encodeUtf8(reply)
   if (!isBare) {
     const body = { errorCode: errorCode.NONE, errorMessage: '', authBytes, sessionLifetimeMs }
     return responseTo(apis.saslAuthenticate, request, body)

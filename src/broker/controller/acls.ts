@@ -14,13 +14,13 @@ import {
   CLUSTER_NAME,
   MATCH,
 } from '../../protocol/acls.ts'
-import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import type { ErrorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { newUuid } from '../log/directory/uuids.ts'
 import { type AclFilter, candidatesOf, isSelected } from '../metadata/acl-filter.ts'
 import type { AclRecord, Acls } from '../metadata/acl-table.ts'
 import type { Controller } from './controller.ts'
-import { notController, Refusal } from './refusal.ts'
+import { invalid, notController, Refusal } from './refusal.ts'
 import { RECORDS_MAX, tooLarge } from './topic-creation.ts'
 
 /** The records to write, and the outcome of each entry of the request. */
@@ -141,8 +141,4 @@ function filterProblem(filter: AclFilter): string | undefined {
 function codeProblem(what: string, table: Readonly<Record<string, number>>, code: number): string | undefined {
   if (aclName(table, code) !== undefined) return undefined
   return `The ${what} with the code ${code} is not one of: ${Object.keys(table).join(', ')}.`
-}
-
-function invalid(why: string): Refusal {
-  return new Refusal(errorCode.INVALID_REQUEST, why)
 }

@@ -19,7 +19,7 @@ import {
   USER,
 } from '../metadata/quota-table.ts'
 import type { Controller } from './controller.ts'
-import { notController, Refusal } from './refusal.ts'
+import { invalid, notController, Refusal } from './refusal.ts'
 
 type Alteration = AlterClientQuotasRequest['entries'][number]
 
@@ -123,8 +123,4 @@ function hasAddress(entity: QuotaEntity): boolean {
 
 function quoted(text: string): string {
   return JSON.stringify(text.slice(0, QUOTED_LENGTH_MAX))
-}
-
-function invalid(message: string): Refusal {
-  return new Refusal(errorCode.INVALID_REQUEST, message)
 }

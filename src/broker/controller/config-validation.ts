@@ -9,7 +9,7 @@ import { topicConflict, topicSetting } from '../config/topic-settings.ts'
 import { BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from '../metadata/config-table.ts'
 import type { ClusterState } from './cluster-state.ts'
 import type { ConfigChange, ConfigResource } from './config-change.ts'
-import { Refusal } from './refusal.ts'
+import { invalid, Refusal } from './refusal.ts'
 import { topicNameProblem } from './topic-name.ts'
 
 /** Kafka's other resource types, broker loggers and client metrics, which are not supported. */
@@ -114,8 +114,4 @@ function problemOfBrokerName(name: string): Refusal | undefined {
   if (name === '') return undefined
   if (!/^-?\d{1,10}$/.test(name)) return invalid('Unable to parse broker name as a base 10 number.')
   return Number(name) < 0 ? invalid('Unable to use a negative broker ID.') : undefined
-}
-
-function invalid(why: string): Refusal {
-  return new Refusal(errorCode.INVALID_REQUEST, why)
 }

@@ -24,7 +24,7 @@ import {
 import type { Controller } from './controller.ts'
 import { afterChangedSettings, problemOfMinInSync } from './eligible-replicas-settings.ts'
 import { configRecord } from './records.ts'
-import { notController, Refusal } from './refusal.ts'
+import { invalid, notController, Refusal } from './refusal.ts'
 
 export interface ConfigOutcome extends ConfigResource {
   readonly errorCode: ErrorCode
@@ -205,10 +205,6 @@ function changed(resourceType: number, now: string | null, change: ConfigChange)
 /** Trailing empty parts are dropped, as in Kafka. A text without commas always has one part. */
 function partsOf(value: string): readonly string[] {
   return /^,+$/.test(value) ? [] : value.replace(/,+$/, '').split(',')
-}
-
-function invalid(why: string): Refusal {
-  return new Refusal(errorCode.INVALID_REQUEST, why)
 }
 
 function outcomeOf({ resourceType, resourceName }: ConfigResource, refusal: Refusal | undefined): ConfigOutcome {

@@ -29,3 +29,8 @@ export function timedOut(): Refusal {
 export function notController(): Refusal {
   return new Refusal(errorCode.NOT_CONTROLLER, 'This node is not the active controller.')
 }
+
+/** Refuses with INVALID_REQUEST. */
+export function invalid(message: string): Refusal {
+  return new Refusal(errorCode.INVALID_REQUEST, message)
+}

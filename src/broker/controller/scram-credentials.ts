@@ -3,9 +3,9 @@
 import { errorCode } from '../../protocol/errors.ts'
 import type { AlterUserScramCredentialsRequest } from '../../protocol/messages/51-alter-user-scram-credentials.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
+import { encodeUtf8 } from '../../protocol/utf8.ts'
 import type { ScramMechanism } from '../../wire/sasl/client-sasl.ts'
 import { ITERATIONS_MAX, ITERATIONS_MIN, newNonce, SCRAM, scramKeys, scramMechanismOf } from '../../wire/sasl/scram.ts'
-import { bytesOfText } from '../../wire/sasl/text.ts'
 import { type Cryptography, HASH_BYTES } from '../../world/cryptography.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
@@ -113,10 +113,10 @@ export function scramUserProblem(user: ScramUser): string | undefined {
 export async function scramUserRecords(world: World, users: readonly ScramUser[]): Promise<readonly MetadataRecord[]> {
   const records: MetadataRecord[] = []
   for (const { mechanism, name, password, iterations = ITERATIONS_MIN, ...given } of users) {
-    const salt = given.salt ?? bytesOfText(newNonce(world.random))
+    const salt = given.salt ?? encodeUtf8(newNonce(world.random))
     const saltedPassword = await promised<Uint8Array>(world.promises, (done) => {
       if (!password) return done(undefined, given.saltedPassword!)
-      const derivation = { algorithm: SCRAM[mechanism].algorithm, password: bytesOfText(password), salt, iterations }
+      const derivation = { algorithm: SCRAM[mechanism].algorithm, password: encodeUtf8(password), salt, iterations }
       world.cryptography.deriveKey(derivation, (key) => done(undefined, key))
     })
     records.push(credentialRecord(world.cryptography, mechanism, { name, salt, saltedPassword, iterations }))

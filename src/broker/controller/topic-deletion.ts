@@ -11,7 +11,7 @@ import type { TopicImage } from '../metadata/topic-table.ts'
 import type { ClusterState } from './cluster-state.ts'
 import type { Controller } from './controller.ts'
 import { type Deadline, lookInTime } from './deadline.ts'
-import { notController, Refusal } from './refusal.ts'
+import { invalid, notController, Refusal } from './refusal.ts'
 
 /** A topic to delete: a name and the zero id, or null and an id. */
 export interface TopicToDelete {
@@ -174,10 +174,6 @@ function isMalformed({ name, topicId }: TopicToDelete): boolean {
 
 function duplicate({ name }: TopicToDelete): Refusal {
   return invalid(name === null ? 'Duplicate topic id.' : 'Duplicate topic name.')
-}
-
-function invalid(why: string): Refusal {
-  return new Refusal(errorCode.INVALID_REQUEST, why)
 }
 
 function outcomeOf({ name, topicId }: TopicToDelete, refusal: Refusal): DeletionOutcome {

@@ -5,6 +5,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { joined } from '../../protocol/bytes.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import { decodeRequestBody, decodeRequestHeader, encodeResponse } from '../../protocol/headers.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
@@ -47,13 +48,3 @@ export function envelopeHandler(table: HandlerTable) {
 
 /** The length prefix of a frame, which an envelope omits. */
 const LENGTH_BYTES = 4
-
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0))
-  let at = 0
-  for (const part of parts) {
-    whole.set(part, at)
-    at += part.length
-  }
-  return whole
-}

@@ -12,7 +12,7 @@
  * back to what can be derived from the log.
  */
 
-import { decodeUtf8, utf8Length, writeUtf8 } from '../../protocol/utf8.ts'
+import { decodeUtf8, encodeUtf8 } from '../../protocol/utf8.ts'
 
 export interface EpochEntry {
   readonly epoch: number
@@ -25,7 +25,7 @@ export function encodeOffsetCheckpoint(offsets: ReadonlyMap<string, number>): Ui
     const dash = partition.lastIndexOf('-')
     return `${partition.slice(0, dash)} ${partition.slice(dash + 1)} ${offset}`
   })
-  return textBytes(`${['0', lines.length, ...lines].join('\n')}\n`)
+  return encodeUtf8(`${['0', lines.length, ...lines].join('\n')}\n`)
 }
 
 /** Offsets by partition directory name (`orders-0`). */
@@ -43,7 +43,7 @@ export function parseOffsetCheckpoint(bytes: Uint8Array): Map<string, number> | 
 
 export function encodeEpochCheckpoint(entries: readonly EpochEntry[]): Uint8Array {
   const lines = entries.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`)
-  return textBytes(`${['0', lines.length, ...lines].join('\n')}\n`)
+  return encodeUtf8(`${['0', lines.length, ...lines].join('\n')}\n`)
 }
 
 export function parseEpochCheckpoint(bytes: Uint8Array): EpochEntry[] | undefined {
@@ -68,13 +68,6 @@ function parseEntries(bytes: Uint8Array, fields: number): string[][] | undefined
   if (lines[0] !== '0' || lines.length - 2 !== countOf(lines[1])) return undefined
   const entries = lines.slice(2).map((line) => line.split(' '))
   return entries.every((entry) => entry.length === fields) ? entries : undefined
-}
-
-/** Encodes the text of a small file. */
-export function textBytes(text: string): Uint8Array {
-  const bytes = new Uint8Array(utf8Length(text))
-  writeUtf8(text, bytes, 0)
-  return bytes
 }
 
 /** Decodes a small text file. Returns undefined if it is not text. */

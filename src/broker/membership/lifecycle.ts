@@ -79,10 +79,6 @@ export class BrokerLifecycle {
     return this.#whenGone === undefined ? 'over' : 'pending'
   }
 
-  get isFenced(): boolean {
-    return this.#isFenced
-  }
-
   /** Why the controller refused the last registration, with advice. Undefined if it did not. */
   get refusal(): string | undefined {
     return this.#refusal?.message

@@ -19,8 +19,6 @@ export interface MetadataDelta {
   readonly changedPartitions: readonly PartitionDelta[]
   /** Resources with a changed setting, except removed topics. */
   readonly changedConfigs: readonly ConfigResource[]
-  /** Ids of brokers that registered, changed or were unregistered. */
-  readonly changedBrokers: readonly number[]
   readonly changedControllers: readonly number[]
   /** Names of features whose level changed. */
   readonly changedFeatures: readonly string[]
@@ -42,7 +40,6 @@ export interface ChangeListener {
   configChanged(type: number, name: string): void
   /** The settings were removed together with their resource. */
   configForgotten(type: number, name: string): void
-  brokerChanged(id: number): void
   controllerChanged(id: number): void
   featureChanged(name: string): void
 }
@@ -54,7 +51,6 @@ export const noListener: ChangeListener = {
   partitionChanged: () => undefined,
   configChanged: () => undefined,
   configForgotten: () => undefined,
-  brokerChanged: () => undefined,
   controllerChanged: () => undefined,
   featureChanged: () => undefined,
 }
@@ -65,7 +61,6 @@ export class DeltaBuilder implements ChangeListener {
   readonly #removed = new Map<Uuid, TopicImage>()
   readonly #partitions = new Map<TopicImage, Map<number, PartitionImage | undefined>>()
   readonly #configs = new Map<string, ConfigResource>()
-  readonly #brokers = new Set<number>()
   readonly #controllers = new Set<number>()
   readonly #features = new Set<string>()
 
@@ -93,10 +88,6 @@ export class DeltaBuilder implements ChangeListener {
     this.#configs.delete(`${type}/${name}`)
   }
 
-  brokerChanged(id: number): void {
-    this.#brokers.add(id)
-  }
-
   controllerChanged(id: number): void {
     this.#controllers.add(id)
   }
@@ -118,7 +109,6 @@ export class DeltaBuilder implements ChangeListener {
       removedTopics: [...this.#removed.values()],
       changedPartitions,
       changedConfigs: [...this.#configs.values()],
-      changedBrokers: [...this.#brokers],
       changedControllers: [...this.#controllers],
       changedFeatures: [...this.#features],
     }

@@ -118,7 +118,7 @@ export class MetadataState {
       case 'FenceBrokerRecord':
       case 'UnfenceBrokerRecord':
       case 'BrokerRegistrationChangeRecord':
-        return this.#applyToBroker(record, listener)
+        return this.#applyToBroker(record)
       case 'BeginTransactionRecord':
       case 'EndTransactionRecord':
       case 'AbortTransactionRecord':
@@ -187,9 +187,8 @@ export class MetadataState {
     }
   }
 
-  #applyToBroker(record: BrokerRecord, listener: ChangeListener): void {
+  #applyToBroker(record: BrokerRecord): void {
     const id = 'brokerId' in record ? record.brokerId : record.id
-    listener.brokerChanged(id)
     if (record.type === 'RegisterBrokerRecord') return this.brokers.set(id, brokerOf(record))
     const epoch = 'brokerEpoch' in record ? record.brokerEpoch : record.epoch
     const broker = found(this.brokers.get(id), `${record.type} of broker ${id}, which is not registered`)

@@ -1,5 +1,6 @@
 /** Computes the delta between two states, for a snapshot that replaces the whole image. */
 
+import { areSameBytes } from '../../protocol/bytes.ts'
 import { encodeMetadataRecord, type MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { TOPIC_RESOURCE } from './config-table.ts'
 import { DeltaBuilder, type MetadataDelta } from './delta.ts'
@@ -11,7 +12,6 @@ export function deltaBetween(before: MetadataState, after: MetadataState): Metad
   const delta = new DeltaBuilder()
   addTopics(delta, before, after)
   addConfigs(delta, before, after)
-  for (const id of changedKeys(before.brokers, after.brokers)) delta.brokerChanged(id)
   for (const id of changedKeys(before.controllers, after.controllers)) delta.controllerChanged(id)
   for (const name of changedKeys(before.features, after.features)) delta.featureChanged(name)
   return delta.delta()
@@ -52,14 +52,9 @@ interface Keyed<K, R> {
 function* changedKeys<K, R extends MetadataRecord>(before: Keyed<K, R>, after: Keyed<K, R>): Generator<K> {
   for (const [key, record] of before.entries()) {
     const now = after.get(key)
-    if (now === undefined || !isSameRecord(record, now)) yield key
+    if (now === undefined || !areSameBytes(encodeMetadataRecord(record), encodeMetadataRecord(now))) yield key
   }
   for (const [key] of after.entries()) if (before.get(key) === undefined) yield key
-}
-
-function isSameRecord(a: MetadataRecord, b: MetadataRecord): boolean {
-  const [bytes, others] = [encodeMetadataRecord(a), encodeMetadataRecord(b)]
-  return bytes.length === others.length && bytes.every((byte, index) => byte === others[index])
 }
 
 function isSameMap(a: ReadonlyMap<string, string>, b: ReadonlyMap<string, string>): boolean {

@@ -4,11 +4,12 @@
  * the new state. Raft §5.2, KIP-595, KIP-853.
  */
 
+import { encodeUtf8 } from '../../protocol/utf8.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
 import type { DiskError } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
-import { decodeText, textBytes } from '../log/checkpoint-text.ts'
+import { decodeText } from '../log/checkpoint-text.ts'
 import { METADATA_DIRECTORY } from '../log/directory/log-directory.ts'
 import { DirectoryError } from '../log/directory/meta-properties.ts'
 import { joinPath, readWhole, replaceFile } from '../log/files.ts'
@@ -56,7 +57,7 @@ export function writeQuorumState(
     currentVoters: voters.map((voterId) => ({ voterId })),
     data_version: 0,
   }
-  replaceFile(world.disk, METADATA_DIRECTORY, FILE, textBytes(JSON.stringify(state)), done)
+  replaceFile(world.disk, METADATA_DIRECTORY, FILE, encodeUtf8(JSON.stringify(state)), done)
 }
 
 function parse(text: string): Readonly<Record<string, unknown>> | undefined {

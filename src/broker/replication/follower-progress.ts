@@ -46,11 +46,6 @@ export class FollowerProgress {
     return this.#brokerEpoch
   }
 
-  /** When the follower was last caught up, in monotonic microseconds. */
-  get caughtUpUs(): number {
-    return this.#caughtUpUs
-  }
-
   /** Starts a leader epoch. Followers in the ISR count as caught up, and others do not. */
   beginEpoch(isInSync: boolean, leaderEnd: number, nowUs: number): void {
     this.#caughtUpUs = isInSync ? nowUs : NEVER_US

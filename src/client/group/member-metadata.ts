@@ -8,7 +8,7 @@ import {
   encodeConsumerProtocol,
 } from '../../protocol/consumer-protocol.ts'
 import type { JoinGroupResponse } from '../../protocol/messages/11-join-group.ts'
-import { ProtocolError } from '../../protocol/protocol-error.ts'
+import { unlessMalformed } from '../../protocol/protocol-error.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import type { Subscriber } from './assignors.ts'
 
@@ -32,7 +32,7 @@ export function subscriberOf({
   groupInstanceId: instanceId,
   metadata,
 }: JoinGroupResponse['members'][number]): Subscriber {
-  const fields = decoded(() => decodeSubscription(metadata))
+  const fields = unlessMalformed(() => decodeSubscription(metadata))
   const { topics, ownedPartitions, generationId: generation } = fields ?? nothing
   return { memberId, instanceId, topics, owned: partitionsOf(ownedPartitions), generation }
 }
@@ -47,17 +47,8 @@ export function assignmentOf(partitions: readonly TopicPartition[]): Uint8Array 
 /** Decodes an assignment. It is empty if the leader did not know the member yet, and undefined if it cannot be decoded. */
 export function partitionsIn(assignment: Uint8Array): readonly TopicPartition[] | undefined {
   if (assignment.length === 0) return []
-  const fields = decoded(() => decodeConsumerProtocol(consumerProtocolAssignment, assignment))
+  const fields = unlessMalformed(() => decodeConsumerProtocol(consumerProtocolAssignment, assignment))
   return fields === undefined ? undefined : partitionsOf(fields.assignedPartitions)
-}
-
-function decoded<T>(decode: () => T): T | undefined {
-  try {
-    return decode()
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined
-    throw error
-  }
 }
 
 interface TopicPartitions {

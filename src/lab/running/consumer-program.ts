@@ -9,11 +9,12 @@ import type { ConsumedRecord } from '../../client/fetched-records.ts'
 import type { GroupConsumer } from '../../client/group/group-consumer.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import type { Process } from '../../sim/programs/supervisor.ts'
+import { sleep } from '../../world/sleep.ts'
 import type { World } from '../../world/world.ts'
 import { consumerOptionsOf, memberOptionsOf } from '../scenes/client-settings.ts'
 import { partitionName, type SceneConsumer, TOPIC } from '../scenes/scene.ts'
 import type { Program } from './process.ts'
-import { clientOptionsOf, type Surroundings, sleep } from './surroundings.ts'
+import { clientOptionsOf, type Surroundings } from './surroundings.ts'
 
 const POLL_MS = 500
 const RETRY_MS = 200

@@ -3,12 +3,13 @@
 import { Client } from '../../client/client.ts'
 import type { Producer } from '../../client/producer.ts'
 import type { Process } from '../../sim/programs/supervisor.ts'
+import { sleep } from '../../world/sleep.ts'
 import type { World } from '../../world/world.ts'
 import { orderText } from '../recording/batch-content.ts'
 import { producerOptionsOf } from '../scenes/client-settings.ts'
 import { partitionName, type SceneProducer, type Send, TOPIC } from '../scenes/scene.ts'
 import type { Program } from './process.ts'
-import { clientOptionsOf, type Surroundings, sleep } from './surroundings.ts'
+import { clientOptionsOf, type Surroundings } from './surroundings.ts'
 
 export class ProducerProgram implements Program {
   readonly #planned: SceneProducer

@@ -5,8 +5,6 @@
 
 import type { ClientOptions } from '../../client/options.ts'
 import { BROKER_PORT } from '../../sim/devices/ports.ts'
-import { promised } from '../../world/promises.ts'
-import type { World } from '../../world/world.ts'
 import type { Change } from '../recording/change.ts'
 import type { Delivery, SentRecord } from '../recording/recorded-scene.ts'
 import { connectionOptionsOf } from '../scenes/client-settings.ts'
@@ -38,11 +36,4 @@ export function clientOptionsOf(
     .filter((id) => !sparesOf(scene).includes(String(id)))
     .map((id) => ({ host: hostNameOf(id), port: BROKER_PORT }))
   return { ...connectionOptionsOf(settingsOf(name)), bootstrap, clientId: name }
-}
-
-/** Never resolves if the process ends first. */
-export function sleep({ promises, clock }: World, ms: number): Promise<void> {
-  return promised(promises, (done) => {
-    clock.setTimer(ms * 1000, () => done(undefined, undefined))
-  })
 }

@@ -4,7 +4,7 @@
  */
 
 import { partitionOfKey } from '../../client/partitioner.ts'
-import { bytesOf } from '../../services/registry/text.ts'
+import { encodeUtf8 } from '../../protocol/utf8.ts'
 import { KeyedDraws } from '../../sim/draws/keyed-draws.ts'
 import type { Scene, SceneConsumer, Send, Settings } from './scene.ts'
 
@@ -63,7 +63,7 @@ export function roundsOf(count: number, everyMs: number, keys: readonly string[]
 export function balancedKeys(partitions: number, keysEach = 1): readonly string[] {
   const letters = [...'ABCDEFGHJKLMNPQRSTUVWXYZ']
   return Array.from({ length: partitions }, (_, partition) =>
-    letters.filter((key) => partitionOfKey(bytesOf(key), partitions) === partition).slice(0, keysEach),
+    letters.filter((key) => partitionOfKey(encodeUtf8(key), partitions) === partition).slice(0, keysEach),
   ).flat()
 }
 

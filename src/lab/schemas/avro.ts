@@ -8,8 +8,8 @@
  */
 
 import { Reader } from '../../protocol/reader.ts'
+import { encodeUtf8 } from '../../protocol/utf8.ts'
 import { Writer } from '../../protocol/writer.ts'
-import { bytesOf } from '../../services/registry/text.ts'
 
 export interface Field {
   readonly name: string
@@ -33,7 +33,7 @@ export function encodeAvro({ id, fields }: RegisteredSchema, datum: Datum): Uint
   writer.int8(MAGIC)
   writer.int32(id)
   for (const { name, type } of fields) {
-    const text = type === 'string' ? bytesOf(String(datum[name])) : undefined
+    const text = type === 'string' ? encodeUtf8(String(datum[name])) : undefined
     writeInt(text?.length ?? Number(datum[name]))
     if (text !== undefined) writer.raw(text)
   }

@@ -13,11 +13,12 @@ import type { Services } from '../../client/services.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
+import { encodeUtf8 } from '../../protocol/utf8.ts'
 import type { Address } from '../../world/network.ts'
 import { promised } from '../../world/promises.ts'
 import { sleep } from '../../world/sleep.ts'
 import type { RegistrySettings } from './settings.ts'
-import { bytesOf, parsedObject, textOf } from './text.ts'
+import { parsedObject, textOf } from './text.ts'
 import { Condition, type Deadline } from './waiting.ts'
 
 export interface ElectedWriter {
@@ -103,7 +104,7 @@ export class Election {
   /** Returns an error code. */
   async #join(): Promise<number> {
     const { sessionTimeoutMs, topic, address, group: groupId } = this.#settings
-    const ownAddress = bytesOf(JSON.stringify(address))
+    const ownAddress = encodeUtf8(JSON.stringify(address))
     // With the topic as the protocol's name, the coordinator refuses an instance that has another topic.
     const protocol = { protocolType: PROTOCOL_TYPE, protocols: [{ name: topic, metadata: ownAddress }] }
     const join = {

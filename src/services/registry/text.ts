@@ -1,13 +1,6 @@
 /** JSON texts as the bytes of records and group messages. */
 
-import { decodeUtf8, utf8Length, writeUtf8 } from '../../protocol/utf8.ts'
-
-/** The text must be valid Unicode, as all output of `JSON.stringify` is. */
-export function bytesOf(text: string): Uint8Array {
-  const bytes = new Uint8Array(utf8Length(text))
-  writeUtf8(text, bytes, 0)
-  return bytes
-}
+import { decodeUtf8 } from '../../protocol/utf8.ts'
 
 /** Returns an empty string, which is not valid JSON, if the bytes are not UTF-8. */
 export function textOf(bytes: Uint8Array): string {

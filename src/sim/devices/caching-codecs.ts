@@ -5,6 +5,7 @@
  * equal, not only the checksum. Failures are not cached.
  */
 
+import { areSameBytes } from '../../protocol/bytes.ts'
 import { type Codecs, type CompressionCodec, CompressionError } from '../../world/codecs.ts'
 import { simCodecs } from './sim-codecs.ts'
 
@@ -26,7 +27,7 @@ export function cachingCodecs(): Codecs {
     decompress(codec, bytes, outputLimit) {
       const key = simCodecs.crc32c(bytes, 0, bytes.length)
       const known = cache.get(key)
-      if (known?.codec === codec && known.bytes.length <= outputLimit && isEqual(known.compressed, bytes)) {
+      if (known?.codec === codec && known.bytes.length <= outputLimit && areSameBytes(known.compressed, bytes)) {
         return known.bytes.slice()
       }
       const decoded = simCodecs.decompress(codec, bytes, outputLimit)
@@ -36,10 +37,4 @@ export function cachingCodecs(): Codecs {
       return decoded
     },
   }
-}
-
-function isEqual(left: Uint8Array, right: Uint8Array): boolean {
-  if (left.length !== right.length) return false
-  for (let index = 0; index < left.length; index++) if (left[index] !== right[index]) return false
-  return true
 }

@@ -100,11 +100,6 @@ export class SimNode {
     return this.#lastEnd
   }
 
-  /** The number of processes started so far. */
-  get incarnations(): number {
-    return this.#incarnations
-  }
-
   /** Starts a process, and powers the machine on if it is off. No other process may be running. */
   startProcess(): SimWorld {
     assert(this.#incarnation === undefined, 'one process runs on a machine at a time')

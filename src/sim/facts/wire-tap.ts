@@ -7,6 +7,7 @@
  */
 
 import { type Api, apiByKey, apis } from '../../protocol/apis.ts'
+import { joined } from '../../protocol/bytes.ts'
 import { decodeMessage } from '../../protocol/codec.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import { correlationIdOf, decodeRequestHeader, decodeResponse } from '../../protocol/headers.ts'
@@ -191,17 +192,4 @@ export class WireTap {
     if (!(error instanceof ProtocolError)) throw error
     this.#listener.onBreach(`${what} does not parse: ${error.message}`)
   }
-}
-
-/** Copies the parts into one array. */
-export function joined(parts: readonly Uint8Array[]): Uint8Array {
-  let length = 0
-  for (const part of parts) length += part.length
-  const whole = new Uint8Array(length)
-  let at = 0
-  for (const part of parts) {
-    whole.set(part, at)
-    at += part.length
-  }
-  return whole
 }

@@ -6,11 +6,12 @@
 import { type Api, apis } from '../../protocol/apis.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
+import { encodeUtf8 } from '../../protocol/utf8.ts'
 import { drawBelow } from '../../world/random.ts'
 import { unsent, type WireError } from '../wire-error.ts'
 import { type ClientStep, type SaslWorld, startMechanism } from './client-mechanisms.ts'
 import type { ClientSasl } from './client-sasl.ts'
-import { bytesOfText, textOfBytes } from './text.ts'
+import { textOfBytes } from './text.ts'
 
 /** What a login needs of its connection. */
 export interface LoginChannel {
@@ -71,7 +72,7 @@ export class ClientLogin {
     // The session cannot start before the request is sent, so counting from here errs on the safe side.
     const sentUs = clock.monotonicUs()
     const version = channel.versionFor(apis.saslAuthenticate)!
-    channel.send(apis.saslAuthenticate, version, { authBytes: bytesOfText(step.message) }, (response) => {
+    channel.send(apis.saslAuthenticate, version, { authBytes: encodeUtf8(step.message) }, (response) => {
       const { errorCode: code, errorMessage, authBytes, sessionLifetimeMs } = response
       if (code !== errorCode.NONE) return this.#fail(errorMessage || errorName(code), true)
       if (sessionLifetimeMs > 0) {

@@ -1,5 +1,6 @@
 /** The client's side of PLAIN (RFC 4616), SCRAM (RFC 5802) and OAUTHBEARER (RFC 7628). No failure quotes a secret. */
 
+import { encodeUtf8 } from '../../protocol/utf8.ts'
 import { messageOf } from '../../world/message-of.ts'
 import type { World } from '../../world/world.ts'
 import {
@@ -10,7 +11,7 @@ import {
   type UnsecuredTokenSasl,
 } from './client-sasl.ts'
 import { attribute, ITERATIONS_MIN, newNonce, SCRAM, scramKeys, xor } from './scram.ts'
-import { bytesOfText, escapeName, fromBase64, toBase64, toBase64Url } from './text.ts'
+import { escapeName, fromBase64, toBase64, toBase64Url } from './text.ts'
 
 /** What a client needs of its world in order to authenticate. */
 export type SaslWorld = Pick<World, 'clock' | 'cryptography' | 'random' | 'promises'>
@@ -59,7 +60,7 @@ function scramFirst(world: SaslWorld, { username, password }: PasswordSasl, mech
       const range = `${ITERATIONS_MIN} to ${ITERATIONS_ACCEPTED_MAX}`
       return next(refused(`the broker asks for ${iterations} iterations; this client accepts ${range}`))
     }
-    const derivation = { algorithm: SCRAM[mechanism].algorithm, password: bytesOfText(password), salt, iterations }
+    const derivation = { algorithm: SCRAM[mechanism].algorithm, password: encodeUtf8(password), salt, iterations }
     const exchanged = { transcript: `${first},${challenge}`, nonce }
     world.cryptography.deriveKey(derivation, (key) => next(scramFinal(world, mechanism, key, exchanged)))
   })
@@ -73,8 +74,8 @@ function scramFinal(
 ): ClientStep {
   const { algorithm } = SCRAM[mechanism]
   const { clientKey, storedKey, serverKey } = scramKeys(cryptography, algorithm, saltedPassword)
-  const withoutProof = `c=${toBase64(bytesOfText(HEADER))},r=${exchanged.nonce}`
-  const transcript = bytesOfText(`${exchanged.transcript},${withoutProof}`)
+  const withoutProof = `c=${toBase64(encodeUtf8(HEADER))},r=${exchanged.nonce}`
+  const transcript = encodeUtf8(`${exchanged.transcript},${withoutProof}`)
   const proof = xor(clientKey, cryptography.hmac(algorithm, storedKey, transcript))
   return send(`${withoutProof},p=${toBase64(proof)}`, (challenge, next) => {
     const signature = fromBase64(attribute(challenge.split(',', 1)[0], 'v') ?? '?')
@@ -104,7 +105,7 @@ function startBearer(world: SaslWorld, sasl: Exclude<ClientSasl, PasswordSasl>, 
 /** It has no `iat`, which a broker whose clock is behind would reject. */
 function unsecuredToken({ unsecuredClaims, lifetimeSeconds = 3600 }: UnsecuredTokenSasl, nowMs: number): string {
   const parts = [{ alg: 'none' }, { ...unsecuredClaims, exp: nowMs / 1000 + lifetimeSeconds }]
-  return parts.map((part) => `${toBase64Url(bytesOfText(JSON.stringify(part)))}.`).join('')
+  return parts.map((part) => `${toBase64Url(encodeUtf8(JSON.stringify(part)))}.`).join('')
 }
 
 function bearerFirst(token: unknown, extensions: Readonly<Record<string, string>>): ClientStep {

@@ -10,10 +10,11 @@
  * normalization, and there is no channel binding.
  */
 
+import { encodeUtf8 } from '../../protocol/utf8.ts'
 import type { Cryptography, HashAlgorithm } from '../../world/cryptography.ts'
 import { drawBytes, type Random } from '../../world/random.ts'
 import type { ScramMechanism } from './client-sasl.ts'
-import { bytesOfText, toBase64Url } from './text.ts'
+import { toBase64Url } from './text.ts'
 
 /** The number of each mechanism in requests and metadata records, and its hash. */
 export const SCRAM: Readonly<Record<ScramMechanism, { readonly type: number; readonly algorithm: HashAlgorithm }>> = {
@@ -37,8 +38,8 @@ export function scramMechanismOf(type: number): ScramMechanism | undefined {
 }
 
 export function scramKeys(cryptography: Cryptography, algorithm: HashAlgorithm, saltedPassword: Uint8Array): ScramKeys {
-  const clientKey = cryptography.hmac(algorithm, saltedPassword, bytesOfText('Client Key'))
-  const serverKey = cryptography.hmac(algorithm, saltedPassword, bytesOfText('Server Key'))
+  const clientKey = cryptography.hmac(algorithm, saltedPassword, encodeUtf8('Client Key'))
+  const serverKey = cryptography.hmac(algorithm, saltedPassword, encodeUtf8('Server Key'))
   return { clientKey, storedKey: cryptography.hash(algorithm, clientKey), serverKey }
 }
 

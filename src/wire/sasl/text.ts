@@ -1,12 +1,6 @@
 /** The encodings of SASL's messages: UTF-8, base64 (RFC 4648), and the escapes in user names (RFC 5802 §5.1). */
 
-import { decodeUtf8, utf8Length, writeUtf8 } from '../../protocol/utf8.ts'
-
-export function bytesOfText(text: string): Uint8Array {
-  const bytes = new Uint8Array(utf8Length(text))
-  writeUtf8(text, bytes, 0)
-  return bytes
-}
+import { decodeUtf8 } from '../../protocol/utf8.ts'
 
 /** Returns undefined if the bytes are not UTF-8. */
 export function textOfBytes(bytes: Uint8Array): string | undefined {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { apis } from '../../../src/protocol/apis.ts'
-import { decodeMessage, encodeMessage, encodeMessageParts } from '../../../src/protocol/codec.ts'
+import { decodeMessage, encodeMessage } from '../../../src/protocol/codec.ts'
 import { ProtocolError } from '../../../src/protocol/protocol-error.ts'
 import {
   array,
@@ -15,6 +15,7 @@ import {
   struct,
 } from '../../../src/protocol/schema.ts'
 import { METADATA_TOPIC_ID, type Uuid, ZERO_UUID } from '../../../src/protocol/uuid.ts'
+import { encodeMessageParts } from '../../support/protocol/message-parts.ts'
 import { hex, toHex } from './hex.ts'
 
 /** The error that `run` throws, which must be a ProtocolError. */

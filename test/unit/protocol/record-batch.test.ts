@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { crc32c } from '../../../src/compression/crc32c.ts'
-import { decodeControlType, decodeEndTxnMarker, encodeEndTxnMarker } from '../../../src/protocol/control-records.ts'
+import { decodeMessage } from '../../../src/protocol/codec.ts'
+import { decodeControlType, encodeEndTxnMarker, endTxnMarker } from '../../../src/protocol/control-records.ts'
 import { ProtocolError } from '../../../src/protocol/protocol-error.ts'
-import { batchBytes, batchLastSequence, nextSequence, readBatchHeader } from '../../../src/protocol/record-batch.ts'
+import { batchBytes, nextSequence, readBatchHeader } from '../../../src/protocol/record-batch.ts'
 import { encodeBatch, recordBytes } from '../../../src/protocol/record-batch-encode.ts'
 import {
   assignOffsets,
@@ -11,7 +12,7 @@ import {
   writeCrc,
 } from '../../../src/protocol/record-batch-patch.ts'
 import { checkBatchFrame, validateBatch } from '../../../src/protocol/record-batch-validation.ts'
-import { decodeRecords, walkRecords } from '../../../src/protocol/records.ts'
+import { decodeRecords, RecordCursor } from '../../../src/protocol/records.ts'
 import { producedBatch, transactionLog } from './apache-batches.ts'
 
 const utf8 = (text: string) => Uint8Array.from(Buffer.from(text))
@@ -95,7 +96,7 @@ describe('a batch that Apache Kafka wrote', () => {
     const markerAt = headers[0]!.sizeBytes + headers[1]!.sizeBytes
     const [marker] = decodeRecords(transactionLog, markerAt)
     expect(decodeControlType(marker!.key)).toBe('COMMIT')
-    expect(decodeEndTxnMarker(marker!.value)).toEqual({ coordinatorEpoch: 0 })
+    expect(decodeMessage(endTxnMarker, 0, marker!.value!, 2)).toEqual({ coordinatorEpoch: 0 })
 
     const ours = encodeEndTxnMarker(
       { type: 'COMMIT', producerId: 1, producerEpoch: 1, coordinatorEpoch: 0, timestamp: marker!.timestamp },
@@ -149,18 +150,20 @@ describe('sequence numbers', () => {
     const producer = { producerId: 1, producerEpoch: 0, baseSequence: 2 ** 31 - 2 }
     const batch = encodeBatch({ baseOffset: 0, ...producer, records }, crc32c)
     expect(validateBatch(batch, 0, batch.length, crc32c)).toBeUndefined()
-    expect(batchLastSequence(batch, 0)).toBe(0)
+    expect(nextSequence(readBatchHeader(batch, 0).baseSequence, records.length - 1)).toBe(0)
   })
 })
 
 describe('walking over records', () => {
   it('shows where keys and values are, without copying them', () => {
     const seen: string[] = []
-    walkRecords(producedBatch, 0, ({ index, keyStart, keyLength, valueStart, valueLength, headersCount }) => {
+    const cursor = new RecordCursor(producedBatch, 0)
+    while (cursor.next()) {
+      const { index, keyStart, keyLength, valueStart, valueLength, headersCount } = cursor
       const text = (start: number, length: number) =>
         length < 0 ? 'null' : Buffer.from(producedBatch.subarray(start, start + length)).toString()
       seen.push(`${index}: ${text(keyStart, keyLength)} = ${text(valueStart, valueLength)}, ${headersCount} headers`)
-    })
+    }
     expect(seen).toEqual([
       '0: key-1 = first value, 1 headers',
       '1: key-2 = 둘째 값, 2 headers',

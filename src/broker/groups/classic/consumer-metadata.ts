@@ -3,22 +3,22 @@
  * decoded.
  */
 
+import { areSameBytes } from '../../../protocol/bytes.ts'
 import {
   consumerProtocolAssignment,
   type consumerProtocolSubscription,
   decodeConsumerProtocol,
   decodeSubscription,
 } from '../../../protocol/consumer-protocol.ts'
-import { ProtocolError } from '../../../protocol/protocol-error.ts'
+import { unlessMalformed } from '../../../protocol/protocol-error.ts'
 import type { Decoded } from '../../../protocol/schema.ts'
 import type { MemberProtocol } from './classic-member.ts'
-import { areSameBytes } from './group-protocols.ts'
 
 /** Subscriptions that are decoded for one member at most. Clients offer two or three protocols. */
 const PROTOCOLS_MAX = 16
 
 export function readSubscription(metadata: Uint8Array): Decoded<typeof consumerProtocolSubscription> | undefined {
-  return read(() => decodeSubscription(metadata))
+  return unlessMalformed(() => decodeSubscription(metadata))
 }
 
 /** The topics that a member subscribes to in any of its protocols. Returns undefined if a subscription cannot be decoded. */
@@ -34,14 +34,5 @@ export function subscribedTopics(protocols: readonly MemberProtocol[]): readonly
 }
 
 export function readAssignment(assignment: Uint8Array): Decoded<typeof consumerProtocolAssignment> | undefined {
-  return read(() => decodeConsumerProtocol(consumerProtocolAssignment, assignment))
-}
-
-function read<T>(decode: () => T): T | undefined {
-  try {
-    return decode()
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined
-    throw error
-  }
+  return unlessMalformed(() => decodeConsumerProtocol(consumerProtocolAssignment, assignment))
 }

@@ -1,5 +1,6 @@
 /** Chooses and compares the protocols of members. It does not interpret their metadata. */
 
+import { areSameBytes } from '../../../protocol/bytes.ts'
 import type { ClassicMember, MemberProtocol } from './classic-member.ts'
 
 /** The members of a group, as far as the choice of a protocol depends on them. */
@@ -37,10 +38,4 @@ export function areSameProtocols(one: readonly MemberProtocol[], other: readonly
   if (one === other) return true
   if (one.length !== other.length) return false
   return one.every(({ name, metadata }, at) => name === other[at]!.name && areSameBytes(metadata, other[at]!.metadata))
-}
-
-export function areSameBytes(one: Uint8Array, other: Uint8Array): boolean {
-  if (one.length !== other.length) return false
-  for (let at = 0; at < one.length; at++) if (one[at] !== other[at]) return false
-  return true
 }

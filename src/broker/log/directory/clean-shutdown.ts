@@ -5,9 +5,10 @@
  * controller that the broker has lost nothing since that registration (KIP-966).
  */
 
+import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import { DiskError } from '../../../world/disk.ts'
 import type { World } from '../../../world/world.ts'
-import { decodeText, textBytes } from '../checkpoint-text.ts'
+import { decodeText } from '../checkpoint-text.ts'
 import { readWhole, replaceFile } from '../files.ts'
 import { CLEAN_SHUTDOWN_MARKER } from './file-names.ts'
 
@@ -30,5 +31,5 @@ export function removeMarker(world: World): void {
 
 /** Writes the marker durably. `brokerEpoch` is the current one, or -1. */
 export function writeMarker(world: World, brokerEpoch: number, done: (error: DiskError | undefined) => void): void {
-  replaceFile(world.disk, '', CLEAN_SHUTDOWN_MARKER, textBytes(`{"version":0,"brokerEpoch":${brokerEpoch}}`), done)
+  replaceFile(world.disk, '', CLEAN_SHUTDOWN_MARKER, encodeUtf8(`{"version":0,"brokerEpoch":${brokerEpoch}}`), done)
 }

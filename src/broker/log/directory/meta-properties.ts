@@ -3,10 +3,11 @@
  * `cluster.id`, `node.id` and `directory.id`. Formatting writes it, and every start checks it.
  */
 
+import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import { parseUuid, type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
-import { decodeText, textBytes } from '../checkpoint-text.ts'
+import { decodeText } from '../checkpoint-text.ts'
 import { readWhole, replaceFile } from '../files.ts'
 import { JOINING_MARKER, META_PROPERTIES, SYNC_FILE } from './file-names.ts'
 import { newUuid } from './uuids.ts'
@@ -108,7 +109,7 @@ export function parseMetaProperties(bytes: Uint8Array): MetaProperties | string 
 
 export function encodeMetaProperties(properties: MetaProperties): Uint8Array {
   const { clusterId, nodeId, directoryId } = properties
-  return textBytes(`#\nversion=1\ncluster.id=${clusterId}\nnode.id=${nodeId}\ndirectory.id=${directoryId}\n`)
+  return encodeUtf8(`#\nversion=1\ncluster.id=${clusterId}\nnode.id=${nodeId}\ndirectory.id=${directoryId}\n`)
 }
 
 /** Writes the properties durably: from now on the directory counts as formatted. @throws {DiskError} */

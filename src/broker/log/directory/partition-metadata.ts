@@ -1,9 +1,10 @@
 /** `partition.metadata` holds a partition directory's topic id, which distinguishes topics with the same name. */
 
+import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import { parseUuid, type Uuid } from '../../../protocol/uuid.ts'
 import type { DiskFile } from '../../../world/disk.ts'
 import type { World } from '../../../world/world.ts'
-import { decodeText, textBytes } from '../checkpoint-text.ts'
+import { decodeText } from '../checkpoint-text.ts'
 import { asDiskError, joinPath, readWhole, syncNamed, writeFile } from '../files.ts'
 
 const FILE = 'partition.metadata'
@@ -27,5 +28,5 @@ export async function syncTopicId(world: World, directory: string): Promise<void
 
 /** Writes the file to the page cache and returns it open, for the first flush to sync and close. @throws {DiskError} */
 export function writeTopicId(world: World, directory: string, topicId: Uuid): DiskFile {
-  return writeFile(world.disk, joinPath(directory, FILE), textBytes(`version: 0\ntopic_id: ${topicId}\n`))
+  return writeFile(world.disk, joinPath(directory, FILE), encodeUtf8(`version: 0\ntopic_id: ${topicId}\n`))
 }

@@ -1,7 +1,7 @@
 /** Topics, partitions and keys: the hash of the key picks the partition, so order per key holds until partitions are added. */
 
 import { murmur2, partitionOfKey } from '../../../client/partitioner.ts'
-import { bytesOf } from '../../../services/registry/text.ts'
+import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import { inBoth } from '../../bilingual.ts'
 import { splitKeys } from '../../metrics/measures.ts'
 import { metrics } from '../../metrics/table.ts'
@@ -20,7 +20,9 @@ const HOT_LEAD = 25
 /** A key, specific to the student, that moves to another partition when partitions are added. */
 function movingKey(number: number): string {
   const key = `X${number}`
-  return partitionOfKey(bytesOf(key), PARTITIONS) === partitionOfKey(bytesOf(key), GROWN) ? movingKey(number + 1) : key
+  return partitionOfKey(encodeUtf8(key), PARTITIONS) === partitionOfKey(encodeUtf8(key), GROWN)
+    ? movingKey(number + 1)
+    : key
 }
 
 const whichPartition: Prediction = {
@@ -28,7 +30,7 @@ const whichPartition: Prediction = {
   id: 'which-partition',
   ask: async (run) => {
     const key = movingKey((await run([])).scene.seed % 1000)
-    const hash = murmur2(bytesOf(key)) & 0x7fffffff
+    const hash = murmur2(encodeUtf8(key)) & 0x7fffffff
     const send = (atMs: number): Act => ({ kind: 'send', who: 'shop', count: 1, key, atMs })
     const acts: readonly Act[] = [
       send(6200),

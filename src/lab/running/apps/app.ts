@@ -2,11 +2,12 @@
 
 import type { SendOutcome } from '../../../client/producer-batch.ts'
 import type { ProducerRecord } from '../../../client/record-to-send.ts'
+import { sleep } from '../../../world/sleep.ts'
 import type { World } from '../../../world/world.ts'
 import { valueText } from '../../recording/batch-content.ts'
 import { partitionName } from '../../scenes/scene.ts'
 import type { Program } from '../process.ts'
-import { type Surroundings, sleep } from '../surroundings.ts'
+import type { Surroundings } from '../surroundings.ts'
 
 export interface App extends Program {
   /** Takes one of the app's commands. Returns false if it is not running. */

@@ -4,13 +4,14 @@
  */
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import { sleep } from '../../../world/sleep.ts'
 import type { World } from '../../../world/world.ts'
 import { inBoth } from '../../bilingual.ts'
 import type { SceneApp } from '../../scenes/app.ts'
 import { decodeAvro, type Field, schemaIdOf, unresolvedField } from '../../schemas/avro.ts'
 import { firstFields } from '../../schemas/order-schema.ts'
 import { ConsumerProgram } from '../consumer-program.ts'
-import { type Surroundings, sleep } from '../surroundings.ts'
+import type { Surroundings } from '../surroundings.ts'
 import type { App } from './app.ts'
 import { callRegistry, RETRY_MS } from './registry.ts'
 

@@ -6,15 +6,16 @@
 import { Client } from '../../../client/client.ts'
 import type { TransactionOutcome } from '../../../client/transactions/transaction-outcomes.ts'
 import type { TransactionalProducer } from '../../../client/transactions/transactional-producer.ts'
-import { bytesOf } from '../../../services/registry/text.ts'
+import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import type { Process } from '../../../sim/programs/supervisor.ts'
+import { sleep } from '../../../world/sleep.ts'
 import type { World } from '../../../world/world.ts'
 import { inBoth } from '../../bilingual.ts'
 import type { AppNews } from '../../recording/app-news.ts'
 import { orderText } from '../../recording/batch-content.ts'
 import type { SceneApp } from '../../scenes/app.ts'
 import { TRANSACTION_TIMEOUT } from '../../scenes/app-settings.ts'
-import { clientOptionsOf, type Surroundings, sleep } from '../surroundings.ts'
+import { clientOptionsOf, type Surroundings } from '../surroundings.ts'
 import { type App, nextPeriod, sendAndReport } from './app.ts'
 
 const TRANSACTION_EVERY_MS = 3000
@@ -123,7 +124,7 @@ export class Checkout implements App {
   async #write(instance: Instance, order: number): Promise<boolean> {
     const { name, writes } = this.#planned
     for (const topic of writes) {
-      const record = { topic, key: 'ABCDEFGHIJ'[(order - 1) % 10]!, value: bytesOf(orderText(name, order)) }
+      const record = { topic, key: 'ABCDEFGHIJ'[(order - 1) % 10]!, value: encodeUtf8(orderText(name, order)) }
       const sent = sendAndReport(name, instance.producer, record, this.#around)
       const woken = new Promise<void>((resolve) => {
         instance.wake = resolve

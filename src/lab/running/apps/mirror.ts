@@ -6,11 +6,12 @@ import { Mirror } from '../../../services/mirror/mirror.ts'
 import { failureOf } from '../../../services/mirror/mirror-error.ts'
 import { mirrorRules } from '../../../services/mirror/rules.ts'
 import { mirrorDefaults } from '../../../services/mirror/settings.ts'
+import { sleep } from '../../../world/sleep.ts'
 import type { World } from '../../../world/world.ts'
 import type { SceneApp } from '../../scenes/app.ts'
 import { SYNC_OFFSETS } from '../../scenes/app-settings.ts'
 import { partitionName, TOPIC } from '../../scenes/scene.ts'
-import { clientOptionsOf, type Surroundings, sleep } from '../surroundings.ts'
+import { clientOptionsOf, type Surroundings } from '../surroundings.ts'
 import type { App } from './app.ts'
 
 const CHECKPOINT_EVERY_MS = 3000

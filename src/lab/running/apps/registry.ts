@@ -5,10 +5,11 @@ import { coreFormats } from '../../../services/registry/formats/table.ts'
 import { Registry } from '../../../services/registry/registry.ts'
 import type { Answer } from '../../../services/registry/requests/answers.ts'
 import { addressOf, serve as listen, send } from '../../../sim/programs/registry/transport.ts'
+import { sleep } from '../../../world/sleep.ts'
 import type { World } from '../../../world/world.ts'
 import type { SceneApp } from '../../scenes/app.ts'
 import { COMPATIBILITY } from '../../scenes/app-settings.ts'
-import { clientOptionsOf, type Surroundings, sleep } from '../surroundings.ts'
+import { clientOptionsOf, type Surroundings } from '../surroundings.ts'
 import type { App } from './app.ts'
 
 const TIMEOUT_MS = 3000

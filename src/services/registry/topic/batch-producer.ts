@@ -12,8 +12,8 @@ import { errorCode, isRetriable } from '../../../protocol/errors.ts'
 import type { ProduceResponse } from '../../../protocol/messages/00-produce.ts'
 import { encodeBatch } from '../../../protocol/record-batch-encode.ts'
 import type { Decoded, Message } from '../../../protocol/schema.ts'
+import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import { promised } from '../../../world/promises.ts'
-import { bytesOf } from '../text.ts'
 import type { Deadline } from '../waiting.ts'
 import { type RegistryRecord, recordText } from './topic-records.ts'
 
@@ -92,7 +92,7 @@ export class BatchProducer {
     const timestamp = clock.wallMs()
     const inputs = records
       .map(recordText)
-      .map(({ key, value }) => ({ timestamp, key: bytesOf(key), value: value === null ? null : bytesOf(value) }))
+      .map(({ key, value }) => ({ timestamp, key: encodeUtf8(key), value: value === null ? null : encodeUtf8(value) }))
     return encodeBatch({ baseOffset: 0, ...identity, records: inputs }, (...range) => codecs.crc32c(...range))
   }
 

@@ -3,10 +3,10 @@
  * preallocates its indexes, and crashes tear segments and interrupt the cleaner. A defect does nothing if the log lacks its file.
  */
 
-import { textBytes } from '../../../broker/log/checkpoint-text.ts'
 import { CLEANED_OFFSETS, RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
 import { batchLastOffset, batchLeaderEpoch } from '../../../protocol/record-batch.ts'
 import { assignOffsets } from '../../../protocol/record-batch-patch.ts'
+import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import type { LogBackup } from './log-backup.ts'
 import { batchesOf, CHECKED_FROM, joined } from './metadata-batches.ts'
 
@@ -71,13 +71,13 @@ export const logDefects = {
   'no-epochs': harmless('without its leader epochs', (backup) => backup.remove(backup.paths('epoch-checkpoint'))),
   'invalid-epochs': harmless('with invalid leader epochs', (backup, at) => {
     const texts = [...MALFORMED, '0\n2\n9999 0\n9999 1\n', '0\n2\n9998 1\n9999 0\n']
-    backup.edit(backup.paths('epoch-checkpoint')[0], () => textBytes(texts[at % texts.length]!))
+    backup.edit(backup.paths('epoch-checkpoint')[0], () => encodeUtf8(texts[at % texts.length]!))
   }),
   'invalid-recovery-points': harmless('with invalid recovery points', (backup, at) =>
-    backup.edit(RECOVERY_POINTS, () => textBytes(MALFORMED[at % MALFORMED.length]!)),
+    backup.edit(RECOVERY_POINTS, () => encodeUtf8(MALFORMED[at % MALFORMED.length]!)),
   ),
   'foreign-checkpoints': harmless('whose checkpoints list a partition that is gone', (backup) =>
-    backup.edit(CLEANED_OFFSETS, () => textBytes('0\n1\ngone 0 7\n')),
+    backup.edit(CLEANED_OFFSETS, () => encodeUtf8('0\n1\ngone 0 7\n')),
   ),
   leftovers: harmless('with files that a crash has left', (backup) => {
     const [first] = backup.paths('.log')

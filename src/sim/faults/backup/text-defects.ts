@@ -1,7 +1,8 @@
 /** Defects of the two text files on which a start depends. */
 
-import { decodeText, textBytes } from '../../../broker/log/checkpoint-text.ts'
+import { decodeText } from '../../../broker/log/checkpoint-text.ts'
 import { META_PROPERTIES } from '../../../broker/log/directory/file-names.ts'
+import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import { type Defect, inMetadataDirectory } from './backup.ts'
 
 const QUORUM_STATE = inMetadataDirectory('quorum-state')
@@ -22,7 +23,7 @@ export const textDefects = {
     summary: `without ${META_PROPERTIES}`,
     apply: (backup) => {
       backup.delete(META_PROPERTIES)
-      backup.set(QUORUM_STATE, textBytes(state({})))
+      backup.set(QUORUM_STATE, encodeUtf8(state({})))
     },
     refusal: ['DirectoryError', `has no ${META_PROPERTIES}`],
   },
@@ -46,7 +47,7 @@ function property(name: string, value: string, problem: string): Defect {
     apply: (backup) => {
       const lines = (decodeText(backup.get(META_PROPERTIES)!) ?? '').split('\n')
       const changed = lines.map((line) => (line.startsWith(`${name}=`) ? `${name}=${value}` : line))
-      backup.set(META_PROPERTIES, textBytes(changed.join('\n')))
+      backup.set(META_PROPERTIES, encodeUtf8(changed.join('\n')))
     },
     refusal: ['DirectoryError', problem],
   }
@@ -55,7 +56,7 @@ function property(name: string, value: string, problem: string): Defect {
 function quorumState(summary: string, texts: readonly string[], refusal?: readonly string[]): Defect {
   return {
     summary: `whose quorum-state ${summary}`,
-    apply: (backup, at) => void backup.set(QUORUM_STATE, textBytes(texts[at % texts.length]!)),
+    apply: (backup, at) => void backup.set(QUORUM_STATE, encodeUtf8(texts[at % texts.length]!)),
     ...(refusal === undefined ? {} : { refusal }),
   }
 }

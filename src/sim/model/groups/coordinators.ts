@@ -5,11 +5,11 @@
 
 import type { TracedRequest } from '../../../broker/observe/events.ts'
 import type { GroupEvent } from '../../../broker/observe/group-events.ts'
+import { joined } from '../../../protocol/bytes.ts'
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import { decodeResponse } from '../../../protocol/headers.ts'
 import type { Batch } from '../../facts/batch.ts'
 import type { AtNode } from '../../facts/facts.ts'
-import { joined } from '../../facts/wire-tap.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf, Listeners } from '../facts.ts'

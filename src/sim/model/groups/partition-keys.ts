@@ -5,7 +5,7 @@ import {
   decodeConsumerProtocol,
   decodeSubscription,
 } from '../../../protocol/consumer-protocol.ts'
-import { ProtocolError } from '../../../protocol/protocol-error.ts'
+import { unlessMalformed } from '../../../protocol/protocol-error.ts'
 import { type Catalog, type CatalogTopic, topicNamed } from './catalog.ts'
 
 /** Sorted and distinct. */
@@ -62,13 +62,4 @@ export function subscriptionIn(metadata: Uint8Array) {
 export function assignmentIn(bytes: Uint8Array) {
   if (bytes.length === 0) return { assignedPartitions: [], userData: null }
   return unlessMalformed(() => decodeConsumerProtocol(consumerProtocolAssignment, bytes))
-}
-
-export function unlessMalformed<T>(decode: () => T): T | undefined {
-  try {
-    return decode()
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined
-    throw error
-  }
 }

@@ -5,9 +5,10 @@
 
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import { decodeGroupRecord, type GroupRecord } from '../../../protocol/group-records/table.ts'
+import { unlessMalformed } from '../../../protocol/protocol-error.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import type { Batch } from '../../facts/batch.ts'
-import { keysOf, type PartitionKeys, unlessMalformed } from './partition-keys.ts'
+import { keysOf, type PartitionKeys } from './partition-keys.ts'
 
 type ValueOf<Type> = NonNullable<Extract<GroupRecord, { readonly type: Type }>['value']>
 

@@ -61,11 +61,6 @@ export class Settings {
     return validAt(this.#valueHistory(node, name), offset).number
   }
 
-  /** The configuration of a topic's logs at a node whose image ends at the offset. Equal versions give the same object. */
-  logConfig(node: number, topicId: Uuid | undefined, offset: number): LogConfig {
-    return validAt(this.#configHistory(node, topicId), offset).configs[0]
-  }
-
   /** Every configuration that a topic's logs had at a node while its image grew from one offset to the other. */
   logConfigs(node: number, topicId: Uuid | undefined, fromOffset: number, toOffset: number): readonly LogConfig[] {
     const history = this.#configHistory(node, topicId)

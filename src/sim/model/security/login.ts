@@ -1,6 +1,7 @@
 /** One authentication as the wire shows it, and whether its credentials are right. Source: RFC 4616, RFC 5802, RFC 7628. */
 
-import { bytesOfText, fromBase64, textOfBytes } from '../../../wire/sasl/text.ts'
+import { encodeUtf8 } from '../../../protocol/utf8.ts'
+import { fromBase64, textOfBytes } from '../../../wire/sasl/text.ts'
 import { simDigests } from '../../devices/sim-cryptography.ts'
 import type { Node } from '../nodes/node.ts'
 import type { SecurityState } from './security-state.ts'
@@ -42,7 +43,7 @@ export function isValid(login: Login, node: Node, { credentials }: SecurityState
   if (credential === undefined || last === undefined) return credential !== undefined
   const [withoutProof, proof = ''] = last.split(',p=')
   const transcript = [first.slice(first.indexOf(',n=') + 1), challenge, withoutProof].join(',')
-  const signature = simDigests.hmac(algorithm, credential.storedKey, bytesOfText(transcript))
+  const signature = simDigests.hmac(algorithm, credential.storedKey, encodeUtf8(transcript))
   const clientKey = (fromBase64(proof) ?? signature).map((byte, at) => byte ^ signature[at]!)
   return simDigests.hash(algorithm, clientKey).join() === credential.storedKey.join()
 }

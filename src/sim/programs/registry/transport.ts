@@ -3,9 +3,10 @@
  */
 
 import type { Outcome } from '../../../client/outcomes.ts'
+import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import type { Answer } from '../../../services/registry/requests/answers.ts'
 import type { RegistryRequest } from '../../../services/registry/requests/dispatch.ts'
-import { bytesOf, parsedObject, textOf } from '../../../services/registry/text.ts'
+import { parsedObject, textOf } from '../../../services/registry/text.ts'
 import type { Address, ConnectionOwner } from '../../../world/network.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
@@ -29,7 +30,7 @@ export function serve(
           if (message === undefined) return connection.reset()
           const request = message as RegistryRequest
           const reply = (answer: Answer): void => {
-            connection.send([bytesOf(JSON.stringify(answer))])
+            connection.send([encodeUtf8(JSON.stringify(answer))])
             connection.end()
           }
           world.promises.mark()
@@ -61,7 +62,7 @@ export function send(world: World, to: Address, request: RegistryRequest, timeou
       ),
       connected: () => {
         isSent = true
-        connection.send([bytesOf(JSON.stringify({ ...request, query: [...request.query] }))])
+        connection.send([encodeUtf8(JSON.stringify({ ...request, query: [...request.query] }))])
         connection.end()
       },
       closed: (error) => fail(error?.code ?? 'closed'),

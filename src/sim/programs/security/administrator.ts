@@ -11,8 +11,8 @@ import {
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { firstError, outcomeOf } from '../../../protocol/response-outcome.ts'
+import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import { ITERATIONS_MIN, SCRAM } from '../../../wire/sasl/scram.ts'
-import { bytesOfText } from '../../../wire/sasl/text.ts'
 import { promised } from '../../../world/promises.ts'
 import { BROKER_PORT } from '../../devices/ports.ts'
 import type { Plan } from '../../plan/plan.ts'
@@ -129,9 +129,9 @@ async function passwordRequest(
   const { algorithm, type } = SCRAM[mechanism]
   const credential = { name, mechanism: type }
   if (password === null) return rawRequest(apis.alterUserScramCredentials, { deletions: [credential], upsertions: [] })
-  const [salt, iterations] = [bytesOfText(`salt ${id}`), ITERATIONS_MIN + (id % 2)]
+  const [salt, iterations] = [encodeUtf8(`salt ${id}`), ITERATIONS_MIN + (id % 2)]
   const saltedPassword = await promised<Uint8Array>(world.promises, (done) =>
-    world.cryptography.deriveKey({ algorithm, password: bytesOfText(password), salt, iterations }, (key) =>
+    world.cryptography.deriveKey({ algorithm, password: encodeUtf8(password), salt, iterations }, (key) =>
       done(undefined, key),
     ),
   )

@@ -2,8 +2,9 @@
 
 import { encodeBatch } from '../../../protocol/record-batch-encode.ts'
 import { outcomeOf } from '../../../protocol/response-outcome.ts'
+import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import type { ClientSasl } from '../../../wire/sasl/client-sasl.ts'
-import { bytesOfText, toBase64Url } from '../../../wire/sasl/text.ts'
+import { toBase64Url } from '../../../wire/sasl/text.ts'
 import type { TenantWaited } from '../../model/security/facts.ts'
 import { FIRST_PASSWORD, TENANT_USERS, type Visit } from '../../plan/security.ts'
 import type { Machine } from '../program.ts'
@@ -82,7 +83,7 @@ function reportWait({ machine, stillWaits }: Surroundings, sinceUs: number, thro
 async function logIn({ machine, connection }: Surroundings, login: NonNullable<Visit['login']>): Promise<void> {
   const { user, mechanism, password } = login
   const exp = password === FIRST_PASSWORD ? Math.floor(machine.world.clock.wallMs() / 1000) + TOKEN_SECONDS : 1
-  const parts = [{ alg: 'none' }, { sub: user, exp }].map((part) => toBase64Url(bytesOfText(JSON.stringify(part))))
+  const parts = [{ alg: 'none' }, { sub: user, exp }].map((part) => toBase64Url(encodeUtf8(JSON.stringify(part))))
   const sasl: ClientSasl =
     mechanism === 'OAUTHBEARER' ? { mechanism, token: `${parts.join('.')}.` } : { mechanism, username: user, password }
   const isAccepted = await connection.logIn(sasl)

@@ -136,7 +136,6 @@ describe('a metadata image', () => {
     expect(followed.image.broker(1)).toMatchObject({ fenced: false, inControlledShutdown: true })
     followed.apply(decoded({ type: 'UnregisterBrokerRecord', version: 0, brokerId: 1, brokerEpoch: 7 }))
     expect([...followed.image.brokers()]).toEqual([])
-    expect(followed.delta?.changedBrokers).toEqual([1])
     expect(followed.image.hash).toBe(new MetadataImage().hash)
   })
 
@@ -235,7 +234,6 @@ describe('a snapshot in place of an image', () => {
       [1, [1]],
       [2, undefined],
     ])
-    expect(delta?.changedBrokers).toEqual([2])
     expect(delta?.changedConfigs).toEqual([{ type: 2, name: 'orders' }])
     expect(followed.image.hash).toBe(other.state.hash)
   })

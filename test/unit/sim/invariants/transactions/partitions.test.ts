@@ -2,9 +2,9 @@
 
 import { describe, expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
+import { joined } from '../../../../../src/protocol/bytes.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
-import { joined } from '../../../../../src/sim/facts/wire-tap.ts'
 import { producerId, STATE, TransactionScene } from './transaction-scene.ts'
 
 const version2 = { transactionVersion: 2 }
