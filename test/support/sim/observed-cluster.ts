@@ -119,6 +119,11 @@ export class ObservedCluster {
     }
   }
 
+  /** Lets the timers of every node fire this late. The allowance for a few timers in `slackUs` stays as it is. */
+  delayTimers(timersLateUs: number): void {
+    for (const { options } of this.model.nodes) Object.assign(options, { timersLateUs })
+  }
+
   #diskOf(node: number): ViewedDisk {
     const files = this.filesOf(node)
     const paths = () => [...files.keys()].sort()

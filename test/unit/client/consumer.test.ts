@@ -359,3 +359,12 @@ test('closing ends a poll under way', async () => {
   expect(await cluster.until(polled)).toMatchObject({ kind: 'failed', error: 'CLOSED' })
   expect(await cluster.until(consumer.poll(10))).toMatchObject({ error: 'CLOSED' })
 })
+
+test('a leader older than the epoch of a committed position cannot rewind the consumer', async () => {
+  const { cluster, log } = withLog()
+  append(log, ['a'])
+  const consumer = cluster.client().consumer({ autoOffsetReset: 'earliest' })
+  consumer.assign([{ topic: 't', partition: 0, from: 5, leaderEpoch: log.leaderEpoch + 1 }])
+  expect(texts(await cluster.until(consumer.poll(2000)))).toEqual([])
+  expect(consumer.position('t', 0)).toBe(5)
+})

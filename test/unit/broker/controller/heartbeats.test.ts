@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { fenceBrokers } from '../../../../src/broker/controller/partitions/leaders.ts'
+import { partitionChange } from '../../../../src/broker/controller/records.ts'
 import { assigned, ControllerFixture, uuidOf } from './controller-fixture.ts'
 
 let cluster: ControllerFixture
@@ -187,5 +188,14 @@ describe('a broker that falls silent', () => {
     cluster.machine.node.disk.capacityBytes = Number.MAX_SAFE_INTEGER
     await cluster.advance(2000)
     expect(broker(2)!.fenced).toBe(true)
+  })
+
+  it('together with the rest of a leaderless ISR leaves one member in it', async () => {
+    await cluster.join(2, 3, 4)
+    await cluster.create(assigned('t', [2, 3, 4]))
+    // A leader gets no successor if it leaves while its followers are being fenced in slices.
+    await cluster.decide([partitionChange(cluster.partition('t'), { leader: -1, isr: [3, 4] })])
+    await cluster.ask((done) => fenceBrokers(cluster.controller, [3, 4], done))
+    expect(cluster.partition('t')).toMatchObject({ leader: -1, isr: [3] })
   })
 })

@@ -5,7 +5,7 @@ import type { GroupShard } from '../../../../src/broker/groups/group-shard.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import { decoded } from '../../../support/broker/metadata-records.ts'
-import { type GroupBroker, SESSION_MS } from './group-broker.ts'
+import { type GroupBroker, joining, SESSION_MS } from './group-broker.ts'
 import { aloneWithAll, beat, look, rejoin, says, startMixed, sync } from './mixed-broker.ts'
 
 /** A classic member with a partition, and one of the new protocol, `n`, with the other; both in epoch 2. */
@@ -147,6 +147,20 @@ describe('a classic member among those of the new protocol', () => {
     expect(await refused({ protocols: says([], 'sticky') })).toBe('INCONSISTENT_GROUP_PROTOCOL')
     expect(await refused({ protocolType: 'connect', protocols: says() })).toBe('INCONSISTENT_GROUP_PROTOCOL')
     expect(await refused({ protocols: says() })).toBe('NONE')
+  })
+
+  it('does not renew its session with a join whose records cannot be written, as in Kafka', async () => {
+    const broker = await startMixed()
+    const memberId = await aloneWithAll(broker)
+    await beat(broker, 'new', 0)
+    await broker.topic.pass(SESSION_MS - 1000)
+    const { disk } = broker.topic.machine.node
+    disk.injector = ({ kind }) => (kind === 'append' ? { kind: 'full' } : undefined)
+    const joined = await broker.ask(apis.joinGroup, joining({ memberId, protocols: says() }))
+    expect(errorName(joined.errorCode)).toBe('NOT_COORDINATOR')
+    disk.injector = () => undefined
+    await broker.topic.pass(2000)
+    expect(await broker.heartbeat(memberId, 1)).toBe('UNKNOWN_MEMBER_ID')
   })
 })
 

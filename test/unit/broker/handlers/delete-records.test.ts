@@ -157,3 +157,25 @@ describe('what was answered to be deleted', () => {
     expect(after.topics[0]!.partitions[0]).toMatchObject({ offset: 4, leaderEpoch: 1 })
   })
 })
+
+it.each([
+  ['DeleteRecords', (broker: PartitionFixture) => deleteBelow(broker, 5)],
+  ['retention', (broker: PartitionFixture) => broker.partitions.startHousekeeping()],
+])('a waiting fetch is woken when %s moves the log start past its offset', async (_, deleteAll) => {
+  const settings = { 'log.retention.check.interval.ms': '100' }
+  const broker = await PartitionFixture.start({ 'retention.ms': '0' }, { settings })
+  broker.append(...five)
+  // A later flush would wake the fetch too.
+  broker.orders.log.flush()
+  await broker.pass()
+  const outcomes: string[] = []
+  const hasMoved = () => broker.orders.log.startOffset > 0
+  const fetch = {
+    tryComplete: () => hasMoved() && outcomes.push('woken') > 0,
+    expire: () => void outcomes.push('expired'),
+  }
+  broker.partitions.fetches.watch(fetch, [broker.orders], 1000)
+  await deleteAll(broker)
+  await broker.pass(2000)
+  expect(outcomes).toEqual(['woken'])
+})

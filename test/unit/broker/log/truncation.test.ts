@@ -194,6 +194,15 @@ describe('a truncation', () => {
     log.moveStart(3)
     await expect(log.truncate(2)).rejects.toThrow('a truncation ends at or above the start')
   })
+
+  it('keeps producers from expiring until it ends, because it may reopen their transactions', async () => {
+    const truncated = log.truncate(5)
+    log.expireProducers(Number.MAX_SAFE_INTEGER, 1)
+    expect(log.producers.size).toBe(1)
+    await machine.run(truncated)
+    log.expireProducers(Number.MAX_SAFE_INTEGER, 1)
+    expect(log.producers.size).toBe(0)
+  })
 })
 
 describe('a log that restarts', () => {

@@ -75,6 +75,15 @@ describe('a vote', () => {
       expect(machine.events).not.toContainEqual(expect.objectContaining({ type: 'VotePersisted' }))
     },
   )
+
+  it('waits for space on a full disk, without halting the node', async () => {
+    const { clock } = machine.world
+    const fullUntilUs = clock.monotonicUs() + 2_500_000
+    inject(({ kind }) => kind === 'append' && clock.monotonicUs() < fullUntilUs, { kind: 'full' })
+    expect(await isDone((then) => effects.persist(vote, then))).toBe(true)
+    expect(clock.monotonicUs()).toBeGreaterThan(fullUntilUs)
+    expect(machine.halts).toEqual([])
+  })
 })
 
 describe('the first record of an epoch', () => {

@@ -166,6 +166,23 @@ describe('the partitions of a broker', () => {
     await pass(100)
     expect(directories()).toEqual([expect.stringMatching(/^orders-0\.[0-9a-f]{32}-delete$/)])
   })
+
+  it('wake what waits for them, such as a coordinator, if one is elected during a truncation', async () => {
+    commit(topicRecord('orders', first), partitionRecord(first, 0, [2, 1]))
+    const partition = partitions.get('orders', 0)!
+    partition.asFollower.append(batchOf({ leaderEpoch: 0 }))
+    partition.asFollower.truncate({ endOffset: 0 })
+    commit(decoded(partitionChange({ topicId: first, index: 0 }, { leader: 1 })))
+    expect(partition.isLeader).toBe(false)
+    const outcomes: string[] = []
+    const operation = {
+      tryComplete: () => partition.isLeader && outcomes.push('elected') > 0,
+      expire: () => void outcomes.push('expired'),
+    }
+    partitions.fetches.watch(operation, [partition], 1000)
+    await pass(2000)
+    expect(outcomes).toEqual(['elected'])
+  })
 })
 
 describe('the log of a removed topic', () => {

@@ -2,7 +2,9 @@ import { expect, test } from 'vitest'
 import { ClassicMembership } from '../../../../src/client/group/classic-membership.ts'
 import { groupSettings } from '../../../../src/client/group/group-options.ts'
 import { assignmentOf } from '../../../../src/client/group/member-metadata.ts'
+import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
+import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 /** A follower of generation 2, with the member id "current". */
 function joinedMember() {
@@ -25,4 +27,18 @@ test.each([
   const member = joinedMember()
   member.committed(errorCode.UNKNOWN_MEMBER_ID, sender, () => undefined)
   expect(member.isLost).toBe(isLost)
+})
+
+test('a member that has left does not retry its JoinGroup, because the group would wait for it', async () => {
+  const machine = new SimulatedMachine()
+  const services = { world: machine.world, metadata: {}, settings: { defaultApiTimeoutMs: 1000 } }
+  const sent: { api: unknown; done: (...result: unknown[]) => void }[] = []
+  const calls = { call: ({ api }: { api: unknown }, done: () => void) => sent.push({ api, done }) }
+  const settings = groupSettings({ groupId: 'billing', topics: ['orders'] })
+  const member = new ClassicMembership(services as never, calls as never, settings, () => undefined)
+  member.join(() => undefined)
+  member.leave(() => undefined)
+  sent[0]!.done(undefined, { errorCode: errorCode.MEMBER_ID_REQUIRED, memberId: 'new' })
+  await machine.runAll()
+  expect(sent.filter(({ api }) => api === apis.joinGroup)).toHaveLength(1)
 })

@@ -254,6 +254,18 @@ describe('verdicts on a disk', () => {
     run(machines)
     expect(codes).toEqual(['IO', 0])
   })
+
+  test('report a slow sync that begins in a pause as a disturbance until it ends', () => {
+    const { machines, file } = judged('sync', { kind: 'delay', us: 5_000_000 })
+    const { loop } = machines
+    loop.pauseNode(1, 3_000_000)
+    const endsUs: number[] = []
+    loop.onDisturbance = ({ untilUs }) => void endsUs.push(untilUs)
+    file.sync(() => undefined)
+    run(machines)
+    expect(loop.nowUs).toBeGreaterThan(8_000_000)
+    expect(Math.max(...endsUs)).toBe(loop.nowUs)
+  })
 })
 
 describe('a disk that breaks', () => {

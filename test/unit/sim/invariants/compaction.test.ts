@@ -105,6 +105,20 @@ describe('S19: a compacted log', () => {
     judge.event({ type: 'CleaningBegun', partition: orders, endOffset: 1 })
     expect(judge.broken).toEqual([`${S19} is compacted up to 1, but the high watermark is 0`])
   })
+
+  test("may lack a producer's last batch if a power loss took the later one that allowed its removal", () => {
+    const producer = { producerId: 7, producerEpoch: 0 }
+    const batches = [keyed('a=1', { ...producer, baseSequence: 0 }), keyed('a=2', { baseOffset: 1 })]
+    const judge = written(batches)
+    const active = judge.files.get(logName(orders, 2))!
+    judge.append(keyed('b=1', { ...producer, baseSequence: 1, baseOffset: 3 }))
+    clean(judge, of(batches, [1]), 2)
+    judge.restart('power-loss')
+    judge.files.set(logName(orders, 2), active)
+    judge.loaded(3)
+    judge.ready()
+    expect(clean(judge, of(batches, [1]), 2)).toEqual([])
+  })
 })
 
 describe('S19: transactions in a compacted log', () => {

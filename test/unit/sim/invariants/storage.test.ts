@@ -237,6 +237,35 @@ describe('S20: the leader-epoch checkpoint', () => {
       ])
     }
   })
+
+  const inspect = (judge: Judge, text: string) => {
+    judge.files.set(`${orders}/leader-epoch-checkpoint`, new TextEncoder().encode(text))
+    judge.recomputeAll()
+    return judge.broken
+  }
+
+  test.each(['lost', 'truncated'])('may keep an epoch that was %s in a crash, until the next flush', (how) => {
+    const judge = written()
+    if (how === 'truncated') judge.event({ type: 'LogTruncated', partition: orders, endOffset: 3 })
+    judge.restart('power-loss')
+    judge.files.set(lastLog, new Uint8Array(0))
+    judge.loaded(3)
+    judge.ready()
+    judge.append(batch({ at: 3, leaderEpoch: 4 }))
+    expect(inspect(judge, '0\n2\n0 0\n2 3\n')).toEqual([])
+    judge.flushed(4)
+    expect(inspect(judge, '0\n2\n0 0\n2 3\n')[0]).toContain('no record has that epoch')
+  })
+
+  test('may have an epoch resume after a gap that was copied into an emptied log', () => {
+    const judge = written()
+    judge.configure({ 'log.cleanup.policy': 'compact,delete', 'log.retention.ms': 0 })
+    judge.event({ type: 'HighWatermarkMoved', partition: orders, highWatermark: 5 })
+    judge.event({ type: 'LogStartMoved', partition: orders, startOffset: 5 })
+    judge.replica().role = 'follower'
+    judge.append(batch({ at: 8, leaderEpoch: 2 }))
+    expect(inspect(judge, '0\n1\n2 8\n')).toEqual([])
+  })
 })
 
 describe('S20: the leader-epoch checkpoint of a log that is being cut', () => {
@@ -334,6 +363,15 @@ describe('S20: a start that takes the last stop for a clean one', () => {
     expect(judge.broken).toEqual([
       `${S20}: the broker assumes a clean shutdown, although records were appended after the last one`,
     ])
+  })
+
+  test('is right if the restart of a log appended its first batch during the shutdown, which flushes it', () => {
+    const judge = written()
+    judge.event({ type: 'LogsClosing' })
+    judge.append(batch({ at: 5, leaderEpoch: 2 }))
+    judge.model.apply({ type: 'ProcessEnded', node: 1, how: 'clean' })
+    judge.event({ type: 'BrokerStarting', clean: true })
+    expect(judge.broken).toEqual([])
   })
 })
 

@@ -1,9 +1,13 @@
 import { describe, expect, test } from 'vitest'
+import { crc32c } from '../../../../src/compression/crc32c.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { encodeMetadataRecord, type MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
+import { emptiedBatch } from '../../../../src/protocol/record-batch-selection.ts'
 import type { Uuid } from '../../../../src/protocol/uuid.ts'
 import { METADATA_TOPIC_ID } from '../../../../src/protocol/uuid.ts'
+import { acknowledgedRecordsSurvive } from '../../../../src/sim/invariants/records/acknowledged-records-survive.ts'
 import { batch, Judge, orders, safe } from './judge.ts'
+import { ReplicasJudge } from './replicas/replicas-judge.ts'
 
 const METADATA = '__cluster_metadata-0'
 const S1 = 'S1 acknowledged records survive'
@@ -195,6 +199,13 @@ describe('S1: an acknowledgement', () => {
     judge.produced(sent, { errorCode: 3, baseOffset: 0 })
     expect(judge.broken).toEqual([])
   })
+
+  test('may be for a retry of a batch that this replica copied after its compaction', () => {
+    const judge = new Judge()
+    judge.append(emptiedBatch(sent, 0, crc32c))
+    judge.produced(sent, { baseOffset: 0 })
+    expect(judge.broken.filter((line) => line.startsWith(S1))).toEqual([])
+  })
 })
 
 describe('S1: what was answered of the metadata', () => {
@@ -370,5 +381,48 @@ describe('S1: retention', () => {
     expect(reloaded(0)).toEqual([
       'S1 retention deletes what it may: orders-0 was loaded with log start offset 0, although segment 0 was removed',
     ])
+  })
+
+  test.each([true, false])('may be undone by a stop on a full disk, unless it wrote its marker: %s', (hasMarker) => {
+    const judge = written()
+    judge.retention = { retentionMs: 0, retentionBytes: -1 }
+    moved(judge, 3)
+    judge.clock.apply({ node: 1, resource: 'space', untilUs: judge.nowUs })
+    if (hasMarker) judge.files.set('.kafka_cleanshutdown', new Uint8Array(0))
+    judge.event({ type: 'BrokerStopped' })
+    judge.restart('clean')
+    judge.loaded(6)
+    expect(judge.broken).toEqual(hasMarker ? [expect.stringContaining('before a clean shutdown')] : [])
+  })
+})
+
+describe('S1: the log of a follower', () => {
+  function following(): ReplicasJudge {
+    const judge = new ReplicasJudge([1, 2], [acknowledgedRecordsSurvive])
+    judge.leads(1, 0)
+    judge.follows(2, 0)
+    judge.append([1, 2], { at: 0, count: 4 })
+    judge.high([1, 2], 4)
+    return judge
+  }
+
+  test.each([true, false])('may be missing only if it moved away and back during the start: %s', (hasMoved) => {
+    const judge = following()
+    judge.crash(2, 'process-kill')
+    if (hasMoved) for (const replicas of [[1], [1, 2]]) judge.change({ replicas, isr: [1] })
+    judge.model.apply({ type: 'ProcessReady', node: 2 })
+    const losses = judge.broken.filter((line) => line.includes(orders))
+    expect(losses).toEqual(hasMoved ? [] : [expect.stringContaining('fell from 4 to 0')])
+  })
+
+  test('may get its start offset back if a power loss undoes a restart inside deleted records', () => {
+    const judge = following()
+    judge.epochMs = 1e12
+    for (const node of [1, 2]) judge.event(node, { type: 'LogStartMoved', partition: orders, startOffset: 2 })
+    judge.event(2, { type: 'LogBegunAnew', partition: orders, offset: 0 })
+    judge.crash(2, 'power-loss')
+    const found = { startOffset: 2, endOffset: 2, recovered: true, truncatedBytes: 0 }
+    judge.event(2, { type: 'LogLoaded', partition: orders, ...found })
+    expect(judge.broken).toEqual([])
   })
 })

@@ -12,3 +12,13 @@ test.each([
   read.applyFailure(errorCode.OFFSET_OUT_OF_RANGE, example.leaderEpoch, 0, { autoOffsetReset: 'earliest' } as never)
   expect(read.offsets).toEqual(example.offsets)
 })
+
+test('a fetch that waited for its connection does not cancel an offset reset that began meanwhile', () => {
+  const read = new ReadPartition('orders', 0, 10, 4)
+  const beforeReset = read.nextFetch
+  read.applyFailure(errorCode.OFFSET_OUT_OF_RANGE, 3, 0, { autoOffsetReset: 'earliest' } as never)
+  read.applyFetch(10, -1, beforeReset)
+  expect(read.isSeeking).toBe(true)
+  read.applyFetch(10, -1, read.nextFetch)
+  expect(read.isSeeking).toBe(false)
+})

@@ -143,6 +143,20 @@ describe('the model of a replica', () => {
     for (const name of [safe, orders]) judge.append(batch({ at: 0 }), name)
     expect([safe, orders].map((name) => judge.replica(name).flushesFirst)).toEqual([true, false])
   })
+
+  test.each([
+    { startOffset: 0, endOffset: 6, batches: 3 },
+    { startOffset: 10, endOffset: 10, batches: 0 },
+  ])(
+    'gets discarded batches back only if a crash undoes their own restart: %j',
+    ({ startOffset, endOffset, batches }) => {
+      const judge = written()
+      for (const offset of [10, 20]) judge.event({ type: 'LogBegunAnew', partition: orders, offset })
+      judge.restart('process-kill')
+      judge.loaded(endOffset, { startOffset })
+      expect(judge.replica().batches).toHaveLength(batches)
+    },
+  )
 })
 
 describe('how the last life ended', () => {

@@ -1,10 +1,17 @@
 import { expect, test } from 'vitest'
+import { crc32c } from '../../../../src/compression/crc32c.ts'
+import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
+import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
+import { encodeCheckpoint } from '../../../../src/services/mirror/records.ts'
+import { checkpointsFollowRecords } from '../../../../src/sim/programs/mirror/checkpoints-follow-records.ts'
 import {
   orderProblem,
   repeated,
   skippedBackward,
   skippedForward,
 } from '../../../../src/sim/programs/mirror/invariants.ts'
+import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'
+import { batch, logName, orders } from '../invariants/judge.ts'
 
 const log = (values: string) => values.split(' ').map((value, offset) => ({ offset, value, rest: '' }))
 const logs = (copy: string) => ({ original: log('a b c'), copy: log(copy) })
@@ -30,4 +37,17 @@ test('a translation skips a record that has no copy ahead of it', () => {
 
 test('a record that came back is found', () => {
   expect(['a b', 'a b a', 'a foreign'].map((values) => repeated(log(values))?.offset)).toEqual([undefined, 2, 1])
+})
+
+test('a checkpoint may refer to a batch that a recovery found after a crash during its append', () => {
+  const cluster = new ObservedCluster({ invariants: [checkpointsFollowRecords] })
+  cluster.filesOf(1).set(logName(orders, 0), batch({ at: 0 }))
+  const found = { startOffset: 0, endOffset: 1, recovered: true, truncatedBytes: 0 }
+  cluster.trace(1, { type: 'LogLoaded', partition: orders, ...found })
+  const commit = { group: 'billing', topic: 'orders', partition: 0, upstream: 1, metadata: '', targetId: ZERO_UUID }
+  for (const [baseOffset, downstream] of [1, 2].entries()) {
+    const records = [{ ...encodeCheckpoint({ ...commit, downstream }), timestamp: 0 }]
+    cluster.appendBatch(1, 'source.checkpoints.internal-0', encodeBatch({ baseOffset, records }, crc32c))
+  }
+  expect(cluster.violations).toEqual([expect.stringContaining('at offset 2 of orders-0, which ends at 1')])
 })

@@ -23,15 +23,15 @@ beforeEach(() => {
 
 /** Processes as members of one group, which all commit at the same moment. */
 class Members {
-  readonly #profile: MemberProfile
+  readonly profile: MemberProfile
 
   constructor(commits: 'before' | 'after') {
-    this.#profile = { group: 'billing', commits, assignor: 'range', sessionMs: 600, pollMs: 1000 }
+    this.profile = { group: 'billing', commits, assignor: 'range', sessionMs: 600, pollMs: 1000 }
   }
 
   join(process: number, generation: number): void {
     const { history } = scenario
-    history.ok(history.invoke(process, 'subscribe', { value: [key], member: this.#profile }))
+    history.ok(history.invoke(process, 'subscribe', { value: [key], member: this.profile }))
     this.tell(process, 'assigned', generation)
   }
 
@@ -118,6 +118,21 @@ describe('a group that commits after it has processed', () => {
     scenario.losePower(key, 2, 9)
     readAll()
     expect(anomalies([])).toEqual([])
+  })
+
+  it.each([
+    ['consumer', []],
+    ['classic', ['commit-lost']],
+  ] as const)('orders generations only within a protocol: a paused %s member misses a commit', (protocol, expected) => {
+    const { history } = scenario
+    const member = protocol === 'consumer' ? { ...members.profile, protocol } : members.profile
+    history.ok(history.invoke(first, 'subscribe', { value: [key], member }))
+    const poll = history.invoke(first, 'poll', { value: [] })
+    members.join(second, 1)
+    members.commit(second, 2, 1)
+    history.ok(poll, [], { news: { what: 'assigned', keys: [key], group: 'billing', generation: 6 } })
+    members.poll(first, 0, 2)
+    expect(anomalies([])).toEqual(expected)
   })
 })
 

@@ -72,6 +72,17 @@ describe('members of a classic group that becomes one of the new protocol', () =
     after.heartbeat('m1', { epoch: 3 })
     expect([after.group.epoch, after.holding('m1')]).toEqual([4, '3  -a01'])
   })
+
+  it.each<[string, ClassicGroup['phase'], number[], number]>([
+    ['keep a complete assignment as their target', { kind: 'stable' }, [0, 1, 2, 3], 3],
+    ['get a new target if their leader has not noticed a new partition', { kind: 'stable' }, [0, 1, 2], 4],
+    ['get a new target if a rebalance was interrupted', { kind: 'preparing', initial: undefined }, [0, 1, 2, 3], 4],
+  ])('%s', (_, phase, assigned, epoch) => {
+    const after = new ConsumerScene()
+    after.write(upgraded('g', group(phase, member('m1', { assigned })), after.around) as never)
+    after.heartbeat('m1', { epoch: 3 })
+    expect(after.group.epoch).toBe(epoch)
+  })
 })
 
 describe('a classic group stays as it is', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { appendAll, createLog, flush, timeIndexFile } from '../../../../support/broker/log-fixture.ts'
+import { appendAll, createLog, DIRECTORY, flush, timeIndexFile } from '../../../../support/broker/log-fixture.ts'
 import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
 import { reloadAfter } from '../ten-batches.ts'
 
@@ -43,4 +43,39 @@ test('a time index that points beyond its segment is rebuilt, even if the index 
   const damage = () => expect(machine.node.disk.rot(timeIndexFile(0), 10, 7)).toBe(true)
   const loaded = await reloadAfter(machine, damage, { isClean: true })
   expect(loaded.segments[0]!.maxTimestamp).toBe(5000)
+})
+
+function fillDiskForTimeIndexes(machine: SimulatedMachine): void {
+  machine.node.disk.injector = ({ kind, path }) =>
+    kind === 'append' && path.endsWith('.timeindex') ? { kind: 'full' } : undefined
+}
+
+test('a batch gets no offset entry if its time entry does not fit, because a restart would miss its timestamp', () => {
+  const machine = new SimulatedMachine()
+  const log = createLog(machine, { 'index.interval.bytes': '0' })
+  appendAll(log, [{ timestamp: 1000 }, { timestamp: 1001 }])
+  fillDiskForTimeIndexes(machine)
+  appendAll(log, [{ timestamp: 5000 }])
+  expect(log.segments[0]!.offsets.lastKey).toBe(1)
+})
+
+// Without the marker, a crash before the sync would leave an incomplete index that the next start trusts.
+test.each([
+  ['missing offset entries', '0'],
+  ['the last time entry', '4096'],
+])('a start marks an index rebuild before it adds %s to a trusted segment', async (_, interval) => {
+  const machine = new SimulatedMachine()
+  const log = createLog(machine, { 'segment.bytes': '150' })
+  fillDiskForTimeIndexes(machine)
+  appendAll(log, [{}, {}, {}])
+  await flush(machine, log)
+  const wasMarked = new Set<boolean>()
+  const { disk } = machine.node
+  disk.injector = ({ kind, path }) => {
+    if (kind === 'append' && path.endsWith('index'))
+      wasMarked.add(disk.files().includes(`${DIRECTORY}/rebuilding-indexes`))
+    return undefined
+  }
+  await reloadAfter(machine, () => undefined, { recoveryPoint: 3, settings: { 'index.interval.bytes': interval } })
+  expect([...wasMarked]).toEqual([true])
 })

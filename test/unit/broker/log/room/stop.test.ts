@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest'
+import { Broker } from '../../../../../src/broker/broker.ts'
 import { LogDirectory } from '../../../../../src/broker/log/directory/log-directory.ts'
 import { guardedDisk } from '../../../../../src/broker/log/room/guarded-disk.ts'
 import { Room } from '../../../../../src/broker/log/room/room.ts'
 import { logRules } from '../../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../../src/broker/observe/observer.ts'
+import { Client } from '../../../../../src/client/client.ts'
 import type { Uuid } from '../../../../../src/protocol/uuid.ts'
 import { appendAll, configOf } from '../../../../support/broker/log-fixture.ts'
 import { SimulatedMachine } from '../../../../support/worlds/simulated-machine.ts'
@@ -27,4 +29,24 @@ it('a stop ends on a full disk whose reserve is gone, and leaves no marker that 
   await machine.run(directory.stop())
   expect(lines.at(-1)).toMatch(/^warn the disk is too full to write the clean shutdown marker/)
   expect(disk.files()).not.toContain('.kafka_cleanshutdown')
+})
+
+it('a broker stops cleanly and closes its files if the checkpoint of its high watermarks does not fit', async () => {
+  const machine = new SimulatedMachine()
+  const listen = { host: 'node-1', port: 9092 }
+  const broker = await machine.run(Broker.start(machine.world, { listen }))
+  const client = new Client(machine.world, { bootstrap: [listen] })
+  await machine.run(client.createTopics([{ name: 'orders', numPartitions: 1 }]))
+  client.close()
+  const { disk } = machine.node
+  let refusals = 0
+  disk.injector = ({ kind, path }) => {
+    if (kind !== 'append' || !path.startsWith('replication-offset-checkpoint')) return undefined
+    refusals++
+    return { kind: 'full' }
+  }
+  await machine.run(broker.stop())
+  expect(refusals).toBeGreaterThan(0)
+  expect([machine.halts, disk.openFiles.size]).toEqual([[], 0])
+  expect(disk.files()).toContain('.kafka_cleanshutdown')
 })

@@ -5,6 +5,7 @@ import { MetadataError } from '../../../../../src/broker/metadata/metadata-error
 import { takeSnapshot } from '../../../../../src/broker/metadata/take-snapshot.ts'
 import { Observer } from '../../../../../src/broker/observe/observer.ts'
 import { readBootstrap, writeBootstrap } from '../../../../../src/broker/quorum/snapshots/bootstrap-checkpoint.ts'
+import { readPiece } from '../../../../../src/broker/quorum/snapshots/read-piece.ts'
 import { snapshotRules } from '../../../../../src/broker/quorum/snapshots/rules.ts'
 import { SnapshotError } from '../../../../../src/broker/quorum/snapshots/snapshot-error.ts'
 import {
@@ -258,6 +259,14 @@ describe('the files of snapshots', () => {
     removeSnapshot(machine.world.disk, directory, id)
     expect(machine.names(directory)).toEqual([])
     expect(await read).toBeUndefined()
+  })
+
+  it('are not left open while a piece is read, because a clean shutdown does not wait for the read', async () => {
+    await write(imageOf(1))
+    const piece = ended((done) => readPiece(machine.world, directory, id, { position: 0, maxBytes: 10 }, done))
+    const openFiles = machine.node.disk.openFiles.size
+    expect(await piece).toMatchObject({ bytes: machine.peek(path).slice(0, 10) })
+    expect(openFiles).toBe(0)
   })
 })
 

@@ -104,6 +104,25 @@ describeCases(heartbeatResponses, create, [
     },
     'no other process has a session',
   ],
+  [
+    'a leader may stop at once if a late heartbeat gets it fenced',
+    (it) => {
+      it.heartbeat(1, { wantFence: true })
+      stopAtOnce(it, 0)
+    },
+    null,
+  ],
+  [
+    'a broker may stop if the others report its successors while its heartbeat waits',
+    (it) => {
+      shutDown(it, 7, false)
+      const respond = it.heartbeat(1, { wantShutDown: true })
+      for (const id of [2, 3]) it.heartbeat(id)({})
+      it.commitMetadata(brokerChange(1, { fenced: 1 }))
+      respond({ shouldShutDown: true, isFenced: true })
+    },
+    null,
+  ],
 ])
 
 /** The leader removes both followers, which become eligible. */
@@ -154,6 +173,20 @@ describeCases(isrResponses, create, [
       it.propose([1, 2, 3])({ errorCode: errorCode.INELIGIBLE_REPLICA })
     },
     'a delayed copy can still be accepted',
+  ],
+  [
+    'a replica that is being fenced may be refused, even if its broker is back before the response',
+    (it) => {
+      it.commitMetadata(change({ isr: [1, 2] }))
+      it.pass(SESSION_MS)
+      const respond = it.propose([1, 2, 3])
+      it.commitMetadata(change({}))
+      it.commitMetadata(brokerChange(3, { fenced: 1 }))
+      it.heartbeat(3)
+      it.commitMetadata(brokerChange(3, { fenced: -1 }))
+      respond({ errorCode: errorCode.INELIGIBLE_REPLICA })
+    },
+    null,
   ],
 ])
 

@@ -32,6 +32,16 @@ describe('a segment', () => {
     expect(secondBatch(settings, rolls)).toEqual([])
     expect(secondBatch(settings, !rolls)).toHaveLength(1)
   })
+
+  test('may roll for a batch that a full disk rejects, even if a smaller one follows in the same microsecond', () => {
+    const broker = new TimedBroker({}, {}, [segmentsRollWhenFull])
+    broker.files.set(logName(orders, 0), batch({ at: 0 }))
+    broker.append({ at: 0 })
+    broker.event({ type: 'SegmentRolled', partition: orders, baseOffset: 1 })
+    broker.model.applyEventEnd()
+    broker.append({ at: 1 })
+    expect(broker.violations).toEqual([])
+  })
 })
 
 describe('the indexes of a finished segment', () => {

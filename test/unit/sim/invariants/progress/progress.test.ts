@@ -78,6 +78,20 @@ describe('L2: a fetch that waits', () => {
     reply(answer({}))
     expect(broker.violations).toEqual([])
   })
+
+  test.each([
+    [10, 0],
+    [1000, 1],
+  ])('counts a first batch towards minBytes only up to the partition limit of %i', (partitionMaxBytes, violations) => {
+    const broker = new TimedBroker()
+    broker.append({ at: 0 })
+    broker.pass(1000)
+    const topics = [{ topic: 'orders', topicId: ZERO_UUID, partitions: [{ partition: 0, partitionMaxBytes }] }]
+    const reply = broker.asked(apis.fetch, { ...request, minBytes: 50, topics })
+    broker.pass(500)
+    reply(answer({ records: batch({ at: 0 }) }))
+    expect(broker.violations).toHaveLength(violations)
+  })
 })
 
 describe('L2: a produce', () => {
@@ -328,6 +342,72 @@ describe('L7: a compacted log', () => {
     expect(broker.violations).toEqual([])
     broker.pass(2000)
     expect(broker.violations[0]).toBe(expected)
+  })
+
+  const takeRole = (broker: TimedBroker, role: 'leader' | 'none', partition = orders) =>
+    broker.event({
+      type: 'ReplicaRoleChanged',
+      role,
+      partition,
+      topicId: FIRST_TOPIC_ID,
+      leaderEpoch: 0,
+      highWatermark: 2,
+    })
+
+  function expectOverdueBetween(broker: TimedBroker, fromMs: number, toMs: number): void {
+    broker.pass(fromMs)
+    expect(broker.violations).toEqual([])
+    broker.pass(toMs - fromMs)
+    expect(broker.violations[0]).toContain('orders-0 is compacted only up to 0')
+  }
+
+  test('waits for the newest record of a segment to age, even if that is not its last', () => {
+    const broker = written({ 'min.compaction.lag.ms': '1000' })
+    broker.files.delete(logName(orders, 1))
+    broker.append({ at: 2, timestamp: 10_000 })
+    broker.append({ at: 3, timestamp: 0 })
+    broker.files.set(logName(orders, 4), new Uint8Array(0))
+    broker.event({ type: 'LogFlushed', partition: orders, endOffset: 4 })
+    expectOverdueBetween(broker, 10_000, 15_000)
+  })
+
+  test('may wait for a late timer after each slice that the cleaner reads', () => {
+    const broker = written({}, { 'internal.log.read.bytes': '256' })
+    broker.delayTimers(10_000)
+    broker.append({ at: 2, values: [new Uint8Array(64_000)] })
+    expectOverdueBetween(broker, 5000, 10_000)
+  })
+
+  test('may wait for the throttled cleaning of a larger log that has been removed since', () => {
+    const broker = written({}, { 'log.cleaner.io.max.bytes.per.second': '3000' })
+    takeRole(broker, 'leader', 'orders-1')
+    broker.appendBatch(1, 'orders-1', batch({ at: 0, values: [new Uint8Array(6000)] }))
+    broker.pass(1000)
+    takeRole(broker, 'none', 'orders-1')
+    expectOverdueBetween(broker, 5000, 10_000)
+  })
+
+  test('is still clean if a crash undoes its removal', () => {
+    const broker = written()
+    broker.event({ type: 'LogCleaned', partition: orders, endOffset: 1 })
+    takeRole(broker, 'none')
+    const found = { startOffset: 0, endOffset: 2, recovered: true, truncatedBytes: 0 }
+    broker.event({ type: 'LogLoaded', partition: orders, ...found })
+    takeRole(broker, 'leader')
+    broker.pass(10_000)
+    expect(broker.violations).toEqual([])
+  })
+
+  test.each([true, false])('keeps the files of a replaced segment only after a disk error: %s', (hasFailed) => {
+    const broker = written({ 'file.delete.delay.ms': '100' })
+    broker.pass(1)
+    broker.event({ type: 'CleaningBegun', partition: orders, endOffset: 1 })
+    broker.event({ type: 'SegmentsCleaned', partition: orders, baseOffset: 0, endOffset: 1 })
+    broker.event({ type: 'LogCleaned', partition: orders, endOffset: 1 })
+    broker.files.set(logName(orders, 0, 'index.deleted'), new Uint8Array(0))
+    if (hasFailed) broker.clock.apply({ node: 1, resource: 'disk', untilUs: broker.nowUs, isFailure: true })
+    broker.pass(70_000)
+    expect(broker.violations.slice(0, 1)).toEqual(hasFailed ? [] : [expect.stringContaining('is still on disk')])
   })
 })
 

@@ -112,6 +112,14 @@ describe('deleted records', () => {
     judge.append([leader], { at: 4, leaderEpoch: 2, ...retried })
     expect(judge.model.releases()).toMatchObject([{ reason: 'retention', storedAgain }])
   })
+
+  test('include those of a deleted topic whose first replica is opened later, by a broker with old metadata', () => {
+    const judge = new ReplicasJudge()
+    judge.commitMetadata({ type: 'RemoveTopicRecord', version: 0, topicId: judge.topicId })
+    judge.leads(1, 0)
+    judge.append([1], { at: 0 })
+    expect(judge.model.releases()).toMatchObject([{ reason: 'topic-deleted' }])
+  })
 })
 
 describe('S1: who leads a partition', () => {

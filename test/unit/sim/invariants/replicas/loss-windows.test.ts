@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
 import { ReplicasJudge, replicated } from './replicas-judge.ts'
 
 /** As `replicated`, with brokers that are registered with their ids as epochs. */
@@ -123,3 +124,24 @@ test.each([
     expect(judge.model.isDamaged).toBe(isDamaged)
   },
 )
+
+test.each([
+  ['a new process ends', false],
+  ['the crashed process does not end', true],
+])('a registration of %s a loss window', (_, wasSentBefore) => {
+  const judge = registered()
+  if (wasSentBefore) judge.event(3, { type: 'BrokerRegistering', incarnationId: ZERO_UUID })
+  judge.crash(3, 'power-loss')
+  judge.register([3, 9])
+  judge.change({ isr: [1, 2, 3] })
+  expect(judge.model.lossWindows.allows([1], 'power')).toBe(!wasSentBefore)
+})
+
+test('a loss is beyond the contract once a new min.insync.replicas clears the last complete replica from the ELR', () => {
+  const judge = registered()
+  judge.change({ isr: [1], eligibleLeaderReplicas: [2] })
+  judge.crash(1, 'power-loss')
+  expect(judge.model.isDamaged).toBe(false)
+  judge.commitMetadata({ type: 'ClearElrRecord', version: 0, topicName: 'orders' })
+  expect(judge.model.isDamaged).toBe(true)
+})

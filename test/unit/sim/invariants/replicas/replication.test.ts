@@ -158,6 +158,22 @@ describe('S4: what is acknowledged for all replicas in sync', () => {
       'S4: node 1 acknowledged offset 3 of orders-0 with acks=all; min.insync.replicas requires 2 replicas, but only 1 have it (1)',
     ])
   })
+
+  test('counts a follower that a cancelled move has removed, until the leader learns of that', () => {
+    const judge = replicated()
+    const partition = 'orders-0'
+    judge.event(1, { type: 'IsrAdopted', partition, partitionEpoch: 1, isr: [1, 3] })
+    judge.append([1, 3], { at: 3 })
+    const fetch = { follower: 3, offset: 4, previousOffset: -1, logStartOffset: 0, brokerEpoch: 3 }
+    judge.event(1, { type: 'FollowerFetched', partition, ...fetch })
+    judge.change({ replicas: [1, 2], isr: [1] })
+    judge.high([1], 4)
+    acknowledge(judge, 3)
+    expect(judge.found('S4')).toEqual([])
+    judge.event(1, { type: 'IsrAdopted', partition, partitionEpoch: 2, isr: [1] })
+    acknowledge(judge, 3)
+    expect(judge.found('S4')).toHaveLength(1)
+  })
 })
 
 describe('S6: who leads a partition in an epoch', () => {

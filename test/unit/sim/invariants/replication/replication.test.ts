@@ -16,7 +16,7 @@ import { noNeedlessTruncation } from '../../../../../src/sim/invariants/replicat
 import { replicasFollowTheImage } from '../../../../../src/sim/invariants/replication/replicas-follow-the-image.ts'
 import { leadersThrottle } from '../../../../../src/sim/invariants/replication/throttles.ts'
 import { configRecord } from '../../../../support/sim/observed-cluster.ts'
-import { ClusterScript, change, describeCases, registration, topicId } from '../cluster-script.ts'
+import { brokerChange, ClusterScript, change, describeCases, registration, topicId } from '../cluster-script.ts'
 
 const partition = 'orders-0'
 const LAG_MS = 1000
@@ -174,6 +174,14 @@ describeCases(noNeedlessTruncation, create, [
     (it) => it.trace(2, { type: 'LogBegunAnew', partition, offset: 2 }),
     "its leader's log starts at 0",
   ],
+  [
+    "a follower may restart at its own log start, because a crash may have moved the leader's back",
+    (it) => {
+      it.trace(2, { type: 'LogStartMoved', partition, startOffset: 2 })
+      it.trace(2, { type: 'LogBegunAnew', partition, offset: 2 })
+    },
+    null,
+  ],
 ])
 
 function changeAndWait(cluster: Replicas, record: MetadataRecordInput): void {
@@ -181,7 +189,9 @@ function changeAndWait(cluster: Replicas, record: MetadataRecordInput): void {
   cluster.pass(2000)
 }
 
-describeCases(replicasFollowTheImage, create, [
+const inSlices = (invariant: AnyInvariant) => new Replicas(invariant, { 'internal.metadata.slice.partitions': '1' })
+
+describeCases(replicasFollowTheImage, inSlices, [
   ['replicas match an unchanged image', (it) => it.pass(2000), null],
   [
     'they follow a new leader',
@@ -201,6 +211,15 @@ describeCases(replicasFollowTheImage, create, [
       changeAndWait(it, configRecord('retention.ms', 17, 'orders'))
     },
     'node 2 runs orders-0 with retentionMs 604800000, but its image at offset 8 says 17',
+  ],
+  [
+    'they may wait behind a backlog of slices, each with a late timer',
+    (it) => {
+      it.delayTimers(10_000)
+      it.commitMetadata(...Array.from({ length: 200 }, () => change({ isr: [1, 2] })))
+      it.pass(2500)
+    },
+    null,
   ],
 ])
 
@@ -243,7 +262,7 @@ describeCases(highWatermarksAreKept, create, [
 
 /** Node 3 fetches on the wire, and receives so many bytes in session 7. */
 function fetchOnWire(cluster: Replicas, sessionEpoch: number, fetchOffset: number, bytes = 0): void {
-  const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset }] }]
+  const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset, currentLeaderEpoch: 0 }] }]
   const responses = [{ topicId, partitions: [{ partitionIndex: 0, records: new Uint8Array(bytes) }] }]
   const request = { sessionId: sessionEpoch === 0 ? 0 : 7, sessionEpoch, topics }
   cluster.pass(1)
@@ -269,6 +288,23 @@ describeCases(followersUseSessions, create, [
   ['the next fetch has the next epoch and what has changed', (it) => fetchTwice(it, 1, 2), null],
   ['it does not start a new session', (it) => fetchTwice(it, 0, 2), 'after session 7, epoch 0'],
   ['it does not repeat a partition', (it) => fetchTwice(it, 1, 0), 'repeats a partition'],
+  [
+    'the first request may be from an old fetcher that waited for its connection',
+    (it) => {
+      it.takeRole(3, 1)
+      for (const [offset, sessionEpoch] of [0, 0, 1].entries()) fetchOnWire(it, sessionEpoch, offset)
+    },
+    null,
+  ],
+  [
+    'a fetch may time out during a re-authentication, so a new session may follow',
+    (it) => {
+      fetchTwice(it, 1, 1)
+      it.request(1, apis.saslHandshake, { mechanism: 'PLAIN' }, { client: 3 })
+      fetchOnWire(it, 0, 2)
+    },
+    null,
+  ],
 ])
 
 function sendThrottled(cluster: Replicas, firstBytes: number): void {
@@ -313,6 +349,16 @@ describeCases(deletionsWaitForFollowers, create, [
       for (const previousOffset of [-1, 0]) it.trace(1, { ...fetch, previousOffset, previousStartOffset: -1 })
     },
     'to start at -1 on node 2, which had confirmed 0',
+  ],
+  [
+    "it ignores followers that are fenced in the leader's image, which may be older than its ISR",
+    (it) => {
+      it.commitMetadata(...[2, 3].map((id) => brokerChange(id, { fenced: 1 })), change({ isr: [1] }))
+      it.adopt(2, [1, 2, 3])
+      it.commitMetadata(...[2, 3].map((id) => brokerChange(id, { fenced: -1 })), change({ isr: [1, 2, 3] }))
+      deleteRecords(it, 1)
+    },
+    null,
   ],
 ])
 

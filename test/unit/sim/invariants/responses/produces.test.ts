@@ -5,7 +5,7 @@ import { batchOf } from '../../../../support/broker/log-fixture.ts'
 import { ClusterScript, describeCases, topicId } from '../cluster-script.ts'
 
 /** The leader responds with this code to the first batch of a producer. */
-function produce(cluster: ClusterScript, producerEpoch: number, code: number): void {
+function produce(cluster: ClusterScript, producerEpoch: number, code: number, meanwhile?: () => void): void {
   const role = { role: 'leader', leaderEpoch: 0, highWatermark: 0 } as const
   cluster.trace(1, { type: 'ReplicaRoleChanged', partition: 'orders-0', topicId, ...role })
   cluster.pass(2000)
@@ -15,6 +15,7 @@ function produce(cluster: ClusterScript, producerEpoch: number, code: number): v
     acks: 1,
     topicData: [{ ...topic, partitionData: [{ index: 0, records }] }],
   })
+  meanwhile?.()
   respond({ responses: [{ ...topic, partitionResponses: [{ index: 0, errorCode: code, baseOffset: -1 }] }] })
 }
 
@@ -29,5 +30,15 @@ describeCases(produces, (invariant) => new ClusterScript(invariant), [
       produce(it, 0, errorCode.KAFKA_STORAGE_ERROR)
     },
     'KAFKA_STORAGE_ERROR',
+  ],
+  [
+    'the clock may jump between the check of the timestamps and the response',
+    (it) =>
+      produce(it, 0, errorCode.NONE, () => {
+        it.pass(1)
+        it.epochMs -= 7_200_000
+        it.clock.apply({ node: 1, resource: 'clock', untilUs: it.nowUs })
+      }),
+    null,
   ],
 ])
