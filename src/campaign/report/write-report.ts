@@ -6,13 +6,14 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { makeDirectories } from '../../real/make-directories.ts'
-import { writeJson, writeReportFolder } from '../../real/report-files.ts'
+import { writeReportFolder } from '../../real/report-files.ts'
 import { loadCharts } from '../../render/count-charts.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { chaosJson } from './chaos-json.ts'
 import { chaosPage } from './chaos-page.ts'
 import { isLabBuilt, readLabPage } from './lab-file.ts'
+import { writePlan } from './plan-file.ts'
 import { runPage } from './run-page.ts'
 import { type Trace, tracePage } from './trace-page.ts'
 
@@ -40,7 +41,7 @@ export async function writeReport(
   const html = chaosPage(reports, charts, failure && FAILURE_PAGE)
   const page = writeReportFolder(folder, html, json.length === 1 ? json[0] : json)
   for (const name of ['plan.json', FAILURE_PAGE]) rmSync(join(folder, name), { force: true })
-  if (shrunk !== undefined) writeJson(join(folder, 'plan.json'), shrunk.plan)
+  if (shrunk !== undefined) writePlan(join(folder, 'plan.json'), shrunk.plan)
   if (shrunk !== undefined && failure !== undefined) writeRunPage(failure, shrunk.plan, shrunk)
   return { page, failure }
 }

@@ -7,6 +7,7 @@
 import { availableParallelism } from 'node:os'
 import type { HuntOutcome } from '../../campaign/hunt.ts'
 import type { Investigation } from '../../campaign/investigate.ts'
+import { writePlan } from '../../campaign/report/plan-file.ts'
 import { openWorkPool } from '../../campaign/workers/open-work-pool.ts'
 import type { WorkPool } from '../../campaign/workers/work-pool.ts'
 import { makeDirectories } from '../../real/make-directories.ts'
@@ -130,7 +131,7 @@ async function huntOne(
 function writeShrunkPlan({ name }: Mutant, investigation: Investigation): string {
   const folder = `reports/mutants/${name}`
   makeDirectories(folder)
-  writeJson(`${folder}/plan.json`, withFailure(investigation.plan, investigation))
+  writePlan(`${folder}/plan.json`, withFailure(investigation.plan, investigation))
   return `${folder}/plan.json`
 }
 

@@ -1,10 +1,10 @@
 /** `samsa replay --search`: looks for a failure near a plan that passes, and saves the plan that fails. */
 
+import { writePlan } from '../../campaign/report/plan-file.ts'
 import { changesOf, isSavedViolation, violationLine } from '../../campaign/report/replayed.ts'
 import { type SearchResult, searchNearby } from '../../campaign/search-nearby.ts'
 import type { Simulator } from '../../campaign/simulator.ts'
 import { makeDirectories } from '../../real/make-directories.ts'
-import { writeJson } from '../../real/report-files.ts'
 import { asTyped } from '../../real/shell.ts'
 import { counted } from '../../render/figures.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
@@ -65,7 +65,7 @@ export function searchJson(plan: Plan, { runs, found, path }: Searched): object 
 function save(plan: Plan, path: string): string {
   try {
     makeDirectories(FOLDER)
-    writeJson(path, plan)
+    writePlan(path, plan)
     return path
   } catch (error) {
     throw operatingFailure(`cannot write ${path}: ${messageOf(error)}; run the command in a writable directory`, error)
