@@ -20,7 +20,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('compatibility', 'container', 'mixed-groups', 'platformatic', 'simulated-clients'),
   ...inFolder('compatibility', 'groups', 'key-stores', 'prometheus'),
   ...inFolder('lab', 'every-lesson', 'failure', 'hand-in', 'lecture', 'page'),
-  ...inFolder('chaos', 'browser', 'false-alarms', 'regressions'),
+  ...inFolder('chaos', 'browser', 'saved-plans'),
   ...inFolder('conformance', 'tls'),
   ...inFolder('cli', 'metrics-port', 'registry', 'secured'),
   ...inFolder('unit', 'services/metrics/server', 'workloads/real-run'),
