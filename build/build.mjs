@@ -12,8 +12,8 @@ async function run(...args) {
 }
 
 const finishBuild = beginBuild()
-// Both versions of TypeScript call their command `tsc`.
-const compiled = run('node_modules/typescript-native/bin/tsc', '-p', 'tsconfig.build.json')
+// Both versions of TypeScript call their command `tsc`. Further checkers would only repeat the work of the first.
+const compiled = run('node_modules/typescript-native/bin/tsc', '-p', 'tsconfig.build.json', '--checkers', '1')
 const results = await Promise.all([
   run('build/wasm.mjs'),
   run('build/lab.mjs'),

@@ -1,7 +1,6 @@
 /**
  * The record of the last complete build: `dist/.built` lists its inputs and outputs, and has the time at which it began.
- * An incremental build neither removes the outputs of a deleted source nor restores deleted outputs, so the record decides
- * when `dist` must be built from scratch.
+ * The compiler does not remove the outputs of a deleted source, so the record decides when `dist` is built from scratch.
  */
 
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'

@@ -23,7 +23,7 @@ function build(): string {
     import { beginBuild, isCurrent } from ${JSON.stringify(new URL('../../build/last-build.mjs', import.meta.url))}
     if (!isCurrent()) {
       const finish = beginBuild()
-      process.stdout.write(fs.existsSync('dist') ? 'incremental' : 'from scratch')
+      process.stdout.write(fs.existsSync('dist') ? 'in place' : 'from scratch')
       fs.mkdirSync('dist', { recursive: true })
       fs.writeFileSync('dist/a.js', '')
       finish()
@@ -41,7 +41,7 @@ test('the build runs only after a change, and leaves no stale file', () => {
   write('dist/.cache/up')
   expect(build()).toBe('skipped')
   builtIn(-600)
-  expect(build()).toBe('incremental')
+  expect(build()).toBe('in place')
   renameSync(path('src/a.ts'), path('src/moved.ts'))
   expect(build()).toBe('from scratch')
   rmSync(path('dist/a.js'))
