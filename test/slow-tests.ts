@@ -36,7 +36,7 @@ export const slowTests: readonly string[] = [
   ...slowSample,
   ...inFolder('cli', 'bench', 'bench-workload', 'demo', 'merge', 'readme', 'verify-outages'),
   ...inFolder('examples', 'invoices', 'order-service'),
-  ...inFolder('compatibility', 'postgres-clients'),
+  ...inFolder('compatibility', 'postgres-clients', 'redis-clients'),
   ...inFolder('package', 'types'),
   ...inFolder('compatibility', 'committed-reads'),
   ...inFolder('compatibility', 'apache-sasl', 'secured-clients'),

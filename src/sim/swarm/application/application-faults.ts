@@ -26,6 +26,7 @@ const themes: readonly Theme[] = [
   onProcess('process-kill', 'before'),
   lateCommit,
   unknownOutcome,
+  expiredLock,
   lostResponse,
   onProcess('slow-call'),
   onProcess('second-instance'),
@@ -39,6 +40,7 @@ const themes: readonly Theme[] = [
   onProcess('process-kill'),
   onProcess('broker-cut'),
   onProcess('reset-connections'),
+  expiredLock,
   longOutage,
   clusterScenario,
   lateRequest,
@@ -47,6 +49,8 @@ const themes: readonly Theme[] = [
 
 /** How often a fault lands on each kind of statement. Other steps count as commits, because they cannot be taken back either. */
 const accessWeights: Readonly<Record<Access, number>> = { read: 1, write: 3, commit: 8 }
+/** A key that lives longer is hardly a lock, and no process is paused for that long. */
+const LOCK_MS_MAX = 300_000
 const sides = ['before', 'after'] as const
 const brokerFaults: readonly StrikeKind[] = ['process-kill', 'power-loss', 'clean-restart', 'pause', 'partition']
 const clientApis = [apis.produce, apis.produce, apis.fetch, apis.metadata, ...memberApis.classic]
@@ -155,6 +159,21 @@ function lostResponse(choose: Chooser, { profile }: Scope): Chain | undefined {
   )
   const on = choose.pick('side', ['response', 'response', 'response', 'request'])
   return [{ trigger: { on, api: api.key, nth: choose.between('nth', 1, count) }, strike: { kind: 'lost-message' } }]
+}
+
+/** A process that sets a key with a lifetime is paused before a write elsewhere, until the key and its session have expired. */
+function expiredLock(choose: Chooser, { profile }: Scope, round: number): Chain | undefined {
+  const locks = statementsOf(profile, 'pause').filter(({ lifetimeMs = Infinity }) => lifetimeMs <= LOCK_MS_MAX)
+  // A second pause would often stop the very process that takes the lock over.
+  if (locks.length === 0 || round > 0) return undefined
+  const keyOf = ({ name }: CountedStep) => name?.split(' ').at(-1)
+  const lock = choose.pick('lock', locks)
+  const writes = profile.steps.filter(
+    (each) => keyOf(each) !== keyOf(lock) && each.process === lock.process && each.access !== 'read' && each.step !== 'commit',
+  )
+  const trigger = writes.length === 0 ? drawStep(choose, [lock], round) : drawStep(choose, writes, round, 'before')
+  const forMs = Math.max(lock.lifetimeMs!, profile.sessionMs) + choose.between('beyond', 6000, 15_000)
+  return [{ trigger, client: 'asker', strike: { kind: 'pause', forMs } }]
 }
 
 /** The broker that is handling one of the application's requests fails. */

@@ -51,6 +51,8 @@ export interface CountedStep extends Pick<Step, 'step' | 'name' | 'process'> {
   readonly canBeLost: boolean
   /** Set if it is a request to a database. */
   readonly access?: Access
+  /** Set if it gives a key a lifetime, as a lock has. */
+  readonly lifetimeMs?: number | undefined
 }
 
 /** A `read` has changed nothing, whatever its verb. A `commit` has ended a transaction of several requests with a `write`. */

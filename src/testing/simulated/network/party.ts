@@ -13,7 +13,7 @@ export interface Statements {
   /** As `Party.step`. The step may be a poll, so it is counted only when the process next does something. */
   step(name: string, when: Step['when']): CallVerdict | undefined
   /** The request has changed data. */
-  changed(name: string, access: Access): void
+  changed(name: string, access: Access, lifetimeMs: number | undefined): void
   /** Adds a clause to the story. Repeated clauses with the same `poll` are folded. */
   log(what: () => string, poll: string | undefined): void
 }

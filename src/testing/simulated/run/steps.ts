@@ -134,7 +134,8 @@ export class Steps {
     const label = `${step.process} ${step.step === 'effect' ? call : stepWords[step.step][0]}`
     const before = this.counted.get(label)
     const kept = step.access === 'read' ? (before ?? step) : step
-    this.counted.set(label, { ...kept, count: (before?.count ?? 0) + step.count })
+    const lifetimeMs = step.lifetimeMs ?? before?.lifetimeMs
+    this.counted.set(label, { ...kept, lifetimeMs, count: (before?.count ?? 0) + step.count })
     for (let left = step.count; left > 0; left--) this.#options.run.covered(applicationCounter('step', label))
   }
 
@@ -150,8 +151,8 @@ export class Steps {
         }
         return run.onStep({ step: 'effect', when, name, process, instance: instance.name })
       },
-      changed: (name, access) =>
-        this.#noteWork(instance, { step: 'effect', name, process, canBeLost: true, access, count: 0 }),
+      changed: (name, access, lifetimeMs) =>
+        this.#noteWork(instance, { step: 'effect', name, process, canBeLost: true, access, lifetimeMs, count: 0 }),
       log(what, poll) {
         participation.of(process).hasConnected = true
         if (poll === undefined) journal?.add(instance.name, 'Effect', what())

@@ -76,6 +76,8 @@ export interface Request {
 export interface Answer {
   readonly bytes: Buffer
   readonly access: Access
+  /** Set if the request has given a key a lifetime. */
+  readonly lifetimeMs?: number | undefined
   /** For the story: `2 rows`. A poll whose outcome changes is shown again. If it is undefined, there is no line. */
   readonly outcome: string | undefined
   /** The bytes hold real times from the preparation, so they stay out of the hash. Default: false. */

@@ -98,14 +98,14 @@ export class SessionWire implements Wire {
   }
 
   /** The engine is on the stack, so nothing but its view is used before the next event. */
-  #answer(request: Request, { bytes, access, outcome, mayVary = false }: Answer): void {
+  #answer(request: Request, { bytes, access, lifetimeMs, outcome, mayVary = false }: Answer): void {
     const { name, party, toClient } = this.#options
     if (this.#state === 'closed') return
     this.#state = 'held'
     if (!mayVary) this.#observe(bytes)
     if (outcome !== undefined) this.#log(request, outcome, access === 'read')
     if (access !== 'read' && request.step !== undefined) {
-      party.statements.changed(`${name} ${request.step}`, access)
+      party.statements.changed(`${name} ${request.step}`, access, lifetimeMs)
       party.acted(`after ${party.name} has called ${name} ${request.step}`)
     }
     const { isLost = false, delayMs = 0 } = this.#step(request, 'after') ?? {}

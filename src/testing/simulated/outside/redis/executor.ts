@@ -4,6 +4,7 @@ import { drawBelow, type Random } from '../../../../world/random.ts'
 import type { Catalog } from './catalog.ts'
 import { ADMINISTRATIVE, blockingPops, dataCommands, Refusal, SCRIPT_CALL } from './commands.ts'
 import type { Deadlines } from './deadlines.ts'
+import { NEVER_MS } from './lua/expiry.ts'
 import { replacedCommands, wrapScript } from './lua/wrap-script.ts'
 import type { Connection } from './protocol/connection.ts'
 import { aggregate, bulk, nullOf, OK, simple, type Value, type Words } from './protocol/resp.ts'
@@ -19,6 +20,8 @@ export interface Result {
   readonly reply: Value
   /** It has changed data or published a message. */
   readonly isWrite?: boolean
+  /** The shortest lifetime that it has given a key. */
+  readonly lifetimeMs?: number | undefined
 }
 
 /** The lines of INFO that are the same in every run. */
@@ -102,24 +105,27 @@ export class Executor {
     const sha = name.includes('SHA') ? bulk(script.toLowerCase()) : this.#load(script)
     if (sha.type === '-') return { reply: sha }
     const { connection, random } = caller
+    const nowUs = this.#deadlines.nowUs()
     const { reply, isWrite } = callAndCompare(connection, [
       name.endsWith('_RO') ? 'EVALSHA_RO' : 'EVALSHA',
       this.#wrapped.get(sha.text) ?? 'unknown',
       ...rest,
-      String(this.#deadlines.nowUs()),
+      String(nowUs),
       String(random === undefined ? 0 : drawBelow(random, 2 ** 30)),
     ])
     if (reply.type === '-') return { reply }
     const [earliest, published, refused, result = nullOf('$', connection.protocol)] = reply.items
     if (refused!.text !== '') throw new Refusal(refused!.text)
-    this.#deadlines.note(Number(earliest!.text))
-    return { reply: result, isWrite: isWrite || published!.text === '1' }
+    const deadlineMs = Number(earliest!.text)
+    const lifetimeMs = deadlineMs === NEVER_MS ? undefined : deadlineMs - Math.floor(nowUs / 1000)
+    this.#deadlines.note(deadlineMs)
+    return { reply: result, isWrite: isWrite || published!.text === '1', lifetimeMs }
   }
 
   #runReplacement(caller: Caller, words: Words): Result {
     this.#oneCommand ??= this.#load('return redis.pcall(unpack(ARGV))').text
-    const { reply, isWrite = false } = this.#runScript(caller, ['EVALSHA', this.#oneCommand, '0', ...words])
-    return { reply: withOwnTypes(reply, words, caller.connection), isWrite }
+    const result = this.#runScript(caller, ['EVALSHA', this.#oneCommand, '0', ...words])
+    return { ...result, reply: withOwnTypes(result.reply, words, caller.connection) }
   }
 }
 

@@ -29,7 +29,7 @@ export interface Shared {
 }
 
 interface Wait {
-  /** Returns whether the command has changed data. */
+  /** Returns whether the command has completed and changed data. */
   retry(): boolean
   giveUp(): void
 }
@@ -152,7 +152,8 @@ export class RedisSession implements Session {
     if (reply.type !== '*') return { reply }
     const results = transaction.queued.map((each) => this.#execute(each))
     const replies = results.map((result) => result.reply)
-    return { reply: aggregate('*', replies), isWrite: results.some(({ isWrite }) => isWrite) }
+    const [lifetimeMs] = results.flatMap((result) => result.lifetimeMs ?? []).sort((a, b) => a - b)
+    return { reply: aggregate('*', replies), isWrite: results.some(({ isWrite }) => isWrite), lifetimeMs }
   }
 
   #execute(words: Words): Result {
@@ -177,7 +178,8 @@ export class RedisSession implements Session {
       retry: () => {
         const result = this.#execute(words)
         // A key of another type wakes nobody, but the loss of a group does.
-        if (result.reply.type !== '_' && (result.reply.type !== '-' || words[0] === 'XREADGROUP')) finish(result)
+        if (result.reply.type === '_' || (result.reply.type === '-' && words[0] !== 'XREADGROUP')) return false
+        finish(result)
         return result.isWrite === true
       },
     }
@@ -186,8 +188,13 @@ export class RedisSession implements Session {
   }
 }
 
-function answerOf({ reply, isWrite }: Result): Answer {
-  return { bytes: Buffer.from(reply.encoded, 'latin1'), access: isWrite ? 'write' : 'read', outcome: showReply(reply) }
+function answerOf({ reply, isWrite, lifetimeMs }: Result): Answer {
+  return {
+    bytes: Buffer.from(reply.encoded, 'latin1'),
+    access: isWrite ? 'write' : 'read',
+    lifetimeMs,
+    outcome: showReply(reply),
+  }
 }
 
 function answerWith(confirmations: readonly Value[]): Answer {
