@@ -1,4 +1,4 @@
-/** `npm run test:long postgres` has the other bugs of `examples/orders`, and longer campaigns. */
+/** `npm run test:long databases` has the other bugs of `examples/orders`, and longer campaigns. */
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

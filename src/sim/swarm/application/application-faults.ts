@@ -169,7 +169,8 @@ function expiredLock(choose: Chooser, { profile }: Scope, round: number): Chain 
   const keyOf = ({ name }: CountedStep) => name?.split(' ').at(-1)
   const lock = choose.pick('lock', locks)
   const writes = profile.steps.filter(
-    (each) => keyOf(each) !== keyOf(lock) && each.process === lock.process && each.access !== 'read' && each.step !== 'commit',
+    (each) =>
+      keyOf(each) !== keyOf(lock) && each.process === lock.process && each.access !== 'read' && each.step !== 'commit',
   )
   const trigger = writes.length === 0 ? drawStep(choose, [lock], round) : drawStep(choose, writes, round, 'before')
   const forMs = Math.max(lock.lifetimeMs!, profile.sessionMs) + choose.between('beyond', 6000, 15_000)
