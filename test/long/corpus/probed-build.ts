@@ -9,7 +9,7 @@ import { copyBuild, measuredSources, moduleOf } from '../blind/build.ts'
 import { withProbes } from './probes.ts'
 
 /** The code under test. */
-const PROBED_FOLDERS = ['broker', 'client', 'wire', 'registry', 'mirror', 'streams']
+const PROBED_FOLDERS = ['broker', 'client', 'wire', 'services/registry', 'services/mirror', 'services/streams']
 
 export interface ProbedRun {
   readonly seed: number
