@@ -36,7 +36,6 @@ const silent: ConnectionOwner = {
 const failing = (name: string): ConnectionOwner => ({
   ...silent,
   received: fail(`received of ${name}`),
-  ended: fail(`ended of ${name}`),
   closed: fail(`closed of ${name}`),
 })
 let accepted = 0
@@ -46,13 +45,18 @@ network.listen(
     if (++accepted > 1) return silent
     connection.send([new Uint8Array(10)])
     connection.end()
-    return { ...failing('the server'), ended: () => undefined }
+    return failing('the server')
   },
   (_error, bound) => {
-    const connection = network.connect(bound, failing('the client'))
+    const ended = (): void => {
+      clock.setTimer(0, () => {
+        connection.end()
+        network.connect(bound, { ...silent, connected: fail('connected') })
+      })
+      fail('ended of the client')()
+    }
+    const connection = network.connect(bound, { ...failing('the client'), ended })
     connection.send([new Uint8Array(10)])
-    clock.setTimer(100_000, () => connection.end())
-    clock.setTimer(150_000, () => network.connect(bound, { ...silent, connected: fail('connected') }))
     fail('listen')()
   },
 )
