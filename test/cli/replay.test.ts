@@ -7,19 +7,20 @@ const { run, start, path } = samsaInTests()
 // The built package, because it is the built command that is compared with it.
 const built = new URL('../../dist/index.js', import.meta.url)
 const { generatePlan, mutants } = (await import(built.href)) as typeof import('../../src/index.ts')
+const shortPlan = readFileSync(new URL('../released/plans/kafka-3919.json', import.meta.url), 'utf8')
 
 test('a seed replays the same way every time: a timeline that ends with its hash', async () => {
-  const [once, again] = await Promise.all([run('replay', '4'), run('replay', '4')])
+  const [once, again] = await Promise.all([run('replay', '1'), run('replay', '1')])
   expect(once.stdout).toBe(again.stdout)
   expect(once.stdout).toMatch(/ s {2}#\d+ +broker +is ready/)
   expect(once.stdout).toMatch(/\nhash [0-9a-f]{16}\n$/)
 })
 
 test('the JSON of a replay is one object with the same hash', async () => {
-  const [text, json] = await Promise.all([run('replay', '3'), run('replay', '3', '--json')])
+  const [text, json] = await Promise.all([run('replay', '1'), run('replay', '1', '--json')])
   const result = JSON.parse(json.stdout)
   expect(text.stdout.endsWith(`hash ${result.hash}\n`)).toBe(true)
-  expect(result).toMatchObject({ seed: 3, mutant: null, violations: expect.any(Array) })
+  expect(result).toMatchObject({ seed: 1, mutant: null, violations: expect.any(Array) })
   expect(result.events).toBeGreaterThan(0)
   expect(result.virtualMs).toBeGreaterThan(0)
   expect(json.code).toBe(text.code)
@@ -54,9 +55,8 @@ test('a file that is no plan is refused with the line and the reason', async () 
 })
 
 test('a plan that PowerShell saved, as UTF-16 with Windows line ends, is the same run', async () => {
-  const text = JSON.stringify(generatePlan(4), null, 2)
-  writeFileSync(path('plan.json'), text)
-  writeFileSync(path('saved.json'), `\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le')
+  writeFileSync(path('plan.json'), shortPlan)
+  writeFileSync(path('saved.json'), `\ufeff${shortPlan.replaceAll('\n', '\r\n')}`, 'utf16le')
   const [plain, saved] = await Promise.all([
     run('replay', 'plan.json', '--json'),
     run('replay', 'saved.json', '--json'),
@@ -73,7 +73,7 @@ test('a field that is given twice is refused, because one of its values would be
 })
 
 test('replay says when a saved failure no longer shows, and --search finds it at a nearby timing', async () => {
-  const released = JSON.parse(readFileSync(new URL('../released/plans/kafka-3919.json', import.meta.url), 'utf8'))
+  const released = JSON.parse(shortPlan)
   const invariant = 'S1 acknowledged records survive'
   const failure = { kind: 'safety', invariant, message: 'gone', atUs: 1, hash: '0'.repeat(16), samsaVersion: '0.0.9' }
   // The power fails just before the records are sent.
@@ -91,7 +91,7 @@ test('replay says when a saved failure no longer shows, and --search finds it at
 })
 
 test('a reader that goes away early is no error', async () => {
-  const samsa = start(['replay', '3'])
+  const samsa = start(['replay', '1'])
   samsa.child.stdout?.destroy()
   expect((await samsa.ended).stderr).toBe('')
 })

@@ -397,11 +397,10 @@ export function transferSuite(kind: ArmKind): void {
 /** Byte `i` of every transfer, so that a byte out of place is noticed. */
 const patternAt = (index: number): number => (index * 31 + (index >>> 8) * 7 + (index >>> 16)) & 0xff
 
-function patternBytes(from: number, count: number): Uint8Array {
-  const bytes = new Uint8Array(count)
-  for (let index = 0; index < count; index++) bytes[index] = patternAt(from + index)
-  return bytes
-}
+const pattern = new Uint8Array(moreThanFits)
+for (let index = 0; index < pattern.length; index++) pattern[index] = patternAt(index)
+
+const patternBytes = (from: number, count: number): Uint8Array => pattern.slice(from, from + count)
 
 /** Compares what arrives with the pattern, without keeping it. */
 class PatternCheck {
@@ -409,7 +408,7 @@ class PatternCheck {
   wrong = 0
 
   see(bytes: Uint8Array): void {
-    for (let index = 0; index < bytes.length; index++) if (bytes[index] !== patternAt(this.count + index)) this.wrong++
+    if (Buffer.compare(bytes, pattern.subarray(this.count, this.count + bytes.length)) !== 0) this.wrong++
     this.count += bytes.length
   }
 }

@@ -1,8 +1,10 @@
 /**
  * The owner of a connection that records its notifications, and checks at every call what always holds: no call
  * comes inside another one or inside a call of its own, `closed` comes last, bytes come into the buffer asked for.
+ * These checks use `assert`, because `expect` would take longer than the transfers.
  */
 
+import assert from 'node:assert/strict'
 import { expect } from 'vitest'
 import type { Address, Connection, ConnectionOwner, Listener, NetworkError } from '../../src/world/network.ts'
 import type { World } from '../../src/world/world.ts'
@@ -47,7 +49,7 @@ export class Peer implements ConnectionOwner {
   }
 
   receiveBuffer(): Uint8Array {
-    expect(this.isClosed, 'a buffer is asked for after closed').toBe(false)
+    assert(!this.isClosed, 'a buffer is asked for after closed')
     this.#buffer = new Uint8Array(this.#options.bufferBytes ?? 65_536)
     return this.#buffer
   }
@@ -55,8 +57,7 @@ export class Peer implements ConnectionOwner {
   received(count: number): void {
     this.#event('received', () => {
       const buffer = this.#buffer as Uint8Array
-      expect(count).toBeGreaterThanOrEqual(1)
-      expect(count).toBeLessThanOrEqual(buffer.length)
+      assert(count >= 1 && count <= buffer.length, `${count} bytes are received into a buffer of ${buffer.length}`)
       this.#buffer = undefined
       this.deliveries++
       this.receivedBytes += count
@@ -69,7 +70,7 @@ export class Peer implements ConnectionOwner {
   writable(): void {
     this.#event('writable', () => {
       this.writables++
-      expect(this.connection?.unsentBytes).toBe(0)
+      assert.equal(this.connection?.unsentBytes, 0)
       this.#options.onWritable?.()
     })
   }
@@ -98,8 +99,8 @@ export class Peer implements ConnectionOwner {
   }
 
   #event(name: string, act: () => void): void {
-    expect(this.#depth, `${name} is called inside another call`).toBe(0)
-    expect(this.isClosed, `${name} is called after closed`).toBe(false)
+    assert(this.#depth === 0, `${name} is called inside another call`)
+    assert(!this.isClosed, `${name} is called after closed`)
     if (this.told.at(-1) !== name) this.told.push(name)
     this.#depth++
     act()

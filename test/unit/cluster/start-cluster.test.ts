@@ -1,11 +1,12 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import type { Cluster } from '../../../src/cluster/cluster.ts'
 import { ClusterError } from '../../../src/cluster/cluster-error.ts'
 import { startCluster } from '../../../src/cluster/start-cluster.ts'
-import { startProgram } from '../real/child.ts'
+import { start } from '../real/child.ts'
 
 const texts = async (cluster: Cluster, topic: string) =>
   (await cluster.records(topic)).map(({ partition, offset, key, value, headers }) => ({
@@ -150,11 +151,10 @@ describe('a cluster in this process', () => {
   })
 
   test('leaves nothing behind that would keep a process alive, even where a client hangs on to it', async () => {
-    const child = startProgram(new URL('./programs/start-and-close.ts', import.meta.url))
+    const child = start(process.execPath, [fileURLToPath(new URL('./programs/start-and-close.mjs', import.meta.url))])
     expect(await child.output()).toBe('closed with nothing left\n')
     expect(child.process.exitCode).toBe(0)
-    // The program is compiled as it is loaded.
-  }, 120_000)
+  })
 })
 
 describe('a cluster on disk', () => {

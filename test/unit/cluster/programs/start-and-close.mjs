@@ -2,11 +2,11 @@
 
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { startCluster } from '../../../../src/cluster/start-cluster.ts'
 
+const { startCluster } = await import(new URL('../../../../dist/cluster/start-cluster.js', import.meta.url).href)
 const cluster = await startCluster({ brokers: 2, topics: ['orders'] })
 await cluster.produce('orders', [{ value: 'x' }])
-const [host, port] = cluster.bootstrap[0]!.split(':')
+const [host, port] = cluster.bootstrap[0].split(':')
 const socket = connect(Number(port), host)
 await once(socket, 'connect')
 socket.resume()
