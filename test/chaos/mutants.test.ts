@@ -6,8 +6,7 @@
 import { availableParallelism } from 'node:os'
 import { afterAll, describe, expect, test } from 'vitest'
 import { realSimulator } from '../../src/campaign/real-simulator.ts'
-import { openWorkPool } from '../../src/campaign/workers/open-work-pool.ts'
-import type { WorkPool } from '../../src/campaign/workers/work-pool.ts'
+import { poolInThisThread, type WorkPool } from '../../src/campaign/workers/work-pool.ts'
 import { counted } from '../../src/render/figures.ts'
 import { mutants } from '../../src/sim/mutants/table.ts'
 import { parsePlan } from '../../src/sim/parse/parse.ts'
@@ -30,19 +29,21 @@ const sampleTopologies: Readonly<Record<string, Topology>> = {
   },
 }
 const pattern = process.env['SAMSA_MUTANTS']
+/** Shrinking takes hundreds of runs, and catching only a few. */
+const shrinks = process.env['SAMSA_SHRINK'] !== '0'
 const hunted = mutants.filter(({ name }) =>
   pattern === undefined ? sample.includes(name) : new RegExp(pattern).test(name),
 )
 
-/** Only the built package can use worker threads, so the sample runs in this thread. */
+/** Only the built package can use worker threads. The sample runs in this thread, where the simulator is already loaded. */
 const built = new URL('../../dist/campaign/workers/open-work-pool.js', import.meta.url).href
 const pool: WorkPool =
-  pattern !== undefined ? (await import(built)).openWorkPool(availableParallelism()) : openWorkPool(1)
+  pattern !== undefined ? (await import(built)).openWorkPool(availableParallelism()) : poolInThisThread(realSimulator())
 const simulator = realSimulator()
 const hunts = new Map(
   hunted.map(({ name, topology: own }) => {
     const topology = (pattern === undefined ? sampleTopologies[name] : undefined) ?? own
-    const outcome = pool.hunt({ mutant: name, from: 0, seeds: seedsMax, topology })
+    const outcome = pool.hunt({ mutant: name, from: 0, seeds: seedsMax, topology, shrinks })
     outcome.catch(() => undefined)
     return [name, outcome]
   }),
@@ -50,7 +51,7 @@ const hunts = new Map(
 afterAll(() => pool.close())
 
 describe.each(hunted)('the mutant $name', (mutant) => {
-  test(`is caught within ${seedsMax} seeds by an invariant that it names, and its smallest plan shows it every time`, async () => {
+  test(`is caught within ${seedsMax} seeds by an invariant that it names, and its ${shrinks ? 'smallest' : 'whole'} plan shows it every time`, async () => {
     const { caught, totals } = await hunts.get(mutant.name)!
     expect(caught, `it survived ${totals.seeds} seeds`).toBeDefined()
     const { seed, investigation } = caught!
@@ -59,9 +60,11 @@ describe.each(hunted)('the mutant $name', (mutant) => {
     process.stdout.write(`${mutant.name}: seed ${seed}, ${size}: ${violation.invariant}: ${violation.message}\n`)
     expect(violation.kind).not.toBe('simulator')
     expect(mutant.invariants).toContain(violation.invariant)
-    expect(isMinimal).toBe(true)
-    expect(after.faults).toBeLessThanOrEqual(mutant.faultCount ?? 3)
-    expect(after.operations).toBeLessThanOrEqual(10)
+    if (shrinks) {
+      expect(isMinimal).toBe(true)
+      expect(after.faults).toBeLessThanOrEqual(mutant.faultCount ?? 3)
+      expect(after.operations).toBeLessThanOrEqual(10)
+    }
     expect(reproduced).toBe(2)
 
     // The saved plan gives the same violation, and passes without the mutant.
