@@ -15,12 +15,12 @@ import {
   tidyRules,
   usesNoForeignGlobals,
 } from './architecture/tidy-rules.ts'
-import { amount } from './support/amount.ts'
+import { isThorough } from './support/amount.ts'
 
 describe('the import rules', () => {
-  test('hold in every source file', () => {
-    // The only rule for tests is that their imports resolve, which `npm run check` also verifies.
-    const { violations, modules } = cruise('.', amount(['src', 'test'], ['src']))
+  // `npm run check` runs the same command.
+  test.runIf(isThorough)('hold in every source file', () => {
+    const { violations, modules } = cruise('.', ['src', 'test'])
     expect(violations).toEqual([])
     // A run that found nothing because it looked at nothing is a failure too.
     expect(modules).toBeGreaterThan(filesIn('src', '.ts').length)

@@ -1,45 +1,55 @@
-/** The projects of the test suite, shared by `vitest.config.ts` and `vitest.thorough.config.ts`. */
+/**
+ * The projects of the test suite, shared by `vitest.config.ts` and `vitest.thorough.config.ts`.
+ *
+ * A new worker takes seconds to load samsa, and longer to optimise the simulator. Workers are reused only within a project, so the
+ * projects are few, and files are grouped by how they run. Modules have no state, so the files of a worker can share them.
+ */
 
+import { availableParallelism } from 'node:os'
 import { builtModules } from './built-modules.ts'
+import { LongFilesFirst } from './sequencer.ts'
 
-export interface ProjectOptions {
+export interface SuiteOptions {
   /** Vitest's mode; see `built-modules.ts`. */
   readonly mode: string
   /** Test files to leave out. */
   readonly exclude?: readonly string[]
-  /** Replaces the timeout of each project. */
+  /** The timeout of a test or a hook. Default: three minutes. */
   readonly timeoutMs?: number
 }
 
-/**
- * For projects with many files. Modules have no state, so the files that a worker runs can share them. Loading them again
- * for each file would take longer than most tests.
- */
-const shared = { isolate: false }
-/** For projects that run Apache Kafka. */
-const quickJava = { globalSetup: ['test/compatibility/quick-java.ts'] }
+/** For files that never wait. They run after the others, because more than one worker for each core would only add warm-ups. */
+const computing = { maxWorkers: Math.min(availableParallelism(), 4), sequence: { groupOrder: 1 } }
 
+/** A file belongs to the first project that includes it. */
 const PROJECTS = [
-  { name: 'unit', include: ['test/unit/**/*.test.ts'], testTimeout: 120_000, ...shared },
-  // Its files replace Node's APIs, so they share their workers with no others.
-  { name: 'application', include: ['test/application/**/*.test.ts'], testTimeout: 120_000 },
-  { name: 'architecture', include: ['test/architecture.test.ts'], testTimeout: 300_000 },
-  { name: 'conformance', include: ['test/conformance/**/*.test.ts'], testTimeout: 60_000 },
-  { name: 'properties', include: ['test/properties/**/*.test.ts'], testTimeout: 120_000, ...shared },
-  { name: 'chaos', include: ['test/chaos/**/*.test.ts'], testTimeout: 300_000, ...shared },
   {
-    name: 'compatibility',
-    include: ['test/compatibility/**/*.test.ts'],
-    testTimeout: 120_000,
-    ...shared,
-    ...quickJava,
+    name: 'isolated',
+    isolate: true,
+    include: [
+      'test/lab/**/*.test.ts',
+      'test/package/*.test.ts',
+      // It patches the iterators of maps, which turns off V8's fast paths for the rest of the process.
+      'test/unit/broker/groups/group-scale.test.ts',
+    ],
   },
-  { name: 'twin', include: ['test/twin/**/*.test.ts'], testTimeout: 300_000, ...quickJava },
-  { name: 'cli', include: ['test/cli/**/*.test.ts'], testTimeout: 180_000, ...shared },
-  { name: 'package', include: ['test/package/*.test.ts'], testTimeout: 300_000 },
-  { name: 'lab', include: ['test/lab/**/*.test.ts'], testTimeout: 120_000 },
-  { name: 'released', include: ['test/released/*.test.ts'], testTimeout: 120_000 },
-  { name: 'examples', include: ['test/examples/**/*.test.ts', 'examples/**/*.test.ts'], testTimeout: 120_000 },
+  {
+    name: 'real-time',
+    include: [
+      'examples/**/*.test.ts',
+      'test/{cli,compatibility,conformance,examples,twin}/**/*.test.ts',
+      'test/released/!(plans|lab).test.ts',
+      'test/unit/{bench,cluster,long,real,services,testing,verify}/**/*.test.ts',
+      'test/unit/{campaign/workers/*,workloads/real-run}.test.ts',
+    ],
+  },
+  // Its files replace Node's APIs, so they share their workers with no others.
+  { name: 'application', include: ['test/application/**/*.test.ts'], ...computing },
+  {
+    name: 'virtual-time',
+    include: ['test/{chaos,properties,unit}/**/*.test.ts', 'test/released/*.test.ts', 'test/*.test.ts'],
+    ...computing,
+  },
 ]
 
 const workers = {
@@ -56,18 +66,17 @@ const workers = {
   },
 }
 
-export function projects({ mode, exclude = [], timeoutMs }: ProjectOptions) {
-  return PROJECTS.map((project) => {
-    const testTimeout = timeoutMs ?? project.testTimeout
-    return {
-      plugins: builtModules(mode),
-      test: {
-        ...project,
-        ...workers,
-        exclude: ['**/node_modules/**', ...exclude],
-        testTimeout,
-        hookTimeout: testTimeout,
-      },
-    }
-  })
+export function suite({ mode, exclude = [], timeoutMs = 180_000 }: SuiteOptions) {
+  const projects = PROJECTS.map((project, index) => ({
+    plugins: builtModules(mode),
+    test: {
+      isolate: false,
+      ...project,
+      ...workers,
+      exclude: ['**/node_modules/**', ...exclude, ...PROJECTS.slice(0, index).flatMap(({ include }) => include)],
+      testTimeout: timeoutMs,
+      hookTimeout: timeoutMs,
+    },
+  }))
+  return { projects, sequence: { sequencer: LongFilesFirst } }
 }

@@ -14,13 +14,10 @@ import { join, normalize } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'
 import { simulate } from '../../src/sim/run/simulate.ts'
-import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
-import { amount } from '../support/amount.ts'
 import { dist } from './built.ts'
+import { plans, seeds } from './determinism-plans.ts'
 
 const chromium = process.env['SAMSA_CHROMIUM'] ?? '/usr/bin/chromium'
-const from = 1000
-const count = amount(10, 3)
 
 /** The one package that the simulator uses. */
 const re2js = join(dist, '../node_modules/re2js/build/index.js')
@@ -43,7 +40,7 @@ try {
     shouldBreathe: () => performance.now() >= breatheAtMs,
   }
   const hashes = []
-  for (let seed = ${from}; seed < ${from + count}; seed++) hashes.push((await simulate(generatePlan(seed), host)).hash)
+  for (const seed of [${seeds}]) hashes.push((await simulate(generatePlan(seed), host)).hash)
   await answer({ hashes })
 } catch (error) {
   await answer({ error: String(error) })
@@ -122,6 +119,6 @@ test('the same plan runs the same way in Chromium as in Node', async ({ skip }) 
   })
   expect(answer.error).toBeUndefined()
   const hashes: string[] = []
-  for (let seed = from; seed < from + count; seed++) hashes.push((await simulate(generatePlan(seed), nodeHost())).hash)
+  for (const plan of plans) hashes.push((await simulate(plan, nodeHost())).hash)
   expect(answer.hashes).toEqual(hashes)
 })

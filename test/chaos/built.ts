@@ -9,8 +9,8 @@ export const dist = fileURLToPath(new URL('../../dist', import.meta.url))
 
 const program = fileURLToPath(new URL('programs/print-hashes.mjs', import.meta.url))
 
-/** The hashes of seeds `[from, from + count)`, from a new process of that Node. */
-export async function hashesByNode(node: string, from: number, count: number): Promise<string[]> {
-  const { stdout } = await promisify(execFile)(node, [program, dist, String(from), String(count)])
+/** The hashes of these seeds, from a new process of that Node. */
+export async function hashesByNode(node: string, seeds: readonly number[]): Promise<string[]> {
+  const { stdout } = await promisify(execFile)(node, [program, dist, ...seeds.map(String)])
   return stdout.trimEnd().split('\n')
 }

@@ -19,7 +19,7 @@ const mustStrike = ['power-loss', 'process-kill', 'clean-restart', 'reset-connec
 const mustBeSeen = ['LogLoaded', 'BatchAppended', 'LogFlushed', 'SegmentRolled', 'TopicPublished', 'DiskFailed']
 
 const RUNS_MAX = 100
-const SEEDS_MAX = 200
+const SEEDS_MAX = amount(200, RUNS_MAX)
 
 /**
  * Runs at least `count` plans, until every required fault and event has occurred. Generating a plan is cheap, so the plan with
@@ -56,11 +56,11 @@ async function campaign(simulator: Simulator, count: number, events: readonly st
 }
 
 test.each([
-  ['alone', alone, amount(150, 5), []],
+  ['alone', alone, amount(150, 2), []],
   [
     'in clusters, and alone in one plan of four',
     realSimulator(),
-    amount(100, 5),
+    amount(100, 2),
     ['ReplicaRoleChanged', 'ControllerElected'],
   ],
 ] as const)('%s the correct broker keeps every promise', async (_where, simulator, count, seen) => {

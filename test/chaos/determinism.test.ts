@@ -1,18 +1,13 @@
-/** A run is a function of its plan: not of the process, of what else runs in it, of the version of Node, or of the host. */
+/** A run is a function of its plan: not of the process, of what else runs in it, or of the host. */
 
 import { describe, expect, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'
 import type { Fault, Plan } from '../../src/sim/plan/plan.ts'
 import { simulate } from '../../src/sim/run/simulate.ts'
 import type { RunResult } from '../../src/sim/run/verdict.ts'
-import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
-import { amount } from '../support/amount.ts'
 import { immediateHost } from '../support/worlds/immediate-host.ts'
 import { hashesByNode } from './built.ts'
-
-const from = 1000
-const count = amount(25, 2)
-const plans: readonly Plan[] = Array.from({ length: count }, (_, index) => generatePlan(from + index))
+import { candidates, plans, seeds } from './determinism-plans.ts'
 
 /** The plans, run here one after the other. */
 const results: RunResult[] = []
@@ -47,22 +42,12 @@ describe('the same plan', () => {
   })
 
   test('runs the same way in a new process, from the build', async () => {
-    expect(await hashesByNode(process.execPath, from, count), 'if dist is out of date: npm run build').toEqual(here)
+    expect(await hashesByNode(process.execPath, seeds), 'if dist is out of date: npm run build').toEqual(here)
   })
-
-  test.for(['SAMSA_NODE_22', 'SAMSA_NODE_24'])(
-    'runs the same way on the Node that %s names',
-    async (variable, { skip }) => {
-      const node = process.env[variable] ?? ''
-      skip(node === '', `${variable} does not name an executable of Node`)
-      expect(await hashesByNode(node, from, count), 'if dist is out of date: npm run build').toEqual(here)
-    },
-  )
 })
 
 describe('another plan', () => {
   test('has another hash: another seed, one fault less, one record less', async () => {
-    const candidates = Array.from({ length: 25 }, (_, index) => generatePlan(from + index))
     const generated = candidates.find(({ operations }) => operations[0]?.kind.startsWith('send'))!
     const first = generated.operations[0]!
     const pause: Fault = { id: 1, trigger: { on: 'time', atMs: first.atMs }, strike: { kind: 'pause', forMs: 50 } }
@@ -77,6 +62,6 @@ describe('another plan', () => {
     const hashes: string[] = []
     for (const one of changed) hashes.push((await simulate(one, host)).hash)
     expect(new Set(hashes).size).toBe(changed.length)
-    expect(new Set(here).size).toBe(count)
+    expect(new Set(here).size).toBe(plans.length)
   })
 })

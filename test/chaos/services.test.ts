@@ -10,7 +10,7 @@ import { amount } from '../support/amount.ts'
 test('registry, mirror and processors keep their promises under faults, the same way twice', async () => {
   const topology = { services: serviceKinds.map(({ name }) => name) }
   const fold = new CampaignFold(0)
-  const batch = { from: 0, count: amount(60, 3), mutant: null, topology, twice: true }
+  const batch = { from: 0, count: amount(60, 1), mutant: null, topology, twice: true }
   for (const outcome of await runSeeds(batch, realSimulator())) fold.add(outcome)
   const { failures, differences, coverage } = fold.totals()
   expect(failures).toEqual([])

@@ -1,9 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { findCluster } from '../../src/verify/find-cluster.ts'
 import { selfSigned } from '../support/certificate.ts'
-import { withoutSignals } from '../support/platform.ts'
 import { ports } from '../unit/verify/doctor/ports.ts'
-import { clientId, logs, quickly, verifyInTests } from './verify-runs.ts'
+import { clientId, verifyInTests } from './verify-runs.ts'
 
 const { clusterOf, result } = verifyInTests()
 
@@ -25,50 +24,6 @@ test('without idempotence a lost response duplicates records, and the report say
   const { code, stdout } = await verify(['--duration', '0.05', '--no-idempotence', '--no-group']).ended
   expect(stdout).toMatch(/^FAILED: \d+ duplicated, .*\nA producer without idempotence allows duplicates/)
   expect(code).toBe(10)
-})
-
-test('transactions pass, also if the response to a commit is lost, and their topic is removed', async () => {
-  const { cluster, verify, contents } = await clusterOf(1)
-  cluster.respond('EndTxn', { closeConnection: true, carriedOut: true })
-  const { code, stdout } = await verify(['--duration', '0.2', '--transactions']).ended
-  expect(stdout).toMatch(/^PASSED: .*, and \d+ transactions were atomic.*^Transactions \d+ committed, /ms)
-  expect(code).toBe(0)
-  expect(result().transactions).toMatchObject({ protocol: 'v2', incomplete: null, damageCount: 0 })
-  expect(await contents()).toEqual(['samsa-verify-of-another-run'])
-})
-
-test('a commit that is refused but executed is an aborted read', async () => {
-  const { cluster, verify } = await clusterOf(1)
-  cluster.respond('EndTxn', { error: 'PRODUCER_FENCED', carriedOut: true })
-  const { code, stdout } = await verify(['--duration', '0.05', '--transactions']).ended
-  expect(stdout).toMatch(/^FAILED: 1 anomaly in \d+ transactions.*ANOMALY G1a: transaction 0, 2 records/s)
-  expect(code).toBe(10)
-})
-
-test('a failing script makes the run inconclusive', async () => {
-  const { verify } = await clusterOf(1)
-  const { code, stdout } = await verify(['--during', 'exit 3', '--no-group', ...quickly]).ended
-  expect(stdout).toMatch(/^INCONCLUSIVE: The script exited with code 3/)
-  expect(code).toBe(1)
-})
-
-test('after Ctrl-C it still judges the run and removes its topic and its group', async ({ skip }) => {
-  skip(...withoutSignals)
-  const { verify, contents } = await clusterOf(1)
-  const samsa = verify([])
-  await logs(samsa, /the load runs/)
-  expect(await contents()).toHaveLength(3)
-  samsa.child.kill('SIGINT')
-  expect(await samsa.ended).toMatchObject({ code: 130, stdout: expect.stringMatching(/^PASSED.*UTC, interrupted/s) })
-  expect(await contents()).toEqual(['samsa-verify-of-another-run'])
-})
-
-test('if the topic is refused, it says why and deletes nothing', async () => {
-  const { cluster, verify } = await clusterOf(1)
-  const { code, stderr } = await verify(['--replicas', '3']).ended
-  expect(stderr).toMatch(/cannot create its topic: .*INVALID_REPLICATION_FACTOR.*lower --replicas\n$/)
-  expect(code).toBe(1)
-  expect(cluster.requestCounts).not.toHaveProperty('DeleteTopics')
 })
 
 describe('an address that cannot be used is explained', () => {

@@ -19,7 +19,7 @@ const archive = join(cache, 'classes.jsa')
 const QUICK = '-XX:TieredStopAtLevel=1 -Xlog:disable -Xlog:all=error:stderr'
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg'
 
-/** Vitest calls it once, before the tests of the projects that name this file. */
+/** Vitest calls it once, before the tests of `vitest.thorough.config.ts`. */
 export async function setup(): Promise<void> {
   if (apacheKafka === undefined) return
   if (!(await isUsable())) {

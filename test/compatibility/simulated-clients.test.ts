@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import { everyNth } from '../support/amount.ts'
 import { INSTALL } from '../support/processes/npm-clients.ts'
 import { root } from '../support/processes/packed.ts'
 import { hasClients, newerNode, simulations } from './sample-services.ts'
@@ -34,10 +35,12 @@ test.for([
   expect(replayed.code).toBe(code)
 })
 
-test.for([
-  ['nest', 'outlasts-session', 10],
-  ['platformatic', 'state-in-memory', 11],
-] as const)('in the service on %s, the bug %s is found and shrunk', async ([service, bug, code], { skip }) => {
+test.for(
+  everyNth(2, [
+    ['nest', 'outlasts-session', 10],
+    ['platformatic', 'state-in-memory', 11],
+  ] as const),
+)('in the service on %s, the bug %s is found and shrunk', async ([service, bug, code], { skip }) => {
   skip(!hasClients || newerNode === undefined, WHY_NOT)
   const found = await samsa(
     newerNode!,

@@ -6,6 +6,7 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { amount } from '../support/amount.ts'
 import { newFolder, pack, printed, root, unpack } from '../support/processes/packed.ts'
 
 const RUNS = 20
@@ -58,6 +59,6 @@ test('an idempotent producer is the remedy', async () => {
 test('plans are generated and simulated as the page shows', async () => {
   const page = readFileSync(join(root, 'docs/testing/application-tests.md'), 'utf8')
   const program = blocksOf(page).find((block) => block.includes('plans({'))!
-  writeFileSync(join(folder, 'plans.mjs'), program.replace('numRuns: 20', 'numRuns: 3'))
+  writeFileSync(join(folder, 'plans.mjs'), program.replace('numRuns: 20', `numRuns: ${amount(3, 1)}`))
   expect(await printed(process.execPath, ['plans.mjs'], folder)).toBe('')
 })

@@ -11,6 +11,7 @@ import { checkHistory } from '../../src/workloads/checker/check-history.ts'
 import type { PowerLoss } from '../../src/workloads/checker/releases.ts'
 import { History, type Token } from '../../src/workloads/history/history.ts'
 import type { Key, Operation, PolledRecord, Send } from '../../src/workloads/history/operation.ts'
+import { amount } from '../support/amount.ts'
 
 const keys: readonly Key[] = ['x-0', 'x-1']
 const finalReader = 7
@@ -260,7 +261,7 @@ describe('histories of a correct log', () => {
         const { history, excuses } = run(plan)
         expect(checkHistory(history.operations, { excuses })).toEqual([])
       }),
-      { numRuns: 1000 },
+      { numRuns: amount(1000, 300) },
     )
   })
 
@@ -270,7 +271,7 @@ describe('histories of a correct log', () => {
         const { history, excuses } = run(plan, { readToTheEnd: false })
         expect(checkHistory(history.operations, { excuses, readToTheEnd: false })).toEqual([])
       }),
-      { numRuns: 1000 },
+      { numRuns: amount(1000, 300) },
     )
   })
 

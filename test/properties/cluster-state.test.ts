@@ -10,6 +10,7 @@ import { partitionChange, partitionRecord, registerBrokerRecord } from '../../sr
 import { MetadataError } from '../../src/broker/metadata/metadata-error.ts'
 import type { MetadataRecord } from '../../src/protocol/metadata-records/table.ts'
 import type { Uuid } from '../../src/protocol/uuid.ts'
+import { amount } from '../support/amount.ts'
 
 const uuidOf = (number: number): Uuid => `${String.fromCharCode(65 + number)}${'x'.repeat(20)}A` as Uuid
 const few = fc.nat(2)
@@ -163,6 +164,6 @@ it('the state is the fold of the records that were not taken back, whatever was 
         expect(told(state)).toEqual(told(folded(records)))
       }
     }),
-    { numRuns: 300 },
+    { numRuns: amount(300, 60) },
   )
 })

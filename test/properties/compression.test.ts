@@ -11,6 +11,7 @@ import { decodeRecords } from '../../src/protocol/records.ts'
 import { nativeCodecs } from '../../src/real/codecs.ts'
 import { simCodecs } from '../../src/sim/devices/sim-codecs.ts'
 import { type CompressionCodec, CompressionError } from '../../src/world/codecs.ts'
+import { amount } from '../support/amount.ts'
 
 const codecs: readonly CompressionCodec[] = ['gzip', 'snappy', 'lz4', 'zstd']
 
@@ -39,7 +40,7 @@ describe.each(codecs)('%s', (codec) => {
           }
         }
       }),
-      { numRuns: 60 },
+      { numRuns: amount(60, 20) },
     )
   })
 
@@ -55,7 +56,7 @@ describe.each(codecs)('%s', (codec) => {
           expect(found instanceof CompressionError || found.length <= limit).toBe(true)
         }
       }),
-      { numRuns: 300 },
+      { numRuns: amount(300, 100) },
     )
   })
 })
@@ -130,7 +131,7 @@ describe('LZ4 into a borrowed array', () => {
         accepted++
         expect(Buffer.compare(found as Uint8Array, expected)).toBe(0)
       }),
-      { numRuns: 200 },
+      { numRuns: amount(200, 50) },
     )
     expect(Math.min(accepted, refused)).toBeGreaterThan(20)
   })
@@ -163,7 +164,7 @@ describe('LZ4 into a borrowed array', () => {
           content !== undefined && content.length <= outputLimit ? content : expect.any(CompressionError),
         )
       }),
-      { numRuns: 500 },
+      { numRuns: amount(500, 150) },
     )
     expect(Math.min(accepted, refused)).toBeGreaterThan(10)
   })

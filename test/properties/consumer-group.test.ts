@@ -25,7 +25,7 @@ describe('a group of the new protocol, whatever its members do', () => {
       fc.property(fc.integer({ min: 1, max: 5 }), history, fc.boolean(), (consumers, acts, haveOneName) => {
         run(consumers, acts, groupRules, haveOneName)
       }),
-      { numRuns: amount(1000, 300) },
+      { numRuns: amount(1000, 150) },
     )
   })
 

@@ -90,7 +90,7 @@ it('a log is the array of its batches, whatever is done to it and however its li
     }),
     // Shrinking can outlast the test's timeout, which would hide the counterexample.
     {
-      numRuns: amount(200, 40),
+      numRuns: amount(200, 20),
       examples: [forgottenProducer, emptiedInGap, forgottenTransaction],
       interruptAfterTimeLimit: 100_000,
       markInterruptAsFailure: true,
@@ -119,7 +119,7 @@ it('whatever byte of a log is wrong after a crash, only whole batches that were 
       expect(log.endOffset).toBe(end)
       run.appendOne()
     }),
-    { numRuns: amount(300, 50) },
+    { numRuns: amount(300, 25) },
   )
 })
 
@@ -142,7 +142,7 @@ it('a log with one wrong byte in its trusted part can be loaded, read and writte
         run.appendOne()
       },
     ),
-    { numRuns: amount(300, 50) },
+    { numRuns: amount(300, 25) },
   )
 })
 

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type ControllerRules, controllerRules } from '../../src/broker/controller/rules.ts'
 import type { PartitionImage } from '../../src/broker/metadata/partition-image.ts'
+import { amount } from '../support/amount.ts'
 import { BROKERS, PartitionModel, type Setup, type Step } from './partition-model.ts'
 
 const broker = fc.constantFrom(...BROKERS)
@@ -76,7 +77,7 @@ describe('a partition, whatever becomes of its brokers', () => {
           checkState(given, model)
         }
       }),
-      { numRuns: 2000 },
+      { numRuns: amount(2000, 500) },
     )
   })
 
@@ -94,7 +95,7 @@ describe('a partition, whatever becomes of its brokers', () => {
   })
 
   it('loses nothing that was acknowledged without saying so, where eligible replicas are tracked', () => {
-    fc.assert(fc.property(setup, steps, losesNothing()), { numRuns: 8000 })
+    fc.assert(fc.property(setup, steps, losesNothing()), { numRuns: amount(8000, 2000) })
   })
 
   it.each<[string, Partial<ControllerRules>]>([

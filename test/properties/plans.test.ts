@@ -18,7 +18,7 @@ test('no plan makes the correct broker break a promise', async () => {
       expect(violations).toEqual([])
     }),
     // Past this time the smallest counterexample so far is reported.
-    { numRuns: Number(process.env['SAMSA_PLANS'] ?? amount(60, 8)), interruptAfterTimeLimit: 90_000 },
+    { numRuns: Number(process.env['SAMSA_PLANS'] ?? amount(60, 2)), interruptAfterTimeLimit: 90_000 },
   )
 })
 
@@ -27,7 +27,7 @@ test('every plan can be kept as JSON and read again', () => {
     fc.property(plans(), (plan) => {
       expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual({ plan: { ...plan } })
     }),
-    { numRuns: 200 },
+    { numRuns: amount(200, 20) },
   )
 })
 

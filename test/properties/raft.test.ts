@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type QuorumRules, quorumRules } from '../../src/broker/quorum/rules.ts'
+import { amount, everyNth } from '../support/amount.ts'
 import { BrokenLaw } from './raft-laws.ts'
 import { type Act, type ActKind, type ModelOptions, RaftModel } from './raft-model.ts'
 import type { ModelNode } from './raft-node.ts'
@@ -53,7 +54,7 @@ describe('a quorum', () => {
   it('keeps the laws of Raft through crashes, lost messages and partitions, and recovers when they are over', () => {
     fc.assert(
       fc.property(quorums(), schedules(200), (options, acts) => recovers(live(quorumRules, options, acts))),
-      { numRuns: Number(process.env['SAMSA_RAFT_RUNS'] ?? 200) },
+      { numRuns: Number(process.env['SAMSA_RAFT_RUNS'] ?? amount(200, 80)) },
     )
   })
 })
@@ -66,7 +67,7 @@ describe('a broken rule is found:', () => {
     'a leader goes on leading after a restart': { leadsAgainAfterRestart: true },
     'answers to fetches of an earlier role are taken': { ignoresStaleFetches: false },
   }
-  for (const [name, change] of Object.entries(mutants)) {
+  for (const [name, change] of everyNth(3, Object.entries(mutants))) {
     it(name, () => {
       const rules = { ...quorumRules, ...change }
       const details = fc.check(

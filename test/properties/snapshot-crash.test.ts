@@ -9,6 +9,7 @@ import { type SnapshotRules, snapshotRules } from '../../src/broker/quorum/snaps
 import { listSnapshots } from '../../src/broker/quorum/snapshots/snapshot-files.ts'
 import { type SnapshotId, snapshotFileName } from '../../src/broker/quorum/snapshots/snapshot-id.ts'
 import { writeSnapshot } from '../../src/broker/quorum/snapshots/snapshot-writer.ts'
+import { amount } from '../support/amount.ts'
 import { partitionRecord, topicIdOf, topicRecord } from '../support/broker/metadata-records.ts'
 import { SimulatedMachine } from '../support/worlds/simulated-machine.ts'
 
@@ -92,7 +93,7 @@ it('a snapshot is whole or not there, whenever the process or the power ends', a
       expect(there).toContainEqual(old)
       if (isComplete) expect(there).toContainEqual(young)
     }),
-    { numRuns: 150 },
+    { numRuns: amount(150, 50) },
   )
 })
 

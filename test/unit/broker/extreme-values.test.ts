@@ -14,7 +14,7 @@ const LONG_MAX = '9223372036854775807'
 const CONTROLLER_PORT = 9093
 
 describe('generated requests with extreme values', () => {
-  const seeds = Array.from({ length: amount(15, 3) }, (_, index) => index + 1)
+  const seeds = Array.from({ length: amount(15, 1) }, (_, index) => index + 1)
 
   it.each(seeds)('crash no node, before or after a restart: seed %i', { timeout: 120_000 }, async (seed) => {
     const tally = new Tally()

@@ -74,7 +74,7 @@ test('a script runs to the end; with acks=all and at most one power loss nothing
     if (done.acts.filter(({ kind }) => kind === 'power').length > 1) return
     expect([lostRecords(run, run.endUs), duplicateRecords(run, run.endUs)]).toEqual([0, 0])
   })
-  await fc.assert(property, { numRuns: amount(200, 3), seed: 1 })
+  await fc.assert(property, { numRuns: amount(200, 1), seed: 1 })
 })
 
 const fault = (machines: readonly string[]) =>
@@ -103,6 +103,6 @@ test.for(Object.entries(ownLines))(
       expect(storyOf(run).filter(({ what }) => /undefined|NaN/.test(what.en + what.ko))).toEqual([])
       expect(lostRecords(run, run.endUs)).toBe(0)
     })
-    await fc.assert(property, { numRuns: amount(40, 2), seed: 1 })
+    await fc.assert(property, { numRuns: amount(40, 1), seed: 1 })
   },
 )

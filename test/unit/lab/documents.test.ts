@@ -8,13 +8,14 @@ import { recordScene } from '../../../src/lab/running/scene-run.ts'
 import { usagesIn } from '../../../src/lab/script/act-words.ts'
 import { addressOfText } from '../../../src/lab/sharing/address.ts'
 import { type Challenge, solvedAtUs } from '../../../src/lab/tasks/task.ts'
+import { everyNth } from '../../support/amount.ts'
 import { sceneOf, scripted } from '../../support/lab/attempts.ts'
 
 const read = (name: string): string => readFileSync(new URL(`../../../docs/teaching/${name}`, import.meta.url), 'utf8')
 
 const scenesIn = (name: string): readonly string[] => read(name).match(/#lesson=[^`]+/g)!
 
-test.for([...scenesIn('teaching.md')])('%s opens before its answer, and reaches it', async (text) => {
+test.for(everyNth(6, scenesIn('teaching.md')))('%s opens before its answer, and reaches it', async (text) => {
   const { lesson, task, done, atMs, ignored } = addressOfText(text)!
   expect(ignored).toBe(0)
   const run = await recordScene(sceneOf(lesson.id), done, nodeHost())

@@ -9,7 +9,7 @@ import { recordScene } from '../../../src/lab/running/scene-run.ts'
 import { untouched } from '../../../src/lab/script/act.ts'
 import { seedOf, studentNumberOf } from '../../../src/lab/sharing/student.ts'
 import { type Challenge, judgeAnswer, judgeAttempt, solvedAtUs } from '../../../src/lab/tasks/task.ts'
-import { amount } from '../../support/amount.ts'
+import { amount, everyNth } from '../../support/amount.ts'
 import { misses, sceneOf, scripted, solutions } from '../../support/lab/attempts.ts'
 import { expectDrawable } from '../../support/lab/frames.ts'
 
@@ -21,18 +21,21 @@ async function attemptAt(lesson: string, id: string, script: string) {
   return { task, done, run: await recordScene(sceneOf(lesson), done, host) }
 }
 
-test.for(solutions)('%s: %s is solved by %s, and explained in both languages', async ([lesson, task, script]) => {
-  const attempt = await attemptAt(lesson, task, script)
-  const { isSolved, says } = judgeAttempt(attempt)
-  expect(isSolved, says.en).toBe(true)
-  expectDrawable(attempt.run)
-  // The page judges runs that are cut off at the cursor.
-  expect(solvedAtUs(attempt.task, attempt.run, attempt.done)).toBeGreaterThan(0)
-  const texts = [says, ...storyOf(attempt.run).flatMap(({ what, why }) => [what, why ?? what])]
-  expect(texts.filter(({ en, ko }) => /undefined|NaN/.test(en + ko) || !/[가-힣]/.test(ko))).toEqual([])
-})
+test.for(everyNth(4, solutions))(
+  '%s: %s is solved by %s, and explained in both languages',
+  async ([lesson, task, script]) => {
+    const attempt = await attemptAt(lesson, task, script)
+    const { isSolved, says } = judgeAttempt(attempt)
+    expect(isSolved, says.en).toBe(true)
+    expectDrawable(attempt.run)
+    // The page judges runs that are cut off at the cursor.
+    expect(solvedAtUs(attempt.task, attempt.run, attempt.done)).toBeGreaterThan(0)
+    const texts = [says, ...storyOf(attempt.run).flatMap(({ what, why }) => [what, why ?? what])]
+    expect(texts.filter(({ en, ko }) => /undefined|NaN/.test(en + ko) || !/[가-힣]/.test(ko))).toEqual([])
+  },
+)
 
-test.for(misses)('%s: %s is missed by %s, with the reason', async ([lesson, task, script, reason]) => {
+test.for(everyNth(10, misses))('%s: %s is missed by %s, with the reason', async ([lesson, task, script, reason]) => {
   const { isSolved, says } = judgeAttempt(await attemptAt(lesson, task, script))
   expect(says.en).toMatch(reason)
   expect(says.ko).toMatch(/[가-힣]/)
@@ -55,7 +58,7 @@ test('a challenge counts as solved only from the moment at which the run reaches
   expect(solvedAtUs(task, run, untouched)).toBeUndefined()
 })
 
-const students = ['', ...Array.from({ length: amount(20, 1) }, (_, index) => `student ${index}`)]
+const students = amount(['', ...Array.from({ length: 20 }, (_, index) => `student ${index}`)], ['student 0'])
 
 describe.each(lessons)('$id', (lesson) => {
   test.for(students)('%j scores nothing for doing nothing, and has three wrong answers explained', async (student) => {

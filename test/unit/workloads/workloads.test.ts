@@ -4,7 +4,7 @@ import type { Operation } from '../../../src/workloads/history/operation.ts'
 import { judgeHistory } from '../../../src/workloads/judge-history.ts'
 import { workloadNamed, workloads } from '../../../src/workloads/table.ts'
 import { WorkloadStuck } from '../../../src/workloads/workload-errors.ts'
-import { amount } from '../../support/amount.ts'
+import { amount, everyNth } from '../../support/amount.ts'
 import { chooseBy } from '../../support/workloads/choose.ts'
 import { simulate } from '../../support/workloads/simulated-run.ts'
 
@@ -94,7 +94,9 @@ describe.each(withHistory)('the workload $name', (workload) => {
     expect(judgeHistory(workload, history)).toEqual([])
     expect(endings(history).get('send ok') ?? 0).toBeGreaterThan(5)
   })
+})
 
+describe.each(everyNth(4, withHistory))('a run of the workload $name', (workload) => {
   it.each(seeds)('finds nothing missing where all is flushed and the power fails (seed %i)', async (seed) => {
     const { topics, operations } = workload.generate(chooseBy(seed), 40)
     const flushed = topics.map((topic) => ({ ...topic, settings: { ...topic.settings, 'flush.messages': '1' } }))

@@ -37,14 +37,10 @@ async function visitsOf(size: GroupSize): Promise<ReadonlyMap<string, number>> {
 it.each([
   ['members', { members: 50, topics: 2, partitionsPerTopic: 2 }],
   ['topics', { members: 4, topics: 20, partitionsPerTopic: 2 }],
-] as const)(
-  'the work of every group operation grows no faster than the number of %s',
-  async (dimension, size) => {
-    const small = await visitsOf(size)
-    const large = await visitsOf({ ...size, [dimension]: size[dimension] * SCALE })
-    expect(Math.max(...small.values())).toBeGreaterThan(VISITS_MIN)
-    const tooCostly = [...large].filter(([name, visits]) => visits > 2 * SCALE * Math.max(small.get(name)!, VISITS_MIN))
-    expect(tooCostly).toEqual([])
-  },
-  60_000,
-)
+] as const)('the work of every group operation grows no faster than the number of %s', async (dimension, size) => {
+  const small = await visitsOf(size)
+  const large = await visitsOf({ ...size, [dimension]: size[dimension] * SCALE })
+  expect(Math.max(...small.values())).toBeGreaterThan(VISITS_MIN)
+  const tooCostly = [...large].filter(([name, visits]) => visits > 2 * SCALE * Math.max(small.get(name)!, VISITS_MIN))
+  expect(tooCostly).toEqual([])
+})

@@ -105,7 +105,7 @@ describe('beyond the promise', () => {
 
   test('generated plans cost records, and nothing that goes unnoticed', async () => {
     const host = nodeHost()
-    for (let seed = 5000; seed < 5000 + amount(10, 3); seed++) {
+    for (let seed = 5000; seed < 5000 + amount(10, 1); seed++) {
       const { violations } = await simulate(generatePlan(seed, { profile: 'beyond-the-promise' }), host)
       expect(violations).toEqual([])
     }

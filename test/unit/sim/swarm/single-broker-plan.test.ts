@@ -103,11 +103,11 @@ describe('the plan of a seed', () => {
   })
 
   test('goes beyond the promise only if the profile says so', () => {
-    const strikes = (profile: Plan['profile']) =>
-      seeds.flatMap((seed) => generatePlan(seed, { profile }).faults.map(({ strike }) => strike.kind))
+    const strikes = (of: readonly Plan[]) => of.flatMap(({ faults }) => faults.map(({ strike }) => strike.kind))
     const beyond = (kind: StrikeKind) => kind === 'rot' || kind === 'wiped-disk'
-    expect(strikes('default').filter(beyond)).toEqual([])
-    expect(strikes('beyond-the-promise').filter(beyond).length).toBeGreaterThan(50)
+    const harsh = seeds.map((seed) => generatePlan(seed, { profile: 'beyond-the-promise' }))
+    expect(strikes(plans).filter(beyond)).toEqual([])
+    expect(strikes(harsh).filter(beyond).length).toBeGreaterThan(50)
   })
 
   test('has a unique id for every item, and faults follow only earlier faults', () => {
