@@ -46,29 +46,21 @@ export async function createStartingTopics(start: TopicsStart): Promise<string |
 /** The number of attempts while there are too few brokers, and the pause between them. */
 const ROUNDS_MAX = 120
 const ROUND_MS = 500
+/** Other failures may pass too, because the controller can change while the cluster starts. */
+const OTHER_FAILURES_MAX = 2
 
 async function create(client: Client, { topics, areBrokersToCome }: TopicsStart): Promise<undefined> {
-  for (let round = 0; areBrokersToCome && round < ROUNDS_MAX; round++) {
-    const shortage = await createWherePossible(client, topics)
-    if (shortage === undefined) break
-    if (round === 0) say(`waiting for more brokers: ${shortage}`)
-    await pause(ROUND_MS)
+  for (let rounds = 0, others = 0; ; await pause(ROUND_MS)) {
+    try {
+      return void (await createTopics(client, topics, pause))
+    } catch (error) {
+      if (!areBrokersToCome || !(error instanceof ClusterError)) throw error
+      const { error: code, message } = Object(error.cause)
+      const isShortage = code === 'INVALID_REPLICATION_FACTOR'
+      if (isShortage ? ++rounds > ROUNDS_MAX : ++others > OTHER_FAILURES_MAX) throw error
+      if (isShortage && rounds === 1) say(`waiting for more brokers: ${message}`)
+    }
   }
-  await createTopics(client, topics, pause)
-}
-
-/** Tries to create the topics. Returns the error message if one of them needs more brokers. */
-async function createWherePossible(client: Client, topics: StartingTopics): Promise<string | undefined> {
-  const wanted = Object.entries(topics).map(([name, { partitions = -1, replicationFactor = -1, configs = {} }]) => ({
-    name,
-    numPartitions: partitions,
-    replicationFactor,
-    configs,
-  }))
-  const outcomes = await client.createTopics(wanted)
-  return outcomes.flatMap((outcome) =>
-    outcome.kind === 'failed' && outcome.error === 'INVALID_REPLICATION_FACTOR' ? [outcome.message] : [],
-  )[0]
 }
 
 /** A pause that does not keep the process alive. */

@@ -48,7 +48,7 @@ export async function createTopics(client: Client, topics: TopicsToCreate, pause
   })
   for (const outcome of await client.createTopics(wanted)) {
     if (outcome.kind === 'failed' && outcome.error !== EXISTS) {
-      throw new ClusterError(`the topic ${outcome.name} could not be created: ${outcome.message}`)
+      throw new ClusterError(`the topic ${outcome.name} could not be created: ${outcome.message}`, { cause: outcome })
     }
   }
   await whenServed(client, names, pause)
