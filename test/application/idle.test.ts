@@ -41,7 +41,7 @@ test.for([
   ["billing: reads('payments', { fromBeginning: false })", /^billing .* starts at the latest offset of payments/],
   ["billing: reads('payments'), alerts: sends('faield'), mail: reads('failed')", /^mail has received no record/],
   ['billing: { main: ({ effect }) => require.main === module && effect() }', /^billing has not .*require\.main/],
-  ["billing: { main: () => require('node:http').createServer().listen(80) }", /^billing .*nobody connects/],
+  ["billing: { main: () => require('node:http').createServer().listen(80) }", /^billing .*a process that calls it/],
   ["billing: { main() { console.error('no BANK_URL'); process.exit(1) } }", /code 1\n {2}billing logs: no BANK_URL$/],
 ] as const)('%s is refused', async ([processes, message]) => {
   await expect(warningsWith(processes)).rejects.toThrow(message)
