@@ -1,9 +1,9 @@
 /** `samsa replay --search`: looks for a failure near a plan that passes, and saves the plan that fails. */
 
-import { writePlan } from '../../campaign/report/plan-file.ts'
 import { changesOf, isSavedViolation, violationLine } from '../../campaign/report/replayed.ts'
 import { type SearchResult, searchNearby } from '../../campaign/search-nearby.ts'
 import type { Simulator } from '../../campaign/simulator.ts'
+import { writePlan } from '../../campaign/write-plan.ts'
 import { makeDirectories } from '../../real/make-directories.ts'
 import { asTyped } from '../../real/shell.ts'
 import { counted } from '../../render/figures.ts'

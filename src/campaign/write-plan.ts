@@ -1,7 +1,7 @@
 /** Writes plan files for `samsa replay`. Each operation, fault and node takes one line, so that it is easy to read or delete. */
 
 import { writeFileSync } from 'node:fs'
-import type { Plan } from '../../sim/plan/plan.ts'
+import type { Plan } from '../sim/plan/plan.ts'
 
 const WIDTH = 120
 

@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { writePlan } from '../../../../src/campaign/report/plan-file.ts'
-import { allOperations } from '../../../../src/sim/plan/all-operations.ts'
-import { defaultPlan } from '../../../../src/sim/swarm/default-plan.ts'
+import { writePlan } from '../../../src/campaign/write-plan.ts'
+import { allOperations } from '../../../src/sim/plan/all-operations.ts'
+import { defaultPlan } from '../../../src/sim/swarm/default-plan.ts'
 
 test('a plan file holds its plan, with each operation and fault on one line', () => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-plan-'))
