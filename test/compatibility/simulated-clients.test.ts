@@ -37,8 +37,8 @@ test.for([
 
 test.for(
   everyNth(2, [
-  ['nest', 'outlasts-session', 10],
-  ['platformatic', 'state-in-memory', 11],
+    ['nest', 'outlasts-session', 10],
+    ['platformatic', 'state-in-memory', 11],
   ] as const),
 )('in the service on %s, the bug %s is found and shrunk', async ([service, bug, code], { skip }) => {
   skip(!hasClients || newerNode === undefined, WHY_NOT)
