@@ -13,8 +13,8 @@ import { topicsOf } from './check-definition.ts'
 import type { SimulatedProcess, Simulation } from './definition.ts'
 import { idleMistakes, type Mistake, START_IT } from './limits/idle-mistakes.ts'
 import { ACTORS_DEFAULT, OPERATIONS_DEFAULT } from './run/own-workload.ts'
-import { describeExit } from './run/process-journal.ts'
 import { instanceNames } from './run/running-application.ts'
+import { describeExit } from './story/process-journal.ts'
 
 /** Nothing is known about the application's pauses yet, so the rehearsal waits long. */
 const REHEARSAL_QUIET_MS = 40_000

@@ -7,7 +7,7 @@ import { createRequire, isBuiltin } from 'node:module'
 import { extname, isAbsolute } from 'node:path'
 import { ApplicationError } from '../application-error.ts'
 import type { BuiltIns } from '../limits/built-ins.ts'
-import { loadAddon } from '../sandbox/addons.ts'
+import { loadAddon } from '../sandbox/native/addons.ts'
 import { type Sandbox, withoutSandbox } from '../sandbox/sandbox.ts'
 import {
   type ModuleClass,

@@ -5,7 +5,7 @@
 
 import type { Clock } from '../../../world/clock.ts'
 import { type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
-import { Timeout } from '../sandbox/timers.ts'
+import { Timeout } from '../sandbox/time/timers.ts'
 
 /** `setTimer` belongs to no process. Everything else is the caller's. */
 export function actionSandbox(caller: Sandbox, setTimer: Clock['setTimer']): Sandbox {

@@ -10,7 +10,7 @@ import type { CallVerdict, Step } from '../../../sim/faults/step.ts'
 import { drawBelow } from '../../../world/random.ts'
 import { deepStack } from '../code/application-code.ts'
 import type { CheckContext, HttpHandler } from '../definition.ts'
-import { lostCall } from '../sandbox/http-clients.ts'
+import { lostCall } from '../sandbox/net/http-clients.ts'
 import { type HttpCall, later, type Sandbox, withSandbox } from '../sandbox/sandbox.ts'
 
 export interface Call {

@@ -12,6 +12,7 @@ import type { Observations } from '../limits/observations.ts'
 import type { Participation } from '../limits/participation.ts'
 import type { Party, Statements } from '../network/party.ts'
 import type { Sandbox } from '../sandbox/sandbox.ts'
+import type { ProcessJournal } from '../story/process-journal.ts'
 import { actionSandbox } from './action-sandbox.ts'
 import type { Activity } from './activity.ts'
 import type { Checks } from './checks.ts'
@@ -19,7 +20,6 @@ import type { HttpServers } from './effects.ts'
 import { type EffectListener, effect, openCall } from './effects.ts'
 import type { Exit, Incarnation } from './incarnation.ts'
 import type { LoadedDefinition } from './load-definition.ts'
-import type { ProcessJournal } from './process-journal.ts'
 
 /** Each step as the verb of a process, and as a noun. */
 const stepWords: Readonly<Record<RequestStep, readonly [verb: string, noun: string]>> = {

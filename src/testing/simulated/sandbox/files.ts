@@ -6,10 +6,10 @@
 import fs from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { complete, runAtOnce, synchronous } from './native/thread-pool.ts'
 import { type Content, systemError } from './own-files.ts'
 import { type AnyFunction, replace } from './replace.ts'
 import { later, type Sandbox, withoutSandbox } from './sandbox.ts'
-import { complete, runAtOnce, synchronous } from './thread-pool.ts'
 
 /** Modes, owners and times are not kept, and nothing needs flushing. */
 const ignored = ['chmod', 'chown', 'utimes']

@@ -7,7 +7,7 @@ import crypto from 'node:crypto'
 import fs from 'node:fs'
 import vm from 'node:vm'
 import zlib from 'node:zlib'
-import { checkAddon } from './addons.ts'
+import { checkAddon } from './native/addons.ts'
 import { beforeUse } from './replace.ts'
 import type { Sandbox } from './sandbox.ts'
 

@@ -9,7 +9,7 @@ import inspector from 'node:inspector'
 import { resolve } from 'node:path'
 import v8 from 'node:v8'
 import workerThreads from 'node:worker_threads'
-import { refusePrismaEngine } from './addons.ts'
+import { refusePrismaEngine } from './native/addons.ts'
 import { beforeUse, replace } from './replace.ts'
 import { IN_REAL_TIME, type Sandbox } from './sandbox.ts'
 

@@ -11,9 +11,9 @@ import type { Simulation } from '../../definition.ts'
 import { BuiltIns } from '../../limits/built-ins.ts'
 import { isLocalHost } from '../../network/listeners.ts'
 import { observerSandbox } from '../../run/observer-sandbox.ts'
+import { argumentsOf } from '../../sandbox/net/sockets.ts'
 import { beforeUse } from '../../sandbox/replace.ts'
 import { withSandbox } from '../../sandbox/sandbox.ts'
-import { argumentsOf } from '../../sandbox/sockets.ts'
 import type { PostgresDefinition } from '../databases/definition.ts'
 
 const [file, name] = process.argv.splice(2) as [string, string]

@@ -4,8 +4,8 @@
  */
 
 import crypto from 'node:crypto'
-import { replace } from './replace.ts'
-import { currentSandbox, type Sandbox } from './sandbox.ts'
+import { replace } from '../replace.ts'
+import { currentSandbox, type Sandbox } from '../sandbox.ts'
 
 type Listener = (saltedPassword: Buffer) => void
 

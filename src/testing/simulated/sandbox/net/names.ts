@@ -1,8 +1,8 @@
 /** `node:dns`. Every name resolves; where a connection leads is decided when it is opened. */
 
 import dns from 'node:dns'
-import { replace } from './replace.ts'
-import { IN_REAL_TIME, later, type Sandbox } from './sandbox.ts'
+import { replace } from '../replace.ts'
+import { IN_REAL_TIME, later, type Sandbox } from '../sandbox.ts'
 
 const LOOKUP_US = 200
 

@@ -1,9 +1,9 @@
 /** `crypto.subtle`. It has no synchronous form, so another thread does the work while virtual time stands still. */
 
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads'
-import { warnOfRandomness } from './real-inputs.ts'
-import { replace } from './replace.ts'
-import { withoutSandbox } from './sandbox.ts'
+import { warnOfRandomness } from '../real-inputs.ts'
+import { replace } from '../replace.ts'
+import { withoutSandbox } from '../sandbox.ts'
 import { complete } from './thread-pool.ts'
 
 const WAIT_MS = 30_000

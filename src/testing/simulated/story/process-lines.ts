@@ -8,8 +8,8 @@ import type { Listeners } from '../../../sim/model/facts.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
 import { groupWords } from '../../../sim/story/group-words.ts'
 import type { ProcessLineType } from '../../../sim/story/process-story.ts'
+import type { CommittedRecords } from '../run/committed-records.ts'
 import { transactionLines } from '../transactions/transaction-lines.ts'
-import type { CommittedRecords } from './committed-records.ts'
 
 /** Adds a line for the process that has sent the request. */
 export type AddLine = (fact: Pick<OnWire, 'request'>, type: ProcessLineType, what: string) => void

@@ -5,8 +5,8 @@
 
 import { execFileSync } from 'node:child_process'
 import { deserialize, serialize } from 'node:v8'
-import { type AnyFunction, replace } from './replace.ts'
-import { withoutSandbox } from './sandbox.ts'
+import { type AnyFunction, replace } from '../replace.ts'
+import { withoutSandbox } from '../sandbox.ts'
 
 /** Older versions take a callback, and newer ones return a promise. */
 const HASH_PROGRAM = `const [path, args, hasCallback] = v8.deserialize(fs.readFileSync(0))

@@ -1,8 +1,8 @@
 /** `Date`, `Intl.DateTimeFormat`, `performance` and `process.hrtime`, in virtual time. */
 
 import os from 'node:os'
-import { replace } from './replace.ts'
-import { currentSandbox, type Sandbox } from './sandbox.ts'
+import { replace } from '../replace.ts'
+import { currentSandbox, type Sandbox } from '../sandbox.ts'
 import { noteDateArguments } from './time-zone.ts'
 
 export function installClocks(): void {

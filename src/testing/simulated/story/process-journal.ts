@@ -4,8 +4,8 @@ import { stripVTControlCharacters } from 'node:util'
 import type { ProcessLineType } from '../../../sim/story/process-story.ts'
 import type { Timeline } from '../../../sim/story/timeline.ts'
 import type { ApplicationCode } from '../code/application-code.ts'
-import type { Call } from './effects.ts'
-import type { Exit } from './incarnation.ts'
+import type { Call } from '../run/effects.ts'
+import type { Exit } from '../run/incarnation.ts'
 import { changesBetween, type Snapshot, snapshotOf, summaryOf } from './outside-changes.ts'
 
 const LINE_LENGTH_MAX = 400

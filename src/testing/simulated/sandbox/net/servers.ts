@@ -3,9 +3,9 @@
 import http from 'node:http'
 import net from 'node:net'
 import tls from 'node:tls'
-import type { Connection, ConnectionOwner, Listener } from '../../../world/network.ts'
-import { replace } from './replace.ts'
-import { entranceOf, later, type Sandbox } from './sandbox.ts'
+import type { Connection, ConnectionOwner, Listener } from '../../../../world/network.ts'
+import { replace } from '../replace.ts'
+import { entranceOf, later, type Sandbox } from '../sandbox.ts'
 import { argumentsOf, asSecure, SocketEnds } from './sockets.ts'
 
 /** The port of a process's first server that asks for any port. */

@@ -6,9 +6,9 @@
 import crypto from 'node:crypto'
 import { Transform } from 'node:stream'
 import zlib from 'node:zlib'
-import { simCodecs } from '../../../sim/devices/sim-codecs.ts'
-import { type AnyFunction, replace } from './replace.ts'
-import { later, type Sandbox } from './sandbox.ts'
+import { simCodecs } from '../../../../sim/devices/sim-codecs.ts'
+import { type AnyFunction, replace } from '../replace.ts'
+import { later, type Sandbox } from '../sandbox.ts'
 
 /** How long the work of another thread takes. */
 const WORK_US = 200

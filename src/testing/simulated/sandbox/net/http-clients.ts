@@ -7,8 +7,8 @@ import http from 'node:http'
 import https from 'node:https'
 import net from 'node:net'
 import { Readable } from 'node:stream'
-import { replace } from './replace.ts'
-import type { Sandbox, Target } from './sandbox.ts'
+import { replace } from '../replace.ts'
+import type { Sandbox, Target } from '../sandbox.ts'
 import { connectSocket } from './sockets.ts'
 
 const REDIRECTS_MAX = 20

@@ -2,9 +2,9 @@
 
 import timers from 'node:timers'
 import promises from 'node:timers/promises'
-import type { Timer } from '../../../world/clock.ts'
-import { type AnyFunction, replace } from './replace.ts'
-import { entranceOf, type Sandbox } from './sandbox.ts'
+import type { Timer } from '../../../../world/clock.ts'
+import { type AnyFunction, replace } from '../replace.ts'
+import { entranceOf, type Sandbox } from '../sandbox.ts'
 
 /** A longer delay counts as 1 ms, as in Node. */
 const DELAY_MS_MAX = 2 ** 31 - 1

@@ -8,7 +8,7 @@ import { decodeGroupRecord } from '../../../protocol/group-records/table.ts'
 import { counted } from '../../../render/figures.ts'
 import type { FactOf } from '../../../sim/model/facts.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
-import { type CommittedRecords, decodeRecords } from './committed-records.ts'
+import { type CommittedRecords, decodeRecords } from '../run/committed-records.ts'
 import type { AddLine } from './process-lines.ts'
 
 const OFFSETS_TOPIC = '__consumer_offsets'

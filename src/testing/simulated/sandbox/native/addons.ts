@@ -4,9 +4,9 @@
  */
 
 import { basename } from 'node:path'
+import { beforeUse } from '../replace.ts'
+import { IN_REAL_TIME, type Sandbox } from '../sandbox.ts'
 import { hashInChildProcess, useSynchronousForms } from './addon-threads.ts'
-import { beforeUse } from './replace.ts'
-import { IN_REAL_TIME, type Sandbox } from './sandbox.ts'
 
 const storesAndClients =
   /^(@vscode\/)?sqlite3$|sqlcipher|leveldown|classic-level|rocksdb|lmdb|duckdb|realm|libpq|oracledb|odbc|ibm_db|couchbase|aerospike|zeromq|^grpc$|rdkafka|kafka-javascript|pulsar|libcurl|uwebsockets/i

@@ -6,10 +6,10 @@
 
 import net from 'node:net'
 import tls from 'node:tls'
-import type { Address, Connection, ConnectionOwner, NetworkError, NetworkErrorCode } from '../../../world/network.ts'
-import { replace } from './replace.ts'
-import { entranceOf, later, type Sandbox, type Target } from './sandbox.ts'
-import { Timeout } from './timers.ts'
+import type { Address, Connection, ConnectionOwner, NetworkError, NetworkErrorCode } from '../../../../world/network.ts'
+import { replace } from '../replace.ts'
+import { entranceOf, later, type Sandbox, type Target } from '../sandbox.ts'
+import { Timeout } from '../time/timers.ts'
 
 const RECEIVE_BYTES = 65_536
 

@@ -1,7 +1,7 @@
 /** Local time. Node has one time zone for all threads, so a sandbox has the command's, and gets a warning unless that is UTC. */
 
-import { beforeUse } from './replace.ts'
-import type { Sandbox } from './sandbox.ts'
+import { beforeUse } from '../replace.ts'
+import type { Sandbox } from '../sandbox.ts'
 
 const { DateTimeFormat } = Intl
 /** The value of TZ with which each sandbox was last checked. */
