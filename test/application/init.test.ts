@@ -68,6 +68,15 @@ test("other start scripts, tracers, and migrations with a way down or in Knex's 
   expect(transpile('a.mjs', text).code).toContain('.split(')
 })
 
+test('the packages of a workspace count for its members', () => {
+  enterProject(
+    { workspaces: ['apps/*'], dependencies: { pg: '8' } },
+    { 'apps/a/package.json': '{}', 'apps/a/index.js': '' },
+  )
+  process.chdir('apps/a')
+  expect(readProject(undefined).hasPostgres).toBe(true)
+})
+
 test.for([
   ['{', 'cannot read package.json'],
   ['null', 'name the entry file'],

@@ -112,6 +112,21 @@ describe('TypeScript that compiles to CommonJS', () => {
     expect(logs).toEqual(['called called'])
   })
 
+  test.for(['tsconfig.app.json', 'tsconfig.lib.json'])('has metadata in a workspace of Nx with %s', async (name) => {
+    const { logs } = await runFile({
+      'main.ts': `Reflect.metadata = (_, type) => () => console.log(type.name)
+        const Column = () => {}
+        class Order { @Column id: string }
+        delete Reflect.metadata`,
+      ...project,
+      'tsconfig.json': '{ "files": [] }',
+      [name]: JSON.stringify({
+        compilerOptions: { experimentalDecorators: true, emitDecoratorMetadata: name.includes('app') || undefined },
+      }),
+    })
+    expect(logs).toEqual(['String'])
+  })
+
   test('has the metadata and the constants that depend on other files', async () => {
     const { lines } = await runFile(
       {

@@ -21,3 +21,8 @@ test('the story has the records that a consumer skips, and a commit whose respon
   expect(lines).toContain('commits offset 2 of jobs-0 for g, generation 1')
   expect(timeline.map(({ what }) => what)).toContain('group g has committed all of jobs')
 })
+
+test('a record that cannot be sent is a mistake, and not a silent loss of input', async () => {
+  const { violations } = await runMain("await input.send('jobs', { value: '', headers: { a: 'b' } })")
+  expect(violations[0]?.message).toMatch(/app.sim.mjs:4.*headers are not a list/)
+})

@@ -16,6 +16,7 @@ export type ProcessLineType = (typeof types)[number]
 const BEFORE_FAULT = 4
 const BEFORE_EXIT = 3
 const BEFORE_VIOLATION = 4
+const OF_TAKEOVER = 3
 const ENTRIES_MAX = 30
 
 /** The faults and the entries of processes up to the violation, in their order. */
@@ -39,6 +40,8 @@ export function selectProcessEntries(entries: readonly TimelineEntry[]): readonl
     if (isInjectedFault(entry)) {
       const victim = entries.find(({ who }) => who !== 'fault' && entry.what.split(' ').includes(who))?.who
       takeBefore(index, BEFORE_FAULT, (each) => isStep(each) && (victim ?? each.who) === each.who)
+      // If work is missing at the end, the last steps say less than what became of the interrupted record.
+      if (entries.at(-1)!.type === 'State') for (const each of takeoverAfter(entries, index, victim)) taken.add(each)
       taken.add(entry)
     } else if (entry.type === 'Exit' && !isFinishedProducer(entry, entries)) {
       takeBefore(index, BEFORE_EXIT, ({ who, type }) => who === entry.who && type === 'Log')
@@ -59,6 +62,28 @@ export function selectProcessEntries(entries: readonly TimelineEntry[]): readonl
     (entry, at) => taken.has(entry) || (taken.has(entries[at - 1]!) && taken.has(entries[at + 1]!)),
   )
   return selected.length <= ENTRIES_MAX ? selected : selected.toSpliced(ENTRIES_MAX / 2, selected.length - ENTRIES_MAX)
+}
+
+/** The next delivery from the partition that a fault's victim has last read, and the first steps after it. */
+function takeoverAfter(
+  entries: readonly TimelineEntry[],
+  fault: number,
+  victim: string | undefined,
+): readonly TimelineEntry[] {
+  const partitionOf = (entry?: TimelineEntry) =>
+    entry?.type === 'Receive' ? / of (\S+)/.exec(entry.what)?.[1] : undefined
+  const partition = partitionOf(
+    entries.slice(0, fault).findLast(({ who, type }) => who === victim && type === 'Receive'),
+  )
+  const next = entries.findIndex(
+    (entry, at) => at > fault && partition !== undefined && partitionOf(entry) === partition,
+  )
+  return next < 0
+    ? []
+    : entries
+        .slice(next)
+        .filter((entry) => isStep(entry) && entry.who === entries[next]!.who)
+        .slice(0, OF_TAKEOVER)
 }
 
 function isStep({ type }: TimelineEntry): boolean {

@@ -55,6 +55,7 @@ test.for([
   ['SELECT place_order($1)', 'opaque', 'SELECT place_order'],
   ['SELECT * FROM pg_temp.upsert()', 'opaque', 'SELECT upsert'],
   ['SELECT pg_advisory_lock(1)', 'opaque', 'SELECT pg_advisory_lock'],
+  ['SELECT * FROM current_schema()', 'read', undefined],
   ['SELECT * FROM information_schema.tables', 'read', undefined],
   ['UPDATE knex_migrations_lock SET is_locked = 1', 'bookkeeping', undefined],
   ['ALTER TABLE a ADD b int', 'migration', undefined],

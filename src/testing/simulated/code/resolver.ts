@@ -31,7 +31,7 @@ const isPath = (id: string): boolean => /^\.\.?([\\/]|$)/.test(id) || isAbsolute
 export class Resolver {
   /** The package.json and the tsconfig.json that apply in a folder. */
   readonly manifestOf = nearest(['package.json'], (path): Manifest => ({ ...readJson(path), folder: dirname(path) }))
-  readonly configOf = nearest(['tsconfig.json', 'jsconfig.json'], readConfig)
+  readonly configOf = nearest(['tsconfig.json', 'jsconfig.json'], effectiveConfig)
 
   /** Returns undefined unless the name is an alias of the project's configuration. */
   alias(id: string, from: string): string | undefined {
@@ -110,6 +110,17 @@ function nearest<T>(names: readonly string[], read: (path: string) => T): (folde
     return known.get(folder)
   }
   return find
+}
+
+/** In Nx, tsconfig.json has no files of its own. A library is compiled as part of an application, and so with its metadata. */
+function effectiveConfig(path: string): ReturnType<typeof readConfig> {
+  const general = readConfig(path)
+  const [app, library] = ['app', 'lib'].map((kind) => join(dirname(path), `tsconfig.${kind}.json`))
+  const ownPath = general.config.files?.length === 0 ? [app!, library!].find(isFile) : undefined
+  const own = ownPath === undefined ? general : readConfig(ownPath)
+  const options = own.config.compilerOptions
+  if (ownPath === library && options?.experimentalDecorators === true) options.emitDecoratorMetadata ??= true
+  return own
 }
 
 function readConfig(path: string): TsConfigResult & { readonly match: ReturnType<typeof createPathsMatcher> } {

@@ -61,7 +61,9 @@ const guesses: readonly (readonly [RegExp, string])[] = [
 /** @throws {ApplicationError} */
 export function readProject(entry: string | undefined): Project {
   const manifest = readManifest()
-  const packages = Object.keys({ ...manifest.dependencies, ...manifest.devDependencies })
+  const packages = [manifest, ...workspaceManifests()].flatMap((each) =>
+    Object.keys({ ...each.dependencies, ...each.devDependencies }),
+  )
   const uses = (pattern: RegExp) => packages.some((name) => pattern.test(name))
   const files = projectFiles('.')
     .map(withSlashes)
@@ -94,13 +96,21 @@ function guessOf(name: string): string | undefined {
   return /(^|_)TOPIC(_NAME)?$/.test(name) ? name.toLowerCase() : guesses.find(([pattern]) => pattern.test(name))?.[1]
 }
 
-function readManifest(): Manifest {
-  if (!existsSync('package.json'))
+/** The members of a workspace often use the packages of its root. */
+function workspaceManifests(): readonly Manifest[] {
+  return ['..', '../..', '../../..'].flatMap((folder) => {
+    const manifest = isFile(`${folder}/package.json`) ? readManifest(`${folder}/package.json`) : {}
+    return 'workspaces' in manifest || isFile(`${folder}/pnpm-workspace.yaml`) ? manifest : []
+  })
+}
+
+function readManifest(path = 'package.json'): Manifest {
+  if (!existsSync(path))
     throw new ApplicationError('there is no package.json here; run samsa init in the folder of your service')
   try {
-    return Object(JSON.parse(readFileSync('package.json', 'utf8').replace(/^\ufeff/, '')))
+    return Object(JSON.parse(readFileSync(path, 'utf8').replace(/^\ufeff/, '')))
   } catch (error) {
-    throw new ApplicationError(`cannot read package.json: ${messageOf(error)}; it must be JSON in UTF-8, as for npm`)
+    throw new ApplicationError(`cannot read ${path}: ${messageOf(error)}; it must be JSON in UTF-8, as for npm`)
   }
 }
 

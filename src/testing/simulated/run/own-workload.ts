@@ -7,7 +7,6 @@ import type { Plan } from '../../../sim/plan/plan.ts'
 import type { Machine } from '../../../sim/programs/program.ts'
 import { drawBelow, type Random } from '../../../world/random.ts'
 import type { OperationContext, Workload } from '../extensions.ts'
-import { currentSandbox } from '../sandbox/sandbox.ts'
 
 export const ACTORS_DEFAULT = 2
 export const OPERATIONS_DEFAULT = 30
@@ -23,7 +22,12 @@ export interface ActorListener {
 export async function act(workload: Workload, machine: Machine, plan: Plan, listener: ActorListener): Promise<void> {
   const client = machine.client()
   const own = client.producer({ lingerMs: 0, ...workload.producer })
-  const producer = producerOf(machine, listener, () => own)
+  const producer: OperationContext['producer'] = {
+    async send(topic, record) {
+      if (listener.beforeSend()) await machine.sleep(1)
+      return await own.send({ ...record, topic })
+    },
+  }
   const draws = new KeyedDraws(plan.seed)
   for (const { id, atMs } of plan.operations.filter(({ actor }) => actor === machine.name)) {
     await machine.sleepUntil(atMs)
@@ -38,29 +42,6 @@ export async function act(workload: Workload, machine: Machine, plan: Plan, list
     await workload.run(operation, { producer, client, attempt })
   }
   client.close()
-}
-
-/** A producer whose sends are steps. `open` is called at the first one. */
-export function producerOf(
-  machine: Machine,
-  listener: Pick<ActorListener, 'beforeSend'>,
-  open = () => machine.client(0, { allowAutoCreateTopics: true }).producer({ lingerMs: 0 }),
-): OperationContext['producer'] {
-  let own: ReturnType<typeof open> | undefined
-  return {
-    async send(topic, record) {
-      // samsa's client has no handles that would keep the process alive.
-      const [sandbox, handle] = [currentSandbox(), {}]
-      sandbox?.hold(handle, true)
-      try {
-        own ??= open()
-        if (listener.beforeSend()) await machine.sleep(1)
-        return await own.send({ ...record, topic })
-      } finally {
-        sandbox?.hold(handle, false)
-      }
-    },
-  }
 }
 
 /** The methods of fast-check's class `Random`. An arbitrary that is cloned draws on from the same sequence. */

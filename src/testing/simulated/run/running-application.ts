@@ -41,7 +41,8 @@ import { CommittedRecords } from './committed-records.ts'
 import { type Exit, Incarnation } from './incarnation.ts'
 import type { LoadedDefinition } from './load-definition.ts'
 import { adaptInvariant } from './own-invariants.ts'
-import { ACTORS_DEFAULT, type ActorListener, act, producerOf } from './own-workload.ts'
+import { ACTORS_DEFAULT, type ActorListener, act } from './own-workload.ts'
+import { producerOf } from './process-producer.ts'
 import { type Instance, Steps } from './steps.ts'
 
 const SETTLE_MS = 60_000
@@ -326,7 +327,7 @@ export class RunningApplication implements RunningProgram {
         return outside
       },
       effect,
-      producer: producerOf(machine, { beforeSend: () => party.step({ step: 'send', when: 'before' }) !== undefined }),
+      producer: producerOf(machine, incarnation, party),
     }
     const realm = { ...scope, onCompileError: ({ message }: Error) => this.#refuse(message) }
     const { file, args = [], env = {}, main: ownMain } = simulation.processes?.[instance.process] ?? {}

@@ -103,20 +103,14 @@ export class TypeScriptProject {
   #createProgram(ts: typeof TypeScript, entry: string): TypeScript.Program {
     const { path } = this.#config
     const parsed = ts.parseJsonConfigFileContent(ts.readConfigFile(path, ts.sys.readFile).config, ts.sys, dirname(path))
-    const {
-      target = 0,
-      strict = false,
-      strictNullChecks = strict,
-      experimentalDecorators = false,
-      emitDecoratorMetadata = false,
-    } = parsed.options
+    const { target = 0, strict = false, strictNullChecks = strict, experimentalDecorators = false } = parsed.options
     const modern = ts.ScriptTarget.ES2022 ?? ts.ScriptTarget.ESNext
     const options: TypeScript.CompilerOptions = {
       target: modern,
       module: ts.ModuleKind.ESNext,
       useDefineForClassFields: parsed.options.useDefineForClassFields ?? (target === 0 || target >= modern),
       experimentalDecorators,
-      emitDecoratorMetadata,
+      emitDecoratorMetadata: this.#config.config.compilerOptions?.emitDecoratorMetadata === true,
       strictNullChecks,
       preserveConstEnums: true,
       sourceMap: true,

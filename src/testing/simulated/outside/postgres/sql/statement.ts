@@ -50,6 +50,7 @@ function queryOf(tokens: readonly Token[], builtIns: ReadonlySet<string>): State
   )
   const role = call < 0 ? 'read' : 'opaque'
   const at = firstTableIn(tokens) ?? call
+  if (/^current_(schema|database)$/.test(tokens[at]?.value ?? '')) return { role: 'read' }
   const isOfCatalog = at !== call && /^(pg_(?!temp$)|information_schema$)/i.test(tokens[at]!.value)
   return at < 0 || isOfCatalog ? { role: 'read' } : named(role, 'select', tokens, at)
 }
