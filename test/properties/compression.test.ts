@@ -131,7 +131,7 @@ describe('LZ4 into a borrowed array', () => {
         accepted++
         expect(Buffer.compare(found as Uint8Array, expected)).toBe(0)
       }),
-      { numRuns: amount(200, 50) },
+      { numRuns: 200 },
     )
     expect(Math.min(accepted, refused)).toBeGreaterThan(20)
   })
@@ -164,7 +164,7 @@ describe('LZ4 into a borrowed array', () => {
           content !== undefined && content.length <= outputLimit ? content : expect.any(CompressionError),
         )
       }),
-      { numRuns: amount(500, 150) },
+      { numRuns: 500 },
     )
     expect(Math.min(accepted, refused)).toBeGreaterThan(10)
   })
