@@ -106,7 +106,7 @@ export class ApplicationCode {
     const console = Object.assign(new Console({ stdout, stderr, colorMode: false, ignoreErrors: false }), { Console })
     const view = globals.viewOf(sandbox)
     Object.assign(sandbox.globals, dispatchers, { console, globalThis: view, global: view })
-    const loader = new ModuleLoader({ sandbox, builtIns, files: this.files, onCompileError })
+    const loader = new ModuleLoader({ sandbox, builtIns, globals, files: this.files, onCompileError })
     this.#loaders.set(sandbox, loader)
     return loader
   }

@@ -24,6 +24,8 @@ export class Globals {
   readonly #ofNode = new Set(Object.getOwnPropertyNames(globalThis))
   #ofChecks: Variables | undefined
   #running: Variables | undefined
+  #hasLoaded = false
+  #hasSloppyCode = false
 
   /** The function tells whether its caller is the user's own code, and not a package. */
   constructor(isOwnCodeCalling: () => boolean) {
@@ -52,11 +54,18 @@ export class Globals {
     return view
   }
 
+  /** Looking for new variables is slow, so it is done only after a file has loaded, unless the user's own code is sloppy. */
+  noteLoading(isOwnScript: boolean): void {
+    this.#hasLoaded = true
+    this.#hasSloppyCode ||= isOwnScript
+  }
+
   /** Code in sloppy mode creates variables on the real object. They go to the sandbox that has run, before another one runs. */
   switchTo(sandbox: Sandbox | undefined): void {
     const own = this.#running
     this.#running = sandbox?.globals
-    if (own === undefined || own === this.#running) return
+    if (own === undefined || own === this.#running || !(this.#hasLoaded || this.#hasSloppyCode)) return
+    this.#hasLoaded = false
     for (const key of Object.keys(globalThis).filter((each) => !this.#ofNode.has(each))) {
       const value = Reflect.get(globalThis, key)
       if (!Reflect.deleteProperty(globalThis, key)) continue

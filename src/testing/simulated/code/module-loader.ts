@@ -9,6 +9,7 @@ import { ApplicationError } from '../application-error.ts'
 import type { BuiltIns } from '../limits/built-ins.ts'
 import { loadAddon } from '../sandbox/native/addons.ts'
 import { type Sandbox, withoutSandbox } from '../sandbox/sandbox.ts'
+import type { Globals } from './globals.ts'
 import {
   type ModuleClass,
   type ModuleHost,
@@ -25,6 +26,7 @@ import { sharedPackages, standInFor } from './special-packages.ts'
 export interface LoaderOptions {
   readonly sandbox: Sandbox
   readonly builtIns: BuiltIns
+  readonly globals: Globals
   readonly files: SourceFiles
   /** One of the user's own files does not compile. The code may catch that error, so it is reported here too. */
   onCompileError(error: ApplicationError): void
@@ -130,6 +132,7 @@ export class ModuleLoader {
   #instantiate(path: string, parent: OwnModule | null): ModuleInstance {
     const file = this.#fileAt(path)
     this.#options.builtIns.patches.noteLoading()
+    this.#options.globals.noteLoading(file.syntax === undefined && !isPackageFile(path))
     if (/\.[cm]?ts$/.test(path) && parent?.filename !== path)
       Reflect.set(this.#options.sandbox.globals.process, TS_NODE, {})
     const instance = new ModuleInstance(new this.#Module(path, parent), file, this.#host)

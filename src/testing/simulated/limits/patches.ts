@@ -53,15 +53,20 @@ export class Patches {
 }
 
 export function propertiesOf(owner: object): Properties {
-  return new Map(Reflect.ownKeys(owner).map((key) => [key, Reflect.getOwnPropertyDescriptor(owner, key)!]))
+  const properties = new Map<string | symbol, PropertyDescriptor>()
+  for (const key of Reflect.ownKeys(owner)) properties.set(key, Reflect.getOwnPropertyDescriptor(owner, key)!)
+  return properties
 }
 
 /** The properties that were added or replaced. Node itself replaces many of its getters by their values on first use. */
 export function changesOf(owner: object, before: Properties): readonly [string | symbol, PropertyDescriptor][] {
-  return [...propertiesOf(owner)].filter(([key, now]) => {
+  const changes: [string | symbol, PropertyDescriptor][] = []
+  for (const key of Reflect.ownKeys(owner)) {
     const old = before.get(key)
-    return old === undefined || ('value' in old && !Object.is(old.value, now.value))
-  })
+    const now = Reflect.getOwnPropertyDescriptor(owner, key)!
+    if (old === undefined || ('value' in old && !Object.is(old.value, now.value))) changes.push([key, now])
+  }
+  return changes
 }
 
 function exchange(patch: Patch): void {

@@ -211,8 +211,8 @@ export class SocketEnds implements ConnectionOwner {
     type Written = { readonly chunk: string | Uint8Array; readonly encoding: BufferEncoding }
     const write = (written: readonly Written[], done: () => void): void => {
       idleTimers.get(socket)?.refresh()
-      const parts = written.map(({ chunk, encoding }) =>
-        Uint8Array.from(typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk),
+      const parts = written.map(
+        ({ chunk, encoding }) => new Uint8Array(typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk),
       )
       if (this.#connection.send(parts)) done()
       else this.#onWritable = done
