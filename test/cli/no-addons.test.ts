@@ -19,12 +19,11 @@ test('a broker without the CRC addon agrees with clients that have it, and logs 
   expect(code).toBe(0)
 })
 
-test('a simulation of an application says that it needs the binary of esbuild', async () => {
+test('a simulation in TypeScript says that it needs the binary of esbuild', async () => {
   const hidden = `const Module = require('node:module'), resolve = Module._resolveFilename
     Module._resolveFilename = (name, ...rest) => resolve.call(Module, name.replace(/^@esbuild/, '@absent'), ...rest)`
   writeFileSync(path('hide.cjs'), hidden)
-  writeFileSync(path('app.sim.mjs'), 'export default {}')
-  const { code, stderr } = await start(['replay', '1', '--app', 'app.sim.mjs'], withOption('--require ./hide.cjs'))
-    .ended
+  writeFileSync(path('app.sim.ts'), 'export default {}')
+  const { code, stderr } = await start(['replay', '1', '--app', 'app.sim.ts'], withOption('--require ./hide.cjs')).ended
   expect([code, stderr]).toEqual([64, expect.stringMatching(/cannot run esbuild.*install/s)])
 })
