@@ -1,6 +1,7 @@
 /** How a replay compares with its plan: faults that never fired, and the failure that was saved with it. */
 
 import { counted, instant } from '../../render/figures.ts'
+import { currentName } from '../../sim/plan/former-names.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
 import type { RunResult, Violation } from '../../sim/run/verdict.ts'
 import { breaksSamePromise } from '../../sim/shrink/shrink.ts'
@@ -8,7 +9,7 @@ import { breaksSamePromise } from '../../sim/shrink/shrink.ts'
 /** Whether a violation is the one that the plan records. If it records none, every violation by the broker is. */
 export function isSavedViolation({ failure, broke }: Plan, violation: Violation): boolean {
   if (failure !== undefined) return breaksSamePromise([violation], failure)
-  return broke === undefined ? violation.kind !== 'simulator' : violation.invariant === broke
+  return broke === undefined ? violation.kind !== 'simulator' : violation.invariant === currentName(broke)
 }
 
 /** The kind of each fault whose trigger was never reached. */

@@ -7,8 +7,20 @@
  */
 export type ViolationKind = 'safety' | 'liveness' | 'simulator'
 
+/**
+ * What an invariant protects, from the most to the least visible. A violation of any of them fails a run.
+ *
+ * - `guarantee`: something that a user of Kafka relies on.
+ * - `protocol`: a rule of Kafka's protocols, which every implementation must follow.
+ * - `implementation`: a check of how samsa does its work. Another correct broker may differ.
+ */
+export const categories = ['guarantee', 'protocol', 'implementation'] as const
+export type Category = (typeof categories)[number]
+
 export interface Violation {
   readonly kind: ViolationKind
+  /** A bug in the simulator and a failure of a user's application have none. */
+  readonly category?: Category
   /** The name of an invariant (`S1 acknowledged records survive`) or of an anomaly (`lost-write`). */
   readonly invariant: string
   /** One sentence that says what was observed and what was expected. */

@@ -1,8 +1,9 @@
 /**
- * The one kind of invariant. It listens to facts and reads the model, but changes only its own state. If it raises a false alarm,
+ * An invariant listens to facts and reads the model, but changes only its own state. If it raises a false alarm,
  * the model lacks something: fix it there.
  */
 
+import type { Category } from '../facts/violation.ts'
 import type { FactOf, FactType } from '../model/facts.ts'
 import type { Model } from '../model/model.ts'
 
@@ -22,14 +23,10 @@ export type Outcome = undefined | true | string | Problem
 /** A listener that only updates its state need not return anything. */
 type Listener<Arguments extends unknown[]> = ((...given: Arguments) => Outcome) | ((...given: Arguments) => void)
 
-export interface Invariant<State = undefined> {
-  /** A code from the catalogue and a few words: `S9 watermarks`. */
-  readonly name: string
+interface Definition<State> {
   /** What must hold, in one or two sentences. */
   readonly statement: string
   readonly source: string
-  /** `liveness` if it bounds how long something may take. Default: `safety`. */
-  readonly kind?: 'safety' | 'liveness'
   /**
    * With `node`, each node has its own state, which starts again when its disk is replaced, and messages name the node. Default:
    * one state for the cluster.
@@ -39,6 +36,25 @@ export interface Invariant<State = undefined> {
   readonly survivesDamage?: boolean
   readonly initial?: () => State
   readonly on: { readonly [Type in FactType]?: Listener<[state: State, fact: FactOf<Type>, model: Model]> }
+}
+
+export interface Invariant<State = undefined> extends Definition<State> {
+  /** A code and a few words: `S9 watermarks`. The code begins with L if the invariant bounds how long something may take. */
+  readonly name: string
+  /** Default: `safety`. */
+  readonly kind?: 'safety' | 'liveness'
+  /** The invariants of a user's application have none. */
+  readonly category?: Category
+}
+
+export const guarantee = declaring('guarantee')
+export const protocolRule = declaring('protocol')
+export const innerCheck = declaring('implementation')
+
+function declaring(category: Category) {
+  return <State = undefined>(name: string, definition: Definition<State>): Invariant<State> => {
+    return { name, category, kind: /^L\d/.test(name) ? 'liveness' : 'safety', ...definition }
+  }
 }
 
 /** An invariant with any state. */

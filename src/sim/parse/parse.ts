@@ -102,6 +102,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
     clock,
     eligibleLeaders: optional(trueOrFalse),
     unformatted: optional(trueOrFalse),
+    guaranteesOnly: optional(trueOrFalse),
     strictTransactions: optional(trueOrFalse),
     security: optional(securityShape),
     secondCluster: optional(object({ nodes: listOf(secondNode, NODE_ID_MAX), settings: settingsShape })),

@@ -75,6 +75,8 @@ export interface Plan extends PlanNotes {
   readonly unformatted?: boolean
   /** Whether it is a violation if a late request tears a transaction of the old protocol (KAFKA-17754). Default: false. */
   readonly strictTransactions?: boolean
+  /** Whether only guarantees are checked. A broker that throws or loops forever still ends the run. Default: false. */
+  readonly guaranteesOnly?: boolean
   /** SASL on all listeners, and changes of ACLs, quotas and passwords. Default: none. */
   readonly security?: PlannedSecurity
   /** Programs that run beside the cluster, at most one of each kind. Version 3. */

@@ -27,6 +27,7 @@ import type { Reached } from '../shrink/unreached.ts'
 import { MemberNames } from '../story/member-names.ts'
 import { Timeline } from '../story/timeline.ts'
 import { Arrivals } from './arrivals.ts'
+import { categoryOf } from './category-of.ts'
 import { Counters, requestCounter } from './counters.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
 import { OPERATOR, Operator } from './operator.ts'
@@ -174,7 +175,8 @@ export class Run implements RunContext {
     const { loop } = this.machines
     const message = this.members.replaceIn(problem)
     if (kind === 'liveness' && this.violations.length === 0) this.timeline?.addWaits((node) => this.#isActive(node))
-    this.violations.push({ kind, invariant, message, atUs: loop.nowUs, event: loop.events, ...where })
+    const category = kind !== 'simulator' && this.plan.application === undefined && { category: categoryOf(invariant) }
+    this.violations.push({ kind, ...category, invariant, message, atUs: loop.nowUs, event: loop.events, ...where })
     this.timeline?.add('verdict', `${invariant}: ${message}`)
   }
 

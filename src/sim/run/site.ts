@@ -89,7 +89,8 @@ export class Site {
   /** Checks these invariants from now on. */
   watch(watched: readonly AnyInvariant[]): void {
     const run = this.#run
-    watch(this.model, watched, (invariant) => {
+    const isJudge = ({ category = 'guarantee' }: AnyInvariant) => category === 'guarantee' || !this.plan.guaranteesOnly
+    watch(this.model, watched.filter(isJudge), (invariant) => {
       const checks = run.coverage.named(checkedCounter(invariant))
       return {
         checked: () => checks.count++,

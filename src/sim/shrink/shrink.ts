@@ -12,6 +12,7 @@ import { checkedOptions } from '../../world/checked-options.ts'
 import type { FieldKinds } from '../../world/field-problem.ts'
 import type { Violation } from '../facts/violation.ts'
 import { allOperations, withHalfCount } from '../plan/all-operations.ts'
+import { currentName } from '../plan/former-names.ts'
 import type { Plan } from '../plan/plan.ts'
 import { type Family, familiesOf, faults } from './families.ts'
 import { type PlanSize, planSize } from './plan-size.ts'
@@ -47,6 +48,9 @@ export function breaksSamePromise(
   violations: readonly Violation[],
   wanted: Pick<Violation, 'kind' | 'invariant' | 'about'>,
 ): boolean {
+  const current = currentName(wanted.invariant)
+  // The successor of a former invariant has its own kind and parts.
+  if (current !== wanted.invariant) return violations.some(({ invariant }) => invariant === current)
   return violations.some(({ kind, invariant, about }) => {
     const isSamePart = wanted.about === undefined || wanted.about === about
     return kind === wanted.kind && invariant === wanted.invariant && isSamePart

@@ -1,6 +1,6 @@
 import { decodeSubscription } from '../../../protocol/consumer-protocol.ts'
 import { assignedNames, namesOf } from '../../model/clients/member.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, innerCheck, type Outcome } from '../invariant.ts'
 
 interface Member {
   readonly id: string
@@ -9,8 +9,7 @@ interface Member {
   readonly assigned: readonly string[]
 }
 
-export const leaderAssignments: Invariant = {
-  name: 'S53 leaders assign evenly',
+export const leaderAssignments = innerCheck('S53 leaders assign evenly', {
   statement:
     'The leader of a classic group gives each partition to one subscriber, evenly. A cooperative leader withholds only partitions that their owners must revoke.',
   source: 'KIP-54, KIP-429',
@@ -38,7 +37,7 @@ export const leaderAssignments: Invariant = {
       return typeof outcome === 'string' ? `as the leader of ${request.groupId}, ${name} ${outcome}` : outcome
     },
   },
-}
+})
 
 function checkTopic(
   members: readonly Member[],

@@ -2,12 +2,11 @@ import { partitionOfKey } from '../../../client/partitioner.ts'
 import type { Attempt } from '../../model/clients/attempt.ts'
 import type { Client } from '../../model/clients/client.ts'
 import { mayExceed, type SentBatch } from '../../model/clients/producer.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { firstViolation } from '../responses/codes.ts'
 import { elapsedMs, ROUNDING_MS } from './timing.ts'
 
-export const batchesFollowTheOptions: Invariant = {
-  name: 'S51 producers follow their options',
+export const batchesFollowTheOptions = protocolRule('S51 producers follow their options', {
   statement:
     'A producer sends each record to its partition, with its acks and compression and within its limits. A batch lingers until it is full, flushed or due, and no longer.',
   source: 'Kafka documentation, producer configs',
@@ -21,7 +20,7 @@ export const batchesFollowTheOptions: Invariant = {
       )
     },
   },
-}
+})
 
 function checkRequest({ name, producer }: Client, attempt: Attempt): Outcome {
   const { settings, inFlight } = producer!

@@ -1,14 +1,12 @@
 import type { Client } from '../../model/clients/client.ts'
 import type { PendingSend } from '../../model/clients/producer.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, guarantee, type Outcome } from '../invariant.ts'
 import { firstViolation } from '../responses/codes.ts'
 import { ROUNDING_MS } from './timing.ts'
 
-export const callsEndInTime: Invariant = {
-  name: 'L10 client calls end in time',
+export const callsEndInTime = guarantee('L10 client calls end in time', {
   statement: 'Every send, poll and other call of a client ends within its timeout, whatever happens to the cluster.',
   source: 'KIP-91 (delivery.timeout.ms), KIP-266 (default.api.timeout.ms)',
-  kind: 'liveness',
   on: {
     SendEnded: (_, { client, record }) => checkSend(client, client.producer!.sends.get(record)),
     ClientTick(_, { client }) {
@@ -25,7 +23,7 @@ export const callsEndInTime: Invariant = {
       )
     },
   },
-}
+})
 
 function checkSend(client: Client, send: PendingSend | undefined): Outcome {
   if (send === undefined) return

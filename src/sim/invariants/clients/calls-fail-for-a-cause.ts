@@ -1,6 +1,6 @@
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { elapsedMs } from './timing.ts'
 
 /** A transaction that cannot commit gives these up. */
@@ -17,8 +17,7 @@ const TRANSIENT: readonly number[] = [
   ...[errorCode.COORDINATOR_LOAD_IN_PROGRESS, errorCode.CONCURRENT_TRANSACTIONS, errorCode.UNSTABLE_OFFSET_COMMIT],
 ]
 
-export const callsFailForACause: Invariant = {
-  name: 'S50 client calls fail for a cause',
+export const callsFailForACause = protocolRule('S50 client calls fail for a cause', {
   statement:
     'A call fails only with an error that it has received, at its timeout, or because the client was closed. The failure is indefinite if a request got no response.',
   source: 'KIP-266; Jepsen, definite and indefinite errors',
@@ -43,4 +42,4 @@ export const callsFailForACause: Invariant = {
       return ms >= timeoutMs || ADDITIONS.includes(api) || `${what} timed out after ${ms} of ${timeoutMs} ms`
     },
   },
-}
+})

@@ -1,13 +1,11 @@
 import type { Client } from '../../model/clients/client.ts'
-import type { Invariant, Outcome } from '../invariant.ts'
+import { innerCheck, type Outcome } from '../invariant.ts'
 import { ROUNDING_MS } from './timing.ts'
 
-export const clientsKeepTrying: Invariant = {
-  name: 'L10 clients keep trying',
+export const clientsKeepTrying = innerCheck('L10 clients keep trying', {
   statement:
     'A client that has a pending send, poll or call waits for a broker, or pauses for no longer than its backoff.',
   source: 'KIP-580 (retry.backoff.max.ms)',
-  kind: 'liveness',
   on: {
     ClientTick(_, { client }) {
       const { calls, producer, consumer, isBusy } = client
@@ -26,7 +24,7 @@ export const clientsKeepTrying: Invariant = {
       return consumer?.poll && consumer.assignment.size > 0 ? check(client, 'poll', consumer.waitingSinceUs) : undefined
     },
   },
-}
+})
 
 function check(client: Client, what: string, sinceUs: number, lingerMs = 0): Outcome {
   const ms = client.ranForMs(sinceUs, client.activeUs)

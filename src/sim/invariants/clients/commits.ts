@@ -1,7 +1,6 @@
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
-export const commitOutcomes: Invariant = {
-  name: 'S53 a commit reports what happened',
+export const commitOutcomes = guarantee('S53 a commit reports what happened', {
   statement:
     'A commit of offsets succeeds exactly if the coordinator has accepted it. It fails indefinitely if one of its requests got no response.',
   source: 'Jepsen, definite and indefinite errors',
@@ -22,4 +21,4 @@ export const commitOutcomes: Invariant = {
       )
     },
   },
-}
+})

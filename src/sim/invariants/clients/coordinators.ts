@@ -1,14 +1,13 @@
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Client } from '../../model/clients/client.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** A member or a producer has one call of each of these at a time. */
 const SEQUENTIAL: readonly Api[] = [apis.heartbeat, apis.joinGroup, apis.syncGroup, apis.endTxn]
 
 /** For each client, the API whose request has failed since it last found a coordinator. */
-export const clientsFollowCoordinators: Invariant<WeakMap<Client, Api>> = {
-  name: 'S50 clients follow their coordinators',
+export const clientsFollowCoordinators = protocolRule<WeakMap<Client, Api>>('S50 clients follow their coordinators', {
   statement:
     'If its coordinator does not respond or has moved, a client looks it up before it repeats the request, even in a new call.',
   source: 'Kafka protocol guide, NOT_COORDINATOR',
@@ -27,4 +26,4 @@ export const clientsFollowCoordinators: Invariant<WeakMap<Client, Api>> = {
       )
     },
   },
-}
+})

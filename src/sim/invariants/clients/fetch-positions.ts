@@ -1,10 +1,9 @@
 import type { Attempt } from '../../model/clients/attempt.ts'
 import type { Client } from '../../model/clients/client.ts'
 import type { FetchedPosition } from '../../model/clients/consumer.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 
-export const fetchPositions: Invariant = {
-  name: 'S52 consumers fetch from their positions',
+export const fetchPositions = protocolRule('S52 consumers fetch from their positions', {
   statement:
     'A consumer fetches its assigned partitions where its last fetch ended, with the leader epoch of the last batch. It has one fetch per broker in flight, and continues its session.',
   source: 'KIP-227, KIP-320',
@@ -22,7 +21,7 @@ export const fetchPositions: Invariant = {
       )
     },
   },
-}
+})
 
 function checkSession({ name, consumer }: Client, attempt: Attempt): string | undefined {
   const { sessions, fetches, settings } = consumer!

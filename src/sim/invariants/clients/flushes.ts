@@ -1,6 +1,6 @@
 import type { Client } from '../../model/clients/client.ts'
 import type { PendingSend } from '../../model/clients/producer.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
 interface Flushes {
   started: number
@@ -11,8 +11,7 @@ interface Flushes {
   readonly before: WeakMap<PendingSend['record'], number>
 }
 
-export const flushes: Invariant<WeakMap<Client, Flushes>> = {
-  name: 'S51 a flush waits for earlier sends',
+export const flushes = guarantee<WeakMap<Client, Flushes>>('S51 a flush waits for earlier sends', {
   statement: 'A flush ends when all earlier sends have ended, and does not wait for later ones.',
   source: 'KIP-8',
   initial: () => new WeakMap(),
@@ -51,4 +50,4 @@ export const flushes: Invariant<WeakMap<Client, Flushes>> = {
       return `a flush of ${client.name} waits for a later send`
     },
   },
-}
+})

@@ -1,10 +1,9 @@
 import { apis } from '../../../protocol/apis.ts'
 import type { Client } from '../../model/clients/client.ts'
-import type { Invariant, Outcome } from '../invariant.ts'
+import { type Outcome, protocolRule } from '../invariant.ts'
 import { elapsedMs, ROUNDING_MS } from './timing.ts'
 
-export const heartbeats: Invariant = {
-  name: 'S53 members keep their sessions',
+export const heartbeats = protocolRule('S53 members keep their sessions', {
   statement:
     'A group consumer sends heartbeats at its interval for as long as its application polls. It rejoins if the group rebalances, and leaves or rejoins only for a cause.',
   source: 'KIP-62, KIP-345, KIP-848',
@@ -41,7 +40,7 @@ export const heartbeats: Invariant = {
       )
     },
   },
-}
+})
 
 function hasCauseToJoin({ member, failedUs, leaders }: Client): boolean {
   const { joinStartedUs, mayHaveLeft, revokedUs, settings, session } = member!

@@ -2,10 +2,9 @@ import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { decodeSubscription } from '../../../protocol/consumer-protocol.ts'
 import type { Client } from '../../model/clients/client.ts'
 import { namesOf } from '../../model/clients/member.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, guarantee, type Outcome } from '../invariant.ts'
 
-export const ownership: Invariant = {
-  name: 'S53 members read what they own',
+export const ownership = guarantee('S53 members read what they own', {
   statement:
     'A group consumer takes only partitions that it was assigned, returns only their records, and reports them when it joins. It reports them as lost if, and only if, it may have been removed.',
   source: 'KIP-429, KIP-848',
@@ -38,7 +37,7 @@ export const ownership: Invariant = {
       return claimed === owned || `${name} joined with [${claimed}], but reads [${owned}]`
     },
   },
-}
+})
 
 function checkLoss(client: Client, what: string, count: number): Outcome {
   const { owned, mayHaveLeft, session } = client.member!

@@ -1,11 +1,10 @@
 import { type ConsumedRecord, contentBytes } from '../../../client/fetched-records.ts'
 import { errorName, isRetriable } from '../../../protocol/errors.ts'
 import type { Client } from '../../model/clients/client.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, guarantee, type Outcome } from '../invariant.ts'
 import { elapsedMs } from './timing.ts'
 
-export const polls: Invariant = {
-  name: 'S52 a poll returns what was fetched',
+export const polls = guarantee('S52 a poll returns what was fetched', {
   statement:
     'A poll returns the fetched records at once, in order and up to its limits, without aborted ones. It reports a truncation or a lost position, but no error that a retry can resolve.',
   source: 'KIP-41, KIP-98, KIP-320',
@@ -28,7 +27,7 @@ export const polls: Invariant = {
       )
     },
   },
-}
+})
 
 function checkRecords({ name, consumer }: Client, records: readonly ConsumedRecord[]): Outcome {
   const { assignment, settings } = consumer!

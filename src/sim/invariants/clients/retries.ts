@@ -3,11 +3,10 @@ import { errorCode, errorName, isRetriable } from '../../../protocol/errors.ts'
 import type { Attempt } from '../../model/clients/attempt.ts'
 import type { Client } from '../../model/clients/client.ts'
 import { type PendingSend, SEQUENCE_ERRORS } from '../../model/clients/producer.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, innerCheck, type Outcome } from '../invariant.ts'
 import { backoffMinMs, elapsedMs } from './timing.ts'
 
-export const retries: Invariant = {
-  name: 'S50 clients retry after a backoff',
+export const retries = innerCheck('S50 clients retry after a backoff', {
   statement:
     'A client repeats only a request that has failed, and pauses first unless it has learned of a new leader. A closed client sends nothing.',
   source: 'KIP-580, KIP-951',
@@ -24,7 +23,7 @@ export const retries: Invariant = {
       })
     },
   },
-}
+})
 
 const isTransient = (code: number) => isRetriable(code) && code !== errorCode.CORRUPT_MESSAGE
 

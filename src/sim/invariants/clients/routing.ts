@@ -3,14 +3,13 @@ import { errorName, impliesStaleMetadata } from '../../../protocol/errors.ts'
 import type { Attempt } from '../../model/clients/attempt.ts'
 import type { Client } from '../../model/clients/client.ts'
 import type { FetchedPosition } from '../../model/clients/consumer.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { ROUNDING_MS } from './timing.ts'
 
 /** For each client, the first error since its last Metadata request which showed that a leader may have moved. */
 type Doubts = Map<Client, { readonly atUs: number; readonly error: string }>
 
-export const clientsFollowLeaders: Invariant<Doubts> = {
-  name: 'S50 clients follow the leaders',
+export const clientsFollowLeaders = protocolRule<Doubts>('S50 clients follow the leaders', {
   statement:
     'A client writes to and reads from the newest leader that it has learned of, or reads from the follower that this leader names. It refreshes its metadata if a leader fails, or if it is too old.',
   source: 'KIP-320, KIP-392, KIP-951',
@@ -56,7 +55,7 @@ export const clientsFollowLeaders: Invariant<Doubts> = {
       )
     },
   },
-}
+})
 
 function isRefreshing({ attempts }: Client): boolean {
   return [...attempts].some(({ api }) => api === apis.metadata)

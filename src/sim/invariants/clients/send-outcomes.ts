@@ -2,11 +2,10 @@ import type { Failure } from '../../../client/outcomes.ts'
 import { errorCode, errorName, isRetriable } from '../../../protocol/errors.ts'
 import type { Client } from '../../model/clients/client.ts'
 import { mayExceed, type PendingSend } from '../../model/clients/producer.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 import { elapsedMs } from './timing.ts'
 
-export const sendOutcomes: Invariant = {
-  name: 'S51 a send reports what happened',
+export const sendOutcomes = guarantee('S51 a send reports what happened', {
   statement:
     'A send succeeds with the offset that its leader returned. It fails only with an error that no retry can resolve, or at its timeout, and indefinitely if an attempt may have appended it.',
   source: 'KIP-91; KAFKA-13574',
@@ -36,7 +35,7 @@ export const sendOutcomes: Invariant = {
       return !(isInDoubt || isInFlight) || `${failed}, but an attempt may have appended it`
     },
   },
-}
+})
 
 function hasCause(client: Client, send: PendingSend, { error }: Failure): boolean {
   const { settings, sends, failedUs, transaction, isTransactional } = client.producer!

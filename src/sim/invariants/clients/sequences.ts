@@ -2,13 +2,12 @@ import { errorName } from '../../../protocol/errors.ts'
 import { type BatchHeader, nextSequence } from '../../../protocol/record-batch.ts'
 import type { Client } from '../../model/clients/client.ts'
 import { SEQUENCE_ERRORS, type SentBatch } from '../../model/clients/producer.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 
 /** The last new batch of each producer, by partition. */
 type LastBatches = WeakMap<Client, Map<string, BatchHeader>>
 
-export const sequences: Invariant<LastBatches> = {
-  name: 'S51 producers number their batches',
+export const sequences = protocolRule<LastBatches>('S51 producers number their batches', {
   statement:
     'An idempotent producer numbers its records without gaps until something fails. A retry keeps its numbers, unless the leader has refused them.',
   source: 'KIP-98, KIP-360',
@@ -22,7 +21,7 @@ export const sequences: Invariant<LastBatches> = {
       )
     },
   },
-}
+})
 
 function checkRetry(client: Client, batch: SentBatch): Outcome {
   const { batch: earlier, index } = batch.sends[0]!

@@ -1,40 +1,19 @@
-/** The invariants of samsa's client. */
+/** The invariants of this folder. Each export watches every cluster. */
 
-import type { AnyInvariant } from '../invariant.ts'
-import { leaderAssignments } from './assignments.ts'
-import { batchesFollowTheOptions } from './batches.ts'
-import { callsEndInTime } from './calls-end-in-time.ts'
-import { callsFailForACause } from './calls-fail-for-a-cause.ts'
-import { clientsKeepTrying } from './clients-keep-trying.ts'
-import { commitOutcomes } from './commits.ts'
-import { clientsFollowCoordinators } from './coordinators.ts'
-import { fetchPositions } from './fetch-positions.ts'
-import { flushes } from './flushes.ts'
-import { heartbeats } from './heartbeats.ts'
-import { ownership } from './ownership.ts'
-import { polls } from './polls.ts'
-import { retries } from './retries.ts'
-import { clientsFollowLeaders } from './routing.ts'
-import { sendOutcomes } from './send-outcomes.ts'
-import { sequences } from './sequences.ts'
-import { transactionOutcomes } from './transaction-outcomes.ts'
-
-export const clients: readonly AnyInvariant[] = [
-  callsFailForACause,
-  retries,
-  clientsFollowLeaders,
-  clientsFollowCoordinators,
-  sendOutcomes,
-  batchesFollowTheOptions,
-  flushes,
-  sequences,
-  transactionOutcomes,
-  fetchPositions,
-  polls,
-  ownership,
-  heartbeats,
-  commitOutcomes,
-  leaderAssignments,
-  callsEndInTime,
-  clientsKeepTrying,
-]
+export { leaderAssignments } from './assignments.ts'
+export { batchesFollowTheOptions } from './batches.ts'
+export { callsEndInTime } from './calls-end-in-time.ts'
+export { callsFailForACause } from './calls-fail-for-a-cause.ts'
+export { clientsKeepTrying } from './clients-keep-trying.ts'
+export { commitOutcomes } from './commits.ts'
+export { clientsFollowCoordinators } from './coordinators.ts'
+export { fetchPositions } from './fetch-positions.ts'
+export { flushes } from './flushes.ts'
+export { heartbeats } from './heartbeats.ts'
+export { ownership } from './ownership.ts'
+export { polls } from './polls.ts'
+export { retries } from './retries.ts'
+export { clientsFollowLeaders } from './routing.ts'
+export { sendOutcomes } from './send-outcomes.ts'
+export { sequences } from './sequences.ts'
+export { transactionOutcomes } from './transaction-outcomes.ts'

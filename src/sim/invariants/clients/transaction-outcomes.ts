@@ -1,13 +1,12 @@
 import type { TransactionFailure } from '../../../client/transactions/transaction-outcomes.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Client } from '../../model/clients/client.ts'
-import type { Invariant, Outcome } from '../invariant.ts'
+import { guarantee, type Outcome } from '../invariant.ts'
 
 /** The client raises these itself. Other invariants check its timeouts. */
 const OWN_ERRORS = ['API_TIMED_OUT', 'CLOSED', 'NOT_A_MEMBER', 'INVALID_OFFSETS']
 
-export const transactionOutcomes: Invariant = {
-  name: 'S51 a transaction reports what happened',
+export const transactionOutcomes = guarantee('S51 a transaction reports what happened', {
   statement:
     'A producer asks to commit only if its application did, and all its records are acknowledged. It reports the decision that it received, and an unknown outcome exactly if a request may have committed.',
   source: 'KIP-98, KIP-890',
@@ -38,7 +37,7 @@ export const transactionOutcomes: Invariant = {
       return isDecided || !hasWrites || `${what} succeeded without a response of the coordinator`
     },
   },
-}
+})
 
 function checkFailure(client: Client, failed: string, { error, certainty, recovery }: TransactionFailure): Outcome {
   const { sinceUs, sendErrors, isCommitSent } = client.producer!.transaction

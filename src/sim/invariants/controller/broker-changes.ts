@@ -1,11 +1,10 @@
 import { apis } from '../../../protocol/apis.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { RecordOf } from '../../model/metadata/cluster-state.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { type Decision, described } from './partition-changes.ts'
 
-export const brokerChanges: Invariant = {
-  name: 'S21 brokers are fenced and unfenced for a reason',
+export const brokerChanges = protocolRule('S21 brokers are fenced and unfenced for a reason', {
   statement:
     'A registration changes only on request or when its session has expired. A broker that leaves keeps no leadership, and no place in an ISR that others can hold.',
   source: 'KIP-631; KIP-841',
@@ -21,7 +20,7 @@ export const brokerChanges: Invariant = {
       return isChecked
     },
   },
-}
+})
 
 function causeProblem(decision: Decision, record: MetadataRecord & { readonly brokerId: number }): string | undefined {
   const { term, before } = decision

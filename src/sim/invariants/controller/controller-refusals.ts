@@ -2,7 +2,7 @@ import { apiByKey, apis } from '../../../protocol/apis.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { BrokerHeartbeatRequest } from '../../../protocol/messages/63-broker-heartbeat.ts'
 import { undecidedCodes } from '../../../protocol/response-outcome.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { hasCode } from '../responses/codes.ts'
 
 /** The requests that only brokers send. The brokers of the cluster always register with valid fields. */
@@ -11,8 +11,7 @@ const ofBrokers: readonly number[] = [
   ...[apis.allocateProducerIds.key, apis.assignReplicasToDirs.key],
 ]
 
-export const controllerRefusals: Invariant = {
-  name: 'S21 the controller refuses only for a reason',
+export const controllerRefusals = protocolRule('S21 the controller refuses only for a reason', {
   statement:
     "An active controller refuses a broker's request only for an outdated epoch, a duplicate id or a failed append. No request times out before its timeout.",
   source: 'KIP-631',
@@ -43,4 +42,4 @@ export const controllerRefusals: Invariant = {
       return isStale || `${refuses}, although the request of broker ${brokerId} is valid`
     },
   },
-}
+})

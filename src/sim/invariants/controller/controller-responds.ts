@@ -1,5 +1,5 @@
 import { apiByKey, apis } from '../../../protocol/apis.ts'
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, innerCheck } from '../invariant.ts'
 
 /** A request may be examined in this many slices, each in an event of its own. */
 const SLICES_MAX = 40
@@ -23,11 +23,9 @@ interface State {
 }
 
 /** Brokers and clients retry a request that gets no response, so nothing else would show it. */
-export const controllerResponds: Invariant<State> = {
-  name: 'L2 the controller responds',
+export const controllerResponds = innerCheck<State>('L2 the controller responds', {
   statement: 'A controller responds to a request as soon as all its decisions are committed, or when it resigns.',
   source: 'KIP-631',
-  kind: 'liveness',
   scope: 'node',
   initial: () => ({ pending: new Map(), isActive: false, arrived: 0, lastHeartbeat: 0 }),
   on: {
@@ -61,7 +59,7 @@ export const controllerResponds: Invariant<State> = {
       })
     },
   },
-}
+})
 
 function restartWaits(state: State, isActive: boolean): undefined {
   state.isActive = isActive

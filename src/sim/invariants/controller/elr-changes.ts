@@ -3,11 +3,10 @@ import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts
 import type { PartitionChange } from '../../model/controller/facts.ts'
 import { ELR_FEATURE, MIN_IN_SYNC, RESOURCE_BROKER, RESOURCE_TOPIC } from '../../model/metadata/cluster-state.ts'
 import { listed, sameMembers, without } from '../../model/metadata/node-lists.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { type Decision, described, eachChange, isUnclean } from './partition-changes.ts'
 
-export const elrChanges: Invariant = {
-  name: 'S21 ELRs keep the complete replicas',
+export const elrChanges = protocolRule('S21 ELRs keep the complete replicas', {
   statement:
     'While an ISR is too small to commit records, the ELR holds exactly the former members that cannot have lost or missed any.',
   source: 'KIP-966',
@@ -16,7 +15,7 @@ export const elrChanges: Invariant = {
       needlessClearing(decision) ??
       (decision.records.some(startsElrOver) ? checkCleared(decision) : eachChange(changeProblem)(state, decision)),
   },
-}
+})
 
 function changeProblem(change: PartitionChange, decision: Decision): string | undefined {
   const { from, to } = change

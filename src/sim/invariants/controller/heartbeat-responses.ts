@@ -8,13 +8,12 @@ import type { BrokerHeartbeatRequest, BrokerHeartbeatResponse } from '../../../p
 import { exchangeOf } from '../../model/controller/controllers.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { candidatesOf, described, isReady } from './partition-changes.ts'
 
 type Responded = FactOf<'ControllerResponded'>
 
-export const heartbeatResponses: Invariant = {
-  name: 'S21 heartbeats get their due',
+export const heartbeatResponses = protocolRule('S21 heartbeats get their due', {
   statement:
     'A broker is unfenced as soon as it asks and has applied its registration. It may stop as soon as all active brokers know that it leads nothing, and not before.',
   source: 'KIP-631',
@@ -32,7 +31,7 @@ export const heartbeatResponses: Invariant = {
       return problem === undefined || `controller ${fact.node} tells broker ${asked.brokerId} that ${problem}`
     },
   },
-}
+})
 
 function checkRegistration(
   { node, term, request, states, committed }: Responded,

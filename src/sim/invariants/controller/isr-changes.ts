@@ -1,9 +1,8 @@
 import { without } from '../../model/metadata/node-lists.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { eachChange, isProposed, isReady, isUnclean } from './partition-changes.ts'
 
-export const isrChanges: Invariant = {
-  name: 'S21 ISRs change for a reason',
+export const isrChanges = protocolRule('S21 ISRs change for a reason', {
   statement:
     "A replica leaves an ISR only at its leader's request, with its broker, or when it is reassigned. Only replicas of active brokers join.",
   source: 'KIP-497; KIP-841; KIP-631',
@@ -26,4 +25,4 @@ export const isrChanges: Invariant = {
         : undefined
     }),
   },
-}
+})

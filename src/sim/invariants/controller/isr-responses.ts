@@ -6,14 +6,13 @@ import { exchangeOf } from '../../model/controller/controllers.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { listed, sameMembers, without } from '../../model/metadata/node-lists.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { described, proposedIsr } from './partition-changes.ts'
 
 type Proposal = AlterPartitionRequest['topics'][number]['partitions'][number]
 type Result = AlterPartitionResponse['topics'][number]['partitions'][number]
 
-export const isrResponses: Invariant = {
-  name: 'S21 ISR changes get the right response',
+export const isrResponses = protocolRule('S21 ISR changes get the right response', {
   statement:
     'The controller accepts an ISR exactly if its epochs are current and its brokers are active. Refusing a replica raises the partition epoch.',
   source: 'KIP-497; KIP-841; KIP-903',
@@ -35,7 +34,7 @@ export const isrResponses: Invariant = {
       return true
     },
   },
-}
+})
 
 type Asked = Proposal & { readonly brokerId: number; readonly topicId: Uuid }
 

@@ -1,7 +1,7 @@
 import type { PartitionChange } from '../../model/controller/facts.ts'
 import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import { without } from '../../model/metadata/node-lists.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import {
   candidatesOf,
   type Decision,
@@ -14,8 +14,7 @@ import {
   UNCLEAN,
 } from './partition-changes.ts'
 
-export const leaderElections: Invariant = {
-  name: 'S21 leaders are elected by the rules',
+export const leaderElections = protocolRule('S21 leaders are elected by the rules', {
   statement:
     'A leader is replaced only for a reason. Its successor is the first available replica in the ISR, or else in the ELR. Another replica leads only as a last resort.',
   source: 'KIP-631; KIP-966; KIP-460; KIP-704',
@@ -36,7 +35,7 @@ export const leaderElections: Invariant = {
       return isUnclean(decision, change) ? uncleanProblem(change, decision) : cleanProblem(change, decision)
     }),
   },
-}
+})
 
 /** A removed replica must notice that its fetches no longer count. Any other new epoch would interrupt clients needlessly. */
 function leaderEpochProblem({ from, to }: PartitionChange): string | undefined {

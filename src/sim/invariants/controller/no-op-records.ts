@@ -1,5 +1,5 @@
 import type { Term } from '../../model/controller/term.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 
 interface Idleness {
   readonly appendedUs: number
@@ -7,8 +7,7 @@ interface Idleness {
   readonly intervals: number
 }
 
-export const noOpRecords: Invariant<WeakMap<Term, Idleness>> = {
-  name: 'S21 NoOp records are due',
+export const noOpRecords = innerCheck<WeakMap<Term, Idleness>>('S21 NoOp records are due', {
   statement:
     'A controller appends a NoOp record only for each metadata.max.idle.interval.ms in which it has appended nothing.',
   source: 'KIP-835',
@@ -25,7 +24,7 @@ export const noOpRecords: Invariant<WeakMap<Term, Idleness>> = {
       return intervals > 0 || message
     },
   },
-}
+})
 
 function intervalMsOf({ node }: Term): number {
   return node.setting('metadata.max.idle.interval.ms')

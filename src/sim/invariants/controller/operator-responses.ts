@@ -7,7 +7,7 @@ import type { FactOf } from '../../model/facts.ts'
 import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { listed, sameOrder, without } from '../../model/metadata/node-lists.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { allowsNoTime } from '../responses/changes/decisions.ts'
 import { candidatesOf, described, PREFERRED } from './partition-changes.ts'
 
@@ -16,8 +16,7 @@ type FeatureUpdate = FactOf<'UpdateFeaturesRequest'>['body']['featureUpdates'][n
 
 const [UPGRADE, UNSAFE_DOWNGRADE] = [1, 3]
 
-export const operatorResponses: Invariant = {
-  name: 'S21 maintenance has its effect',
+export const operatorResponses = protocolRule('S21 maintenance has its effect', {
   statement:
     'An election, a reassignment, a feature change or an unregistration is acknowledged after its commit, or refused for a reason.',
   source: 'KIP-455; KIP-460; KIP-584; KIP-631',
@@ -32,7 +31,7 @@ export const operatorResponses: Invariant = {
       return problems && (problems.length === 0 || `controller ${fact.node} ${problems[0]}`)
     },
   },
-}
+})
 
 function electionProblems(fact: Responded): readonly string[] | undefined {
   const exchange = exchangeOf(fact, apis.electLeaders)

@@ -2,11 +2,10 @@ import { apis } from '../../../protocol/apis.ts'
 import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { listed, sameOrder, without } from '../../model/metadata/node-lists.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 import { type Decision, described } from './partition-changes.ts'
 
-export const placement: Invariant = {
-  name: 'S21 new partitions are placed by the rules',
+export const placement = innerCheck('S21 new partitions are placed by the rules', {
   statement:
     'A new partition is in sync on its active brokers, and the first of them leads. Automatic placement spreads replicas over racks and leaders over brokers.',
   source: 'KIP-36; KIP-631',
@@ -30,7 +29,7 @@ export const placement: Invariant = {
       return created.length > 0 || undefined
     },
   },
-}
+})
 
 function stateProblem(state: PastState, partition: CommittedPartition): string | undefined {
   const { replicas, directories, isr, leader, leaderEpoch, partitionEpoch, isRecovering } = partition

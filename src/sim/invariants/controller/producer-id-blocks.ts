@@ -1,14 +1,13 @@
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { exchangeOf } from '../../model/controller/controllers.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** As in Kafka. */
 const BLOCK_IDS = 1000
 
 /** The state holds the first id of each block that a controller has handed out. */
-export const producerIdBlocks: Invariant<Set<number>> = {
-  name: 'S21 producer ids are allocated once',
+export const producerIdBlocks = protocolRule<Set<number>>('S21 producer ids are allocated once', {
   statement: 'Blocks of producer ids follow one another, and each is handed to one broker after its commit.',
   source: 'KIP-730',
   initial: () => new Set(),
@@ -34,4 +33,4 @@ export const producerIdBlocks: Invariant<Set<number>> = {
       return isCommitted || `${allocation}, but no such block was committed for this request`
     },
   },
-}
+})

@@ -2,13 +2,12 @@ import { apis } from '../../../protocol/apis.ts'
 import type { PartitionChange } from '../../model/controller/facts.ts'
 import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import { listed, sameMembers, sameOrder, without } from '../../model/metadata/node-lists.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { type Decision, described, eachChange, requestedMoves } from './partition-changes.ts'
 
 type Assignment = Pick<CommittedPartition, 'replicas' | 'adding' | 'removing'>
 
-export const reassignments: Invariant = {
-  name: 'S21 reassignments follow their requests',
+export const reassignments = protocolRule('S21 reassignments follow their requests', {
   statement:
     'Replicas change only as requested. The old ones are removed as soon as all new ones are in sync, and a cancellation restores them.',
   source: 'KIP-455; KIP-858',
@@ -17,7 +16,7 @@ export const reassignments: Invariant = {
       (change, decision) => assignmentProblem(change, decision) ?? directoryProblem(change, decision),
     ),
   },
-}
+})
 
 function assignmentProblem({ from, to }: PartitionChange, decision: Decision): string | undefined {
   const goals = [from, ...requestedMoves(decision, from).map((target) => requested(from, target))]

@@ -1,17 +1,15 @@
 /** The preconditions say when a decision is allowed. This checks that the decisions that are due are made in time. */
 
 import type { Term } from '../../model/controller/term.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { candidatesOf, described, isReady } from './partition-changes.ts'
 
 /** The state holds since when each decision of a controller's term has been due, by subject. */
-export const timelyDecisions: Invariant<WeakMap<Term, ReadonlyMap<string, number>>> = {
-  name: 'L4 the controller acts in time',
+export const timelyDecisions = protocolRule('L4 the controller acts in time', {
   statement:
     'An undisturbed controller fences a silent broker after the session timeout, elects leaders at its intervals, and keeps the metadata log moving.',
   source: 'KIP-631; KIP-835',
-  kind: 'liveness',
-  initial: () => new WeakMap(),
+  initial: () => new WeakMap<Term, ReadonlyMap<string, number>>(),
   on: {
     NodeTick: (dueSince, { node }, model) => {
       const term = model.controllers.termAt(node)
@@ -32,7 +30,7 @@ export const timelyDecisions: Invariant<WeakMap<Term, ReadonlyMap<string, number
       return true
     },
   },
-}
+})
 
 interface Duty {
   /** It changes whenever the wait starts again. */

@@ -1,7 +1,6 @@
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 
-export const backups: Invariant = {
-  name: 'S20 only usable metadata is loaded',
+export const backups = innerCheck('S20 only usable metadata is loaded', {
   statement:
     "A node starts on a copy of another node's metadata with all of its records. If the copy is damaged, foreign or from a later version, the node refuses to start and says why.",
   source: 'KIP-630; KIP-631; KIP-778; KIP-853',
@@ -20,4 +19,4 @@ export const backups: Invariant = {
       )
     },
   },
-}
+})

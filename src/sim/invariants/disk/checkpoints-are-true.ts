@@ -10,13 +10,12 @@ import type { DiskView } from '../../facts/disk-view.ts'
 import { firstFileFrom } from '../../facts/listing.ts'
 import { offsetCheckpointOn } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, innerCheck, type Outcome } from '../invariant.ts'
 
 const OFFSET_CHECKPOINTS = [START_OFFSETS, RECOVERY_POINTS, CLEANED_OFFSETS, HIGH_WATERMARKS]
 const SEGMENT_FILES = ['log', 'index', 'timeindex', 'txnindex']
 
-export const checkpointsAreTrue: Invariant = {
-  name: 'S20 checkpoints are true',
+export const checkpointsAreTrue = innerCheck('S20 checkpoints are true', {
   statement:
     'Everything that a restart would trust is durable: the segments and indexes below a recovery point, and all files after a clean shutdown. No segment is deleted, and no deletion is acknowledged, before the new log start offset is checkpointed.',
   source: 'KAFKA-10471; KAFKA-1112; durability contract',
@@ -85,7 +84,7 @@ export const checkpointsAreTrue: Invariant = {
       })
     },
   },
-}
+})
 
 /** A restart trusts each segment that is followed by one that begins below the recovery point. */
 function checkSynced({ name: partition, startOffset }: Replica, disk: DiskView, recoveryPoint: number): Outcome {

@@ -2,7 +2,7 @@ import { CLEAN_SHUTDOWN_MARKER } from '../../../broker/log/directory/file-names.
 import type { DiskView } from '../../facts/disk-view.ts'
 import { partitionsOn, segmentsOn } from '../../facts/log-files.ts'
 import type { FactOf } from '../../model/facts.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, innerCheck, type Outcome } from '../invariant.ts'
 import { timeIndexEndProblem } from './derived-files.ts'
 
 const TEMPORARY = ['tmp', 'deleted', 'cleaned', 'swap', 'part']
@@ -19,8 +19,7 @@ interface SegmentFile {
   readonly bytes: number | undefined
 }
 
-export const cleanStop: Invariant<State> = {
-  name: 'S20 clean stop',
+export const cleanStop = innerCheck<State>('S20 clean stop', {
   statement:
     'Unless its disk is full, a broker that stops leaves the clean shutdown marker, no open file, and time indexes that end with the largest timestamp of their segment. The next start skips recovery and changes no segment. After any start, no temporary file is left in a log.',
   source: "Kafka's LogManager.shutdown and LogSegment.close; KIP-33",
@@ -55,7 +54,7 @@ export const cleanStop: Invariant<State> = {
       return node.hadFullDisk || checkEach(partitionsOn(disk), (partition) => checkTimeIndexes(disk, partition))
     },
   },
-}
+})
 
 function checkTimeIndexes(disk: DiskView, partition: string): Outcome {
   return checkEach(segmentsOn(disk, partition), (segment) => {

@@ -2,11 +2,10 @@ import { batchDeleteHorizon } from '../../../protocol/record-batch.ts'
 import { abortedBatches } from '../../facts/last-records.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, innerCheck } from '../invariant.ts'
 
 /** The state has the wall time at which the last cleaning of each replica began, if no other replica could hold tombstones back. */
-export const compactionRemoves: Invariant<Map<Replica, number>> = {
-  name: 'S19 compaction removes what is obsolete',
+export const compactionRemoves = innerCheck<Map<Replica, number>>('S19 compaction removes what is obsolete', {
   statement:
     'Below the offset up to which a log is cleaned, each key has one record, no aborted record remains, and each tombstone has a delete horizon that has not passed.',
   source: 'Kafka documentation, Log Compaction; KIP-534',
@@ -45,7 +44,7 @@ export const compactionRemoves: Invariant<Map<Replica, number>> = {
       })
     },
   },
-}
+})
 
 /** Whether the node must know that all replicas are in the ISR. Its image may be ahead of what it has reported. */
 function areAllInSync({ metadataHistory, leaderships }: Model, replica: Replica): boolean {

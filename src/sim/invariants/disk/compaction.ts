@@ -6,7 +6,7 @@ import type { AtReplica } from '../../model/facts.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { lastInEpoch } from '../../model/nodes/producers.ts'
-import type { Invariant, Problem } from '../invariant.ts'
+import { guarantee, type Problem } from '../invariant.ts'
 
 /** What is known about the cleanings of one replica. */
 interface Cleanings {
@@ -40,8 +40,7 @@ interface Look {
   readonly known: Cleanings
 }
 
-export const compaction: Invariant<Map<Replica, Cleanings>> = {
-  name: 'S19 compaction',
+export const compaction = guarantee<Map<Replica, Cleanings>>('S19 compaction', {
   statement:
     "Compaction touches only stable records of compacted topics, after min.compaction.lag.ms and above min.cleanable.dirty.ratio. It keeps the last value of each key and each producer's last batch, and keeps tombstones and markers for delete.retention.ms.",
   source: 'KIP-534; KIP-98; KAFKA-14055; KAFKA-8522',
@@ -89,7 +88,7 @@ export const compaction: Invariant<Map<Replica, Cleanings>> = {
       return problem === undefined || { ...problem, message: `${replica.name}: ${problem.message}` }
     },
   },
-}
+})
 
 /** Checks the batches that no earlier cleaning has reached. */
 function checkLag(replica: Replica, fromOffset: number, endOffset: number): Problem | undefined {

@@ -1,10 +1,9 @@
 import { META_PROPERTIES } from '../../../broker/log/directory/file-names.ts'
 import { decodeUtf8 } from '../../../protocol/utf8.ts'
 import { partitionsOn } from '../../facts/log-files.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 
-export const directoryIdentity: Invariant<{ ids?: string | undefined }> = {
-  name: 'S20 the directory keeps its ids',
+export const directoryIdentity = innerCheck<{ ids?: string | undefined }>('S20 the directory keeps its ids', {
   statement: 'The cluster, node and directory ids in meta.properties never change once the node has been ready.',
   source: 'KIP-853; KIP-858',
   scope: 'node',
@@ -20,15 +19,14 @@ export const directoryIdentity: Invariant<{ ids?: string | undefined }> = {
       return ids === first.ids || `${META_PROPERTIES} had ${first.ids}, and now has ${ids || 'no ids'}`
     },
   },
-}
+})
 
 function idsIn(bytes: Uint8Array): string {
   const lines = decodeUtf8(bytes, 0, bytes.length)?.match(/^\w+\.id=.*/gm) ?? []
   return lines.toSorted().join(', ')
 }
 
-export const logsHaveOwnDirectories: Invariant = {
-  name: 'S20 a log has its own directory',
+export const logsHaveOwnDirectories = innerCheck('S20 a log has its own directory', {
   statement: 'Each log is in a directory with exactly its name, even on a disk that ignores case.',
   source: "Kafka's log directory layout",
   scope: 'node',
@@ -40,4 +38,4 @@ export const logsHaveOwnDirectories: Invariant = {
       return other && `${partition} uses the directory of ${other}`
     },
   },
-}
+})

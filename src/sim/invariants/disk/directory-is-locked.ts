@@ -1,7 +1,6 @@
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 
-export const directoryIsLocked: Invariant = {
-  name: 'S20 the directory is locked',
+export const directoryIsLocked = innerCheck('S20 the directory is locked', {
   statement: 'A broker holds the lock of its data directory from loading its logs until it closes them.',
   source: "Kafka's LogManager.lockLogDirs",
   scope: 'node',
@@ -12,4 +11,4 @@ export const directoryIsLocked: Invariant = {
     LogsClosing: (_, { node }, model) =>
       model.node(node).disk().isLocked || 'the directory is unlocked before its logs are closed',
   },
-}
+})

@@ -2,7 +2,7 @@ import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import { epochStartsIn } from '../../facts/batch.ts'
 import { segmentsOn } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, innerCheck } from '../invariant.ts'
 
 /** A producer has at most this many batches in flight. */
 const RETRIED_BATCHES = 5
@@ -14,8 +14,7 @@ interface Cleaning {
   highestStart: number
 }
 
-export const emptyBatches: Invariant<Map<Replica, Cleaning>> = {
-  name: 'S19 compaction keeps the right empty batches',
+export const emptyBatches = innerCheck<Map<Replica, Cleaning>>('S19 compaction keeps the right empty batches', {
   statement:
     'The cleaner keeps the header of the first batch of each leader epoch. It keeps another batch without records only at the end of a segment, or among the last five of a producer.',
   source: 'KIP-98; KIP-101',
@@ -52,7 +51,7 @@ export const emptyBatches: Invariant<Map<Replica, Cleaning>> = {
       })
     },
   },
-}
+})
 
 function cleaningOf(cleanings: Map<Replica, Cleaning>, replica: Replica): Cleaning {
   const cleaning = cleanings.get(replica) ?? { logEnd: 0, highestStart: -1 }

@@ -3,14 +3,13 @@ import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, innerCheck, type Outcome } from '../invariant.ts'
 
 const TOPIC_ID = 'partition.metadata'
 const SEGMENT_FILES = ['log', 'index', 'timeindex', 'txnindex']
 
 /** A missing sync shows here at once. Otherwise it would take a power loss within a few milliseconds to find it. */
-export const filesAreDurable: Invariant = {
-  name: 'S20 files are durable when they count',
+export const filesAreDurable = innerCheck('S20 files are durable when they count', {
   statement:
     'A power loss cannot take a file once the broker relies on it: a vote, a metadata snapshot, a cleaned segment, the directory and producer snapshots of a loaded log, and what a clean shutdown leaves.',
   source: 'fsync(2); KAFKA-3968; durability contract',
@@ -42,7 +41,7 @@ export const filesAreDurable: Invariant = {
     SegmentsCleaned: (_, fact) => checkCleaned(fact),
     BrokerStopped: (_, { node }, model) => checkStopped(model.node(node)),
   },
-}
+})
 
 /** Says nothing about a file that does not exist. A failed sync may have dropped pages that no later one writes. */
 function checkFile(node: Node, directory: string, name: string, claim: string): Outcome {

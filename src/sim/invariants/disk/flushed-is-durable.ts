@@ -1,11 +1,10 @@
 import { BATCH_HEADER_BYTES, batchBaseOffset } from '../../../protocol/record-batch.ts'
 import { firstFileFrom } from '../../facts/listing.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, innerCheck, type Outcome } from '../invariant.ts'
 
 /** The state has the replicas whose truncation must be durable before their next append. */
-export const flushedIsDurable: Invariant<Set<Replica>> = {
-  name: 'S20 flushed is durable',
+export const flushedIsDurable = innerCheck<Set<Replica>>('S20 flushed is durable', {
   statement:
     'The segment files of a log are synced as far as it reports them as flushed or loaded, and so is a truncation once the log appends again.',
   source: 'fsync(2); durability contract',
@@ -20,7 +19,7 @@ export const flushedIsDurable: Invariant<Set<Replica>> = {
     ProcessEnded: (truncated) => truncated.clear(),
     BatchAppended: (truncated, { replica }) => (truncated.delete(replica) ? checkTruncation(replica) : undefined),
   },
-}
+})
 
 function checkRecords({ name, node }: Replica, fromOffset: number, endOffset: number): Outcome {
   if (fromOffset >= endOffset) return undefined

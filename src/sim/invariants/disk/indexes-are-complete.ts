@@ -1,10 +1,9 @@
 import type { DiskView } from '../../facts/disk-view.ts'
 import type { DiskSegment } from '../../facts/log-files.ts'
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, innerCheck } from '../invariant.ts'
 import { indexFile, timeIndexEndProblem } from './derived-files.ts'
 
-export const indexesAreComplete: Invariant = {
-  name: 'S20 indexes are complete',
+export const indexesAreComplete = innerCheck('S20 indexes are complete', {
   statement:
     "A segment's offset index has an entry exactly every index.interval.bytes, and the time index of a finished segment ends with its highest timestamp. Each roll takes a producer snapshot, and no index or snapshot outlives its segment.",
   source: 'Kafka’s LogSegment.append and onBecomeInactiveSegment',
@@ -33,7 +32,7 @@ export const indexesAreComplete: Invariant = {
       })
     },
   },
-}
+})
 
 function spacingProblem(
   disk: DiskView,

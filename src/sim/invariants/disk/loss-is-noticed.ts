@@ -1,8 +1,7 @@
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
 /** A recovery that a crash interrupted may have truncated the log without reporting it, so the state counts the starts. */
-export const lossIsNoticed: Invariant<{ starts: number }> = {
-  name: 'S1 loss is noticed',
+export const lossIsNoticed = guarantee<{ starts: number }>('S1 loss is noticed', {
   statement: 'A corrupted log may lose durable records, but its recovery reports the truncation.',
   source: 'durability contract',
   scope: 'node',
@@ -18,4 +17,4 @@ export const lossIsNoticed: Invariant<{ starts: number }> = {
       return { message, offset: endOffset }
     },
   },
-}
+})

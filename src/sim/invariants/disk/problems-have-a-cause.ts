@@ -1,10 +1,9 @@
 import type { Diagnosis } from '../../../broker/observe/events.ts'
 import type { Node } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 
 /** A broker that halts, retries or repairs a file can hide a bug, because the cluster tolerates all of that. */
-export const problemsHaveACause: Invariant<Map<number, number>> = {
-  name: 'S20 problems have a cause',
+export const problemsHaveACause = innerCheck<Map<number, number>>('S20 problems have a cause', {
   statement:
     'A broker halts only after a disk error, a metadata record that it cannot apply, or its registration timeout. It reports a disk problem, the remains of a crash or corrupt data only if there are any.',
   source: 'durability contract; Kafka documentation, initial.broker.registration.timeout.ms',
@@ -27,7 +26,7 @@ export const problemsHaveACause: Invariant<Map<number, number>> = {
       return partition === undefined ? message : { message, partition }
     },
   },
-}
+})
 
 /** Corruption is damage, which the model excuses for the partition that it affects. */
 function isConfirmed(node: Node, cause: Diagnosis['cause']): boolean {

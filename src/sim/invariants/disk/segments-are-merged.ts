@@ -1,5 +1,5 @@
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 
 /** An index stores offsets relative to its segment in 31 bits. */
 const OFFSETS_MAX = 2 ** 31 - 1
@@ -12,13 +12,12 @@ interface SegmentSize {
 }
 
 /** The state has the segments of each replica when its latest cleaning began. */
-export const segmentsAreMerged: Invariant<Map<Replica, readonly SegmentSize[]>> = {
-  name: 'S19 the cleaner merges small segments',
+export const segmentsAreMerged = innerCheck('S19 the cleaner merges small segments', {
   statement:
     'The cleaner merges only segments that fit into one before they are cleaned. It merges the first two if they do.',
   source: "Kafka's Cleaner.groupSegmentsBySize",
   scope: 'node',
-  initial: () => new Map(),
+  initial: () => new Map<Replica, readonly SegmentSize[]>(),
   on: {
     CleaningBegun: (sizes, { replica }) => void sizes.set(replica, sizesOf(replica)),
     SegmentsCleaned(sizes, { replica, baseOffset, endOffset }) {
@@ -43,7 +42,7 @@ export const segmentsAreMerged: Invariant<Map<Replica, readonly SegmentSize[]>> 
       return !sizesOf(replica).some(({ offset }) => offset === second.offset) || { message, offset: second.offset }
     },
   },
-}
+})
 
 /** After a failed write or removal, the files may not be those of the log. */
 function sizesOf({ name, node }: Replica): readonly SegmentSize[] {

@@ -3,7 +3,7 @@ import { type BatchHeader, batchMaxTimestamp } from '../../../protocol/record-ba
 import type { AtReplica } from '../../model/facts.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant, Outcome } from '../invariant.ts'
+import { innerCheck, type Outcome } from '../invariant.ts'
 
 const OFFSET_ENTRY_BYTES = 8
 const TIME_ENTRY_BYTES = 12
@@ -20,8 +20,7 @@ interface Segment {
 const forget = (active: Map<Replica, Segment>, { replica }: AtReplica) => void active.delete(replica)
 
 /** The state has the active segment of each replica. */
-export const segmentsRollWhenFull: Invariant<Map<Replica, Segment>> = {
-  name: 'S20 segments roll when full',
+export const segmentsRollWhenFull = innerCheck<Map<Replica, Segment>>('S20 segments roll when full', {
   statement:
     'A batch starts a new segment exactly if the active one would exceed segment.bytes, segment.ms or segment.index.bytes.',
   source: 'Kafka’s LogSegment.shouldRoll',
@@ -44,7 +43,7 @@ export const segmentsRollWhenFull: Invariant<Map<Replica, Segment>> = {
       return outcome
     },
   },
-}
+})
 
 function check(replica: Replica, segment: Segment, next: BatchHeader, eventNumber: number): Outcome {
   const { name, recentConfigs, startOffset } = replica

@@ -2,11 +2,10 @@ import { sameBatch, sameBytes } from '../../facts/batch.ts'
 import type { DiskSegment } from '../../facts/log-files.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant, Problem } from '../invariant.ts'
+import { innerCheck, type Problem } from '../invariant.ts'
 import { epochCheckpointProblem, indexProblem, snapshotProblem, timeIndexProblem } from './derived-files.ts'
 
-export const storageRefinement: Invariant<{ isDirty: boolean; isClosing: boolean }> = {
-  name: 'S20 storage refinement',
+export const storageRefinement = innerCheck<{ isDirty: boolean; isClosing: boolean }>('S20 storage refinement', {
   statement:
     'The segments hold exactly the appended batches, and the indexes, producer snapshots and epoch checkpoint agree with them.',
   source: 'KAFKA-10471; KAFKA-3968; KAFKA-1112',
@@ -26,7 +25,7 @@ export const storageRefinement: Invariant<{ isDirty: boolean; isClosing: boolean
       return problem === undefined || { ...problem, message: `${fact.replica.name}: ${problem.message}` }
     },
   },
-}
+})
 
 function logProblem({ replica, disk, fromOffset, segments }: FactOf<'LogInspected'>): Problem | undefined {
   const problem = batchesProblem(segments, replica, Math.max(replica.startOffset, fromOffset))

@@ -1,11 +1,10 @@
 import type { Node } from '../../model/nodes/node.ts'
-import type { Invariant, Outcome } from '../invariant.ts'
+import { guarantee, type Outcome } from '../invariant.ts'
 
 const RESERVE = '.samsa-reserve'
 
 /** The state says whether the broker refuses records. */
-export const survivesFullDisk: Invariant<{ isFull: boolean }> = {
-  name: 'a full disk ends no broker',
+export const survivesFullDisk = guarantee<{ isFull: boolean }>('a full disk ends no broker', {
   statement:
     'A broker with a full disk keeps running and can stop cleanly, because it is needed to free space. It holds a reserve for that whenever it accepts records.',
   source: 'docs/internals/decisions/0018-room-in-reserve.md',
@@ -26,7 +25,7 @@ export const survivesFullDisk: Invariant<{ isFull: boolean }> = {
       isFull || !model.node(node).hadFullDisk ? undefined : checkReserve(model.node(node)),
     ProcessFailed: (_, { cause, message }) => (cause === 'full-disk' ? message : undefined),
   },
-}
+})
 
 function checkReserve(node: Node): Outcome {
   if (node.setting('internal.disk.reserve.bytes') === 0) return undefined

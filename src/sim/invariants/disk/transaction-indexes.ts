@@ -3,14 +3,13 @@ import type { Batch } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { type DiskSegment, segmentsOn } from '../../facts/log-files.ts'
 import { type LoggedTransaction, Producers } from '../../model/nodes/producers.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, innerCheck, type Outcome } from '../invariant.ts'
 import { indexFile, int64At } from './derived-files.ts'
 
 const ENTRY_BYTES = 34
 
 /** A wrong entry shows in a response only if a consumer reads that range from that replica. */
-export const transactionIndexes: Invariant = {
-  name: 'S20 transaction indexes are true',
+export const transactionIndexes = innerCheck('S20 transaction indexes are true', {
   statement:
     "A segment's transaction index lists exactly the transactions that its markers abort, each with its first offset and the last stable offset.",
   source: 'KIP-98',
@@ -25,7 +24,7 @@ export const transactionIndexes: Invariant = {
       )
     },
   },
-}
+})
 
 /** What the segments of a log say about its transactions. */
 export interface StoredTransactions {

@@ -6,13 +6,12 @@ import type { FactOf } from '../../model/facts.ts'
 import { RESOURCE_TOPIC } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Model } from '../../model/model.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
 /** The operation of IncrementalAlterConfigs that replaces a value. */
 const SET = 0
 
-export const answeredIsCommitted: Invariant = {
-  name: 'S7 answered is committed',
+export const answeredIsCommitted = guarantee('S7 answered is committed', {
   statement: 'A change of the metadata is acknowledged only after it is committed as it was requested.',
   source: 'KIP-500; KIP-631; KIP-730',
   on: {
@@ -31,7 +30,7 @@ export const answeredIsCommitted: Invariant = {
       return acknowledged(fact, first + count <= nextProducerId ? undefined : problem)
     },
   },
-}
+})
 
 function acknowledged({ node, request }: OnWire, problem: string | undefined): true | string {
   return problem === undefined || `node ${node} acknowledged ${request.api.name}, but ${problem}`

@@ -1,15 +1,13 @@
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
-export const metadataConverges: Invariant = {
-  name: 'L4 brokers are unfenced and metadata converges',
+export const metadataConverges = guarantee('L4 brokers are unfenced and metadata converges', {
   statement:
     'Once the faults are healed, every reachable node applies the committed metadata and is registered, and exactly the reachable brokers are unfenced.',
   source: 'KIP-631; KIP-919; KAFKA-15019; KAFKA-13959; KAFKA-14275',
-  kind: 'liveness',
   on: { ConvergenceDue: (_, goal, model) => convergenceProblem(model, goal) ?? true },
-}
+})
 
 /** Undefined if the nodes of the core have converged. A run waits for that, or until its time is up. */
 export function convergenceProblem(

@@ -3,7 +3,7 @@
 import { apiByKey, apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { BrokerHeartbeatRequest, BrokerHeartbeatResponse } from '../../../protocol/messages/63-broker-heartbeat.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 const withBrokerEpoch: readonly number[] = [
   apis.brokerHeartbeat.key,
@@ -12,8 +12,7 @@ const withBrokerEpoch: readonly number[] = [
 ]
 
 /** The state holds the broker epoch that the controller knew to be committed when each request arrived. */
-export const earlierIncarnationsAreRefused: Invariant<WeakMap<object, number>> = {
-  name: 'S8 earlier lives are refused',
+export const earlierIncarnationsAreRefused = protocolRule<WeakMap<object, number>>('S8 earlier lives are refused', {
   statement: 'The controller refuses a request with the broker epoch of an earlier registration.',
   source: 'KIP-380; KAFKA-7235; KIP-631',
   initial: () => new WeakMap(),
@@ -32,4 +31,4 @@ export const earlierIncarnationsAreRefused: Invariant<WeakMap<object, number>> =
       return `${accepted}; that broker has restarted, and is registered with epoch ${registered}`
     },
   },
-}
+})

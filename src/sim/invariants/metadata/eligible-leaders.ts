@@ -1,10 +1,9 @@
 import { type CommittedPartition, MIN_IN_SYNC, RESOURCE_BROKER } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { listed, without } from '../../model/metadata/node-lists.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
-export const eligibleLeaders: Invariant = {
-  name: 'S21 eligible leaders',
+export const eligibleLeaders = protocolRule('S21 eligible leaders', {
   statement:
     'Eligible leaders are replicas outside the ISR, and there are none while the ISR is large enough to commit records.',
   source: 'KIP-966',
@@ -22,7 +21,7 @@ export const eligibleLeaders: Invariant = {
       return withElr.length > 0 || undefined
     },
   },
-}
+})
 
 function elrProblem(state: PastState, { topicId, replicas, isr, elr }: CommittedPartition): string | undefined {
   const [stranger] = without(elr, replicas)

@@ -6,13 +6,12 @@
 import type { FactOf } from '../../model/facts.ts'
 import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import { without } from '../../model/metadata/node-lists.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 type Request = FactOf<'IsrChangeAsked'>
 
 /** The state holds the requests of the leaders, by the key of the partition. */
-export const isrsGrowAsAsked: Invariant<Map<string, Request[]>> = {
-  name: 'S21 ISRs grow as asked',
+export const isrsGrowAsAsked = protocolRule<Map<string, Request[]>>('S21 ISRs grow as asked', {
   statement:
     'A follower joins an ISR only if its leader asked for that, with the current partition epoch and broker epoch.',
   source: 'KIP-497; KIP-903',
@@ -41,7 +40,7 @@ export const isrsGrowAsAsked: Invariant<Map<string, Request[]>> = {
       return isChecked
     },
   },
-}
+})
 
 function joinProblem(
   requests: readonly Request[],

@@ -5,7 +5,7 @@ import type { BrokerHeartbeatRequest, BrokerHeartbeatResponse } from '../../../p
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { EVERYTHING } from '../../model/clock.ts'
 import type { Model } from '../../model/model.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 interface Membership {
   /** The broker epoch of the node's current process, and that of the last process if it stopped cleanly. */
@@ -26,8 +26,7 @@ interface Membership {
   readonly wasCleanEpochRefused: boolean
 }
 
-export const membership: Invariant<Map<number, Membership>> = {
-  name: 'S21 nodes join and leave in order',
+export const membership = protocolRule<Map<number, Membership>>('S21 nodes join and leave in order', {
   statement:
     'A broker reports its last clean shutdown and its metadata offset truthfully, and a node hands over its leaderships before it stops.',
   source: 'KIP-631; KIP-966; KIP-595',
@@ -88,7 +87,7 @@ export const membership: Invariant<Map<number, Membership>> = {
       )
     },
   },
-}
+})
 
 function checkRegistration(
   nodes: ReadonlyMap<number, Membership>,

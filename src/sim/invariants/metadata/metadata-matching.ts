@@ -4,15 +4,14 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** The state holds the first image at each offset. */
-export const metadataMatching: Invariant<Map<number, { readonly hash: string; readonly node: number }>> = {
-  name: 'S7 metadata matching',
+export const metadataMatching = protocolRule('S7 metadata matching', {
   statement:
     'Nodes that have applied the same offsets have the same image, and clients see only topics that are committed.',
   source: 'KIP-500; KIP-631',
-  initial: () => new Map(),
+  initial: () => new Map<number, { readonly hash: string; readonly node: number }>(),
   on: {
     ImageApplied: (images, { node, endOffset: offset, hash }) => {
       const first = images.get(offset)
@@ -25,7 +24,7 @@ export const metadataMatching: Invariant<Map<number, { readonly hash: string; re
     MetadataResponse: (_, fact, model) => checkShown(fact, model),
     CreateTopicsResponse: (_, fact, model) => (fact.request.body.validateOnly ? undefined : checkShown(fact, model)),
   },
-}
+})
 
 function checkShown({ node, request, body }: FactOf<'MetadataResponse' | 'CreateTopicsResponse'>, model: Model) {
   for (const { errorCode: code, name, topicId } of body.topics) {

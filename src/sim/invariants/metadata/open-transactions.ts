@@ -2,14 +2,13 @@
 
 import { decodeMetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** The state holds the epoch in which the open transaction began. */
-export const openTransactions: Invariant<{ epoch: number | undefined }> = {
-  name: 'S7 transactions end with their controller',
+export const openTransactions = protocolRule('S7 transactions end with their controller', {
   statement: 'A new controller aborts an open metadata transaction before it decides anything.',
   source: 'KIP-868',
-  initial: () => ({ epoch: undefined }),
+  initial: (): { epoch: number | undefined } => ({ epoch: undefined }),
   on: {
     MetadataBatchCommitted: (open, { batch: { header, bytes } }, { metadata }) => {
       if (header.isControl) return undefined
@@ -21,4 +20,4 @@ export const openTransactions: Invariant<{ epoch: number | undefined }> = {
       return type === 'AbortTransactionRecord' || { message, offset: header.baseOffset }
     },
   },
-}
+})

@@ -1,10 +1,9 @@
 /** A process may get another epoch if it was unregistered, or if a delayed request of an earlier one registered in between. */
 
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** The state holds the epoch that the current process of each node has received. */
-export const registrationAnswers: Invariant<Map<number, number>> = {
-  name: 'S21 registration answers',
+export const registrationAnswers = protocolRule<Map<number, number>>('S21 registration answers', {
   statement: 'A broker receives the epoch of a committed registration, and keeps it while that registration lasts.',
   source: 'KIP-631; KAFKA-16952',
   initial: () => new Map(),
@@ -23,4 +22,4 @@ export const registrationAnswers: Invariant<Map<number, number>> = {
       return `${received}, but the same incarnation already has epoch ${before}, which is still valid`
     },
   },
-}
+})

@@ -2,13 +2,12 @@ import type { Uuid } from '../../../protocol/uuid.ts'
 import type { CommittedPartition, RecordOf } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { listed, without } from '../../model/metadata/node-lists.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** The state holds the last registration of each broker, and whether the broker was unregistered since. */
 type Known = Map<number, { readonly incarnationId: Uuid | undefined; readonly brokerEpoch: number }>
 
-export const registrations: Invariant<Known> = {
-  name: 'S21 registrations',
+export const registrations = protocolRule<Known>('S21 registrations', {
   statement:
     'Broker epochs rise, and a process keeps its epoch. An ISR consists of replicas and includes the leader. A fenced broker stays in it only as the last member.',
   source: 'KIP-631; KIP-841; KAFKA-16952',
@@ -36,7 +35,7 @@ export const registrations: Invariant<Known> = {
       return true
     },
   },
-}
+})
 
 function epochProblem(known: Known, record: RecordOf<'RegisterBrokerRecord'>, offset: number): string | undefined {
   const before = known.get(record.brokerId)

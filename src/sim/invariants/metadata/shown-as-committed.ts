@@ -11,7 +11,7 @@ import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { sameOrder } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** Kafka's `ConfigSource` of a topic's own setting. */
 const DYNAMIC_TOPIC = 1
@@ -19,10 +19,9 @@ const DYNAMIC_TOPIC = 1
 const TOPIC_IDS_SINCE = 10
 
 /** The state holds the end of the node's image when each request was sent. */
-export const shownAsCommitted: Invariant<
+export const shownAsCommitted = protocolRule<
   WeakMap<SeenRequest, { readonly incarnation: number; readonly imageEnd: number }>
-> = {
-  name: 'S7 shown as committed',
+>('S7 shown as committed', {
   statement:
     'A broker shows exactly the topics, partitions and settings that were committed at the offset of its image.',
   source: 'KIP-500; KIP-631',
@@ -38,7 +37,7 @@ export const shownAsCommitted: Invariant<
     DescribeConfigsResponse: (images, fact, model) =>
       compare(model, fact, images.get(fact.request), (state) => wrongSettings(state, fact)),
   },
-}
+})
 
 function compare(
   model: Model,

@@ -3,11 +3,10 @@
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { RecordOf } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
 /** The state holds the ids of the deleted topics. */
-export const topicsAreUnique: Invariant<Set<Uuid>> = {
-  name: 'S21 topics',
+export const topicsAreUnique = guarantee<Set<Uuid>>('S21 topics', {
   statement:
     "A name belongs to one topic at a time, an id is never reused, and a topic's partitions are numbered without gaps.",
   source: 'KIP-516; KIP-631',
@@ -26,7 +25,7 @@ export const topicsAreUnique: Invariant<Set<Uuid>> = {
       return isChecked
     },
   },
-}
+})
 
 function topicProblem(state: PastState, deleted: ReadonlySet<Uuid>, { name, topicId }: RecordOf<'TopicRecord'>) {
   if (deleted.has(topicId)) return `topic ${name} has the id ${topicId}, which belonged to a deleted topic`

@@ -1,10 +1,9 @@
 /** A process that has begun to close its logs may have left the marker of a clean shutdown, so it counts as clean. */
 
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** The state holds the broker epoch of each node's last process that has registered and has not closed its logs. */
-export const uncleanStopsExclude: Invariant<Map<number, number>> = {
-  name: 'S23 unclean stops exclude',
+export const uncleanStopsExclude = protocolRule<Map<number, number>>('S23 unclean stops exclude', {
   statement: 'A broker that registers after an unclean shutdown is in no ISR and no ELR of a replicated partition.',
   source: 'KIP-966; KAFKA-15586',
   initial: () => new Map(),
@@ -27,4 +26,4 @@ export const uncleanStopsExclude: Invariant<Map<number, number>> = {
       return true
     },
   },
-}
+})

@@ -5,7 +5,7 @@ import { batchBytes, LOG_OVERHEAD } from '../../../protocol/record-batch.ts'
 import type { AtReplica, FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant, Outcome } from '../invariant.ts'
+import { innerCheck, type Outcome } from '../invariant.ts'
 
 /** More syncs than the quorum makes between two of its events, with slow ones counted several times. */
 const QUORUM_SYNCS = 15
@@ -52,12 +52,10 @@ function quorumChanged({ changedUs }: State, _fact: unknown, { nowUs }: Model): 
   changedUs.set(METADATA_DIRECTORY, nowUs)
 }
 
-export const answersComeWhenTheyCan: Invariant<State> = {
-  name: 'L2 answers come when they can',
+export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when they can', {
   statement:
     'A delayed fetch or produce completes as soon as its condition holds. Neither waits for records or replicas longer than it allows.',
   source: 'Kafka’s DelayedOperationPurgatory',
-  kind: 'liveness',
   scope: 'node',
   initial: () => ({
     pending: new Map(),
@@ -103,7 +101,7 @@ export const answersComeWhenTheyCan: Invariant<State> = {
     ProduceResponse: checkResponse,
     FetchResponse: checkResponse,
   },
-}
+})
 
 type Response = FactOf<'ProduceResponse' | 'FetchResponse'>
 

@@ -2,18 +2,16 @@ import { bytesOf, firstBatchFrom } from '../../facts/batch.ts'
 import { type FileName, firstFileFrom } from '../../facts/listing.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, guarantee } from '../invariant.ts'
 import { Waits } from './waits.ts'
 
 /** One check may only flush a segment, a later one moves the log start offset, and a third removes the files. */
 const CHECKS = 4
 
-export const expiredRecordsGo: Invariant<Waits> = {
-  name: 'L7 expired records go',
+export const expiredRecordsGo = guarantee<Waits>('L7 expired records go', {
   statement:
     'Segments beyond the retention limits are deleted within a few retention checks, also on a full disk as long as the reserve lasts.',
   source: 'Kafka documentation, retention.ms and retention.bytes',
-  kind: 'liveness',
   scope: 'node',
   initial: () => new Waits(['process', 'disk']),
   on: {
@@ -46,7 +44,7 @@ export const expiredRecordsGo: Invariant<Waits> = {
       })
     },
   },
-}
+})
 
 /** The end of the first segment with visible records, if it must be deleted. */
 function expiredEnd(replica: Replica, segments: readonly FileName[]): number | undefined {

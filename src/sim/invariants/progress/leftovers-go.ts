@@ -1,14 +1,12 @@
 import type { Model } from '../../model/model.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, innerCheck, type Outcome } from '../invariant.ts'
 import { Waits } from './waits.ts'
 
-export const leftoversGo: Invariant<Waits> = {
-  name: 'L7 leftovers go',
+export const leftoversGo = innerCheck<Waits>('L7 leftovers go', {
   statement:
     'The directory of a removed replica, and the segments that the cleaner has replaced, are deleted after file.delete.delay.ms. The producer snapshots of earlier shutdowns are deleted at the next start.',
   source: 'Kafka documentation, file.delete.delay.ms',
-  kind: 'liveness',
   scope: 'node',
   initial: () => new Waits(['process', 'disk']),
   on: {
@@ -26,7 +24,7 @@ export const leftoversGo: Invariant<Waits> = {
       })
     },
   },
-}
+})
 
 /** Only the newest snapshot may be elsewhere than at the base offset of a segment. */
 function checkSnapshots({ name, node }: Replica): Outcome {

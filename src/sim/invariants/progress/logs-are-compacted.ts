@@ -4,7 +4,7 @@ import type { DiskView } from '../../facts/disk-view.ts'
 import { firstOpenOffset } from '../../facts/transactions-in.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, guarantee } from '../invariant.ts'
 import { Waits } from './waits.ts'
 
 /** Other logs may be dirtier, and one round may advance by a few keys only. */
@@ -17,12 +17,10 @@ interface State {
   limitUs: number
 }
 
-export const logsAreCompacted: Invariant<State> = {
-  name: 'L7 logs are compacted',
+export const logsAreCompacted = guarantee<State>('L7 logs are compacted', {
   statement:
     'The cleaner makes progress while a log is dirtier than min.cleanable.dirty.ratio, or has a dirty segment that is older than max.compaction.lag.ms. It never runs if it is disabled.',
   source: 'Kafka documentation, min.cleanable.dirty.ratio',
-  kind: 'liveness',
   scope: 'node',
   initial: () => ({ waits: new Waits(), cleanedTo: new Map(), limitUs: 0 }),
   on: {
@@ -65,7 +63,7 @@ export const logsAreCompacted: Invariant<State> = {
       })
     },
   },
-}
+})
 
 /** A round reads its log twice and writes it once, and all logs share the rate. It yields to a timer after each slice that it reads. */
 function roundUsMax(node: Node): number {

@@ -1,6 +1,6 @@
 import { type Api, apis } from '../../../protocol/apis.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 
 /** The count starts again with every tick. A retry waits at least 20 ms, and a long poll longer. */
 const REQUESTS_MAX = 100
@@ -16,12 +16,10 @@ type Counts = Map<number | string, number>
 
 const restart = (counts: Counts) => counts.clear()
 
-export const nodesDoNotSpin: Invariant<Counts> = {
-  name: 'L8 nodes do not spin',
+export const nodesDoNotSpin = innerCheck<Counts>('L8 nodes do not spin', {
   statement:
     'A node does not repeat a request to another node without a pause while no log changes. Nor does a client repeat a lookup.',
   source: 'Kafka documentation, replica.fetch.backoff.ms and retry.backoff.ms',
-  kind: 'liveness',
   initial: () => new Map(),
   on: {
     ...{ Tick: restart, BatchAppended: restart, LogTruncated: restart },
@@ -46,7 +44,7 @@ export const nodesDoNotSpin: Invariant<Counts> = {
       return isFromClient ? undefined : count(counts, request, false, subject)
     },
   },
-}
+})
 
 /** Requests with different subjects are not repetitions of each other. */
 function count(

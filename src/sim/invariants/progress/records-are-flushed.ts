@@ -2,15 +2,13 @@ import { RECOVERY_POINTS } from '../../../broker/log/directory/file-names.ts'
 import { offsetCheckpointOn } from '../../facts/log-files.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, innerCheck, type Outcome } from '../invariant.ts'
 import { Waits } from './waits.ts'
 
-export const recordsAreFlushed: Invariant<Waits> = {
-  name: 'L7 records are flushed',
+export const recordsAreFlushed = innerCheck<Waits>('L7 records are flushed', {
   statement:
     'A log is flushed when its records have waited for flush.ms, or when flush.messages of them are waiting. Its recovery point is checkpointed periodically.',
   source: 'Kafka documentation, flush.ms, flush.messages and log.flush.offset.checkpoint.interval.ms',
-  kind: 'liveness',
   scope: 'node',
   initial: () => new Waits(),
   on: {
@@ -37,7 +35,7 @@ export const recordsAreFlushed: Invariant<Waits> = {
       })
     },
   },
-}
+})
 
 /** A flush that reaches into the active segment has synced all earlier ones, so a restart need not recover those. */
 function checkRecoveryPoint(waits: Waits, model: Model, replica: Replica, key: string): Outcome {

@@ -1,15 +1,13 @@
 import type { Model } from '../../model/model.ts'
 import type { PartitionLog } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, guarantee, type Outcome } from '../invariant.ts'
 
-export const replicasCatchUp: Invariant = {
-  name: 'L1 replicas catch up',
+export const replicasCatchUp = guarantee('L1 replicas catch up', {
   statement:
     'Once the faults are healed, every partition with an eligible replica has a leader, all reachable replicas are in sync, everything is committed, and reassignments complete.',
   source: 'KIP-497; KIP-631; KIP-966',
-  kind: 'liveness',
   on: { CatchUpDue: (_, { brokers, dueEnds }, model) => catchUpOutcome(model, brokers, dueEnds) },
-}
+})
 
 /** Checks the replicas on these brokers. A run waits until this finds no problem, or its time is up. */
 export function catchUpOutcome(

@@ -1,7 +1,7 @@
 import type { TracedRequest } from '../../../broker/observe/events.ts'
 import { apiByKey, apis } from '../../../protocol/apis.ts'
 import type { DeleteRecordsRequest } from '../../../protocol/messages/21-delete-records.ts'
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, innerCheck } from '../invariant.ts'
 import { Waits } from './waits.ts'
 
 interface Pending {
@@ -34,12 +34,10 @@ const localApis: ReadonlySet<number> = new Set(
 )
 
 /** Clients retry or give up these requests, and workloads rarely depend on them, so nothing else would show a lost response. */
-export const requestsEnd: Invariant<State> = {
-  name: 'L2 local requests end',
+export const requestsEnd = innerCheck<State>('L2 local requests end', {
   statement:
     'A node responds to a request that only reads its state once it has read the disk, and to DeleteRecords within its timeout.',
   source: 'KIP-79; KIP-107',
-  kind: 'liveness',
   scope: 'node',
   initial: () => ({ waits: new Waits(), pending: new Map(), started: 0 }),
   on: {
@@ -65,4 +63,4 @@ export const requestsEnd: Invariant<State> = {
       })
     },
   },
-}
+})

@@ -1,11 +1,9 @@
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 import { Waits } from './waits.ts'
 
-export const roomIsNoticed: Invariant<{ readonly waits: Waits; isFull: boolean }> = {
-  name: 'L7 room is noticed',
+export const roomIsNoticed = innerCheck<{ readonly waits: Waits; isFull: boolean }>('L7 room is noticed', {
   statement: 'A broker that refuses records because its disk is full accepts them again soon after there is space.',
   source: 'docs/internals/decisions/0018-room-in-reserve.md',
-  kind: 'liveness',
   scope: 'node',
   initial: () => ({ waits: new Waits(), isFull: false }),
   on: {
@@ -23,4 +21,4 @@ export const roomIsNoticed: Invariant<{ readonly waits: Waits; isFull: boolean }
       return `records are still rejected, although the disk has had free space for ${Math.round(waitedUs / 1000)} ms`
     },
   },
-}
+})

@@ -1,7 +1,7 @@
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import { bytesOf } from '../../facts/batch.ts'
 import type { Model } from '../../model/model.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 
 /** A node looks at its backlog only when it applies a batch, so this many must have followed. */
 const REMINDERS = 3
@@ -21,12 +21,10 @@ function covered(state: State, { endOffset }: { readonly endOffset: number }, { 
   return true
 }
 
-export const snapshotsAreTaken: Invariant<State> = {
-  name: 'L7 snapshots are taken',
+export const snapshotsAreTaken = innerCheck<State>('L7 snapshots are taken', {
   statement:
     'A node writes a metadata snapshot once enough records or time have followed the last one, even if an earlier attempt failed.',
   source: 'KIP-630',
-  kind: 'liveness',
   scope: 'node',
   initial: () => ({ coveredEnd: 0, coveredUs: 0, due: undefined }),
   on: {
@@ -51,4 +49,4 @@ export const snapshotsAreTaken: Invariant<State> = {
       return { message, partition: METADATA_DIRECTORY, offset }
     },
   },
-}
+})

@@ -1,15 +1,13 @@
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 
 /** What a stopping node may wait for its peers: for both listeners to drain, and for the voters to acknowledge a resignation. */
 const PEERS_US = 3_500_000
 
 /** A periodic task may wake a stop that has missed its callback, so the limit for a whole restart would not show that. */
-export const stopsEnd: Invariant<Map<number, number>> = {
-  name: 'L2 a stop ends',
+export const stopsEnd = innerCheck<Map<number, number>>('L2 a stop ends', {
   statement:
     'After its controlled shutdown, a node waits only briefly for clients and voters before it closes its logs.',
   source: "Kafka's BrokerServer.shutdown",
-  kind: 'liveness',
   initial: () => new Map(),
   on: {
     ComponentsStopping: (sinceUs, { node }, { nowUs }) => void sinceUs.set(node, nowUs),
@@ -25,4 +23,4 @@ export const stopsEnd: Invariant<Map<number, number>> = {
     },
     ProcessEnded: (sinceUs, { node }) => void sinceUs.delete(node),
   },
-}
+})

@@ -1,7 +1,7 @@
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { EVERYTHING } from '../../model/clock.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 import { hasCode } from '../responses/codes.ts'
 
 /** After a disturbance, a node may wait for a dead connection until its request times out, which takes 30 s by default. */
@@ -10,12 +10,10 @@ const RECOVERY_US = 35_000_000
 const HOPS = 100
 
 /** The state has the time at which each node first became ready. */
-export const timeoutsHaveACause: Invariant<Map<number, number>> = {
-  name: 'L2 timeouts have a cause',
+export const timeoutsHaveACause = innerCheck<Map<number, number>>('L2 timeouts have a cause', {
   statement:
     'No request times out in an undisturbed cluster if it allows enough time, and no write times out before its timeout has passed.',
   source: 'Kafka protocol guide, REQUEST_TIMED_OUT',
-  kind: 'liveness',
   initial: () => new Map(),
   on: {
     ProcessReady: (readyUs, { node }, { nowUs }) => void readyUs.set(node, readyUs.get(node) ?? nowUs),
@@ -40,4 +38,4 @@ export const timeoutsHaveACause: Invariant<Map<number, number>> = {
       return waitedUs > enoughUs && isCalm ? `${timedOut}, although nothing disturbed the cluster` : true
     },
   },
-}
+})

@@ -1,9 +1,8 @@
 import { listed } from '../../model/metadata/node-lists.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { atOffset, hasBatch, isMajorityOf } from './metadata-batches.ts'
 
-export const committedByMajority: Invariant = {
-  name: 'S1 committed by a majority',
+export const committedByMajority = protocolRule('S1 committed by a majority', {
   statement: 'Metadata is committed only after a majority of the voters has flushed it.',
   source: 'Raft §5.3; KIP-595; KAFKA-10533',
   on: {
@@ -20,4 +19,4 @@ export const committedByMajority: Invariant = {
       return atOffset(baseOffset, `node ${node} reports ${what} as committed, but ${few}`)
     },
   },
-}
+})

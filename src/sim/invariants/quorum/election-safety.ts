@@ -1,5 +1,5 @@
 import type { Node } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** What nodes have claimed about each epoch. */
 interface Claims {
@@ -11,8 +11,7 @@ interface Claims {
   readonly votes: Map<string, number>
 }
 
-export const electionSafety: Invariant<Claims> = {
-  name: 'S6 election safety',
+export const electionSafety = protocolRule<Claims>('S6 election safety', {
   statement: 'Each epoch has at most one leader process, and each voter has one vote in it, which it persists first.',
   source: 'Raft §5.2; KIP-595; KAFKA-10527',
   initial: () => ({ holders: new Map(), named: new Map(), votes: new Map() }),
@@ -42,7 +41,7 @@ export const electionSafety: Invariant<Claims> = {
       return isPersisted || `node ${node} voted ${vote} without persisting the vote`
     },
   },
-}
+})
 
 function claim({ holders }: Claims, role: string, { id, incarnation }: Node, epoch: number): true | string {
   const first = holders.get(`${role}/${epoch}`) ?? { node: id, incarnation }

@@ -1,6 +1,6 @@
 /** A late response of an earlier leader usually has the same records, so comparing logs would rarely find it. */
 
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { atOffset, metadataFetchOf } from './metadata-batches.ts'
 
 /** A response with records, and the epoch and offset of its fetch. */
@@ -13,8 +13,7 @@ interface Sent {
 /** A node has one fetch in flight, but those that it has abandoned may still get a response. */
 const SENT_MAX = 8
 
-export const followersCopyTheirLeader: Invariant<Map<number, readonly Sent[]>> = {
-  name: 'S2 followers copy their leader',
+export const followersCopyTheirLeader = protocolRule<Map<number, readonly Sent[]>>('S2 followers copy their leader', {
   statement: 'A follower appends only metadata that the leader of its current epoch sent to it.',
   source: 'KIP-595; Raft §5.3',
   initial: () => new Map(),
@@ -38,4 +37,4 @@ export const followersCopyTheirLeader: Invariant<Map<number, readonly Sent[]>> =
       return atOffset(baseOffset, `${who} ${what}`)
     },
   },
-}
+})

@@ -2,19 +2,17 @@ import { apis } from '../../../protocol/apis.ts'
 import type { FetchRequest } from '../../../protocol/messages/01-fetch.ts'
 import { METADATA_TOPIC_ID } from '../../../protocol/uuid.ts'
 import type { FactOf } from '../../model/facts.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** A fetch counts again when the leader stops holding it. */
 const FETCH_WAIT_US = 500_000
 
 /** The state holds when the node last changed its role, and when each replica last fetched from it. */
-export const isolatedLeadersResign: Invariant<{ sinceUs: number; readonly fetchedUs: Map<number, number> }> = {
-  name: 'L3 isolated leaders resign',
+export const isolatedLeadersResign = protocolRule('L3 isolated leaders resign', {
   statement: 'A quorum leader resigns if a majority of the voters has not fetched from it for 1.5 fetch timeouts.',
   source: 'KIP-595; KAFKA-15489',
-  kind: 'liveness',
   scope: 'node',
-  initial: () => ({ sinceUs: 0, fetchedUs: new Map() }),
+  initial: (): { sinceUs: number; readonly fetchedUs: Map<number, number> } => ({ sinceUs: 0, fetchedUs: new Map() }),
   on: {
     QuorumRoleChanged(state, _, { nowUs }) {
       state.sinceUs = nowUs
@@ -36,7 +34,7 @@ export const isolatedLeadersResign: Invariant<{ sinceUs: number; readonly fetche
       return `it still leads the quorum, although no majority has fetched for ${Math.round((model.nowUs - heardUs) / 1000)} ms`
     },
   },
-}
+})
 
 /** The replica that fetches metadata or a snapshot with this request, if it does. */
 function fetcherOf({ api, request }: FactOf<'RequestStarted'>): number | undefined {

@@ -7,12 +7,11 @@ import type { Batch } from '../../facts/batch.ts'
 import { listed } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { atOffset, hasBatch, isAsRecent, isMajorityOf, logEndOf, reportsCommitted } from './metadata-batches.ts'
 
 /** The state holds the last batch that the leader of each epoch committed, in the order of the epochs. */
-export const leaderCompleteness: Invariant<Map<number, Batch>> = {
-  name: 'S3 leader completeness',
+export const leaderCompleteness = protocolRule<Map<number, Batch>>('S3 leader completeness', {
   statement:
     'A quorum leader has all metadata that was committed before its epoch, and no node without it can be elected.',
   source: 'Raft §5.4; KAFKA-12619',
@@ -47,7 +46,7 @@ export const leaderCompleteness: Invariant<Map<number, Batch>> = {
       )
     },
   },
-}
+})
 
 function ownEpochProblem(model: Model, epoch: number): string | undefined {
   const holders = model.voters.filter((voter) => model.quorum.flushedEpochOf(voter) >= epoch)

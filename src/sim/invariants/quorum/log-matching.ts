@@ -1,6 +1,6 @@
 import { type Batch, sameBytes } from '../../facts/batch.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 import { atOffset, placeOf, reportsCommitted } from './metadata-batches.ts'
 
 /** The first copy of a batch, and the place of the batch before it if that node had one. */
@@ -10,8 +10,7 @@ interface FirstCopy {
   readonly previous: string | undefined
 }
 
-export const logMatching: Invariant<Map<string, FirstCopy>> = {
-  name: 'S2 log matching',
+export const logMatching = guarantee<Map<string, FirstCopy>>('S2 log matching', {
   statement:
     'Metadata logs that have the same epoch at an offset are identical up to there, and committed metadata never changes.',
   source: 'Raft §5.3; KIP-595; KIP-101',
@@ -47,7 +46,7 @@ export const logMatching: Invariant<Map<string, FirstCopy>> = {
       return true
     },
   },
-}
+})
 
 function checkTruncation({ isMetadata, node }: Replica, endOffset: number) {
   if (!isMetadata) return undefined

@@ -1,9 +1,8 @@
 import { errorCode } from '../../../protocol/errors.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { atOffset, metadataFetchOf } from './metadata-batches.ts'
 
-export const metadataFetches: Invariant = {
-  name: 'S2 the quorum leader compares logs correctly',
+export const metadataFetches = protocolRule('S2 the quorum leader compares logs correctly', {
   statement:
     "The quorum leader serves only fetches of its epoch. It reports a divergence or offers a snapshot exactly if the follower's last record is not in its own log.",
   source: 'KIP-595; KIP-630',
@@ -34,4 +33,4 @@ export const metadataFetches: Invariant = {
       )
     },
   },
-}
+})

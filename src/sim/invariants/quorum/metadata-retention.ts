@@ -4,7 +4,7 @@ import { snapshotEndsOn } from '../../facts/log-files.ts'
 import { LOCAL } from '../../model/clock.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 import { atOffset } from './metadata-batches.ts'
 
 interface Unchecked {
@@ -16,8 +16,7 @@ interface Unchecked {
   readonly downloaded: Map<number, number>
 }
 
-export const metadataRetention: Invariant<Unchecked> = {
-  name: 'S22 metadata is retained within its limits',
+export const metadataRetention = innerCheck<Unchecked>('S22 metadata is retained within its limits', {
   statement:
     'A node deletes its oldest metadata snapshot exactly if it has a newer one and a retention limit is exceeded, unless a replica is downloading it. The segments before the next snapshot go with it.',
   source: 'KIP-630',
@@ -60,7 +59,7 @@ export const metadataRetention: Invariant<Unchecked> = {
       )
     },
   },
-}
+})
 
 function leftSegment(node: Node, startOffset: number | undefined): string | undefined {
   if (startOffset === undefined || node.hasDiskFailed) return undefined

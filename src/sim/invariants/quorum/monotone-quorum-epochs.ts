@@ -1,7 +1,6 @@
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
-export const monotoneQuorumEpochs: Invariant = {
-  name: 'S8 monotone epochs of the quorum',
+export const monotoneQuorumEpochs = protocolRule('S8 monotone epochs of the quorum', {
   statement:
     "A node's quorum epoch never decreases, even across restarts, and its persisted vote in an epoch never changes.",
   source: 'Raft §5.1; KIP-595',
@@ -20,4 +19,4 @@ export const monotoneQuorumEpochs: Invariant = {
       return `node ${node} persisted ${vote} in epoch ${epoch} after one for node ${before.votedFor}`
     },
   },
-}
+})

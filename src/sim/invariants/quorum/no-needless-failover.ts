@@ -2,17 +2,15 @@
 
 import { LOCAL } from '../../model/clock.ts'
 import type { Model } from '../../model/model.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 
 /** How long a quorum leader holds a fetch, and how long a broker waits for one response of the controller. */
 const FETCH_WAIT_US = 500_000
 const CONTROLLER_REQUEST_US = 5_000_000
 
-export const noNeedlessFailover: Invariant = {
-  name: 'L3 no failover without a disturbance',
+export const noNeedlessFailover = innerCheck('L3 no failover without a disturbance', {
   statement: 'While nothing disturbs the cluster, no quorum leader is given up and no running broker is fenced.',
   source: 'KIP-595; KIP-631',
-  kind: 'liveness',
   on: {
     QuorumRoleChanged: (_, { node: id, role }, model) => {
       const [node, before] = [model.node(id), model.quorum.partOf(id)]
@@ -45,7 +43,7 @@ export const noNeedlessFailover: Invariant = {
       )
     },
   },
-}
+})
 
 /** How long a few exchanges and syncs can take without any fault. */
 function roundTripsUs({ nodes, latencyUs }: Model): number {

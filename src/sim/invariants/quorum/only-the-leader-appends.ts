@@ -1,11 +1,10 @@
 /** A batch that another node made might never conflict with the leader's at the same offset, so comparing logs would not find it. */
 
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { atOffset, placeOf } from './metadata-batches.ts'
 
 /** The state holds the place of every batch that any log ever had. */
-export const onlyTheLeaderAppends: Invariant<Set<string>> = {
-  name: 'S2 only the leader appends',
+export const onlyTheLeaderAppends = protocolRule<Set<string>>('S2 only the leader appends', {
   statement: "Each batch of the metadata log first appears at its epoch's leader, while that node leads.",
   source: 'Raft §5.3; KIP-595; analogous to KAFKA-6082',
   initial: () => new Set(),
@@ -29,4 +28,4 @@ export const onlyTheLeaderAppends: Invariant<Set<string>> = {
       return atOffset(baseOffset, `node ${node}, which never led epoch ${leaderEpoch}, ${what}, but no leader sent it`)
     },
   },
-}
+})

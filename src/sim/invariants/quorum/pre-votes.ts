@@ -1,9 +1,8 @@
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { isMajorityOf } from './metadata-batches.ts'
 
 /** The state holds the voters that have granted a pre-vote, by the candidate and its epoch at that time. */
-export const preVotes: Invariant<Map<string, Set<number>>> = {
-  name: 'S6 elections need pre-votes',
+export const preVotes = protocolRule<Map<string, Set<number>>>('S6 elections need pre-votes', {
   statement: 'A voter starts an election in a new epoch only after a majority has granted it a pre-vote.',
   source: 'KIP-996',
   initial: () => new Map(),
@@ -19,4 +18,4 @@ export const preVotes: Invariant<Map<string, Set<number>>> = {
       return isMajorityOf(model, voters) || `node ${node} starts an election in epoch ${epoch}, but ${few}`
     },
   },
-}
+})

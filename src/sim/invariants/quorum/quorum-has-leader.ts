@@ -1,16 +1,14 @@
 import { listed } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
 /** A healed quorum may need one more election, because a timeout can still be running. */
 const EPOCH_CHANGES_MAX = 1
 
-export const quorumHasLeader: Invariant = {
-  name: 'L3 the quorum has a leader and keeps it',
+export const quorumHasLeader = guarantee('L3 the quorum has a leader and keeps it', {
   statement:
     'Once the faults are healed, the reachable nodes follow one leader and keep it. A leader that stays cut off resigns.',
   source: 'Raft §5.2; KIP-996; KAFKA-15489',
-  kind: 'liveness',
   on: {
     QuorumLeaderDue: (_, { core }, model) => leaderProblem(model, core) ?? true,
     QuorumObserved: (_, { core, outside, fromEpoch, forUs }, model) => {
@@ -22,7 +20,7 @@ export const quorumHasLeader: Invariant = {
       return changes <= EPOCH_CHANGES_MAX || rose
     },
   },
-}
+})
 
 /** Undefined if one of these nodes leads and the others follow it. A run waits for that, or until its time is up. */
 export function leaderProblem({ quorum }: Model, core: readonly number[]): string | undefined {

@@ -1,5 +1,5 @@
 import { bytesOf } from '../../facts/batch.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 import { atOffset } from './metadata-batches.ts'
 
 /** After a start that replayed more records than this, a node takes a snapshot at once. */
@@ -12,8 +12,7 @@ interface Count {
   readonly next?: Count
 }
 
-export const snapshotsAreDue: Invariant<Map<number, Count>> = {
-  name: 'S22 snapshots are taken only when due',
+export const snapshotsAreDue = innerCheck<Map<number, Count>>('S22 snapshots are taken only when due', {
   statement: 'A node takes a snapshot only after the configured bytes or time since its last one.',
   source: 'KIP-630',
   initial: () => new Map(),
@@ -39,4 +38,4 @@ export const snapshotsAreDue: Invariant<Map<number, Count>> = {
       return isDue || atOffset(node.imageEnd, `${node.name} takes a metadata snapshot after only ${after}`)
     },
   },
-}
+})

@@ -1,10 +1,9 @@
 import { snapshotEndsOn } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { atOffset } from './metadata-batches.ts'
 
-export const snapshots: Invariant = {
-  name: 'S22 snapshots',
+export const snapshots = protocolRule('S22 snapshots', {
   statement:
     'A metadata log starts at 0 or at the end of a snapshot. A snapshot holds committed records and is named after their end and last epoch.',
   source: 'KIP-630; KAFKA-14618; KAFKA-14238',
@@ -32,7 +31,7 @@ export const snapshots: Invariant = {
     SnapshotLoaded: (_, { node }, { quorum }) =>
       quorum.partOf(node)?.role !== 'leader' || `node ${node} loads a snapshot while it leads`,
   },
-}
+})
 
 function checkStart({ isMetadata, node }: Replica, offset: number) {
   if (!isMetadata || offset === 0) return undefined

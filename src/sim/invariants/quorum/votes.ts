@@ -1,8 +1,7 @@
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { isAsRecent, type LogEnd, logEndOf } from './metadata-batches.ts'
 
-export const votes: Invariant = {
-  name: 'S6 votes follow the rules',
+export const votes = protocolRule('S6 votes follow the rules', {
   statement:
     "A voter grants its vote exactly if it is still free in that epoch and the candidate's log is at least as recent as its own.",
   source: 'Raft §5.2, §5.4.1; KIP-996',
@@ -26,10 +25,9 @@ export const votes: Invariant = {
       return `node ${node}, which is ${part.role} in epoch ${part.epoch}, denies ${vote} without a reason: ${logs}`
     },
   },
-}
+})
 
-export const wipedVotersAbstain: Invariant = {
-  name: 'S6 a wiped voter catches up before it votes',
+export const wipedVotersAbstain = protocolRule('S6 a wiped voter catches up before it votes', {
   statement:
     'A voter that has lost its disk votes for nobody, not even itself, until it has what was committed before the loss.',
   source: 'Raft §5.4.1',
@@ -46,7 +44,7 @@ export const wipedVotersAbstain: Invariant = {
       )
     },
   },
-}
+})
 
 function described({ epoch, endOffset }: LogEnd): string {
   return `offset ${endOffset} of epoch ${epoch}`

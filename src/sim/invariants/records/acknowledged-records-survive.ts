@@ -17,7 +17,7 @@ import type { DiskView } from '../../facts/disk-view.ts'
 import { latestSnapshotOn, segmentsOn, snapshotEndsOn } from '../../facts/log-files.ts'
 import { MetadataTransaction } from '../../model/metadata/metadata-transaction.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant, Outcome } from '../invariant.ts'
+import { guarantee, type Outcome } from '../invariant.ts'
 
 /** The metadata changes that a single node has acknowledged. In a cluster, the invariants of the quorum cover this. */
 interface Acknowledged {
@@ -25,8 +25,7 @@ interface Acknowledged {
   readonly producerIds: Set<number>
 }
 
-export const acknowledgedRecordsSurvive: Invariant<Acknowledged> = {
-  name: 'S1 acknowledged records survive',
+export const acknowledgedRecordsSurvive = guarantee<Acknowledged>('S1 acknowledged records survive', {
   statement: 'Acknowledged records, topics and producer ids survive crashes, and flushed ones survive power losses.',
   source: 'KIP-101; KIP-631; KIP-730',
   scope: 'node',
@@ -70,7 +69,7 @@ export const acknowledgedRecordsSurvive: Invariant<Acknowledged> = {
     },
     DiskInspected: (acknowledged, { disk }, model) => (model.isCluster ? undefined : checkMetadata(acknowledged, disk)),
   },
-}
+})
 
 function checkEnd(replica: Replica, offset: number): Outcome {
   const { name, endOffset, flushedEnd, exposedEnd, node } = replica

@@ -2,10 +2,9 @@ import { BATCH_HEADER_BYTES, batchBaseOffset, batchBytes, batchLastOffset } from
 import { checkBatchFrame } from '../../../protocol/record-batch-validation.ts'
 import { simCodecs } from '../../devices/sim-codecs.ts'
 import { sameBatch } from '../../facts/batch.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
-export const consistentRead: Invariant = {
-  name: 'S5 consistent read',
+export const consistentRead = guarantee('S5 consistent read', {
   statement:
     'Every batch that a consumer receives is intact, and is the one that was appended there or what compaction left of it.',
   source: 'KIP-101',
@@ -31,4 +30,4 @@ export const consistentRead: Invariant = {
       return records.length > 0 || undefined
     },
   },
-}
+})

@@ -1,10 +1,9 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
 /** The state has the highest log start offset that each replica has acknowledged. */
-export const deletionsLast: Invariant<Map<Replica, number>> = {
-  name: 'S1 deletions last',
+export const deletionsLast = guarantee<Map<Replica, number>>('S1 deletions last', {
   statement:
     'An acknowledged DeleteRecords request has deleted all that it asked for, and no crash brings those records back.',
   source: 'KIP-107; durability contract',
@@ -31,4 +30,4 @@ export const deletionsLast: Invariant<Map<Replica, number>> = {
       return { message, offset }
     },
   },
-}
+})

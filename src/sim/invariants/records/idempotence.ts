@@ -2,13 +2,12 @@ import { errorCode, errorName } from '../../../protocol/errors.ts'
 import { type BatchHeader, isSequenceRewound, nextSequence, readBatchHeader } from '../../../protocol/record-batch.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { lastSequenceOf } from '../../model/nodes/producers.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
 /** The number of batches of each producer that a broker must recognise. */
 const REMEMBERED = 5
 
-export const idempotence: Invariant = {
-  name: 'S10 idempotence',
+export const idempotence = guarantee('S10 idempotence', {
   statement:
     "A producer's sequence numbers in a partition have no gap and no repetition. A retry of one of its last five batches is recognised, also after a restart.",
   source: 'KIP-98; KAFKA-5494',
@@ -40,7 +39,7 @@ export const idempotence: Invariant = {
       return { message, offset }
     },
   },
-}
+})
 
 /** The last batches of the producer in this epoch, back to where its sequence last started again. */
 function knownBatches({ producers }: Replica, { producerId, producerEpoch }: BatchHeader): readonly BatchHeader[] {

@@ -1,7 +1,6 @@
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
-export const monotoneEpochs: Invariant<{ highestEpoch: number; incarnation: number }> = {
-  name: 'S8 monotone epochs',
+export const monotoneEpochs = protocolRule<{ highestEpoch: number; incarnation: number }>('S8 monotone epochs', {
   statement:
     "The leader epochs in a log and a producer's epochs never fall. A single node writes metadata in a new epoch after each restart.",
   source: 'Raft §5.1; KIP-98; KIP-101',
@@ -32,4 +31,4 @@ export const monotoneEpochs: Invariant<{ highestEpoch: number; incarnation: numb
       }
     },
   },
-}
+})

@@ -1,6 +1,6 @@
 import type { AtReplica } from '../../model/facts.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, protocolRule } from '../invariant.ts'
 import { Waits } from '../progress/waits.ts'
 
 interface State {
@@ -9,8 +9,7 @@ interface State {
   readonly activeMs: WeakMap<Replica, number>
 }
 
-export const producerExpiry: Invariant<State> = {
-  name: 'S10 producers expire on time',
+export const producerExpiry = protocolRule<State>('S10 producers expire on time', {
   statement:
     'A log forgets a producer soon after producer.id.expiration.ms, but not before, and not during its transaction.',
   source: 'KIP-98; KIP-854',
@@ -49,7 +48,7 @@ export const producerExpiry: Invariant<State> = {
       })
     },
   },
-}
+})
 
 function noteActive({ activeMs }: State, { replica }: AtReplica): void {
   activeMs.set(replica, Math.max(activeMs.get(replica) ?? 0, replica.node.wallMs))

@@ -1,11 +1,10 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { batchProducerId } from '../../../protocol/record-batch.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
 /** The state has the last acknowledged offset of each connection, for each replica. */
-export const producerOrder: Invariant<Map<Replica, Map<number, number>>> = {
-  name: 'S11 per-producer order',
+export const producerOrder = guarantee<Map<Replica, Map<number, number>>>('S11 per-producer order', {
   statement: 'The batches that one connection sends to a partition are appended in the order in which they were sent.',
   source: 'Kafka documentation, Guarantees',
   scope: 'node',
@@ -23,4 +22,4 @@ export const producerOrder: Invariant<Map<Replica, Map<number, number>>> = {
       return { message, offset }
     },
   },
-}
+})

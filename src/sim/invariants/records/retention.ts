@@ -1,6 +1,6 @@
 import { CLEAN_SHUTDOWN_MARKER } from '../../../broker/log/directory/file-names.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
 interface State {
   /** The base offset of each replica's last deleted segment. */
@@ -10,8 +10,7 @@ interface State {
 }
 
 /** S22 covers the metadata log. */
-export const retention: Invariant<State> = {
-  name: 'S1 retention deletes what it may',
+export const retention = guarantee<State>('S1 retention deletes what it may', {
   statement:
     'A log deletes only committed records, and only if its retention limits or a DeleteRecords request allow it. Only an unclean shutdown can undo that, and only while the files exist.',
   source: 'Kafka documentation, retention.ms and retention.bytes',
@@ -51,4 +50,4 @@ export const retention: Invariant<State> = {
       }
     },
   },
-}
+})

@@ -1,8 +1,7 @@
 import { errorCode } from '../../../protocol/errors.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
-export const timestamps: Invariant = {
-  name: 'S5 timestamps',
+export const timestamps = guarantee('S5 timestamps', {
   statement:
     "A record has its producer's timestamp, or the time of its append if the topic says so. The producer receives that time.",
   source: 'KIP-32',
@@ -33,4 +32,4 @@ export const timestamps: Invariant = {
       return { message, offset }
     },
   },
-}
+})

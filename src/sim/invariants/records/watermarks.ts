@@ -1,10 +1,9 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { batchBytes, batchLastOffset } from '../../../protocol/record-batch.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant, Outcome } from '../invariant.ts'
+import { type Outcome, protocolRule } from '../invariant.ts'
 
-export const watermarks: Invariant = {
-  name: 'S9 watermarks',
+export const watermarks = protocolRule('S9 watermarks', {
   statement:
     'The high watermark never falls while a broker runs. Neither it nor what consumers see passes the log end, or the flushed end of a topic that flushes first.',
   source: 'KIP-207; durability contract',
@@ -31,7 +30,7 @@ export const watermarks: Invariant = {
     OffsetListed: (_, { replica, errorCode: code, offset }) =>
       code === errorCode.NONE ? checkShown(replica, offset, 'given offset') : undefined,
   },
-}
+})
 
 function checkShown(replica: Replica, offset: number, how: string): Outcome {
   if (offset <= replica.flushedEnd) return true

@@ -1,11 +1,10 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { batchRecordCount } from '../../../protocol/record-batch.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
 const ACKS_ALL = -1
 
-export const acknowledgedByEnough: Invariant = {
-  name: 'S4 acknowledged by enough replicas',
+export const acknowledgedByEnough = guarantee('S4 acknowledged by enough replicas', {
   statement:
     'A batch that is acknowledged with acks=all is committed, and at least min.insync.replicas replicas have received it.',
   source: 'Kafka documentation, min.insync.replicas; KIP-966',
@@ -34,4 +33,4 @@ export const acknowledgedByEnough: Invariant = {
       return { message, offset }
     },
   },
-}
+})

@@ -1,11 +1,10 @@
 import { firstBatchFrom } from '../../facts/batch.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { PartitionLog, Replica } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, guarantee, type Outcome } from '../invariant.ts'
 
 /** The state has the offset up to which each replica has been compared with the committed log. */
-export const committedRecordsStay: Invariant<Map<Replica, number>> = {
-  name: 'S2 committed records stay',
+export const committedRecordsStay = guarantee<Map<Replica, number>>('S2 committed records stay', {
   statement:
     "Below its high watermark, every replica has exactly the committed records. No replica truncates a committed record, unless compaction has removed it before its leader's first batch, or a later leader has committed it without that replica.",
   source: 'KIP-101; KIP-279',
@@ -30,7 +29,7 @@ export const committedRecordsStay: Invariant<Map<Replica, number>> = {
       return { message, offset }
     },
   },
-}
+})
 
 /** A follower outside the ISR and the ELR may still obey a deposed leader, while a later one commits what that leader lacks. */
 function isCommittedWithout({ node, leaderEpoch }: Replica, log: PartitionLog, offset: number): boolean {

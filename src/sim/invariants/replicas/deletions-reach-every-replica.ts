@@ -1,8 +1,7 @@
 import { releasedBy } from '../../../workloads/checker/releases.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
-export const deletionsReachEveryReplica: Invariant = {
-  name: 'S19 deletions reach every replica',
+export const deletionsReachEveryReplica = guarantee('S19 deletions reach every replica', {
   statement:
     'A follower that has a record also receives the tombstone or marker that ends it, unless it was in sync when that was removed.',
   source: 'Kafka documentation, delete.retention.ms',
@@ -15,4 +14,4 @@ export const deletionsReachEveryReplica: Invariant = {
       return { message, offset }
     },
   },
-}
+})

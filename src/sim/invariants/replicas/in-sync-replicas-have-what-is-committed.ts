@@ -1,9 +1,8 @@
 import type { Model } from '../../model/model.ts'
 import type { PartitionLog } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 
-export const inSyncReplicasHaveWhatIsCommitted: Invariant = {
-  name: 'S3 in-sync replicas have what is committed',
+export const inSyncReplicasHaveWhatIsCommitted = protocolRule('S3 in-sync replicas have what is committed', {
   statement:
     'Every replica that could be elected has all committed records: those in the ISR, the eligible ones, and those that a request in flight would add.',
   source: 'KAFKA-7128; KIP-903; KIP-966',
@@ -20,7 +19,7 @@ export const inSyncReplicasHaveWhatIsCommitted: Invariant = {
       return checkEach(candidates, ([nodes, as]) => checkAll(model, log, nodes, as))
     },
   },
-}
+})
 
 function checkAll(model: Model, log: PartitionLog, nodes: readonly number[], as: string): Outcome {
   const { endOffset, name } = log

@@ -1,5 +1,5 @@
 import type { Node, PartitionLog } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, protocolRule } from '../invariant.ts'
 
 interface State {
   /** The last epoch of each replica, by partition and node. */
@@ -8,8 +8,7 @@ interface State {
   readonly claims: Set<{ readonly log: PartitionLog; readonly node: Node; readonly epoch: number }>
 }
 
-export const leadersAreAsCommitted: Invariant<State> = {
-  name: 'S6 partition leaders are as committed',
+export const leadersAreAsCommitted = protocolRule<State>('S6 partition leaders are as committed', {
   statement:
     "A broker leads a partition only in an epoch that the committed metadata gave it. A replica's epoch never falls.",
   source: 'KIP-101; KIP-320; KIP-631',
@@ -31,4 +30,4 @@ export const leadersAreAsCommitted: Invariant<State> = {
         return `${claim.node.name} leads ${log.name} in epoch ${claim.epoch}; the committed leader of that epoch is ${leader < 0 ? 'nobody' : model.node(leader).name}`
       }),
   },
-}
+})

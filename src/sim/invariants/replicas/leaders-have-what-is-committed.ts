@@ -1,7 +1,6 @@
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
-export const leadersHaveWhatIsCommitted: Invariant = {
-  name: 'S1 leaders have what is committed',
+export const leadersHaveWhatIsCommitted = guarantee('S1 leaders have what is committed', {
   statement: 'A new leader has every record that was committed in earlier epochs.',
   source: 'KIP-101; KIP-966',
   on: {
@@ -12,4 +11,4 @@ export const leadersHaveWhatIsCommitted: Invariant = {
       return { message, offset }
     },
   },
-}
+})

@@ -1,10 +1,9 @@
 import { type Batch, sameBatch } from '../../facts/batch.ts'
 import type { PartitionLog } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** The state has every batch that was ever in a log, by partition, epoch and base offset. */
-export const onlyTheLeaderAppendsRecords: Invariant<Map<string, Batch>> = {
-  name: 'S2 only the leader appends records',
+export const onlyTheLeaderAppendsRecords = protocolRule<Map<string, Batch>>('S2 only the leader appends records', {
   statement: 'Every batch comes from the leader of its epoch, and all replicas have the same bytes for it.',
   source: 'KIP-101; KIP-320; KIP-279',
   initial: () => new Map(),
@@ -31,7 +30,7 @@ export const onlyTheLeaderAppendsRecords: Invariant<Map<string, Batch>> = {
       }
     },
   },
-}
+})
 
 function placeOf({ key }: PartitionLog, { header }: Batch): string {
   return `${key}/${header.leaderEpoch}/${header.baseOffset}`

@@ -1,13 +1,12 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { FactOf } from '../../model/facts.ts'
-import type { Invariant, Outcome } from '../invariant.ts'
+import { type Outcome, protocolRule } from '../invariant.ts'
 
-export const otherEpochsAreRefused: Invariant = {
-  name: 'S8 other leader epochs are refused',
+export const otherEpochsAreRefused = protocolRule('S8 other leader epochs are refused', {
   statement: 'A client that names a leader epoch is served only by a replica in that epoch.',
   source: 'KIP-320',
   on: { Fetched: checkEpoch, OffsetListed: checkEpoch },
-}
+})
 
 function checkEpoch(_: undefined, fact: FactOf<'Fetched' | 'OffsetListed'>): Outcome {
   const { node, name, log, leaderEpoch, leaderEpochSinceUs } = fact.replica

@@ -2,13 +2,12 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { batchBaseOffset, batchBytes, batchLastOffset } from '../../../protocol/record-batch.ts'
 import { sameBatch } from '../../facts/batch.ts'
 import type { Node, PartitionLog } from '../../model/nodes/node.ts'
-import type { Invariant, Problem } from '../invariant.ts'
+import { guarantee, type Problem } from '../invariant.ts'
 
 /** The timestamp that asks for the end of a log. */
 const LATEST = -1
 
-export const shownIsCommitted: Invariant = {
-  name: 'S9 shown is committed',
+export const shownIsCommitted = guarantee('S9 shown is committed', {
   statement:
     "Leaders and followers show consumers only committed records and offsets. A follower's high watermark never passes its leader's.",
   source: 'KIP-392; KAFKA-14704; KIP-207',
@@ -40,7 +39,7 @@ export const shownIsCommitted: Invariant = {
       return offset <= log.endOffset || uncommitted(node, log, `reported ${offset} as its latest offset`)
     },
   },
-}
+})
 
 function uncommitted(node: Node, { name, endOffset }: PartitionLog, what: string): Problem {
   return {

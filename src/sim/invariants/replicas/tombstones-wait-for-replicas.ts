@@ -1,16 +1,15 @@
 import { batchDeleteHorizon } from '../../../protocol/record-batch.ts'
 import { abortedBatches, lastRecords } from '../../facts/last-records.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, innerCheck } from '../invariant.ts'
 
 /** The state has the offsets of the tombstones and markers that the current cleaning of each replica must keep. */
-export const tombstonesWaitForReplicas: Invariant<Map<Replica, readonly number[]>> = {
-  name: 'S19 tombstones wait for replicas',
+export const tombstonesWaitForReplicas = innerCheck('S19 tombstones wait for replicas', {
   statement:
     'A cleaning that begins while a replica is out of sync keeps every marker, and every tombstone that no cleaned record of its key follows.',
   source: 'docs/internals/decisions/0022-tombstones-wait-for-replicas.md',
   scope: 'node',
-  initial: () => new Map(),
+  initial: () => new Map<Replica, readonly number[]>(),
   on: {
     CleaningBegun(kept, { replica, endOffset, removesTombstones }, model) {
       kept.delete(replica)
@@ -33,7 +32,7 @@ export const tombstonesWaitForReplicas: Invariant<Map<Replica, readonly number[]
       })
     },
   },
-}
+})
 
 /** Only a batch that has a delete horizon can lose its tombstones or its marker. */
 function expiringDeletions(replica: Replica, endOffset: number): readonly number[] {

@@ -2,11 +2,10 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant, Outcome } from '../invariant.ts'
+import { type Outcome, protocolRule } from '../invariant.ts'
 import { byReplica } from './followers.ts'
 
-export const deletionsWaitForFollowers: Invariant = {
-  name: 'S1 deletions wait for the followers',
+export const deletionsWaitForFollowers = protocolRule('S1 deletions wait for the followers', {
   statement:
     'DeleteRecords reports a low watermark only after every unfenced follower has confirmed that its log starts there. It does not time out after that.',
   source: 'KIP-107',
@@ -37,7 +36,7 @@ export const deletionsWaitForFollowers: Invariant = {
       return behind === undefined || byReplica(replica, what, lowWatermark)
     },
   },
-}
+})
 
 /** As in Kafka, the fencing of a follower does not wake the request, so all of them must have confirmed. */
 function checkTimeout(

@@ -2,7 +2,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import type { FetchRequest } from '../../../protocol/messages/01-fetch.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { Model } from '../../model/model.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 
 type FetchedPartition = FetchRequest['topics'][number]['partitions'][number]
 
@@ -15,8 +15,7 @@ interface LastFetch {
 }
 
 /** The state is by follower and leader. */
-export const followersUseSessions: Invariant<Map<string, LastFetch>> = {
-  name: 'S24 followers use their fetch sessions',
+export const followersUseSessions = innerCheck<Map<string, LastFetch>>('S24 followers use their fetch sessions', {
   statement:
     'A follower continues its fetch session with the next epoch, and lists only the partitions that have changed.',
   source: 'KIP-227',
@@ -52,7 +51,7 @@ export const followersUseSessions: Invariant<Map<string, LastFetch>> = {
       if (last?.request === request && body.errorCode === errorCode.NONE) last.sessionId = body.sessionId
     },
   },
-}
+})
 
 /** Whether the follower's role has changed while this request waited for its connection. */
 function hasOldEpoch(model: Model, follower: number, { topics }: FetchRequest): boolean {

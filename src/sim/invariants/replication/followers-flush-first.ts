@@ -1,9 +1,8 @@
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, innerCheck } from '../invariant.ts'
 import { byReplica } from './followers.ts'
 
 /** A power loss would show this only if it struck all replicas of a record within the time of one flush. */
-export const followersFlushFirst: Invariant = {
-  name: 'S1 followers flush before they fetch',
+export const followersFlushFirst = innerCheck('S1 followers flush before they fetch', {
   statement: 'With flush.messages=1, a follower fetches at its log end only after it has flushed its log.',
   source: 'durability contract',
   on: {
@@ -25,4 +24,4 @@ export const followersFlushFirst: Invariant = {
       )
     },
   },
-}
+})

@@ -1,7 +1,7 @@
 import { LOCAL } from '../../model/clock.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 import { byReplica, leaderOfEpoch } from './followers.ts'
 
 const NEEDS = [...LOCAL, 'network'] as const
@@ -12,12 +12,10 @@ interface Standstill {
   readonly sinceUs: number
 }
 
-export const followersKeepUp: Invariant<WeakMap<Replica, Standstill>> = {
-  name: 'L1 followers keep fetching',
+export const followersKeepUp = innerCheck<WeakMap<Replica, Standstill>>('L1 followers keep fetching', {
   statement:
     "An undisturbed follower keeps fetching, and moves towards its leader's log end, high watermark and log start offset.",
   source: 'KIP-101; KIP-107; KIP-392',
-  kind: 'liveness',
   initial: () => new WeakMap(),
   on: {
     NodeTick: (standstills, { node: id }, model) => {
@@ -50,7 +48,7 @@ export const followersKeepUp: Invariant<WeakMap<Replica, Standstill>> = {
       return isChecked
     },
   },
-}
+})
 
 /** The replica that leads in the follower's epoch, if it serves that follower at full speed. */
 function leaderOf(model: Model, follower: Replica): Replica | undefined {

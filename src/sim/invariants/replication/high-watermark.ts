@@ -3,11 +3,10 @@ import { listed, without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import type { FollowerFetch, Leadership } from '../../model/partitions/facts.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { byReplica, isEligible, lagUsOf, maximalIsr } from './followers.ts'
 
-export const highWatermark: Invariant = {
-  name: 'S9 the high watermark follows the fetches',
+export const highWatermark = protocolRule('S9 the high watermark follows the fetches', {
   statement:
     "A leader's high watermark is the offset that its ISR, and the followers about to join it, have confirmed in the current leader epoch. It is neither higher nor lower.",
   source: 'KIP-101; KIP-497; KIP-966',
@@ -56,7 +55,7 @@ export const highWatermark: Invariant = {
       return byReplica(replica, what, offset)
     },
   },
-}
+})
 
 function tooHighProblem(model: Model, replica: Replica, leadership: Leadership, offset: number): string | undefined {
   const { isr, fetches, caughtUpUs } = leadership

@@ -1,6 +1,6 @@
 import type { Model } from '../../model/model.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 import { byReplica } from './followers.ts'
 
 interface Memory {
@@ -10,8 +10,7 @@ interface Memory {
   readonly samples: Map<number, { readonly atUs: number; readonly offsets: ReadonlyMap<Replica, number> }>
 }
 
-export const highWatermarksAreKept: Invariant<Memory> = {
-  name: 'S9 high watermarks are checkpointed',
+export const highWatermarksAreKept = innerCheck<Memory>('S9 high watermarks are checkpointed', {
   statement:
     'A restarted replica has the high watermark that it had at a clean shutdown, or else one checkpoint interval before the crash.',
   source: 'Kafka documentation, replica.high.watermark.checkpoint.interval.ms',
@@ -48,7 +47,7 @@ export const highWatermarksAreKept: Invariant<Memory> = {
       return highWatermark >= expected || byReplica(replica, what, highWatermark)
     },
   },
-}
+})
 
 function takeSample({ samples }: Memory, { id, replicas }: Node, { nowUs }: Model): undefined {
   const live = [...replicas.values()].filter(({ role }) => role !== 'none')

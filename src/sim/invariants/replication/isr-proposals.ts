@@ -3,14 +3,13 @@ import { listed, sameMembers, without } from '../../model/metadata/node-lists.ts
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import type { FollowerFetch, Leadership } from '../../model/partitions/facts.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { byReplica, isEligible, lagUsOf } from './followers.ts'
 
 /** The state holds the followers that have just qualified for the ISR of a leader. */
-export const leadersProposeTheRightIsr: Invariant<
+export const leadersProposeTheRightIsr = protocolRule<
   WeakMap<Replica, { readonly follower: number; readonly atUs: number }>
-> = {
-  name: 'S21 leaders propose the right ISR',
+>('S21 leaders propose the right ISR', {
   statement:
     'A leader proposes to add a follower exactly when it has caught up and its broker is active, and to remove one only after it has lagged for replica.lag.time.max.ms.',
   source: 'KIP-497; KIP-841; KIP-903; KAFKA-7128',
@@ -52,7 +51,7 @@ export const leadersProposeTheRightIsr: Invariant<
       return problem === undefined || byReplica(replica, what)
     },
   },
-}
+})
 
 function proposalProblem(
   model: Model,

@@ -1,7 +1,7 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { FactOf } from '../../model/facts.ts'
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, innerCheck } from '../invariant.ts'
 
 type Body = FactOf<'AlterPartitionRequest'>['body']
 
@@ -13,10 +13,9 @@ const OUTDATED: readonly number[] = [errorCode.FENCED_LEADER_EPOCH, errorCode.IN
  * gives up a connection together with its request, unless the controller changes. So another request on the same connection shows
  * that it got the response.
  */
-export const isrResultsAreUsed: Invariant<
+export const isrResultsAreUsed = innerCheck<
   Map<number, { readonly request: SeenRequest; readonly keys: ReadonlySet<string> }>
-> = {
-  name: 'S21 committed ISR changes are not repeated',
+>('S21 committed ISR changes are not repeated', {
   statement:
     'A leader that has received the new partition epoch for its ISR change, or has learned that its state is outdated, does not propose that change again.',
   source: 'KIP-497',
@@ -48,7 +47,7 @@ export const isrResultsAreUsed: Invariant<
       })
     },
   },
-}
+})
 
 type Proposal = ReturnType<typeof proposalsIn>[number]
 

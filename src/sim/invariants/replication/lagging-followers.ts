@@ -1,16 +1,14 @@
 import { without } from '../../model/metadata/node-lists.ts'
 import type { Leadership } from '../../model/partitions/facts.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { byReplica, lagUsOf } from './followers.ts'
 
 /** The state holds since when each follower has been behind a leader's log end, in the leader's current epoch. */
-export const laggingFollowers: Invariant<WeakMap<Leadership, Map<number, number>>> = {
-  name: 'L1 lagging followers leave the ISR',
+export const laggingFollowers = protocolRule('L1 lagging followers leave the ISR', {
   statement:
     'An undisturbed leader proposes to remove a follower at most 1.5 times replica.lag.time.max.ms after it was last caught up.',
   source: 'Kafka documentation, replica.lag.time.max.ms',
-  kind: 'liveness',
-  initial: () => new WeakMap(),
+  initial: () => new WeakMap<Leadership, Map<number, number>>(),
   on: {
     NodeTick: (behindSince, { node: id }, model) => {
       const node = model.node(id)
@@ -42,4 +40,4 @@ export const laggingFollowers: Invariant<WeakMap<Leadership, Map<number, number>
       return isChecked
     },
   },
-}
+})

@@ -1,10 +1,9 @@
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { byReplica, leaderOfEpoch } from './followers.ts'
 
-export const noNeedlessTruncation: Invariant = {
-  name: 'S2 followers truncate only what diverges',
+export const noNeedlessTruncation = protocolRule('S2 followers truncate only what diverges', {
   statement: 'A follower never removes a batch that the leader of its epoch has, whether or not it is committed.',
   source: 'KIP-101; KIP-279; KIP-595',
   on: {
@@ -21,7 +20,7 @@ export const noNeedlessTruncation: Invariant = {
       return checkRemoval(model, replica, 0, what)
     },
   },
-}
+})
 
 function checkRemoval(model: Model, replica: Replica, fromOffset: number, what: string) {
   const leader = leaderOf(model, replica)

@@ -2,7 +2,7 @@ import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 import { byReplica } from './followers.ts'
 
 /** The settings that a replica has reported, and the model's configuration that they were last found to match. */
@@ -17,8 +17,7 @@ interface Memory {
   readonly images: Map<number, { readonly state: PastState; readonly sinceUs: number; isMatched: boolean }>
 }
 
-export const replicasFollowTheImage: Invariant<Memory> = {
-  name: 'S7 replicas follow the image',
+export const replicasFollowTheImage = innerCheck<Memory>('S7 replicas follow the image', {
   statement:
     "A broker's replicas have the settings of its metadata image at once, and soon after also its assignments, leaders and ISRs.",
   source: 'KIP-226; KIP-631',
@@ -60,7 +59,7 @@ export const replicasFollowTheImage: Invariant<Memory> = {
       }
     },
   },
-}
+})
 
 function checkSettings(replica: Replica, reported: Reported | undefined) {
   const { config } = replica

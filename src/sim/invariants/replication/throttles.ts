@@ -1,4 +1,4 @@
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** The rate is an average over eleven samples of a second, of which the last may have just begun. */
 const SAMPLES = 11
@@ -11,8 +11,7 @@ interface Sent {
   readonly bytes: number
 }
 
-export const leadersThrottle: Invariant<{ sent: readonly Sent[] }> = {
-  name: 'S24 leaders keep their throttle',
+export const leadersThrottle = protocolRule<{ sent: readonly Sent[] }>('S24 leaders keep their throttle', {
   statement: 'A leader that has exceeded its throttled rate sends no throttled records to a follower outside the ISR.',
   source: 'KIP-73',
   scope: 'node',
@@ -45,4 +44,4 @@ export const leadersThrottle: Invariant<{ sent: readonly Sent[] }> = {
       return undefined
     },
   },
-}
+})

@@ -1,6 +1,6 @@
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** The APIs whose requests a node composes itself. It passes others on for clients, who may send anything. */
 const ownRequests: ReadonlySet<Api> = new Set([
@@ -36,8 +36,7 @@ const misunderstandings: ReadonlyMap<unknown, string> = new Map(
   ).map((name) => [errorCode[name], name]),
 )
 
-export const peersAreUnderstood: Invariant = {
-  name: 'S24 peers are understood',
+export const peersAreUnderstood = protocolRule('S24 peers are understood', {
   statement: 'A node never refuses a request of another node of its cluster as invalid, unsupported or foreign.',
   source: 'Kafka protocol guide; KIP-595; KIP-631',
   on: {
@@ -49,7 +48,7 @@ export const peersAreUnderstood: Invariant = {
       )
     },
   },
-}
+})
 
 /** Searches the top level of a response, and its topics and partitions. */
 function misunderstandingIn(part: unknown): string | undefined {

@@ -1,8 +1,7 @@
 import { apis } from '../../../protocol/apis.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
-export const loginsAreVerified: Invariant = {
-  name: 'S40 logins are verified',
+export const loginsAreVerified = guarantee('S40 logins are verified', {
   statement:
     'A login succeeds if and only if its credentials are right, as the node has them. Re-authentication cannot change the user.',
   source: 'KIP-43; KIP-84; KIP-255; KIP-368; KIP-554',
@@ -18,10 +17,9 @@ export const loginsAreVerified: Invariant = {
       }
     },
   },
-}
+})
 
-export const onlySessionsAreServed: Invariant = {
-  name: 'S40 only sessions are served',
+export const onlySessionsAreServed = guarantee('S40 only sessions are served', {
   statement:
     'Before a connection has authenticated, only ApiVersions is served. After its session has expired, nothing is.',
   source: 'KIP-43; KIP-368',
@@ -34,4 +32,4 @@ export const onlySessionsAreServed: Invariant = {
       return { about: 'expired', message: `${what}, which was sent ${lateMs} ms after its session had expired` }
     },
   },
-}
+})

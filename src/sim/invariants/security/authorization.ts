@@ -4,7 +4,7 @@ import type { FetchRequest, FetchResponse } from '../../../protocol/messages/01-
 import { isTenant } from '../../facts/tenants.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { isAllowed } from '../../model/security/permissions.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 import { hasCode } from '../responses/codes.ts'
 import { type Alternatives, neededPermissions } from './needed-permissions.ts'
 
@@ -28,8 +28,7 @@ const UNDECIDED = [
 /** By connection, the full fetch that began its fetch session. */
 type FetchSessions = Map<number, FetchRequest>
 
-export const aclsAreEnforced: Invariant<FetchSessions> = {
-  name: 'S41 ACLs are enforced',
+export const aclsAreEnforced = guarantee<FetchSessions>('S41 ACLs are enforced', {
   statement:
     'No request succeeds that the ACLs deny, as the deciding node has them, and no request is denied that they allow.',
   source: 'KIP-11; KIP-590; KIP-801',
@@ -57,7 +56,7 @@ export const aclsAreEnforced: Invariant<FetchSessions> = {
       return { about, message: `${name} ${about} ${what}, although the ACLs ${verdict} ${textOf(alternatives)}` }
     },
   },
-}
+})
 
 /** The request that names the partitions which a fetch reads. Undefined if the broker did not get as far as the partitions. */
 function checkedFetch(fetchSessions: FetchSessions, fact: FactOf<'Served'>): FetchRequest | undefined {

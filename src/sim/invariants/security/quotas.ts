@@ -7,7 +7,7 @@ import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
 import { quotaOf } from '../../model/security/security-state.ts'
 import { QUOTA_KEYS, type QuotaKey, UNREACHABLE_QUOTA } from '../../plan/security.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, guarantee, type Outcome } from '../invariant.ts'
 
 /** A simulated request takes 25 µs, which is this share of a second, in percent. */
 const REQUEST_PERCENT = 0.0025
@@ -32,8 +32,7 @@ interface State {
   readonly throttled: Map<number, { readonly sentUs: number; readonly throttleMs: number; readonly quotas: unknown }>
 }
 
-export const quotasAreEnforced: Invariant<State> = {
-  name: 'S42 quotas are enforced',
+export const quotasAreEnforced = guarantee<State>('S42 quotas are enforced', {
   statement:
     'A client that exceeds its quota gets a throttle time, and is not served until that is over or the quotas change. Nobody else is throttled.',
   source: 'KIP-13; KIP-55; KIP-124; KIP-219',
@@ -52,14 +51,12 @@ export const quotasAreEnforced: Invariant<State> = {
       return checkEach([checkMuting(state, fact, model.node(fact.node), throttleMs), ...checks], (outcome) => outcome)
     },
   },
-}
+})
 
 /** The state has the machine of each tenant. */
-export const mutingEnds: Invariant<Map<string | null, number>> = {
-  name: 'L9 muting ends',
+export const mutingEnds = guarantee<Map<string | null, number>>('L9 muting ends', {
   statement: 'A throttled client is served again when its throttle time is over.',
   source: 'KIP-219',
-  kind: 'liveness',
   initial: () => new Map(),
   on: {
     Served(machines, { request: { clientId, client } }) {
@@ -75,7 +72,7 @@ export const mutingEnds: Invariant<Map<string | null, number>> = {
       return `${node.name} throttled ${tenant} for ${throttleMs} ms, but has not served it ${overdueMs} ms after that`
     },
   },
-}
+})
 
 /** Requests between nodes are exempt. */
 function isLimited({ isFromClient, request: { api, clientId }, session, states }: Served): boolean {

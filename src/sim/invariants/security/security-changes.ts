@@ -6,7 +6,7 @@ import type { Decoded, Message } from '../../../protocol/schema.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { quotaName, type SecurityState } from '../../model/security/security-state.ts'
 import { ADMINISTRATOR } from '../../plan/security.ts'
-import type { Invariant, Outcome } from '../invariant.ts'
+import { guarantee, type Outcome } from '../invariant.ts'
 import { checkEquals } from '../responses/codes.ts'
 
 type Served = FactOf<'Served'>
@@ -138,8 +138,7 @@ const checks: ReadonlyMap<number, Check> = new Map([
   ),
 ])
 
-export const securityChangesTakeEffect: Invariant = {
-  name: 'S43 security changes take effect',
+export const securityChangesTakeEffect = guarantee('S43 security changes take effect', {
   statement:
     'A change of ACLs, quotas or SCRAM credentials is acknowledged after its commit, or refused for a reason. A node describes them as its metadata has them.',
   source: 'KIP-140; KIP-546; KIP-554',
@@ -147,4 +146,4 @@ export const securityChangesTakeEffect: Invariant = {
     Served: (_, fact) =>
       fact.request.clientId === ADMINISTRATOR ? checks.get(fact.request.api.key)?.(fact) : undefined,
   },
-}
+})

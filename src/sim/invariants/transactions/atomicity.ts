@@ -9,11 +9,10 @@ import {
   producerOf,
   type StateRecord,
 } from '../../model/transactions/stored-state.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, guarantee, type Outcome } from '../invariant.ts'
 
 /** The state has the end of the coordinator's image when it wrote each decision. */
-export const atomicity: Invariant<WeakMap<StateRecord, number>> = {
-  name: 'S12 transactions are atomic',
+export const atomicity = guarantee<WeakMap<StateRecord, number>>('S12 transactions are atomic', {
   statement:
     'Every marker repeats the committed decision of its transaction, and ends no records of another one. A transaction is complete only when all its partitions have committed their markers.',
   source: 'KIP-98; KIP-890; KIP-1228',
@@ -45,7 +44,7 @@ export const atomicity: Invariant<WeakMap<StateRecord, number>> = {
       return { message, partition, about: 'completion' }
     },
   },
-}
+})
 
 /** A partition cannot know the protocol of a transaction, so it relies on the request for the strict check of KIP-1228. */
 function checkSent(

@@ -15,7 +15,7 @@ import {
 import { type Decision, decide, differenceOf, NEW_ID } from '../../model/transactions/specification.ts'
 import { describeState, type ProducerIdentity, producerOf } from '../../model/transactions/stored-state.ts'
 import type { Term, Version } from '../../model/transactions/term.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { checkCode, codesIf } from '../responses/codes.ts'
 import { termsFor, unavailabilityCodes } from './availability.ts'
 import { problemOf } from './problem.ts'
@@ -34,12 +34,11 @@ interface Answer {
 }
 
 /** The state has the end of the receiver's image when each AddPartitionsToTxn was sent. */
-export const coordinatorResponses: Invariant<WeakMap<SeenRequest, number>> = {
-  name: 'S12 responses agree with the transaction state',
+export const coordinatorResponses = protocolRule('S12 responses agree with the transaction state', {
   statement:
     'The response to InitProducerId, AddPartitionsToTxn, AddOffsetsToTxn or EndTxn is right for a state that the transactional id had while the request was pending. It reports success only for what is committed.',
   source: 'KIP-98; KIP-360; KIP-588; KIP-890',
-  initial: () => new WeakMap(),
+  initial: () => new WeakMap<SeenRequest, number>(),
   on: {
     InitProducerIdResponse(_, fact, model) {
       const [command, { body }] = [initCommand(fact.request.body), fact]
@@ -73,7 +72,7 @@ export const coordinatorResponses: Invariant<WeakMap<SeenRequest, number>> = {
         checkAdded(model, fact, { command, at, imageEnd: imageEnds.get(fact.request) ?? 0 }),
       ),
   },
-}
+})
 
 function checkAdded(
   model: Model,

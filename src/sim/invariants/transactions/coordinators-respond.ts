@@ -5,7 +5,7 @@ import type { EndTxnRequest } from '../../../protocol/messages/26-end-txn.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
 import type { Term } from '../../model/transactions/term.ts'
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, innerCheck } from '../invariant.ts'
 import { Waits } from '../progress/waits.ts'
 import { COMMIT_TIMEOUT_US } from './availability.ts'
 
@@ -36,12 +36,10 @@ interface State {
   started: number
 }
 
-export const coordinatorsRespond: Invariant<State> = {
-  name: 'L2 transaction coordinators respond',
+export const coordinatorsRespond = innerCheck<State>('L2 transaction coordinators respond', {
   statement:
     'A transaction coordinator responds soon if none of its records waits to be committed, and otherwise after the commit timeout at the latest. It refuses to write only if its partition or its disk cannot take the record.',
   source: 'KIP-98',
-  kind: 'liveness',
   scope: 'node',
   initial: () => ({ waits: new Waits(), pending: new Map(), started: 0 }),
   on: {
@@ -79,7 +77,7 @@ export const coordinatorsRespond: Invariant<State> = {
       return { message: `a write to ${partition} failed with ${errorName(error)} without a cause`, partition }
     },
   },
-}
+})
 
 function termsAt(model: Model, node: Node): readonly Term[] {
   return model.transactionCoordinators.termsSince(Infinity).filter((term) => term.node === node)

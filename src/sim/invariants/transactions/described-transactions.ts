@@ -4,7 +4,7 @@ import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import type { StoredState } from '../../model/transactions/stored-state.ts'
 import type { Term } from '../../model/transactions/term.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { checkCode, checkEquals, codesIf, firstViolation } from '../responses/codes.ts'
 import { termsFor, unavailabilityCodes } from './availability.ts'
 import { problemOf } from './problem.ts'
@@ -15,8 +15,7 @@ type Listing = FactOf<'ListTransactionsResponse'>
 /** The patterns that mean the same in JavaScript and in RE2. Others are not checked. */
 const PLAIN_PATTERN = /^([\w-]|\.\*?)*$/
 
-export const describedTransactions: Invariant = {
-  name: 'S31 described transactions',
+export const describedTransactions = protocolRule('S31 described transactions', {
   statement:
     'DescribeTransactions and ListTransactions return committed states that the coordinator had while the request was pending, and omit no id that matches the filters.',
   source: 'KIP-664; KIP-994; KIP-1152',
@@ -49,7 +48,7 @@ export const describedTransactions: Invariant = {
       )
     },
   },
-}
+})
 
 /** The committed states of an id since the request was sent. */
 function statesOf(terms: readonly Term[], id: string, sinceUs: number): readonly (StoredState | undefined)[] {

@@ -4,7 +4,7 @@ import type { Model } from '../../model/model.ts'
 import { addCommands, BATCHED_SINCE } from '../../model/transactions/commands.ts'
 import { EPOCH_MAX } from '../../model/transactions/specification.ts'
 import { type ProducerIdentity, producerOf, type StoredState } from '../../model/transactions/stored-state.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { termsFor } from './availability.ts'
 import { problemOf } from './problem.ts'
 
@@ -24,8 +24,7 @@ type Sender = ProducerIdentity & { readonly transactionalId: string | null }
  * It does not use the responses of the specification, so it also holds where that and the broker share a mistake. S12 checks that
  * every stored change of the producer has a cause.
  */
-export const fencedForACause: Invariant<Grants> = {
-  name: 'S15 producers are fenced for a cause',
+export const fencedForACause = protocolRule<Grants>('S15 producers are fenced for a cause', {
   statement:
     'A coordinator does not fence the producer that has the latest id and epoch. A producer loses them only to a successor, a timeout, the expiry of its transactional id, or its own request for the next epoch.',
   source: 'KIP-98; KIP-588; KIP-890',
@@ -54,7 +53,7 @@ export const fencedForACause: Invariant<Grants> = {
       })
     },
   },
-}
+})
 
 function check(
   { grants, model }: { readonly grants: Grants; readonly model: Model },

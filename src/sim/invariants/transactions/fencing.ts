@@ -4,7 +4,7 @@ import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import { VERSION_2_SINCE } from '../../model/transactions/commands.ts'
 import { producerOf } from '../../model/transactions/stored-state.ts'
-import type { Invariant, Outcome } from '../invariant.ts'
+import { guarantee, type Outcome } from '../invariant.ts'
 import { problemOf } from './problem.ts'
 
 interface State {
@@ -14,8 +14,7 @@ interface State {
   readonly owners: Map<number, string | null>
 }
 
-export const fencing: Invariant<State> = {
-  name: 'S15 fencing',
+export const fencing = guarantee<State>('S15 fencing', {
   statement:
     'A producer id belongs to one transactional id, and each of its epochs to one client. A partition accepts no marker from an older coordinator than that of the last one.',
   source: 'KIP-98; KIP-360; KIP-588; KAFKA-9144',
@@ -42,7 +41,7 @@ export const fencing: Invariant<State> = {
       }
     },
   },
-}
+})
 
 /** The retries of a request receive the same epoch. They all name the one before it. */
 function checkGrant(

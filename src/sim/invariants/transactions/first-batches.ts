@@ -2,7 +2,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { BATCH_HEADER_BYTES, readBatchHeader } from '../../../protocol/record-batch.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { producerOf } from '../../model/transactions/stored-state.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** A leader verifies this many epochs of a producer at a time, and may forget further ones. */
 const EPOCHS_MAX = 4
@@ -22,12 +22,11 @@ interface Attempts {
 }
 
 /** The state has the attempts by partition and producer id, and then by epoch. */
-export const firstBatches: Invariant<Map<string, Map<number, Attempts>>> = {
-  name: 'S10 transactions begin with their first batch',
+export const firstBatches = protocolRule('S10 transactions begin with their first batch', {
   statement:
     'A leader that does not know a transactional producer accepts no batch that overtakes one whose verification has failed. In version 2 of the protocol, it accepts only sequence 0.',
   source: 'KIP-360; KIP-890; KAFKA-14920',
-  initial: () => new Map(),
+  initial: () => new Map<string, Map<number, Attempts>>(),
   on: {
     TransactionalWriteSent(sent, { write: { partition, producerId, producerEpoch, isVersion2 } }) {
       const epochs = sent.get(`${partition}/${producerId}`) ?? new Map<number, Attempts>()
@@ -55,7 +54,7 @@ export const firstBatches: Invariant<Map<string, Map<number, Attempts>>> = {
       return { message: `${accepted}, although it had refused sequence ${refused.sequence}`, offset }
     },
   },
-}
+})
 
 /** Verifications are kept in memory, and expire like producers. Half of that time allows for a clock that drifts. */
 function mustRemember(replica: Replica, refused: NonNullable<Attempts['refused']>, nowUs: number): boolean {

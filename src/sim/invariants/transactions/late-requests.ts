@@ -1,5 +1,5 @@
 import { producerOf } from '../../model/transactions/stored-state.ts'
-import type { Invariant } from '../invariant.ts'
+import { guarantee } from '../invariant.ts'
 
 const effects = {
   EndTxn: 'a late EndTxn of an earlier transaction has ended the current one',
@@ -8,8 +8,7 @@ const effects = {
   TxnOffsetCommit: 'a late TxnOffsetCommit was appended outside its transaction',
 } as const
 
-export const lateRequests: Invariant = {
-  name: 'S12 late requests',
+export const lateRequests = guarantee('S12 late requests', {
   statement:
     'A late request does not end or join a later transaction. The old protocol cannot prevent that, so for its producers this is required only by plans with strictTransactions.',
   source: 'KAFKA-17754; KIP-890',
@@ -23,4 +22,4 @@ export const lateRequests: Invariant = {
       return { message, partition, about: cause }
     },
   },
-}
+})

@@ -1,8 +1,7 @@
 import { describeState, producerOf } from '../../model/transactions/stored-state.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
-export const noOrphans: Invariant = {
-  name: 'S14 no orphaned transactions',
+export const noOrphans = protocolRule('S14 no orphaned transactions', {
   statement:
     'Transactional records are appended only in the epoch of their transaction, after its coordinator has committed that it has their partition, and before its marker. So every open transaction of a partition gets a marker.',
   source: 'KIP-890; KAFKA-14402',
@@ -18,4 +17,4 @@ export const noOrphans: Invariant = {
       return { message: `${records}: ${transactionalId} was ${describeState(state)} when they were appended`, offset }
     },
   },
-}
+})

@@ -5,7 +5,7 @@ import type { Model } from '../../model/model.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
 import type { AddCommand } from '../../model/transactions/commands.ts'
 import { isPreparing, producerOf } from '../../model/transactions/stored-state.ts'
-import type { Invariant } from '../invariant.ts'
+import { innerCheck } from '../invariant.ts'
 import { replicaCount } from '../replication/high-watermark.ts'
 import { commandOf } from './refused-writes.ts'
 
@@ -20,8 +20,7 @@ interface State {
 }
 
 /** A producer retries these errors, so a leader that returned them without a cause would only be slow. */
-export const postponedWrites: Invariant<State> = {
-  name: 'S30 transactional produces are postponed for a cause',
+export const postponedWrites = innerCheck<State>('S30 transactional produces are postponed for a cause', {
   statement:
     'A leader that is also the coordinator makes a transactional producer retry only if replicas are missing or the transactional id is in transition. Any leader waits for add.partitions.to.txn.retry.backoff.max.ms before it returns CONCURRENT_TRANSACTIONS.',
   source: 'KIP-890',
@@ -54,7 +53,7 @@ export const postponedWrites: Invariant<State> = {
       return `${postponed}, although ${node.name} coordinates ${command.transactionalId} and nothing is pending for it`
     },
   },
-}
+})
 
 function mayLackReplicas(model: Model, replica: Replica, sinceUs: number): boolean {
   const leadership = model.leaderships.of(replica)

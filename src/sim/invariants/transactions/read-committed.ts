@@ -1,10 +1,9 @@
 import { type BatchHeader, batchBytes, isTransactionalBatch, readBatchHeader } from '../../../protocol/record-batch.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, guarantee, type Outcome } from '../invariant.ts'
 
-export const readCommitted: Invariant = {
-  name: 'S13 read committed',
+export const readCommitted = guarantee('S13 read committed', {
   statement:
     'A read_committed consumer receives no records of an undecided transaction. A response lists the aborted transactions among its records, and no committed one.',
   source: 'KIP-98',
@@ -22,7 +21,7 @@ export const readCommitted: Invariant = {
       )
     },
   },
-}
+})
 
 /** A consumer skips a producer's batches from a listed first offset up to the producer's next marker. */
 function checkBatch({ replica, aborted = [] }: FactOf<'Fetched'>, header: BatchHeader, model: Model): Outcome {

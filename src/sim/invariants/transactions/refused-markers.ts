@@ -3,14 +3,13 @@ import type { AtReplica, FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { producerOf } from '../../model/transactions/stored-state.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 
 type Marker = FactOf<'WriteTxnMarkersRequest'>['body']['markers'][number]
 /** When each replica was last loaded or truncated, and last appended a batch of each producer. */
 type ChangeTimes = Map<string, number>
 
-export const refusedMarkers: Invariant<ChangeTimes> = {
-  name: 'S30 refused markers',
+export const refusedMarkers = protocolRule<ChangeTimes>('S30 refused markers', {
   statement:
     'A leader fences a marker only if its log has a later epoch of the producer or of the coordinator, or if a marker of version 2 would end the next transaction.',
   source: 'KIP-98; KIP-1228; KAFKA-19999',
@@ -37,7 +36,7 @@ export const refusedMarkers: Invariant<ChangeTimes> = {
         )
       }),
   },
-}
+})
 
 function noteRewrite(changedUs: ChangeTimes, { replica }: AtReplica, { nowUs }: Model): void {
   changedUs.set(replica.name, nowUs)

@@ -5,7 +5,7 @@ import type { Model } from '../../model/model.ts'
 import { type AddCommand, VERSION_2_SINCE } from '../../model/transactions/commands.ts'
 import { decide } from '../../model/transactions/specification.ts'
 import { producerOf } from '../../model/transactions/stored-state.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 
 /** From this version on, a producer understands TRANSACTION_ABORTABLE. */
 const ABORTABLE_SINCE = 11
@@ -26,8 +26,7 @@ export const verificationCodes: readonly number[] = [
 ]
 
 /** The state has the time at which each replica last appended a marker of each producer, or was truncated. */
-export const refusedWrites: Invariant<Map<string, number>> = {
-  name: 'S30 transactional produces',
+export const refusedWrites = protocolRule<Map<string, number>>('S30 transactional produces', {
   statement:
     'A transactional batch fails its verification only if its transaction has ended, lacks its partition, or belongs to another producer or epoch. The error is one that the version of the request knows.',
   source: 'KIP-890',
@@ -62,7 +61,7 @@ export const refusedWrites: Invariant<Map<string, number>> = {
       return `${refused}, although every coordinator of ${command.transactionalId} would have accepted it`
     },
   },
-}
+})
 
 /** What the leader must ask the coordinator. Undefined unless all batches of the request are of one producer. */
 export function commandOf({ replica, request, sent }: FactOf<'Produced'>): AddCommand | undefined {

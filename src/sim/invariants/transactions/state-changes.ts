@@ -2,13 +2,12 @@ import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import { differenceOf } from '../../model/transactions/specification.ts'
 import { describeState, isIdle, type StoredState } from '../../model/transactions/stored-state.ts'
-import type { Invariant } from '../invariant.ts'
+import { protocolRule } from '../invariant.ts'
 import { problemOf } from './problem.ts'
 
 type Written = FactOf<'TransactionStateWritten'>
 
-export const stateChanges: Invariant = {
-  name: 'S12 transaction states have a cause',
+export const stateChanges = protocolRule('S12 transaction states have a cause', {
   statement:
     'A coordinator stores a new state of a transactional id only if it follows from the last committed one: by a pending request, by completing a decided transaction, or because the transaction has timed out or the id has expired.',
   source: 'KIP-98; KIP-360; KIP-890; KAFKA-6119',
@@ -23,7 +22,7 @@ export const stateChanges: Invariant = {
       return problemOf(model, id, `${term.node.name} changes the transactional id ${id} ${change}, but ${problem}`)
     },
   },
-}
+})
 
 function placeProblem({ term, record, before }: Written, model: Model): string | undefined {
   const partition = model.transactionCoordinators.partitionOf(record.transactionalId)

@@ -10,7 +10,7 @@ import {
   type StoredState,
 } from '../../model/transactions/stored-state.ts'
 import type { Term } from '../../model/transactions/term.ts'
-import { checkEach, type Invariant, type Outcome } from '../invariant.ts'
+import { checkEach, guarantee, type Outcome } from '../invariant.ts'
 import { Waits } from '../progress/waits.ts'
 import { problemOf } from './problem.ts'
 
@@ -27,12 +27,10 @@ interface Duty {
   readonly epoch?: string
 }
 
-export const transactionsEnd: Invariant<Waits> = {
-  name: 'L5 transactions end',
+export const transactionsEnd = guarantee<Waits>('L5 transactions end', {
   statement:
     'The leader of a partition of __transaction_state loads it. It aborts a transaction soon after its timeout, completes a decided one while all partitions are available, and deletes a transactional id soon after it expires.',
   source: 'KIP-98; KAFKA-9777',
-  kind: 'liveness',
   scope: 'node',
   initial: () => new Waits([...LOCAL, 'clock']),
   on: {
@@ -50,7 +48,7 @@ export const transactionsEnd: Invariant<Waits> = {
       })
     },
   },
-}
+})
 
 function checkId(waits: Waits, model: Model, term: Term, id: string): Outcome {
   const { record } = term.latest(id)

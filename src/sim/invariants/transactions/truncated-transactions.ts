@@ -1,7 +1,6 @@
-import { checkEach, type Invariant } from '../invariant.ts'
+import { checkEach, innerCheck } from '../invariant.ts'
 
-export const truncatedTransactions: Invariant = {
-  name: 'S14 open transactions follow the log',
+export const truncatedTransactions = innerCheck('S14 open transactions follow the log', {
   statement:
     'After a truncation, a replica has exactly the open transactions of its remaining batches. A transaction whose marker is removed is open again.',
   source: 'KIP-98',
@@ -20,4 +19,4 @@ export const truncatedTransactions: Invariant = {
       })
     },
   },
-}
+})

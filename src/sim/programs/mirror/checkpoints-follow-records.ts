@@ -3,13 +3,12 @@
 import { decodeRecords } from '../../../protocol/records.ts'
 import { decodeCheckpoint } from '../../../services/mirror/records.ts'
 import { partitionName } from '../../../services/mirror/topic-names.ts'
-import { checkEach, type Invariant } from '../../invariants/invariant.ts'
+import { checkEach, innerCheck } from '../../invariants/invariant.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { isCheckpoints } from './cluster-content.ts'
 
 /** The state is the highest end offset that any replica of each partition has had. */
-export const checkpointsFollowRecords: Invariant<Map<string, number>> = {
-  name: 'checkpoints follow their records',
+export const checkpointsFollowRecords = innerCheck<Map<string, number>>('checkpoints follow their records', {
   statement: 'A mirror never translates an offset to one beyond the end of the copy.',
   source: 'KAFKA-12468',
   initial: () => new Map(),
@@ -29,7 +28,7 @@ export const checkpointsFollowRecords: Invariant<Map<string, number>> = {
       })
     },
   },
-}
+})
 
 function noteEnd(
   ends: Map<string, number>,

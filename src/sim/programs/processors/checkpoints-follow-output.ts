@@ -1,7 +1,7 @@
 /** Checks the order of a processor's writes when brokers append them, so that no crash between the two is needed. */
 
 import { decodeRecords } from '../../../protocol/records.ts'
-import { checkEach, type Invariant } from '../../invariants/invariant.ts'
+import { checkEach, innerCheck } from '../../invariants/invariant.ts'
 import { CHANGELOG, INPUT, OUTPUT, originOf, sourceOf } from './applications.ts'
 
 export interface Written {
@@ -11,8 +11,7 @@ export interface Written {
   readonly sources: Set<string>
 }
 
-export const checkpointsFollowOutput: Invariant<Written> = {
-  name: 'checkpoints follow their output',
+export const checkpointsFollowOutput = innerCheck<Written>('checkpoints follow their output', {
   statement: 'A processor writes a checkpoint only after all output of the input that it covers.',
   source: 'Kafka Streams documentation, Processing Guarantees',
   initial: () => ({ checkpoints: new Map(), sources: new Set() }),
@@ -39,4 +38,4 @@ export const checkpointsFollowOutput: Invariant<Written> = {
       })
     },
   },
-}
+})

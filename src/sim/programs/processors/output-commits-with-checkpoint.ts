@@ -3,12 +3,11 @@
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import { CHECKPOINT_KEY } from '../../../services/streams/transactional-changelog.ts'
-import { checkEach, type Invariant } from '../../invariants/invariant.ts'
+import { checkEach, innerCheck } from '../../invariants/invariant.ts'
 import { CHANGELOG, INPUT, OUTPUT, originOf, sourceOf, textOf } from './applications.ts'
 
 /** Its memory has the input offset of each producer's highest checkpoint. A producer serves one input partition. */
-export const outputCommitsWithCheckpoint: Invariant<Map<number, number>> = {
-  name: 'output commits with its checkpoint',
+export const outputCommitsWithCheckpoint = innerCheck<Map<number, number>>('output commits with its checkpoint', {
   statement: 'An exactly-once processor commits output only together with a checkpoint that covers its input.',
   source: 'KIP-129',
   initial: () => new Map(),
@@ -40,4 +39,4 @@ export const outputCommitsWithCheckpoint: Invariant<Map<number, number>> = {
       })
     },
   },
-}
+})

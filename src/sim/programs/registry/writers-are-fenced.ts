@@ -3,12 +3,11 @@
  * has fenced all earlier claims. Fences use the earlier writer's producer id with a higher epoch.
  */
 
-import type { Invariant } from '../../invariants/invariant.ts'
+import { innerCheck } from '../../invariants/invariant.ts'
 
 export const SCHEMA_TOPIC = '_schemas'
 
-export const writersAreFenced: Invariant = {
-  name: 'replaced writers are fenced',
+export const writersAreFenced = innerCheck('replaced writers are fenced', {
   statement: 'After a registry instance has taken over as the writer, no write of an earlier writer is appended.',
   source: 'docs/internals/decisions/0020-registry-fencing.md',
   on: {
@@ -30,4 +29,4 @@ export const writersAreFenced: Invariant = {
       }
     },
   },
-}
+})

@@ -74,7 +74,7 @@ async function runPhases(run: Run): Promise<void> {
   await recover(recoveries)
   const core = healed.filter((server) => sites[0].servers.includes(server))
   await retainNow(run, core)
-  await checkLeaks(run, core)
+  if (!run.plan.guaranteesOnly) await checkLeaks(run, core)
   await restartCleanly(run, core)
   for (const { servers, model } of sites) {
     for (const server of servers) if (healed.includes(server)) model.applyInspection(server.id)

@@ -4,7 +4,7 @@ import { DiskView } from '../../../facts/disk-view.ts'
 import { offsetCheckpointOn, segmentsOn } from '../../../facts/log-files.ts'
 import type { QueriedLog, RestoredLog } from '../../../faults/backup/log-restorer.ts'
 import type { LogState } from '../../../faults/backup/spare-log.ts'
-import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
+import { checkEach, innerCheck, type Outcome } from '../../invariant.ts'
 import { firstViolation } from '../../responses/codes.ts'
 import { indexProblem, timeIndexEndProblem, timeIndexProblem } from '../derived-files.ts'
 import { checkTransactionIndex, storedTransactions } from '../transaction-indexes.ts'
@@ -12,8 +12,7 @@ import { checkProducers } from './producers.ts'
 import { checkQueries } from './queries.ts'
 import { recordsProblem } from './records.ts'
 
-export const restoredLogs: Invariant = {
-  name: 'S20 a damaged log is recovered',
+export const restoredLogs = innerCheck('S20 a damaged log is recovered', {
   statement:
     'A broker loads a log up to its first damaged batch, and rebuilds lost or invalid indexes, producer snapshots and leader epochs. It can then truncate, compact, read and search that log, and survives a crash or a disk failure during any of this.',
   source: "Kafka's LogLoader; KAFKA-1112; KAFKA-6264",
@@ -25,7 +24,7 @@ export const restoredLogs: Invariant = {
       return { message: `a copy of ${partition} of node ${node} ${summary}: ${message}`, partition }
     },
   },
-}
+})
 
 function checkLog(name: string, restored: RestoredLog | QueriedLog): Outcome {
   const disk = new DiskView(restored.disk)

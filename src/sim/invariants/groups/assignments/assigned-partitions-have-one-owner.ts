@@ -9,11 +9,10 @@ import {
 import { namesOf, without } from '../../../model/groups/partition-keys.ts'
 import { AWAY_EPOCH, type ConsumerGroup, type ConsumerMember } from '../../../model/groups/stored-group.ts'
 import type { Term } from '../../../model/groups/term.ts'
-import type { Invariant } from '../../invariant.ts'
+import { guarantee } from '../../invariant.ts'
 import { findProblem, inGroup } from '../messages.ts'
 
-export const assignedPartitionsHaveOneOwner: Invariant = {
-  name: 'S16 assigned partitions have one owner',
+export const assignedPartitionsHaveOneOwner = guarantee('S16 assigned partitions have one owner', {
   statement:
     'In a consumer group, a partition belongs to one member at a time. It is taken from a member only when that member reports ' +
     'that it no longer has it. A static member keeps its instance id until it has left.',
@@ -28,7 +27,7 @@ export const assignedPartitionsHaveOneOwner: Invariant = {
       return inGroup(fact, problem)
     },
   },
-}
+})
 
 function sharedBy({ catalog }: Term, group: ConsumerGroup, member: ConsumerMember): string | undefined {
   const { instanceId } = member.subscriber

@@ -1,10 +1,9 @@
 import { isRestartOf, membersOf } from '../../../model/groups/consumer-group.ts'
 import { AWAY_EPOCH } from '../../../model/groups/stored-group.ts'
-import type { Invariant } from '../../invariant.ts'
+import { protocolRule } from '../../invariant.ts'
 import { findProblem, inGroup } from '../messages.ts'
 
-export const memberEpochsNeverFall: Invariant = {
-  name: 'S8 member epochs never fall',
+export const memberEpochsNeverFall = protocolRule('S8 member epochs never fall', {
   statement:
     'The epochs of a consumer group, of its target and of its members never fall, and none is above the one before it in this list.',
   source: 'KIP-848',
@@ -23,7 +22,7 @@ export const memberEpochsNeverFall: Invariant = {
       return inGroup(fact, problem)
     },
   },
-}
+})
 
 function problemOf(whose: string, earlier: number | undefined, epoch: number, epochMax: number): string | undefined {
   if (epoch < (earlier ?? 0)) return `the epoch of ${whose} fell from ${earlier} to ${epoch}`

@@ -10,13 +10,12 @@ import {
 } from '../../../model/groups/partition-keys.ts'
 import { AWAY_EPOCH, type ConsumerMember } from '../../../model/groups/stored-group.ts'
 import { type AnsweredCall, groupSettingOf } from '../../../model/groups/term.ts'
-import type { Invariant } from '../../invariant.ts'
+import { protocolRule } from '../../invariant.ts'
 import { differenceOf, nameOf } from '../messages.ts'
 
 const ASSIGNMENT_VERSION_MAX = 3
 
-export const membersHearWhatIsCommitted: Invariant = {
-  name: 'S16 members hear what is on record',
+export const membersHearWhatIsCommitted = protocolRule('S16 members hear what is on record', {
   statement:
     'A member of a consumer group receives its stored epoch, and its stored assignment whenever it may not know it. ' +
     'Both are committed by then.',
@@ -37,7 +36,7 @@ export const membersHearWhatIsCommitted: Invariant = {
       return problem === undefined || `in the response to ${nameOf(call)}, ${problem}`
     },
   },
-}
+})
 
 function problemOfHeartbeat(
   call: AnsweredCall<'ConsumerGroupHeartbeat'>,

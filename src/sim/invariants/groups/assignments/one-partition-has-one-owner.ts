@@ -1,11 +1,10 @@
 import { errorCode } from '../../../../protocol/errors.ts'
 import { assignmentIn } from '../../../model/groups/partition-keys.ts'
 import type { ClassicRecord } from '../../../model/groups/stored-group.ts'
-import type { Invariant } from '../../invariant.ts'
+import { guarantee } from '../../invariant.ts'
 import { differenceOf, findProblem, inGroup, nameOf } from '../messages.ts'
 
-export const onePartitionHasOneOwner: Invariant = {
-  name: 'S16 one partition has one owner',
+export const onePartitionHasOneOwner = guarantee('S16 one partition has one owner', {
   statement:
     'In a generation of a classic group, a partition and an instance id belong to one member. A member receives the assignment ' +
     'of the leader, and only after it is committed.',
@@ -41,7 +40,7 @@ export const onePartitionHasOneOwner: Invariant = {
       return problem === undefined || `in the response to ${nameOf(call)}, ${problem}`
     },
   },
-}
+})
 
 function sharedIn({ members, generation, protocolType }: ClassicRecord): string | undefined {
   const owners = new Map<string, string>()

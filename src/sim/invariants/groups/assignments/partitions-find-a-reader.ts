@@ -18,20 +18,18 @@ import {
   type ConsumerMember,
   memberStates,
 } from '../../../model/groups/stored-group.ts'
-import type { Invariant } from '../../invariant.ts'
+import { guarantee } from '../../invariant.ts'
 import { firstProblem, nameOf } from '../messages.ts'
 
 /**
  * Together with `L6 silent members are removed`, these steps make the existing members hold every partition. Each is checked at the
  * heartbeat that must take it, so no later member can repair what was left out.
  */
-export const partitionsFindAReader: Invariant = {
-  name: 'L6 partitions find a reader',
+export const partitionsFindAReader = guarantee('L6 partitions find a reader', {
   statement:
     'After each heartbeat, the target of a consumer group has every subscribed partition. The member must revoke what is not in ' +
     'its target, and otherwise has the target epoch and all of its target that no other member holds.',
   source: 'KIP-848; KIP-1263',
-  kind: 'liveness',
   on: {
     GroupCallAnswered: (_, { call }) => {
       const { consumer } = call.after
@@ -45,7 +43,7 @@ export const partitionsFindAReader: Invariant = {
       )
     },
   },
-}
+})
 
 function problemOfTarget({ catalog, deferral, before }: Call, group: ConsumerGroup): string | undefined {
   if (group.targetEpoch < group.epoch)

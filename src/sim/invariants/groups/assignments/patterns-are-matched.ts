@@ -4,7 +4,7 @@ import type { Catalog } from '../../../model/groups/catalog.ts'
 import { membersOf, patternOf } from '../../../model/groups/consumer-group.ts'
 import type { ConsumerGroup } from '../../../model/groups/stored-group.ts'
 import type { GroupState } from '../../../model/groups/term.ts'
-import { checkEach, type Invariant } from '../../invariant.ts'
+import { checkEach, protocolRule } from '../../invariant.ts'
 import { differenceOf, findProblem, inGroup } from '../messages.ts'
 
 /** A matching takes a slice for each pattern, and waits for those of other groups. */
@@ -20,13 +20,14 @@ interface Lack {
 /** The topics that match each pattern in a version of the metadata. Compiling a pattern is too slow for every heartbeat. */
 type Matches = WeakMap<Catalog, Map<string, readonly string[]>>
 
-export const patternsAreMatched: Invariant<{ readonly lacks: WeakMap<GroupState, Lack>; readonly known: Matches }> = {
-  name: 'L6 patterns are matched',
+export const patternsAreMatched = protocolRule('L6 patterns are matched', {
   statement:
     'The stored matches of a pattern are the topics that match it. A new pattern or topic is matched within the refresh interval.',
   source: 'KIP-848',
-  kind: 'liveness',
-  initial: () => ({ lacks: new WeakMap(), known: new WeakMap() }),
+  initial: (): { readonly lacks: WeakMap<GroupState, Lack>; readonly known: Matches } => ({
+    lacks: new WeakMap(),
+    known: new WeakMap(),
+  }),
   on: {
     GroupWritten: ({ lacks, known }, fact, model) => {
       if (patternsOf(fact.before.consumer).join() !== patternsOf(fact.after.consumer).join()) lacks.delete(fact.group)
@@ -67,7 +68,7 @@ export const patternsAreMatched: Invariant<{ readonly lacks: WeakMap<GroupState,
       )
     },
   },
-}
+})
 
 function patternsOf(group: ConsumerGroup | undefined): readonly string[] {
   return [...new Set(membersOf(group).map(patternOf).filter(Boolean))].sort()

@@ -11,11 +11,10 @@ import {
 } from '../../../model/groups/consumer-group.ts'
 import { keysOfTopic, namesOf, type PartitionKeys, without } from '../../../model/groups/partition-keys.ts'
 import type { ConsumerGroup, ConsumerMember } from '../../../model/groups/stored-group.ts'
-import type { Invariant } from '../../invariant.ts'
+import { innerCheck } from '../../invariant.ts'
 import { findProblem, inGroup } from '../messages.ts'
 
-export const targetsAreBalancedAndSticky: Invariant = {
-  name: 'S16 targets are balanced and sticky',
+export const targetsAreBalancedAndSticky = innerCheck('S16 targets are balanced and sticky', {
   statement:
     'A new target gives each subscribed partition to one subscriber. The range assignor splits each topic evenly and in order. ' +
     'The uniform assignor balances the members and moves no more partitions than that needs.',
@@ -36,7 +35,7 @@ export const targetsAreBalancedAndSticky: Invariant = {
       return inGroup(fact, problem && `the ${assignor} assignor is wrong in epoch ${after.targetEpoch}: ${problem}`)
     },
   },
-}
+})
 
 /** Static members come first, so that a restart does not move their ranges. */
 function problemOfRanges(catalog: Catalog, group: ConsumerGroup): string | undefined {

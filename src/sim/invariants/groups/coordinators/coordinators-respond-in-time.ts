@@ -1,16 +1,14 @@
 import { isOffsetsPartition } from '../../../model/groups/stored-group.ts'
 import type { RoutedCall, Term } from '../../../model/groups/term.ts'
 import type { Model } from '../../../model/model.ts'
-import type { Invariant } from '../../invariant.ts'
+import { innerCheck } from '../../invariant.ts'
 import { findProblem, nameOf } from '../messages.ts'
 
-export const coordinatorsRespondInTime: Invariant<WeakMap<RoutedCall, number>> = {
-  name: 'L2 coordinators respond in time',
+export const coordinatorsRespondInTime = innerCheck<WeakMap<RoutedCall, number>>('L2 coordinators respond in time', {
   statement:
     'The leader of a partition of __consumer_offsets loads it, and fails to only if it cannot be read. A request is answered as ' +
     'soon as it is decided and committed, and at the latest after the commit timeout.',
   source: 'KIP-848',
-  kind: 'liveness',
   // Since when each pending call could have been answered.
   initial: () => new WeakMap(),
   on: {
@@ -45,7 +43,7 @@ export const coordinatorsRespondInTime: Invariant<WeakMap<RoutedCall, number>> =
       return problem === undefined ? led.length > 0 || undefined : `at ${model.node(node).name}, ${problem}`
     },
   },
-}
+})
 
 /** A coordinator tries a failed read again for at least this time. */
 const READ_RETRIES_MS = 1500

@@ -1,11 +1,10 @@
 import { errorCode, errorName } from '../../../../protocol/errors.ts'
 import { isProducerError } from '../../../model/groups/call.ts'
 import { acceptableErrors } from '../../../model/groups/requests.ts'
-import type { Invariant } from '../../invariant.ts'
+import { protocolRule } from '../../invariant.ts'
 import { nameOf } from '../messages.ts'
 
-export const errorsHaveACause: Invariant = {
-  name: 'S16 errors have a cause',
+export const errorsHaveACause = protocolRule('S16 errors have a cause', {
   statement:
     'A request about a group fails if and only if an error applies to it, and then with such an error. It succeeds only when ' +
     'the state that it met is committed, and times out only after the commit timeout.',
@@ -37,7 +36,7 @@ export const errorsHaveACause: Invariant = {
       )
     },
   },
-}
+})
 
 /** More than the records of any group in a simulation. */
 const BATCH_BYTES_AMPLE = 100_000

@@ -11,11 +11,10 @@ import {
 } from '../../../model/groups/consumer-group.ts'
 import { existing, keysOf } from '../../../model/groups/partition-keys.ts'
 import type { AnsweredCall, Term } from '../../../model/groups/term.ts'
-import type { Invariant } from '../../invariant.ts'
+import { protocolRule } from '../../invariant.ts'
 import { differenceOf, findProblem, nameOf } from '../messages.ts'
 
-export const groupsAreDescribedAsTheyAre: Invariant = {
-  name: 'S16 groups are described as they are',
+export const groupsAreDescribedAsTheyAre = protocolRule('S16 groups are described as they are', {
   statement:
     'DescribeGroups, ConsumerGroupDescribe and ListGroups show the groups, states, members and assignments that the coordinator has.',
   source: 'KIP-518; KIP-848; KIP-1043',
@@ -35,7 +34,7 @@ export const groupsAreDescribedAsTheyAre: Invariant = {
       return problem === undefined || `in the ListGroups response of ${model.node(fact.node).name}, ${problem}`
     },
   },
-}
+})
 
 function problemOfOperations({
   groupId,

@@ -24,11 +24,10 @@ import {
   memberStates,
 } from '../../../model/groups/stored-group.ts'
 import type { Term } from '../../../model/groups/term.ts'
-import type { Invariant } from '../../invariant.ts'
+import { protocolRule } from '../../invariant.ts'
 import { differenceOf, findProblem, firstProblem, inGroup } from '../messages.ts'
 
-export const conversionsKeepTheMembers: Invariant = {
-  name: 'S16 conversions keep the members',
+export const conversionsKeepTheMembers = protocolRule('S16 conversions keep the members', {
   statement:
     'A group changes its protocol exactly when the migration policy says so, and its members keep their generation, ' +
     'subscriptions, timeouts and partitions.',
@@ -51,7 +50,7 @@ export const conversionsKeepTheMembers: Invariant = {
       return inGroup(fact, problem && `the upgrade is wrong: ${problem}`)
     },
   },
-}
+})
 
 function problemOfUpgrade(
   { term, call }: FactOf<'GroupWritten'>,

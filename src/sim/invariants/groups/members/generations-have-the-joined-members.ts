@@ -1,11 +1,10 @@
 import type { GroupChange } from '../../../../broker/observe/group-events.ts'
 import { errorCode, errorName } from '../../../../protocol/errors.ts'
 import type { FactOf } from '../../../model/facts.ts'
-import type { Invariant } from '../../invariant.ts'
+import { protocolRule } from '../../invariant.ts'
 import { differenceOf, firstProblem, inGroup, nameOf } from '../messages.ts'
 
-export const generationsHaveTheJoinedMembers: Invariant = {
-  name: 'S16 generations have the joined members',
+export const generationsHaveTheJoinedMembers = protocolRule('S16 generations have the joined members', {
   statement:
     'A classic group begins its next generation when all members have joined or the deadline has passed. Its leader has joined, ' +
     'its protocol has won the vote, and each member receives this result.',
@@ -33,7 +32,7 @@ export const generationsHaveTheJoinedMembers: Invariant = {
       return problem === undefined || `in the response to ${nameOf(call)}, ${problem}`
     },
   },
-}
+})
 
 function problemOfGeneration(
   { term, classic }: FactOf<'ClassicGroupChanged'>,

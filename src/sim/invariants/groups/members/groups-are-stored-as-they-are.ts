@@ -6,11 +6,10 @@ import { fieldsOfJoin } from '../../../model/groups/classic/requests.ts'
 import { membersOf, patternOf, successorOf } from '../../../model/groups/consumer-group.ts'
 import { subscriptionIn } from '../../../model/groups/partition-keys.ts'
 import type { Subscriber } from '../../../model/groups/stored-group.ts'
-import type { Invariant } from '../../invariant.ts'
+import { innerCheck } from '../../invariant.ts'
 import { differenceOf, inGroup, nameOf } from '../messages.ts'
 
-export const groupsAreStoredAsTheyAre: Invariant = {
-  name: 'S16 groups are stored as they are',
+export const groupsAreStoredAsTheyAre = innerCheck('S16 groups are stored as they are', {
   statement:
     'The records of a group have its members with what they have requested, and nothing is left of those that are gone.',
   source: 'KIP-345; KIP-848',
@@ -45,7 +44,7 @@ export const groupsAreStoredAsTheyAre: Invariant = {
       return problem === undefined || `after ${nameOf(call)}, the record of the member is wrong: ${problem}`
     },
   },
-}
+})
 
 function recordOf(group: ClassicGroup): object {
   const { generation, protocolType, protocol, leaderId: leader, phase } = group

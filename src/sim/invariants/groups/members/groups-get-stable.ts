@@ -1,7 +1,7 @@
 import type { ClassicGroup, ClassicMember } from '../../../model/groups/classic/classic-group.ts'
 import { subscriptionIn } from '../../../model/groups/partition-keys.ts'
 import type { Term } from '../../../model/groups/term.ts'
-import type { Invariant } from '../../invariant.ts'
+import { guarantee } from '../../invariant.ts'
 import { firstProblem, inGroup } from '../messages.ts'
 
 /** A change of members takes two generations if they keep their partitions. Members may also ask for more. */
@@ -10,13 +10,11 @@ const REPETITIONS_MAX = 20
 /** For each group, the members of its last generation with their subscriptions, and how many in a row had the same. */
 type Repetitions = WeakMap<ClassicGroup, { readonly members: string; readonly count: number }>
 
-export const groupsGetStable: Invariant<Repetitions> = {
-  name: 'L6 groups get stable',
+export const groupsGetStable = guarantee<Repetitions>('L6 groups get stable', {
   statement:
     'A rebalance of a classic group ends when all members have joined and the assignment is committed, and waits for no member ' +
     'beyond the rebalance timeout. A group does not rebalance forever with the same members.',
   source: 'KIP-62; KAFKA-12890',
-  kind: 'liveness',
   initial: () => new WeakMap(),
   on: {
     GroupSettled: (_, fact) => {
@@ -46,7 +44,7 @@ export const groupsGetStable: Invariant<Repetitions> = {
       )
     },
   },
-}
+})
 
 function overdueIn(
   term: Term,

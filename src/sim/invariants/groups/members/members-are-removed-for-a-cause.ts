@@ -3,11 +3,10 @@ import { errorCode } from '../../../../protocol/errors.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import { membersOf, usesClassicProtocol } from '../../../model/groups/consumer-group.ts'
 import type { ConsumerMember } from '../../../model/groups/stored-group.ts'
-import { checkEach, type Invariant } from '../../invariant.ts'
+import { checkEach, protocolRule } from '../../invariant.ts'
 import { inGroup } from '../messages.ts'
 
-export const membersAreRemovedForACause: Invariant = {
-  name: 'S16 members are removed for a cause',
+export const membersAreRemovedForACause = protocolRule('S16 members are removed for a cause', {
   statement: 'A member is removed only if it leaves, is replaced, does not fit in the group, or has missed a deadline.',
   source: 'KIP-62; KIP-345; KIP-394; KIP-848',
   on: {
@@ -34,7 +33,7 @@ export const membersAreRemovedForACause: Invariant = {
       )
     },
   },
-}
+})
 
 function mayRemoveClassic(
   { term, classic, call }: FactOf<'ClassicGroupChanged'>,

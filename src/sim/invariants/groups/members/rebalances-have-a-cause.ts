@@ -2,11 +2,10 @@ import type { Catalog } from '../../../model/groups/catalog.ts'
 import { gapInTarget, membersOf, patternOf, successorOf } from '../../../model/groups/consumer-group.ts'
 import type { ConsumerGroup } from '../../../model/groups/stored-group.ts'
 import { topicsOf } from '../../../model/groups/writes.ts'
-import type { Invariant } from '../../invariant.ts'
+import { protocolRule } from '../../invariant.ts'
 import { findProblem, inGroup } from '../messages.ts'
 
-export const rebalancesHaveACause: Invariant = {
-  name: 'S16 rebalances have a cause',
+export const rebalancesHaveACause = protocolRule('S16 rebalances have a cause', {
   statement:
     'A group rebalances if and only if its members, their subscriptions or their topics change, or its assignment cannot be stored.',
   source: 'KIP-345; KIP-848',
@@ -40,7 +39,7 @@ export const rebalancesHaveACause: Invariant = {
       )
     },
   },
-}
+})
 
 /** A change of the members that needs a new target assignment. A new pattern needs one only when it has been matched. */
 function changeOf(before: ConsumerGroup, after: ConsumerGroup): string | undefined {

@@ -4,15 +4,13 @@ import { membersOf, usesClassicProtocol } from '../../../model/groups/consumer-g
 import type { AtGroup } from '../../../model/groups/facts.ts'
 import type { ConsumerMember } from '../../../model/groups/stored-group.ts'
 import type { Term } from '../../../model/groups/term.ts'
-import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
+import { checkEach, guarantee, type Outcome } from '../../invariant.ts'
 import { firstProblem, inGroup, nameOf } from '../messages.ts'
 
-export const silentMembersAreRemoved: Invariant = {
-  name: 'L6 silent members are removed',
+export const silentMembersAreRemoved = guarantee('L6 silent members are removed', {
   statement:
     'A member is removed when it leaves, and as soon as it misses a heartbeat or a deadline for rejoining or revoking.',
   source: 'KIP-62; KIP-394; KIP-848',
-  kind: 'liveness',
   on: {
     GroupTick: (_, fact) => checkDeadlines(fact),
     // A late removal may happen between two ticks.
@@ -31,7 +29,7 @@ export const silentMembersAreRemoved: Invariant = {
       })
     },
   },
-}
+})
 
 function checkDeadlines(fact: AtGroup): Outcome {
   const { classic, stored } = fact.group

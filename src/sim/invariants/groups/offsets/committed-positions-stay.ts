@@ -4,11 +4,10 @@ import { topicIn, topicNamed } from '../../../model/groups/catalog.ts'
 import { isOfDeletedTopic } from '../../../model/groups/retention.ts'
 import { isSamePartition, type StoredOffset } from '../../../model/groups/stored-group.ts'
 import type { AnsweredCall } from '../../../model/groups/term.ts'
-import type { Invariant } from '../../invariant.ts'
+import { guarantee } from '../../invariant.ts'
 import { differenceOf, findProblem, nameOf } from '../messages.ts'
 
-export const committedPositionsStay: Invariant = {
-  name: 'S17 committed positions stay',
+export const committedPositionsStay = guarantee('S17 committed positions stay', {
   statement:
     'A commit is acknowledged only when its offsets are committed in the log. OffsetFetch returns them or later ones, and only ' +
     'those that survive a failover. The offsets of a transaction count from its commit marker on, and never if it aborts. Until ' +
@@ -33,7 +32,7 @@ export const committedPositionsStay: Invariant = {
       )
     },
   },
-}
+})
 
 function problemOfCommit(call: AnsweredCall<CommitApi>, metadataMax: number): string | undefined {
   const { body, response, catalog, before, after } = call

@@ -1,10 +1,9 @@
 import { errorName } from '../../../../protocol/errors.ts'
 import { isCommit } from '../../../model/groups/call.ts'
-import type { Invariant } from '../../invariant.ts'
+import { guarantee } from '../../invariant.ts'
 import { inGroup } from '../messages.ts'
 
-export const deadGenerationsCommitNothing: Invariant = {
-  name: 'S17 dead generations commit nothing',
+export const deadGenerationsCommitNothing = guarantee('S17 dead generations commit nothing', {
   statement:
     'Only a member with the current generation or epoch commits offsets, unless the group has no members. ' +
     'The same holds for a transaction that names a member.',
@@ -22,4 +21,4 @@ export const deadGenerationsCommitNothing: Invariant = {
       return inGroup(fact, error === undefined ? undefined : `${problem}, but it must fail with ${errorName(error)}`)
     },
   },
-}
+})

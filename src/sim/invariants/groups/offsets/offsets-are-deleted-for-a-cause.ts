@@ -4,11 +4,10 @@ import type { Call } from '../../../model/groups/call.ts'
 import { expiryMsOf, isOfDeletedTopic } from '../../../model/groups/retention.ts'
 import { hasOffsets, isSamePartition, type StoredOffset } from '../../../model/groups/stored-group.ts'
 import { isGroupRecord } from '../../../model/groups/writes.ts'
-import type { Invariant } from '../../invariant.ts'
+import { guarantee } from '../../invariant.ts'
 import { differenceOf, inGroup, nameOf } from '../messages.ts'
 
-export const offsetsAreDeletedForACause: Invariant = {
-  name: 'S17 offsets are deleted for a cause',
+export const offsetsAreDeletedForACause = guarantee('S17 offsets are deleted for a cause', {
   statement:
     'An offset is deleted only on request, with its topic, or when it has been unused for the retention time. A group is ' +
     'deleted only if it has no members. A deletion that succeeds is complete.',
@@ -51,7 +50,7 @@ export const offsetsAreDeletedForACause: Invariant = {
       return problem === undefined || `${nameOf(call)} succeeded, but ${problem}`
     },
   },
-}
+})
 
 function isDeletedBy({ deletes = [] }: Call, offset: StoredOffset): boolean {
   return deletes.some((one) => isSamePartition(one, offset))

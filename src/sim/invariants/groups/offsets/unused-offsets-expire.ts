@@ -1,18 +1,16 @@
 import { topicNamed } from '../../../model/groups/catalog.ts'
 import { expiryMsOf, isOfDeletedTopic } from '../../../model/groups/retention.ts'
 import { hasOffsets, isSamePartition, type StoredOffset } from '../../../model/groups/stored-group.ts'
-import { checkEach, type Invariant } from '../../invariant.ts'
+import { checkEach, protocolRule } from '../../invariant.ts'
 import { inGroup } from '../messages.ts'
 
-export const unusedOffsetsExpire: Invariant<
+export const unusedOffsetsExpire = protocolRule<
   WeakMap<StoredOffset, { readonly sinceUs: number; readonly isOrphaned: boolean }>
-> = {
-  name: 'L7 unused offsets expire',
+>('L7 unused offsets expire', {
   statement:
     'The offsets of a deleted topic are deleted at once. Expired offsets, and groups without members and offsets, are deleted ' +
     'by the next retention check.',
   source: 'KIP-211',
-  kind: 'liveness',
   // Since when each offset has been due for deletion, and why.
   initial: () => new WeakMap(),
   on: {
@@ -57,4 +55,4 @@ export const unusedOffsetsExpire: Invariant<
       })
     },
   },
-}
+})

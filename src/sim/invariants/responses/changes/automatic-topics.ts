@@ -1,8 +1,7 @@
-import { checkEach, type Invariant } from '../../invariant.ts'
+import { checkEach, protocolRule } from '../../invariant.ts'
 
 /** The state holds the names that clients have asked to create, directly or by a Metadata request that may create them. */
-export const automaticTopics: Invariant<Set<string>> = {
-  name: 'S32 topics are created automatically only if allowed',
+export const automaticTopics = protocolRule<Set<string>>('S32 topics are created automatically only if allowed', {
   statement:
     'A topic that no client has asked to create is internal, or was named in a Metadata request that allows its creation while auto.create.topics.enable is true.',
   source: 'KIP-361; Kafka documentation, auto.create.topics.enable',
@@ -22,4 +21,4 @@ export const automaticTopics: Invariant<Set<string>> = {
         return allowed.has(record.name) || `topic "${record.name}" is created, although no request allows that`
       }),
   },
-}
+})

@@ -4,15 +4,14 @@ import type { MetadataRecord } from '../../../../protocol/metadata-records/table
 import { exchangeOf } from '../../../model/controller/controllers.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import { MIN_IN_SYNC, RESOURCE_BROKER, RESOURCE_TOPIC } from '../../../model/metadata/cluster-state.ts'
-import { checkEach, type Invariant } from '../../invariant.ts'
+import { checkEach, guarantee } from '../../invariant.ts'
 import type { Responded } from './decisions.ts'
 import { deletionsIn } from './topic-changes.ts'
 
 type Decided = FactOf<'ControllerDecided'>
 
 /** The state has, for each request, the topics and resources that only it can have changed. */
-export const requestedChanges: Invariant<WeakMap<object, Set<string>>> = {
-  name: 'S32 only requests change topics',
+export const requestedChanges = guarantee<WeakMap<object, Set<string>>>('S32 only requests change topics', {
   statement:
     'Topics, their partitions and settings change only for a request that is in progress, that does not only validate, and that is not refused.',
   source: 'KIP-4; KIP-108',
@@ -37,7 +36,7 @@ export const requestedChanges: Invariant<WeakMap<object, Set<string>>> = {
         return !codes.every(isRefused) || `controller ${fact.node} refuses a change of "${name}", but has made it`
       }),
   },
-}
+})
 
 /** The pending requests that ask for this record, or undefined if it needs none. */
 function causeOf(

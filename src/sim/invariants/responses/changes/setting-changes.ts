@@ -8,7 +8,7 @@ import type { FactOf } from '../../../model/facts.ts'
 import { MIN_IN_SYNC, RESOURCE_BROKER, RESOURCE_TOPIC } from '../../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../../model/metadata/metadata-history.ts'
 import type { Model } from '../../../model/model.ts'
-import { checkEach, type Invariant } from '../../invariant.ts'
+import { checkEach, protocolRule } from '../../invariant.ts'
 import { codesIf, isValidTopicName } from '../codes.ts'
 import { checkChange, haveSameEntries } from './decisions.ts'
 import { areLagsContradictory, isValidTopicValue, isValidValue } from './setting-values.ts'
@@ -26,8 +26,7 @@ interface Alteration extends Omit<FactOf<'AlterConfigsRequest'>['body']['resourc
 const [SET, DELETE, APPEND, SUBTRACT] = [0, 1, 2, 3]
 const RESOURCE_GROUP = 32
 
-export const settingChanges: Invariant = {
-  name: 'S32 setting changes',
+export const settingChanges = protocolRule('S32 setting changes', {
   statement:
     'The settings of a topic or broker change exactly if the request is valid, all at once, and exactly as it says.',
   source: 'KIP-133; KIP-226; KIP-339',
@@ -58,7 +57,7 @@ export const settingChanges: Invariant = {
       })
     },
   },
-}
+})
 
 function settingOf({ resourceType }: Alteration, name: string) {
   return resourceType === RESOURCE_TOPIC ? topicSetting(name) : brokerSetting(name)

@@ -5,7 +5,7 @@ import { exchangeOf } from '../../../model/controller/controllers.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import type { PastState } from '../../../model/metadata/metadata-history.ts'
 import type { Model } from '../../../model/model.ts'
-import { checkEach, type Invariant } from '../../invariant.ts'
+import { checkEach, protocolRule } from '../../invariant.ts'
 import { codesIf, isValidTopicName } from '../codes.ts'
 import { type Change, checkChange, haveSameEntries, type Responded } from './decisions.ts'
 import { areLagsContradictory, isValidTopicValue } from './setting-values.ts'
@@ -17,8 +17,7 @@ type Deletion = FactOf<'DeleteTopicsRequest'>['body']['topics'][number]
 /** A request for more partitions may fail as a whole. */
 const PARTITIONS_MAX = 10_000
 
-export const topicChanges: Invariant = {
-  name: 'S32 topic changes',
+export const topicChanges = protocolRule('S32 topic changes', {
   statement: 'A topic is created, grown or deleted exactly if the request is valid, and exactly as it says.',
   source: 'KIP-4; KIP-195; KIP-516',
   on: {
@@ -27,7 +26,7 @@ export const topicChanges: Invariant = {
         checkChange(fact, change),
       ),
   },
-}
+})
 
 function creations(fact: Responded, model: Model): readonly Change[] {
   const exchange = exchangeOf(fact, apis.createTopics)

@@ -2,7 +2,7 @@ import { errorCode } from '../../../../protocol/errors.ts'
 import { ZERO_UUID } from '../../../../protocol/uuid.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import type { PastState } from '../../../model/metadata/metadata-history.ts'
-import type { Invariant, Outcome } from '../../invariant.ts'
+import { type Outcome, protocolRule } from '../../invariant.ts'
 import { checkCode, checkEquals, codesIf, firstViolation, isValidTopicName } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 
@@ -13,8 +13,7 @@ const [BROKERS, CONTROLLERS] = [1, 2]
 const BY_ID_SINCE = 12
 
 /** `S7 shown as committed` checks the partitions in a Metadata response. */
-export const describedBrokers: Invariant<Intervals> = {
-  name: 'S31 described brokers',
+export const describedBrokers = protocolRule<Intervals>('S31 described brokers', {
   statement:
     "Metadata and DescribeCluster list exactly the live brokers of the node's image. Metadata has a result for each requested topic, and hides no leader without cause.",
   source: 'KIP-516; KIP-700; KIP-1073',
@@ -42,7 +41,7 @@ export const describedBrokers: Invariant<Intervals> = {
       )
     },
   },
-}
+})
 
 function byId(one: { readonly id: number }, other: { readonly id: number }): number {
   return one.id - other.id

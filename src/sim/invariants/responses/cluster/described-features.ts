@@ -1,5 +1,5 @@
 import { errorCode } from '../../../../protocol/errors.ts'
-import type { Invariant } from '../../invariant.ts'
+import { protocolRule } from '../../invariant.ts'
 import { checkEquals } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 
@@ -7,8 +7,7 @@ const FEATURES_SINCE = 3
 /** Earlier clients cannot parse a feature whose lowest level is 0. */
 const LEVEL_ZERO_SINCE = 4
 
-export const describedFeatures: Invariant<Intervals> = {
-  name: 'S31 described features',
+export const describedFeatures = protocolRule<Intervals>('S31 described features', {
   statement:
     "ApiVersions lists the feature levels of the node's image, and each feature that the client can parse with a range that has its level.",
   source: 'KIP-584; KAFKA-17492',
@@ -39,4 +38,4 @@ export const describedFeatures: Invariant<Intervals> = {
       )
     },
   },
-}
+})

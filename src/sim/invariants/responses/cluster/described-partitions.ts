@@ -2,15 +2,14 @@ import { errorCode } from '../../../../protocol/errors.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import type { CommittedPartition } from '../../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../../model/metadata/metadata-history.ts'
-import type { Invariant } from '../../invariant.ts'
+import { protocolRule } from '../../invariant.ts'
 import { checkEquals, isValidTopicName } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 
 type Response = FactOf<'DescribeTopicPartitionsResponse'>
 type Request = Response['request']['body']
 
-export const describedPartitions: Invariant<Intervals> = {
-  name: 'S31 described partitions',
+export const describedPartitions = protocolRule<Intervals>('S31 described partitions', {
   statement:
     "Each page of DescribeTopicPartitions has the next partitions of the node's image, and a cursor exactly if more follow.",
   source: 'KIP-966',
@@ -23,7 +22,7 @@ export const describedPartitions: Invariant<Intervals> = {
       return pages && checkEquals('DescribeTopicPartitions', actualPage(fact.body), pages)
     },
   },
-}
+})
 
 /** A page as a flat list: a partition or an error per entry, and at the end the position of the next page. */
 function actualPage({ topics, nextCursor }: Response['body']): readonly unknown[] {

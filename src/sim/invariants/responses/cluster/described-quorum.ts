@@ -1,9 +1,8 @@
 import { errorCode } from '../../../../protocol/errors.ts'
-import type { Invariant } from '../../invariant.ts'
+import { protocolRule } from '../../invariant.ts'
 import { checkBetween, checkCode, checkEquals, firstViolation } from '../codes.ts'
 
-export const describedQuorum: Invariant = {
-  name: 'S31 described quorum',
+export const describedQuorum = protocolRule('S31 described quorum', {
   statement: 'DescribeQuorum names the leader of its epoch, all voters, and a high watermark that is committed.',
   source: 'KIP-595; KIP-836',
   on: {
@@ -40,4 +39,4 @@ export const describedQuorum: Invariant = {
       )
     },
   },
-}
+})

@@ -6,7 +6,7 @@ import type { FactOf } from '../../../model/facts.ts'
 import { RESOURCE_BROKER, RESOURCE_TOPIC } from '../../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../../model/metadata/metadata-history.ts'
 import type { Model } from '../../../model/model.ts'
-import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../../invariant.ts'
 import { checkCode, checkEquals, codesIf, isValidTopicName } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 
@@ -20,8 +20,7 @@ const resourceTypes: readonly number[] = [RESOURCE_TOPIC, RESOURCE_BROKER, LOGGE
 /** Kafka's `ConfigSource`. Static values and defaults both have 4 or more. */
 const [OF_TOPIC, OF_BROKER, OF_CLUSTER, NOT_DYNAMIC] = [1, 2, 3, 4]
 
-export const describedSettings: Invariant<Intervals> = {
-  name: 'S31 described settings',
+export const describedSettings = protocolRule<Intervals>('S31 described settings', {
   statement:
     "DescribeConfigs reports the effective value of each setting in the node's image and where it comes from. ListConfigResources lists the topics and live brokers.",
   source: 'KIP-226; KIP-1142',
@@ -61,7 +60,7 @@ export const describedSettings: Invariant<Intervals> = {
       )
     },
   },
-}
+})
 
 function resourcesOf({ topics, brokers }: PastState, types: readonly number[]): readonly string[] {
   const live = [...brokers].flatMap(([id, { isFenced }]) => (isFenced ? [] : [id]))

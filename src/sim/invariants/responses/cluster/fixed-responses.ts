@@ -1,13 +1,12 @@
 import { errorCode } from '../../../../protocol/errors.ts'
 import type { Node } from '../../../model/nodes/node.ts'
-import type { Invariant, Outcome } from '../../invariant.ts'
+import { type Outcome, protocolRule } from '../../invariant.ts'
 import { checkCode, checkEquals, codesIf } from '../codes.ts'
 
 /** Kafka's pattern for the name and version of a client's software. */
 const SOFTWARE_WORD = /^[a-z\d]([a-z\d.-]*[a-z\d])?$/i
 
-export const fixedResponses: Invariant = {
-  name: 'S31 fixed responses',
+export const fixedResponses = protocolRule('S31 fixed responses', {
   statement:
     'Without an authorizer, requests about ACLs are refused as unsupported. Malformed ApiVersions and InitProducerId requests are refused as invalid.',
   source: 'KIP-140; KIP-360; KIP-511',
@@ -32,7 +31,7 @@ export const fixedResponses: Invariant = {
       return checkCode('InitProducerId', body.errorCode, codesIf({ INVALID_REQUEST: isInvalid }))
     },
   },
-}
+})
 
 function checkDisabled(
   { options }: Node,

@@ -2,7 +2,7 @@ import { errorCode } from '../../../../protocol/errors.ts'
 import { OFFSETS_TOPIC } from '../../../model/groups/stored-group.ts'
 import type { PastState } from '../../../model/metadata/metadata-history.ts'
 import { indexFor, STATE_TOPIC } from '../../../model/transactions/stored-state.ts'
-import { checkEach, type Invariant } from '../../invariant.ts'
+import { checkEach, protocolRule } from '../../invariant.ts'
 import { checkCode, checkEquals } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 
@@ -10,8 +10,7 @@ import { Intervals } from '../intervals.ts'
 const topics: readonly string[] = [OFFSETS_TOPIC, STATE_TOPIC]
 const SEVERAL_KEYS_SINCE = 4
 
-export const foundCoordinators: Invariant<Intervals> = {
-  name: 'S31 found coordinators',
+export const foundCoordinators = protocolRule<Intervals>('S31 found coordinators', {
   statement:
     'FindCoordinator names the leader of the partition that stores the group or transactional id, or reports that it has no unfenced leader.',
   source: 'KIP-98; KIP-699',
@@ -32,7 +31,7 @@ export const foundCoordinators: Invariant<Intervals> = {
       })
     },
   },
-}
+})
 
 function answerIn(state: PastState, topic: string, key: string): readonly [code: number, nodeId: number] {
   const topicId = state.topicId(topic)

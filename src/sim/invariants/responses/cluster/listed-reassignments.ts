@@ -2,11 +2,10 @@ import { apis } from '../../../../protocol/apis.ts'
 import { errorCode } from '../../../../protocol/errors.ts'
 import { exchangeOf } from '../../../model/controller/controllers.ts'
 import type { PastState } from '../../../model/metadata/metadata-history.ts'
-import type { Invariant } from '../../invariant.ts'
+import { protocolRule } from '../../invariant.ts'
 import { checkEquals } from '../codes.ts'
 
-export const listedReassignments: Invariant = {
-  name: 'S31 listed reassignments',
+export const listedReassignments = protocolRule('S31 listed reassignments', {
   statement: 'The controller lists exactly the requested partitions that a committed reassignment is moving.',
   source: 'KIP-455',
   on: {
@@ -38,7 +37,7 @@ export const listedReassignments: Invariant = {
       )
     },
   },
-}
+})
 
 function describe(name: string, [replicas, adding, removing]: readonly (readonly number[])[]): string {
   return `${name} on [${replicas}], adding [${adding}], removing [${removing}]`

@@ -1,7 +1,7 @@
 import { errorCode } from '../../../../protocol/errors.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import { lastInEpoch, lastSequenceOf, type Producer } from '../../../model/nodes/producers.ts'
-import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../../invariant.ts'
 import { checkCode, checkEquals, codesIf, isValidTopicName } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 import { checkRouted, type Served } from './routing.ts'
@@ -9,8 +9,7 @@ import { checkRouted, type Served } from './routing.ts'
 type Described = FactOf<'DescribeProducersResponse'>['body']['topics'][number]['partitions'][number]
 type Active = Described['activeProducers'][number]
 
-export const describedProducers: Invariant<Intervals> = {
-  name: 'S30 described producers',
+export const describedProducers = protocolRule<Intervals>('S30 described producers', {
   statement:
     'A replica describes each producer that it must remember, with the epoch, sequence and time of its last batch or marker, and the start of its open transaction.',
   source: 'KIP-664',
@@ -29,7 +28,7 @@ export const describedProducers: Invariant<Intervals> = {
       })
     },
   },
-}
+})
 
 function entriesOf({ topics }: FactOf<'DescribeProducersRequest'>['body']) {
   return topics.flatMap(({ name: topic, partitionIndexes }) => partitionIndexes.map((index) => ({ topic, index })))

@@ -1,13 +1,12 @@
 import { errorCode } from '../../../../protocol/errors.ts'
 import type { FactOf } from '../../../model/facts.ts'
-import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../../invariant.ts'
 import { checkBetween, checkCode, checkEquals, firstViolation } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 import { endOfEpoch } from './log-queries.ts'
 import { checkRouted, type Served } from './routing.ts'
 
-export const epochEnds: Invariant<Intervals> = {
-  name: 'S30 epoch ends',
+export const epochEnds = protocolRule<Intervals>('S30 epoch ends', {
   statement:
     'A leader reports the offset at which the first later epoch begins in its log, or its log end for its own epoch.',
   source: 'KIP-101; KIP-279; KIP-320',
@@ -27,7 +26,7 @@ export const epochEnds: Invariant<Intervals> = {
       })
     },
   },
-}
+})
 
 function entriesOf({ topics }: FactOf<'OffsetForLeaderEpochRequest'>['body']) {
   return topics.flatMap(({ topic, partitions }) =>

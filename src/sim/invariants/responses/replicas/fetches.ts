@@ -3,7 +3,7 @@ import { batchBytes } from '../../../../protocol/record-batch.ts'
 import { Batch, firstBatchFrom } from '../../../facts/batch.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import type { Model } from '../../../model/model.ts'
-import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../../invariant.ts'
 import { checkBetween, checkCode, checkEquals, firstViolation } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 import { checkEpochEnd } from './epoch-ends.ts'
@@ -17,8 +17,7 @@ type Wanted = ReturnType<typeof entriesOf>[number]
 /** From this version on, followers serve consumers. */
 const ANY_REPLICA_SINCE = 11
 
-export const fetches: Invariant<Intervals> = {
-  name: 'S30 fetches',
+export const fetches = protocolRule<Intervals>('S30 fetches', {
   statement:
     'A consumer receives the consecutive batches from its offset on, at least one if there is any, and the offsets of the log. It is refused only with cause, and redirected exactly if its rack has an in-sync replica.',
   source: 'KIP-74; KIP-98; KIP-320; KIP-392',
@@ -55,7 +54,7 @@ export const fetches: Invariant<Intervals> = {
       })
     },
   },
-}
+})
 
 function entriesOf({ topics }: Response['request']['body']) {
   return topics.flatMap(({ topic, topicId, partitions }) =>

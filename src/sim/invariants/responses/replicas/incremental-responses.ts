@@ -1,6 +1,6 @@
 import { errorCode } from '../../../../protocol/errors.ts'
 import type { FactOf } from '../../../model/facts.ts'
-import type { Invariant } from '../../invariant.ts'
+import { protocolRule } from '../../invariant.ts'
 
 /** What the responses of one session have last reported, by topic and partition. */
 type Reported = Map<string, { readonly highWatermark: number; readonly logStartOffset: number }>
@@ -8,13 +8,12 @@ type Reported = Map<string, { readonly highWatermark: number; readonly logStartO
 type Result = FactOf<'FetchResponse'>['body']['responses'][number]['partitions'][number]
 
 /** The state is by session id. */
-export const incrementalResponses: Invariant<Map<number, Reported>> = {
-  name: 'S30 incremental fetches omit what has not changed',
+export const incrementalResponses = protocolRule('S30 incremental fetches omit what has not changed', {
   statement:
     'A response in a fetch session lists a partition only if it has records, an error or other offsets than before, or if the request has named it.',
   source: 'KIP-227',
   scope: 'node',
-  initial: () => new Map(),
+  initial: () => new Map<number, Reported>(),
   on: {
     ProcessEnded: (sessions) => sessions.clear(),
     FetchResponse(sessions, { request, body: { sessionId, responses } }, { topicNames }) {
@@ -44,7 +43,7 @@ export const incrementalResponses: Invariant<Map<number, Reported>> = {
       return true
     },
   },
-}
+})
 
 /** A client ignores the offsets in such a result. */
 function isRefused({ errorCode: code, divergingEpoch }: Result): boolean {

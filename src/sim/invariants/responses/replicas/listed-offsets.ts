@@ -1,7 +1,7 @@
 import { errorCode } from '../../../../protocol/errors.ts'
 import type { Batch, KeyedRecord } from '../../../facts/batch.ts'
 import type { FactOf } from '../../../model/facts.ts'
-import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
+import { checkEach, guarantee, type Outcome } from '../../invariant.ts'
 import { checkBetween, checkCode, checkEquals, codesIf } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 import { lastStableOffset, storedBatches } from './log-queries.ts'
@@ -15,8 +15,7 @@ const [LATEST, EARLIEST, MAX_TIMESTAMP, EARLIEST_LOCAL] = [-1, -2, -3, -4]
 const SINCE_VERSION = [1, 1, 7, 8, 9, 11]
 const [CONSUMER, DEBUGGING_REPLICA] = [-1, -2]
 
-export const listedOffsets: Invariant<Intervals> = {
-  name: 'S5 offsets for times',
+export const listedOffsets = guarantee<Intervals>('S5 offsets for times', {
   statement:
     'ListOffsets returns the log start, the end that the client may read to, or the first record with the requested or the largest timestamp.',
   source: 'KIP-79; KIP-207; KIP-320; KIP-734',
@@ -45,7 +44,7 @@ export const listedOffsets: Invariant<Intervals> = {
       })
     },
   },
-}
+})
 
 function entriesOf({ topics }: Request['body']) {
   return topics.flatMap(({ name: topic, partitions }) =>

@@ -1,7 +1,7 @@
 import { errorCode } from '../../../../protocol/errors.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import type { Model } from '../../../model/model.ts'
-import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../../invariant.ts'
 import { checkBetween, checkCode, codesIf } from '../codes.ts'
 import { type Address, Intervals } from '../intervals.ts'
 
@@ -13,8 +13,7 @@ interface State {
   path: string | undefined
 }
 
-export const logDirectories: Invariant<State> = {
-  name: 'S30 log directories',
+export const logDirectories = protocolRule<State>('S30 log directories', {
   statement:
     'A broker describes the requested replicas that it has, with the size of their segments. It moves none out of its only directory.',
   source: 'KIP-113',
@@ -44,7 +43,7 @@ export const logDirectories: Invariant<State> = {
       })
     },
   },
-}
+})
 
 function allPartitions({ metadata }: Model): readonly Address[] {
   return [...metadata.partitions.values()].map(({ topicId, index }) => ({

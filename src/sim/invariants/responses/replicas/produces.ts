@@ -17,7 +17,7 @@ import type { FactOf } from '../../../model/facts.ts'
 import { hasPolicy } from '../../../model/metadata/settings.ts'
 import type { Model } from '../../../model/model.ts'
 import { lastInEpoch, lastSequenceOf } from '../../../model/nodes/producers.ts'
-import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../../invariant.ts'
 
 import { replicaCount } from '../../replication/high-watermark.ts'
 import { verificationCodes } from '../../transactions/refused-writes.ts'
@@ -33,8 +33,7 @@ const ZSTD_SINCE = 7
 /** These depend on the other replicas, whose invariants check them. Only a request with acks=all may get them. */
 const replicationErrors: readonly number[] = [errorCode.NOT_ENOUGH_REPLICAS, errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND]
 
-export const produces: Invariant<Intervals> = {
-  name: 'S30 produces',
+export const produces = protocolRule<Intervals>('S30 produces', {
   statement:
     "A leader accepts a batch exactly if it is well-formed, obeys the topic's settings, and continues its producer's sequence. With acks=all, its ISR must also have min.insync.replicas members.",
   source: 'Kafka protocol guide; KIP-32; KIP-98; KIP-110',
@@ -62,7 +61,7 @@ export const produces: Invariant<Intervals> = {
       })
     },
   },
-}
+})
 
 function entriesOf({ topicData }: Response['request']['body']) {
   return topicData.flatMap(({ name: topic, topicId, partitionData }) =>

@@ -1,7 +1,7 @@
 import { errorCode } from '../../../../protocol/errors.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import { hasPolicy } from '../../../model/metadata/settings.ts'
-import { checkEach, type Invariant, type Outcome } from '../../invariant.ts'
+import { checkEach, type Outcome, protocolRule } from '../../invariant.ts'
 import { checkCode, codesIf, isExpected, isInternalName } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 import { checkRouted, type Served } from './routing.ts'
@@ -9,8 +9,7 @@ import { checkRouted, type Served } from './routing.ts'
 /** The offset that stands for the high watermark. */
 const HIGH_WATERMARK = -1
 
-export const recordDeletions: Invariant<Intervals> = {
-  name: 'S30 record deletions',
+export const recordDeletions = protocolRule<Intervals>('S30 record deletions', {
   statement:
     'DeleteRecords is refused exactly if its offset is above the high watermark, or the topic is internal or only compacted.',
   source: 'KIP-107',
@@ -29,7 +28,7 @@ export const recordDeletions: Invariant<Intervals> = {
       })
     },
   },
-}
+})
 
 function entriesOf({ topics }: FactOf<'DeleteRecordsRequest'>['body']) {
   return topics.flatMap(({ name: topic, partitions }) =>

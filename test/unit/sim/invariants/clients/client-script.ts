@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { clientSettings } from '../../../../../src/client/options.ts'
 import { type ClientEvent, ClientTrace, type ClientTraced } from '../../../../../src/client/trace.ts'
 import { type Api, apis } from '../../../../../src/protocol/apis.ts'
-import { clients } from '../../../../../src/sim/invariants/clients/table.ts'
+import * as clients from '../../../../../src/sim/invariants/clients/table.ts'
 import { WireError } from '../../../../../src/wire/wire-error.ts'
 import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
@@ -23,7 +23,7 @@ export class ClientScript extends ObservedCluster {
   )
 
   constructor() {
-    super({ invariants: clients })
+    super({ invariants: Object.values(clients) })
   }
 
   emit(type: ClientEvent['type'], fields: object = {}): void {

@@ -1,0 +1,16 @@
+/** The invariants of this folder. Each export watches every cluster. */
+
+export { brokerChanges } from './broker-changes.ts'
+export { controllerRefusals } from './controller-refusals.ts'
+export { controllerResponds } from './controller-responds.ts'
+export { elrChanges } from './elr-changes.ts'
+export { heartbeatResponses } from './heartbeat-responses.ts'
+export { isrChanges } from './isr-changes.ts'
+export { isrResponses } from './isr-responses.ts'
+export { leaderElections } from './leader-elections.ts'
+export { noOpRecords } from './no-op-records.ts'
+export { operatorResponses } from './operator-responses.ts'
+export { placement } from './placement.ts'
+export { producerIdBlocks } from './producer-id-blocks.ts'
+export { reassignments } from './reassignments.ts'
+export { timelyDecisions } from './timely-decisions.ts'

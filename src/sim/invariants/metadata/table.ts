@@ -1,0 +1,16 @@
+/** The invariants of this folder. Each export watches every cluster. */
+
+export { answeredIsCommitted } from './answered-is-committed.ts'
+export { metadataConverges } from './convergence.ts'
+export { earlierIncarnationsAreRefused } from './earlier-incarnations.ts'
+export { eligibleLeaders } from './eligible-leaders.ts'
+export { failedAppliesAreFatal } from './failed-applies-are-fatal.ts'
+export { isrsGrowAsAsked } from './isrs-grow-as-asked.ts'
+export { membership } from './membership.ts'
+export { metadataMatching } from './metadata-matching.ts'
+export { openTransactions } from './open-transactions.ts'
+export { registrationAnswers } from './registration-answers.ts'
+export { registrations } from './registrations.ts'
+export { shownAsCommitted } from './shown-as-committed.ts'
+export { topicsAreUnique } from './topics.ts'
+export { uncleanStopsExclude } from './unclean-stops-exclude.ts'

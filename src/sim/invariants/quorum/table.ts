@@ -1,0 +1,18 @@
+/** The invariants of this folder. Each export watches every cluster. */
+
+export { committedByMajority } from './committed-by-majority.ts'
+export { electionSafety } from './election-safety.ts'
+export { followersCopyTheirLeader } from './followers-copy-their-leader.ts'
+export { isolatedLeadersResign } from './isolated-leaders-resign.ts'
+export { leaderCompleteness } from './leader-completeness.ts'
+export { logMatching } from './log-matching.ts'
+export { metadataFetches } from './metadata-fetches.ts'
+export { metadataRetention } from './metadata-retention.ts'
+export { monotoneQuorumEpochs } from './monotone-quorum-epochs.ts'
+export { noNeedlessFailover } from './no-needless-failover.ts'
+export { onlyTheLeaderAppends } from './only-the-leader-appends.ts'
+export { preVotes } from './pre-votes.ts'
+export { quorumHasLeader } from './quorum-has-leader.ts'
+export { snapshots } from './snapshots.ts'
+export { snapshotsAreDue } from './snapshots-are-due.ts'
+export { votes, wipedVotersAbstain } from './votes.ts'

@@ -1,0 +1,18 @@
+/** The invariants of this folder. Each export watches every cluster. */
+
+export { atomicity } from './atomicity.ts'
+export { coordinatorResponses } from './coordinator-responses.ts'
+export { coordinatorsRespond } from './coordinators-respond.ts'
+export { describedTransactions } from './described-transactions.ts'
+export { fencedForACause } from './fenced-for-a-cause.ts'
+export { fencing } from './fencing.ts'
+export { firstBatches } from './first-batches.ts'
+export { lateRequests } from './late-requests.ts'
+export { noOrphans } from './no-orphans.ts'
+export { postponedWrites } from './postponed-writes.ts'
+export { readCommitted } from './read-committed.ts'
+export { refusedMarkers } from './refused-markers.ts'
+export { refusedWrites } from './refused-writes.ts'
+export { stateChanges } from './state-changes.ts'
+export { transactionsEnd } from './transactions-end.ts'
+export { truncatedTransactions } from './truncated-transactions.ts'
