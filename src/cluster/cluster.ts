@@ -27,6 +27,7 @@ import type { ClusterRegistry, ClusterTopic, RegistryOptions } from './cluster-v
 import { ClusterWaits, PAUSED_MS } from './cluster-waits.ts'
 import { type Duration, millisecondsOf } from './duration.ts'
 import { endpointOf } from './endpoint.ts'
+import { type Expired, type ExpireOptions, expire } from './expire.ts'
 import { type ClusterGroup, clusterGroups } from './groups/cluster-groups.ts'
 import type { AssignedMember, AssignmentOptions } from './groups/group-assignment.ts'
 import { type ClientRequests, OWN_CLIENT_ID, type RequestCounts } from './requests/client-requests.ts'
@@ -283,8 +284,9 @@ export class Cluster {
   }
 
   /**
-   * Scripts the responses to the next matching requests. If a request covers several topics, all of them are affected.
-   * Fetches that are already waiting at the broker are not. @throws {ClusterError} if the script is invalid
+   * Scripts the responses to the next matching requests. If a request covers several topics, all of them are affected,
+   * except by an error for one `partition`. Fetches that are already waiting at the broker are not.
+   * @throws {ClusterError} if the script is invalid
    */
   respond(api: ApiName, answer: ScriptedAnswer): Script {
     const ids = this.brokers.map(({ id }) => id)
@@ -294,6 +296,16 @@ export class Cluster {
       )
     }
     return this.#parts.scripts.add(api, answer)
+  }
+
+  /**
+   * Removes members from their groups and aborts open transactions, as their timeouts would. Call it after a process was
+   * killed, so that its successor need not wait. Without options it affects all groups and transactions.
+   * @throws {ClusterError} if a coordinator cannot be reached
+   */
+  async expire(options: ExpireOptions = {}): Promise<Expired> {
+    this.#assertUsable()
+    return expire(this, this.#ownClient, options)
   }
 
   /**
@@ -372,7 +384,7 @@ export class Cluster {
 
   async #end(): Promise<void> {
     this.#onClose.abort()
-    this.#parts.scripts.cancelAll()
+    this.#parts.scripts.dropAll()
     for (const client of this.#clients) client.close()
     const { brokers, stopsCleanly } = this.#parts
     try {

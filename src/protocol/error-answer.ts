@@ -1,5 +1,6 @@
 /**
- * Builds the response to a request that failed as a whole. The error code is set wherever the response's version has a
+ * Builds the response to a request that failed, as a whole or for one partition.
+ * The error code is set wherever the response's version has a
  * field for one: at the top level, and for each topic and partition in the request. Kafka writes
  * `AbstractRequest.getErrorResponse` by hand for each API; this derives it from the schemas.
  *
@@ -8,11 +9,13 @@
  * request lists nothing (Metadata for all topics, an incremental fetch), only the top level has the code.
  */
 
+import { assert } from '../world/assert.ts'
 import type { Api } from './apis.ts'
 import type { ErrorCode } from './errors.ts'
 import type { Field, Fields } from './field.ts'
 import { type Decoded, type Encodable, hasVersion, type Message } from './schema.ts'
 import { implicitDefault } from './schema-defaults.ts'
+import type { Uuid } from './uuid.ts'
 
 type Values = Readonly<Record<string, unknown>>
 
@@ -40,6 +43,59 @@ export function errorAnswer<Request extends Message, Response extends Message>(
   const failure = { version, code, message }
   // The cast is safe, because the value is built from the schema that defines the type.
   return failed(api.response.fields, api.request.fields, request as Values, {}, failure) as Encodable<Response>
+}
+
+/** A partition under both names of its topic, because a version has only one of them. */
+export interface NamedPartition {
+  readonly topic: string
+  readonly topicId: Uuid | undefined
+  readonly partition: number
+}
+
+/** Whether an element of the topics of a request or response is the topic of this partition. */
+export function isTopicOf({ topic, topicId }: NamedPartition, element: Values): boolean {
+  const name = element['name'] || element['topic']
+  return name ? name === topic : element['topicId'] === topicId
+}
+
+/** The number in an element of the partitions of a request or response. */
+export function partitionNumberOf(element: Values): unknown {
+  return PARTITION_NUMBERS.map((name) => element[name]).find((number) => number !== undefined)
+}
+
+/**
+ * Copies a response whose schema has these `fields`, and fails one partition in it. The partition is added if the response
+ * does not list it.
+ */
+export function withFailedPartition(
+  fields: Fields,
+  response: Values,
+  target: NamedPartition,
+  failure: Failure,
+): Values {
+  const [name, of] = listWithErrors(fields, failure.version)
+  const elements = (response[name] ?? []) as readonly Values[]
+  const about = { name: target.topic, topic: target.topic, topicId: target.topicId, partition: target.partition }
+  const added = failed(of, {}, {}, carriedFields(of, about, failure.version), failure)
+  if (partitionNumberOf(added) !== undefined) {
+    return { ...response, [name]: [...elements.filter((each) => partitionNumberOf(each) !== target.partition), added] }
+  }
+  // OffsetFetch lists its topics inside groups.
+  const leadsThere = (each: Values): boolean => 'groupId' in each || isTopicOf(target, each)
+  const all = elements.some(leadsThere) ? elements : [...elements, added]
+  return {
+    ...response,
+    [name]: all.map((each) => (leadsThere(each) ? withFailedPartition(of, each, target, failure) : each)),
+  }
+}
+
+/** The name of the array that has error codes, and the fields of its elements. */
+function listWithErrors(fields: Fields, version: number): readonly [string, Fields] {
+  const found = Object.entries(fields).find(
+    ([, field]) => hasVersion(field.versions, version) && carriesErrors(field, version),
+  )
+  assert(found !== undefined, 'the response has an error code for each partition')
+  return [found[0], elementFields(found[1])!]
 }
 
 /**

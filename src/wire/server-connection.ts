@@ -158,6 +158,11 @@ export class ServerConnection implements ConnectionOwner {
     return this.#connection.peerName
   }
 
+  /** Whether either side has begun to close. The death of the peer's process looks like a half-close. */
+  get isEnding(): boolean {
+    return this.#hasPeerEnded || this.#isClosing
+  }
+
   /** The total bytes received and sent. If this stops changing, the connection is idle. */
   get movedBytes(): number {
     return this.#receivedBytes + this.#outbox.leftBytes

@@ -18,12 +18,14 @@ import type { ConnectionQueues } from '../counters/connection-queues.ts'
 import type { TimedRequest } from '../counters/counters.ts'
 import { unsupportedApiVersions } from '../handlers/18-api-versions.ts'
 import { forward } from '../handlers/forwarding.ts'
+import type { Hold, Interception } from '../handlers/interceptor.ts'
 import type { RequestContext, Session } from '../handlers/request-context.ts'
 import type { Handler, Services } from '../handlers/services.ts'
 import { handlersOf, isForwarded, type ListenerKind } from '../handlers/table.ts'
 import { partitionsOfRequest, topicsOfRequest } from '../handlers/topics-of-request.ts'
 import type { Complaints } from '../observe/complaints.ts'
 import type { TracedRequest } from '../observe/events.ts'
+import { holdRequest } from './hold-request.ts'
 import type { ChargedRequest, Throttling } from './throttling.ts'
 import { purposeOfApi } from './unserved-apis.ts'
 import { withoutSecrets } from './without-secrets.ts'
@@ -124,37 +126,53 @@ function refuseUnserved({ unserved }: Services, { connection }: Origin, { header
   connection.close()
 }
 
-/** Asks the interceptor whether to handle the request normally, or to change, delay or drop its response. */
+/** Asks the interceptor whether to handle the request normally, or to change, delay, hold or drop its response. */
 function intercept(services: Services, parsed: Parsed, end: (ending: Ending) => void): void {
   const { handler, context, body } = parsed
   const { api } = handler
   const topics = (): readonly string[] => topicsOfRequest(services, api.key, body)
   const partitions = () => partitionsOfRequest(services, api.key, body)
-  const interception = services.intercept?.({ api, context, body, topics, partitions })
+  const topicIdOf = (topic: string) => services.image.topic(topic)?.id
+  const interception = services.intercept?.({ api, context, body, topics, partitions, topicIdOf })
   if (interception === undefined) return carryOut(services, parsed, end)
-  const { carriedOut, answer, delayUs, onAnswer } = interception
+  const { carriedOut, answer, amend, hold, delayUs, onAnswer } = interception
+  const { clock } = services.world
   const withoutAnswer = { closeBecause: `the interceptor dropped the ${api.name} response` }
+  const afterHold = (of: Hold['of'], release: () => void): void => {
+    if (hold?.of !== of) return release()
+    const { request, origin } = parsed
+    holdRequest(clock, hold, { request, connection: origin.connection, release, drop: () => end(withoutAnswer) })
+  }
   const endLate = (own: Ending): void => {
     const ending = answer === undefined ? own : answer === 'close' ? withoutAnswer : endingOf(services, parsed, answer)
     const respond = (): void => {
       onAnswer?.()
       end(ending)
     }
-    if (delayUs === 0) respond()
-    else services.world.clock.setTimer(delayUs, respond)
+    afterHold('response', delayUs === 0 ? respond : () => clock.setTimer(delayUs, respond))
   }
-  if (carriedOut) carryOut(services, { ...parsed, body: interception.body ?? body }, endLate)
-  else endLate(withoutAnswer)
+  afterHold('request', () => {
+    if (carriedOut) carryOut(services, { ...parsed, body: interception.body ?? body }, endLate, amend)
+    else endLate(withoutAnswer)
+  })
 }
 
-function carryOut(services: Services, parsed: Parsed, end: (ending: Ending) => void): void {
+function carryOut(
+  services: Services,
+  parsed: Parsed,
+  end: (ending: Ending) => void,
+  amend?: Interception['amend'],
+): void {
   const { origin, handler, context, request, body } = parsed
   if (origin.kind === 'broker' && isForwarded(handler) && !services.controller.isActive) {
     return forward(services, context, request.bytes.subarray(0, request.bodyEnd), (frame) =>
       end(forwardedEnding(services, parsed, frame)),
     )
   }
-  handler.handle(services, context, body, (response) => end(throttledEnding(services, parsed, response)))
+  handler.handle(services, context, body, (own) => {
+    const response = amend === undefined || typeof own === 'string' ? own : amend(own)
+    end(throttledEnding(services, parsed, response))
+  })
 }
 
 /** The controller's response is passed on as it is, unless this broker counts its errors or may add a throttle time. */

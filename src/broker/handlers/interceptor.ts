@@ -1,11 +1,12 @@
 /**
- * A hook between a client's request and its handler, which can replace or delay the response. It is optional, and is
+ * A hook between a client's request and its handler, which can replace, delay or hold the response. It is optional, and is
  * given when the broker is started. It sees only well-formed requests of supported versions on the broker listeners,
  * from clients or other brokers. It never sees quorum traffic.
  */
 
 import type { Api } from '../../protocol/apis.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
+import type { Uuid } from '../../protocol/uuid.ts'
 import type { RequestContext } from './request-context.ts'
 
 /** Called once for each request, in order, before its handler. Returns undefined to leave the request alone. */
@@ -24,6 +25,8 @@ export interface InterceptedRequest {
   topics(): readonly string[]
   /** The partitions that the request names, including those of its fetch session. */
   partitions(): readonly { readonly topic: string; readonly partition: number }[]
+  /** Undefined if this broker does not know the topic. */
+  topicIdOf(topic: string): Uuid | undefined
 }
 
 /** What to do with the request. */
@@ -34,8 +37,21 @@ export interface Interception {
   readonly body?: Decoded<Message>
   /** The response to send, or `close` to close the connection. Undefined means the handler's own response. */
   readonly answer: Encodable<Message> | 'close' | undefined
+  /** Changes the handler's own response. It is not called for a request that is forwarded to the controller. */
+  readonly amend?: (response: Encodable<Message>) => Encodable<Message>
+  readonly hold?: Hold
   /** How long the response is delayed, in monotonic µs. Later responses on the connection wait too. */
   readonly delayUs: number
   /** Called just before the response is sent or the connection is closed. */
   readonly onAnswer?: (() => void) | undefined
+}
+
+/** Keeps a request waiting until the interceptor decides. Later requests on the connection wait too. */
+export interface Hold {
+  /** A `request` waits before its handler runs, and a `response` afterwards. */
+  readonly of: 'request' | 'response'
+  /** Called when the wait begins. */
+  onHeld(): void
+  /** Polled during the wait. `drop` closes the connection, as does a client that has disconnected. */
+  decision(): 'wait' | 'release' | 'drop'
 }

@@ -2,12 +2,12 @@
 
 import { callApi } from '../../client/api-call.ts'
 import { Client } from '../../client/client.ts'
-import { CoordinatorCalls } from '../../client/coordinator-calls.ts'
 import type { Services } from '../../client/services.ts'
 import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { ElectLeadersResponse } from '../../protocol/messages/43-elect-leaders.ts'
 import type { Cluster } from '../cluster.ts'
+import { removeMembers } from '../groups/remove-members.ts'
 import { OWN_CLIENT_ID } from '../requests/client-requests.ts'
 
 const TIMEOUT_MS = 5000
@@ -21,15 +21,8 @@ export interface Membership {
 }
 
 /** Removes a member from its group, which then rebalances as if the member's session had expired. */
-export function removeMember(cluster: Cluster, { groupId, memberId, instanceId }: Membership): Promise<void> {
-  const members = [{ memberId, groupInstanceId: instanceId, reason: 'a fault has stopped its process' }]
-  const call = {
-    api: apis.leaveGroup,
-    body: { groupId, members },
-    timeoutMs: TIMEOUT_MS,
-    codesOf: (response: { readonly errorCode: number }) => [response.errorCode],
-  }
-  return withServices(cluster, (services, done) => new CoordinatorCalls(services, groupId).call(call, () => done()))
+export function removeMember(cluster: Cluster, member: Membership): Promise<void> {
+  return withServices(cluster, (services, done) => removeMembers(services, member.groupId, [member], () => done()))
 }
 
 /** The first look-up of a coordinator creates its topic and fails. librdkafka would wait a second before the next one. */

@@ -1,8 +1,7 @@
 /** Lists the consumer groups of a cluster with their offsets. */
 
 import type { Client } from '../../client/client.ts'
-import type { Outcome } from '../../client/outcomes.ts'
-import { ClusterError } from '../cluster-error.ts'
+import { known } from '../cluster-error.ts'
 
 /** A consumer group and its committed offsets. */
 export interface ClusterGroup {
@@ -27,9 +26,4 @@ export async function clusterGroups(client: Client): Promise<readonly ClusterGro
       return { name, state, members: members.map(({ clientId }) => clientId), committed }
     }),
   )
-}
-
-function known<T>(outcome: Outcome<T>): T {
-  if (outcome.kind === 'ok') return outcome.value
-  throw new ClusterError(outcome.message)
 }

@@ -11,7 +11,7 @@ export interface RequestFilter {
   readonly clientId?: string
   /** Only requests that name this topic. The other topics of such a request are affected too. */
   readonly topic?: string
-  /** Only requests that name this partition of `topic`. The other partitions of such a request are affected too. */
+  /** Only requests that name this partition of `topic`. An `error` fails only this partition, and the others are executed. */
   readonly partition?: number
   /** Only requests to the broker with this id. */
   readonly broker?: number

@@ -1,7 +1,7 @@
 /** One scripted response: which requests it affects, how many are left, and the wait until it has fired. */
 
 import { inspect } from 'node:util'
-import type { InterceptedRequest } from '../../broker/handlers/interceptor.ts'
+import type { Hold, InterceptedRequest } from '../../broker/handlers/interceptor.ts'
 import type { ApiName } from '../../protocol/apis.ts'
 import type { ErrorName } from '../../protocol/errors.ts'
 import { nativeMonotonicMs, nativeSetTimeout } from '../../real/native-timers.ts'
@@ -10,7 +10,7 @@ import { ClusterError } from '../cluster-error.ts'
 import { isFromBroker, type RequestCounts } from './client-requests.ts'
 import { describeRequest, matches, type RequestFilter } from './request-filter.ts'
 
-/** Which requests are affected, and how. It needs at least one of `error`, `closeConnection` and `delayMs`. */
+/** Which requests are affected, and how. It needs at least one of `error`, `closeConnection`, `delayMs` and `hold`. */
 export interface ScriptedAnswer extends RequestFilter {
   /** Kafka's name of the error in the response: `NOT_LEADER_OR_FOLLOWER`, … */
   readonly error?: Exclude<ErrorName, 'NONE'>
@@ -18,6 +18,11 @@ export interface ScriptedAnswer extends RequestFilter {
   readonly closeConnection?: boolean
   /** How long the response is delayed, in ms of real time. Later responses on its connection wait too. */
   readonly delayMs?: number
+  /**
+   * Holds the request before it is executed, or with `carriedOut` its response, until the script's `cancel` or `drop`. Later
+   * requests on its connection wait too. It is dropped if its client disconnects.
+   */
+  readonly hold?: boolean
   /**
    * Whether the broker executes the request anyway. With an error or a closed connection, the client then cannot know
    * the outcome. Default: true only if the response is merely delayed.
@@ -29,12 +34,14 @@ export interface ScriptedAnswer extends RequestFilter {
 
 /** An active script. */
 export interface Script {
-  /** How many requests it has affected. */
+  /** How many requests it has affected. A held response counts once its request has been executed. */
   readonly answered: number
   /** How many more requests it will affect. */
   readonly remaining: number
-  /** Ends the script. */
+  /** Ends the script, and releases what it holds. */
   cancel(): void
+  /** Ends the script, and closes the connections of what it holds. A held request is then never executed. */
+  drop(): void
   /**
    * Waits until it has affected `times` requests in all. The default is the script's own `times`, or 1 if that is
    * `Infinity`. `withinMs` defaults to 10 000. @throws {ClusterError} on a timeout, with the requests that came instead
@@ -54,6 +61,7 @@ export class WrittenScript implements Script {
   readonly #countsAtStart: RequestCounts
   /** The last request of this API from a client that the script did not affect, and why. */
   #lastMissed: string | undefined
+  #ending: 'release' | 'drop' | undefined
 
   /** `counts` returns the requests that clients have sent so far. */
   constructor(api: ApiName, answer: ScriptedAnswer, counts: () => RequestCounts) {
@@ -66,6 +74,26 @@ export class WrittenScript implements Script {
 
   cancel(): void {
     this.remaining = 0
+    this.#ending ??= 'release'
+  }
+
+  drop(): void {
+    this.#ending ??= 'drop'
+    this.cancel()
+  }
+
+  /** Whether it can still affect a request, or may hold one. */
+  get isActive(): boolean {
+    return this.#ending === undefined && (this.remaining > 0 || this.answer.hold === true)
+  }
+
+  /** How a broker holds a request for this script. */
+  get hold(): Hold {
+    return {
+      of: this.answer.carriedOut === true ? 'response' : 'request',
+      onHeld: () => void this.answered++,
+      decision: () => this.#ending ?? 'wait',
+    }
   }
 
   /** Counts the request and returns true if the script affects it. `isTaken` says that an older script already does. */
@@ -74,7 +102,7 @@ export class WrittenScript implements Script {
     const isMatch = matches(this.answer, request, broker)
     if (isMatch && !isTaken) {
       this.remaining--
-      this.answered++
+      if (this.answer.hold !== true) this.answered++
       return true
     }
     if (!isFromBroker(request)) {
@@ -93,7 +121,7 @@ export class WrittenScript implements Script {
     }
     const untilMs = nativeMonotonicMs() + withinMs
     while (this.answered < times) {
-      if (this.remaining === 0) throw this.#unfired(times, 'before it was cancelled or its cluster was closed')
+      if (!this.isActive) throw this.#unfired(times, 'before it was cancelled or its cluster was closed')
       if (nativeMonotonicMs() >= untilMs) throw this.#unfired(times, `within ${withinMs} ms`)
       await new Promise<void>((resolve) => void nativeSetTimeout(resolve, POLL_MS))
     }

@@ -1,9 +1,10 @@
 /**
- * Responses that a test has scripted: the next matching requests get an error, a delay, or a closed connection.
+ * Responses that a test has scripted: the next matching requests get an error, a delay or a closed connection, or
+ * are held.
  *
  * A request uses the oldest script that matches and is not used up. An error replaces the whole response, and is set in
- * every error field of that version (`protocol/error-answer.ts`). Scripts ignore the cluster's own requests, such as
- * those that read a topic.
+ * every error field of that version (`protocol/error-answer.ts`), unless it is for one partition (`partition-error.ts`).
+ * Scripts ignore the cluster's own requests, such as those that read a topic.
  */
 
 import type { InterceptedRequest, Interception } from '../../broker/handlers/interceptor.ts'
@@ -17,6 +18,7 @@ import type { Encodable, Message } from '../../protocol/schema.ts'
 import { checkFields, type FieldKinds } from '../checked-fields.ts'
 import { ClusterError } from '../cluster-error.ts'
 import { type ClientRequests, OWN_CLIENT_ID } from './client-requests.ts'
+import { failsByPartition, partitionError } from './partition-error.ts'
 import { filterProblem } from './request-filter.ts'
 import { type Script, type ScriptedAnswer, WrittenScript } from './script.ts'
 
@@ -25,6 +27,8 @@ export type ClusterFacts = Pick<MetadataResponseInput, 'brokers' | 'clusterId' |
 
 /** The longest delay that a timer allows, in ms. */
 export const DELAY_MS_MAX = 2 ** 31 - 1
+
+const MESSAGE = 'scripted by a test'
 
 /** The scripts of a cluster. */
 export class ScriptedAnswers {
@@ -42,12 +46,12 @@ export class ScriptedAnswers {
   add(api: ApiName, answer: ScriptedAnswer): Script {
     checkScript(api, answer)
     const script = new WrittenScript(api, answer, () => this.#requests.counts)
-    this.#scripts = [...this.#scripts.filter(({ remaining }) => remaining > 0), script]
+    this.#scripts = [...this.#scripts.filter(({ isActive }) => isActive), script]
     return script
   }
 
-  cancelAll(): void {
-    for (const script of this.#scripts) script.cancel()
+  dropAll(): void {
+    for (const script of this.#scripts) script.drop()
   }
 
   /** The broker with this id calls this before it executes a request. */
@@ -56,19 +60,28 @@ export class ScriptedAnswers {
     let script: WrittenScript | undefined
     for (const each of this.#scripts) if (each.offer(request, broker, script !== undefined)) script = each
     if (script === undefined) return undefined
-    const { error, closeConnection = false, delayMs = 0, carriedOut } = script.answer
-    const isReplaced = error !== undefined || closeConnection
+    const { delayMs = 0, hold } = script.answer
     return {
-      carriedOut: carriedOut ?? !isReplaced,
-      answer: closeConnection ? 'close' : error === undefined ? undefined : this.#answerWith(error, request),
+      ...this.#outcomeOf(script.answer, request),
       delayUs: delayMs * 1000,
+      ...(hold ? { hold: script.hold } : {}),
     }
+  }
+
+  #outcomeOf(answer: ScriptedAnswer, request: InterceptedRequest): Omit<Interception, 'delayUs'> {
+    const { error, closeConnection, carriedOut = false, topic, partition } = answer
+    if (closeConnection) return { carriedOut, answer: 'close' }
+    if (error === undefined) return { carriedOut: true, answer: undefined }
+    if (topic !== undefined && partition !== undefined && failsByPartition(request)) {
+      return partitionError(request, { topic, partition, carriedOut, code: errorCode[error], message: MESSAGE })
+    }
+    return { carriedOut, answer: this.#answerWith(error, request) }
   }
 
   #answerWith(error: ErrorName, { api, context, body }: InterceptedRequest): Encodable<Message> | 'close' {
     // A request with acks=0 has no response, so Kafka reports an error by closing the connection.
     if (api.key === apis.produce.key && (body as ProduceRequest).acks === 0) return 'close'
-    const answer = errorAnswer(api, context.apiVersion, body, errorCode[error], 'scripted by a test')
+    const answer = errorAnswer(api, context.apiVersion, body, errorCode[error], MESSAGE)
     // Without the list of brokers, the client would have nowhere to retry.
     return api.key === apis.metadata.key ? { ...answer, ...this.#facts(context.listener) } : answer
   }
@@ -78,6 +91,7 @@ const fields: FieldKinds<ScriptedAnswer> = {
   error: 'text',
   closeConnection: 'true or false',
   delayMs: 'a number',
+  hold: 'true or false',
   carriedOut: 'true or false',
   clientId: 'text',
   topic: 'text',
@@ -94,7 +108,7 @@ const fields: FieldKinds<ScriptedAnswer> = {
  */
 export function checkScript(api: string, answer: ScriptedAnswer): void {
   checkFields(answer, 'a scripted answer', fields)
-  const { error, closeConnection, delayMs, times = 1, carriedOut } = answer
+  const { error, closeConnection, delayMs, hold, times = 1, carriedOut } = answer
   const names = [...handlersOf('broker').values()].map((handler) => handler.api.name)
   const refuse = (why: string): never => {
     throw new ClusterError(`respond('${api}', …): ${why}`)
@@ -112,7 +126,7 @@ export function checkScript(api: string, answer: ScriptedAnswer): void {
   }
   const problem = filterProblem(api as ApiName, answer)
   if (problem !== undefined) refuse(problem)
-  const isReplaced = error !== undefined || closeConnection === true
-  if (!isReplaced && delayMs === undefined) refuse('give at least one of error, closeConnection and delayMs')
-  if (!isReplaced && carriedOut === false) refuse('carriedOut: false needs error or closeConnection')
+  if (error !== undefined || closeConnection || hold) return
+  if (delayMs === undefined) refuse('give at least one of error, closeConnection, delayMs and hold')
+  if (carriedOut === false) refuse('carriedOut: false needs error or closeConnection, or hold')
 }

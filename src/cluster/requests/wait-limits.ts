@@ -22,10 +22,12 @@ const UNCHANGED: Interception = { carriedOut: true, answer: undefined, delayUs: 
 
 /** Adds the limits to what a script has decided for the request. */
 export function withWaitLimits(
-  { api, body }: InterceptedRequest,
+  request: InterceptedRequest,
   scripted: Interception | undefined,
   { fetchWaitMsMax = Infinity, rebalanceTimeoutMsMax = Infinity }: WaitLimits,
 ): Interception | undefined {
+  const { api } = request
+  const body = scripted?.body ?? request.body
   const changed = (fields: object): Interception => ({ ...(scripted ?? UNCHANGED), body: { ...body, ...fields } })
   if (api.key === apis.fetch.key && (body as FetchRequest).maxWaitMs > fetchWaitMsMax) {
     return changed({ maxWaitMs: Math.floor(fetchWaitMsMax) })
