@@ -232,6 +232,15 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       },
     ],
   },
+  'false-alarms/throttled-client-is-paused': {
+    patches: [
+      {
+        file: 'sim/model/clock.ts',
+        replace: 'this.quietSinceUs(party, needs)',
+        by: 'this.quietSinceUs(parties[0], needs)',
+      },
+    ],
+  },
   'false-alarms/tombstone-lost-in-a-failover': {
     patches: [
       {

@@ -36,10 +36,19 @@ export class UndisturbedClock {
     return sinceUs
   }
 
-  /** The end of the last disturbance of the traffic between two machines, in either direction. */
-  linkQuietSinceUs(node: number, peer: number): number {
-    const ends = [this.#machine(node).links.get(peer), this.#machine(node).links.get(-1 - peer)]
-    return Math.max(ends[0] ?? 0, ends[1] ?? 0)
+  /**
+   * Since when all these machines, and the links between them, have been undisturbed. A check of progress names every party that it
+   * waits for, including clients, and counts only the time since then.
+   */
+  allQuietSinceUs(parties: readonly number[], needs: readonly Resource[] = LOCAL): number {
+    let sinceUs = 0
+    for (const party of parties) {
+      const { links } = this.#machine(party)
+      sinceUs = Math.max(sinceUs, this.quietSinceUs(party, needs))
+      // A node's broker reaches its own controller over the network, but work that it does alone needs no link.
+      if (parties.length > 1) for (const peer of parties) sinceUs = Math.max(sinceUs, links.get(peer) ?? 0)
+    }
+    return sinceUs
   }
 
   /** When a disk operation of a machine was last made to fail, or −1. */

@@ -52,8 +52,7 @@ export const controllerResponds = innerCheck<State>('L2 the controller responds'
         request.idle ??= { sinceUs: model.nowUs, endOffset, arrived }
         // NoOp records and heartbeats are handled only between operations, so they show that no long one is in progress.
         if (isActive && endOffset === request.idle.endOffset && lastHeartbeat <= request.idle.arrived) return undefined
-        const sinceUs = Math.max(request.idle.sinceUs, node.quietSinceUs())
-        if (!node.hasWaited(sinceUs, node.slackUs + SLICES_MAX * node.momentUs)) return undefined
+        if (!node.isOverdue(request.idle.sinceUs, SLICES_MAX * node.momentUs)) return undefined
         const although = isActive ? 'all its decisions are committed' : 'it is not active'
         return `the controller has not responded to ${apiByKey(request.api)?.name}, although ${although}`
       })

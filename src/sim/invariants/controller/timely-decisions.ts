@@ -22,9 +22,8 @@ export const timelyDecisions = protocolRule('L4 the controller acts in time', {
       for (const { subject, withinUs, message } of duties) {
         const dueUs = before?.get(subject) ?? model.nowUs
         due.set(subject, dueUs)
-        const sinceUs = Math.max(dueUs, term.node.quietSinceUs())
-        if (term.node.hasWaited(sinceUs, withinUs + term.node.slackUs)) {
-          return `controller ${node} ${message()} after ${Math.round((model.nowUs - sinceUs) / 1000)} ms`
+        if (term.node.isOverdue(dueUs, withinUs)) {
+          return `controller ${node} ${message()} after ${Math.round((model.nowUs - dueUs) / 1000)} ms`
         }
       }
       return true

@@ -66,8 +66,8 @@ export const mutingEnds = guarantee<Map<string | null, number>>('L9 muting ends'
     },
     TenantWaited(machines, { node: id, tenant, sinceUs, throttleMs, overdueMs }, model) {
       const node = model.node(id)
-      const linkUs = model.clock.linkQuietSinceUs(id, machines.get(tenant) ?? id)
-      if (Math.max(node.quietSinceUs(), linkUs) > sinceUs || !node.isServing) return undefined
+      const parties = [id, machines.get(tenant) ?? id]
+      if (model.clock.allQuietSinceUs(parties) > sinceUs || !node.isServing) return undefined
       if (overdueMs * 1000 <= PROMPT_US + node.momentUs + HOPS * model.latencyUs) return undefined
       return `${node.name} throttled ${tenant} for ${throttleMs} ms, but has not served it ${overdueMs} ms after that`
     },

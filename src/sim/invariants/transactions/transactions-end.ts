@@ -101,10 +101,8 @@ function completionOf(model: Model, term: Term): Duty | undefined {
     (node) => node === term.node || logs.some((log) => log.partition!.isr.includes(node.id)),
   )
   const { latest } = model.metadataHistory
-  const disturbedUs = Math.max(...involved.map((node) => node.quietSinceUs()))
-  const cutUs = Math.max(
-    ...involved.flatMap((node) => involved.map(({ id }) => model.clock.linkQuietSinceUs(node.id, id))),
-  )
+  const parties = involved.map(({ id }) => id)
+  const [disturbedUs, cutUs] = [model.clock.allQuietSinceUs(parties), model.clock.allQuietSinceUs(parties, [])]
   const isUpToDate = involved.every(({ imageEnd }) => imageEnd >= latest.endOffset)
   if (!isAvailable || !isUpToDate || disturbedUs > model.nowUs || model.isDamaged) return undefined
   // A cut link or a power loss leaves connections that are dead but not closed.

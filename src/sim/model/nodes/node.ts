@@ -165,6 +165,15 @@ export class NodeState {
     return (this.#model.nowUs - sinceUs) * (1 - this.#drift) > durationUs
   }
 
+  /**
+   * Whether the node has had more than `allowedUs` and its slack for work that became due at `sinceUs`. Only the time counts in which
+   * neither it nor the `others` that the work depends on were disturbed.
+   */
+  isOverdue(sinceUs: number, allowedUs = 0, others: readonly number[] = [], needs?: readonly Resource[]): boolean {
+    const quietUs = this.#model.clock.allQuietSinceUs([this.id, ...others], needs)
+    return this.hasWaited(Math.max(sinceUs, quietUs), allowedUs + this.slackUs)
+  }
+
   /** The virtual time by which the node's own clock must show that this long has passed from now. */
   surelyWaitedUs(durationUs: number): number {
     const stalledUs = (this.wallMs - this.options.wallAtEventMs() + 1) * 1000

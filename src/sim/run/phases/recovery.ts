@@ -88,11 +88,7 @@ export class Recovery {
   /** The end of the last disturbance within the core. Leaving a node broken is a disturbance too. */
   #quietSinceUs(): number {
     const { model, servers } = this.#site
-    const ends = this.#core.flatMap((id) => [
-      model.clock.quietSinceUs(id, ['process', 'disk', 'space']),
-      ...this.#core.map((peer) => model.clock.linkQuietSinceUs(id, peer)),
-    ])
-    return Math.max(servers.length > this.#core.length ? this.#healedUs : 0, ...ends)
+    return Math.max(servers.length > this.#core.length ? this.#healedUs : 0, model.clock.allQuietSinceUs(this.#core))
   }
 }
 
