@@ -1,7 +1,8 @@
 /**
  * All replaceable rules of a broker. Each component defines its own, next to the state that they protect.
  *
- * `correctRules` is the default. A simulated broker may use a mutant's rules instead.
+ * `correctRules` is the default. A simulated broker may use a mutant's rules instead. Optional members are
+ * overrides: each takes a whole decision over, as a student's code does in the course. The correct broker has none.
  */
 
 import { type AuthenticationRules, authenticationRules } from './authentication/rules.ts'

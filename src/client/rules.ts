@@ -1,5 +1,7 @@
 /** The client's safety rules. `clientRules` is the correct set, and a mutant replaces one rule. */
 
+import type { Assignor } from './group/assignors.ts'
+
 export interface ClientRules {
   /**
    * Whether a producer bumps its epoch when it restarts its sequence at 0. Otherwise the broker rejects a batch as out
@@ -12,6 +14,8 @@ export interface ClientRules {
   readonly remembersUnknownAttempts: boolean
   /** Whether a producer retries a batch without a backoff. KIP-580, KIP-951. */
   readonly retriesAtOnce: (hasNewLeader: boolean) => boolean
+  /** Overrides the assignor of a classic group's leader. The correct rules have none. */
+  readonly assign?: Assignor['assign']
 }
 
 /** The correct rules. */

@@ -10,7 +10,7 @@ import type { InterceptedRequest, Interception, Interceptor } from '../broker/ha
 import type { LogLevel } from '../broker/observe/observer.ts'
 import { MemoryStorage } from '../real/world.ts'
 import type { Address } from '../world/network.ts'
-import { ClusterBroker } from './brokers/cluster-broker.ts'
+import { ClusterBroker, type ClusterBrokerOptions } from './brokers/cluster-broker.ts'
 import { clusterDefaults } from './brokers/cluster-defaults.ts'
 import { clusterDirectories } from './brokers/cluster-directories.ts'
 import { NetworkCuts } from './brokers/network-cuts.ts'
@@ -89,7 +89,11 @@ export type Tap = (request: InterceptedRequest, broker: number) => Interception 
  * Starts a cluster whose brokers have a further listener for each tap, by its name. A client that is given the addresses of
  * one listener stays on it, so the tap sees all of that client's requests and no others.
  */
-export async function startTappedCluster(options: ClusterOptions, taps: ReadonlyMap<string, Tap>): Promise<Cluster> {
+export async function startTappedCluster(
+  options: ClusterOptions,
+  taps: ReadonlyMap<string, Tap>,
+  rulesOf?: ClusterBrokerOptions['rulesOf'],
+): Promise<Cluster> {
   checkOptions(options)
   const { brokers: count = 1, directory, host = '127.0.0.1', port = 0 } = options
   const outside = outsideOf(options)
@@ -129,6 +133,7 @@ export async function startTappedCluster(options: ClusterOptions, taps: Readonly
       id,
       shift,
       cuts,
+      rulesOf,
       clusterId: quorum?.clusterId,
       isClusterNew: quorum?.isNew ?? true,
       hasMetrics: options.metrics === true,

@@ -9,6 +9,7 @@ import { DELETE_HORIZON_MAX } from '../../protocol/record-batch-selection.ts'
 import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
 import type { Codecs } from '../../world/codecs.ts'
 import { BUSY_WAIT_MS } from '../../world/disk.ts'
+import type { LogOverrides } from './overrides.ts'
 import type { BatchMetadata, SequenceRange } from './producers/producer-entry.ts'
 import { isWholeSnapshot } from './producers/producer-snapshot.ts'
 
@@ -29,6 +30,7 @@ export type SwapStep =
 
 /** The offsets that limit the cleanable part of a log. */
 export interface CleanableBounds {
+  readonly highWatermark: number
   /** At most the high watermark. */
   readonly lastStableOffset: number
   readonly recoveryPoint: number
@@ -57,7 +59,7 @@ export interface ReadPlace {
   readonly offset: number
 }
 
-export interface LogRules {
+export interface LogRules extends LogOverrides {
   /**
    * The clean-shutdown marker must be durably removed before the first append, including to the metadata log. Otherwise
    * a crash would look like a clean shutdown to the next start. KAFKA-10471.

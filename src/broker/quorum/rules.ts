@@ -46,6 +46,10 @@ export interface QuorumRules {
    * before its disk was wiped, and would elect a leader that lacks them. Raft §5.4.1.
    */
   readonly distrustsEmptyVoters: boolean
+  /** Overrides the vote of a voter that knows no leader. In a pre-vote, `votedFor` is undefined. */
+  grantsVote?(candidateId: number, candidate: LogEnd, mine: LogEnd, votedFor: number | undefined): boolean
+  /** Overrides how far a leader commits, given how much each voter has flushed. A lower offset than before is ignored. */
+  committedEnd?(held: readonly number[], epochStart: number, highWatermark: number): number
 }
 
 export const quorumRules: QuorumRules = {

@@ -88,7 +88,9 @@ function truncate(rules: ReplicationRules, partition: Partition, leader: EpochEn
   if (leader.endOffset <= leaderStart && log.startOffset < leaderStart)
     return partition.asFollower.truncate({ beginAt: leaderStart })
   const own = log.epochs.endOf(leader.epoch, log.endOffset)
-  const endOffset = rules.truncationEnd(leader, own, { endOffset: log.endOffset, highWatermark })
+  const endOffset =
+    rules.divergenceStart?.(leader, log, highWatermark) ??
+    rules.truncationEnd(leader, own, { endOffset: log.endOffset, highWatermark })
   partition.asFollower.truncateTo(endOffset)
 }
 

@@ -46,6 +46,11 @@ export class FollowerProgress {
     return this.#brokerEpoch
   }
 
+  /** When it last fetched, and when it was last caught up. Each is far in the past if that has not happened. */
+  get times(): { readonly fetchedUs: number; readonly caughtUpUs: number } {
+    return { fetchedUs: this.#fetchedUs, caughtUpUs: this.#caughtUpUs }
+  }
+
   /** Starts a leader epoch. Followers in the ISR count as caught up, and others do not. */
   beginEpoch(isInSync: boolean, leaderEnd: number, nowUs: number): void {
     this.#caughtUpUs = isInSync ? nowUs : NEVER_US

@@ -58,12 +58,13 @@ export class IsrProposals {
   /** Proposes to remove the followers that have lagged for too long. */
   shrink(role: LeaderRole): void {
     if (role.isr.state !== 'committed') return
-    const { nodeId, clock, lagMaxUs } = this.#around
+    const { nodeId, clock, lagMaxUs, rules } = this.#around
     const { endOffset } = this.#owner.partition.log
     const nowUs = clock.monotonicUs()
-    const lagging = role.isr.committed.filter(
-      (id) => id !== nodeId && role.followers.get(id)?.isCaughtUp(endOffset, nowUs, lagMaxUs()) !== true,
-    )
+    const stays = (follower: FollowerProgress | undefined): boolean =>
+      follower !== undefined &&
+      (rules.staysInSync?.(follower, endOffset, nowUs, lagMaxUs()) ?? follower.isCaughtUp(endOffset, nowUs, lagMaxUs()))
+    const lagging = role.isr.committed.filter((id) => id !== nodeId && !stays(role.followers.get(id)))
     if (lagging.length > 0 && role.isr.committed.includes(nodeId)) this.#propose(role, shrinking(role.isr, lagging))
   }
 

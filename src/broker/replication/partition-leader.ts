@@ -237,6 +237,7 @@ export class PartitionLeader {
     const mayJoin = (id: number, progress: FollowerProgress): boolean =>
       progress.isCaughtUp(this.#log.endOffset, clock.monotonicUs(), lagMaxUs()) &&
       this.#proposals.isEligible(id, progress)
-    this.#state.raiseHighWatermark(role.replicatedEnd(rules.vouchedEnd(this.#log), mayJoin))
+    const ownEnd = rules.vouchedEnd(this.#log)
+    this.#state.raiseHighWatermark(rules.replicatedEnd?.(role, ownEnd) ?? role.replicatedEnd(ownEnd, mayJoin))
   }
 }

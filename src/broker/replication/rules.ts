@@ -2,6 +2,8 @@
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
+import type { FollowerProgress } from './follower-progress.ts'
+import type { LeaderRole } from './leader-role.ts'
 
 /** The steps of DeleteRecords. */
 export type DeletionStep = 'flush' | 'move-start' | 'checkpoint-start'
@@ -128,6 +130,12 @@ export interface ReplicationRules {
    * KAFKA-2143.
    */
   outOfRange(leader: LogRange, ownEnd: number): OutOfRange
+  /** Overrides a leader's next high watermark, which must not be above `ownEnd`. */
+  replicatedEnd?(role: LeaderRole, ownEnd: number): number
+  /** Overrides whether a follower may stay in the ISR. */
+  staysInSync?(follower: FollowerProgress, leaderEnd: number, nowUs: number, lagMaxUs: number): boolean
+  /** Overrides `truncationEnd`, including the search among the follower's epochs. */
+  divergenceStart?(leader: EpochEnd, log: PartitionLog, highWatermark: number): number
 }
 
 export const replicationRules: ReplicationRules = {

@@ -44,7 +44,8 @@ export class ClassicAssigner {
     const subscribers = members.map(subscriberOf)
     this.#watchTopics(subscribers, () => {
       const countOf = (topic: string): number => this.#counts.get(topic)!
-      const shared = assignors[protocolName as AssignorName].assign(subscribers, countOf)
+      const assign = this.#services.rules.assign ?? assignors[protocolName as AssignorName].assign
+      const shared = assign(subscribers, countOf)
       done([...shared].map(([memberId, partitions]) => ({ memberId, assignment: assignmentOf(partitions) })))
     })
   }

@@ -12,6 +12,7 @@ import type { ScramUser } from '../../broker/controller/scram-credentials.ts'
 import type { Interceptor } from '../../broker/handlers/interceptor.ts'
 import type { MetadataImage } from '../../broker/metadata/image.ts'
 import type { LogLevel } from '../../broker/observe/observer.ts'
+import { correctRules, type Rules } from '../../broker/rules.ts'
 import { createRealWorld, type MemoryStorage, type RealWorld } from '../../real/world.ts'
 import type { MetricsServer } from '../../services/metrics/server.ts'
 import { messageOf } from '../../world/message-of.ts'
@@ -37,6 +38,8 @@ export interface ClusterBrokerOptions {
   readonly shift: WallShift
   readonly cuts: NetworkCuts
   readonly intercept: Interceptor
+  /** The rules of each incarnation. Default: the correct ones. */
+  readonly rulesOf?: ((id: number) => Rules) | undefined
   readonly onLogLine: (level: LogLevel, message: string) => void
 }
 
@@ -159,6 +162,7 @@ export class ClusterBroker {
       scramUsers,
       intercept,
       onLogLine,
+      rules: this.#options.rulesOf?.(this.id) ?? correctRules,
       counters: this.#options.hasMetrics,
     }
     let metrics: MetricsServer | undefined

@@ -18,6 +18,7 @@ import { emptiedBatch, selectRecords } from '../../../protocol/record-batch-sele
 import type { RecordPlace } from '../../../protocol/records.ts'
 import type { Codecs } from '../../../world/codecs.ts'
 import type { EpochEntry } from '../checkpoint-text.ts'
+import type { KeyFilter } from '../overrides.ts'
 import type { ProducerEntry } from '../producers/producer-entry.ts'
 import type { LogRules } from '../rules.ts'
 import { markerIn } from '../segments/log-walk.ts'
@@ -29,6 +30,8 @@ export interface FilterParts {
   readonly rules: LogRules
   readonly codecs: Codecs
   readonly map: OffsetMap
+  /** Decides in place of the map. */
+  readonly keyFilter: KeyFilter | undefined
   /** The map covers every dirty record below this offset. */
   readonly mappedEnd: number
   readonly transactions: CleanedTransactions
@@ -72,12 +75,12 @@ export class BatchFilter {
    */
   filter(bytes: Uint8Array, at: number, header: BatchHeader): Uint8Array | undefined {
     const { codecs, rules, nowMs, removesTombstones } = this.#parts
-    const horizon = batchDeleteHorizon(bytes, at)
-    const isHorizonPast = removesTombstones && horizon !== undefined && horizon <= nowMs
+    const horizon = removesTombstones ? batchDeleteHorizon(bytes, at) : undefined
+    const isHorizonPast = horizon !== undefined && horizon <= nowMs
     const { areDiscarded, isMarkerToGo } = this.#fateOf(bytes, at, header, isHorizonPast)
     const isByKey = rules.isCompactedByKey(header.isControl)
     const keeps = (record: RecordPlace, records: Uint8Array): boolean =>
-      !isByKey || this.#isLast(record, records, isHorizonPast)
+      !isByKey || this.#isLast(record, records, horizon, isHorizonPast)
     const selection = { keeps, isMarkerToGo, deleteHorizon: this.#deleteHorizon }
     const kept = areDiscarded ? undefined : selectRecords(bytes, at, selection, codecs)
     if (kept !== undefined || !this.#staysEmpty(header)) return kept
@@ -97,10 +100,11 @@ export class BatchFilter {
     return { areDiscarded: !hasBatches && isHorizonPast, isMarkerToGo: !hasBatches }
   }
 
-  #isLast(record: RecordPlace, records: Uint8Array, isHorizonPast: boolean): boolean {
+  #isLast(record: RecordPlace, records: Uint8Array, horizon: number | undefined, isHorizonPast: boolean): boolean {
     const { offset, keyStart, keyLength, valueLength } = record
-    const { map, mappedEnd } = this.#parts
+    const { map, keyFilter, mappedEnd } = this.#parts
     if (offset >= mappedEnd) return true
+    if (keyFilter !== undefined && keyLength >= 0) return keyFilter.keeps(record, records, horizon)
     if (keyLength < 0 || (valueLength < 0 && isHorizonPast)) return false
     return offset >= map.get(records, keyStart, keyStart + keyLength)
   }

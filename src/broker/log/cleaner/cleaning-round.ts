@@ -16,6 +16,7 @@ import type { World } from '../../../world/world.ts'
 import { isCompacted } from '../../config/topic-settings.ts'
 import { nextEvent } from '../../delayed/slices.ts'
 import { asDiskError } from '../files.ts'
+import type { KeyFilter } from '../overrides.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { LogRules } from '../rules.ts'
 import { Segment } from '../segments/segment.ts'
@@ -56,6 +57,7 @@ export class CleaningRound {
   readonly #reader: BatchReader
   readonly #cuts: number
   readonly #nowMs: number
+  readonly #keyFilter: KeyFilter | undefined
 
   constructor(options: RoundOptions) {
     this.#options = options
@@ -63,6 +65,7 @@ export class CleaningRound {
     this.#reader = new BatchReader(options.world, Math.min(options.bufferBytes, largestBytes))
     this.#cuts = options.log.cuts
     this.#nowMs = options.world.clock.wallMs()
+    this.#keyFilter = options.rules.keyFilter?.(options.log.directory, this.#nowMs)
   }
 
   /**
@@ -124,7 +127,8 @@ export class CleaningRound {
     const { rules, world, dirtiness } = this.#options
     const { fromOffset, segments } = dirtiness
     const transactions = new CleanedTransactions()
-    const mapping = new KeyMapping({ rules, codecs: world.codecs, map, transactions, fromOffset })
+    const keyFilter = this.#keyFilter
+    const mapping = new KeyMapping({ rules, codecs: world.codecs, map, keyFilter, transactions, fromOffset })
     for (const segment of segments.filter(({ endOffset }) => endOffset > fromOffset)) {
       const start = Math.max(segment.baseOffset, fromOffset)
       transactions.addAborted(await this.#abortedIn(start, segment.endOffset))
@@ -177,6 +181,7 @@ export class CleaningRound {
       producers: log.producers.entries(),
       epochs: log.epochs.entries,
       ...known,
+      keyFilter: this.#keyFilter,
       nowMs: this.#nowMs,
       deleteRetentionMs: log.config.deleteRetentionMs,
       removesTombstones: dirtiness.removesTombstones,

@@ -45,6 +45,7 @@ export function dirtinessOf(
     (segment) => isDirty(segment, fromOffset) && minCompactionLagMs > 0 && timeOf(segment) > nowMs - minCompactionLagMs,
   )
   const end = rules.cleanableEnd({
+    highWatermark,
     lastStableOffset: log.lastStableOffset(highWatermark),
     recoveryPoint: log.recoveryPoint,
     activeBase: log.segments.at(-1)!.baseOffset,

@@ -8,6 +8,7 @@ import { plainRecords } from '../../../protocol/record-batch-compression.ts'
 import { RecordCursor } from '../../../protocol/records.ts'
 import { assert } from '../../../world/assert.ts'
 import type { Codecs } from '../../../world/codecs.ts'
+import type { KeyFilter } from '../overrides.ts'
 import type { LogRules } from '../rules.ts'
 import { markerIn } from '../segments/log-walk.ts'
 import type { CleanedTransactions } from './cleaned-transactions.ts'
@@ -17,6 +18,7 @@ export interface MappingParts {
   readonly rules: LogRules
   readonly codecs: Codecs
   readonly map: OffsetMap
+  readonly keyFilter: KeyFilter | undefined
   readonly transactions: CleanedTransactions
   /** Records below this offset are clean. */
   readonly fromOffset: number
@@ -61,7 +63,7 @@ export class KeyMapping {
   }
 
   #mapRecords(bytes: Uint8Array, at: number): boolean {
-    const { map, codecs, fromOffset } = this.#parts
+    const { map, keyFilter, codecs, fromOffset } = this.#parts
     const records = plainRecords(bytes, at, codecs)
     const cursor = new RecordCursor(bytes, at, records)
     while (cursor.next()) {
@@ -69,6 +71,7 @@ export class KeyMapping {
       if (keyLength < 0 || offset < fromOffset) continue
       if (map.isFull) return false
       map.put(records ?? bytes, keyStart, keyStart + keyLength, offset)
+      keyFilter?.note(cursor, records ?? bytes)
       this.#endOffset = offset + 1
     }
     cursor.throwProblem()

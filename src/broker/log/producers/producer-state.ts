@@ -93,6 +93,7 @@ export class ProducerState {
   checkSequence(header: BatchHeader): SequenceVerdict {
     const { producerId, producerEpoch } = header
     const entry = this.#entries.get(producerId)
+    if (this.#rules.sequenceVerdict && !header.isTransactional) return this.#rules.sequenceVerdict(header, entry)
     if (entry !== undefined && this.#rules.isFenced(producerEpoch, entry.epoch)) {
       return { kind: 'refused', error: 'INVALID_PRODUCER_EPOCH' }
     }

@@ -42,6 +42,7 @@ export interface SegmentRecovery extends SegmentLoad {
 export async function recoverSegment(load: SegmentRecovery): Promise<number> {
   const { segment, world, rules } = load
   const { offsets, times } = await indexesToCheck(world, segment)
+  const intactBytes = rules.intactBytes?.(segment.file.path, await readFile(world, segment.file))
   segment.beginRebuild(offsets, times)
   let epoch = -1
   const end = await walk(load, 0, (bytes, at, batchEnd, position) => {
@@ -49,7 +50,11 @@ export async function recoverSegment(load: SegmentRecovery): Promise<number> {
     const isNext = follows(segment, header) && header.leaderEpoch >= epoch
     epoch = header.leaderEpoch
     if (!isNext || (header.baseOffset > segment.endOffset && !load.isGapTrue(header.baseOffset))) return false
-    if (!rules.isBatchWhole(bytes, at, batchEnd, world.codecs)) return false
+    const isWhole =
+      intactBytes === undefined
+        ? rules.isBatchWhole(bytes, at, batchEnd, world.codecs)
+        : position + header.sizeBytes <= intactBytes
+    if (!isWhole) return false
     segment.account(header, position)
     load.onBatch(header, markerIn(bytes, at, header))
     return true

@@ -76,11 +76,12 @@ interface Place {
 }
 
 function readFrom(place: Place, read: LogRead, done: ReadDone): void {
-  const { segment } = place
-  const { from, until } = segment.positionOf(read.offset)
-  const slack = until - from + BATCH_HEADER_BYTES
+  const { rules, segment } = place
+  const near = segment.positionOf(read.offset)
+  const from = rules.readStart?.(segment.file.path, segment.offsets, read.offset) ?? near.from
+  const slack = Math.max(near.until - from, 0) + BATCH_HEADER_BYTES
   const readNear = (): void => readAt(place, from, Math.min(read.maxBytes + slack, segment.bytes - from), read, done)
-  if (slack <= lookBytes(segment) || read.buffers === undefined) return readNear()
+  if (slack <= lookBytes(segment) || read.buffers === undefined || from !== near.from) return readNear()
   // Much data may precede the wanted batch, so locating it first is cheaper than reading all of that.
   findBatchStart({ segment, offset: read.offset, buffers: read.buffers }, (start) => {
     if (start === undefined) return readNear()

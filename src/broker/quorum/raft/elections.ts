@@ -119,13 +119,14 @@ function mayGrant(state: RaftState, { rules, log, abstains }: Surroundings, requ
   if (abstains) return false
   const { role, election } = state
   const mine = { epoch: log.lastEpoch, endOffset: log.endOffset }
-  const isUpToDate = rules.isUpToDate({ epoch: request.lastEpoch, endOffset: request.lastOffset }, mine)
-  if (request.isPreVote) {
-    if (role.kind === 'leader' || role.kind === 'resigned') return false
-    return isUpToDate && !(role.kind === 'follower' && role.hasFetched)
-  }
-  if (election.leaderId !== NOBODY) return false
-  return election.votedFor === undefined ? isUpToDate : isSame(election.votedFor, request.candidate)
+  const theirs = { epoch: request.lastEpoch, endOffset: request.lastOffset }
+  const hasLeader = request.isPreVote
+    ? role.kind === 'leader' || role.kind === 'resigned' || (role.kind === 'follower' && role.hasFetched)
+    : election.leaderId !== NOBODY
+  if (hasLeader) return false
+  const votedFor = request.isPreVote ? undefined : election.votedFor
+  if (rules.grantsVote) return rules.grantsVote(request.candidate.id, theirs, mine, votedFor?.id)
+  return votedFor === undefined ? rules.isUpToDate(theirs, mine) : isSame(votedFor, request.candidate)
 }
 
 /** Whether two keys can be the same replica. Directory ids are compared only if both are known. */

@@ -55,9 +55,16 @@ export function advance(state: RaftState, around: Surroundings): Step {
   const held = around.voters.map((id) =>
     id === around.self.id ? around.log.heldEnd : (role.replicas.get(id)?.endOffset ?? 0),
   )
-  const agreed = held.sort((a, b) => b - a)[Math.floor(held.length / 2)]!
-  if (agreed <= state.highWatermark || !around.rules.mayCommit(agreed, role.epochStart)) return unchanged(state)
+  const agreed =
+    around.rules.committedEnd?.(held, role.epochStart, state.highWatermark) ?? committable(held, role, around)
+  if (agreed <= state.highWatermark) return unchanged(state)
   return { state: { ...state, highWatermark: agreed }, effects: [{ type: 'commit', highWatermark: agreed }] }
+}
+
+/** The offset that a majority has flushed, or 0 if it may not be committed yet. */
+function committable(held: number[], { epochStart }: Leader, { rules }: Surroundings): number {
+  const agreed = held.sort((a, b) => b - a)[Math.floor(held.length / 2)]!
+  return rules.mayCommit(agreed, epochStart) ? agreed : 0
 }
 
 /** Resigns because a majority of voters has not fetched in time. */
