@@ -9,7 +9,7 @@ import type { Moment } from '../../sim/run/onlooker.ts'
 import { clusterOf, partitionName, type Scene, topicsOf } from '../scenes/scene.ts'
 import type { Act } from '../script/act.ts'
 import type { PastEvent } from './causes.ts'
-import type { Change } from './change.ts'
+import type { Change, Step } from './change.ts'
 import { CommittedMetadata } from './committed-metadata.ts'
 import { ownershipsIn } from './owners.ts'
 import type { Delivery, RecordedScene, SentRecord } from './recorded-scene.ts'
@@ -34,10 +34,10 @@ export class SceneRecorder {
   #act: Act | undefined
   #begunUs: number | undefined
 
-  constructor(scene: Scene, loop: EventLoop) {
+  constructor(scene: Scene, loop: EventLoop, internalTopics: readonly string[] = []) {
     this.#scene = scene
     this.#loop = loop
-    const topics = topicsOf(scene).map(({ name }) => name)
+    const topics = [...topicsOf(scene).map(({ name }) => name), ...internalTopics]
     this.#recorder = new Recorder({ topics, nodes: new Set(scene.nodes.map(({ id }) => id)) })
     this.#registryCalls = new RegistryCalls(this.#recorder.messages)
     this.#metadata = new Map(
@@ -67,6 +67,11 @@ export class SceneRecorder {
   /** Scene time; 0 while the cluster starts. */
   get nowUs(): number {
     return this.#begunUs === undefined ? 0 : this.#loop.nowUs - this.#begunUs
+  }
+
+  /** The steps so far. Their times count from the start of the machines. */
+  get steps(): readonly Step[] {
+    return this.#recorder.steps
   }
 
   begin(): void {

@@ -29,10 +29,14 @@ import { hostNameOf, type Surroundings } from './surroundings.ts'
 /** The delay in each direction between a mirror and its source cluster. It is exaggerated, so that a class can see it. */
 const DISTANCE_US = 300_000
 
+/** Returns the program that a machine runs in place of its usual one. */
+export type Recast = (who: string, usual: Program, around: Surroundings) => Program
+
 export class Cast {
   readonly links = new LinkFaults()
   readonly #machines: SimulatedMachines
   readonly #around: Surroundings
+  readonly #recast: Recast | undefined
   readonly #numbers: ReadonlyMap<string, number>
   readonly #processes = new Map<string, SceneProcess>()
   readonly #producers: ReadonlyMap<string, ProducerProgram>
@@ -44,10 +48,11 @@ export class Cast {
   /** Rolling restarts run one after another. */
   #rolling = Promise.resolve()
 
-  constructor(machines: SimulatedMachines, around: Surroundings) {
+  constructor(machines: SimulatedMachines, around: Surroundings, recast?: Recast) {
     const { scene } = around
     this.#machines = machines
     this.#around = around
+    this.#recast = recast
     this.#numbers = machinesOf(scene)
     this.#producers = new Map(scene.producers.map((each) => [each.name, new ProducerProgram(each, around)]))
     this.#consumers = new Map(scene.consumers.map((each) => [each.name, new ConsumerProgram(each, around)]))
@@ -167,7 +172,8 @@ export class Cast {
     if (problem !== undefined) this.#around.note({ kind: 'act-failed', act, problem })
   }
 
-  #add(name: string, hostName: string, program: Program): void {
+  #add(name: string, hostName: string, usual: Program): void {
+    const program = this.#recast?.(name, usual, this.#around) ?? usual
     const machine = this.#machines.addNode({ id: this.#numbers.get(name)!, hostName, disk: this.#around.scene.disk })
     this.#processes.set(name, new SceneProcess(this.#machines.loop, machine, program, this.#around.fail))
   }

@@ -50,9 +50,9 @@ export class ConsumerProgram implements Program {
 
   async main({ world, serve }: Process): Promise<void> {
     const { name, topics = [TOPIC] } = this.#planned
-    const { settingsOf, note, fail } = this.#around
+    const { settingsOf, rulesOf, note, fail } = this.#around
     const settings = settingsOf(name)
-    const client = new Client(world, clientOptionsOf(name, this.#around))
+    const client = new Client(world, clientOptionsOf(name, this.#around), rulesOf(name).client)
     const group = settings['group.id']
     if (group === undefined) {
       const options = consumerOptionsOf(settings)

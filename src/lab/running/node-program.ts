@@ -2,7 +2,6 @@
 
 import { Broker } from '../../broker/broker.ts'
 import { BROKER_PORT, CONTROLLER_PORT } from '../../sim/devices/ports.ts'
-import { allRules } from '../../sim/mutants/rules.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
 import { CLUSTER, inCluster, nodesIn, type SceneNode } from '../scenes/scene.ts'
 import type { Program } from './process.ts'
@@ -10,7 +9,10 @@ import { hostNameOf, type Surroundings } from './surroundings.ts'
 
 const CLUSTER_IDS = ['c2ltdWxhdGVkLWNsdXN0ZQ', 'c2Vjb25kLWNsdXN0ZXItMg'] as const
 
-export function nodeProgram({ id, roles, cluster }: SceneNode, { scene, settingsOf, note }: Surroundings): Program {
+export function nodeProgram(
+  { id, roles, cluster }: SceneNode,
+  { scene, settingsOf, rulesOf, note }: Surroundings,
+): Program {
   const host = hostNameOf(id)
   const voters = nodesIn(inCluster(scene, cluster), 'controller').map(
     (voter) => `${voter}@${hostNameOf(voter)}:${CONTROLLER_PORT}`,
@@ -23,7 +25,7 @@ export function nodeProgram({ id, roles, cluster }: SceneNode, { scene, settings
         clusterId: CLUSTER_IDS[cluster === scene.nodes[0]!.cluster ? 0 : 1],
         // No scene wipes the disk of a controller.
         isNewNode: true,
-        rules: scene.mutants.reduce((rules, name) => mutantNamed(name)!.replace(rules), allRules),
+        rules: scene.mutants.reduce((rules, name) => mutantNamed(name)!.replace(rules), rulesOf(String(id))),
         settings: {
           ...settingsOf(CLUSTER),
           'node.id': String(id),

@@ -5,6 +5,7 @@
 
 import type { ClientOptions } from '../../client/options.ts'
 import { BROKER_PORT } from '../../sim/devices/ports.ts'
+import type { Rules } from '../../sim/mutants/rules.ts'
 import type { Change } from '../recording/change.ts'
 import type { Delivery, SentRecord } from '../recording/recorded-scene.ts'
 import { connectionOptionsOf } from '../scenes/client-settings.ts'
@@ -16,6 +17,8 @@ export interface Surroundings {
   nowUs(): number
   /** The settings that the cluster or a client would be started with now. */
   settingsOf(target: string): Settings
+  /** The rules of a node or consumer that starts now. */
+  rulesOf(who: string): Rules
   note(change: Change, partition?: string): void
   /** Returns the function to call when the send has an outcome. */
   noteSend(record: Omit<SentRecord, 'atUs'>): () => void

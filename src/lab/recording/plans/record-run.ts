@@ -36,10 +36,15 @@ export interface RecordedRun {
   readonly recordingOf: (partition: string) => Recording
 }
 
-/** `untilUs` ends the run early, for comparison with a run that ended at that time. */
-export async function recordRun(plan: Plan, host: Host, untilUs = Number.MAX_SAFE_INTEGER): Promise<RecordedRun> {
+/** `untilUs` ends the run early, for comparison with a run that ended at that time. An application has its own `run`. */
+export async function recordRun(
+  plan: Plan,
+  host: Host,
+  untilUs = Number.MAX_SAFE_INTEGER,
+  run = simulate,
+): Promise<RecordedRun> {
   const recorder = new PlanRecorder({ nodes: new Set(plan.nodes.map(({ id }) => id)) })
-  const result = await simulate(plan, host, { record: true, onlooker: recorder, untilUs })
+  const result = await run(plan, host, { record: true, onlooker: recorder, untilUs })
   const { hash, violations, virtualUs, timeline, history } = result
   const { steps, messages, begunUs } = recorder
   const actors = actorsOf(plan.operations)
