@@ -57,8 +57,7 @@ test('a statement waits for a lock until it gets it, closes a cycle, times out o
   expect(logs).toEqual(['40P01 1 1', '55P03 2 0', '57014 1 57014 1', '57014 3', '1 2 25P03'])
 })
 
-test('sessions that one commit wakes continue oldest first', async ({ skip }) => {
-  skip(process.platform === 'win32', 'Windows cannot suspend a process')
+test('sessions that one commit wakes continue oldest first', async () => {
   const { logs } = await runWithPostgres(`const a = await connect()
     await a('CREATE TABLE t (id serial)'); await a('BEGIN; LOCK t')
     const ids = []

@@ -12,7 +12,7 @@ import { ANSWER_MS_MAX } from '../databases/real/bridge.ts'
 import { type Backend, TOO_SLOW } from './protocol/backend.ts'
 import type { Exchange } from './protocol/exchange.ts'
 import { errorMessage, type Message } from './protocol/messages.ts'
-import { IS_WINDOWS, type Server } from './server/server.ts'
+import type { Server } from './server/server.ts'
 
 /** A request that has been sent to the server. */
 export interface Work {
@@ -121,8 +121,10 @@ export class Lockstep {
   }
 
   #suspend(pid: number, isSuspended: boolean): void {
-    if (!IS_WINDOWS) this.#server.tools.keeper.suspend(pid, isSuspended)
-    else this.#context.warn('a session of PostgreSQL has waited for a lock, so on Windows a replay may differ; use WSL')
+    if (this.#server.tools.keeper.suspend(pid, isSuspended)) return
+    this.#context.warn(
+      'a session of PostgreSQL has waited for a lock, so a replay may differ; on Windows, exact replays need `npm install koffi`',
+    )
   }
 
   #blockersOf(pid: number): readonly number[] {

@@ -6,6 +6,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { loadSuspend } from './suspension.ts'
 
 export interface Command {
   readonly file: string
@@ -87,7 +88,8 @@ process.on('message', async ([id, name, args]: [number | null, keyof Operations,
 
 for (const event of ['disconnect', 'SIGINT', 'SIGTERM', 'SIGHUP']) {
   process.on(event, async () => {
-    await Promise.allSettled([...suspended].map(async (pid) => process.kill(pid, 'SIGCONT')))
+    const suspend = await loadSuspend()
+    await Promise.allSettled([...suspended].map(async (pid) => suspend?.(pid, false)))
     suspended.clear()
     await Promise.allSettled([...servers.keys()].map((name) => operations.stop(name)))
     if (folder !== undefined) rmSync(folder, { recursive: true, force: true, maxRetries: 10 })

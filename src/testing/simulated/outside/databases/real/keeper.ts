@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { ApplicationError } from '../../../application-error.ts'
 import { builtFile } from './built-file.ts'
 import type { Operations } from './keeper-process.ts'
+import { loadSuspend, type Suspend } from './suspension.ts'
 
 interface Reply {
   readonly id: number
@@ -29,9 +30,11 @@ export class Keeper {
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   })
   readonly #calls = new Map<number, (reply: Reply) => void>()
+  readonly #suspend: Suspend | undefined
   #lastId = 0
 
-  private constructor() {
+  private constructor(suspend: Suspend | undefined) {
+    this.#suspend = suspend
     const failAll = (cause: unknown): void => {
       const problem = `the process that runs the database servers has failed: ${cause}`
       for (const [id, settle] of this.#calls) settle({ id, problem })
@@ -49,7 +52,7 @@ export class Keeper {
   }
 
   static async #start(): Promise<Keeper> {
-    const keeper = new Keeper()
+    const keeper = new Keeper(await loadSuspend())
     // A server that drops the rights of root may be unable to enter its temporary folder.
     const isFit =
       process.platform === 'win32' || (process.getuid!() !== 0 && Buffer.byteLength(tmpdir()) <= PARENT_BYTES_MAX)
@@ -78,13 +81,11 @@ export class Keeper {
     })
   }
 
-  /** Stops or continues a child of a server, unless it has ended. Windows cannot do that. */
-  suspend(pid: number, isSuspended: boolean): void {
+  /** Stops or continues a child of a server, unless it has ended. Returns false if this system cannot do that. */
+  suspend(pid: number, isSuspended: boolean): boolean {
+    if (this.#suspend === undefined) return false
     this.#child.send([null, 'noteSuspended', [pid, isSuspended]])
-    try {
-      process.kill(pid, isSuspended ? 'SIGSTOP' : 'SIGCONT')
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error
-    }
+    this.#suspend(pid, isSuspended)
+    return true
   }
 }

@@ -22,7 +22,7 @@ export interface Tools {
   readonly bridge: Bridge
 }
 
-export const IS_WINDOWS = process.platform === 'win32'
+const IS_WINDOWS = process.platform === 'win32'
 
 const PASSWORD = IS_WINDOWS ? randomUUID() : ''
 
