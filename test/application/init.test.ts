@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'
@@ -37,6 +37,16 @@ test('a service that cannot start gets its file, and the reason', async () => {
   enterProject({}, { 'index.js': "console.error('BANK is not set'); process.exit(1)" })
   expect((await init()).problem).toContain('BANK is not set')
 })
+
+test.for(['utf8', 'utf16le'] as const)(
+  'sources and variables are read in %s with a byte-order mark',
+  async (encoding) => {
+    enterProject({}, {})
+    writeFileSync('.env', '\ufeff  \r\nBANK=Zürich\r\n', encoding)
+    writeFileSync('index.ts', "\ufeffconsole.error('은행', process.env.BANK!); process.exit(1)", encoding)
+    expect((await init()).problem).toContain('은행 Zürich')
+  },
+)
 
 test('the entry, the databases and the migrations are found in their usual places', () => {
   const files = ['trace.js', 'bin/www', 'migrations/10_b.sql', 'migrations/9_a.up.sql', 'migrations/9_a.down.sql']

@@ -22,7 +22,7 @@ const opened = ({ database = '', body = "await a('INSERT INTO t VALUES (1)')", c
 test.for([
   [{ database: "kind: 'mysql'" }, "the database db must be { kind: 'postgres' }"],
   [
-    { database: "schema: '\\ufeffSELECT 1;\\r\\nCREATE TABEL t'" },
+    { database: "schema: '\\ufeffSELECT 1\\r\\n;\\ufeffCREATE TABEL t'" },
     'fails in its line 2: syntax error at or near "TABEL"',
   ],
   [
@@ -31,6 +31,7 @@ test.for([
   ],
   [{ database: "migrate: () => new pg.Client({ password: 'wrong' }).connect()" }, 'password authentication failed'],
   [{ database: 'migrate: () => new pg.Client({ host: import.meta.dirname }).connect()' }, 'connect only to the `url`'],
+  [{ database: "schema: 'C\\0R\\0'" }, 'save it as UTF-8'],
   [{ database: 'migrate() {}' }, 'has not connected to its `url`'],
   [{ check: 'TABLE typo' }, 'cannot read its database at the end of a run: relation "typo" does not exist'],
   [{ check: 'DELETE FROM t' }, 'it must be a SELECT'],

@@ -1,12 +1,13 @@
 /** The code of a simulation. It can be evaluated any number of times, and maps stack traces back to the sources. */
 
 import { Console } from 'node:console'
-import { dirname, relative, resolve, sep } from 'node:path'
+import { dirname, relative, resolve } from 'node:path'
 import { ApplicationError } from '../application-error.ts'
 import type { BuiltIns } from '../limits/built-ins.ts'
 import type { Sandbox } from '../sandbox/sandbox.ts'
 import type { Globals } from './globals.ts'
 import { type LoaderOptions, ModuleLoader } from './module-loader.ts'
+import { portablePath } from './project-files.ts'
 import { SourceFiles } from './source-files.ts'
 
 /** What the evaluations of one run have in common. */
@@ -59,7 +60,7 @@ export class ApplicationCode {
 
   /** The places of a stack trace in the application, innermost first, as `src/app.ts:12`. */
   placesIn(stack: string): readonly string[] {
-    return this.#placesIn(stack).map(({ path, line }) => `${relative('.', path).replaceAll(sep, '/')}:${line}`)
+    return this.#placesIn(stack).map(({ path, line }) => `${portablePath(path)}:${line}`)
   }
 
   /** ` at src/app.ts:12` for the code that is running, or an empty string. */
@@ -76,7 +77,7 @@ export class ApplicationCode {
   /** The innermost place in the user's own code, preferably outside the simulation's file. */
   ownPlaceIn(stack: string): string | undefined {
     const own = this.placesIn(stack).filter((place) => !place.includes('node_modules/'))
-    const file = `${relative('.', this.#path).replaceAll(sep, '/')}:`
+    const file = `${portablePath(this.#path)}:`
     return own.find((place) => !place.startsWith(file)) ?? own[0]
   }
 

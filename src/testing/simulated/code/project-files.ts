@@ -1,10 +1,13 @@
-/** Lists the files of a user's project, without its packages, its compiled output and its hidden folders. */
+/** Finds, reads and names the files of a user's project. */
 
-import { readdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { join, relative, sep } from 'node:path'
+import { parseEnv } from 'node:util'
+import { encodingOf } from '../../../real/file-start.ts'
 
 const FOLDERS_MAX = 2000
 
+/** Leaves out packages, compiled output and hidden folders. */
 export function projectFiles(root: string): readonly string[] {
   const [folders, files] = [[root], [] as string[]]
   for (const folder of folders) {
@@ -24,4 +27,33 @@ function entriesOf(folder: string) {
   } catch {
     return []
   }
+}
+
+/** Reads UTF-8 or UTF-16, which PowerShell writes, and drops a byte-order mark. */
+export function readText(path: string | URL): string {
+  const bytes = readFileSync(path)
+  return new TextDecoder(encodingOf(bytes)).decode(bytes)
+}
+
+/** Node 20 takes a line of spaces for the start of the next name. */
+export function readEnvFile(path: string | URL): ReturnType<typeof parseEnv> {
+  return parseEnv(
+    readText(path)
+      .replace(/\r\n?/g, '\n')
+      .replace(/^[ \t]+$/gm, ''),
+  )
+}
+
+/** Also false for a path that leads through a file or cannot be read. */
+export function isFile(path: string): boolean {
+  try {
+    return statSync(path, { throwIfNoEntry: false })?.isFile() === true
+  } catch {
+    return false
+  }
+}
+
+/** Relative to the current folder, and with slashes on every system. */
+export function portablePath(path: string): string {
+  return relative('.', path).replaceAll(sep, '/')
 }

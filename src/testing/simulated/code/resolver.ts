@@ -3,13 +3,15 @@
  * `paths` and `baseUrl`, a missing extension in an import, and `.js` for a file that ends in `.ts`.
  */
 
-import { readFileSync, realpathSync, statSync } from 'node:fs'
+import { readFileSync, realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { createPathsMatcher, parseTsconfig, type TsConfigResult } from 'get-tsconfig'
 import { parse } from 'jsonc-parser'
 import { type PathConditions, type PathConditionsMap, resolveExports, resolveImports } from 'resolve-pkg-maps'
+import { ApplicationError } from '../application-error.ts'
+import { isFile, readText } from './project-files.ts'
 
 export type Condition = 'import' | 'require'
 
@@ -124,6 +126,7 @@ function effectiveConfig(path: string): ReturnType<typeof readConfig> {
 }
 
 function readConfig(path: string): TsConfigResult & { readonly match: ReturnType<typeof createPathsMatcher> } {
+  if (readFileSync(path).includes(0)) throw new ApplicationError(`${path} is not in UTF-8; save it as UTF-8`)
   try {
     const result = { path, config: parseTsconfig(path) }
     return { ...result, match: createPathsMatcher(result) }
@@ -136,13 +139,5 @@ function readConfig(path: string): TsConfigResult & { readonly match: ReturnType
 }
 
 function readJson(path: string): object {
-  return parse(readFileSync(path, 'utf8').replace(/^\ufeff/, '')) ?? {}
-}
-
-function isFile(path: string): boolean {
-  try {
-    return statSync(path, { throwIfNoEntry: false })?.isFile() === true
-  } catch {
-    return false
-  }
+  return parse(readText(path)) ?? {}
 }

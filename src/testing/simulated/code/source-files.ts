@@ -1,6 +1,5 @@
 /** The files of an application. Each is read and compiled once in a thread, when it is first needed. */
 
-import { readFileSync } from 'node:fs'
 import { SourceMap, type SourceMapping } from 'node:module'
 import { dirname, extname } from 'node:path'
 import { compileFunction } from 'node:vm'
@@ -10,6 +9,7 @@ import { withoutSandbox } from '../sandbox/sandbox.ts'
 import { slowWork } from '../slow-work.ts'
 import { LINK, type ModuleSyntax, rewriteModule, rewriteScript } from './compile/module-syntax.ts'
 import { compileError, type Transpiled, TypeScriptProject, transpile } from './compile/typescript.ts'
+import { readText } from './project-files.ts'
 import { type Condition, isPackageFile, Resolver } from './resolver.ts'
 
 /** The global names that stand for a sandbox's own objects. */
@@ -65,7 +65,7 @@ export class SourceFiles {
 
   /** @throws {ApplicationError} if it does not compile */
   at(path: string): SourceFile {
-    return cached(this.#files, path, () => this.compile(path, readFileSync(path, 'utf8')))
+    return cached(this.#files, path, () => this.compile(path, readText(path)))
   }
 
   /** The line in the source for a place in a stack trace. Returns undefined if the file is not the application's. */

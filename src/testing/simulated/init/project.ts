@@ -1,11 +1,10 @@
 /** What the files in the current folder tell about a Node service. */
 
-import { existsSync, readFileSync, statSync } from 'node:fs'
-import { dirname, relative, sep } from 'node:path'
-import { parseEnv } from 'node:util'
+import { existsSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { messageOf } from '../../../world/message-of.ts'
 import { ApplicationError } from '../application-error.ts'
-import { projectFiles } from '../code/project-files.ts'
+import { isFile, portablePath, projectFiles, readEnvFile, readText } from '../code/project-files.ts'
 
 /** Paths are relative, with slashes. */
 export interface Project {
@@ -66,13 +65,13 @@ export function readProject(entry: string | undefined): Project {
   )
   const uses = (pattern: RegExp) => packages.some((name) => pattern.test(name))
   const files = projectFiles('.')
-    .map(withSlashes)
+    .map(portablePath)
     .filter((path) => !/(^|[/._])(tests?|spec|sim)[/._]/.test(path))
   const envFile = ['.env', '.env.example', '.env.sample'].find(isFile)
-  const given = envFile === undefined ? {} : parseEnv(readFileSync(envFile, 'utf8'))
+  const given = envFile === undefined ? {} : readEnvFile(envFile)
   const variables = files
     .filter((path) => SCRIPT.test(path))
-    .flatMap((path) => [...readFileSync(path, 'utf8').matchAll(READ_WITHOUT_DEFAULT)].map(([, name]) => name!))
+    .flatMap((path) => [...readText(path).matchAll(READ_WITHOUT_DEFAULT)].map(([, name]) => name!))
     .filter((name) => !Reflect.get(given, name))
   const migrations = migrationsIn(files)
   const migrationScript = files.find((path) => /(^|\/)migrations\/[^/]+\.[cm]?[jt]s$/.test(path))
@@ -82,7 +81,7 @@ export function readProject(entry: string | undefined): Project {
     hasRedis: uses(/^(?!@types).*(redis|valkey)|^bull(mq)?$/),
     hasRegistry: uses(/schema-?registry/),
     migrations,
-    hasWayDown: migrations.some((path) => WAY_DOWN.test(readFileSync(path, 'utf8'))),
+    hasWayDown: migrations.some((path) => WAY_DOWN.test(readText(path))),
     knexFolder: uses(/^knex$/) ? migrationScript && dirname(migrationScript) : undefined,
     envFile,
     env: Object.fromEntries([
@@ -108,7 +107,7 @@ function readManifest(path = 'package.json'): Manifest {
   if (!existsSync(path))
     throw new ApplicationError('there is no package.json here; run samsa init in the folder of your service')
   try {
-    return Object(JSON.parse(readFileSync(path, 'utf8').replace(/^\ufeff/, '')))
+    return Object(JSON.parse(readText(path)))
   } catch (error) {
     throw new ApplicationError(`cannot read ${path}: ${messageOf(error)}; it must be JSON in UTF-8, as for npm`)
   }
@@ -139,7 +138,7 @@ function entryOf({ main, scripts }: Manifest, given: string | undefined, files: 
   })
   const isEntry = (path: string) => (SCRIPT.test(path) || /\bbin\//.test(path)) && !path.includes('node_modules')
   const entry = (given === undefined ? candidates.filter(isEntry) : [given]).find(isFile)
-  if (entry !== undefined) return withSlashes(relative('.', entry))
+  if (entry !== undefined) return portablePath(entry)
   const what =
     given === undefined ? 'package.json does not say which file starts the service' : `${given} is not a file`
   const mains = files.filter((path) => /\/(main|server)\.[cm]?[jt]s$/.test(path)).slice(0, ENTRIES_MAX)
@@ -151,12 +150,4 @@ function migrationsIn(files: readonly string[]): readonly string[] {
   const steps = all.filter((path) => /(migrations?|drizzle)\//.test(path))
   const chosen = steps.length > 0 ? steps : all.filter((path) => /schema|init/.test(path))
   return chosen.sort(new Intl.Collator('en', { numeric: true }).compare)
-}
-
-function isFile(path: string): boolean {
-  return existsSync(path) && statSync(path).isFile()
-}
-
-function withSlashes(path: string): string {
-  return path.replaceAll(sep, '/')
 }

@@ -19,7 +19,7 @@ export class CommittedRecords {
   readonly #requested = new Set<string>()
 
   /** `onEnd` is called when the outcome of a transaction shows in `of`. */
-  constructor(model: ObservedModel, onEnd: (producerId: number, isCommitted: boolean) => void) {
+  constructor(model: ObservedModel, onEnd: (isCommitted: boolean) => void) {
     this.#model = model
     model.listen({ BatchesCommitted: ({ log, fromOffset }) => this.#outcomes.apply(log, fromOffset, { onEnd }) })
   }

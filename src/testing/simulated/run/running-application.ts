@@ -163,7 +163,7 @@ export class RunningApplication implements RunningProgram {
   }
 
   observe(model: ObservedModel): void {
-    this.records = new CommittedRecords(model, (_producerId, isCommitted) => {
+    this.records = new CommittedRecords(model, (isCommitted) => {
       if (isCommitted) this.#checks.afterStep('after a transaction has committed')
     })
     const instanceOf = ({ request }: Pick<OnWire, 'request'>) =>

@@ -1,9 +1,8 @@
 /** The `process` object of one simulated process: its own environment, listeners and exit. The rest is the real one's. */
 
 import { EventEmitter } from 'node:events'
-import { readFileSync } from 'node:fs'
 import { PassThrough } from 'node:stream'
-import { parseEnv } from 'node:util'
+import { readEnvFile } from '../code/project-files.ts'
 
 export interface ProcessControl {
   exit(code: number): never
@@ -29,7 +28,7 @@ export function ownProcess(control: ProcessControl): NodeJS.Process {
     stdin: new PassThrough(),
     exit: (code?: number | string) => control.exit(Number(code ?? own.exitCode ?? 0)),
     loadEnvFile(path: string | URL = '.env') {
-      for (const [name, value] of Object.entries(parseEnv(readFileSync(path, 'utf8')))) own.env[name] ??= value
+      for (const [name, value] of Object.entries(readEnvFile(path))) own.env[name] ??= value
     },
     abort: () => control.exit(134),
     kill(pid: number, signal: string | number = 'SIGTERM') {

@@ -22,7 +22,7 @@ export interface OutcomeListener {
   /** A batch is committed: at once outside a transaction, and otherwise when its transaction commits. */
   onBatch?(batch: Batch, log: PartitionLog): void
   /** Called after `onBatch` for the transaction's batches. */
-  onEnd?(producerId: number, isCommitted: boolean): void
+  onEnd?(isCommitted: boolean): void
 }
 
 export class TransactionOutcomes {
@@ -74,6 +74,6 @@ export class TransactionOutcomes {
     const decided = own.isCommitted === undefined ? parts.filter((each) => each.isCommitted === undefined) : [own]
     for (const part of decided) part.isCommitted = isCommitted
     for (const part of isCommitted ? decided : []) for (const batch of part.batches) listener.onBatch?.(batch, part.log)
-    listener.onEnd?.(producerId, isCommitted)
+    listener.onEnd?.(isCommitted)
   }
 }

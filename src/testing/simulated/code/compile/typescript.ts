@@ -4,7 +4,6 @@
  * `const enum` in a declaration file. Then the project's own compiler does it.
  */
 
-import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, extname, relative } from 'node:path'
 import type { TransformFailure, TransformOptions } from 'esbuild'
@@ -13,7 +12,7 @@ import type TypeScript from 'typescript'
 import { messageOf } from '../../../../world/message-of.ts'
 import { ApplicationError } from '../../application-error.ts'
 import { slowWork } from '../../slow-work.ts'
-import { projectFiles } from '../project-files.ts'
+import { projectFiles, readText } from '../project-files.ts'
 
 export interface Transpiled {
   readonly code: string
@@ -70,7 +69,7 @@ export class TypeScriptProject {
     this.#config = config
     this.#enums = projectFiles(dirname(config.path))
       .filter((path) => path.endsWith('.d.ts'))
-      .flatMap((path) => readFileSync(path, 'utf8').match(/(?<=\bconst enum )\w+/g) ?? [])
+      .flatMap((path) => readText(path).match(/(?<=\bconst enum )\w+/g) ?? [])
   }
 
   /** @throws {ApplicationError} */

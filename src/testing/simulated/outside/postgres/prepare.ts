@@ -27,6 +27,10 @@ export async function prepare(
   { schema, migrate }: PostgresDefinition,
   place: DatabasePlace,
 ): Promise<PreparedDatabase> {
+  if (schema?.includes('\0'))
+    throw new ApplicationError(
+      `${place.file}: the schema of ${place.name} has zero bytes, as a file in UTF-16 does; save it as UTF-8`,
+    )
   found ??= findTools()
   const tools = await found
   const server = servers.get(place.name) ?? new Server(tools, servers.size)
@@ -35,8 +39,8 @@ export async function prepare(
   const { image: base, sql } = await empty
   const warnings = new Set<string>()
   const fill = async (): Promise<void> => {
-    // A file may begin with a byte order mark, and pg_dump adds two commands of psql.
-    const script = sql.read(toBytes(schema?.replace(/^\ufeff|^\\(un)?restrict \w+/gm, '') ?? ''))
+    // Each file of a schema may begin with a byte order mark, and pg_dump adds two commands of psql.
+    const script = sql.read(toBytes(schema?.replace(/(?<=^|;)\ufeff|^\\(un)?restrict \w+/gm, '') ?? ''))
     for (const warning of script.warnings) warnings.add(`a statement uses ${warning}`)
     runSchema(server, script, place)
     if (migrate !== undefined)
