@@ -1,4 +1,4 @@
-/** Work such as compiling can block a thread for long. It publishes here as it goes, so that it is not taken for an endless loop. */
+/** Tells a watchdog that a long callback is making progress: it compiles a project, or copies a database on a slow disk. */
 
 import { channel } from 'node:diagnostics_channel'
 

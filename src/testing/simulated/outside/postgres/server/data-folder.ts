@@ -14,6 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { sep } from 'node:path'
+import { slowWork } from '../../../slow-work.ts'
 import type { Command } from '../../databases/real/keeper-process.ts'
 
 /** The content of a folder, by name. */
@@ -46,6 +47,7 @@ export class DataFolder {
     const entries = readdirSync(folder, { withFileTypes: true }).map((entry): [string, Buffer | Image] => {
       const { name } = entry
       const [path, known] = [folder + sep + name, current?.get(name)]
+      slowWork.publish(path)
       if (entry.isDirectory()) return [name, this.#capture(path, known as Image | undefined)]
       if (known !== undefined && isUntouched(path)) return [name, known]
       lutimesSync(path, UNTOUCHED_AT, UNTOUCHED_AT)
@@ -59,6 +61,7 @@ export class DataFolder {
     for (const name of readdirSync(folder)) if (!image.has(name)) remove(folder + sep + name)
     for (const [name, content] of image) {
       const [path, known] = [folder + sep + name, current?.get(name)]
+      slowWork.publish(path)
       if (!Buffer.isBuffer(content)) this.#restore(path, content, known as Image | undefined)
       else if (content !== known || !isUntouched(path)) {
         remove(path)
