@@ -100,7 +100,7 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'regressions/retry-at-a-leader-with-a-restarted-log': {
     patches: [
       {
-        file: 'sim/invariants/records/idempotence.ts',
+        file: 'sim/invariants/records/producers.ts',
         replace: 'last.lastOffset < (replica.log?.startOffset ?? 0)',
         by: 'false',
       },
@@ -109,7 +109,7 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'regressions/retry-of-a-deleted-record': {
     patches: [
       {
-        file: 'sim/invariants/replicas/acknowledged-by-enough.ts',
+        file: 'sim/invariants/replicas/committed.ts',
         replace: "log.fateOf(batch) !== 'committed'",
         by: 'false',
       },
@@ -121,7 +121,11 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'regressions/skipped-leader-epoch': { mutant: 'kip-101-progress-of-a-skipped-epoch' },
   'regressions/slow-sync-outlives-the-healing': {
     patches: [
-      { file: 'sim/run/phases/recovery.ts', replace: "['process', 'disk', 'space']", by: "['process', 'space']" },
+      {
+        file: 'sim/run/phases/recovery.ts',
+        replace: 'model.clock.allQuietSinceUs(this.#core)',
+        by: "model.clock.allQuietSinceUs(this.#core, ['process', 'space'])",
+      },
       { file: 'sim/run/phases/recovery.ts', replace: "clock.quietSinceUs(id, ['disk'])", by: '0' },
     ],
   },
@@ -191,7 +195,7 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'false-alarms/follower-rejoins-with-its-next-fetch': {
     patches: [
       {
-        file: 'sim/invariants/progress/timeouts-have-a-cause.ts',
+        file: 'sim/invariants/progress/requests.ts',
         replace: "model.node(node).setting('replica.fetch.wait.max.ms')",
         by: '0',
       },

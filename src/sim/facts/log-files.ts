@@ -66,12 +66,6 @@ export function snapshotEndsOn(disk: DiskView): number[] {
   return snapshotNames(disk).map((name) => Number(name.slice(0, name.indexOf('-'))))
 }
 
-/** The batches of the newest metadata snapshot, if there is one. */
-export function latestSnapshotOn(disk: DiskView): readonly DiskBatch[] {
-  const latest = [...snapshotNames(disk)].sort().at(-1)
-  return latest === undefined ? [] : readSegment(0, disk.read(METADATA_DIRECTORY, latest)!).batches
-}
-
 function snapshotNames(disk: DiskView): readonly string[] {
   return disk
     .withExtension(METADATA_DIRECTORY, 'checkpoint')

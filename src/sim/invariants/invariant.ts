@@ -3,9 +3,11 @@
  * the model lacks something: fix it there.
  */
 
+import type { AtNode } from '../facts/facts.ts'
 import type { Category } from '../facts/violation.ts'
 import type { FactOf, FactType } from '../model/facts.ts'
 import type { Model } from '../model/model.ts'
+import type { Replica } from '../model/nodes/node.ts'
 
 /** A violation, and what it concerns. Stories and the shrinker use the details. */
 export interface Problem {
@@ -28,10 +30,10 @@ interface Definition<State> {
   readonly statement: string
   readonly source: string
   /**
-   * With `node`, each node has its own state, which starts again when its disk is replaced, and messages name the node. Default:
-   * one state for the cluster.
+   * What has a state of its own. That of a `node` starts again when its disk is replaced, and that of a `process` with each start.
+   * With any scope but `cluster`, messages name the node. Default: `cluster`.
    */
-  readonly scope?: 'cluster' | 'node'
+  readonly scope?: 'cluster' | 'node' | 'process' | 'replica'
   /** Whether it also holds for what was damaged beyond the durability contract. Default: no. */
   readonly survivesDamage?: boolean
   readonly initial?: () => State
@@ -69,4 +71,17 @@ export function checkEach<Item>(items: Iterable<Item>, check: (item: Item) => Ou
     else if (outcome !== undefined) return outcome
   }
   return result
+}
+
+/** Makes a listener from a check of one replica. It visits the partitions of the fact's node, and a violation names its partition. */
+export function eachReplica<State>(check: (state: State, replica: Replica, model: Model) => Outcome) {
+  return (state: State, { node }: AtNode, model: Model): Outcome =>
+    checkEach(model.node(node).replicas.values(), (replica) => {
+      const outcome = replica.log === undefined ? undefined : check(state, replica, model)
+      return outcome === undefined || outcome === true ? outcome : { ...asProblem(outcome), partition: replica.name }
+    })
+}
+
+export function asProblem(violation: string | Problem): Problem {
+  return typeof violation === 'string' ? { message: violation } : violation
 }

@@ -1,8 +1,11 @@
 /** Connects invariants to a model, and reports their outcomes. */
 
-import type { Fact, Listeners } from '../model/facts.ts'
+import { DefaultMap } from '../model/default-map.ts'
+import type { AtReplica, Fact } from '../model/facts.ts'
 import type { Model } from '../model/model.ts'
-import type { AnyInvariant, Outcome, Problem } from './invariant.ts'
+import { isExcused } from '../model/nodes/damage.ts'
+import type { Replica } from '../model/nodes/node.ts'
+import { type AnyInvariant, asProblem, type Outcome, type Problem } from './invariant.ts'
 
 /** Receives the outcomes of one invariant. */
 export interface Outcomes {
@@ -15,77 +18,33 @@ export interface Outcomes {
 
 type Listener = (state: unknown, fact: Fact, model: Model) => Outcome
 
-export function watch(
-  model: Model,
-  invariants: readonly AnyInvariant[],
-  outcomesOf: (invariant: AnyInvariant) => Outcomes,
-): void {
-  for (const invariant of invariants) {
-    const watcher = new Watcher(model, invariant, outcomesOf(invariant))
-    const entries = Object.entries(invariant.on).map(([type, listener]) => [
-      type,
-      (fact: Fact, node: number | undefined) => watcher.check(listener as Listener, fact, node),
-    ])
-    model.listen(Object.fromEntries(entries) as Listeners)
-    if (invariant.scope === 'node') model.listen({ DiskReplaced: ({ node }) => watcher.forget(node) })
+export function watch(model: Model, watched: readonly AnyInvariant[], outcomesOf: (one: AnyInvariant) => Outcomes) {
+  for (const invariant of watched) {
+    const { scope = 'cluster', initial, on } = invariant
+    const outcomes = outcomesOf(invariant)
+    // Facts about no node or replica share a state.
+    const states = new DefaultMap<Replica | number | undefined, unknown>(() => initial?.())
+    const shared = states.of(undefined)
+    const isShared = scope === 'cluster' || initial === undefined
+    const checking = (listener: Listener) => (fact: Fact, node: number | undefined) => {
+      const state = isShared ? shared : states.of(scope === 'replica' ? (fact as AtReplica).replica : node)
+      const outcome = listener(state, fact, model)
+      if (outcome === true) outcomes.checked()
+      else if (outcome !== undefined) report(model, invariant, outcomes, { fact, node, problem: asProblem(outcome) })
+    }
+    if (scope === 'process') model.listen({ BrokerStarting: ({ node }) => states.delete(node) })
+    for (const [type, listener] of Object.entries(on)) model.listen({ [type]: checking(listener as Listener) })
+    if (scope === 'node') model.listen({ DiskReplaced: ({ node }) => states.delete(node) })
   }
 }
 
-/** One invariant with its state. */
-class Watcher {
-  readonly #model: Model
-  readonly #invariant: AnyInvariant
-  readonly #outcomes: Outcomes
-  readonly #isPerNode: boolean
-  readonly #initial: AnyInvariant['initial']
-  /** The state for facts about no node, or for all facts if the scope is the cluster. */
-  readonly #state: unknown
-  readonly #statesByNode = new Map<number, unknown>()
+type Found = { readonly fact: Fact; readonly node: number | undefined; readonly problem: Problem }
 
-  constructor(model: Model, invariant: AnyInvariant, outcomes: Outcomes) {
-    this.#model = model
-    this.#invariant = invariant
-    this.#outcomes = outcomes
-    this.#isPerNode = invariant.scope === 'node'
-    this.#initial = invariant.initial
-    this.#state = invariant.initial?.()
-  }
-
-  check(listener: Listener, fact: Fact, factNode: number | undefined): void {
-    const model = this.#model
-    const node = this.#isPerNode ? factNode : undefined
-    const outcome = listener(this.#stateOf(node), fact, model)
-    if (outcome === undefined) return
-    if (outcome === true) return this.#outcomes.checked()
-    const problem = problemOf(outcome, fact, node !== undefined && model.isCluster ? `node ${node}: ` : '')
-    const { survivesDamage = false, kind } = this.#invariant
-    const subject = {
-      partition: problem.partition,
-      node: factNode,
-      isLocal: node !== undefined,
-      isLiveness: kind === 'liveness',
-    }
-    if (!survivesDamage && model.excuses(subject)) this.#outcomes.excused()
-    else this.#outcomes.violated(problem, fact)
-  }
-
-  forget(node: number): void {
-    this.#statesByNode.delete(node)
-  }
-
-  #stateOf(node: number | undefined): unknown {
-    if (node === undefined || this.#initial === undefined) return this.#state
-    let state = this.#statesByNode.get(node)
-    if (state === undefined) {
-      state = this.#initial()
-      this.#statesByNode.set(node, state)
-    }
-    return state
-  }
-}
-
-function problemOf(outcome: string | Problem, fact: Fact, prefix: string): Problem {
-  const problem = typeof outcome === 'string' ? { message: outcome } : outcome
-  const partition = 'replica' in fact ? fact.replica.name : 'log' in fact ? fact.log.name : undefined
-  return { ...(partition !== undefined && { partition }), ...problem, message: prefix + problem.message }
+function report(model: Model, invariant: AnyInvariant, outcomes: Outcomes, { fact, node, problem }: Found): void {
+  const { scope = 'cluster', survivesDamage = false, kind } = invariant
+  const { partition = 'replica' in fact ? fact.replica.name : 'log' in fact ? fact.log.name : undefined } = problem
+  const [isLocal, isLiveness] = [scope !== 'cluster' && node !== undefined, kind === 'liveness']
+  if (!survivesDamage && isExcused(model, { partition, node, isLocal, isLiveness })) return outcomes.excused()
+  const message = (isLocal && model.isCluster ? `node ${node}: ` : '') + problem.message
+  outcomes.violated({ ...(partition !== undefined && { partition }), ...problem, message }, fact)
 }

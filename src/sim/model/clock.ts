@@ -4,6 +4,7 @@
  */
 
 import type { Disturbance, Resource } from '../loop/disturbance.ts'
+import { DefaultMap } from './default-map.ts'
 
 /** What a node needs for work that involves no other machine. */
 export const LOCAL: readonly Resource[] = ['process', 'disk', 'space']
@@ -12,17 +13,23 @@ export const EVERYTHING: readonly Resource[] = [...LOCAL, 'network', 'clock']
 /** A broker looks for free space only every second or two. */
 const SPACE_RETRY_US = 3_000_000
 
-interface Machine extends Record<Resource, number> {
+/** For each resource, the end of its last disturbance. */
+class Machine implements Record<Resource, number> {
+  process = 0
+  disk = 0
+  space = 0
+  clock = 0
+  network = 0
   /** By peer for outgoing traffic, and by −1 − peer for incoming traffic. `network` is the latest of them. */
-  readonly links: Map<number, number>
-  diskFailedUs: number
-  busyUs: number
-  busyUntilUs: number
+  readonly links = new Map<number, number>()
+  diskFailedUs = -1
+  busyUs = 0
+  busyUntilUs = 0
 }
 
 export class UndisturbedClock {
   readonly #nowUs: () => number
-  readonly #machines = new Map<number, Machine>()
+  readonly #machines = new DefaultMap<number, Machine>(() => new Machine())
 
   constructor(nowUs: () => number) {
     this.#nowUs = nowUs
@@ -30,7 +37,7 @@ export class UndisturbedClock {
 
   /** The end of a machine's last disturbance. It is 0 if there was none, and in the future while one lasts. */
   quietSinceUs(node: number, needs: readonly Resource[] = LOCAL): number {
-    const machine = this.#machine(node)
+    const machine = this.#machines.of(node)
     let sinceUs = 0
     for (const need of needs) sinceUs = Math.max(sinceUs, machine[need])
     return sinceUs
@@ -43,7 +50,7 @@ export class UndisturbedClock {
   allQuietSinceUs(parties: readonly number[], needs: readonly Resource[] = LOCAL): number {
     let sinceUs = 0
     for (const party of parties) {
-      const { links } = this.#machine(party)
+      const { links } = this.#machines.of(party)
       sinceUs = Math.max(sinceUs, this.quietSinceUs(party, needs))
       // A node's broker reaches its own controller over the network, but work that it does alone needs no link.
       if (parties.length > 1) for (const peer of parties) sinceUs = Math.max(sinceUs, links.get(peer) ?? 0)
@@ -53,17 +60,17 @@ export class UndisturbedClock {
 
   /** When a disk operation of a machine was last made to fail, or −1. */
   diskFailedUs(node: number): number {
-    return this.#machine(node).diskFailedUs
+    return this.#machines.of(node).diskFailedUs
   }
 
   /** The total time for which a machine's disk has been busy. Operations that overlap count once. */
   diskBusyUs(node: number): number {
-    const { busyUs, busyUntilUs } = this.#machine(node)
+    const { busyUs, busyUntilUs } = this.#machines.of(node)
     return busyUs - Math.max(0, busyUntilUs - this.#nowUs())
   }
 
   apply({ node, resource, peer = node, untilUs, isLifted, isFailure }: Disturbance): void {
-    const machine = this.#machine(node)
+    const machine = this.#machines.of(node)
     if (isFailure) machine.diskFailedUs = this.#nowUs()
     if (resource === 'busy') {
       machine.busyUs += Math.max(0, untilUs - Math.max(machine.busyUntilUs, this.#nowUs()))
@@ -72,28 +79,9 @@ export class UndisturbedClock {
       // Each direction has its own entry, because one may be healed without the other.
       const endUs = isLifted ? untilUs : Math.max(machine.links.get(peer) ?? 0, untilUs)
       setLink(machine, peer, endUs)
-      setLink(this.#machine(peer), -1 - node, endUs)
+      setLink(this.#machines.of(peer), -1 - node, endUs)
     } else if (isLifted) machine[resource] = untilUs + (resource === 'space' ? SPACE_RETRY_US : 0)
     else machine[resource] = Math.max(machine[resource], untilUs)
-  }
-
-  #machine(node: number): Machine {
-    let machine = this.#machines.get(node)
-    if (machine === undefined) {
-      machine = {
-        process: 0,
-        disk: 0,
-        space: 0,
-        clock: 0,
-        network: 0,
-        links: new Map(),
-        diskFailedUs: -1,
-        busyUs: 0,
-        busyUntilUs: 0,
-      }
-      this.#machines.set(node, machine)
-    }
-    return machine
   }
 }
 

@@ -26,16 +26,9 @@ import type { TransactionFact } from './transactions/facts.ts'
 /** The trace events about one replica, or about a node's copy of the metadata log. */
 export const replicaEvents = [
   ...['LogLoaded', 'BatchAppended', 'LogFlushed', 'LogStartMoved', 'LogTruncated', 'LogBegunAnew'],
-  'TransactionsRebuilt',
   ...['SegmentRolled', 'SegmentDeleted', 'ProducerExpired', 'CleaningBegun', 'SegmentsCleaned', 'LogCleaned'],
-  ...[
-    'HighWatermarkMoved',
-    'ReplicaRoleChanged',
-    'ReplicaConfigured',
-    'IsrChangeAsked',
-    'IsrAdopted',
-    'FollowerFetched',
-  ],
+  ...['HighWatermarkMoved', 'ReplicaRoleChanged', 'ReplicaConfigured', 'TransactionsRebuilt'],
+  ...['IsrChangeAsked', 'IsrAdopted', 'FollowerFetched'],
 ] as const
 
 export type ReplicaEvent = Extract<TraceFact, { readonly type: (typeof replicaEvents)[number] }>
@@ -84,11 +77,11 @@ type DerivedFact =
    * so only now must the replicas and the metadata agree.
    */
   | { readonly type: 'PartitionSettled'; readonly log: PartitionLog; readonly partition: CommittedPartition }
-  /** All logs of the node have been inspected, after a start or at the end of the run. */
-  | (AtNode & { readonly type: 'DiskInspected'; readonly disk: DiskView })
   /** Four times a second of virtual time: one `Tick`, then a `NodeTick` for each node that is serving. */
   | { readonly type: 'Tick' }
   | (AtNode & { readonly type: 'NodeTick' })
+
+export type RecoveryFact =
   /**
    * The faults are healed, so the replicas on these brokers must have caught up by now. A service may still be writing, so `dueEnds`
    * has the end of each leader's log when the wait began, by `PartitionLog.key`. Default: nobody writes.
@@ -121,6 +114,7 @@ export type Fact =
   | WireFact
   | MachineFact
   | DerivedFact
+  | RecoveryFact
   | GroupFact
   | TransactionFact
   | ControllerFact

@@ -8,6 +8,7 @@ import type { ClientTraced } from '../../client/trace.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { Release } from '../../workloads/checker/releases.ts'
+import { type Batch, firstBatchFrom } from '../facts/batch.ts'
 import type { MachineFact, OnWire, TraceFact } from '../facts/facts.ts'
 import {
   fetched,
@@ -25,14 +26,20 @@ import type { Cluster } from './cluster.ts'
 import { Controllers } from './controller/controllers.ts'
 import { CopiesOnWire } from './copies-on-wire.ts'
 import { FactBus } from './fact-bus.ts'
-import { type Fact, type FactOf, type Listeners, type OutsideFact, type ReplicaEvent, replicaEvents } from './facts.ts'
+import {
+  type Fact,
+  type FactOf,
+  type Listeners,
+  type OutsideFact,
+  type RecoveryFact,
+  type ReplicaEvent,
+  replicaEvents,
+} from './facts.ts'
 import type { Catalogs } from './groups/catalog.ts'
 import { Coordinators } from './groups/coordinators.ts'
 import type { ClusterState } from './metadata/cluster-state.ts'
-import { CommittedLog } from './metadata/committed-log.ts'
 import { MetadataHistory } from './metadata/metadata-history.ts'
 import { Settings } from './metadata/settings.ts'
-import { isExcused, type Subject } from './nodes/damage.ts'
 import { Inspections } from './nodes/inspections.ts'
 import { type Node, type NodeOptions, NodeState, type PartitionLog, type Replica } from './nodes/node.ts'
 import { ReplicaTracker } from './nodes/replica-tracker.ts'
@@ -65,7 +72,9 @@ export interface ModelOptions {
   readonly latencyUs: number
 }
 
-export type Model = View<ModelState>
+/** What invariants see of the model and of its parts. */
+export type Model = View<Omit<ModelState, Part>> & { readonly [Name in Part]: View<ModelState[Name]> }
+type Part = 'metadataHistory' | 'leaderships' | 'quorum'
 
 const TICK_US = 250_000
 const isReplicaEvent: ReadonlySet<string> = new Set(replicaEvents)
@@ -90,20 +99,22 @@ export class ModelState implements Cluster {
   readonly deletionReasons: DeletionReasons
   readonly lossWindows: LossWindows
   readonly isrProposals: IsrProposals
-  readonly leaderships: View<Leaderships>
+  readonly leaderships: Leaderships
   readonly requestCopies: CopiesOnWire
   readonly groups: View<Coordinators>
   readonly transactions: Transactions
   readonly transactionCoordinators: TransactionCoordinators
   readonly lateRequests: LateRequests
+  settings: Settings
+  metadataHistory = new MetadataHistory()
+  /** The batches that any node has reported as committed. Invariants check that they really are. */
+  metadataBatches: Batch[] = []
+  /** Identifies the event in progress. The time does not: after a pause, many events share one microsecond. */
+  eventNumber = 1
   readonly #clients: Clients
   readonly #groups: Coordinators
   readonly #options: ModelOptions
   readonly #bus = new FactBus()
-  readonly #leaderships: Leaderships
-  #settings: Settings
-  #metadataLog = new CommittedLog()
-  #metadataHistory = new MetadataHistory()
   readonly #nodes: ReadonlyMap<number, NodeState>
   readonly #replicas: ReplicaTracker
   readonly #partitions: Partitions
@@ -111,7 +122,6 @@ export class ModelState implements Cluster {
   readonly #inspections: Inspections
   readonly #sessions: Sessions | undefined
   #nextTickUs = 0
-  #eventNumber = 1
 
   constructor(options: ModelOptions) {
     const bus = this.#bus
@@ -119,7 +129,7 @@ export class ModelState implements Cluster {
     this.isCluster = options.isCluster
     this.latencyUs = options.latencyUs
     this.clock = options.clock
-    this.#settings = new Settings(options.nodes)
+    this.settings = new Settings(options.nodes)
     this.#nodes = new Map(options.nodes.map((node) => [node.id, new NodeState(this, node)]))
     this.nodes = [...this.#nodes.values()]
     this.voters = options.nodes.filter(({ roles }) => roles.includes('controller')).map(({ id }) => id)
@@ -142,7 +152,7 @@ export class ModelState implements Cluster {
     bus.addPart(this.#wirePart())
     this.quorum = new QuorumRoles(this, bus)
     this.controllers = new Controllers(this, bus)
-    this.leaderships = this.#leaderships = new Leaderships(this, bus)
+    this.leaderships = new Leaderships(this, bus)
     this.#sessions = options.isSecured === true ? new Sessions(this, bus, options.clock) : undefined
     this.#clients = new Clients(this, bus)
     bus.addPart({ MetadataCommitted: (fact) => this.#commitMetadata(fact) })
@@ -152,30 +162,13 @@ export class ModelState implements Cluster {
     return this.#options.nowUs()
   }
 
-  /** Identifies the event in progress. The time does not: after a pause, many events share one microsecond. */
-  get eventNumber(): number {
-    return this.#eventNumber
-  }
-
-  get settings(): Settings {
-    return this.#settings
-  }
-
-  get metadataLog(): View<CommittedLog> {
-    return this.#metadataLog
-  }
-
   /** The state that the committed metadata describes. */
   get metadata(): ClusterState {
-    return this.#metadataHistory.current
+    return this.metadataHistory.current
   }
 
   get catalogs(): View<Catalogs> {
     return this.#groups.catalogs
-  }
-
-  get metadataHistory(): View<MetadataHistory> {
-    return this.#metadataHistory
   }
 
   /** The logs of all partitions that ever had a replica, by `PartitionLog.key`. */
@@ -188,19 +181,13 @@ export class ModelState implements Cluster {
     return this.nodes.some(({ damage }) => damage.hasOccurred)
   }
 
-  /** Whether damage beyond the durability contract may have caused a violation. */
-  excuses(subject: Subject): boolean {
-    return isExcused(this, subject)
-  }
-
   node(id: number): Node {
     return this.#nodes.get(id)!
   }
 
   /** The log of a partition of the topic that has this name now. */
   logOf(topic: string, index: number): PartitionLog | undefined {
-    for (const [id, name] of this.metadata.topics) if (name === topic) return this.logs.get(`${id}/${index}`)
-    return undefined
+    return this.logs.get(`${this.metadata.topicId(topic)}/${index}`)
   }
 
   /** Everything that the cluster was allowed to give up so far. */
@@ -217,12 +204,7 @@ export class ModelState implements Cluster {
     this.#bus.listen(listeners)
   }
 
-  apply(
-    fact:
-      | MachineFact
-      | OutsideFact
-      | FactOf<'ProtocolViolated' | 'CatchUpDue' | 'QuorumLeaderDue' | 'ConvergenceDue' | 'QuorumObserved'>,
-  ): void {
+  apply(fact: MachineFact | OutsideFact | RecoveryFact | FactOf<'ProtocolViolated'>): void {
     this.#bus.emit(fact)
   }
 
@@ -254,11 +236,11 @@ export class ModelState implements Cluster {
 
   /** Must be called after each event of the simulation. */
   applyEventEnd(): void {
-    this.#inspections.afterEvent(this.#eventNumber)
+    this.#inspections.afterEvent(this.eventNumber)
     this.#partitions.afterEvent()
-    this.#leaderships.applyEventEnd()
+    this.leaderships.applyEventEnd()
     this.#groups.applyEventEnd()
-    this.#eventNumber++
+    this.eventNumber++
     if (this.nowUs < this.#nextTickUs) return
     this.#nextTickUs = this.nowUs + TICK_US
     this.#bus.emit({ type: 'Tick' })
@@ -319,14 +301,17 @@ export class ModelState implements Cluster {
 
   /** The only node founds a new cluster on an empty disk, whose metadata starts at offset 0 again. */
   #forgetMetadata(): void {
-    this.#metadataLog = new CommittedLog()
-    this.#metadataHistory = new MetadataHistory()
-    this.#settings = new Settings(this.#options.nodes)
+    this.metadataBatches = []
+    this.metadataHistory = new MetadataHistory()
+    this.settings = new Settings(this.#options.nodes)
   }
 
   #commitMetadata({ node, endOffset }: FactOf<'MetadataCommitted'>): void {
-    for (const batch of this.#metadataLog.applyCommit(this.node(node).metadataLog.batches, endOffset)) {
-      const records = this.#metadataHistory.apply(batch)
+    const { batches } = this.node(node).metadataLog
+    const [from, to] = [firstBatchFrom(batches, this.metadata.endOffset), firstBatchFrom(batches, endOffset)]
+    for (const batch of batches.slice(from, to)) {
+      this.metadataBatches.push(batch)
+      const records = this.metadataHistory.apply(batch)
       this.settings.apply(records, batch.header.lastOffset + 1)
       for (const record of records) if (record.type === 'TopicRecord') this.topicNames.set(record.topicId, record.name)
       this.#bus.emit({ type: 'MetadataBatchCommitted', node, batch, records })

@@ -9,6 +9,6 @@ export const epochsWithoutEnd: Mutant = {
   source: 'KIP-996',
   fault: 'a voter that can send but not receive',
   topology: { controllers: 3 },
-  invariants: ['S6 elections need pre-votes', 'L3 the quorum has a leader and keeps it', 'L2 everything is answered'],
+  invariants: ['S6 votes follow the rules', 'L3 the quorum has a leader and keeps it', 'L2 everything is answered'],
   replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, asksBeforeStanding: false } }),
 }

@@ -8,6 +8,6 @@ export const twoLogsShareADirectory: Mutant = {
     'On macOS and Windows, the topics orders and Orders get the same directories. The second log overwrites the topic id of the first, and both lose their records at the next start.',
   source: 'a bug that samsa had',
   fault: 'none: two topics whose names differ only in case',
-  invariants: ['S20 a log has its own directory', 'assertions of the broker hold'],
+  invariants: ['S20 a broker owns its directory', 'assertions of the broker hold'],
   replace: (rules) => ({ ...rules, log: { ...rules.log, detectsIgnoredCase: false } }),
 }

@@ -9,6 +9,6 @@ export const wipedVoterVotes: Mutant = {
   source: 'a bug that samsa had; Raft §5.4.1',
   fault: 'a voter returns with an empty disk during an election',
   topology: { controllers: 3, brokers: 1 },
-  invariants: ['S6 a wiped voter catches up before it votes'],
+  invariants: ['S6 votes follow the rules'],
   replace: (rules) => ({ ...rules, quorum: { ...rules.quorum, distrustsEmptyVoters: false } }),
 }

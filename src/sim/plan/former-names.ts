@@ -1,7 +1,18 @@
 /** The names of invariants that were merged into others or became assertions. Saved plans and reports may still have them. */
 
 /** For each check, the former invariants that it covers. */
-export const formerNames: Readonly<Record<string, readonly string[]>> = {}
+export const formerNames: Readonly<Record<string, readonly string[]>> = {
+  'S19 compaction removes what is obsolete': [
+    'S19 compaction keeps the right empty batches',
+    'S19 the cleaner merges small segments',
+  ],
+  'S20 a broker owns its directory': [
+    'S20 the directory keeps its ids',
+    'S20 a log has its own directory',
+    'S20 the directory is locked',
+  ],
+  'S6 votes follow the rules': ['S6 a wiped voter catches up before it votes', 'S6 elections need pre-votes'],
+}
 
 /** Returns the name under which a violation of this invariant is reported today. */
 export function currentName(name: string): string {

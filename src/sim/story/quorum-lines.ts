@@ -31,13 +31,13 @@ export const quorumLines: Narration = {
   // Later moves of the same leader are described when their records are delivered.
   QuorumHighWatermarkMoved: ({ node, highWatermark }, model) => {
     const part = model.quorum.partOf(node)
-    const committedEpoch = model.metadataLog.batches.at(-1)?.header.leaderEpoch ?? 0
+    const committedEpoch = model.metadataBatches.at(-1)?.header.leaderEpoch ?? 0
     if (!model.isCluster || part?.role !== 'leader' || part.epoch <= committedEpoch) return undefined
     const what = `sets the first high watermark of its epoch ${part.epoch} to ${highWatermark} (${flushedEnds(model)})`
     return { ...decision(what), offsets: [highWatermark - 1, highWatermark] }
   },
   MetadataCommitted: ({ node, endOffset }, model) => {
-    const start = model.metadataLog.endOffset
+    const start = model.metadata.endOffset
     if (endOffset <= start) {
       return { what: `learns that metadata is committed up to offset ${endOffset}`, kind: 'routine', partition }
     }

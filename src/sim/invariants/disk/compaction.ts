@@ -1,56 +1,47 @@
 import { batchDeleteHorizon } from '../../../protocol/record-batch.ts'
-import type { Batch } from '../../facts/batch.ts'
+import { type Batch, batchAt } from '../../facts/batch.ts'
 import { abortedBatches, lastRecords } from '../../facts/last-records.ts'
 import { firstOpenOffset, transactionsIn } from '../../facts/transactions-in.ts'
-import type { AtReplica } from '../../model/facts.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { lastInEpoch } from '../../model/nodes/producers.ts'
-import { guarantee, type Problem } from '../invariant.ts'
+import { checkEach, guarantee, type Outcome, type Problem } from '../invariant.ts'
 
 /** What is known about the cleanings of one replica. */
-interface Cleanings {
+class Cleanings {
   /** The highest offset that any of them may have reached. */
-  endOffset: number
+  endOffset = 0
   /** The offset that the last of them has reached, or 0 if the broker may have forgotten it. */
-  cleanedTo: number
+  cleanedTo = 0
   /** The latest wall time at which one began. */
-  latestMs: number
+  latestMs = 0
   /** The lowest `delete.retention.ms` that any of them may have used. */
-  deleteRetentionMs: number
+  deleteRetentionMs = Infinity
   /**
    * How far each cleaning may have gone, and the wall time at which it began. One that went no further than another and began
    * no earlier is left out. A later cleaning can have an earlier time, because the clock may jump back.
    */
-  readonly reached: { endOffset: number; readonly atMs: number }[]
+  readonly reached: { endOffset: number; readonly atMs: number }[] = []
   /**
    * The base offsets of the aborted batches that they have reached. A truncation may remove a marker that the cleaner has used, but
    * the outcome of its transaction is final, and the marker is written again.
    */
-  readonly aborted: Set<number>
+  readonly aborted = new Set<number>()
   /** After a truncation, or a crash that lost the end of the log, a producer's last batch may be one that was removed. */
-  wasTruncated: boolean
-  hasChanged: boolean
+  wasTruncated = false
+  hasChanged = false
 }
 
-interface Look {
-  readonly replica: Replica
-  /** The batches on the disk. */
-  readonly left: readonly Batch[]
-  readonly known: Cleanings
-}
-
-export const compaction = guarantee<Map<Replica, Cleanings>>('S19 compaction', {
+export const compaction = guarantee('S19 compaction', {
   statement:
     "Compaction touches only stable records of compacted topics, after min.compaction.lag.ms and above min.cleanable.dirty.ratio. It keeps the last value of each key and each producer's last batch, and keeps tombstones and markers for delete.retention.ms.",
   source: 'KIP-534; KIP-98; KAFKA-14055; KAFKA-8522',
-  scope: 'node',
-  initial: () => new Map(),
+  scope: 'replica',
+  initial: () => new Cleanings(),
   on: {
-    CleaningBegun(cleanings, { replica, endOffset }) {
-      const dirtyFrom = Math.max(cleanings.get(replica)?.endOffset ?? 0, replica.startOffset)
-      const known = withCleaning(cleanings.get(replica), replica, endOffset)
-      cleanings.set(replica, known)
+    CleaningBegun(known, { replica, endOffset }) {
+      const dirtyFrom = Math.max(known.endOffset, replica.startOffset)
+      noteCleaning(known, replica, endOffset)
       const { name, batches, highWatermark, recentConfigs } = replica
       if (!recentConfigs.some((config) => hasPolicy(config, 'compact'))) {
         return `${name} is compacted, but its cleanup.policy is ${replica.config.cleanupPolicy}`
@@ -61,31 +52,27 @@ export const compaction = guarantee<Map<Replica, Cleanings>>('S19 compaction', {
       const what = endOffset > highWatermark ? 'the high watermark is' : 'a transaction is open from'
       return { message: `${name} is compacted up to ${endOffset}, but ${what} ${offset}`, offset }
     },
-    SegmentsCleaned: markChanged,
-    LogCleaned: (cleanings, { replica, endOffset }) => setCleanedTo(cleanings.get(replica), endOffset),
-    LogLoaded(cleanings, fact) {
-      markChanged(cleanings, fact)
-      const known = cleanings.get(fact.replica)
-      setCleanedTo(known, 0)
-      if (known !== undefined && fact.endOffset < fact.replica.endOffset) known.wasTruncated = true
+    SegmentsCleaned: (known) => void Object.assign(known, { hasChanged: true }),
+    LogCleaned: (known, { endOffset }) => void Object.assign(known, { cleanedTo: endOffset }),
+    LogLoaded(known, { replica, endOffset }) {
+      if (known.reached.length === 0) return
+      Object.assign(known, { hasChanged: true, cleanedTo: 0 })
+      known.wasTruncated ||= endOffset < replica.endOffset
     },
-    LogBegunAnew: (cleanings, { replica }) => void cleanings.delete(replica),
-    LogTruncated(cleanings, { replica, endOffset }) {
-      const known = cleanings.get(replica)
-      if (known === undefined) return
-      known.wasTruncated = true
+    LogBegunAnew: (known) => void Object.assign(known, new Cleanings()),
+    LogTruncated(known, { endOffset }) {
+      known.wasTruncated = known.reached.length > 0
       known.cleanedTo = 0
       known.endOffset = Math.min(known.endOffset, endOffset)
       for (const offset of known.aborted) if (offset >= endOffset) known.aborted.delete(offset)
       for (const cleaning of known.reached) cleaning.endOffset = Math.min(cleaning.endOffset, endOffset)
     },
-    LogInspected(cleanings, { replica }) {
-      const known = cleanings.get(replica)
-      if (known?.hasChanged !== true) return
+    LogInspected(known, { replica }) {
+      if (!known.hasChanged || known.reached.length === 0) return
       known.hasChanged = false
-      const look = { replica, known, left: replica.batchesOnDisk() }
-      const problem = tableProblem(look) ?? markerProblem(look) ?? producerProblem(look)
-      return problem === undefined || { ...problem, message: `${replica.name}: ${problem.message}` }
+      const left = replica.batchesOnDisk()
+      const problem = checkEach([tableProblem, markerProblem, producerProblem], (check) => check(known, replica, left))
+      return typeof problem !== 'object' || { ...problem, message: `${replica.name}: ${problem.message}` }
     },
   },
 })
@@ -95,13 +82,11 @@ function checkLag(replica: Replica, fromOffset: number, endOffset: number): Prob
   const lagMs = Math.min(...replica.recentConfigs.map(({ minCompactionLagMs }) => minCompactionLagMs))
   if (lagMs === 0) return undefined
   const { wallMs } = replica.node
-  const isYoung = ({ header: { baseOffset, maxTimestamp } }: Batch): boolean =>
-    baseOffset >= fromOffset && baseOffset < endOffset && maxTimestamp > wallMs - lagMs
-  const young = replica.batchesFrom(fromOffset).find(isYoung)?.header
+  const young = replica.batchesBetween(fromOffset, endOffset).find((one) => one.header.maxTimestamp > wallMs - lagMs)
   if (young === undefined) return undefined
-  const age = `offset ${young.baseOffset} is only ${wallMs - young.maxTimestamp} ms old`
-  const message = `${replica.name} is compacted up to ${endOffset}, but ${age}; min.compaction.lag.ms is ${lagMs}`
-  return { message, offset: young.baseOffset }
+  const { baseOffset: offset, maxTimestamp } = young.header
+  const message = `${replica.name} is compacted up to ${endOffset}, but offset ${offset} is only ${wallMs - maxTimestamp} ms old; min.compaction.lag.ms is ${lagMs}`
+  return { message, offset }
 }
 
 /** A log is cleaned only if enough of it is dirty, unless max.compaction.lag.ms may have forced the cleaning. */
@@ -122,109 +107,60 @@ function checkRatio({ name, node, config, startOffset }: Replica, { cleanedTo }:
   return `${name} is compacted, but ${share}; min.cleanable.dirty.ratio is ${config.minCleanableDirtyRatio}`
 }
 
-function setCleanedTo(known: Cleanings | undefined, offset: number): void {
-  if (known !== undefined) known.cleanedTo = offset
-}
-
-function markChanged(cleanings: Map<Replica, Cleanings>, { replica }: AtReplica): void {
-  const known = cleanings.get(replica)
-  if (known !== undefined) known.hasChanged = true
-}
-
-function withCleaning(before: Cleanings | undefined, replica: Replica, endOffset: number): Cleanings {
-  const { node, recentConfigs } = replica
-  const known = before ?? {
-    endOffset: 0,
-    cleanedTo: 0,
-    latestMs: 0,
-    deleteRetentionMs: Infinity,
-    reached: [],
-    aborted: new Set<number>(),
-    wasTruncated: false,
-    hasChanged: false,
-  }
-  const atMs = node.wallMs
+function noteCleaning(known: Cleanings, replica: Replica, endOffset: number): void {
+  const atMs = replica.node.wallMs
   if (!known.reached.some((one) => one.endOffset >= endOffset && one.atMs <= atMs))
     known.reached.push({ endOffset, atMs })
   if (replica.transactions.length > 0)
     for (const offset of abortedBatches(replica.batches)) if (offset < endOffset) known.aborted.add(offset)
   known.endOffset = Math.max(known.endOffset, endOffset)
   known.latestMs = Math.max(known.latestMs, atMs)
-  known.deleteRetentionMs = Math.min(known.deleteRetentionMs, ...recentConfigs.map((one) => one.deleteRetentionMs))
-  return known
+  for (const one of replica.recentConfigs)
+    known.deleteRetentionMs = Math.min(known.deleteRetentionMs, one.deleteRetentionMs)
 }
 
-function tableProblem(look: Look): Problem | undefined {
-  const { replica, left, known } = look
+/** `left` has the batches on the disk. */
+function tableProblem(known: Cleanings, replica: Replica, left: readonly Batch[]): Outcome {
   const aborted = new Set([...abortedBatches(replica.batches), ...known.aborted])
   const isInLog = ({ header }: Batch): boolean => header.lastOffset >= replica.startOffset
   const written = lastRecords(replica.batches.filter(isInLog), aborted, known.endOffset)
   const found = lastRecords(left.filter(isInLog), aborted, known.endOffset)
-  for (const [key, last] of written.below) {
-    const now = found.below.get(key)
-    if (now?.offset === last.offset) continue
-    const { offset } = last
-    if (now !== undefined)
-      return { message: `offset ${offset} was removed, and with it the latest value of its key`, offset }
-    if (!last.isTombstone)
-      return { message: `offset ${offset} was removed, although it is the last record of its key`, offset }
-    const horizonMs = horizonOf(look, last.batch)
-    if (known.latestMs >= horizonMs) continue
-    return {
-      message: `the tombstone at ${offset} was removed at ${known.latestMs}, before its delete horizon ${horizonMs}`,
-      offset,
-    }
-  }
+  const removed = (offset: number, why: string) => ({ message: `offset ${offset} was removed, ${why}`, offset })
   const missing = written.above.find((offset, index) => found.above[index] !== offset)
-  if (missing === undefined) return undefined
-  return {
-    message: `offset ${missing} was removed, but the log is compacted only up to ${known.endOffset}`,
-    offset: missing,
-  }
+  if (missing !== undefined) return removed(missing, `but the log is compacted only up to ${known.endOffset}`)
+  return checkEach(written.below, ([key, { offset, isTombstone, batch }]) => {
+    const now = found.below.get(key)
+    if (now?.offset === offset) return undefined
+    if (now !== undefined) return removed(offset, 'and with it the latest value of its key')
+    if (!isTombstone) return removed(offset, 'although it is the last record of its key')
+    return horizonProblem(known, 'tombstone', batch, offset)
+  })
 }
 
-/** The earliest time at which the batch's tombstones or marker may be removed. A follower may have copied it with a horizon. */
-function horizonOf({ known }: Look, { header, bytes }: Batch): number {
+/** Whether a tombstone or a marker was removed too early. A follower may have copied its batch with a horizon. */
+function horizonProblem(known: Cleanings, what: string, { header, bytes }: Batch, offset: number): Outcome {
   const timesMs = known.reached.filter(({ endOffset }) => endOffset > header.lastOffset).map(({ atMs }) => atMs)
-  return Math.min(Math.min(...timesMs) + known.deleteRetentionMs, batchDeleteHorizon(bytes, 0) ?? Infinity)
+  const horizonMs = Math.min(Math.min(...timesMs) + known.deleteRetentionMs, batchDeleteHorizon(bytes, 0) ?? Infinity)
+  if (known.latestMs >= horizonMs) return undefined
+  const message = `the ${what} at ${offset} was removed at ${known.latestMs}, before its delete horizon ${horizonMs}`
+  return { message, offset }
 }
 
-function markerProblem(look: Look): Problem | undefined {
-  const { replica, left, known } = look
-  const there = new Map(left.map((batch) => [batch.header.baseOffset, batch]))
-  for (const { batches, marker } of transactionsIn(replica.batches)) {
-    if (marker === undefined || marker.header.lastOffset < replica.startOffset) continue
+function markerProblem(known: Cleanings, replica: Replica, left: readonly Batch[]): Outcome {
+  return checkEach(transactionsIn(replica.batches), ({ batches, marker }) => {
+    if (marker === undefined || marker.header.lastOffset < replica.startOffset) return undefined
     const offset = marker.header.baseOffset
-    if ((there.get(offset)?.header.recordCount ?? 0) > 0) continue
-    const alive = batches.find(({ header }) => there.has(header.baseOffset))
-    if (alive !== undefined) {
-      const { baseOffset } = alive.header
-      return {
-        message: `the marker at ${offset} was removed, but its transaction still has a batch at ${baseOffset}`,
-        offset,
-      }
-    }
-    const horizonMs = horizonOf(look, marker)
-    if (known.latestMs < horizonMs) {
-      return {
-        message: `the marker at ${offset} was removed at ${known.latestMs}, before its delete horizon ${horizonMs}`,
-        offset,
-      }
-    }
-  }
-  return undefined
+    if ((batchAt(left, offset)?.header.recordCount ?? 0) > 0) return undefined
+    const alive = batches.find(({ header }) => batchAt(left, header.baseOffset) !== undefined)?.header.baseOffset
+    if (alive === undefined) return horizonProblem(known, 'marker', marker, offset)
+    return { message: `the marker at ${offset} was removed, but its transaction still has a batch at ${alive}`, offset }
+  })
 }
 
-function producerProblem({ replica, left, known }: Look): Problem | undefined {
-  if (known.wasTruncated) return undefined
-  const there = new Set(left.map(({ header }) => header.lastOffset))
-  for (const [producerId, producer] of replica.producers) {
-    const { lastOffset = -1 } = lastInEpoch(producer) ?? {}
-    if (lastOffset < Math.max(replica.startOffset, producer.expiredEnd) || there.has(lastOffset)) continue
-    return {
-      message: `the last batch of producer ${producerId}, at ${lastOffset}, was removed`,
-      offset: lastOffset,
-    }
-  }
-  return undefined
+function producerProblem(known: Cleanings, replica: Replica, left: readonly Batch[]): Outcome {
+  return checkEach(known.wasTruncated ? [] : replica.producers, ([producerId, producer]) => {
+    const offset = lastInEpoch(producer)?.lastOffset ?? -1
+    if (offset < Math.max(replica.startOffset, producer.expiredEnd) || batchAt(left, offset) !== undefined) return
+    return { message: `the last batch of producer ${producerId}, at ${offset}, was removed`, offset }
+  })
 }

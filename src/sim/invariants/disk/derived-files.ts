@@ -4,15 +4,25 @@ import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import { simCodecs } from '../../devices/sim-codecs.ts'
 import { type Batch, epochStartsIn, firstBatchFrom } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
+import type { FileName } from '../../facts/listing.ts'
 import { checkpointEntries, type DiskSegment } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { lastSequenceOf } from '../../model/nodes/producers.ts'
 
+export const INDEXES = ['index', 'timeindex', 'txnindex']
+export const SEGMENT_FILES = ['log', ...INDEXES]
+
+/** The name of a file with one of these extensions, or of an index without a segment. */
+export function leftoverIn(disk: DiskView, partition: string, temporary: readonly string[]): string | undefined {
+  const filesOf = (extensions: readonly string[]) => extensions.flatMap((each) => disk.withExtension(partition, each))
+  const isOrphan = ({ offset }: FileName) => disk.readNumbered(partition, offset, 'log') === undefined
+  return (filesOf(temporary)[0] ?? filesOf(INDEXES).find(isOrphan))?.name
+}
+
 /** The content of a segment's index, or undefined if it has none. */
 export function indexFile(disk: DiskView, partition: string, offset: number, kind: string): DataView | undefined {
   const bytes = disk.readNumbered(partition, offset, kind)
-  if (bytes === undefined) return undefined
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+  return bytes && new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 }
 
 /** Each entry must map the last offset of a batch to its position, in ascending order. */
@@ -24,11 +34,10 @@ export function indexProblem(disk: DiskView, partition: string, segment: DiskSeg
   for (let at = 0; at < view.byteLength; at += 8) {
     const offset = segment.baseOffset + view.getInt32(at)
     const position = view.getInt32(at + 4)
-    const batch = segment.batches.find((candidate) => candidate.position === position)
-    if (batch?.header.lastOffset !== offset || offset <= last) {
-      const truth =
-        batch === undefined ? 'no batch starts there' : `that batch ends at offset ${batch.header.lastOffset}`
-      const wrong = batch?.header.lastOffset === offset ? 'its entries are not in order' : truth
+    const end = segment.batches.find((batch) => batch.position === position)?.header.lastOffset
+    if (end !== offset || offset <= last) {
+      const truth = end === undefined ? 'no batch starts there' : `that batch ends at offset ${end}`
+      const wrong = end === offset ? 'its entries are not in order' : truth
       return `the offset index of segment ${segment.baseOffset} maps offset ${offset} to position ${position}, but ${wrong}`
     }
     last = offset
@@ -63,11 +72,7 @@ export function timeIndexProblem(disk: DiskView, partition: string, segment: Dis
 }
 
 /** The time index of a finished segment must end with its highest timestamp, because Kafka takes the segment's age from there. */
-export function timeIndexEndProblem(
-  disk: DiskView,
-  partition: string,
-  { baseOffset, batches }: DiskSegment,
-): string | undefined {
+export function timeIndexEndProblem(disk: DiskView, partition: string, { baseOffset, batches }: DiskSegment) {
   const view = indexFile(disk, partition, baseOffset, 'timeindex')
   const indexedMs = view === undefined || view.byteLength < 12 ? -1 : int64At(view, view.byteLength - 12)
   const highestMs = batches.reduce((highest, { header }) => Math.max(highest, header.maxTimestamp), -1)
@@ -105,17 +110,11 @@ function oneSnapshotProblem(bytes: Uint8Array, replica: Replica, offset: number)
     const lastOffset = int64At(view, at + 14)
     const isOfMarker = lastOffset === -1 && lastSequence === -1
     if (isOfMarker && (expected === undefined || mayHaveOnlyMarker(replica, expected, epoch, offset))) continue
-    if (
-      expected?.producerEpoch !== epoch ||
-      expected.lastOffset !== lastOffset ||
-      lastSequenceOf(expected) !== lastSequence
-    ) {
-      const truth =
-        expected === undefined
-          ? 'the log has no batch of that producer'
-          : `the log has epoch ${expected.producerEpoch}, sequence ${lastSequenceOf(expected)} at ${expected.lastOffset}`
-      return `has epoch ${epoch}, sequence ${lastSequence} at ${lastOffset} for producer ${producerId}, but ${truth}`
-    }
+    const isSame = expected?.producerEpoch === epoch && expected.lastOffset === lastOffset
+    if (isSame && lastSequenceOf(expected) === lastSequence) continue
+    const truth =
+      expected && `epoch ${expected.producerEpoch}, sequence ${lastSequenceOf(expected)} at ${expected.lastOffset}`
+    return `has epoch ${epoch}, sequence ${lastSequence} at ${lastOffset} for producer ${producerId}, but the log has ${truth ?? 'no batch of that producer'}`
   }
   for (const [producerId, { headers, expiredEnd, last: latest }] of replica.producers) {
     const last = bounds.has(producerId) ? undefined : lastBelow(headers, offset)
@@ -149,16 +148,15 @@ export function epochCheckpointProblem(disk: DiskView, replica: Replica): string
   if (entries === 'malformed') return 'the leader-epoch checkpoint cannot be parsed'
   const noted = new Set<number>()
   const begins = epochStartsIn(replica.batches)
+  // Compaction may have left a gap before the first batch that is not deleted.
+  const kept = replica.batches[firstBatchFrom(replica.batches, replica.startOffset)]?.header
   for (const { epoch, startOffset } of entries) {
     // An entry for truncated records is removed before the next append, or by the next start.
     if (replica.isTruncated && (startOffset >= replica.endOffset || replica.batches.length === 0)) continue
     const first = begins.get(epoch)
     if (first === undefined && isLeftOver(replica, epoch, startOffset)) continue
-    const highest = Math.max(
-      first ?? 0,
-      Math.min(replica.startOffset, replica.endOffset),
-      firstKeptOffset(replica, epoch),
-    )
+    const keptFrom = kept?.leaderEpoch === epoch ? kept.baseOffset : 0
+    const highest = Math.max(first ?? 0, Math.min(replica.startOffset, replica.endOffset), keptFrom)
     // No epoch precedes 0, so it may begin in a gap that compaction has left.
     const lowest = epoch === 0 ? 0 : (first ?? 0)
     const isRight =
@@ -174,13 +172,11 @@ export function epochCheckpointProblem(disk: DiskView, replica: Replica): string
     }
     noted.add(epoch)
   }
-  return missingEpochProblem(replica, noted)
-}
-
-/** The base offset of the first batch that is not deleted, if it has this epoch. Compaction may have left a gap before it. */
-function firstKeptOffset({ batches, startOffset }: Replica, epoch: number): number {
-  const header = batches[firstBatchFrom(batches, startOffset)]?.header
-  return header?.leaderEpoch === epoch ? header.baseOffset : 0
+  const missing = replica
+    .batchesBetween(replica.startOffset, Infinity)
+    .find((one) => !noted.has(one.header.leaderEpoch))
+  if (missing === undefined || missing.header.lastOffset >= replica.flushedEnd) return undefined
+  return `the leader-epoch checkpoint lacks epoch ${missing.header.leaderEpoch}, although offset ${missing.header.baseOffset} of that epoch is flushed`
 }
 
 function readEpochCheckpoint(bytes: Uint8Array) {
@@ -202,23 +198,6 @@ function isBetweenEpochs(batches: readonly Batch[], epoch: number, startOffset: 
   const last = batches.at(next < 0 ? -1 : next - 1)
   const isBehind = next === 0 || last === undefined || last.header.lastOffset < startOffset
   return isBehind && (next < 0 || batches[next]!.header.baseOffset >= startOffset)
-}
-
-function missingEpochProblem(
-  { batches, startOffset, flushedEnd }: Replica,
-  noted: ReadonlySet<number>,
-): string | undefined {
-  let last: number | undefined
-  for (let index = firstBatchFrom(batches, startOffset); index < batches.length; index++) {
-    const { leaderEpoch, baseOffset, lastOffset } = batches[index]!.header
-    if (lastOffset >= flushedEnd) return undefined
-    if (baseOffset < startOffset || leaderEpoch === last) continue
-    if (!noted.has(leaderEpoch)) {
-      return `the leader-epoch checkpoint lacks epoch ${leaderEpoch}, although offset ${baseOffset} of that epoch is flushed`
-    }
-    last = leaderEpoch
-  }
-  return undefined
 }
 
 /** Reads a big-endian int64 below 2^53. */

@@ -3,7 +3,7 @@ import type { Batch } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
 import { type DiskSegment, segmentsOn } from '../../facts/log-files.ts'
 import { type LoggedTransaction, Producers } from '../../model/nodes/producers.ts'
-import { checkEach, innerCheck, type Outcome } from '../invariant.ts'
+import { checkEach, innerCheck } from '../invariant.ts'
 import { indexFile, int64At } from './derived-files.ts'
 
 const ENTRY_BYTES = 34
@@ -38,32 +38,20 @@ export function storedTransactions(segments: readonly DiskSegment[]): StoredTran
   const recordCount = batches.reduce((sum, { header }) => sum + header.recordCount, 0)
   const producers = new Producers(() => 0)
   for (const batch of batches) producers.add(batch)
-  return {
-    producers,
-    isWhole: segments[0]?.baseOffset === 0 && recordCount === (batches.at(-1)?.header.lastOffset ?? -1) + 1,
-  }
+  const isWhole = segments[0]?.baseOffset === 0 && recordCount === (batches.at(-1)?.header.lastOffset ?? -1) + 1
+  return { producers, isWhole }
 }
 
-export function checkTransactionIndex(
-  disk: DiskView,
-  name: string,
-  segment: DiskSegment,
-  log: StoredTransactions,
-): Outcome {
+export function checkTransactionIndex(disk: DiskView, name: string, segment: DiskSegment, log: StoredTransactions) {
   const { baseOffset, batches } = segment
   const index = `the transaction index of segment ${baseOffset} of ${name}`
   const entries = entriesOf(indexFile(disk, name, baseOffset, 'txnindex'))
   if (entries === undefined) return { message: `${index} ends within an entry`, offset: baseOffset }
   const endOffset = (batches.at(-1)?.header.lastOffset ?? -1) + 1
-  const missing = log.producers.transactions.find(
-    ({ isAborted, markerOffset }) =>
-      isAborted &&
-      markerOffset >= baseOffset &&
-      markerOffset < endOffset &&
-      !entries.some(({ lastOffset }) => lastOffset === markerOffset),
-  )
-  if (missing !== undefined)
-    return { message: `${index} lacks the abort at ${missing.markerOffset}`, offset: missing.markerOffset }
+  const aborts = log.producers.transactions.flatMap(({ isAborted, markerOffset }) => (isAborted ? markerOffset : []))
+  const listed = new Set(entries.map(({ lastOffset }) => lastOffset))
+  const missing = aborts.find((offset) => offset >= baseOffset && offset < endOffset && !listed.has(offset))
+  if (missing !== undefined) return { message: `${index} lacks the abort at ${missing}`, offset: missing }
   return checkEach(entries.entries(), ([at, entry]) => {
     const { producerId, firstOffset, lastOffset: offset, lastStableOffset } = entry
     const isInOrder = offset > (entries[at - 1]?.lastOffset ?? baseOffset - 1) && offset < endOffset

@@ -2,9 +2,11 @@ import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { batchBytes, LOG_OVERHEAD } from '../../../protocol/record-batch.ts'
+import type { AtNode } from '../../facts/facts.ts'
+import { DefaultMap } from '../../model/default-map.ts'
 import type { AtReplica, FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/node.ts'
+import type { Node } from '../../model/nodes/node.ts'
 import { innerCheck, type Outcome } from '../invariant.ts'
 
 /** More syncs than the quorum makes between two of its events, with slow ones counted several times. */
@@ -14,77 +16,67 @@ const PENDING_MAX = 512
 const FLUSHES_MAX = 32
 const ACKS_LEADER = 1
 
-interface State {
+/** When things last happened to one log. */
+class LogTimes {
+  /** Something changed that may complete a delayed operation. */
+  changedUs = 0
+  /** Its leader began to ask a coordinator about a transaction. */
+  verifyingUs = -1
+  /** The cleaner replaced segments. */
+  cleanedUs = -1
+  /** Another thread finished decompressing a batch. */
+  decompressedUs = -1
+  /** The flushes since the log was last truncated or loaded. */
+  flushes: { readonly endOffset: number; readonly atUs: number }[] = []
+}
+
+class State {
   /**
    * When the broker began to handle each request and when its response was ready, by client, API and correlation id. Two
    * connections may share all three, and trace events do not say which is which, so such an entry has no start.
    */
-  readonly pending: Map<string, { readonly beganUs?: number; doneUs?: number }>
-  /** When something last changed that may complete a delayed operation, by directory. */
-  readonly changedUs: Map<string, number>
-  /** The flushes of each log since it was last truncated or loaded. */
-  readonly flushes: Map<string, { readonly endOffset: number; readonly atUs: number }[]>
-  /** When the leader of each log last began to ask a coordinator about a transaction. */
-  readonly verifyingUs: Map<string, number>
-  /** When the cleaner last replaced segments of each log. */
-  readonly cleanedUs: Map<string, number>
-  /** When another thread last finished decompressing a batch for each log. */
-  readonly decompressedUs: Map<string, number>
-  imageUs: number
+  readonly pending = new Map<string, { readonly beganUs?: number; doneUs?: number }>()
+  /** By directory. */
+  readonly logs = new DefaultMap<string, LogTimes>(() => new LogTimes())
+  imageUs = 0
 }
 
-function changed({ changedUs }: State, { replica }: AtReplica, { nowUs }: Model): void {
-  changedUs.set(replica.name, nowUs)
+/** A fact of the quorum has no partition. */
+function changed({ logs }: State, fact: AtNode & { readonly partition?: string }, { nowUs }: Model): void {
+  logs.of(fact.partition ?? METADATA_DIRECTORY).changedUs = nowUs
 }
 
-function appended(state: State, fact: FactOf<'BatchAppended'>, model: Model): void {
-  changed(state, fact, model)
-  // The first batch of a new log: earlier flushes were those of a deleted topic with the same name.
-  if (fact.batch.header.baseOffset === 0) state.flushes.delete(fact.replica.name)
-}
-
-function shortened(state: State, fact: AtReplica, model: Model): void {
-  changed(state, fact, model)
-  state.flushes.delete(fact.replica.name)
-}
-
-function quorumChanged({ changedUs }: State, _fact: unknown, { nowUs }: Model): void {
-  changedUs.set(METADATA_DIRECTORY, nowUs)
+function shortened({ logs }: State, { replica }: AtReplica, { nowUs }: Model): void {
+  Object.assign(logs.of(replica.name), { changedUs: nowUs, flushes: [] })
 }
 
 export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when they can', {
   statement:
     'A delayed fetch or produce completes as soon as its condition holds. Neither waits for records or replicas longer than it allows.',
   source: 'Kafka’s DelayedOperationPurgatory',
-  scope: 'node',
-  initial: () => ({
-    pending: new Map(),
-    changedUs: new Map(),
-    flushes: new Map(),
-    verifyingUs: new Map(),
-    cleanedUs: new Map(),
-    decompressedUs: new Map(),
-    imageUs: 0,
-  }),
+  scope: 'process',
+  initial: () => new State(),
   on: {
-    ...{ BatchAppended: appended, HighWatermarkMoved: changed, ReplicaRoleChanged: changed },
-    ...{ LogStartMoved: changed, LogTruncated: shortened, LogLoaded: shortened, IsrAdopted: changed },
-    ...{ QuorumRoleChanged: quorumChanged, VotePersisted: quorumChanged, MetadataCommitted: quorumChanged },
-    ...{ SnapshotWritten: quorumChanged, SnapshotLoaded: quorumChanged },
-    LogFlushed(state, fact, model) {
-      const { replica, endOffset } = fact
-      changed(state, fact, model)
-      const flushes = state.flushes.get(replica.name) ?? []
-      if (!replica.isMetadata)
-        state.flushes.set(replica.name, [...flushes.slice(-FLUSHES_MAX), { endOffset, atUs: model.nowUs }])
+    ...{ HighWatermarkMoved: changed, ReplicaRoleChanged: changed, LogStartMoved: changed, IsrAdopted: changed },
+    ...{ QuorumRoleChanged: changed, VotePersisted: changed, MetadataCommitted: changed, SnapshotWritten: changed },
+    ...{ SnapshotLoaded: changed, LogTruncated: shortened, LogLoaded: shortened },
+    // Before the first batch of a new log, the flushes were those of a deleted topic with the same name.
+    BatchAppended: (state, fact, model) => (fact.batch.header.baseOffset > 0 ? changed : shortened)(state, fact, model),
+    LogFlushed({ logs }, { partition, endOffset }, { nowUs }) {
+      const log = logs.of(partition)
+      log.changedUs = nowUs
+      if (log.flushes.push({ endOffset, atUs: nowUs }) > FLUSHES_MAX) log.flushes.shift()
     },
-    StateEntered({ verifyingUs }, { state, partition = '' }, { nowUs }) {
-      if (state === 'verifying-transaction') verifyingUs.set(partition, nowUs)
+    StateEntered({ logs }, { state, partition = '' }, { nowUs }) {
+      if (state === 'verifying-transaction') logs.of(partition).verifyingUs = nowUs
     },
-    SegmentsCleaned: ({ cleanedUs }, { replica }, { nowUs }) => void cleanedUs.set(replica.name, nowUs),
-    BatchDecompressed: ({ decompressedUs }, { partition }, { nowUs }) => void decompressedUs.set(partition, nowUs),
+    SegmentsCleaned({ logs }, { partition }, { nowUs }) {
+      logs.of(partition).cleanedUs = nowUs
+    },
+    BatchDecompressed({ logs }, { partition }, { nowUs }) {
+      logs.of(partition).decompressedUs = nowUs
+    },
     ImageApplied: (state, _, { nowUs }) => void Object.assign(state, { imageUs: nowUs }),
-    BrokerStarting: ({ pending }) => pending.clear(),
     // A broker that stops completes what still waits.
     BrokerStopping: ({ pending }) => pending.clear(),
     RequestStarted({ pending }, { node, api, clientId, correlationId }, model) {
@@ -105,8 +97,7 @@ export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when th
 
 type Response = FactOf<'ProduceResponse' | 'FetchResponse'>
 
-function checkResponse(state: State, response: Response, model: Model): Outcome {
-  const { pending, changedUs, imageUs } = state
+function checkResponse({ pending, logs, imageUs }: State, response: Response, model: Model): Outcome {
   const { api, clientId, correlationId } = response.request
   const key = `${clientId}/${api.key}/${correlationId}`
   const { beganUs, doneUs } = pending.get(key) ?? {}
@@ -114,100 +105,84 @@ function checkResponse(state: State, response: Response, model: Model): Outcome 
   if (beganUs === undefined) return undefined
   pending.delete(key)
   if (doneUs === undefined || doneUs - beganUs <= node.momentUs || node.quietSinceUs() > beganUs) return undefined
-  const completed = completedByCondition(response, model)
-  const allowedUs = Math.max(allowedMs(state, response, model, beganUs), 0) * 1000
-  if (completed === undefined && doneUs - beganUs <= allowedUs + node.momentUs) return true
-  const partitions = partitionsOf(response, model)
-  const isVerified = (name: string) => (state.verifyingUs.get(name) ?? -1) >= beganUs
-  // No event marks the end of a verification, and a retry that has passed it appends nothing.
-  if (response.type === 'ProduceResponse' && partitions.some(isVerified)) return undefined
-  // A read begins again if the cleaner replaces its segment.
-  const wasCleaned = (name: string) => (state.cleanedUs.get(name) ?? -1) >= beganUs
-  if (response.type === 'FetchResponse' && partitions.some(wasCleaned)) return undefined
-  const [partition] = partitions
-  const where = partition === undefined ? {} : { partition }
+  const held = { node, beganUs, doneUs, logs }
+  const wait =
+    response.type === 'FetchResponse' ? waitOfFetch(held, response, model) : waitOfProduce(held, response, model)
+  if (typeof wait !== 'object') return wait
+  const { partitions, completed, readyUs } = wait
+  const where = partitions[0] === undefined ? {} : { partition: partitions[0] }
   // The quorum handles one event at a time, and some of them wait for the disk.
-  const momentUs = node.momentUs + (partition === METADATA_DIRECTORY ? QUORUM_SYNCS * node.options.syncUs : 0)
-  const readyUs = (name: string, at: number) =>
-    flushedUs(state, response, node.replicas.get(name), at) ?? changedUs.get(name) ?? 0
-  const decompressedUs =
-    response.type === 'ProduceResponse' ? partitions.map((name) => state.decompressedUs.get(name) ?? 0) : []
-  const lateUs = doneUs - Math.max(beganUs, imageUs, ...decompressedUs, ...partitions.map(readyUs))
-  const heldMs = Math.round((doneUs - beganUs) / 1000)
-  // Nothing wakes a follower's fetch when the throttled rate has fallen.
-  const isThrottled = (name: string) =>
-    node.replicas.get(name)?.recentConfigs.some((each) => each.leaderThrottled !== '')
-  const mayWait = () => !response.isFromClient && partition !== METADATA_DIRECTORY && partitions.some(isThrottled)
-  if (completed !== undefined && lateUs > momentUs && !mayWait()) {
+  const momentUs = node.momentUs + (partitions[0] === METADATA_DIRECTORY ? QUORUM_SYNCS * node.options.syncUs : 0)
+  const lateUs = doneUs - Math.max(beganUs, imageUs, ...readyUs)
+  const [heldMs, allowedMs] = [Math.round((doneUs - beganUs) / 1000), Math.max(wait.allowedMs, 0)]
+  if (completed !== undefined && lateUs > momentUs) {
     const message = `${completed} completed after ${heldMs} ms, but could have completed ${Math.round(lateUs / 1000)} ms earlier, at the last change to ${partitions.join(', ')}`
     return { message, ...where }
   }
-  if (doneUs - beganUs <= allowedUs + momentUs) return true
+  if (doneUs - beganUs <= allowedMs * 1000 + momentUs) return true
   return {
-    message: `a ${api.name.toLowerCase()} that may wait for ${allowedUs / 1000} ms was held for ${heldMs} ms`,
+    message: `a ${api.name.toLowerCase()} that may wait for ${allowedMs} ms was held for ${heldMs} ms`,
     ...where,
   }
 }
 
-/** The timeout of a produce begins only after its batches have been decompressed, verified and flushed. */
-function allowedMs({ decompressedUs }: State, response: Response, model: Model, beganUs: number): number {
-  if (response.type === 'FetchResponse') return response.request.body.maxWaitMs
-  const { timeoutMs, transactionalId } = response.request.body
+type Held = Pick<State, 'logs'> & { readonly node: Node; readonly beganUs: number; readonly doneUs: number }
+
+/** Returns how long a produce was allowed to wait and when each partition was ready, or undefined if that is unknown. */
+function waitOfProduce({ node, beganUs, logs }: Held, { request, body }: FactOf<'ProduceResponse'>, model: Model) {
+  const { acks, timeoutMs, transactionalId } = request.body
+  const results = body.responses.flatMap(({ partitionResponses }) => partitionResponses)
+  const partitions = body.responses.flatMap(({ name, topicId, partitionResponses }) =>
+    partitionResponses.map(({ index }) => `${name || model.topicNames.get(topicId)}-${index}`),
+  )
+  // No event marks the end of a verification, and a retry that has passed it appends nothing.
+  if (transactionalId !== null && partitions.some((name) => logs.of(name).verifyingUs >= beganUs)) return undefined
+  const readyUs = partitions.map((name, at) => {
+    const { flushes, changedUs, decompressedUs } = logs.of(name)
+    // With acks=1, a batch waits only for the first flush that covers it.
+    const awaited = acks === ACKS_LEADER && node.replicas.get(name)?.flushesFirst ? flushes : []
+    const flushedUs = awaited.find(({ endOffset }) => endOffset > results[at]!.baseOffset)?.atUs
+    return Math.max(decompressedUs, flushedUs ?? changedUs)
+  })
+  // The timeout begins only after the batches have been decompressed, verified and flushed.
   const isDelayed = (name: string) =>
-    (decompressedUs.get(name) ?? -1) >= beganUs ||
-    model
-      .node(response.node)
-      .replicas.get(name)
-      ?.recentConfigs.some(({ flushMessages }) => flushMessages === 1) !== false
-  return transactionalId !== null || partitionsOf(response, model).some(isDelayed) ? Infinity : timeoutMs
+    logs.of(name).decompressedUs >= beganUs ||
+    node.replicas.get(name)?.recentConfigs.some(({ flushMessages }) => flushMessages === 1) !== false
+  const allowedMs = transactionalId !== null || partitions.some(isDelayed) ? Infinity : timeoutMs
+  const isAcknowledged = results.every((one) => one.errorCode === errorCode.NONE)
+  const completed = isAcknowledged ? 'a produce whose records are acknowledged' : undefined
+  return { partitions, allowedMs, readyUs, completed }
 }
 
-/** With acks=1, a batch waits only for the first flush that covers it. `at` is the position of its partition in the response. */
-function flushedUs(
-  { flushes }: State,
-  response: Response,
-  replica: Replica | undefined,
-  at: number,
-): number | undefined {
-  if (response.type !== 'ProduceResponse' || response.request.body.acks !== ACKS_LEADER) return undefined
-  const { baseOffset } = response.body.responses.flatMap(({ partitionResponses }) => partitionResponses)[at]!
-  return replica?.flushesFirst
-    ? flushes.get(replica.name)?.find(({ endOffset }) => endOffset > baseOffset)?.atUs
-    : undefined
+/** Like `waitOfProduce`. Returns true for the usual fetch that has found nothing in its time. */
+function waitOfFetch({ node, beganUs, doneUs, logs }: Held, response: FactOf<'FetchResponse'>, model: Model) {
+  const [completed, allowedMs] = [completedByCondition(response, node), response.request.body.maxWaitMs]
+  if (completed === undefined && doneUs - beganUs <= allowedMs * 1000 + node.momentUs) return true
+  const partitions = response.body.responses.flatMap(({ topic, topicId, partitions: results }) => {
+    const name = topic || (model.topicNames.get(topicId) ?? METADATA_DIRECTORY.slice(0, -2))
+    return results.map(({ partitionIndex }) => `${name}-${partitionIndex}`)
+  })
+  // A read begins again if the cleaner replaces its segment.
+  if (partitions.some((name) => logs.of(name).cleanedUs >= beganUs)) return undefined
+  // Nothing wakes a follower's fetch when the throttled rate has fallen.
+  const isThrottled = (name: string) => node.replicas.get(name)?.recentConfigs.some((one) => one.leaderThrottled !== '')
+  const mayWait = !response.isFromClient && partitions[0] !== METADATA_DIRECTORY && partitions.some(isThrottled)
+  const readyUs = partitions.map((name) => (mayWait ? doneUs : logs.of(name).changedUs))
+  return { partitions, allowedMs, readyUs, completed }
 }
 
-function partitionsOf(response: Response, { topicNames }: Model): readonly string[] {
-  const names: string[] = []
-  for (const one of response.body.responses) {
-    const topic =
-      ('name' in one ? one.name : one.topic) || (topicNames.get(one.topicId) ?? METADATA_DIRECTORY.slice(0, -2))
-    if ('name' in one) for (const { index } of one.partitionResponses) names.push(`${topic}-${index}`)
-    else for (const { partitionIndex } of one.partitions) names.push(`${topic}-${partitionIndex}`)
-  }
-  return names
-}
-
-/** Describes an operation that completed because of its condition. Returns undefined if it may have timed out. */
-function completedByCondition(response: Response, model: Model): string | undefined {
-  if (response.type === 'ProduceResponse') {
-    const isAcknowledged = response.body.responses.every(({ partitionResponses }) =>
-      partitionResponses.every((one) => one.errorCode === errorCode.NONE),
-    )
-    return isAcknowledged ? 'a produce whose records are acknowledged' : undefined
-  }
+/** Describes a fetch that completed because of its condition. Returns undefined if it may have timed out. */
+function completedByCondition(response: FactOf<'FetchResponse'>, node: Node): string | undefined {
   const { minBytes, maxBytes, topics } = response.request.body
   let bytes = 0
   for (const { topic, topicId, partitions } of response.body.responses) {
     const requested = topics.find((one) => one.topic === topic && one.topicId === topicId)?.partitions
     for (const { partitionIndex, errorCode: code, divergingEpoch, records } of partitions) {
       // A fetch is woken when the replica of a deleted topic is removed. It may time out before that, and see the deletion.
-      if (code !== errorCode.NONE && model.node(response.node).isAboutToRemove(topicId, partitionIndex)) continue
+      if (code !== errorCode.NONE && node.isAboutToRemove(topicId, partitionIndex)) continue
       if (code !== errorCode.NONE) return 'a fetch that returns an error'
       if (divergingEpoch.endOffset >= 0) return 'a fetch with a diverging epoch'
-      bytes += countedBytes(
-        records,
-        requested?.find(({ partition }) => partition === partitionIndex)?.partitionMaxBytes,
-      )
+      bytes += countedBytes(records, requested?.find((one) => one.partition === partitionIndex)?.partitionMaxBytes)
     }
   }
   return bytes > 0 && bytes >= Math.min(minBytes, maxBytes) ? 'a fetch with enough records available' : undefined

@@ -1,28 +1,21 @@
 import { batchMaxTimestamp } from '../../../protocol/record-batch.ts'
-import { bytesOf, firstBatchFrom } from '../../facts/batch.ts'
+import { bytesOf } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
-import { firstOpenOffset } from '../../facts/transactions-in.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
-import { checkEach, guarantee } from '../invariant.ts'
+import { eachReplica, guarantee } from '../invariant.ts'
 import { Waits } from './waits.ts'
 
 /** Other logs may be dirtier, and one round may advance by a few keys only. */
 const BACKOFFS = 4
 
-interface State {
-  readonly waits: Waits
-  readonly cleanedTo: Map<Replica, number>
-  /** The highest limit since the last round ended. A log that has kept the cleaner busy may have been removed since. */
-  limitUs: number
-}
-
-export const logsAreCompacted = guarantee<State>('L7 logs are compacted', {
+/** `limitUs` is the highest limit since the last round ended. A log that has kept the cleaner busy may have been removed since. */
+export const logsAreCompacted = guarantee('L7 logs are compacted', {
   statement:
     'The cleaner makes progress while a log is dirtier than min.cleanable.dirty.ratio, or has a dirty segment that is older than max.compaction.lag.ms. It never runs if it is disabled.',
   source: 'Kafka documentation, min.cleanable.dirty.ratio',
   scope: 'node',
-  initial: () => ({ waits: new Waits(), cleanedTo: new Map(), limitUs: 0 }),
+  initial: () => ({ waits: new Waits(), cleanedTo: new Map<Replica, number>(), limitUs: 0 }),
   on: {
     LogTruncated: ({ cleanedTo }, { replica, endOffset }) =>
       void cleanedTo.set(replica, Math.min(cleanedTo.get(replica) ?? 0, endOffset)),
@@ -31,37 +24,24 @@ export const logsAreCompacted = guarantee<State>('L7 logs are compacted', {
       const known = cleanedTo.get(replica) ?? cleanedTo.get(replica.node.removed.get(replica.name) ?? replica)
       cleanedTo.set(replica, Math.min(known ?? 0, endOffset))
     },
-    CleaningBegun: (_, { replica: { name: partition, node } }) =>
-      node.isEnabled('log.cleaner.enable') || {
-        message: `${partition} is compacted, although the cleaner is disabled`,
-        partition,
-      },
+    CleaningBegun: (_, { replica: { name, node } }) =>
+      node.isEnabled('log.cleaner.enable') || `${name} is compacted, although the cleaner is disabled`,
     LogCleaned(state, { replica, endOffset }) {
       state.cleanedTo.set(replica, endOffset)
       state.waits.clear()
       state.limitUs = 0
       return true
     },
-    NodeTick(state, fact, model) {
-      const { waits, cleanedTo } = state
-      const node = model.node(fact.node)
-      if (!node.isEnabled('log.cleaner.enable')) return undefined
-      const disk = node.disk()
-      return checkEach(node.replicas.values(), (replica) => {
-        const { name: partition, log } = replica
-        if (log === undefined) return undefined
-        const cleaned = cleanedTo.get(replica) ?? 0
-        const offset = hasPolicy(replica.config, 'compact') ? cleanableEnd(replica, disk, cleaned) : undefined
-        if (offset === undefined) return undefined
-        state.limitUs = Math.max(state.limitUs, roundUsMax(node))
-        if (waits.measure(model, node, log.key) <= state.limitUs) return undefined
-        return {
-          message: `${partition} is compacted only up to ${cleaned}, but could be compacted up to ${offset}`,
-          partition,
-          offset,
-        }
-      })
-    },
+    NodeTick: eachReplica((state, replica, model) => {
+      const { name, node, log, config } = replica
+      if (!hasPolicy(config, 'compact') || !node.isEnabled('log.cleaner.enable')) return undefined
+      const cleaned = state.cleanedTo.get(replica) ?? 0
+      const offset = cleanableEnd(replica, node.disk(), cleaned)
+      if (offset === undefined) return undefined
+      state.limitUs = Math.max(state.limitUs, roundUsMax(node))
+      if (!state.waits.isOverdue(model, node, log!.key, state.limitUs)) return undefined
+      return { message: `${name} is compacted only up to ${cleaned}, but could be compacted up to ${offset}`, offset }
+    }),
   },
 })
 
@@ -71,18 +51,15 @@ function roundUsMax(node: Node): number {
   for (const replica of node.replicas.values()) if (replica.mayBeCompacted) bytes += bytesOf(replica.batches)
   const throttledUs = ((3 * bytes) / node.setting('log.cleaner.io.max.bytes.per.second')) * 1_000_000
   const yieldedUs = ((2 * bytes) / node.setting('internal.log.read.bytes')) * node.options.timersLateUs
-  return BACKOFFS * node.setting('log.cleaner.backoff.ms') * 1000 + throttledUs + yieldedUs + node.slackUs
+  return BACKOFFS * node.setting('log.cleaner.backoff.ms') * 1000 + throttledUs + yieldedUs
 }
 
 /** The offset up to which the log must be cleaned now, or undefined if it need not be. */
 function cleanableEnd(replica: Replica, disk: DiskView, cleanedTo: number): number | undefined {
   const { minCleanableDirtyRatio, minCompactionLagMs, maxCompactionLagMs } = replica.config
-  const { name, batches, highWatermark } = replica
+  const { name, highWatermark } = replica
   // A marker that is not committed may still be truncated.
-  const open =
-    replica.transactions.length > 0
-      ? firstOpenOffset(batches.slice(0, firstBatchFrom(batches, highWatermark)))
-      : undefined
+  const open = replica.transactions.find(({ markerOffset }) => markerOffset >= highWatermark)?.firstOffset
   const stable = Math.min(highWatermark, replica.flushedEnd, open ?? Infinity)
   const cleanEnd = Math.max(cleanedTo, replica.startOffset)
   const segments = disk.numbered(name, 'log')

@@ -31,6 +31,11 @@ export class Waits {
     return 0
   }
 
+  /** Like `measure`, and returns whether the condition has held for more than `allowedUs` and the node's slack. */
+  isOverdue(model: Model, node: Node, condition: string, allowedUs = 0): boolean {
+    return node.hasWaited(model.nowUs - this.measure(model, node, condition), allowedUs + node.slackUs)
+  }
+
   clear(): void {
     this.#waits.clear()
   }

@@ -3,7 +3,7 @@
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import type { FetchRequest } from '../../../protocol/messages/01-fetch.ts'
 import { METADATA_TOPIC_ID } from '../../../protocol/uuid.ts'
-import { type Batch, sameBytes } from '../../facts/batch.ts'
+import { type Batch, batchAt, sameBytes } from '../../facts/batch.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 
@@ -39,7 +39,7 @@ export interface LogEnd {
 /** A log without batches has the epoch of the snapshot that it starts at. */
 export function logEndOf(model: Model, node: number): LogEnd {
   const { batches, endOffset } = model.node(node).metadataLog
-  const last = batches.at(-1) ?? model.metadataLog.batchAt(endOffset - 1)
+  const last = batches.at(-1) ?? batchAt(model.metadataBatches, endOffset - 1)
   return { epoch: last?.header.leaderEpoch ?? 0, endOffset }
 }
 

@@ -1,6 +1,4 @@
-import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { decodeMetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import {
   BATCH_HEADER_BYTES,
   batchProducerId,
@@ -9,27 +7,19 @@ import {
 } from '../../../protocol/record-batch.ts'
 import { decompressBatch } from '../../../protocol/record-batch-compression.ts'
 import { assignOffsets } from '../../../protocol/record-batch-patch.ts'
-import { decodeRecords } from '../../../protocol/records.ts'
 import type { CompressionError } from '../../../world/codecs.ts'
 import { simCodecs } from '../../devices/sim-codecs.ts'
 import { type Batch, sameBatch, sameBytes } from '../../facts/batch.ts'
-import type { DiskView } from '../../facts/disk-view.ts'
-import { latestSnapshotOn, segmentsOn, snapshotEndsOn } from '../../facts/log-files.ts'
-import { MetadataTransaction } from '../../model/metadata/metadata-transaction.ts'
+import { snapshotEndsOn } from '../../facts/log-files.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { guarantee, type Outcome } from '../invariant.ts'
 
-/** The metadata changes that a single node has acknowledged. In a cluster, the invariants of the quorum cover this. */
-interface Acknowledged {
-  readonly topics: Set<string>
-  readonly producerIds: Set<number>
-}
-
-export const acknowledgedRecordsSurvive = guarantee<Acknowledged>('S1 acknowledged records survive', {
+/** The state has the producer ids that the node has assigned. Topics and blocks of ids survive as records of the metadata log. */
+export const acknowledgedRecordsSurvive = guarantee('S1 acknowledged records survive', {
   statement: 'Acknowledged records, topics and producer ids survive crashes, and flushed ones survive power losses.',
   source: 'KIP-101; KIP-631; KIP-730',
   scope: 'node',
-  initial: () => ({ topics: new Set(), producerIds: new Set() }),
+  initial: () => new Set<number>(),
   on: {
     LogLoaded(_, { replica, startOffset, endOffset }) {
       // A snapshot replaces the metadata records below its end.
@@ -46,28 +36,21 @@ export const acknowledgedRecordsSurvive = guarantee<Acknowledged>('S1 acknowledg
     Produced(_, { replica, errorCode: code, baseOffset: offset, sent }, { transactions }) {
       if (code !== errorCode.NONE) return
       const batch = replica.batchAt(offset)
-      if (batch?.header.baseOffset === offset && holdsRecords(batch, sent)) return true
-      if (
-        batch?.header.baseOffset === offset &&
-        transactions.mayBeTakenForRetry(readBatchHeader(sent, 0), batch.header)
-      )
-        return
-      const found = batch?.header.baseOffset === offset ? 'other records are stored there' : 'no batch starts there'
+      const isThere = batch?.header.baseOffset === offset
+      if (isThere && holdsRecords(batch, sent)) return true
+      if (isThere && transactions.mayBeTakenForRetry(readBatchHeader(sent, 0), batch.header)) return
+      const found = isThere ? 'other records are stored there' : 'no batch starts there'
       return { message: `records were acknowledged at offset ${offset} of ${replica.name}, but ${found}`, offset }
     },
-    CreateTopicsResponse({ topics }, { request, body, isFromClient }) {
-      if (request.body.validateOnly || !isFromClient) return
-      for (const topic of body.topics) if (topic.errorCode === errorCode.NONE) topics.add(topic.name)
-    },
-    InitProducerIdResponse({ producerIds }, { request, body: { errorCode: code, producerId } }) {
+    InitProducerIdResponse(producerIds, { request, body: { errorCode: code, producerId } }, { metadata }) {
       if (code !== errorCode.NONE) return
       // A transactional id keeps its producer id. S15 checks that it shares it with no other.
       if (!request.body.transactionalId && producerIds.has(producerId))
         return `producer id ${producerId} was assigned twice`
       producerIds.add(producerId)
-      return true
+      if (producerId < metadata.nextProducerId) return true
+      return `producer id ${producerId} was assigned from a block that is not in the metadata log`
     },
-    DiskInspected: (acknowledged, { disk }, model) => (model.isCluster ? undefined : checkMetadata(acknowledged, disk)),
   },
 })
 
@@ -81,10 +64,8 @@ function checkEnd(replica: Replica, offset: number): Outcome {
       : offset < flushedEnd
         ? `it was flushed up to ${flushedEnd}`
         : `records up to ${exposedEnd} were acknowledged on a topic that must flush first`
-  return {
-    message: `the log end offset of ${name} fell from ${endOffset} to ${offset} in a restart, although ${although}`,
-    offset,
-  }
+  const message = `the log end offset of ${name} fell from ${endOffset} to ${offset} in a restart, although ${although}`
+  return { message, offset }
 }
 
 /**
@@ -103,30 +84,4 @@ function holdsRecords({ header, bytes }: Batch, sent: Uint8Array): boolean {
   const placed = Uint8Array.from(sent)
   assignOffsets(placed, 0, header.baseOffset, header.leaderEpoch)
   return sameBatch(bytes, placed, 'ignored')
-}
-
-function checkMetadata({ topics, producerIds }: Acknowledged, disk: DiskView): Outcome {
-  if (topics.size === 0 && producerIds.size === 0) return undefined
-  const segments = segmentsOn(disk, METADATA_DIRECTORY)
-  // A snapshot replaces the trimmed records, but lacks the topics that were deleted by then.
-  const isTrimmed = (segments[0]?.baseOffset ?? 0) > 0
-  const transaction = new MetadataTransaction()
-  const records = [...(isTrimmed ? latestSnapshotOn(disk) : []), ...segments.flatMap(({ batches }) => batches)]
-    .flatMap(({ header, bytes }) => (header.isControl ? [] : decodeRecords(bytes, 0)))
-    .flatMap(({ value }) => transaction.take(decodeMetadataRecord(value!)))
-  const missing = new Set(isTrimmed ? [] : topics)
-  const present = new Map<string, string>()
-  let nextProducerId = 0
-  for (const record of records) {
-    if (record.type === 'RemoveTopicRecord') present.delete(record.topicId)
-    if (record.type === 'ProducerIdsRecord') nextProducerId = Math.max(nextProducerId, record.nextProducerId)
-    if (record.type !== 'TopicRecord') continue
-    const { name, topicId } = record
-    if ([...present].some(([id, other]) => other === name && id !== topicId)) return `topic ${name} was created twice`
-    missing.delete(name)
-    present.set(topicId, name)
-  }
-  for (const name of missing) return `the creation of topic ${name} was acknowledged but is not in the metadata log`
-  const id = [...producerIds].find((one) => one >= nextProducerId)
-  return id === undefined || `producer id ${id} was assigned from a block that is not in the metadata log`
 }

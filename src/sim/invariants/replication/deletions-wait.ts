@@ -1,7 +1,9 @@
 import { errorCode } from '../../../protocol/errors.ts'
+import type { DeleteRecordsRequest } from '../../../protocol/messages/21-delete-records.ts'
+import type { FactOf } from '../../model/facts.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/node.ts'
+import type { Leadership } from '../../model/partitions/facts.ts'
 import { type Outcome, protocolRule } from '../invariant.ts'
 import { byReplica } from './followers.ts'
 
@@ -17,9 +19,10 @@ export const deletionsWaitForFollowers = protocolRule('S1 deletions wait for the
       const what = `took ${replica.name} to start at ${counted} on node ${follower}, which had confirmed ${confirmed}`
       return byReplica(replica, what, confirmed)
     },
-    RecordsDeleted: (_, { replica, request, errorCode: code, requestedOffset, lowWatermark }, model) => {
+    RecordsDeleted: (_, fact, model) => {
+      const { replica, request, errorCode: code, lowWatermark } = fact
       const leadership = model.leaderships.of(replica)
-      if (code === errorCode.REQUEST_TIMED_OUT) return checkTimeout(model, replica, requestedOffset, lowWatermark)
+      if (code === errorCode.REQUEST_TIMED_OUT) return leadership && checkTimeout(model, leadership, fact)
       if (code !== errorCode.NONE || leadership === undefined || leadership.adoptedUs >= request.atUs) return undefined
       // The response may have been decided in any of the images that the leader has had in this partition epoch.
       const images = model.metadataHistory.since(leadership.adoptedImageEnd)
@@ -39,20 +42,18 @@ export const deletionsWaitForFollowers = protocolRule('S1 deletions wait for the
 })
 
 /** As in Kafka, the fencing of a follower does not wake the request, so all of them must have confirmed. */
-function checkTimeout(
-  { leaderships }: Model,
-  replica: Replica,
-  requestedOffset: number,
-  lowWatermark: number,
-): Outcome {
-  const leadership = leaderships.of(replica)
-  const offset = requestedOffset < 0 ? replica.startOffset : requestedOffset
-  if (leadership === undefined || lowWatermark < offset || !replica.node.isServing) return undefined
-  const followers = without(replica.log?.partition?.replicas ?? [], [replica.node.id])
-  const isConfirmed =
-    followers.length > 0 && followers.every((id) => (leadership.fetches.get(id)?.logStartOffset ?? -1) >= offset)
-  return (
-    !isConfirmed ||
-    byReplica(replica, `lets a deletion time out, although all replicas of ${replica.name} start at ${offset}`, offset)
-  )
+function checkTimeout(model: Model, leadership: Leadership, fact: FactOf<'RecordsDeleted'>): Outcome {
+  const { replica, request, requestedOffset, lowWatermark } = fact
+  const { node, name, startOffset } = replica
+  const offset = requestedOffset < 0 ? startOffset : requestedOffset
+  const known = model.metadataHistory.partitionAt(replica.log?.key ?? '', leadership.partitionEpoch)
+  const followers = without(known?.replicas ?? [], [node.id])
+  const fetches = followers.map((id) => leadership.fetches.get(id))
+  if (!node.isServing || followers.length === 0) return undefined
+  if (fetches.some((fetch) => (fetch?.logStartOffset ?? -1) < offset)) return true
+  // The response may have waited behind others, so confirmations after the earliest timeout count only if it reports them.
+  const timeoutUs = request.atUs + (request.body as DeleteRecordsRequest).timeoutMs * 990 - node.momentUs
+  const isInTime = leadership.adoptedUs < request.atUs && fetches.every((fetch) => fetch!.startSinceUs < timeoutUs)
+  if (!isInTime && lowWatermark < offset) return true
+  return byReplica(replica, `lets a deletion time out, although all replicas of ${name} start at ${offset}`, offset)
 }

@@ -9,18 +9,12 @@ export function lagUsOf({ node }: Replica): number {
   return node.setting('replica.lag.time.max.ms') * 1000
 }
 
+type Fetch = Pick<FollowerFetch, 'brokerEpoch'>
+
 /** Whether the leader's image shows the follower's broker as active, in the incarnation that has fetched. */
-export function isEligible(
-  model: Model,
-  { node }: Replica,
-  follower: number,
-  fetch: Pick<FollowerFetch, 'brokerEpoch'>,
-): boolean {
+export function isEligible(model: Model, { node }: Replica, follower: number, { brokerEpoch }: Fetch): boolean {
   const image = model.metadataHistory.at(node.imageEnd)
-  return (
-    image.isActive(follower) &&
-    (fetch.brokerEpoch === -1 || fetch.brokerEpoch === image.brokers.get(follower)?.brokerEpoch)
-  )
+  return image.isActive(follower) && (brokerEpoch === -1 || brokerEpoch === image.brokers.get(follower)?.brokerEpoch)
 }
 
 /** The other replica that leads in this one's epoch. */

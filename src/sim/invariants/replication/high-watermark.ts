@@ -1,9 +1,10 @@
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
+import type { AtReplica } from '../../model/facts.ts'
 import { listed, without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
-import type { Replica } from '../../model/nodes/node.ts'
+import type { Node, Replica } from '../../model/nodes/node.ts'
 import type { FollowerFetch, Leadership } from '../../model/partitions/facts.ts'
-import { protocolRule } from '../invariant.ts'
+import { innerCheck, protocolRule } from '../invariant.ts'
 import { byReplica, isEligible, lagUsOf, maximalIsr } from './followers.ts'
 
 export const highWatermark = protocolRule('S9 the high watermark follows the fetches', {
@@ -16,10 +17,8 @@ export const highWatermark = protocolRule('S9 the high watermark follows the fet
       if (leadership === undefined) return undefined
       const registered = metadataHistory.at(replica.node.imageEnd).brokers.get(follower)
       if (registered?.isFenced === false && brokerEpoch >= 0 && brokerEpoch < registered.brokerEpoch) {
-        return byReplica(
-          replica,
-          `counts a fetch of node ${follower} from broker epoch ${brokerEpoch}, which has ended`,
-        )
+        const what = `counts a fetch of node ${follower} from broker epoch ${brokerEpoch}, which has ended`
+        return byReplica(replica, what)
       }
       const confirmed = leadership.fetches.get(follower)?.offset ?? -1
       if (previousOffset === confirmed) return true
@@ -31,10 +30,8 @@ export const highWatermark = protocolRule('S9 the high watermark follows the fet
       const leadership = model.leaderships.of(replica)
       if (leadership === undefined) return undefined
       const problem = tooHighProblem(model, replica, leadership, offset)
-      return (
-        problem === undefined ||
-        byReplica(replica, `raises the high watermark of ${replica.name} to ${offset}, but ${problem}`, offset)
-      )
+      if (problem === undefined) return true
+      return byReplica(replica, `raises the high watermark of ${replica.name} to ${offset}, but ${problem}`, offset)
     },
     LeaderSettled: (_, { replica, leadership, sinceUs }, model) => {
       const { name, highWatermark: offset, node, endOffset, flushedEnd } = replica
@@ -74,11 +71,63 @@ function tooHighProblem(model: Model, replica: Replica, leadership: Leadership, 
   return `node ${behind} ${role} and has ${fetch === undefined ? 'not fetched' : `fetched only at ${fetch.offset}`} in this epoch`
 }
 
+export const highWatermarksAreKept = innerCheck('S9 high watermarks are checkpointed', {
+  statement:
+    'A restarted replica has the high watermark that it had at a clean shutdown, or else one checkpoint interval before the crash.',
+  source: 'Kafka documentation, replica.high.watermark.checkpoint.interval.ms',
+  scope: 'node',
+  initial: () => new Checkpoints(),
+  on: {
+    NodeTick(state, fact, model) {
+      const node = model.node(fact.node)
+      const intervalUs = node.setting('replica.high.watermark.checkpoint.interval.ms') * 1000
+      if (state.sample.size > 0 && !node.isOverdue(state.sampledUs, intervalUs)) return
+      state.confirmSample()
+      state.takeSample(node, model.nowUs)
+    },
+    BrokerStopping: (state, { node }, model) => state.takeSample(model.node(node), model.nowUs),
+    ProcessEnded(state, { node, how }, model) {
+      if (how === 'clean' && model.node(node).quietSinceUs(['disk', 'space']) <= state.sampledUs) state.confirmSample()
+      state.sample.clear()
+    },
+    ...{ LogTruncated: forget, LogBegunAnew: forget, LogMissing: forget },
+    // A crash may have taken records below the checkpoint, and later records at their offsets do not inherit it.
+    LogLoaded: ({ durable }, { replica, endOffset }) =>
+      void durable.set(replica, Math.min(durable.get(replica) ?? 0, endOffset)),
+    ReplicaRoleChanged: ({ durable }, { replica, role, highWatermark }) => {
+      const expected = Math.min(durable.get(replica) ?? 0, replica.endOffset)
+      if (replica.role !== 'none' || role === 'none' || expected === 0) return undefined
+      const message = `${replica.name} starts with the high watermark ${highWatermark}, but must have checkpointed ${expected}`
+      return highWatermark >= expected || { message, offset: highWatermark }
+    },
+  },
+})
+
 /** The number of replicas that the leader knows of. Its image may be ahead of its partition or behind it. */
-export function replicaCount(
-  { metadataHistory }: Model,
-  { log }: Replica,
-  { partitionEpoch }: Leadership,
-): number | undefined {
+export function replicaCount({ metadataHistory }: Model, { log }: Replica, { partitionEpoch }: Leadership) {
   return metadataHistory.partitionAt(log?.key ?? '', partitionEpoch)?.replicas.length
+}
+
+class Checkpoints {
+  /** The high watermark that each replica's checkpoint must have reached. */
+  readonly durable = new WeakMap<Replica, number>()
+  /** The high watermarks of the node's replicas at `sampledUs`. */
+  readonly sample = new Map<Replica, number>()
+  sampledUs = -Infinity
+
+  takeSample({ replicas }: Node, nowUs: number): void {
+    this.sample.clear()
+    this.sampledUs = nowUs
+    for (const replica of replicas.values())
+      if (replica.role !== 'none') this.sample.set(replica, replica.highWatermark)
+  }
+
+  confirmSample(): void {
+    for (const [replica, offset] of this.sample) this.durable.set(replica, offset)
+  }
+}
+
+function forget({ durable, sample }: Checkpoints, { replica }: AtReplica): void {
+  durable.delete(replica)
+  sample.delete(replica)
 }

@@ -1,19 +1,21 @@
+import { errorCode } from '../../../protocol/errors.ts'
+import type { Uuid } from '../../../protocol/uuid.ts'
+import { DefaultMap } from '../../model/default-map.ts'
 import type { FactOf } from '../../model/facts.ts'
-import { listed, sameMembers, without } from '../../model/metadata/node-lists.ts'
+import { listed, sameMembers } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import type { FollowerFetch, Leadership } from '../../model/partitions/facts.ts'
-import { protocolRule } from '../invariant.ts'
+import { entriesIn } from '../../model/partitions/isr-proposals.ts'
+import { checkEach, eachReplica, innerCheck, protocolRule } from '../invariant.ts'
 import { byReplica, isEligible, lagUsOf } from './followers.ts'
 
 /** The state holds the followers that have just qualified for the ISR of a leader. */
-export const leadersProposeTheRightIsr = protocolRule<
-  WeakMap<Replica, { readonly follower: number; readonly atUs: number }>
->('S21 leaders propose the right ISR', {
+export const leadersProposeTheRightIsr = protocolRule('S21 leaders propose the right ISR', {
   statement:
     'A leader proposes to add a follower exactly when it has caught up and its broker is active, and to remove one only after it has lagged for replica.lag.time.max.ms.',
   source: 'KIP-497; KIP-841; KIP-903; KAFKA-7128',
-  initial: () => new WeakMap(),
+  initial: () => new WeakMap<Replica, { readonly follower: number; readonly atUs: number }>(),
   on: {
     IsrAdopted: (_, { replica, isr, partitionEpoch }, { metadataHistory }) => {
       const committed = metadataHistory.partitionAt(replica.log?.key ?? '', partitionEpoch)
@@ -30,10 +32,8 @@ export const leadersProposeTheRightIsr = protocolRule<
         return undefined
       const missed = qualified.get(replica)
       if (missed !== undefined && missed.atUs >= leadership.adoptedUs) {
-        return byReplica(
-          replica,
-          `does not propose node ${missed.follower} for the ISR of ${replica.name}, although it has caught up`,
-        )
+        const what = `does not propose node ${missed.follower} for the ISR of ${replica.name}, although it has caught up`
+        return byReplica(replica, what)
       }
       const hasOnlyDeleted = offset <= replica.startOffset && logStartOffset < offset
       if (!hasOnlyDeleted && joinProblem(model, replica, follower, fact) === undefined)
@@ -53,11 +53,8 @@ export const leadersProposeTheRightIsr = protocolRule<
   },
 })
 
-function proposalProblem(
-  model: Model,
-  leadership: Leadership,
-  { replica, isr, partitionEpoch }: FactOf<'IsrChangeAsked'>,
-): string | undefined {
+function proposalProblem(model: Model, leadership: Leadership, fact: FactOf<'IsrChangeAsked'>): string | undefined {
+  const { replica, isr, partitionEpoch } = fact
   const { fetches, caughtUpUs } = leadership
   if (leadership.proposed !== undefined) return 'another change is pending'
   if (partitionEpoch !== leadership.partitionEpoch)
@@ -70,26 +67,72 @@ function proposalProblem(
     const problem = fetch === undefined ? 'has not fetched in this epoch' : joinProblem(model, replica, id, fetch)
     if (problem !== undefined) return `node ${id} ${problem}`
   }
-  const keptUp = without(
-    leadership.isr,
-    isr.map(({ brokerId }) => brokerId),
-  ).find(
-    (id) =>
-      fetches.get(id)?.offset === replica.endOffset ||
-      !replica.node.mayHaveWaited(caughtUpUs.get(id) ?? -Infinity, lagUsOf(replica)),
-  )
+  const keepsUp = (id: number) =>
+    fetches.get(id)?.offset === replica.endOffset ||
+    !replica.node.mayHaveWaited(caughtUpUs.get(id) ?? -Infinity, lagUsOf(replica))
+  const keptUp = leadership.isr.find((id) => !isr.some(({ brokerId }) => brokerId === id) && keepsUp(id))
   return keptUp === undefined ? undefined : `node ${keptUp} has not lagged for ${lagUsOf(replica) / 1000} ms`
 }
 
-function joinProblem(
-  model: Model,
-  replica: Replica,
-  follower: number,
-  fetch: Pick<FollowerFetch, 'offset' | 'brokerEpoch'>,
-): string | undefined {
+function joinProblem(model: Model, replica: Replica, id: number, fetch: Pick<FollowerFetch, 'offset' | 'brokerEpoch'>) {
   const needed = Math.max(replica.highWatermark, model.leaderships.of(replica)?.epochStart ?? 0)
   if (fetch.offset < needed) return `has fetched at ${fetch.offset}, and the records below ${needed} may be committed`
-  return isEligible(model, replica, follower, fetch)
-    ? undefined
-    : 'is fenced or shutting down, or has restarted since its fetch'
+  if (isEligible(model, replica, id, fetch)) return undefined
+  return 'is fenced or shutting down, or has restarted since its fetch'
 }
+
+/** The state holds since when each follower has been behind a leader's log end, in the leader's current epoch. */
+export const laggingFollowers = protocolRule('L1 lagging followers leave the ISR', {
+  statement:
+    'An undisturbed leader proposes to remove a follower at most 1.5 times replica.lag.time.max.ms after it was last caught up.',
+  source: 'Kafka documentation, replica.lag.time.max.ms',
+  initial: () => new DefaultMap<Leadership, Map<number, number>>(() => new Map()),
+  on: {
+    NodeTick: eachReplica((behindSince, replica, { leaderships, nowUs }) => {
+      const leadership = leaderships.of(replica)
+      if (leadership === undefined || leadership.proposed !== undefined) return undefined
+      const [{ node, name, endOffset }, behind] = [replica, behindSince.of(leadership)]
+      return checkEach(leadership.isr, (id) => {
+        if (id === node.id) return undefined
+        if (leadership.fetches.get(id)?.offset === endOffset) behind.delete(id)
+        else if (!behind.has(id)) behind.set(id, nowUs)
+        if (!behind.has(id)) return true
+        const caughtUpUs = leadership.caughtUpUs.get(id) ?? 0
+        const sinceUs = Math.max(caughtUpUs + lagUsOf(replica), behind.get(id)!, leadership.adoptedUs)
+        if (!node.isOverdue(sinceUs, lagUsOf(replica) / 2, [], ['process'])) return true
+        return `${node.name} keeps node ${id} in the ISR of ${name}, although it was last caught up ${Math.round((nowUs - caughtUpUs) / 1000)} ms ago`
+      })
+    }),
+  },
+})
+
+/** The proposal is based on an older state of the partition, so its leader must wait for the metadata. */
+const OUTDATED: readonly number[] = [errorCode.FENCED_LEADER_EPOCH, errorCode.INVALID_UPDATE_VERSION]
+
+/**
+ * The state has the last response on each connection. A broker has one such request in flight and gives up a connection together
+ * with its request, unless the controller changes. So another request on the same connection shows that it got the response.
+ */
+export const isrResultsAreUsed = innerCheck('S21 committed ISR changes are not repeated', {
+  statement:
+    'A leader that has received the new partition epoch for its ISR change, or has learned that its state is outdated, does not propose that change again.',
+  source: 'KIP-497',
+  initial: () => new Map<number, FactOf<'AlterPartitionResponse'>>(),
+  on: {
+    AlterPartitionResponse: (responses, fact) => void responses.set(fact.request.connection, fact),
+    AlterPartitionRequest(responses, { request, body, isFromClient }, { topicNames, quorum }) {
+      const last = responses.get(request.connection)
+      if (isFromClient || last === undefined || quorum.mayHaveAbandoned(last.request)) return undefined
+      const [proposals, results] = [new Map(entriesIn(last.request.body)), new Map(entriesIn(last.body))]
+      return checkEach(entriesIn(body), ([key, { partitionIndex, partitionEpoch }]) => {
+        const result = results.get(key)
+        if (result === undefined || proposals.get(key)?.partitionEpoch !== partitionEpoch) return true
+        const isCommitted = result.errorCode === errorCode.NONE && result.partitionEpoch > partitionEpoch
+        if (!isCommitted && !OUTDATED.includes(result.errorCode)) return true
+        const partition = `${topicNames.get(key.split('/')[0] as Uuid)}-${partitionIndex}`
+        const message = `node ${body.brokerId} repeats its ISR change of ${partition} in partition epoch ${partitionEpoch}, although the controller has decided it`
+        return { message, partition }
+      })
+    },
+  },
+})

@@ -2,7 +2,7 @@ import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node, Replica } from '../../model/nodes/node.ts'
-import { innerCheck } from '../invariant.ts'
+import { checkEach, innerCheck } from '../invariant.ts'
 import { byReplica } from './followers.ts'
 
 /** The settings that a replica has reported, and the model's configuration that they were last found to match. */
@@ -11,34 +11,28 @@ interface Reported {
   matched: LogConfig | undefined
 }
 
-interface Memory {
-  readonly configs: WeakMap<Replica, Reported>
-  /** The state of each node's image, since when it has had it, and whether its replicas were found to match. */
-  readonly images: Map<number, { readonly state: PastState; readonly sinceUs: number; isMatched: boolean }>
-}
-
-export const replicasFollowTheImage = innerCheck<Memory>('S7 replicas follow the image', {
+export const replicasFollowTheImage = innerCheck('S7 replicas follow the image', {
   statement:
     "A broker's replicas have the settings of its metadata image at once, and soon after also its assignments, leaders and ISRs.",
   source: 'KIP-226; KIP-631',
-  initial: () => ({ configs: new WeakMap(), images: new Map() }),
+  initial: () => ({
+    configs: new WeakMap<Replica, Reported>(),
+    /** The state of each node's image, since when it has had it, and whether its replicas were found to match. */
+    images: new Map<number, { readonly state: PastState; readonly sinceUs: number; isMatched: boolean }>(),
+  }),
   on: {
     ProcessEnded: ({ images }, { node }) => void images.delete(node),
-    ReplicaConfigured: ({ configs, images }, { node, replica, config }) => {
+    ReplicaConfigured({ configs, images }, { node, replica, config }) {
       configs.set(replica, { config, matched: undefined })
-      return void images.delete(node)
+      images.delete(node)
     },
-    NodeTick: ({ configs, images }, { node: id }, model) => {
+    NodeTick({ configs, images }, { node: id }, model) {
       const node = model.node(id)
       const state = model.metadataHistory.at(node.imageEnd)
       if (images.get(id)?.state !== state) {
         images.set(id, { state, sinceUs: model.nowUs, isMatched: false })
-        const replicas = [...node.replicas.values()].filter(
-          ({ role, topicId }) => role !== 'none' && state.topics.has(topicId!),
-        )
-        const wrong = replicas
-          .map((replica) => checkSettings(replica, configs.get(replica)))
-          .find((each) => each !== undefined)
+        const live = [...node.replicas.values()].filter((one) => one.role !== 'none' && state.topics.has(one.topicId!))
+        const wrong = checkEach(live, (replica) => checkSettings(replica, configs.get(replica)))
         if (wrong !== undefined) return wrong
       }
       const image = images.get(id)!
@@ -46,17 +40,10 @@ export const replicasFollowTheImage = innerCheck<Memory>('S7 replicas follow the
       const mismatch = firstMismatch(model, node, state)
       image.isMatched = mismatch === undefined
       // A log that could not be created is tried again with the next checkpoint.
-      const retryUs =
-        node.quietSinceUs(['space']) > 0 ? node.setting('replica.high.watermark.checkpoint.interval.ms') * 1000 : 0
-      if (
-        mismatch === undefined ||
-        !node.hasWaited(Math.max(image.sinceUs, node.quietSinceUs()), node.slackUs + node.imageBacklogUs + retryUs)
-      )
-        return true
-      return {
-        ...mismatch,
-        message: `${node.name} has applied the metadata up to offset ${node.imageEnd}, but ${mismatch.message}`,
-      }
+      const retryUs = node.hadFullDisk ? node.setting('replica.high.watermark.checkpoint.interval.ms') * 1000 : 0
+      if (mismatch === undefined || !node.isOverdue(image.sinceUs, node.imageBacklogUs + retryUs)) return true
+      const message = `${node.name} has applied the metadata up to offset ${node.imageEnd}, but ${mismatch.message}`
+      return { ...mismatch, message }
     },
   },
 })
@@ -82,10 +69,8 @@ function firstMismatch(model: Model, node: Node, state: PastState) {
       return { partition, message: `has no replica of ${partition}` }
     const role = assigned.leader === node.id ? 'leader' : 'follower'
     if (replica.role !== role || replica.leaderEpoch !== assigned.leaderEpoch) {
-      return {
-        partition,
-        message: `is ${replica.role} of ${partition} in epoch ${replica.leaderEpoch}, not ${role} in epoch ${assigned.leaderEpoch}`,
-      }
+      const message = `is ${replica.role} of ${partition} in epoch ${replica.leaderEpoch}, not ${role} in epoch ${assigned.leaderEpoch}`
+      return { partition, message }
     }
     const known = model.leaderships.of(replica)?.partitionEpoch ?? Infinity
     if (known < assigned.partitionEpoch)

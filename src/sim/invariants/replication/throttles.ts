@@ -14,10 +14,9 @@ interface Sent {
 export const leadersThrottle = protocolRule<{ sent: readonly Sent[] }>('S24 leaders keep their throttle', {
   statement: 'A leader that has exceeded its throttled rate sends no throttled records to a follower outside the ISR.',
   source: 'KIP-73',
-  scope: 'node',
+  scope: 'process',
   initial: () => ({ sent: [] }),
   on: {
-    BrokerStarting: (state) => void Object.assign(state, { sent: [] }),
     FetchResponse: (state, { node: id, request, body, isFromClient }, model) => {
       const node = model.node(id)
       for (const { topicId, partitions } of isFromClient ? [] : body.responses) {
@@ -26,13 +25,8 @@ export const leadersThrottle = protocolRule<{ sent: readonly Sent[] }>('S24 lead
           if (!records || !replica?.recentConfigs.every(({ leaderThrottled }) => leaderThrottled === '*')) continue
           const recent = state.sent.filter(({ fromUs }) => !node.mayHaveWaited(fromUs, WINDOW_US))
           state.sent = [...recent, { fromUs: request.atUs, toUs: model.nowUs, bytes: records.length }]
-          const leadership = model.leaderships.of(replica)
-          if (
-            leadership === undefined ||
-            leadership.isr.includes(request.client) ||
-            leadership.adoptedUs >= request.atUs
-          )
-            continue
+          const { isr, adoptedUs = Infinity } = model.leaderships.of(replica) ?? {}
+          if (isr?.includes(request.client) || adoptedUs >= request.atUs) continue
           const bytes = recent.reduce((sum, each) => sum + (each.toUs < request.atUs ? each.bytes : 0), 0)
           const rates = [node.recentImageEnd, node.imageEnd].map((offset) =>
             Number(model.settings.brokerValue(id, 'leader.replication.throttled.rate', offset)),

@@ -10,7 +10,6 @@ import { decodeRecords } from '../../../protocol/records.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { Batch } from '../../facts/batch.ts'
 import { noSecurity, securityAfter } from '../security/security-state.ts'
-import { MetadataTransaction } from './metadata-transaction.ts'
 
 export interface CommittedBroker {
   readonly incarnationId: Uuid
@@ -75,32 +74,25 @@ export class ClusterState {
   endOffset = 0
   /** The last change of `min.insync.replicas` on any resource is at this offset or later. */
   minInSyncChangedFrom = -1
+  /** The offset of the first batch whose records have not taken effect: where the open transaction began, or else the end. */
+  effectiveEnd = 0
   readonly #configs: Map<string, ReadonlyMap<string, string>>
-  readonly #transaction: MetadataTransaction
-  /** The offset of the first batch whose records have not taken effect. */
-  #effectiveEnd = 0
+  /** The records of the open transaction. */
+  #held: MetadataRecord[] | undefined
 
   /** An empty state, or a copy that changes independently of the original. */
   constructor(original?: ClusterState) {
+    Object.assign(this, original)
     this.brokers = new Map(original?.brokers)
     this.partitions = new Map(original?.partitions)
     this.topics = new Map(original?.topics)
     this.features = new Map(original?.features)
     this.#configs = new Map(original === undefined ? [] : original.#configs)
-    this.#transaction = original === undefined ? new MetadataTransaction() : original.#transaction.copy()
-    if (original === undefined) return
-    const { controllers, security, nextProducerId, endOffset, minInSyncChangedFrom } = original
-    Object.assign(this, { controllers, security, nextProducerId, endOffset, minInSyncChangedFrom })
-    this.#effectiveEnd = original.#effectiveEnd
+    if (original !== undefined) this.#held = original.#held?.slice()
   }
 
   get isInTransaction(): boolean {
-    return this.#transaction.isOpen
-  }
-
-  /** The offset at which the open transaction began, or else the end offset. */
-  get effectiveEnd(): number {
-    return this.#effectiveEnd
+    return this.#held !== undefined
   }
 
   get tracksEligibleLeaders(): boolean {
@@ -114,10 +106,6 @@ export class ClusterState {
 
   partition(topicId: string | undefined, index: number): CommittedPartition | undefined {
     return this.partitions.get(`${topicId}/${index}`)
-  }
-
-  hasPartition(topicId: Uuid, index: number): boolean {
-    return this.partition(topicId, index) !== undefined
   }
 
   partitionsOf(topicId: Uuid | undefined): readonly CommittedPartition[] {
@@ -149,11 +137,20 @@ export class ClusterState {
   /** Applies the next batch, and returns the records that take effect with it. */
   apply({ header, bytes }: Batch): readonly MetadataRecord[] {
     const values = header.isControl ? [] : decodeRecords(bytes, 0)
-    const records = values.flatMap(({ value }) => this.#transaction.take(decodeMetadataRecord(value!)))
+    const records = values.flatMap(({ value }) => this.#take(decodeMetadataRecord(value!)))
     this.endOffset = header.lastOffset + 1
     for (const record of records) this.#applyRecord(record)
-    if (!this.isInTransaction) this.#effectiveEnd = this.endOffset
+    if (!this.isInTransaction) this.effectiveEnd = this.endOffset
     return records
+  }
+
+  #take(record: MetadataRecord): readonly MetadataRecord[] {
+    const held = this.#held
+    if (record.type === 'BeginTransactionRecord') this.#held = []
+    else if (record.type === 'EndTransactionRecord' || record.type === 'AbortTransactionRecord') this.#held = undefined
+    else if (held === undefined) return [record]
+    else held.push(record)
+    return record.type === 'EndTransactionRecord' ? (held ?? []) : []
   }
 
   #applyRecord(record: MetadataRecord): void {
@@ -183,32 +180,19 @@ export class ClusterState {
         return this.#setConfig(record)
       case 'FeatureLevelRecord':
         return void this.features.set(record.name, record.featureLevel)
+      case 'RegisterBrokerRecord':
+        return void this.brokers.set(record.brokerId, registeredBroker(record, this.endOffset - 1))
+      case 'UnregisterBrokerRecord':
+        return void this.brokers.delete(record.brokerId)
+      case 'BrokerRegistrationChangeRecord': {
+        const broker = this.brokers.get(record.brokerId)
+        if (broker === undefined) return
+        const isFenced = record.fenced === 0 ? broker.isFenced : record.fenced > 0
+        const isShuttingDown = broker.isShuttingDown || record.inControlledShutdown > 0
+        return void this.brokers.set(record.brokerId, { ...broker, isFenced, isShuttingDown })
+      }
       default:
         this.security = securityAfter(this.security, record)
-        return this.#applyToBroker(record)
-    }
-  }
-
-  #applyToBroker(record: MetadataRecord): void {
-    if (record.type === 'RegisterBrokerRecord') {
-      const { incarnationId, brokerEpoch, rack, logDirs: directories, endPoints: endpoints } = record
-      const standing = { isFenced: record.fenced, isShuttingDown: record.inControlledShutdown }
-      this.brokers.set(record.brokerId, {
-        incarnationId,
-        brokerEpoch,
-        rack,
-        directories,
-        endpoints,
-        registeredAt: this.endOffset - 1,
-        ...standing,
-      })
-    } else if (record.type === 'UnregisterBrokerRecord') this.brokers.delete(record.brokerId)
-    else if (record.type === 'BrokerRegistrationChangeRecord') {
-      const broker = this.brokers.get(record.brokerId)
-      if (broker === undefined) return
-      const isFenced = record.fenced === 0 ? broker.isFenced : record.fenced > 0
-      const isShuttingDown = broker.isShuttingDown || record.inControlledShutdown > 0
-      this.brokers.set(record.brokerId, { ...broker, isFenced, isShuttingDown })
     }
   }
 
@@ -230,8 +214,14 @@ export class ClusterState {
     if (value === null) configs.delete(name)
     else configs.set(name, value)
     this.#configs.set(`${resourceType}/${resourceName}`, configs)
-    if (name === MIN_IN_SYNC) this.minInSyncChangedFrom = this.#effectiveEnd
+    if (name === MIN_IN_SYNC) this.minInSyncChangedFrom = this.effectiveEnd
   }
+}
+
+function registeredBroker(record: RecordOf<'RegisterBrokerRecord'>, registeredAt: number): CommittedBroker {
+  const { incarnationId, brokerEpoch, rack, logDirs: directories, endPoints: endpoints } = record
+  const { fenced: isFenced, inControlledShutdown: isShuttingDown } = record
+  return { incarnationId, brokerEpoch, rack, directories, endpoints, registeredAt, isFenced, isShuttingDown }
 }
 
 function createdPartition(record: RecordOf<'PartitionRecord'>): CommittedPartition {

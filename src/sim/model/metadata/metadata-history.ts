@@ -41,9 +41,8 @@ export class MetadataHistory {
 
   /** The last version of a partition that had this partition epoch. */
   partitionAt(key: string, partitionEpoch: number): CommittedPartition | undefined {
-    return this.findLast(({ partitions }) => partitions.get(key)?.partitionEpoch === partitionEpoch)?.partitions.get(
-      key,
-    )
+    const state = this.findLast(({ partitions }) => partitions.get(key)?.partitionEpoch === partitionEpoch)
+    return state?.partitions.get(key)
   }
 
   /** Applies the next batch, and returns the records that take effect with it. */
@@ -54,9 +53,6 @@ export class MetadataHistory {
   }
 
   #indexAt(endOffset: number): number {
-    return Math.max(
-      0,
-      this.#states.findLastIndex((state) => state.endOffset <= endOffset),
-    )
+    return this.#states.findLastIndex((state, index) => index === 0 || state.endOffset <= endOffset)
   }
 }

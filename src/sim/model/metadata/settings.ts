@@ -10,42 +10,27 @@ import { BrokerSettings } from '../../../broker/config/broker-settings.ts'
 import { type LogConfig, topicSettings } from '../../../broker/config/topic-settings.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
+import { DefaultMap } from '../default-map.ts'
 import { RESOURCE_BROKER, RESOURCE_TOPIC } from './cluster-state.ts'
 
-/** The dynamic settings of one resource for images that end at `endOffset` or later. */
-interface Version {
+/** A value for images that end at `endOffset` or later. */
+interface Since<Value> {
   readonly endOffset: number
-  readonly values: Map<string, string>
-}
-
-/** A resolved value for images that end at `endOffset` or later. */
-interface Since {
-  readonly endOffset: number
-}
-
-interface ConfigSince extends Since {
-  /** The configuration of a topic's logs, as a list of one. Most queries return this list. */
-  readonly configs: readonly [LogConfig]
-}
-
-interface ValueSince extends Since {
-  readonly text: string
-  readonly number: number
-}
-
-/** What has been resolved for one node. It is kept until a record changes it, because invariants ask for it after most events. */
-interface Resolved {
-  readonly byTopic: Map<Uuid | undefined, readonly ConfigSince[]>
-  readonly bySetting: Map<BrokerSettingName, readonly ValueSince[]>
+  readonly value: Value
 }
 
 export class Settings {
   readonly #static: ReadonlyMap<number, BrokerSettings>
-  /** By topic id, or `broker/` and a node id. The cluster's defaults have no node id. */
-  readonly #versions = new Map<string, Version[]>()
+  /** The dynamic settings by topic id, or by `broker/` and a node id. The cluster's defaults have no node id. */
+  readonly #versions = new DefaultMap<string, Since<Map<string, string>>[]>(() => [])
   readonly #topicIds = new Map<string, Uuid>()
+  /** A configuration stays the same object when its history is resolved again. */
   readonly #logConfigs = new Map<string, LogConfig>()
-  readonly #resolved = new Map<number, Resolved>()
+  /** What has been resolved for each node. It is kept until a record changes it, because invariants ask for it after most events. */
+  readonly #resolved = new DefaultMap((node: number) => ({
+    byTopic: new DefaultMap((topicId: Uuid | undefined) => this.#configHistory(node, topicId)),
+    bySetting: new DefaultMap((name: BrokerSettingName) => this.#valueHistory(node, name)),
+  }))
 
   constructor(nodes: readonly { readonly id: number; readonly settings: Readonly<Record<string, string>> }[]) {
     this.#static = new Map(nodes.map(({ id, settings }) => [id, new BrokerSettings(settings)]))
@@ -53,22 +38,22 @@ export class Settings {
 
   /** A broker setting, for a node whose image ends at the offset. */
   brokerValue(node: number, name: BrokerSettingName, offset: number): string {
-    return validAt(this.#valueHistory(node, name), offset).text
+    return validAt(this.#resolved.of(node).bySetting.of(name), offset).text
   }
 
   /** Like `brokerValue`, for a numeric setting. */
   brokerNumber(node: number, name: BrokerSettingName, offset: number): number {
-    return validAt(this.#valueHistory(node, name), offset).number
+    return validAt(this.#resolved.of(node).bySetting.of(name), offset).number
   }
 
   /** Every configuration that a topic's logs had at a node while its image grew from one offset to the other. */
   logConfigs(node: number, topicId: Uuid | undefined, fromOffset: number, toOffset: number): readonly LogConfig[] {
-    const history = this.#configHistory(node, topicId)
+    const history = this.#resolved.of(node).byTopic.of(topicId)
     const first = validAt(history, fromOffset)
-    if (first === history[history.length - 1]) return first.configs
-    const all = [first.configs[0]]
-    for (const { endOffset, configs } of history) {
-      if (endOffset > fromOffset && endOffset <= toOffset && configs[0] !== all.at(-1)) all.push(configs[0])
+    if (first === history[history.length - 1]!.value) return first
+    const all = [first[0]]
+    for (const { endOffset, value } of history) {
+      if (endOffset > fromOffset && endOffset <= toOffset && value[0] !== all.at(-1)) all.push(value[0])
     }
     return all
   }
@@ -77,81 +62,54 @@ export class Settings {
   apply(records: readonly MetadataRecord[], endOffset: number): void {
     for (const record of records) {
       if (record.type === 'TopicRecord') {
-        this.#forgetTopic(record.topicId)
         this.#topicIds.set(record.name, record.topicId)
-        this.#versions.set(record.topicId, [{ endOffset, values: new Map() }])
+        this.#newVersion(record.topicId, endOffset)
       }
-      if (
-        record.type !== 'ConfigRecord' ||
-        (record.resourceType !== RESOURCE_TOPIC && record.resourceType !== RESOURCE_BROKER)
-      )
-        continue
-      const { resourceType, resourceName, name, value } = record
-      const resource =
-        resourceType === RESOURCE_TOPIC ? (this.#topicIds.get(resourceName) ?? '?') : `broker/${resourceName}`
-      if (resourceType === RESOURCE_TOPIC) this.#forgetTopic(resource as Uuid)
-      else this.#resolved.clear()
-      const versions = this.#versions.get(resource) ?? []
-      this.#versions.set(resource, versions)
-      if (versions.at(-1)?.endOffset !== endOffset)
-        versions.push({ endOffset, values: new Map(versions.at(-1)?.values) })
-      if (value === null) versions.at(-1)!.values.delete(name)
-      else versions.at(-1)!.values.set(name, value)
+      if (record.type !== 'ConfigRecord') continue
+      const { resourceType: type, resourceName, name, value } = record
+      if (type !== RESOURCE_TOPIC && type !== RESOURCE_BROKER) continue
+      const resource = type === RESOURCE_TOPIC ? (this.#topicIds.get(resourceName) ?? '?') : `broker/${resourceName}`
+      const values = this.#newVersion(resource, endOffset)
+      if (value === null) values.delete(name)
+      else values.set(name, value)
     }
+  }
+
+  /** Returns the settings of a resource from this offset on, for the caller to change. */
+  #newVersion(resource: string, endOffset: number): Map<string, string> {
+    if (resource.startsWith('broker/')) this.#resolved.clear()
+    for (const { byTopic } of this.#resolved.values()) byTopic.delete(resource as Uuid)
+    const versions = this.#versions.of(resource)
+    if (versions.at(-1)?.endOffset !== endOffset) versions.push({ endOffset, value: new Map(versions.at(-1)?.value) })
+    return versions.at(-1)!.value
   }
 
   #at(resource: string, offset: number): ReadonlyMap<string, string> | undefined {
-    return this.#versions.get(resource)?.findLast(({ endOffset }) => endOffset <= offset)?.values
-  }
-
-  #forgetTopic(topicId: Uuid): void {
-    for (const { byTopic } of this.#resolved.values()) byTopic.delete(topicId)
-  }
-
-  #resolvedAt(node: number): Resolved {
-    let resolved = this.#resolved.get(node)
-    if (resolved === undefined) {
-      resolved = { byTopic: new Map(), bySetting: new Map() }
-      this.#resolved.set(node, resolved)
-    }
-    return resolved
+    return this.#versions.of(resource).findLast(({ endOffset }) => endOffset <= offset)?.value
   }
 
   /** The values of a broker setting at a node, oldest first. */
-  #valueHistory(node: number, name: BrokerSettingName): readonly ValueSince[] {
-    const { bySetting } = this.#resolvedAt(node)
-    const known = bySetting.get(name)
-    if (known !== undefined) return known
-    const history = [-1, ...this.#changes(node, undefined)].map((endOffset) => {
+  #valueHistory(node: number, name: BrokerSettingName): readonly Since<{ text: string; number: number }>[] {
+    return [-1, ...this.#changes(node, undefined)].map((endOffset) => {
       const dynamic = this.#at(`broker/${node}`, endOffset)?.get(name) ?? this.#at('broker/', endOffset)?.get(name)
       const text = dynamic ?? String(this.#static.get(node)!.valueAtStart(name))
-      return { endOffset, text, number: Number(text) }
+      return { endOffset, value: { text, number: Number(text) } }
     })
-    bySetting.set(name, history)
-    return history
   }
 
-  /** The configurations of a topic's logs at a node, oldest first, beginning with the topic's creation. */
-  #configHistory(node: number, topicId: Uuid | undefined): readonly ConfigSince[] {
-    const { byTopic } = this.#resolvedAt(node)
-    const known = byTopic.get(topicId)
-    if (known !== undefined) return known
-    const created = this.#versions.get(topicId ?? '')?.[0]?.endOffset ?? 0
-    const changes = this.#changes(node, topicId).filter((change) => change > created)
-    const history = [created, ...changes].map((endOffset): ConfigSince => {
+  /** The configurations of a topic's logs at a node since its creation. Each is a list of one, which most queries return. */
+  #configHistory(node: number, topicId: Uuid | undefined): readonly Since<readonly [LogConfig]>[] {
+    const created = this.#versions.of(topicId ?? '')[0]?.endOffset ?? 0
+    return [created, ...this.#changes(node, topicId).filter((change) => change > created)].map((endOffset) => {
       const key = `${node}/${topicId}/${endOffset}`
-      const config = this.#logConfigs.get(key) ?? this.#resolve(node, topicId, endOffset)
-      this.#logConfigs.set(key, config)
-      return { endOffset, configs: [config] }
+      if (!this.#logConfigs.has(key)) this.#logConfigs.set(key, this.#resolve(node, topicId, endOffset))
+      return { endOffset, value: [this.#logConfigs.get(key)!] }
     })
-    byTopic.set(topicId, history)
-    return history
   }
 
   /** The ascending offsets at which the dynamic settings of the topic, the broker or the cluster changed. */
   #changes(node: number, topicId: Uuid | undefined): readonly number[] {
-    const resources = [topicId ?? '', `broker/${node}`, 'broker/']
-    const versions = resources.flatMap((resource) => this.#versions.get(resource) ?? [])
+    const versions = [topicId ?? '', `broker/${node}`, 'broker/'].flatMap((resource) => this.#versions.of(resource))
     return versions.map(({ endOffset }) => endOffset).sort((left, right) => left - right)
   }
 
@@ -171,10 +129,10 @@ export class Settings {
 }
 
 /** The last entry at or below the offset, or else the first. */
-function validAt<Entry extends Since>(history: readonly Entry[], offset: number): Entry {
+function validAt<Value>(history: readonly Since<Value>[], offset: number): Value {
   let at = history.length - 1
   while (at > 0 && history[at]!.endOffset > offset) at--
-  return history[at]!
+  return history[at]!.value
 }
 
 /** Whether a log's `cleanup.policy` includes this policy. */

@@ -1,14 +1,6 @@
 /**
- * Damage that the durability contract does not cover, and which violations it excuses.
- *
- * | damage                                                  | excuses                                                     |
- * | ------------------------------------------------------- | ----------------------------------------------------------- |
- * | a corrupt file of a partition, or a loss beyond budget  | that partition, until its topic and its replicas are gone   |
- * | corrupt metadata on a node                              | that node, and the metadata log                             |
- * | a voter's corrupt or wiped metadata, once it has any    | the cluster, because everything depends on the quorum       |
- *
- * A lack of progress that names no partition is excused at the nodes that have a damaged one. Only a leader passes its corrupt
- * data on, so until it has led, the safety invariants that depend on one node alone still hold at all other nodes.
+ * Damage that the durability contract does not cover, and which violations it excuses (`docs/internals/excuses.md`). Only a leader
+ * passes its corrupt data on, so until it has led, the safety invariants that depend on one node alone still hold at all other nodes.
  */
 
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'

@@ -60,7 +60,6 @@ export class Inspections {
       if (replica !== undefined || !node.removed.has(name))
         this.#inspect(replica ?? new ReplicaState(node, name, 0), disk)
     }
-    this.#bus.emit({ type: 'DiskInspected', node: node.id, disk })
   }
 
   #inspectEach(replicas: Set<Replica>): void {

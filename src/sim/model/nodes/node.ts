@@ -2,6 +2,7 @@
 
 import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
+import { CLEAN_SHUTDOWN_MARKER } from '../../../broker/log/directory/file-names.ts'
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { DiskView, type ViewedDisk } from '../../facts/disk-view.ts'
@@ -11,7 +12,7 @@ import type { Basis } from '../basis.ts'
 import type { PartitionLogState } from '../partitions/partition-log.ts'
 import type { View } from '../view.ts'
 import { Damage } from './damage.ts'
-import { ReplicaState } from './replica.ts'
+import { type Period, ReplicaState } from './replica.ts'
 
 type Needs = Pick<Basis, 'nowUs' | 'clock' | 'isCluster' | 'voters' | 'metadataHistory' | 'settings' | 'topicNames'>
 
@@ -41,6 +42,9 @@ export type PartitionLog = View<PartitionLogState<Replica>>
 
 export class NodeState {
   readonly id: number
+  readonly isInCluster: boolean
+  /** For messages: `node 2`, or `the broker` if there is only one. */
+  readonly name: string
   readonly options: NodeOptions
   readonly damage: Damage
   /** By the name of their directory. */
@@ -78,19 +82,12 @@ export class NodeState {
     this.#model = model
     this.#disk = new DiskView(options.disk)
     this.id = options.id
+    this.isInCluster = model.isCluster
+    this.name = model.isCluster ? `node ${this.id}` : 'the broker'
     this.options = options
     this.damage = new Damage(model, this)
     this.momentUs = 15_000 + 5 * options.timersLateUs
     this.slackUs = 1_000_000 + 60 * options.syncUs + 5 * options.timersLateUs
-  }
-
-  get isInCluster(): boolean {
-    return this.#model.isCluster
-  }
-
-  /** For messages: `node 2`, or `the broker` if there is only one. */
-  get name(): string {
-    return this.isInCluster ? `node ${this.id}` : 'the broker'
   }
 
   /** Index entries and producer snapshots that did not fit are never written later. */
@@ -111,7 +108,15 @@ export class NodeState {
 
   /** The disk is full and the broker's reserve is used up, so not even a checkpoint or a producer snapshot may fit. */
   get isOutOfSpace(): boolean {
-    return this.#disk.freeBytes < SMALL_FILES_BYTES && (this.#disk.read('', RESERVE_FILE)?.length ?? 0) === 0
+    return this.#disk.freeBytes < SMALL_FILES_BYTES && !this.hasReserve
+  }
+
+  get hasReserve(): boolean {
+    return (this.#disk.read('', RESERVE_FILE)?.length ?? 0) > 0
+  }
+
+  get hasCleanMarker(): boolean {
+    return this.#disk.read('', CLEAN_SHUTDOWN_MARKER) !== undefined
   }
 
   get wallMs(): number {
@@ -188,10 +193,7 @@ export class NodeState {
    * The configurations of a replica, oldest first: the one in the image and those that the node is applying, also the recently
    * replaced ones, or all that its topic ever had.
    */
-  logConfigs(
-    { topicId }: { readonly topicId: Uuid | undefined },
-    period: 'current' | 'recent' | 'all',
-  ): readonly LogConfig[] {
+  logConfigs({ topicId }: { readonly topicId: Uuid | undefined }, period: Period): readonly LogConfig[] {
     const { settings } = this.#model
     if (period === 'all') return settings.logConfigs(this.id, topicId, 0, Infinity)
     const from = period === 'recent' ? this.recentImageEnd : this.imageEnd

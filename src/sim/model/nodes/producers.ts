@@ -3,6 +3,7 @@
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import { type BatchHeader, nextSequence } from '../../../protocol/record-batch.ts'
 import type { Batch } from '../../facts/batch.ts'
+import type { View } from '../view.ts'
 
 /** The part of a transaction that is in one log. */
 export interface LoggedTransaction {
@@ -14,43 +15,17 @@ export interface LoggedTransaction {
   readonly isAborted: boolean
 }
 
-export interface LoggedMarker {
-  readonly header: BatchHeader
-  readonly coordinatorEpoch: number
-}
+export type Producer = View<ProducerState>
 
-export interface Producer {
+class ProducerState {
   /** The headers of its batches in offset order, without markers. */
-  readonly headers: readonly BatchHeader[]
-  readonly markers: readonly LoggedMarker[]
-  /** The header of its last batch or marker, which has its current epoch. */
-  readonly last: BatchHeader
-  /** Its transactions that have records here, oldest first. */
-  readonly transactions: readonly LoggedTransaction[]
-  readonly openTransaction: LoggedTransaction | undefined
-  /** A replica has expired the producer after its batches below this offset. Otherwise it is 0. */
-  readonly expiredEnd: number
-  /**
-   * The broker may not know the producer, because it has expired, or because retention or compaction may have removed its batches
-   * before the log was loaded or truncated. An unknown producer may use any sequence and epoch (KIP-360).
-   */
-  readonly mayBeForgotten: boolean
-  /**
-   * The timestamps that the broker may have for one of its batches, other than the batch's own. Kafka's producer snapshots have
-   * one timestamp for the last batch, which a marker replaces, and no earlier batch is stored with a higher one. This applies once
-   * a load or a truncation has read the snapshot.
-   */
-  snapshotTimestampsOf(batch: BatchHeader): readonly number[]
-}
-
-type TransactionState = { -readonly [Field in keyof LoggedTransaction]: LoggedTransaction[Field] }
-
-class ProducerState implements Producer {
   readonly headers: BatchHeader[] = []
-  readonly markers: LoggedMarker[] = []
-  readonly transactions: TransactionState[] = []
+  readonly markers: { readonly header: BatchHeader; readonly coordinatorEpoch: number }[] = []
+  /** Its transactions that have records here, oldest first. */
+  readonly transactions: LoggedTransaction[] = []
+  /** The header of its last batch or marker, which has its current epoch. */
   last: BatchHeader
-  openTransaction: TransactionState | undefined
+  openTransaction: LoggedTransaction | undefined
   wasRemoved = false
   /** The end of the log when the state was last rebuilt. */
   rebuiltEnd = 0
@@ -61,14 +36,24 @@ class ProducerState implements Producer {
     this.#expiredEnd = expiredEnd
   }
 
+  /** A replica has expired the producer after its batches below this offset. Otherwise it is 0. */
   get expiredEnd(): number {
     return this.#expiredEnd()
   }
 
+  /**
+   * The broker may not know the producer, because it has expired, or because retention or compaction may have removed its batches
+   * before the log was loaded or truncated. An unknown producer may use any sequence and epoch (KIP-360).
+   */
   get mayBeForgotten(): boolean {
     return this.wasRemoved || this.isBelow(this.expiredEnd)
   }
 
+  /**
+   * The timestamps that the broker may have for one of its batches, other than the batch's own. Kafka's producer snapshots have
+   * one timestamp for the last batch, which a marker replaces, and no earlier batch is stored with a higher one. This applies once
+   * a load or a truncation has read the snapshot.
+   */
   snapshotTimestampsOf({ baseOffset, maxTimestamp }: BatchHeader): readonly number[] {
     const nextOffset = this.headers.find((header) => header.baseOffset > baseOffset)?.baseOffset ?? Infinity
     return [...this.headers, ...this.markers.map(({ header }) => header)]

@@ -16,18 +16,21 @@ import type { PartitionLogState } from '../partitions/partition-log.ts'
 import type { View } from '../view.ts'
 import { type LoggedTransaction, type Producer, Producers } from './producers.ts'
 
+export type Period = 'current' | 'recent' | 'all'
+
 /** What a replica reads of its node. */
 export interface Host {
   readonly isInCluster: boolean
   readonly lastEnd: ProcessEnd | 'none'
   disk(): DiskView
-  logConfigs(of: { readonly topicId: Uuid | undefined }, period: 'current' | 'recent' | 'all'): readonly LogConfig[]
+  logConfigs(of: { readonly topicId: Uuid | undefined }, period: Period): readonly LogConfig[]
 }
 
 export class ReplicaState<Node extends Host> {
   readonly node: Node
   /** The name of its directory: `orders-0`. */
   readonly name: string
+  readonly isMetadata: boolean
   readonly createdUs: number
   /** The partition that it belongs to. Undefined for the metadata log, and until the broker has reported a role. */
   log: View<PartitionLogState<View<ReplicaState<Node>>>> | undefined
@@ -60,9 +63,13 @@ export class ReplicaState<Node extends Host> {
   readonly epochsLed = new Set<number>()
   readonly epochsLost = new Set<number>()
   /** The epochs of the batches that were truncated since the last append. A crash may leave them in the checkpoint. */
-  #epochsTruncated: readonly number[] = []
+  #epochsTruncated: number[] = []
   readonly #batches: Batch[] = []
   readonly #producers = new Producers((producerId) => this.log?.expiredEnds.get(producerId) ?? 0)
+  readonly batches: readonly Batch[] = this.#batches
+  readonly producers: ReadonlyMap<number, Producer> = this.#producers
+  /** The transactions that have records here, by first offset. */
+  readonly transactions: readonly LoggedTransaction[] = this.#producers.transactions
   /** The batches that the last restart of the log has removed, until the next append. A crash may bring them back. */
   #discarded: readonly Batch[] = []
   /** The offset of the restart that discarded them. A crash may undo a later restart alone. */
@@ -72,28 +79,12 @@ export class ReplicaState<Node extends Host> {
   constructor(node: Node, name: string, createdUs: number) {
     this.node = node
     this.name = name
+    this.isMetadata = name === METADATA_DIRECTORY
     this.createdUs = createdUs
   }
 
   get topicId(): Uuid | undefined {
     return this.log?.topicId
-  }
-
-  get isMetadata(): boolean {
-    return this.name === METADATA_DIRECTORY
-  }
-
-  get batches(): readonly Batch[] {
-    return this.#batches
-  }
-
-  get producers(): ReadonlyMap<number, Producer> {
-    return this.#producers
-  }
-
-  /** The transactions that have records here, by first offset. */
-  get transactions(): readonly LoggedTransaction[] {
-    return this.#producers.transactions
   }
 
   /** The configuration in the node's image. */
@@ -177,10 +168,7 @@ export class ReplicaState<Node extends Host> {
     if (!this.isMetadata) this.highWatermark = Math.min(this.highWatermark, endOffset)
     this.flushedEnd = Math.min(this.flushedEnd, endOffset)
     this.isTruncated = true
-    this.#epochsTruncated = [
-      ...this.#epochsTruncated,
-      ...this.batchesFrom(endOffset).map(({ header }) => header.leaderEpoch),
-    ]
+    for (const { header } of this.batchesFrom(endOffset)) this.#epochsTruncated.push(header.leaderEpoch)
     this.#cut(endOffset)
   }
 

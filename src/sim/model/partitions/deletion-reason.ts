@@ -4,25 +4,22 @@ import type { LogConfig } from '../../../broker/config/topic-settings.ts'
 import type { Deletion } from '../../../workloads/checker/releases.ts'
 import { bytesOf } from '../../facts/batch.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
+import { DefaultMap } from '../default-map.ts'
 import type { FactBus } from '../fact-bus.ts'
 import { hasPolicy } from '../metadata/settings.ts'
 import type { Replica } from '../nodes/node.ts'
 
 export class DeletionReasons {
   /** The offsets in DeleteRecords requests without a successful response, by node and directory. They may still arrive. */
-  readonly #requested = new Map<string, Map<SeenRequest, number>>()
+  readonly #requested = new DefaultMap<string, Map<SeenRequest, number>>(() => new Map())
 
   constructor(bus: FactBus) {
     bus.addPart({
       DeleteRecordsRequest: ({ node, request, body }) => {
         for (const { name, partitions } of body.topics) {
           for (const { partitionIndex, offset } of partitions) {
-            const key = `${node}/${name}-${partitionIndex}`
             // A negative offset stands for the high watermark.
-            this.#requested.set(
-              key,
-              (this.#requested.get(key) ?? new Map()).set(request, offset < 0 ? Infinity : offset),
-            )
+            this.#requested.of(`${node}/${name}-${partitionIndex}`).set(request, offset < 0 ? Infinity : offset)
           }
         }
       },

@@ -2,32 +2,37 @@
 
 import type { AtNode } from '../../facts/facts.ts'
 import type { Replica } from '../nodes/node.ts'
+import type { View } from '../view.ts'
 
 export interface FollowerFetch {
   readonly offset: number
   readonly logStartOffset: number
+  /** When the follower first reported this log start offset. */
+  readonly startSinceUs: number
   readonly brokerEpoch: number
   readonly atUs: number
   /** The leader's log end at that time. */
   readonly leaderEnd: number
 }
 
-export interface Leadership {
+export type Leadership = View<LeadershipState>
+
+export class LeadershipState {
   /** The leader's log end when the epoch began. */
-  readonly epochStart: number
-  readonly isr: readonly number[]
+  epochStart = 0
+  isr: readonly number[] = []
   /** −1 until the leader has adopted an ISR. */
-  readonly partitionEpoch: number
+  partitionEpoch = -1
   /** The ISR of the pending change. */
-  readonly proposed: readonly number[] | undefined
+  proposed: readonly number[] | undefined
   /** When the leader last adopted an ISR. */
-  readonly adoptedUs: number
+  adoptedUs = 0
   /** The end of its image at that time. An ISR from the controller's response may be newer than the image. */
-  readonly adoptedImageEnd: number
+  adoptedImageEnd = 0
   /** The last fetch of each follower in this epoch. */
-  readonly fetches: ReadonlyMap<number, FollowerFetch>
+  readonly fetches = new Map<number, FollowerFetch>()
   /** When each follower was last caught up. The members of the ISR are when the epoch begins. */
-  readonly caughtUpUs: ReadonlyMap<number, number>
+  readonly caughtUpUs = new Map<number, number>()
 }
 
 /** An event has ended in which a leader had a reason to advance its high watermark or to extend its ISR, at `sinceUs`. */

@@ -8,12 +8,7 @@ import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf } from '../facts.ts'
 import type { Replica } from '../nodes/node.ts'
-import type { FollowerFetch, Leadership } from './facts.ts'
-
-type LeadershipState = { -readonly [Field in keyof Leadership]: Leadership[Field] } & {
-  readonly fetches: Map<number, FollowerFetch>
-  readonly caughtUpUs: Map<number, number>
-}
+import { type Leadership, LeadershipState } from './facts.ts'
 
 export class Leaderships {
   readonly #model: Pick<Cluster, 'nowUs' | 'node'>
@@ -25,15 +20,8 @@ export class Leaderships {
     this.#model = model
     this.#bus = bus
     bus.addPart({
-      ReplicaRoleChanged: ({ replica }) => {
-        const empty = { isr: [], partitionEpoch: -1, proposed: undefined, adoptedUs: 0, adoptedImageEnd: 0 }
-        this.#byReplica.set(replica, {
-          ...empty,
-          epochStart: replica.endOffset,
-          fetches: new Map(),
-          caughtUpUs: new Map(),
-        })
-      },
+      ReplicaRoleChanged: ({ replica }) =>
+        this.#byReplica.set(replica, Object.assign(new LeadershipState(), { epochStart: replica.endOffset })),
       IsrAdopted: (fact) => this.#adopt(fact),
       IsrChangeAsked: ({ replica, isr }) => {
         const leadership = this.#byReplica.get(replica)
@@ -83,7 +71,9 @@ export class Leaderships {
     const previous = leadership.fetches.get(follower)
     if (offset >= replica.endOffset) leadership.caughtUpUs.set(follower, nowUs)
     else if (previous !== undefined && offset >= previous.leaderEnd) leadership.caughtUpUs.set(follower, previous.atUs)
-    leadership.fetches.set(follower, { offset, logStartOffset, brokerEpoch, atUs: nowUs, leaderEnd: replica.endOffset })
+    const startSinceUs = previous?.logStartOffset === logStartOffset ? previous.startSinceUs : nowUs
+    const fetch = { offset, logStartOffset, startSinceUs, brokerEpoch, atUs: nowUs, leaderEnd: replica.endOffset }
+    leadership.fetches.set(follower, fetch)
     if (offset > replica.highWatermark || offset !== previous?.offset) this.#touch(replica)
   }
 }

@@ -135,9 +135,7 @@ export class PartitionLogState<Replica extends Copy> {
 
   /** Whether a cleaning has reached the batch, and the replica has copied the log without it. */
   isCompactedAway({ header }: Batch, replica: Copy): boolean {
-    const isCleaned = this.releases.some(
-      ({ reason, endOffset }) => reason === 'compaction' && header.lastOffset < endOffset,
-    )
+    const isCleaned = this.releases.some((one) => one.reason === 'compaction' && header.lastOffset < one.endOffset)
     return isCleaned && header.lastOffset < (replica.batches[0]?.header.baseOffset ?? 0)
   }
 

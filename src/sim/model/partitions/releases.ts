@@ -175,13 +175,7 @@ export class Releases {
     const includesDeletions = this.mayRemoveDeletions(replica)
     const swaps: Swap[] = []
     this.#swaps.set(replica, swaps)
-    log.releases.push({
-      reason: 'compaction',
-      ...this.#range(log, 0, endOffset),
-      includesDeletions,
-      missed: [],
-      swaps,
-    })
+    log.releases.push({ reason: 'compaction', ...this.#range(log, 0, endOffset), includesDeletions, missed: [], swaps })
   }
 
   #noteMissed({ node, replica }: AtReplica): void {

@@ -31,6 +31,10 @@ interface Flushed {
 const CONNECTING_US = 5_000_000
 
 export class QuorumRoles {
+  /** The highest one that any node has reached. `Model.metadata` may lag, because records are delivered in slices. */
+  highWatermark = 0
+  /** The voters that have not been ready since they lost their disks, each with the high watermark at that time. */
+  readonly wipedVoters = new Map<number, number>()
   readonly #parts = new Map<number, QuorumPart>()
   readonly #votes = new Map<number, PersistedVote>()
   /** By epoch. */
@@ -38,12 +42,9 @@ export class QuorumRoles {
   /** When each node last learned of each leader. */
   readonly #learnedUs = new Map<number, Map<number, number>>()
   readonly #persisting = new Set<number>()
-  readonly #wiped = new Map<number, number>()
   /** What each node had flushed when its last process before a wipe ended. */
   readonly #flushedAtEnd = new Map<number, Flushed>()
   readonly #model: Needs
-  #lastEpoch = -1
-  #highWatermark = 0
 
   constructor(model: Needs, bus: FactBus) {
     this.#model = model
@@ -55,37 +56,25 @@ export class QuorumRoles {
         this.#persisting.delete(node)
       },
       QuorumHighWatermarkMoved: ({ highWatermark }) => {
-        this.#highWatermark = Math.max(this.#highWatermark, highWatermark)
+        this.highWatermark = Math.max(this.highWatermark, highWatermark)
       },
       DiskReplaced: ({ node }) => {
         this.#votes.delete(node)
-        if (model.voters.includes(node) && model.voters.length > 1) this.#wiped.set(node, this.#highWatermark)
+        if (model.voters.includes(node) && model.voters.length > 1) this.wipedVoters.set(node, this.highWatermark)
       },
-      ProcessEnded: ({ node }) => this.#wiped.has(node) || this.#flushedAtEnd.set(node, this.#flushedBy(node)),
-      ProcessReady: ({ node }) => this.#wiped.delete(node),
+      ProcessEnded: ({ node }) => this.wipedVoters.has(node) || this.#flushedAtEnd.set(node, this.#flushedBy(node)),
+      ProcessReady: ({ node }) => this.wipedVoters.delete(node),
       QuorumRoleChanged: ({ node, role, epoch, leaderId }) => {
         this.#parts.set(node, { role, epoch, leaderId })
         if (leaderId >= 0) this.#learnedUs.set(node, new Map(this.#learnedUs.get(node)).set(leaderId, model.nowUs))
-        if (role !== 'leader') return
-        this.#leaders.set(epoch, node)
-        this.#lastEpoch = Math.max(this.#lastEpoch, epoch)
+        if (role === 'leader') this.#leaders.set(epoch, node)
       },
     })
   }
 
-  /** The highest one that any node has reached. `Model.metadata` may lag, because records are delivered in slices. */
-  get highWatermark(): number {
-    return this.#highWatermark
-  }
-
-  /** The voters that have not been ready since they lost their disks, each with the high watermark at that time. */
-  get wipedVoters(): ReadonlyMap<number, number> {
-    return this.#wiped
-  }
-
   /** What a wiped voter had acknowledged before. The leader may count that until the voter fetches again. */
   lostBy(voter: number): Flushed | undefined {
-    return this.#wiped.has(voter) ? this.#flushedAtEnd.get(voter) : undefined
+    return this.wipedVoters.has(voter) ? this.#flushedAtEnd.get(voter) : undefined
   }
 
   /** The latest epoch of which a voter may have acknowledged a record. */
@@ -100,7 +89,7 @@ export class QuorumRoles {
 
   /** The leader of the highest epoch that had one. */
   get lastLeader(): number | undefined {
-    return this.#leaders.get(this.#lastEpoch)
+    return this.#leaders.get(Math.max(...this.#leaders.keys()))
   }
 
   /** The node that became the leader of an epoch, whether or not it still leads. */

@@ -3,9 +3,9 @@
  * the invariant for its verdict. The bounds are generous, because they only separate "late" from "never".
  */
 
-import { convergenceProblem } from '../../invariants/metadata/convergence.ts'
+import { convergenceProblem } from '../../invariants/metadata/images.ts'
 import { catchUpOutcome } from '../../invariants/progress/replicas-catch-up.ts'
-import { highestEpoch, leaderProblem } from '../../invariants/quorum/quorum-has-leader.ts'
+import { highestEpoch, leaderProblem } from '../../invariants/quorum/failovers.ts'
 import type { EventLoop } from '../../loop/event-loop.ts'
 import type { Model } from '../../model/model.ts'
 import type { Run } from '../run.ts'
@@ -40,7 +40,7 @@ export class Recovery {
     const { model } = this.#site
     if (!model.isCluster) return
     await this.#findLeader()
-    const goal = { core: this.#core, endOffset: model.metadataLog.endOffset }
+    const goal = { core: this.#core, endOffset: model.metadata.endOffset }
     await poll(this.#loop, RECOVERY_US, () => convergenceProblem(model, goal) === undefined)
     model.apply({ type: 'ConvergenceDue', ...goal })
   }

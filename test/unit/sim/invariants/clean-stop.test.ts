@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { readBatchHeader } from '../../../../src/protocol/record-batch.ts'
-import { cleanStop } from '../../../../src/sim/invariants/disk/clean-stop.ts'
-import { directoryIsLocked } from '../../../../src/sim/invariants/disk/directory-is-locked.ts'
+import { cleanStop, directoryIdentity } from '../../../../src/sim/invariants/disk/directory.ts'
 import { keyed } from '../../../support/broker/cleaner-fixture.ts'
 import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
@@ -12,7 +11,7 @@ const { maxTimestamp } = readBatchHeader(batch, 0)
 
 /** Stops a broker whose directory is in order, except for what `change` does to it. */
 function violationsOfStop(change: (cluster: ObservedCluster) => unknown): readonly string[] {
-  const cluster = new ObservedCluster({ invariants: [cleanStop, directoryIsLocked] })
+  const cluster = new ObservedCluster({ invariants: [cleanStop, directoryIdentity] })
   const timeIndex = new Uint8Array(12)
   new DataView(timeIndex.buffer).setBigInt64(0, BigInt(maxTimestamp))
   cluster.filesOf(1).set(`${SEGMENT}.log`, batch).set(`${SEGMENT}.timeindex`, timeIndex).set(MARKER, new Uint8Array(0))

@@ -3,8 +3,6 @@ import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { batch, concatenated, Judge, orders, safe } from './judge.ts'
 
-const METADATA = '__cluster_metadata-0'
-
 describe('S5: what a consumer is shown', () => {
   const first = batch({ at: 0, count: 2 })
   const second = batch({ at: 2 })
@@ -54,22 +52,6 @@ describe('S8: epochs', () => {
     expect(judge.broken).toEqual([])
     judge.append(batch({ at: 3, leaderEpoch: 3 }))
     expect(judge.broken).toEqual(['S8 monotone epochs: orders-0 got leader epoch 3 after 4'])
-  })
-
-  test('of the metadata log rise with every life that writes to it', () => {
-    const judge = new Judge()
-    judge.event({ type: 'BrokerStarting', clean: false })
-    for (const at of [0, 1]) judge.append(batch({ at, leaderEpoch: 1 }), METADATA)
-    judge.restart('process-kill')
-    judge.loaded(2, { partition: METADATA })
-    judge.append(batch({ at: 2, leaderEpoch: 2 }), METADATA)
-    expect(judge.broken).toEqual([])
-    judge.restart('power-loss')
-    judge.loaded(2, { partition: METADATA })
-    judge.append(batch({ at: 2, leaderEpoch: 2, value: 'again' }), METADATA)
-    expect(judge.broken).toContain(
-      'S8 monotone epochs: after a restart the node leads the metadata log in epoch 2, although 2 was used before',
-    )
   })
 
   test('of a producer never fall in a partition; in another they may', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { backups } from '../../../../src/sim/invariants/disk/backups.ts'
+import { backups } from '../../../../src/sim/invariants/disk/faults.ts'
 import { invalidRequestsAreRefused } from '../../../../src/sim/invariants/responses/invalid-requests-are-refused.ts'
 import type { OutsideFact } from '../../../../src/sim/model/facts.ts'
 import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
 import { uuidFromBytes } from '../../../../src/protocol/uuid.ts'
-import { idempotence } from '../../../../src/sim/invariants/records/idempotence.ts'
-import { producerExpiry } from '../../../../src/sim/invariants/records/producer-expiry.ts'
+import { idempotence, producerExpiry } from '../../../../src/sim/invariants/records/producers.ts'
 import { isExplainedBy } from '../../../../src/workloads/checker/explained-findings.ts'
 import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 import { batch } from './judge.ts'

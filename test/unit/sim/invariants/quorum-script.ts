@@ -3,28 +3,33 @@
 import type { QuorumRole } from '../../../../src/broker/observe/events.ts'
 import { crc32c } from '../../../../src/compression/crc32c.ts'
 import type { Api } from '../../../../src/protocol/apis.ts'
-import type { MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
-import { encodeMetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
+import { encodeMetadataRecord, type MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import type { AnyInvariant } from '../../../../src/sim/invariants/invariant.ts'
-import { answeredIsCommitted } from '../../../../src/sim/invariants/metadata/answered-is-committed.ts'
-import { metadataConverges } from '../../../../src/sim/invariants/metadata/convergence.ts'
-import { earlierIncarnationsAreRefused } from '../../../../src/sim/invariants/metadata/earlier-incarnations.ts'
-import { eligibleLeaders } from '../../../../src/sim/invariants/metadata/eligible-leaders.ts'
-import { isrsGrowAsAsked } from '../../../../src/sim/invariants/metadata/isrs-grow-as-asked.ts'
-import { metadataMatching } from '../../../../src/sim/invariants/metadata/metadata-matching.ts'
-import { openTransactions } from '../../../../src/sim/invariants/metadata/open-transactions.ts'
-import { registrationAnswers } from '../../../../src/sim/invariants/metadata/registration-answers.ts'
-import { registrations } from '../../../../src/sim/invariants/metadata/registrations.ts'
-import { shownAsCommitted } from '../../../../src/sim/invariants/metadata/shown-as-committed.ts'
-import { topicsAreUnique } from '../../../../src/sim/invariants/metadata/topics.ts'
-import { uncleanStopsExclude } from '../../../../src/sim/invariants/metadata/unclean-stops-exclude.ts'
-import { committedByMajority } from '../../../../src/sim/invariants/quorum/committed-by-majority.ts'
-import { electionSafety } from '../../../../src/sim/invariants/quorum/election-safety.ts'
-import { leaderCompleteness } from '../../../../src/sim/invariants/quorum/leader-completeness.ts'
+import {
+  eligibleLeaders,
+  isrsGrowAsAsked,
+  uncleanStopsExclude,
+} from '../../../../src/sim/invariants/metadata/candidates.ts'
+import {
+  answeredIsCommitted,
+  openTransactions,
+  topicsAreUnique,
+} from '../../../../src/sim/invariants/metadata/changes.ts'
+import {
+  metadataConverges,
+  metadataMatching,
+  shownAsCommitted,
+} from '../../../../src/sim/invariants/metadata/images.ts'
+import {
+  earlierIncarnationsAreRefused,
+  registrationAnswers,
+  registrations,
+} from '../../../../src/sim/invariants/metadata/registrations.ts'
+import { committedByMajority, leaderCompleteness } from '../../../../src/sim/invariants/quorum/commits.ts'
+import { electionSafety, monotoneQuorumEpochs } from '../../../../src/sim/invariants/quorum/elections.ts'
+import { quorumHasLeader } from '../../../../src/sim/invariants/quorum/failovers.ts'
 import { logMatching } from '../../../../src/sim/invariants/quorum/log-matching.ts'
-import { monotoneQuorumEpochs } from '../../../../src/sim/invariants/quorum/monotone-quorum-epochs.ts'
-import { quorumHasLeader } from '../../../../src/sim/invariants/quorum/quorum-has-leader.ts'
 import { snapshots } from '../../../../src/sim/invariants/quorum/snapshots.ts'
 import { METADATA, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 

@@ -4,7 +4,6 @@ import { apis } from '../../../../src/protocol/apis.ts'
 import { encodeMetadataRecord, type MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { emptiedBatch } from '../../../../src/protocol/record-batch-selection.ts'
 import type { Uuid } from '../../../../src/protocol/uuid.ts'
-import { METADATA_TOPIC_ID } from '../../../../src/protocol/uuid.ts'
 import { acknowledgedRecordsSurvive } from '../../../../src/sim/invariants/records/acknowledged-records-survive.ts'
 import { batch, Judge, orders, safe } from './judge.ts'
 import { ReplicasJudge } from './replicas/replicas-judge.ts'
@@ -209,63 +208,19 @@ describe('S1: an acknowledgement', () => {
 })
 
 describe('S1: what was answered of the metadata', () => {
-  const topicRecord: MetadataRecordInput = { type: 'TopicRecord', version: 0, name: 'orders', topicId: uuid }
   const producerIds = (nextProducerId: number): MetadataRecordInput => ({
     ...{ type: 'ProducerIdsRecord', version: 0, brokerId: 1, nextProducerId },
   })
 
-  /** A metadata log on the disk with these records. */
-  function metadata(...records: readonly MetadataRecordInput[]): Judge {
+  /** A broker that has committed this record. */
+  function metadata(record: MetadataRecordInput): Judge {
     const judge = new Judge()
-    judge.append(batch({ at: 0, values: [encodeMetadataRecord(producerIds(0))] }), METADATA)
-    for (const [at, record] of records.entries()) {
-      judge.append(batch({ at: at + 1, values: [encodeMetadataRecord(record)] }), METADATA)
-    }
+    judge.append(batch({ at: 0, values: [producerIds(0), record].map((one) => encodeMetadataRecord(one)) }), METADATA)
+    judge.event({ type: 'MetadataCommitted', endOffset: 2 })
     return judge
   }
-  const createTopics = (judge: Judge, errorCode: number, validateOnly = false) =>
-    judge.said(
-      apis.createTopics,
-      { validateOnly, topics: [] },
-      { topics: [{ name: 'orders', errorCode, topicId: uuid }] },
-    )
   const initProducerId = (judge: Judge, producerId: number, errorCode = 0) =>
     judge.said(apis.initProducerId, {}, { errorCode, producerId })
-
-  test('a topic whose creation was answered is in the metadata log', () => {
-    const there = metadata(topicRecord)
-    createTopics(there, 0)
-    there.recomputeAll()
-    expect(there.broken).toEqual([])
-
-    const lost = metadata()
-    createTopics(lost, 0)
-    lost.recomputeAll()
-    expect(lost.broken).toEqual([`${S1}: the creation of topic orders was acknowledged but is not in the metadata log`])
-  })
-
-  test('a topic is created once, but for a creation that was given up', () => {
-    const another = { ...topicRecord, topicId: METADATA_TOPIC_ID }
-    const judge = metadata(
-      ...([{ type: 'BeginTransactionRecord', version: 0, name: null }, another] as const),
-      ...([{ type: 'AbortTransactionRecord', version: 0, reason: null }, topicRecord] as const),
-    )
-    createTopics(judge, 0)
-    judge.recomputeAll()
-    expect(judge.broken).toEqual([])
-    const twice = metadata(another, topicRecord)
-    createTopics(twice, 0)
-    twice.recomputeAll()
-    expect(twice.broken).toEqual([`${S1}: topic orders was created twice`])
-  })
-
-  test('a creation that failed, or was only tried, promises nothing', () => {
-    const judge = metadata()
-    createTopics(judge, 41)
-    createTopics(judge, 0, true)
-    judge.recomputeAll()
-    expect(judge.broken).toEqual([])
-  })
 
   test('a producer id comes out of a block that is in the metadata log', () => {
     const judge = metadata(producerIds(1000))

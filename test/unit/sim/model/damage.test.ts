@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { protocol } from '../../../../src/sim/invariants/records/protocol.ts'
-import type { Subject } from '../../../../src/sim/model/nodes/damage.ts'
+import { protocol } from '../../../../src/sim/invariants/records/served.ts'
+import { isExcused, type Subject } from '../../../../src/sim/model/nodes/damage.ts'
 import { METADATA, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 import { ClusterScript, topicId } from '../invariants/cluster-script.ts'
 
@@ -26,7 +26,7 @@ function corrupted(): ClusterScript {
 }
 
 function excuses({ model }: ObservedCluster, subject: Partial<Subject>): boolean {
-  return model.excuses({ partition: undefined, node: undefined, isLocal: false, isLiveness: false, ...subject })
+  return isExcused(model, { partition: undefined, node: undefined, isLocal: false, isLiveness: false, ...subject })
 }
 
 test.each<[string, Partial<Subject>, boolean]>([

@@ -4,7 +4,7 @@ import { type LogDefectName, logDefects } from '../../../../src/sim/faults/backu
 import { type DefectName, defects } from '../../../../src/sim/faults/backup/metadata-restorer.ts'
 import { DOWNLOAD } from '../../../../src/sim/faults/kinds/disk.ts'
 import { type InvalidRequestName, invalidRequests } from '../../../../src/sim/faults/stranger/stranger.ts'
-import { backups } from '../../../../src/sim/invariants/disk/backups.ts'
+import { backups } from '../../../../src/sim/invariants/disk/faults.ts'
 import { restoredLogs } from '../../../../src/sim/invariants/disk/restored/restored-logs.ts'
 import { transactionIndexes } from '../../../../src/sim/invariants/disk/transaction-indexes.ts'
 import { invalidRequestsAreRefused } from '../../../../src/sim/invariants/responses/invalid-requests-are-refused.ts'

@@ -19,14 +19,8 @@ export function checkProducers(restored: RestoredLog, batches: readonly Batch[],
 }
 
 function checkAborted({ aborted: { from, to, found } }: LogState, { producers }: StoredTransactions): Outcome {
-  const missing = producers.transactions.find(
-    ({ isAborted, firstOffset, markerOffset }) =>
-      isAborted &&
-      firstOffset < to &&
-      markerOffset >= from &&
-      from < to &&
-      !found.some(({ lastOffset }) => lastOffset === markerOffset),
-  )
+  const due = producers.transactions.filter((one) => one.isAborted && one.firstOffset < to && one.markerOffset >= from)
+  const missing = due.find(({ markerOffset }) => from < to && !found.some((one) => one.lastOffset === markerOffset))
   const needless = found.find(({ firstOffset, lastOffset }) => firstOffset >= to || lastOffset < from)
   const wrong = missing?.markerOffset ?? needless?.lastOffset
   return wrong === undefined || `a search of [${from}, ${to}) ${missing ? 'misses' : 'finds'} the abort at ${wrong}`
@@ -57,9 +51,7 @@ function checkRemembered(before: ProducerEntry, { state, original }: RestoredLog
     const isSame =
       again?.firstSequence === firstSequence && again.lastSequence === lastSequence && now?.epoch === before.epoch
     if (!isSame) return `it has forgotten the batch of producer ${before.producerId} at ${lastOffset}`
-    return (
-      isOpen(now) === isOpen(before) ||
-      `the transaction of producer ${before.producerId} is ${isOpen(now) ? 'open again' : 'no longer open'}`
-    )
+    if (isOpen(now) === isOpen(before)) return true
+    return `the transaction of producer ${before.producerId} is ${isOpen(now) ? 'open again' : 'no longer open'}`
   })
 }

@@ -7,25 +7,19 @@ import type { DiskSegment } from '../../../facts/log-files.ts'
 import type { QueriedLog } from '../../../faults/backup/log-restorer.ts'
 import { checkEach, type Outcome } from '../../invariant.ts'
 
-export function checkQueries(
-  { queries, startOffset, hasReadFailed }: Omit<QueriedLog, 'disk'>,
-  segments: readonly DiskSegment[],
-): Outcome {
+export function checkQueries(log: Omit<QueriedLog, 'disk'>, segments: readonly DiskSegment[]): Outcome {
+  const { queries, startOffset, hasReadFailed } = log
   return checkEach(queries, (query) => {
     if (query.kind === 'time') {
       const [actual, expected] = [query.found, recordAt(segments, startOffset, query.timestamp)]
       const isSame = actual?.offset === expected?.offset && actual?.timestamp === expected?.timestamp
-      return (
-        isSame ||
-        `a search from ${startOffset} for the time ${query.timestamp} finds ${actual?.offset}, not ${expected?.offset}`
-      )
+      if (isSame) return true
+      return `a search from ${startOffset} for the time ${query.timestamp} finds ${actual?.offset}, not ${expected?.offset}`
     }
     if (query.kind === 'stream') return hasReadFailed ? undefined : checkStream(segments, query.search, query.bytes)
     const expected = batchesOf(segments, query.read)
-    return (
-      (query.bytes.length === bytesOf(expected) && isPrefix(query.bytes, expected)) ||
-      mismatch(query.read, query.bytes, expected)
-    )
+    if (query.bytes.length === bytesOf(expected) && isPrefix(query.bytes, expected)) return true
+    return mismatch(query.read, query.bytes, expected)
   })
 }
 
@@ -59,9 +53,8 @@ function checkStream(segments: readonly DiskSegment[], search: BatchSearch, byte
   const allowed = batchesOf(segments.slice(at, at + 1), read)
   if (bytes !== undefined) {
     const sent = batchesOf(segments, { ...read, maxBytes: bytes.length })
-    return (
-      (bytes.length >= bytesMin && isPrefix(bytes, allowed) && sent.some(hasRecords)) || mismatch(read, bytes, allowed)
-    )
+    if (bytes.length >= bytesMin && isPrefix(bytes, allowed) && sent.some(hasRecords)) return true
+    return mismatch(read, bytes, allowed)
   }
   const isWhole = allowed.at(-1) === segments[at]!.batches.at(-1) && upTo >= (segments[at + 1]?.baseOffset ?? Infinity)
   return !(isWhole && bytesOf(allowed) >= bytesMin && hasRecords(allowed[0]!)) || mismatch(read, bytes, allowed)
@@ -81,11 +74,7 @@ function hasRecords({ header }: Batch): boolean {
   return header.recordCount > 0
 }
 
-function mismatch(
-  { offset, upTo, maxBytes }: LogRead,
-  bytes: Uint8Array | undefined,
-  expected: readonly Batch[],
-): string {
+function mismatch({ offset, upTo, maxBytes }: LogRead, bytes: Uint8Array | undefined, expected: readonly Batch[]) {
   const offsets = expected.map(({ header }) => header.baseOffset)
   return `a read of at most ${maxBytes} bytes in [${offset}, ${upTo}) returns ${bytes?.length ?? 0} bytes, which are not the batches at [${offsets.join(', ')}]`
 }

@@ -7,11 +7,7 @@ import type { DiskSegment } from '../../../facts/log-files.ts'
 import type { RestoredLog } from '../../../faults/backup/log-restorer.ts'
 import type { StoredTransactions } from '../transaction-indexes.ts'
 
-export function recordsProblem(
-  restored: RestoredLog,
-  segments: readonly DiskSegment[],
-  stored: StoredTransactions,
-): string | undefined {
+export function recordsProblem(restored: RestoredLog, segments: readonly DiskSegment[], stored: StoredTransactions) {
   const { original, lostFrom = Infinity, step, wasInterrupted, state } = restored
   const originals = original.batches.map((bytes) => new Batch(bytes))
   const { startOffset } = original
@@ -36,11 +32,8 @@ export function recordsProblem(
 }
 
 /** The last committed record of each key must stay, and after a complete cleaning nothing else. */
-function compactionProblem(
-  { state, wasInterrupted }: RestoredLog,
-  before: readonly Batch[],
-  segments: readonly DiskSegment[],
-): string | undefined {
+function compactionProblem(restored: RestoredLog, before: readonly Batch[], segments: readonly DiskSegment[]) {
+  const { state, wasInterrupted } = restored
   const { startOffset, cleanedTo, producers } = state
   const after = segments.flatMap(({ batches }) => batches)
   const changed = after.find(
@@ -53,16 +46,10 @@ function compactionProblem(
   if (!wasInterrupted && isDirty && cleanedTo !== cleanableEnd)
     return `it is cleaned up to ${cleanedTo}, not ${cleanableEnd}`
   const { below, above } = lastRecords(before, abortedBatches(before), cleanableEnd)
-  const left = new Set(
-    after.flatMap(({ header, records }) => (header.isControl ? [] : records.map(({ offset }) => offset))),
-  )
+  const left = new Set(after.flatMap((one) => (one.header.isControl ? [] : one.records.map(({ offset }) => offset))))
   // The horizon of a tombstone from an earlier cleaning may have passed.
-  const needed = [...below.values()].filter(
-    ({ isTombstone, batch }) => !isTombstone || batchDeleteHorizon(batch.bytes, 0) === undefined,
-  )
-  const lost = [...needed.map(({ offset }) => offset), ...above].find(
-    (offset) => offset >= startOffset && !left.has(offset),
-  )
+  const needed = [...below.values()].flatMap((one) => (one.isTombstone && hasHorizon(one.batch) ? [] : one.offset))
+  const lost = [...needed, ...above].find((offset) => offset >= startOffset && !left.has(offset))
   if (lost !== undefined) return `it has lost the record at ${lost}`
   const lasts = new Set([...below.values()].map(({ offset }) => offset))
   const obsolete = [...left].find((offset) => offset >= startOffset && offset < cleanableEnd && !lasts.has(offset))
@@ -70,25 +57,18 @@ function compactionProblem(
 }
 
 /** A marker must outlive the batches of its transaction. */
-function markerProblem(
-  before: readonly Batch[],
-  after: readonly Batch[],
-  { producers }: StoredTransactions,
-): string | undefined {
+function markerProblem(before: readonly Batch[], after: readonly Batch[], { producers }: StoredTransactions) {
+  const markers = before.filter(({ header }) => header.isControl && header.recordCount > 0)
   for (const { producerId, firstOffset, markerOffset } of producers.transactions) {
-    const marker = before.find(
-      ({ header }) =>
-        header.isControl &&
-        header.producerId === producerId &&
-        header.baseOffset > firstOffset &&
-        header.recordCount > 0,
-    )
+    const marker = markers.find(({ header }) => header.producerId === producerId && header.baseOffset > firstOffset)
     if (marker === undefined) continue
     const offset = marker.header.baseOffset
-    const hasHorizon = (batch: Batch | undefined) =>
-      batch === undefined || batchDeleteHorizon(batch.bytes, 0) !== undefined
     if (markerOffset !== offset || (hasHorizon(batchAt(after, offset)) && !hasHorizon(marker)))
       return `the marker at ${offset} is removed or may be, although the batch at ${firstOffset} remains`
   }
   return undefined
+}
+
+function hasHorizon(batch: Batch | undefined): boolean {
+  return batch === undefined || batchDeleteHorizon(batch.bytes, 0) !== undefined
 }

@@ -4,9 +4,9 @@ import { DiskView } from '../../../facts/disk-view.ts'
 import { offsetCheckpointOn, segmentsOn } from '../../../facts/log-files.ts'
 import type { QueriedLog, RestoredLog } from '../../../faults/backup/log-restorer.ts'
 import type { LogState } from '../../../faults/backup/spare-log.ts'
-import { checkEach, innerCheck, type Outcome } from '../../invariant.ts'
+import { asProblem, checkEach, innerCheck, type Outcome } from '../../invariant.ts'
 import { firstViolation } from '../../responses/codes.ts'
-import { indexProblem, timeIndexEndProblem, timeIndexProblem } from '../derived-files.ts'
+import { indexProblem, leftoverIn, timeIndexEndProblem, timeIndexProblem } from '../derived-files.ts'
 import { checkTransactionIndex, storedTransactions } from '../transaction-indexes.ts'
 import { checkProducers } from './producers.ts'
 import { checkQueries } from './queries.ts'
@@ -20,7 +20,7 @@ export const restoredLogs = innerCheck('S20 a damaged log is recovered', {
     LogRestored(_, { node, partition, summary, outcome }) {
       const problem = 'error' in outcome ? outcome.error : checkLog(partition, outcome)
       if (problem === true || problem === undefined) return true
-      const message = typeof problem === 'string' ? problem : problem.message
+      const { message } = asProblem(problem)
       return { message: `a copy of ${partition} of node ${node} ${summary}: ${message}`, partition }
     },
   },
@@ -30,7 +30,7 @@ function checkLog(name: string, restored: RestoredLog | QueriedLog): Outcome {
   const disk = new DiskView(restored.disk)
   const segments = segmentsOn(disk, name)
   if ('queries' in restored) return checkQueries(restored, segments)
-  const { state } = restored
+  const { state, lostFrom, wasInterrupted } = restored
   const batches = segments.flatMap((segment) => segment.batches)
   const stored = storedTransactions(segments)
   const problem =
@@ -38,9 +38,10 @@ function checkLog(name: string, restored: RestoredLog | QueriedLog): Outcome {
     leftoverProblem(disk, name, restored) ??
     removalProblem(disk, name, state) ??
     snapshotsProblem(disk, name, restored) ??
-    epochsProblem(state, batches) ??
-    warningProblem(restored)
+    epochsProblem(state, batches)
   if (problem !== undefined) return problem
+  if (lostFrom !== undefined && !wasInterrupted && state.problems.length === 0)
+    return 'records are lost without a warning'
   return firstViolation(
     checkEach(segments.entries(), ([at, segment]) => {
       const maxTimestamp = Math.max(-1, ...segment.batches.map(({ header }) => header.maxTimestamp))
@@ -54,23 +55,14 @@ function checkLog(name: string, restored: RestoredLog | QueriedLog): Outcome {
   )
 }
 
-function leftoverProblem(
-  disk: DiskView,
-  name: string,
-  { state, step, wasInterrupted }: RestoredLog,
-): string | undefined {
+function leftoverProblem(disk: DiskView, name: string, { state, step, wasInterrupted }: RestoredLog) {
   // The cleaner deletes the replaced segments later.
   const temporary = ['tmp', 'cleaned', 'swap', ...(step.kind === 'compaction' && !wasInterrupted ? [] : ['deleted'])]
   const gone = [...offsetCheckpointOn(disk, CLEANED_OFFSETS).keys()].find((partition) => partition !== name)
   if (gone !== undefined) return `${CLEANED_OFFSETS} still lists ${gone}`
-  const indexes = ['index', 'timeindex', 'txnindex'].flatMap((extension) => disk.numbered(name, extension))
-  const [left] = [
-    ...temporary.flatMap((extension) => disk.withExtension(name, extension)),
-    ...indexes.filter(({ offset }) => disk.readNumbered(name, offset, 'log') === undefined),
-    ...disk.numbered(name, 'snapshot', state.endOffset + 1),
-    ...(disk.read(name, 'rebuilding-indexes') === undefined ? [] : [{ name: 'rebuilding-indexes' }]),
-  ]
-  return left && `it still has ${left.name}`
+  if (disk.read(name, 'rebuilding-indexes') !== undefined) return 'it still has rebuilding-indexes'
+  const left = leftoverIn(disk, name, temporary) ?? disk.numbered(name, 'snapshot', state.endOffset + 1)[0]?.name
+  return left && `it still has ${left}`
 }
 
 /** A segment that was removed or renamed must not come back, because new records may take its offsets. */
@@ -102,10 +94,4 @@ function epochsProblem({ epochs, startOffset }: LogState, batches: readonly Batc
     }
   }
   return undefined
-}
-
-function warningProblem({ state, lostFrom, wasInterrupted }: RestoredLog): string | undefined {
-  return lostFrom !== undefined && !wasInterrupted && state.problems.length === 0
-    ? 'records are lost without a warning'
-    : undefined
 }

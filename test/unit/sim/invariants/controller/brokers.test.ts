@@ -11,7 +11,7 @@ import { operatorResponses } from '../../../../../src/sim/invariants/controller/
 import { producerIdBlocks } from '../../../../../src/sim/invariants/controller/producer-id-blocks.ts'
 import { timelyDecisions } from '../../../../../src/sim/invariants/controller/timely-decisions.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
-import { membership } from '../../../../../src/sim/invariants/metadata/membership.ts'
+import { membership } from '../../../../../src/sim/invariants/metadata/registrations.ts'
 import {
   brokerChange,
   ClusterScript,

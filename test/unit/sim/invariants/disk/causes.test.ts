@@ -1,9 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import type { Diagnosis } from '../../../../../src/broker/observe/events.ts'
-import { cleanStop } from '../../../../../src/sim/invariants/disk/clean-stop.ts'
-import { indexesAreComplete } from '../../../../../src/sim/invariants/disk/indexes-are-complete.ts'
-import { problemsHaveACause } from '../../../../../src/sim/invariants/disk/problems-have-a-cause.ts'
-import { survivesFullDisk } from '../../../../../src/sim/invariants/disk/survives-full-disk.ts'
+import { cleanStop } from '../../../../../src/sim/invariants/disk/directory.ts'
+import { problemsHaveACause, survivesFullDisk } from '../../../../../src/sim/invariants/disk/faults.ts'
+import { indexesAreComplete } from '../../../../../src/sim/invariants/disk/segments.ts'
 import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 import { batch, logName, orders } from '../judge.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { directoryIdentity } from '../../../../../src/sim/invariants/disk/directory-identity.ts'
+import { directoryIdentity } from '../../../../../src/sim/invariants/disk/directory.ts'
 import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 function start(cluster: ObservedCluster, node: number, properties: string): void {

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
-import { checkpointsAreTrue } from '../../../../../src/sim/invariants/disk/checkpoints-are-true.ts'
-import { flushedIsDurable } from '../../../../../src/sim/invariants/disk/flushed-is-durable.ts'
+import { checkpointsAreTrue, flushedIsDurable } from '../../../../../src/sim/invariants/disk/durability.ts'
 import { batch, concatenated, logName, orders } from '../judge.ts'
 import { TimedBroker } from '../progress/timed-broker.ts'
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { crc32c } from '../../../../../src/compression/crc32c.ts'
 import { emptiedBatch } from '../../../../../src/protocol/record-batch-selection.ts'
-import { emptyBatches } from '../../../../../src/sim/invariants/disk/empty-batches.ts'
+import { compactionRemoves } from '../../../../../src/sim/invariants/disk/cleaner.ts'
 import { batch, concatenated, logName, orders } from '../judge.ts'
 import { TimedBroker } from '../progress/timed-broker.ts'
 
@@ -18,7 +18,7 @@ test.each([
   [[1, 2, 9], 'keeps the empty batch at 1 without a reason'],
   [[2, 3, 9], 'keeps the empty batch at 3 without a reason'],
 ])('a cleaning that leaves empty batches at %j: %s', (kept, problem) => {
-  const broker = new TimedBroker({}, {}, [emptyBatches])
+  const broker = new TimedBroker({}, {}, [compactionRemoves])
   for (const one of written) broker.append(one)
   broker.event({ type: 'CleaningBegun', partition: orders, endOffset: 10, removesTombstones: true })
   broker.files.set(logName(orders, 0), concatenated(...kept.map((at) => emptiedBatch(batch(written[at]!), 0, crc32c))))

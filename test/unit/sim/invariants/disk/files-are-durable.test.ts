@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { filesAreDurable } from '../../../../../src/sim/invariants/disk/files-are-durable.ts'
+import { filesAreDurable } from '../../../../../src/sim/invariants/disk/durability.ts'
 import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 const METADATA = '__cluster_metadata-0'

@@ -1,9 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { assignOffsets } from '../../../../../src/protocol/record-batch-patch.ts'
-import { compactionRemoves } from '../../../../../src/sim/invariants/disk/compaction-removes.ts'
-import { indexesAreComplete } from '../../../../../src/sim/invariants/disk/indexes-are-complete.ts'
-import { segmentsAreMerged } from '../../../../../src/sim/invariants/disk/segments-are-merged.ts'
-import { segmentsRollWhenFull } from '../../../../../src/sim/invariants/disk/segments-roll-when-full.ts'
+import { compactionRemoves } from '../../../../../src/sim/invariants/disk/cleaner.ts'
+import { indexesAreComplete, segmentsRollWhenFull } from '../../../../../src/sim/invariants/disk/segments.ts'
 import { keyed } from '../../../../support/broker/cleaner-fixture.ts'
 import { batch, concatenated, logName, orders } from '../judge.ts'
 import { TimedBroker } from '../progress/timed-broker.ts'
@@ -85,7 +83,7 @@ test.each([
   [501, true, 'merges 1001 bytes into segment 0'],
   [500, false, 'segments 0 and 5 are not merged'],
 ])('segments of 500 and %i bytes, of at most 1000; merged: %s', (bytes, isMerged, problem) => {
-  const broker = new TimedBroker({ 'log.segment.bytes': '1000' }, {}, [segmentsAreMerged])
+  const broker = new TimedBroker({ 'log.segment.bytes': '1000' }, {}, [compactionRemoves])
   for (const [offset, size] of Object.entries({ 0: 500, 5: bytes, 9: 0 }))
     broker.files.set(logName(orders, Number(offset)), new Uint8Array(size))
   broker.event({ type: 'CleaningBegun', partition: orders, endOffset: 9, removesTombstones: true })

@@ -164,28 +164,6 @@ describe('S7: what a node shows', () => {
     expect(cluster.found).toEqual([])
   })
 
-  test('is each setting of a topic that was asked for', () => {
-    const of = (configurationKeys: readonly string[] | null, value?: string) => {
-      const configs = value === undefined ? [] : [{ name: 'retention.ms', value, configSource: 1 }]
-      const about = { resourceType: 2, resourceName: 'orders' }
-      const inherited = { name: 'segment.ms', value: '1', configSource: 5 }
-      return asked(
-        'describeConfigs',
-        { resources: [{ ...about, configurationKeys }] },
-        { results: [{ ...about, errorCode: 0, configs: [...configs, inherited] }] },
-      )
-    }
-    expect(of(null, '17')).toEqual([])
-    expect(of(['segment.ms'])).toEqual([])
-    expect(of(null, '17.0')).toEqual([])
-    expect(of(null, '18')).toEqual([
-      'S7: node 2 has applied the metadata up to offset 3, but reports retention.ms of topic orders as 18, not 17',
-    ])
-    expect(of(['retention.ms'])).toEqual([
-      'S7: node 2 has applied the metadata up to offset 3, but reports 0 settings of topic orders, not retention.ms',
-    ])
-  })
-
   test('a topic under the id of another is found out', () => {
     expect(asked('metadata', { topics: [{ name: 'orders' }] }, { topics: [shown('orders', clicks)] })[0]).toMatch(
       /orders/,

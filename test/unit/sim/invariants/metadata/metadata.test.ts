@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import type { MetadataRecordInput } from '../../../../../src/protocol/metadata-records/table.ts'
 import { parseUuid } from '../../../../../src/protocol/uuid.ts'
-import { metadataMatching } from '../../../../../src/sim/invariants/metadata/metadata-matching.ts'
+import { metadataMatching } from '../../../../../src/sim/invariants/metadata/images.ts'
 import { foundIn, QuorumScript } from '../quorum-script.ts'
 
 const uuid = (last: string) => parseUuid(`AAAAAAAAAAAAAAAAAAAA${last}`)!

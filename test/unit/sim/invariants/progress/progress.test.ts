@@ -3,7 +3,7 @@ import { encodeOffsetCheckpoint } from '../../../../../src/broker/log/checkpoint
 import { RECOVERY_POINTS } from '../../../../../src/broker/log/directory/file-names.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
-import { recordsAreFlushed } from '../../../../../src/sim/invariants/progress/records-are-flushed.ts'
+import { recordsAreFlushed } from '../../../../../src/sim/invariants/progress/housekeeping.ts'
 import { batch, logName, orders } from '../judge.ts'
 import { FIRST_TOPIC_ID, TimedBroker } from './timed-broker.ts'
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
-import { requestsEnd } from '../../../../../src/sim/invariants/progress/requests-end.ts'
+import { requestsEnd } from '../../../../../src/sim/invariants/progress/requests.ts'
 import { TimedBroker } from './timed-broker.ts'
 
 test.each([true, false])('a request that only reads a node’s state needs a response: %s', (isAnswered) => {

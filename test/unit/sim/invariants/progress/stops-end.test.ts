@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { stopsEnd } from '../../../../../src/sim/invariants/progress/stops-end.ts'
+import { stopsEnd } from '../../../../../src/sim/invariants/progress/requests.ts'
 import { ClusterScript } from '../cluster-script.ts'
 
 test.each([

@@ -5,12 +5,14 @@ import type { Api } from '../../../../../src/protocol/apis.ts'
 import type { Uuid } from '../../../../../src/protocol/uuid.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
 import { answersComeWhenTheyCan } from '../../../../../src/sim/invariants/progress/answers-come-when-they-can.ts'
-import { expiredRecordsGo } from '../../../../../src/sim/invariants/progress/expired-records-go.ts'
-import { leftoversGo } from '../../../../../src/sim/invariants/progress/leftovers-go.ts'
+import {
+  expiredRecordsGo,
+  leftoversGo,
+  recordsAreFlushed,
+  roomIsNoticed,
+} from '../../../../../src/sim/invariants/progress/housekeeping.ts'
 import { logsAreCompacted } from '../../../../../src/sim/invariants/progress/logs-are-compacted.ts'
-import { recordsAreFlushed } from '../../../../../src/sim/invariants/progress/records-are-flushed.ts'
-import { roomIsNoticed } from '../../../../../src/sim/invariants/progress/room-is-noticed.ts'
-import { snapshotsAreTaken } from '../../../../../src/sim/invariants/progress/snapshots-are-taken.ts'
+import { snapshotsAreTaken } from '../../../../../src/sim/invariants/quorum/snapshots.ts'
 import { configRecord, ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 import { type BatchOfTest, batch, orders } from '../judge.ts'
 

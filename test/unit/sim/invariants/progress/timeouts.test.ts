@@ -2,8 +2,7 @@ import { expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
-import { nodesDoNotSpin } from '../../../../../src/sim/invariants/progress/nodes-do-not-spin.ts'
-import { timeoutsHaveACause } from '../../../../../src/sim/invariants/progress/timeouts-have-a-cause.ts'
+import { nodesDoNotSpin, timeoutsHaveACause } from '../../../../../src/sim/invariants/progress/requests.ts'
 import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 test.each([

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { METADATA_TOPIC_ID } from '../../../../../src/protocol/uuid.ts'
-import { followersCopyTheirLeader } from '../../../../../src/sim/invariants/quorum/followers-copy-their-leader.ts'
+import { followersCopyTheirLeader } from '../../../../../src/sim/invariants/quorum/log-matching.ts'
 import { QuorumScript } from '../quorum-script.ts'
 
 /** Node 3 asked a leader in that epoch for what lies behind an offset, and was sent some. */

@@ -1,11 +1,10 @@
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { METADATA_TOPIC_ID } from '../../../../../src/protocol/uuid.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
-import { metadataFetches } from '../../../../../src/sim/invariants/quorum/metadata-fetches.ts'
-import { metadataRetention } from '../../../../../src/sim/invariants/quorum/metadata-retention.ts'
-import { noNeedlessFailover } from '../../../../../src/sim/invariants/quorum/no-needless-failover.ts'
-import { snapshotsAreDue } from '../../../../../src/sim/invariants/quorum/snapshots-are-due.ts'
-import { votes } from '../../../../../src/sim/invariants/quorum/votes.ts'
+import { votes } from '../../../../../src/sim/invariants/quorum/elections.ts'
+import { noNeedlessFailover } from '../../../../../src/sim/invariants/quorum/failovers.ts'
+import { metadataFetches } from '../../../../../src/sim/invariants/quorum/log-matching.ts'
+import { metadataRetention, snapshotsAreDue } from '../../../../../src/sim/invariants/quorum/snapshots.ts'
 import { configRecord, METADATA } from '../../../../support/sim/observed-cluster.ts'
 import { brokerChange, ClusterScript, describeCases } from '../cluster-script.ts'
 
@@ -138,7 +137,7 @@ describeCases(
         writeSnapshots(it, 501)
         it.pass(2000)
       },
-      'node 2 keeps 2 metadata snapshots',
+      'node 2: it keeps 2 metadata snapshots',
     ],
     ['metadata within the limit is not', (it) => trim(it, 500), 'although no retention limit is exceeded'],
     [
@@ -147,7 +146,7 @@ describeCases(
         writeSnapshots(it, 501)
         it.pass(2000)
       },
-      'node 2 keeps 2 metadata snapshots',
+      'node 2: it keeps 2 metadata snapshots',
     ],
   ],
 )

@@ -1,10 +1,10 @@
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { METADATA_TOPIC_ID } from '../../../../../src/protocol/uuid.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
-import { failedAppliesAreFatal } from '../../../../../src/sim/invariants/metadata/failed-applies-are-fatal.ts'
-import { isolatedLeadersResign } from '../../../../../src/sim/invariants/quorum/isolated-leaders-resign.ts'
-import { leaderCompleteness } from '../../../../../src/sim/invariants/quorum/leader-completeness.ts'
-import { preVotes } from '../../../../../src/sim/invariants/quorum/pre-votes.ts'
+import { failedAppliesAreFatal } from '../../../../../src/sim/invariants/metadata/images.ts'
+import { leaderCompleteness } from '../../../../../src/sim/invariants/quorum/commits.ts'
+import { votes } from '../../../../../src/sim/invariants/quorum/elections.ts'
+import { isolatedLeadersResign } from '../../../../../src/sim/invariants/quorum/failovers.ts'
 import { ClusterScript, describeCases } from '../cluster-script.ts'
 
 const create = (invariant: AnyInvariant) => new ClusterScript(invariant)
@@ -15,7 +15,7 @@ function stand(cluster: ClusterScript, epoch: number, isGranted: boolean): void 
   cluster.trace(2, { type: 'VotePersisted', epoch: 2, votedFor: 2 })
 }
 
-describeCases(preVotes, create, [
+describeCases(votes, create, [
   ['a majority of pre-votes allows an election', (it) => stand(it, 1, true), null],
   ['a denied pre-vote does not', (it) => stand(it, 1, false), 'only 1 of 3 voters have granted it a pre-vote'],
   ['a pre-vote of an earlier epoch does not', (it) => stand(it, 0, true), 'node 2 starts an election in epoch 2'],
@@ -23,7 +23,11 @@ describeCases(preVotes, create, [
 
 /** For ten seconds, only this replica fetches from the leader. */
 function fetchedBy(cluster: ClusterScript, replicaId: number): void {
-  const body = { replicaId: -1, replicaState: { replicaId }, topics: [{ topicId: METADATA_TOPIC_ID }] }
+  const body = {
+    replicaId: -1,
+    replicaState: { replicaId },
+    topics: [{ topicId: METADATA_TOPIC_ID, partitions: [{ partition: 0 }] }],
+  }
   for (let correlationId = 0; correlationId < 10; correlationId++) {
     const request = { version: 17, body }
     cluster.trace(1, { type: 'RequestStarted', api: apis.fetch.key, clientId: null, correlationId, request })

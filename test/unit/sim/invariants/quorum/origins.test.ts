@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { onlyTheLeaderAppends } from '../../../../../src/sim/invariants/quorum/only-the-leader-appends.ts'
+import { onlyTheLeaderAppends } from '../../../../../src/sim/invariants/quorum/log-matching.ts'
 import { QuorumScript } from '../quorum-script.ts'
 
 /** Node 1 leads epoch 1, and has opened it at offset 0; node 2 has that from it. */

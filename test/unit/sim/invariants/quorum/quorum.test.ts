@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { METADATA_TOPIC_ID as id } from '../../../../../src/protocol/uuid.ts'
-import { convergenceProblem } from '../../../../../src/sim/invariants/metadata/convergence.ts'
-import { highestEpoch, leaderProblem } from '../../../../../src/sim/invariants/quorum/quorum-has-leader.ts'
+import { convergenceProblem } from '../../../../../src/sim/invariants/metadata/images.ts'
+import { highestEpoch, leaderProblem } from '../../../../../src/sim/invariants/quorum/failovers.ts'
 import { METADATA } from '../../../../support/sim/observed-cluster.ts'
 import { QuorumScript } from '../quorum-script.ts'
 

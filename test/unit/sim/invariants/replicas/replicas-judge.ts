@@ -5,15 +5,19 @@ import type { Api } from '../../../../../src/protocol/apis.ts'
 import type { MetadataRecordInput } from '../../../../../src/protocol/metadata-records/table.ts'
 import { type Uuid, ZERO_UUID } from '../../../../../src/protocol/uuid.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
-import { acknowledgedByEnough } from '../../../../../src/sim/invariants/replicas/acknowledged-by-enough.ts'
-import { committedRecordsStay } from '../../../../../src/sim/invariants/replicas/committed-records-stay.ts'
-import { deletionsReachEveryReplica } from '../../../../../src/sim/invariants/replicas/deletions-reach-every-replica.ts'
-import { inSyncReplicasHaveWhatIsCommitted } from '../../../../../src/sim/invariants/replicas/in-sync-replicas-have-what-is-committed.ts'
-import { leadersAreAsCommitted } from '../../../../../src/sim/invariants/replicas/leaders-are-as-committed.ts'
-import { leadersHaveWhatIsCommitted } from '../../../../../src/sim/invariants/replicas/leaders-have-what-is-committed.ts'
-import { onlyTheLeaderAppendsRecords } from '../../../../../src/sim/invariants/replicas/only-the-leader-appends.ts'
-import { otherEpochsAreRefused } from '../../../../../src/sim/invariants/replicas/other-epochs-are-refused.ts'
-import { shownIsCommitted } from '../../../../../src/sim/invariants/replicas/shown-is-committed.ts'
+import {
+  acknowledgedByEnough,
+  committedRecordsStay,
+  inSyncReplicasHaveWhatIsCommitted,
+  leadersHaveWhatIsCommitted,
+  shownIsCommitted,
+} from '../../../../../src/sim/invariants/replicas/committed.ts'
+import {
+  leadersAreAsCommitted,
+  onlyTheLeaderAppendsRecords,
+  otherEpochsAreRefused,
+} from '../../../../../src/sim/invariants/replicas/leader-epochs.ts'
+import { deletionsReachEveryReplica } from '../../../../../src/sim/invariants/replicas/tombstones.ts'
 import { configRecord, ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 import { type BatchOfTest, batch, logName, orders } from '../judge.ts'
 

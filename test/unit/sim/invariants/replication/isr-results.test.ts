@@ -1,7 +1,7 @@
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
-import { isrResultsAreUsed } from '../../../../../src/sim/invariants/replication/isr-results-are-used.ts'
+import { isrResultsAreUsed } from '../../../../../src/sim/invariants/replication/isr-proposals.ts'
 import { ClusterScript, describeCases, topicId } from '../cluster-script.ts'
 
 /** Node 2 proposes an ISR in this partition epoch, and the controller responds with this code and the next epoch. */

@@ -5,14 +5,17 @@ import type { MetadataRecordInput } from '../../../../../src/protocol/metadata-r
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
 import { deletionsWaitForFollowers } from '../../../../../src/sim/invariants/replication/deletions-wait.ts'
-import { followersUseSessions } from '../../../../../src/sim/invariants/replication/fetch-sessions.ts'
-import { followersFlushFirst } from '../../../../../src/sim/invariants/replication/followers-flush-first.ts'
-import { followersKeepUp } from '../../../../../src/sim/invariants/replication/followers-keep-up.ts'
-import { highWatermark } from '../../../../../src/sim/invariants/replication/high-watermark.ts'
-import { highWatermarksAreKept } from '../../../../../src/sim/invariants/replication/high-watermarks-are-kept.ts'
-import { leadersProposeTheRightIsr } from '../../../../../src/sim/invariants/replication/isr-proposals.ts'
-import { laggingFollowers } from '../../../../../src/sim/invariants/replication/lagging-followers.ts'
-import { noNeedlessTruncation } from '../../../../../src/sim/invariants/replication/needless-truncation.ts'
+import {
+  followersFlushFirst,
+  followersKeepUp,
+  followersUseSessions,
+  noNeedlessTruncation,
+} from '../../../../../src/sim/invariants/replication/fetchers.ts'
+import { highWatermark, highWatermarksAreKept } from '../../../../../src/sim/invariants/replication/high-watermark.ts'
+import {
+  laggingFollowers,
+  leadersProposeTheRightIsr,
+} from '../../../../../src/sim/invariants/replication/isr-proposals.ts'
 import { replicasFollowTheImage } from '../../../../../src/sim/invariants/replication/replicas-follow-the-image.ts'
 import { leadersThrottle } from '../../../../../src/sim/invariants/replication/throttles.ts'
 import { configRecord } from '../../../../support/sim/observed-cluster.ts'
@@ -332,7 +335,21 @@ function deleteRecords(cluster: Replicas, lowWatermark: number): void {
   })
 }
 
+/** Both followers confirm a deletion after this time. It has a timeout of 1 s, and its response denies the confirmations. */
+function timeOutDeletion(cluster: Replicas, confirmedMs: number): void {
+  cluster.pass(10)
+  const topics = (fields: object) => [{ name: 'orders', partitions: [{ partitionIndex: 0, ...fields }] }]
+  const respond = cluster.request(1, apis.deleteRecords, { timeoutMs: 1000, topics: topics({ offset: 1 }) })
+  cluster.pass(confirmedMs)
+  const fetch = { partition, brokerEpoch: -1, offset: 2, logStartOffset: 1, previousOffset: -1 }
+  for (const follower of [2, 3]) cluster.trace(1, { type: 'FollowerFetched', follower, ...fetch })
+  cluster.pass(1000)
+  respond({ topics: topics({ errorCode: 7, lowWatermark: 0 }) })
+}
+
 describeCases(deletionsWaitForFollowers, create, [
+  ['a timeout is not excused by the low watermark that it reports', (it) => timeOutDeletion(it, 100), 'time out'],
+  ['the followers may confirm between the timeout and its response', (it) => timeOutDeletion(it, 1100), null],
   ['the low watermark is the start of all logs', (it) => deleteRecords(it, 0), null],
   ['it is not higher', (it) => deleteRecords(it, 1), 'the log of node 2 starts at 0'],
   [
