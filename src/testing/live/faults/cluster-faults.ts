@@ -10,9 +10,10 @@ import { checkScript } from '../../../cluster/requests/scripted-answers.ts'
 import { catalogue, fieldsIn, type Kind, kindsIn } from '../../../faults/catalogue.ts'
 import { FAILOVER_BROKERS } from '../../../faults/entries/leader.ts'
 import { isRequired } from '../../../faults/field.ts'
-import { aliases, type ClusterFault, type FaultName, type GivenFault, nameOf } from '../../../faults/spellings.ts'
+import { aliases, type ClusterFault, type FaultName } from '../../../faults/spellings.ts'
 import type { ApiName } from '../../../protocol/apis.ts'
 import type { ErrorName } from '../../../protocol/errors.ts'
+import { leaderKinds } from './fault-targets.ts'
 
 /** Which faults are generated. */
 export interface FaultOptions {
@@ -53,7 +54,6 @@ export const faultDefaults = { delayMsMax: 50, downMsMax: 100, minutesMax: 60 } 
 /** The longest delay before a broker is killed, in ms. It is about the duration of a request. */
 const KILL_AFTER_MS_MAX = 10
 
-export const leaderKinds = ['failover', 'isolate-leader', 'move-leader'] as const
 const requestKinds = ['lost-answer', 'lost-request', 'error', 'late-answer'] as const
 const defaultKinds = [...requestKinds, ...leaderKinds, 'restart', 'cut-off', 'time-passes'] as const
 /** The faults of a seed depend on this order. */
@@ -68,10 +68,6 @@ export function generatedKinds({ kinds = defaultKinds }: FaultOptions): readonly
     const names = [...aliases].filter(([, alias]) => alias.kind === kind).map(([name]) => name as FaultName)
     return names.length === 0 ? kind : names
   })
-}
-
-export function isLeaderFault(fault: GivenFault): boolean {
-  return leaderKinds.some((kind) => kind === nameOf(fault))
 }
 
 /** @throws {ClusterError} on an unknown option, kind, API or error */

@@ -3,14 +3,10 @@
 import fc from 'fast-check'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { checkedFault, kindNamed } from '../../../cluster/faults/check-fault.ts'
-import { catalogue, type FaultIn, kindsIn } from '../../../faults/catalogue.ts'
-import { aliases, type GivenFault, nameOf, type ProcessFault } from '../../../faults/spellings.ts'
+import { catalogue, kindsIn } from '../../../faults/catalogue.ts'
+import { type GivenFault, nameOf, type ProcessFault } from '../../../faults/spellings.ts'
 import type { ApiName } from '../../../protocol/apis.ts'
-
-/** A fault that can wait for a request. */
-export type SignalFault = FaultIn<'command', 'process-kill' | 'clean-restart' | 'pause'>
-
-type SignalMoment = Pick<SignalFault, 'process' | 'before' | 'after' | 'nth'>
+import type { SignalMoment } from './fault-targets.ts'
 
 /** What a search knows about the application. */
 export interface ProcessScope {
@@ -29,19 +25,6 @@ export const momentApis: readonly ApiName[] = ['OffsetCommit', 'EndTxn', 'TxnOff
 const LASTING_MS = 500
 /** Another member takes over from a paused one within this many ms. It learns of the rebalance by a heartbeat, every 3 s. */
 const TAKEOVER_MS = 4000
-
-/** A fault that brokers have too hits a broker if it names one. @throws {ClusterError} if the name is unknown */
-export function isProcessFault(fault: GivenFault): boolean {
-  const name = nameOf(fault)
-  const { modes } = catalogue[kindNamed(name)]
-  return 'command' in modes && !aliases.has(name) && !('cluster' in modes && 'broker' in fault)
-}
-
-/** The API of the request that a fault waits for, if any. */
-export function awaitedApi(fault: GivenFault): ApiName | undefined {
-  const { before, after } = fault as SignalMoment
-  return 'api' in fault ? fault.api : (before ?? after)
-}
 
 /** `count` is 0 if the test has no command. @throws {ClusterError} if a hand-written fault is invalid */
 export function checkProcessFault(

@@ -15,7 +15,7 @@ import type { Tap } from '../../../cluster/start-cluster.ts'
 import type { FaultIn } from '../../../faults/catalogue.ts'
 import type { GivenFault } from '../../../faults/spellings.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
-import { awaitedApi, type SignalFault } from '../faults/process-faults.ts'
+import { awaitedApi, type SignalFault } from '../faults/fault-targets.ts'
 import type { CommandSettings } from './command.ts'
 import { Instance, type Surroundings } from './instance.ts'
 

@@ -5,7 +5,7 @@ import type { ClusterOptions } from '../../../cluster/start-cluster.ts'
 import { catalogue } from '../../../faults/catalogue.ts'
 import { FAILOVER_BROKERS } from '../../../faults/entries/leader.ts'
 import { type GivenFault, nameOf } from '../../../faults/spellings.ts'
-import { isLeaderFault } from '../faults/cluster-faults.ts'
+import { isLeaderFault } from '../faults/fault-targets.ts'
 
 type Options = Omit<ClusterOptions, 'directory'>
 

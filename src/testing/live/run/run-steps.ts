@@ -4,19 +4,18 @@
 
 import type { Cluster } from '../../../cluster/cluster.ts'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
-import { type GivenClusterFault, Trouble } from '../../../cluster/faults/trouble.ts'
 import type { RequestCounts } from '../../../cluster/requests/client-requests.ts'
 import { type ClusterOptions, startTappedCluster } from '../../../cluster/start-cluster.ts'
 import type { GivenFault } from '../../../faults/spellings.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
-import { isLeaderFault } from '../faults/cluster-faults.ts'
-import { isProcessFault } from '../faults/process-faults.ts'
+import { isLeaderFault } from '../faults/fault-targets.ts'
 import { type Command, commandSettings } from '../processes/command.ts'
 import { CommandFailed, Processes } from '../processes/processes.ts'
 import { callInTime } from './call-timeout.ts'
 import { type ActionFailure, awaitRecovery } from './recovery.ts'
 import { isSizeOpen, runCluster } from './run-cluster.ts'
 import { isFault, type RunStep } from './steps.ts'
+import { Testbed } from './testbed.ts'
 
 /** The outcomes of a run's actions, in order. */
 export interface Acts<Act> {
@@ -113,7 +112,7 @@ class Run<App, Act> {
   readonly #application: Application<App, Act>
   readonly #cluster: Cluster
   readonly #options: RunOptions<Act>
-  readonly #trouble: Trouble
+  readonly #testbed: Testbed<App>
   readonly #processes: Processes<App> | undefined
   readonly #acts = { done: [] as Act[], failed: [] as Act[] }
   readonly #taken: RunStep<Act>[] = []
@@ -135,7 +134,7 @@ class Run<App, Act> {
     this.#cluster = cluster
     this.#options = options
     // A test that was written for one broker may give its application only the first address.
-    this.#trouble = new Trouble(cluster, isSizeOpen(application.cluster) ? { seedBroker: 1 } : {})
+    this.#testbed = new Testbed(cluster, processes, isSizeOpen(application.cluster) ? { seedBroker: 1 } : {})
   }
 
   get result(): Omit<RunResult<Act>, 'failure' | 'isAbandoned' | 'tookMs'> {
@@ -148,20 +147,20 @@ class Run<App, Act> {
   async perform(steps: readonly RunStep<Act>[]): Promise<void> {
     this.#faults = steps.filter(isFault)
     this.#mayFailOverEarly = this.#faults.some(isLeaderFault)
-    await this.#trouble.prepare(this.#faults)
+    await this.#testbed.trouble.prepare(this.#faults)
     const app = await this.#inTime('start', () => this.#application.start(this.#cluster))
     const failure = await failureOf(this.#takeAndCheck(app, steps))
     this.#processReport = this.#processes?.report ?? []
     await this.#processes?.close()
     // An application may not be able to stop while a broker is down.
-    if (failure !== undefined) await failureOf(this.#trouble.end())
+    if (failure !== undefined) await failureOf(this.#testbed.trouble.end())
     const stopping = await failureOf(this.#inTime('stop', () => this.#application.stop?.(app)))
     const first = failure ?? stopping
     if (first !== undefined) throw first.cause
   }
 
   get #injected(): readonly GivenFault[] {
-    return this.#faults.filter((fault) => this.#trouble.hasInjected(fault) || this.#processes?.hasInjected(fault))
+    return this.#faults.filter((fault) => this.#testbed.hasInjected(fault))
   }
 
   async #takeAndCheck(app: App, steps: readonly RunStep<Act>[]): Promise<void> {
@@ -172,8 +171,7 @@ class Run<App, Act> {
     const endsInRecovery = steps.length > 0 && 'expect' in steps.at(-1)!
     let skipsActs = false
     for (const [index, step] of steps.entries()) {
-      if (isFault(step))
-        await (isProcessFault(step) ? this.#processes?.strike(step) : this.#trouble.strike(step as GivenClusterFault))
+      if (isFault(step)) await this.#testbed.strike(step)
       else if ('act' in step) {
         if (skipsActs) continue
         this.#taken.push(step)
@@ -187,16 +185,9 @@ class Run<App, Act> {
       await this.#processes.whenQuiet()
       this.#requests.push(this.#cluster.requestCounts)
     }
-    await this.#endFaults(() => this.#trouble.end())
+    await this.#testbed.endFaults('end')
     const verdict = await this.#inTime('check', () => this.#application.check(this.#cluster, app, this.#acts))
     if (verdict === false) throw new Error('check returned false')
-  }
-
-  /** A process may not become ready while a broker is down, so the cluster's faults end in between. */
-  async #endFaults(ofCluster: () => Promise<void>): Promise<void> {
-    this.#processes?.endFaults()
-    await ofCluster()
-    await this.#processes?.whenSettled()
   }
 
   async #act(app: App, act: Act): Promise<ActionFailure> {
@@ -219,7 +210,7 @@ class Run<App, Act> {
   async #expectRecovery(app: App): Promise<void> {
     const { moreActs } = this.#options
     if (moreActs === undefined) throw new ClusterError('a recovery step needs further actions; give the option acts')
-    await this.#endFaults(() => this.#trouble.settle())
+    await this.#testbed.endFaults('settle')
     const { recoverWithinMs = RECOVER_WITHIN_MS } = this.#application
     const stuck = await awaitRecovery(() => this.#act(app, moreActs()), recoverWithinMs)
     if (stuck === undefined) return
