@@ -35,6 +35,7 @@ interface DescribedCluster extends ClusterView {
 interface WaitsOptions {
   readonly clock: Clock
   readonly requests: ClientRequests
+  readonly groupWaitMs: number | undefined
   /** The client for the cluster's own requests. It changes when a broker is paused. */
   readonly client: () => Client
   readonly pause: (ms: number) => Promise<void>
@@ -73,8 +74,8 @@ export class ClusterWaits {
 
   async forGroup(group: string, topic: string, options: { readonly withinMs?: number }): Promise<void> {
     checkFields(options, 'the options object of waitForGroup', { withinMs: 'a number' })
-    const { withinMs = WAIT_MS } = options
-    const { requests } = this.#options
+    const { requests, groupWaitMs = WAIT_MS } = this.#options
+    const { withinMs = groupWaitMs } = options
     const joinsBefore = requests.joinsOf(group)
     const lag = await this.#until(withinMs, () =>
       suggestingTopic(this.#cluster, topic, groupLag(this.#options.client(), group, topic)),

@@ -56,6 +56,8 @@ export interface ClusterParts {
   readonly shift: WallShift
   readonly cuts: NetworkCuts
   readonly security: ClusterSecurity
+  /** The default timeout of `waitForGroup` in ms, if it is not the usual one. */
+  readonly groupWaitMs: number | undefined
   /** Whether the data is on disk, so that a clean shutdown matters. */
   readonly stopsCleanly: boolean
   /** Whether writing to a missing topic creates it. */
@@ -85,6 +87,7 @@ export class Cluster {
     this.#waits = new ClusterWaits(this, {
       clock: this.#realWorld.clock,
       requests: parts.requests,
+      groupWaitMs: parts.groupWaitMs,
       client: () => this.#ownClient,
       pause: (ms) => this.#pause(ms),
       assertUsable: () => this.#assertUsable(),

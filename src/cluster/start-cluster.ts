@@ -85,6 +85,13 @@ export function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
 /** Sees a request to the broker with this id before any script does. It may drop the request, or set `onAnswer`. */
 export type Tap = (request: InterceptedRequest, broker: number) => Interception | undefined
 
+interface Placement {
+  /** The port of the first tap's listener, on a single broker. Default: a free one. */
+  readonly firstTapPort?: number
+  /** The default timeout of `waitForGroup`, in ms. */
+  readonly groupWaitMs?: number
+}
+
 /**
  * Starts a cluster whose brokers have a further listener for each tap, by its name. A client that is given the addresses of
  * one listener stays on it, so the tap sees all of that client's requests and no others.
@@ -93,6 +100,7 @@ export async function startTappedCluster(
   options: ClusterOptions,
   taps: ReadonlyMap<string, Tap>,
   rulesOf?: ClusterBrokerOptions['rulesOf'],
+  { firstTapPort = 0, groupWaitMs }: Placement = {},
 ): Promise<Cluster> {
   checkOptions(options)
   const { brokers: count = 1, directory, host = '127.0.0.1', port = 0 } = options
@@ -126,7 +134,7 @@ export async function startTappedCluster(
     const internal = { host: inside, port: 0 }
     const further = [
       ...(outside === undefined ? [] : [{ name: OUTSIDE, ...portsFrom(outside, index) }]),
-      ...[...taps.keys()].map((name) => ({ name, listen: internal, advertised: internal })),
+      ...[...taps.keys()].map((name, at) => tapListener(name, { host: inside, port: at === 0 ? firstTapPort : 0 })),
     ]
     const addresses = { listen: { host, port }, further, internal, controller: quorum?.controllerOf(id) }
     return new ClusterBroker({
@@ -145,7 +153,11 @@ export async function startTappedCluster(
       onLogLine: (level, message) => options.onLogLine?.(level, message, id),
     })
   })
-  return started({ brokers, scripts, requests, shift, cuts, security }, options)
+  return started({ brokers, scripts, requests, shift, cuts, security, groupWaitMs }, options)
+}
+
+function tapListener(name: string, address: Address) {
+  return { name, listen: address, advertised: address }
 }
 
 /** The settings for a broker's listeners, and those of the test. */

@@ -21,7 +21,8 @@ import { readmeCommands } from './readme-commands.ts'
 // No test has a Kubernetes cluster. `test/examples/ci-validators.test.ts` validates the files that kubectl is given.
 // Apache Kafka's tool for ACLs runs in `test/compatibility/apache-acls.test.ts`.
 // The wrong versions of the order service need PostgreSQL, and run in `npm run test:long databases`.
-const commands = readmeCommands().filter(({ line }) => !/^(kubectl|kafka-acls\.sh|BUG=\S+) /.test(line))
+// The Python example runs in `test/compatibility/python-service.test.ts`.
+const commands = readmeCommands().filter(({ line }) => !/^(kubectl|kafka-acls\.sh|BUG=\S+) | -- python3 /.test(line))
 const secured = commands.filter(({ line }) => line.includes('--command-config'))
 const ofSamsa = (name: string) => commands.filter(({ line }) => line.startsWith(`npx samsa ${name}`))
 const ofTerminal = commands.filter(

@@ -1,8 +1,12 @@
 /** A Python service with confluent-kafka, as child processes under faults. */
 
+import { writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { assertUnderFaults, type CommandTest, type FaultReport } from '../../src/testing/live/index.ts'
+import { readmeCommands } from '../cli/readme-commands.ts'
+import { chaosOf } from '../cli/service-runs.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
 
 const python = process.env['SAMSA_PYTHON']
 const INSTALL = 'set SAMSA_PYTHON to a Python with test/compatibility/clients/requirements.txt'
@@ -63,5 +67,45 @@ test('with the consumer protocol, two processes do not wait for the sessions of 
       { act: 2 },
     ],
     onReport: ({ acts }) => expect(acts).toEqual({ done: 6, failed: 0 }),
+  })
+})
+
+describe.skipIf(python === undefined)('samsa chaos', () => {
+  const { run, path } = samsaInTests()
+  const fromHere = (file: string): string => fileURLToPath(new URL(file, import.meta.url))
+  const passed = { code: 0, stdout: expect.stringContaining('PASSED') }
+
+  test("the README's command finds a loss, and none after the fix", async () => {
+    const words = readmeCommands()
+      .find(({ line }) => line.includes(' -- python3 '))!
+      .line.split(' ')
+    const [options, command] = [words.slice(2, -3), ['--', python!, fromHere(`../../${words.at(-1)}`)]]
+    expect(await run(...options, ...command)).toMatchObject({ code: 10, stdout: expect.stringContaining('LOST') })
+    expect(await run(...options, '--only', 'hold-output', ...command, '--flush')).toMatchObject(passed)
+  })
+
+  test.for([
+    ['order.avsc', '{"type":"record","name":"Order","fields":[{"name":"id","type":"string"}]}'],
+    ['order.proto', 'syntax = "proto3"; message Order { string id = 1; }'],
+  ] as const)("Confluent's deserializer reads a sample with %s", async ([name, schema]) => {
+    writeFileSync(path(name), schema)
+    writeFileSync(path('sample'), '{"value":{"id":"order-{n}"}}')
+    const options = `--output invoices --sample sample --schema ${name} --only kill-after-produce`
+    expect(await run(...chaosOf(options, [python!, fromHere('programs/billing-with-schema.py'), name]))).toMatchObject(
+      passed,
+    )
+  })
+
+  test.for(['classic', 'consumer'])('a static member of the %s protocol can restart at once', async (protocol) => {
+    const command = [
+      python!,
+      fromHere('../long/services/billing.py'),
+      'correct',
+      `group.protocol=${protocol}`,
+      'group.instance.id=a',
+    ]
+    expect(await run(...chaosOf('--output invoices --only kill-after-produce --patience 30s', command))).toMatchObject(
+      passed,
+    )
   })
 })

@@ -6,6 +6,7 @@ import { BROKERS_MAX, CONTROLLERS_MAX } from '../../sim/swarm/nodes.ts'
 import type { ExitCode } from '../exit-codes.ts'
 import { integerIn, positiveMinutes, shardOfCount } from '../option-values.ts'
 import { provenanceOf } from '../provenance.ts'
+import { addServiceOptions, type ServiceOptions, testsService } from '../service/options.ts'
 import type { ChaosOptions } from './chaos.ts'
 import type { DemoOptions } from './demo.ts'
 import type { MutantsOptions } from './mutants.ts'
@@ -31,9 +32,9 @@ export function addInit(program: Command, done: Done): void {
 }
 
 export function addChaos(program: Command, argv: readonly string[], done: Done): void {
-  program
+  const command = program
     .command('chaos')
-    .description('simulate many seeds with random faults, and check invariants in each run')
+    .description('simulate many seeds with random faults and check invariants, or test a service in any language')
     .option('--app <file>', 'test your own application: the file that exports defineSimulation({ ... })')
     .option('--seeds <n>', 'number of seeds (default: 200, or as many as --minutes allow)', count)
     .option('--from <seed>', 'the first seed', seed, 1)
@@ -53,10 +54,14 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
     .option('--json <file>', 'write the result as JSON')
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')
-    .action(async (options: ChaosOptions) => {
-      const { chaos } = await import('./chaos.ts')
-      done(await chaos(options, provenanceOf(argv)))
-    })
+  addServiceOptions(command).action(async (service: readonly string[], options: ChaosOptions & ServiceOptions) => {
+    if (testsService(command, argv)) {
+      const { chaos } = await import('../service/chaos.ts')
+      return done(await chaos(service, options, provenanceOf(argv)))
+    }
+    const { chaos } = await import('./chaos.ts')
+    done(await chaos(options, provenanceOf(argv)))
+  })
 }
 
 export function addMerge(program: Command, argv: readonly string[], done: Done): void {

@@ -25,6 +25,14 @@ export function removeMember(cluster: Cluster, member: Membership): Promise<void
   return withServices(cluster, (services, done) => removeMembers(services, member.groupId, [member], () => done()))
 }
 
+/** Aborts the transaction of this id if it is open, as its timeout would. */
+export async function abortOpenTransaction(cluster: Cluster, transactionalId: string): Promise<void> {
+  const client = cluster.client({ clientId: OWN_CLIENT_ID, retryBackoffMs: 10, defaultApiTimeoutMs: TIMEOUT_MS })
+  const described = await client.describeTransaction(transactionalId)
+  if (described.kind === 'ok' && described.value.state === 'Ongoing') await client.fenceProducer(transactionalId)
+  client.close()
+}
+
 /** The first look-up of a coordinator creates its topic and fails. librdkafka would wait a second before the next one. */
 export async function createOffsetsTopic(cluster: Cluster): Promise<void> {
   const client = cluster.client({ clientId: OWN_CLIENT_ID, retryBackoffMs: 5, defaultApiTimeoutMs: TIMEOUT_MS })

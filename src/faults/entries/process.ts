@@ -1,7 +1,18 @@
 /** The faults of processes, their machines and their clocks. */
 
-import { atBroker, atSignal, type Entries, simulated } from '../entry.ts'
-import { downMs, duration, fieldLimits, integer, milliseconds, nodeIds, oneOf, optional, text } from '../field.ts'
+import { atBroker, atProcess, atSignal, type Entries, simulated } from '../entry.ts'
+import {
+  downMs,
+  duration,
+  fieldLimits,
+  integer,
+  listOf,
+  milliseconds,
+  nodeIds,
+  oneOf,
+  optional,
+  text,
+} from '../field.ts'
 
 const moments = ['before', 'during', 'after'] as const
 const when = optional({ enum: moments, simulatedOnly: moments })
@@ -42,6 +53,13 @@ export const processEntries = {
     targets: ['node', 'process', 'client'],
     fields: { forMs: duration },
     modes: { ...simulated, cluster: atBroker, command: atSignal },
+  },
+  'hold-output': {
+    summary: 'the Produce requests of a process are held, and lost when it is killed',
+    details: 'The kill comes `forMs` after the first request to one of `topics`, by default to any topic.',
+    targets: ['process'],
+    fields: { forMs: duration, topics: optional(listOf(text, fieldLimits.partitions)) },
+    modes: { command: atProcess },
   },
   'second-instance': {
     summary: 'one more instance of a process runs for a while',

@@ -25,6 +25,7 @@ type Content = Uint8Array | null
 type Headers = NonNullable<ProducerRecord['headers']>
 
 const FIELDS: readonly string[] = ['topic', 'partition', 'offset', 'timestamp', 'key', 'value', 'headers']
+const FORM = `the fields are ${FIELDS.join(', ')}. To send each whole line as a value, omit --format json`
 const ONE_PER_LINE = "each line must be one whole object; jq -c '.[]' turns an array into such lines"
 const HEADERS_FORM =
   '`headers` must be [["name","value"],…] or {"name":"value",…}, with strings, {"base64":"…"} or null as values'
@@ -44,8 +45,8 @@ export function jsonOf(record: ConsumedRecord): string {
   return JSON.stringify({ topic, partition, offset, timestamp, ...content })
 }
 
-/** Returns the record of a line, or what is wrong with the line. */
-export function recordInJson(line: Uint8Array): LineRecord | string {
+/** Returns the record of a line, or what is wrong with the line. `form` is the advice for a line with other fields. */
+export function recordInJson(line: Uint8Array, form = FORM): LineRecord | string {
   if (!isUtf8(line)) return 'it is not UTF-8; convert the input, for example with iconv -f latin1 -t utf-8'
   const text = decoder.decode(line)
   let json: unknown
@@ -57,7 +58,7 @@ export function recordInJson(line: Uint8Array): LineRecord | string {
   }
   if (!isObject(json)) return `it is not a JSON object: ${ONE_PER_LINE}`
   const members = jsonMembers(text)
-  const problem = namesProblem(members) ?? positionProblem(json)
+  const problem = namesProblem(members, form) ?? positionProblem(json)
   if (problem !== undefined) return problem
   const source = (field: string): string => members.find(({ name }) => name === field)?.source ?? 'null'
   const key = contentOf('`key`', json['key'] ?? null, source('key'))
@@ -75,15 +76,12 @@ export function recordInJson(line: Uint8Array): LineRecord | string {
   }
 }
 
-function namesProblem(members: readonly JsonMember[]): string | undefined {
+function namesProblem(members: readonly JsonMember[], form: string): string | undefined {
   const names = members.map(({ name }) => name)
   const unknown = names.find((name) => !FIELDS.includes(name))
   if (unknown !== undefined) {
     const meant = nearestName(unknown.toLowerCase(), FIELDS)
-    const advice =
-      meant === undefined
-        ? `the fields are ${FIELDS.join(', ')}. To send each whole line as a value, omit --format json`
-        : `did you mean \`${meant}\`?`
+    const advice = meant === undefined ? form : `did you mean \`${meant}\`?`
     return `unknown field \`${unknown.slice(0, 100)}\`; ${advice}`
   }
   const repeated = names.find((name, index) => names.indexOf(name) < index)

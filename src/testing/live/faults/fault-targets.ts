@@ -25,6 +25,7 @@ export function isProcessFault(fault: GivenFault): boolean {
 
 /** The API of the request that a fault waits for, if any. */
 export function awaitedApi(fault: GivenFault): ApiName | undefined {
+  if (nameOf(fault) === 'hold-output') return 'Produce'
   const { before, after } = fault as SignalMoment
   return 'api' in fault ? fault.api : (before ?? after)
 }

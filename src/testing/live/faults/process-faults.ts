@@ -15,6 +15,8 @@ export interface ProcessScope {
   readonly apis: readonly ApiName[]
   readonly count: number
   readonly brokers: number
+  /** How long the output is held, in ms. */
+  readonly holdMs: number
 }
 
 export const processKinds = kindsIn('command')
@@ -43,7 +45,12 @@ export function checkProcessFault(
 }
 
 /** The faults of the systematic runs, the most revealing first. The faults of one entry are injected together. */
-export function singleProcessFaults({ kinds, apis, count }: ProcessScope): readonly (readonly ProcessFault[])[] {
+export function singleProcessFaults({
+  kinds,
+  apis,
+  count,
+  holdMs,
+}: ProcessScope): readonly (readonly ProcessFault[])[] {
   const writes = apis.filter((api) => api !== 'Fetch')
   const [first] = writes
   const moment = first === undefined ? {} : { after: first }
@@ -68,11 +75,20 @@ export function singleProcessFaults({ kinds, apis, count }: ProcessScope): reado
   ]
   const takeover: readonly ProcessFault[] = [{ fault: 'second-instance', forMs: 2 * TAKEOVER_MS }, frozen]
   const entries = [...alone.map((fault) => [fault]), ...(count === 1 && apis.includes('Fetch') ? [takeover] : [])]
+  // A background worker is ahead of the next auto-commit, unless its output is held.
+  if (apis.includes('Produce') && apis.includes('Fetch'))
+    entries.splice(1, 0, [{ fault: 'hold-output', forMs: holdMs }])
   return entries.filter((faults) => faults.every(({ fault }) => kinds.includes(fault)))
 }
 
 /** An arbitrary of one fault. Most are kills at requests. Returns undefined if the kinds leave none. */
-export function processFaults({ kinds, apis, count, brokers }: ProcessScope): fc.Arbitrary<ProcessFault> | undefined {
+export function processFaults({
+  kinds,
+  apis,
+  count,
+  brokers,
+  holdMs,
+}: ProcessScope): fc.Arbitrary<ProcessFault> | undefined {
   const upTo = (max: number) => fc.integer({ min: 1, max })
   const atRequests = apis.flatMap((api) => [{ after: api }, { before: api }])
   const atOnce = upTo(count).map((process) => ({ process }))
@@ -85,6 +101,7 @@ export function processFaults({ kinds, apis, count, brokers }: ProcessScope): fc
     'process-kill': moments.map((moment) => ({ fault: 'process-kill', ...moment })),
     'clean-restart': moments.map((moment) => ({ fault: 'clean-restart', ...moment })),
     pause: fc.tuple(moments, forMs).map(([moment, ms]) => ({ fault: 'pause', ...moment, forMs: ms })),
+    'hold-output': fc.constant({ fault: 'hold-output', forMs: holdMs }),
     'second-instance': forMs.map((ms) => ({ fault: 'second-instance', forMs: ms })),
     'broker-cut': fc
       .tuple(atOnce, upTo(brokers), forMs)
@@ -92,7 +109,8 @@ export function processFaults({ kinds, apis, count, brokers }: ProcessScope): fc
     'reset-connections': atOnce.map((target) => ({ fault: 'reset-connections', ...target })),
   }
   const weighted = processKinds
-    .filter((kind) => kinds.includes(kind))
+    // A hold takes seconds, so random runs have it only if there is nothing else.
+    .filter((kind) => kinds.includes(kind) && (kind !== 'hold-output' || kinds.length === 1))
     .map((kind) => ({ arbitrary: ofKinds[kind], weight: kind === 'process-kill' ? 5 : 1 }))
   return weighted.length === 0 ? undefined : fc.oneof(...weighted)
 }

@@ -32,10 +32,11 @@ export interface CommandOptions<App> {
   readonly env?: Variables | ((process: ProcessContext<App>) => Variables)
   /**
    * When a process is ready: when a line of its output matches, or when the function returns true. A function that throws is
-   * called again. Default: when it has fetched or produced, or has been connected and idle for 1.5 s.
+   * called again. Default: when it has fetched or produced, or has been connected and idle for as long as it took to
+   * connect, and at least 1.5 s.
    */
   readonly ready?: RegExp | ((process: ProcessContext<App>) => boolean | Promise<boolean>)
-  /** How long a process may take to become ready, in ms. Default 20 000. */
+  /** How long a process may take to become ready, in ms. Default 90 000. */
   readonly readyWithinMs?: number
   /** How long a process has after SIGTERM before it gets SIGKILL, in ms. Default 5000. */
   readonly stopWithinMs?: number
@@ -52,8 +53,12 @@ export interface CommandSettings<App> extends Required<Omit<CommandOptions<App>,
   readonly ready: CommandOptions<App>['ready']
   /** The command for messages. */
   readonly text: string
+  /** Whether a process gets only the address of the first broker. Many services cannot split a list. */
+  readonly knowsOneBroker?: boolean
 }
 
+/** How long a start or a commit may take, in ms. Kafka Streams commits every 30 s, and a JVM on a busy machine starts slowly. */
+export const PATIENCE_MS = 90_000
 const COUNT_MAX = 8
 /** An hour. */
 const WITHIN_MS_MAX = 3_600_000
@@ -78,7 +83,7 @@ export function commandSettings<App>(command: Command<App>): CommandSettings<App
   ) as CommandOptions<App>
   checkFields(options, 'command', fields)
   const { run, shell = false, count = 1, cwd = process.cwd(), env = {}, ready, restart = 'on-failure' } = options
-  const { readyWithinMs = 20_000, stopWithinMs = 5000 } = options
+  const { readyWithinMs = PATIENCE_MS, stopWithinMs = 5000 } = options
   if (!Number.isInteger(count) || count < 1 || count > COUNT_MAX) {
     throw new ClusterError(`count in command must be a whole number from 1 to ${COUNT_MAX}, not ${count}`)
   }
@@ -104,6 +109,17 @@ export function checkSurroundings({ advertise, settings = {} }: ClusterOptions =
     throw new ClusterError(
       `command gives each process a listener of its own; leave ${own} out of the cluster's options`,
     )
+  }
+}
+
+/** The variables by which a process finds the brokers. */
+export function clientVariables(bootstrap: string): Variables {
+  return {
+    KAFKA_BOOTSTRAP_SERVERS: bootstrap,
+    KAFKA_BROKERS: bootstrap,
+    SPRING_KAFKA_BOOTSTRAP_SERVERS: bootstrap,
+    // Python would otherwise lose the last lines of its output in a kill.
+    PYTHONUNBUFFERED: '1',
   }
 }
 

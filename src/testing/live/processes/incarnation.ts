@@ -15,19 +15,22 @@ export class Incarnation {
   /** Set if a fault has ended it, such as `was killed (SIGKILL)`. */
   endedBy: string | undefined
   readonly #name: string
-  readonly #launch: Omit<Launch, 'onLine'>
+  readonly #launch: Launch
   readonly #lines: string[] = []
   #exit: Exit | undefined
 
-  constructor(name: string, launch: Omit<Launch, 'onLine'>, readyPattern: RegExp | undefined) {
+  constructor(name: string, launch: Launch, readyPattern: RegExp | undefined) {
     this.#name = name
     this.#launch = launch
     const onLine = (line: string): void => {
       // `search` ignores the position that a global expression remembers.
       this.hasMatched ||= readyPattern !== undefined && line.search(readyPattern) >= 0
-      if (line !== '') this.#keep(`| ${line.slice(0, SHOWN_LENGTH_MAX).replace(/\p{Cc}/gu, ' ')}`)
+      if (line === '') return
+      const shown = line.slice(0, SHOWN_LENGTH_MAX).replace(/\p{Cc}/gu, ' ')
+      this.#keep(`| ${shown}`)
+      launch.onLine(shown)
     }
-    this.group = new ProcessGroup({ ...launch, onLine })
+    this.group = new ProcessGroup({ ...launch, onLine, needsEveryLine: readyPattern !== undefined })
     void this.group.ended.then((exit) => {
       this.#exit = exit
     })
@@ -50,12 +53,13 @@ export class Incarnation {
   /** How it ended, and its last lines. */
   get report(): readonly string[] {
     return [
-      `${this.#name} ${this.#outcome}${this.#lines.length === 0 ? ', without output' : ':'}`,
+      `${this.#name} ${this.outcome}${this.#lines.length === 0 ? ', without output' : ':'}`,
       ...this.#lines.map((line) => `  ${line}`),
     ]
   }
 
-  get #outcome(): string {
+  /** Such as `exited with code 1`. */
+  get outcome(): string {
     const exit = this.#exit
     if (exit?.kind === 'unstarted') return `could not be started (${this.#whyUnstarted(exit.error)})`
     if (exit === undefined) return this.endedBy ?? 'was still running'

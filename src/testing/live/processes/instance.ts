@@ -2,24 +2,36 @@
  * One process of the application across its restarts, and the signals that faults send to it.
  *
  * A group would wait for a dead or frozen member until its session expires, by default after 45 s. The test knows that the
- * member sends no more heartbeats, so it removes the member at once. A static member is kept for its restart, as in Kafka.
+ * member sends no more heartbeats, so it removes the member at once. A static member of a classic group is kept for its restart,
+ * as in Kafka. Likewise the open transactions of a dead process are aborted at once, instead of after 60 s.
  */
 
 import { checkTexts } from '../../../cluster/checked-fields.ts'
 import type { Cluster } from '../../../cluster/cluster.ts'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { endpointOf } from '../../../cluster/endpoint.ts'
-import { removeMember } from '../../../cluster/faults/operator.ts'
+import { abortOpenTransaction, removeMember } from '../../../cluster/faults/operator.ts'
 import { becomesTrue, endsWithin, pause } from '../../../cluster/polling.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
-import type { CommandSettings, ProcessContext } from './command.ts'
+import { type CommandSettings, clientVariables, type ProcessContext } from './command.ts'
 import { Incarnation } from './incarnation.ts'
+import { hasSignals } from './process-tree.ts'
 import { Traffic } from './traffic.ts'
 
 /** What an instance needs once its cluster runs. */
 export interface Surroundings<App> {
   readonly cluster: Cluster
   readonly app: App
+  /** All processes of the application. */
+  readonly instances: readonly Instance<App>[]
+  readonly onEvent: (event: ProcessEvent) => void
+}
+
+/** Something that has happened to a process. An `exit` is one that no fault has caused. */
+export interface ProcessEvent {
+  readonly process: number
+  readonly kind: 'start' | 'line' | 'fault' | 'exit'
+  readonly text: string
 }
 
 /** The delay before a process that exited by itself is restarted, in ms, and how often that happens in a run. */
@@ -27,8 +39,11 @@ const BACKOFF_MS = 100
 const RESTARTS_MAX = 50
 /** How long a restart waits for the removal of the old members, in ms. Their coordinator may be down. */
 const REMOVAL_MS_MAX = 1000
+/** The same for its transactions. It is longer, because a late abort would fence the new process. */
+const ABORT_MS_MAX = 10_000
 /** How many incarnations a report describes. */
 const REPORTED_MAX = 3
+const KILLED = `was killed (${hasSignals ? 'SIGKILL' : 'taskkill'})`
 
 export class Instance<App> {
   readonly number: number
@@ -105,13 +120,22 @@ export class Instance<App> {
 
   /** Sends SIGKILL before it returns, and restarts the process later. `when` describes the moment for the report. */
   kill(when: string, whileDown: () => Promise<unknown>): void {
-    const current = this.#current
-    current.endedBy = `was killed (SIGKILL)${when}`
-    current.group.kill()
-    this.#during(() => this.#restartAfter(current, whileDown))
+    this.#during(() => this.#kill(this.#current, when, whileDown))
   }
 
-  /** The same with SIGTERM. */
+  /** Kills the process after `whileHeld`, unless it exits first. Resolves when its requests need not be held any longer. */
+  killAfterHold(whileHeld: () => Promise<unknown>): Promise<unknown> {
+    const current = this.#current
+    this.note('its Produce requests are held, as by a slow broker')
+    this.#during(async () => {
+      await Promise.race([whileHeld(), current.group.ended])
+      if (current.exit === undefined)
+        await this.#kill(current, ', and its held requests were lost', async () => undefined)
+    })
+    return current.group.ended
+  }
+
+  /** As `kill`, with SIGTERM. */
   terminate(when: string, whileDown: () => Promise<unknown>): void {
     const current = this.#current
     const stopping = this.#terminate(current, when)
@@ -122,14 +146,12 @@ export class Instance<App> {
   freeze(when: string, whilePaused: () => Promise<unknown>): void {
     const current = this.#current
     current.group.signal('SIGSTOP')
-    current.note(`paused (SIGSTOP)${when}`)
+    this.note(`paused (SIGSTOP)${when}`)
     this.#during(async () => {
       const startMs = nativeMonotonicMs()
       await this.#expireSessions({ keepsStatic: false })
       await whilePaused()
-      current.note(
-        `resumed (SIGCONT) after ${Math.round(nativeMonotonicMs() - startMs)} ms, without its group sessions`,
-      )
+      this.note(`resumed (SIGCONT) after ${Math.round(nativeMonotonicMs() - startMs)} ms, without its group sessions`)
       current.group.signal('SIGCONT')
     })
   }
@@ -141,13 +163,19 @@ export class Instance<App> {
       await whileRunning(ready)
       this.#isWanted = false
       await this.#terminate(this.#current, ' at the end of the fault second-instance')
-      await this.#expireSessions({ keepsStatic: false })
+      await this.#skipTimeouts({ keepsStatic: false })
     })
     return ready
   }
 
   note(text: string): void {
     this.#current.note(text)
+    this.#tell('fault', text)
+  }
+
+  /** See `ProcessTree.survey`. */
+  survey(): void {
+    this.#incarnations.at(-1)?.group.survey()
   }
 
   /** Kills the process permanently, and resolves when it is gone. */
@@ -164,7 +192,8 @@ export class Instance<App> {
 
   get #context(): ProcessContext<App> {
     const { cluster, app } = this.#surroundings()
-    const bootstrap = cluster.brokers.map((broker) => endpointOf(broker.addressAt(this.listener)!)).join(',')
+    const brokers = this.#command.knowsOneBroker ? cluster.brokers.slice(0, 1) : cluster.brokers
+    const bootstrap = brokers.map((broker) => endpointOf(broker.addressAt(this.listener)!)).join(',')
     return { instance: this.number, bootstrap, app }
   }
 
@@ -178,17 +207,14 @@ export class Instance<App> {
     checkTexts(own, 'env in command')
     const variables = {
       ...process.env,
-      // Python would otherwise lose the last lines of its output in a kill.
-      PYTHONUNBUFFERED: '1',
-      KAFKA_BOOTSTRAP_SERVERS: bootstrap,
-      KAFKA_BROKERS: bootstrap,
+      ...clientVariables(bootstrap),
       SAMSA_INSTANCE: String(this.number),
       ...Object.fromEntries(Object.entries(own).map(([name, value]) => [name, fill(value)])),
     }
     const name = `process ${this.number}${this.#starts === 0 ? '' : ` (restart ${this.#starts})`}`
-    const launch = { argv: argv.map(fill), cwd, env: variables }
+    const launch = { argv: argv.map(fill), cwd, env: variables, onLine: (line: string) => this.#tell('line', line) }
     const incarnation = new Incarnation(name, launch, typeof ready === 'function' ? undefined : ready)
-    this.#starts++
+    this.#tell('start', this.#starts++ === 0 ? 'starts' : 'restarts')
     this.#isWanted = true
     this.traffic.restarted()
     if (this.#incarnations.push(incarnation) > REPORTED_MAX) this.#incarnations.shift()
@@ -199,37 +225,58 @@ export class Instance<App> {
   /** Applies the restart policy, unless a fault has ended the process. */
   async #exited(incarnation: Incarnation): Promise<void> {
     if (incarnation.endedBy !== undefined || !this.#isWanted) return
+    this.#tell('exit', incarnation.outcome)
     const { restart } = this.#command
     const isRestarted = restart === 'always' || (restart === 'on-failure' && !incarnation.hasSucceeded)
     const hasNeverRun = this.#starts === 1 && !(await this.#isReady(incarnation))
     if (!isRestarted || hasNeverRun || ++this.#restarts > RESTARTS_MAX) {
       this.#isWanted = false
-      return this.#expireSessions({ keepsStatic: false })
+      return this.#skipTimeouts({ keepsStatic: false })
     }
     await this.#restartAfter(incarnation, () => pause(BACKOFF_MS))
   }
 
   async #restartAfter(previous: Incarnation, whileDown: () => Promise<unknown>): Promise<void> {
     await previous.group.ended
-    await Promise.all([this.#expireSessions({ keepsStatic: true }), whileDown()])
+    await Promise.all([this.#skipTimeouts({ keepsStatic: true }), whileDown()])
     if (this.#isWanted && this.#current === previous) this.#spawn()
+  }
+
+  #kill(incarnation: Incarnation, when: string, whileDown: () => Promise<unknown>): Promise<void> {
+    incarnation.endedBy = `${KILLED}${when}`
+    incarnation.group.kill()
+    this.#tell('fault', incarnation.endedBy)
+    return this.#restartAfter(incarnation, whileDown)
   }
 
   async #terminate(incarnation: Incarnation, when: string): Promise<void> {
     const { group } = incarnation
     const { stopWithinMs } = this.#command
     if (incarnation.exit !== undefined) return
-    incarnation.endedBy = `got SIGTERM${when}`
+    incarnation.endedBy = `${hasSignals ? 'got SIGTERM' : KILLED}${when}`
     group.signal('SIGTERM')
+    this.#tell('fault', incarnation.endedBy)
     if (await endsWithin(stopWithinMs, group.ended)) return
     incarnation.endedBy += `, and SIGKILL ${stopWithinMs} ms later (stopWithinMs)`
     group.kill()
+    this.#tell('fault', `${KILLED}, because it had not stopped`)
     await group.ended
+  }
+
+  async #skipTimeouts(options: { readonly keepsStatic: boolean }): Promise<void> {
+    if (this.#isClosed) return
+    const { cluster, instances } = this.#surroundings()
+    // The open transaction of a shared id may be that of another process.
+    const isShared = (id: string) => instances.some((other) => other !== this && other.traffic.transactionalIds.has(id))
+    const ids = [...this.traffic.transactionalIds].filter((id) => !isShared(id))
+    this.traffic.transactionalIds.clear()
+    await endsWithin(ABORT_MS_MAX, Promise.all(ids.map((id) => abortOpenTransaction(cluster, id))))
+    await this.#expireSessions(options)
   }
 
   async #expireSessions({ keepsStatic }: { readonly keepsStatic: boolean }): Promise<void> {
     if (this.#isClosed) return
-    const members = this.traffic.takeMembers().filter(({ instanceId }) => !keepsStatic || instanceId === null)
+    const members = this.traffic.takeMembers().filter(({ isReplaceable }) => !(keepsStatic && isReplaceable))
     const { cluster } = this.#surroundings()
     await endsWithin(REMOVAL_MS_MAX, Promise.all(members.map((member) => removeMember(cluster, member))))
   }
@@ -247,6 +294,10 @@ export class Instance<App> {
     // A probe usually throws until the process listens.
     await endsWithin(readyWithinMs, probe())
     return incarnation.isReady
+  }
+
+  #tell(kind: ProcessEvent['kind'], text: string): void {
+    this.#surroundings().onEvent({ process: this.number, kind, text })
   }
 
   #during(fault: () => Promise<void>): void {

@@ -17,10 +17,22 @@ import type { GivenFault } from '../../../faults/spellings.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
 import { awaitedApi, type SignalFault } from '../faults/fault-targets.ts'
 import type { CommandSettings } from './command.ts'
-import { Instance, type Surroundings } from './instance.ts'
+import { Instance, type ProcessEvent, type Surroundings } from './instance.ts'
+import { OutputHold } from './output-hold.ts'
+import { DROPPED } from './traffic.ts'
 
 /** The command does not work even before any fault, so there is nothing to search or shrink. */
 export class CommandFailed extends ClusterError {}
+
+/** A process has not recovered from the faults. */
+export class NotReady extends ClusterError {}
+
+/** Follows what the processes do. */
+export interface Watcher {
+  onEvent(event: ProcessEvent): void
+  /** Sees a request before any fault does. Returns false to close its connection instead. */
+  admits(process: number, request: InterceptedRequest): boolean
+}
 
 type ProcessFault = FaultIn<'command'>
 
@@ -46,13 +58,16 @@ export class Processes<App> {
   /** The faults as they were given, by their checked form. */
   readonly #given = new Map<ProcessFault, GivenFault>()
   readonly #injected: ProcessFault[] = []
+  readonly #watcher: Watcher | undefined
   #armed: Armed[] = []
+  #holds: OutputHold[] = []
   #surroundings: Surroundings<App> | undefined
   /** Counts the calls of `settle`. A lasting fault ends early when this changes. */
   #settlings = 0
   #lastWriteMs = 0
 
-  constructor(command: CommandSettings<App>) {
+  constructor(command: CommandSettings<App>, watcher?: Watcher) {
+    this.#watcher = watcher
     this.#command = command
     const instanceOf = (number: number) => new Instance(number, command, () => this.#surroundings!)
     this.#regular = Array.from({ length: command.count }, (_, index) => instanceOf(index + 1))
@@ -72,7 +87,7 @@ export class Processes<App> {
 
   /** Resolves when every process is ready. @throws {CommandFailed} */
   async start(cluster: Cluster, app: App): Promise<void> {
-    this.#surroundings = { cluster, app }
+    this.#surroundings = { cluster, app, instances: this.#all, onEvent: (event) => this.#watcher?.onEvent(event) }
     await createOffsetsTopic(cluster)
     await Promise.all(
       this.#regular.map(async (instance) => {
@@ -95,6 +110,9 @@ export class Processes<App> {
           return this.#whenRunning(fault, (instance) => this.#signal(instance, fault, ''))
         this.#armed.push({ fault, remaining: fault.nth ?? 1 })
         return Promise.resolve()
+      case 'hold-output':
+        this.#holds.push(new OutputHold(fault, () => this.#injected.push(fault)))
+        return Promise.resolve()
       case 'second-instance':
         return this.#double(fault)
       case 'reset-connections':
@@ -110,19 +128,26 @@ export class Processes<App> {
     }
   }
 
-  /** Disarms the faults that still wait, and ends the lasting ones early. */
+  /** Disarms the faults that still wait, and ends the lasting ones early. A hold lasts on, because it waits for a commit. */
   endFaults(): void {
     this.#armed = []
+    this.#holds = this.#holds.filter(({ isHolding }) => isHolding)
     this.#settlings++
     for (const { traffic } of this.#all) traffic.heal()
   }
 
-  /** Waits until every process is ready again and has finished its work. @throws {ClusterError} if one does not get ready */
+  /** Kills the processes whose requests are held, without waiting any longer. */
+  endHolds(): void {
+    for (const hold of this.#holds) hold.end()
+  }
+
+  /** Waits until every process is ready again and has finished its work. @throws {NotReady} */
   async whenSettled(): Promise<void> {
+    await becomesTrue(Infinity, () => !this.#holds.some(({ isHolding }) => isHolding))
     for (const instance of [this.#extra, ...this.#regular]) {
       if (await instance.whenSteady()) continue
       const { readyWithinMs } = this.#command
-      throw new ClusterError(
+      throw new NotReady(
         `process ${instance.number} was not ready ${readyWithinMs} ms after the last fault (readyWithinMs)`,
       )
     }
@@ -158,14 +183,21 @@ export class Processes<App> {
   }
 
   #see(instance: Instance<App>, request: InterceptedRequest, broker: number): Interception | undefined {
+    if (this.#watcher?.admits(instance.number, request) === false) return DROPPED
+    // A wrapper has started the real program by now.
+    if (!instance.traffic.hasSent) instance.survey()
     const dropped = instance.traffic.see(request, broker)
     if (dropped !== undefined) return dropped
     const api = request.api.name
     if (api === 'Produce' || api === 'OffsetCommit' || api === 'EndTxn') this.#lastWriteMs = nativeMonotonicMs()
+    for (const hold of this.#holds) {
+      const held = hold.see(instance, request)
+      if (held !== undefined) return held
+    }
     if (this.#armed.length === 0 || !instance.isExposed) return undefined
     const fired = this.#trigger(instance, 'before', api)
     // A request that has not left a killed process is lost with it.
-    if (fired?.kind === 'process-kill') return { carriedOut: false, answer: 'close', delayUs: 0 }
+    if (fired?.kind === 'process-kill') return DROPPED
     const isAwaited = this.#armed.some(({ fault }) => fault.after === api)
     if (!isAwaited) return undefined
     return { carriedOut: true, answer: undefined, delayUs: 0, onAnswer: () => this.#trigger(instance, 'after', api) }
@@ -200,7 +232,8 @@ export class Processes<App> {
   async #double(fault: FaultIn<'command', 'second-instance'>): Promise<void> {
     if (this.#extra.isBusy) return
     const lasting = this.#lasting(fault.forMs)
-    const problem = await this.#extra.runFor((ready) => ready.then(lasting))
+    const untilEnded = this.#lasting(Infinity)
+    const problem = await this.#extra.runFor((ready) => Promise.race([ready.then(lasting), untilEnded()]))
     // A process that fails at once, for example because its port is taken, has tested nothing.
     if (problem === undefined || this.#extra.traffic.hasSent) this.#injected.push(fault)
   }

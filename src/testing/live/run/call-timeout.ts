@@ -15,6 +15,8 @@ export type CallOutcome<T> =
 
 export interface CallLimits {
   readonly eachWithinMs: number
+  /** How much longer than usual a correct call may wait, in ms. */
+  readonly extraMs: number
   /** When the run must end, in monotonic time. Default: it is never abandoned. */
   readonly abandonAtMs: number | undefined
 }
@@ -39,9 +41,9 @@ function earlyLimitMs({ abandonAtMs }: CallLimits): number {
   return leftMs < HANGING_MS ? Infinity : leftMs
 }
 
-function lateOutcome(withinMs: number, { eachWithinMs }: CallLimits): CallOutcome<never> {
+function lateOutcome(withinMs: number, { eachWithinMs, abandonAtMs, extraMs }: CallLimits): CallOutcome<never> {
   const isEarly = withinMs < eachWithinMs
-  if (isEarly && withinMs < HANGING_MS) return { kind: 'abandoned' }
+  if (isEarly && abandonAtMs !== undefined && withinMs < HANGING_MS + extraMs) return { kind: 'abandoned' }
   const advice = isEarly ? 'the test was about to time out' : 'eachWithinMs gives it more time'
   return { kind: 'hangs', problem: `had not ended after ${withinMs} ms; ${advice}` }
 }

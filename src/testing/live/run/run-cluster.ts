@@ -70,3 +70,18 @@ export function runCluster(
   const rebalances = faults.length === 0 ? {} : { rebalanceTimeoutMsMax: REBALANCE_TIMEOUT_MS_MAX }
   return { fetchWaitMsMax: FETCH_WAIT_MS_MAX, ...rebalances, ...options, brokers, settings }
 }
+
+/**
+ * The options of the one cluster of `samsa chaos -- COMMAND`. It runs for minutes beside starting JVMs, so its timeouts are
+ * longer: a busy machine must cause no failover and no eviction.
+ */
+export function roundsCluster(topics: NonNullable<Options['topics']>, hasOneBroker: boolean): ClusterOptions {
+  const sessions = { 'broker.session.timeout.ms': '3000', 'broker.heartbeat.interval.ms': '500' }
+  return {
+    brokers: hasOneBroker ? 1 : FAILOVER_BROKERS,
+    topics,
+    fetchWaitMsMax: 500,
+    rebalanceTimeoutMsMax: 20_000,
+    settings: { ...always, ...ofProcesses, ...(hasOneBroker ? {} : sessions) },
+  }
+}

@@ -2,6 +2,7 @@
  * One run: it starts a cluster and the application, takes the steps in order, ends every fault, and calls the test's `check`.
  */
 
+import { WAIT_MS } from '../../../cluster/checked-fields.ts'
 import type { Cluster } from '../../../cluster/cluster.ts'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
 import type { RequestCounts } from '../../../cluster/requests/client-requests.ts'
@@ -42,7 +43,7 @@ export interface Application<App, Act> {
   readonly check: (cluster: Cluster, app: App, acts: Acts<Act>) => unknown
   /** Stops the application, also after a failure. Default: does nothing. */
   readonly stop?: (app: App) => unknown
-  /** The timeout of each `start`, `act`, `check` and `stop`, in ms. Default 30 000. */
+  /** The timeout of each `start`, `act`, `check` and `stop`, in ms. Default 30 000, or more for a slow `command`. */
   readonly eachWithinMs?: number
   /** How long actions may keep failing after the faults, in ms. Slow actions get four attempts in any case. Default 5000. */
   readonly recoverWithinMs?: number
@@ -53,6 +54,8 @@ export interface RunOptions<Act> {
   readonly moreActs: (() => Act) | undefined
   /** When the run must end, in monotonic time. Undefined if it has as long as it needs. */
   readonly abandonAtMs: number | undefined
+  /** By how many ms the default timeouts of `waitForGroup` and of the test's functions are extended. Default 0. */
+  readonly extraMs?: number
 }
 
 /** What happened in a run. */
@@ -70,6 +73,8 @@ export interface RunResult<Act> {
   /** The application's requests so far: after its start, and after each action. */
   readonly requests: readonly RequestCounts[]
   readonly actingMs: number
+  /** The longest action, and the start of the child processes. */
+  readonly slowestMs: { readonly act: number; readonly start: number }
   readonly tookMs: number
 }
 
@@ -94,7 +99,9 @@ export async function runSteps<App, Act>(
   const { command } = application
   const processes = command === undefined ? undefined : new Processes(commandSettings(command))
   const clusterOptions = runCluster(application.cluster, steps.filter(isFault), processes !== undefined)
-  const cluster = await startTappedCluster(clusterOptions, processes?.taps ?? new Map())
+  const cluster = await startTappedCluster(clusterOptions, processes?.taps ?? new Map(), undefined, {
+    groupWaitMs: WAIT_MS + (options.extraMs ?? 0),
+  })
   const run = new Run(application, cluster, processes, options)
   const failure = await failureOf(run.perform(steps))
   await cluster.close()
@@ -119,6 +126,7 @@ class Run<App, Act> {
   readonly #requests: RequestCounts[] = []
   #faults: readonly GivenFault[] = []
   #actingMs = 0
+  readonly #slowestMs = { act: 0, start: 0 }
   #processReport: readonly string[] = []
   /** Runs with leader faults have broker sessions so short that a busy machine can cause a failover at any time. */
   #mayFailOverEarly = false
@@ -141,7 +149,15 @@ class Run<App, Act> {
     const injected = this.#injected
     const effective = new Set([...this.#taken, ...injected])
     const processes = this.#processReport
-    return { effective, injected, processes, acts: this.#acts, requests: this.#requests, actingMs: this.#actingMs }
+    return {
+      effective,
+      injected,
+      processes,
+      acts: this.#acts,
+      requests: this.#requests,
+      actingMs: this.#actingMs,
+      slowestMs: this.#slowestMs,
+    }
   }
 
   async perform(steps: readonly RunStep<Act>[]): Promise<void> {
@@ -164,7 +180,9 @@ class Run<App, Act> {
   }
 
   async #takeAndCheck(app: App, steps: readonly RunStep<Act>[]): Promise<void> {
+    const startMs = nativeMonotonicMs()
     await this.#processes?.start(this.#cluster, app)
+    this.#slowestMs.start = nativeMonotonicMs() - startMs
     this.#requests.push(this.#cluster.requestCounts)
     // A failing action may be slow. If only actions are left before the recovery step, that step takes their place.
     const lastFault = steps.findLastIndex(isFault)
@@ -202,7 +220,9 @@ class Run<App, Act> {
       this.#acts.failed.push(act)
       return { error }
     } finally {
-      this.#actingMs += nativeMonotonicMs() - startMs
+      const tookMs = nativeMonotonicMs() - startMs
+      this.#actingMs += tookMs
+      this.#slowestMs.act = Math.max(this.#slowestMs.act, tookMs)
       this.#requests.push(this.#cluster.requestCounts)
     }
   }
@@ -225,9 +245,10 @@ class Run<App, Act> {
 
   /** Only an action is abandoned, because the application must still be stopped. @throws {Unfinished} if the call takes too long */
   async #inTime<T>(name: 'start' | 'act' | 'check' | 'stop', call: () => T | Promise<T>): Promise<T> {
-    const { eachWithinMs = EACH_WITHIN_MS } = this.#application
+    const { extraMs = 0 } = this.#options
+    const { eachWithinMs = EACH_WITHIN_MS + extraMs } = this.#application
     const abandonAtMs = name === 'act' ? this.#options.abandonAtMs : undefined
-    const outcome = await callInTime(call, { eachWithinMs, abandonAtMs })
+    const outcome = await callInTime(call, { eachWithinMs, abandonAtMs, extraMs })
     if (outcome.kind === 'returned') return outcome.value
     if (outcome.kind === 'abandoned') throw new Abandoned()
     throw new Unfinished([`${name} ${outcome.problem}`, ...(await this.#cluster.status())].join('\n'))

@@ -1,8 +1,10 @@
 /** Runs generated steps of one test. */
 
+import { WAIT_MS } from '../../../cluster/checked-fields.ts'
 import type { Cluster } from '../../../cluster/cluster.ts'
 import { OWN_CLIENT_ID } from '../../../cluster/requests/client-requests.ts'
 import type { FaultTest } from '../fault-test.ts'
+import { PATIENCE_MS } from '../processes/command.ts'
 import { randomOf } from '../shrink.ts'
 import { type RunResult, runSteps } from './run-steps.ts'
 import { Actions, type Items, type RunStep } from './steps.ts'
@@ -16,11 +18,14 @@ export class Runner<App, Act> {
   readonly #test: FaultTest<App, Act>
   readonly #seed: number
   readonly #actions: Actions<Act>
+  /** Child processes get ample time until a run without faults has shown their pace. */
+  #extraMs: number
 
   constructor(test: FaultTest<App, Act>, seed: number) {
     this.#test = test
     this.#seed = seed
     this.#actions = new Actions(test.acts)
+    this.#extraMs = test.command === undefined ? 0 : PATIENCE_MS - WAIT_MS
   }
 
   run(items: Items<Act>, abandonAtMs?: number): Promise<GeneratedRun<Act>> {
@@ -31,7 +36,7 @@ export class Runner<App, Act> {
     // A run tells its steps apart by identity, and a list may hold the same object twice.
     const steps = given.map((step) => ({ ...step }))
     const moreActs = this.#actions.after(steps, randomOf(this.#seed + 2))
-    return { ...(await runSteps(this.#test, steps, { moreActs, abandonAtMs })), steps }
+    return { ...(await runSteps(this.#test, steps, { moreActs, abandonAtMs, extraMs: this.#extraMs })), steps }
   }
 
   /** Runs the items, and also returns the topics that have records afterwards. */
@@ -44,6 +49,9 @@ export class Runner<App, Act> {
       return verdict
     }
     const result = await new Runner({ ...this.#test, check }, this.#seed).run(items)
+    const { act, start } = result.slowestMs
+    // An action may have to wait for a hold, a restart and a commit.
+    this.#extraMs = Math.min(this.#extraMs, Math.round(2 * (act + start)))
     return { result, topics }
   }
 }

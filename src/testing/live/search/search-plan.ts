@@ -13,6 +13,7 @@ import { type FaultOptions, faults, faultsIfAny } from '../faults/cluster-faults
 import { leaderKinds } from '../faults/fault-targets.ts'
 import { momentApis, processFaults, processKinds, singleProcessFaults } from '../faults/process-faults.ts'
 import { commandSettings } from '../processes/command.ts'
+import { holdMsFor } from '../processes/output-hold.ts'
 import { isSizeOpen } from '../run/run-cluster.ts'
 import type { RunResult } from '../run/run-steps.ts'
 import { Actions, type Items, type RunStep, recoveryStep } from '../run/steps.ts'
@@ -71,6 +72,7 @@ export class SearchPlan<App, Act> {
       apis: options.apis ?? momentApis.filter((api) => used.whileActing.includes(api)),
       count: test.command === undefined ? 0 : commandSettings(test.command).count,
       brokers: options.brokers!,
+      holdMs: holdMsFor(calm.slowestMs.act),
     }
     // The first action gives the processes some state to lose, and the last one shows that they still work.
     this.processes = singleProcessFaults(scope).map((together) =>

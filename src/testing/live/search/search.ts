@@ -2,7 +2,8 @@
  * Searches for steps under which an application fails, within the time that a test framework allows.
  *
  * The first run has no faults. Each phase of the plan then makes its minimum of runs, however slow they are, so that no phase
- * can crowd out another. The remaining runs are made while the time lasts, and the report says which were not.
+ * can crowd out another. The remaining runs are made while the time lasts, and the report says which were not. Child
+ * processes can be too slow even for the minimum, so the test's timeout ends any of their runs with faults.
  */
 
 import { FAILOVER_BROKERS } from '../../../faults/entries/leader.ts'
@@ -92,6 +93,7 @@ export class Search<App, Act> {
     for (const phase of this.#schedule(phases)) {
       const found = await this.#runNext(phase)
       if (found !== undefined) return found
+      if (this.#isOutOfTime && this.#test.command !== undefined) break
     }
     return this.#report(plan, phases)
   }
@@ -115,7 +117,8 @@ export class Search<App, Act> {
   }
 
   async #runNext(phase: Phase<Act>): Promise<Counterexample<Act> | undefined> {
-    const isOptional = phase.runs >= phase.minimum && this.#timeoutMs !== undefined
+    const isOptional =
+      (phase.runs >= phase.minimum || this.#test.command !== undefined) && this.#timeoutMs !== undefined
     const items = phase.itemsAt(phase.runs++)
     const faults = items.map(({ value }) => value).filter(isFault)
     const isEnlarged = isSizeOpen(this.#test.cluster) && brokersFor(this.#test.cluster, faults) > 1

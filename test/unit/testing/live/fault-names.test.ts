@@ -20,7 +20,8 @@ const kindsOf = (options: FaultOptions) =>
   new Set(fc.sample(faults(options), { seed: 1, numRuns: 300 }).map(({ fault }) => fault))
 
 test('the faults that both modes have are generated for the names of the simulator', () => {
-  expect(faultKinds.map(({ kind }) => kind)).toEqual(expect.arrayContaining([...shared, ...processKinds]))
+  const simulated: readonly string[] = faultKinds.map(({ kind }) => kind)
+  expect([...shared, ...processKinds].filter((kind) => !simulated.includes(kind))).toEqual(['hold-output'])
   expect(shared.map((kind) => [...kindsOf({ kinds: [kind], brokers: 3 })].sort().join())).toEqual([
     'restart',
     'clean-restart',

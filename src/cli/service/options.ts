@@ -1,0 +1,80 @@
+/** The options of `samsa chaos -- COMMAND`, and the choice between that and the simulator. */
+
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import { type RoundName, roundNames } from '../../testing/live/rounds/round-names.ts'
+import type { StartingTopics } from '../broker/starting-topics.ts'
+import { wrongUsage } from '../command-error.ts'
+import { integerIn, startingTopic } from '../option-values.ts'
+
+/** Durations are in ms. */
+export interface ServiceOptions {
+  readonly input?: StartingTopics
+  readonly output?: StartingTopics
+  readonly topic?: StartingTopics
+  readonly sample?: string
+  readonly schema?: string
+  readonly keySchema?: string
+  readonly registry?: boolean
+  readonly expect: 'at-least-once' | 'exactly-once'
+  readonly check?: string
+  readonly time: number
+  readonly settle: number
+  readonly patience: number
+  readonly port?: number
+  readonly only?: RoundName
+}
+
+const HEADING = 'Options for a service in any language (-- COMMAND):'
+const SHARED = ['json', 'junit', 'report']
+const MS_OF_UNIT: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000 }
+export const EXAMPLE = 'samsa chaos --input orders --output invoices -- python3 billing.py'
+
+export function addServiceOptions(chaos: Command): Command {
+  const timed = (flags: string, description: string, preset: string) =>
+    new Option(flags, description).argParser(milliseconds).default(milliseconds(preset), preset)
+  return chaos
+    .usage('[options] [-- command...]')
+    .argument('[command...]', 'test this service in real time instead, on a cluster that samsa starts')
+    .optionsGroup(HEADING)
+    .option('--input <topic[:partitions]>', 'the topic that the service reads, and samsa feeds', startingTopic)
+    .option('--output <topic[:partitions]>', 'a topic that the service writes; may be repeated', startingTopic)
+    .option('--check <command>', 'a shell command that exits with 0 if the effects outside Kafka are right')
+    .addOption(
+      new Option('--expect <guarantee>', 'what the outputs must satisfy')
+        .choices(['at-least-once', 'exactly-once'])
+        .default('at-least-once'),
+    )
+    .option('--sample <file>', 'the inputs as JSON lines with key, value and headers; {n} becomes a unique number')
+    .option('--schema <file[#message]>', "encode the sample's values with this .avsc or .proto file")
+    .option('--key-schema <file[#message]>', 'the same for its keys')
+    .option('--registry', 'start a schema registry at SCHEMA_REGISTRY_URL, as a schema does')
+    .option('--topic <topic[:partitions]>', 'another topic to create; may be repeated', startingTopic)
+    .option('--port <port>', 'use one broker on this port, for a service with a fixed address', integerIn(1, 65_535))
+    .addOption(timed('--time <duration>', 'start no round after this time, except the first two', '2m'))
+    .addOption(timed('--settle <duration>', 'how long an effect may trail its commit', '5s'))
+    .addOption(timed('--patience <duration>', 'how long to wait for a start or a commit', '90s'))
+    .addOption(new Option('--only <round>', 'run only this round').choices(roundNames))
+}
+
+/** Whether a service is tested. @throws {CommandError} if the options of the two uses are mixed */
+export function testsService(chaos: Command, argv: readonly string[]): boolean {
+  const typed = chaos.options.filter((option) => chaos.getOptionValueSource(option.attributeName()) === 'cli')
+  const own = typed.find(({ helpGroupHeading }) => helpGroupHeading === HEADING)
+  if (chaos.args.length === 0) {
+    if (own === undefined) return false
+    throw wrongUsage(`${own.long} needs the command of a service after --, as in: ${EXAMPLE}`)
+  }
+  // PowerShell removes the -- on its way through a script.
+  const isStray = argv.includes('--') ? argv.at(-chaos.args.length - 1) !== '--' : own === undefined
+  if (isStray) throw wrongUsage(`too many arguments: ${chaos.args[0]}; a command comes after --, as in: ${EXAMPLE}`)
+  const other = typed.find((option) => option.helpGroupHeading !== HEADING && !SHARED.includes(option.name()))
+  if (other === undefined) return true
+  throw wrongUsage(`${other.long} is an option of the simulator, but a command runs in real time; leave it out`)
+}
+
+function milliseconds(text: string): number {
+  const [, count, unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m)$/.exec(text) ?? []
+  const ms = Math.round(Number(count) * (MS_OF_UNIT[unit] ?? 0))
+  if (ms >= 1 && ms <= 3_600_000) return ms
+  throw new InvalidArgumentError('It takes a duration from 1ms to 60m, such as 30s or 2m.')
+}

@@ -1,0 +1,87 @@
+/**
+ * How each system starts a command, and signals all the processes that it has started in turn.
+ *
+ * On POSIX they form a process group. It does not get the terminal's Ctrl-C, and a test runner that is killed cannot clean up.
+ * So a watchdog waits on a pipe from this process, and kills the group when the system closes that pipe. On Windows the
+ * processes share the console, and `taskkill` ends the tree. Windows has no other signal.
+ */
+
+import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from 'node:child_process'
+import { normalize } from 'node:path'
+import { asTyped } from '../../../real/shell.ts'
+import { descendantGroups } from './descendant-groups.ts'
+
+export type Signal = 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT'
+
+/** A program and its arguments, or a line for the system's shell. */
+export type CommandLine = readonly string[] | string
+
+export interface ProcessTree {
+  readonly child: ChildProcess
+  signal(signal: Signal): void
+  /** Looks for descendants that have left the group. That takes milliseconds, so call it before a signal must be exact. */
+  survey(): void
+  /** Stops guarding the processes, because they are gone. */
+  release(): void
+}
+
+export const hasSignals = process.platform !== 'win32'
+
+const WATCHDOG = 'while read group; do set -- "$@" "$group"; done; for group; do kill -s KILL -- "-$group"; done'
+
+/** @throws {TypeError} if an argument or a variable has a null byte */
+export function startTree(line: CommandLine, place: Pick<SpawnOptions, 'cwd' | 'env'>): ProcessTree {
+  return (hasSignals ? posixTree : windowsTree)(line, { ...place, stdio: ['ignore', 'pipe', 'pipe'] })
+}
+
+function posixTree(line: CommandLine, options: SpawnOptions): ProcessTree {
+  const [file, ...args] = typeof line === 'string' ? ['/bin/sh', '-c', line] : line
+  const child = spawn(file!, args, { ...options, detached: true })
+  const watchdog = spawn('/bin/sh', ['-c', WATCHDOG], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })
+  // Without a watchdog the group is still killed at the end of its run.
+  for (const emitter of [watchdog, watchdog.stdin]) emitter?.on('error', () => undefined)
+  const groups = new Set<number>()
+  const guard = (group: number): void => {
+    groups.add(group)
+    watchdog.stdin?.write(`${group}\n`)
+  }
+  let isSurveyed = false
+  const survey = (): void => {
+    isSurveyed = true
+    if (isRunning(child)) descendantGroups(child.pid!).forEach(guard)
+  }
+  const signal = (name: Signal): void => {
+    if (!isSurveyed) survey()
+    for (const group of groups) signalGroup(group, name)
+  }
+  if (child.pid !== undefined) guard(child.pid)
+  return { child, survey, signal, release: () => watchdog.kill('SIGKILL') }
+}
+
+function signalGroup(group: number, signal: Signal): void {
+  try {
+    process.kill(-group, signal)
+  } catch (error) {
+    // The group is empty. macOS reports EPERM if only zombies are left.
+    const { code } = error as NodeJS.ErrnoException
+    if (code !== 'ESRCH' && code !== 'EPERM') throw error
+  }
+}
+
+/** Only cmd.exe finds and runs wrappers such as `mvn.cmd` and `npm.cmd`. */
+function windowsTree(line: CommandLine, options: SpawnOptions): ProcessTree {
+  const text = typeof line === 'string' ? line : line.with(0, normalize(line[0]!)).map(asTyped).join(' ')
+  const child = spawn(text, { ...options, shell: true })
+  const kill = (): void => {
+    if (!isRunning(child)) return
+    spawnSync('taskkill', ['/pid', String(child.pid), '/t', '/f'], { stdio: 'ignore' })
+    child.kill()
+  }
+  process.on('exit', kill)
+  return { child, signal: kill, survey: () => undefined, release: () => process.off('exit', kill) }
+}
+
+/** The id of a process that has exited may belong to another one. */
+function isRunning({ pid, exitCode, signalCode }: ChildProcess): boolean {
+  return pid !== undefined && exitCode === null && signalCode === null
+}

@@ -1,0 +1,48 @@
+/** Runs the user's `--check`, which judges effects outside Kafka. */
+
+import { endsWithin } from '../../../cluster/polling.ts'
+import { type Launch, ProcessGroup } from '../processes/process-group.ts'
+
+/** How many of its last lines are shown. */
+const LINES_MAX = 20
+
+export interface CheckFailure {
+  /** Such as `exited with code 1`. */
+  readonly how: string
+  readonly lines: readonly string[]
+}
+
+export class CheckCommand {
+  readonly #line: string
+  readonly #withinMs: number
+  readonly #env: () => Launch['env']
+  #running: ProcessGroup | undefined
+
+  constructor(line: string, withinMs: number, env: () => Launch['env']) {
+    this.#line = line
+    this.#withinMs = withinMs
+    this.#env = env
+  }
+
+  /** Returns undefined if it exits with 0. */
+  async run(): Promise<CheckFailure | undefined> {
+    const lines: string[] = []
+    const onLine = (line: string): void => {
+      if (lines.push(`| ${line}`) > LINES_MAX) lines.shift()
+    }
+    const env = this.#env()
+    const argv = this.#line.replaceAll('{bootstrap}', env['KAFKA_BROKERS']!)
+    const group = new ProcessGroup({ argv, cwd: process.cwd(), env, onLine })
+    this.#running = group
+    const isInTime = await endsWithin(this.#withinMs, group.ended)
+    group.kill()
+    const exit = await group.ended
+    if (!isInTime) return { how: 'did not end within --patience', lines }
+    if (exit.kind === 'code') return exit.code === 0 ? undefined : { how: `exited with code ${exit.code}`, lines }
+    return { how: exit.kind === 'signal' ? `died of ${exit.signal}` : `could not be started (${exit.error})`, lines }
+  }
+
+  kill(): void {
+    this.#running?.kill()
+  }
+}

@@ -1,0 +1,31 @@
+/** The result of a service's test as JUnit XML. Each round is a test case. */
+
+import { type JunitCase, junitDocument } from '../../../../render/junit.ts'
+import type { ServiceResult } from '../service-test.ts'
+import { resultLines } from './result-text.ts'
+
+/** `command` is the command line of samsa. */
+export function resultJunit(result: ServiceResult, command: string): string {
+  const { verdict, headline, rounds, warnings, tookMs } = result
+  const failure = {
+    outcome: verdict === 'not-tested' || verdict === 'interrupted' ? 'error' : 'failure',
+    type: verdict,
+    message: headline,
+    lines: resultLines(result),
+  } as const
+  const cases = rounds.map(
+    ({ name, outcome, note = '', tookMs: timeMs }): JunitCase =>
+      outcome === 'failed' ? { name, timeMs, ...failure } : { name, timeMs, outcome, message: note },
+  )
+  // If every round was skipped, the file must not look like a pass.
+  if (verdict !== 'passed' && !rounds.some(({ outcome }) => outcome === 'failed'))
+    cases.push({ name: 'verdict', ...failure })
+  return junitDocument({
+    name: 'samsa chaos',
+    className: 'samsa.chaos',
+    timeMs: tookMs,
+    properties: { command },
+    cases,
+    warnings,
+  })
+}

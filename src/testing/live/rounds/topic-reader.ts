@@ -1,0 +1,81 @@
+/** Follows the output topics with `read_committed`, and the offsets that the service has committed for its input. */
+
+import type { Client } from '../../../client/client.ts'
+import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import type { Cluster } from '../../../cluster/cluster.ts'
+import { ClusterError, known } from '../../../cluster/cluster-error.ts'
+import type { ClusterGroup } from '../../../cluster/groups/cluster-groups.ts'
+import { OWN_CLIENT_ID } from '../../../cluster/requests/client-requests.ts'
+import type { Input } from './ledger.ts'
+import type { ServiceTest } from './service-test.ts'
+
+const POLL_MS = 100
+/** A read is given up after this many polls, and the next one continues it. */
+const POLLS_MAX = 100
+
+export class TopicReader {
+  readonly #test: ServiceTest
+  readonly #cluster: Cluster
+  readonly #consumer: ReturnType<Client['consumer']>
+  /** The next offset of each output partition. */
+  readonly #positions = new Map<string, number>()
+  /** The groups that have committed the input. */
+  #groups: readonly ClusterGroup[] = []
+
+  constructor(test: ServiceTest, cluster: Cluster) {
+    this.#test = test
+    this.#cluster = cluster
+    const client = cluster.client({ clientId: OWN_CLIENT_ID, defaultApiTimeoutMs: 5000 })
+    this.#consumer = client.consumer({ isolationLevel: 'read_committed', fetchMaxWaitMs: POLL_MS })
+  }
+
+  /** Every group with members must have passed the input. If none has members, as with `assign`, any group will do. */
+  readonly isCommitted = ({ place }: Input): boolean => {
+    const hasPassed = ({ committed }: ClusterGroup): boolean =>
+      committed.some(
+        ({ topic, partition, offset }) =>
+          topic === this.#test.input && partition === place?.partition && offset > place.offset,
+      )
+    const active = this.#groups.filter(({ members }) => members.length > 0)
+    return active.length > 0 ? active.every(hasPassed) : this.#groups.some(hasPassed)
+  }
+
+  /**
+   * Reads the commits and then the outputs, so that no output is missed that came before its commit. Returns false if the view is
+   * incomplete, as during a failover.
+   */
+  async read(onOutput: (output: ConsumedRecord) => void): Promise<boolean> {
+    try {
+      const groups = await this.#cluster.groups()
+      this.#groups = groups.filter(({ committed }) => committed.some(({ topic }) => topic === this.#test.input))
+      return await this.#readOutputs(onOutput)
+    } catch (error) {
+      if (error instanceof ClusterError) return false
+      throw error
+    }
+  }
+
+  async #readOutputs(onOutput: (output: ConsumedRecord) => void): Promise<boolean> {
+    const consumer = this.#consumer
+    const all = (await this.#cluster.topics())
+      .filter(({ name }) => this.#test.outputs.includes(name))
+      .flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })))
+    if (all.length === 0) return true
+    const positionOf = ({ topic, partition }: (typeof all)[number]) => this.#positions.get(`${topic}-${partition}`) ?? 0
+    const unread = known(await consumer.endOffsets(all)).filter((end) => positionOf(end) < end.offset)
+    consumer.assign(unread.map((end) => ({ topic: end.topic, partition: end.partition, from: positionOf(end) })))
+    const isRead = (): boolean => unread.every((end) => positionOf(end) >= end.offset)
+    for (let polls = 0; polls < POLLS_MAX && !isRead(); polls++) {
+      const polled = await consumer.poll(POLL_MS)
+      if (polled.kind === 'failed') break
+      for (const record of polled.records) onOutput(record)
+      for (const end of unread)
+        this.#positions.set(
+          `${end.topic}-${end.partition}`,
+          consumer.position(end.topic, end.partition) ?? positionOf(end),
+        )
+    }
+    consumer.assign([])
+    return isRead()
+  }
+}

@@ -1,0 +1,87 @@
+/** `samsa chaos -- COMMAND` on services of many kinds. */
+
+import { writeFileSync } from 'node:fs'
+import { beforeEach, expect, test } from 'vitest'
+import { withoutPosixShell } from '../support/platform.ts'
+import { freePort } from '../support/processes/free-port.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
+import { chaosOf, service } from './service-runs.ts'
+
+const { run, path } = samsaInTests()
+const script = (name: string, line: string) => writeFileSync(path(name), `#!/bin/sh\n${line}\n`, { mode: 0o755 })
+
+beforeEach(({ skip }) => {
+  skip(...withoutPosixShell)
+  writeFileSync(path('sample'), '{"key":"order-{n}","value":"30"}\n{"key":"order-{n}","value":"free"}\n')
+  script('once', 'echo counting; [ $(wc -l <invoices) = $(wc -l <"$SAMSA_INPUTS") ]')
+})
+
+async function expectRun(options: string, command: readonly string[], code: number, said: RegExp): Promise<void> {
+  const ended = await run(...chaosOf(options, command))
+  expect(ended.stdout + ended.stderr).toMatch(said)
+  expect(ended.code).toBe(code)
+}
+
+test.for<[string, string, number, RegExp]>([
+  ['fan-out', '--sample sample --time 1s', 0, /PASSED 2 of 10.*sample: 2, 0.*INCOMPLETE. Not tested: lost-answer/s],
+  ['off-by-one', '--only kill-after-commit', 0, /PASSED/],
+  ['transactional', '--expect exactly-once --only kill-before-commit', 0, /none lost, none duplicated/],
+  [
+    'plain',
+    '--expect exactly-once --only lost-answer',
+    10,
+    /DUPLICATED records in invoices: key-\d+ has 2 instead of 1/,
+  ],
+  ['acks=0', '--only hold-output', 10, /LOST.*acks=0/s],
+  ['locks', '--only second-instance', 1, /skipped.*second process exited with code 1.*no fault took effect/s],
+  ['transactional fixed-id', '--only second-instance', 1, /same transactional.id billing.*no fault took effect/s],
+  ['other-topic', '--topic payments --patience 10s', 1, /did not fetch orders.*It has fetched from payments/s],
+  ['silent', '--only hold-output', 1, /wrote nothing to invoices.*written to no topic/s],
+  ['aggregates', '--only hold-output', 1, /wrote 6 records to invoices, but none names an input.*--check/s],
+  ['never-commits', '--patience 10s', 1, /did not commit its input.*written to invoices/s],
+  ['crashes', '--only hold-output', 1, /exited with code 3 without any fault.*--sample/s],
+])('a service with the traits "%s" and %s exits with %i', ([traits, options, code, said]) =>
+  expectRun(`--output invoices ${options}`, service(...traits.split(' ')), code, said),
+)
+
+test.for<[string, string, number, RegExp]>([
+  ['never connects', 'echo hello; sleep 60', 1, /sent no request.*--port 9092.*\| hello/s],
+  ['floods its output', 'yes | head -c 50000000; "$@"', 0, /PASSED/],
+  ['cannot restart', 'mkdir lock && "$@"; sleep 60', 11, /STUCK: the service did not fetch orders again.*mkdir/s],
+  [
+    'runs elsewhere',
+    'mkdir lock && (setsid timeout 25 "$@" >log 2>&1 &); sleep 60',
+    1,
+    /kept running after its command/,
+  ],
+])('a wrapper that %s', ([, line, code, said]) =>
+  expectRun(
+    '--output invoices --patience 15s --only kill-after-commit',
+    ['sh', '-c', line, 'sh', ...service()],
+    code,
+    said,
+  ),
+)
+
+test.for<[string, number, RegExp]>([
+  [
+    './once',
+    10,
+    /passed +kill-after-commit.*CHECK FAILED.*\| counting\nTo repeat this, add: --only kill-before-commit/s,
+  ],
+  ['true --only kill-before-commit', 0, /WARNING: The check passed before/],
+  ['false', 1, /NOT TESTED: the check exited with code 1 without any fault/],
+])('--check %s exits with %i', ([check, code, said]) => expectRun(`--check ${check}`, service('file'), code, said))
+
+test('a program that does not exist is named', () =>
+  expectRun('--output invoices', ['no-such-program'], 1, /no-such-program was not found on the PATH/))
+
+test('a service with a fixed address is reached with --port', async () => {
+  const port = await freePort()
+  await expectRun(
+    `--output invoices --port ${port}`,
+    service('worker', 'fixed-address', `127.0.0.1:${port}`),
+    10,
+    /LOST/,
+  )
+})

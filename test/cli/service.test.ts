@@ -1,0 +1,43 @@
+/** `samsa chaos -- COMMAND`. `service-variety.test.ts` has more kinds of services. */
+
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { expect, onTestFinished, test } from 'vitest'
+import { withoutSignals } from '../support/platform.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
+import { chaosOf, service } from './service-runs.ts'
+
+const { run, start, path } = samsaInTests()
+const read = (name: string): string => readFileSync(path(name), 'utf8')
+
+test('a loss is reported in the terminal, on a page, as JSON and as JUnit', async () => {
+  const { code, stdout } = await run(...chaosOf('--output invoices --json r.json --junit r.xml', service('worker')))
+  expect(code, stdout).toBe(10)
+  const { verdict, keys } = JSON.parse(read('r.json'))
+  expect(verdict).toBe('lost')
+  expect(stdout).toContain(`LOST records in invoices: ${keys[0]} has 0 instead of 1`)
+  expect(stdout).toMatch(/--only hold-output.*commits offset.*FAULT: was killed.*restarts.*still finds no output/s)
+  expect(read('r.xml')).toMatch(/failures="1".*skipped="9".*name="hold-output"[^>]*><failure type="lost"/s)
+  expect(read('reports/chaos/service-orders/index.html')).toContain(`billing &#60;${keys[0]}&#62;`)
+})
+
+test('a correct service passes, and the result says what was tried', async () => {
+  const { code, stdout } = await run(...chaosOf('--output invoices --only kill-before-commit', service()))
+  expect(code, stdout).toBe(0)
+  expect(stdout).toMatch(/PASSED 1 of 1 round in .*: \d+ inputs, none lost, 1 duplicated \(at-least-once\)/)
+})
+
+test('Ctrl-C also ends a program that has left the process group of its wrapper', async ({ skip }) => {
+  skip(...withoutSignals)
+  const server = createServer().listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  const inner = `net.connect(${(server.address() as AddressInfo).port}, '127.0.0.1').resume()`
+  const wrapper = `child_process.spawn(process.execPath, ['-e', "${inner}"], { detached: true })`
+  const samsa = start(chaosOf('--output invoices', [process.execPath, '-e', wrapper]))
+  const [socket] = (await once(server, 'connection')) as [Socket]
+  samsa.child.kill('SIGINT')
+  await once(socket.resume(), 'close')
+  expect(await samsa.ended).toMatchObject({ code: 130, stdout: expect.stringContaining('INTERRUPTED') })
+})

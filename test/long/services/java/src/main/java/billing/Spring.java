@@ -1,0 +1,31 @@
+package billing;
+
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.kafka.core.KafkaTemplate;
+
+/** Writes an invoice for each order, with Spring Boot. The argument names the version. */
+@SpringBootApplication
+public class Spring {
+  private final KafkaTemplate<String, String> template;
+  private final boolean waits;
+
+  Spring(KafkaTemplate<String, String> template, ApplicationArguments arguments) {
+    this.template = template;
+    this.waits = !arguments.getNonOptionArgs().contains("no-flush");
+  }
+
+  public static void main(String[] args) {
+    SpringApplication.run(Spring.class, args);
+  }
+
+  @KafkaListener(topics = "orders", groupId = "billing")
+  void bill(ConsumerRecord<String, String> order) throws Exception {
+    System.out.println("billing " + order.key());
+    var sent = template.send("invoices", order.key(), order.value());
+    if (waits) sent.get();
+  }
+}

@@ -1,0 +1,87 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { samsaProgram } from '../../../../src/cli/program.ts'
+import { readSample } from '../../../../src/cli/service/sample-file.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'samsa-sample-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+function file(name: string, content: string | Uint8Array): string {
+  writeFileSync(join(folder, name), content)
+  return join(folder, name)
+}
+
+const fields = [
+  { name: 'id', type: 'string' },
+  { name: 'total', type: ['null', 'int'], default: null },
+]
+const schemas = {
+  'a.avsc': JSON.stringify({ type: 'record', name: 'Order', fields }),
+  'a.proto': `syntax = "proto3"; package shop.v1; import "google/protobuf/timestamp.proto";
+    message Order { string order_id = 1; google.protobuf.Timestamp at = 2; } message Box { message Item { int64 n = 1; } }`,
+}
+for (const [name, text] of Object.entries(schemas)) file(name, text)
+
+async function encoded(schema: string, value: string): Promise<string> {
+  const sample = file('sample', `{"key":"{n}","value":${value}}`)
+  const { lines } = await readSample({ sample, schema: join(folder, schema) }, true)
+  return Buffer.from(lines[0]!(7).value!).toString('hex')
+}
+
+test('a sample from Windows is read, and its values stay as they are written', async () => {
+  const text = '\ufeff{"key":"é-{n}","value":{"id":{n},"total":1.10}}\r\n\r\n{"value":"{n}"}\r\n'
+  const { lines } = await readSample({ sample: file('sample', Buffer.from(text, 'utf16le')) }, true)
+  expect(lines.map((line) => [line(7).name, String(line(7).value)])).toEqual([
+    ['é-7', '{"id":7,"total":1.10}'],
+    ['7', '7'],
+  ])
+})
+
+test.for([
+  ['', 'has no records'],
+  ['\n{"key":"a","value":"{n}"}', /line 2 of .*: the key needs \{n\}/],
+  ['{"customer":"{n}"}', 'unknown field `customer`; each line is a record, such as'],
+  ['{"key":"{n}","value":1,"partition":2}', 'samsa chooses the topic, the partition'],
+  ['[{"key":"{n}","value":1}]', 'it is not a JSON object'],
+] as const)('the sample %j is refused', async ([text, message]) => {
+  await expect(readSample({ sample: file('sample', text) }, true)).rejects.toThrow(message)
+})
+
+test.for([
+  ['a.avsc', '{"id":"{n}"}', '023700'],
+  ['a.avsc', '{"id":"{n}","total":3}', '02370206'],
+  ['a.avsc', '{"id":"{n}","total":{"int":3}}', '02370206'],
+  ['a.proto', '{"order_id":"{n}"}', '000a0137'],
+  ['a.proto', '{"orderId":"{n}","at":"1970-01-01T00:00:05Z"}', '000a013712020805'],
+  ['a.proto#Box.Item', '{"n":{n}}', '0402000807'],
+] as const)('%s encodes %s', async ([schema, value, hex]) => {
+  expect(await encoded(schema, value)).toBe(hex)
+})
+
+test.for([
+  ['a.avsc', '{"id":5}', 'id is not of the type "string"'],
+  ['a.avsc', '{"id":"a","totl":3}', 'no other fields than id, total'],
+  ['a.proto', '{"totl":3}', /does not fit its schema.*totl/],
+  ['a.proto#Nope', '{}', /as a Protobuf schema.*Nope/],
+] as const)('%s refuses %s', async ([schema, value, message]) => {
+  await expect(encoded(schema, value)).rejects.toThrow(message)
+})
+
+test.for([
+  ['--input a --output b', '--input needs the command of a service after --'],
+  ['7', 'too many arguments: 7'],
+  ['--input a --check python check.py -- x', 'too many arguments: check.py'],
+  ['--input a --output b --seeds 3 -- x', '--seeds is an option of the simulator'],
+  ['--output b -- x', '--input must name the topic'],
+  ['--input a -- x', 'nothing would be judged'],
+  ['--input a --output a -- x', 'both --input and --output'],
+  ['--input a --check y --only hold-output -- x', 'needs --output'],
+] as const)('samsa chaos %s is a usage error', async ([line, message]) => {
+  const argv = ['chaos', ...line.split(' ')]
+  await expect(samsaProgram(argv, () => undefined).parseAsync(argv, { from: 'user' })).rejects.toMatchObject({
+    exitCode: 64,
+    message: expect.stringContaining(message),
+  })
+})

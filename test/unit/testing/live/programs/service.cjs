@@ -1,0 +1,51 @@
+// Writes an invoice for each order, and then commits it. Each argument changes one thing about that.
+
+const { randomUUID } = require('node:crypto')
+const { appendFileSync } = require('node:fs')
+const { setTimeout: sleep } = require('node:timers/promises')
+const { Kafka, Partitioners, logLevel } = require('kafkajs')
+
+const is = (trait) => process.argv.includes(trait)
+const brokers = is('fixed-address') ? [process.argv.at(-1)] : process.env.KAFKA_BROKERS.split(',')
+const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING })
+const transactionalId = is('transactional') ? (is('fixed-id') ? 'billing' : randomUUID()) : undefined
+const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner, transactionalId })
+const consumer = kafka.consumer({ groupId: 'billing' })
+
+async function bill(sender, { key, value }) {
+  process.stdout.write(`billing <${key}>\n`)
+  if (is('crashes')) process.exit(3)
+  if (is('silent') || String(value) === 'free') return
+  if (is('file')) return appendFileSync('invoices', `${key}\n`)
+  const keys = is('fan-out') ? ['net', 'tax'].map((part) => String(key).replace('order', part)) : [key]
+  const messages = keys.map((each) => ({ key: is('aggregates') ? 'total' : each, value: '1' }))
+  await sender.send({ topic: 'invoices', messages, acks: is('acks=0') ? 0 : -1 })
+}
+
+async function eachMessage({ topic, partition, message }) {
+  const offset = String(Number(message.offset) + (is('off-by-one') ? 0 : 1))
+  if (is('transactional')) {
+    const transaction = await producer.transaction()
+    await bill(transaction, message)
+    await transaction.sendOffsets({
+      consumerGroupId: 'billing',
+      topics: [{ topic, partitions: [{ partition, offset }] }],
+    })
+    return transaction.commit()
+  }
+  const billing = bill(producer, message)
+  // The invoice is nearly always there before the commit, as with auto-commit.
+  await (is('worker') ? sleep(200) : billing)
+  if (is('slow')) await sleep(11_000)
+  if (!is('never-commits')) await consumer.commitOffsets([{ topic, partition, offset }])
+}
+
+async function main() {
+  if (is('locks') && process.env.SAMSA_INSTANCE === '2') throw new Error('the port is taken')
+  if (is('slow')) await sleep(21_000)
+  await producer.connect()
+  await consumer.subscribe({ topic: is('other-topic') ? 'payments' : 'orders', fromBeginning: true })
+  await consumer.run({ autoCommit: false, eachMessage })
+}
+
+void main()
