@@ -91,7 +91,10 @@ export function makeParts(options: PartsOptions): Parts {
   const peers = new Peers(poolSettings(options, 'toControllers'))
   const about = poolSettings(options, 'toBrokers')
   // When the broker is traced, overwrite returned buffers to expose use-after-release bugs.
-  const buffers = new BufferPool({ idleBytesMax: IDLE_BUFFER_BYTES_MAX, poisons: () => observer.watching })
+  const buffers = new BufferPool({
+    idleBytesMax: world.sizes?.idleBufferBytes ?? IDLE_BUFFER_BYTES_MAX,
+    poisons: () => observer.watching,
+  })
   const replicaPeers = { peers: new Peers({ ...about, buffers }), peersBeside: new Peers({ ...about, buffers }) }
   const quorum = quorumOf(options, quorumPeers, counters)
   const controller = new Controller({
@@ -141,8 +144,8 @@ export function makeParts(options: PartsOptions): Parts {
     producerIds: new ProducerIds((done) => allocate(parts, done)),
     unserved: new Unserved(new Complaints(world.clock, observer, 'clients')),
     quotas: new ClientQuotas({ clock: world.clock, settings, image, rules: rules.quotas }),
-    fetchBytes: new ByteBudget(FETCH_BYTES_MAX),
-    fetchSessions: new FetchSessions(world.clock, world.random, sessionsMax),
+    fetchBytes: new ByteBudget(world.sizes?.fetchMemoryBytes ?? FETCH_BYTES_MAX),
+    fetchSessions: new FetchSessions(world.clock, world.random, sessionsMax, world.sizes?.fetchSessionPartitions),
   }
   const lifecycle = new BrokerLifecycle({
     ...{ world, observer, settings, clusterId, nodeId, directoryId, channel: parts.channel },
@@ -211,6 +214,7 @@ function coordinatorsOf(parts: Parts): Pick<Parts, 'groups' | 'transactions' | '
   const verifier = new TransactionVerifier({
     ...{ clock: world.clock, observer, settings, rules: rules.verification, nodeId: parts.nodeId },
     channel: brokerChannelOf(parts),
+    sizes: world.sizes,
     coordinators: transactions.topic,
   })
   return { groups, transactions, verifier }

@@ -19,6 +19,7 @@ import { assert } from '../world/assert.ts'
 import { type BufferPool, isPooledSize } from '../world/buffer-pool.ts'
 import type { Clock, Timer } from '../world/clock.ts'
 import type { Address, Connection, ConnectionOwner, Network, NetworkError } from '../world/network.ts'
+import type { Sizes } from '../world/sizes.ts'
 import {
   type ClientCall,
   DeferredCompletions,
@@ -63,6 +64,7 @@ export interface ClientConnectionOptions {
   readonly security?: ClientSecurity
   /** Required with `security.sasl`. */
   readonly saslWorld?: SaslWorld
+  readonly sizes?: Sizes | undefined
   /** The maximum number of in-flight requests, at least 1. Default 5. */
   readonly requestsInFlightMax?: number
   /** The maximum number of requests waiting to be sent. Default 100. */
@@ -85,7 +87,8 @@ const CORRELATION_ID_MAX = 0x7fff_ffff
 
 /** A client connection. The constructor starts connecting. */
 export class ClientConnection implements ConnectionOwner {
-  readonly #options: Required<Omit<ClientConnectionOptions, 'buffers' | 'saslWorld'>> & ClientConnectionOptions
+  readonly #options: Required<Omit<ClientConnectionOptions, 'buffers' | 'saslWorld' | 'sizes'>> &
+    ClientConnectionOptions
   readonly #handler: ClientConnectionHandler
   readonly #connection: Connection
   readonly #receiver: FrameReceiver
@@ -124,6 +127,7 @@ export class ClientConnection implements ConnectionOwner {
       this.#options.frameBytesMax,
       (frame) => this.#handleFrame(frame),
       this.#options.buffers,
+      options.sizes?.readAheadBytes,
     )
     const { clock, network, address, security } = this.#options
     this.#deferred = new DeferredCompletions(clock)

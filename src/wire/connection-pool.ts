@@ -22,7 +22,7 @@ import { unsent, type WireError } from './wire-error.ts'
 
 /** The settings of a pool's connections. */
 export interface PoolSettings {
-  readonly world: Pick<World, 'network'> & SaslWorld
+  readonly world: Pick<World, 'network' | 'sizes'> & SaslWorld
   /** Sent in the header of every request. */
   readonly clientId: string
   /** Default: plaintext, without authentication. */
@@ -205,6 +205,7 @@ export class ConnectionPool<Key extends number | string> {
         clientId,
         security,
         saslWorld: world,
+        sizes: world.sizes,
         setupTimeoutMs,
         requestsInFlightMax,
         requestsQueuedMax: requestsInFlightMax,

@@ -16,8 +16,7 @@ export const FRAME_BYTES_MAX = 104_857_600
 /** Frames up to this size, including the length field, are read together. */
 const READ_AHEAD_BYTES = 16_384
 const LENGTH_BYTES = 4
-/** The most that is allocated based only on an announced length. */
-const FIRST_FRAME_BYTES = 65_536
+/** The buffer of a large frame starts at this multiple of the read-ahead, and grows by this factor as its bytes arrive. */
 const GROWTH = 4
 
 /** The problem if the input begins with a TLS alert. */
@@ -38,6 +37,7 @@ export class FrameReceiver {
   frameBytesMax: number
   readonly #deliver: (frame: Uint8Array) => void
   readonly #buffers: BufferPool | undefined
+  readonly #readAheadBytes: number
   /** Allocated on first use, because many connections in a cluster stay idle. */
   #readAhead: Uint8Array | undefined
   /** Bytes `[from, to)` of `#readAhead` have not been parsed yet. */
@@ -53,7 +53,13 @@ export class FrameReceiver {
    * `deliver` is called from `received` with each frame, without its length field, in a separate array or pooled
    * buffer. `frameBytesMax` is the maximum frame size.
    */
-  constructor(frameBytesMax: number, deliver: (frame: Uint8Array) => void, buffers?: BufferPool) {
+  constructor(
+    frameBytesMax: number,
+    deliver: (frame: Uint8Array) => void,
+    buffers?: BufferPool,
+    readAheadBytes = READ_AHEAD_BYTES,
+  ) {
+    this.#readAheadBytes = readAheadBytes
     this.frameBytesMax = frameBytesMax
     this.#deliver = deliver
     this.#buffers = buffers
@@ -67,7 +73,7 @@ export class FrameReceiver {
   /** The buffer for the next bytes, with room for at least one. It does not change until `received`. */
   receiveBuffer(): Uint8Array {
     if (this.#frame !== undefined) return this.#roomInFrame(this.#frame)
-    this.#readAhead ??= new Uint8Array(READ_AHEAD_BYTES)
+    this.#readAhead ??= new Uint8Array(this.#readAheadBytes)
     if (this.#from > 0) {
       if (this.#to > this.#from) this.#readAhead.copyWithin(0, this.#from, this.#to)
       this.#to -= this.#from
@@ -85,7 +91,7 @@ export class FrameReceiver {
     const frame = this.#frame
     if (frame === undefined) {
       this.#to += count
-      assert(this.#to <= READ_AHEAD_BYTES, 'the received bytes fit in the buffer')
+      assert(this.#to <= this.#readAheadBytes, 'the received bytes fit in the buffer')
       return this.#cutFrames()
     }
     this.#filled += count
@@ -117,7 +123,7 @@ export class FrameReceiver {
       }
       const start = at + LENGTH_BYTES
       if (length > this.#to - start) {
-        if (LENGTH_BYTES + length > READ_AHEAD_BYTES) this.#beginLongFrame(length, buffer.subarray(start, this.#to))
+        if (LENGTH_BYTES + length > this.#readAheadBytes) this.#beginLongFrame(length, buffer.subarray(start, this.#to))
         return undefined
       }
       this.#from = start + length
@@ -127,7 +133,7 @@ export class FrameReceiver {
   }
 
   #beginLongFrame(length: number, first: Uint8Array): void {
-    this.#frame = this.#roomFor(length, FIRST_FRAME_BYTES)
+    this.#frame = this.#roomFor(length, this.#readAheadBytes * GROWTH)
     this.#frame.set(first)
     this.#frameLength = length
     this.#filled = first.length

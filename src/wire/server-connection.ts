@@ -17,6 +17,7 @@ import { ProtocolError } from '../protocol/protocol-error.ts'
 import { assert } from '../world/assert.ts'
 import { BufferPool } from '../world/buffer-pool.ts'
 import type { Connection, ConnectionOwner, NetworkError } from '../world/network.ts'
+import type { Sizes } from '../world/sizes.ts'
 import { Exchange, type ServerRequest } from './exchange.ts'
 import { FRAME_BYTES_MAX, FrameReceiver } from './frame-receiver.ts'
 import { Outbox, PIECE_BYTES, type ReadBudget, unbounded } from './outbox.ts'
@@ -69,6 +70,7 @@ export interface ServerConnectionOptions {
   readonly pieceBytes?: number
   /** The budget that those reads share with other connections. Default: unlimited. */
   readonly reads?: ReadBudget
+  readonly sizes?: Sizes | undefined
 }
 
 /** Gathered responses are sent when they reach this size, even if more requests could start first. */
@@ -120,11 +122,12 @@ export class ServerConnection implements ConnectionOwner {
     this.#bounds = {
       frameBytesMax: FRAME_BYTES_MAX,
       pipelinedRequestsMax: 5,
-      pipelinedBytesMax: 16_777_216,
-      queuedRequestsMax: 100,
+      pipelinedBytesMax: options.sizes?.pipelinedRequestBytes ?? 16_777_216,
+      queuedRequestsMax: options.sizes?.queuedRequests ?? 100,
       queuedBytesMax: 1_048_576,
       pieceBytes: PIECE_BYTES,
       reads: unbounded,
+      sizes: undefined,
       ...options,
       buffers: options.buffers ?? new BufferPool({ idleBytesMax: 0 }),
     }
@@ -145,7 +148,7 @@ export class ServerConnection implements ConnectionOwner {
       handler.meter?.arrived()
       this.#waitingBytes += frame.length
     }
-    this.#receiver = new FrameReceiver(frameBytesMax, queue, buffers)
+    this.#receiver = new FrameReceiver(frameBytesMax, queue, buffers, options.sizes?.readAheadBytes)
   }
 
   /** The other end. */
@@ -289,7 +292,8 @@ export class ServerConnection implements ConnectionOwner {
       // The batches were copied to the log, and the response does not refer to this buffer.
       if (first.isProduce) this.#bounds.buffers.give(first.bytes)
       if (first.answer !== 'none') this.#outbox.add(first.answer)
-      if (this.#outbox.readyBytes >= GATHERED_BYTES_MAX) this.#outbox.send()
+      if (this.#outbox.readyBytes >= (this.#bounds.sizes?.gatheredResponseBytes ?? GATHERED_BYTES_MAX))
+        this.#outbox.send()
     }
   }
 

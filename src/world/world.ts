@@ -17,6 +17,7 @@ import type { Patterns } from './patterns.ts'
 import type { Promises } from './promises.ts'
 import type { Random } from './random.ts'
 import type { Shell } from './shell.ts'
+import type { Sizes } from './sizes.ts'
 import type { Trace } from './trace.ts'
 
 export interface World {
@@ -35,6 +36,8 @@ export interface World {
    * The checks cost time and change no behaviour. Default: false.
    */
   readonly checksState?: boolean
+  /** Default: all internal limits have their usual values. */
+  readonly sizes?: Sizes | undefined
   /** The shell for which log lines quote the commands that they suggest. Default: `posix`. */
   readonly shell?: Shell
   /**

@@ -49,6 +49,13 @@ export const internalSettings = {
     isHiddenUnlessSet: true,
     doc: 'How many partitions the controller places or changes at a time, for example when it fences a broker.',
   },
+  'internal.producer.id.block.size': {
+    type: 'int',
+    default: 1000,
+    min: 1,
+    isHiddenUnlessSet: true,
+    doc: 'How many producer ids the controller allocates to a broker at a time.',
+  },
   'internal.snapshot.batch.records': {
     type: 'int',
     default: 500,

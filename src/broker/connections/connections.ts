@@ -154,6 +154,7 @@ export class Connections {
         frameBytesMax: settings.value('socket.request.max.bytes'),
         buffers,
         reads: fetchBytes,
+        sizes: world.sizes,
         pieceBytes: settings.value('internal.fetch.piece.bytes'),
       },
     )

@@ -8,9 +8,6 @@ import { staleEpoch } from './brokers.ts'
 import type { Controller } from './controller.ts'
 import { notController, Refusal } from './refusal.ts'
 
-/** Ids in a block, as in Kafka. */
-const BLOCK_IDS = 1000
-
 /** A block of producer ids, `[first, end)`. */
 export interface ProducerIdBlock {
   readonly first: number
@@ -36,7 +33,7 @@ function allocateNow(
   const stale = staleEpoch(controller, brokerId, brokerEpoch)
   if (stale !== undefined) return done(stale)
   const first = controller.state.nextProducerId
-  const end = first + BLOCK_IDS
+  const end = first + controller.options.settings.value('internal.producer.id.block.size')
   if (!Number.isSafeInteger(end)) {
     return done(new Refusal(errorCode.UNKNOWN_SERVER_ERROR, 'No producer ids are left.'))
   }

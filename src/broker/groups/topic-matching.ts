@@ -19,7 +19,7 @@ import type { Change } from './consumer/group-step.ts'
 import { matchTopics, onMatched } from './consumer/patterns.ts'
 
 export interface TopicMatchingOptions {
-  readonly world: Pick<World, 'clock' | 'patterns'>
+  readonly world: Pick<World, 'clock' | 'patterns' | 'sizes'>
   readonly observer: Observer
   readonly settings: BrokerSettings
   readonly image: MetadataImage
@@ -125,7 +125,8 @@ export class TopicMatching {
     const slices = { clock, stepsMax: 1, goesOn: () => !this.#isOver }
     const mayDescribe = this.#waiting.get(groupId)
     function* match() {
-      return yield* matchTopics(wanted, mayDescribe ? yield* describable(names, mayDescribe) : names, patterns)
+      const visible = mayDescribe ? yield* describable(names, mayDescribe, world.sizes?.matchedTopicsAtOnce) : names
+      return yield* matchTopics(wanted, visible, patterns)
     }
     inSlices(slices, match(), (found) => {
       this.#waiting.delete(groupId)
@@ -148,10 +149,14 @@ export class TopicMatching {
   }
 }
 
-function* describable(names: readonly string[], mayDescribe: MayDescribe): Generator<void, readonly string[]> {
+function* describable(
+  names: readonly string[],
+  mayDescribe: MayDescribe,
+  atOnce = SLICE_TOPICS,
+): Generator<void, readonly string[]> {
   const found: string[] = []
-  for (let at = 0; at < names.length; at += SLICE_TOPICS) {
-    found.push(...names.slice(at, at + SLICE_TOPICS).filter((name) => mayDescribe(name)))
+  for (let at = 0; at < names.length; at += atOnce) {
+    found.push(...names.slice(at, at + atOnce).filter((name) => mayDescribe(name)))
     yield
   }
   return found

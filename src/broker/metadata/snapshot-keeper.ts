@@ -83,10 +83,11 @@ export class SnapshotKeeper {
    * partitions. A node that is killed repeatedly adds records each time, but never reaches the configured thresholds.
    */
   started(): void {
-    const { image } = this.#options
+    const { image, world } = this.#options
     let partitions = 0
     for (const topic of image.topics()) partitions += topic.partitions.length
-    const isDue = this.#recordsSince > Math.max(REPLAYED_RECORDS_MAX, partitions)
+    const isDue =
+      this.#recordsSince > Math.max(world.sizes?.replayedMetadataRecords ?? REPLAYED_RECORDS_MAX, partitions)
     if (isDue && !this.#isWriting && image.endOffset > 0) this.#take()
     this.#retainLater()
   }

@@ -242,7 +242,8 @@ export class MetadataLog implements LogView {
 
   /** Reads at least one whole batch from `[offset, upTo)`. */
   read(offset: number, upTo: number, done: (error: DiskError | undefined, batches: Uint8Array) => void): void {
-    this.#log.read({ offset, upTo, maxBytes: METADATA_READ_BYTES, atLeastOne: true }, done)
+    const maxBytes = this.#world.sizes?.metadataReadBytes ?? METADATA_READ_BYTES
+    this.#log.read({ offset, upTo, maxBytes, atLeastOne: true }, done)
   }
 
   /** Removes and returns the cached batch that starts at `offset`, if it ends at or below `upTo`. */

@@ -25,9 +25,10 @@ export async function loadManyAtOnce<Wanted>(
   wanted: readonly Wanted[],
   load: (one: Wanted) => Promise<PartitionLog>,
   loaded: (one: Wanted, log: PartitionLog) => void,
+  atOnce = LOADS_AT_ONCE,
 ): Promise<void> {
-  for (let from = 0; from < wanted.length; from += LOADS_AT_ONCE) {
-    const some = wanted.slice(from, from + LOADS_AT_ONCE)
+  for (let from = 0; from < wanted.length; from += atOnce) {
+    const some = wanted.slice(from, from + atOnce)
     for (const [at, log] of (await Promise.all(some.map(load))).entries()) loaded(some[at]!, log)
   }
 }

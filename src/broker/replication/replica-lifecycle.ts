@@ -84,13 +84,16 @@ export class ReplicaLifecycle {
     const isBlocked = (name: string): boolean => presentKeys.has(directory.keyOf(name))
     for (const [created, { name, topic, index }] of absent.entries()) {
       if (!isBlocked(name)) this.#createReplica(topic, index)
-      if ((created + 1) % EVENT_LOGS === 0) await nextEvent(world)
+      if ((created + 1) % (world.sizes?.logsAtOnce ?? EVENT_LOGS) === 0) await nextEvent(world)
     }
     const there = wanted.filter(({ name }) => present.has(name))
     const load = ({ name, topic }: (typeof there)[number]) => directory.load(name, this.#configOf(topic))
     const highWatermarks = await readHighWatermarks()
-    await loadManyAtOnce(there, load, ({ name, topic, index }, log) =>
-      this.#add(topic, index, log, highWatermarks.get(name) ?? 0),
+    await loadManyAtOnce(
+      there,
+      load,
+      ({ name, topic, index }, log) => this.#add(topic, index, log, highWatermarks.get(name) ?? 0),
+      world.sizes?.logsAtOnce,
     )
     for (const { name, topic, index } of absent) if (isBlocked(name)) this.#createReplica(topic, index)
   }

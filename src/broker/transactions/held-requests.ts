@@ -20,9 +20,11 @@ interface Held {
 export class HeldRequests {
   readonly #clock: Clock
   readonly #isBusy: (id: string) => boolean
+  readonly #heldMax: number
   readonly #byId = new Map<string, Held>()
 
-  constructor(clock: Clock, isBusy: (id: string) => boolean) {
+  constructor(clock: Clock, isBusy: (id: string) => boolean, heldMax = HELD_MAX) {
+    this.#heldMax = heldMax
     this.#isBusy = isBusy
     this.#clock = clock
   }
@@ -30,7 +32,7 @@ export class HeldRequests {
   /** Calls `resume` when the id is no longer busy or the time is over. Returns false if too many requests are held. */
   hold(id: string, resume: () => void): boolean {
     const held = this.#byId.get(id) ?? { resumes: [], timer: this.#clock.setTimer(HOLD_US, () => this.#release(id)) }
-    if (held.resumes.length === HELD_MAX) return false
+    if (held.resumes.length === this.#heldMax) return false
     this.#byId.set(id, held)
     held.resumes.push(resume)
     return true

@@ -18,7 +18,7 @@ import type { Observer } from '../observe/observer.ts'
 import { mergedPartitions, type TransactionState } from './transaction-state.ts'
 
 export interface MarkerSenderOptions {
-  readonly world: Pick<World, 'clock'>
+  readonly world: Pick<World, 'clock' | 'sizes'>
   readonly observer: Observer
   readonly image: Pick<MetadataImage, 'topic' | 'onPublished'>
   readonly channel: Pick<BrokerChannel, 'request'>
@@ -143,7 +143,7 @@ export class MarkerSender {
   #sendTo(leader: number): void {
     const queue = this.#queues.get(leader)
     if (queue === undefined || this.#busyLeaders.has(leader)) return
-    const byJob = takeMarkers(queue)
+    const byJob = takeMarkers(queue, this.#options.world.sizes?.markersPerRequest)
     if (queue.size === 0) this.#queues.delete(leader)
     if (byJob.size === 0) return
     this.#busyLeaders.add(leader)
@@ -194,11 +194,11 @@ export class MarkerSender {
 }
 
 /** Removes the markers of one request from the queue, and groups them by transaction. */
-function takeMarkers(queue: Set<Marker>): ReadonlyMap<Job, readonly Marker[]> {
+function takeMarkers(queue: Set<Marker>, countMax = MARKERS_PER_REQUEST_MAX): ReadonlyMap<Job, readonly Marker[]> {
   const byJob = new Map<Job, Marker[]>()
   let count = 0
   for (const marker of queue) {
-    if (count++ === MARKERS_PER_REQUEST_MAX) break
+    if (count++ === countMax) break
     queue.delete(marker)
     if (byJob.get(marker.job)?.push(marker) === undefined) byJob.set(marker.job, [marker])
   }

@@ -65,7 +65,11 @@ export class TransactionShard implements Shard {
     this.#options = options
     this.#log = log
     this.#table = table
-    this.#held = new HeldRequests(options.world.clock, (id) => this.#isBusy(id))
+    this.#held = new HeldRequests(
+      options.world.clock,
+      (id) => this.#isBusy(id),
+      options.world.sizes?.heldTransactionRequests,
+    )
     this.#completions = new Completions({ ...options, log, table })
     this.upkeep = new Upkeep({ ...options, table, abort: (id, state) => this.#abortTimedOut(id, state) })
   }

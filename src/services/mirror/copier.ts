@@ -82,8 +82,8 @@ export class Copier {
     this.#consumer = context.source.consumer({
       isolationLevel: 'read_committed',
       fetchMaxBytes: FETCH_BYTES,
-      maxPollRecords: ROUND_RECORDS_MAX,
-      maxPollBytes: ROUND_BYTES_MAX,
+      maxPollRecords: context.world.sizes?.mirrorRoundRecords ?? ROUND_RECORDS_MAX,
+      maxPollBytes: context.world.sizes?.mirrorRoundBytes ?? ROUND_BYTES_MAX,
     })
     this.#encodings = new Encodings(context)
   }
@@ -119,7 +119,8 @@ export class Copier {
       .then(() => this.#rounds.delete(round))
     this.#rounds.add(round)
     await this.#atMost(ROUND_MS, round)
-    while (this.#rounds.size >= ROUNDS_MAX || this.#inFlightBytes > IN_FLIGHT_BYTES_MAX)
+    const { mirrorRounds = ROUNDS_MAX, mirrorInFlightBytes = IN_FLIGHT_BYTES_MAX } = this.#context.world.sizes ?? {}
+    while (this.#rounds.size >= mirrorRounds || this.#inFlightBytes > mirrorInFlightBytes)
       await Promise.race(this.#rounds)
   }
 
@@ -150,7 +151,8 @@ export class Copier {
     const nowUs = this.#context.world.clock.monotonicUs()
     const due = [...this.#lanes.values()].filter(({ state, retryAtUs }) => state === 'waiting' && retryAtUs <= nowUs)
     due.sort((a, b) => a.retryAtUs - b.retryAtUs)
-    for (const lane of due.slice(0, RESUMING_MAX - this.#resuming)) this.#resume(lane).catch(this.#onBug)
+    const resumingMax = this.#context.world.sizes?.mirrorResumingPartitions ?? RESUMING_MAX
+    for (const lane of due.slice(0, resumingMax - this.#resuming)) this.#resume(lane).catch(this.#onBug)
   }
 
   async #resume(lane: Lane): Promise<void> {

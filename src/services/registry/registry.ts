@@ -82,8 +82,9 @@ export class Registry {
   }
 
   async #bounded(kind: 'changes' | 'look-ups', work: () => Promise<Answer>): Promise<Answer> {
-    if (this.#waiting[kind] >= WAITING_MAX)
-      return refusal('timedOut', `${WAITING_MAX} ${kind} are waiting; try again later`)
+    const waitingMax = this.#world.sizes?.registryWaitingRequests ?? WAITING_MAX
+    if (this.#waiting[kind] >= waitingMax)
+      return refusal('timedOut', `${waitingMax} ${kind} are waiting; try again later`)
     this.#waiting[kind]++
     return work().finally(() => this.#waiting[kind]--)
   }

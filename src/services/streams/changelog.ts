@@ -15,6 +15,7 @@ import type { Client } from '../../client/client.ts'
 import type { Producer } from '../../client/producer.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import { assert } from '../../world/assert.ts'
+import type { Sizes } from '../../world/sizes.ts'
 import {
   type ChangelogRecord,
   type Checkpoint,
@@ -34,6 +35,7 @@ export interface TaskServices {
   readonly client: Client
   readonly producer: Producer
   readonly rules: StreamRules
+  readonly sizes?: Sizes | undefined
 }
 
 /** One partition of a changelog, owned by this instance. */
@@ -81,10 +83,10 @@ export class Changelog implements TableStore {
 
   /** Output is acknowledged before the checkpoint is written. A crash between the two repeats output and never loses it. */
   async write({ output, changes, inputOffset }: ProcessedBatch): Promise<void> {
-    const { producer, rules } = this.#services
-    if (rules.awaitsOutput) await sendAll(producer, output)
+    const { producer, rules, sizes } = this.#services
+    if (rules.awaitsOutput) await sendAll(producer, output, sizes?.processorPendingBytes)
     await this.commit(changes, inputOffset)
-    if (!rules.awaitsOutput) await sendAll(producer, output)
+    if (!rules.awaitsOutput) await sendAll(producer, output, sizes?.processorPendingBytes)
   }
 
   /** Stores the changes (JSON by key; undefined deletes) and the offset, all or nothing. @throws {ProcessorError} */
@@ -114,9 +116,9 @@ export class Changelog implements TableStore {
   }
 
   async #append(records: readonly ChangelogRecord[]): Promise<void> {
-    const { producer, rules } = this.#services
+    const { producer, rules, sizes } = this.#services
     const placed = records.map((record) => ({ ...this.#place, ...record }))
-    for (const offset of await sendAll(producer, placed)) {
+    for (const offset of await sendAll(producer, placed, sizes?.processorPendingBytes)) {
       if (!rules.isUninterrupted(this.#expectedOffset++, offset)) throw fenced(this.#place)
     }
   }

@@ -108,7 +108,7 @@ export class Processor<Value = unknown> {
       groupId: applicationId,
       topics: [input],
     })
-    const services = { client, producer: client.producer({ bufferBytes: 64 << 20 }), rules }
+    const services = { client, producer: client.producer({ bufferBytes: 64 << 20 }), rules, sizes: this.#world.sizes }
     this.#client = client
     try {
       await prepareChangelogTopic(client, this.#settings)
@@ -116,7 +116,7 @@ export class Processor<Value = unknown> {
         const polled = succeeded(await member.poll(POLL_MS))
         if (polled.kind === 'records') await this.#process(services, polled.records)
         else if (polled.kind === 'assigned') {
-          await inParallel(polled.partitions, ({ partition }) => this.#restore(services, member, partition))
+          await inParallel(services, polled.partitions, ({ partition }) => this.#restore(services, member, partition))
         } else for (const { partition } of polled.partitions) this.#drop(partition)
         await this.#commitOffsets(member)
       }
@@ -150,7 +150,7 @@ export class Processor<Value = unknown> {
   }
 
   #process(services: TaskServices, records: readonly ConsumedRecord[]): Promise<void> {
-    return inParallel([...new Set(records.map(({ partition }) => partition))], async (partition) => {
+    return inParallel(services, [...new Set(records.map(({ partition }) => partition))], async (partition) => {
       const { changelog } = this.#tasks.get(partition)!
       const batch = records.filter((record) => record.partition === partition)
       if (!(await processBatch(services.rules, changelog, this.#settings.process, batch))) return
@@ -170,9 +170,14 @@ export class Processor<Value = unknown> {
 }
 
 /** Throws the first failure only after all started work has ended, so that none outlives a restart. */
-async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
-  for (let start = 0; start < items.length; start += CONCURRENT_TASKS_MAX) {
-    const results = await Promise.allSettled(items.slice(start, start + CONCURRENT_TASKS_MAX).map(work))
+async function inParallel<T>(
+  { sizes }: TaskServices,
+  items: readonly T[],
+  work: (item: T) => Promise<void>,
+): Promise<void> {
+  const atOnce = sizes?.processorTasks ?? CONCURRENT_TASKS_MAX
+  for (let start = 0; start < items.length; start += atOnce) {
+    const results = await Promise.allSettled(items.slice(start, start + atOnce).map(work))
     for (const result of results) if (result.status === 'rejected') throw result.reason
   }
 }

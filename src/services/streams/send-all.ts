@@ -13,11 +13,12 @@ const RECORD_OVERHEAD_BYTES = 100
 export async function sendAll(
   producer: Pick<Producer, 'send' | 'flush'>,
   records: readonly ProducerRecord[],
+  pendingBytesMax = PENDING_BYTES_MAX,
 ): Promise<(number | undefined)[]> {
   const offsets: (number | undefined)[] = []
   while (offsets.length < records.length) {
     const pending: Promise<SendOutcome>[] = []
-    for (let index = offsets.length, bytes = 0; index < records.length && bytes < PENDING_BYTES_MAX; index++) {
+    for (let index = offsets.length, bytes = 0; index < records.length && bytes < pendingBytesMax; index++) {
       const record = records[index]!
       pending.push(producer.send(record))
       for (const { key, value } of [record, ...(record.headers ?? [])]) {

@@ -20,7 +20,6 @@ import type { TransactionalProducer } from '../../client/transactions/transactio
 import type { TaskServices } from './changelog.ts'
 import { fenceRecord, foreignRecord, isCount, parseList, textOf } from './changelog-records.ts'
 import { succeeded } from './processor-error.ts'
-import type { StreamRules } from './rules.ts'
 import { sendAll } from './send-all.ts'
 import { checksumMismatch, type ProcessedBatch, readChangelog, type TableStore } from './table-store.ts'
 
@@ -28,29 +27,33 @@ export const CHECKPOINT_KEY = '["position"]'
 
 export class TransactionalChangelog implements TableStore {
   readonly #producer: TransactionalProducer
-  readonly #rules: StreamRules
+  readonly #services: Pick<TaskServices, 'rules' | 'sizes'>
   readonly #place: TopicPartition
   readonly #rows = new Map<string, { readonly json: string }>()
   #inputOffset = 0
   /** The sum of the hashes of all rows, modulo 2^32. */
   #checksum = 0
 
-  private constructor(producer: TransactionalProducer, rules: StreamRules, place: TopicPartition) {
+  private constructor(
+    producer: TransactionalProducer,
+    services: Pick<TaskServices, 'rules' | 'sizes'>,
+    place: TopicPartition,
+  ) {
     this.#producer = producer
-    this.#rules = rules
+    this.#services = services
     this.#place = place
   }
 
   /** Takes over the partition and loads its committed records. @throws {ProcessorError} */
   static async restore(
-    { client, rules }: Pick<TaskServices, 'client' | 'rules'>,
+    { client, rules, sizes }: Omit<TaskServices, 'producer'>,
     place: TopicPartition,
     transactionTimeoutMs: number,
   ): Promise<TransactionalChangelog> {
     const transactionalId = `${place.topic}-${place.partition}`
     const changelog = new TransactionalChangelog(
       client.transactionalProducer({ transactionalId, transactionTimeoutMs }),
-      rules,
+      { rules, sizes },
       place,
     )
     // The fence's offset is above all records of earlier owners. A deposed leader could report a lower end offset.
@@ -73,7 +76,7 @@ export class TransactionalChangelog implements TableStore {
 
   async write({ output, changes, inputOffset }: ProcessedBatch): Promise<void> {
     const records = [...output]
-    if (!this.#rules.commitsAtomically && records.length > 0) await this.#commit(records.splice(0))
+    if (!this.#services.rules.commitsAtomically && records.length > 0) await this.#commit(records.splice(0))
     let checksum = this.#checksum
     for (const [key, json] of changes) {
       const previous = this.#rows.get(key)?.json
@@ -94,7 +97,8 @@ export class TransactionalChangelog implements TableStore {
 
   /** Writes the records in one transaction, and returns their offsets. */
   async #commit(records: readonly ProducerRecord[]): Promise<(number | undefined)[]> {
-    return succeeded(await this.#producer.transaction((transaction) => sendAll(transaction, records))).value
+    const bytesMax = this.#services.sizes?.processorPendingBytes
+    return succeeded(await this.#producer.transaction((transaction) => sendAll(transaction, records, bytesMax))).value
   }
 
   #load(record: ConsumedRecord): void {

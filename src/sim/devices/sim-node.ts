@@ -8,6 +8,7 @@
 import { assert } from '../../world/assert.ts'
 import type { Codecs } from '../../world/codecs.ts'
 import { re2Patterns } from '../../world/re2-patterns.ts'
+import type { Sizes } from '../../world/sizes.ts'
 import { silentTrace, type Trace, type TraceEvent } from '../../world/trace.ts'
 import type { World } from '../../world/world.ts'
 import type { KeyedDraws } from '../draws/keyed-draws.ts'
@@ -56,6 +57,7 @@ export interface NodeEnvironment {
   readonly draws: KeyedDraws
   readonly network: SimNetwork
   readonly codecs: Codecs
+  readonly sizes?: Sizes | undefined
 }
 
 export class SimNode {
@@ -69,6 +71,7 @@ export class SimNode {
   readonly #network: SimNetwork
   readonly #host: Host
   readonly #codecs: Codecs
+  readonly #sizes: Sizes | undefined
   readonly #listeners: NodeListeners
   #incarnation: Incarnation | undefined = undefined
   #incarnations = 0
@@ -82,6 +85,7 @@ export class SimNode {
     this.#draws = draws
     this.#network = network
     this.#codecs = codecs
+    this.#sizes = environment.sizes
     this.#listeners = listeners
     this.#host = network.addHost(options.id, options.hostName)
     this.clock = new MachineClock(options.clock)
@@ -125,6 +129,7 @@ export class SimNode {
       trace: this.#traceOf(incarnation),
       promises: simPromises(loop, incarnation),
       checksState: true,
+      sizes: this.#sizes,
       halt: (reason) => this.#halt(incarnation, reason),
     }
   }

@@ -7,6 +7,7 @@
 
 import { assert } from '../../world/assert.ts'
 import type { Codecs } from '../../world/codecs.ts'
+import type { Sizes } from '../../world/sizes.ts'
 import type { TraceEvent } from '../../world/trace.ts'
 import { KeyedDraws } from '../draws/keyed-draws.ts'
 import type { EventHash } from '../loop/event-hash.ts'
@@ -20,6 +21,7 @@ export interface SimulatedMachinesOptions {
   /** A safe integer >= 0. */
   readonly seed: number
   readonly network?: Partial<NetworkProfile>
+  readonly sizes?: Sizes | undefined
   /** The run is aborted after this many events. Default: unlimited. */
   readonly eventsMax?: number
   /** The run is aborted after this many events at one instant. Default 1 000 000. */
@@ -36,11 +38,13 @@ export class SimulatedMachines {
   readonly draws: KeyedDraws
   readonly network: SimNetwork
   readonly codecs: Codecs = cachingCodecs()
+  readonly sizes: Sizes | undefined
   readonly #options: SimulatedMachinesOptions
   readonly #nodes = new Map<number, SimNode>()
 
   constructor(options: SimulatedMachinesOptions) {
     this.#options = options
+    this.sizes = options.sizes
     this.loop = new EventLoop(options)
     this.draws = new KeyedDraws(options.seed)
     this.network = new SimNetwork(this.loop, this.draws, options.network)

@@ -5,6 +5,7 @@
 
 import { settingsRefusal } from '../../broker/config/broker-settings.ts'
 import { withDefaults } from '../../faults/catalogue.ts'
+import { sizesMin } from '../../world/sizes.ts'
 import type { Check, Json, JsonPath, Problem } from '../checks/checks.ts'
 import {
   anyText,
@@ -45,6 +46,8 @@ import { totalsProblem } from './parse-totals.ts'
 export type ParsedPlan = { readonly plan: Plan } | Problem
 
 const INT_MAX = 2 ** 31 - 1
+/** Every connection allocates some of the sizes. */
+const SIZE_MAX = 65_536
 const DERIVED_SETTINGS = [
   'node.id',
   'broker.id',
@@ -69,6 +72,10 @@ const machine = {
   disk: optional(disk),
 }
 const client = object({ actor: text, rack: optional(text), like: optional(oneOf(...Object.keys(olderClients))) })
+
+const sizes = object(
+  Object.fromEntries(Object.entries(sizesMin).map(([name, min]) => [name, optional(integer(min, SIZE_MAX))])),
+)
 
 const node = object({ id: nodeId, ...machine })
 const secondNode = object({ id: integer(SECOND_CLUSTER_BASE + 1, SECOND_CLUSTER_BASE + NODE_ID_MAX), ...machine })
@@ -100,6 +107,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
     network,
     disk,
     clock,
+    sizes: optional(sizes),
     eligibleLeaders: optional(trueOrFalse),
     unformatted: optional(trueOrFalse),
     guaranteesOnly: optional(trueOrFalse),

@@ -8,6 +8,7 @@
  */
 
 import type { PlannedOperation, PlannedTopic } from '../../workloads/workload.ts'
+import type { Sizes } from '../../world/sizes.ts'
 import type { ClockProfile } from '../devices/sim-clock.ts'
 import type { DiskProfile } from '../devices/sim-disk/disk-profile.ts'
 import type { NetworkProfile } from '../devices/sim-network/network-profile.ts'
@@ -48,6 +49,8 @@ export interface Plan extends PlanNotes {
   readonly disk: Partial<DiskProfile>
   /** The default for all nodes. */
   readonly clock: ClockProfile
+  /** Lowers internal limits of all nodes, clients and services. Default: none. */
+  readonly sizes?: Sizes
   /** The name of the workload (`activity-tracking`, `messaging`). */
   readonly workload: string
   /** Overrides the options of the workload's producers. */

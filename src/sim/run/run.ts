@@ -78,6 +78,7 @@ export class Run implements RunContext {
     this.machines = createSimulatedMachines({
       seed: plan.seed,
       network: plan.network,
+      sizes: plan.sizes,
       eventsMax: EVENTS_MAX,
       onNodeError: (node, error) => this.#nodeFailed(node, error),
       onHalt: (node, reason) => this.#halted(node, reason),

@@ -73,6 +73,10 @@ export const families: readonly Family[] = [
     without: withoutTopicSettings,
   },
   {
+    keys: (plan) => Object.keys(plan.sizes ?? {}),
+    without: (plan, keys) => (plan.sizes === undefined ? plan : { ...plan, sizes: omit(plan.sizes, keys) }),
+  },
+  {
     keys: (plan) => Object.keys(plan.network),
     without: (plan, keys) => ({ ...plan, network: omit(plan.network, keys) }),
   },

@@ -15,7 +15,7 @@ export interface PlanSize {
 /** Counts the items of a plan. */
 export function planSize(plan: Plan): PlanSize {
   const topicSettings = plan.topics.reduce((sum, topic) => sum + Object.keys(topic.settings).length, 0)
-  const records = [plan.settings, plan.network, plan.disk, plan.clock]
+  const records = [plan.settings, plan.network, plan.disk, plan.clock, plan.sizes ?? {}]
   // An application's settings are not shrunk.
   if (plan.application !== undefined)
     return { faults: plan.faults.length, operations: plan.operations.length, steps: 0, settings: 0 }

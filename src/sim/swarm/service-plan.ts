@@ -17,6 +17,7 @@ import { faultScopeOf } from './faults/scope.ts'
 import { drawSecondClusterFaults, drawServiceFaults } from './faults/service-faults.ts'
 import { drawNodes } from './nodes.ts'
 import { drawReplicationSettings } from './settings/replication.ts'
+import { withSmallSizes } from './settings/sizes.ts'
 import { always } from './settings/values.ts'
 
 /** The ids of each kind's operations start at a multiple of this. */
@@ -54,7 +55,7 @@ export function generateServicePlan(choose: Chooser, head: PlanHead, topology: T
   const keptOneIn = choose.pick('cluster-faults', [1, 4, 4, 1000])
   const ofCluster = drawChains(choose.within('faults'), draft, { serviceApis: kinds.flatMap((kind) => kind.apis) })
   const scope = faultScopeOf(choose, draft)
-  return {
+  return withSmallSizes(choose.within('sizes'), {
     version: SERVICES_PLAN_VERSION,
     ...head,
     nodes,
@@ -73,7 +74,7 @@ export function generateServicePlan(choose: Chooser, head: PlanHead, topology: T
         : drawSecondClusterFaults(choose.within('second'), scope, secondCluster.nodes)),
     ]),
     ...drawEnding(choose.within('ending'), draft),
-  }
+  })
 }
 
 /** One node, or in one of four plans three nodes with three replicas. */

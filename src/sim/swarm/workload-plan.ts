@@ -18,6 +18,7 @@ import { drawChains } from './faults/draw-chains.ts'
 import { drawInspections } from './inspections.ts'
 import { drawProducers, withSmallBatches } from './producers.ts'
 import { overtakenReads } from './scenarios/disks.ts'
+import { withSmallSizes } from './settings/sizes.ts'
 import { withSettings } from './settings/table.ts'
 import type { Theme } from './themes.ts'
 
@@ -62,7 +63,7 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, { nodes, w
   const hasProducers = workload.writesRecords && workload !== transactionProtocol
   const inspections = drawInspections(choose.within('inspections'), draft)
   const chains = drawFaults(choose.within('faults'), draft, theme)
-  return {
+  return withSmallSizes(choose.within('sizes'), {
     version: PLAN_VERSION,
     ...head,
     nodes,
@@ -83,7 +84,7 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, { nodes, w
       chains.length > 1 ? [...chains, ...overtakenReads(choose.within('reads'), inspections)] : chains,
     ),
     ...drawEnding(choose.within('ending'), draft),
-  }
+  })
 }
 
 function drawSize(choose: Chooser, { nodes, workload, theme }: Outline): number {

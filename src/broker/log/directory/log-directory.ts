@@ -171,8 +171,9 @@ export class LogDirectory {
     const names = this.#partitionNames()
     const found: { directory: string; topicId: Uuid | undefined }[] = []
     // Read several at once, because sequential reads would mostly wait for the disk.
-    for (let from = 0; from < names.length; from += READS_AT_ONCE) {
-      const some = names.slice(from, from + READS_AT_ONCE).map(async (directory) => {
+    const atOnce = world.sizes?.logsAtOnce ?? READS_AT_ONCE
+    for (let from = 0; from < names.length; from += atOnce) {
+      const some = names.slice(from, from + atOnce).map(async (directory) => {
         return { directory, topicId: await readTopicId(world, directory) }
       })
       found.push(...(await Promise.all(some)))
@@ -373,7 +374,7 @@ export class LogDirectory {
         if (log.isOpen && !(await this.#unlessFull((done) => log.flush(done), waitsUntilUs))) isFlushed = false
       }
     }
-    await Promise.all(Array.from({ length: FLUSHES_AT_ONCE }, flushRemaining))
+    await Promise.all(Array.from({ length: world.sizes?.logsAtOnce ?? FLUSHES_AT_ONCE }, flushRemaining))
     // The next start would trust a discarded log that is not renamed yet.
     isFlushed &&= await this.#unlessFull((done) => this.#removal.whenIdle(done), waitsUntilUs)
     // Without the marker, the next start trusts only the checkpoints.

@@ -115,7 +115,8 @@ export class LogRemoval {
     this.#options.checkpoint((error) => {
       if (error !== undefined) return this.#again(error, () => this.#forget(group))
       this.#isForgetting = false
-      inSlices({ clock: this.#options.world.clock, stepsMax: EVENT_NAMES }, this.#free(group), () => undefined)
+      const { clock, sizes } = this.#options.world
+      inSlices({ clock, stepsMax: sizes?.logsAtOnce ?? EVENT_NAMES }, this.#free(group), () => undefined)
       this.#forgetRenamed()
       if (this.#options.world.checksState) this.#check()
     })

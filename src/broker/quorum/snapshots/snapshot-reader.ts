@@ -75,7 +75,7 @@ class SnapshotReading {
   /** Reads a chunk that starts with the current batch and contains all of it. */
   readChunk(): void {
     const position = this.#chunkPosition + this.#at
-    const wanted = Math.max(CHUNK_BYTES, this.#batchBytes ?? 0)
+    const wanted = Math.max(this.#world.sizes?.snapshotChunkBytes ?? CHUNK_BYTES, this.#batchBytes ?? 0)
     const chunk = new Uint8Array(Math.min(wanted, this.#file.size - position))
     this.#file.read(position, chunk, (error, count) => {
       if (error !== undefined) return this.#end(error)
@@ -140,7 +140,8 @@ class SnapshotReading {
     const isControl = isControlBatch(this.#chunk, this.#at)
     const records: MetadataRecord[] = []
     let more = true
-    for (let count = 0; count < RECORDS_PER_SLICE && more; count++) {
+    const countMax = this.#world.sizes?.snapshotSliceRecords ?? RECORDS_PER_SLICE
+    for (let count = 0; count < countMax && more; count++) {
       more = cursor.next()
       if (!more) continue
       const { offset, key, value } = cursor.record()

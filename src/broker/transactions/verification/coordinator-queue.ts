@@ -42,11 +42,13 @@ type TopicResults = AddPartitionsToTxnResponse['resultsByTransaction'][number]['
 export class CoordinatorQueue {
   readonly #send: SendQueries
   readonly #requestsInFlightMax: number
+  readonly #queriesMax: number
   #waiting: Query[] = []
   #requestsInFlight = 0
   #queriesInFlight = 0
 
-  constructor(send: SendQueries, requestsInFlightMax: number) {
+  constructor(send: SendQueries, requestsInFlightMax: number, queriesMax = QUERIES_PER_REQUEST_MAX) {
+    this.#queriesMax = queriesMax
     this.#send = send
     this.#requestsInFlightMax = requestsInFlightMax
   }
@@ -74,7 +76,7 @@ export class CoordinatorQueue {
     const byId = new Map<string, Query>()
     const later: Query[] = []
     for (const query of this.#waiting) {
-      if (byId.has(query.transactionalId) || byId.size >= QUERIES_PER_REQUEST_MAX) later.push(query)
+      if (byId.has(query.transactionalId) || byId.size >= this.#queriesMax) later.push(query)
       else byId.set(query.transactionalId, query)
     }
     this.#waiting = later

@@ -10,6 +10,7 @@ import { apis } from '../../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import { assert } from '../../../world/assert.ts'
 import type { Clock } from '../../../world/clock.ts'
+import type { Sizes } from '../../../world/sizes.ts'
 import type { BrokerSettings } from '../../config/broker-settings.ts'
 import type { InternalTopic } from '../../coordinator/internal-topic.ts'
 import type { VerificationGuard } from '../../log/producers/verifications.ts'
@@ -63,6 +64,7 @@ type VerificationDone = (results: readonly Verified[]) => void
 
 export interface VerifierOptions {
   readonly clock: Clock
+  readonly sizes?: Sizes | undefined
   readonly observer: Observer
   readonly settings: BrokerSettings
   readonly rules: VerificationRules
@@ -164,7 +166,11 @@ export class TransactionVerifier {
     const { channel, nodeId } = this.#options
     const send: SendQueries = (body, done) =>
       channel.request(coordinator, apis.addPartitionsToTxn, body, REQUEST_TIMEOUT_MS, done)
-    const queue = new CoordinatorQueue(send, REQUESTS_IN_FLIGHT_MAX[coordinator === nodeId ? 'local' : 'remote'])
+    const queue = new CoordinatorQueue(
+      send,
+      REQUESTS_IN_FLIGHT_MAX[coordinator === nodeId ? 'local' : 'remote'],
+      this.#options.sizes?.verificationsPerRequest,
+    )
     this.#queues.set(coordinator, queue)
     return queue
   }

@@ -3,8 +3,7 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { exchangeOf } from '../../model/controller/controllers.ts'
 import { protocolRule } from '../invariant.ts'
 
-/** As in Kafka. */
-const BLOCK_IDS = 1000
+const BLOCK_SIZE = 'internal.producer.id.block.size'
 
 /** The state holds the first id of each block that a controller has handed out. */
 export const producerIdBlocks = protocolRule<Set<number>>('S21 producer ids are allocated once', {
@@ -12,16 +11,16 @@ export const producerIdBlocks = protocolRule<Set<number>>('S21 producer ids are 
   source: 'KIP-730',
   initial: () => new Set(),
   on: {
-    ControllerDecided: (_, { node, term, records, before }) => {
+    ControllerDecided: (_, { node, term, records, before }, model) => {
       const record = records.find((each) => each.type === 'ProducerIdsRecord')
       if (record === undefined) return undefined
       const allocates = `controller ${node} allocates the producer ids from ${before.nextProducerId} to ${record.nextProducerId}`
-      if (record.nextProducerId !== before.nextProducerId + BLOCK_IDS)
-        return `${allocates}, but a block has ${BLOCK_IDS}`
+      const size = model.node(node).setting(BLOCK_SIZE)
+      if (record.nextProducerId !== before.nextProducerId + size) return `${allocates}, but a block has ${size}`
       const isRequested = term.pending(apis.allocateProducerIds).some(({ body }) => body.brokerId === record.brokerId)
       return isRequested || `${allocates} without a request of broker ${record.brokerId}`
     },
-    ControllerResponded: (handedOut, fact) => {
+    ControllerResponded: (handedOut, fact, model) => {
       const answer = exchangeOf(fact, apis.allocateProducerIds)?.answer
       if (answer?.errorCode !== errorCode.NONE) return undefined
       const { producerIdStart: first, producerIdLen: count } = answer
@@ -29,7 +28,8 @@ export const producerIdBlocks = protocolRule<Set<number>>('S21 producer ids are 
       if (handedOut.has(first)) return `${allocation} for the second time`
       handedOut.add(first)
       const isCommitted =
-        count === BLOCK_IDS && fact.committed.slice(1).some(({ nextProducerId }) => nextProducerId === first + count)
+        count === model.node(fact.node).setting(BLOCK_SIZE) &&
+        fact.committed.slice(1).some(({ nextProducerId }) => nextProducerId === first + count)
       return isCommitted || `${allocation}, but no such block was committed for this request`
     },
   },

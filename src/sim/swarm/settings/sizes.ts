@@ -1,0 +1,46 @@
+/** Lowers the internal limits that a short run would never reach. The rest of the plan stays as it was drawn. */
+
+import type { Sizes } from '../../../world/sizes.ts'
+import type { Chooser } from '../../draws/chooser.ts'
+import type { Plan } from '../../plan/plan.ts'
+import { sometimes } from './values.ts'
+
+const choices: Readonly<Record<keyof Sizes, readonly number[]>> = {
+  readAheadBytes: [128, 512],
+  gatheredResponseBytes: [1, 100],
+  queuedRequests: [1, 2],
+  pipelinedRequestBytes: [1, 1000],
+  idleBufferBytes: [0, 2048, 8192],
+  fetchMemoryBytes: [3000, 10_000],
+  fetchSessionPartitions: [3, 12],
+  logsAtOnce: [1, 2, 3],
+  metadataReadBytes: [500, 2000],
+  snapshotChunkBytes: [16, 100, 700],
+  snapshotSliceRecords: [3, 7],
+  replayedMetadataRecords: [1, 30],
+  matchedTopicsAtOnce: [1, 2],
+  markersPerRequest: [1, 2],
+  verificationsPerRequest: [1],
+  heldTransactionRequests: [1],
+  mirrorRounds: [1, 2],
+  mirrorRoundRecords: [3, 10],
+  mirrorRoundBytes: [300, 1000],
+  mirrorInFlightBytes: [1, 500],
+  mirrorResumingPartitions: [1, 2],
+  processorTasks: [1, 2],
+  processorPendingBytes: [300, 1000],
+  registryWaitingRequests: [1, 2],
+}
+
+const settings = { 'internal.producer.id.block.size': [2, 5] }
+
+/** One plan in three lowers about half of them. */
+export function withSmallSizes(choose: Chooser, plan: Plan): Plan {
+  if (!choose.oneIn('are-small', 3)) return plan
+  const drawn = Object.entries(sometimes(choose, 2, choices))
+  return {
+    ...plan,
+    settings: { ...plan.settings, ...sometimes(choose, 2, settings) },
+    sizes: Object.fromEntries(drawn.map(([name, value]) => [name, Number(value)])),
+  }
+}
