@@ -9,6 +9,11 @@ export const idAssignedTwice: Mutant = {
   source: 'docs/internals/decisions/0020-registry-fencing.md',
   fault: 'none: two registrations at once',
   topology: { services: ['registry'] },
-  invariants: ['no id means two schemas', 'acknowledged registrations stay', 'no incompatible schema is accepted'],
+  invariants: [
+    'no id means two schemas',
+    'acknowledged registrations stay',
+    'no incompatible schema is accepted',
+    'versions are consecutive',
+  ],
   replace: (rules) => ({ ...rules, registry: { ...rules.registry, readsBeforeDeciding: false } }),
 }

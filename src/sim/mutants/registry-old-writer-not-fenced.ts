@@ -12,6 +12,7 @@ export const oldWriterNotFenced: Mutant = {
   invariants: [
     'replaced writers are fenced',
     'no id means two schemas',
+    'versions are consecutive',
     'acknowledged registrations stay',
     'no incompatible schema is accepted',
   ],

@@ -107,10 +107,12 @@ import { nobodyNoticedTheRestart } from './redpanda-2023-nobody-noticed-the-rest
 import { retryNotRecognised } from './redpanda-3039-retry-not-recognised.ts'
 import { onlyTheLastBatchIsRemembered } from './redpanda-3077-only-the-last-batch-is-remembered.ts'
 import { partitionsOnlyInMemory } from './redpanda-6019-partitions-only-in-memory.ts'
+import { deletedVersionReused } from './registry-deleted-version-reused.ts'
 import { idAssignedTwice } from './registry-id-assigned-twice.ts'
 import { idReusedAfterCompaction } from './registry-id-reused-after-compaction.ts'
 import { oldWriterNotFenced } from './registry-old-writer-not-fenced.ts'
 import { onlyLatestVersionCompared } from './registry-only-latest-version-compared.ts'
+import { versionFollowsTheId } from './registry-version-follows-the-id.ts'
 import { retryAcknowledgedFromTheTail } from './replication-retry-acknowledged-from-the-tail.ts'
 import { busyFileStopsTheBroker } from './samsa-busy-file-stops-the-broker.ts'
 import { searchSkipsAMergedSegment } from './samsa-search-skips-a-merged-segment.ts'
@@ -237,6 +239,8 @@ export const mutants: readonly Mutant[] = [
   oldWriterNotFenced,
   idAssignedTwice,
   idReusedAfterCompaction,
+  versionFollowsTheId,
+  deletedVersionReused,
   onlyLatestVersionCompared,
   searchSkipsAMergedSegment,
   wipedVoterVotes,

@@ -62,6 +62,7 @@ const catalog: readonly Entry[] = [
     'no id means two schemas': 'A schema id stands for one schema, on every registry instance and forever.',
     'no incompatible schema is accepted': 'Every version of a subject satisfies its compatibility level.',
     'acknowledged registrations stay': 'A registered schema keeps its id and version until it is deleted.',
+    'versions are consecutive': 'Each new schema of a subject gets the next version. A soft deletion frees no number.',
     'the registry answers': 'Once faults are healed, every registry instance accepts valid changes.',
   }),
   ...entries('Stream processors', serviceCounter('processors'), {

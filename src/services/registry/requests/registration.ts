@@ -30,7 +30,7 @@ export function register(state: RegistryState, request: Parameters): Answer | Ch
       `the schema is incompatible with ${subject}, whose level is ${level}: ${problems.join('; ')}`,
     )
   }
-  const version = versionFor(state, subject, given, isImport)
+  const version = versionFor(state, request, given, isImport)
   const content = { ...given.content, ...(isImport ? {} : inherited(given.content, existing.at(-1), version)) }
   const schema: StoredSchema = { subject, version, id: idFor(state, given.id, content), ...content, isDeleted: false }
   return {
@@ -133,7 +133,13 @@ function checkMode(state: RegistryState, subject: string, { id }: GivenSchema): 
   throw new Refusal('notPermitted', `the mode of ${subject} is ${mode}; this registration needs the mode ${wanted}`)
 }
 
-function versionFor(state: RegistryState, subject: string, { version, id }: GivenSchema, isImport: boolean): number {
+function versionFor(
+  state: RegistryState,
+  request: Parameters,
+  { version, id }: GivenSchema,
+  isImport: boolean,
+): number {
+  const subject = subjectOf(request)
   const taken = isImport && version !== undefined ? state.find(subject, version) : undefined
   if (taken !== undefined && taken.id !== id) {
     throw new Refusal(
@@ -141,7 +147,7 @@ function versionFor(state: RegistryState, subject: string, { version, id }: Give
       `version ${version} of ${subject} has the id ${taken.id}; delete it permanently first`,
     )
   }
-  const next = (state.versions(subject, 'all').at(-1)?.version ?? 0) + 1
+  const next = request.rules.nextVersion(state.versions(subject, 'all'))
   if (version === undefined || version === next || isImport) return version ?? next
   throw new Refusal('invalidSchema', `the next version of ${subject} is ${next}, not ${version}; leave it out`)
 }

@@ -7,6 +7,7 @@ import { SCHEMA_TOPIC } from './writers-are-fenced.ts'
 export const ONE_SCHEMA_PER_ID = 'no id means two schemas'
 export const ONLY_COMPATIBLE = 'no incompatible schema is accepted'
 export const REGISTRATIONS_STAY = 'acknowledged registrations stay'
+export const CONSECUTIVE_VERSIONS = 'versions are consecutive'
 export const REGISTRY_ANSWERS = 'the registry answers'
 
 export interface Registration {
@@ -21,13 +22,15 @@ export interface ListedVersion extends Registration {
 
 /**
  * Each method throws `CheckFailed` if the response contradicts an earlier one. Users never delete the subjects of `schemas.ts`.
- * For other subjects, only the ids are checked.
+ * For other subjects, only the ids and the versions of `renewed` are checked.
  */
 export class RegistryModel {
   readonly #schemaOfId = new Map<number, string>()
   readonly #firstSubjectOfId = new Map<number, string>()
   readonly #versions = new Map(subjects.map((subject) => [subject, new Map<number, string>()]))
   readonly #registrations: Registration[] = []
+  /** The subjects that got a new version after their first was deleted. */
+  readonly renewed = new Set<string>()
 
   /** The registrations that must not be lost, oldest first. */
   get registrations(): readonly Registration[] {
@@ -88,6 +91,16 @@ export class RegistryModel {
     for (const registration of this.#registrations) {
       const isListed = listing.some(({ subject, id }) => subject === registration.subject && id === registration.id)
       if (!isListed) this.onLost(registration, `is missing on ${node}`)
+    }
+    for (const subject of [...subjects, ...this.renewed]) {
+      const own = listing.filter((each) => each.subject === subject)
+      const expected = this.renewed.has(subject) ? [2] : [...new Set(own.map(({ id }) => id))].map((_, at) => at + 1)
+      const actual = own.map(({ version }) => version)
+      if (String(actual) !== String(expected))
+        throw new CheckFailed(
+          CONSECUTIVE_VERSIONS,
+          `${subject} has the versions [${actual}] on ${node}; expected [${expected}]`,
+        )
     }
   }
 }

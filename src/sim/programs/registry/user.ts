@@ -94,6 +94,7 @@ export class RegistryUser {
     if (!(await this.register(subject, schema))) return
     const answer = await this.#ask('DELETE', `subjects/${subject}/versions/1`)
     if (answer?.status !== 200 || !(await this.register(subject, schema))) return
+    this.#model.renewed.add(subject)
     this.#context.covered('registry: a deleted schema is registered again')
   }
 

@@ -13,6 +13,7 @@ import {
 } from '../../../../src/sim/programs/processors/invariants.ts'
 import { outputCommitsWithCheckpoint } from '../../../../src/sim/programs/processors/output-commits-with-checkpoint.ts'
 import {
+  CONSECUTIVE_VERSIONS,
   ONE_SCHEMA_PER_ID,
   ONLY_COMPATIBLE,
   REGISTRATIONS_STAY,
@@ -60,7 +61,7 @@ describe('mutants', () => {
     const watched = invariants.map(({ name }) => name)
     watched.push(
       ...[SERVICES_DO_NOT_THROW, TABLE_IS_FOLD, OUTPUT_AT_LEAST_ONCE, OUTPUT_ONCE, OUTPUT_FOLLOWS],
-      ...[ONE_SCHEMA_PER_ID, ONLY_COMPATIBLE, REGISTRATIONS_STAY],
+      ...[CONSECUTIVE_VERSIONS, ONE_SCHEMA_PER_ID, ONLY_COMPATIBLE, REGISTRATIONS_STAY],
       'L2 everything is answered',
       'assertions of the broker hold',
       'the broker does not throw',
