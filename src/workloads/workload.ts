@@ -76,7 +76,7 @@ export interface ActorSession {
   /** The actor's own client; a new one after each restart of the actor. */
   readonly client: Client
   /** Opens another client on the actor's machine. The caller closes it. */
-  readonly connect: (options?: Partial<ClientOptions>) => Client
+  readonly connect: (options?: Partial<ClientOptions>, network?: World['network']) => Client
   readonly history: History
   /** The actor's first process in the history. No other actor, and no earlier incarnation of this one, has used it. */
   readonly process: number

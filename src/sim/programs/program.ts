@@ -12,6 +12,7 @@ import type { Api } from '../../protocol/apis.ts'
 import type { History } from '../../workloads/history/history.ts'
 import type { Excuses } from '../../workloads/judge-history.ts'
 import type { Clock } from '../../world/clock.ts'
+import type { Network } from '../../world/network.ts'
 import type { Check, JsonPath, Problem } from '../checks/checks.ts'
 import type { PlanDraw } from '../draws/plan-draw.ts'
 import type { CallVerdict, Step } from '../faults/step.ts'
@@ -126,8 +127,8 @@ export interface ProgramProcess {
 /** One incarnation of a process. It must await only promises of its world, because the event loop drains no others. */
 export interface Machine extends Process {
   readonly name: string
-  /** Opens a client. Default: of the first cluster. */
-  client(cluster?: ClusterIndex, options?: Partial<ClientOptions>): Client
+  /** Opens a client. Default: of the first cluster, on the machine's network. */
+  client(cluster?: ClusterIndex, options?: Partial<ClientOptions>, network?: Network): Client
   sleep(ms: number): Promise<void>
   /** Resolves at a time of the plan, or at once if that time has passed. */
   sleepUntil(atMs: number): Promise<void>

@@ -281,8 +281,12 @@ export class RunningPrograms {
     return {
       ...process,
       name,
-      client: (cluster = 0, options = {}) =>
-        new Client(world, { ...clientOptionsOf(clusters[cluster]!, name, rotation), ...options }, context.rules.client),
+      client: (cluster = 0, options = {}, network = undefined) =>
+        new Client(
+          network === undefined ? world : { ...world, network },
+          { ...clientOptionsOf(clusters[cluster]!, name, rotation), ...options },
+          context.rules.client,
+        ),
       sleep: (ms) => sleep(world, ms),
       sleepUntil: (atMs) => sleep(world, Math.max(0, atMs - Math.floor((machines.loop.nowUs - this.#startUs) / 1000))),
       log: (what) => world.alive && timeline?.add(name, what),

@@ -34,7 +34,7 @@ function startWorkload(workload: Workload, context: ProgramContext): RunningProg
     return {
       world,
       client,
-      connect: (options) => machine.client(0, options),
+      connect: (options, network) => machine.client(0, options, network),
       history,
       process,
       topics: planned.topics,

@@ -69,7 +69,7 @@ export function drawInspections(choose: Chooser, draft: Draft): readonly Planned
   }))
   const clients = clientCallsFor(draft).flatMap((api) =>
     choose.several(api, isAlone || api === 'scratch-records' ? 1 : 0, isAlone ? 2 : 1, (each) =>
-      drawRequest(each, 'client-inspector', api),
+      drawRequest(each, 'client-inspector', each.oneIn('is-unreliable', 2) ? `${api}-unreliable` : api),
     ),
   )
   const firstId = Math.max(...operations.map(({ id }) => id)) + 1

@@ -5,6 +5,7 @@ import type { TopicPartition } from '../../../client/topic-partition.ts'
 import type { World } from '../../../world/world.ts'
 import type { Dice } from '../dice.ts'
 import type { Inspect } from '../inspection.ts'
+import { unreliableNetwork } from './unreliable-network.ts'
 
 export interface ScratchTopic {
   readonly world: World
@@ -15,15 +16,16 @@ export interface ScratchTopic {
 }
 
 /** `use` also runs if the topic could not be created. The client is closed as soon as it returns, whatever is pending. */
-export function onScratchTopic(use: (scratch: ScratchTopic) => Promise<unknown>): Inspect {
+export function onScratchTopic(use: (scratch: ScratchTopic) => Promise<unknown>, isUnreliable = false): Inspect {
   return async ({ world, dice, connect }) => {
-    const client = connect({
+    const options = {
       requestTimeoutMs: dice.pick([700, 2000]),
       defaultApiTimeoutMs: dice.pick([300, 1500]),
       retryBackoffMs: dice.pick([40, 100]),
       retryBackoffMaxMs: dice.pick([200, 1000]),
       metadataMaxAgeMs: dice.pick([600, 300_000]),
-    })
+    }
+    const client = connect(options, isUnreliable ? unreliableNetwork(world.network, dice) : undefined)
     const topic = `scratch-client-${dice.below(1000)}`
     const partitions = Array.from({ length: 2 + dice.below(2) }, (_, partition) => ({ topic, partition }))
     const configs = { 'max.message.bytes': dice.pick(['400', '10000']), 'internal.segment.bytes': '100000' }

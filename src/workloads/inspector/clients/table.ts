@@ -1,13 +1,56 @@
 /** The inspector's operations that use samsa's client. The simulator checks each call (`sim/invariants/clients`). */
 
+import { sleep } from '../../../world/sleep.ts'
 import type { Inspect } from '../inspection.ts'
 import { shareRecords } from './members.ts'
 import { readRecords } from './reader.ts'
-import { onScratchTopic } from './scratch-topic.ts'
+import { onScratchTopic, type ScratchTopic } from './scratch-topic.ts'
 import { writeRecords, writeTransactions } from './writer.ts'
 
+type Use = (scratch: ScratchTopic) => unknown
+
+const ofTopics: readonly Use[] = [
+  ({ client, topic }) => client.describeTopicConfigs([topic]),
+  ({ client, topic }) => client.describeTopics([topic]),
+  ({ client, partitions }) => client.offsets(partitions, 'latest'),
+  ({ client, partitions }) => client.describeProducers(partitions[0]!),
+]
+const ofTransactions: readonly Use[] = [
+  ({ client }) => client.transactions(),
+  ({ client, topic }) => client.describeTransaction(topic),
+]
+const ofGroups: readonly Use[] = [
+  ({ client }) => client.groups(),
+  ({ client, topic }) => client.describeGroup(`${topic}-readers`),
+  ({ client, topic }) => client.deleteGroup(`${topic}-readers`),
+]
+
+const together =
+  (...uses: readonly Use[]) =>
+  (scratch: ScratchTopic) =>
+    Promise.all(uses.map((use) => use(scratch)))
+const records = together(writeRecords, readRecords)
+const transactions = together(writeTransactions, readRecords)
+const group = together(writeRecords, shareRecords)
+
+/** The same use on an unreliable network, with two of these admin calls beside it. The client may be closed in the middle. */
+function unreliable(use: Use, calls: readonly Use[]): Inspect {
+  const administer: Use = async (scratch) => {
+    const { world, dice, client } = scratch
+    for (let count = 2; count > 0; count--) {
+      await sleep(world, dice.below(300))
+      await dice.pick(calls)(scratch)
+    }
+    if (dice.oneIn(5)) client.close()
+  }
+  return onScratchTopic(together(use, administer), true)
+}
+
 export const clientCalls = {
-  'scratch-records': onScratchTopic((scratch) => Promise.all([writeRecords(scratch), readRecords(scratch)])),
-  'scratch-transactions': onScratchTopic((scratch) => Promise.all([writeTransactions(scratch), readRecords(scratch)])),
-  'scratch-group': onScratchTopic((scratch) => Promise.all([writeRecords(scratch), shareRecords(scratch)])),
+  'scratch-records': onScratchTopic(records),
+  'scratch-transactions': onScratchTopic(transactions),
+  'scratch-group': onScratchTopic(group),
+  'scratch-records-unreliable': unreliable(records, ofTopics),
+  'scratch-transactions-unreliable': unreliable(transactions, ofTransactions),
+  'scratch-group-unreliable': unreliable(group, ofGroups),
 } satisfies Record<string, Inspect>
