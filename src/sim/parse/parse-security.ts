@@ -20,6 +20,7 @@ import {
 } from '../checks/checks.ts'
 import { planLimits } from '../checks/limits.ts'
 import { TENANTS } from '../facts/tenants.ts'
+import { allPermissions } from '../model/security/permissions.ts'
 import type { Plan } from '../plan/plan.ts'
 import {
   APP_USER,
@@ -33,6 +34,7 @@ import { NODE_ID_MAX, nodesIn } from '../plan/topology.ts'
 import { requestNames } from '../programs/security/tenant.ts'
 
 const REQUESTS_MAX = 100
+const AUDITS_MAX = 50
 
 const orNull =
   (check: Check): Check =>
@@ -43,6 +45,10 @@ const user = oneOf(...TENANT_USERS)
 const password = must(
   'a word of 1 to 50 letters and digits',
   (value) => typeof value === 'string' && /^\w{1,50}$/.test(value),
+)
+const prefix = must(
+  'a name of 1 to 200 letters, digits, dots, dashes and underscores',
+  (value) => typeof value === 'string' && /^[\w.-]{1,200}$/.test(value),
 )
 const acl = object({
   resourceType: oneOf('Topic', 'Group', 'Cluster', 'TransactionalId'),
@@ -67,6 +73,13 @@ const fieldsByKind: Readonly<Record<SecurityStep['kind'], Readonly<Record<string
   },
   'set-password': { user, mechanism: oneOf('SCRAM-SHA-256', 'SCRAM-SHA-512'), password: orNull(password) },
   describe: {},
+  audit: {
+    tenant: oneOf(...TENANTS),
+    permissionType: oneOf('Allow', 'Deny'),
+    permissions: listOf(oneOf(...allPermissions), allPermissions.length),
+    resources: object({ Topic: prefix, Group: prefix, TransactionalId: prefix }),
+    variant: integer(0, 999_999),
+  },
   visit: {
     tenant: oneOf(...TENANTS),
     login: optional(object({ user, mechanism, password })),
@@ -108,8 +121,15 @@ export function securityProblem(plan: Plan): Problem | undefined {
   if (plan.profile !== 'default') return conflict(`the profile ${plan.profile}, in which ACLs may be lost`)
   const derived = Object.keys(securitySettings(security)).find((name) => name in settings)
   if (derived !== undefined) return conflict(`the setting ${derived}, because the simulator derives it`)
-  if (security.withoutAcls === 'deny' && operations.some(({ request }) => request?.api === 'DeleteAcls'))
-    return conflict("a DeleteAcls request of the inspector, which would delete the workload's ACLs")
+  const audits = security.steps.filter(({ kind }) => kind === 'audit')
+  if (audits.length > 0 && security.withoutAcls === undefined) return conflict('an audit unless it sets withoutAcls')
+  if (audits.length > AUDITS_MAX) return conflict(`more than ${AUDITS_MAX} audits`)
+  if (new Set(audits.map(({ id }) => id)).size < audits.length) return conflict('two audits with the same id')
+  if (
+    (security.withoutAcls === 'deny' || audits.length > 0) &&
+    operations.some(({ request }) => request?.api === 'DeleteAcls')
+  )
+    return conflict('a DeleteAcls request of the inspector, which would delete the ACLs of the workload or of an audit')
   const brokers = nodesIn(plan, 'broker')
   return first(security.steps, (each, index) => {
     const at = ['security', 'steps', index]

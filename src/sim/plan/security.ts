@@ -2,7 +2,7 @@
  * The part of a plan that secures its cluster: SASL on every listener, and optionally an authorizer and quotas.
  *
  * The workload runs as the user `app`, which may do everything. The _tenants_ are further clients, whose credentials, ACLs and
- * quotas an administrator changes during the run. Their requests change nothing even if they are allowed.
+ * quotas an administrator changes during the run. A correct broker changes nothing for their requests.
  */
 
 import type { AclBinding } from '../../protocol/acls.ts'
@@ -20,7 +20,12 @@ export interface PlannedSecurity {
   readonly steps: readonly SecurityStep[]
 }
 
-export type SecurityStep = { readonly id: number; readonly atMs: number; readonly broker: number } & (Change | Visit)
+export type SecurityStep = { readonly id: number; readonly atMs: number; readonly broker: number } & (
+  | Change
+  | Visit
+  | Audit
+)
+export type AuditStep = SecurityStep & Audit
 
 /** A request of the administrator. */
 export type Change =
@@ -55,6 +60,28 @@ export interface Visit {
   readonly resource: string
   readonly pauseMs: number
 }
+
+/** A tenant sends the requests that concern some permissions, as a user of its own whose ACLs never change. */
+export interface Audit {
+  readonly kind: 'audit'
+  readonly tenant: string
+  /** With `Allow`, the user gets only these permissions. With `Deny`, it gets all others. */
+  readonly permissionType: 'Allow' | 'Deny'
+  /** For example `Topic:Read`. */
+  readonly permissions: readonly string[]
+  /** What the requests name. The ACLs cover all names with these prefixes. */
+  readonly resources: Readonly<Record<'Topic' | 'Group' | 'TransactionalId', string>>
+  /** Decides the order and the versions of the requests. */
+  readonly variant: number
+}
+
+/** The user of an audit. */
+export function auditorOf({ id }: AuditStep): string {
+  return `auditor-${id}`
+}
+
+/** In a plan with audits, everybody may do everything with resources of this name. No topic can have it. */
+export const OPEN_RESOURCE = 'open?'
 
 /** An ACL with the names of `protocol/acls.ts` in place of its numbers. */
 export type PlannedAcl = { readonly [Field in keyof AclBinding]: string }

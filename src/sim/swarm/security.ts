@@ -4,9 +4,11 @@ import { CLUSTER_NAME, EVERY_PRINCIPAL, WILDCARD } from '../../protocol/acls.ts'
 import { SASL_MECHANISMS } from '../../wire/sasl/client-sasl.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import { TENANTS } from '../facts/tenants.ts'
+import { allPermissions } from '../model/security/permissions.ts'
 import type { Plan } from '../plan/plan.ts'
 import {
   APP_USER,
+  type Audit,
   type Change,
   FIRST_PASSWORD,
   type PlannedAcl,
@@ -16,8 +18,8 @@ import {
   type Visit,
 } from '../plan/security.ts'
 import { nodesIn } from '../plan/topology.ts'
-import { probes } from '../programs/security/probes.ts'
-import { chooserOf } from './draft.ts'
+import { visitProbes } from '../programs/security/probes.ts'
+import { chooserOf, membersOf, transactionsOf } from './draft.ts'
 
 /** The steps are spread over the time of the operations, but over at least this long. */
 const SPAN_MS_MIN = 4000
@@ -28,6 +30,16 @@ const operationsByType = {
   Group: ['Read', 'Delete', 'Describe'],
   Cluster: ['Create', 'Alter', 'Describe', 'ClusterAction', 'DescribeConfigs', 'AlterConfigs'],
   TransactionalId: ['Write', 'Describe'],
+}
+
+/** Some request is denied only if its sender lacks both. */
+const alternatives: Readonly<Record<string, string>> = {
+  'Topic:Create': 'Cluster:Create',
+  'Topic:Delete': 'Cluster:Delete',
+  'Topic:Describe': 'Cluster:ClusterAction',
+  'Group:Describe': 'Cluster:Describe',
+  'Cluster:IdempotentWrite': 'Topic:Write',
+  'Cluster:ClusterAction': 'Cluster:Alter',
 }
 
 type Timed<Step> = Step & { readonly atMs: number }
@@ -42,6 +54,7 @@ export function withSecurity(plan: Plan): Plan {
   const spanMs = Math.max(SPAN_MS_MIN, ...plan.operations.map(({ atMs }) => atMs))
   const drawn = [
     ...(withoutAcls === undefined ? [] : drawAclChanges(choose.within('acls'), spanMs)),
+    ...(withoutAcls === undefined ? [] : drawAudits(choose.within('audits'), plan, spanMs)),
     ...drawQuotaChanges(choose.within('quotas'), spanMs),
     ...choose.several('others', 3, 6, (each) => ({ ...drawOtherChange(each), atMs: each.between('when', 0, spanMs) })),
     ...choose.several('visits', 12, 18, (each) => ({ ...drawVisit(each), atMs: each.between('when', 0, spanMs) })),
@@ -57,9 +70,43 @@ export function withSecurity(plan: Plan): Plan {
     ...(withoutAcls === undefined ? {} : { withoutAcls }),
     steps,
   }
-  // The inspector's filter matches the ACLs of the workload.
-  const operations = plan.operations.filter(({ request }) => withoutAcls !== 'deny' || request?.api !== 'DeleteAcls')
+  // The inspector's filter matches the ACLs of the workload and the auditors.
+  const operations = plan.operations.filter(({ request }) => withoutAcls === undefined || request?.api !== 'DeleteAcls')
   return { ...plan, operations, security }
+}
+
+/** Three auditors each lack a third of the permissions, so that every one is missed. A fourth has only half of them. */
+function drawAudits(choose: Chooser, plan: Plan, spanMs: number): readonly Timed<Audit>[] {
+  const nameAmong = (type: string, names: readonly string[]) => choose.pick(type, names.length > 0 ? names : [type])
+  const resources = {
+    Topic: nameAmong(
+      'topic',
+      plan.topics.map(({ name }) => name),
+    ),
+    Group: nameAmong(
+      'group',
+      membersOf(plan).map(({ profile }) => profile.group),
+    ),
+    TransactionalId: nameAmong(
+      'transaction',
+      transactionsOf(plan).map(({ transactionalId }) => transactionalId),
+    ),
+  }
+  const order = choose.shuffled('denied', allPermissions)
+  return [0, 1, 2, 3].map((turn) => {
+    const own = choose.within(turn)
+    const third = order.filter((_, index) => index % 3 === turn)
+    const others = third.flatMap((name) => (own.oneIn(name, 3) ? [] : (alternatives[name] ?? [])))
+    return {
+      kind: 'audit',
+      tenant: own.pick('tenant', TENANTS),
+      permissionType: turn < 3 ? 'Deny' : 'Allow',
+      permissions: turn < 3 ? [...new Set([...third, ...others])] : order.filter((name) => own.oneIn(name, 2)),
+      resources,
+      variant: own.between('variant', 0, 999_999),
+      atMs: own.between('when', 0, spanMs >> 1),
+    }
+  })
 }
 
 /** Half of the ACLs exist from the start. Each is then created and deleted in turn. Most denials are exceptions to a grant. */
@@ -164,14 +211,14 @@ function drawOtherChange(choose: Chooser): Change {
   }
 }
 
-/** A visit asks for every permission, writes or reads as fast as it can, or stays for longer than a session. */
+/** A visit asks for several permissions, writes or reads as fast as it can, or stays for longer than a session. */
 function drawVisit(choose: Chooser): Visit {
-  const any = (each: Chooser) => each.pick('request', Object.keys(probes))
+  const any = (each: Chooser) => each.pick('request', visitProbes)
   const staying = (each: Chooser) => (each.oneIn('fetches', 2) ? 'Fetch' : any(each))
   const renewal = choose.pick('renewal', ['Fetch', 'Fetch', 'Reauthenticate', 'ReauthenticateAsOther'])
   const lastLogin = choose.pick('last-login', [[], ['Reauthenticate', 'Fetch'], ['ReauthenticateAsOther', 'Fetch']])
   const styles = {
-    curious: { pauseMs: 5, requests: [...choose.shuffled('requests', Object.keys(probes)), ...lastLogin] },
+    curious: { pauseMs: 5, requests: [...choose.shuffled('requests', visitProbes).slice(0, 8), ...lastLogin] },
     greedy: { pauseMs: 0, requests: Array<string>(12).fill(choose.pick('greed', ['Produce', 'Produce', 'Fetch'])) },
     staying: { pauseMs: 300, requests: choose.several('requests', 7, 10, staying).with(4, renewal) },
   }

@@ -1,74 +1,110 @@
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { FetchRequest, FetchResponse } from '../../../protocol/messages/01-fetch.ts'
+import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import { isTenant } from '../../facts/tenants.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { isAllowed } from '../../model/security/permissions.ts'
 import { guarantee } from '../invariant.ts'
 import { hasCode } from '../responses/codes.ts'
-import { type Alternatives, neededPermissions } from './needed-permissions.ts'
+import { type Need, neededPermissions } from './needed-permissions.ts'
 
-const DENIALS = [
-  errorCode.TOPIC_AUTHORIZATION_FAILED,
-  errorCode.GROUP_AUTHORIZATION_FAILED,
-  errorCode.CLUSTER_AUTHORIZATION_FAILED,
-  errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-]
+const deniedTypes: ReadonlyMap<unknown, string> = new Map([
+  [errorCode.TOPIC_AUTHORIZATION_FAILED, 'Topic'],
+  [errorCode.GROUP_AUTHORIZATION_FAILED, 'Group'],
+  [errorCode.CLUSTER_AUTHORIZATION_FAILED, 'Cluster'],
+  [errorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED, 'TransactionalId'],
+])
 
-/** With these, no controller has looked at the ACLs. */
-const UNDECIDED = [
-  errorCode.REQUEST_TIMED_OUT,
-  errorCode.NOT_CONTROLLER,
-  // The controller has not loaded the ACLs yet.
-  errorCode.UNKNOWN_SERVER_ERROR,
-  // Kafka's controller checks `delete.topic.enable` first.
-  errorCode.TOPIC_DELETION_DISABLED,
-]
+/** The node has not loaded the ACLs yet, has no name to look up in them, or has the API turned off. */
+const UNCHECKED = [errorCode.UNKNOWN_SERVER_ERROR, errorCode.UNKNOWN_TOPIC_ID, errorCode.UNSUPPORTED_VERSION]
+/** With these, no controller has looked at the ACLs. Kafka's checks `delete.topic.enable` first. */
+const UNDECIDED = [errorCode.REQUEST_TIMED_OUT, errorCode.NOT_CONTROLLER, errorCode.TOPIC_DELETION_DISABLED]
+/** These fields describe the denial, or have a default other than "none". */
+const NO_CONTENT = /error|throttleTimeMs|endpointType|isFenced/i
+
+type Denial = { readonly type: string; readonly name: string | undefined; readonly part: object }
 
 /** By connection, the full fetch that began its fetch session. */
 type FetchSessions = Map<number, FetchRequest>
 
 export const aclsAreEnforced = guarantee<FetchSessions>('S41 ACLs are enforced', {
   statement:
-    'No request succeeds that the ACLs deny, as the deciding node has them, and no request is denied that they allow.',
+    'No request succeeds that the ACLs deny, as the deciding node has them, and no request is denied that they allow. No response reveals what they hide.',
   source: 'KIP-11; KIP-590; KIP-801',
   initial: () => new Map(),
   on: {
     Served(fetchSessions, fact, model) {
       const { request, body, session } = fact
-      const { name, options } = model.node(fact.node)
       if (session === undefined || !fact.isFromClient) return undefined
-      const isDenied = hasCode(body, ...DENIALS)
-      const what = `the ${request.api.name} request of ${session.user} (${request.clientId})`
-      if (!isTenant(request.clientId))
-        return !isDenied || { about: 'denied', message: `${name} denied ${what}, who may do everything` }
-      const needs = neededPermissions.get(request.api.key)
+      const node = model.node(fact.node)
+      const denials = denialsIn(body)
+      const problem = (about: string, why: string, verb = about) => ({
+        about,
+        message: `${node.name} ${verb} the ${request.api.name} request of ${session.user} (${request.clientId}), ${why}`,
+      })
+      if (!isTenant(request.clientId)) return denials.length === 0 || problem('denied', 'who may do everything')
+      const rule = neededPermissions.get(request.api)!
       const asked = request.api === apis.fetch ? checkedFetch(fetchSessions, fact) : request.body
-      if (needs === undefined || asked === undefined) return undefined
-      if (needs.isForwarded && hasCode(body, ...UNDECIDED)) return undefined
-      const alternatives = needs.of(asked)
-      const states = needs.isForwarded ? [...fact.states, ...fact.statesOfControllers()] : fact.states
-      const verdicts = states.map((state) =>
-        alternatives.some((all) => all.every((each) => isAllowed(state, options.settings, session.user, each))),
-      )
-      if (verdicts.includes(!isDenied)) return true
-      const [about, verdict] = isDenied ? ['denied', 'allow'] : ['served', 'do not allow']
-      return { about, message: `${name} ${about} ${what}, although the ACLs ${verdict} ${textOf(alternatives)}` }
+      const has = (...codes: readonly number[]) => hasCode(body, ...codes)
+      if (asked === undefined || has(...UNCHECKED) || (rule.isForwarded && hasCode(body, ...UNDECIDED)))
+        return undefined
+      const states = rule.isForwarded ? [...fact.states, ...fact.statesOfControllers()] : fact.states
+      const mayBe = (need: Need, isHeld: boolean) =>
+        states.some(
+          (state) => need.some((each) => isAllowed(state, node.options.settings, session.user, each)) === isHeld,
+        )
+      const createsTopics = node.isEnabled('auto.create.topics.enable')
+      const given = { version: request.version, has, topicNames: model.topicNames, createsTopics }
+      const needs = rule.needs?.(asked as never, given) ?? []
+      const lacked = denials.length === 0 && needs.find((need) => !mayBe(need, true))
+      if (lacked) return problem('served', `although the ACLs do not allow ${textOf(lacked)}`)
+      const missing = needs.filter((need) => mayBe(need, false)).map((need) => need.about ?? need[0]!)
+      for (const { type, name, part } of denials) {
+        if (!missing.some((each) => each.type === type && (type !== 'Topic' || (name ?? each.name) === each.name)))
+          return problem('denied', `although the ACLs allow what it needs on ${type} ${name ?? ''}`.trim())
+        const known = contentsOf(asked).map(([, value]) => value)
+        const visible = missing.filter((each) => mayBe([{ ...each, operation: 'Describe' }], true))
+        const leak = contentsOf(part).find(
+          ([, value]) => !known.includes(value) && !visible.some((each) => each.name === value),
+        )
+        if (leak) return problem('leak', `but revealed the ${leak[0]}`, 'denied')
+      }
+      const [shown, isHeld] = rule.shows?.(body as never, given).find((claim) => !mayBe(...claim)) ?? []
+      return !shown || problem('leak', `as if the ACLs ${isHeld ? 'allowed' : 'denied'} ${textOf(shown)}`, 'answered')
     },
   },
 })
 
+/** The parts of a response that have an authorization error, each with the topic that it belongs to. */
+function denialsIn(part: unknown, outer?: string, found: Denial[] = []): readonly Denial[] {
+  if (typeof part !== 'object' || part === null || part instanceof Uint8Array) return found
+  const fields = part as Readonly<Record<string, string | undefined>>
+  const name = fields['name'] || fields['topic'] || fields['resourceName'] || outer
+  const type = deniedTypes.get(fields['errorCode'] ?? fields['partitionErrorCode'])
+  if (type !== undefined) found.push({ type, name, part })
+  for (const inner of Object.values(part)) denialsIn(inner, name, found)
+  return found
+}
+
+/** The fields at any depth that have a value other than "none". */
+function contentsOf(value: unknown, field = ''): readonly (readonly [field: string, value: unknown])[] {
+  if (!value || value === ZERO_UUID || (typeof value === 'number' && value < 0) || NO_CONTENT.test(field)) return []
+  if (value instanceof Uint8Array) return value.length > 0 ? [[field, value]] : []
+  if (typeof value !== 'object') return [[field, value]]
+  return Object.entries(value).flatMap(([key, inner]) => contentsOf(inner, Array.isArray(value) ? field : key))
+}
+
 /** The request that names the partitions which a fetch reads. Undefined if the broker did not get as far as the partitions. */
 function checkedFetch(fetchSessions: FetchSessions, fact: FactOf<'Served'>): FetchRequest | undefined {
   const [request, response] = [fact.request.body as FetchRequest, fact.body as FetchResponse]
+  if (request.clusterId !== null) return request
   if (request.sessionEpoch === 0) fetchSessions.set(fact.request.connection, request)
   if (response.errorCode !== errorCode.NONE || (response.throttleTimeMs > 0 && response.responses.length === 0))
     return undefined
   return request.sessionEpoch > 0 ? fetchSessions.get(fact.request.connection) : request
 }
 
-function textOf(alternatives: Alternatives): string {
-  return alternatives
-    .map((all) => all.map(({ operation, type, name }) => `${operation} on ${type} ${name}`).join(' and '))
-    .join(', or ')
+function textOf(need: Need): string {
+  return need.map(({ operation, type, name }) => `${operation} on ${type} ${name ?? 'of any name'}`).join(' or ')
 }

@@ -1,76 +1,274 @@
 /**
- * The permissions that the requests of tenants need. Each of these requests names one resource of a type. The table is written from
- * Kafka's, and not from the declarations of the broker's handlers.
- * Source: Kafka documentation, Operations and Resources on Protocols.
+ * The permissions that each API needs. The table states Kafka's rules, and shares nothing with the broker's handlers.
+ * Source: Kafka documentation, Operations and Resources on Protocols; KIP-430, KIP-516, KIP-679, KIP-919, KIP-1037.
  */
 
-import { CLUSTER_NAME } from '../../../protocol/acls.ts'
+import { aclOperation, CLUSTER_NAME } from '../../../protocol/acls.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
-import type { Decoded, Message } from '../../../protocol/schema.ts'
-import type { Permission } from '../../model/security/permissions.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { Decoded } from '../../../protocol/schema.ts'
+import type { Uuid } from '../../../protocol/uuid.ts'
+import { operationsByType, type Permission } from '../../model/security/permissions.ts'
 
-/** A request needs all permissions of at least one of these lists. */
-export type Alternatives = readonly (readonly Permission[])[]
+/** Any one of these permissions. A denial concerns the resource of the first, unless `about` names another. */
+export type Need = readonly Permission[] & { readonly about?: Permission }
 
-interface Needs {
-  /** Whether the active controller decides, and not the broker that receives the request. */
-  readonly isForwarded: boolean
-  of(request: unknown): Alternatives
+export interface Circumstances {
+  readonly version: number
+  /** Whether the response has one of these codes. Kafka reports some errors before it checks a permission. */
+  has(...codes: readonly number[]): boolean
+  /** All topics that ever existed. */
+  readonly topicNames: ReadonlyMap<Uuid, string>
+  readonly createsTopics: boolean
 }
+
+interface Rule<Request = never, Response = never> {
+  /** Whether the active controller decides, and not the node that receives the request. */
+  readonly isForwarded?: boolean
+  /** The request is denied, in whole or in part, unless its sender has all of these. */
+  readonly needs?: (request: Request, given: Circumstances) => readonly Need[]
+  /** What the contents of a response imply: the sender has the permission, or lacks it. */
+  readonly shows?: (response: Response, given: Circumstances) => readonly (readonly [Need, boolean])[]
+}
+
+type Operation = Permission['operation']
+type Named = { readonly name?: string | null; readonly topic?: string; readonly topicId?: Uuid }
+type Configs = { readonly resources: readonly { readonly resourceType: number; readonly resourceName: string }[] }
 
 const on =
   (type: Permission['type']) =>
-  (operation: Permission['operation'], name: string | null = CLUSTER_NAME): Permission => ({
-    operation,
-    type,
-    name: name ?? '',
-  })
+  (operation: Operation, name: string | null = CLUSTER_NAME): Need => [{ operation, type, name }]
 const [topic, group, cluster, transaction] = [on('Topic'), on('Group'), on('Cluster'), on('TransactionalId')]
+const { NONE, TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION } = errorCode
+const NO_COORDINATOR = [
+  errorCode.NOT_COORDINATOR,
+  errorCode.COORDINATOR_NOT_AVAILABLE,
+  errorCode.COORDINATOR_LOAD_IN_PROGRESS,
+]
 
-function local<Request extends Message>(
-  api: Api<Request, Message>,
-  of: (request: Decoded<Request>) => Alternatives,
-): [number, Needs] {
-  return [api.key, { isForwarded: false, of: of as Needs['of'] }]
+function topics(operation: Operation, all: readonly Named[] | null, given: Circumstances, or: Need = []): Need[] {
+  const nameOf = (each: Named) => each.name || each.topic || (given.topicNames.get(each.topicId!) ?? '')
+  return (all ?? []).map((each) => [...topic(operation, nameOf(each)), ...or])
 }
 
-const forwarded: typeof local = (api, of) => [api.key, { isForwarded: true, of: of as Needs['of'] }]
+const onTopics = (operation: Operation, or?: Need) => ({
+  needs: (request: { readonly topics: readonly Named[] }, given: Circumstances) =>
+    topics(operation, request.topics, given, or),
+})
+const onConfigs = (operation: Operation) => ({
+  needs: ({ resources }: Configs) =>
+    resources.map(
+      ({ resourceType: type, resourceName: name }) =>
+        ({ 2: topic, 32: group })[type]?.(operation, name) ?? cluster(operation),
+    ),
+})
+const onCluster = (operation: Operation) => ({ needs: () => [cluster(operation)] })
+const forwarded = <Given>(rule: Given) => ({ ...rule, isForwarded: true })
+const ofMembers = { needs: ({ groupId }: { readonly groupId: string }) => [group('Read', groupId)] }
+const [ofNodes, ofOperators] = [onCluster('ClusterAction'), forwarded(onCluster('Alter'))]
+const held = (needs: readonly Need[]) => needs.map((need) => [need, true] as const)
 
-/** By API key. */
-export const neededPermissions: ReadonlyMap<number, Needs> = new Map([
-  local(apis.produce, ({ topicData }) => [[topic('Write', topicData[0]!.name)]]),
-  local(apis.fetch, ({ replicaId, topics }) => [
-    [replicaId < 0 ? topic('Read', topics[0]!.topic) : cluster('ClusterAction')],
-  ]),
-  local(apis.listOffsets, ({ topics }) => [[topic('Describe', topics[0]!.name)]]),
-  local(apis.metadata, ({ topics }) => [[topic('Describe', topics![0]!.name)]]),
-  local(apis.deleteRecords, ({ topics }) => [[topic('Delete', topics[0]!.name)]]),
-  local(apis.offsetForLeaderEpoch, ({ topics }) => [[topic('Describe', topics[0]!.topic)], [cluster('ClusterAction')]]),
-  local(apis.describeProducers, ({ topics }) => [[topic('Read', topics[0]!.name)]]),
-  local(apis.describeConfigs, ({ resources }) => [[topic('DescribeConfigs', resources[0]!.resourceName)]]),
-  local(apis.offsetCommit, ({ groupId, topics }) => [[group('Read', groupId), topic('Read', topics[0]!.name)]]),
-  local(apis.offsetFetch, ({ groupId }) => [[group('Describe', groupId)]]),
-  local(apis.heartbeat, ({ groupId }) => [[group('Read', groupId)]]),
-  local(apis.syncGroup, ({ groupId }) => [[group('Read', groupId)]]),
-  local(apis.describeGroups, ({ groups }) => [[group('Describe', groups[0])]]),
-  local(apis.deleteGroups, ({ groupsNames }) => [[group('Delete', groupsNames[0])]]),
-  local(apis.initProducerId, ({ transactionalId }) => [[transaction('Write', transactionalId)]]),
-  local(apis.addOffsetsToTxn, ({ transactionalId, groupId }) => [
-    [transaction('Write', transactionalId), group('Read', groupId)],
-  ]),
-  local(apis.endTxn, ({ transactionalId }) => [[transaction('Write', transactionalId)]]),
-  local(apis.describeTransactions, ({ transactionalIds }) => [[transaction('Describe', transactionalIds[0])]]),
-  local(apis.describeAcls, () => [[cluster('Describe')]]),
-  local(apis.describeLogDirs, () => [[cluster('Describe')]]),
-  local(apis.describeClientQuotas, () => [[cluster('DescribeConfigs')]]),
-  local(apis.describeUserScramCredentials, () => [[cluster('Describe')]]),
-  forwarded(apis.createTopics, ({ topics }) => [[topic('Create', topics[0]!.name)], [cluster('Create')]]),
-  // Whoever may describe a topic learns that it does not exist.
-  forwarded(apis.deleteTopics, ({ topicNames: [name] }) => [[topic('Describe', name)], [cluster('Delete')]]),
-  forwarded(apis.createPartitions, ({ topics }) => [[topic('Alter', topics[0]!.name)]]),
-  forwarded(apis.incrementalAlterConfigs, ({ resources }) => [[topic('AlterConfigs', resources[0]!.resourceName)]]),
-  forwarded(apis.listPartitionReassignments, () => [[cluster('Describe')]]),
-  forwarded(apis.createAcls, () => [[cluster('Alter')]]),
-  forwarded(apis.alterClientQuotas, () => [[cluster('AlterConfigs')]]),
-  forwarded(apis.alterUserScramCredentials, () => [[cluster('Alter')]]),
-])
+/** The bits are negative if they were not requested, and 0 if the sender may not describe the resource. */
+function operations(type: Permission['type'], bits: number, name: string | null = CLUSTER_NAME) {
+  const listed = bits < 0 ? [] : bits === 0 ? (['Describe'] as const) : operationsByType[type]
+  return listed.map((each) => [on(type)(each, name), (bits & (1 << aclOperation[each])) !== 0] as const)
+}
+
+function described(all: readonly { errorCode: number; name: string | null; topicAuthorizedOperations: number }[]) {
+  return all
+    .filter((each) => each.errorCode === NONE)
+    .flatMap(({ name, topicAuthorizedOperations: bits }) => [
+      ...held([topic('Describe', name)]),
+      ...operations('Topic', bits, name),
+    ])
+}
+
+type Apis = typeof apis
+
+const rules: { readonly [Name in keyof Apis]: Rule<Decoded<Apis[Name]['request']>, Decoded<Apis[Name]['response']>> } =
+  {
+    apiVersions: {},
+    saslHandshake: {},
+    saslAuthenticate: {},
+
+    produce: {
+      needs: ({ transactionalId: id, topicData }, given) => [
+        ...(id === null ? [] : [transaction('Write', id)]),
+        ...topics('Write', topicData, given),
+      ],
+    },
+    fetch: {
+      needs(request, given) {
+        // Only the fetches of the metadata log name the cluster.
+        if (request.clusterId !== null) return ofNodes.needs()
+        const reads = topics('Read', request.topics, given)
+        if (Math.max(request.replicaId, request.replicaState.replicaId) < 0) return reads
+        return reads.map(([about]) => Object.assign(cluster('ClusterAction'), { about }))
+      },
+    },
+    listOffsets: onTopics('Describe'),
+    deleteRecords: onTopics('Delete'),
+    offsetForLeaderEpoch: onTopics('Describe', cluster('ClusterAction')),
+    describeProducers: onTopics('Read'),
+    metadata: {
+      // Tenants allow the creation only of topics that do not exist.
+      needs: ({ topics: asked, allowAutoTopicCreation }, given) => [
+        ...topics('Describe', asked, given),
+        ...topics('Create', allowAutoTopicCreation && given.createsTopics ? asked : [], given, cluster('Create')),
+      ],
+      shows: (response) => [
+        ...described(response.topics),
+        ...operations('Cluster', response.clusterAuthorizedOperations),
+      ],
+    },
+    describeTopicPartitions: { ...onTopics('Describe'), shows: (response) => described(response.topics) },
+    createTopics: {
+      ...forwarded(onTopics('Create', cluster('Create'))),
+      shows: (response, { version }) =>
+        response.topics
+          .filter((each) => version >= 5 && each.errorCode === NONE)
+          .map(({ name, configs }) => [topic('DescribeConfigs', name), Boolean(configs?.length)]),
+    },
+    deleteTopics: {
+      isForwarded: true,
+      // Whoever may describe a topic learns that it does not exist.
+      needs(request, given) {
+        const asked = [...request.topics, ...request.topicNames.map((name) => ({ name }))]
+        const [named, existing] = [asked.filter(({ name }) => name), given.has(UNKNOWN_TOPIC_OR_PARTITION) ? [] : asked]
+        return [
+          ...topics('Describe', named, given, cluster('Delete')),
+          ...topics('Delete', existing, given, cluster('Delete')),
+        ]
+      },
+    },
+    createPartitions: forwarded(onTopics('Alter')),
+    describeConfigs: onConfigs('DescribeConfigs'),
+    alterConfigs: forwarded(onConfigs('AlterConfigs')),
+    incrementalAlterConfigs: forwarded(onConfigs('AlterConfigs')),
+
+    findCoordinator: {
+      needs: ({ key, keyType, coordinatorKeys }) =>
+        (key ? [key] : coordinatorKeys).map((id) => (keyType === 0 ? group : transaction)('Describe', id)),
+    },
+    joinGroup: ofMembers,
+    syncGroup: ofMembers,
+    heartbeat: ofMembers,
+    leaveGroup: ofMembers,
+    consumerGroupHeartbeat: {
+      needs: ({ groupId, subscribedTopicNames: names }) => [
+        group('Read', groupId),
+        ...(names ?? []).map((name) => topic('Describe', name)),
+      ],
+    },
+    offsetCommit: {
+      needs: (request, given) => [...ofMembers.needs(request), ...topics('Read', request.topics, given)],
+    },
+    offsetFetch: {
+      needs: (request, given) =>
+        (request.groupId ? [request] : request.groups).flatMap((each) => [
+          group('Describe', each.groupId),
+          ...topics('Describe', given.has(...NO_COORDINATOR) ? [] : each.topics, given),
+        ]),
+      shows(response, given) {
+        const all = [...response.topics, ...response.groups.flatMap((each) => each.topics)]
+        const committed = all.filter(({ partitions }) => partitions.some((each) => each.committedOffset >= 0))
+        return held(topics('Describe', committed, given))
+      },
+    },
+    offsetDelete: {
+      needs: (request, given) => [
+        group('Delete', request.groupId),
+        ...topics(
+          'Read',
+          given.has(TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION) ? request.topics : [],
+          given,
+        ),
+      ],
+    },
+    deleteGroups: { needs: ({ groupsNames }) => groupsNames.map((id) => group('Delete', id)) },
+    listGroups: {
+      shows: ({ groups }) => held(groups.map(({ groupId }) => [...group('Describe', groupId), ...cluster('Describe')])),
+    },
+    describeGroups: {
+      needs: ({ groups }) => groups.map((id) => group('Describe', id)),
+      shows: ({ groups }) => groups.flatMap((each) => operations('Group', each.authorizedOperations, each.groupId)),
+    },
+    consumerGroupDescribe: {
+      // A denial does not say which of the assigned topics is hidden.
+      needs: ({ groupIds }, { has, topicNames }) => [
+        ...groupIds.map((id) => group('Describe', id)),
+        ...(has(TOPIC_AUTHORIZATION_FAILED) ? [...topicNames.values()] : []).map((name) => topic('Describe', name)),
+      ],
+      shows: ({ groups }, given) =>
+        groups.flatMap(({ groupId, members, authorizedOperations }) => [
+          ...members.flatMap(({ assignment }) => held(topics('Describe', assignment.topicPartitions, given))),
+          ...operations('Group', authorizedOperations, groupId),
+        ]),
+    },
+
+    initProducerId: {
+      needs: ({ transactionalId: id }) => [
+        id === null ? [...cluster('IdempotentWrite'), ...topic('Write', null)] : transaction('Write', id),
+      ],
+    },
+    addPartitionsToTxn: {
+      needs: ({ v3AndBelowTransactionalId: id, v3AndBelowTopics: asked }, given) =>
+        given.version >= 4 ? ofNodes.needs() : [transaction('Write', id), ...topics('Write', asked, given)],
+    },
+    addOffsetsToTxn: {
+      needs: (request) => [transaction('Write', request.transactionalId), ...ofMembers.needs(request)],
+    },
+    txnOffsetCommit: {
+      needs: (request, given) => [
+        transaction('Write', request.transactionalId),
+        ...ofMembers.needs(request),
+        ...topics('Read', request.topics, given),
+      ],
+    },
+    endTxn: { needs: ({ transactionalId }) => [transaction('Write', transactionalId)] },
+    writeTxnMarkers: { needs: () => [[...cluster('ClusterAction'), ...cluster('Alter')]] },
+    describeTransactions: {
+      needs: ({ transactionalIds }) => transactionalIds.map((id) => transaction('Describe', id)),
+      shows: ({ transactionStates: all }, given) => held(all.flatMap((each) => topics('Describe', each.topics, given))),
+    },
+    listTransactions: {
+      shows: ({ transactionStates: all }) => held(all.map((each) => transaction('Describe', each.transactionalId))),
+    },
+
+    describeCluster: {
+      needs: ({ endpointType }) => (endpointType === 2 ? [cluster('Alter')] : []),
+      shows: (response) => operations('Cluster', response.clusterAuthorizedOperations),
+    },
+    describeAcls: onCluster('Describe'),
+    describeLogDirs: onCluster('Describe'),
+    describeUserScramCredentials: onCluster('Describe'),
+    describeClientQuotas: onCluster('DescribeConfigs'),
+    listConfigResources: onCluster('DescribeConfigs'),
+    alterReplicaLogDirs: onCluster('Alter'),
+    describeQuorum: forwarded(onCluster('Describe')),
+    listPartitionReassignments: forwarded(onCluster('Describe')),
+    alterClientQuotas: forwarded(onCluster('AlterConfigs')),
+    createAcls: ofOperators,
+    deleteAcls: ofOperators,
+    alterUserScramCredentials: ofOperators,
+    alterPartitionReassignments: ofOperators,
+    electLeaders: ofOperators,
+    updateFeatures: ofOperators,
+    unregisterBroker: ofOperators,
+
+    vote: ofNodes,
+    beginQuorumEpoch: ofNodes,
+    endQuorumEpoch: ofNodes,
+    fetchSnapshot: ofNodes,
+    envelope: ofNodes,
+    brokerRegistration: ofNodes,
+    brokerHeartbeat: ofNodes,
+    controllerRegistration: ofNodes,
+    alterPartition: ofNodes,
+    allocateProducerIds: ofNodes,
+    assignReplicasToDirs: ofNodes,
+  }
+
+export const neededPermissions: ReadonlyMap<Api, Rule> = new Map(
+  Object.entries(rules).map(([name, rule]) => [apis[name as keyof Apis], rule]),
+)

@@ -14,11 +14,25 @@ import type { SecurityState } from './security-state.ts'
 
 type Operation = keyof typeof aclOperation
 
+/** The operations that Kafka lists for each type of resource (KIP-430). */
+export const operationsByType = {
+  Topic: ['Read', 'Write', 'Create', 'Delete', 'Alter', 'Describe', 'DescribeConfigs', 'AlterConfigs'],
+  Group: ['Read', 'Delete', 'Describe', 'DescribeConfigs', 'AlterConfigs'],
+  Cluster: ['Create', 'Alter', 'Describe', 'ClusterAction', 'DescribeConfigs', 'AlterConfigs', 'IdempotentWrite'],
+  TransactionalId: ['Write', 'Describe'],
+} as const
+
+/** Kafka also checks Delete on the cluster, which it does not list. */
+export const allPermissions: readonly string[] = Object.entries(operationsByType)
+  .flatMap(([type, operations]) => operations.map((operation) => `${type}:${operation}`))
+  .concat('Cluster:Delete')
+
 /** An operation on one resource. */
 export interface Permission {
   readonly operation: Operation
-  readonly type: keyof typeof aclResourceType
-  readonly name: string
+  readonly type: keyof typeof operationsByType
+  /** Null if any one resource of the type will do (KIP-679). */
+  readonly name: string | null
 }
 
 /** An ACL that allows one of these operations also allows the key. One that denies implies nothing. */
@@ -36,6 +50,10 @@ export function isAllowed(
 ): boolean {
   if (settings['authorizer.class.name'] === undefined) return true
   if (settings['super.users']?.split(';').includes(`User:${user}`)) return true
+  if (name === null) {
+    const names = [...state.acls.values()].flatMap(({ resourceName }) => [resourceName, `${resourceName}~`])
+    return ['', ...new Set(names)].some((each) => isAllowed(state, settings, user, { operation, type, name: each }))
+  }
   const ofResource = [...state.acls.values()].filter(
     (acl) => acl.resourceType === aclResourceType[type] && covers(acl, name),
   )

@@ -19,8 +19,11 @@ import type { Plan } from '../../plan/plan.ts'
 import {
   ADMIN_USER,
   APP_USER,
+  type AuditStep,
+  auditorOf,
   type Change,
   credentialsOf,
+  OPEN_RESOURCE,
   type PlannedAcl,
   QUOTA_KEYS,
   type SecurityStep,
@@ -35,15 +38,49 @@ const RETRY_MS = 500
 /** A change that must succeed may wait for a controller with a slow disk. */
 const PATIENCE_MS = 30_000
 
-/** Gives the workload all permissions, and quotas of its own, so that those for default users and client ids do not apply to it. */
+/** Gives the workload and the auditors their permissions, and quotas of their own, so that no default quota applies to them. */
 export async function admitWorkload(machine: Machine, plan: Plan): Promise<void> {
-  const common = { patternType: 'Literal', host: WILDCARD, operation: 'All', permissionType: 'Allow' }
-  const names = { Topic: WILDCARD, Group: WILDCARD, TransactionalId: WILDCARD, Cluster: CLUSTER_NAME }
-  const creations = Object.entries(names).map(([resourceType, resourceName]) =>
-    creationOf({ ...common, resourceType, resourceName, principal: `User:${APP_USER}` }),
-  )
-  if (plan.security?.withoutAcls === 'deny') await insist(machine, plan, rawRequest(apis.createAcls, { creations }))
-  await liftQuotas(machine, plan)
+  const audits = plan.security?.steps.filter((step) => step.kind === 'audit') ?? []
+  const types = ['Topic', 'Group', 'TransactionalId']
+  const ofWorkload = [...types, 'Cluster'].map((type) => grant(APP_USER, type, WILDCARD))
+  const creations = [
+    ...(plan.security?.withoutAcls === 'deny' ? ofWorkload : []),
+    ...(audits.length > 0 ? types.map((type) => grant(WILDCARD, type, OPEN_RESOURCE)) : []),
+    ...audits.flatMap(aclsOf),
+  ].map(creationOf)
+  if (creations.length > 0) await insist(machine, plan, rawRequest(apis.createAcls, { creations }))
+  await liftQuotas(machine, plan, audits.map(auditorOf))
+}
+
+function grant(user: string, resourceType: string, name: string, patternType = 'Literal'): PlannedAcl {
+  const pattern =
+    resourceType === 'Cluster'
+      ? { resourceName: CLUSTER_NAME, patternType: 'Literal' }
+      : { resourceName: name, patternType }
+  return {
+    ...pattern,
+    resourceType,
+    principal: `User:${user}`,
+    host: WILDCARD,
+    operation: 'All',
+    permissionType: 'Allow',
+  }
+}
+
+function aclsOf(step: AuditStep): readonly PlannedAcl[] {
+  const { permissions, permissionType, resources } = step
+  return Object.entries({ ...resources, Cluster: CLUSTER_NAME }).flatMap(([type, name]) => {
+    const all = grant(auditorOf(step), type, name, 'Prefixed')
+    const operations = permissions.flatMap((each) => each.split(`${type}:`)[1] ?? [])
+    const listed = operations.map((operation) => ({ ...all, operation, permissionType }))
+    if (permissionType === 'Allow') return listed
+    // Write on any other topic would make up for IdempotentWrite.
+    const isEverywhere = type === 'Topic' && permissions.includes('Cluster:IdempotentWrite')
+    return [
+      ...listed.map((acl) => (isEverywhere ? { ...acl, resourceName: WILDCARD, patternType: 'Literal' } : acl)),
+      all,
+    ]
+  })
 }
 
 /** Each change is tried once. At the end, a quota on the workload is lifted, so that it can finish in time. */
@@ -61,9 +98,12 @@ export async function administer(
   if (changes.some((step) => step.kind === 'set-quota' && step.user === APP_USER)) await liftQuotas(machine, plan)
 }
 
-function liftQuotas(machine: Machine, plan: Plan): Promise<void> {
+function liftQuotas(machine: Machine, plan: Plan, others: readonly string[] = []): Promise<void> {
   const ops = QUOTA_KEYS.map((key) => ({ key, value: UNREACHABLE_QUOTA, remove: false }))
-  const entries = [APP_USER, ADMIN_USER].map((entityName) => ({ entity: [{ entityType: 'user', entityName }], ops }))
+  const entries = [APP_USER, ADMIN_USER, ...others].map((entityName) => ({
+    entity: [{ entityType: 'user', entityName }],
+    ops,
+  }))
   return insist(machine, plan, rawRequest(apis.alterClientQuotas, { entries, validateOnly: false }))
 }
 

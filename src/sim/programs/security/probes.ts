@@ -1,115 +1,249 @@
 /**
- * The requests of tenants. A broker checks permissions first, so each gets an authorization error if it is denied. If it is allowed,
- * it changes nothing: it only reads, only validates, or names something that does not exist.
+ * The requests of tenants: at least one for each API, and one for each way in which it needs a permission. Unless a request is
+ * forbidden, it changes nothing: it only reads, only validates, is invalid, or names something that does not exist.
  */
 
 import { ANY, aclOperation, aclPermissionType, aclResourceType } from '../../../protocol/acls.ts'
 import { apis } from '../../../protocol/apis.ts'
-import { RESOURCE_TOPIC } from '../../model/metadata/cluster-state.ts'
-import { type RawRequest, rawRequest } from './raw-connection.ts'
+import { OTHER_CLUSTER, UNKNOWN_NODE, UNKNOWN_PARTITION } from '../../faults/stranger/invalid-request.ts'
+import { RESOURCE_BROKER, RESOURCE_TOPIC } from '../../model/metadata/cluster-state.ts'
+import { APP_USER } from '../../plan/security.ts'
+import { type Probe, probesThat, type Target } from './probe.ts'
 
-/** What the requests of one visit refer to. */
-export interface Target {
-  /** A topic, group and transactional id that does not exist. */
-  readonly name: string
-  /** A topic of the workload. */
-  readonly readable: string
-  /** A valid batch. */
-  readonly records: Uint8Array
-  /** The fetch session of the connection. Both are 0 before it has one. */
-  readonly sessionId: number
-  readonly sessionEpoch: number
-}
+const [reads, changes, ofNodes] = [probesThat('reads'), probesThat('changes'), probesThat('of-nodes')]
 
 const FETCHED_BYTES = 1000
+const RESOURCE_GROUP = 32
 const timeoutMs = 1000
-const producer = { producerId: 1_000_000, producerEpoch: 0 }
-const member = { generationId: 1, memberId: 'nobody' }
+export const unknownProducer = { producerId: 1_000_000, producerEpoch: 0 }
 
 export const anyAcl = {
   ...{ resourceTypeFilter: ANY, resourceNameFilter: null, patternTypeFilter: ANY },
   ...{ principalFilter: null, hostFilter: null, operation: ANY, permissionType: ANY },
 }
 
-function fetchOf(topic: string | undefined, more: object): RawRequest {
-  const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: FETCHED_BYTES }]
-  const topics = topic === undefined ? [] : [{ topic, partitions }]
-  return rawRequest(apis.fetch, { maxWaitMs: 0, minBytes: 0, topics, forgottenTopicsData: [], ...more }, 12)
+const topicNames = (at: Target) => [...at.others, at.topic]
+const groupIds = (at: Target) => [...at.others, at.groupId]
+const transactionalIds = (at: Target) => [...at.others, at.transactionalId]
+const member = ({ groupId }: Target) => ({ groupId, generationId: 1, memberId: 'nobody' })
+const producer = ({ groupId, transactionalId }: Target) => ({ groupId, transactionalId, ...unknownProducer })
+const validation = (at: Target) => ({ timeoutMs, validateOnly: !at.isForbidden })
+const stranger = () => ({ clusterId: OTHER_CLUSTER, brokerId: UNKNOWN_NODE })
+const operations = {
+  includeAuthorizedOperations: true,
+  includeTopicAuthorizedOperations: true,
+  includeClusterAuthorizedOperations: true,
+}
+const lookUp = { ...operations, allowAutoTopicCreation: false }
+
+/** One partition of each topic, under all the names that APIs have for these fields. */
+function topicsOf<More extends object>(at: Target, more?: More) {
+  const { topicId, partition } = at
+  const partitions = [{ partition, partitionIndex: partition, index: partition, ...more }]
+  return topicNames(at).map((name) => ({
+    name,
+    topic: name,
+    topicId,
+    partitions,
+    partitionData: partitions,
+    partitionIndexes: [partition],
+  }))
 }
 
-export const probes: Readonly<Record<string, (target: Target) => RawRequest>> = {
-  Produce: ({ name, records }) => {
-    const topicData = [{ name, partitionData: [{ index: 0, records }] }]
-    return rawRequest(apis.produce, { acks: 1, timeoutMs, topicData }, 9)
-  },
-  Fetch: ({ readable, sessionId, sessionEpoch }) =>
-    fetchOf(sessionId === 0 ? readable : undefined, { sessionId, sessionEpoch }),
-  FetchAsFollower: ({ name }) => fetchOf(name, { replicaId: 1 }),
-  ListOffsets: ({ name }) =>
-    rawRequest(apis.listOffsets, {
-      replicaId: -1,
-      topics: [{ name, partitions: [{ partitionIndex: 0, timestamp: -1 }] }],
-    }),
-  Metadata: ({ name }) => rawRequest(apis.metadata, { topics: [{ name }], allowAutoTopicCreation: false }, 9),
-  DeleteRecords: ({ name }) =>
-    rawRequest(apis.deleteRecords, { topics: [{ name, partitions: [{ partitionIndex: 0, offset: 0 }] }], timeoutMs }),
-  OffsetForLeaderEpoch: ({ name }) =>
-    rawRequest(apis.offsetForLeaderEpoch, {
-      topics: [{ topic: name, partitions: [{ partition: 0, leaderEpoch: 0 }] }],
-    }),
-  DescribeProducers: ({ name }) => rawRequest(apis.describeProducers, { topics: [{ name, partitionIndexes: [0] }] }),
-  DescribeConfigs: ({ name }) =>
-    rawRequest(apis.describeConfigs, {
-      resources: [{ resourceType: RESOURCE_TOPIC, resourceName: name, configurationKeys: null }],
-    }),
-  OffsetCommit: ({ name }) => {
-    const topics = [{ name, partitions: [{ partitionIndex: 0, committedOffset: 0, committedMetadata: '' }] }]
-    return rawRequest(apis.offsetCommit, { groupId: name, topics }, 8)
-  },
-  OffsetFetch: ({ name }) => rawRequest(apis.offsetFetch, { groupId: name, topics: null }, 7),
-  Heartbeat: ({ name }) => rawRequest(apis.heartbeat, { groupId: name, ...member }),
-  SyncGroup: ({ name }) => rawRequest(apis.syncGroup, { groupId: name, ...member, assignments: [] }, 4),
-  DescribeGroups: ({ name }) => rawRequest(apis.describeGroups, { groups: [name] }),
-  DeleteGroups: ({ name }) => rawRequest(apis.deleteGroups, { groupsNames: [name] }),
-  InitProducerId: ({ name }) => rawRequest(apis.initProducerId, { transactionalId: name, transactionTimeoutMs: 0 }),
-  AddOffsetsToTxn: ({ name }) =>
-    rawRequest(apis.addOffsetsToTxn, { transactionalId: name, ...producer, groupId: name }),
-  EndTxn: ({ name }) => rawRequest(apis.endTxn, { transactionalId: name, ...producer, committed: false }),
-  DescribeTransactions: ({ name }) => rawRequest(apis.describeTransactions, { transactionalIds: [name] }),
-  DescribeAcls: () => rawRequest(apis.describeAcls, anyAcl),
-  DescribeLogDirs: () => rawRequest(apis.describeLogDirs, { topics: [] }),
-  DescribeClientQuotas: () => rawRequest(apis.describeClientQuotas, { components: [], strict: false }),
-  DescribeUserScramCredentials: () => rawRequest(apis.describeUserScramCredentials, { users: null }),
-  CreateTopics: ({ name }) => {
-    const topics = [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }]
-    return rawRequest(apis.createTopics, { topics, timeoutMs, validateOnly: true })
-  },
-  DeleteTopics: ({ name }) => rawRequest(apis.deleteTopics, { topicNames: [name], timeoutMs }, 5),
-  CreatePartitions: ({ name }) =>
-    rawRequest(apis.createPartitions, {
-      topics: [{ name, count: 2, assignments: null }],
-      timeoutMs,
-      validateOnly: true,
-    }),
-  IncrementalAlterConfigs: ({ name }) => {
-    const resources = [{ resourceType: RESOURCE_TOPIC, resourceName: name, configs: [] }]
-    return rawRequest(apis.incrementalAlterConfigs, { resources, validateOnly: true })
-  },
-  ListPartitionReassignments: () => rawRequest(apis.listPartitionReassignments, { timeoutMs, topics: null }),
-  CreateAcls: () => {
+const indexesOf = (at: Target) => topicNames(at).map((name) => ({ name, topic: name, partitions: [at.partition] }))
+const byId =
+  <Body>(body: (at: Target) => Body) =>
+  (at: Target) =>
+    body({ ...at, others: [] })
+const offsets = (at: Target) => ({ ...producer(at), topics: topicsOf(at) })
+const committed = (at: Target) => ({ ...offsets(at), groups: [offsets(at)] })
+const consume = (at: Target) => ({ topics: topicsOf(at, { partitionMaxBytes: FETCHED_BYTES }) })
+const follow = (at: Target) => ({ ...consume(at), replicaId: 1, replicaState: { replicaId: 1, replicaEpoch: -1 } })
+const produce = (at: Target, transactionalId: string | null = null) => ({
+  transactionalId,
+  acks: 1,
+  timeoutMs,
+  topicData: topicsOf(at, { records: at.records(transactionalId !== null) }),
+})
+
+function configProbes(suffix: string, resourceType: number, namesOf: (at: Target) => readonly string[], name: string) {
+  const body = (at: Target) => {
+    const configs = at.isForbidden ? [{ name, value: '50000' }] : []
+    const resources = namesOf(at).map((resourceName) => ({
+      resourceType,
+      resourceName,
+      configurationKeys: [name],
+      configs,
+    }))
+    // Any name is a valid group, so the configs of the others could really change.
+    return { ...validation(at), resources: at.isForbidden ? resources.slice(-1) : resources }
+  }
+  return {
+    [`DescribeConfigs${suffix}`]: reads(apis.describeConfigs, body),
+    [`AlterConfigs${suffix}`]: changes(apis.alterConfigs, body),
+    [`IncrementalAlterConfigs${suffix}`]: changes(apis.incrementalAlterConfigs, body),
+  }
+}
+
+export const probes: Readonly<Record<string, Probe>> = {
+  Produce: changes(apis.produce, produce, '3-12'),
+  ProduceById: changes(apis.produce, byId(produce), '13+'),
+  ProduceInTransaction: changes(apis.produce, (at) => produce(at, at.transactionalId), '3-12'),
+  Fetch: reads(apis.fetch, consume, '4-12'),
+  FetchById: reads(apis.fetch, byId(consume), '13+'),
+  FetchAsFollower: changes(apis.fetch, follow, '4-12'),
+  FetchAsFollowerById: changes(apis.fetch, byId(follow), '13+'),
+  ListOffsets: reads(apis.listOffsets, (at) => ({ replicaId: -1, topics: topicsOf(at, { timestamp: -1 }) })),
+  DeleteRecords: changes(apis.deleteRecords, (at) => ({ topics: topicsOf(at, { offset: -1 }), timeoutMs })),
+  OffsetForLeaderEpoch: reads(apis.offsetForLeaderEpoch, offsets),
+  DescribeProducers: reads(apis.describeProducers, offsets),
+  Metadata: reads(apis.metadata, (at) => ({ ...lookUp, topics: indexesOf(at) }), '4+'),
+  MetadataById: reads(apis.metadata, ({ topicId }) => ({ ...lookUp, topics: [{ topicId, name: null }] }), '12+'),
+  MetadataOfAll: reads(apis.metadata, () => ({ ...lookUp, topics: null }), '1+'),
+  MetadataOfNew: changes(apis.metadata, (at) => ({ topics: [{ name: at.topic + (at.isForbidden ? '-new' : '?') }] })),
+  DescribeTopicPartitions: reads(apis.describeTopicPartitions, offsets),
+  DescribeTopicPartitionsOfAll: reads(apis.describeTopicPartitions),
+  CreateTopics: changes(apis.createTopics, (at) => ({
+    ...validation(at),
+    topics: [...at.others, at.topic + (at.isForbidden ? '-new' : '')].map((name) => ({
+      name,
+      numPartitions: 1,
+      replicationFactor: 1,
+    })),
+  })),
+  // Before version 3, a refusal because of `delete.topic.enable` has no code of its own.
+  DeleteTopics: changes(
+    apis.deleteTopics,
+    ({ topic: name }) => ({ topicNames: [name], topics: [{ name }], timeoutMs }),
+    '3+',
+  ),
+  DeleteTopicsById: changes(
+    apis.deleteTopics,
+    ({ topicId, isForbidden }) => ({ topics: isForbidden ? [{ topicId, name: null }] : [], timeoutMs }),
+    '6+',
+  ),
+  CreatePartitions: changes(apis.createPartitions, (at) => ({
+    ...validation(at),
+    topics: topicNames(at).map((name) => ({ name, count: 20, assignments: null })),
+  })),
+  ...configProbes('', RESOURCE_TOPIC, topicNames, 'retention.ms'),
+  ...configProbes('OfGroup', RESOURCE_GROUP, groupIds, 'consumer.session.timeout.ms'),
+  ...configProbes('OfBrokers', RESOURCE_BROKER, () => [''], 'log.retention.ms'),
+
+  FindCoordinator: changes(apis.findCoordinator, (at) => ({ key: at.groupId, coordinatorKeys: [at.groupId] })),
+  FindCoordinatorOfTransaction: changes(
+    apis.findCoordinator,
+    ({ transactionalId: key }) => ({ keyType: 1, key, coordinatorKeys: [key] }),
+    '1+',
+  ),
+  JoinGroup: changes(apis.joinGroup, member),
+  SyncGroup: changes(apis.syncGroup, member, '0-4'),
+  Heartbeat: changes(apis.heartbeat, member),
+  LeaveGroup: changes(apis.leaveGroup, (at) => ({ ...member(at), members: [member(at)] })),
+  ConsumerGroupHeartbeat: changes(apis.consumerGroupHeartbeat, (at) => ({
+    ...member(at),
+    memberEpoch: 1,
+    subscribedTopicNames: topicNames(at),
+  })),
+  OffsetCommit: changes(apis.offsetCommit, offsets, '2-9'),
+  OffsetCommitById: changes(apis.offsetCommit, byId(offsets), '10+'),
+  OffsetFetch: reads(
+    apis.offsetFetch,
+    ({ groupId }) => ({ groupId, topics: null, groups: [{ groupId, topics: null }] }),
+    '2+',
+  ),
+  OffsetFetchByName: reads(apis.offsetFetch, committed, '1-9'),
+  OffsetFetchById: reads(apis.offsetFetch, byId(committed), '10+'),
+  OffsetDelete: changes(apis.offsetDelete, offsets),
+  OffsetDeleteOfNothing: reads(apis.offsetDelete, (at) => offsets({ ...at, partition: UNKNOWN_PARTITION })),
+  DeleteGroups: changes(apis.deleteGroups, (at) => ({ groupsNames: groupIds(at) })),
+  ListGroups: reads(apis.listGroups),
+  DescribeGroups: reads(apis.describeGroups, (at) => ({ ...operations, groups: groupIds(at) })),
+  ConsumerGroupDescribe: reads(apis.consumerGroupDescribe, (at) => ({ ...operations, groupIds: groupIds(at) })),
+
+  InitProducerId: changes(apis.initProducerId, (at) => ({
+    transactionalId: at.transactionalId,
+    transactionTimeoutMs: at.isForbidden ? timeoutMs : 0,
+  })),
+  InitProducerIdIdempotent: reads(apis.initProducerId, () => ({ transactionalId: null, producerId: 0 }), '3+'),
+  AddPartitionsToTxn: changes(
+    apis.addPartitionsToTxn,
+    (at) => ({ v3AndBelowTransactionalId: at.transactionalId, v3AndBelowTopics: indexesOf(at) }),
+    '0-3',
+  ),
+  AddPartitionsToTxnAsBroker: reads(apis.addPartitionsToTxn, undefined, '4+'),
+  AddOffsetsToTxn: changes(apis.addOffsetsToTxn, producer),
+  TxnOffsetCommit: changes(apis.txnOffsetCommit, offsets),
+  EndTxn: changes(apis.endTxn, producer),
+  WriteTxnMarkers: changes(apis.writeTxnMarkers, (at) => ({ markers: [offsets(at)] })),
+  DescribeTransactions: reads(apis.describeTransactions, (at) => ({ transactionalIds: transactionalIds(at) })),
+  ListTransactions: reads(apis.listTransactions),
+
+  DescribeCluster: reads(apis.describeCluster, () => operations),
+  DescribeAcls: reads(apis.describeAcls, () => anyAcl),
+  DescribeLogDirs: reads(apis.describeLogDirs, undefined, '3+'),
+  DescribeClientQuotas: reads(apis.describeClientQuotas),
+  DescribeUserScramCredentials: reads(apis.describeUserScramCredentials, () => ({ users: null })),
+  DescribeQuorum: reads(apis.describeQuorum, () => ({
+    topics: [{ topicName: '__cluster_metadata', partitions: [{}] }],
+  })),
+  ListConfigResources: reads(apis.listConfigResources),
+  ListPartitionReassignments: reads(apis.listPartitionReassignments, () => ({ timeoutMs, topics: null })),
+  AlterReplicaLogDirs: reads(apis.alterReplicaLogDirs, (at) => ({ dirs: [{ path: '/none', topics: indexesOf(at) }] })),
+  AlterPartitionReassignments: changes(apis.alterPartitionReassignments, (at) => ({
+    timeoutMs,
+    topics: topicsOf(at, { replicas: [1] }),
+  })),
+  ElectLeaders: changes(apis.electLeaders, (at) => ({ timeoutMs, topicPartitions: indexesOf(at) })),
+  UpdateFeatures: reads(apis.updateFeatures, () => ({
+    timeoutMs,
+    featureUpdates: [{ feature: 'none', maxVersionLevel: 1 }],
+  })),
+  UnregisterBroker: changes(apis.unregisterBroker, (at) => ({ brokerId: at.isForbidden ? 1 : UNKNOWN_NODE })),
+  CreateAcls: changes(apis.createAcls, (at) => {
     const acl = {
       resourceType: aclResourceType.Topic,
-      operation: aclOperation.Read,
-      permissionType: aclPermissionType.Allow,
+      operation: aclOperation.All,
+      permissionType: aclPermissionType.Deny,
     }
-    return rawRequest(apis.createAcls, {
-      creations: [{ ...acl, resourceName: '', principal: 'User:nobody', host: '*' }],
-    })
-  },
-  AlterClientQuotas: ({ name }) => {
-    const entries = [{ entity: [{ entityType: 'user', entityName: name }], ops: [] }]
-    return rawRequest(apis.alterClientQuotas, { entries, validateOnly: true })
-  },
-  AlterUserScramCredentials: ({ name }) =>
-    rawRequest(apis.alterUserScramCredentials, { deletions: [{ name, mechanism: 1 }], upsertions: [] }),
+    return {
+      creations: [{ ...acl, resourceName: at.isForbidden ? '*' : '', principal: `User:${APP_USER}`, host: '*' }],
+    }
+  }),
+  DeleteAcls: changes(apis.deleteAcls, (at) => ({
+    filters: [{ ...anyAcl, principalFilter: at.isForbidden ? null : 'User:nobody' }],
+  })),
+  AlterClientQuotas: reads(apis.alterClientQuotas, (at) => ({
+    entries: [{ entity: [{ entityType: 'user', entityName: at.topic }] }],
+    validateOnly: true,
+  })),
+  AlterUserScramCredentials: changes(apis.alterUserScramCredentials, (at) => ({
+    deletions: [{ name: at.isForbidden ? APP_USER : at.topic, mechanism: 1 }],
+  })),
+
+  DescribeControllers: ofNodes(apis.describeCluster, () => ({ ...operations, endpointType: 2 }), '1+'),
+  FetchMetadata: ofNodes(apis.fetch, stranger, '12+'),
+  Envelope: ofNodes(apis.envelope),
+  ControllerRegistration: ofNodes(apis.controllerRegistration, () => ({ controllerId: UNKNOWN_NODE })),
+  Vote: ofNodes(apis.vote, stranger),
+  BeginQuorumEpoch: ofNodes(apis.beginQuorumEpoch, stranger),
+  EndQuorumEpoch: ofNodes(apis.endQuorumEpoch, stranger),
+  FetchSnapshot: ofNodes(apis.fetchSnapshot, stranger),
+  BrokerRegistration: ofNodes(apis.brokerRegistration, stranger),
+  BrokerHeartbeat: ofNodes(apis.brokerHeartbeat, stranger),
+  AlterPartition: ofNodes(apis.alterPartition, stranger),
+  AllocateProducerIds: ofNodes(apis.allocateProducerIds, stranger),
+  AssignReplicasToDirs: ofNodes(apis.assignReplicasToDirs, stranger),
 }
+
+/** The probes that would change something even if their target does not exist, with the topic whose existence prevents that. */
+export const harmlessWith: Readonly<Record<string, string | null>> = {
+  FindCoordinator: '__consumer_offsets',
+  FindCoordinatorOfTransaction: '__transaction_state',
+  ControllerRegistration: null,
+}
+
+/** The probes that a visit can send. It knows no topic ids, and connects to a broker. */
+export const visitProbes = Object.keys(probes).filter(
+  (name) => probes[name]!.kind !== 'of-nodes' && !name.endsWith('ById') && !(name in harmlessWith),
+)

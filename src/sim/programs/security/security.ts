@@ -6,6 +6,7 @@ import { ADMINISTRATOR, TENANT_RESOURCES } from '../../plan/security.ts'
 import { hostNameOf } from '../../plan/topology.ts'
 import type { Machine, ObservedModel, Program, ProgramContext, ProgramProcess } from '../program.ts'
 import { administer } from './administrator.ts'
+import { audit } from './auditor.ts'
 import { RawConnection } from './raw-connection.ts'
 import { visit } from './tenant.ts'
 
@@ -15,7 +16,7 @@ export const securityProgram: Program = {
   start(context) {
     const { plan } = context
     const steps = plan.security?.steps ?? []
-    const changes = steps.filter((step) => step.kind !== 'visit')
+    const changes = steps.filter((step) => step.kind !== 'visit' && step.kind !== 'audit')
     let model: ObservedModel
     const tenants = TENANTS.map(
       (name): ProgramProcess => ({ name, restart: 'never', main: (machine) => runTenant(machine, context, model) }),
@@ -31,14 +32,15 @@ export const securityProgram: Program = {
   },
 }
 
-/** The visits of one tenant may overlap. */
+/** The visits and audits of one tenant may overlap. */
 async function runTenant(machine: Machine, { plan, nowUs }: ProgramContext, model: ObservedModel): Promise<void> {
   const readable = plan.topics[0]?.name ?? TENANT_RESOURCES[0]!
-  const visits = plan.security?.steps.filter((step) => step.kind === 'visit') ?? []
+  const visits = plan.security?.steps.filter((step) => step.kind === 'visit' || step.kind === 'audit') ?? []
   const own = visits.filter(({ tenant }) => tenant === machine.name)
   await Promise.all(
     own.map(async (step) => {
       await machine.sleepUntil(step.atMs)
+      if (step.kind === 'audit') return audit(machine, plan, step, model)
       const at = { type: 'TenantWaited', node: step.broker, tenant: step.tenant } as const
       await RawConnection.use(machine, { host: hostNameOf(plan, step.broker), port: BROKER_PORT }, (connection) =>
         visit(step, { machine, connection, readable, nowUs, stillWaits: (wait) => model.apply({ ...at, ...wait }) }),

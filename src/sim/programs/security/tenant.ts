@@ -5,14 +5,16 @@ import { outcomeOf } from '../../../protocol/response-outcome.ts'
 import { encodeUtf8 } from '../../../protocol/utf8.ts'
 import type { ClientSasl } from '../../../wire/sasl/client-sasl.ts'
 import { toBase64Url } from '../../../wire/sasl/text.ts'
+import { UNKNOWN_ID } from '../../faults/stranger/invalid-request.ts'
 import type { TenantWaited } from '../../model/security/facts.ts'
 import { FIRST_PASSWORD, TENANT_USERS, type Visit } from '../../plan/security.ts'
 import type { Machine } from '../program.ts'
-import { probes, type Target } from './probes.ts'
+import type { Target } from './probe.ts'
+import { probes, unknownProducer, visitProbes } from './probes.ts'
 import { type RawConnection, WAIT_MS } from './raw-connection.ts'
 
 /** What a visit may list: the probes, and a new login as the same user or as another. */
-export const requestNames = [...Object.keys(probes), 'Reauthenticate', 'ReauthenticateAsOther']
+export const requestNames = [...visitProbes, 'Reauthenticate', 'ReauthenticateAsOther']
 
 /** A tenant leaves when its throttle times add up to more than this, so that it does not prolong the run. */
 const THROTTLED_MS_MAX = 2500
@@ -34,12 +36,8 @@ export interface Surroundings {
 
 export async function visit({ login, requests, resource, pauseMs }: Visit, around: Surroundings): Promise<void> {
   const { machine, connection, readable } = around
-  const value = new Uint8Array(VALUE_BYTES)
-  const records = encodeBatch(
-    { baseOffset: 0, records: [{ timestamp: 0, key: null, value }] },
-    machine.world.codecs.crc32c,
-  )
-  let target: Target = { name: resource, readable, records, sessionId: 0, sessionEpoch: 0 }
+  const target = absentTarget(machine, resource)
+  let session = { sessionId: 0, sessionEpoch: 0 }
   let [throttleMs, throttledMs, sentUs] = [0, 0, 0]
   // It sends its requests even if the login fails.
   if (login !== undefined) await logIn(around, login)
@@ -54,17 +52,30 @@ export async function visit({ login, requests, resource, pauseMs }: Visit, aroun
     const stopReports =
       PROMPT_REQUESTS.includes(name) && throttleMs > 0 ? reportWait(around, sentUs, throttleMs) : undefined
     sentUs = around.nowUs()
-    const response = await connection.request(probe(target), throttleMs + WAIT_MS)
+    const request = probe.request(name === 'Fetch' ? { ...target, topic: readable } : target, probe.versions.max)
+    if (name === 'Fetch') Object.assign(request.body, session, session.sessionId !== 0 && { topics: [] })
+    const response = await connection.request(request, throttleMs + WAIT_MS)
     stopReports?.()
     machine.log(`sends ${name} about ${name === 'Fetch' ? readable : resource}: ${outcomeOf(response)}`)
     if (response === undefined) return
     const { throttleTimeMs = 0, sessionId = 0 } = response as { throttleTimeMs?: number; sessionId?: number }
-    if (name === 'Fetch') target = { ...target, sessionId, sessionEpoch: sessionId === 0 ? 0 : target.sessionEpoch + 1 }
+    if (name === 'Fetch') session = { sessionId, sessionEpoch: sessionId === 0 ? 0 : session.sessionEpoch + 1 }
     throttleMs = throttleTimeMs
     throttledMs += throttleMs
     if (throttledMs > THROTTLED_MS_MAX) return
     if (pauseMs > 0) await machine.sleep(pauseMs)
   }
+}
+
+/** `name` is that of a topic, group and transactional id that do not exist. */
+export function absentTarget({ world }: Machine, name: string): Target {
+  const records = (isTransactional: boolean) => {
+    const record = { timestamp: 0, key: null, value: new Uint8Array(VALUE_BYTES) }
+    const producer = isTransactional && { ...unknownProducer, baseSequence: 0, isTransactional }
+    return encodeBatch({ baseOffset: 0, records: [record], ...producer }, world.codecs.crc32c)
+  }
+  const names = { topic: name, groupId: name, transactionalId: name }
+  return { ...names, topicId: UNKNOWN_ID, partition: 0, others: [], isForbidden: false, records }
 }
 
 /** Returns the function that ends the reports. */

@@ -10,7 +10,7 @@ import { mutants } from '../../../../src/sim/mutants/table.ts'
 import { parsePlan } from '../../../../src/sim/parse/parse.ts'
 import type { Plan } from '../../../../src/sim/plan/plan.ts'
 import type { Change, PlannedAcl, PlannedSecurity, Visit } from '../../../../src/sim/plan/security.ts'
-import { probes } from '../../../../src/sim/programs/security/probes.ts'
+import { visitProbes } from '../../../../src/sim/programs/security/probes.ts'
 import { workloadProgram } from '../../../../src/sim/programs/workload-program.ts'
 import { simulate } from '../../../../src/sim/run/simulate.ts'
 import type { RunResult } from '../../../../src/sim/run/verdict.ts'
@@ -43,8 +43,8 @@ const timed: readonly (readonly [number, Change | Visit])[] = [
   [0, { kind: 'set-quota', clientId: null, key: 'consumer_byte_rate', value: 2000 }],
   [0, { kind: 'set-password', user: 'bob', mechanism: 'SCRAM-SHA-512', password: 'second' }],
   [0, { kind: 'describe' }],
-  [500, visit(Object.keys(probes))],
-  [500, visit(Object.keys(probes), { login: { user: 'bob', mechanism: 'SCRAM-SHA-512', password: 'second' } })],
+  [500, visit(visitProbes)],
+  [500, visit(visitProbes, { login: { user: 'bob', mechanism: 'SCRAM-SHA-512', password: 'second' } })],
   [500, visit(['Metadata'], { login: { user: 'bob', mechanism: 'SCRAM-SHA-512', password: 'first' } })],
   [500, visit(['Metadata'], { login: { ...login, mechanism: 'PLAIN', password: 'second' } })],
   [500, visit(['Metadata'], { login: { ...login, mechanism: 'OAUTHBEARER', password: 'second' } })],

@@ -1,0 +1,86 @@
+/**
+ * One audit: a user with fixed ACLs sends every probe that concerns its permissions, about the workload's own resources. It checks
+ * nothing itself. The model does not see the requests of tenants, so any effect of a forbidden one violates an invariant.
+ */
+
+import { outcomeOf } from '../../../protocol/response-outcome.ts'
+import { Dice } from '../../../workloads/inspector/dice.ts'
+import { BROKER_PORT, CONTROLLER_PORT } from '../../devices/ports.ts'
+import { UNKNOWN_ID, UNKNOWN_PARTITION } from '../../faults/stranger/invalid-request.ts'
+import { neededPermissions } from '../../invariants/security/needed-permissions.ts'
+import type { Permission } from '../../model/security/permissions.ts'
+import type { Plan } from '../../plan/plan.ts'
+import { type AuditStep, auditorOf, credentialsOf, OPEN_RESOURCE } from '../../plan/security.ts'
+import { hostNameOf, isCluster, nodesIn } from '../../plan/topology.ts'
+import type { Machine, ObservedModel } from '../program.ts'
+import type { Probe } from './probe.ts'
+import { harmlessWith, probes } from './probes.ts'
+import { RawConnection, type RawRequest } from './raw-connection.ts'
+import { absentTarget } from './tenant.ts'
+
+/** An audit ends after this time, so that faults do not make it prolong the run. */
+const AUDIT_US = 4_000_000
+const WAIT_MS = 1000
+const RETRY_MS = 250
+
+interface Attempt {
+  readonly name: string
+  readonly kind: Probe['kind']
+  readonly request: RawRequest
+}
+
+export async function audit(machine: Machine, plan: Plan, step: AuditStep, model: ObservedModel): Promise<void> {
+  const { clock } = machine.world
+  const endUs = clock.monotonicUs() + AUDIT_US
+  const attempts = attemptsOf(machine, step, model)
+  const sendAll = async (role: 'broker' | 'controller', port: number): Promise<void> => {
+    const nodes = nodesIn(plan, role)
+    const left = attempts.filter(({ kind }) => (kind === 'of-nodes') === (role === 'controller'))
+    const goesOn = () => left.length > 0 && clock.monotonicUs() < endUs
+    for (let turn = Math.max(0, nodes.indexOf(step.broker)); goesOn(); turn++) {
+      await RawConnection.use(
+        machine,
+        { host: hostNameOf(plan, nodes[turn % nodes.length]!), port },
+        async (connection) => {
+          let isOpen = await connection.logIn(credentialsOf(auditorOf(step), 'OAUTHBEARER'))
+          while (isOpen && goesOn()) {
+            const { name, request } = left.shift()!
+            const response = await connection.request(request, WAIT_MS)
+            machine.log(`sends ${name} v${request.version} as ${auditorOf(step)}: ${outcomeOf(response)}`)
+            isOpen = response !== undefined
+          }
+        },
+      )
+      if (goesOn()) await machine.sleep(RETRY_MS)
+    }
+  }
+  await Promise.all([sendAll('broker', BROKER_PORT), isCluster(plan) && sendAll('controller', CONTROLLER_PORT)])
+}
+
+/** The forbidden changes come last, so that a wrong decision usually shows before its damage does. */
+function attemptsOf(machine: Machine, step: AuditStep, { metadata, topicNames }: ObservedModel): readonly Attempt[] {
+  const { Topic: topic, Group: groupId, TransactionalId: transactionalId } = step.resources
+  const dice = new Dice(step.variant)
+  const idOf = (wanted: string | null) => [...metadata.topics].find(([, name]) => name === wanted)?.[0]
+  const topicId = idOf(topic) ?? UNKNOWN_ID
+  const real = { ...absentTarget(machine, topic), topicId, groupId, transactionalId, others: [OPEN_RESOURCE] }
+  const names = { topic: `${topic}-absent`, groupId: `${groupId}-absent`, transactionalId: `${transactionalId}-absent` }
+  const absent = { ...real, ...names, partition: UNKNOWN_PARTITION }
+  const isListed = ({ type, operation }: Permission) => step.permissions.includes(`${type}:${operation}`)
+  const [harmless, forbidden]: [Attempt[], Attempt[]] = [[], []]
+  for (const [name, { api, kind, versions, request }] of Object.entries(probes)) {
+    const version = dice.oneIn(3) ? versions.max : versions.min + dice.below(versions.max - versions.min + 1)
+    const add = (list: Attempt[], sent: RawRequest) =>
+      list.splice(dice.below(list.length + 1), 0, { name, kind, request: sent })
+    const { needs, shows } = neededPermissions.get(api)!
+    const change = request({ ...real, isForbidden: true }, version)
+    const needsIf = (has: boolean) =>
+      needs?.(change.body as never, { version, has: () => has, topicNames, createsTopics: true }) ?? []
+    if (shows === undefined && ![...needsIf(false), ...needsIf(true)].flat().some(isListed)) continue
+    const isDenied = step.permissionType === 'Deny' && needsIf(false).some((need) => need.every(isListed))
+    if (isDenied && kind !== 'reads') add(forbidden, change)
+    if (!(name in harmlessWith) || idOf(harmlessWith[name]!))
+      add(harmless, request(kind === 'reads' ? real : absent, version))
+  }
+  return [...harmless, ...forbidden]
+}
