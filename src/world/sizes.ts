@@ -19,7 +19,6 @@ export const sizesMin = {
   metadataReadBytes: 1,
   snapshotChunkBytes: 16,
   snapshotSliceRecords: 1,
-  replayedMetadataRecords: 1,
   matchedTopicsAtOnce: 1,
   markersPerRequest: 1,
   verificationsPerRequest: 1,

@@ -63,6 +63,13 @@ export const internalSettings = {
     isHiddenUnlessSet: true,
     doc: 'The maximum number of records in a batch of a metadata snapshot. Other work runs between the batches.',
   },
+  'internal.snapshot.replayed.records': {
+    type: 'int',
+    default: 1000,
+    min: 1,
+    isHiddenUnlessSet: true,
+    doc: 'A node that has replayed more metadata records at startup, and more than there are partitions, takes a snapshot. A thousand take about 20 ms.',
+  },
   'internal.snapshot.piece.bytes': {
     type: 'int',
     default: 1_048_576,

@@ -26,8 +26,6 @@ export interface SnapshotKeeperOptions {
   readonly image: MetadataImage
 }
 
-/** Replaying this many records at startup takes about 20 ms. */
-const REPLAYED_RECORDS_MAX = 1000
 /** The retention interval, as in Kafka. */
 const RETAIN_US = 60_000_000
 /** The delay after a failed snapshot. */
@@ -83,11 +81,10 @@ export class SnapshotKeeper {
    * partitions. A node that is killed repeatedly adds records each time, but never reaches the configured thresholds.
    */
   started(): void {
-    const { image, world } = this.#options
+    const { image, settings } = this.#options
     let partitions = 0
     for (const topic of image.topics()) partitions += topic.partitions.length
-    const isDue =
-      this.#recordsSince > Math.max(world.sizes?.replayedMetadataRecords ?? REPLAYED_RECORDS_MAX, partitions)
+    const isDue = this.#recordsSince > Math.max(settings.value('internal.snapshot.replayed.records'), partitions)
     if (isDue && !this.#isWriting && image.endOffset > 0) this.#take()
     this.#retainLater()
   }

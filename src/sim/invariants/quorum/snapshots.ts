@@ -89,9 +89,6 @@ export const snapshotsAreTaken = innerCheck<State>('L7 snapshots are taken', {
   },
 })
 
-/** After a start that replayed more records than this, a node takes a snapshot at once. */
-const REPLAYED_RECORDS_MAX = 1000
-
 /** Where and when a node's count began, and the same for the snapshot that it is writing. */
 interface Count {
   readonly offset: number
@@ -118,7 +115,7 @@ export const snapshotsAreDue = innerCheck<Map<number, Count>>('S22 snapshots are
         bytes >= node.setting(LIMIT) ||
         node.mayHaveWaited(count.sinceUs, node.setting(INTERVAL) * 1000) ||
         // The records of an open transaction were replayed too, although the image does not have them yet.
-        Math.max(node.imageEnd, node.deliveredEnd) - count.offset > REPLAYED_RECORDS_MAX
+        Math.max(node.imageEnd, node.deliveredEnd) - count.offset > node.setting('internal.snapshot.replayed.records')
       const after = `${bytes} bytes and ${Math.round((model.nowUs - count.sinceUs) / 1000)} ms`
       return isDue || atOffset(node.imageEnd, `${node.name} takes a metadata snapshot after only ${after}`)
     },

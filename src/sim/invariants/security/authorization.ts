@@ -77,7 +77,7 @@ export const aclsAreEnforced = guarantee<FetchSessions>('S41 ACLs are enforced',
 })
 
 /** The parts of a response that have an authorization error, each with the topic that it belongs to. */
-function denialsIn(part: unknown, outer?: string, found: Denial[] = []): readonly Denial[] {
+export function denialsIn(part: unknown, outer?: string, found: Denial[] = []): readonly Denial[] {
   if (typeof part !== 'object' || part === null || part instanceof Uint8Array) return found
   const fields = part as Readonly<Record<string, string | undefined>>
   const name = fields['name'] || fields['topic'] || fields['resourceName'] || outer

@@ -11,7 +11,7 @@ import type { Uuid } from '../../../protocol/uuid.ts'
 import { operationsByType, type Permission } from '../../model/security/permissions.ts'
 
 /** Any one of these permissions. A denial concerns the resource of the first, unless `about` names another. */
-export type Need = readonly Permission[] & { readonly about?: Permission }
+export type Need = readonly Permission[] & { readonly about?: Permission | undefined }
 
 export interface Circumstances {
   readonly version: number
@@ -39,6 +39,8 @@ const on =
   (type: Permission['type']) =>
   (operation: Operation, name: string | null = CLUSTER_NAME): Need => [{ operation, type, name }]
 const [topic, group, cluster, transaction] = [on('Topic'), on('Group'), on('Cluster'), on('TransactionalId')]
+/** By `ConfigResource.Type`. All other configs belong to the cluster. */
+const configTypes: Readonly<Record<number, typeof topic>> = { 2: topic, 32: group }
 const { NONE, TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION } = errorCode
 const NO_COORDINATOR = [
   errorCode.NOT_COORDINATOR,
@@ -58,8 +60,7 @@ const onTopics = (operation: Operation, or?: Need) => ({
 const onConfigs = (operation: Operation) => ({
   needs: ({ resources }: Configs) =>
     resources.map(
-      ({ resourceType: type, resourceName: name }) =>
-        ({ 2: topic, 32: group })[type]?.(operation, name) ?? cluster(operation),
+      ({ resourceType: type, resourceName: name }) => configTypes[type]?.(operation, name) ?? cluster(operation),
     ),
 })
 const onCluster = (operation: Operation) => ({ needs: () => [cluster(operation)] })

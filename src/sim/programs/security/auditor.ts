@@ -7,6 +7,7 @@ import { outcomeOf } from '../../../protocol/response-outcome.ts'
 import { Dice } from '../../../workloads/inspector/dice.ts'
 import { BROKER_PORT, CONTROLLER_PORT } from '../../devices/ports.ts'
 import { UNKNOWN_ID, UNKNOWN_PARTITION } from '../../faults/stranger/invalid-request.ts'
+import { denialsIn } from '../../invariants/security/authorization.ts'
 import { neededPermissions } from '../../invariants/security/needed-permissions.ts'
 import type { Permission } from '../../model/security/permissions.ts'
 import type { Plan } from '../../plan/plan.ts'
@@ -46,7 +47,8 @@ export async function audit(machine: Machine, plan: Plan, step: AuditStep, model
           while (isOpen && goesOn()) {
             const { name, request } = left.shift()!
             const response = await connection.request(request, WAIT_MS)
-            machine.log(`sends ${name} v${request.version} as ${auditorOf(step)}: ${outcomeOf(response)}`)
+            const outcome = denialsIn(response).length > 0 ? 'denied' : outcomeOf(response)
+            machine.log(`sends ${name} v${request.version} as ${auditorOf(step)}: ${outcome}`)
             isOpen = response !== undefined
           }
         },

@@ -17,7 +17,6 @@ const choices: Readonly<Record<keyof Sizes, readonly number[]>> = {
   metadataReadBytes: [500, 2000],
   snapshotChunkBytes: [16, 100, 700],
   snapshotSliceRecords: [3, 7],
-  replayedMetadataRecords: [1, 30],
   matchedTopicsAtOnce: [1, 2],
   markersPerRequest: [1, 2],
   verificationsPerRequest: [1],
@@ -32,7 +31,7 @@ const choices: Readonly<Record<keyof Sizes, readonly number[]>> = {
   registryWaitingRequests: [1, 2],
 }
 
-const settings = { 'internal.producer.id.block.size': [2, 5] }
+const settings = { 'internal.producer.id.block.size': [2, 5], 'internal.snapshot.replayed.records': [20, 100] }
 
 /** One plan in three lowers about half of them. */
 export function withSmallSizes(choose: Chooser, plan: Plan): Plan {

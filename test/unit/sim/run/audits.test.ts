@@ -1,0 +1,105 @@
+/** Two audits of a small cluster: one user has no permission, and the other has all. */
+
+import { beforeAll, expect, test } from 'vitest'
+import { handlersOf } from '../../../../src/broker/handlers/table.ts'
+import { type Api, apis } from '../../../../src/protocol/apis.ts'
+import { errorCode } from '../../../../src/protocol/errors.ts'
+import { innerCheck } from '../../../../src/sim/invariants/invariant.ts'
+import { aclsAreEnforced, denialsIn } from '../../../../src/sim/invariants/security/authorization.ts'
+import { neededPermissions } from '../../../../src/sim/invariants/security/needed-permissions.ts'
+import type { FactOf } from '../../../../src/sim/model/facts.ts'
+import type { Model } from '../../../../src/sim/model/model.ts'
+import { allPermissions } from '../../../../src/sim/model/security/permissions.ts'
+import { parsePlan } from '../../../../src/sim/parse/parse.ts'
+import type { AuditStep } from '../../../../src/sim/plan/security.ts'
+import { workloadProgram } from '../../../../src/sim/programs/workload-program.ts'
+import { simulate } from '../../../../src/sim/run/simulate.ts'
+import { defaultPlan } from '../../../../src/sim/swarm/default-plan.ts'
+import { changingTopics } from '../../../../src/workloads/changing-topics/changing-topics.ts'
+import { faultlessPlan } from '../../../support/sim/faultless-plan.ts'
+import { immediateHost } from '../../../support/worlds/immediate-host.ts'
+
+const resources = { Topic: 'orders', Group: 'readers', TransactionalId: 'writer' }
+const steps = (['Deny', 'Allow'] as const).map(
+  (permissionType, id): AuditStep => ({
+    ...{ id, atMs: 500, broker: 2, kind: 'audit', tenant: 'tenant-1', variant: id },
+    ...{ permissionType, permissions: allPermissions, resources },
+  }),
+)
+const security = { clients: 'PLAIN', brokers: 'PLAIN', controllers: 'PLAIN', withoutAcls: 'deny', steps } as const
+const plan = faultlessPlan([{ atMs: 0, actor: 'writer', kind: 'send-all', topic: 'orders', partition: 0, count: 3 }], {
+  nodes: [
+    { id: 1, roles: ['controller', 'broker'] },
+    { id: 2, roles: ['broker'] },
+  ],
+  topics: [{ name: 'orders', partitions: 1, settings: {} }],
+  finalRestarts: [],
+  security,
+})
+
+const served: FactOf<'Served'>[] = []
+const servedTo = (user: string, api: Api) =>
+  served.filter(({ session, request }) => session?.user === user && request.api === api)
+let model: Model
+
+beforeAll(async () => {
+  const Served = (_: undefined, fact: FactOf<'Served'>, seen: Model): void => {
+    served.push(fact)
+    model = seen
+  }
+  const invariants = [innerCheck('listener', { statement: '', source: '', on: { Served } })]
+  const program = workloadProgram(changingTopics)
+  const start: typeof program.start = (context) => ({ ...program.start(context), invariants })
+  expect((await simulate(plan, immediateHost(), { programs: [{ ...program, start }] })).violations).toEqual([])
+})
+
+const open: readonly Api[] = [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate]
+const handlers = [...handlersOf('broker').values(), ...handlersOf('controller').values()]
+const guarded = [...new Set(handlers.map(({ api }) => api))].filter((api) => !open.includes(api))
+const namesOf = (isWanted: (api: Api) => boolean) => guarded.filter(isWanted).map(({ name }) => name)
+
+test('every served API has a rule, and is sent without its permissions', () => {
+  expect(namesOf((api) => !(neededPermissions.get(api)?.needs ?? neededPermissions.get(api)?.shows))).toEqual([])
+  expect(namesOf((api) => servedTo('auditor-0', api).length === 0)).toEqual([])
+  const neverDenied = namesOf((api) => servedTo('auditor-0', api).every(({ body }) => denialsIn(body).length === 0))
+  expect(neverDenied).toEqual(['ListGroups', 'ListTransactions'])
+})
+
+test('every served API is sent with its permissions, unless it would change this cluster', () => {
+  expect(namesOf((api) => servedTo('auditor-1', api).length === 0)).toEqual([
+    'FindCoordinator',
+    'ControllerRegistration',
+  ])
+})
+
+const ofTopic = (name: string, code: number, offset = -1) => ({
+  topics: [{ name, partitions: [{ errorCode: code, offset }] }],
+})
+
+test.each([
+  ['do not allow Describe on Topic', apis.listOffsets, ofTopic('orders', errorCode.NONE)],
+  ['allow what it needs on Topic other', apis.listOffsets, ofTopic('other', errorCode.TOPIC_AUTHORIZATION_FAILED)],
+  ['allow what it needs on Cluster', apis.heartbeat, { errorCode: errorCode.CLUSTER_AUTHORIZATION_FAILED }],
+  ['revealed the offset', apis.listOffsets, ofTopic('orders', errorCode.TOPIC_AUTHORIZATION_FAILED, 3)],
+  ['allowed Describe on Group readers', apis.listGroups, { groups: [{ groupId: 'readers' }] }],
+])('a wrong response is a violation: %s', (words, api, body) => {
+  const outcome = aclsAreEnforced.on.Served!(new Map(), { ...servedTo('auditor-0', api)[0]!, body }, model)
+  expect(outcome).toMatchObject({ message: expect.stringContaining(words) })
+})
+
+test('a default plan with an authorizer denies each permission to some auditor', () => {
+  const drawn = Array.from({ length: 6 }, (_, index) => defaultPlan(1004 + 5 * index).security)
+  const audits = drawn.find((each) => each?.withoutAcls)!.steps.filter((step) => step.kind === 'audit')
+  const denied = audits.flatMap((step) => (step.permissionType === 'Deny' ? step.permissions : []))
+  expect(new Set(denied)).toEqual(new Set(allPermissions))
+})
+
+test.each([
+  ['unless it sets withoutAcls', { withoutAcls: undefined }],
+  ['two audits with the same id', { steps: [steps[0], steps[0]] }],
+  ['Topic:Read', { steps: [{ ...steps[0], permissions: ['Topic:Reed'] }] }],
+])('a wrong audit is refused: %s', (problem, changes) => {
+  expect(parsePlan({ ...plan, security: { ...security, ...changes } })).toMatchObject({
+    problem: expect.stringContaining(problem),
+  })
+})
