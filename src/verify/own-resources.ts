@@ -1,5 +1,5 @@
 /**
- * Creates the topics of a run, and removes them and the group afterwards. All have a new name with a random part, and
+ * Creates the topics of a run, and removes them and its groups afterwards. All have a new name with a random part, and
  * nothing else in the cluster is ever changed.
  */
 
@@ -47,7 +47,7 @@ const FORBIDDEN: ReadonlySet<string> = new Set([
 type Resource = Pick<Leftover, 'kind' | 'name'>
 
 export class OwnResources {
-  /** The name of the topic and of the group. */
+  /** The name of the first topic and group, and the start of the other names. */
   readonly name: string
   readonly #client: Client
   readonly #options: VerifyOptions
@@ -101,10 +101,15 @@ export class OwnResources {
     }
   }
 
-  /** Returns the name of the group, which its first commit creates. */
-  claimGroup(): string {
-    this.#existing.add({ kind: 'group', name: this.name })
-    return this.name
+  /** Returns the name of a group, which its first commit or member creates. */
+  claimGroup(name = this.name): string {
+    this.#existing.add({ kind: 'group', name })
+    return name
+  }
+
+  /** For a group that this client was not allowed to create. */
+  forgetGroup(name: string): void {
+    for (const each of this.#existing) if (each.kind === 'group' && each.name === name) this.#existing.delete(each)
   }
 
   /** Returns what it could not remove. */

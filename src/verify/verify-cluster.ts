@@ -3,7 +3,7 @@
  * was lost, duplicated or reordered, and when the cluster was unavailable.
  *
  * The steps are: create the topic, wait until the load works, warm up, run the script, cool down,
- * read everything again, and remove the topic and the group. An interruption skips to the final read.
+ * read everything again, and remove the topics and the groups. An interruption skips to the final read.
  */
 
 import { Client } from '../client/client.ts'
@@ -28,6 +28,7 @@ const PROMPT_RETRIES = {
   reconnectBackoffMaxMs: 200,
   metadataMaxAgeMs: 10_000,
 }
+const PROTOCOLS = ['classic', 'consumer'] as const
 /** After an interruption, no step waits longer than this. */
 const HURRIED_MS = 10_000
 
@@ -98,6 +99,10 @@ async function observe(context: Context): Promise<Omit<Run, 'leftovers'>> {
   const settings = {
     topic: own.name,
     group: options.group ? own.claimGroup() : null,
+    memberGroups: (options.group ? PROTOCOLS : []).map((protocol) => ({
+      protocol,
+      name: own.claimGroup(`${own.name}-${protocol}`),
+    })),
     ...(options.transactions === true ? { transactionTopic } : {}),
     partitions: partitions.length,
     ...topic,
@@ -119,6 +124,10 @@ async function observe(context: Context): Promise<Omit<Run, 'leftovers'>> {
     const script = wasEstablished ? await keepLoaded(context, verification, progress) : null
     progress.say('ending the load, and reading every record again')
     const result = await verification.finish(isOverdue)
+    if (result.commits === null) own.forgetGroup(own.name)
+    for (const { name, acknowledged, error } of result.groups ?? []) {
+      if (acknowledged === 0 && error === 'GROUP_AUTHORIZATION_FAILED') own.forgetGroup(name)
+    }
     const brokers = cluster.brokers.map((broker) => ({ id: broker.nodeId, address: endpointOf(broker) }))
     const wasInterrupted = interruption.wasAsked
     return {

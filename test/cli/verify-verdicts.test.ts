@@ -22,6 +22,24 @@ test('a commit that is refused but executed is an aborted read', async () => {
   expect(code).toBe(10)
 })
 
+test('a client that may not use groups passes, and the report says that they were not judged', async () => {
+  const { cluster, verify } = await clusterOf(1)
+  cluster.respond('FindCoordinator', { error: 'GROUP_AUTHORIZATION_FAILED', times: Infinity })
+  const { code, stdout } = await verify(['--duration', '0.05']).ended
+  expect(stdout).toMatch(/^PASSED.*\nConsumer groups were not judged\./)
+  expect(stdout).toContain('classic protocol: not judged, because this client may not use the group')
+  expect([code, result().leftovers]).toEqual([0, []])
+})
+
+test('a cluster without the consumer protocol is judged with the classic one', async () => {
+  const { cluster, verify } = await clusterOf(1)
+  cluster.respond('ConsumerGroupHeartbeat', { error: 'UNSUPPORTED_VERSION', times: Infinity })
+  const { code, stdout } = await verify(['--duration', '0.05']).ended
+  expect(stdout).toMatch(/^PASSED.*\nA group of the classic protocol had no anomaly/)
+  expect(stdout).toContain('consumer protocol: not judged, because the cluster does not offer this protocol')
+  expect(code).toBe(0)
+})
+
 test('a failing script makes the run inconclusive', async () => {
   const { verify } = await clusterOf(1)
   const { code, stdout } = await verify(['--during', 'exit 3', '--no-group', ...quickly]).ended
@@ -29,12 +47,12 @@ test('a failing script makes the run inconclusive', async () => {
   expect(code).toBe(1)
 })
 
-test('after Ctrl-C it still judges the run and removes its topic and its group', async ({ skip }) => {
+test('after Ctrl-C it still judges the run and removes its topic and its groups', async ({ skip }) => {
   skip(...withoutSignals)
   const { verify, contents } = await clusterOf(1)
   const samsa = verify([])
   await logs(samsa, /the load runs/)
-  expect(await contents()).toHaveLength(3)
+  expect(await contents()).toHaveLength(5)
   samsa.child.kill('SIGINT')
   expect(await samsa.ended).toMatchObject({ code: 130, stdout: expect.stringMatching(/^PASSED.*UTC, interrupted/s) })
   expect(await contents()).toEqual(['samsa-verify-of-another-run'])

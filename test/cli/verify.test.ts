@@ -10,6 +10,7 @@ test('a quiet cluster passes, with the warning that nothing changed, and keeps o
   const { verify, contents } = await clusterOf(1)
   const { code, stdout } = await verify(['--duration', '0.1', '--json', 'out.json']).ended
   expect(stdout).toMatch(/^PASSED: none of [\d ]+ acknowledged records .*, but no leader or broker changed/)
+  expect(stdout).toMatch(/^Groups of both protocols had no anomaly in \d+ commits/m)
   expect(code).toBe(0)
   const { totals, settings, clusterChanged } = result('out.json')
   expect(totals).toMatchObject({ stored: totals.acknowledged, lost: 0, failed: 0, unknown: 0 })

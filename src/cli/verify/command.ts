@@ -12,7 +12,7 @@ const replicas = integerIn(1, 100)
 const AFTER = `
 Example: samsa verify --bootstrap kafka-1:9092 --during ./rolling-restart.sh
 
-Exit codes: 0 passed, 10 records were lost, duplicated or reordered, or a transaction had an anomaly,
+Exit codes: 0 passed, 10 records were lost, duplicated or reordered, or a group or a transaction had an anomaly,
 11 inconclusive or a gap was too long, 1 the cluster cannot be used, the script failed, or something could not be
 removed, 130 interrupted.`
 
@@ -37,9 +37,9 @@ export function addVerify(program: Command, argv: readonly string[], done: (code
       new Option('--acks <which>', 'with 1, the producer is not idempotent').choices(['all', '1']).default('all'),
     )
     .option('--no-idempotence', 'produce without idempotence')
-    .option('--no-group', 'commit no offsets')
+    .option('--no-group', 'commit no offsets, and judge no consumer groups')
     .option('--transactions', 'also run transactions on a second topic, and check that they are atomic')
-    .option('--prefix <name>', 'the start of the names of its topic and its group', prefix, 'samsa-verify')
+    .option('--prefix <name>', 'the start of the names of its topics and groups', prefix, 'samsa-verify')
     .option('--min-gap-ms <ms>', 'the shortest wait that is reported as a gap', integerIn(100, 3_600_000), 500)
     .option('--max-gap-ms <ms>', 'fail if a gap is longer (default: no limit)', integerIn(100, 86_400_000))
     .option('--request-timeout-ms <ms>', 'how long to wait for a silent broker', integerIn(1000, 60_000), 5000)

@@ -41,6 +41,11 @@ export class Reader {
     if (settings.group !== null) session.spawn(this.#commit(settings.group))
   }
 
+  /** Whether the cluster has never allowed this client to use the group. */
+  get isDenied(): boolean {
+    return !this.commits.hasSucceeded && this.commits.errors.includes('GROUP_AUTHORIZATION_FAILED')
+  }
+
   close(): void {
     this.#consumer.close()
     this.#committer.connections.close()

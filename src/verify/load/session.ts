@@ -2,6 +2,7 @@
 
 import { Client } from '../../client/client.ts'
 import type { ConsumedRecord } from '../../client/fetched-records.ts'
+import type { GroupProtocol } from '../../client/group/group-options.ts'
 import type { PartitionObserver, Services } from '../../client/services.ts'
 import { decodeContent, partsOf } from '../../workloads/actor/record-content.ts'
 import { promised } from '../../world/promises.ts'
@@ -15,7 +16,9 @@ export interface VerificationSettings {
   readonly partitions: number
   /** A group that nobody else uses, or null to commit no offsets. */
   readonly group: string | null
-  /** A second such topic, for transactions. Absent if none are to be run. */
+  /** Further such groups, which get members. Absent if groups are not to be judged. */
+  readonly memberGroups?: readonly { readonly name: string; readonly protocol: GroupProtocol }[]
+  /** A second empty topic, for transactions. Absent if none are to be run. */
   readonly transactionTopic?: string
   /** Records per second, over all partitions. */
   readonly rate: number

@@ -2,7 +2,7 @@
  * The workload of `samsa verify`. Unlike the planned workloads it has no end of its own: it writes, reads and commits
  * until the caller ends it, in bounded memory. It then reads everything again and judges each partition.
  *
- * It injects no faults, and it neither creates nor deletes the topic and the group.
+ * It injects no faults, and it neither creates nor deletes topics and groups.
  */
 
 import type { Client } from '../../client/client.ts'
@@ -10,6 +10,7 @@ import type { World } from '../../world/world.ts'
 import type { Availability, AvailabilityResult } from './availability.ts'
 import { type ClusterEvent, ClusterWatch, type InitialCluster } from './cluster-watch.ts'
 import { type FinalRead, type IsOverdue, readFinally } from './final-read.ts'
+import { GroupLoad, type GroupResult } from './groups/group-load.ts'
 import { type Damage, judgeLedger } from './judge-ledger.ts'
 import { Reader } from './reader.ts'
 import { type PartitionState, Session, type VerificationSettings } from './session.ts'
@@ -40,8 +41,10 @@ export interface VerificationResult {
   /** When gaps were measured: from when the load worked until it ended. */
   readonly measured: { readonly fromMs: number; readonly toMs: number }
   readonly partitions: readonly PartitionResult[]
-  /** Null without a group. */
+  /** Null without a group, or without the permission to use it. */
   readonly commits: AvailabilityResult | null
+  /** The groups with members. Absent or empty if there were none. */
+  readonly groups?: readonly GroupResult[]
   /** Absent without a topic for transactions. */
   readonly transactions?: TransactionsResult
   readonly events: readonly ClusterEvent[]
@@ -74,6 +77,7 @@ export class Verification {
   readonly #watch: ClusterWatch
   readonly #writer: Writer
   readonly #reader: Reader
+  readonly #groups: readonly GroupLoad[]
   readonly #transactions: TransactionLoad | undefined
   #measuredFromMs = 0
   #isLoaded = true
@@ -85,7 +89,8 @@ export class Verification {
     this.#watch = new ClusterWatch(this.session, cluster)
     this.#writer = new Writer(this.session)
     this.#reader = new Reader(this.session)
-    const { transactionTopic } = settings
+    const { transactionTopic, memberGroups = [] } = settings
+    this.#groups = memberGroups.map(({ name, protocol }) => new GroupLoad(this.session, name, protocol))
     if (transactionTopic !== undefined) this.#transactions = new TransactionLoad(this.session, transactionTopic)
   }
 
@@ -97,7 +102,10 @@ export class Verification {
     const works = () =>
       this.#transactions?.works !== false &&
       partitions.every(({ ledger }) => ledger.acknowledged.count > 0 && ledger.delivered.count > 0)
-    const isCommitDue = () => settings.group !== null && !commits.hasSucceeded && session.nowMs() < FIRST_COMMIT_MS_MAX
+    const isStarting = () =>
+      (settings.group !== null && !commits.hasSucceeded && !this.#reader.isDenied) ||
+      this.#groups.some((group) => group.isStarting)
+    const isCommitDue = () => isStarting() && session.nowMs() < FIRST_COMMIT_MS_MAX
     await session.until(() => (works() && !isCommitDue()) || giveUp(0))
     const services: Availability[] = [commits, ...partitions.flatMap(({ writes, reads }) => [writes, reads])]
     if (this.#transactions !== undefined) services.push(this.#transactions.writer.availability)
@@ -140,18 +148,20 @@ export class Verification {
     this.#writer.stop()
     this.#transactions?.writer.stop()
     const finishing = this.#transactions?.finish(isOverdue, stoppedMs)
+    const settling = Promise.all(this.#groups.map((group) => group.finish(isOverdue)))
     await session.until(() => this.#writer.isIdle || isOverdue(stoppedMs))
     await this.#writer.close()
     this.#reader.close()
     this.#isLoaded = false
     const nowMs = session.nowMs()
-    const commits = group === null ? null : this.#reader.commits.finish(nowMs)
+    const commits = group === null || this.#reader.isDenied ? null : this.#reader.commits.finish(nowMs)
     const gaps = session.partitions.map(({ writes, reads }) => ({
       writes: writes.finish(nowMs),
       reads: reads.finish(nowMs),
     }))
     const finalReads = await readFinally(session, isOverdue, stoppedMs)
     const transactions = finishing && { transactions: await finishing }
+    const groups = await settling
     this.#watch.close()
     const partitions = session.partitions.map(({ partition, ledger }): PartitionResult => {
       const finalRead = finalReads[partition]!
@@ -178,6 +188,7 @@ export class Verification {
       measured,
       partitions,
       commits,
+      groups,
       ...transactions,
       events,
       eventCounts,

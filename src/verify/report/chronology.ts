@@ -4,6 +4,7 @@ import { counted, duration } from '../../render/figures.ts'
 import type { Gap } from '../load/availability.ts'
 import type { ClusterEvent } from '../load/cluster-watch.ts'
 import type { Damage } from '../load/judge-ledger.ts'
+import { groupDamageText } from './groups.ts'
 import { partitionList, type VerifyReport } from './report.ts'
 import { transactionDamageText } from './transactions.ts'
 
@@ -27,6 +28,7 @@ export function chronologyLines(report: VerifyReport, entriesMax: number): reado
     ...eventEntries(report.events),
     ...gapEntries(report),
     ...damageEntries(report),
+    ...groupEntries(report),
     ...transactionEntries(report),
   ]
   const kept = new Set(all.toSorted((left, right) => right.rank - left.rank).slice(0, entriesMax))
@@ -112,6 +114,12 @@ export function gapText(gaps: readonly Gap[]): string {
 function damageEntries({ partitions, durationMs }: VerifyReport): readonly Entry[] {
   return partitions.flatMap(({ partition, damage }) =>
     damage.map((each) => ({ atMs: each.sentAtMs ?? durationMs, text: damageText(partition, each), rank: Rank.damage })),
+  )
+}
+
+export function groupEntries({ groups = [] }: VerifyReport): readonly Entry[] {
+  return groups.flatMap((group) =>
+    group.damage.map((each) => ({ atMs: each.atMs, text: groupDamageText(group, each), rank: Rank.damage })),
   )
 }
 

@@ -5,6 +5,7 @@ import type { AvailabilityResult } from '../load/availability.ts'
 import type { Damage } from '../load/judge-ledger.ts'
 import type { VerificationSettings } from '../load/session.ts'
 import type { PartitionResult, VerificationResult } from '../load/verification.ts'
+import { groupDoubts } from './groups.ts'
 import { transactionDoubts } from './transactions.ts'
 
 export interface VerifySettings extends VerificationSettings {
@@ -61,7 +62,7 @@ interface Totals extends Pick<PartitionResult, 'acknowledged' | 'failed' | 'unkn
 
 export interface VerifyReport extends VerifyRun {
   readonly format: 1
-  /** `failed`: a record was damaged, or a gap was too long. `inconclusive`: neither was found, but there are `doubts`. */
+  /** `failed`: there was an anomaly, or a gap was too long. `inconclusive`: neither was found, but there are `doubts`. */
   readonly verdict: 'passed' | 'failed' | 'inconclusive'
   readonly totals: Totals
   readonly hasDamage: boolean
@@ -74,9 +75,10 @@ export interface VerifyReport extends VerifyRun {
 }
 
 export function verifyReport(run: VerifyRun): VerifyReport {
-  const { partitions, commits, transactions, eventCounts, settings } = run
+  const { partitions, commits, transactions, groups = [], eventCounts, settings } = run
   const totals = totalsOf(partitions)
-  const hasDamage = partitions.some(({ damage }) => damage.length > 0) || (transactions?.damageCount ?? 0) > 0
+  const hasDamage =
+    [...partitions, ...groups].some(({ damage }) => damage.length > 0) || (transactions?.damageCount ?? 0) > 0
   const services = [
     ...partitions.flatMap(({ writes, reads }) => [writes, reads]),
     ...(commits === null ? [] : [commits]),
@@ -125,7 +127,14 @@ function totalsOf(partitions: readonly PartitionResult[]): Totals {
   }
 }
 
-function doubtsAbout({ partitions, transactions, script, wasEstablished, durationMs }: VerifyRun): readonly string[] {
+function doubtsAbout({
+  partitions,
+  transactions,
+  groups = [],
+  script,
+  wasEstablished,
+  durationMs,
+}: VerifyRun): readonly string[] {
   const doubts: string[] = []
   const add = (
     applies: (partition: PartitionResult) => boolean,
@@ -162,6 +171,7 @@ function doubtsAbout({ partitions, transactions, script, wasEstablished, duratio
     (where) => `There were too many irregularities on ${where} to record them all`,
   )
   if (transactions !== undefined) doubts.push(...transactionDoubts(transactions))
+  doubts.push(...groupDoubts(groups))
   if (!wasEstablished) {
     const which = `The load did not work on all ${counted(partitions.length, 'partition')}`
     doubts.push(`${which}, so the run ended after ${duration(durationMs)} and started no script.`)

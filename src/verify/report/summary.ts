@@ -3,12 +3,13 @@
 import { counted, duration, grouped } from '../../render/figures.ts'
 import { anomalies } from '../../workloads/checker/anomalies.ts'
 import type { AvailabilityResult } from '../load/availability.ts'
+import { groupExplanations, groupFact, groupsPassed } from './groups.ts'
 import { damaged, longestGapOf, type VerifyReport } from './report.ts'
 import { transactionCounts, transactionExplanations } from './transactions.ts'
 
 /** The verdict in one sentence. */
 export function headline(report: VerifyReport): string {
-  const { verdict, totals, hasDamage, longestGapMs, settings, clusterChanged, transactions } = report
+  const { verdict, totals, hasDamage, longestGapMs, settings, clusterChanged, transactions, groups = [] } = report
   const records = counted(totals.acknowledged, 'acknowledged record')
   if (verdict === 'inconclusive') return `INCONCLUSIVE: ${report.doubts[0]}`
   if (verdict === 'passed') {
@@ -26,21 +27,25 @@ export function headline(report: VerifyReport): string {
   const parts = counts.filter(([count]) => count > 0).map(([count, what]) => `${grouped(count)} ${what}`)
   const clauses = parts.length === 0 ? [] : [`${parts.join(', ')}, of ${records}`]
   if (transactions !== undefined && transactions.damageCount > 0) {
-    const { damageCount } = transactions
-    clauses.push(
-      `${grouped(damageCount)} ${damageCount === 1 ? 'anomaly' : 'anomalies'} in ${transactionsOf(transactions)}`,
-    )
+    clauses.push(`${anomalyCount(transactions.damageCount)} in ${transactionsOf(transactions)}`)
   }
+  const ofGroups = groups.flatMap(({ damage }) => damage)
+  if (ofGroups.length > 0) clauses.push(`${anomalyCount(ofGroups.length)} in consumer groups`)
   return `FAILED: ${clauses.join('; ')}.`
+}
+
+function anomalyCount(count: number): string {
+  return `${grouped(count)} ${count === 1 ? 'anomaly' : 'anomalies'}`
 }
 
 function transactionsOf({ committed, aborted, failed, unknown }: NonNullable<VerifyReport['transactions']>): string {
   return counted(committed + aborted + failed + unknown, 'transaction')
 }
 
-/** What the damage means under the settings of the run, and the doubts that the headline does not have. */
+/** What the damage means under the settings of the run, and what else the headline leaves out. */
 export function explanations(report: VerifyReport): readonly string[] {
-  const { totals, settings, partitions, doubts, verdict } = report
+  const { totals, settings, partitions, doubts, verdict, groups = [] } = report
+  if (verdict === 'passed') return [groupsPassed(groups)]
   const sentences = totals.lost > 0 ? aboutLoss(report) : []
   if (totals.duplicated > 0) {
     sentences.push(
@@ -55,7 +60,7 @@ export function explanations(report: VerifyReport): readonly string[] {
     if (count > 0) sentences.push(`${kind}, ${counted(count, 'time')}: ${definition}`)
   }
   if (report.transactions !== undefined) sentences.push(...transactionExplanations(report.transactions))
-  return [...sentences, ...doubts.slice(verdict === 'inconclusive' ? 1 : 0)]
+  return [...sentences, ...groupExplanations(groups), ...doubts.slice(verdict === 'inconclusive' ? 1 : 0)]
 }
 
 function aboutLoss({ settings, partitions, totals }: VerifyReport): string[] {
@@ -110,6 +115,7 @@ export function facts(report: VerifyReport): readonly (readonly [name: string, t
     ['Writes', gaps(partitions.map(({ writes }) => writes))],
     ['Reads', gaps(partitions.map(({ reads }) => reads))],
     ...(commits === null ? [] : [['Commits', gaps([commits])] as const]),
+    ...(report.groups ?? []).map((group) => ['Group', groupFact(group)] as const),
     ...(transactions === undefined
       ? []
       : [['Transactions', `${transactionCounts(transactions)}; ${gaps([transactions.availability])}`] as const]),

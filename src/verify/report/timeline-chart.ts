@@ -4,7 +4,7 @@ import { duration } from '../../render/figures.ts'
 import { escapeHtml } from '../../render/html.ts'
 import type { AvailabilityResult } from '../load/availability.ts'
 import type { PartitionResult } from '../load/verification.ts'
-import { damageText, gapText, timeOfDay } from './chronology.ts'
+import { damageText, gapText, groupEntries, timeOfDay } from './chronology.ts'
 import type { VerifyReport } from './report.ts'
 import { transactionDamageText } from './transactions.ts'
 
@@ -39,6 +39,7 @@ export function timelineChart(report: VerifyReport): string {
   chart.space()
   for (const partition of report.partitions) drawPartition(chart, partition)
   if (commits !== null) drawGaps(chart, 'group', 'commits', commits)
+  for (const { atMs, text } of groupEntries(report)) chart.mark(atMs, text)
   if (transactions !== undefined) {
     drawGaps(chart, '', 'transactions', transactions.availability)
     for (const each of transactions.damage) chart.mark(each.sentAtMs ?? durationMs, transactionDamageText(each))

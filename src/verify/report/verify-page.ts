@@ -14,7 +14,7 @@ const ENTRIES_ON_PAGE_MAX = 2000
 export function verifyPage(report: VerifyReport): string {
   const { verdict, settings, brokers } = report
   const mark = { passed: ' class="fine"', failed: ' class="broken"', inconclusive: '' }[verdict]
-  const legend = `Orange is a gap of ${duration(settings.gapMsMin)} or more. A red diamond marks when damaged records were sent. Point at either for details.`
+  const legend = `Orange is a gap of ${duration(settings.gapMsMin)} or more. A red diamond marks when damaged records were sent, or an anomaly of a group. Point at either for details.`
   return pageFrame(`samsa: verify ${verdict}`, [
     `<h1${mark}>${prose(headline(report))}</h1>`,
     ...explanations(report).map((sentence) => `<p>${prose(sentence)}</p>`),

@@ -56,6 +56,10 @@ const safe = await verify('all', async (topic) => {
   }
 })
 deepStrictEqual([safe.code, safe.report.verdict], [0, 'passed'])
+deepStrictEqual(
+  safe.report.groups?.map(({ handovers }) => handovers > 0),
+  [true, true],
+)
 const outages = safe.report.events.flatMap((event) => (event.kind === 'broker-down' ? [event.broker] : []))
 deepStrictEqual([...new Set(outages)], IDS)
 for (const { writes, reads } of safe.report.partitions) ok(writes.gapCount > 0 && reads.gapCount > 0)

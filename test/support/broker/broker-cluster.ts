@@ -15,7 +15,8 @@ import type { ClientSecurity } from '../../../src/wire/client-security.ts'
 import { Peers } from '../../../src/wire/peers.ts'
 import type { TraceEvent } from '../../../src/world/trace.ts'
 
-const CLIENT = 10
+/** The id of the clients' machine. */
+export const CLIENT = 10
 const hostOf = (id: number): string => `node-${id}`
 
 export interface BrokerClusterOptions {

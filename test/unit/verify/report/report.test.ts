@@ -115,3 +115,15 @@ test('text from the user and from the cluster stays text on the page', () => {
   expect(page).toContain('&#60;b&#62;')
   expect(page).not.toContain('<b>')
 })
+
+test('an anomaly of a group fails the run, and a group that does not settle makes it inconclusive', () => {
+  const counts = { acknowledged: 9, refused: 1, unknown: 0, reads: 9, staleReads: 0, handovers: 2, longestUnownedMs: 5 }
+  const group = { name: 'g', protocol: 'classic', ...counts, unsettled: [1], error: null, damage: [] } as const
+  expect(reportOf({}, {}, { groups: [group] }).verdict).toBe('inconclusive')
+  const damage = [{ kind: 'commit-went-back', atMs: 900, partition: 1, acknowledged: 7, read: 4, broker: 2 }] as const
+  const report = reportOf({}, {}, { groups: [{ ...group, damage }] })
+  expect(verifyLines(report, 10).join('\n')).toMatch(
+    /^FAILED: 1 anomaly in consumer groups\.\ncommit-went-back: .*offset 7 was acknowledged, and broker 2 returned 4/s,
+  )
+  expect(verifyPage(report)).toMatch(/<path class="damage"[^>]*><title>[^<]*commit-went-back/)
+})
