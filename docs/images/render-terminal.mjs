@@ -47,7 +47,7 @@ function wrapped(line) {
 
 function colour(line) {
   if (line.startsWith('$')) return '#7ee787'
-  if (line.startsWith('INVARIANT VIOLATED')) return '#ff7b72'
+  if (/^[A-Z ]+ VIOLATED/.test(line)) return '#ff7b72'
   if (/ s {2}fault: /.test(line)) return '#ffa657'
   if (line.startsWith('Replay it') || line.startsWith('Shrunk')) return '#79c0ff'
   return '#c9d1d9'

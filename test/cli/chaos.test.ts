@@ -37,7 +37,7 @@ test('a violation is reported as a story, with one command that replays it', asy
   const mutant = 'redpanda-3077-only-the-last-batch-is-remembered'
   const { code, stdout } = await run('chaos', '--mutant', mutant, '--json', 'out.json')
   expect(code).toBe(10)
-  const story = stdout.slice(stdout.indexOf('INVARIANT VIOLATED')).split('\n\n')[0]!
+  const story = stdout.slice(stdout.search(/^[A-Z ]+ VIOLATED/m)).split('\n\n')[0]!
   expect(story.trimEnd().split('\n').length).toBeLessThanOrEqual(12)
   const [, plan] = /Replay it: npx samsa replay (\S+)/.exec(story) ?? []
   const { violations, shrunk, seeds } = readJson('out.json')

@@ -20,7 +20,7 @@ test('shards, merged, have the result of one campaign', async () => {
     campaign('--shard', '2/2', '--report', 'second'),
   ])
   const { code, stdout } = await run('merge', 'second', 'first.json', '--json', 'merged.json')
-  expect(stdout).toContain('Merged 2 shards: 3 seeds from 11 of the correct broker.')
+  expect(stdout).toContain('Merged 2 shards: 3 seeds from 11 of this build.')
   expect(code).toBe(0)
   expect(resultIn('merged.json')).toEqual(resultIn('one.json'))
 })

@@ -20,7 +20,7 @@ test('there is a picture of a command', () => {
 test.each(pictures)('$name shows what its command prints', async ({ command, svg }) => {
   const { stdout } = await run(...command.split(' '))
   // The picture of a mutant is to show how it is caught.
-  if (command.includes('--mutant')) expect(stdout).toContain('INVARIANT VIOLATED')
+  if (command.includes('--mutant')) expect(stdout).toContain('GUARANTEE VIOLATED')
   const shown = [...svg.matchAll(/<text [^>]*>([^<]*)<\/text>/g)].map(([, line]) => line!).slice(1)
   expect(words(shown.join('\n').replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&amp;', '&'))).toBe(
     words(stdout),

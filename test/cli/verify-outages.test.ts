@@ -24,7 +24,7 @@ test('a cluster that refuses transactions is inconclusive, and the report says w
   const { cluster, verify } = await clusterOf(1)
   const transactions = { error: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED', times: Infinity } as const
   cluster.respond('EndTxn', transactions)
-  const { code, stdout } = await verify(['--transactions', '--timeout', '1']).ended
+  const { code, stdout } = await verify(['--transactions', '--timeout', '3']).ended
   expect(stdout).toMatch(/^INCONCLUSIVE: No transaction was committed \(TRANSACTIONAL_ID_AUTHORIZATION_FAILED\)/)
   expect(code).toBe(11)
 })

@@ -1,12 +1,13 @@
 /** A failure of the simulation, opened from a file in a headless Chromium. */
 
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { nodeHost } from '../../src/campaign/node-host.ts'
 import { writeRunPage } from '../../src/campaign/report/write-report.ts'
+import { verdictOf } from '../../src/sim/report/category-words.ts'
 import { simulate } from '../../src/sim/run/simulate.ts'
 import { generatePlan } from '../../src/sim/swarm/single-broker-plan.ts'
 import { twoRecordsAtOneOffset } from '../support/lab/plans.ts'
@@ -34,9 +35,9 @@ test('a failure is run in the browser as in Node, and told', async ({ skip }) =>
   const { hash, violations } = await simulate(twoRecordsAtOneOffset, nodeHost())
   await page.until(`/run [0-9a-f]{16}/.test(document.querySelector('#run').textContent)`)
   expect(await textOf('#run')).toBe(`seed 1, run ${hash}`)
-  expect((await textOf('#title')).toLowerCase()).toBe(violations[0]!.message)
+  expect(await textOf('#title')).toBe(`${verdictOf(violations[0]!)}: ${violations[0]!.message}`)
   expect(await textOf('#expected')).toContain(
-    `This violates ${violations[0]!.invariant}: below its high watermark, every replica has exactly the committed records`,
+    'Expected: Below its high watermark, every replica has exactly the committed records',
   )
   expect(await textOf('#picture')).toMatch(/Broker \d.*leader/)
   expect(await textOf('#logs .marked-name')).toBe('offset 7')
@@ -59,12 +60,25 @@ test('the correct broker keeps the promise with the same plan', async ({ skip })
   skip(whyNoChromium !== undefined, whyNoChromium)
   await page.click('#correct')
   await page.until(`document.querySelector('#title').className === 'fine'`)
-  expect(await textOf('#title')).toMatch(/^The correct broker/)
+  expect(await textOf('#title')).toMatch(/^Without the bug/)
   expect(await textOf('#time')).toBe('11.164 s')
   expect(await page.read(badTexts)).toEqual([])
   await page.click('#correct')
   await page.until(`document.querySelector('#title').className === 'broken'`)
   expect(page.errors).toEqual([])
+})
+
+test('a page about lost records opens with the loss and its cause', async ({ skip, onTestFinished }) => {
+  skip(whyNoChromium !== undefined, whyNoChromium)
+  const path = join(folder, 'loss.html')
+  writeRunPage(path, JSON.parse(readFileSync(new URL('lost-log.json', import.meta.url), 'utf8')))
+  const loss = await Page.open(pathToFileURL(path).href, { width: 1280, height: 720 })
+  onTestFinished(() => loss.close())
+  await loss.until(`document.querySelector('#story .violation') !== null`)
+  const text = await loss.read<string>(
+    `['#picture', '#logs', '#story'].map((id) => document.querySelector(id).textContent).join()`,
+  )
+  expect(text).toMatch(/\d acknowledged, but lost.*\d records gone.*because its directory entry was not synced/s)
 })
 
 test('only a run with groups has a chart of who owned each partition', async ({ skip, onTestFinished }) => {

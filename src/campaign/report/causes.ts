@@ -5,6 +5,7 @@
  * different invariants first therefore counts more than once, and two bugs that violate the same one count once.
  */
 
+import { categories } from '../../sim/facts/violation.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import type { Violation } from '../../sim/run/verdict.ts'
 
@@ -37,6 +38,12 @@ export function causesOf(report: Pick<ChaosReport, 'broken' | 'mutant' | 'seedOp
     else known.seeds.push(seed)
   }
   return [...causes.values()]
+}
+
+/** The causes for a reader: violated guarantees come before the other categories, and after bugs in the simulator. */
+export function gravestCauses(report: Parameters<typeof causesOf>[0]): readonly Cause[] {
+  const rankOf = ({ violation: { category } }: Cause) => (category === undefined ? -1 : categories.indexOf(category))
+  return causesOf(report).toSorted((left, right) => rankOf(left) - rankOf(right))
 }
 
 /** The command that runs one seed of the campaign again. */

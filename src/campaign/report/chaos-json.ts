@@ -12,6 +12,7 @@ import {
 } from '../../sim/report/application-counts.ts'
 import type { BrokenSeed, ChaosReport } from '../../sim/report/chaos-report.ts'
 import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
+import { categoryTallies } from './categories.ts'
 import { type Cause, causesOf } from './causes.ts'
 import { gapsOf, namesIn } from './gaps.ts'
 import { neverHappened } from './tally.ts'
@@ -25,6 +26,7 @@ export function chaosJson(report: ChaosReport): object {
     mutant: report.mutant,
     twice: report.twice,
     interrupted: report.wasInterrupted,
+    categories: categoryTallies(report),
     violations: broken.map(violationJson),
     causes: causesOf(report).map(causeJson),
     differences,
@@ -63,13 +65,25 @@ function applicationJson(report: ChaosReport): object {
 }
 
 function violationJson({ seed, mutant, violation, plan }: BrokenSeed): object {
-  const { kind, invariant, message, atUs, event, partition, offset } = violation
-  return { seed, mutant, invariant, kind, message, event, virtualMs: Math.round(atUs / 1_000), partition, offset, plan }
+  const { category, kind, invariant, message, atUs, event, partition, offset } = violation
+  return {
+    seed,
+    mutant,
+    category,
+    invariant,
+    kind,
+    message,
+    event,
+    virtualMs: Math.round(atUs / 1_000),
+    partition,
+    offset,
+    plan,
+  }
 }
 
 function causeJson({ name, violation, seeds, command }: Cause): object {
-  const { kind, invariant, message } = violation
-  return { name, invariant, kind, message, seeds, command }
+  const { category, kind, invariant, message } = violation
+  return { category, name, invariant, kind, message, seeds, command }
 }
 
 function shrunkJson(shrunk: NonNullable<ChaosReport['shrunk']>): object {

@@ -1,27 +1,30 @@
 /**
- * The page of a campaign: the result as its headline; for a failure, what happened, the violated invariant and the
- * replay command; then what was checked, what was not tested, and what was tried.
+ * The page of a campaign. Its first screen has the result, what was tried, and the story of a failure with its replay
+ * command. Every list is folded.
  */
 
 import type { Charts } from '../../render/count-charts.ts'
-import { abridged, counted, grouped, instant } from '../../render/figures.ts'
+import { abridged, counted, duration, grouped, instant } from '../../render/figures.ts'
 import { countTable, escapeHtml, prose } from '../../render/html.ts'
 import { definitions, folded, pageFrame } from '../../render/page-frame.ts'
 import { mutantNamed } from '../../sim/mutants/table.ts'
 import { applicationLines, warningLines } from '../../sim/report/application-counts.ts'
+import { categoryWords, verdictOf, withVerdict } from '../../sim/report/category-words.ts'
 import type { ChaosReport, ShrunkFailure } from '../../sim/report/chaos-report.ts'
 import { eventWords, strikeWords } from '../../sim/report/fault-and-event-words.ts'
-import { checkedInvariants, statementOf } from '../../sim/report/invariant-catalog.ts'
+import { type CheckedInvariant, checkedInvariants } from '../../sim/report/invariant-catalog.ts'
 import {
   reproducedClause,
+  ruleLine,
   sentence,
   shrinkingClause,
   storyEntries,
-  violationHeadline,
   whatIsWrong,
 } from '../../sim/report/story.ts'
 import { timelineLines } from '../../sim/report/timeline.ts'
-import { causesOf } from './causes.ts'
+import { categoryOf } from '../../sim/run/category-of.ts'
+import { categoryTallies } from './categories.ts'
+import { gravestCauses } from './causes.ts'
 import { gapsOf } from './gaps.ts'
 import { differenceLines, sizeLine, summaryLine, verdictLines } from './tally.ts'
 
@@ -39,7 +42,10 @@ export function chaosPage(
     const link = failurePage === undefined || report !== first ? '' : linkTo(failurePage, report)
     return section({ title, report, charts, link })
   })
-  return pageFrame(`samsa: ${reports[0]?.title ?? 'chaos'}`, sections, STYLE)
+  const further = reports
+    .slice(1)
+    .map(({ title, report }) => `<p class="soft">${prose(`Further down: ${title}. ${headline(report)}.`)}</p>`)
+  return pageFrame(`samsa: ${reports[0]?.title ?? 'chaos'}`, [...further, ...sections], STYLE)
 }
 
 function linkTo(failurePage: string, { application }: ChaosReport): string {
@@ -60,20 +66,21 @@ interface Section {
 
 function section({ title, report, charts, link }: Section): string {
   const isFine = report.broken.length + report.differences.length === 0
-  const isAsExpected = report.mutant === null ? isFine : report.broken.length > 0 && !isOfCorrectBroker(report)
+  const isAsExpected = report.mutant === null ? isFine : report.broken.length > 0 && !failsWithoutMutant(report)
   const differences = differenceLines(report).map((line) => `<p>${escapeHtml(line)}</p>`)
   return [
     `<h1 class="${isAsExpected ? 'fine' : 'broken'}">${prose(headline(report))}</h1>`,
     `<p class="soft">${prose([`${title}.`, ...verdictLines(report).filter((line) => line !== 'No invariant was violated.')].join(' '))}</p>`,
     ...warningLines(report).map((line) => `<p><strong>${prose(line)}</strong></p>`),
-    link,
+    `<p>${prose(`${counted(report.seeds, 'run')}, ${duration(report.virtualUs / 1000)} of virtual time. ${summaryLine(report)}`)}</p>`,
+    categoryTable(report),
     mutantSection(report.mutant),
-    report.shrunk === undefined ? '' : failureSection(report.shrunk),
+    report.shrunk === undefined ? '' : failureSection(report.shrunk, link),
     differences.join(''),
     brokenSection(report),
     checkedSection(report),
     untestedSection(report),
-    triedSection(report, charts),
+    folded('Faults and counters', [triedSection(report, charts)]),
     folded('Command and machine', [provenance(report)]),
   ]
     .filter((part) => part !== '')
@@ -81,24 +88,27 @@ function section({ title, report, charts, link }: Section): string {
 }
 
 /** Whether a campaign with a mutant found a failure that also occurs without it. */
-function isOfCorrectBroker({ mutant, shrunk }: ChaosReport): boolean {
+function failsWithoutMutant({ mutant, shrunk }: ChaosReport): boolean {
   return mutant !== null && shrunk?.plan.mutant === null
 }
 
 /** The result in one line. */
 function headline(report: ChaosReport): string {
-  const { mutant, seeds, broken, differences } = report
+  const { mutant, seeds, differences } = report
   const runs = counted(seeds, 'run')
-  const first = report.shrunk?.violation ?? broken[0]?.violation
+  const first =
+    (report.application === undefined ? undefined : report.shrunk?.violation) ?? gravestCauses(report)[0]?.violation
   if (first?.kind === 'simulator') return 'The simulator has a bug, so these results are not reliable'
-  if (isOfCorrectBroker(report)) {
-    return 'The correct broker violates an invariant, even without the planted bug'
+  if (failsWithoutMutant(report)) {
+    return 'This build violates an invariant, even without the planted bug'
   }
   if (mutant !== null) {
     return first === undefined ? `The planted bug was not caught in ${runs}` : 'The planted bug was caught'
   }
   if (first !== undefined)
-    return report.application === undefined ? violationHeadline(first) : `Check failed: ${first.invariant}`
+    return report.application === undefined
+      ? `${verdictOf(first)}: ${first.invariant}`
+      : `Check failed: ${first.invariant}`
   if (differences.length > 0) return `${counted(differences.length, 'plan')} did not run the same way twice`
   return `${report.application === undefined ? 'No invariant was violated' : 'No check failed'} in ${runs} under faults`
 }
@@ -106,23 +116,18 @@ function headline(report: ChaosReport): string {
 function mutantSection(name: string | null): string {
   const mutant = name === null ? undefined : mutantNamed(name)
   if (mutant === undefined) return ''
-  return `<h2>The bug</h2>
-<p>${prose(mutant.story)}</p>
-<p class="soft">Source: ${escapeHtml(mutant.source)}. Mutant: <code>${escapeHtml(mutant.name)}</code></p>`
+  return `<p><b>The bug.</b> ${prose(mutant.story)} <span class="soft">Source: ${escapeHtml(mutant.source)}.</span></p>`
 }
 
-function failureSection(shrunk: ShrunkFailure): string {
+function failureSection(shrunk: ShrunkFailure, link: string): string {
   const { violation } = shrunk
   const entries = storyEntries(shrunk).map(({ atUs, who, what }) => {
     return `<li><span class="soft">${instant(atUs)}</span> <b>${escapeHtml(who)}</b> ${prose(what)}</li>`
   })
-  return `<h2>What happened</h2>
-<p>${prose(sentence(violation.message))}</p>
-<h2>Why that is wrong</h2>
-<p>${statementOf(violation.invariant) === undefined ? '' : 'The invariant: '}${prose(whatIsWrong(violation))} <span class="soft">(${escapeHtml(violation.invariant)})</span></p>
-<h2>What led to it</h2>
+  return `<h2>${prose(`${verdictOf(violation)}: ${sentence(violation.message)}`)}</h2>
+<p class="soft">${prose(ruleLine(violation))}</p>
 <ol class="story">${entries.join('\n')}</ol>
-<p>Replay it:</p>
+${link}
 <pre class="command">${escapeHtml(shrunk.command)}</pre>
 <p class="soft">${prose(`Shrunk ${shrinkingClause(shrunk)}; ${reproducedClause(shrunk)}. Hash ${shrunk.hash}.`)}</p>
 ${folded(`The full timeline, ${counted(shrunk.timeline.length, 'line')}`, [
@@ -133,19 +138,42 @@ ${folded('The smallest plan', [`<pre>${escapeHtml(JSON.stringify(shrunk.plan, nu
 
 /** One row for each cause. */
 function brokenSection(report: ChaosReport): string {
-  const causes = causesOf(report)
+  const causes = gravestCauses(report)
   if (causes.length === 0) return ''
   const rows = causes.map(({ violation, seeds, command }) => {
-    return `<tr><td>${prose(counted(seeds.length, 'run'))} <span class="soft">(${abridged(seeds, 20)})</span></td><td>${prose(violation.message)}</td><td>${prose(whatIsWrong(violation))} <span class="soft">(${escapeHtml(violation.invariant)})</span></td><td><code>${escapeHtml(command)}</code></td></tr>`
+    return `<tr><td>${prose(counted(seeds.length, 'run'))} <span class="soft">(${abridged(seeds, 20)})</span></td><td>${prose(withVerdict(violation, violation.message))}</td><td>${prose(whatIsWrong(violation))} <span class="soft">(${escapeHtml(violation.invariant)})</span></td><td><code>${escapeHtml(command)}</code></td></tr>`
   })
-  return folded(`All failed runs (${grouped(report.broken.length)}), by cause (${grouped(causes.length)})`, [
-    `<table><thead><tr><th>seeds</th><th>observed</th><th>invariant</th><th>replay</th></tr></thead><tbody>${rows.join('\n')}</tbody></table>`,
-  ])
+  return folded(
+    `All failed runs (${grouped(report.broken.length)}), by cause (${grouped(causes.length)})`,
+    [
+      `<table><thead><tr><th>seeds</th><th>observed</th><th>invariant</th><th>replay</th></tr></thead><tbody>${rows.join('\n')}</tbody></table>`,
+    ],
+    causes.length > 1 || report.shrunk === undefined,
+  )
 }
 
-/** The invariants that applied to at least one run. */
+function categoryTable(report: ChaosReport): string {
+  const rows = categoryTallies(report).map(({ category, invariants, checked, failedSeeds }) => {
+    const { all, meaning } = categoryWords[category]
+    const failed = `<td class="n${failedSeeds > 0 ? ' warning' : ''}">${grouped(failedSeeds)}</td>`
+    return `<tr><th>${all}</th>${failed}<td class="n">${checked} of ${invariants}</td><td class="soft">${meaning}</td></tr>`
+  })
+  const head = '<tr><td></td><th class="n">failed runs</th><th class="n">checked</th><td></td></tr>'
+  return rows.length === 0 ? '' : `<table><thead>${head}</thead><tbody>${rows.join('')}</tbody></table>`
+}
+
+/** The invariants that applied to at least one run. An application has few checks, so they are not folded. */
 function checkedSection(report: ChaosReport): string {
   const checked = checkedInvariants(report).filter(({ runs }) => runs > 0)
+  if (report.application !== undefined) return `<h2>What was checked</h2>${checkList(checked, report)}`
+  const lists = categoryTallies(report).map(({ category }) => {
+    const own = checked.filter(({ name }) => categoryOf(name) === category)
+    return folded(`${categoryWords[category].all} (${own.length})`, [checkList(own, report)])
+  })
+  return folded('What was checked', lists)
+}
+
+function checkList(checked: readonly CheckedInvariant[], report: ChaosReport): string {
   const sections = [...new Set(checked.map(({ area }) => area))].map((area) => {
     const items = checked
       .filter((invariant) => invariant.area === area)
@@ -154,7 +182,7 @@ function checkedSection(report: ChaosReport): string {
       })
     return `<section><h3>${escapeHtml(area)}</h3><ul>${items.join('')}</ul></section>`
   })
-  return `<h2>What was checked</h2><div class="promises">${sections.join('\n')}</div>`
+  return `<div class="promises">${sections.join('\n')}</div>`
 }
 
 function untestedSection(report: ChaosReport): string {
@@ -170,7 +198,7 @@ function untestedSection(report: ChaosReport): string {
     })
     return folded(`${label} (${untested.length} of ${total})`, [`<ul>${items.join('')}</ul>`])
   })
-  return lists.length === 0 ? '' : `<h2>What was not tested</h2>\n${lists.join('\n')}`
+  return folded('What was not tested', lists, report.broken.length === 0)
 }
 
 function triedSection(report: ChaosReport, charts: Charts): string {
@@ -179,9 +207,7 @@ function triedSection(report: ChaosReport, charts: Charts): string {
   const bars = struck.length > 0 ? charts.bars('Injected faults, by kind', struck) : ''
   const sizes =
     report.eventsPerRun.length > 0 ? charts.histogram('Runs by their number of events', report.eventsPerRun) : ''
-  return `<h2>What was tried</h2>
-<p>${prose(summaryLine(report))}</p>
-<div class="charts">${figure('Injected faults', bars)}${figure('Runs, by their number of events', sizes)}</div>
+  return `<div class="charts">${figure('Injected faults', bars)}${figure('Runs, by their number of events', sizes)}</div>
 ${folded('What each fault does, and how often it was injected', [
   countTable(
     'times',
@@ -201,7 +227,7 @@ function provenance(report: ChaosReport): string {
   return definitions([
     ['command', command],
     ['seeds', report.seeds === 0 ? 'none' : seeds],
-    ['broker', report.mutant ?? 'the correct one'],
+    ['broker', report.mutant ?? 'without a planted bug'],
     ['result', sizeLine(report)],
     ['Node', node],
     ['machine', machine],
@@ -216,4 +242,5 @@ function inWords(name: string, words: Readonly<Record<string, string>>): string 
 
 const STYLE = `
 .promises { columns: 19rem; column-gap: 2rem; font-size: .9375rem; } .promises h3 { break-after: avoid; } .promises section { margin-bottom: 1.2rem; } .promises ul { margin: .2rem 0 0; padding-left: 1.1rem; } .promises li { break-inside: avoid; margin-bottom: .15rem; }
-.story li { margin: .2rem 0; } .story .soft { font-variant-numeric: tabular-nums; margin-right: .4rem; }`
+body > p, .story li { max-width: 68rem; } body > h2 { margin-top: 1.2rem; } details details { margin-left: 1.1rem; } details details summary { font-weight: 400; }
+.story li { margin: .1rem 0; } .story .soft { font-variant-numeric: tabular-nums; margin-right: .4rem; }`

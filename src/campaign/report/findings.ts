@@ -1,9 +1,10 @@
 /** The failures of a campaign as CI systems show them: one finding for each cause, with all that is needed to act on it. */
 
 import { abridged, counted } from '../../render/figures.ts'
+import { withVerdict } from '../../sim/report/category-words.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { storyLines, whatIsWrong } from '../../sim/report/story.ts'
-import { type Cause, causesOf } from './causes.ts'
+import { type Cause, gravestCauses } from './causes.ts'
 import { differenceLines } from './tally.ts'
 
 export interface Finding {
@@ -12,7 +13,7 @@ export interface Finding {
   /** The name of the violated invariant or check. */
   readonly check: string
   readonly kind: Cause['violation']['kind'] | 'determinism' | 'interruption'
-  /** One sentence. */
+  /** One sentence, which starts with the category of a violated invariant. */
   readonly message: string
   /** Lines that include the seeds and the command that shows the failure again. */
   readonly details: readonly string[]
@@ -25,7 +26,7 @@ const SEEDS_SHOWN_MAX = 20
 
 /** Returns no findings if and only if the campaign passed. */
 export function findingsOf(report: ChaosReport): readonly Finding[] {
-  const findings = causesOf(report).map((cause) => violationFinding(cause, report))
+  const findings = gravestCauses(report).map((cause) => violationFinding(cause, report))
   if (report.differences.length > 0) {
     const message = `${counted(report.differences.length, 'seed')} did not run the same way twice`
     const details = differenceLines(report).slice(0, SEEDS_SHOWN_MAX)
@@ -44,7 +45,7 @@ function violationFinding({ name, violation, seeds, command }: Cause, { shrunk }
     name,
     check: violation.invariant,
     kind: violation.kind,
-    message: violation.message,
+    message: withVerdict(violation, violation.message),
     details: [
       whatIsWrong(violation),
       `${counted(seeds.length, 'seed')}: ${abridged(seeds, SEEDS_SHOWN_MAX)}`,

@@ -3,6 +3,7 @@
 import { counted, instant } from '../../render/figures.ts'
 import { currentName } from '../../sim/plan/former-names.ts'
 import type { Plan } from '../../sim/plan/plan.ts'
+import { verdictOf } from '../../sim/report/category-words.ts'
 import type { RunResult, Violation } from '../../sim/run/verdict.ts'
 import { breaksSamePromise } from '../../sim/shrink/shrink.ts'
 
@@ -24,7 +25,8 @@ export function unfiredFaults({ faults }: Plan, { struck }: Pick<RunResult, 'str
 /** The verdict of a replay. */
 export function replayLines(plan: Plan, result: RunResult): readonly string[] {
   const { violations } = result
-  if (violations.length > 0) return [...violations.map(violationLine), ...savedFailureLines(plan, result)]
+  const verdict = violations[0]?.category === undefined ? [] : [`${verdictOf(violations[0])}.`]
+  if (violations.length > 0) return [...verdict, ...violations.map(violationLine), ...savedFailureLines(plan, result)]
   const unfired = unfiredFaults(plan, result)
   const ofAll = `${unfired.length} of ${counted(plan.faults.length, 'fault')}`
   return [

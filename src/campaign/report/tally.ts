@@ -6,26 +6,25 @@
 import { abridged, counted, duration, grouped } from '../../render/figures.ts'
 import { printable } from '../../render/printable.ts'
 import { applicationLines, countsOf, warningLines } from '../../sim/report/application-counts.ts'
+import { categoryWords, withVerdict } from '../../sim/report/category-words.ts'
 import type { ChaosReport } from '../../sim/report/chaos-report.ts'
 import { beyondThePromise, clusterEvents, clusterStrikes, strikeWords } from '../../sim/report/fault-and-event-words.ts'
-import { causesOf, planOptions } from './causes.ts'
+import type { Violation } from '../../sim/run/verdict.ts'
+import { causesOf, gravestCauses, planOptions } from './causes.ts'
 import { type Gap, gapsOf, namesIn } from './gaps.ts'
 
 const NAMES_SHOWN_MAX = 5
 
 /** The verdict, one sentence per line. */
 export function verdictLines(report: ChaosReport): readonly string[] {
-  const broken = report.broken.filter(({ violation }) => violation.kind === 'safety').length
-  const stuck = report.broken.filter(({ violation }) => violation.kind === 'liveness').length
-  const simulator = report.broken.length - broken - stuck
   const lines: string[] = []
   if (report.wasInterrupted) lines.push('The campaign was interrupted; these are the results so far.')
-  if (broken > 0)
-    lines.push(
-      `${counted(broken, 'seed')} ${report.application === undefined ? 'violated an invariant' : 'failed a check'}.`,
-    )
-  if (stuck > 0) lines.push(`${counted(stuck, 'seed')} made no progress.`)
-  if (simulator > 0) lines.push(`${counted(simulator, 'seed')} hit a bug in the simulator itself.`)
+  const seedsByResult = new Map<string, number>()
+  for (const { violation, seeds } of gravestCauses(report)) {
+    const result = resultOf(violation)
+    seedsByResult.set(result, (seedsByResult.get(result) ?? 0) + seeds.length)
+  }
+  for (const [result, seeds] of seedsByResult) lines.push(`${counted(seeds, 'seed')} ${result}.`)
   if (report.broken.length > 1) lines.push(`These failures have ${counted(causesOf(report).length, 'cause')}.`)
   if (report.differences.length > 0) {
     lines.push(`${counted(report.differences.length, 'seed')} did not run the same way twice.`)
@@ -35,6 +34,12 @@ export function verdictLines(report: ChaosReport): readonly string[] {
     lines.push(`${report.application === undefined ? 'No invariant was violated' : 'No check failed'}${twice}.`)
   }
   return lines
+}
+
+function resultOf({ kind, category }: Violation): string {
+  if (kind === 'simulator') return 'hit a bug in the simulator itself'
+  if (category === undefined) return kind === 'safety' ? 'failed a check' : 'made no progress'
+  return `violated ${categoryWords[category].one}${kind === 'safety' ? '' : ', and made no progress'}`
 }
 
 /** Size, speed and hash of the campaign, one line. */
@@ -98,8 +103,8 @@ export function neverHappened(report: Pick<ChaosReport, 'struck' | 'coverage' | 
 
 /** For each cause: the number of seeds, the first message, and the command that replays it. */
 export function brokenLines(report: Pick<ChaosReport, 'broken' | 'mutant' | 'seedOptions'>): readonly string[] {
-  return causesOf(report).flatMap(({ seeds, violation, command }) => [
-    `  ${grouped(seeds.length).padStart(9)}  ${printable(`${violation.message} (${violation.invariant})`)}`,
+  return gravestCauses(report).flatMap(({ seeds, violation, command }) => [
+    `  ${grouped(seeds.length).padStart(9)}  ${printable(withVerdict(violation, `${violation.message} (${violation.invariant})`))}`,
     `             ${command}`,
   ])
 }

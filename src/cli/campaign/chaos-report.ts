@@ -6,6 +6,7 @@ import type { Investigation } from '../../campaign/investigate.ts'
 import { applicationOf, type PlanChoice, type Simulator } from '../../campaign/simulator.ts'
 import { asTyped } from '../../real/shell.ts'
 import type { BrokenSeed, ChaosReport, Provenance, ShrunkFailure } from '../../sim/report/chaos-report.ts'
+import { categoryOf } from '../../sim/run/category-of.ts'
 import { withFailure } from '../plan-file.ts'
 
 /** Plans are large, so a report keeps them for at most this many failed seeds. */
@@ -32,7 +33,10 @@ export function chaosReport(parts: ReportParts): ChaosReport {
   const { totals, simulator, mutant, topology, shrunk, ...rest } = parts
   const { failures, ...counts } = totals
   const broken = failures.map(({ seed, violations, hash }, index): BrokenSeed => {
-    const violation = violations[0]!
+    const first = violations[0]!
+    // A run that was ended from outside, in an endless loop, could not set the category itself.
+    const isOfBroker = first.kind !== 'simulator' && applicationOf(topology) === undefined
+    const violation = isOfBroker ? { category: categoryOf(first.invariant), ...first } : first
     if (shrunk?.seed === seed) return { seed, mutant, violation, plan: shrunk.plan }
     if (index >= PLANS_KEPT_MAX) return { seed, mutant, violation, plan: null }
     const plan = simulator.plan(seed, mutant, topology)

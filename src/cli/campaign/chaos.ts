@@ -133,7 +133,7 @@ async function campaignIn(
   const interruption = new Interruption()
   const startedMs = performance.now()
   print(
-    `Seeds from ${from}, ${described(bounds)}, ${application ?? `${mutant ?? 'the correct broker'}${seedOptions(topology)}`}.`,
+    `Seeds from ${from}, ${described(bounds)}, ${application ?? `${mutant ?? 'no planted bug'}${seedOptions(topology)}`}.`,
   )
   try {
     const totals = await runSeeds(pool, bounds, mutant, interruption)

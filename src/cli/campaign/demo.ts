@@ -48,7 +48,7 @@ export async function demo(options: DemoOptions, provenance: Provenance): Promis
   // The story ends with a command, which must work while the campaign still runs.
   await writeReport(FOLDER, [titled(hunted)])
   print('')
-  print(`${part + 1}. The correct broker under the same kinds of faults.`)
+  print(`${part + 1}. The broker without that bug, under the same kinds of faults.`)
   const { report } = await campaignReport({ ...options, from: FIRST_SEED }, null, provenance)
   if (exitCodeOf(report) !== ExitCode.ok) {
     printReport(report)

@@ -182,6 +182,7 @@ function resultJson({ mutant, outcome, error }: Hunted): object {
     ...about,
     caught: true,
     invariant: violation.invariant,
+    category: violation.category,
     kind: violation.kind,
     message: violation.message,
     ...effort,

@@ -94,7 +94,7 @@ export function exitCodeOf(report: ChaosReport): ExitCode {
 /** The title of a report. */
 export function titleOf({ mutant, application, seeds, from }: ChaosReport): string {
   if (application !== undefined) return `${counted(seeds, 'seed')} from ${from} of ${application}`
-  return `${counted(seeds, 'seed')} from ${from} of ${mutant === null ? 'the correct broker' : `the mutant ${mutant}`}`
+  return `${counted(seeds, 'seed')} from ${from} of ${mutant === null ? 'this build' : `the mutant ${mutant}`}`
 }
 
 /** One line on standard output. */

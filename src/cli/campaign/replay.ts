@@ -141,7 +141,7 @@ function printResult(plan: Plan, result: RunResult, advice: readonly string[]): 
       ? timelineLines(timeline)
       : entryLines(processEntries(timeline, result.violations[0]))),
     ...(timeline.length > 0 ? [''] : []),
-    `seed ${plan.seed}, ${plan.application?.file ?? plan.mutant ?? 'correct broker'}: ${events} events, ${instant(virtualUs)} of virtual time`,
+    `seed ${plan.seed}, ${plan.application?.file ?? plan.mutant ?? 'no planted bug'}: ${events} events, ${instant(virtualUs)} of virtual time`,
     ...replayLines(plan, result),
     ...warningLines({ coverage: result.coverage, seeds: 1 }),
     ...advice,

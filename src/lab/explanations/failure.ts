@@ -49,7 +49,7 @@ export function firstDifference(replicas: readonly Replica[]): number | undefine
 }
 
 /**
- * The machines and the time from which to trace messages back. Just before the violation, these are the nodes that it
+ * The machines and the time from which to trace messages back. At the violation, these are the nodes that it
  * names and its time. Otherwise it is the machine of the last visible event.
  */
 export function influencedAt(run: RecordedRun, recording: Recording, atUs: number): Influenced {

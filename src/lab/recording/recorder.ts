@@ -59,6 +59,10 @@ export class Recorder implements Onlooker {
     this.add(moment, { kind: 'node', node, state: 'down' })
   }
 
+  onLogMissing(moment: Moment, node: number, partition: string): void {
+    this.add(moment, { kind: 'truncated', node, endOffset: 0 }, partition)
+  }
+
   onPartitions(moment: Moment, partitions: readonly NamedPartition[]): void {
     for (const { name, partition } of partitions) {
       const { leader, leaderEpoch, isr } = partition

@@ -1,5 +1,5 @@
 /**
- * Explains a failure in at most twelve lines: the invariant, what was observed, the events that led to it, how far the
+ * Explains a failure in at most twelve lines: what was observed, the invariant, the events that led to it, how far the
  * plan shrank, whether it was reproduced, and the command that replays it.
  *
  * The events are selected from the timeline of the shrunk run. The story of a user's application is longer.
@@ -12,6 +12,7 @@ import type { PlanSize } from '../shrink/plan-size.ts'
 import { processEntries, selectProcessEntries } from '../story/process-story.ts'
 import { selectEntries } from '../story/select.ts'
 import { applicationStoryLines, debugCommand, regressionLine } from './application-story.ts'
+import { verdictOf } from './category-words.ts'
 import type { ShrunkFailure } from './chaos-report.ts'
 import { noticedByClients, statementOf } from './invariant-catalog.ts'
 
@@ -31,11 +32,11 @@ export function storyLines(shrunk: ShrunkFailure): readonly string[] {
     const next = [`Debug it: ${debugCommand(command)}`, `Keep it as a test: ${printable(regressionLine(plan))}`]
     return [...applicationStoryLines(shrunk), ...ending, ...next]
   }
-  const who = plan.mutant === null ? 'the correct broker' : `the mutant ${plan.mutant}`
+  const who = plan.mutant === null ? 'this build' : `the mutant ${plan.mutant}`
   const sentences = storyEntries(shrunk).map(({ atUs, who: actor, what }) => `  ${instant(atUs)}  ${actor}: ${what}`)
   return [
-    `${headline(violation)}: ${asClause(whatIsWrong(violation))}`,
-    `  Observed: ${violation.message} (${violation.invariant})`,
+    `${verdictOf(violation).toUpperCase()}: ${violation.message}`,
+    `  ${ruleLine(violation)}`,
     `Seed ${shrunk.seed} of ${who}, shrunk to ${shrunk.isMinimal ? 'the smallest' : 'a smaller'} plan that fails:`,
     ...sentences,
     ...ending,
@@ -47,10 +48,11 @@ export function whatIsWrong({ invariant }: Pick<Violation, 'invariant'>): string
   return statementOf(invariant) ?? noticedByClients(invariant) ?? invariant
 }
 
-/** A headline for a violation. */
-export function violationHeadline(violation: Pick<Violation, 'kind' | 'invariant'>): string {
-  const broken = violation.kind === 'liveness' ? 'No progress' : 'Invariant violated'
-  return `${broken}: ${asClause(whatIsWrong(violation)).replace(/\.$/, '')}`
+/** `Expected: … (S10 idempotence)`. The definition of an anomaly says what must not happen instead. */
+export function ruleLine(violation: Pick<Violation, 'invariant'>): string {
+  const { invariant } = violation
+  if (whatIsWrong(violation) === invariant) return `Expected: ${invariant}`
+  return `${noticedByClients(invariant) === undefined ? 'Expected' : 'Anomaly'}: ${whatIsWrong(violation)} (${invariant})`
 }
 
 /** Turns a message into a complete sentence. */
@@ -58,11 +60,6 @@ export function sentence(text: string): string {
   // A name stays in lower case: `orders-0: …`.
   const start = /^[a-z]+ /.test(text) ? text.slice(0, 1).toUpperCase() + text.slice(1) : text
   return /[.!?]$/.test(start) ? start : `${start}.`
-}
-
-/** Lowers the first letter of a sentence, for use after a colon. */
-export function asClause(text: string): string {
-  return text.slice(0, 1).toLowerCase() + text.slice(1)
 }
 
 /** `34 faults → 1 (61 runs, minimal)`. */
@@ -75,11 +72,6 @@ export function reproducedClause({ reproduced }: ShrunkFailure): string {
   return reproduced === 2
     ? 'reproduced twice'
     : `NOT reproduced: ${reproduced} of 2 further runs failed in the same way`
-}
-
-function headline({ kind }: Violation): string {
-  if (kind === 'liveness') return 'NO PROGRESS'
-  return kind === 'simulator' ? 'SIMULATOR BUG' : 'INVARIANT VIOLATED'
 }
 
 /** Returns the entries of the timeline that a story shows, in their order. */

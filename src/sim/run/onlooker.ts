@@ -22,6 +22,8 @@ export interface Onlooker {
   onBroker(moment: Moment, node: number, event: BrokerEvent): void
   /** A node's process has ended. */
   onLifeEnded(moment: Moment, node: number, how: ProcessEnd): void
+  /** A node has started without a log that it had. The broker cannot know that, so it has no event. */
+  onLogMissing(moment: Moment, node: number, partition: string): void
   /** Metadata was committed that creates or changes these partitions. */
   onPartitions(moment: Moment, partitions: readonly NamedPartition[]): void
   /** A client or a node has sent a request. */

@@ -75,6 +75,7 @@ export class Site {
     model.listen(run.members.listeners)
     model.listen({ TransactionTorn: ({ cause }) => run.covered(`transaction torn by a late ${cause}`) })
     timeline?.follow(model)
+    for (const { id } of plan.nodes) timeline?.followDisk(machines.node(id).disk)
     if (onlooker !== undefined) this.#notify(onlooker)
     countChangedSettings(plan, model, (counter) => run.covered(counter))
     // The run of an application spends its time on the application's own checks.
@@ -131,6 +132,7 @@ export class Site {
     const run = this.#run
     model.listen({
       ProcessEnded: ({ node, how }) => onlooker.onLifeEnded(run.moment, node, how),
+      LogMissing: ({ node, replica }) => onlooker.onLogMissing(run.moment, node, replica.name),
       MetadataBatchCommitted: ({ records }) =>
         onlooker.onPartitions(run.moment, changedPartitions(model.metadata, records)),
     })

@@ -17,12 +17,13 @@ export interface Line {
   /** Default: the node of the fact. */
   readonly who?: string
   /**
+   * - `cause`: a rare step that destroys records. It is preferred to all decisions about the same partition.
    * - `decision`: a choice that can violate an invariant, such as an election or a move of the high watermark.
    * - `judged`: the step or response that violated the invariant.
    * - `routine`: work that rarely explains a failure.
    * - `wait`: a request that was pending or kept failing when the run stopped making progress.
    */
-  readonly kind?: 'decision' | 'judged' | 'routine' | 'wait'
+  readonly kind?: 'cause' | 'decision' | 'judged' | 'routine' | 'wait'
   /** The name of a partition's directory, such as `orders-0`. For a group, it is the partition that stores the group. */
   readonly partition?: string
   /** The offsets of the partition that it affects, as `[start, end)`. */

@@ -18,9 +18,9 @@ const contentOf = (partition: string): string =>
 
 export const groupLines: Narration = {
   CoordinatorLoading: ({ partition }) => ({ what: `starts to load ${contentOf(partition)}`, partition }),
-  CoordinatorLoaded: ({ partition, endOffset }) => ({
+  CoordinatorLoaded: ({ node, partition, endOffset }, model) => ({
     what: `has loaded ${contentOf(partition)} up to offset ${endOffset}, and coordinates them`,
-    kind: 'decision',
+    kind: endOffset === 0 && model.node(node).incarnation <= 1 ? 'routine' : 'decision',
     partition,
   }),
   CoordinatorLoadFailed: ({ partition, problem }) => ({

@@ -8,10 +8,11 @@ import type { Line } from './entry.ts'
 import { type Narration, offsetRange } from './narration.ts'
 
 export const logLines: Narration = {
-  BrokerStarting: ({ clean }) =>
-    clean
-      ? { what: 'starts without recovery, assuming a clean shutdown', kind: 'decision' }
-      : { what: 'starts after an unclean shutdown and must recover' },
+  BrokerStarting: ({ node, clean }, model) => {
+    if (clean) return { what: 'starts without recovery, assuming a clean shutdown', kind: 'decision' }
+    if (model.node(node).lastEnd === 'none') return { what: 'starts for the first time', kind: 'routine' }
+    return { what: 'starts after an unclean shutdown and must recover' }
+  },
   BrokerReady: ({ partitions }) => ({ what: `is ready with ${partitions} partitions`, kind: 'routine' }),
   BrokerStopping: () => ({ what: 'stops cleanly' }),
   BrokerStopped: () => ({ what: 'has stopped' }),
@@ -29,6 +30,7 @@ export const logLines: Narration = {
     const cut = truncatedBytes > 0 ? `, ${truncatedBytes} bytes truncated` : ''
     const before = replica.endOffset > endOffset ? `; it had ended at ${replica.endOffset}` : ''
     const what = `${recovered ? 'recovers' : 'loads'} ${replica.name}: [${startOffset}, ${endOffset})${cut}${before}`
+    if (endOffset + replica.endOffset + truncatedBytes === 0) return routine(what, replica)
     return decision(what, replica, endOffset, Math.max(endOffset + 1, replica.endOffset))
   },
   LogMissing: ({ replica }) => decision(`finds no log of ${replica.name} on its disk`, replica, 0, replica.endOffset),

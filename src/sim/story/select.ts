@@ -14,9 +14,11 @@ import type { TimelineEntry } from './entry.ts'
 const FAULTS_SHOWN = 3
 const ENTRIES_MIN = 3
 
+const METADATA_WORDS = /metadata|quorum|controller|image|snapshot|\bvot|register|registration|fenc|assertion|throw/
+
 const SCORE = {
   fault: 50,
-  kind: { decision: 30, judged: 200, routine: -20, wait: 50, other: 5 },
+  kind: { cause: 90, decision: 30, judged: 200, routine: -20, wait: 50, other: 5 },
   /** The entry is about the violation's partition or group, about what that depends on, or about another one. */
   scope: { same: 40, related: 15, other: -60, none: 0 },
   offset: 35,
@@ -44,11 +46,14 @@ export type Concerned = Pick<Violation, 'message' | 'partition'>
 
 interface Concern {
   readonly violation: Violation
+  /** Whether the quorum or the controller is at fault. Otherwise their steps count only if they name what is. */
+  readonly isOfMetadata: boolean
   readonly partitions: ReadonlySet<string>
   readonly groups: ReadonlySet<string | undefined>
   readonly transactionalIds: ReadonlySet<string | undefined>
   readonly clients: ReadonlySet<string | undefined>
   readonly offsets: readonly number[]
+  readonly words: ReadonlySet<string>
   readonly names: ReadonlySet<string>
   /** The names other than those of nodes and epochs. */
   readonly subjects: ReadonlySet<string>
@@ -72,7 +77,7 @@ export function selectEntries(
       scores.get(entry)! + SCORE.repeated * kinds.filter((kind) => kind === (entry.type ?? entry.who)).length
     const left = entries.filter((entry) => !taken.has(entry))
     const next = left.reduce((best, entry) => (worth(entry) >= worth(best) ? entry : best))
-    if (worth(next) < SCORE.min && taken.size >= ENTRIES_MIN) break
+    if (worth(next) < SCORE.min && taken.size >= (scopeOf(next, concern) === 'other' ? 1 : ENTRIES_MIN)) break
     taken.add(next)
   }
   return entries.filter((entry) => taken.has(entry))
@@ -128,11 +133,13 @@ function concernOf(violation: Violation, entries: readonly TimelineEntry[]): Con
       : [partition, ...entries.map((entry) => entry.partition).filter(isNamed)]
   return {
     violation,
+    isOfMetadata: violation.kind !== 'safety' || METADATA_WORDS.test(`${violation.invariant} ${message}`),
     groups,
     clients: new Set(entries.map(({ client }) => client).filter(isNamed)),
     transactionalIds: new Set(ofTransactions.map(({ transactionalId }) => transactionalId)),
     partitions: new Set(partitions.filter((name) => name !== undefined)),
     offsets: offset === undefined ? (message.match(/(?<=\b(?:offset|at) )\d+/g) ?? []).map(Number) : [offset],
+    words,
     names: namesIn(message),
     subjects: new Set([...namesIn(message)].filter((name) => !/^(node|epoch|generation) /.test(name))),
     stems: stemsIn(message),
@@ -160,11 +167,16 @@ function relevanceOf(entry: TimelineEntry, concern: Concern): number {
   const hasOffset = scope === 'same' && concern.offsets.some((offset) => start <= offset && offset < end)
   const isOfProgram = scope === 'same' && entry.type === undefined
   const isAppend = scope === 'same' && entry.type === 'BatchAppended' && entry.kind !== 'routine'
-  const shared = [...namesIn(`${entry.who} ${entry.what}`)].filter((name) => concern.names.has(name))
+  const shared = [...namesIn(`${entry.who} ${entry.what}`)].filter(
+    (name) => concern.names.has(name) && name !== entry.partition,
+  )
+  const isFiller =
+    entry.kind === 'routine' && !hasOffset && shared.length < 2 && entry.event !== concern.violation.event
+  if (isFiller || (entry.kind === 'cause' && scope === 'other')) return SCORE.scope.other
   return (
     SCORE.kind[entry.kind ?? (isOfProgram ? 'decision' : 'other')] +
     SCORE.scope[scope] +
-    SCORE.name * (isOfProgram ? 2 : 1) * Math.min(shared.filter((name) => name !== entry.partition).length, 3) +
+    SCORE.name * (isOfProgram ? 2 : 1) * Math.min(shared.length, 3) +
     SCORE.word * Math.min([...stemsIn(entry.what)].filter((stem) => concern.stems.has(stem)).length, 3) +
     ([...namesIn(entry.who)].some((name) => concern.names.has(name)) ? SCORE.actor : 0) +
     (hasOffset ? SCORE.offset : 0) +
@@ -184,13 +196,26 @@ function scopeOf(entry: TimelineEntry, concern: Concern): keyof typeof SCORE.sco
     // The lines of programs have no fields, but may name a partition.
     if ([...partitions].some((name) => what.includes(name))) return 'same'
     if (type === undefined && [...namesIn(what)].some((name) => concern.subjects.has(name))) return 'same'
-    if (who !== 'metadata' || groups.size > 0) return 'none'
-    const topics = [...partitions].map((name) => name.slice(0, name.lastIndexOf('-')))
-    if (what.split(' ').some((word) => topics.includes(word))) return 'same'
-    return [...namesIn(what)].some((name) => concern.names.has(name)) ? 'related' : 'none'
+    return who === 'metadata' || /^(Controller|CreateTopics)/.test(type ?? '')
+      ? metadataScopeOf(entry, concern)
+      : 'none'
   }
   if (partitions.has(partition)) return groups.size === 0 || type?.startsWith('Coordinator') ? 'same' : 'related'
-  return partitions.size === 0 && clients.size === 0 && partition === METADATA_DIRECTORY ? 'related' : 'other'
+  const isOnlyOfMetadata = concern.isOfMetadata && partitions.size === 0 && clients.size === 0
+  return isOnlyOfMetadata && partition === METADATA_DIRECTORY ? 'related' : 'other'
+}
+
+/** A step of the controller that is not about one partition. */
+function metadataScopeOf({ who, what }: TimelineEntry, concern: Concern): keyof typeof SCORE.scope {
+  const { partitions, groups, names, words, isOfMetadata } = concern
+  if (what.includes('of the cluster')) return 'none'
+  // The topic or group that is created, changed or deleted.
+  const resource = /\btopic ([\w.-]+)|\bof (\S+) is /.exec(what)?.slice(1).join('')
+  const hasPartition = [...partitions].some((name) => name.slice(0, name.lastIndexOf('-')) === resource)
+  if ((resource !== undefined && words.has(resource)) || (hasPartition && who === 'metadata')) return 'same'
+  const dependsOnBrokers = groups.size === 0 && (isOfMetadata || partitions.size > 0)
+  if (dependsOnBrokers && [...namesIn(what)].some((name) => names.has(name))) return 'related'
+  return isOfMetadata ? 'none' : 'other'
 }
 
 /** The things that a sentence names: `orders-0`, `worker-1`, `node 2`, `epoch 7`, or a large number. A node has one name in all its roles. */

@@ -5,6 +5,7 @@ import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
 import { apiByKey } from '../../protocol/apis.ts'
 import { outcomeOf, throttlingOf } from '../../protocol/response-outcome.ts'
 import type { Operation } from '../../workloads/history/operation.ts'
+import type { SimDisk } from '../devices/sim-disk/sim-disk.ts'
 import type { SeenRequest, SeenResponse } from '../facts/wire-tap.ts'
 import { describeFault } from '../faults/describe.ts'
 import { isClientFact } from '../model/clients/clients.ts'
@@ -19,8 +20,9 @@ import { judgedLine } from './judged-lines.ts'
 import { logLines } from './log-lines.ts'
 import type { MemberNames } from './member-names.ts'
 import { metadataLines } from './metadata-lines.ts'
-import type { Narration } from './narration.ts'
+import { type Narration, offsetRange } from './narration.ts'
 import { operationLine } from './operation-line.ts'
+import { powerLossLines } from './power-loss-lines.ts'
 import { quorumLines } from './quorum-lines.ts'
 import { replicationLines } from './replication-lines.ts'
 import { responseLines } from './response-lines.ts'
@@ -83,6 +85,12 @@ export class Timeline {
           this.add('metadata', line, line.partition ? 'Partition' : type)
       },
     })
+  }
+
+  followDisk(disk: SimDisk): void {
+    disk.onPowerLoss = (before, after) => {
+      for (const line of powerLossLines(before, after)) this.add(this.#options.nameOf(disk.node), line, 'PowerLost')
+    }
   }
 
   add(who: string, line: string | Line, type?: string): void {
@@ -160,7 +168,9 @@ export class Timeline {
       const prefix = request === undefined ? '' : `responds to ${nameOf(request.client)}: `
       const subject = 'isFromClient' in fact ? fact.request : (request ?? fact)
       for (const line of [describe(fact, model) ?? []].flat()) {
-        this.add(nameOf(fact.node), { ...storedIn(line.group, model), ...line, what: prefix + line.what }, fact.type)
+        const stored = storedIn(line.group, model)
+        const state = request !== undefined && line.kind === 'decision' ? uncommittedIn(stored, fact.node, model) : ''
+        this.add(nameOf(fact.node), { ...stored, ...line, what: prefix + line.what + state }, fact.type)
         if (this.#described.subject !== subject) this.#described = { subject, entries: [] }
         this.#described.entries.push(this.#entries.at(-1)!)
       }
@@ -176,6 +186,13 @@ export class Timeline {
     if (at >= 0) this.#entries[at] = { ...entry, what: entry.what + suffix, kind: 'judged' }
     return true
   }
+}
+
+/** What a coordinator has written and a failover could still lose, as a clause for its response. */
+function uncommittedIn({ partition }: Pick<Line, 'partition'>, node: number, model: Model): string {
+  const replica = partition === undefined ? undefined : model.node(node).replicas.get(partition)
+  if (replica?.role !== 'leader' || replica.highWatermark >= replica.endOffset) return ''
+  return ` (not yet committed: ${offsetRange(replica.highWatermark, replica.endOffset)} of ${partition})`
 }
 
 /** The partition that stores a group, once it exists. */

@@ -24,6 +24,7 @@ export function madeUpPlan(seed: number, mutant: string | null = null): Plan {
 }
 
 export const lostRecord: Violation = {
+  category: 'guarantee',
   ...{ kind: 'safety', invariant: 'S1 acknowledged records survive', message: 'offset 7 of orders-0 is gone' },
   ...{ atUs: 4_200_000, event: 321, partition: 'orders-0', offset: 7 },
 }

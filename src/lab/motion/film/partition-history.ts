@@ -31,12 +31,15 @@ export class PartitionHistory {
   readonly ends: Turn[] = []
   /** The greatest of `ends`. */
   readonly endOffsetMax: number
+  /** When a replica was removed. */
+  readonly #removalsUs: number[] = []
   readonly #acknowledged: { readonly atUs: number; readonly batch: Batch }[]
 
   constructor(name: string, recording: Recording, flights: readonly Flight[]) {
     this.name = name
     this.recording = recording
-    for (const [index, { atUs }] of recording.steps.entries()) {
+    for (const [index, { atUs, change }] of recording.steps.entries()) {
+      if (change.kind === 'removed') this.#removalsUs.push(atUs)
       const picture = recording.pictureAfter(index + 1)
       for (const node of picture.replicas.keys()) this.hosts.add(node)
       const leader = leaderIn(picture)
@@ -68,11 +71,11 @@ export class PartitionHistory {
     if (log === undefined) return []
     return this.#acknowledged.flatMap(({ atUs: acknowledgedUs, batch }) => {
       const { baseOffset, endOffset, epoch, content } = batch
-      // Plans may delete a topic and create it again, which starts the epochs over.
+      // Only plans have no content, and they remove replicas only when a topic is created again.
       if (
         acknowledgedUs > atUs ||
         baseOffset < Math.max(log.startOffset, log.cleanedEnd) ||
-        (content === undefined && log.epoch <= epoch)
+        (content === undefined && this.#removalsUs.some((us) => acknowledgedUs <= us && us <= atUs))
       )
         return []
       if (endOffset <= log.endOffset && (batchAt(log, baseOffset)?.epoch ?? epoch) === epoch) return []

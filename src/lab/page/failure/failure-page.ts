@@ -8,13 +8,13 @@
 
 import type { Plan } from '../../../sim/plan/plan.ts'
 import { hostNameOf } from '../../../sim/plan/topology.ts'
-import { asClause, sentence, storyEntries, whatIsWrong } from '../../../sim/report/story.ts'
+import { verdictOf } from '../../../sim/report/category-words.ts'
+import { ruleLine, storyEntries } from '../../../sim/report/story.ts'
 import type { TimelineEntry, Violation } from '../../../sim/run/verdict.ts'
 import { messageOf } from '../../../world/message-of.ts'
 import { influencedAt, offsetConcerned, partitionConcerned } from '../../explanations/failure.ts'
 import { subjectOfRun } from '../../motion/film/run-subject.ts'
 import type { Subject } from '../../motion/film/subject.ts'
-import type { Picture } from '../../recording/picture.ts'
 import { messagesInfluencing } from '../../recording/plans/influence.ts'
 import { type RecordedRun, recordRun } from '../../recording/plans/record-run.ts'
 import type { Recording } from '../../recording/recording.ts'
@@ -25,7 +25,7 @@ import { ClusterPicture } from '../picture/cluster-picture.ts'
 import { Player } from '../player.ts'
 import { drawShapes } from '../svg.ts'
 import { drawFaultMarks, lastingFaults } from './fault-marks.ts'
-import { logTable, type TableLine, tableHeightOf } from './log-table.ts'
+import { type Cut, cutsIn, logTable, type TableLine, tableHeightOf } from './log-table.ts'
 import { drawOwners, shareOf } from './owners-chart.ts'
 import { drawEntries, drawSteps } from './run-lists.ts'
 
@@ -49,9 +49,12 @@ interface Shown {
   readonly recording: Recording
   readonly subject: Subject
   readonly lines: readonly TableLine[]
+  readonly cuts: readonly Cut[]
   readonly lanes: readonly Lane[]
   readonly marked: number | undefined
   readonly story: readonly TimelineEntry[]
+  /** The timeline without the steps of other partitions. */
+  readonly steps: readonly TimelineEntry[]
 }
 
 export class FailurePage {
@@ -99,7 +102,7 @@ export class FailurePage {
       const isOfMembers = failing.ownerships.some(({ client }) => violation?.message.includes(client))
       this.#open(isOfMembers ? 'owners' : 'replicas')
       this.#chooseWindow(failing.endUs)
-      this.#player.goTo(violation === undefined ? 0 : violation.atUs - 1)
+      this.#player.goTo(violation?.atUs ?? 0)
     } catch (error) {
       elementOf('title').textContent = 'The run failed'
       elementOf('expected').textContent = messageOf(error)
@@ -148,9 +151,17 @@ export class FailurePage {
       recording,
       subject,
       lines: [...replicas, ...members],
+      cuts: cutsIn(recording),
       lanes: [...this.#plan.nodes.map(({ id }) => ({ machine: id, name: name(id), isClient: false })), ...clients],
       marked: violation && offsetConcerned(violation, partition ?? '', atEnd),
       story: storyOf(run, violation),
+      steps: run.timeline.filter(
+        (entry) =>
+          (entry.partition ?? partition) === partition ||
+          entry.group ||
+          entry.transactionalId ||
+          entry.kind === 'judged',
+      ),
     }
     this.#write(run, partition)
     this.#draw()
@@ -168,7 +179,7 @@ export class FailurePage {
     const { recording } = this.#shown!
     elementOf('show-owners').hidden = run.ownerships.length === 0
     drawOwners(elementOf('owners'), run, partition)
-    drawEpochs(elementOf('epochs'), recording.pictureAt(run.endUs))
+    drawEpochs(elementOf('epochs'), recording)
     const goTo = (atUs: number): void => this.#player.goTo(atUs)
     drawFaultMarks(elementOf('flags'), { recording, timeline: run.timeline, endUs: run.endUs, goTo })
   }
@@ -187,7 +198,8 @@ export class FailurePage {
     const logs = document.querySelector<SVGSVGElement>('#logs')!
     logs.style.height = `${tableHeightOf(lines)}px`
     const { width } = logs.getBoundingClientRect()
-    drawShapes(logs, logTable({ picture: recording.pictureAt(atUs), lines, marked, width }))
+    const cuts = shown.cuts.filter((cut) => cut.atUs <= atUs)
+    drawShapes(logs, logTable({ picture: recording.pictureAt(atUs), lines, cuts, marked, width }))
     if (!elementOf('traffic').hidden) this.#drawDiagram(shown)
     this.#picture.draw(subject, atUs, { language: 'en' })
     const goTo = (us: number): void => this.#player.goTo(us)
@@ -198,7 +210,7 @@ export class FailurePage {
       what: 'the invariant is violated',
     }
     drawEntries(elementOf('story'), { entries: story, atUs, goTo, last })
-    drawSteps(elementOf('steps'), { entries: run.timeline, atUs, goTo })
+    drawSteps(elementOf('steps'), { entries: shown.steps, atUs, goTo })
   }
 
   #drawDiagram({ run, recording, lanes }: Shown): void {
@@ -235,8 +247,8 @@ export class FailurePage {
   /** Moves to the next or the previous event. */
   #step(by: 1 | -1): void {
     const { atUs, endUs } = this.#player
-    const { timeline } = this.#shown!.run
-    const next = by > 0 ? timeline.find((entry) => entry.atUs > atUs) : timeline.findLast((entry) => entry.atUs < atUs)
+    const { steps } = this.#shown!
+    const next = by > 0 ? steps.find((entry) => entry.atUs > atUs) : steps.findLast((entry) => entry.atUs < atUs)
     this.#player.goTo(next?.atUs ?? (by > 0 ? endUs : 0))
   }
 
@@ -259,24 +271,18 @@ export class FailurePage {
 
 /** The headline says what happened, and the line below it what should have. `expected` is the violation of the plan. */
 function writeFinding(violation: Violation | undefined, expected: Violation | undefined): void {
-  const fine = expected === undefined ? 'No invariant was violated' : 'The correct broker passes this plan'
-  const title = violation === undefined ? fine : sentence(violation.message).replace(/\.$/, '')
+  const fine =
+    expected === undefined ? 'No invariant was violated' : 'Without the bug, this plan passes up to the same moment'
+  const title = violation === undefined ? fine : `${verdictOf(violation)}: ${violation.message}`.replace(/\.$/, '')
   document.title = `samsa: ${title}`
   Object.assign(elementOf('title'), { textContent: title, className: violation === undefined ? 'fine' : 'broken' })
   const about = violation ?? expected
-  const verdict =
-    violation === undefined
-      ? 'It does not violate'
-      : violation.kind === 'liveness'
-        ? 'No progress. This violates'
-        : 'This violates'
-  elementOf('expected').textContent =
-    about === undefined ? '' : `${verdict} ${about.invariant}: ${asClause(whatIsWrong(about))}`
+  elementOf('expected').textContent = about === undefined ? '' : ruleLine(about)
 }
 
 /** Draws the legend of epoch colours. */
-function drawEpochs(place: HTMLElement, { replicas }: Picture): void {
-  const epochs = new Set([...replicas.values()].flatMap(({ batches }) => batches.map(({ epoch }) => epoch)))
+function drawEpochs(place: HTMLElement, { steps }: Recording): void {
+  const epochs = new Set(steps.flatMap(({ change }) => (change.kind === 'appended' ? change.batch.epoch : [])))
   const names = [...epochs].sort((one, other) => one - other).slice(-EPOCHS_NAMED_MAX)
   const chips = names.map((epoch) => {
     const chip = document.createElement('i')

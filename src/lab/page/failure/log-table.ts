@@ -5,8 +5,10 @@
  * The lines are thin, so that nine nodes fit. The details that a lesson shows beside its strips are in columns here.
  */
 
+import { counted } from '../../../render/figures.ts'
 import type { Shape } from '../../motion/shape.ts'
 import type { Member, Picture, Replica } from '../../recording/picture.ts'
+import type { Recording } from '../../recording/recording.ts'
 
 /** The subject of a line: a node, or a client that is a group member. */
 export interface TableLine {
@@ -15,7 +17,25 @@ export interface TableLine {
   readonly client?: string
 }
 
+/** A log has become shorter. */
+export interface Cut {
+  readonly atUs: number
+  readonly node: number
+  readonly formerEnd: number
+}
+
+export function cutsIn(recording: Recording): readonly Cut[] {
+  return recording.steps.flatMap(({ atUs, change }, index) => {
+    if (change.kind === 'removed') return { atUs, node: change.node, formerEnd: 0 }
+    if (change.kind !== 'truncated') return []
+    const formerEnd = recording.pictureAfter(index).replicas.get(change.node)?.endOffset ?? 0
+    return formerEnd > change.endOffset ? { atUs, node: change.node, formerEnd } : []
+  })
+}
+
 export interface TableMoment {
+  /** The cuts so far. The records of a log's last cut are outlined until new ones take their offsets. */
+  readonly cuts: readonly Cut[]
   readonly picture: Picture
   readonly lines: readonly TableLine[]
   /** The offset that the violation concerns. */
@@ -43,18 +63,23 @@ export function tableHeightOf(lines: readonly TableLine[]): number {
  * The visible offsets `[first, end)`: the ends of the logs, or the range around the marked offset if that is further
  * back.
  */
-function offsetsSeen({ replicas }: Picture, marked: number | undefined): readonly [first: number, end: number] {
+function offsetsSeen(
+  { picture: { replicas }, marked }: TableMoment,
+  formerEnds: Iterable<number>,
+): readonly [first: number, end: number] {
   const logs = [...replicas.values()]
-  const end = Math.max(0, ...logs.map(({ endOffset }) => endOffset), (marked ?? -1) + 1) + 1
-  const start = Math.min(...logs.flatMap(({ batches }) => batches.slice(0, 1).map(({ baseOffset }) => baseOffset)), end)
+  const end = Math.max(0, ...logs.map(({ endOffset }) => endOffset), ...formerEnds, (marked ?? -1) + 1) + 1
+  const start = Math.min(...logs.map(({ batches, endOffset }) => batches[0]?.baseOffset ?? endOffset), end)
   const first = Math.max(start, end - OFFSETS_MAX)
   if (marked === undefined || marked >= first) return [first, Math.max(end, first + 8)]
   const around = Math.max(0, marked - OFFSETS_MAX / 4)
   return [around, around + OFFSETS_MAX]
 }
 
-export function logTable({ picture, lines, marked, width }: TableMoment): readonly Shape[] {
-  const [first, end] = offsetsSeen(picture, marked)
+export function logTable(moment: TableMoment): readonly Shape[] {
+  const { picture, lines, cuts, marked, width } = moment
+  const formerEnds = new Map(cuts.map(({ node, formerEnd }) => [node, formerEnd]))
+  const [first, end] = offsetsSeen(moment, formerEnds.values())
   const left = NAME_WIDTH + ROLE_WIDTH
   const step = (width - left - NUMBERS_WIDTH) / (end - first)
   const height = lineHeightOf(lines)
@@ -66,8 +91,13 @@ export function logTable({ picture, lines, marked, width }: TableMoment): readon
     const at = { top, height, x, step, range: [first, end] as const }
     const key = line.name
     shapes.push(text(`${key} name`, 0, top + height / 2 + 4, line.name, 'name'))
-    if (line.node !== undefined) shapes.push(...ofReplica(key, line.node, picture, at, width))
-    else if (line.client !== undefined) shapes.push(...ofMember(key, line.client, picture, at, width))
+    if (line.node !== undefined) {
+      const endOffset = picture.replicas.get(line.node)?.endOffset ?? 0
+      shapes.push(
+        ...ofCut(key, endOffset, formerEnds.get(line.node) ?? 0, at),
+        ...ofReplica(key, line.node, picture, at, width),
+      )
+    } else if (line.client !== undefined) shapes.push(...ofMember(key, line.client, picture, at, width))
   }
   if (marked !== undefined) {
     const place = { x: x(marked) - 1, y: HEAD - 4, width: Math.max(4, step + 2), height: lines.length * height + 4 }
@@ -112,6 +142,18 @@ function ofReplica(key: string, node: number, picture: Picture, place: Place, wi
     text(`${key} numbers`, width, baseline, `${highWatermark} / ${endOffset}`, 'right'),
   )
   return shapes
+}
+
+function ofCut(key: string, endOffset: number, formerEnd: number, { top, height, x }: Place): readonly Shape[] {
+  const [from, to] = [x(endOffset), x(formerEnd)]
+  if (to <= from) return []
+  const box = { x: from + 1, y: top + 4, width: Math.max(1, to - from - 2), height: height - 8, rx: 3 }
+  const words = `${counted(formerEnd - endOffset, 'record')} gone`
+  const label = text(`${key} gone count`, (from + to) / 2, top + height / 2 + 4, words, 'is-down middle')
+  return [
+    { key: `${key} gone`, tag: 'rect', attributes: { ...box, class: 'gone' } },
+    ...(to - from >= 8 * words.length ? [label] : []),
+  ]
 }
 
 const partNames: Readonly<Record<string, string>> = { leader: 'leads', follower: 'follows', observer: 'follows' }

@@ -37,8 +37,7 @@ export function drawEntries(list: HTMLElement, { entries, atUs, goTo, last }: Li
     who.textContent = entry.who
     item.append(time, ' ', who, ` ${entry.what}`)
     const kind = entry === last ? 'violation' : isInjectedFault(entry) ? 'fault' : ''
-    // The page opens one microsecond before the violation, whose entries must not be faded.
-    item.className = `${kind}${entry.atUs > atUs + 1 ? ' later' : ''}${entry === current ? ' current' : ''}`
+    item.className = `${kind}${entry.atUs > atUs ? ' later' : ''}${entry === current ? ' current' : ''}`
     return item
   })
   list.replaceChildren(...items)

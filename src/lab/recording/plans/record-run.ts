@@ -8,6 +8,7 @@ import { actorOf, actorsOf } from '../../../sim/programs/actors.ts'
 import type { Moment } from '../../../sim/run/onlooker.ts'
 import { simulate } from '../../../sim/run/simulate.ts'
 import type { TimelineEntry, Violation } from '../../../sim/run/verdict.ts'
+import type { NamedPartition } from '../../../sim/story/changed-partitions.ts'
 import { type Ownership, ownershipsIn } from '../owners.ts'
 import { Recorder } from '../recorder.ts'
 import { Recording } from '../recording.ts'
@@ -79,6 +80,18 @@ export async function recordRun(
 
 class PlanRecorder extends Recorder {
   readonly assignments = new Assignments()
+  readonly #partitions = new Map<string, NamedPartition['partition']>()
+
+  /** A plan may delete a topic and create it again. Its old records are then removed, and not lost. */
+  override onPartitions(moment: Moment, partitions: readonly NamedPartition[]): void {
+    for (const { name, partition } of partitions) {
+      const old = this.#partitions.get(name) ?? partition
+      if (old.topicId !== partition.topicId)
+        for (const node of old.replicas) this.add(moment, { kind: 'removed', node }, name)
+      this.#partitions.set(name, partition)
+    }
+    super.onPartitions(moment, partitions)
+  }
 
   override onBroker(moment: Moment, node: number, event: BrokerEvent): void {
     super.onBroker(moment, node, event)

@@ -38,6 +38,16 @@ export interface PowerLossDraws {
   readonly item: number
 }
 
+/** The files of a disk, by path. */
+export type FileContents = ReadonlyMap<string, { readonly inode: number; readonly bytes: Uint8Array }>
+
+/** Copies every file. */
+export function contentsOf(tree: DirectoryTree): FileContents {
+  const files = new Map<string, { inode: number; bytes: Uint8Array }>()
+  tree.eachFile((file, path) => files.set(path, { inode: file.id, bytes: file.content() }))
+  return files
+}
+
 /** Applies a power loss to all unsynced data. */
 export function losePower(tree: DirectoryTree, profile: DiskProfile, loss: PowerLossDraws): void {
   const names = loss.draws.of('disk.loseNames', loss.node, loss.item)

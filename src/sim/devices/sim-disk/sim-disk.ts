@@ -20,7 +20,7 @@ import {
 } from './disk-faults.ts'
 import { type DiskProfile, defaultDiskProfile } from './disk-profile.ts'
 import type { FileInode } from './file-inode.ts'
-import { losePower } from './power-loss.ts'
+import { contentsOf, type FileContents, losePower } from './power-loss.ts'
 
 export interface SimDiskOptions {
   readonly loop: EventLoop
@@ -59,6 +59,8 @@ export class SimDisk {
   }
   /** Called before every operation. The fault engine sets it. */
   injector: DiskInjector | undefined = undefined
+  /** Called after a power loss. A recorded run sets it. */
+  onPowerLoss: ((before: FileContents, after: FileContents) => void) | undefined = undefined
   /** The capacity, which may change during a run. */
   capacityBytes: number
   tree: DirectoryTree
@@ -170,7 +172,9 @@ export class SimDisk {
   powerLoss(item: number): void {
     this.counters.powerLosses++
     this.#processEnded()
+    const before = this.onPowerLoss && contentsOf(this.tree)
     losePower(this.tree, this.profile, { draws: this.draws, node: this.node, item })
+    if (before !== undefined) this.onPowerLoss?.(before, contentsOf(this.tree))
     this.#usedBytes = 0
     this.tree.eachFile((file) => {
       file.linked = true

@@ -72,9 +72,11 @@ test('a bug in the simulator and an interruption are errors in JUnit, and a diff
 test('text stays text in JUnit and in annotations', () => {
   const message = '<a> & "b" ]]> 100%\n::error::c'
   const report = failing({ invariant: 'a, b::c', message: `${message}\u0000\ud800` })
-  expect(junitOf(report)('//failure/@message')).toEqual([`${message}\ufffd\ufffd`])
+  expect(junitOf(report)('//failure/@message')).toEqual([`Guarantee violated: ${message}\ufffd\ufffd`])
   expect(annotationLines(report)).toEqual([expect.not.stringContaining('\n')])
-  expect(annotationLines(report)[0]).toMatch(/^::error title=samsa%3A a%2C b%3A%3Ac::<a> & "b" ]]> 100%25%0A::error/)
+  expect(annotationLines(report)[0]).toMatch(
+    /^::error title=samsa%3A a%2C b%3A%3Ac::Guarantee violated: <a> & "b" ]]> 100%25%0A::error/,
+  )
 })
 
 test('a campaign has no annotations if it passes, and never more than GitHub shows', () => {

@@ -39,7 +39,7 @@ test('a promise that the correct broker breaks too is no catch', () => {
   const report = brokenReport()
   expect(page(report)).toContain('<h1 class="fine">The planted bug was caught</h1>')
   const own = { ...report, shrunk: shrunkFailure({ plan: { ...report.shrunk!.plan, mutant: null } }) }
-  expect(page(own)).toContain('<h1 class="broken">The correct broker violates an invariant')
+  expect(page(own)).toContain('<h1 class="broken">This build violates an invariant')
 })
 
 test('a report of a mutant has its story and source', () => {

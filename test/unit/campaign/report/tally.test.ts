@@ -35,9 +35,9 @@ test('size, speed and hash stand in one line', () => {
 })
 
 test('broken promises are counted, each with its first seed and the command that shows it', () => {
-  expect(verdictLines(brokenReport())).toEqual(['2 seeds violated an invariant.', 'These failures have 1 cause.'])
+  expect(verdictLines(brokenReport())).toEqual(['2 seeds violated a guarantee.', 'These failures have 1 cause.'])
   expect(brokenLines(brokenReport())).toEqual([
-    '          2  offset 7 of orders-0 is gone (S1 acknowledged records survive)',
+    '          2  Guarantee violated: offset 7 of orders-0 is gone (S1 acknowledged records survive)',
     '             npx samsa replay 17 --mutant marker-left-behind',
   ])
 })

@@ -24,11 +24,13 @@ test('a report is a page, its numbers, and the plan that breaks the promise', as
   expect(read('plan.json')).toEqual(JSON.parse(JSON.stringify(shrunkFailure().plan)))
 })
 
-test('beside it lies the page that runs the plan, and the report leads there first', async ({ skip }) => {
+test('beside it lies the page that runs the plan, and the report links to it before anything folded', async ({
+  skip,
+}) => {
   skip(!existsSync('dist/lab/lab.html'), 'the lab is not built: npm run build')
   const { page, failure } = await writeReport(folder, [{ title: 'Broken', report: brokenReport() }])
   expect(failure).toBe(join(folder, 'failure.html'))
-  expect(readFileSync(page, 'utf8')).toMatch(/<h1.*<\/h1>\n<p.*<\/p>\n<p><a href="failure.html">/)
+  expect(readFileSync(page, 'utf8').split('<details')[0]).toContain('<a href="failure.html">')
   const [, json] = /<script type="application\/json" id="plan">(.*?)<\/script>/.exec(readFileSync(failure!, 'utf8'))!
   expect(JSON.parse(json!)).toEqual(JSON.parse(JSON.stringify(shrunkFailure().plan)))
 })

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { STORY_LINES_MAX, shrunkBy, storyLines } from '../../../../src/sim/report/story.ts'
+import { STORY_LINES_MAX, shrunkBy, storyEntries, storyLines } from '../../../../src/sim/report/story.ts'
 import type { TimelineEntry, Violation } from '../../../../src/sim/run/verdict.ts'
 import { lostRecord } from '../../campaign/fake-simulator.ts'
 import { longTimeline, shrunkFailure } from '../../campaign/report/made-up-report.ts'
@@ -7,8 +7,8 @@ import { longTimeline, shrunkFailure } from '../../campaign/report/made-up-repor
 describe('the story of a failure', () => {
   test('says the promise, what led to it in order, how far it shrank, that it came back, and how to replay it', () => {
     expect(storyLines(shrunkFailure())).toEqual([
-      'INVARIANT VIOLATED: acknowledged records, topics and producer ids survive crashes, and flushed ones survive power losses.',
-      '  Observed: offset 7 of orders-0 is gone (S1 acknowledged records survive)',
+      'GUARANTEE VIOLATED: offset 7 of orders-0 is gone',
+      '  Expected: Acknowledged records, topics and producer ids survive crashes, and flushed ones survive power losses. (S1 acknowledged records survive)',
       'Seed 17 of the mutant marker-left-behind, shrunk to the smallest plan that fails:',
       '  0.010000 s  broker: appends offsets 7 to 7 of orders-0',
       '  0.011000 s  broker: answers producer-1: records are in orders-0 from offset 7',
@@ -42,7 +42,7 @@ describe('the story of a failure', () => {
     const timeline = [...restarts.slice(0, 10), vote, ...restarts.slice(10)]
     const lines = storyLines(shrunkFailure({ violation, timeline }))
     expect(lines.join('\n')).toContain('node-3: leads the quorum in epoch 7')
-    expect(lines[0]).toMatch(/^NO PROGRESS: once the faults are healed, the reachable nodes follow one leader/)
+    expect(lines[1]).toMatch(/Expected: Once the faults are healed, the reachable nodes follow one leader/)
   })
 
   test('prefers the decision about the offset of the violation to later ones, and to those about other partitions', () => {
@@ -74,7 +74,35 @@ describe('the story of a failure', () => {
     const text = storyLines(shrunkFailure({ violation, timeline })).join('\n')
     expect(text).toContain('accepts the login of tenant-1')
     expect(text).toContain('responds with no error')
-    expect(text.match(/writer-/g)).toHaveLength(1)
+    expect(text).not.toContain('writer-')
+  })
+
+  test.each([
+    ['alice was served', []],
+    ['the topic orders is missing', ['topic orders is deleted']],
+    ['the quorum lost a record', ['topic orders is deleted', 'broker 2 is unfenced', 'is leader']],
+  ])('shows steps of the metadata only if they bear on "%s"', (message, expected) => {
+    const metadata = [
+      { who: 'metadata', what: 'topic orders is deleted', type: 'A' },
+      { who: 'metadata', what: 'broker 2 is unfenced', type: 'B' },
+      { who: 'node-1', what: 'is leader', type: 'C', partition: '__cluster_metadata-0' },
+    ]
+    const others = Array.from({ length: 8 }, (_, index) => ({ who: 'node-1', what: `step ${index}`, type: 'D' }))
+    const timeline = [...others, ...metadata].map((line, event) => ({
+      ...line,
+      kind: 'decision' as const,
+      atUs: event,
+      event,
+    }))
+    const violation: Violation = { kind: 'safety', invariant: 'S', message, atUs: 99, event: 99 }
+    expect(storyEntries({ timeline, violation }).flatMap(({ what, type }) => (type === 'D' ? [] : what))).toEqual(
+      expected,
+    )
+  })
+
+  test('does not call a broker correct that has failed', () => {
+    const plan = { ...shrunkFailure().plan, mutant: null }
+    expect(storyLines(shrunkFailure({ plan }))[2]).toMatch(/^Seed 17 of this build, /)
   })
 
   test('tells like entries that follow one another once, with their number', () => {
@@ -102,11 +130,9 @@ describe('the story of a failure', () => {
   test('tells apart a broken promise, no progress, and a bug of the simulator', () => {
     const headline = (kind: 'safety' | 'liveness' | 'simulator') =>
       storyLines(shrunkFailure({ violation: { ...lostRecord, kind } }))[0]
-    expect(headline('safety')).toMatch(/^INVARIANT VIOLATED/)
-    expect(headline('liveness')).toMatch(/^NO PROGRESS/)
-    expect(headline('simulator')).toMatch(
-      /^SIMULATOR BUG: acknowledged records, topics and producer ids survive crashes/,
-    )
+    expect(headline('safety')).toMatch(/^GUARANTEE VIOLATED: /)
+    expect(headline('liveness')).toMatch(/^GUARANTEE VIOLATED \(NO PROGRESS\): /)
+    expect(headline('simulator')).toMatch(/^SIMULATOR BUG: offset 7/)
   })
 })
 

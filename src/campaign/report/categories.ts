@@ -1,0 +1,30 @@
+/** What a campaign of the broker has checked and found, for each category of invariants. */
+
+import { type Category, categories } from '../../sim/facts/violation.ts'
+import type { ChaosReport } from '../../sim/report/chaos-report.ts'
+import { checkedInvariants } from '../../sim/report/invariant-catalog.ts'
+import { categoryOf } from '../../sim/run/category-of.ts'
+
+interface CategoryTally {
+  readonly category: Category
+  /** The number of its invariants, and of those that at least one run checked. */
+  readonly invariants: number
+  readonly checked: number
+  /** A run counts only for its first violation. */
+  readonly failedSeeds: number
+}
+
+/** The most visible category comes first. The campaign of an application has none. */
+export function categoryTallies(report: ChaosReport): readonly CategoryTally[] {
+  if (report.application !== undefined) return []
+  const all = checkedInvariants(report)
+  return categories.map((category) => {
+    const own = all.filter(({ name }) => categoryOf(name) === category)
+    return {
+      category,
+      invariants: own.length,
+      checked: own.filter(({ runs }) => runs > 0).length,
+      failedSeeds: report.broken.filter(({ violation }) => violation.category === category).length,
+    }
+  })
+}
