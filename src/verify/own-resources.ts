@@ -107,7 +107,7 @@ export class OwnResources {
     return name
   }
 
-  /** For a group that this client was not allowed to create. */
+  /** For a group that was never used, or that this client may not use. */
   forgetGroup(name: string): void {
     for (const each of this.#existing) if (each.kind === 'group' && each.name === name) this.#existing.delete(each)
   }

@@ -125,8 +125,10 @@ async function observe(context: Context): Promise<Omit<Run, 'leftovers'>> {
     progress.say('ending the load, and reading every record again')
     const result = await verification.finish(isOverdue)
     if (result.commits === null) own.forgetGroup(own.name)
-    for (const { name, acknowledged, error } of result.groups ?? []) {
-      if (acknowledged === 0 && error === 'GROUP_AUTHORIZATION_FAILED') own.forgetGroup(name)
+    for (const { name } of settings.memberGroups) {
+      const group = result.groups?.find((each) => each.name === name)
+      if (group === undefined || (group.acknowledged === 0 && group.error === 'GROUP_AUTHORIZATION_FAILED'))
+        own.forgetGroup(name)
     }
     const brokers = cluster.brokers.map((broker) => ({ id: broker.nodeId, address: endpointOf(broker) }))
     const wasInterrupted = interruption.wasAsked

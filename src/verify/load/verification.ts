@@ -77,8 +77,8 @@ export class Verification {
   readonly #watch: ClusterWatch
   readonly #writer: Writer
   readonly #reader: Reader
-  readonly #groups: readonly GroupLoad[]
   readonly #transactions: TransactionLoad | undefined
+  #groups: readonly GroupLoad[] = []
   #measuredFromMs = 0
   #isLoaded = true
 
@@ -89,8 +89,7 @@ export class Verification {
     this.#watch = new ClusterWatch(this.session, cluster)
     this.#writer = new Writer(this.session)
     this.#reader = new Reader(this.session)
-    const { transactionTopic, memberGroups = [] } = settings
-    this.#groups = memberGroups.map(({ name, protocol }) => new GroupLoad(this.session, name, protocol))
+    const { transactionTopic } = settings
     if (transactionTopic !== undefined) this.#transactions = new TransactionLoad(this.session, transactionTopic)
   }
 
@@ -105,8 +104,13 @@ export class Verification {
     const isStarting = () =>
       (settings.group !== null && !commits.hasSucceeded && !this.#reader.isDenied) ||
       this.#groups.some((group) => group.isStarting)
-    const isCommitDue = () => isStarting() && session.nowMs() < FIRST_COMMIT_MS_MAX
-    await session.until(() => (works() && !isCommitDue()) || giveUp(0))
+    await session.until(() => works() || giveUp(0))
+    if (works()) {
+      // The members start last, so that their connections do not delay the first records.
+      this.#groups = (settings.memberGroups ?? []).map(({ name, protocol }) => new GroupLoad(session, name, protocol))
+      const untilMs = session.nowMs() + FIRST_COMMIT_MS_MAX
+      await session.until(() => !isStarting() || session.nowMs() >= untilMs || giveUp(0))
+    }
     const services: Availability[] = [commits, ...partitions.flatMap(({ writes, reads }) => [writes, reads])]
     if (this.#transactions !== undefined) services.push(this.#transactions.writer.availability)
     // If the load never worked, the whole wait is a gap.

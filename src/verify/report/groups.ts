@@ -19,7 +19,7 @@ const REASONS: Readonly<Record<string, string>> = {
   UNSUPPORTED_VERSION: 'the cluster does not offer this protocol',
 }
 
-export function wasJudged({ acknowledged, damage }: GroupResult): boolean {
+function wasJudged({ acknowledged, damage }: GroupResult): boolean {
   return acknowledged > 0 || damage.length > 0
 }
 

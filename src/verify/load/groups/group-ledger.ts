@@ -33,7 +33,7 @@ export interface Tenure {
 }
 
 /** For each partition, the highest offset that each broker has acknowledged. */
-export type Floors = readonly ReadonlyMap<number, number>[]
+type Floors = readonly ReadonlyMap<number, number>[]
 
 interface PartitionState {
   /** The held tenures and the most recent others. */
