@@ -20,7 +20,7 @@ export const layers = [
 /** Folders whose parts are independent of each other. */
 const siblings = {
   'src/services': ['registry', 'mirror', 'streams', 'metrics'],
-  'src/testing': ['simulated', 'live', 'matchers'],
+  'src/testing': ['simulated', 'live', 'control', 'matchers'],
 }
 
 /** Rooms of `src/broker`, lowest layer first. */

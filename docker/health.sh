@@ -3,6 +3,9 @@
 # The check has no credentials, so a listener with TLS or SASL only has to accept a connection.
 set -eu
 
+# Under --control a test stops brokers on purpose, and the requests of a check would use up its scripts.
+[ -z "${SAMSA_CONTROL_TOKEN:-}" ] || exit 0
+
 . "$(dirname "$0")/listeners.sh"
 controllers=${KAFKA_CONTROLLER_LISTENER_NAMES:-${KAFKA_CFG_CONTROLLER_LISTENER_NAMES:-CONTROLLER}}
 protocols=${KAFKA_LISTENER_SECURITY_PROTOCOL_MAP:-${KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP:-SSL:SSL,SASL_SSL:SASL_SSL,SASL_PLAINTEXT:SASL_PLAINTEXT}}

@@ -55,6 +55,12 @@ jobs:
         run: |
           .ci/install "$RUNNER_TEMP/tools"
           cat "$RUNNER_TEMP/tools/env" >>"$GITHUB_ENV"
+      - name: Install pytest and schemathesis
+        if: matrix.name == 'control-fuzz' || matrix.name == 'thorough'
+        run: |
+          python3 -m venv "$RUNNER_TEMP/control"
+          "$RUNNER_TEMP/control/bin/pip" install -r test/long/control/requirements.txt
+          echo "SAMSA_CONTROL_PYTHON=$RUNNER_TEMP/control/bin/python" >>"$GITHUB_ENV"
       - name: Run the test
         run: |
           status=0

@@ -102,6 +102,12 @@ function addUp(program: Command, done: (code: ExitCode) => void): void {
       integerIn(1, 9),
     )
     .option(
+      '--control <port>',
+      'serve an HTTP API for tests in any language; the data is in memory unless --dir is given',
+      integerIn(0, 65_535),
+    )
+    .option('--control-host <host>', 'the address for --control (default: 127.0.0.1); others need SAMSA_CONTROL_TOKEN')
+    .option(
       '--metrics-port <port>',
       'serve metrics for Prometheus on this port; with --brokers, on consecutive ones',
       integerIn(0, 65_535),
@@ -114,20 +120,27 @@ function addUp(program: Command, done: (code: ExitCode) => void): void {
     )
     .option(...STOP_ON_EOF)
     .addOption(new Option('--member', 'one of the brokers that --brokers starts').hideHelp())
-    .action(async (values: UpFlags, command: Command) => {
-      const flags = { ...typedOnly(values, command), set: values.set }
-      const { brokers, advertise, log = 'text' } = flags
-      logAs(log)
-      const { configured } = await import('./configuration/configured.ts')
-      const options = configured(flags, process.env)
-      if (brokers === undefined) {
-        logAs(log, Number(options.set['node.id'] ?? 1))
-        const { up } = await import('./broker/up.ts')
-        return done(await up(options))
-      }
-      const { upCluster } = await import('./local-cluster/up-cluster.ts')
-      done(await upCluster({ ...options, brokers, advertise }))
-    })
+    .action(async (values: UpFlags, command: Command) =>
+      done(await runUp({ ...typedOnly(values, command), set: values.set })),
+    )
+}
+
+async function runUp(flags: UpFlags): Promise<ExitCode> {
+  const { brokers, advertise, log = 'text' } = flags
+  logAs(log)
+  if ((flags.control ?? flags.controlHost) !== undefined) {
+    const { upControlled } = await import('./broker/up-controlled.ts')
+    return upControlled(flags)
+  }
+  const { configured } = await import('./configuration/configured.ts')
+  const options = configured(flags, process.env)
+  if (brokers === undefined) {
+    logAs(log, Number(options.set['node.id'] ?? 1))
+    const { up } = await import('./broker/up.ts')
+    return up(options)
+  }
+  const { upCluster } = await import('./local-cluster/up-cluster.ts')
+  return upCluster({ ...options, brokers, advertise })
 }
 
 function addDoctor(program: Command, done: (code: ExitCode) => void): void {

@@ -85,11 +85,23 @@ export function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
 /** Sees a request to the broker with this id before any script does. It may drop the request, or set `onAnswer`. */
 export type Tap = (request: InterceptedRequest, broker: number) => Interception | undefined
 
-interface Placement {
+export interface BrokerPlace {
+  readonly port: number
+  readonly controllerPort: number
+  readonly outside: TwoListeners['outside'] | undefined
+}
+
+/** What a command fixes about its cluster, beyond the options of a test. */
+export interface Placement {
   /** The port of the first tap's listener, on a single broker. Default: a free one. */
   readonly firstTapPort?: number
   /** The default timeout of `waitForGroup`, in ms. */
   readonly groupWaitMs?: number
+  /** The addresses of each broker, instead of the options `port` and `advertise`. Such brokers are `monitored`. */
+  readonly places?: readonly BrokerPlace[]
+  readonly clusterId?: string | undefined
+  /** Sees the requests of every listener. */
+  readonly onlooker?: Tap | undefined
 }
 
 /**
@@ -100,7 +112,7 @@ export async function startTappedCluster(
   options: ClusterOptions,
   taps: ReadonlyMap<string, Tap>,
   rulesOf?: ClusterBrokerOptions['rulesOf'],
-  { firstTapPort = 0, groupWaitMs }: Placement = {},
+  { firstTapPort = 0, groupWaitMs, places, clusterId, onlooker }: Placement = {},
 ): Promise<Cluster> {
   checkOptions(options)
   const { brokers: count = 1, directory, host = '127.0.0.1', port = 0 } = options
@@ -108,7 +120,8 @@ export async function startTappedCluster(
   const directories = directoriesOf(directory, count)
   // Only the brokers need to reach the controllers.
   const inside = isEveryAddress(host) ? '127.0.0.1' : host
-  const quorum = count === 1 ? undefined : await prepareQuorum({ host: inside, count, directories })
+  const ports = places?.map(({ controllerPort }) => controllerPort)
+  const quorum = count === 1 ? undefined : await prepareQuorum({ host: inside, count, directories, ports })
   const security = new ClusterSecurity(
     options,
     [host, outside?.host ?? host].filter((each) => !isEveryAddress(each)),
@@ -132,24 +145,30 @@ export async function startTappedCluster(
   const brokers: readonly ClusterBroker[] = Array.from({ length: count }, (_, index) => {
     const id = index + 1
     const internal = { host: inside, port: 0 }
+    const place = places?.[index] ?? { port, outside: outside && portsFrom(outside, index) }
     const further = [
-      ...(outside === undefined ? [] : [{ name: OUTSIDE, ...portsFrom(outside, index) }]),
+      ...(place.outside === undefined ? [] : [{ name: OUTSIDE, ...place.outside }]),
       ...[...taps.keys()].map((name, at) => tapListener(name, { host: inside, port: at === 0 ? firstTapPort : 0 })),
     ]
-    const addresses = { listen: { host, port }, further, internal, controller: quorum?.controllerOf(id) }
+    const addresses = { listen: { host, port: place.port }, further, internal, controller: quorum?.controllerOf(id) }
     return new ClusterBroker({
       id,
       shift,
       cuts,
       rulesOf,
-      clusterId: quorum?.clusterId,
+      clusterId: clusterId ?? quorum?.clusterId,
       isClusterNew: quorum?.isNew ?? true,
       hasMetrics: options.metrics === true,
+      isMonitored: places !== undefined,
       listen: addresses.listen,
       scramUsers: security.scramUsers,
       directory: directories[index] ?? new MemoryStorage(),
       settings: { ...clusterDefaults(count), ...quorum?.settingsOf(id), ...ownSettings(security, addresses, options) },
-      intercept: tapped(id, taps, interceptor(id, { scripts, requests }, options)),
+      intercept: tapped(
+        id,
+        (listener) => taps.get(listener) ?? onlooker,
+        interceptor(id, { scripts, requests }, options),
+      ),
       onLogLine: (level, message) => options.onLogLine?.(level, message, id),
     })
   })
@@ -226,9 +245,9 @@ function interceptor(
   }
 }
 
-function tapped(id: number, taps: ReadonlyMap<string, Tap>, next: Interceptor): Interceptor {
+function tapped(id: number, tapOf: (listener: string) => Tap | undefined, next: Interceptor): Interceptor {
   return (request) => {
-    const first = taps.get(request.context.listener)?.(request, id)
+    const first = tapOf(request.context.listener)?.(request, id)
     if (first === undefined) return next(request)
     return first.carriedOut ? { ...first, ...next(request) } : first
   }

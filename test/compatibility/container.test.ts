@@ -4,14 +4,31 @@
  */
 
 import { once } from 'node:events'
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { isInstalled } from '../support/processes/commands.ts'
+import { printed, root } from '../support/processes/packed.ts'
 import { samsaInTests } from '../support/processes/samsa.ts'
 import { type Container, containerWithData } from './container.ts'
 import { type Machine, twoMachines, whyNoMachines } from './two-machines.ts'
 
 const missing = whyNoMachines() ?? (isInstalled('kcat') ? undefined : 'kcat is not installed')
 const { path } = samsaInTests()
+
+it('the image keeps every optional package of a feature, and no test runner', async () => {
+  for (const name of ['package.json', 'package-lock.json']) copyFileSync(join(root, name), path(name))
+  const read = (name: string) => JSON.parse(readFileSync(path(name), 'utf8'))
+  const peers = Object.keys(read('package.json').peerDependencies)
+  const [, pruning] = /^RUN npm ci && (.*)$/m.exec(readFileSync(join(root, 'docker/Dockerfile'), 'utf8'))!
+  await printed(
+    'sh',
+    ['-c', `${pruning!.replace('docker/', '"$0"/docker/')} --package-lock-only --offline`, root],
+    path('.'),
+  )
+  const { packages } = read('package-lock.json')
+  expect(peers.filter((name) => packages[`node_modules/${name}`].dev === true)).toEqual(['vitest'])
+})
 
 describe.skipIf(missing !== undefined)(`a container (skipped without root, ip and kcat: ${missing})`, () => {
   let machines: Readonly<Record<'broker' | 'shop', Machine>>
@@ -62,6 +79,34 @@ describe.skipIf(missing !== undefined)(`a container (skipped without root, ip an
     expect(await isHealthy(undefined, told)).toBe(true)
     await produce(machines.shop, 'broker:29092', 'o-1')
     expect(await values(machines.broker, 'localhost:9092')).toBe('o-1\n')
+  })
+
+  it('of the Testcontainers recipe advertises the mapped port, and serves the control API with its token', async () => {
+    const { broker, shop } = machines
+    const recipe = readFileSync(join(root, 'examples/control/java/SamsaContainer.java'), 'utf8')
+    const script = recipe
+      .split('"""')[1]!
+      .replaceAll('/tmp/advertised', path('advertised'))
+      .replace('/opt/samsa/', root)
+    const variables = { ...container.variables(undefined), SAMSA_CONTROL_TOKEN: 'secret' }
+    const running = broker.start('sh', ['-c', script], variables)
+    const mapping = `net.createServer((from) => stream.pipeline(from, net.connect(9092, 'broker'), from, () => {}))
+      .listen(32768, '127.0.0.1', () => console.log('mapped'))`
+    await shop.start(process.execPath, ['-e', mapping]).says(/mapped/)
+    writeFileSync(path('advertised'), 'localhost:32768')
+    await running.says(/^ready localhost:32768$/m)
+    const call = (method: string, route: string, token = 'secret') => {
+      const options = JSON.stringify({ method, headers: { authorization: `Bearer ${token}` } })
+      return shop.run(process.execPath, [
+        '-e',
+        `http.get('http://broker:9090/v1/${route}', ${options}, (got) => got.pipe(process.stdout))`,
+      ])
+    }
+    expect(await call('POST', 'reset', 'wrong')).toContain('SAMSA_CONTROL_TOKEN')
+    expect(await call('POST', 'reset')).toBe('{}\n')
+    await produce(shop, 'localhost:32768', 'o-1')
+    expect(await call('GET', 'topics/orders/records')).toContain('"value":"o-1"')
+    expect(await isHealthy(undefined, variables)).toBe(true)
   })
 
   it('without any variable is reached at the port that is mapped', async () => {

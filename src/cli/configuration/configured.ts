@@ -38,6 +38,9 @@ export interface UpFlags extends Omit<UpOptions, 'dir' | 'host' | 'port'> {
   /** Whether to read the `KAFKA_…` variables. */
   readonly env?: boolean
   readonly brokers?: number
+  /** The port of the control API. */
+  readonly control?: number
+  readonly controlHost?: string
   /** The address to advertise. Port 0 means the listening port. Default: the listening address. */
   readonly advertise?: Address
   /** Default: text. */
@@ -59,14 +62,15 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv, { check
   // `samsa format` needs no secrets, and may run where they are not available.
   const isNeeded = (name: string) => checksSasl || !isSecret(name)
   const given = provided(withoutUnknown(stored), resolve, (name) => isNeeded(name) && !Object.hasOwn(options, name))
-  const isSingleNode = brokers === undefined
+  const clusterOption = clusterOptionOf(flags)
+  const isSingleNode = clusterOption === undefined
   const completed =
     'advertised.listeners' in image.settings ? withImpliedListeners(given, typed.host ?? UP_DEFAULTS.host) : given
   const inherited = isSingleNode
     ? withAdvertised(withTypedAddress(completed, typed), typed.advertise)
-    : withoutPlace(given)
+    : withoutPlace(given, clusterOption)
   const merged = withJaasFile(overlaid(inherited, provided(options, resolve, isNeeded)), variables)
-  const all = isSingleNode ? merged : withoutSecrets(merged)
+  const all = isSingleNode ? merged : withoutSecrets(merged, clusterOption)
   if (isSingleNode) problems.push(...checkZooKeeper(all))
   const dir = named ?? dataDirectory(all, report)
   const set = valuesOf(without(all, DIRECTORY_SETTINGS))
@@ -85,6 +89,12 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv, { check
     ...(clusterId === undefined ? {} : { clusterId }),
     set,
   }
+}
+
+/** The option that makes `samsa up` assign the ids, roles and addresses itself, if there is one. */
+export function clusterOptionOf({ brokers, control }: UpFlags): string | undefined {
+  if (control !== undefined) return '--control'
+  return brokers === undefined ? undefined : '--brokers'
 }
 
 /** A node creates its starting topics as a client of its inter-broker listener. @throws {CommandError} if it cannot. */
@@ -149,16 +159,16 @@ function withoutUnknown(given: GivenSettings): GivenSettings {
 }
 
 /** `--brokers` assigns the ids, roles and addresses itself. */
-function withoutPlace(given: GivenSettings): GivenSettings {
+function withoutPlace(given: GivenSettings, option: string): GivenSettings {
   const places = PLACE_SETTINGS.filter((name) => given[name] !== undefined)
-  if (places.length > 0) say(`ignoring settings that --brokers assigns itself: ${places.join(', ')}`)
+  if (places.length > 0) say(`ignoring settings that ${option} assigns itself: ${places.join(', ')}`)
   return without(given, places)
 }
 
 /** The listeners of `--brokers` need no secrets, and its brokers get their settings on command lines, which other users can read. */
-function withoutSecrets(given: GivenSettings): GivenSettings {
+function withoutSecrets(given: GivenSettings, option: string): GivenSettings {
   const secrets = Object.keys(given).filter(isSecret)
-  if (secrets.length > 0) say(`ignoring secrets, because --brokers has only PLAINTEXT listeners: ${secrets.join(', ')}`)
+  if (secrets.length > 0) say(`ignoring secrets, because ${option} has only PLAINTEXT listeners: ${secrets.join(', ')}`)
   return without(given, secrets)
 }
 

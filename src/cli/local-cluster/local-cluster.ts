@@ -9,11 +9,10 @@
 import { isEveryAddress } from '../../broker/config/node-listeners.ts'
 import { clusterDefaults } from '../../cluster/brokers/cluster-defaults.ts'
 import { clusterDirectories } from '../../cluster/brokers/cluster-directories.ts'
-import { freePorts, prepareQuorum, within } from '../../cluster/brokers/prepare-quorum.ts'
+import { freePorts, ownName, prepareQuorum } from '../../cluster/brokers/prepare-quorum.ts'
 import { type TwoListeners, twoListeners } from '../../cluster/brokers/two-listeners.ts'
 import { endpointOf } from '../../cluster/endpoint.ts'
 import type { Address } from '../../world/network.ts'
-import { promised } from '../../world/promises.ts'
 import { type MetricsOptions, metricsArguments } from '../broker/metrics-port.ts'
 import { BrokerProcess } from './broker-process.ts'
 import { Guard } from './guard.ts'
@@ -158,11 +157,4 @@ function withTwoListeners(
 
 function asOptions(settings: Readonly<Record<string, string>>): readonly string[] {
   return Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`])
-}
-
-/** The host name that brokers advertise by default. */
-function ownName(): Promise<string> {
-  return within('memory', ({ network, promises }) =>
-    promised<string>(promises, (done) => network.ownName((name) => done(undefined, name))),
-  )
 }

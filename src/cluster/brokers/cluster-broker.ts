@@ -6,7 +6,7 @@
  * The broker keeps its id and its ports across restarts.
  */
 
-import { Broker } from '../../broker/broker.ts'
+import { Broker, type MonitoredNode } from '../../broker/broker.ts'
 import type { OpenListener } from '../../broker/config/node-listeners.ts'
 import type { ScramUser } from '../../broker/controller/scram-credentials.ts'
 import type { Interceptor } from '../../broker/handlers/interceptor.ts'
@@ -34,6 +34,7 @@ export interface ClusterBrokerOptions {
   readonly settings: Readonly<Record<string, string>>
   readonly listen: Address
   readonly hasMetrics: boolean
+  readonly isMonitored: boolean
   readonly scramUsers: readonly ScramUser[]
   readonly shift: WallShift
   readonly cuts: NetworkCuts
@@ -110,6 +111,11 @@ export class ClusterBroker {
     return this.#life !== undefined
   }
 
+  /** True while `start` is pending. That lasts until a majority of the brokers is up. */
+  get isStarting(): boolean {
+    return this.#abandon !== undefined
+  }
+
   /** True between `pause` and `resume`. A paused broker still counts as running. */
   get isPaused(): boolean {
     return this.#life?.isPaused === true
@@ -118,6 +124,11 @@ export class ClusterBroker {
   /** The broker's metadata image. Undefined while the broker is not running. */
   get image(): MetadataImage | undefined {
     return this.#life?.broker.image
+  }
+
+  /** The parts of a running broker that has metrics or belongs to a command. They are not part of the stable API. */
+  get monitored(): MonitoredNode | undefined {
+    return this.#life?.broker.monitored
   }
 
   /** Whether it leads a partition whose last records its followers have not copied yet. */
@@ -163,11 +174,11 @@ export class ClusterBroker {
       intercept,
       onLogLine,
       rules: this.#options.rulesOf?.(this.id) ?? correctRules,
-      counters: this.#options.hasMetrics,
+      counters: this.#options.hasMetrics || this.#options.isMonitored,
     }
     let metrics: MetricsServer | undefined
     try {
-      if (options.counters) metrics = await this.#serveMetrics()
+      if (this.#options.hasMetrics) metrics = await this.#serveMetrics()
       const broker = await Promise.race([
         Broker.start(world, { ...options, ...(clusterId === undefined ? {} : { clusterId }) }),
         abandoned,
@@ -249,7 +260,7 @@ export class ClusterBroker {
     const { MetricsServer } = await import('../../services/metrics/server.ts')
     const server = await MetricsServer.start({
       listen: { host: METRICS_HOST, port: this.#metricsPort },
-      node: () => (this.isPaused ? undefined : this.#life?.broker.monitored),
+      node: () => (this.isPaused ? undefined : this.monitored),
       onBug: (message) => this.#options.onLogLine('error', message),
     })
     this.#metricsPort = server.port
@@ -295,6 +306,11 @@ export class ClusterBroker {
     this.#options.onLogLine('error', `the broker stopped itself: ${reason.message}`)
     return reason
   }
+}
+
+/** Starts a broker, unless somebody else has done that. */
+export async function revive(broker: ClusterBroker): Promise<void> {
+  if (!broker.isRunning && !broker.isStarting) await broker.start()
 }
 
 function delay({ clock }: RealWorld, ms: number): Promise<void> {

@@ -17,7 +17,7 @@ export interface QuorumOptions {
   /** The nodes' data directories, if they are on disk. A cluster id from an earlier start is reused. */
   readonly directories?: readonly string[]
   /** One port for each controller. Default: free ports. */
-  readonly ports?: readonly number[]
+  readonly ports?: readonly number[] | undefined
 }
 
 export interface QuorumToBe {
@@ -79,6 +79,13 @@ export function freePorts(host: string, count: number, first = 0): Promise<reado
     }
     return ports
   })
+}
+
+/** The host name that brokers advertise by default. */
+export function ownName(): Promise<string> {
+  return within('memory', ({ network, promises }) =>
+    promised<string>(promises, (done) => network.ownName((name) => done(undefined, name))),
+  )
 }
 
 /** Calls `act` with a temporary world, and then closes the world and its listeners. */

@@ -1,9 +1,9 @@
 /** How each fault of the catalogue is injected into a real-time cluster. An injector resolves when the next step may begin. */
 
 import type { FaultIn, KindIn } from '../../faults/catalogue.ts'
+import { revive } from '../brokers/cluster-broker.ts'
 import type { Cluster } from '../cluster.ts'
 import { ClusterError } from '../cluster-error.ts'
-import { pause } from '../polling.ts'
 import type { Script } from '../requests/script.ts'
 import type { LastingFaults } from './lasting-faults.ts'
 import { type LeaderFault, type LeaderFaults, restartCleanly } from './leader-faults.ts'
@@ -28,30 +28,30 @@ export const injectors: { readonly [K in KindIn<'cluster'>]: Injector<FaultIn<'c
     cluster.respond(api, { error, carriedOut: errorsAfterExecution.includes(error) }),
   'process-kill': async ({ broker: id, afterMs = 0, downMs }, { lasting }) => {
     await lasting.begin([id], async (broker) => {
-      if (afterMs > 0) await pause(afterMs)
+      if (afterMs > 0 && !(await lasting.wait(afterMs))) return
       broker.kill()
-      if (downMs > 0) await pause(downMs)
-      await broker.start()
+      await lasting.wait(downMs)
+      await revive(broker)
     })
     if (afterMs + downMs === 0) await lasting.whenOver([id])
     return true
   },
   'clean-restart': async ({ broker: id, downMs }, { lasting }) => {
-    await lasting.begin([id], (broker) => restartCleanly(broker, downMs))
+    await lasting.begin([id], (broker) => restartCleanly(broker, () => lasting.wait(downMs)))
     if (downMs === 0) await lasting.whenOver([id])
     return true
   },
   'rolling-restart': ({ nodes, downMs, gapMs }, { lasting }) =>
     lasting.begin(nodes, async (...brokers) => {
       for (const [index, broker] of brokers.entries()) {
-        if (index > 0) await pause(gapMs)
-        await restartCleanly(broker, downMs)
+        if (index > 0 && !(await lasting.wait(gapMs))) return
+        await restartCleanly(broker, () => lasting.wait(downMs))
       }
     }),
   pause: ({ broker: id, forMs }, { lasting }) =>
     lasting.begin([id], async (broker) => {
       broker.pause()
-      await pause(forMs)
+      await lasting.wait(forMs)
       broker.resume()
     }),
   'cut-off': ({ broker, forMs }, { cluster, lasting }) => {

@@ -5,7 +5,7 @@
 
 import type { ClusterBroker } from '../brokers/cluster-broker.ts'
 import type { Cluster } from '../cluster.ts'
-import { pause } from '../polling.ts'
+import { endsWithin } from '../polling.ts'
 import type { LeaderFaults } from './leader-faults.ts'
 
 /** Two groups of brokers that cannot reach each other. */
@@ -20,6 +20,11 @@ export class LastingFaults {
   /** The end of the last fault, by broker. */
   readonly #ends = new Map<number, Promise<void>>()
   readonly #splits = new Set<Split>()
+  /** Ends every `wait`, now and in future. */
+  interrupt: () => void = () => undefined
+  readonly #interrupted = new Promise<void>((resolve) => {
+    this.interrupt = resolve
+  })
 
   constructor(cluster: Cluster, leaders: LeaderFaults) {
     this.#cluster = cluster
@@ -37,11 +42,16 @@ export class LastingFaults {
     return true
   }
 
+  /** Lets a fault last. Returns false if it was interrupted. */
+  async wait(ms: number): Promise<boolean> {
+    return ms === 0 || !(await endsWithin(ms, this.#interrupted))
+  }
+
   split(split: Split, forMs: number): Promise<true> {
     return this.begin([split.a[0]!], async () => {
       this.#cluster.partition(split.a, split.b)
       this.#splits.add(split)
-      await pause(forMs)
+      await this.wait(forMs)
       this.#splits.delete(split)
       this.#cluster.heal()
       for (const { a, b } of this.#splits) this.#cluster.partition(a, b)

@@ -10,11 +10,11 @@ import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
 import type { Client } from '../../client/client.ts'
 import type { FaultIn, KindAt } from '../../faults/catalogue.ts'
 import { FAILOVER_BROKERS } from '../../faults/entries/leader.ts'
-import type { ClusterBroker } from '../brokers/cluster-broker.ts'
+import { type ClusterBroker, revive } from '../brokers/cluster-broker.ts'
 import type { Cluster } from '../cluster.ts'
 import { ClusterError } from '../cluster-error.ts'
 import type { ClusterTopic } from '../cluster-view.ts'
-import { becomesTrue, pause } from '../polling.ts'
+import { becomesTrue } from '../polling.ts'
 import { OWN_CLIENT_ID } from '../requests/client-requests.ts'
 
 /** How long an election or the catching up of a replica may take, in ms. */
@@ -79,14 +79,14 @@ export class LeaderFaults {
     await this.#elected
     const down = this.#down
     this.#down = undefined
-    await down?.start()
+    if (down !== undefined) await revive(down)
   }
 
   async #crash(leader: ClusterBroker): Promise<void> {
     const staysDown = leader.id !== this.#seedBroker && (await this.#isDispensable(leader))
     leader.kill()
     if (staysDown) this.#down = leader
-    this.#afterElection(leader, () => (staysDown ? undefined : leader.start()))
+    this.#afterElection(leader, () => (staysDown ? undefined : revive(leader)))
   }
 
   #isolate(leader: ClusterBroker): void {
@@ -173,8 +173,8 @@ function isInSync({ replicas, isr }: Partition): boolean {
   return isr.length === replicas.length
 }
 
-export async function restartCleanly(broker: ClusterBroker, downMs = 0): Promise<void> {
+export async function restartCleanly(broker: ClusterBroker, whileDown?: () => Promise<unknown>): Promise<void> {
   await broker.stop()
-  if (downMs > 0) await pause(downMs)
-  await broker.start()
+  await whileDown?.()
+  await revive(broker)
 }

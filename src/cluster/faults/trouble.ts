@@ -62,6 +62,11 @@ export class Trouble {
     this.#faults.push({ fault, effect: 'answered' in effect ? effect : await effect })
   }
 
+  /** Cuts short the durations of all faults, also of later ones, so that `settle` and `end` do not wait for them. */
+  interrupt(): void {
+    this.#lasting.interrupt()
+  }
+
   /** Ends every fault, except that a broker that crashed in a `failover` stays down. @throws {ClusterError} */
   async settle(): Promise<void> {
     for (const { effect } of this.#faults) if (typeof effect !== 'boolean') effect.cancel()

@@ -102,6 +102,11 @@ const fields: FieldKinds<ScriptedAnswer> = {
   times: 'a number',
 }
 
+/** The names of the APIs that brokers serve to clients. */
+export function scriptableApis(): readonly string[] {
+  return [...handlersOf('broker').values()].map((handler) => handler.api.name)
+}
+
 /**
  * Validates a script at run time, because tests in JavaScript have no types. @throws {ClusterError} if it is empty or
  * invalid
@@ -109,7 +114,7 @@ const fields: FieldKinds<ScriptedAnswer> = {
 export function checkScript(api: string, answer: ScriptedAnswer): void {
   checkFields(answer, 'a scripted answer', fields)
   const { error, closeConnection, delayMs, hold, times = 1, carriedOut } = answer
-  const names = [...handlersOf('broker').values()].map((handler) => handler.api.name)
+  const names = scriptableApis()
   const refuse = (why: string): never => {
     throw new ClusterError(`respond('${api}', …): ${why}`)
   }

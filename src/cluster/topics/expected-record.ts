@@ -43,7 +43,9 @@ interface AsymmetricMatcher {
 }
 
 export function isMatcher(value: unknown): value is AsymmetricMatcher {
-  return typeof value === 'object' && value !== null && 'asymmetricMatch' in value
+  return (
+    typeof value === 'object' && typeof (value as Partial<AsymmetricMatcher> | null)?.asymmetricMatch === 'function'
+  )
 }
 
 /** A test framework's comparison. */

@@ -20,7 +20,9 @@ export function pairUp(
   if (isInOrder) return expected.map((_, index) => (fits(index, index) ? index : undefined))
   const takenBy = new Map<number, number>()
   const find = (wish: number, tried: Set<number>): boolean => {
-    for (const index of records.keys()) {
+    // Preferring a free record keeps many equal expectations from taking cubic time.
+    const free = records.findIndex((_, index) => !takenBy.has(index) && fits(wish, index))
+    for (const index of free < 0 ? takenBy.keys() : [free]) {
       if (tried.has(index) || !fits(wish, index)) continue
       tried.add(index)
       const other = takenBy.get(index)

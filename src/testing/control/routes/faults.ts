@@ -1,0 +1,91 @@
+/** The routes of faults. Their schema is made from the catalogue, in the spelling with `fault` (`faults/spellings.ts`). */
+
+import { brokersNamedBy, checkedFault, checkMode, kindNamed } from '../../../cluster/faults/check-fault.ts'
+import { catalogue, fieldsIn, kindsIn } from '../../../faults/catalogue.ts'
+import { type Field, isRequired } from '../../../faults/field.ts'
+import { aliases, type ClusterFault } from '../../../faults/spellings.ts'
+import { checking, Refusal } from '../refusal.ts'
+import { type Route, route } from '../route.ts'
+import { choice, described, integer, list, object, type Schema, type Schemas, titled } from '../schema.ts'
+import type { Session } from '../session.ts'
+import { checkAdvance } from './cluster.ts'
+import { api, brokerId, error } from './fields.ts'
+import { checkTopic } from './topics.ts'
+
+const byRole: Schemas = { api, error, node: brokerId, duration: integer(0) }
+
+const fault: Schema<ClusterFault> = {
+  title: 'Fault',
+  type: 'object',
+  oneOf: [...kindsIn('cluster'), ...aliases.keys()].map(variantOf),
+  discriminator: { propertyName: 'fault' },
+}
+
+export const faultRoutes: readonly Route[] = [
+  route('POST /v1/faults', { id: 'strike', summary: 'Injects a fault of the catalogue.', body: fault }, strike),
+  route(
+    'GET /v1/faults',
+    { id: 'injected', summary: 'Lists the faults that have taken effect.', result: list(fault) },
+    ({ injected }) => injected,
+  ),
+  route(
+    'DELETE /v1/faults',
+    { id: 'end', summary: 'Ends all faults now, and waits until every broker runs and every partition has a leader.' },
+    (session) => session.endFaults(),
+  ),
+]
+
+async function strike(session: Session, given: ClusterFault): Promise<void> {
+  checking(() => checkMode('cluster', kindNamed(given.fault)))
+  const checked = checking(() => checkedFault('cluster', given))
+  const [broker] = brokersNamedBy(checked).map((id) => session.broker(id, 400))
+  if (checked.kind === 'pause' && !broker!.isRunning) {
+    throw new Refusal(409, `broker ${checked.broker} cannot be paused because it is not running; start it first`)
+  }
+  if (checked.kind === 'time-passes') checkAdvance(session.cluster, checked.minutes * 60_000)
+  if ('topic' in checked) await checkTopic(session.cluster, checked.topic)
+  await session.strike(given)
+  // A test must not pass for a failover that never happened.
+  if (catalogue[checked.kind].targets.includes('leader') && !session.injected.includes(given)) {
+    throw new Refusal(
+      409,
+      `the fault ${given.fault} did nothing, because it found no such partition with several replicas`,
+    )
+  }
+}
+
+function variantOf(name: string): Schema {
+  const kind = kindNamed(name)
+  const implied = aliases.get(name) ?? {}
+  const fields = Object.entries(fieldsIn('cluster', kind)).filter(
+    ([field, { simulatedOnly }]) => !(field in implied) && !simulatedOnly?.includes(true),
+  )
+  const spelt = (field: string): string => (kind === 'late-message' && field === 'byMs' ? 'delayMs' : field)
+  const those = (areRequired: boolean): Schemas =>
+    Object.fromEntries(
+      fields.flatMap(([field, declared]) =>
+        isRequired(declared) === areRequired ? [[spelt(field), schemaOf(declared)]] : [],
+      ),
+    )
+  const title = `${name}-fault`.replace(/(?:^|-)(.)/g, (_, letter: string) => letter.toUpperCase())
+  return titled(
+    title,
+    described(object({ fault: choice(name), ...those(true) }, those(false)), catalogue[kind].summary),
+  )
+}
+
+function schemaOf({
+  role,
+  items,
+  simulatedOnly,
+  isOptional: _optional,
+  shrinks: _shrinks,
+  ...constraints
+}: Field): Schema {
+  return {
+    ...(role && byRole[role]),
+    ...constraints,
+    ...(items && { items: schemaOf(items) }),
+    ...(constraints.enum && { enum: constraints.enum.filter((value) => !simulatedOnly?.includes(value)) }),
+  }
+}
