@@ -24,6 +24,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('conformance', 'tls'),
   ...inFolder('cli', 'service'),
   ...inFolder('cli', 'up-control'),
+  ...inFolder('lab', 'live'),
   ...inFolder('cli', 'metrics-port', 'registry', 'secured'),
   ...inFolder('unit', 'services/metrics/server', 'workloads/real-run'),
   ...inFolder('cli', 'bad-input', 'format', 'groups-bad-input', 'lab-server', 'mutants', 'no-addons'),

@@ -107,6 +107,7 @@ function addUp(program: Command, done: (code: ExitCode) => void): void {
       integerIn(0, 65_535),
     )
     .option('--control-host <host>', 'the address for --control (default: 127.0.0.1); others need SAMSA_CONTROL_TOKEN')
+    .option('--ui', 'serve a live picture of the cluster and its clients, in which a click kills a broker')
     .option(
       '--metrics-port <port>',
       'serve metrics for Prometheus on this port; with --brokers, on consecutive ones',
@@ -128,7 +129,7 @@ function addUp(program: Command, done: (code: ExitCode) => void): void {
 async function runUp(flags: UpFlags): Promise<ExitCode> {
   const { brokers, advertise, log = 'text' } = flags
   logAs(log)
-  if ((flags.control ?? flags.controlHost) !== undefined) {
+  if ((flags.control ?? flags.controlHost ?? flags.ui) !== undefined) {
     const { upControlled } = await import('./broker/up-controlled.ts')
     return upControlled(flags)
   }

@@ -30,6 +30,7 @@ test('the package contains the build and the manual, and no sources or tests of 
     'bin/samsa.js',
     'dist/index.js',
     'dist/index.d.ts',
+    'dist/lab/live.html',
     'dist/testing/matchers/vitest.js',
     'README.md',
     'LICENSE',

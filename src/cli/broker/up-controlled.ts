@@ -1,12 +1,15 @@
 /**
  * `samsa up --control`: runs a cluster in this process, with the HTTP API of `testing/control`. It prints `control URL` and then
  * `ready HOST:PORT,…` to standard output. Unlike `--brokers` alone, it keeps running when every broker is down.
+ * `--ui` adds the live picture of `lab/node/live`, and a third line with its address.
  */
 
 import { resolve } from 'node:path'
 import { PLACE_SETTINGS } from '../../broker/config/setting-problems.ts'
+import { readLabPage } from '../../campaign/report/lab-file.ts'
 import { clusterDirectories } from '../../cluster/brokers/cluster-directories.ts'
 import { endpointOf } from '../../cluster/endpoint.ts'
+import { LivePicture } from '../../lab/node/live/live-picture.ts'
 import { systemCodeOf } from '../../real/system-errors.ts'
 import { ControlledCluster, type ControlOptions } from '../../testing/control/controlled-cluster.ts'
 import { isLoopback } from '../../testing/control/guards.ts'
@@ -25,12 +28,15 @@ export async function upControlled(flags: UpFlags): Promise<ExitCode> {
   const serving = serverOptionsOf(flags)
   const options = clusterOptionsOf(flags)
   say(`data in ${options.directory === undefined ? 'memory' : resolve(options.directory)}`)
+  const picture = flags.ui ? new LivePicture() : undefined
+  const page = picture && { html: readLabPage('live'), routes: picture.routes }
   const supervision = new SignalSupervision(flags)
-  const controlled = await ControlledCluster.start(options)
+  const controlled = await ControlledCluster.start({ ...options, onlooker: picture?.onlooker })
   try {
-    const server = await serve(controlled, serving)
+    const server = await serve(controlled, { ...serving, page })
     process.stdout.write(`control ${server.url}\n`)
     supervision.ready((await controlled.session).cluster.advertisedBootstrap.join(','))
+    if (page !== undefined) process.stdout.write(`open ${server.url}/ to see the cluster\n`)
     await supervision.beforeStop()
     server.close()
   } finally {
@@ -41,9 +47,13 @@ export async function upControlled(flags: UpFlags): Promise<ExitCode> {
   return ExitCode.ok
 }
 
-function serverOptionsOf({ control, controlHost: host = '127.0.0.1' }: UpFlags): ServerOptions {
+function serverOptionsOf({
+  ui,
+  control = ui ? 0 : undefined,
+  controlHost: host = '127.0.0.1',
+}: UpFlags): ServerOptions {
   const token = process.env['SAMSA_CONTROL_TOKEN'] || undefined
-  if (control === undefined) throw wrongUsage('--control-host needs --control')
+  if (control === undefined) throw wrongUsage('--control-host needs --control or --ui')
   if (host === '') throw wrongUsage('--control-host is empty; use 0.0.0.0 to listen on every address')
   if (token === undefined && !isLoopback(host)) {
     throw wrongUsage(
@@ -65,7 +75,7 @@ function clusterOptionsOf(flags: UpFlags): ControlOptions {
   }
   const onLogLine: ControlOptions['onLogLine'] = (level, message, nodeId) => sayEntry({ level, message, nodeId })
   const options = { brokers, host, port, advertise, clusterId, settings, topics, onLogLine }
-  if (flags.dir === undefined) return options
+  if (flags.control !== undefined && flags.dir === undefined) return options
   // `--brokers 1` keeps its data in a folder of the directory, and a plain `samsa up` in the directory itself.
   return { ...options, directory: flags.brokers === 1 ? clusterDirectories(dir, 1)[0]! : dir }
 }

@@ -41,6 +41,8 @@ export interface UpFlags extends Omit<UpOptions, 'dir' | 'host' | 'port'> {
   /** The port of the control API. */
   readonly control?: number
   readonly controlHost?: string
+  /** Whether the control API serves the live picture. */
+  readonly ui?: boolean
   /** The address to advertise. Port 0 means the listening port. Default: the listening address. */
   readonly advertise?: Address
   /** Default: text. */
@@ -92,8 +94,9 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv, { check
 }
 
 /** The option that makes `samsa up` assign the ids, roles and addresses itself, if there is one. */
-export function clusterOptionOf({ brokers, control }: UpFlags): string | undefined {
+export function clusterOptionOf({ brokers, control, ui }: UpFlags): string | undefined {
   if (control !== undefined) return '--control'
+  if (ui) return '--ui'
   return brokers === undefined ? undefined : '--brokers'
 }
 

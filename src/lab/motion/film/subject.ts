@@ -48,6 +48,8 @@ export interface Subject {
   readonly keys: readonly string[]
   /** Whether the records' keys and values were recorded. If not, records are coloured by leader epoch. */
   readonly hasContent: boolean
+  /** Whether different records may look the same, so that equal ones are not marked as duplicates. Default: false. */
+  readonly repeatsValues?: boolean
   /** Whether the run is about retention or compaction, which work at the old end of a log. */
   readonly removesRecords: boolean
   /** Returns an empty string if the client is in no group. */

@@ -29,7 +29,7 @@ export interface Dot {
 export const CHECK = 'M-4.5 0l3 3.5 6-7'
 export const CROSS = 'M-4-4l8 8m0-8l-8 8'
 const SLASH = 'M-8 8l16-16'
-const KEY_COLOURS = 6
+export const KEY_COLOURS = 6
 /** As in the table of logs on a failure page. */
 const EPOCH_COLOURS = 4
 
@@ -48,6 +48,7 @@ export function dotAt(film: Film, located: Located, isNumbered = true): Dot {
   const { batch, offset } = located
   const number = isNumbered && offset < 100 ? String(offset) : ''
   if (batch === undefined) return { colour: 'key-none', letter: '', mark: 'removed' }
+  if (batch.content === undefined && film.hasContent) return { colour: 'key-none', letter: number }
   if (batch.content === undefined) return { colour: `key-${Math.max(0, batch.epoch) % EPOCH_COLOURS}`, letter: number }
   const record = recordAt(located)
   if (record === undefined) return { colour: 'key-none', letter: '', mark: batch.content.marker ?? 'removed' }

@@ -52,8 +52,10 @@ export function recordShapes(shot: Shot, row: Row, shown: ShownLog): readonly Sh
     const key = `${partition}@${node}:${offset}`
     const look = opacity < 1 ? 'passing' : ''
     const dot = dotAt(shot.film, slot, !row.hasOffsets && shot.shows('offsets'))
-    const mark = slot.isGhost ? 'lost' : (dot.mark ?? markOf(shown, slot, states.get(slot.batch?.baseOffset ?? -1)))
-    const isLabelled = row.hasOffsets && (offset < 100 || offset % 2 === 0)
+    const mark = slot.isGhost
+      ? 'lost'
+      : (dot.mark ?? markOf(shot, shown, slot, states.get(slot.batch?.baseOffset ?? -1)))
+    const isLabelled = row.hasOffsets && (offset < 100 || offset % (offset < 100_000 ? 2 : 4) === 0)
     const label = text(
       `${key} offset`,
       `offset ${look}${shot.focus('offsets')}`,
@@ -102,12 +104,13 @@ export function caretLook({ layout }: Shot, group: string): string {
 }
 
 function markOf(
+  { film }: Shot,
   { log, showsWatermark }: ShownLog,
   located: Located,
   state: TransactionState | undefined,
 ): Mark | undefined {
   if (state === 'open' || state === 'aborted') return state
-  if (isDuplicate(log, located)) return 'duplicate'
+  if (!film.repeatsValues && isDuplicate(log, located)) return 'duplicate'
   return showsWatermark && located.offset >= log.highWatermark ? 'uncommitted' : undefined
 }
 
