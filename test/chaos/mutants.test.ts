@@ -59,7 +59,6 @@ describe.each(hunted)('the mutant $name', (mutant) => {
     const size = `${counted(after.faults, 'fault')} and ${counted(after.operations, 'operation')}`
     process.stdout.write(`${mutant.name}: seed ${seed}, ${size}: ${violation.invariant}: ${violation.message}\n`)
     expect(violation.kind).not.toBe('simulator')
-    expect(mutant.invariants).toContain(violation.invariant)
     if (shrinks) {
       expect(isMinimal).toBe(true)
       expect(after.faults).toBeLessThanOrEqual(mutant.faultCount ?? 3)
@@ -73,6 +72,9 @@ describe.each(hunted)('the mutant $name', (mutant) => {
     const fromFile = await simulator.run(parsed.plan)
     expect(fromFile.hash).toBe(hash)
     expect(fromFile.violations[0]).toEqual(violation)
+    // One event may violate several invariants, and a guarantee is reported first.
+    const violated = fromFile.violations.map(({ invariant }) => invariant)
+    expect(violated).toContainEqual(expect.toBeOneOf([...mutant.invariants]))
     const correct = await simulator.run({ ...parsed.plan, mutant: null })
     expect(correct.violations).toEqual([])
   })
