@@ -12,7 +12,7 @@ export const goesOnAfterAFailedApply: Mutant = {
   invariants: [
     'S7 failed applies are fatal',
     'S7 metadata matching',
-    'S21 registrations',
+    'S21 ISRs and ELRs are well-formed',
     'L4 brokers are unfenced and metadata converges',
     'assertions of the broker hold',
     'L2 everything is answered',

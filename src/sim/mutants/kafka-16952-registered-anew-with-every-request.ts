@@ -9,6 +9,6 @@ export const registeredAgainWithEveryRequest: Mutant = {
   source: 'KAFKA-16952',
   fault: 'the response to a registration is lost',
   topology: { controllers: 3, brokers: 3 },
-  invariants: ['S21 registrations', 'S21 registration answers', 'S21 brokers are fenced and unfenced for a reason'],
+  invariants: ['S21 registration answers', 'S21 brokers are fenced and unfenced for a reason'],
   replace: (rules) => ({ ...rules, controller: { ...rules.controller, isSameIncarnation: () => false } }),
 }

@@ -10,6 +10,7 @@ export const goesOnInATransactionOfAnother: Mutant = {
   fault: 'a controller dies between two batches of a transaction',
   topology: { controllers: 3 },
   invariants: [
+    'S20 problems have a cause',
     'S7 transactions end with their controller',
     'L2 everything is answered',
     'S7 answered is committed',

@@ -10,7 +10,7 @@ export const theLastReplicaStanding: Mutant = {
   fault: 'all replicas of a partition fail, one after the other',
   topology: { controllers: 1, brokers: 3 },
   invariants: [
-    'S21 registrations',
+    'S21 ISRs and ELRs are well-formed',
     'S23 unclean stops exclude',
     'S21 brokers are fenced and unfenced for a reason',
     'S21 leaders are elected by the rules',

@@ -12,7 +12,7 @@ export const nobodyNoticedTheRestart: Mutant = {
   invariants: [
     'S3 in-sync replicas have what is committed',
     'S1 leaders have what is committed',
-    'S21 registrations',
+    'S21 ISRs and ELRs are well-formed',
     'S21 registration answers',
     'S21 brokers are fenced and unfenced for a reason',
   ],

@@ -11,6 +11,7 @@ export const formerNames: Readonly<Record<string, readonly string[]>> = {
     'S20 a log has its own directory',
     'S20 the directory is locked',
   ],
+  'S21 ISRs and ELRs are well-formed': ['S21 registrations', 'S21 eligible leaders'],
   'S6 votes follow the rules': ['S6 a wiped voter catches up before it votes', 'S6 elections need pre-votes'],
 }
 

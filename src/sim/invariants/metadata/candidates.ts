@@ -4,22 +4,37 @@ import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { listed, without } from '../../model/metadata/node-lists.ts'
 import { checkEach, protocolRule } from '../invariant.ts'
 
-export const eligibleLeaders = protocolRule('S21 eligible leaders', {
+export const eligibleLeaders = protocolRule('S21 ISRs and ELRs are well-formed', {
   statement:
-    'Eligible leaders are replicas outside the ISR, and there are none while the ISR is large enough to commit records.',
-  source: 'KIP-966',
+    'An ISR consists of replicas and includes the leader. A fenced broker stays in it only as the last member. Eligible leaders are replicas outside the ISR, and there are none while the ISR is large enough to commit records.',
+  source: 'KIP-631; KIP-841; KIP-966',
   on: {
-    MetadataBatchCommitted: (_, { records }, { metadata }) => {
+    MetadataBatchCommitted(_, { batch, records }, { metadata, metadataHistory }) {
       if (records.every(({ type }) => type === 'NoOpRecord')) return undefined
+      const before = metadataHistory.at(batch.header.baseOffset)
       return checkEach(metadata.partitions.values(), (each) => {
-        if (each.elr.length === 0) return undefined
-        const [problem, partition] = [elrProblem(metadata, each), metadata.nameOf(each)]
-        const roles = `ISR ${listed(each.isr)} and eligible leaders ${listed(each.elr)}`
-        return problem === undefined || { message: `partition ${partition} with ${roles}: ${problem}`, partition }
+        const { leader, isr, elr, replicas } = each
+        const problem = isrProblem(before, metadata, each) ?? (elr.length > 0 ? elrProblem(metadata, each) : undefined)
+        if (problem === undefined) return true
+        const [partition, eligible] = [metadata.nameOf(each), elr.length > 0 ? `, ELR ${listed(elr)}` : '']
+        const roles = `leader ${leader}, ISR ${listed(isr)}${eligible} and replicas ${listed(replicas)}`
+        return { message: `partition ${partition} with ${roles}: ${problem}`, partition }
       })
     },
   },
 })
+
+function isrProblem(before: PastState, state: PastState, { replicas, isr, leader }: CommittedPartition) {
+  const [stranger] = without(isr, replicas)
+  if (stranger !== undefined) return `${stranger} is in the ISR but is not a replica`
+  if (new Set(isr).size < isr.length || new Set(replicas).size < replicas.length) return 'a broker is listed twice'
+  if (leader >= 0 && !isr.includes(leader)) return 'the leader is not in sync'
+  const fenced = isr.find((id) => state.brokers.get(id)?.isFenced)
+  if (fenced === undefined) return undefined
+  // With an ELR, the last member leaves when it is fenced. It may have been fenced before the ELR was enabled.
+  const mayStay = !state.tracksEligibleLeaders || before.brokers.get(fenced)?.isFenced === true
+  return mayStay && leader < 0 && isr.length === 1 ? undefined : `broker ${fenced} is fenced`
+}
 
 function elrProblem(state: PastState, { topicId, replicas, isr, elr }: CommittedPartition): string | undefined {
   const [stranger] = without(elr, replicas)

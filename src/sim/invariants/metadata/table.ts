@@ -3,4 +3,4 @@
 export { eligibleLeaders, isrsGrowAsAsked, uncleanStopsExclude } from './candidates.ts'
 export { answeredIsCommitted, openTransactions, topicsAreUnique } from './changes.ts'
 export { failedAppliesAreFatal, metadataConverges, metadataMatching, shownAsCommitted } from './images.ts'
-export { earlierIncarnationsAreRefused, membership, registrationAnswers, registrations } from './registrations.ts'
+export { earlierIncarnationsAreRefused, membership, registrationAnswers } from './registrations.ts'

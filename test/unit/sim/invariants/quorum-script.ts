@@ -24,7 +24,6 @@ import {
 import {
   earlierIncarnationsAreRefused,
   registrationAnswers,
-  registrations,
 } from '../../../../src/sim/invariants/metadata/registrations.ts'
 import { committedByMajority, leaderCompleteness } from '../../../../src/sim/invariants/quorum/commits.ts'
 import { electionSafety, monotoneQuorumEpochs } from '../../../../src/sim/invariants/quorum/elections.ts'
@@ -54,7 +53,6 @@ const usual: readonly AnyInvariant[] = [
   shownAsCommitted,
   openTransactions,
   earlierIncarnationsAreRefused,
-  registrations,
   registrationAnswers,
   eligibleLeaders,
   isrsGrowAsAsked,

@@ -73,6 +73,23 @@ describeCases(brokerChanges, create, [
     'unfences broker 3',
   ],
   [
+    'a new process gets the offset of its registration as its epoch',
+    (it) => {
+      it.ask(apis.brokerRegistration, newProcess)
+      it.commitMetadata(registration(3, 1, { ...newProcess, fenced: true }))
+    },
+    'at offset 7 with epoch 1',
+  ],
+  [
+    'a process keeps its epoch',
+    (it) => {
+      const { incarnationId } = it.model.metadata.brokers.get(3)!
+      it.ask(apis.brokerRegistration, { ...newProcess, incarnationId })
+      it.commitMetadata(registration(3, 7, { ...newProcess, incarnationId }))
+    },
+    'again for the same process',
+  ],
+  [
     'a live broker is not replaced',
     (it) => {
       it.heartbeat(3)({})

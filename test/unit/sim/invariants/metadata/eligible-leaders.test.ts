@@ -26,13 +26,13 @@ describe('S21: eligible leader replicas', () => {
     expect(foundWith([1], [2, 3])).toEqual([])
     expect(foundWith([], [3])).toEqual([])
     expect(foundWith([1, 2], [3])).toEqual([
-      'S21: partition orders-0 with ISR 1, 2 and eligible leaders 3: there must be no eligible leaders while at least 2 replicas are in sync',
+      'S21: partition orders-0 with leader 1, ISR 1, 2, ELR 3 and replicas 1, 2, 3: there must be no eligible leaders while at least 2 replicas are in sync',
     ])
   })
 
   test('are replicas, and not in sync', () => {
     expect(foundWith([1], [4])[0]).toContain(
-      'S21: partition orders-0 with ISR 1 and eligible leaders 4: 4 is not a replica',
+      'S21: partition orders-0 with leader 1, ISR 1, ELR 4 and replicas 1, 2, 3: 4 is not a replica',
     )
     expect(foundWith([1], [1, 2])[0]).toContain(': 1 is in both')
   })

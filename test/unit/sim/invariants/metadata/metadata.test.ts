@@ -60,14 +60,6 @@ describe('S21: registrations', () => {
     expect(foundIn(...batches)).toEqual([expect.stringMatching(/^S21: partition orders-0 .* broker 4 is fenced/)])
   })
 
-  test('are a violation if the same incarnation gets another epoch, or another one an older epoch', () => {
-    expect(foundIn([registration(0)], [registration(1)])[0]).toMatch(
-      /^S21: broker 4 .* epoch 1 by the same incarnation/,
-    )
-    expect(foundIn([topic('x'), registration(1)], [registration(1, uuid('DA'))])[0]).toMatch(/^S21: .* epoch 1 after 1/)
-    expect(foundIn([registration(9)])[0]).toMatch(/^S21: .* above the offset 0/)
-  })
-
   test('a leader or an ISR from outside is a violation', () => {
     expect(foundIn([topic('orders'), partition({ isr: [7] })])[0]).toMatch(
       /^S21: partition orders-0 with leader 7, ISR 7 and replicas 4, 5: 7 is in the ISR but is not a replica/,
