@@ -30,12 +30,12 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'regressions/generations-on-a-full-disk': {
     patches: [
       {
-        file: 'sim/invariants/groups/members/groups-get-stable.ts',
-        replace: "change.type === 'GenerationBegun'",
+        file: 'sim/invariants/groups/rebalances.ts',
+        after: 'These changes end a wait', replace: "change.type === 'GenerationBegun'",
         by: 'false',
       },
       {
-        file: 'sim/invariants/groups/members/groups-get-stable.ts',
+        file: 'sim/invariants/groups/rebalances.ts',
         replace: "'GenerationCompleted'",
         by: "'GenerationBegun'",
       },
@@ -209,7 +209,7 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'false-alarms/leaving-member-starts-no-matching': {
     patches: [
       {
-        file: 'sim/invariants/groups/assignments/patterns-are-matched.ts',
+        file: 'sim/invariants/groups/patterns.ts',
         replace: 'call.body.memberEpoch >= 0',
         by: 'true',
       },

@@ -3,14 +3,6 @@
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { Outcome } from '../invariant.ts'
 
-/** The codes whose conditions are true. */
-export function codesIf(conditions: Readonly<Partial<Record<keyof typeof errorCode, boolean>>>): readonly number[] {
-  const codes: number[] = []
-  let name: keyof typeof errorCode
-  for (name in conditions) if (conditions[name]) codes.push(errorCode[name])
-  return codes
-}
-
 /** Whether the code is one of these refusals, or NONE if there are none. A request with several errors may get any of them. */
 export function isExpected(code: number, refusals: readonly number[]): boolean {
   return refusals.length === 0 ? code === errorCode.NONE : refusals.includes(code)

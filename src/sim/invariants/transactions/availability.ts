@@ -1,9 +1,9 @@
 /** When a node may refuse a request about a transactional id, whatever the state of that id. */
 
 import type { OnWire } from '../../facts/facts.ts'
+import { codesIf } from '../../model/error-codes.ts'
 import type { Model } from '../../model/model.ts'
 import type { Term } from '../../model/transactions/term.ts'
-import { codesIf } from '../responses/codes.ts'
 
 /** How long a request waits for its record to be committed. */
 export const COMMIT_TIMEOUT_US = 15_000_000

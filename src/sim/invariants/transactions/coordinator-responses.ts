@@ -1,6 +1,7 @@
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { OnWire } from '../../facts/facts.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
+import { codesIf } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import {
@@ -16,7 +17,7 @@ import { type Decision, decide, differenceOf, NEW_ID } from '../../model/transac
 import { describeState, type ProducerIdentity, producerOf } from '../../model/transactions/stored-state.ts'
 import type { Term, Version } from '../../model/transactions/term.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
-import { checkCode, codesIf } from '../responses/codes.ts'
+import { checkCode } from '../responses/codes.ts'
 import { termsFor, unavailabilityCodes } from './availability.ts'
 import { problemOf } from './problem.ts'
 

@@ -1,11 +1,12 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { TRANSACTION_STATUSES } from '../../../protocol/transaction-records.ts'
+import { codesIf } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
 import type { StoredState } from '../../model/transactions/stored-state.ts'
 import type { Term } from '../../model/transactions/term.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
-import { checkCode, checkEquals, codesIf, firstViolation } from '../responses/codes.ts'
+import { checkCode, checkEquals, firstViolation } from '../responses/codes.ts'
 import { termsFor, unavailabilityCodes } from './availability.ts'
 import { problemOf } from './problem.ts'
 

@@ -6,36 +6,22 @@
  */
 
 import { type Api, apis } from '../../../protocol/apis.ts'
-import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
-import type { Decoded } from '../../../protocol/schema.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { RequestFact, ResponseFact } from '../../facts/facts.ts'
+import { codesIf, codesOf } from '../error-codes.ts'
 import type { Catalog } from './catalog.ts'
-import type { StoredGroup } from './stored-group.ts'
+import type { Identity, StoredGroup } from './stored-group.ts'
 
-const groupApis = [
-  'joinGroup',
-  'syncGroup',
-  'heartbeat',
-  'leaveGroup',
-  'consumerGroupHeartbeat',
-  'offsetCommit',
-  'txnOffsetCommit',
-  'offsetFetch',
-  'offsetDelete',
-  'deleteGroups',
-  'describeGroups',
-  'consumerGroupDescribe',
-  'listGroups',
-] as const
+const memberApis = ['joinGroup', 'syncGroup', 'heartbeat', 'leaveGroup', 'consumerGroupHeartbeat'] as const
+const offsetApis = ['offsetCommit', 'txnOffsetCommit', 'offsetFetch', 'offsetDelete'] as const
+const adminApis = ['deleteGroups', 'describeGroups', 'consumerGroupDescribe', 'listGroups'] as const
+
+const groupApis = [...memberApis, ...offsetApis, ...adminApis] as const
+export const groupApisByKey: ReadonlyMap<number, Api> = new Map(groupApis.map((key) => [apis[key].key, apis[key]]))
 
 export type GroupApi = Capitalize<(typeof groupApis)[number]>
-export type RequestOf<Name extends GroupApi> = Decoded<(typeof apis)[Uncapitalize<Name> & keyof typeof apis]['request']>
-export type ResponseOf<Name extends GroupApi> = Decoded<
-  (typeof apis)[Uncapitalize<Name> & keyof typeof apis]['response']
->
-
-export const groupApisByKey: ReadonlyMap<number, { readonly name: GroupApi; readonly api: Api }> = new Map(
-  groupApis.map((key) => [apis[key].key, { name: apis[key].name as GroupApi, api: apis[key] }]),
-)
+export type RequestOf<Name extends GroupApi> = RequestFact<Name>['body']
+export type ResponseOf<Name extends GroupApi> = ResponseFact<Name>['body']
 
 export type GroupRequest<Name extends GroupApi = GroupApi> = {
   readonly [Each in Name]: {
@@ -61,11 +47,11 @@ interface CallState {
   readonly deferral: 'no' | 'maybe' | 'yes'
   readonly committedEnd: number
   /** The errors that apply to it. If there is one, it must fail. */
-  errors: readonly ErrorCode[]
+  errors: readonly number[]
   /** The error code of the response if it succeeds. Old versions of LeaveGroup put the error of their member there. */
-  success: ErrorCode
+  success: number
   /** The errors that it may get because the model cannot know whether they apply. */
-  possibleErrors: readonly ErrorCode[]
+  possibleErrors: readonly number[]
   /** Whether the sender is not the member that it claims to be. */
   isImpostor: boolean
   waitsFor: 'nothing' | 'members' | 'commit'
@@ -74,56 +60,75 @@ interface CallState {
   needsEnd: number
   awaitsEnd: number
   /** The outcomes of the writes that its request has attempted. */
-  readonly writes: ErrorCode[]
+  readonly writes: number[]
   /** The fields that a successful response must have, if they depend on more than the stored group. */
   expected?: object
-  /** The members that a LeaveGroup removes from a consumer group. */
+  /** The members and pending ids that it removes, or the partitions whose offsets it deletes. */
   removes?: readonly string[]
-  /** The partitions whose offsets an OffsetDelete deletes. */
-  deletes?: readonly { readonly topic: string; readonly partition: number }[]
 }
 
 export type CommitApi = 'OffsetCommit' | 'TxnOffsetCommit'
+
+/** A timeout that a coordinator must enforce neither too early nor too late. */
+export interface Deadline {
+  readonly sinceUs: number
+  readonly ms: number
+}
 
 export function isCommit<One extends Call>(call: One): call is Extract<One, { readonly api: CommitApi }> {
   return call.api === 'OffsetCommit' || call.api === 'TxnOffsetCommit'
 }
 
-export function groupIdsOf(request: GroupRequest): readonly string[] {
-  switch (request.api) {
-    case 'OffsetFetch':
-      // Version 1 reports the error of the group only with its partitions.
-      if (request.version === 1 && !request.body.topics?.some(({ partitionIndexes }) => partitionIndexes.length > 0))
-        return []
-      return request.version < 8 ? [request.body.groupId] : request.body.groups.map(({ groupId }) => groupId)
-    case 'DeleteGroups':
-      return request.body.groupsNames
-    case 'DescribeGroups':
-      return request.body.groups
-    case 'ConsumerGroupDescribe':
-      return request.body.groupIds
-    case 'ListGroups':
-      return []
-    default:
-      return [request.body.groupId]
-  }
+export function groupIdsOf({ api, version, body }: GroupRequest): readonly string[] {
+  if (api === 'ListGroups') return []
+  if (api === 'DeleteGroups') return body.groupsNames
+  if (api === 'DescribeGroups') return body.groups
+  if (api === 'ConsumerGroupDescribe') return body.groupIds
+  if (api !== 'OffsetFetch') return [body.groupId]
+  // Version 1 reports the error of the group only with its partitions.
+  if (version === 1 && !body.topics?.some(({ partitionIndexes }) => partitionIndexes.length > 0)) return []
+  return version < 8 ? [body.groupId] : body.groups.map(({ groupId }) => groupId)
 }
 
-/** Whether a log returns this error because of the state of a producer. The invariants of transactions check those decisions. */
-export function isProducerError(error: ErrorCode): boolean {
-  return (
-    error === errorCode.INVALID_PRODUCER_EPOCH ||
-    error === errorCode.INVALID_TXN_STATE ||
-    error === errorCode.TRANSACTION_COORDINATOR_FENCED
-  )
-}
-
-/** The errors of all conditions that hold. */
-export function applicable(...conditions: readonly (readonly [boolean, ErrorCode])[]): readonly ErrorCode[] {
-  return conditions.filter(([holds]) => holds).map(([, error]) => error)
-}
+/** A log returns these because of the state of a producer. The invariants of transactions check those decisions. */
+export const producerErrors = codesOf('INVALID_PRODUCER_EPOCH', 'INVALID_TXN_STATE', 'TRANSACTION_COORDINATOR_FENCED')
 
 /** Decides that a call must be answered now, with this error. */
-export function fail(call: Call | undefined, ...errors: readonly ErrorCode[]): void {
+export function fail(call: Call | undefined, ...errors: readonly number[]): void {
   if (call !== undefined) Object.assign(call, { errors, waitsFor: 'nothing' })
+}
+
+/** The errors if a sender is not the member that it claims to be, in either type of group (KIP-345). */
+export function identityErrors(members: readonly Identity[], id: string, instanceId: string | null): readonly number[] {
+  const member = members.findLast((one) => (instanceId === null ? one.id === id : one.instanceId === instanceId))
+  return member === undefined ? [errorCode.UNKNOWN_MEMBER_ID] : codesIf({ FENCED_INSTANCE_ID: member.id !== id })
+}
+/** Decides the outcome for each member that a LeaveGroup names. Only a consumer group accepts one that is named twice. */
+export function decideLeave(call: Call<'LeaveGroup'>, members: readonly Identity[], pending: readonly string[]): void {
+  const removed: string[] = []
+  const isLeft = (id: string): boolean => call.before.consumer !== undefined || !removed.includes(id)
+  const named = call.version < 3 ? [{ memberId: call.body.memberId, groupInstanceId: null }] : call.body.members
+  const results = named.map(({ memberId, groupInstanceId }) => {
+    const left = members.filter(({ id }) => isLeft(id))
+    // An administrator names a static member by its instance id alone.
+    const id = memberId || (left.find((one) => hasInstanceId(one, groupInstanceId))?.id ?? '')
+    const [error] = pending.includes(id) && isLeft(id) ? [] : identityErrors(left, id, groupInstanceId)
+    if (error === undefined) removed.push(id)
+    return { memberId, groupInstanceId, errorCode: error ?? errorCode.NONE }
+  })
+  if (removed.length < named.length || call.before.consumer !== undefined) call.waitsFor = 'commit'
+  if (call.version >= 3) call.expected = { members: results }
+  else call.success = results[0]!.errorCode
+  call.removes = removed
+}
+
+export function hasInstanceId(member: Identity, instanceId: string | null): boolean {
+  return instanceId !== null && instanceId === member.instanceId
+}
+
+/** Fails the call if an error about its sender, or another one, applies. Returns whether it did. */
+export function refuse(call: Call, ofSender: readonly number[], others: readonly number[] = []): boolean {
+  call.isImpostor = ofSender.length > 0
+  if (ofSender.length + others.length > 0) fail(call, ...ofSender, ...others)
+  return call.errors.length > 0
 }

@@ -2,9 +2,11 @@
 
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
+import { ClusterState } from '../metadata/cluster-state.ts'
+import type { PastState } from '../metadata/metadata-history.ts'
 
 /** Kafka's `ConfigResource.Type`. */
-const GROUP_RESOURCE = 32
+export const RESOURCE_GROUP = 32
 
 export interface CatalogTopic {
   readonly name: string
@@ -12,62 +14,29 @@ export interface CatalogTopic {
   readonly partitions: number
 }
 
-/** An immutable version of the metadata. */
+/** The metadata after a change that concerns groups. Its `state` lacks later changes of brokers and leaders. */
 export interface Catalog {
-  /** It holds for images that end at this offset or later. */
-  readonly endOffset: number
+  readonly state: PastState
   readonly topics: readonly CatalogTopic[]
   /** The topics that have been deleted. */
   readonly deleted: readonly CatalogTopic[]
-  /** By the group id, a slash and the name of the setting. Null is a deleted setting. */
-  readonly groupSettings: Readonly<Record<string, string | null>>
-  readonly servesConsumerProtocol: boolean
 }
+
+const RELEVANT = ['TopicRecord', 'PartitionRecord', 'RemoveTopicRecord', 'ConfigRecord', 'FeatureLevelRecord'] as const
 
 export class Catalogs {
-  readonly #versions: Catalog[] = [
-    { endOffset: 0, topics: [], deleted: [], groupSettings: {}, servesConsumerProtocol: false },
-  ]
+  readonly #versions: Catalog[] = [{ state: new ClusterState(), topics: [], deleted: [] }]
 
   at(offset: number): Catalog {
-    return this.#versions.findLast(({ endOffset }) => endOffset <= offset)!
+    return this.#versions.findLast(({ state }) => state.endOffset <= offset)!
   }
 
-  apply(records: readonly MetadataRecord[], endOffset: number): void {
+  apply(records: readonly MetadataRecord[], state: PastState): void {
+    if (!records.some(({ type }) => RELEVANT.some((one) => one === type))) return
     const before = this.#versions.at(-1)!
-    const after = records.reduce(withRecord, before)
-    if (after !== before) this.#versions.push({ ...after, endOffset })
-  }
-}
-
-function withRecord(catalog: Catalog, record: MetadataRecord): Catalog {
-  const { topics, deleted, groupSettings } = catalog
-  switch (record.type) {
-    case 'TopicRecord':
-      return { ...catalog, topics: [...topics, { name: record.name, id: record.topicId, partitions: 0 }] }
-    case 'PartitionRecord': {
-      const grown = (topic: CatalogTopic) => ({
-        ...topic,
-        partitions: Math.max(topic.partitions, record.partitionId + 1),
-      })
-      return { ...catalog, topics: topics.map((topic) => (topic.id === record.topicId ? grown(topic) : topic)) }
-    }
-    case 'RemoveTopicRecord':
-      return {
-        ...catalog,
-        topics: topics.filter(({ id }) => id !== record.topicId),
-        deleted: [...deleted, ...topics.filter(({ id }) => id === record.topicId)],
-      }
-    case 'ConfigRecord':
-      if (record.resourceType !== GROUP_RESOURCE) return catalog
-      return {
-        ...catalog,
-        groupSettings: { ...groupSettings, [`${record.resourceName}/${record.name}`]: record.value },
-      }
-    case 'FeatureLevelRecord':
-      return record.name === 'group.version' ? { ...catalog, servesConsumerProtocol: record.featureLevel > 0 } : catalog
-    default:
-      return catalog
+    const topics = [...state.topics].map(([id, name]) => ({ name, id, partitions: state.partitionsOf(id).length }))
+    const deleted = [...before.deleted, ...before.topics.filter(({ id }) => !state.topics.has(id))]
+    this.#versions.push({ state, topics, deleted })
   }
 }
 
@@ -75,14 +44,18 @@ export function topicNamed({ topics }: Catalog, name: string): CatalogTopic | un
   return topics.find((topic) => topic.name === name)
 }
 
-function topicWithId({ topics }: Catalog, id: string): CatalogTopic | undefined {
-  return topics.find((topic) => topic.id === id)
+/** The topic that a request names, by its name or, if that is empty, by its id. */
+export function topicIn(catalog: Catalog, { name, topicId }: { readonly name: string; readonly topicId?: string }) {
+  return name === '' ? catalog.topics.find(({ id }) => id === topicId) : topicNamed(catalog, name)
 }
 
-/** The topic that a request names, by its name or, if that is empty, by its id. */
-export function topicIn(
-  catalog: Catalog,
-  { name, topicId = '' }: { readonly name: string; readonly topicId?: string },
-): CatalogTopic | undefined {
-  return name === '' ? topicWithId(catalog, topicId) : topicNamed(catalog, name)
+export function hasPartition(topic: CatalogTopic | undefined, index: number): boolean {
+  return index >= 0 && index < (topic?.partitions ?? 0)
+}
+
+/** The partition of an internal topic that stores an id: Java's hash of the id, modulo the number of partitions. */
+export function indexFor(id: string, count: number): number {
+  let hash = 0
+  for (let at = 0; at < id.length; at++) hash = (hash * 31 + id.charCodeAt(at)) | 0
+  return (Math.abs(hash) % 2 ** 31) % count
 }

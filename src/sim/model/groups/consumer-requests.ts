@@ -3,16 +3,17 @@
  * accepted request starts. What else it changes is in the records that the coordinator writes.
  */
 
-import type { MemberTimeout } from '../../../broker/observe/group-events.ts'
-import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import { errorCode } from '../../../protocol/errors.ts'
 import { re2Patterns } from '../../../world/re2-patterns.ts'
-import { applicable, type Call, fail } from './call.ts'
+import { codesIf } from '../error-codes.ts'
+import { without } from '../metadata/node-lists.ts'
+import { type Call, type Deadline, fail, hasInstanceId, identityErrors, refuse } from './call.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
+import { fieldsOfJoin } from './classic/requests.ts'
 import { heldByOthers, membersOf, targetOf, usesClassicProtocol } from './consumer-group.ts'
-import { type Identity, identityErrors, leaveErrors, refuse } from './identity.ts'
-import { assignmentIn, keysOf, subscriptionIn, without } from './partition-keys.ts'
+import { assignmentIn, keysOf, subscriptionIn } from './partition-keys.ts'
 import { AWAY_EPOCH, type ConsumerGroup, type ConsumerMember, memberStates } from './stored-group.ts'
-import { type GroupState, groupSettingOf, type Term } from './term.ts'
+import type { GroupState, RoutedCall, Term, Timeouts } from './term.ts'
 
 /** A large group gets a new target after this time, or after one change for this number of members (KIP-1263). */
 const ASSIGNMENT_INTERVAL_MS = 1000
@@ -21,45 +22,26 @@ const MEMBERS_PER_CHANGE = 10
 const PATTERN_SIZE_MAX = 1000
 
 export function consumerHeartbeat(term: Term, state: GroupState, call: Call<'ConsumerGroupHeartbeat'>): void {
-  const { memberId, memberEpoch, instanceId, subscribedTopicRegex: pattern } = call.body
-  const { classic, stored } = state
-  const isUnknown =
-    memberEpoch === 0 ? classic !== undefined && !mayUpgrade(term, classic) : stored.consumer === undefined
+  const { memberId, memberEpoch, subscribedTopicRegex: pattern } = call.body
+  const { classic, consumer } = state
+  const isUnknown = memberEpoch === 0 ? classic !== undefined && !mayUpgrade(term, classic) : consumer === undefined
   if (isUnknown) return void refuse(call, [errorCode.GROUP_ID_NOT_FOUND])
-  const members = classic?.all ?? identitiesOf(stored.consumer)
-  const owner = membersOf(stored.consumer).find(
-    ({ subscriber }) => instanceId !== null && subscriber.instanceId === instanceId,
-  )
-  const isTaken = owner !== undefined && !usesClassicProtocol(owner) && owner.epoch !== AWAY_EPOCH
-  const replacesAnother =
-    instanceId !== null &&
-    members.some(({ id }) => id === memberId) &&
-    members.some((one) => one.instanceId === instanceId && one.id !== memberId)
-  const ofSender =
-    memberEpoch === 0
-      ? applicable(
-          [isTaken, errorCode.UNRELEASED_INSTANCE_ID],
-          [replacesAnother && !isTaken, errorCode.FENCED_INSTANCE_ID],
-        )
-      : heartbeatErrors(stored.consumer!, call)
-  const errors = applicable(
-    [isFull(term, members, memberId), errorCode.GROUP_MAX_SIZE_REACHED],
-    [
-      !!pattern && (pattern.length > PATTERN_SIZE_MAX || typeof re2Patterns.compile(pattern) === 'string'),
-      errorCode.INVALID_REGULAR_EXPRESSION,
-    ],
-  )
+  const ofSender = memberEpoch === 0 ? instanceErrors(state, call) : heartbeatErrors(consumer!, call)
+  const isInvalid = !!pattern && (pattern.length > PATTERN_SIZE_MAX || typeof re2Patterns.compile(pattern) === 'string')
+  const isFull = !term.hasRoom('group.consumer.max.size', state.members, memberId)
+  const errors = codesIf({ GROUP_MAX_SIZE_REACHED: isFull, INVALID_REGULAR_EXPRESSION: isInvalid })
   if (refuse(call, ofSender, memberEpoch < 0 ? [] : errors)) return
   if (pattern !== null && mayBeTooLarge(pattern)) call.possibleErrors = [errorCode.INVALID_REGULAR_EXPRESSION]
   call.waitsFor = 'commit'
-  if (memberEpoch >= 0)
-    start(
-      term,
-      state,
-      memberId,
-      'session',
-      groupSettingOf(term.node, call.catalog, state.id, 'consumer.session.timeout.ms'),
-    )
+  if (memberEpoch === -1) call.removes = [memberId]
+  if (memberEpoch >= 0) state.timeoutsOf(memberId).session = term.deadline(term.groupMs(state.id, 'session.timeout'))
+}
+
+function instanceErrors({ members, consumer }: GroupState, { body }: Call<'ConsumerGroupHeartbeat'>) {
+  const owner = membersOf(consumer).find((one) => hasInstanceId(one, body.instanceId))
+  if (owner && !usesClassicProtocol(owner) && owner.epoch !== AWAY_EPOCH) return [errorCode.UNRELEASED_INSTANCE_ID]
+  const replacesAnother = members.some((one) => hasInstanceId(one, body.instanceId) && one.id !== body.memberId)
+  return codesIf({ FENCED_INSTANCE_ID: replacesAnother && members.some(({ id }) => id === body.memberId) })
 }
 
 /** An upper bound, in which every repetition repeats the whole pattern. Ranges beyond ASCII count more if case is ignored. */
@@ -70,14 +52,14 @@ function mayBeTooLarge(pattern: string): boolean {
 }
 
 /** The response with a new epoch may have been lost, so a member that holds only its own partitions may use the previous one. */
-function heartbeatErrors(group: ConsumerGroup, { body }: Call<'ConsumerGroupHeartbeat'>): readonly ErrorCode[] {
+function heartbeatErrors(group: ConsumerGroup, { body }: Call<'ConsumerGroupHeartbeat'>): readonly number[] {
   const { memberId, memberEpoch: asked, instanceId, topicPartitions: owned } = body
-  const errors = identityErrors(identitiesOf(group), memberId, instanceId)
+  const errors = identityErrors(membersOf(group), memberId, instanceId)
   if (errors.length > 0 || asked < 0) return errors
   const { epoch, previousEpoch, assigned } = group.members.get(memberId)!
   const isRetry =
     asked === previousEpoch && asked < epoch && owned !== null && without(keysOf(owned), assigned).length === 0
-  return applicable([asked !== epoch && !isRetry, errorCode.FENCED_MEMBER_EPOCH])
+  return codesIf({ FENCED_MEMBER_EPOCH: asked !== epoch && !isRetry })
 }
 
 function mayUpgrade(term: Term, { phase, protocolType, all }: ClassicGroup): boolean {
@@ -90,40 +72,26 @@ function mayUpgrade(term: Term, { phase, protocolType, all }: ClassicGroup): boo
   return term.allowsMigration('upgrade') && protocolType === 'consumer' && fits && isPlain
 }
 
-function isFull(term: Term, members: readonly Identity[], memberId: string): boolean {
-  return members.length >= term.node.setting('group.consumer.max.size') && !members.some(({ id }) => id === memberId)
-}
-
 export function join(term: Term, state: GroupState, call: Call<'JoinGroup'>): void {
   const { memberId, groupInstanceId: instanceId, protocolType, protocols } = call.body
-  const group = state.stored.consumer!
+  const group = state.consumer!
   const supported = membersOf(group).flatMap(({ subscriber }) => subscriber.classicMemberMetadata ?? [])
   const isShared = (name: string) => supported.every((one) => one.supportedProtocols.some((each) => each.name === name))
-  const errors = applicable(
-    [isFull(term, identitiesOf(group), memberId), errorCode.GROUP_MAX_SIZE_REACHED],
-    [
-      protocolType !== 'consumer' || !protocols.some(({ name }) => isShared(name)),
-      errorCode.INCONSISTENT_GROUP_PROTOCOL,
-    ],
-  )
+  const errors = codesIf({
+    GROUP_MAX_SIZE_REACHED: !term.hasRoom('group.consumer.max.size', state.members, memberId),
+    INCONSISTENT_GROUP_PROTOCOL: protocolType !== 'consumer' || !protocols.some(({ name }) => isShared(name)),
+  })
   const isStaticRejoin = memberId !== '' && instanceId !== null
-  if (refuse(call, isStaticRejoin ? identityErrors(identitiesOf(group), memberId, instanceId) : [], errors)) return
+  if (refuse(call, isStaticRejoin ? identityErrors(membersOf(group), memberId, instanceId) : [], errors)) return
   if (memberId === '' && instanceId === null && call.version >= 4) return fail(call, errorCode.MEMBER_ID_REQUIRED)
   if (subscriptionIn(protocols[0]!.metadata) === undefined) return fail(call, errorCode.UNKNOWN_SERVER_ERROR)
   call.waitsFor = 'commit'
 }
 
 /** These timeouts start only if the records of the join are written. */
-export function startAfterJoin(
-  term: Term,
-  state: GroupState,
-  id: string,
-  call: Call<'JoinGroup'>,
-  sessionMs: number,
-): void {
-  start(term, state, id, 'session', sessionMs)
-  start(term, state, id, 'sync', call.version === 0 ? sessionMs : call.body.rebalanceTimeoutMs)
-  start(term, state, id, 'join', undefined)
+export function startAfterJoin(term: Term, timeouts: Timeouts, call: Call<'JoinGroup'>): void {
+  const { sessionMs, rebalanceMs } = fieldsOfJoin(call)
+  Object.assign(timeouts, { session: term.deadline(sessionMs), sync: term.deadline(rebalanceMs), join: undefined })
 }
 
 export function sync(state: GroupState, call: Call<'SyncGroup'>): void {
@@ -141,8 +109,8 @@ export function sync(state: GroupState, call: Call<'SyncGroup'>): void {
 export function heartbeat(term: Term, state: GroupState, call: Call<'Heartbeat'>): void {
   const member = classicSender(state, call)
   if (member === undefined) return
-  const group = state.stored.consumer!
-  start(term, state, member.id, 'session', member.subscriber.classicMemberMetadata!.sessionTimeoutMs)
+  const group = state.consumer!
+  state.timeoutsOf(member.id).session = sessionOf(term, state, member)
   call.waitsFor = 'commit'
   const missing = without(targetOf(group, member), member.assigned)
   const isFreed =
@@ -152,28 +120,24 @@ export function heartbeat(term: Term, state: GroupState, call: Call<'Heartbeat'>
 }
 
 function askToRejoinIfBehind(state: GroupState, member: ConsumerMember, call: Call): void {
-  const { epoch, targetEpoch } = state.stored.consumer!
+  const { epoch, targetEpoch } = state.consumer!
   if (member.epoch >= epoch) return
   if (member.epoch < targetEpoch || call.deferral === 'no') fail(call, errorCode.REBALANCE_IN_PROGRESS)
   else call.possibleErrors = [errorCode.REBALANCE_IN_PROGRESS]
 }
 
 /** Starts the timeouts that depend on whether a classic member is asked to rejoin. The coordinator decides that at once. */
-export function applyRejoinDecision(
-  term: Term,
-  state: GroupState,
-  call: Call<'SyncGroup' | 'Heartbeat'>,
-  mustRejoin: boolean,
-): void {
-  const member = state.stored.consumer?.members.get(call.body.memberId)
-  const classic = member?.subscriber.classicMemberMetadata
-  if (member === undefined || !classic) return
-  if (mustRejoin && state.deadlines.get(member.id)?.join === undefined) {
-    start(term, state, member.id, 'join', member.subscriber.rebalanceTimeoutMs)
-  } else if (!mustRejoin && call.api === 'SyncGroup') {
-    start(term, state, member.id, 'sync', undefined)
-    start(term, state, member.id, 'session', classic.sessionTimeoutMs)
-  }
+export function applyRejoinDecision(call: RoutedCall, mustRejoin: boolean): void {
+  const { api, body, term, group } = call
+  const member = (api === 'SyncGroup' || api === 'Heartbeat') && group?.consumer?.members.get(body.memberId)
+  if (!member || !usesClassicProtocol(member)) return
+  const timeouts = group!.timeoutsOf(member.id)
+  if (mustRejoin) timeouts.join ??= term!.deadline(member.subscriber.rebalanceTimeoutMs)
+  else if (api === 'SyncGroup') Object.assign(timeouts, { sync: undefined, session: sessionOf(term!, group!, member) })
+}
+
+export function sessionOf(term: Term, { id }: GroupState, { subscriber }: ConsumerMember): Deadline {
+  return term.deadline(subscriber.classicMemberMetadata?.sessionTimeoutMs ?? term.groupMs(id, 'session.timeout'))
 }
 
 /** Whether a large group collects changes now, instead of getting a new target. */
@@ -187,42 +151,18 @@ export function deferralOf(term: Term, { stored, assignedUs }: GroupState): 'no'
   return term.mustHaveExpired({ sinceUs: assignedUs ?? term.loadedUs, ms: ASSIGNMENT_INTERVAL_MS }) ? 'no' : 'maybe'
 }
 
-export function leave(state: GroupState, call: Call<'LeaveGroup'>): void {
-  call.removes = leaveErrors(call, identitiesOf(state.stored.consumer), [], 'always')
-  call.waitsFor = 'commit'
-}
-
 /** The errors for a member that commits or fetches offsets. A classic member sends its epoch as the generation. */
-export function epochErrors(group: ConsumerGroup, memberId: string, epoch: number): readonly ErrorCode[] {
+export function epochErrors(group: ConsumerGroup, memberId: string, epoch: number): readonly number[] {
   const member = group.members.get(memberId)
   if (member === undefined) return [errorCode.UNKNOWN_MEMBER_ID]
-  return applicable([
-    member.epoch !== epoch,
-    usesClassicProtocol(member) ? errorCode.ILLEGAL_GENERATION : errorCode.STALE_MEMBER_EPOCH,
-  ])
+  if (member.epoch === epoch) return []
+  return [usesClassicProtocol(member) ? errorCode.ILLEGAL_GENERATION : errorCode.STALE_MEMBER_EPOCH]
 }
 
-function classicSender({ stored }: GroupState, call: Call<'SyncGroup' | 'Heartbeat'>): ConsumerMember | undefined {
-  const { memberId, groupInstanceId, generationId } = call.body
-  if (refuse(call, identityErrors(identitiesOf(stored.consumer), memberId, groupInstanceId))) return undefined
-  const member = stored.consumer!.members.get(memberId)!
-  const errors = usesClassicProtocol(member)
-    ? epochErrors(stored.consumer!, memberId, generationId)
-    : [errorCode.UNKNOWN_MEMBER_ID]
+function classicSender({ consumer, members }: GroupState, call: Call<'SyncGroup' | 'Heartbeat'>) {
+  const { memberId: id, groupInstanceId, generationId } = call.body
+  if (refuse(call, identityErrors(members, id, groupInstanceId))) return undefined
+  const member = consumer!.members.get(id)!
+  const errors = usesClassicProtocol(member) ? epochErrors(consumer!, id, generationId) : [errorCode.UNKNOWN_MEMBER_ID]
   return refuse(call, errors) ? undefined : member
-}
-
-function identitiesOf(group: ConsumerGroup | undefined): readonly Identity[] {
-  return membersOf(group).map(({ id, subscriber }) => ({ id, instanceId: subscriber.instanceId }))
-}
-
-/** Starts a timeout of a member, or cancels it if `ms` is undefined. */
-export function start(
-  term: Term,
-  { deadlines }: GroupState,
-  id: string,
-  kind: MemberTimeout,
-  ms: number | undefined,
-): void {
-  deadlines.set(id, { ...deadlines.get(id), [kind]: ms === undefined ? undefined : term.deadline(ms) })
 }

@@ -6,43 +6,29 @@
 import type { TracedRequest } from '../../../broker/observe/events.ts'
 import type { GroupEvent } from '../../../broker/observe/group-events.ts'
 import { joined } from '../../../protocol/bytes.ts'
-import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import { errorCode } from '../../../protocol/errors.ts'
 import { decodeResponse } from '../../../protocol/headers.ts'
 import type { Batch } from '../../facts/batch.ts'
 import type { AtNode } from '../../facts/facts.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf, Listeners } from '../facts.ts'
-import {
-  type Call,
-  fail,
-  type GroupRequest,
-  groupApisByKey,
-  groupIdsOf,
-  isProducerError,
-  type ResponseOf,
-} from './call.ts'
-import { type Catalog, Catalogs, topicNamed } from './catalog.ts'
+import { fail, type GroupRequest, groupApisByKey, groupIdsOf, producerErrors, type ResponseOf } from './call.ts'
+import { Catalogs, indexFor, topicNamed } from './catalog.ts'
 import { applyChange, endReplacement } from './classic/changes.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
 import { applyRejoinDecision, deferralOf, startAfterJoin } from './consumer-requests.ts'
-import { decide, groupErrorOf, reachesGroup, validationErrors } from './requests.ts'
+import { decide, errorForProducer, groupErrorOf, reachesGroup, validationErrors } from './requests.ts'
 import { isOffsetsPartition, OFFSETS_TOPIC, recordsByGroup, withRecord } from './stored-group.ts'
 import { type AnsweredCall, type GroupState, type RoutedCall, Term } from './term.ts'
-import { errorForProducer } from './transactional-commits.ts'
-import { applyLoad, applyMarker, applyRecords, applyWrite } from './writes.ts'
+import { applyLoad, applyMarker, applyWrite } from './writes.ts'
 
-type Needs = Pick<Cluster, 'nowUs' | 'settings' | 'catalogs' | 'node'>
-
-interface Pending {
-  readonly request: GroupRequest
-  readonly calls: readonly RoutedCall[]
-}
+type Needs = Pick<Cluster, 'nowUs' | 'settings' | 'catalogs' | 'metadataHistory' | 'node'>
 
 interface AtBroker {
   /** By the name of the partition. */
   readonly terms: Map<string, Term>
-  readonly pending: Map<TracedRequest, Pending>
+  readonly pending: Map<TracedRequest, { readonly request: GroupRequest; calls: readonly RoutedCall[] }>
   /** The calls of the request that the broker is handling in this instant. */
   current: readonly RoutedCall[]
 }
@@ -83,12 +69,14 @@ export class Coordinators {
 
   #part(): Listeners {
     const change = (fact: GroupEvent & AtNode) => this.#change(fact)
+    // The coordinators of other internal topics report the same events, and have no term here.
+    const termOf = (fact: AtNode & { readonly partition: string }) => this.termsAt(fact.node).get(fact.partition)
     const end = ({ node }: AtNode): void => {
       for (const term of this.#at(node).terms.values()) term.state = 'over'
       this.#brokers.delete(node)
     }
     return {
-      MetadataBatchCommitted: ({ records, batch }) => this.catalogs.apply(records, batch.header.lastOffset + 1),
+      MetadataBatchCommitted: ({ records }) => this.catalogs.apply(records, this.#model.metadataHistory.latest),
       ProcessEnded: end,
       BrokerStarting: end,
       CoordinatorLoading: ({ node, partition }) => {
@@ -96,10 +84,10 @@ export class Coordinators {
         const replica = this.#model.node(node).replicas.get(partition)!
         this.#at(node).terms.set(partition, new Term(this.#model, replica))
       },
-      CoordinatorLoaded: (fact) => this.#inTerm(fact, (term) => this.#load(term)),
-      CoordinatorLoadFailed: (fact) => this.#inTerm(fact, (term) => Object.assign(term, { state: 'failed' })),
+      CoordinatorLoaded: (fact) => this.#load(termOf(fact)),
+      CoordinatorLoadFailed: (fact) => Object.assign(termOf(fact) ?? {}, { state: 'failed' }),
       CoordinatorResigned: (fact) => {
-        this.#inTerm(fact, (term) => Object.assign(term, { state: 'over' }))
+        Object.assign(termOf(fact) ?? {}, { state: 'over' })
         this.#at(fact.node).terms.delete(fact.partition)
       },
       OffsetsVerified: (fact) => this.#resume(fact),
@@ -122,23 +110,13 @@ export class Coordinators {
     }
   }
 
-  #load(term: Term): void {
-    const { node, replica } = term
-    term.state = node.damage.affects(replica.name) ? 'damaged' : 'serving'
+  #load(term: Term | undefined): void {
+    if (term === undefined) return
+    term.state = term.node.damage.affects(term.replica.name) ? 'damaged' : 'serving'
     term.loadedUs = term.nowUs
-    term.loadedEnd = term.appliedEnd = replica.endOffset
-    if (term.state === 'damaged') return
-    for (const batch of replica.batches) {
-      const endOffset = batch.header.lastOffset + 1
-      for (const [id, records] of recordsByGroup(batch)) {
-        applyRecords(term.group(id), records, records.reduce(withRecord, term.group(id).stored), endOffset)
-      }
-      if (batch.header.isControl) applyMarker(term, batch)
-    }
-    for (const group of term.groups.values()) {
-      applyLoad(term, group)
-      this.#unsettled.set(group, term)
-    }
+    term.loadedEnd = term.appliedEnd = term.replica.endOffset
+    if (term.state === 'serving') applyLoad(term)
+    for (const group of term.groups.values()) this.#unsettled.set(group, term)
   }
 
   #write({ node, partition, baseOffset, endOffset, error, transactional }: FactOf<'CoordinatorWrote'>): void {
@@ -147,7 +125,7 @@ export class Coordinators {
     if (term?.state !== 'serving') return
     const calls = transactional === 'marker' ? [] : current.filter((call) => call.term === term)
     for (const call of calls) this.#noteWrite(term, call, error, endOffset)
-    if (error !== errorCode.NONE && !isProducerError(error)) term.failedUs = term.nowUs
+    if (error !== errorCode.NONE && !producerErrors.includes(error)) term.failedUs = term.nowUs
     term.hasRefusedBatch ||= error === errorCode.UNKNOWN_SERVER_ERROR
     if (endOffset > baseOffset) this.#applyBatch(term, term.replica.batches.at(-1)!, calls)
     term.appliedEnd = endOffset
@@ -156,34 +134,27 @@ export class Coordinators {
       this.#at(node).current = []
   }
 
-  #noteWrite(term: Term, call: RoutedCall, error: Call['success'], endOffset: number): void {
-    const { consumer } = call.group!.stored
-    if (call.writes.length === 0 && consumer !== undefined && (call.api === 'SyncGroup' || call.api === 'Heartbeat')) {
-      applyRejoinDecision(term, call.group!, call, false)
-    }
-    if (call.api === 'JoinGroup' && consumer?.members.has(call.body.memberId) && error === errorCode.NONE) {
-      startAfterJoin(term, call.group!, call.body.memberId, call, call.body.sessionTimeoutMs)
-    }
-    // A classic member cannot join while the empty consumer group cannot be deleted.
-    if (call.api === 'JoinGroup' && consumer?.members.size === 0 && error !== errorCode.NONE) {
-      fail(call, errorCode.COORDINATOR_NOT_AVAILABLE)
-    }
+  #noteWrite(term: Term, call: RoutedCall, error: number, endOffset: number): void {
+    if (call.writes.length === 0) applyRejoinDecision(call, false)
     call.writes.push(error)
     call.awaitsEnd = endOffset
+    if (call.api !== 'JoinGroup' || call.group?.consumer === undefined) return
+    const [{ memberId }, { members }] = [call.body, call.group.consumer]
+    if (error === errorCode.NONE && members.has(memberId)) startAfterJoin(term, call.group.timeoutsOf(memberId), call)
+    // A classic member cannot join while the empty consumer group cannot be deleted.
+    if (error !== errorCode.NONE && members.size === 0) fail(call, errorCode.COORDINATOR_NOT_AVAILABLE)
   }
 
   #applyBatch(term: Term, batch: Batch, calls: readonly RoutedCall[]): void {
-    const endOffset = batch.header.lastOffset + 1
     if (batch.header.isControl) applyMarker(term, batch)
     for (const [id, records] of recordsByGroup(batch)) {
       const group = term.group(id)
       const call = calls.find(({ groupId }) => groupId === id)
       const before = group.stored
       const after = records.reduce(withRecord, before)
-      this.#bus.emit({ type: 'GroupWritten', node: term.node.id, term, group, records, before, after, call })
-      applyRecords(group, records, after, endOffset)
-      applyWrite(term, group, before, records, call)
-      if (call !== undefined) Object.assign(call, { after, needsEnd: endOffset })
+      const written = { type: 'GroupWritten', node: term.node.id, term, group, records, before, after, call } as const
+      this.#bus.emit(written)
+      applyWrite(written, batch)
       if (before.consumer !== undefined && after.classic !== undefined) this.#converted.add(group)
       this.#unsettled.set(group, term)
     }
@@ -210,57 +181,48 @@ export class Coordinators {
     broker.current = []
     if (name === undefined || traced === undefined) return
     const request = { api: name, clientId: clientId ?? '', version: traced.version, body: traced.body } as GroupRequest
-    if (name === 'TxnOffsetCommit') return void broker.pending.set(traced, { request, calls: [] })
-    const ids = [...new Set(groupIdsOf(request))]
-    const served = ids.filter((id) => this.#termFor(node, id)?.state !== 'damaged')
-    broker.current = served.map((id) => this.#decide(node, request, id, { isAlone: ids.length === 1 }))
+    if (name !== 'TxnOffsetCommit') broker.current = this.#decide(node, request, errorCode.NONE)
     broker.pending.set(traced, { request, calls: broker.current })
   }
 
-  /** Decides a TxnOffsetCommit, whose verification has ended. */
-  #resume({ node, group, error, request: body }: FactOf<'OffsetsVerified'>): void {
+  /** Decides a TxnOffsetCommit, whose verification has ended. The invariants of transactions check that result. */
+  #resume({ node, error, request: body }: FactOf<'OffsetsVerified'>): void {
     const broker = this.#at(node)
-    const [traced, pending] = [...broker.pending].find(([started]) => started.body === body) ?? []
-    broker.current = []
-    if (pending === undefined || this.#termFor(node, group)?.state === 'damaged') return
-    const { request } = pending
-    const call = this.#decide(node, request, group, { isAlone: true, refusal: error })
-    call.errors = call.errors.map((one) => errorForProducer(one, request.version))
-    broker.current = [call]
-    broker.pending.set(traced!, { request, calls: broker.current })
+    const pending = [...broker.pending.values()].find(({ request }) => request.body === body)
+    if (pending !== undefined) pending.calls = this.#decide(node, pending.request, error)
+    broker.current = pending?.calls ?? []
+    for (const call of broker.current) call.errors = call.errors.map((one) => errorForProducer(one, call.version))
   }
 
-  /** `refusal` is an error that the request has met before it reaches its group. */
-  #decide(
-    nodeId: number,
-    request: GroupRequest,
-    groupId: string,
-    { isAlone, refusal = errorCode.NONE }: { readonly isAlone: boolean; readonly refusal?: ErrorCode },
-  ): RoutedCall {
+  /** `refusal` is an error that the request has met before it reaches its groups. */
+  #decide(nodeId: number, request: GroupRequest, refusal: number): readonly RoutedCall[] {
     const node = this.#model.node(nodeId)
-    const found = this.#termFor(nodeId, groupId)
-    const term = found?.state === 'serving' && found.replica.role === 'leader' ? found : undefined
-    const group = term?.group(groupId)
-    const before = group?.stored ?? { offsets: [] }
-    const call: RoutedCall = {
-      ...{ ...request, groupId, isAlone, catalog: this.#catalogAt(nodeId), term, group, before, after: before },
-      ...{ errors: [], possibleErrors: [], success: errorCode.NONE, isImpostor: false, writes: [] },
-      ...{ waitsFor: 'nothing', waitsSinceUs: this.#model.nowUs, needsEnd: term?.appliedEnd ?? 0, awaitsEnd: 0 },
-      wallMs: node.wallMs,
-      deferral: term === undefined ? 'no' : deferralOf(term, group!),
-      committedEnd: term?.replica.highWatermark ?? 0,
-    }
-    const assignors = this.#model.settings.brokerValue(nodeId, 'group.consumer.assignors', node.imageEnd).split(',')
-    call.errors = validationErrors(node, assignors, call)
-    if (term !== undefined) this.#unsettled.set(group!, term)
-    if (call.errors.length > 0 || !reachesGroup(call)) return call
-    if (refusal !== errorCode.NONE) fail(call, refusal)
-    else if (term !== undefined) decide(term, group!, call)
-    else if (found?.state !== 'loading') fail(call, errorCode.NOT_COORDINATOR)
-    else if (call.api === 'SyncGroup') fail(call, errorCode.REBALANCE_IN_PROGRESS)
-    // As in Kafka, a heartbeat succeeds while its group is loading.
-    else if (call.api !== 'Heartbeat') fail(call, errorCode.COORDINATOR_LOAD_IN_PROGRESS)
-    return call
+    const assignors = this.#model.settings.brokerValue(nodeId, 'group.consumer.assignors', node.imageEnd)
+    return [...new Set(groupIdsOf(request))].flatMap((groupId, _, ids) => {
+      const found = this.#termFor(nodeId, groupId)
+      if (found?.state === 'damaged') return []
+      const term = found?.state === 'serving' && found.replica.role === 'leader' ? found : undefined
+      const group = term?.group(groupId)
+      const [before, catalog] = [group?.stored ?? { offsets: [] }, this.catalogs.at(node.imageEnd)]
+      const call: RoutedCall = {
+        ...{ ...request, groupId, isAlone: ids.length === 1, catalog, term, group, before, after: before },
+        ...{ errors: [], possibleErrors: [], success: errorCode.NONE, isImpostor: false, writes: [] },
+        ...{ waitsFor: 'nothing', waitsSinceUs: this.#model.nowUs, needsEnd: term?.appliedEnd ?? 0, awaitsEnd: 0 },
+        wallMs: node.wallMs,
+        deferral: term === undefined ? 'no' : deferralOf(term, group!),
+        committedEnd: term?.replica.highWatermark ?? 0,
+      }
+      call.errors = validationErrors(node, assignors, call)
+      if (term !== undefined) this.#unsettled.set(group!, term)
+      if (call.errors.length > 0 || !reachesGroup(call)) return call
+      if (refusal !== errorCode.NONE) fail(call, refusal)
+      else if (term !== undefined) decide(term, group!, call)
+      else if (found?.state !== 'loading') fail(call, errorCode.NOT_COORDINATOR)
+      else if (call.api === 'SyncGroup') fail(call, errorCode.REBALANCE_IN_PROGRESS)
+      // As in Kafka, a heartbeat succeeds while its group is loading.
+      else if (call.api !== 'Heartbeat') fail(call, errorCode.COORDINATOR_LOAD_IN_PROGRESS)
+      return call
+    })
   }
 
   #answer({ node, api, request: traced, response: frame }: FactOf<'RequestAnswered'>): void {
@@ -272,7 +234,7 @@ export class Coordinators {
     if (frame === undefined) return
     const { request, calls } = pending
     const bytes = joined(frame as readonly Uint8Array[])
-    const { body: response } = decodeResponse(groupApisByKey.get(api)!.api, request.version, bytes, 4)
+    const { body: response } = decodeResponse(groupApisByKey.get(api)!, request.version, bytes, 4)
     if (request.api === 'ListGroups') {
       this.#bus.emit({ type: 'GroupsListed', node, request, response: response as ResponseOf<'ListGroups'> })
     }
@@ -282,37 +244,17 @@ export class Coordinators {
       const error = groupErrorOf(answered)
       if (group?.classic !== undefined) endReplacement(term!, group.classic, call)
       this.#bus.emit({ type: 'GroupCallAnswered', node, call: Object.assign(answered, { error }) })
-      const isOfMember = call.api === 'SyncGroup' || call.api === 'Heartbeat'
-      if (isOfMember && error === errorCode.REBALANCE_IN_PROGRESS && call.before.consumer !== undefined) {
-        applyRejoinDecision(term!, group!, call, true)
-      }
+      if (error === errorCode.REBALANCE_IN_PROGRESS && call.before.consumer) applyRejoinDecision(call, true)
     }
   }
 
-  #catalogAt(node: number): Catalog {
-    return this.catalogs.at(this.#model.node(node).imageEnd)
-  }
-
-  /** The partition of a group is Java's hash of its id, modulo the number of partitions. */
   #termFor(node: number, groupId: string): Term | undefined {
-    const count = topicNamed(this.#catalogAt(node), OFFSETS_TOPIC)?.partitions ?? 1
-    let hash = 0
-    for (let at = 0; at < groupId.length; at++) hash = (hash * 31 + groupId.charCodeAt(at)) | 0
-    return this.#at(node).terms.get(`${OFFSETS_TOPIC}-${(Math.abs(hash) % 2 ** 31) % count}`)
-  }
-
-  /** The coordinators of other internal topics report the same events, and have no term here. */
-  #inTerm({ node, partition }: AtNode & { readonly partition: string }, act: (term: Term) => void): void {
-    const term = this.#at(node).terms.get(partition)
-    if (term !== undefined) act(term)
+    const count = topicNamed(this.catalogs.at(this.#model.node(node).imageEnd), OFFSETS_TOPIC)?.partitions ?? 1
+    return this.#at(node).terms.get(`${OFFSETS_TOPIC}-${indexFor(groupId, count)}`)
   }
 
   #at(node: number): AtBroker {
-    let broker = this.#brokers.get(node)
-    if (broker === undefined) {
-      broker = { terms: new Map(), pending: new Map(), current: [] }
-      this.#brokers.set(node, broker)
-    }
-    return broker
+    if (!this.#brokers.has(node)) this.#brokers.set(node, { terms: new Map(), pending: new Map(), current: [] })
+    return this.#brokers.get(node)!
   }
 }

@@ -11,18 +11,18 @@ import { type Catalog, type CatalogTopic, topicNamed } from './catalog.ts'
 /** Sorted and distinct. */
 export type PartitionKeys = readonly string[]
 
-interface Listed {
-  readonly partitions: readonly number[]
+type Listed<Topic> = readonly (Readonly<Topic> & { readonly partitions: readonly number[] })[]
+
+export function distinct(names: Iterable<string> | undefined): readonly string[] {
+  return [...new Set(names)].sort()
 }
 
-export function keysOf(topics: readonly (Listed & { readonly topicId: string })[]): PartitionKeys {
-  return [
-    ...new Set(topics.flatMap(({ topicId, partitions }) => partitions.map((index) => `${topicId}/${index}`))),
-  ].sort()
+export function keysOf(topics: Listed<{ topicId: string }>): PartitionKeys {
+  return distinct(topics.flatMap(({ topicId, partitions }) => partitions.map((index) => `${topicId}/${index}`)))
 }
 
 /** The classic protocol names topics. Those that do not exist are left out. */
-export function keysByName(catalog: Catalog, topics: readonly (Listed & { readonly topic: string })[]): PartitionKeys {
+export function keysByName(catalog: Catalog, topics: Listed<{ topic: string }> = []): PartitionKeys {
   const listed = topics.map(({ topic, partitions }) => ({ topicId: topicNamed(catalog, topic)?.id ?? '', partitions }))
   return keysOf(listed.filter(({ topicId }) => topicId !== ''))
 }
@@ -31,26 +31,20 @@ export function keysOfTopic({ id, partitions }: CatalogTopic): PartitionKeys {
   return Array.from({ length: partitions }, (_, index) => `${id}/${index}`)
 }
 
-function topicIdOf(key: string): string {
-  return key.slice(0, key.lastIndexOf('/'))
-}
-
 /** Leaves out the partitions of deleted topics. */
 export function existing({ topics }: Catalog, keys: PartitionKeys): PartitionKeys {
-  return keys.filter((key) => topics.some(({ id }) => id === topicIdOf(key)))
-}
-
-export function without(keys: PartitionKeys, others: PartitionKeys): PartitionKeys {
-  return keys.filter((key) => !others.includes(key))
+  return keys.filter((key) => topics.some(({ id }) => key.startsWith(id)))
 }
 
 /** For messages: `orders-0, orders-1`, or `nothing`. */
 export function namesOf({ topics, deleted }: Catalog, keys: PartitionKeys): string {
-  const nameOf = (key: string): string => {
-    const id = topicIdOf(key)
-    return `${[...topics, ...deleted].find((topic) => topic.id === id)?.name ?? id}-${key.slice(id.length + 1)}`
-  }
-  return keys.map(nameOf).sort().join(', ') || 'nothing'
+  const nameOf = (id: string): string => [...topics, ...deleted].find((topic) => topic.id === id)?.name ?? id
+  return distinct(keys.map((key) => key.replace(/^(.*)\//, (_, id) => `${nameOf(id)}-`))).join(', ') || 'nothing'
+}
+
+/** The names of the listed partitions: `orders-0`. */
+export function partitionNames(topics: Listed<{ topic: string }> = []): readonly string[] {
+  return topics.flatMap(({ topic, partitions }) => partitions.map((index) => `${topic}-${index}`))
 }
 
 /** Decodes the subscription of a classic member. Returns undefined if it is malformed. */
@@ -62,4 +56,9 @@ export function subscriptionIn(metadata: Uint8Array) {
 export function assignmentIn(bytes: Uint8Array) {
   if (bytes.length === 0) return { assignedPartitions: [], userData: null }
   return unlessMalformed(() => decodeConsumerProtocol(consumerProtocolAssignment, bytes))
+}
+
+/** The existing partitions in the assignment of a classic member. */
+export function assignedKeys(catalog: Catalog, assignment: Uint8Array): PartitionKeys {
+  return keysByName(catalog, assignmentIn(assignment)?.assignedPartitions)
 }

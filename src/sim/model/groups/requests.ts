@@ -1,53 +1,44 @@
 /** Decides what a broker must do with a request about a group. Source: the Kafka protocol guide, and the KIP of each API. */
 
-import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import { codesIf, codesOf, firstCode } from '../error-codes.ts'
 import type { Node } from '../nodes/node.ts'
-import { applicable, type Call, fail, isCommit, type RequestOf } from './call.ts'
-import { topicIn, topicNamed } from './catalog.ts'
+import {
+  type Call,
+  type CommitApi,
+  decideLeave,
+  fail,
+  type GroupApi,
+  isCommit,
+  type RequestOf,
+  refuse,
+} from './call.ts'
+import { hasPartition, topicIn, topicNamed } from './catalog.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
 import * as classic from './classic/requests.ts'
 import { usesClassicProtocol } from './consumer-group.ts'
 import * as consumer from './consumer-requests.ts'
-import { refuse } from './identity.ts'
 import { isSubscribed } from './retention.ts'
 import type { AnsweredCall, GroupState, RoutedCall, Term } from './term.ts'
-import { commitInTransaction } from './transactional-commits.ts'
+
+const needingGroupId: readonly GroupApi[] = ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', 'OffsetDelete']
 
 /** The errors that do not depend on the group. */
-export function validationErrors(node: Node, assignors: readonly string[], call: Call): readonly ErrorCode[] {
-  const noId = [call.groupId === '', errorCode.INVALID_GROUP_ID] as const
-  const unserved = [!call.catalog.servesConsumerProtocol, errorCode.UNSUPPORTED_VERSION] as const
-  switch (call.api) {
-    case 'JoinGroup': {
-      const ms = call.body.sessionTimeoutMs
-      const isOutside =
-        ms < node.setting('group.min.session.timeout.ms') || ms > node.setting('group.max.session.timeout.ms')
-      return applicable(noId, [isOutside, errorCode.INVALID_SESSION_TIMEOUT])
-    }
-    case 'SyncGroup': {
-      const isUnnamed = call.version >= 5 && (call.body.protocolType === null || call.body.protocolName === null)
-      return applicable(noId, [isUnnamed, errorCode.INCONSISTENT_GROUP_PROTOCOL])
-    }
-    case 'ConsumerGroupHeartbeat': {
-      const { serverAssignor } = call.body
-      const isUnknown = serverAssignor !== null && !assignors.includes(serverAssignor)
-      return applicable(
-        unserved,
-        [isMalformed(call.version, call.body), errorCode.INVALID_REQUEST],
-        [isUnknown, errorCode.UNSUPPORTED_ASSIGNOR],
-      )
-    }
-    case 'ConsumerGroupDescribe':
-      return applicable(noId, unserved)
-    case 'TxnOffsetCommit':
-      return reachesGroup(call) ? applicable(noId) : []
-    case 'Heartbeat':
-    case 'LeaveGroup':
-    case 'OffsetDelete':
-      return applicable(noId)
-    default:
-      return []
-  }
+export function validationErrors(node: Node, assignors: string, call: Call): readonly number[] {
+  const { api, body, version, catalog } = call
+  const needsId = needingGroupId.includes(api) || api === 'ConsumerGroupDescribe' || api === 'TxnOffsetCommit'
+  const isOutside = (ms: number) =>
+    ms < node.setting('group.min.session.timeout.ms') || ms > node.setting('group.max.session.timeout.ms')
+  const isHeartbeat = api === 'ConsumerGroupHeartbeat'
+  const isUnnamed = api === 'SyncGroup' && (body.protocolType === null || body.protocolName === null)
+  return codesIf({
+    INVALID_GROUP_ID: call.groupId === '' && needsId && reachesGroup(call),
+    INVALID_SESSION_TIMEOUT: api === 'JoinGroup' && isOutside(body.sessionTimeoutMs),
+    INCONSISTENT_GROUP_PROTOCOL: isUnnamed && version >= 5,
+    UNSUPPORTED_VERSION: api.startsWith('ConsumerGroup') && !catalog.state.features.get('group.version'),
+    INVALID_REQUEST: isHeartbeat && isMalformed(version, body),
+    UNSUPPORTED_ASSIGNOR: isHeartbeat && ![null, ...assignors.split(',')].includes(body.serverAssignor),
+  })
 }
 
 function isMalformed(version: number, body: RequestOf<'ConsumerGroupHeartbeat'>): boolean {
@@ -63,10 +54,9 @@ function isMalformed(version: number, body: RequestOf<'ConsumerGroupHeartbeat'>)
 /** A commit that names no existing partition does not reach its group. */
 export function reachesGroup(call: Call): boolean {
   if (!isCommit(call)) return true
-  return call.body.topics.some((topic) => {
-    const count = topicIn(call.catalog, topic)?.partitions ?? 0
-    return topic.partitions.some(({ partitionIndex }) => partitionIndex >= 0 && partitionIndex < count)
-  })
+  return call.body.topics.some((topic) =>
+    topic.partitions.some(({ partitionIndex }) => hasPartition(topicIn(call.catalog, topic), partitionIndex)),
+  )
 }
 
 /** Decides a valid call at the coordinator of its group. */
@@ -82,20 +72,23 @@ export function decide(term: Term, state: GroupState, call: Call): void {
     case 'Heartbeat':
       return isConsumerGroup ? consumer.heartbeat(term, state, call) : classic.heartbeat(term, group, call)
     case 'LeaveGroup':
-      return isConsumerGroup ? consumer.leave(state, call) : classic.leave(group, call)
+      decideLeave(call, state.members, [...group.pendingIds.keys()])
+      for (const id of call.removes!) group.leaving.add(id)
+      return
     case 'ConsumerGroupHeartbeat':
       return consumer.consumerHeartbeat(term, state, call)
     case 'OffsetCommit':
-      return commit(term, state, call)
     case 'TxnOffsetCommit':
-      return commitInTransaction(term, state, call)
+      return commit(term, state, call)
     case 'OffsetFetch':
       return fetch(state, call)
     case 'OffsetDelete':
       deleteOffsets(state, call)
-      return remove(state, call, group.phase !== 'Empty' && group.protocolType !== 'consumer')
+      if (group.phase !== 'Empty' && group.protocolType !== 'consumer') return fail(call, errorCode.NON_EMPTY_GROUP)
+      return requireGroup(state, call, true)
     case 'DeleteGroups':
-      remove(state, call, state.hasMembers)
+      if (state.hasMembers) fail(call, errorCode.NON_EMPTY_GROUP)
+      else requireGroup(state, call, true)
       // Its errors wait too.
       call.waitsFor = 'commit'
       return
@@ -103,25 +96,31 @@ export function decide(term: Term, state: GroupState, call: Call): void {
       return call.version < 6 ? undefined : requireGroup(state, call, !isConsumerGroup)
     case 'ConsumerGroupDescribe':
       return isConsumerGroup ? undefined : fail(call, errorCode.GROUP_ID_NOT_FOUND)
-    default:
-      return
   }
 }
 
-function commit(term: Term, state: GroupState, call: Call<'OffsetCommit'>): void {
-  const { memberId, generationIdOrMemberEpoch: epoch } = call.body
-  const { consumer: group } = state.stored
+/** Anybody may commit while the group is empty. A transaction may also name no member, or commit during a rebalance (KIP-447). */
+function commit(term: Term, state: GroupState, call: Call<CommitApi>): void {
+  const { memberId, groupInstanceId } = call.body
+  const isPlain = call.api === 'OffsetCommit'
+  const generationId = isPlain ? call.body.generationIdOrMemberEpoch : call.body.generationId
+  const isAnonymous = !isPlain && memberId === '' && groupInstanceId === null && generationId < 0
   call.waitsFor = 'commit'
   state.usedUs = term.nowUs
-  if (state.classic !== undefined) classic.commit(term, state.classic, call)
-  else if (group !== undefined && (epoch >= 0 || state.hasMembers)) {
-    const member = group.members.get(memberId)
-    const isTooOld = member !== undefined && !usesClassicProtocol(member) && call.version < 9
-    refuse(call, consumer.epochErrors(group, memberId, epoch), applicable([isTooOld, errorCode.UNSUPPORTED_VERSION]))
-  } else if (epoch >= 0) {
-    const notFound = call.version < 9 ? errorCode.ILLEGAL_GENERATION : errorCode.GROUP_ID_NOT_FOUND
-    refuse(call, applicable([state.exists || state.mayLinger, errorCode.UNKNOWN_MEMBER_ID], [!state.exists, notFound]))
-  } else state.mayLinger = true
+  if (generationId < 0 && !state.hasMembers) state.mayLinger ||= !state.classic && (isPlain || !state.consumer)
+  else if (state.classic !== undefined) {
+    if (isAnonymous || refuse(call, classic.senderErrors(state.classic, { ...call.body, generationId }))) return
+    if (isPlain && state.classic.phase === 'CompletingRebalance') fail(call, errorCode.REBALANCE_IN_PROGRESS)
+    // A plain commit counts as a heartbeat.
+    else if (isPlain) classic.restartSession(term, state.classic.members.get(memberId))
+  } else if (state.consumer === undefined) {
+    const notFound = isPlain && call.version >= 9 ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION'
+    refuse(call, codesIf({ UNKNOWN_MEMBER_ID: state.exists || state.mayLinger, [notFound]: !state.exists }))
+  } else if (!isAnonymous || generationId !== -1) {
+    const member = state.consumer.members.get(memberId)
+    const isOld = isPlain && member !== undefined && !usesClassicProtocol(member) && call.version < 9
+    refuse(call, consumer.epochErrors(state.consumer, memberId, generationId), codesIf({ UNSUPPORTED_VERSION: isOld }))
+  }
 }
 
 /** The invariants check which committed version a fetch returns. */
@@ -133,31 +132,19 @@ function fetch({ stored }: GroupState, call: Call<'OffsetFetch'>): void {
 }
 
 function deleteOffsets(state: GroupState, call: Call<'OffsetDelete'>): void {
-  const topics = call.body.topics.map(({ name, partitions }) => ({
-    name,
-    partitions: partitions.map(({ partitionIndex }) => {
-      const [error = errorCode.NONE] = applicable(
-        [
-          partitionIndex < 0 || partitionIndex >= (topicNamed(call.catalog, name)?.partitions ?? 0),
-          errorCode.UNKNOWN_TOPIC_OR_PARTITION,
-        ],
-        [isSubscribed(state, name), errorCode.GROUP_SUBSCRIBED_TO_TOPIC],
-      )
-      return { partitionIndex, errorCode: error }
-    }),
-  }))
-  call.expected = { topics }
-  call.deletes = topics.flatMap(({ name: topic, partitions }) =>
-    partitions
-      .filter((one) => one.errorCode === errorCode.NONE)
-      .map(({ partitionIndex: partition }) => ({ topic, partition })),
-  )
-}
-
-function remove(state: GroupState, call: Call, isInUse: boolean): void {
-  call.waitsFor = 'commit'
-  if (isInUse) fail(call, errorCode.NON_EMPTY_GROUP)
-  else requireGroup(state, call, true)
+  const topics = call.body.topics.map(({ name, partitions }) => {
+    const [topic, isUsed] = [topicNamed(call.catalog, name), isSubscribed(state, name)]
+    const results = partitions.map(({ partitionIndex: index }) => {
+      const code = firstCode({
+        UNKNOWN_TOPIC_OR_PARTITION: !hasPartition(topic, index),
+        GROUP_SUBSCRIBED_TO_TOPIC: isUsed,
+      })
+      if (code === errorCode.NONE) call.removes = [...(call.removes ?? []), `${name}-${index}`]
+      return { partitionIndex: index, errorCode: code }
+    })
+    return { name, partitions: results }
+  })
+  Object.assign(call, { expected: { topics }, waitsFor: 'commit' })
 }
 
 function requireGroup({ exists, mayLinger }: GroupState, call: Call, hasRightType: boolean): void {
@@ -166,9 +153,9 @@ function requireGroup({ exists, mayLinger }: GroupState, call: Call, hasRightTyp
 }
 
 /** The errors with which a call may be answered now, including NONE. */
-export function acceptableErrors(call: RoutedCall): readonly ErrorCode[] {
+export function acceptableErrors(call: RoutedCall): readonly number[] {
   const { term, errors, waitsFor } = call
-  const possible = [...call.possibleErrors, ...applicable([term?.state === 'over', errorCode.NOT_COORDINATOR])]
+  const possible = [...call.possibleErrors, ...codesIf({ NOT_COORDINATOR: term?.state === 'over' })]
   const errorsWait = call.api === 'DeleteGroups' && waitsFor === 'commit'
   if ((errors.length > 0 && !errorsWait) || waitsFor === 'members') return [...errors, ...possible]
   if (term === undefined || waitsFor === 'nothing') return [call.success, ...possible]
@@ -176,42 +163,33 @@ export function acceptableErrors(call: RoutedCall): readonly ErrorCode[] {
   const needsWrite = call.api !== 'LeaveGroup' || call.before.consumer !== undefined
   const hasFailed = needsWrite && call.isAlone && call.writes.some((error) => error !== errorCode.NONE)
   const outcomes = errors.length > 0 ? errors : [call.success]
-  return [
-    ...(!hasFailed && term.isCommitted(call.needsEnd) ? outcomes : []),
-    ...possible,
-    ...term.commitFailuresOf(call),
-  ]
+  const isDone = !hasFailed && term.isCommitted(call.needsEnd)
+  return [...(isDone ? outcomes : []), ...possible, ...term.commitFailuresOf(call)]
 }
 
-const partitionErrors: readonly number[] = [
-  errorCode.UNKNOWN_TOPIC_ID,
-  errorCode.UNKNOWN_TOPIC_OR_PARTITION,
-  errorCode.OFFSET_METADATA_TOO_LARGE,
-]
+const partitionErrors = codesOf('UNKNOWN_TOPIC_ID', 'UNKNOWN_TOPIC_OR_PARTITION', 'OFFSET_METADATA_TOO_LARGE')
 
 /** The error of the group in a response, or UNKNOWN_SERVER_ERROR if the response omits the group. */
-export function groupErrorOf(call: Omit<AnsweredCall, 'error'>): number {
-  const answered = call as AnsweredCall
+export function groupErrorOf({ api, version, groupId, response }: AnsweredCall): number {
   const among = (results: readonly { readonly groupId: string; readonly errorCode: number }[]): number =>
-    results.find(({ groupId }) => groupId === call.groupId)?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR
-  const ofPartitions = (
-    topics: readonly { readonly partitions: readonly { readonly errorCode: number }[] }[],
-  ): number =>
-    topics.flatMap(({ partitions }) => partitions).find((one) => !partitionErrors.includes(one.errorCode))?.errorCode ??
-    errorCode.NONE
-  switch (answered.api) {
-    case 'OffsetCommit':
-    case 'TxnOffsetCommit':
-      return ofPartitions(answered.response.topics)
-    case 'OffsetFetch':
-      if (answered.version === 1) return ofPartitions(answered.response.topics)
-      return answered.version < 8 ? answered.response.errorCode : among(answered.response.groups)
-    case 'DeleteGroups':
-      return among(answered.response.results)
-    case 'DescribeGroups':
-    case 'ConsumerGroupDescribe':
-      return among(answered.response.groups)
-    default:
-      return answered.response.errorCode
+    results.find((result) => result.groupId === groupId)?.errorCode ?? errorCode.UNKNOWN_SERVER_ERROR
+  if (api === 'OffsetCommit' || api === 'TxnOffsetCommit' || (api === 'OffsetFetch' && version === 1)) {
+    const codes = response.topics.flatMap(({ partitions }) => partitions.map((one) => one.errorCode))
+    return codes.find((code) => !partitionErrors.includes(code)) ?? errorCode.NONE
   }
+  if (api === 'DeleteGroups') return among(response.results)
+  if (api === 'DescribeGroups' || api === 'ConsumerGroupDescribe') return among(response.groups)
+  return api === 'OffsetFetch' && version >= 8 ? among(response.groups) : response.errorCode
+}
+
+const loadingErrors = codesOf('NETWORK_EXCEPTION', 'COORDINATOR_LOAD_IN_PROGRESS')
+const unavailableErrors = codesOf('UNKNOWN_TOPIC_OR_PARTITION', 'NOT_ENOUGH_REPLICAS', 'REQUEST_TIMED_OUT')
+const movedErrors = codesOf('NOT_LEADER_OR_FOLLOWER', 'KAFKA_STORAGE_ERROR')
+
+/** Replaces the errors that producers do not expect from this version of TxnOffsetCommit (KIP-890). */
+export function errorForProducer(error: number, version: number): number {
+  if (error === errorCode.STALE_MEMBER_EPOCH) return errorCode.ILLEGAL_GENERATION
+  if (loadingErrors.includes(error) && version >= 2) return errorCode.COORDINATOR_LOAD_IN_PROGRESS
+  if (loadingErrors.includes(error) || unavailableErrors.includes(error)) return errorCode.COORDINATOR_NOT_AVAILABLE
+  return movedErrors.includes(error) ? errorCode.NOT_COORDINATOR : error
 }

@@ -19,20 +19,17 @@ export function isSubscribed({ stored, classic }: GroupState, topic: string): bo
   )
 }
 
-/** The wall time from which an offset has expired, or Infinity if it cannot expire while the group stays as it is. */
-export function expiryMsOf({ node }: Term, group: GroupState, offset: StoredOffset): number {
-  const { classic, stored } = group
-  const isPending = stored.offsets.some((other) => other.producerId >= 0 && isSamePartition(other, offset))
-  if (isPending || isSubscribed(group, offset.topic)) return Infinity
-  const hadMembers = classic !== undefined && classic.protocolType !== ''
-  const isStable = classic?.phase === 'Stable' && classic.protocolType === 'consumer'
-  if (hadMembers && classic.phase !== 'Empty' && !isStable) return Infinity
-  const requestedMs = Number(offset.value.expireTimestamp ?? -1)
-  if (requestedMs >= 0) return requestedMs
-  const isSinceEmpty = hadMembers && classic.phase === 'Empty' && classic.emptySinceMs >= 0
+/** Whether an offset has expired at this wall time. The subscriptions are checked last, because they must be decoded. */
+export function hasExpired({ node }: Term, group: GroupState, offset: StoredOffset, wallMs: number): boolean {
+  const { phase = 'Empty', protocolType, emptySinceMs = -1 } = group.classic?.protocolType ? group.classic : {}
+  if (phase !== 'Empty' && (phase !== 'Stable' || protocolType !== 'consumer')) return false
+  const sinceMs = phase === 'Empty' && emptySinceMs >= 0 ? emptySinceMs : Number(offset.value.commitTimestamp)
   const shorterMs = node.setting('internal.offsets.retention.ms')
   const retentionMs = shorterMs >= 0 ? shorterMs : node.setting('offsets.retention.minutes') * MINUTE_MS
-  return (isSinceEmpty ? classic.emptySinceMs : Number(offset.value.commitTimestamp)) + retentionMs
+  const requestedMs = Number(offset.value.expireTimestamp ?? -1)
+  if (wallMs < (requestedMs >= 0 ? requestedMs : sinceMs + retentionMs)) return false
+  const isPending = group.stored.offsets.some((other) => other.producerId >= 0 && isSamePartition(other, offset))
+  return !isPending && !isSubscribed(group, offset.topic)
 }
 
 /** Old records have no topic id, so the result is `maybe` if the topic with their name could have been replaced. */

@@ -25,8 +25,14 @@ export function isOffsetsPartition(name: string): boolean {
 export const AWAY_EPOCH = -2
 export const memberStates = { stable: 0, revoking: 1, waiting: 2 } as const
 
-export interface ConsumerMember {
+/** A member of either type of group. */
+export interface Identity {
   readonly id: string
+  readonly instanceId: string | null
+  readonly clientId: string
+}
+
+export interface ConsumerMember extends Identity {
   readonly subscriber: Subscriber
   readonly epoch: number
   readonly previousEpoch: number
@@ -81,22 +87,17 @@ export function recordsByGroup({ header, bytes }: Batch): ReadonlyMap<string, re
 }
 
 /** The offsets that a batch commits. */
-export function commitsIn(
-  batch: Batch,
-): readonly { readonly group: string; readonly key: string; readonly offset: number }[] {
-  return [...recordsByGroup(batch)].flatMap(([group, records]) =>
-    records.reduce(withRecord, { offsets: [] }).offsets.map(({ topic, partition, value }) => ({
-      group,
-      key: `${topic}-${partition}`,
-      offset: Number(value.offset),
-    })),
-  )
+export function commitsIn(batch: Batch) {
+  return [...recordsByGroup(batch)].flatMap(([group, records]) => {
+    const { offsets } = records.reduce(withRecord, { offsets: [] })
+    return offsets.map((one) => ({ group, key: `${one.topic}-${one.partition}`, offset: Number(one.value.offset) }))
+  })
 }
+const none: ReadonlyMap<string, never> = new Map<string, never>()
 
 /** The groups whose members or assignments a batch changes. */
 export function groupsChangedIn(batch: Batch): readonly string[] {
-  const isOfMembers = ({ record }: LoggedRecord) =>
-    record.type !== 'OffsetCommit' && record.type !== 'LegacyOffsetCommit'
+  const isOfMembers = ({ record }: LoggedRecord) => !record.type.endsWith('OffsetCommit')
   return [...recordsByGroup(batch)].filter(([, records]) => records.some(isOfMembers)).map(([group]) => group)
 }
 
@@ -105,13 +106,10 @@ export function withRecord(group: StoredGroup, { record, ...place }: LoggedRecor
   if (record.type !== 'OffsetCommit' && record.type !== 'LegacyOffsetCommit') {
     return { ...group, consumer: withConsumerRecord(group.consumer, record) }
   }
-  const { topic, partition } = record.key
-  const { value } = record
-  const others = group.offsets.filter(
-    (one) =>
-      one.topic !== topic || one.partition !== partition || (value !== null && one.producerId !== place.producerId),
-  )
-  return { ...group, offsets: value === null ? others : [...others, { topic, partition, value, ...place }] }
+  const { key, value } = record
+  const isKept = (one: StoredOffset) => !isSamePartition(one, key) || (value && one.producerId !== place.producerId)
+  const others = group.offsets.filter(isKept)
+  return { ...group, offsets: value === null ? others : [...others, { ...key, value, ...place }] }
 }
 
 /**
@@ -130,11 +128,6 @@ export function withMarker(group: StoredGroup, { header, bytes }: Batch): Stored
   return { ...group, offsets: ended.filter((one) => one.producerId >= 0 || !isReplaced(one)) }
 }
 
-/** The offsets of open transactions count too. */
-export function hasOffsets({ offsets }: StoredGroup): boolean {
-  return offsets.length > 0
-}
-
 export function isSamePartition(one: Pick<StoredOffset, 'topic' | 'partition'>, other: typeof one): boolean {
   return one.topic === other.topic && one.partition === other.partition
 }
@@ -143,51 +136,44 @@ const newGroup: ConsumerGroup = {
   epoch: 0,
   topicsHash: '',
   targetEpoch: 0,
-  members: new Map(),
-  targets: new Map(),
-  matches: new Map(),
+  members: none,
+  targets: none,
+  matches: none,
 }
 const unassigned = { epoch: 0, previousEpoch: 0, state: memberStates.stable, assigned: [], revoking: [] }
+const undescribed = { instanceId: null, clientId: '', subscriber: {} as Subscriber }
 
 function withConsumerRecord(before: ConsumerGroup | undefined, record: GroupRecord): ConsumerGroup | undefined {
-  if (before === undefined && record.value === null) return undefined
+  const { type, key, value } = record
+  if (before === undefined && value === null) return undefined
   const group = before ?? newGroup
-  switch (record.type) {
+  const id = 'memberId' in key ? key.memberId : ''
+  // Compaction can leave the assignment of a member before its metadata.
+  const member = group.members.get(id) ?? { id, ...undescribed, ...unassigned }
+  const withMember = (fields: Partial<ConsumerMember> | null) => ({
+    ...group,
+    members: withEntry(group.members, id, fields && { ...member, ...fields }),
+  })
+  switch (type) {
     case 'ConsumerGroupMetadata':
-      return record.value === null
-        ? undefined
-        : { ...group, epoch: record.value.epoch, topicsHash: record.value.metadataHash }
+      return value === null ? undefined : { ...group, epoch: value.epoch, topicsHash: value.metadataHash }
     case 'ConsumerGroupTargetAssignmentMetadata':
-      return { ...group, targetEpoch: record.value?.assignmentEpoch ?? 0 }
-    case 'ConsumerGroupTargetAssignmentMember': {
-      const target = record.value && keysOf(record.value.topicPartitions)
-      return { ...group, targets: withEntry(group.targets, record.key.memberId, target) }
-    }
+      return { ...group, targetEpoch: value?.assignmentEpoch ?? 0 }
+    case 'ConsumerGroupTargetAssignmentMember':
+      return { ...group, targets: withEntry(group.targets, id, value && keysOf(value.topicPartitions)) }
     case 'ConsumerGroupRegularExpression':
-      return { ...group, matches: withEntry(group.matches, record.key.regularExpression, record.value?.topics) }
-    case 'ConsumerGroupMemberMetadata': {
-      const { memberId: id } = record.key
-      const member = record.value && { ...(group.members.get(id) ?? unassigned), id, subscriber: record.value }
-      return { ...group, members: withEntry(group.members, id, member) }
-    }
+      return { ...group, matches: withEntry(group.matches, key.regularExpression, value?.topics) }
+    case 'ConsumerGroupMemberMetadata':
+      return withMember(value && { instanceId: value.instanceId, clientId: value.clientId, subscriber: value })
     case 'ConsumerGroupCurrentMemberAssignment': {
-      const { memberId: id } = record.key
-      const member = group.members.get(id)
-      if (member === undefined && record.value === null) return group
-      // Compaction can leave the assignment of a member before its metadata.
-      const known = member ?? { id, subscriber: {} as Subscriber }
-      return { ...group, members: withEntry(group.members, id, { ...known, ...holdingIn(record.value) }) }
+      if (value === null) return group.members.has(id) ? withMember(unassigned) : group
+      const { memberEpoch: epoch, previousMemberEpoch: previousEpoch, state } = value
+      const [assigned, revoking] = [keysOf(value.assignedPartitions), keysOf(value.partitionsPendingRevocation)]
+      return withMember({ epoch, previousEpoch, state, assigned, revoking })
     }
     default:
       return before
   }
-}
-
-function holdingIn(value: ValueOf<'ConsumerGroupCurrentMemberAssignment'> | null) {
-  if (value === null) return unassigned
-  const { memberEpoch: epoch, previousMemberEpoch: previousEpoch, state } = value
-  const [assigned, revoking] = [keysOf(value.assignedPartitions), keysOf(value.partitionsPendingRevocation)]
-  return { epoch, previousEpoch, state, assigned, revoking }
 }
 
 function withEntry<T>(map: ReadonlyMap<string, T>, key: string, value: T | null | undefined): ReadonlyMap<string, T> {

@@ -2,14 +2,14 @@
 
 import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
 import type { MemberTimeout } from '../../../broker/observe/group-events.ts'
-import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import { errorCode } from '../../../protocol/errors.ts'
 import type { Basis } from '../basis.ts'
 import type { Node, Replica } from '../nodes/node.ts'
-import type { Call, GroupApi, ResponseOf } from './call.ts'
-import type { Catalog } from './catalog.ts'
+import type { Call, Deadline, GroupApi, ResponseOf } from './call.ts'
+import { type Catalog, RESOURCE_GROUP } from './catalog.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
-import { type Deadline, mayHaveExpired, mustHaveExpired } from './deadline.ts'
-import { hasOffsets, type StoredGroup } from './stored-group.ts'
+import { membersOf } from './consumer-group.ts'
+import type { ConsumerGroup, Identity, StoredGroup } from './stored-group.ts'
 
 type Needs = Pick<Basis, 'nowUs' | 'settings' | 'catalogs'>
 
@@ -30,16 +30,16 @@ export type AnsweredCall<Name extends GroupApi = GroupApi> = {
   readonly [Each in Name]: RoutedCall<Each> & { readonly response: ResponseOf<Each>; readonly error: number }
 }[Name]
 
+export type Timeouts = Partial<Record<MemberTimeout, Deadline | undefined>>
+
 export class GroupState {
   readonly id: string
   /** The stored group after each batch that changed it, oldest first. */
-  readonly versions: { readonly endOffset: number; readonly stored: StoredGroup }[] = [
-    { endOffset: 0, stored: { offsets: [] } },
-  ]
+  readonly versions = [{ endOffset: 0, stored: { offsets: [] } as StoredGroup }]
   /** A classic group has more state than its record. */
   classic: ClassicGroup | undefined
   /** The timeouts of the members of a consumer group, by member id. */
-  readonly deadlines = new Map<string, Partial<Record<MemberTimeout, Deadline | undefined>>>()
+  readonly deadlines = new Map<string, Timeouts>()
   /** Whether it may still exist without members and offsets, until the next retention check. */
   mayLinger = false
   /** When it was last committed to or joined, and when its membership last changed. */
@@ -62,7 +62,20 @@ export class GroupState {
   }
 
   get exists(): boolean {
-    return this.classic !== undefined || this.stored.consumer !== undefined || hasOffsets(this.stored)
+    return this.classic !== undefined || this.consumer !== undefined || this.stored.offsets.length > 0
+  }
+
+  get consumer(): ConsumerGroup | undefined {
+    return this.stored.consumer
+  }
+
+  get members(): readonly Identity[] {
+    return this.classic?.all ?? membersOf(this.consumer)
+  }
+
+  timeoutsOf(memberId: string): Timeouts {
+    if (!this.deadlines.has(memberId)) this.deadlines.set(memberId, {})
+    return this.deadlines.get(memberId)!
   }
 
   get hasMembers(): boolean {
@@ -103,17 +116,6 @@ export class Term {
     return this.#model.catalogs.at(this.node.imageEnd)
   }
 
-  /** The committed metadata. A coordinator may act on it before its node reports the image. */
-  get latestCatalog(): Catalog {
-    return this.#model.catalogs.at(Infinity)
-  }
-
-  /** Since when nothing has kept the coordinator from acting on its timeouts. */
-  get quietSinceUs(): number {
-    const retriedUs = this.failedUs === undefined ? 0 : this.failedUs + WRITE_RETRY_US
-    return Math.max(this.node.quietSinceUs(), this.loadedUs, retriedUs)
-  }
-
   text(name: BrokerSettingName): string {
     return this.#model.settings.brokerValue(this.node.id, name, this.node.imageEnd)
   }
@@ -126,12 +128,31 @@ export class Term {
     return { sinceUs: this.nowUs, ms }
   }
 
-  mayHaveExpired(deadline: Deadline | undefined): boolean {
-    return mayHaveExpired(this.node, this.nowUs, deadline)
+  /** A setting of a consumer group. The broker's setting is its default. */
+  groupMs(groupId: string, name: 'session.timeout' | 'heartbeat.interval', { state } = this.catalog): number {
+    const own = state.configsOf(groupId, RESOURCE_GROUP).get(`consumer.${name}.ms`)
+    return Number(own ?? this.node.setting(`group.consumer.${name}.ms`))
   }
 
+  hasRoom(limit: 'group.max.size' | 'group.consumer.max.size', members: readonly Identity[], id: string): boolean {
+    return members.length < this.node.setting(limit) || members.some((member) => member.id === id)
+  }
+
+  /** Whether the timeout can have expired by the node's clock. */
+  mayHaveExpired(deadline: Deadline | undefined): boolean {
+    return deadline !== undefined && this.nowUs - deadline.sinceUs >= deadline.ms * 1000 - this.#driftUs(deadline)
+  }
+
+  /** Whether the coordinator must have acted on the timeout, because nothing has disturbed it for that long. */
   mustHaveExpired(deadline: Deadline | undefined): boolean {
-    return deadline !== undefined && mustHaveExpired(this.node, this.nowUs, deadline, this.quietSinceUs)
+    if (deadline === undefined) return false
+    const dueUs = this.nowUs - Math.max(0, deadline.ms) * 1000 - this.#driftUs(deadline) - 2 * this.node.momentUs
+    const retriedUs = this.failedUs === undefined ? 0 : this.failedUs + WRITE_RETRY_US
+    return deadline.sinceUs < dueUs && Math.max(this.node.quietSinceUs(), this.loadedUs, retriedUs) < dueUs
+  }
+
+  #driftUs({ ms }: Deadline): number {
+    return 2 + Math.abs((ms * (this.node.options.driftPpm ?? 0)) / 500)
   }
 
   /** How long work may take that yields to other events this number of times. */
@@ -141,9 +162,8 @@ export class Term {
 
   /** How long it may take to look at every offset and group once. */
   get sweepMs(): number {
-    return this.slicesMs(
-      [...this.groups.values()].reduce((sum, { stored }) => sum + 1 + stored.offsets.length, SWEEP_SLICES_SPARE),
-    )
+    const offsets = [...this.groups.values()].reduce((sum, { stored }) => sum + stored.offsets.length, 0)
+    return this.slicesMs(this.groups.size + offsets + SWEEP_SLICES_SPARE)
   }
 
   /** Whether a whole retention check must have run since then. It works in slices, and the next one is set when it ends. */
@@ -161,7 +181,7 @@ export class Term {
   }
 
   /** The errors with which the wait of a call for its commit may end now. */
-  commitFailuresOf(call: Call): readonly ErrorCode[] {
+  commitFailuresOf(call: Call): readonly number[] {
     const failures = call.writes.filter((error) => error !== errorCode.NONE)
     if (!this.mayHaveExpired(this.commitDeadlineOf(call))) return failures
     return [...failures, call.api === 'OffsetFetch' ? errorCode.NOT_COORDINATOR : errorCode.COORDINATOR_NOT_AVAILABLE]
@@ -172,14 +192,4 @@ export class Term {
     this.groups.set(id, group)
     return group
   }
-}
-
-/** A setting of a consumer group. The broker's setting is its default. */
-export function groupSettingOf(
-  node: Node,
-  { groupSettings }: Catalog,
-  groupId: string,
-  name: 'consumer.session.timeout.ms' | 'consumer.heartbeat.interval.ms',
-): number {
-  return Number(groupSettings[`${groupId}/${name}`] ?? node.setting(`group.${name}`))
 }

@@ -2,25 +2,29 @@
 
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Batch } from '../../facts/batch.ts'
+import type { FactOf } from '../facts.ts'
 import type { Call } from './call.ts'
 import { failPending } from './classic/changes.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
 import { membersOf, subscribedTopics, usesClassicProtocol } from './consumer-group.ts'
-import { start, startAfterJoin } from './consumer-requests.ts'
-import type { ConsumerGroup, LoggedRecord, StoredGroup } from './stored-group.ts'
-import { hasOffsets, withMarker } from './stored-group.ts'
-import { type GroupState, groupSettingOf, type Term } from './term.ts'
+import { sessionOf, startAfterJoin } from './consumer-requests.ts'
+import {
+  type ConsumerGroup,
+  type LoggedRecord,
+  recordsByGroup,
+  type StoredGroup,
+  withMarker,
+  withRecord,
+} from './stored-group.ts'
+import type { GroupState, Term } from './term.ts'
 
-export function applyRecords(
-  group: GroupState,
-  records: readonly LoggedRecord[],
-  stored: StoredGroup,
-  endOffset: number,
-): void {
-  group.versions.push({ endOffset, stored })
-  const isDeleted = records.some(({ record }) => isGroupRecord(record.type) && record.value === null)
-  if (hasOffsets(stored)) group.mayLinger = true
-  else if (isDeleted) group.mayLinger = false
+function applyRecords(group: GroupState, records: readonly LoggedRecord[], stored: StoredGroup, batch: Batch): void {
+  group.versions.push({ endOffset: batch.header.lastOffset + 1, stored })
+  group.mayLinger = stored.offsets.length > 0 || (group.mayLinger && !records.some(deletesGroup))
+}
+
+export function deletesGroup({ record: { type, value } }: LoggedRecord): boolean {
+  return value === null && (type === 'GroupMetadata' || type === 'ConsumerGroupMetadata')
 }
 
 /** Ends a transaction in all groups that have offsets of it. */
@@ -28,56 +32,46 @@ export function applyMarker(term: Term, marker: Batch): void {
   for (const group of term.groups.values()) {
     const stored = withMarker(group.stored, marker)
     if (stored === group.stored) continue
-    applyRecords(group, [], stored, marker.header.lastOffset + 1)
+    applyRecords(group, [], stored, marker)
     group.usedUs = group.markedUs = term.nowUs
   }
 }
 
-export function isGroupRecord(type: string): boolean {
-  return type === 'GroupMetadata' || type === 'ConsumerGroupMetadata'
-}
-
 /** Every member of a loaded group gets a full session. */
-export function applyLoad(term: Term, group: GroupState): void {
-  const { classic } = group.stored
-  if (classic !== undefined) group.classic = ClassicGroup.from(term, classic)
-  startDeadlines(term, group, undefined, undefined)
+export function applyLoad(term: Term): void {
+  for (const batch of term.replica.batches) {
+    for (const [id, records] of recordsByGroup(batch))
+      applyRecords(term.group(id), records, records.reduce(withRecord, term.group(id).stored), batch)
+    if (batch.header.isControl) applyMarker(term, batch)
+  }
+  for (const group of term.groups.values()) {
+    if (group.stored.classic !== undefined) group.classic = ClassicGroup.from(term, group.stored.classic)
+    startDeadlines(term, group)
+  }
 }
 
-/** Applies the consequences of the records that a coordinator has just written. `before` is the group without them. */
-export function applyWrite(
-  term: Term,
-  group: GroupState,
-  before: StoredGroup,
-  records: readonly LoggedRecord[],
-  call: Call | undefined,
-): void {
-  const { classic, consumer } = group.stored
+/** Applies the records that a coordinator has just written, and their consequences. */
+export function applyWrite({ term, group, before, after, records, call }: FactOf<'GroupWritten'>, batch: Batch): void {
+  const { classic, consumer } = after
+  applyRecords(group, records, after, batch)
+  if (call !== undefined) Object.assign(call, { after, needsEnd: batch.header.lastOffset + 1 })
   group.usedUs = term.nowUs
   if (consumer !== before.consumer) group.changedUs = term.nowUs
   if (records.some(({ record }) => record.type === 'GroupMetadata' && record.value === null)) {
     for (const member of group.classic?.all ?? []) failPending(member, errorCode.REBALANCE_IN_PROGRESS)
     group.classic = undefined
   }
-  if (classic !== undefined) group.classic ??= loadOrConvert(term, group, before.consumer, call)
+  if (classic !== undefined && group.classic === undefined) {
+    group.classic = ClassicGroup.from(term, classic)
+    // A downgraded group keeps all protocols of its members, although its record has only one.
+    for (const member of group.classic.all) {
+      const earlier = before.consumer?.members.get(member.id)?.subscriber.classicMemberMetadata?.supportedProtocols
+      member.protocols = earlier ?? (call?.api === 'JoinGroup' ? call.body.protocols : member.protocols)
+    }
+  }
   if (consumer?.targetEpoch !== before.consumer?.targetEpoch) group.assignedUs = term.nowUs
   if (consumer?.epoch !== before.consumer?.epoch) group.topicsAtEpoch = consumer && topicsOf(term, consumer)
   startDeadlines(term, group, before.consumer, call)
-}
-
-/** A downgraded group keeps all protocols of its members, although its record has only one. */
-function loadOrConvert(
-  term: Term,
-  { stored }: GroupState,
-  before: ConsumerGroup | undefined,
-  call: Call | undefined,
-): ClassicGroup {
-  const group = ClassicGroup.from(term, stored.classic!)
-  for (const member of group.all) {
-    const earlier = before?.members.get(member.id)?.subscriber.classicMemberMetadata?.supportedProtocols
-    member.protocols = earlier ?? (call?.api === 'JoinGroup' ? call.body.protocols : member.protocols)
-  }
-  return group
 }
 
 /** The subscribed topics with their ids and sizes, as one text. */
@@ -85,26 +79,14 @@ export function topicsOf(term: Term, group: ConsumerGroup): string {
   return JSON.stringify(subscribedTopics(term.catalog, group))
 }
 
-function startDeadlines(
-  term: Term,
-  group: GroupState,
-  before: ConsumerGroup | undefined,
-  call: Call | undefined,
-): void {
-  const { deadlines, stored } = group
-  for (const id of deadlines.keys()) if (stored.consumer?.members.has(id) !== true) deadlines.delete(id)
-  for (const member of membersOf(stored.consumer)) {
-    const { id, subscriber, revoking } = member
-    const earlier = before?.members.get(id)
-    if (earlier === undefined) {
-      const sessionMs =
-        subscriber.classicMemberMetadata?.sessionTimeoutMs ??
-        groupSettingOf(term.node, term.catalog, group.id, 'consumer.session.timeout.ms')
-      if (call?.api === 'JoinGroup') startAfterJoin(term, group, id, call, sessionMs)
-      else start(term, group, id, 'session', sessionMs)
-    }
-    if (revoking !== earlier?.revoking && revoking.length > 0 && !usesClassicProtocol(member)) {
-      start(term, group, id, 'rebalance', subscriber.rebalanceTimeoutMs)
-    }
+function startDeadlines(term: Term, group: GroupState, before?: ConsumerGroup, call?: Call): void {
+  const { deadlines, consumer } = group
+  for (const id of deadlines.keys()) if (consumer?.members.has(id) !== true) deadlines.delete(id)
+  for (const member of membersOf(consumer)) {
+    const [earlier, timeouts] = [before?.members.get(member.id), group.timeoutsOf(member.id)]
+    if (earlier === undefined && call?.api === 'JoinGroup') startAfterJoin(term, timeouts, call)
+    else if (earlier === undefined) timeouts.session = sessionOf(term, group, member)
+    if (member.revoking !== earlier?.revoking && member.revoking.length > 0 && !usesClassicProtocol(member))
+      timeouts.rebalance = term.deadline(member.subscriber.rebalanceTimeoutMs)
   }
 }

@@ -5,7 +5,7 @@ export function listed(ids: readonly number[]): string {
   return ids.join(', ') || 'none'
 }
 
-export function without(ids: readonly number[], others: readonly number[]): readonly number[] {
+export function without<Id>(ids: readonly Id[], others: readonly Id[]): readonly Id[] {
   return ids.filter((id) => !others.includes(id))
 }
 

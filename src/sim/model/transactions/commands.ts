@@ -2,9 +2,9 @@
 
 import type { ApiName, RequestFact } from '../../facts/facts.ts'
 import type { Cluster } from '../cluster.ts'
-import { topicNamed } from '../groups/catalog.ts'
+import { indexFor, topicNamed } from '../groups/catalog.ts'
 import { OFFSETS_TOPIC } from '../groups/stored-group.ts'
-import { indexFor, type ProducerIdentity } from './stored-state.ts'
+import type { ProducerIdentity } from './stored-state.ts'
 
 /** The first versions of the requests that belong to version 2 of the protocol (KIP-890). */
 export const VERSION_2_SINCE = { produce: 12, endTxn: 5, txnOffsetCommit: 5 } as const

@@ -9,20 +9,13 @@ import type { AtNode, OnWire } from '../../facts/facts.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf, Listeners } from '../facts.ts'
-import { topicNamed } from '../groups/catalog.ts'
+import { indexFor, topicNamed } from '../groups/catalog.ts'
 import type { Node, PartitionLog } from '../nodes/node.ts'
 import { type AddCommand, addCommands, addOffsetsCommand, endCommand, initCommand } from './commands.ts'
 import type { Transition } from './facts.ts'
 import { PendingCommands } from './pending-commands.ts'
 import { completed, decide, differenceOf, EPOCH_MAX, fenced, type KnownState, NEW_ID } from './specification.ts'
-import {
-  indexFor,
-  isPreparing,
-  isStatePartition,
-  STATE_TOPIC,
-  type StateRecord,
-  stateRecordsIn,
-} from './stored-state.ts'
+import { isPreparing, isStatePartition, STATE_TOPIC, type StateRecord, stateRecordsIn } from './stored-state.ts'
 import { type Term, TermState } from './term.ts'
 
 type Needs = Pick<Cluster, 'nowUs' | 'metadataHistory' | 'catalogs' | 'node'>

@@ -57,13 +57,6 @@ export function isIdle(state: Pick<StoredState, 'status'>): boolean {
   return state.status !== 'Ongoing' && !isPreparing(state)
 }
 
-/** The partition of an internal topic that stores an id: Java's hash of the id, modulo the number of partitions. */
-export function indexFor(id: string, count: number): number {
-  let hash = 0
-  for (let at = 0; at < id.length; at++) hash = (hash * 31 + id.charCodeAt(at)) | 0
-  return (Math.abs(hash) % 2 ** 31) % count
-}
-
 export function stateRecordsIn({ header: { leaderEpoch }, bytes }: Batch): readonly StateRecord[] {
   return decodeRecords(bytes, 0).flatMap(({ offset, key, value }) => {
     const record = key === null ? undefined : decodeTransactionRecord(key, value)

@@ -1,9 +1,10 @@
 import { errorCode } from '../../../../protocol/errors.ts'
 import { ZERO_UUID } from '../../../../protocol/uuid.ts'
+import { codesIf } from '../../../model/error-codes.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import type { PastState } from '../../../model/metadata/metadata-history.ts'
 import { type Outcome, protocolRule } from '../../invariant.ts'
-import { checkCode, checkEquals, codesIf, firstViolation, isValidTopicName } from '../codes.ts'
+import { checkCode, checkEquals, firstViolation, isValidTopicName } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 
 type Metadata = FactOf<'MetadataResponse'>

@@ -2,12 +2,13 @@ import type { BrokerSettingName } from '../../../../broker/config/broker-setting
 import { brokerSetting } from '../../../../broker/config/broker-settings.ts'
 import { topicSetting } from '../../../../broker/config/topic-settings.ts'
 import { errorCode } from '../../../../protocol/errors.ts'
+import { codesIf } from '../../../model/error-codes.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import { RESOURCE_BROKER, RESOURCE_TOPIC } from '../../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../../model/metadata/metadata-history.ts'
 import type { Model } from '../../../model/model.ts'
 import { checkEach, type Outcome, protocolRule } from '../../invariant.ts'
-import { checkCode, checkEquals, codesIf, isValidTopicName } from '../codes.ts'
+import { checkCode, checkEquals, isValidTopicName } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 
 type Response = FactOf<'DescribeConfigsResponse'>

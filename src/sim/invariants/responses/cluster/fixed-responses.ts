@@ -1,7 +1,8 @@
 import { errorCode } from '../../../../protocol/errors.ts'
+import { codesIf } from '../../../model/error-codes.ts'
 import type { Node } from '../../../model/nodes/node.ts'
 import { type Outcome, protocolRule } from '../../invariant.ts'
-import { checkCode, checkEquals, codesIf } from '../codes.ts'
+import { checkCode, checkEquals } from '../codes.ts'
 
 /** Kafka's pattern for the name and version of a client's software. */
 const SOFTWARE_WORD = /^[a-z\d]([a-z\d.-]*[a-z\d])?$/i

@@ -1,8 +1,9 @@
 import { errorCode } from '../../../../protocol/errors.ts'
+import { codesIf } from '../../../model/error-codes.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import { lastInEpoch, lastSequenceOf, type Producer } from '../../../model/nodes/producers.ts'
 import { checkEach, type Outcome, protocolRule } from '../../invariant.ts'
-import { checkCode, checkEquals, codesIf, isValidTopicName } from '../codes.ts'
+import { checkCode, checkEquals, isValidTopicName } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 import { checkRouted, type Served } from './routing.ts'
 

@@ -1,8 +1,9 @@
 import { errorCode } from '../../../../protocol/errors.ts'
+import { codesIf } from '../../../model/error-codes.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import type { Model } from '../../../model/model.ts'
 import { checkEach, type Outcome, protocolRule } from '../../invariant.ts'
-import { checkBetween, checkCode, codesIf } from '../codes.ts'
+import { checkBetween, checkCode } from '../codes.ts'
 import { type Address, Intervals } from '../intervals.ts'
 
 type Described = FactOf<'DescribeLogDirsResponse'>

@@ -54,3 +54,8 @@ export function endOfEpoch(
     mostOffset: Math.max(next?.baseOffset ?? endOffset, startOffset),
   }
 }
+
+/** Whether a batch of this size may be too large for the log. */
+export function mayNotFit({ recentConfigs }: Replica, bytes: number): boolean {
+  return recentConfigs.some(({ maxMessageBytes, segmentBytes }) => Math.min(maxMessageBytes, segmentBytes) < bytes)
+}

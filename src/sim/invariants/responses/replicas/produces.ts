@@ -13,17 +13,16 @@ import { checkBatchFrame } from '../../../../protocol/record-batch-validation.ts
 import { decodeRecords } from '../../../../protocol/records.ts'
 import { CompressionError } from '../../../../world/codecs.ts'
 import { simCodecs } from '../../../devices/sim-codecs.ts'
+import { codesIf } from '../../../model/error-codes.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import { hasPolicy } from '../../../model/metadata/settings.ts'
 import type { Model } from '../../../model/model.ts'
 import { lastInEpoch, lastSequenceOf } from '../../../model/nodes/producers.ts'
 import { checkEach, type Outcome, protocolRule } from '../../invariant.ts'
-
 import { replicaCount } from '../../replication/high-watermark.ts'
 import { verificationCodes } from '../../transactions/refused-writes.ts'
-import { checkCode, codesIf, firstViolation, isExpected, isInternalName } from '../codes.ts'
+import { checkCode, firstViolation, isExpected, isInternalName } from '../codes.ts'
 import { Intervals, type PartitionInterval } from '../intervals.ts'
-
 import { checkRouted, type Served } from './routing.ts'
 
 type Response = FactOf<'ProduceResponse'>

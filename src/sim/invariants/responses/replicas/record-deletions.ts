@@ -1,8 +1,9 @@
 import { errorCode } from '../../../../protocol/errors.ts'
+import { codesIf } from '../../../model/error-codes.ts'
 import type { FactOf } from '../../../model/facts.ts'
 import { hasPolicy } from '../../../model/metadata/settings.ts'
 import { checkEach, type Outcome, protocolRule } from '../../invariant.ts'
-import { checkCode, codesIf, isExpected, isInternalName } from '../codes.ts'
+import { checkCode, isExpected, isInternalName } from '../codes.ts'
 import { Intervals } from '../intervals.ts'
 import { checkRouted, type Served } from './routing.ts'
 

@@ -3,10 +3,11 @@
 import { apis } from '../../../../protocol/apis.ts'
 import { errorCode } from '../../../../protocol/errors.ts'
 import type { OnWire } from '../../../facts/facts.ts'
+import { codesIf } from '../../../model/error-codes.ts'
 import type { Model } from '../../../model/model.ts'
 import type { Node } from '../../../model/nodes/node.ts'
 import type { Outcome } from '../../invariant.ts'
-import { checkCode, codesIf } from '../codes.ts'
+import { checkCode } from '../codes.ts'
 import { type Address, type Intervals, isById, type PartitionInterval, type ReplicaBefore } from '../intervals.ts'
 
 /** One partition of a request, and the error code of its response. */

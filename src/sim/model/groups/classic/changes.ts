@@ -5,8 +5,9 @@ import { errorCode } from '../../../../protocol/errors.ts'
 import { type Call, fail } from '../call.ts'
 import type { Term } from '../term.ts'
 import { type ClassicGroup, type ClassicMember, NO_BYTES } from './classic-group.ts'
-import { fieldsOfJoin, noteJoin, restartSession } from './requests.ts'
-import { completeJoin, completeSync } from './responses.ts'
+import { completeJoin, completeSync, fieldsOfJoin, noteJoin, restartSession } from './requests.ts'
+
+export type ChangeOf<Type> = Extract<GroupChange, { readonly type: Type }>
 
 /** `call` is the request that the coordinator is handling, if any. */
 export function applyChange(term: Term, group: ClassicGroup, change: GroupChange, call: Call | undefined): void {
@@ -38,22 +39,16 @@ export function applyChange(term: Term, group: ClassicGroup, change: GroupChange
     case 'GroupEmptied':
       Object.assign(group, { phase: 'Empty', generation: change.generation, protocol: null, leaderId: null })
       Object.assign(group, { joinDeadline: undefined, emptySinceMs: term.node.wallMs })
-      return
-    default:
-      return
   }
 }
 
-function add(term: Term, group: ClassicGroup, identity: MemberIdentity, call: Call<'JoinGroup'>): void {
-  const { memberId: id } = identity
+function add(term: Term, group: ClassicGroup, { memberId: id }: MemberIdentity, call: Call<'JoinGroup'>): void {
   if (group.members.size === 0) group.protocolType = call.body.protocolType
   noteJoin(term, group)
   group.pendingIds.delete(id)
-  group.members.set(id, {
-    ...{ id, instanceId: call.body.groupInstanceId, clientId: call.clientId, ...fieldsOfJoin(call) },
-    ...{ assignment: NO_BYTES, isNew: true, owesSync: false },
-    session: term.deadline(term.node.setting('internal.group.new.member.timeout.ms')),
-  })
+  const session = term.deadline(term.node.setting('internal.group.new.member.timeout.ms'))
+  const [instanceId, clientId] = [call.body.groupInstanceId, call.clientId]
+  group.members.set(id, { id, instanceId, clientId, assignment: NO_BYTES, isNew: true, session, ...fieldsOfJoin(call) })
   group.leaderId ??= id
   group.needsRebalance(`${call.clientId} joined`)
   const { joinDeadline } = group
@@ -67,12 +62,8 @@ function add(term: Term, group: ClassicGroup, identity: MemberIdentity, call: Ca
 }
 
 /** A static member takes the place of its previous incarnation, or gives it back because the write has failed. */
-function replace(
-  term: Term,
-  group: ClassicGroup,
-  { memberId: id, replacedId = '' }: Extract<GroupChange, { readonly type: 'MemberJoined' }>,
-  call: Call<'JoinGroup'> | undefined,
-): void {
+function replace(term: Term, group: ClassicGroup, change: ChangeOf<'MemberJoined'>, call?: Call<'JoinGroup'>): void {
+  const { memberId: id, replacedId = '' } = change
   const previous = group.members.get(replacedId)
   if (previous === undefined) return
   const isRestored = previous.previous?.id === id
@@ -125,20 +116,11 @@ function prepare(term: Term, group: ClassicGroup): void {
   const isInitial = phase === 'Empty'
   const deadline = term.deadline(isInitial ? term.node.setting('group.initial.rebalance.delay.ms') : rebalanceMs)
   group.joinDeadline = { earliest: deadline, latest: deadline, firstMs: rebalanceMs, longestMs: rebalanceMs, isInitial }
-  Object.assign(group, {
-    phase: 'PreparingRebalance',
-    rebalanceCause: undefined,
-    syncDeadline: undefined,
-    proposal: undefined,
-  })
+  group.phase = 'PreparingRebalance'
+  group.rebalanceCause = group.syncDeadline = group.proposal = undefined
 }
 
-function begin(
-  term: Term,
-  group: ClassicGroup,
-  change: Extract<GroupChange, { readonly type: 'GenerationBegun' }>,
-): void {
-  const { generation, protocol, leaderId } = change
+function begin(term: Term, group: ClassicGroup, { generation, protocol, leaderId }: ChangeOf<'GenerationBegun'>): void {
   Object.assign(group, { phase: 'CompletingRebalance', generation, protocol, leaderId, joinDeadline: undefined })
   group.syncDeadline = term.deadline(group.rebalanceMs)
   for (const member of group.all) {

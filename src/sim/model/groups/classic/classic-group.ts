@@ -3,31 +3,21 @@
  * coordinator has accepted (`requests.ts`) and the decisions that it has reported (`changes.ts`). Sources: KIP-62, KIP-134, KIP-345.
  */
 
-import { sameBytes } from '../../../facts/batch.ts'
 import type { Node } from '../../nodes/node.ts'
-import type { Call } from '../call.ts'
-import type { Deadline } from '../deadline.ts'
-import type { ClassicRecord } from '../stored-group.ts'
+import type { Call, Deadline, RequestOf } from '../call.ts'
+import type { ClassicRecord, Identity } from '../stored-group.ts'
 
 export const NO_BYTES = new Uint8Array(0)
 
-export interface MemberProtocol {
-  readonly name: string
-  readonly metadata: Uint8Array
-}
-
-export interface ClassicMember {
-  readonly id: string
-  readonly instanceId: string | null
-  readonly clientId: string
+export interface ClassicMember extends Identity {
   sessionMs: number
   rebalanceMs: number
-  protocols: readonly MemberProtocol[]
+  protocols: RequestOf<'JoinGroup'>['protocols']
   assignment: Uint8Array
   session: Deadline
   /** It has not been in a generation yet. */
-  isNew: boolean
-  owesSync: boolean
+  isNew?: boolean
+  owesSync?: boolean
   /** Its pending requests. */
   join?: Call | undefined
   sync?: Call | undefined
@@ -70,14 +60,12 @@ export class ClassicGroup {
   static from(term: { readonly node: Node; deadline(ms: number): Deadline }, record: ClassicRecord): ClassicGroup {
     const { generation, protocolType, protocol, leader: leaderId, currentStateTimestamp: emptySinceMs } = record
     const group = Object.assign(new ClassicGroup(), { generation, protocolType, protocol, leaderId, emptySinceMs })
-    for (const { memberId: id, groupInstanceId: instanceId, clientId, assignment, ...member } of record.members) {
-      group.members.set(id, {
-        ...{ id, instanceId, clientId, assignment, isNew: false, owesSync: false },
-        sessionMs: member.sessionTimeout,
-        rebalanceMs: member.rebalanceTimeout === -1 ? member.sessionTimeout : member.rebalanceTimeout,
-        protocols: [{ name: protocol ?? '', metadata: member.subscription }],
-        session: term.deadline(member.sessionTimeout),
-      })
+    for (const member of record.members) {
+      const { memberId: id, groupInstanceId: instanceId, clientId, assignment, sessionTimeout: sessionMs } = member
+      const rebalanceMs = member.rebalanceTimeout === -1 ? sessionMs : member.rebalanceTimeout
+      const protocols = [{ name: protocol ?? '', metadata: member.subscription }]
+      const session = term.deadline(sessionMs)
+      group.members.set(id, { id, instanceId, clientId, assignment, sessionMs, rebalanceMs, protocols, session })
     }
     if (group.members.size === 0) return group
     group.phase = 'Stable'
@@ -127,10 +115,4 @@ export class ClassicGroup {
   needsRebalance(cause: string): void {
     if (this.phase !== 'PreparingRebalance') this.rebalanceCause ??= cause
   }
-}
-
-export function areSameProtocols(one: readonly MemberProtocol[], other: readonly MemberProtocol[]): boolean {
-  const isSame = ({ name, metadata }: MemberProtocol, at: number): boolean =>
-    name === other[at]!.name && sameBytes(metadata, other[at]!.metadata)
-  return one.length === other.length && one.every(isSame)
 }

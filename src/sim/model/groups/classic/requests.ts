@@ -1,11 +1,10 @@
-/** How a classic group must treat the requests of members: which errors apply, and what an accepted request changes. */
+/** How a classic group must treat the requests of members: which errors apply, and what an accepted request changes. Sources: KIP-559, KIP-814. */
 
 import { errorCode } from '../../../../protocol/errors.ts'
-import { applicable, type Call, fail } from '../call.ts'
-import { identityErrors, leaveErrors, refuse } from '../identity.ts'
+import { codesIf } from '../../error-codes.ts'
+import { type Call, fail, identityErrors, type RequestOf, refuse } from '../call.ts'
 import type { Term } from '../term.ts'
-import { areSameProtocols, type ClassicGroup, type ClassicMember } from './classic-group.ts'
-import { completeJoin, completeSync } from './responses.ts'
+import type { ClassicGroup, ClassicMember } from './classic-group.ts'
 
 /** The shortest time that a coordinator waits again if only absent static members are left. */
 const WAIT_AGAIN_MS = 1000
@@ -17,11 +16,13 @@ export function join(term: Term, group: ClassicGroup, call: Call<'JoinGroup'>): 
       ? protocolType !== '' && protocols.length > 0
       : protocolType === group.protocolType && protocols.some(({ name }) => group.allSupport(name))
   const isPending = group.pendingIds.has(memberId)
-  const errors = applicable(
-    [isFull(term, group, memberId), errorCode.GROUP_MAX_SIZE_REACHED],
-    [!isCompatible, errorCode.INCONSISTENT_GROUP_PROTOCOL],
-    [isPending && instanceId !== null, errorCode.UNKNOWN_SERVER_ERROR],
-  )
+  // While members rejoin, only those that have rejoined count towards the size.
+  const counted = group.all.filter((member) => group.phase !== 'PreparingRebalance' || member.join !== undefined)
+  const errors = codesIf({
+    GROUP_MAX_SIZE_REACHED: !term.hasRoom('group.max.size', counted, memberId),
+    INCONSISTENT_GROUP_PROTOCOL: !isCompatible,
+    UNKNOWN_SERVER_ERROR: isPending && instanceId !== null,
+  })
   const ofSender = memberId === '' || isPending ? [] : identityErrors(group.all, memberId, instanceId)
   if (refuse(call, ofSender, errors)) return
   if (memberId === '' && instanceId === null && call.version >= 4) return fail(call, errorCode.MEMBER_ID_REQUIRED)
@@ -29,7 +30,8 @@ export function join(term: Term, group: ClassicGroup, call: Call<'JoinGroup'>): 
   const member = group.members.get(memberId)
   // The coordinator chooses the id of a new member, and reports it.
   if (member === undefined) return
-  const isChanged = !areSameProtocols(member.protocols, protocols)
+  const textOf = (list: typeof protocols) => list.map(({ name, metadata }) => `${name}:${metadata.join()}`).join(';')
+  const isChanged = textOf(member.protocols) !== textOf(protocols)
   const asksForRebalance = isChanged || (group.phase === 'Stable' && group.leaderId === memberId)
   if (group.phase !== 'PreparingRebalance' && !asksForRebalance) return completeJoin(group, member, call)
   fail(member.join, errorCode.REBALANCE_IN_PROGRESS)
@@ -38,15 +40,7 @@ export function join(term: Term, group: ClassicGroup, call: Call<'JoinGroup'>): 
   group.needsRebalance(`${member.clientId} rejoined ${isChanged ? 'with other metadata' : 'as the leader'}`)
 }
 
-/** While members rejoin, only those that have rejoined count towards `group.max.size`. */
-function isFull(term: Term, group: ClassicGroup, memberId: string): boolean {
-  const counted = group.all.filter((member) => group.phase !== 'PreparingRebalance' || member.join !== undefined)
-  return counted.length >= term.node.setting('group.max.size') && !counted.some(({ id }) => id === memberId)
-}
-
-export function fieldsOfJoin(
-  call: Call<'JoinGroup'>,
-): Pick<ClassicMember, 'sessionMs' | 'rebalanceMs' | 'protocols' | 'join'> {
+export function fieldsOfJoin(call: Call<'JoinGroup'>) {
   const { sessionTimeoutMs: sessionMs, rebalanceTimeoutMs, protocols } = call.body
   return { sessionMs, rebalanceMs: call.version === 0 ? sessionMs : rebalanceTimeoutMs, protocols, join: call }
 }
@@ -62,11 +56,8 @@ export function noteJoin(term: Term, { joinDeadline, all, rebalanceMs }: Classic
 export function sync(term: Term, group: ClassicGroup, call: Call<'SyncGroup'>): void {
   const { memberId, protocolType, protocolName } = call.body
   const isOther = (asked: string | null, known: string | null) => asked !== null && known !== null && asked !== known
-  const errors = applicable([
-    isOther(protocolType, group.protocolType) || isOther(protocolName, group.protocol),
-    errorCode.INCONSISTENT_GROUP_PROTOCOL,
-  ])
-  if (refuse(call, senderErrors(group, call.body), errors)) return
+  const differs = isOther(protocolType, group.protocolType) || isOther(protocolName, group.protocol)
+  if (refuse(call, senderErrors(group, call.body), codesIf({ INCONSISTENT_GROUP_PROTOCOL: differs }))) return
   if (group.phase === 'PreparingRebalance') return fail(call, errorCode.REBALANCE_IN_PROGRESS)
   const member = group.members.get(memberId)!
   fail(member.sync, errorCode.REBALANCE_IN_PROGRESS)
@@ -82,27 +73,39 @@ export function heartbeat(term: Term, group: ClassicGroup, call: Call<'Heartbeat
   if (group.phase === 'PreparingRebalance') fail(call, errorCode.REBALANCE_IN_PROGRESS)
 }
 
-export function leave(group: ClassicGroup, call: Call<'LeaveGroup'>): void {
-  for (const id of leaveErrors(call, group.all, [...group.pendingIds.keys()], 'once')) group.leaving.add(id)
-}
-
-/** A commit of a member counts as a heartbeat. Others may commit only while the group is empty. */
-export function commit(term: Term, group: ClassicGroup, call: Call<'OffsetCommit'>): void {
-  const { generationIdOrMemberEpoch: generationId, memberId } = call.body
-  if (generationId < 0 && group.phase === 'Empty') return
-  if (refuse(call, senderErrors(group, { ...call.body, generationId }))) return
-  if (group.phase === 'CompletingRebalance') fail(call, errorCode.REBALANCE_IN_PROGRESS)
-  else restartSession(term, group.members.get(memberId))
-}
-
 export function restartSession(term: Term, member: ClassicMember | undefined): void {
   if (member !== undefined) member.session = term.deadline(member.sessionMs)
 }
 
-export function senderErrors(
-  group: ClassicGroup,
-  { memberId, groupInstanceId, generationId }: Call<'Heartbeat'>['body'],
-) {
-  const errors = identityErrors(group.all, memberId, groupInstanceId)
-  return errors.length > 0 ? errors : applicable([generationId !== group.generation, errorCode.ILLEGAL_GENERATION])
+export function senderErrors(group: ClassicGroup, sender: RequestOf<'Heartbeat'>): readonly number[] {
+  const errors = identityErrors(group.all, sender.memberId, sender.groupInstanceId)
+  return errors.length > 0 ? errors : codesIf({ ILLEGAL_GENERATION: sender.generationId !== group.generation })
+}
+
+/** `isReplacement`: a static member has returned to a stable group, so it must not assign even if it is the leader. */
+export function completeJoin(group: ClassicGroup, member: ClassicMember, call: Call, isReplacement = false): void {
+  const isLeader = group.leaderId === member.id
+  const hidesLeadership = isLeader && isReplacement && call.version < 9
+  call.expected = {
+    memberId: member.id,
+    generationId: group.generation,
+    protocolType: call.version >= 7 ? group.protocolType : null,
+    protocolName: group.protocol,
+    leader: hidesLeadership ? member.previous?.id : group.leaderId,
+    skipAssignment: isLeader && isReplacement && !hidesLeadership,
+    members: (isLeader && !hidesLeadership ? group.all : []).map((each) => ({
+      memberId: each.id,
+      groupInstanceId: call.version >= 5 ? each.instanceId : null,
+      metadata: group.metadataOf(each),
+    })),
+  }
+  if (!isReplacement) call.waitsFor = 'nothing'
+}
+
+/** An assignment that was loaded may not be committed yet. */
+export function completeSync(term: Term, group: ClassicGroup, member: ClassicMember, call: Call): void {
+  const protocol = call.version >= 5 ? { protocolType: group.protocolType, protocolName: group.protocol } : {}
+  call.expected = { ...protocol, assignment: member.assignment }
+  Object.assign(call, { waitsFor: 'commit', waitsSinceUs: term.nowUs, needsEnd: term.loadedEnd })
+  Object.assign(member, { sync: undefined, session: term.deadline(member.sessionMs) })
 }

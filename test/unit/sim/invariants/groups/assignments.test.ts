@@ -84,7 +84,7 @@ describe('S16 assigned partitions have one owner', () => {
 
   test('a partition belongs to nobody else while it is being revoked', () => {
     expect(new CoordinatorScene(name, { stored: revoking }).write(holding('b', 4, [1])).violation).toBe(
-      'both a and b own orders-1',
+      'both a and b have orders-1',
     )
   })
 
@@ -143,7 +143,7 @@ describe('S16 members hear what is on record', () => {
 
   test.each([
     [true, 'the assignment is missing, although the member may not know that it is orders-0'],
-    [false, 'succeeded before its epoch and assignment were committed'],
+    [false, 'the epoch and the assignment are not committed'],
   ])('a new assignment is sent, and only when it is committed', (isCommitted, violation) => {
     const scene = new CoordinatorScene(name, { stored: aAlone })
     const answer = scene.beat('a', 3)

@@ -84,7 +84,7 @@ describe('L6 silent members are removed', () => {
   const name = 'L6 silent members are removed'
 
   test.each([
-    ['classic', aAndB, 'a is still a member, although its session of 3000 ms has expired'],
+    ['classic', aAndB, 'a is still a member, although it sent no heartbeat for 3000 ms'],
     ['consumer', aAlone, 'a is still a member, although it sent no heartbeat for 3000 ms'],
   ])('a %s member goes when its session expires', (_, stored, violation) => {
     const scene = new CoordinatorScene(name, { stored })

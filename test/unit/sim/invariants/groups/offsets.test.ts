@@ -99,7 +99,7 @@ describe('S17 offsets are deleted for a cause', () => {
       results: [{ groupId, errorCode: 0 }],
     })
     expect(scene.violation).toBe(
-      'the DeleteGroups of tool for the group billing succeeded, but records of the group are left',
+      'after the DeleteGroups of tool for the group billing, records of it are left',
     )
   })
 })

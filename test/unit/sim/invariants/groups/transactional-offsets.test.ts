@@ -35,7 +35,7 @@ describe('S17 committed positions stay', () => {
 
   test.each([
     ['writePending', undefined],
-    ['write', expect.stringContaining('has producer id -1 instead of 7')],
+    ['write', expect.stringContaining('producerId is -1 instead of 7')],
   ] as const)('TxnOffsetCommit stores its offset in the transaction: %s', (write, violation) => {
     const scene = new CoordinatorScene(name)
     const answer = scene.sendOffset(7).verified()

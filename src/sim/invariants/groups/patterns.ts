@@ -1,11 +1,13 @@
-import { errorCode } from '../../../../protocol/errors.ts'
-import { re2Patterns } from '../../../../world/re2-patterns.ts'
-import type { Catalog } from '../../../model/groups/catalog.ts'
-import { membersOf, patternOf } from '../../../model/groups/consumer-group.ts'
-import type { ConsumerGroup } from '../../../model/groups/stored-group.ts'
-import type { GroupState } from '../../../model/groups/term.ts'
-import { checkEach, protocolRule } from '../../invariant.ts'
-import { differenceOf, findProblem, inGroup } from '../messages.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import { re2Patterns } from '../../../world/re2-patterns.ts'
+import type { Catalog } from '../../model/groups/catalog.ts'
+import { membersOf, patternOf } from '../../model/groups/consumer-group.ts'
+import { distinct } from '../../model/groups/partition-keys.ts'
+import type { ConsumerGroup } from '../../model/groups/stored-group.ts'
+import type { GroupState } from '../../model/groups/term.ts'
+import { differenceOf, type Finding, findProblem } from '../findings.ts'
+import { checkEach, protocolRule } from '../invariant.ts'
+import { inGroup } from './listeners.ts'
 
 /** A matching takes a slice for each pattern, and waits for those of other groups. */
 const SLICES_MAX = 20
@@ -17,17 +19,14 @@ interface Lack {
   readonly dueUs?: number
 }
 
-/** The topics that match each pattern in a version of the metadata. Compiling a pattern is too slow for every heartbeat. */
-type Matches = WeakMap<Catalog, Map<string, readonly string[]>>
+/** Whether a pattern matches a topic, by both. Compiling a pattern is too slow for every heartbeat. */
+type Matches = Map<string, boolean>
 
 export const patternsAreMatched = protocolRule('L6 patterns are matched', {
   statement:
     'The stored matches of a pattern are the topics that match it. A new pattern or topic is matched within the refresh interval.',
   source: 'KIP-848',
-  initial: (): { readonly lacks: WeakMap<GroupState, Lack>; readonly known: Matches } => ({
-    lacks: new WeakMap(),
-    known: new WeakMap(),
-  }),
+  initial: () => ({ lacks: new WeakMap<GroupState, Lack>(), known: new Map() as Matches }),
   on: {
     GroupWritten: ({ lacks, known }, fact, model) => {
       if (patternsOf(fact.before.consumer).join() !== patternsOf(fact.after.consumer).join()) lacks.delete(fact.group)
@@ -41,31 +40,20 @@ export const patternsAreMatched = protocolRule('L6 patterns are matched', {
     },
     GroupCallAnswered: ({ lacks, known }, { call }) => {
       const { term, group } = call
-      if (
-        call.api !== 'ConsumerGroupHeartbeat' ||
-        call.error !== errorCode.NONE ||
-        term === undefined ||
-        group === undefined
-      )
-        return undefined
+      if (call.api !== 'ConsumerGroupHeartbeat' || call.error !== errorCode.NONE || !term || !group) return undefined
       // A coordinator does not try again if the matches were too large to be written.
-      const what =
-        group.stored.consumer && !term.hasRefusedBatch ? lackOf(known, term.catalog, group.stored.consumer) : undefined
+      const what = group.consumer && !term.hasRefusedBatch && lackOf(known, term.catalog, group.consumer)
       const lack = lacks.get(group)
-      if (what === undefined) return void lacks.delete(group)
+      if (!what) return void lacks.delete(group)
       if (lack?.what !== what) return void lacks.set(group, { what, sinceUs: term.nowUs })
-      const interval = { sinceUs: lack.sinceUs, ms: term.node.setting('internal.group.regex.interval.ms') }
+      const ms = term.node.setting('internal.group.regex.interval.ms')
       // The matching starts with a heartbeat, which may have waited long for its response.
       // As in Kafka, one with which a member leaves need not start it.
-      const isDue =
-        call.body.memberEpoch >= 0 &&
-        term.mustHaveExpired({ ...interval, ms: interval.ms + (term.nowUs - call.waitsSinceUs) / 1000 })
+      const interval = { sinceUs: lack.sinceUs, ms: ms + (term.nowUs - call.waitsSinceUs) / 1000 }
+      const isDue = call.body.memberEpoch >= 0 && term.mustHaveExpired(interval)
       if (lack.dueUs === undefined) return void (isDue && lacks.set(group, { ...lack, dueUs: term.nowUs }))
       const isLate = term.mustHaveExpired({ sinceUs: lack.dueUs, ms: term.slicesMs(SLICES_MAX) })
-      return inGroup(
-        { term, group },
-        isLate ? `${what} is still not matched after the refresh interval of ${interval.ms} ms` : undefined,
-      )
+      return inGroup({ term, group }, isLate && `${what} is still not matched after the refresh interval of ${ms} ms`)
     },
   },
 })
@@ -74,7 +62,7 @@ function patternsOf(group: ConsumerGroup | undefined): readonly string[] {
   return [...new Set(membersOf(group).map(patternOf).filter(Boolean))].sort()
 }
 
-function lackOf(known: Matches, catalog: Catalog, group: ConsumerGroup): string | undefined {
+function lackOf(known: Matches, catalog: Catalog, group: ConsumerGroup): Finding {
   return findProblem(patternsOf(group), (pattern) => {
     const matches = group.matches.get(pattern)
     if (matches === undefined) return `the pattern ${pattern}`
@@ -83,16 +71,10 @@ function lackOf(known: Matches, catalog: Catalog, group: ConsumerGroup): string 
   })
 }
 
-function matchesOf(known: Matches, catalog: Catalog, pattern: string): readonly string[] {
-  const byPattern = known.get(catalog) ?? new Map<string, readonly string[]>()
-  if (!byPattern.has(pattern)) known.set(catalog, byPattern.set(pattern, match(catalog, pattern)))
-  return byPattern.get(pattern)!
-}
-
-function match({ topics }: Catalog, text: string): readonly string[] {
-  const pattern = re2Patterns.compile(text)
-  return topics
-    .map(({ name }) => name)
-    .filter((name) => typeof pattern !== 'string' && pattern.matches(name))
-    .sort()
+function matchesOf(known: Matches, { topics }: Catalog, text: string): readonly string[] {
+  return distinct(topics.map(({ name }) => name)).filter((name) => {
+    const pattern = known.has(`${name}/${text}`) ? undefined : re2Patterns.compile(text)
+    if (pattern !== undefined) known.set(`${name}/${text}`, typeof pattern !== 'string' && pattern.matches(name))
+    return known.get(`${name}/${text}`)
+  })
 }

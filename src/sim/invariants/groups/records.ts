@@ -1,0 +1,211 @@
+import { type Call, hasInstanceId } from '../../model/groups/call.ts'
+import type { Catalog } from '../../model/groups/catalog.ts'
+import type { ClassicGroup, ClassicMember } from '../../model/groups/classic/classic-group.ts'
+import { fieldsOfJoin } from '../../model/groups/classic/requests.ts'
+import {
+  areAtTarget,
+  gapInTarget,
+  heldByOthers,
+  membersOf,
+  patternOf,
+  successorOf,
+  targetOf,
+  usesClassicProtocol,
+} from '../../model/groups/consumer-group.ts'
+import {
+  assignedKeys,
+  distinct,
+  existing,
+  keysByName,
+  namesOf,
+  type PartitionKeys,
+  subscriptionIn,
+} from '../../model/groups/partition-keys.ts'
+import type { ClassicRecord, ConsumerGroup } from '../../model/groups/stored-group.ts'
+import type { AnsweredCall, Term } from '../../model/groups/term.ts'
+import { without } from '../../model/metadata/node-lists.ts'
+import { differenceOf, type Finding, findProblem } from '../findings.ts'
+import { innerCheck, protocolRule } from '../invariant.ts'
+import { ofGroup, ofSuccess, type Written } from './listeners.ts'
+
+export const groupsAreStoredAsTheyAre = innerCheck('S16 groups are stored as they are', {
+  statement:
+    'The records of a group have its members with what they have requested, and nothing is left of those that are gone.',
+  source: 'KIP-345; KIP-848',
+  on: {
+    GroupWritten: ofGroup((fact) => {
+      const { group, before, after } = fact
+      if (after.consumer !== before.consumer) return leftoverIn(fact) || repetitionIn(fact)
+      if (after.classic === undefined || after.classic === before.classic) return undefined
+      const expected = group.classic === undefined ? { generation: 0, members: [] } : recordOf(group.classic)
+      const problem = differenceOf(expected, after.classic)
+      return problem && `the record of generation ${after.classic.generation} is wrong: ${problem}`
+    }),
+    GroupSettled: ofGroup(({ term, group: { classic, stored } }) => {
+      const isAtRest = classic?.phase === 'Stable' || (classic?.phase === 'Empty' && classic.generation > 0)
+      if (!isAtRest || term.failedUs !== undefined) return undefined
+      const { generation, members } = stored.classic ?? { members: [] }
+      const isSame =
+        members.length === classic.members.size && members.every((one) => classic.members.has(one.memberId))
+      return !(isSame && generation === classic.generation) && `generation ${classic.generation} is not stored as it is`
+    }),
+    GroupCallAnswered: ofSuccess('after', { JoinGroup: problemOfMember, ConsumerGroupHeartbeat: problemOfMember }),
+  },
+})
+
+function recordOf(group: ClassicGroup): object {
+  const { generation, protocolType, protocol, leaderId: leader, phase } = group
+  const members = group.all.map((member) => ({
+    ...{ memberId: member.id, groupInstanceId: member.instanceId, clientId: member.clientId },
+    rebalanceTimeout: member.rebalanceMs,
+    sessionTimeout: member.sessionMs,
+    subscription: group.metadataOf(member),
+    assignment: phase === 'Stable' ? member.assignment : group.proposedFor(member),
+  }))
+  const currentStateTimestamp = phase === 'Empty' ? group.emptySinceMs : undefined
+  return { generation, protocolType, protocol, leader, members, currentStateTimestamp }
+}
+
+/** A field that a request omits keeps its value. */
+function problemOfMember(call: AnsweredCall<'JoinGroup' | 'ConsumerGroupHeartbeat'>): Finding {
+  const member = call.after.consumer?.members.get(call.response.memberId ?? '')
+  if (member === undefined || (call.api !== 'JoinGroup' && call.body.memberEpoch < 0)) return undefined
+  const earlier = successorOf(member, call.before.consumer)?.subscriber
+  const expected: Record<string, unknown> = { clientId: call.clientId, classicMemberMetadata: null }
+  for (const [name, value] of Object.entries(requestedBy(call))) expected[name] = value ?? earlier?.[name as never]
+  return differenceOf(expected, member.subscriber, 'the stored member')
+}
+
+function requestedBy(call: Call<'JoinGroup' | 'ConsumerGroupHeartbeat'>): object {
+  if (call.api === 'JoinGroup') {
+    const [instanceId, rackId] = [call.body.groupInstanceId, subscriptionIn(call.body.protocols[0]!.metadata)?.rackId]
+    return { ...asSubscriber(fieldsOfJoin(call)), instanceId, rackId, subscribedTopicRegex: '' }
+  }
+  const { instanceId, rackId, subscribedTopicRegex, serverAssignor } = call.body
+  const rebalanceTimeoutMs = call.body.rebalanceTimeoutMs === -1 ? null : call.body.rebalanceTimeoutMs
+  const subscribedTopicNames = call.body.subscribedTopicNames && distinct(call.body.subscribedTopicNames)
+  return { instanceId, rackId, subscribedTopicRegex, serverAssignor, rebalanceTimeoutMs, subscribedTopicNames }
+}
+
+/** Otherwise every heartbeat could cost a write. */
+function repetitionIn({ before, records, call }: Written): Finding {
+  if (call?.api !== 'ConsumerGroupHeartbeat' || call.body.memberEpoch <= 0) return false
+  const stored = before.consumer?.members.get(call.body.memberId)?.subscriber ?? null
+  const written = records.find(({ record }) => record.type === 'ConsumerGroupMemberMetadata')?.record.value ?? undefined
+  return written && !differenceOf(stored, written) && `the unchanged metadata of ${call.body.memberId} is written again`
+}
+
+/** Compaction keeps every record that has no tombstone. */
+function leftoverIn({ before: { consumer: before }, after: { consumer: after }, records }: Written): Finding {
+  const gone = membersOf(before).filter(({ id }) => !after?.members.has(id))
+  const patterns = [...(before?.matches.keys() ?? []), ...(after?.matches.keys() ?? [])]
+  const ofMember = ['CurrentMemberAssignment', 'TargetAssignmentMember', 'MemberMetadata']
+  const needed = [
+    ...gone.flatMap(({ id }) => ofMember.map((type) => `${type} ${id}`)),
+    ...without(patterns, membersOf(after).map(patternOf)).map((pattern) => `RegularExpression ${pattern}`),
+    ...(after === undefined ? ['TargetAssignmentMetadata'] : []),
+  ]
+  const tombstones = records.filter(({ record }) => record.value === null)
+  const deleted = tombstones.map(({ record }) => [record.type, ...Object.values(record.key).slice(1)].join(' '))
+  const missing = needed.find((key) => !deleted.includes(`ConsumerGroup${key}`))
+  return missing && `the record ConsumerGroup${missing} is no longer needed but has no tombstone`
+}
+
+export const conversionsKeepTheMembers = protocolRule('S16 conversions keep the members', {
+  statement:
+    'A group changes its protocol exactly when the migration policy says so, and its members keep their generation, ' +
+    'subscriptions, timeouts and partitions.',
+  source: 'KIP-848',
+  on: {
+    GroupWritten: ofGroup((fact) => {
+      const { term, group, before } = fact
+      const { classic, consumer } = fact.after
+      if (before.consumer !== undefined && classic !== undefined) {
+        const problem = problemOfDowngrade(fact, before.consumer, classic)
+        return problem && `the downgrade is wrong: ${problem}`
+      }
+      if (consumer === undefined || consumer === before.consumer) return undefined
+      if (group.classic === undefined) return missedDowngrade(term, before.consumer, consumer)
+      if (classic !== undefined) return 'the upgrade leaves the classic record'
+      const problem = problemOfUpgrade(fact, group.classic, consumer) || needlessEpoch(term, group.classic, consumer)
+      return problem && `the upgrade is wrong: ${problem}`
+    }),
+  },
+})
+
+function problemOfUpgrade({ term: { catalog }, call }: Written, classic: ClassicGroup, group: ConsumerGroup): Finding {
+  const { memberId, instanceId = null } = call?.api === 'ConsumerGroupHeartbeat' ? call.body : {}
+  const others = classic.all.filter((one) => one.id !== memberId && !hasInstanceId(one, instanceId))
+  // Members that have missed a generation claim partitions that others have now. The joining member may keep those.
+  const claims = others.length < classic.members.size ? classic.all.flatMap((one) => claimOf(catalog, one)) : []
+  return findProblem(others, (member) => {
+    const { id, instanceId, clientId } = member
+    const upgraded = group.members.get(id)
+    if (upgraded === undefined) return `${clientId} is no longer a member`
+    const held = classic.phase === 'Stable' ? assignedKeys(catalog, member.assignment) : claimOf(catalog, member)
+    const lost = without(without(held, upgraded.assigned), heldByOthers(group, upgraded))
+    if (lost.some((key) => claims.indexOf(key) === claims.lastIndexOf(key)))
+      return `${namesOf(catalog, lost)} was taken from ${clientId}, which has not confirmed its revocation`
+    const [subscriber, assigned] = [asSubscriber(member), upgraded.assigned.filter((key) => held.includes(key))]
+    return differenceOf({ epoch: classic.generation, instanceId, clientId, subscriber, assigned }, upgraded, clientId)
+  })
+}
+
+/** A rebalance clears the assignment of a member, which has listed its partitions in JoinGroup. */
+function claimOf(catalog: Catalog, { assignment, protocols }: ClassicMember): PartitionKeys {
+  if (assignment.length > 0) return assignedKeys(catalog, assignment)
+  return keysByName(catalog, subscriptionIn(protocols[0]!.metadata)?.ownedPartitions)
+}
+
+/** How a consumer group stores what a classic member has requested. */
+function asSubscriber(member: Pick<ClassicMember, 'sessionMs' | 'rebalanceMs' | 'protocols'>) {
+  return {
+    rebalanceTimeoutMs: member.rebalanceMs,
+    subscribedTopicNames: distinct(subscriptionIn(member.protocols[0]!.metadata)?.topics),
+    classicMemberMetadata: { sessionTimeoutMs: member.sessionMs, supportedProtocols: member.protocols },
+  }
+}
+
+/** A static member that only changes its protocol must not disturb a stable group whose assignment is complete. */
+function needlessEpoch({ catalog }: Term, classic: ClassicGroup, group: ConsumerGroup): Finding {
+  const { phase, generation, members } = classic
+  if (phase !== 'Stable' || group.epoch === generation || group.members.size !== members.size) return false
+  const targets = new Map<string, PartitionKeys>()
+  for (const member of membersOf(group)) {
+    const earlier = members.get(member.id) ?? classic.all.find((one) => one.instanceId === member.instanceId)!
+    const topics = asSubscriber(earlier).subscribedTopicNames
+    if (topics.join() !== member.subscriber.subscribedTopicNames.join() || patternOf(member) !== '') return false
+    targets.set(member.id, assignedKeys(catalog, earlier.assignment))
+  }
+  return !gapInTarget(catalog, { ...group, targets }) && 'it starts a rebalance, although nothing has changed'
+}
+
+function problemOfDowngrade({ term, call }: Written, before: ConsumerGroup, record: ClassicRecord): Finding {
+  const stored = new Map(record.members.map((member) => [member.memberId, member]))
+  const join = call?.api === 'JoinGroup' ? call.body : undefined
+  const kept = membersOf(before).filter(({ id }) => id !== join?.memberId && stored.has(id))
+  if (!mayDowngrade(term, record.members.length)) return 'the settings do not allow it'
+  if (!kept.every(usesClassicProtocol)) return 'a member still uses the consumer protocol'
+  if (record.currentStateTimestamp >= 0 && !(join && areAtTarget(before, kept))) return 'it leads to no rebalance'
+  if (!stored.has(record.leader ?? '')) return 'the leader is not a member'
+  const problem = findProblem(kept, (member) => {
+    const { instanceId: groupInstanceId, clientId, rebalanceTimeoutMs: rebalanceTimeout } = member.subscriber
+    const { sessionTimeoutMs: sessionTimeout, supportedProtocols } = member.subscriber.classicMemberMetadata!
+    const subscription = supportedProtocols.find(({ name }) => name === record.protocol)?.metadata ?? null
+    const [actual, assignment] = [stored.get(member.id)!, existing(term.catalog, targetOf(before, member))]
+    const expected = { groupInstanceId, clientId, rebalanceTimeout, sessionTimeout, subscription, assignment }
+    return differenceOf(expected, { ...actual, assignment: assignedKeys(term.catalog, actual.assignment) }, clientId)
+  })
+  return problem || differenceOf({ generation: before.epoch, protocolType: 'consumer' }, record)
+}
+
+function missedDowngrade(term: Term, before: ConsumerGroup | undefined, after: ConsumerGroup): Finding {
+  const hasLostConsumer = membersOf(before).some((one) => !usesClassicProtocol(one) && !after.members.has(one.id))
+  // The record of the classic group may have been too large.
+  if (!hasLostConsumer || !membersOf(after).every(usesClassicProtocol) || term.failedUs === term.nowUs) return undefined
+  return mayDowngrade(term, after.members.size) && 'only classic members are left, but it was not downgraded'
+}
+
+function mayDowngrade(term: Term, members: number): boolean {
+  return term.allowsMigration('downgrade') && members > 0 && members <= term.node.setting('group.max.size')
+}
