@@ -31,7 +31,8 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
     patches: [
       {
         file: 'sim/invariants/groups/rebalances.ts',
-        after: 'These changes end a wait', replace: "change.type === 'GenerationBegun'",
+        after: 'These changes end a wait',
+        replace: "change.type === 'GenerationBegun'",
         by: 'false',
       },
       {
@@ -186,8 +187,8 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'false-alarms/flush-waits-for-a-split-batch': {
     patches: [
       {
-        file: 'sim/invariants/clients/flushes.ts',
-        replace: 'before.set(record, before.get(records[0]!)!)',
+        file: 'sim/model/clients/producer.ts',
+        replace: 'send.flushesBefore = batch.sends[0]!.flushesBefore',
         by: 'undefined',
       },
     ],

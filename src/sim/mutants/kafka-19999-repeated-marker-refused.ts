@@ -11,7 +11,7 @@ export const repeatedMarkerRefused: Mutant = {
   source: 'KAFKA-19999',
   fault: 'none: a marker is sent twice',
   topology: withLateRequests(1),
-  invariants: ['S30 refused markers'],
+  invariants: ['S30 transactional produces'],
   replace: (rules) => ({
     ...rules,
     log: {

@@ -13,6 +13,16 @@ export const formerNames: Readonly<Record<string, readonly string[]>> = {
   ],
   'S21 ISRs and ELRs are well-formed': ['S21 registrations', 'S21 eligible leaders'],
   'S6 votes follow the rules': ['S6 a wiped voter catches up before it votes', 'S6 elections need pre-votes'],
+  'S21 maintenance has its effect': ['S31 listed reassignments'],
+  'S30 fetches': ['S30 epoch ends'],
+  'S30 transactional produces': ['S30 refused markers'],
+  'S31 described metadata': [
+    'S31 described brokers',
+    'S31 described features',
+    'S31 described partitions',
+    'S31 found coordinators',
+  ],
+  'S51 a send reports what happened': ['S51 a flush waits for earlier sends'],
 }
 
 /** Returns the name under which a violation of this invariant is reported today. */

@@ -1,9 +1,10 @@
 import { partitionOfKey } from '../../../client/partitioner.ts'
-import type { Attempt } from '../../model/clients/attempt.ts'
+import { errorName } from '../../../protocol/errors.ts'
+import { type BatchHeader, nextSequence } from '../../../protocol/record-batch.ts'
 import type { Client } from '../../model/clients/client.ts'
-import { mayExceed, type SentBatch } from '../../model/clients/producer.ts'
+import { mayExceed, SEQUENCE_ERRORS, type SentBatch } from '../../model/clients/producer.ts'
+import { producerOf } from '../../model/transactions/stored-state.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
-import { firstViolation } from '../responses/codes.ts'
 import { elapsedMs, ROUNDING_MS } from './timing.ts'
 
 export const batchesFollowTheOptions = protocolRule('S51 producers follow their options', {
@@ -12,26 +13,18 @@ export const batchesFollowTheOptions = protocolRule('S51 producers follow their 
   source: 'Kafka documentation, producer configs',
   on: {
     AttemptSent(_, { client, attempt }) {
-      const batches = client.producer?.batches ?? []
-      if (batches.length === 0) return
-      return firstViolation(
-        checkRequest(client, attempt),
-        checkEach(batches, (batch) => checkContent(client, batch) ?? checkLinger(client, batch)),
-      )
+      const acks = attempt.request('produce')?.acks
+      const { name, producer } = client
+      if (acks === undefined || !producer?.batches.length) return
+      const { settings, inFlight, batches } = producer
+      if ((acks < 0 ? 'all' : acks) !== settings.acks) return `${name} sent acks=${acks} instead of ${settings.acks}`
+      const count = [...inFlight.keys()].filter(({ broker }) => broker === attempt.broker).length + 1
+      if (count > settings.maxInFlight)
+        return `${name} has ${count} requests in flight to node ${attempt.broker}, but maxInFlight is ${settings.maxInFlight}`
+      return checkEach(batches, (batch) => checkContent(client, batch) ?? checkLinger(client, batch))
     },
   },
 })
-
-function checkRequest({ name, producer }: Client, attempt: Attempt): Outcome {
-  const { settings, inFlight } = producer!
-  const { acks } = attempt.request('produce')!
-  if ((acks < 0 ? 'all' : acks) !== settings.acks) return `${name} sent acks=${acks} instead of ${settings.acks}`
-  const count = [...inFlight.keys()].filter(({ broker }) => broker === attempt.broker).length + 1
-  return (
-    count <= settings.maxInFlight ||
-    `${name} has ${count} requests in flight to node ${attempt.broker}, but maxInFlight is ${settings.maxInFlight}`
-  )
-}
 
 function checkContent({ name, producer }: Client, { topic, partition, header, sends }: SentBatch): Outcome {
   const { compression, batchBytes, idempotent } = producer!.settings
@@ -42,7 +35,7 @@ function checkContent({ name, producer }: Client, { topic, partition, header, se
   if (header.producerId >= 0 !== idempotent) return `${what} has the producer id ${header.producerId}`
   if (sends.length > 1 && compression === 'none' && header.sizeBytes > batchBytes)
     return `${what} has ${header.sizeBytes} bytes, but batchBytes is ${batchBytes}`
-  for (const { record, partition: given, partitionCount } of sends) {
+  for (const { record, partition: given, partitionCount = 0 } of sends) {
     const expected = given ?? (record.key === null ? partition : partitionOfKey(record.key, partitionCount))
     if (expected !== partition) return `${what} has a record for partition ${expected}`
   }
@@ -51,7 +44,7 @@ function checkContent({ name, producer }: Client, { topic, partition, header, se
 
 function checkLinger(client: Client, batch: SentBatch): Outcome {
   const { settings, sends, inFlight, failedUs } = client.producer!
-  const { placedUs = 0, flushedUs, batch: earlier } = batch.sends[0]!
+  const { placedUs = 0, flushedUs = Infinity, batch: earlier } = batch.sends[0]!
   if (earlier !== undefined) return
   const dueUs = Math.min(flushedUs, placedUs + settings.lingerMs * 1000)
   const lingered = `a batch of ${client.name} for ${batch.topic}-${batch.partition} lingered for ${elapsedMs(client, placedUs)} of ${settings.lingerMs} ms`
@@ -59,9 +52,43 @@ function checkLinger(client: Client, batch: SentBatch): Outcome {
   // After a failure, it may have waited for a backoff.
   const hasWaited =
     inFlight.size > 0 || Math.max(client.failedUs + client.settings.retryBackoffMaxMs * 1000, failedUs) >= dueUs
-  return (
-    hasWaited ||
-    client.ranForMs(dueUs, client.activeUs) <= ROUNDING_MS ||
-    `${lingered}, but was due and waited for nothing`
-  )
+  if (hasWaited || client.ranForMs(dueUs, client.activeUs) <= ROUNDING_MS) return true
+  return `${lingered}, but was due and waited for nothing`
+}
+
+/** The last new batch of each producer, by partition. */
+type LastBatches = WeakMap<Client, Map<string, BatchHeader>>
+
+export const sequences = protocolRule<LastBatches>('S51 producers number their batches', {
+  statement:
+    'An idempotent producer numbers its records without gaps until something fails. A retry keeps its numbers, unless the leader has refused them.',
+  source: 'KIP-98, KIP-360',
+  initial: () => new WeakMap(),
+  on: {
+    ProducerOpened: (last, { client }) => void last.set(client, new Map()),
+    AttemptSent(last, { client }) {
+      const batches = client.producer?.settings.idempotent ? client.producer.batches : []
+      return checkEach(batches, (batch) => {
+        const { topic, partition, header } = batch
+        const [earlier, records = 0] = predecessorOf(client, batch, last.get(client)!) ?? []
+        if (earlier === undefined) return undefined
+        const actual = `sequence ${header.baseSequence} of ${producerOf(header)}`
+        const expected = `sequence ${nextSequence(earlier.baseSequence, records)} of ${producerOf(earlier)}`
+        return actual === expected || `${client.name} sent ${actual} to ${topic}-${partition}; expected ${expected}`
+      })
+    },
+  },
+})
+
+/** An earlier batch, and how many records after its beginning this one must begin. Undefined if the numbers may start again. */
+function predecessorOf(client: Client, batch: SentBatch, last: Map<string, BatchHeader>) {
+  const { batch: retried, index } = batch.sends[0] ?? {}
+  if (retried)
+    return SEQUENCE_ERRORS.includes(retried.result?.code ?? 0) ? undefined : ([retried.header, index] as const)
+  const { failedUs, isTransactional } = client.producer!
+  const before = last.get(`${batch.topic}-${batch.partition}`)
+  last.set(`${batch.topic}-${batch.partition}`, batch.header)
+  if (!before || failedUs >= 0 || SEQUENCE_ERRORS.some((code) => client.hasReceived(errorName(code)))) return undefined
+  const hasNewEpoch = isTransactional && producerOf(before) !== producerOf(batch.header)
+  return hasNewEpoch ? ([{ ...batch.header, baseSequence: 0 }, 0] as const) : ([before, before.recordCount] as const)
 }

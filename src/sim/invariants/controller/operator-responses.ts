@@ -1,65 +1,62 @@
 import { SUPPORTED_FEATURES } from '../../../broker/metadata/features.ts'
-import { apis } from '../../../protocol/apis.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
-import { exchangeOf } from '../../model/controller/controllers.ts'
-import type { Term } from '../../model/controller/term.ts'
+import type { Responded } from '../../model/controller/controllers.ts'
+import { firstCode } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { CommittedPartition } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { listed, sameOrder, without } from '../../model/metadata/node-lists.ts'
-import { protocolRule } from '../invariant.ts'
-import { allowsNoTime } from '../responses/changes/decisions.ts'
-import { candidatesOf, described, PREFERRED } from './partition-changes.ts'
+import { type Finding, findProblem } from '../findings.ts'
+import { type Outcome, protocolRule } from '../invariant.ts'
+import { allowsNoTime } from '../responses/changes.ts'
+import { checkEquals } from '../responses/codes.ts'
+import { byController, candidatesOf, described, ofResponses, PREFERRED } from './listeners.ts'
 
-type Responded = FactOf<'ControllerResponded'>
 type FeatureUpdate = FactOf<'UpdateFeaturesRequest'>['body']['featureUpdates'][number]
 
 const [UPGRADE, UNSAFE_DOWNGRADE] = [1, 3]
 
 export const operatorResponses = protocolRule('S21 maintenance has its effect', {
   statement:
-    'An election, a reassignment, a feature change or an unregistration is acknowledged after its commit, or refused for a reason.',
+    'An election, a reassignment, a feature change or an unregistration is acknowledged after its commit, or refused for a reason. Exactly the committed reassignments are listed.',
   source: 'KIP-455; KIP-460; KIP-584; KIP-631',
   on: {
-    ControllerResponded: (_, fact, { voters }) => {
-      const areVotersKnown = () => voters.every((id) => id === fact.node || fact.states[0]!.controllers.includes(id))
-      const problems =
-        electionProblems(fact) ??
-        reassignmentProblems(fact) ??
-        featureProblems(fact, areVotersKnown) ??
-        unregistrationProblems(fact)
-      return problems && (problems.length === 0 || `controller ${fact.node} ${problems[0]}`)
-    },
+    ControllerResponded: ofResponses({
+      ElectLeaders: (fact) => byController(fact, electionProblem(fact)),
+      AlterPartitionReassignments: (fact) => byController(fact, reassignmentProblem(fact)),
+      ListPartitionReassignments: checkListing,
+      UpdateFeatures: (fact, { voters }) => byController(fact, featureProblem(fact, voters)),
+      UnregisterBroker({ node, request, response: { errorCode: code }, states, committed }) {
+        const { brokerId } = request.body
+        if (code !== errorCode.NONE && code !== errorCode.BROKER_ID_NOT_REGISTERED) return undefined
+        if ((code === errorCode.NONE ? committed : states).some(({ brokers }) => !brokers.has(brokerId))) return true
+        return `controller ${node} responds to the unregistration of broker ${brokerId} with ${errorName(code)}, but it is still registered`
+      },
+    }),
   },
 })
 
-function electionProblems(fact: Responded): readonly string[] | undefined {
-  const exchange = exchangeOf(fact, apis.electLeaders)
-  if (exchange?.answer.errorCode !== errorCode.NONE || fact.request.version < 1) return undefined
-  const { asked, answer } = exchange
-  if (allowsNoTime(asked) && asked.topicPartitions?.length !== 0) return ['holds an election after its timeout']
-  const [first] = fact.states
-  return [...first!.partitions.values()].flatMap(({ topicId, index }) => {
-    const topic = first!.topics.get(topicId)
-    const results = answer.replicaElectionResults.flatMap((each) => (each.topic === topic ? each.partitionResult : []))
-    const omitted = asked.topicPartitions === null ? errorCode.ELECTION_NOT_NEEDED : undefined
+function electionProblem({ term, request, response, states, committed }: Responded<'ElectLeaders'>): Finding {
+  const { topicPartitions, electionType } = request.body
+  const first = states[0]!
+  if (response.errorCode !== errorCode.NONE || request.version < 1) return undefined
+  if (allowsNoTime(request.body) && topicPartitions?.length !== 0) return 'holds an election after its timeout'
+  return findProblem(first.partitions.values(), (partition) => {
+    const { topicId, index } = partition
+    const topic = first.topics.get(partition.topicId)
+    const results = response.replicaElectionResults.flatMap((one) => (one.topic === topic ? one.partitionResult : []))
+    const omitted = topicPartitions === null ? errorCode.ELECTION_NOT_NEEDED : undefined
     const code = results.find(({ partitionId }) => partitionId === index)?.errorCode ?? omitted
-    const expected = fact.committed.map((state) =>
-      electionCode(state, state.partition(topicId, index), asked.electionType),
-    )
-    if (code === undefined || expected.includes(errorCode.UNKNOWN_TOPIC_OR_PARTITION)) return []
+    const expected = committed.map((state) => electionCode(state, state.partition(topicId, index), electionType))
+    if (code === undefined || expected.includes(errorCode.UNKNOWN_TOPIC_OR_PARTITION)) return false
     // A partition whose leader was elected needs no election afterwards.
-    const isDone = expected.slice(1).some((each) => each !== errorCode.NONE)
-    const hasLeft = (state: PastState, id: number) => first!.isActive(id) && !state.isActive(id)
+    if (code === errorCode.NONE ? expected.slice(1).some((each) => each !== code) : expected.includes(code))
+      return false
+    const hasLeft = (state: PastState, id: number) => first.isActive(id) && !state.isActive(id)
     const isLeaving = (state: PastState) =>
-      state.partition(topicId, index)?.replicas.some((id) => fact.term.mayRemove(state, id) || hasLeft(state, id))
-    const isRight =
-      code === errorCode.NONE
-        ? isDone
-        : expected.includes(code) || (code !== errorCode.ELECTION_NOT_NEEDED && fact.states.some(isLeaving))
-    return isRight
-      ? []
-      : `responds to an election in ${topic}-${index} with ${errorName(code)}, but it is ${described(first!.partition(topicId, index)!)}`
+      state.partition(topicId, index)?.replicas.some((id) => term.mayRemove(state, id) || hasLeft(state, id))
+    if (code !== errorCode.NONE && code !== errorCode.ELECTION_NOT_NEEDED && states.some(isLeaving)) return false
+    return `responds to an election in ${topic}-${index} with ${errorName(code)}, but it is ${described(partition)}`
   })
 }
 
@@ -72,82 +69,76 @@ function electionCode(state: PastState, partition: CommittedPartition | undefine
   return type === PREFERRED ? errorCode.PREFERRED_LEADER_NOT_AVAILABLE : errorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE
 }
 
-function reassignmentProblems(fact: Responded): readonly string[] | undefined {
-  const exchange = exchangeOf(fact, apis.alterPartitionReassignments)
-  if (exchange?.answer.errorCode !== errorCode.NONE) return undefined
-  const { topics, allowReplicationFactorChange } = exchange.asked
-  if (allowsNoTime(exchange.asked) && topics.length > 0) return ['handles a reassignment after its timeout']
-  const entries = topics.flatMap(({ name, partitions }, topicAt) =>
-    partitions.map((each, at) => ({
-      name,
-      ...each,
-      code: exchange.answer.responses[topicAt]?.partitions[at]?.errorCode ?? -1,
-    })),
-  )
-  return entries.flatMap(({ name, partitionIndex, replicas: target, code }) => {
-    const partitionIn = (state: PastState) => state.partition(state.topicId(name), partitionIndex)
-    const expected = fact.committed.map((state) =>
-      reassignmentCode(fact.term, state, partitionIn(state), { target, allowReplicationFactorChange }),
-    )
+function reassignmentProblem(fact: Responded<'AlterPartitionReassignments'>): Finding {
+  const { request, response, committed } = fact
+  if (response.errorCode !== errorCode.NONE) return undefined
+  if (allowsNoTime(request.body) && request.body.topics.length > 0) return 'handles a reassignment after its timeout'
+  const moves = request.body.topics.flatMap(({ name, partitions }) => partitions.map((each) => ({ name, ...each })))
+  const results = response.responses.flatMap(({ partitions }) => partitions)
+  return findProblem(moves.entries(), ([at, move]) => {
+    const { name, partitionIndex, replicas: target } = move
+    const code = results[at]?.errorCode ?? -1
+    const expected = committed.map((state) => reassignmentCode(fact, state, move))
     const responds = `responds to ${target === null ? 'the cancellation' : `the target ${listed(target)}`} of ${name}-${partitionIndex} with ${errorName(code)}`
     if (!expected.includes(code)) return `${responds} instead of ${[...new Set(expected)].map(errorName).join(' or ')}`
-    const isRepeated = entries.filter((each) => each.name === name && each.partitionIndex === partitionIndex).length > 1
-    const isDone = (each: CommittedPartition | undefined): boolean =>
-      each !== undefined &&
-      (target === null
-        ? each.adding.length + each.removing.length === 0
-        : sameOrder(without(each.replicas, each.removing), target))
-    return code !== errorCode.NONE || isRepeated || fact.committed.map(partitionIn).some(isDone)
-      ? []
-      : `${responds}, but that is not committed`
+    const isRepeated = moves.some((one) => one !== move && one.name === name && one.partitionIndex === partitionIndex)
+    const isDone = (one: CommittedPartition) =>
+      target ? sameOrder(without(one.replicas, one.removing), target) : !isMoving(one)
+    const versions = committed.flatMap((state) => state.partition(state.topicId(name), partitionIndex) ?? [])
+    return code === errorCode.NONE && !isRepeated && !versions.some(isDone) && `${responds}, but that is not committed`
   })
 }
 
-function reassignmentCode(
-  term: Term,
-  state: PastState,
-  partition: CommittedPartition | undefined,
-  {
-    target,
-    allowReplicationFactorChange,
-  }: { readonly target: readonly number[] | null; readonly allowReplicationFactorChange: boolean },
-): number {
+type Move = { readonly name: string; readonly partitionIndex: number; readonly replicas: readonly number[] | null }
+
+function reassignmentCode({ term, request }: Responded<'AlterPartitionReassignments'>, state: PastState, move: Move) {
+  const [partition, target] = [state.partition(state.topicId(move.name), move.partitionIndex), move.replicas]
   if (partition === undefined) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
   const { topicId, replicas, adding, removing, isr, elr, lastKnownElr } = partition
   if (target === null) {
-    if (adding.length + removing.length === 0) return errorCode.NO_REASSIGNMENT_IN_PROGRESS
     const complete = isr.length + elr.length > 0 ? [...isr, ...elr] : lastKnownElr
-    return without(complete, adding).length > 0 || term.allowsUnclean(state, topicId)
-      ? errorCode.NONE
-      : errorCode.INVALID_REPLICA_ASSIGNMENT
+    const losesRecords = without(complete, adding).length === 0 && !term.allowsUnclean(state, topicId)
+    return firstCode({ NO_REASSIGNMENT_IN_PROGRESS: !isMoving(partition), INVALID_REPLICA_ASSIGNMENT: losesRecords })
   }
-  const isValid =
-    target.length > 0 && new Set(target).size === target.length && target.every((id) => state.brokers.has(id))
-  if (!isValid) return errorCode.INVALID_REPLICA_ASSIGNMENT
-  return allowReplicationFactorChange || target.length === without(replicas, removing).length
-    ? errorCode.NONE
-    : errorCode.INVALID_REPLICATION_FACTOR
+  const isValid = new Set(target).size === target.length && target.every((id) => state.brokers.has(id))
+  const fits = request.body.allowReplicationFactorChange || target.length === without(replicas, removing).length
+  return firstCode({ INVALID_REPLICA_ASSIGNMENT: target.length === 0 || !isValid, INVALID_REPLICATION_FACTOR: !fits })
 }
 
-function featureProblems(fact: Responded, areVotersKnown: () => boolean): readonly string[] | undefined {
-  const exchange = exchangeOf(fact, apis.updateFeatures)
-  if (exchange === undefined) return undefined
-  const { errorCode: code } = exchange.answer
-  const updates = new Map(exchange.asked.featureUpdates.map((update) => [update.feature, update]))
-  const verdicts = fact.states.map((state) => [...updates.values()].map((update) => isValidUpdate(state, update)))
-  const what = `the update of ${[...updates.values()].map((one) => `${one.feature} to ${one.maxVersionLevel}`).join(', ')}`
-  if (code === errorCode.INVALID_UPDATE_VERSION)
-    return areVotersKnown() && verdicts.flat().every(Boolean) ? [`refuses ${what}, which is valid`] : []
-  if (code !== errorCode.NONE) return undefined
-  if (verdicts.every((ofState) => ofState.includes(false))) return [`accepts ${what}, which is invalid`]
-  if (exchange.asked.validateOnly) return []
-  const levels = new Map(
-    exchange.asked.featureUpdates.map(({ feature, maxVersionLevel }) => [feature, maxVersionLevel]),
+function isMoving({ adding, removing }: CommittedPartition): boolean {
+  return adding.length + removing.length > 0
+}
+
+function checkListing({ request, response, committed }: Responded<'ListPartitionReassignments'>): Outcome {
+  if (response.errorCode !== errorCode.NONE) return undefined
+  const idle = response.topics.find(({ partitions }) => partitions.length === 0)
+  if (idle !== undefined) return `ListPartitionReassignments lists the topic "${idle.name}" without a partition`
+  const asked = request.body.topics?.flatMap((topic) => topic.partitionIndexes.map((index) => `${topic.name}-${index}`))
+  const actual = response.topics.flatMap(({ name, partitions }) =>
+    partitions.map((one) => [`${name}-${one.partitionIndex}`, one.replicas, one.addingReplicas, one.removingReplicas]),
   )
-  const missing = [...levels].filter(
-    ([name, level]) => !fact.committed.some(({ features }) => (features.get(name) ?? 0) === level),
-  )
-  return missing.map(([name, level]) => `acknowledges level ${level} of ${name}, but that is not committed`)
+  const expected = committed.map((state) => {
+    const shown = [...state.partitions.values()].filter(
+      (one) => isMoving(one) && (asked?.includes(state.nameOf(one)) ?? true),
+    )
+    return shown.map((one) => [state.nameOf(one), one.replicas, one.adding, one.removing]).sort()
+  })
+  return checkEquals('ListPartitionReassignments, as replicas, added and removed ones,', actual.sort(), expected)
+}
+
+function featureProblem(fact: Responded<'UpdateFeatures'>, voters: readonly number[]): Finding {
+  const { node, request, response, states, committed } = fact
+  const updates = [...new Map(request.body.featureUpdates.map((update) => [update.feature, update])).values()]
+  const verdicts = states.map((state) => updates.map((update) => isValidUpdate(state, update)))
+  const what = `the update of ${updates.map((one) => `${one.feature} to ${one.maxVersionLevel}`).join(', ')}`
+  const isValid = verdicts.flat().every(Boolean) && without(voters, [node, ...states[0]!.controllers]).length === 0
+  if (response.errorCode === errorCode.INVALID_UPDATE_VERSION) return isValid && `refuses ${what}, which is valid`
+  if (response.errorCode !== errorCode.NONE) return undefined
+  if (verdicts.every((ofState) => ofState.includes(false))) return `accepts ${what}, which is invalid`
+  return findProblem(updates, ({ feature, maxVersionLevel: level }) => {
+    const isDone = request.body.validateOnly || committed.some(({ features }) => (features.get(feature) ?? 0) === level)
+    return !isDone && `acknowledges level ${level} of ${feature}, but that is not committed`
+  })
 }
 
 /** Returns undefined for the features that a broker knows but does not serve. */
@@ -159,15 +150,4 @@ function isValidUpdate({ features }: PastState, update: FeatureUpdate): boolean 
   if (upgradeType < UPGRADE || upgradeType > UNSAFE_DOWNGRADE) return false
   const current = features.get(feature) ?? 0
   return upgradeType === UPGRADE && !allowDowngrade ? level >= current : level <= current
-}
-
-function unregistrationProblems(fact: Responded): readonly string[] | undefined {
-  const exchange = exchangeOf(fact, apis.unregisterBroker)
-  if (exchange === undefined) return undefined
-  const [{ brokerId }, code] = [exchange.asked, exchange.answer.errorCode]
-  if (code !== errorCode.NONE && code !== errorCode.BROKER_ID_NOT_REGISTERED) return undefined
-  const isGone = (code === errorCode.NONE ? fact.committed : fact.states).some(({ brokers }) => !brokers.has(brokerId))
-  return isGone
-    ? []
-    : [`responds to the unregistration of broker ${brokerId} with ${errorName(code)}, but it is still registered`]
 }

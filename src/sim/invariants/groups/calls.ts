@@ -7,7 +7,7 @@ import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import { type Finding, findProblem, outcomeOf } from '../findings.ts'
 import { guarantee, innerCheck, protocolRule } from '../invariant.ts'
-import { mayNotFit } from '../responses/replicas/log-queries.ts'
+import { mayNotFit } from '../responses/log-queries.ts'
 import { nameOf, ofGroup } from './listeners.ts'
 
 export const errorsHaveACause = protocolRule('S16 errors have a cause', {
@@ -78,18 +78,18 @@ export const deadGenerationsCommitNothing = guarantee('S17 dead generations comm
 
 export const coordinatorsRespondInTime = innerCheck<WeakMap<RoutedCall, number>>('L2 coordinators respond in time', {
   statement:
-    'The leader of a partition of __consumer_offsets loads it, and fails to only if it cannot be read. A request is answered as ' +
+    'The leader of a partition of __consumer_offsets loads it. A load of any coordinator fails only if the log cannot be read. A request is answered as ' +
     'soon as it is decided and committed, and at the latest after the commit timeout.',
   source: 'KIP-848',
   // Since when each pending call could have been answered.
   initial: () => new WeakMap(),
   on: {
     CoordinatorLoadFailed: (_, { node, partition, problem }, model) => {
-      const term = model.groups.termsAt(node).get(partition)
+      const terms = [...model.groups.termsAt(node).values(), ...model.transactionCoordinators.termsAt(node)]
+      const term = terms.find(({ replica }) => replica.name === partition)
       if (term === undefined) return undefined
       const { node: loader, startedUs: sinceUs } = term
-      const isRetried =
-        loader.quietSinceUs(['disk']) >= sinceUs && term.mayHaveExpired({ sinceUs, ms: READ_RETRIES_MS })
+      const isRetried = loader.quietSinceUs(['disk']) >= sinceUs && loader.mayHaveWaited(sinceUs, READ_RETRIES_US)
       if (isRetried || loader.damage.affects(partition)) return true
       return { message: `${loader.name} gave up loading ${partition}: ${problem}`, partition }
     },
@@ -110,7 +110,7 @@ export const coordinatorsRespondInTime = innerCheck<WeakMap<RoutedCall, number>>
 })
 
 /** A coordinator tries a failed read again for at least this time. */
-const READ_RETRIES_MS = 1500
+const READ_RETRIES_US = 1_500_000
 
 /** Each record may take a read and a late timer, if the slices are small. */
 function problemOfLoad({ clock, groups }: Model, { node, name, role, endOffset }: Replica): Finding {

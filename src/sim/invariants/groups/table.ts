@@ -1,6 +1,11 @@
 /** The invariants of this folder. Each export watches every cluster. */
 
-export { coordinatorsRespondInTime, deadGenerationsCommitNothing, errorsHaveACause, onlyMembersAreAnsweredAsMembers } from './calls.ts'
+export {
+  coordinatorsRespondInTime,
+  deadGenerationsCommitNothing,
+  errorsHaveACause,
+  onlyMembersAreAnsweredAsMembers,
+} from './calls.ts'
 export { groupsAreDescribedAsTheyAre } from './descriptions.ts'
 export { assignedPartitionsHaveOneOwner, memberEpochsNeverFall, onePartitionHasOneOwner } from './ownership.ts'
 export { patternsAreMatched } from './patterns.ts'

@@ -1,35 +1,26 @@
 /** Compares error codes and other parts of a response with what the model expects. */
 
 import { errorCode, errorName } from '../../../protocol/errors.ts'
+import { codesIf } from '../../model/error-codes.ts'
+import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Outcome } from '../invariant.ts'
 
 /** Whether the code is one of these refusals, or NONE if there are none. A request with several errors may get any of them. */
-export function isExpected(code: number, refusals: readonly number[]): boolean {
+function isExpected(code: number, refusals: readonly number[]): boolean {
   return refusals.length === 0 ? code === errorCode.NONE : refusals.includes(code)
 }
 
-/** `what` says what was requested, as the subject of a sentence. */
-export function checkCode(what: string, code: number, refusals: readonly number[]): true | string {
-  if (isExpected(code, refusals)) return true
-  return `${what} returned ${errorName(code)}; expected ${refusals.map(errorName).join(' or ') || 'NONE'}`
+/** `what` says what was requested, as the subject of a sentence. Each alternative has the refusals for one state. */
+export function checkCode(what: string, code: number, ...alternatives: readonly (readonly number[])[]): true | string {
+  if (alternatives.some((refusals) => isExpected(code, refusals))) return true
+  return `${what} returned ${errorName(code)}; expected ${alternatives.at(-1)?.map(errorName).join(' or ') || 'NONE'}`
 }
 
 /** Holds if the response equals one of the alternatives as JSON. The last alternative is the newest. */
 export function checkEquals(what: string, actual: unknown, alternatives: readonly unknown[]): Outcome {
-  if (alternatives.some((expected) => hasSameItems(actual, expected))) return true
   const text = JSON.stringify(actual)
   if (alternatives.some((expected) => JSON.stringify(expected) === text)) return true
   return `${what} returned ${text}; expected ${JSON.stringify(alternatives.at(-1))}`
-}
-
-/** Most comparisons are of lists of numbers, which need no JSON. */
-function hasSameItems(one: unknown, other: unknown): boolean {
-  return (
-    Array.isArray(one) &&
-    Array.isArray(other) &&
-    one.length === other.length &&
-    one.every((item, at) => item === other[at])
-  )
 }
 
 /** Holds if the value is in `[least, most]`. */
@@ -58,4 +49,9 @@ export function hasCode(part: unknown, ...codes: readonly number[]): boolean {
   if (typeof part !== 'object' || part === null || part instanceof Uint8Array) return false
   if ('errorCode' in part && codes.includes(part.errorCode as number)) return true
   return Object.values(part).some((inner) => hasCode(inner, ...codes))
+}
+
+/** The errors for a request that needs this topic. */
+export function topicErrors(state: PastState, name: string): readonly number[] {
+  return codesIf({ INVALID_TOPIC_EXCEPTION: !isValidTopicName(name), UNKNOWN_TOPIC_OR_PARTITION: !state.topicId(name) })
 }

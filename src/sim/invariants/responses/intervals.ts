@@ -1,107 +1,162 @@
-/** Remembers the state of a node when a client sent it a request, so that the response can be checked against the interval since. */
+/**
+ * A broker handles a request at some time between its sending and its response. These listeners remember the node's state at the
+ * start, so that the response can be checked against the interval since.
+ */
 
-import type { LogConfig } from '../../../broker/config/topic-settings.ts'
+import { apis } from '../../../protocol/apis.ts'
+import { errorCode } from '../../../protocol/errors.ts'
 import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
-import type { OnWire } from '../../facts/facts.ts'
+import type { ApiName, OnWire, RequestFact, ResponseFact } from '../../facts/facts.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
+import { codesIf } from '../../model/error-codes.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
+import { checkEach, type Outcome } from '../invariant.ts'
+import { checkCode } from './codes.ts'
 
 /** A partition as a request names it. The version decides whether the name is empty or the id is zero. */
-export interface Address {
+interface Address {
   readonly topic: string
   readonly topicId?: Uuid
   readonly index: number
+  /** Default: −1, none. */
+  readonly currentLeaderEpoch?: number
 }
 
 /** A replica when the request was sent. Since then its offsets have only grown. */
-export interface ReplicaBefore
-  extends Pick<Replica, 'role' | 'leaderEpoch' | 'startOffset' | 'endOffset' | 'highWatermark' | 'rewrites'> {
-  readonly replica: Replica
-  readonly configs: readonly LogConfig[]
-}
+export type ReplicaBefore = NonNullable<ReturnType<typeof snapshotOf>>
 
-/** A partition during an interval in which its identity, and the role and epoch of its replica, did not change. */
-export interface PartitionInterval {
-  /** The name of its directory, for messages. */
+interface Started<Entry = Address> {
+  readonly entry: Entry
+  /** The name of the partition's directory. */
   readonly name: string
-  /** The metadata that the node had, oldest first. */
-  readonly states: readonly PastState[]
-  /** Undefined if there is no such topic. */
-  readonly topicId: Uuid | undefined
-  readonly exists: boolean
   /** Undefined if the node has no replica of it in use. */
   readonly before: ReplicaBefore | undefined
 }
 
-interface NodeBefore {
-  readonly incarnation: number
-  readonly imageEnd: number
-  readonly replicas: ReadonlyMap<string, ReplicaBefore | undefined>
+/** One partition of a request, during which its identity, and the role and epoch of its replica, did not change. */
+export interface Asked<Name extends ApiName, Entry = Address> extends Started<Entry> {
+  readonly model: Model
+  readonly fact: ResponseFact<Name>
+  /** Its place among all partitions of the request. */
+  readonly at: number
+  /** The metadata that the node had, oldest first. */
+  readonly states: readonly PastState[]
+  /** NONE, or the error for a topic or partition that does not exist. */
+  readonly absence: number
+  /** The request, as the subject of a sentence. */
+  readonly what: string
 }
 
-export class Intervals {
-  readonly #starts = new WeakMap<SeenRequest, NodeBefore>()
+/** It has reached a replica which may serve it. */
+export type Served<Name extends ApiName, Entry = Address> = Asked<Name, Entry> & { readonly before: ReplicaBefore }
 
-  /** Notes a request, and the partitions that its response will be checked for. */
-  begin(model: Model, { node: id, request, isFromClient }: OnWire, partitions: readonly Address[] = []): undefined {
-    const { isServing, incarnation, imageEnd, replicas } = model.node(id)
-    if (!isFromClient || !isServing) return
-    const names = partitions.map((address) => nameOf(model, address))
-    const before = new Map(names.map((name) => [name, snapshotOf(replicas.get(name))]))
-    this.#starts.set(request, { incarnation, imageEnd, replicas: before })
+export class Intervals extends WeakMap<SeenRequest, { incarnation: number; imageEnd: number; partitions: Started[] }> {
+  /** Notes a client's request, and the partitions that its response will be checked for. */
+  begin(model: Model, { node, request }: OnWire, entries: readonly Address[] = []): undefined {
+    const { isServing, incarnation, imageEnd, replicas } = model.node(node)
+    const partitions = entries.map((entry) => {
+      const name = nameOf(model, entry)
+      return { entry, name, before: snapshotOf(replicas.get(name)) }
+    })
+    if (isServing) this.set(request, { incarnation, imageEnd, partitions })
   }
 
   /** The metadata that the node has had since the request, oldest first. Undefined if it was starting or stopping. */
-  states(model: Model, { node: id, request }: OnWire): readonly PastState[] | undefined {
-    const start = this.#starts.get(request)
-    const { isServing, incarnation, imageEnd, deliveredEnd } = model.node(id)
+  states(model: Model, { node, request }: Pick<OnWire, 'node' | 'request'>): readonly PastState[] | undefined {
+    const start = this.get(request)
+    const { isServing, incarnation, imageEnd, deliveredEnd } = model.node(node)
     if (!isServing || start?.incarnation !== incarnation) return undefined
     const lastOffset = Math.max(imageEnd, deliveredEnd)
     return model.metadataHistory.since(start.imageEnd).filter(({ endOffset }) => endOffset <= lastOffset)
   }
+}
 
-  /** Returns undefined if the partition has changed so much that the response cannot be predicted. */
-  partition(model: Model, fact: OnWire, address: Address): PartitionInterval | undefined {
-    const states = this.states(model, fact)
-    const name = nameOf(model, address)
-    const replicas = this.#starts.get(fact.request)?.replicas
-    if (states === undefined || replicas?.has(name) !== true) return undefined
-    const [before, now] = [replicas.get(name), snapshotOf(model.node(fact.node).replicas.get(name))]
-    if (!isSameReplica(before, now)) return undefined
-    const topicId = topicIdIn(states[0]!, address)
-    const exists = states[0]!.partition(topicId, address.index) !== undefined
-    const isSame = (state: PastState) =>
-      topicIdIn(state, address) === topicId && (state.partition(topicId, address.index) !== undefined) === exists
-    if (!states.every(isSame)) return undefined
-    return { name, states, topicId, exists, before: before?.replica.topicId === topicId ? before : undefined }
+/** Listeners that check each response of an API against the metadata that the node has had since the request. */
+export function ofImages<Name extends ApiName>(
+  api: Name,
+  check: (fact: ResponseFact<Name>, states: readonly PastState[], model: Model, intervals: Intervals) => Outcome,
+  entriesOf?: (body: RequestFact<Name>['body'], model: Model) => readonly Address[],
+): object {
+  return {
+    [`${api}Request`]: (intervals: Intervals, fact: RequestFact<Name>, model: Model) =>
+      fact.isFromClient ? intervals.begin(model, fact, entriesOf?.(fact.body, model)) : undefined,
+    [`${api}Response`]: (intervals: Intervals, fact: ResponseFact<Name>, model: Model) => {
+      const states = fact.isFromClient ? intervals.states(model, fact) : undefined
+      return states && check(fact, states, model, intervals)
+    },
   }
 }
 
-/** Whether the request names the topic by its id. */
-export function isById({ topicId }: Address): boolean {
-  return topicId !== undefined && topicId !== ZERO_UUID
+/** Listeners that check each partition of a request, unless it has changed so much that the response cannot be predicted. */
+export function ofPartitions<Name extends ApiName, Entry extends Address>(
+  api: Name,
+  entriesOf: (body: RequestFact<Name>['body'], model: Model) => readonly Entry[],
+  check: (asked: Asked<Name, Entry>) => Outcome,
+): object {
+  const checkAll = (fact: ResponseFact<Name>, states: readonly PastState[], model: Model, intervals: Intervals) =>
+    checkEach(intervals.get(fact.request)!.partitions.entries(), ([at, { entry, name, before: first }]) => {
+      if (name !== nameOf(model, entry) || !isSame(first, model.node(fact.node).replicas.get(name))) return undefined
+      const [topicId, absence] = identityIn(states[0]!, entry)
+      if (states.slice(1).some((state) => identityIn(state, entry).join() !== [topicId, absence].join()))
+        return undefined
+      const before = first?.replica.topicId === topicId ? first : undefined
+      const what = `${api} v${fact.request.version} for ${name}`
+      const outcome = check({ entry: entry as Entry, name, before, model, fact, at, states, absence, what })
+      return typeof outcome === 'string' ? { message: outcome, partition: name } : outcome
+    })
+  return ofImages(api, checkAll, entriesOf)
 }
 
-function nameOf(model: Model, address: Address): string {
-  const topic = isById(address) ? (model.topicNames.get(address.topicId!) ?? address.topicId) : address.topic
-  return `${topic}-${address.index}`
+/**
+ * Checks that a misdirected request was refused (KIP-320, KIP-516), and leaves any other one to `check`. `invalid` has the errors
+ * of the request itself, which the broker may check first.
+ */
+export function checkRouted<Name extends ApiName, Entry extends Address, Result extends { readonly errorCode: number }>(
+  asked: Asked<Name, Entry>,
+  result: Result | undefined,
+  check: (served: Served<Name, Entry>, result: Result) => Outcome,
+  { invalid = [] as readonly number[], isForAnyReplica = false } = {},
+): Outcome {
+  const { fact, before, absence, what } = asked
+  const { currentLeaderEpoch: epoch = -1 } = asked.entry
+  if (result === undefined) return `${what} has no result`
+  if (result.errorCode === errorCode.KAFKA_STORAGE_ERROR && (!before || mayFail(before.replica, fact))) return undefined
+  if (absence !== errorCode.NONE || before === undefined)
+    return checkCode(what, result.errorCode, [...invalid, absence || errorCode.NOT_LEADER_OR_FOLLOWER])
+  const refusals = codesIf({
+    NOT_LEADER_OR_FOLLOWER: before.role !== 'leader' && !isForAnyReplica,
+    FENCED_LEADER_EPOCH: epoch >= 0 && epoch < before.leaderEpoch,
+    UNKNOWN_LEADER_EPOCH: epoch > before.leaderEpoch,
+  }).concat(invalid)
+  return refusals.length > 0 ? checkCode(what, result.errorCode, refusals) : check(asked as Served<Name, Entry>, result)
 }
 
-function topicIdIn(state: PastState, address: Address): Uuid | undefined {
-  if (!isById(address)) return state.topicId(address.topic)
-  return state.topics.has(address.topicId!) ? address.topicId : undefined
+/** A log is closed while it is truncated. A read also fails if retention or compaction closes its segment meanwhile. */
+function mayFail({ node, startOffset, wasCleaned, isTruncated }: Replica, { request: { api } }: OnWire): boolean {
+  const isRead = api.key === apis.fetch.key || api.key === apis.listOffsets.key
+  return node.hasDiskFailed || isTruncated || (isRead && (startOffset > 0 || wasCleaned))
 }
 
-function snapshotOf(replica: Replica | undefined): ReplicaBefore | undefined {
+function nameOf({ topicNames }: Model, { topic, topicId = ZERO_UUID, index }: Address): string {
+  return `${topicId === ZERO_UUID ? topic : (topicNames.get(topicId) ?? topicId)}-${index}`
+}
+
+function identityIn(state: PastState, { topic, topicId = ZERO_UUID, index }: Address): [Uuid | undefined, number] {
+  if (topicId !== ZERO_UUID && !state.topics.has(topicId)) return [undefined, errorCode.UNKNOWN_TOPIC_ID]
+  const id = topicId === ZERO_UUID ? state.topicId(topic) : topicId
+  return [id, state.partition(id, index) === undefined ? errorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode.NONE]
+}
+
+function snapshotOf(replica: Replica | undefined) {
   if (replica === undefined || replica.role === 'none') return undefined
   const { role, leaderEpoch, startOffset, endOffset, highWatermark, rewrites, recentConfigs: configs } = replica
   return { replica, role, leaderEpoch, startOffset, endOffset, highWatermark, rewrites, configs }
 }
 
-function isSameReplica(before: ReplicaBefore | undefined, now: ReplicaBefore | undefined): boolean {
-  if (before === undefined || now === undefined) return before === now
-  const isSameRole = before.role === now.role && before.leaderEpoch === now.leaderEpoch
-  return before.replica === now.replica && isSameRole && before.rewrites === now.rewrites
+function isSame(before: ReplicaBefore | undefined, now: Replica | undefined): boolean {
+  if (before === undefined) return (now?.role ?? 'none') === 'none'
+  const { replica, role, leaderEpoch, rewrites } = before
+  return replica === now && role === now.role && leaderEpoch === now.leaderEpoch && rewrites === now.rewrites
 }

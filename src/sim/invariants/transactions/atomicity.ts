@@ -1,7 +1,7 @@
+import type { OnWire } from '../../facts/facts.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { isOffsetsPartition, OFFSETS_TOPIC } from '../../model/groups/stored-group.ts'
 import type { Model } from '../../model/model.ts'
-import type { Transaction } from '../../model/transactions/facts.ts'
 import {
   describeState,
   isIdle,
@@ -9,7 +9,8 @@ import {
   producerOf,
   type StateRecord,
 } from '../../model/transactions/stored-state.ts'
-import { checkEach, guarantee, type Outcome } from '../invariant.ts'
+import type { SentMarker } from '../../model/transactions/transactions.ts'
+import { checkEach, guarantee, type Outcome, protocolRule } from '../invariant.ts'
 
 /** The state has the end of the coordinator's image when it wrote each decision. */
 export const atomicity = guarantee<WeakMap<StateRecord, number>>('S12 transactions are atomic', {
@@ -47,20 +48,14 @@ export const atomicity = guarantee<WeakMap<StateRecord, number>>('S12 transactio
 })
 
 /** A partition cannot know the protocol of a transaction, so it relies on the request for the strict check of KIP-1228. */
-function checkSent(
-  { transactions }: Model,
-  { request }: FactOf<'WriteTxnMarkersRequest'>,
-  marker: FactOf<'WriteTxnMarkersRequest'>['body']['markers'][number],
-): Outcome {
-  const id = transactions.ownerOf(marker.producerId)
+function checkSent({ transactions }: Model, { request }: OnWire, marker: SentMarker): Outcome {
+  const { producerId, transactionVersion: version, transactionResult, topics } = marker
+  const id = transactions.ownerOf(producerId)
   if (id === undefined || !transactions.isConsistent(id)) return undefined
-  const names = marker.topics.flatMap(({ name, partitionIndexes }) =>
-    partitionIndexes.map((index) => `${name}-${index}`),
-  )
-  const isDecided = ({ partitions, decision }: Transaction): boolean =>
-    names.every((name) => partitions.includes(name)) && decision!.state.transactionVersion === marker.transactionVersion
-  if (transactions.endedBy(marker, !marker.transactionResult).some(isDecided)) return true
-  const sent = `${marker.transactionResult ? 'a commit' : 'an abort'} marker of ${producerOf(marker)} and transaction version ${marker.transactionVersion}`
+  if (transactions.repeatedBy(marker).some(({ decision }) => decision!.state.transactionVersion === version))
+    return true
+  const names = topics.flatMap(({ name, partitionIndexes }) => partitionIndexes.map((index) => `${name}-${index}`))
+  const sent = `${transactionResult ? 'a commit' : 'an abort'} marker of ${producerOf(marker)} and transaction version ${version}`
   const message = `node ${request.client} sends ${sent} to ${names.join(', ')}, but ${id} has no such committed decision`
   return { message, about: 'request' }
 }
@@ -81,3 +76,44 @@ function markerProblem({ batch, placement }: FactOf<'TransactionalBatchCommitted
   if (model.transactions.wasRepeated(batch.header.producerId, coordinatorEpoch)) return undefined
   return `it has coordinator epoch ${coordinatorEpoch}, and the decision was written in epoch ${decision.leaderEpoch}`
 }
+
+export const noOrphans = protocolRule('S14 no orphaned transactions', {
+  statement:
+    'Transactional records are appended only in the epoch of their transaction, after its coordinator has committed that it has their partition, and before its marker. So every open transaction of a partition gets a marker.',
+  source: 'KIP-890; KAFKA-14402',
+  on: {
+    TransactionalBatchCommitted(_, { log, batch: { header }, placement }, { lateRequests }) {
+      const { transactionalId, transaction, marker, state, isUnverified } = placement
+      if (marker !== undefined) return undefined
+      if (transaction !== undefined) return true
+      // Nothing else protects a producer of the old protocol. `S12 late requests` reports that.
+      if (isUnverified && lateRequests.usesOldProtocol(header)) return undefined
+      const { baseOffset: offset } = header
+      const records = `${log.name} has records of ${producerOf(header)} at offset ${offset} that no marker will end`
+      return { message: `${records}: ${transactionalId} was ${describeState(state)} when they were appended`, offset }
+    },
+  },
+})
+
+const effects = {
+  EndTxn: 'a late EndTxn of an earlier transaction has ended the current one',
+  WriteTxnMarkers: 'a repeated marker of an earlier transaction has ended a part of the current one',
+  Produce: 'a late Produce was appended outside its transaction',
+  TxnOffsetCommit: 'a late TxnOffsetCommit was appended outside its transaction',
+} as const
+
+export const lateRequests = guarantee('S12 late requests', {
+  statement:
+    'A late request does not end or join a later transaction. The old protocol cannot prevent that, so for its producers this is required only by plans with strictTransactions.',
+  source: 'KAFKA-17754; KIP-890',
+  on: {
+    TransactionalBatchCommitted: (_, { batch }, model) =>
+      (model.lateRequests.isStrict && model.lateRequests.usesOldProtocol(batch.header)) || undefined,
+    TransactionTorn(_, fact, model) {
+      if (!model.lateRequests.isStrict) return undefined
+      const { transactionalId, cause, partition } = fact
+      const message = `${effects[cause]}: ${transactionalId}, ${producerOf(fact)}, with records in ${partition}`
+      return { message, partition, about: cause }
+    },
+  },
+})

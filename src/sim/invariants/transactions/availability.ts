@@ -1,9 +1,10 @@
-/** When a node may refuse a request about a transactional id, whatever the state of that id. */
+/** When a node may refuse a request about a transactional id, whatever its state, and which partition a violation concerns. */
 
 import type { OnWire } from '../../facts/facts.ts'
 import { codesIf } from '../../model/error-codes.ts'
 import type { Model } from '../../model/model.ts'
 import type { Term } from '../../model/transactions/term.ts'
+import type { Problem } from '../invariant.ts'
 
 /** How long a request waits for its record to be committed. */
 export const COMMIT_TIMEOUT_US = 15_000_000
@@ -21,4 +22,10 @@ export function unavailabilityCodes(terms: readonly Term[], { request: { atUs } 
     COORDINATOR_LOAD_IN_PROGRESS: terms.some(({ readyUs }) => readyUs >= atUs),
     COORDINATOR_NOT_AVAILABLE: hasRefused || terms.some(({ node }) => node.mayHaveWaited(atUs, COMMIT_TIMEOUT_US)),
   })
+}
+
+/** Stories and the excuses for damage go by the partition that stores the id. */
+export function problemOf(model: Model, transactionalId: string, message: string, about?: string): Problem {
+  const partition = model.transactionCoordinators.partitionOf(transactionalId)
+  return { message, ...(partition !== undefined && { partition }), ...(about !== undefined && { about }) }
 }

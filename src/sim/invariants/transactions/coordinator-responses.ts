@@ -1,25 +1,30 @@
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { OnWire } from '../../facts/facts.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
-import { codesIf } from '../../model/error-codes.ts'
+import { codesIf, codesOf } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
+import { BATCHED_SINCE, type Command, type CommandApi, commandsOf } from '../../model/transactions/commands.ts'
 import {
-  type AddCommand,
-  addCommands,
-  addOffsetsCommand,
-  BATCHED_SINCE,
-  type Command,
-  endCommand,
-  initCommand,
-} from '../../model/transactions/commands.ts'
-import { type Decision, decide, differenceOf, NEW_ID } from '../../model/transactions/specification.ts'
-import { describeState, type ProducerIdentity, producerOf } from '../../model/transactions/stored-state.ts'
+  type Decision,
+  decide,
+  differingField,
+  EPOCH_MAX,
+  NEW_ID,
+  needsNewId,
+} from '../../model/transactions/specification.ts'
+import {
+  describeState,
+  type ProducerIdentity,
+  producerOf,
+  type StoredState,
+} from '../../model/transactions/stored-state.ts'
 import type { Term, Version } from '../../model/transactions/term.ts'
+import type { Finding } from '../findings.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { checkCode } from '../responses/codes.ts'
-import { termsFor, unavailabilityCodes } from './availability.ts'
-import { problemOf } from './problem.ts'
+import { mayNotFit } from '../responses/log-queries.ts'
+import { problemOf, termsFor, unavailabilityCodes } from './availability.ts'
 
 /** Before these versions, PRODUCER_FENCED is called INVALID_PRODUCER_EPOCH (KIP-588). */
 const FENCED_SINCE = { init: 4, add: 2, verify: 2, end: 2 } as const
@@ -31,7 +36,37 @@ interface Answer {
   readonly command: Command
   readonly code: number
   /** Absent if the version has no such fields. */
-  readonly granted?: ProducerIdentity
+  readonly granted?: ProducerIdentity | undefined
+  /** AddPartitionsToTxn has one answer for each partition. `isRefused`: one of them is reported as unknown. */
+  readonly partition?: { readonly name: string; readonly isRefused: boolean }
+}
+
+type Response = FactOf<`${CommandApi}Response`>
+
+/** Listens to the answers in the responses of all four APIs. */
+function ofAnswers<State>(check: (state: State, fact: Response, model: Model, answer: Answer) => Outcome) {
+  const on = (state: State, fact: Response, model: Model) =>
+    checkEach(answersIn(model, fact), (answer) => check(state, fact, model, answer))
+  return { InitProducerIdResponse: on, AddPartitionsToTxnResponse: on, AddOffsetsToTxnResponse: on, EndTxnResponse: on }
+}
+
+function answersIn(model: Model, { type, request, body }: Response): readonly Answer[] {
+  return commandsOf(model, request).flatMap((command, at): readonly Answer[] => {
+    const grants = command.kind === 'init' || (command.kind === 'end' && command.isVersion2)
+    if (type !== 'AddPartitionsToTxnResponse' || !('partitions' in command))
+      return [{ command, code: body.errorCode, granted: grants && 'producerId' in body ? body : undefined }]
+    const topics =
+      request.version < BATCHED_SINCE ? body.resultsByTopicV3AndBelow : body.resultsByTransaction[at]?.topicResults
+    const codes = new Map<string, number>()
+    for (const { name, resultsByPartition } of topics ?? [])
+      for (const one of resultsByPartition) codes.set(`${name}-${one.partitionIndex}`, one.partitionErrorCode)
+    const isRefused = [...codes.values()].includes(errorCode.UNKNOWN_TOPIC_OR_PARTITION)
+    return command.partitions.map((name) => ({
+      command: command.kind === 'add' ? command : { ...command, partitions: [name] },
+      code: codes.get(name) ?? errorCode.UNKNOWN_SERVER_ERROR,
+      partition: { name, isRefused },
+    }))
+  })
 }
 
 /** The state has the end of the receiver's image when each AddPartitionsToTxn was sent. */
@@ -41,122 +76,71 @@ export const coordinatorResponses = protocolRule('S12 responses agree with the t
   source: 'KIP-98; KIP-360; KIP-588; KIP-890',
   initial: () => new WeakMap<SeenRequest, number>(),
   on: {
-    InitProducerIdResponse(_, fact, model) {
-      const [command, { body }] = [initCommand(fact.request.body), fact]
-      if (command === undefined) return undefined
-      const { transactionalId, producerId, producerEpoch, timeoutMs } = command
+    AddPartitionsToTxnRequest: (ends, { node, request }, model) => void ends.set(request, model.node(node).imageEnd),
+    ...ofAnswers<WeakMap<SeenRequest, number>>((ends, fact, model, answer) => {
+      const node = model.node(fact.node)
+      const { command, code, partition } = answer
+      const what = `${fact.request.api.name} for "${command.transactionalId}"`
+      if (partition !== undefined) {
+        const [, topic = '', index] = /^(.*?)-(-?\d+)$/s.exec(partition.name) ?? []
+        const states = model.metadataHistory.since(Math.min(ends.get(fact.request) ?? 0, node.imageEnd))
+        const exists = states.map((state) => state.partition(state.topicId(topic), Number(index)) !== undefined)
+        if (code === errorCode.UNKNOWN_TOPIC_OR_PARTITION && exists.includes(false)) return true
+        const refusal = exists.includes(true)
+          ? partition.isRefused && 'OPERATION_NOT_ATTEMPTED'
+          : 'UNKNOWN_TOPIC_OR_PARTITION'
+        if (refusal) return checkCode(`${what} and ${partition.name}`, code, [errorCode[refusal]])
+      }
+      const [isInit, maxMs] = [command.kind === 'init', node.setting('transaction.max.timeout.ms')]
+      const isHalfKnown = (command.producerId === -1) !== (command.producerEpoch === -1)
       const invalid = codesIf({
-        INVALID_REQUEST: transactionalId === '' || (producerId === -1) !== (producerEpoch === -1),
-        INVALID_TRANSACTION_TIMEOUT:
-          timeoutMs <= 0 || timeoutMs > model.node(fact.node).setting('transaction.max.timeout.ms'),
+        INVALID_REQUEST: command.transactionalId === '' || (isInit && isHalfKnown),
+        INVALID_TRANSACTION_TIMEOUT: command.kind === 'init' && (command.timeoutMs <= 0 || command.timeoutMs > maxMs),
       })
-      if (invalid.length > 0) return checkCode(`InitProducerId for ${transactionalId}`, body.errorCode, invalid)
-      return checkAnswer(model, fact, { command, code: body.errorCode, granted: body })
-    },
-    AddOffsetsToTxnResponse: (_, fact, model) =>
-      checkAnswer(model, fact, {
-        command: addOffsetsCommand(model, fact.node, fact.request.body),
-        code: fact.body.errorCode,
-      }),
-    EndTxnResponse(_, fact, model) {
-      const command = endCommand(fact.request.version, fact.request.body)
-      return checkAnswer(model, fact, {
-        command,
-        code: fact.body.errorCode,
-        ...(command.isVersion2 && { granted: fact.body }),
-      })
-    },
-    AddPartitionsToTxnRequest: (imageEnds, { node, request }, model) =>
-      void imageEnds.set(request, model.node(node).imageEnd),
-    AddPartitionsToTxnResponse: (imageEnds, fact, model) =>
-      checkEach(addCommands(fact.request.version, fact.request.body).entries(), ([at, command]) =>
-        checkAdded(model, fact, { command, at, imageEnd: imageEnds.get(fact.request) ?? 0 }),
-      ),
+      return invalid.length > 0 ? checkCode(what, code, invalid) : checkAnswer(model, fact, answer)
+    }),
   },
 })
-
-function checkAdded(
-  model: Model,
-  fact: FactOf<'AddPartitionsToTxnResponse'>,
-  { command, at, imageEnd }: { readonly command: AddCommand; readonly at: number; readonly imageEnd: number },
-): Outcome {
-  const { body, request } = fact
-  const topics =
-    request.version < BATCHED_SINCE ? body.resultsByTopicV3AndBelow : body.resultsByTransaction[at]?.topicResults
-  const codes = new Map<string, number>(
-    topics?.flatMap(({ name, resultsByPartition }) =>
-      resultsByPartition.map((one) => [`${name}-${one.partitionIndex}`, one.partitionErrorCode] as const),
-    ),
-  )
-  const states = model.metadataHistory.since(Math.min(imageEnd, model.node(fact.node).imageEnd))
-  const existence = (name: string): readonly boolean[] => {
-    const [, topic = '', index] = /^(.*?)-(-?\d+)$/s.exec(name) ?? []
-    return states.map((state) => state.partition(state.topicId(topic), Number(index)) !== undefined)
-  }
-  const isRefused = [...codes.values()].includes(errorCode.UNKNOWN_TOPIC_OR_PARTITION)
-  return checkEach(command.partitions, (name) => {
-    const [code, exists] = [codes.get(name), existence(name)]
-    const what = `AddPartitionsToTxn for ${command.transactionalId} and ${name}`
-    if (code === undefined) return `${what} has no result`
-    if (code === errorCode.UNKNOWN_TOPIC_OR_PARTITION && exists.includes(false)) return true
-    if (!exists.includes(true)) return checkCode(what, code, [errorCode.UNKNOWN_TOPIC_OR_PARTITION])
-    if (isRefused) return checkCode(what, code, [errorCode.OPERATION_NOT_ATTEMPTED])
-    return checkAnswer(model, fact, {
-      code,
-      command: command.kind === 'add' ? command : { ...command, partitions: [name] },
-    })
-  })
-}
 
 function checkAnswer(model: Model, fact: OnWire, answer: Answer): Outcome {
   const { api, version, atUs } = fact.request
   const { command, granted } = answer
   const { transactionalId: id, kind } = command
-  if (id === '') return checkCode(`${api.name} for an empty id`, answer.code, [errorCode.INVALID_REQUEST])
   const fencedCode = version < FENCED_SINCE[kind] ? errorCode.INVALID_PRODUCER_EPOCH : errorCode.PRODUCER_FENCED
   const terms = termsFor(model, fact, id)
   if (unavailabilityCodes(terms, fact).includes(answer.code)) return true
-  const levels = model.transactionCoordinators.levelsAt(model.node(fact.node))
-  const firstEpoch = model.node(fact.node).setting('internal.transaction.first.epoch')
+  const node = model.node(fact.node)
+  const levels = model.transactionCoordinators.levelsAt(node)
+  const firstEpoch = node.setting('internal.transaction.first.epoch')
   let expected = 'it is not the coordinator'
   for (const term of terms.filter(({ loadedUs }) => loadedUs < Infinity)) {
     const versions = term.versionsSince(id, atUs)
     // A record was waiting to be committed.
     if (answer.code === errorCode.CONCURRENT_TRANSACTIONS && versions.length > 1) return true
     for (const [at, { candidates, record }] of versions.entries()) {
-      for (const decision of candidates.flatMap((state) =>
-        levels.map((level) => decide(state, command, level, firstEpoch)),
+      for (const decision of candidates.flatMap((one) =>
+        levels.map((level) => decide(one, command, level, firstEpoch)),
       )) {
         const code = decision.code === errorCode.PRODUCER_FENCED ? fencedCode : decision.code
         const problem =
           code === answer.code ? effectProblem(decision, versions.slice(at), answer) : `expected ${errorName(code)}`
-        if (problem === undefined || mayFail(term, decision, answer.code)) return true
+        if (!problem || mayFail(term, decision, answer.code)) return true
         if (at === 0 || code === answer.code) expected = `${id} was ${describeState(record?.state)}; ${problem}`
       }
     }
   }
   const asked = `${api.name} v${version}${kind === 'end' ? ` (${command.isCommitted ? 'commit' : 'abort'})` : ''} of ${producerOf(command)}`
   const result = answer.code === errorCode.NONE && granted !== undefined ? producerOf(granted) : errorName(answer.code)
-  return problemOf(
-    model,
-    id,
-    `${model.node(fact.node).name} responded to ${asked} with ${result}, but ${expected}`,
-    kind,
-  )
+  return problemOf(model, id, `${node.name} responded to ${asked} with ${result}, but ${expected}`, kind)
 }
 
 /** `versions` begins with the one that the decision was made for. */
-function effectProblem(
-  decision: Decision,
-  versions: readonly Version[],
-  { code, granted }: Answer,
-): string | undefined {
+function effectProblem(decision: Decision, versions: readonly Version[], { code, granted }: Answer): Finding {
   const { next } = decision
   if (next === undefined && code !== errorCode.NONE) return undefined
   const { state, committedUs } = versions[next === undefined ? 0 : 1]?.record ?? {}
-  if (state === undefined || (next !== undefined && differenceOf(next, state) !== undefined)) {
+  if (state === undefined || (next !== undefined && differingField(next, state)))
     return `it has not stored ${describeState(next)}`
-  }
   if (committedUs === Infinity) return `the state ${state.status} is not committed`
   if (granted === undefined || decision.granted === undefined || code !== errorCode.NONE) return undefined
   const newId = state.nextProducerId >= 0 ? state.nextProducerId : state.producerId
@@ -168,11 +152,43 @@ function effectProblem(
 /** The broker may have no producer id yet, and a state may be too large for a batch. */
 function mayFail({ replica }: Term, { next }: Decision, code: number): boolean {
   if (next === undefined) return false
-  if (code === errorCode.COORDINATOR_LOAD_IN_PROGRESS)
-    return next.producerId === NEW_ID || next.nextProducerId === NEW_ID
-  if (code !== errorCode.UNKNOWN_SERVER_ERROR) return false
-  const bytes = SMALL_RECORD_BYTES + 2 * next.partitions.join().length
-  return replica.recentConfigs.some(
-    ({ maxMessageBytes, segmentBytes }) => Math.min(maxMessageBytes, segmentBytes) < bytes,
-  )
+  if (code !== errorCode.UNKNOWN_SERVER_ERROR)
+    return code === errorCode.COORDINATOR_LOAD_IN_PROGRESS && needsNewId(next)
+  return mayNotFit(replica, SMALL_RECORD_BYTES + 2 * next.partitions.join().length)
+}
+
+/** The errors which tell a producer that it has lost its transactional id. */
+const fencingCodes = codesOf('PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH', 'INVALID_PRODUCER_ID_MAPPING')
+
+/**
+ * It does not use the responses of the specification, so it also holds where that and the broker share a mistake. S12 checks that
+ * every stored change of the producer has a cause.
+ */
+export const fencedForACause = protocolRule<Map<number, string>>('S15 producers are fenced for a cause', {
+  statement:
+    'A coordinator does not fence the producer that has the latest id and epoch. A producer loses them only to a successor, a timeout, the expiry of its transactional id, or its own request for the next epoch.',
+  source: 'KIP-98; KIP-588; KIP-890',
+  // The producer id and epoch that EndTxn has last returned on each connection.
+  initial: () => new Map(),
+  on: ofAnswers<Map<number, string>>((grants, fact, model, { command, code, granted }) => {
+    const { api, version, atUs, connection } = fact.request
+    const id = command.transactionalId
+    if (command.kind === 'end' && code === errorCode.NONE) grants.set(connection, granted ? producerOf(granted) : '')
+    if (!fencingCodes.includes(code)) return undefined
+    const versions = termsFor(model, fact, id).flatMap((term) => term.versionsSince(id, atUs))
+    const isOwner = versions.map(({ record }) => ownerOf(record?.state) === producerOf(command))
+    // A connection's requests are handled in order, so one that was sent behind EndTxn cannot have met an earlier state.
+    const first = grants.get(connection) === producerOf(command) ? Math.max(0, isOwner.indexOf(true)) : 0
+    if (versions.length === 0 || isOwner.includes(false, first)) return true
+    const fenced = `${model.node(fact.node).name} responded to ${api.name} v${version} of ${producerOf(command)} with ${errorName(code)}`
+    const was = `${id} was ${versions.at(-1)?.record?.state?.status}`
+    return problemOf(model, id, `${fenced}, but it has no successor and has not timed out: ${was}`, 'producer')
+  }),
+})
+
+/** The producer that may begin the next transaction. It receives a new id before the state has it as its own. */
+function ownerOf(state: StoredState | undefined): string | undefined {
+  if (state === undefined) return undefined
+  if (state.nextProducerId >= 0) return producerOf({ producerId: state.nextProducerId, producerEpoch: 0 })
+  return state.producerEpoch > EPOCH_MAX ? undefined : producerOf(state)
 }

@@ -1,7 +1,8 @@
-import { type BatchHeader, batchBytes, isTransactionalBatch, readBatchHeader } from '../../../protocol/record-batch.ts'
+import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Model } from '../../model/model.ts'
-import { checkEach, guarantee, type Outcome } from '../invariant.ts'
+import { checkEach, guarantee, innerCheck, type Outcome } from '../invariant.ts'
+import { headersIn } from '../responses/log-queries.ts'
 
 export const readCommitted = guarantee('S13 read committed', {
   statement:
@@ -10,14 +11,11 @@ export const readCommitted = guarantee('S13 read committed', {
   scope: 'node',
   on: {
     Fetched(_, fact, model) {
-      const { records, aborted } = fact
-      if (aborted === undefined) return undefined
-      const headers: BatchHeader[] = []
-      for (let at = 0; at < records.length; at += batchBytes(records, at)) {
-        if (isTransactionalBatch(records, at)) headers.push(readBatchHeader(records, at))
-      }
-      return checkEach(headers, (header) =>
-        header.isControl || header.recordCount === 0 ? undefined : checkBatch(fact, header, model),
+      if (fact.aborted === undefined) return undefined
+      return checkEach(headersIn(fact.records), (header) =>
+        header.isTransactional && !header.isControl && header.recordCount > 0
+          ? checkBatch(fact, header, model)
+          : undefined,
       )
     },
   },
@@ -36,10 +34,29 @@ function checkBatch({ replica, aborted = [] }: FactOf<'Fetched'>, header: BatchH
     return isDecided ? undefined : { message: `${received}, whose transaction is open`, offset, about: 'open' }
   }
   const previousEnd = markers.findLast((marker) => marker.header.baseOffset < offset)?.header.baseOffset ?? -1
-  const isListed = aborted.some(
-    (one) => one.producerId === producerId && one.firstOffset > previousEnd && one.firstOffset <= lastOffset,
-  )
+  const listedFrom = aborted.flatMap((one) => (one.producerId === producerId ? one.firstOffset : []))
+  const isListed = listedFrom.some((first) => first > previousEnd && first <= lastOffset)
   if (isListed === logged.isAborted) return true
   const listed = isListed ? 'lists its committed transaction as aborted' : 'does not list its aborted transaction'
   return { message: `${received} in a response that ${listed}`, offset, about: 'aborted' }
 }
+
+export const truncatedTransactions = innerCheck('S14 open transactions follow the log', {
+  statement:
+    'After a truncation, a replica has exactly the open transactions of its remaining batches. A transaction whose marker is removed is open again.',
+  source: 'KIP-98',
+  scope: 'node',
+  on: {
+    TransactionsRebuilt(_, { replica, openProducerIds }, { isDamaged }) {
+      // The model keeps the batches that retention and compaction have removed.
+      if (isDamaged || replica.mayBeCompacted) return undefined
+      return checkEach(replica.producers, ([producerId, { openTransaction, transactions }]) => {
+        const last = transactions.at(-1)
+        if (last !== undefined && last.firstOffset < replica.startOffset) return undefined
+        if (openProducerIds.includes(producerId) === (openTransaction !== undefined)) return true
+        const [believed, actual] = openTransaction === undefined ? ['an', 'none'] : ['no', 'one']
+        return `after its truncation, ${replica.name} has ${believed} open transaction of producer ${producerId}, but its batches have ${actual}`
+      })
+    },
+  },
+})

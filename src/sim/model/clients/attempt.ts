@@ -1,8 +1,9 @@
-/** One request of a client, with its response as the client received it. */
+/** One request of a client, with its response as the client received it, and the events that the models of its roles apply. */
 
-import type { TracedAttempt, TracedError } from '../../../client/trace.ts'
+import type { ClientEvent, TracedAttempt, TracedError } from '../../../client/trace.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import type { Decoded, Encodable } from '../../../protocol/schema.ts'
+import type { KnownLeaders } from './known-leaders.ts'
 
 type Apis = typeof apis
 
@@ -58,5 +59,21 @@ function collectCodes(part: unknown, codes: number[]): void {
   const { errorCode, partitionErrorCode } = part as Readonly<Record<string, number | undefined>>
   const code = errorCode ?? partitionErrorCode ?? 0
   if (code !== 0) codes.push(code)
-  for (const inner of Array.isArray(part) ? part : Object.values(part)) collectCodes(inner, codes)
+  if (Array.isArray(part)) for (const inner of part) collectCodes(inner, codes)
+  else for (const name in part) collectCodes(part[name as never], codes)
 }
+
+export type AttemptEvent = Extract<ClientEvent, { readonly attempt: TracedAttempt }>
+
+/** The attempt of `AttemptSent` already has its request, and that of `AttemptEnded` its outcome. */
+export type RoleEvent =
+  | Exclude<ClientEvent, AttemptEvent>
+  | { [Type in AttemptEvent['type']]: { readonly type: Type; readonly attempt: Attempt } }[AttemptEvent['type']]
+
+/** What the models of a producer, a consumer and a member read of their client. */
+export interface RoleClient {
+  readonly nowUs: number
+  readonly leaders: KnownLeaders
+}
+
+export type EventOf<Type extends ClientEvent['type']> = ClientEvent & { readonly type: Type }

@@ -1,16 +1,16 @@
 /** What is known about one set of connections of samsa's client: its requests, what they returned, and who waits for them. */
 
 import type { ClientSettings } from '../../../client/options.ts'
-import type { ClientTrace, TracedCall, TracedError } from '../../../client/trace.ts'
+import type { ClientTrace, TracedCall } from '../../../client/trace.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import { errorName } from '../../../protocol/errors.ts'
 import type { Basis } from '../basis.ts'
 import type { View } from '../view.ts'
-import type { Attempt } from './attempt.ts'
-import type { ConsumerState } from './consumer.ts'
+import type { Attempt, RoleEvent } from './attempt.ts'
+import { ConsumerState } from './consumer.ts'
 import { KnownLeaders } from './known-leaders.ts'
-import type { MemberState } from './member.ts'
-import type { ProducerState } from './producer.ts'
+import { MemberState } from './member.ts'
+import { ProducerState } from './producer.ts'
 
 const RECENT_MAX = 3
 
@@ -75,36 +75,40 @@ export class ClientState {
     return [...this.calls.values()].filter((call) => call.api === api)
   }
 
-  applyCall(call: TracedCall): void {
-    const others = this.callsOf(call.api)
-    for (const other of others) other.attempts = undefined
-    this.calls.set(call, { ...call, startedUs: this.nowUs, attempts: others.length === 0 ? [] : undefined })
+  apply(event: RoleEvent): void {
+    const { type } = event
+    if (type === 'AttemptStarted') this.#start(event.attempt)
+    else if (type === 'AttemptEnded') this.#end(event.attempt)
+    else if (type === 'CallStarted') {
+      const others = this.callsOf(event.call.api)
+      for (const other of others) other.attempts = undefined
+      this.calls.set(event.call, { ...event.call, startedUs: this.nowUs, attempts: others[0] ? undefined : [] })
+    } else if (type === 'CallEnded') this.calls.delete(event.call)
+    else if (type === 'ConnectionAwaited') this.#connectionWaits++
+    else if (type === 'ConnectionWaitEnded') {
+      this.#connectionWaits--
+      this.#ended(event.error === undefined ? [] : [event.error.code])
+    } else if (type === 'ClientClosed') this.isClosed = true
+    else if (type === 'ProducerOpened') this.producer = new ProducerState(this, event)
+    else if (type === 'ConsumerOpened') this.consumer = new ConsumerState(this, event.settings)
+    else if (type === 'MemberOpened') this.member = new MemberState(this, event.settings)
+    const role = this.producer ?? this.consumer ?? this.member
+    role?.apply(event)
   }
 
-  applyConnectionWait(): void {
-    this.#connectionWaits++
-  }
-
-  applyConnectionWaitEnd(error: TracedError | undefined): void {
-    this.#connectionWaits--
-    this.#ended(error === undefined ? [] : [error.code])
-  }
-
-  applyAttempt(attempt: Attempt): void {
+  #start(attempt: Attempt): void {
     this.attempts.add(attempt)
     if (attempt.api === apis.metadata) this.refreshStartedUs = this.nowUs
     for (const call of this.calls.values()) if (call.api === attempt.api) call.attempts?.push(attempt)
   }
 
-  applyAttemptEnd(attempt: Attempt): void {
+  #end(attempt: Attempt): void {
     this.attempts.delete(attempt)
     if (this.recent.push(attempt) > RECENT_MAX) this.recent.shift()
     this.#ended(attempt.error === undefined ? attempt.codes.map(errorName) : [attempt.error.code])
     if (attempt.api === apis.metadata) this.refreshedUs = this.nowUs
-    const role = this.producer ?? this.consumer ?? this.member
-    const metadata = role && attempt.response('metadata')
+    const metadata = (this.producer ?? this.consumer ?? this.member) && attempt.response('metadata')
     if (metadata?.errorCode === 0) this.leaders.applyMetadata(metadata, this.nowUs)
-    role?.applyAttemptEnd(attempt)
   }
 
   #ended(errors: readonly string[]): void {

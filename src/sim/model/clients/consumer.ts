@@ -4,9 +4,8 @@ import type { ConsumerSettings } from '../../../client/options.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
-import type { Attempt } from './attempt.ts'
+import type { Attempt, RoleClient, RoleEvent } from './attempt.ts'
 import { type NextFetch, ReadPartition } from './read-partition.ts'
-import type { EventOf, RoleClient } from './role.ts'
 
 /** One partition of a fetch, whether the request lists it or its session implies it. */
 export interface FetchedPosition {
@@ -60,62 +59,46 @@ export class ConsumerState {
     for (const { topic, topicId, partitions } of request.forgottenTopicsData ?? [])
       for (const partition of partitions) byKey.delete(`${topicId}/${topic}-${partition}`)
     for (const { topic, topicId, partitions } of request.topics) {
-      for (const { partition, fetchOffset, currentLeaderEpoch = -1, lastFetchedEpoch = -1 } of partitions) {
+      for (const one of partitions) {
+        const { partition, currentLeaderEpoch: leaderEpoch = -1, lastFetchedEpoch: lastEpoch = -1 } = one
         const name = `${topic}-${partition}`
-        const position = {
-          name,
-          topicId,
-          offset: Number(fetchOffset),
-          leaderEpoch: currentLeaderEpoch,
-          lastEpoch: lastFetchedEpoch,
-        }
-        byKey.set(`${topicId}/${name}`, position)
+        byKey.set(`${topicId}/${name}`, { name, topicId, offset: Number(one.fetchOffset), leaderEpoch, lastEpoch })
       }
     }
     fetch.positions = [...byKey.values()]
     return fetch.positions
   }
 
-  applyAssignment({ assignments }: EventOf<'ConsumerAssigned'>): void {
-    const partitions = assignments.map(
-      ({ topic, partition, from, leaderEpoch }) => new ReadPartition(topic, partition, from, leaderEpoch),
-    )
-    this.assignment = new Map(partitions.map((partition) => [partition.name, partition]))
-    this.waitingSinceUs = this.#client.nowUs
-  }
-
-  applyPoll(maxWaitMs: number): void {
+  apply(event: RoleEvent): void {
+    const { type } = event
     const { nowUs } = this.#client
-    if (this.#emptyPollUs !== nowUs) this.waitingSinceUs = nowUs
-    this.poll = { startedUs: nowUs, maxWaitMs, isInterrupted: false }
+    if (type === 'AttemptStarted' && event.attempt.api === apis.fetch) {
+      const expected = new Map([...this.assignment].map(([name, read]) => [name, read.nextFetch]))
+      this.fetches.set(event.attempt, { assignment: this.assignment, expected })
+    } else if (type === 'AttemptSent') {
+      const fetch = this.fetches.get(event.attempt)
+      for (const { name, offset, lastEpoch } of this.positionsOf(event.attempt))
+        fetch?.assignment.get(name)?.applyFetch(offset, lastEpoch, fetch.expected.get(name)!)
+    } else if (type === 'AttemptEnded') this.#end(event.attempt)
+    else if (type === 'ConsumerAssigned') {
+      const all = event.assignments.map((one) => new ReadPartition(one.topic, one.partition, one.from, one.leaderEpoch))
+      this.assignment = new Map(all.map((partition) => [partition.name, partition]))
+      this.waitingSinceUs = nowUs
+    } else if (type === 'PollStarted') {
+      if (this.#emptyPollUs !== nowUs) this.waitingSinceUs = nowUs
+      this.poll = { startedUs: nowUs, maxWaitMs: event.maxWaitMs, isInterrupted: false }
+    } else if (type === 'PollEnded') {
+      const records = event.outcome.kind === 'failed' ? undefined : event.outcome.records
+      this.poll = undefined
+      if (records?.length === 0) this.#emptyPollUs = nowUs
+      for (const { topic, partition } of records ?? []) this.assignment.get(`${topic}-${partition}`)?.buffered.shift()
+    } else if (type === 'PartitionFailed') {
+      const read = this.assignment.get(`${event.topic}-${event.partition}`)
+      if (read !== undefined) read.problem = read.failure = undefined
+    } else if (type === 'PollInterrupted' && this.poll !== undefined) this.poll.isInterrupted = true
   }
 
-  applyPollEnd({ outcome }: EventOf<'PollEnded'>): void {
-    this.poll = undefined
-    if (outcome.kind === 'failed') return
-    if (outcome.records.length === 0) this.#emptyPollUs = this.#client.nowUs
-    for (const { topic, partition } of outcome.records) this.assignment.get(`${topic}-${partition}`)?.buffered.shift()
-  }
-
-  applyPartitionFailure({ topic, partition }: EventOf<'PartitionFailed'>): void {
-    const read = this.assignment.get(`${topic}-${partition}`)
-    if (read !== undefined) Object.assign(read, { problem: undefined, failure: undefined })
-  }
-
-  applyAttempt(attempt: Attempt): void {
-    if (attempt.api !== apis.fetch) return
-    const expected = new Map([...this.assignment].map(([name, read]) => [name, read.nextFetch]))
-    this.fetches.set(attempt, { assignment: this.assignment, expected })
-  }
-
-  applyAttemptSent(attempt: Attempt): void {
-    for (const { name, offset, lastEpoch } of this.positionsOf(attempt)) {
-      const { assignment, expected } = this.fetches.get(attempt)!
-      assignment.get(name)?.applyFetch(offset, lastEpoch, expected.get(name)!)
-    }
-  }
-
-  applyAttemptEnd(attempt: Attempt): void {
+  #end(attempt: Attempt): void {
     if (attempt.api === apis.listOffsets) this.#applyLookups(attempt)
     if (attempt.api !== apis.fetch) return
     const positions = this.positionsOf(attempt)
@@ -136,11 +119,10 @@ export class ConsumerState {
     if (read === undefined) return
     if (response?.errorCode !== errorCode.NONE)
       return read.applyFailure(undefined, position.leaderEpoch, nowUs, this.settings)
-    const data = response.responses
-      .flatMap(({ topic, topicId, partitions }) =>
-        (topic === '' ? topicId === position.topicId : topic === read.topic) ? partitions : [],
-      )
-      .find(({ partitionIndex }) => partitionIndex === read.partition)
+    const own = response.responses.filter((one) =>
+      one.topic ? one.topic === read.topic : one.topicId === position.topicId,
+    )
+    const data = own.flatMap(({ partitions }) => partitions).find((one) => one.partitionIndex === read.partition)
     // After a change of leader, a fetch from the new one can overtake this one.
     if (data === undefined || read.offsets[0] !== position.offset || read.problem !== undefined) return
     if (data.errorCode === errorCode.NONE) return read.applyData(data, this.settings)

@@ -8,15 +8,10 @@ export interface NamedLeader {
   readonly leaderEpoch: number
 }
 
-interface KnownTopic {
-  readonly id: Uuid
-  readonly leaders: NamedLeader[]
-}
-
 export class KnownLeaders {
   /** When a Metadata response last showed other topics, or other numbers of partitions. */
   topicsChangedUs = -1
-  readonly #topics = new Map<string, KnownTopic>()
+  readonly #topics = new Map<string, { readonly id: Uuid; readonly leaders: NamedLeader[] }>()
   #listed = ''
 
   of(topic: string, partition: number): NamedLeader | undefined {

@@ -3,11 +3,10 @@
 import type { GroupSettings } from '../../../client/group/group-options.ts'
 import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { apis } from '../../../protocol/apis.ts'
-import { consumerProtocolAssignment, decodeConsumerProtocol } from '../../../protocol/consumer-protocol.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { JoinGroupResponse } from '../../../protocol/messages/11-join-group.ts'
-import type { Attempt } from './attempt.ts'
-import type { EventOf, RoleClient } from './role.ts'
+import { assignmentIn, keysOf, partitionNames } from '../groups/partition-keys.ts'
+import type { Attempt, EventOf, RoleClient, RoleEvent } from './attempt.ts'
 
 /** After these errors, other members may own the member's partitions. */
 const REMOVAL_ERRORS: readonly string[] = [
@@ -40,48 +39,59 @@ export class MemberState {
   /** The error by which it has learned that its partitions are lost, until a poll reports that. */
   removal: string | undefined
   poll: { readonly startedUs: number; readonly maxWaitMs: number } | undefined
+  /** When the last poll started or ended. */
+  polledUs: number
   /** When the application last gave up partitions. */
   revokedUs = -1
   isLeaving = false
-  /** The OffsetCommit requests that have ended since it last had no pending commit, and the number of calls since then. */
-  commits = { pending: 0, started: 0, attempts: [] as Attempt[] }
+  /** The ended requests of its commit. Undefined for concurrent commits, because theirs cannot be distinguished. */
+  commitAttempts: Attempt[] | undefined
+  #pendingCommits = 0
   readonly #client: RoleClient
-  /** `topic-partition` in a classic group, and `topicId-partition` otherwise. */
+  /** `topic-partition` in a classic group, and `topicId/partition` otherwise. */
   #granted: ReadonlySet<string> = new Set()
   #revoking: readonly TopicPartition[] = []
-  #polledUs: number
 
   constructor(client: RoleClient, settings: GroupSettings) {
     this.#client = client
     this.settings = settings
-    this.#polledUs = client.nowUs
-  }
-
-  /** When the last poll started or ended. */
-  get polledUs(): number {
-    return this.#polledUs
+    this.polledUs = client.nowUs
   }
 
   /** Whether it may have ended its session itself, because its application did not poll in time. */
   get mayHaveLeft(): boolean {
-    const isOverdue = this.#client.nowUs - this.#polledUs > this.settings.maxPollIntervalMs * 1000
+    const isOverdue = this.#client.nowUs - this.polledUs > this.settings.maxPollIntervalMs * 1000
     return isOverdue || this.session?.wasOverdue === true
   }
 
   /** Whether the last assignment that it received has the partition. */
   isGranted({ topic, partition }: TopicPartition): boolean {
-    const key = this.settings.protocol === 'classic' ? topic : this.#client.leaders.idOf(topic)
-    return this.#granted.has(`${key}-${partition}`)
+    const key = this.settings.protocol === 'classic' ? `${topic}-` : `${this.#client.leaders.idOf(topic)}/`
+    return this.#granted.has(key + partition)
   }
 
-  applyPoll(maxWaitMs: number): void {
-    this.#polled()
-    this.poll = { startedUs: this.#polledUs, maxWaitMs }
-    this.#giveUp(this.#revoking)
-    this.#revoking = []
+  apply(event: RoleEvent): void {
+    const { type } = event
+    const { nowUs } = this.#client
+    if (type === 'AttemptEnded') this.#end(event.attempt)
+    else if (type === 'MemberPollEnded') this.#endPoll(event)
+    else if (type === 'MemberPollStarted') {
+      this.#polled()
+      this.poll = { startedUs: nowUs, maxWaitMs: event.maxWaitMs }
+      this.#giveUp(this.#revoking)
+      this.#revoking = []
+    } else if (type === 'CallStarted') {
+      if (event.call.api === apis.joinGroup) this.joinStartedUs = nowUs
+      if (event.call.api === apis.syncGroup) this.syncStartedUs = nowUs
+      if (event.call.api === apis.joinGroup || event.call.api === apis.leaveGroup) this.session = undefined
+    } else if (type === 'CallEnded' && this.session !== undefined) {
+      if (event.call.api.name.endsWith('Heartbeat')) this.session.heartbeatUs = nowUs
+    } else if (type === 'CommitStarted') this.commitAttempts = this.#pendingCommits++ === 0 ? [] : undefined
+    else if (type === 'CommitEnded') this.#pendingCommits--
+    else if (type === 'LeaveStarted') this.isLeaving = true
   }
 
-  applyPollEnd({ outcome }: EventOf<'MemberPollEnded'>): void {
+  #endPoll({ outcome }: EventOf<'MemberPollEnded'>): void {
     this.#polled()
     this.poll = undefined
     if (outcome.kind === 'revoking') this.#revoking = outcome.partitions
@@ -93,30 +103,13 @@ export class MemberState {
     for (const { topic, partition } of outcome.partitions) this.owned.add(`${topic}-${partition}`)
   }
 
-  applyCommit(): void {
-    if (this.commits.pending === 0) this.commits = { pending: 0, started: 0, attempts: [] }
-    this.commits.pending++
-    this.commits.started++
-  }
-
-  applyCall({ call: { api } }: EventOf<'CallStarted'>): void {
-    if (api === apis.joinGroup) this.joinStartedUs = this.#client.nowUs
-    if (api === apis.syncGroup) this.syncStartedUs = this.#client.nowUs
-    if (api === apis.joinGroup || api === apis.leaveGroup) this.session = undefined
-  }
-
-  applyCallEnd({ call: { api } }: EventOf<'CallEnded'>): void {
-    const isHeartbeat = api === apis.heartbeat || api === apis.consumerGroupHeartbeat
-    if (isHeartbeat && this.session !== undefined) this.session.heartbeatUs = this.#client.nowUs
-  }
-
-  applyAttemptEnd(attempt: Attempt): void {
-    if (attempt.api === apis.offsetCommit) this.commits.attempts.push(attempt)
+  #end(attempt: Attempt): void {
+    if (attempt.api === apis.offsetCommit) this.commitAttempts?.push(attempt)
     if (attempt.hasFailed) return this.#applyErrors(attempt)
     this.joined = attempt.response('joinGroup') ?? this.joined
     const synced = attempt.response('syncGroup')
     if (synced !== undefined) {
-      this.#granted = new Set(assignedNames(synced.assignment))
+      this.#granted = new Set(partitionNames(assignmentIn(synced.assignment)?.assignedPartitions))
       this.#beginSession(attempt.request('syncGroup')!.generationId, this.settings.heartbeatIntervalMs)
     }
     const heartbeat = attempt.response('consumerGroupHeartbeat')
@@ -125,8 +118,7 @@ export class MemberState {
     if (memberEpoch !== 0 && memberEpoch !== this.session?.generation) return
     this.#beginSession(heartbeat.memberEpoch, heartbeat.heartbeatIntervalMs)
     const assigned = heartbeat.assignment?.topicPartitions
-    if (assigned)
-      this.#granted = new Set(namesOf(assigned.map(({ topicId, partitions }) => ({ topic: topicId, partitions }))))
+    if (assigned) this.#granted = new Set(keysOf(assigned))
   }
 
   #applyErrors(attempt: Attempt): void {
@@ -149,7 +141,7 @@ export class MemberState {
 
   #polled(): void {
     if (this.session !== undefined) this.session.wasOverdue = this.mayHaveLeft
-    this.#polledUs = this.#client.nowUs
+    this.polledUs = this.#client.nowUs
   }
 
   #beginSession(generation: number, intervalMs: number): void {
@@ -162,15 +154,4 @@ export class MemberState {
     if (partitions.length > 0) this.revokedUs = this.#client.nowUs
     if (this.owned.size === 0) this.removal = undefined
   }
-}
-
-/** The names of the partitions in the assignment of a classic group's member. */
-export function assignedNames(bytes: Uint8Array): readonly string[] {
-  return bytes.length === 0 ? [] : namesOf(decodeConsumerProtocol(consumerProtocolAssignment, bytes).assignedPartitions)
-}
-
-export function namesOf(
-  topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
-): readonly string[] {
-  return topics.flatMap(({ topic, partitions }) => partitions.map((partition) => `${topic}-${partition}`))
 }

@@ -4,35 +4,24 @@ import type { ProducerSettings } from '../../../client/options.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { type BatchHeader, readBatchHeader } from '../../../protocol/record-batch.ts'
 import type { RecordInput } from '../../../protocol/record-batch-encode.ts'
-import type { Attempt } from './attempt.ts'
-import type { EventOf, RoleClient } from './role.ts'
+import { codesOf } from '../error-codes.ts'
+import type { Attempt, EventOf, RoleClient, RoleEvent } from './attempt.ts'
 
 /** A leader may return these after it has appended the batch. */
 const ERRORS_AFTER_APPEND: readonly number[] = [
-  errorCode.NOT_LEADER_OR_FOLLOWER,
-  errorCode.REQUEST_TIMED_OUT,
-  errorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-  errorCode.KAFKA_STORAGE_ERROR,
-  errorCode.UNKNOWN_SERVER_ERROR,
+  ...codesOf('NOT_LEADER_OR_FOLLOWER', 'REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'),
+  ...codesOf('KAFKA_STORAGE_ERROR', 'UNKNOWN_SERVER_ERROR'),
 ]
+
+const EPOCH_ERRORS = codesOf('INVALID_PRODUCER_EPOCH', 'PRODUCER_FENCED')
 
 /** The leader refuses the batch's producer epoch or sequence numbers. */
-export const SEQUENCE_ERRORS: readonly number[] = [
-  errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-  errorCode.UNKNOWN_PRODUCER_ID,
-  errorCode.INVALID_PRODUCER_EPOCH,
-  errorCode.PRODUCER_FENCED,
-]
+export const SEQUENCE_ERRORS = EPOCH_ERRORS.concat(codesOf('OUT_OF_ORDER_SEQUENCE_NUMBER', 'UNKNOWN_PRODUCER_ID'))
 
 /** A leader returns these before it appends. A client may take the errors of neither list either way. */
-const ERRORS_BEFORE_APPEND: readonly number[] = [
-  ...SEQUENCE_ERRORS,
-  errorCode.MESSAGE_TOO_LARGE,
-  errorCode.RECORD_LIST_TOO_LARGE,
-  errorCode.INVALID_RECORD,
-  errorCode.INVALID_TIMESTAMP,
-  errorCode.NOT_ENOUGH_REPLICAS,
-]
+const ERRORS_BEFORE_APPEND = SEQUENCE_ERRORS.concat(
+  codesOf('MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE', 'INVALID_RECORD', 'INVALID_TIMESTAMP', 'NOT_ENOUGH_REPLICAS'),
+)
 
 /** More than a producer reserves for a record besides its content. */
 const OVERHEAD_BYTES = 100
@@ -43,16 +32,18 @@ export interface PendingSend {
   /** As the application gave it. */
   readonly partition: number | undefined
   readonly startedUs: number
+  /** How many flushes had started before it, and when the next one did. */
+  flushesBefore: number
+  flushedUs?: number
   /** When its partition was first known, from which its delivery timeout counts. Once it is sent, that of its batch. */
-  placedUs: number | undefined
+  placedUs?: number | undefined
   /** The number of partitions at that time. */
-  partitionCount: number
-  flushedUs: number
+  partitionCount?: number
   /** The batch of its latest attempt, and its index there. */
-  batch: SentBatch | undefined
-  index: number
+  batch?: SentBatch
+  index?: number
   /** Whether an attempt has ended that may have appended it. */
-  isInDoubt: boolean
+  isInDoubt?: boolean
   /** Whether all attempts that have ended certainly appended nothing. */
   wasOnlyRefused: boolean
 }
@@ -63,12 +54,7 @@ export interface SentBatch {
   readonly header: BatchHeader
   readonly sends: readonly PendingSend[]
   /** Undefined while it is in flight. `code` is undefined if the request failed without a response. */
-  result?: {
-    readonly atUs: number
-    readonly code: number | undefined
-    readonly baseOffset: number
-    readonly hasNewLeader: boolean
-  }
+  result?: Readonly<{ atUs: number; code: number | undefined; baseOffset: number; hasNewLeader: boolean }>
 }
 
 export class ProducerState {
@@ -81,6 +67,7 @@ export class ProducerState {
   readonly inFlight = new Map<Attempt, readonly SentBatch[]>()
   /** When a send last failed. */
   failedUs = -1
+  readonly flushes = { started: 0, ended: 0, endedUs: -1 }
   /** The open transaction, or the next. */
   transaction = newTransaction(0)
   readonly #client: RoleClient
@@ -93,35 +80,34 @@ export class ProducerState {
     this.isTransactional = isTransactional
   }
 
-  applySend({ record, topic, partition }: EventOf<'SendStarted'>): void {
-    const send: PendingSend = {
-      record,
-      topic,
-      partition,
-      startedUs: this.#client.nowUs,
-      placedUs: undefined,
-      partitionCount: 0,
-      flushedUs: Infinity,
-      batch: undefined,
-      index: 0,
-      isInDoubt: false,
-      wasOnlyRefused: true,
-    }
-    this.sends.set(record, send)
-    this.#unplaced.set(topic, (this.#unplaced.get(topic) ?? new Set()).add(send))
-    this.#place(topic)
+  apply(event: RoleEvent): void {
+    const { type } = event
+    const { nowUs } = this.#client
+    if (type === 'SendStarted') {
+      const { record, topic, partition } = event
+      const flushesBefore = this.flushes.started
+      const send = { record, topic, partition, startedUs: nowUs, flushesBefore, wasOnlyRefused: true }
+      this.sends.set(record, send)
+      this.#unplaced.set(topic, (this.#unplaced.get(topic) ?? new Set()).add(send))
+      this.#place(topic)
+    } else if (type === 'BatchEncoded') {
+      const { topic, partition, records, bytes } = event
+      const sends = records.flatMap((record) => this.sends.get(record) ?? [])
+      this.batches.push({ topic, partition, header: readBatchHeader(bytes, 0), sends })
+    } else if (type === 'AttemptSent') this.#send(event.attempt)
+    else if (type === 'AttemptEnded') this.#end(event.attempt)
+    else if (type === 'SendEnded') this.#endSend(event)
+    else if (type === 'FlushStarted') {
+      this.flushes.started++
+      for (const send of this.sends.values()) send.flushedUs ??= nowUs
+    } else if (type === 'FlushEnded') Object.assign(this.flushes, { ended: this.flushes.ended + 1, endedUs: nowUs })
+    else if (type === 'TransactionStepStarted')
+      Object.assign(this.transaction, { step: event.step, imitatesOldClients: event.imitatesOldClients })
+    else if (type === 'TransactionStepEnded' && (event.outcome.kind === 'ok' || event.outcome.recovery === 'none'))
+      this.transaction = newTransaction(nowUs)
   }
 
-  applyFlush(): void {
-    for (const send of this.sends.values()) send.flushedUs = Math.min(send.flushedUs, this.#client.nowUs)
-  }
-
-  applyBatch({ topic, partition, records, bytes }: EventOf<'BatchEncoded'>): void {
-    const sends = records.flatMap((record) => this.sends.get(record) ?? [])
-    this.batches.push({ topic, partition, header: readBatchHeader(bytes, 0), sends })
-  }
-
-  applyAttemptSent(attempt: Attempt): void {
+  #send(attempt: Attempt): void {
     this.transaction.hasWrites ||= this.batches.length > 0 || attempt.request('txnOffsetCommit') !== undefined
     this.transaction.isCommitSent ||= attempt.request('endTxn')?.committed === true
     if (this.batches.length === 0) return
@@ -130,13 +116,15 @@ export class ProducerState {
         send.batch = batch
         send.index = index
         send.placedUs = batch.sends[0]!.placedUs
+        // A flush also waits for a later record that shares a batch with an earlier one, even if the batch is split.
+        send.flushesBefore = batch.sends[0]!.flushesBefore
       }
     }
     this.inFlight.set(attempt, this.batches)
     this.batches = []
   }
 
-  applyAttemptEnd(attempt: Attempt): void {
+  #end(attempt: Attempt): void {
     if (attempt.response('metadata')) for (const topic of this.#unplaced.keys()) this.#place(topic)
     const granted = attempt.response('endTxn') ?? attempt.response('initProducerId')
     if (granted !== undefined) this.transaction.hasNewEpoch = granted.producerId >= 0
@@ -145,7 +133,7 @@ export class ProducerState {
     this.inFlight.delete(attempt)
   }
 
-  applySendEnd({ record, outcome }: EventOf<'SendEnded'>): void {
+  #endSend({ record, outcome }: EventOf<'SendEnded'>): void {
     const send = this.sends.get(record)
     this.sends.delete(record)
     if (send === undefined || outcome.kind !== 'failed') return
@@ -153,10 +141,6 @@ export class ProducerState {
     this.transaction.sendErrors.add(outcome.error)
     this.#unplaced.get(send.topic)!.delete(send)
     this.#place(send.topic)
-  }
-
-  applyStepEnd({ outcome }: EventOf<'TransactionStepEnded'>): void {
-    if (outcome.kind === 'ok' || outcome.recovery === 'none') this.transaction = newTransaction(this.#client.nowUs)
   }
 
   #place(topic: string): void {

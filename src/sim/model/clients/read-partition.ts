@@ -84,21 +84,16 @@ export class ReadPartition {
   }
 
   /** `leaderEpoch` is the one in the request. */
-  applyFailure(
-    code: number | undefined,
-    leaderEpoch: number,
-    nowUs: number,
-    { autoOffsetReset }: ConsumerSettings,
-  ): void {
+  applyFailure(code: number | undefined, leaderEpoch: number, nowUs: number, settings: ConsumerSettings): void {
     // A follower or a deposed leader may lack the position, so the consumer may ask again.
     const isDeposed = leaderEpoch >= 0 && leaderEpoch < this.#assignedEpoch
     const isFinal = !isDeposed && this.readReplica === undefined
     this.failure = { atUs: nowUs, code }
     this.readReplica = undefined
     if (code !== errorCode.OFFSET_OUT_OF_RANGE) return
-    if (autoOffsetReset !== 'error') this.#lookups = [TIMESTAMPS[autoOffsetReset]]
+    if (settings.autoOffsetReset !== 'error') this.#lookups = [TIMESTAMPS[settings.autoOffsetReset]]
     if (!isFinal) return
-    if (autoOffsetReset === 'error') this.problem = errorName(code)
+    if (settings.autoOffsetReset === 'error') this.problem = errorName(code)
     else this.offsets = []
   }
 

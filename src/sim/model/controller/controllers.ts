@@ -7,6 +7,7 @@ import type { Api } from '../../../protocol/apis.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { Decoded, Message } from '../../../protocol/schema.ts'
 import type { Batch } from '../../facts/batch.ts'
+import type { ApiName, RequestFact, ResponseFact } from '../../facts/facts.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf } from '../facts.ts'
@@ -16,14 +17,18 @@ import { type Term, TermState } from './term.ts'
 
 type Needs = Pick<Cluster, 'nowUs' | 'metadata' | 'settings' | 'node'>
 
+export type Responded<Name extends ApiName> = FactOf<'ControllerResponded'> & {
+  readonly request: { readonly body: RequestFact<Name>['body'] }
+  readonly response: ResponseFact<Name>['body']
+}
+
 /** Returns the bodies of a request and its response, if they belong to this API. */
 export function exchangeOf<Request extends Message, Response extends Message>(
   { request, response }: FactOf<'ControllerResponded'>,
   api: Api<Request, Response>,
-): { readonly asked: Decoded<Request>; readonly answer: Decoded<Response> } | undefined {
-  return request.api === api.key
-    ? { asked: request.body as Decoded<Request>, answer: response as Decoded<Response> }
-    : undefined
+) {
+  if (request.api !== api.key) return undefined
+  return { asked: request.body as Decoded<Request>, answer: response as Decoded<Response> }
 }
 
 export class Controllers {
@@ -61,10 +66,7 @@ export class Controllers {
   #append(node: number, batch: Batch): void {
     const term = this.#terms.get(node)
     if (term?.epoch !== batch.header.leaderEpoch) return
-    const {
-      latest: before,
-      current: { effectiveEnd: offset },
-    } = term.history
+    const [before, offset] = [term.history.latest, term.history.current.effectiveEnd]
     const records = term.history.apply(batch)
     const after = term.history.latest
     if (records[0]?.type === 'NoOpRecord') this.#bus.emit({ type: 'ControllerIdled', node, term })
@@ -84,11 +86,7 @@ export class Controllers {
   }
 }
 
-function changesOf(
-  records: readonly MetadataRecord[],
-  before: PastState,
-  after: PastState,
-): readonly PartitionChange[] {
+function changesOf(records: readonly MetadataRecord[], before: PastState, after: PastState): PartitionChange[] {
   if (records.some(({ type }) => type === 'ClearElrRecord')) return []
   return records.flatMap((record) => {
     if (record.type !== 'PartitionChangeRecord') return []

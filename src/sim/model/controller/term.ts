@@ -40,7 +40,7 @@ export interface Session {
   /** Two heartbeats were a session timeout apart, so the controller may be about to fence the broker. */
   readonly hadGap: boolean
   /** When the controller began a fencing that may include this broker. */
-  readonly fencingUs: number | undefined
+  readonly fencingUs?: number | undefined
   /** The offset that all active brokers must apply before this one may stop, or −1 outside a controlled shutdown. */
   readonly shutdownOffset: number
 }
@@ -76,17 +76,13 @@ export class TermState {
 
   /** The requests of one API that have no response yet, oldest first. */
   pending<Request extends Message>(api: Api<Request, Message>): readonly ControllerRequest<Decoded<Request>>[] {
-    return [...this.#pending.values()].filter((request) => request.api === api.key) as ControllerRequest<
-      Decoded<Request>
-    >[]
+    return [...this.#pending.values()].filter((request) => request.api === api.key) as never
   }
 
   /** The pending heartbeats of a broker's registration in this state. */
   heartbeats(state: PastState, id: number): readonly BrokerHeartbeatRequest[] {
     const bodies = this.pending(apis.brokerHeartbeat).map(({ body }) => body)
-    return bodies.filter(
-      ({ brokerId, brokerEpoch }) => brokerId === id && brokerEpoch === state.brokers.get(id)?.brokerEpoch,
-    )
+    return bodies.filter((one) => one.brokerId === id && one.brokerEpoch === state.brokers.get(id)?.brokerEpoch)
   }
 
   mayHaveExpired(id: number): boolean {
@@ -124,10 +120,7 @@ export class TermState {
     const { nowUs } = this.#model
     const { endOffset, brokers } = this.history.current
     const sessions = new Map(this.sessions)
-    const asking = [...this.#pending.values()].flatMap((pending) => {
-      const { wantFence, brokerId } = pending.body as BrokerHeartbeatRequest
-      return pending.api === apis.brokerHeartbeat.key && wantFence ? [brokerId] : []
-    })
+    const asking = this.pending(apis.brokerHeartbeat).flatMap(({ body }) => (body.wantFence ? [body.brokerId] : []))
     const fenceable = [...asking, ...[...sessions.keys()].filter((id) => this.mayHaveExpired(id))]
     this.#pending.set(body, { api, version, body, arrivedUs: nowUs, endOffset, sessions, fenceable })
     if (api !== apis.brokerHeartbeat.key) return
@@ -165,9 +158,8 @@ export class TermState {
   }
 
   applyFencing(): void {
-    for (const [id, session] of this.sessions) {
+    for (const [id, session] of this.sessions)
       this.sessions.set(id, { ...session, fencingUs: this.mayHaveExpired(id) ? this.#model.nowUs : undefined })
-    }
   }
 
   applyDecision({ records, after }: { readonly records: readonly MetadataRecord[]; readonly after: PastState }): void {
@@ -182,5 +174,5 @@ export class TermState {
 }
 
 function newSession(brokerEpoch: number, contactUs: number): Session {
-  return { brokerEpoch, contactUs, metadataOffset: -1, hadGap: false, fencingUs: undefined, shutdownOffset: -1 }
+  return { brokerEpoch, contactUs, metadataOffset: -1, hadGap: false, shutdownOffset: -1 }
 }

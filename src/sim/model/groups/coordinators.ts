@@ -139,7 +139,8 @@ export class Coordinators {
     call.writes.push(error)
     call.awaitsEnd = endOffset
     if (call.api !== 'JoinGroup' || call.group?.consumer === undefined) return
-    const [{ memberId }, { members }] = [call.body, call.group.consumer]
+    const { memberId } = call.body
+    const { members } = call.group.consumer
     if (error === errorCode.NONE && members.has(memberId)) startAfterJoin(term, call.group.timeoutsOf(memberId), call)
     // A classic member cannot join while the empty consumer group cannot be deleted.
     if (error !== errorCode.NONE && members.size === 0) fail(call, errorCode.COORDINATOR_NOT_AVAILABLE)

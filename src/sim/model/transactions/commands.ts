@@ -1,10 +1,15 @@
-/** What requests ask of a transaction coordinator, whatever their API and version. */
+/** What requests ask of a transaction coordinator or write in a transaction, whatever their API and version. */
 
-import type { ApiName, RequestFact } from '../../facts/facts.ts'
+import { BATCH_HEADER_BYTES, readBatchHeader } from '../../../protocol/record-batch.ts'
+import type { TornTransaction } from '../../../workloads/checker/torn-transactions.ts'
+import type { RequestFact } from '../../facts/facts.ts'
+import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { Cluster } from '../cluster.ts'
 import { indexFor, topicNamed } from '../groups/catalog.ts'
 import { OFFSETS_TOPIC } from '../groups/stored-group.ts'
 import type { ProducerIdentity } from './stored-state.ts'
+
+type Needs = Pick<Cluster, 'topicNames' | 'catalogs' | 'node'>
 
 /** The first versions of the requests that belong to version 2 of the protocol (KIP-890). */
 export const VERSION_2_SINCE = { produce: 12, endTxn: 5, txnOffsetCommit: 5 } as const
@@ -35,22 +40,10 @@ export interface EndCommand extends OfProducer {
 
 export type Command = InitCommand | AddCommand | EndCommand
 
-type Request<Name extends ApiName> = RequestFact<Name>['body']
-
-/** Returns undefined for the request of a producer that is only idempotent. */
-export function initCommand(body: Request<'InitProducerId'>): InitCommand | undefined {
-  const { transactionalId, producerId, producerEpoch, transactionTimeoutMs: timeoutMs } = body
-  return transactionalId === null ? undefined : { kind: 'init', transactionalId, producerId, producerEpoch, timeoutMs }
-}
-
-export function addCommands(version: number, body: Request<'AddPartitionsToTxn'>): readonly AddCommand[] {
-  const single = {
-    transactionalId: body.v3AndBelowTransactionalId,
-    producerId: body.v3AndBelowProducerId,
-    producerEpoch: body.v3AndBelowProducerEpoch,
-    topics: body.v3AndBelowTopics,
-    verifyOnly: false,
-  }
+export function addCommands(version: number, body: RequestFact<'AddPartitionsToTxn'>['body']): readonly AddCommand[] {
+  const { v3AndBelowTransactionalId: transactionalId, v3AndBelowTopics: topics } = body
+  const { v3AndBelowProducerId: producerId, v3AndBelowProducerEpoch: producerEpoch } = body
+  const single = { transactionalId, producerId, producerEpoch, topics, verifyOnly: false }
   return (version >= BATCHED_SINCE ? body.transactions : [single]).map(({ topics, verifyOnly, ...producer }) => ({
     ...producer,
     kind: verifyOnly ? 'verify' : 'add',
@@ -58,21 +51,55 @@ export function addCommands(version: number, body: Request<'AddPartitionsToTxn'>
   }))
 }
 
-export function addOffsetsCommand(
-  model: Pick<Cluster, 'catalogs' | 'node'>,
-  node: number,
-  body: Request<'AddOffsetsToTxn'>,
-): AddCommand {
-  const { groupId, ...producer } = body
-  return { ...producer, kind: 'add', partitions: [offsetsPartitionOf(model, node, groupId)] }
-}
+export type CommandApi = 'InitProducerId' | 'AddPartitionsToTxn' | 'AddOffsetsToTxn' | 'EndTxn'
 
-export function endCommand(version: number, { committed, ...producer }: Request<'EndTxn'>): EndCommand {
-  return { ...producer, kind: 'end', isCommitted: committed, isVersion2: version >= VERSION_2_SINCE.endTxn }
+/** The request must be of a `CommandApi`. That of a producer which is only idempotent has no command. */
+export function commandsOf(model: Needs, { server, version, body: sent }: SeenRequest): readonly Command[] {
+  const body = sent as RequestFact<CommandApi>['body']
+  if (!('transactionalId' in body)) return addCommands(version, body)
+  if ('groupId' in body)
+    return [{ ...body, kind: 'add', partitions: [offsetsPartitionOf(model, server, body.groupId)] }]
+  const isVersion2 = version >= VERSION_2_SINCE.endTxn
+  if ('committed' in body) return [{ ...body, kind: 'end', isCommitted: body.committed, isVersion2 }]
+  const { transactionalId, transactionTimeoutMs: timeoutMs } = body
+  return transactionalId === null ? [] : [{ ...body, kind: 'init', transactionalId, timeoutMs }]
 }
 
 /** The partition that stores a group. Until its topic exists, the node's setting gives the number of partitions. */
-export function offsetsPartitionOf(model: Pick<Cluster, 'catalogs' | 'node'>, node: number, groupId: string): string {
+function offsetsPartitionOf(model: Needs, node: number, groupId: string): string {
   const count = topicNamed(model.catalogs.at(Infinity), OFFSETS_TOPIC)?.partitions
   return `${OFFSETS_TOPIC}-${indexFor(groupId, count ?? model.node(node).setting('offsets.topic.num.partitions'))}`
+}
+
+export interface SentWrite extends OfProducer {
+  readonly partition: string
+  readonly isVersion2: boolean
+  /** The batch of a Produce request. */
+  readonly batch?: Uint8Array
+  /** The offsets of a TxnOffsetCommit request. */
+  readonly offsets?: TornTransaction['offsets']
+}
+
+export function producedWrites(model: Needs, { request, body }: RequestFact<'Produce'>): readonly SentWrite[] {
+  const { transactionalId, topicData } = body
+  if (transactionalId === null) return []
+  const isVersion2 = request.version >= VERSION_2_SINCE.produce
+  return topicData.flatMap(({ name, topicId, partitionData }) =>
+    partitionData.flatMap(({ index, records: batch }) => {
+      if (batch === null || batch.length < BATCH_HEADER_BYTES) return []
+      const { producerId, producerEpoch, isTransactional } = readBatchHeader(batch, 0)
+      const partition = `${model.topicNames.get(topicId) ?? name}-${index}`
+      return isTransactional ? [{ transactionalId, producerId, producerEpoch, partition, isVersion2, batch }] : []
+    }),
+  )
+}
+
+export function offsetsWrite(model: Needs, { node, request, body }: RequestFact<'TxnOffsetCommit'>): SentWrite {
+  const { transactionalId, producerId, producerEpoch, groupId: group } = body
+  const partition = offsetsPartitionOf(model, node, group)
+  const isVersion2 = request.version >= VERSION_2_SINCE.txnOffsetCommit
+  const offsets = body.topics.flatMap(({ name, partitions }) =>
+    partitions.map((one) => ({ group, key: `${name}-${one.partitionIndex}`, offset: Number(one.committedOffset) })),
+  )
+  return { transactionalId, producerId, producerEpoch, partition, isVersion2, offsets }
 }

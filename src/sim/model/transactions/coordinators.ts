@@ -6,19 +6,27 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Batch } from '../../facts/batch.ts'
 import type { AtNode, OnWire } from '../../facts/facts.ts'
+import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf, Listeners } from '../facts.ts'
 import { indexFor, topicNamed } from '../groups/catalog.ts'
 import type { Node, PartitionLog } from '../nodes/node.ts'
-import { type AddCommand, addCommands, addOffsetsCommand, endCommand, initCommand } from './commands.ts'
+import { type AddCommand, type Command, commandsOf, type SentWrite } from './commands.ts'
 import type { Transition } from './facts.ts'
-import { PendingCommands } from './pending-commands.ts'
-import { completed, decide, differenceOf, EPOCH_MAX, fenced, type KnownState, NEW_ID } from './specification.ts'
-import { isPreparing, isStatePartition, STATE_TOPIC, type StateRecord, stateRecordsIn } from './stored-state.ts'
+import { completed, decide, differingField, EPOCH_MAX, fenced, type KnownState, needsNewId } from './specification.ts'
+import {
+  isPreparing,
+  isStatePartition,
+  producerOf,
+  STATE_TOPIC,
+  type StateRecord,
+  type StoredState,
+  stateRecordsIn,
+} from './stored-state.ts'
 import { type Term, TermState } from './term.ts'
 
-type Needs = Pick<Cluster, 'nowUs' | 'metadataHistory' | 'catalogs' | 'node'>
+type Needs = Pick<Cluster, 'nowUs' | 'metadataHistory' | 'topicNames' | 'catalogs' | 'node'>
 
 export class TransactionCoordinators {
   readonly #model: Needs
@@ -27,7 +35,13 @@ export class TransactionCoordinators {
   readonly #terms: TermState[] = []
   /** The decoded records of each batch, by its place. */
   readonly #records = new Map<string, readonly StateRecord[]>()
-  readonly #pending = new PendingCommands()
+  /** InitProducerId and EndTxn. A request that was lost with its connection stays, because the loss cannot be observed. */
+  readonly #unanswered = new Set<SeenRequest>()
+  /**
+   * The partitions that each producer has asked to add. They never expire, because a partition leader may pass the request on with a
+   * local call, which can outlast the response to the producer.
+   */
+  readonly #asked = new Map<string, readonly string[]>()
   /** The nodes whose current process has issued a producer id. A run never uses up the rest of that block. */
   readonly #withProducerIds = new Set<number>()
 
@@ -44,12 +58,12 @@ export class TransactionCoordinators {
     return count === undefined ? undefined : `${STATE_TOPIC}-${indexFor(transactionalId, count)}`
   }
 
-  /** The terms of all nodes that had not ended before this time. A deposed coordinator's term lasts until it notices. */
-  termsSince(sinceUs: number): readonly Term[] {
-    return this.#terms.filter(({ endedUs }) => endedUs >= sinceUs)
+  /** The terms of a node that had not ended before this time. A deposed coordinator's term lasts until it notices. */
+  termsAt(id: number, sinceUs = Infinity): readonly TermState[] {
+    return this.#terms.filter(({ node, endedUs }) => node.id === id && endedUs >= sinceUs)
   }
 
-  /** The terms among `termsSince` that store an id. */
+  /** The same for all nodes, but only the terms that store an id. */
   termsOf(transactionalId: string, sinceUs: number): readonly Term[] {
     const partition = this.partitionOf(transactionalId)
     return this.#terms.filter(({ replica, endedUs }) => endedUs >= sinceUs && replica.name === partition)
@@ -67,49 +81,54 @@ export class TransactionCoordinators {
   }
 
   #requestPart(): Listeners {
-    const pending = this.#pending
-    const ask = (command: AddCommand) => pending.askToAdd(command.transactionalId, command, command.partitions)
-    const answer = ({ request }: OnWire) => pending.answer(request)
+    const ask = (producer: AddCommand | SentWrite, partitions: readonly string[]) => {
+      const key = `${producerOf(producer)}/${producer.transactionalId}`
+      this.#asked.set(key, [...new Set([...(this.#asked.get(key) ?? []), ...partitions])])
+    }
+    const add = ({ request }: OnWire) => {
+      for (const command of commandsOf(this.#model, request))
+        if (command.kind === 'add') ask(command, command.partitions)
+    }
     return {
-      InitProducerIdRequest: ({ request, body }) => {
-        const command = initCommand(body)
-        if (command !== undefined) pending.send(request, command)
-      },
-      EndTxnRequest: ({ request, body }) => pending.send(request, endCommand(request.version, body)),
-      AddPartitionsToTxnRequest: ({ request, body, isFromClient }) => {
-        // A broker may only pass on what a producer of version 2 has asked for.
-        if (!isFromClient) return
-        for (const command of addCommands(request.version, body)) if (command.kind === 'add') ask(command)
-      },
-      AddOffsetsToTxnRequest: ({ node, body }) => ask(addOffsetsCommand(this.#model, node, body)),
-      TransactionalWriteSent: ({ write }) => {
-        if (write.isVersion2) pending.askToAdd(write.transactionalId, write, [write.partition])
-      },
-      ...{ InitProducerIdResponse: answer, EndTxnResponse: answer },
+      InitProducerIdRequest: ({ request }) => this.#unanswered.add(request),
+      InitProducerIdResponse: ({ request }) => this.#unanswered.delete(request),
+      EndTxnRequest: ({ request }) => this.#unanswered.add(request),
+      EndTxnResponse: ({ request }) => this.#unanswered.delete(request),
+      // A broker may only pass on what a producer of version 2 has asked for.
+      AddPartitionsToTxnRequest: (fact) => fact.isFromClient && add(fact),
+      AddOffsetsToTxnRequest: add,
+      TransactionalWriteSent: ({ write }) => write.isVersion2 && ask(write, [write.partition]),
       ProcessEnded: ({ node }) => {
-        pending.dropAt(node)
+        for (const request of this.#unanswered) if (request.server === node) this.#unanswered.delete(request)
+        for (const term of this.termsAt(node)) term.endedUs = this.#model.nowUs
         this.#withProducerIds.delete(node)
       },
     }
   }
+  /** The commands that may have led a node to store this state. */
+  #commandsFor(node: number, transactionalId: string, state: StoredState): readonly Command[] {
+    if (state.status !== 'Ongoing') {
+      const commands = [...this.#unanswered].flatMap((one) => (one.server === node ? commandsOf(this.#model, one) : []))
+      return commands.filter((command) => command.transactionalId === transactionalId)
+    }
+    const asked = this.#asked.get(`${producerOf(state)}/${transactionalId}`)
+    const partitions = state.partitions.filter((name) => asked?.includes(name))
+    return asked === undefined ? [] : [{ ...state, kind: 'add', transactionalId, partitions }]
+  }
 
   #termPart(): Listeners {
     const model = this.#model
-    const end = (fact: AtNode & { readonly partition?: string }): void => {
-      for (const term of this.#terms) if (isCurrent(term, fact)) term.endedUs = model.nowUs
-    }
+    const note = (fact: AtNode & { readonly partition: string }, fields: Partial<Term>) =>
+      Object.assign(this.#termOf(fact) ?? {}, fields)
     return {
       CoordinatorLoading: ({ node, partition }) => {
         const replica = isStatePartition(partition) ? model.node(node).replicas.get(partition) : undefined
         if (replica !== undefined) this.#terms.push(new TermState(replica, model.nowUs))
       },
-      CoordinatorLoaded: (fact) => this.#load(this.#termOf(fact)),
-      CoordinatorLoadFailed: (fact) =>
-        Object.assign(this.#termOf(fact) ?? {}, { hasFailed: true, endedUs: model.nowUs }),
-      ...{ CoordinatorResigned: end, ProcessEnded: end },
-      CoordinatorWrote: (fact) => {
-        if (fact.error !== errorCode.NONE) Object.assign(this.#termOf(fact) ?? {}, { refusedUs: model.nowUs })
-      },
+      CoordinatorLoaded: (fact) => this.#termOf(fact)?.applyLoad((log, one) => this.#recordsOf(log, one), model.nowUs),
+      CoordinatorLoadFailed: (fact) => note(fact, { hasFailed: true, endedUs: model.nowUs }),
+      CoordinatorResigned: (fact) => note(fact, { endedUs: model.nowUs }),
+      CoordinatorWrote: (fact) => fact.error !== errorCode.NONE && note(fact, { refusedUs: model.nowUs }),
       BatchAppended: (fact) => fact.replica.role === 'leader' && this.#write(fact),
       CoordinatorSettled: (fact) => this.#termOf(fact)?.applyHighWatermark(fact.highWatermark, model.nowUs),
       BatchesCommitted: ({ log, fromOffset }) => {
@@ -122,39 +141,24 @@ export class TransactionCoordinators {
     }
   }
 
-  #load(term: TermState | undefined): void {
-    if (term === undefined) return
-    const { log, batches } = term.replica
-    term.applyLoad(
-      batches.flatMap((batch) => this.#recordsOf(log!, batch)),
-      this.#model.nowUs,
-    )
-  }
-
   #write(fact: FactOf<'BatchAppended'>): void {
     const term = this.#termOf(fact)
     if (term === undefined) return
     const { node, replica, batch } = fact
-    // A single replica reuses the offsets of records that a power loss removed.
-    this.#records.delete(placeOf(replica.log!, batch))
-    for (const record of this.#recordsOf(replica.log!, batch)) {
+    for (const record of this.#recordsOf(replica.log!, batch, true)) {
       const before = term.latest(record.transactionalId)
       const possible = before.candidates.flatMap((state) => this.#transitions(term, record, state))
-      const causes = possible.filter(({ next }) => record.state && differenceOf(next, record.state) === undefined)
-      if (causes.length > 0 && causes.every(({ next }) => next.producerId === NEW_ID || next.nextProducerId === NEW_ID))
-        this.#withProducerIds.add(node)
+      const causes = possible.filter(({ next }) => record.state && differingField(next, record.state) === undefined)
+      if (causes.length > 0 && causes.every(({ next }) => needsNewId(next))) this.#withProducerIds.add(node)
       this.#bus.emit({ type: 'TransactionStateWritten', node, term, record, before: before.record, possible, causes })
-      term.applyRecord(
-        record,
-        causes.map(({ next }) => next),
-      )
+      term.applyRecord(record, causes)
     }
   }
 
   /** The transitions that are possible from a state, among them all that lead to the record. */
   #transitions(term: Term, record: StateRecord, state: KnownState | undefined): readonly Transition[] {
     if (record.state === undefined) return []
-    const commands = this.#pending.leadingTo(term.node.id, record.transactionalId, record.state)
+    const commands = this.#commandsFor(term.node.id, record.transactionalId, record.state)
     return this.levelsAt(term.node).flatMap((level) => {
       const transitions = commands.flatMap((command): Transition[] => {
         const { next } = decide(state, command, level, term.node.setting('internal.transaction.first.epoch'))
@@ -166,31 +170,18 @@ export class TransactionCoordinators {
     })
   }
 
-  #recordsOf(log: PartitionLog, batch: Batch): readonly StateRecord[] {
-    const place = placeOf(log, batch)
-    let records = this.#records.get(place)
-    if (records === undefined) {
-      records = stateRecordsIn(batch)
-      // A follower has copied what compaction left of a committed batch.
-      if (log.holds(batch)) for (const record of records) record.committedUs = 0
-      this.#records.set(place, records)
-    }
-    return records
+  #recordsOf(log: PartitionLog, batch: Batch, isNew = false): readonly StateRecord[] {
+    const place = `${log.key}/${batch.header.leaderEpoch}/${batch.header.baseOffset}/${batch.header.crc}`
+    // A single replica reuses the offsets of records that a power loss removed.
+    if (!isNew && this.#records.has(place)) return this.#records.get(place)!
+    // A follower may have copied what compaction left of a committed batch.
+    this.#records.set(place, stateRecordsIn(batch, log.holds(batch) ? 0 : Infinity))
+    return this.#records.get(place)!
   }
 
-  #termOf(fact: AtNode & { readonly partition: string }): TermState | undefined {
-    return isStatePartition(fact.partition) ? this.#terms.findLast((term) => isCurrent(term, fact)) : undefined
+  #termOf({ node, partition }: AtNode & { readonly partition: string }): TermState | undefined {
+    return isStatePartition(partition)
+      ? this.termsAt(node).findLast((one) => one.replica.name === partition)
+      : undefined
   }
-}
-
-/** Without a partition, every term of the node that has not ended counts. */
-function isCurrent(
-  term: Term,
-  { node, partition = term.replica.name }: AtNode & { readonly partition?: string },
-): boolean {
-  return term.isCurrent && term.node.id === node && term.replica.name === partition
-}
-
-function placeOf({ key }: PartitionLog, { header }: Batch): string {
-  return `${key}/${header.leaderEpoch}/${header.baseOffset}/${header.crc}`
 }

@@ -5,8 +5,7 @@ import type { TornTransaction } from '../../../workloads/checker/torn-transactio
 import type { Batch } from '../../facts/batch.ts'
 import type { AtNode } from '../../facts/facts.ts'
 import type { PartitionLog } from '../nodes/node.ts'
-import type { Command } from './commands.ts'
-import type { SentWrite } from './sent-writes.ts'
+import type { Command, SentWrite } from './commands.ts'
 import type { KnownState } from './specification.ts'
 import type { ProducerIdentity, StateRecord, StoredState } from './stored-state.ts'
 import type { Term } from './term.ts'
@@ -19,10 +18,9 @@ export interface Transition {
 
 /** Its epoch is that of its records. */
 export interface Transaction extends ProducerIdentity {
-  readonly transactionalId: string
   partitions: readonly string[]
   /** The committed PrepareCommit or PrepareAbort, which has the epoch of the markers. */
-  decision: (StateRecord & { readonly state: StoredState }) | undefined
+  decision?: (StateRecord & { readonly state: StoredState }) | undefined
   /** The partitions that have committed its marker. */
   readonly marked: Set<string>
 }

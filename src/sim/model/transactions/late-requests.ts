@@ -19,10 +19,9 @@ import type { FactBus } from '../fact-bus.ts'
 import type { FactOf } from '../facts.ts'
 import { commitsIn } from '../groups/stored-group.ts'
 import { valuesOf } from '../partitions/releases.ts'
-import { addCommands, BATCHED_SINCE, endCommand } from './commands.ts'
+import { addCommands, BATCHED_SINCE, type SentWrite } from './commands.ts'
 import type { Placement, Transaction } from './facts.ts'
-import type { SentWrite } from './sent-writes.ts'
-import type { ProducerIdentity } from './stored-state.ts'
+import { type ProducerIdentity, producerOf, type Status } from './stored-state.ts'
 import type { Transactions } from './transactions.ts'
 
 type Needs = Pick<Basis, 'nowUs'> & { readonly transactions: Transactions }
@@ -32,16 +31,11 @@ interface ClientTransaction {
   readonly beganUs: number
   readonly writes: SentWrite[]
   /** When the client first asked for each decision. */
-  readonly askedUs: { PrepareCommit?: number; PrepareAbort?: number }
+  readonly askedUs: Partial<Record<Status, number>>
+  /** The decisions of the EndTxn requests that had no response when it began. */
+  readonly lateEnds: readonly Status[]
   /** The coordinator's transaction that its first committed batch belongs to. */
   landedIn?: Transaction
-}
-
-interface SentEnd {
-  readonly status: 'PrepareCommit' | 'PrepareAbort'
-  readonly sentUs: number
-  /** Infinite while there is no response. */
-  respondedUs: number
 }
 
 /** A committed batch of a client's transaction. */
@@ -57,8 +51,8 @@ export class LateRequests {
   readonly #bus: FactBus
   /** By producer id and epoch, oldest first. */
   readonly #sent = new Map<string, ClientTransaction[]>()
-  /** The EndTxn requests, by producer id and epoch. A client may send one before it has added any partition. */
-  readonly #ends = new Map<string, Map<SeenRequest, SentEnd>>()
+  /** The EndTxn requests without a response. A client may send one before it has added any partition. */
+  readonly #ends = new Map<SeenRequest, { readonly producer: string; readonly status: Status }>()
   readonly #landed = new WeakMap<Placement, Landed>()
   readonly #undecided = new Map<Transaction, Landed[]>()
   readonly #torn = new Map<ClientTransaction, Omit<TornTransaction, 'values' | 'offsets'>>()
@@ -72,11 +66,13 @@ export class LateRequests {
         version < BATCHED_SINCE && this.#begin(addCommands(version, body)[0]!),
       AddOffsetsToTxnRequest: ({ body }) => this.#begin(body),
       TransactionalWriteSent: ({ write }) => write.isVersion2 || this.#sentBy(write).at(-1)?.writes.push(write),
-      EndTxnRequest: (fact) => this.#end(fact),
-      EndTxnResponse: ({ request }) => {
-        const end = this.#ends.get(keyOf(request.body))?.get(request)
-        if (end !== undefined) end.respondedUs = model.nowUs
+      EndTxnRequest: ({ request, body }) => {
+        const status = body.committed ? 'PrepareCommit' : 'PrepareAbort'
+        const { askedUs } = this.#sentBy(body).at(-1) ?? {}
+        if (askedUs !== undefined) askedUs[status] ??= model.nowUs
+        this.#ends.set(request, { producer: producerOf(body), status })
       },
+      EndTxnResponse: ({ request }) => this.#ends.delete(request),
       TransactionalBatchCommitted: (fact) => (fact.placement.marker ? this.#mark(fact.placement) : this.#land(fact)),
       TransactionStateCommitted: ({ record }) => {
         const transaction = model.transactions.decidedBy(record)
@@ -102,23 +98,17 @@ export class LateRequests {
   }
 
   #sentBy(producer: ProducerIdentity): readonly ClientTransaction[] {
-    return this.#sent.get(keyOf(producer)) ?? []
+    return this.#sent.get(producerOf(producer)) ?? []
   }
 
   #begin(producer: ProducerIdentity): void {
     const sent = this.#sentBy(producer)
     const last = sent.at(-1)
     if (last !== undefined && Object.keys(last.askedUs).length === 0) return
-    this.#sent.set(keyOf(producer), [...sent, { beganUs: this.#model.nowUs, writes: [], askedUs: {} }])
-  }
-
-  #end({ request, body }: FactOf<'EndTxnRequest'>): void {
-    const status = endCommand(request.version, body).isCommitted ? 'PrepareCommit' : 'PrepareAbort'
-    const { nowUs } = this.#model
-    const { askedUs } = this.#sentBy(body).at(-1) ?? {}
-    if (askedUs !== undefined) askedUs[status] ??= nowUs
-    const ends = this.#ends.get(keyOf(body)) ?? new Map<SeenRequest, SentEnd>()
-    this.#ends.set(keyOf(body), ends.set(request, { status, sentUs: nowUs, respondedUs: Infinity }))
+    const lateEnds = [...this.#ends.values()].flatMap((end) =>
+      end.producer === producerOf(producer) ? end.status : [],
+    )
+    this.#sent.set(producerOf(producer), [...sent, { beganUs: this.#model.nowUs, writes: [], askedUs: {}, lateEnds }])
   }
 
   #land({ log, batch, placement }: FactOf<'TransactionalBatchCommitted'>): void {
@@ -142,17 +132,12 @@ export class LateRequests {
     const { state, committedUs } = decision!
     // The coordinator has aborted it and fenced the producer.
     if (state.producerEpoch !== producerEpoch) return
-    const hasAsked = ({ askedUs }: ClientTransaction) =>
-      (askedUs[state.status === 'PrepareCommit' ? 'PrepareCommit' : 'PrepareAbort'] ?? Infinity) <= committedUs
+    const hasAsked = ({ askedUs }: ClientTransaction) => (askedUs[state.status] ?? Infinity) <= committedUs
     if (hasAsked(landed.sender)) return
     const sent = this.#sentBy(landed.write)
     const position = sent.indexOf(landed.sender)
     if (sent.slice(position + 1).some(hasAsked)) return this.#tear(landed, apiOf(landed))
-    const { beganUs } = landed.sender
-    const isLate = ({ status, sentUs, respondedUs }: SentEnd) =>
-      status === state.status && sentUs <= beganUs && respondedUs > beganUs
-    const ends = this.#ends.get(keyOf(landed.write))?.values() ?? []
-    if ([...ends].some(isLate)) this.#tear(landed, 'EndTxn')
+    if (landed.sender.lateEnds.includes(state.status)) this.#tear(landed, 'EndTxn')
   }
 
   #mark({ transaction, open }: Placement): void {
@@ -175,14 +160,10 @@ function originOf(sent: readonly ClientTransaction[], partition: string, stored:
   const [commit] = baseSequence < 0 ? commitsIn(stored) : []
   const isMatch = ({ batch, offsets = [] }: SentWrite): boolean =>
     batch === undefined
-      ? offsets.some(
-          ({ group, key, offset }) => group === commit?.group && key === commit.key && offset === commit.offset,
-        )
+      ? offsets.some((one) => one.group === commit?.group && one.key === commit.key && one.offset === commit.offset)
       : readBatchHeader(batch, 0).baseSequence === baseSequence
   const matches = sent.flatMap((sender) =>
-    sender.writes
-      .filter((write) => write.partition === partition && isMatch(write))
-      .map((write) => ({ sender, write })),
+    sender.writes.flatMap((write) => (write.partition === partition && isMatch(write) ? { sender, write } : [])),
   )
   const hasSameRecords = ({ write: { batch } }: Landed): boolean =>
     batch !== undefined && sameBytes(batch.subarray(BATCH_HEADER_BYTES), stored.bytes.subarray(BATCH_HEADER_BYTES))
@@ -191,8 +172,4 @@ function originOf(sent: readonly ClientTransaction[], partition: string, stored:
 
 function apiOf({ write }: Landed): TornTransaction['cause'] {
   return write.batch === undefined ? 'TxnOffsetCommit' : 'Produce'
-}
-
-function keyOf({ producerId, producerEpoch }: ProducerIdentity): string {
-  return `${producerId}/${producerEpoch}`
 }

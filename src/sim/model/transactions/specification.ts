@@ -15,7 +15,7 @@
 
 import { errorCode } from '../../../protocol/errors.ts'
 import type { AddCommand, Command, EndCommand, InitCommand } from './commands.ts'
-import { isPreparing, type ProducerIdentity, producerOf, type StoredState } from './stored-state.ts'
+import { isPreparing, type ProducerIdentity, producerOf, type Status, type StoredState } from './stored-state.ts'
 
 /** The highest epoch that a producer receives. The one above is left for fencing it. */
 export const EPOCH_MAX = 32_766
@@ -38,6 +38,7 @@ export interface Decision {
   readonly granted?: ProducerIdentity
 }
 
+const OK: Decision = { code: errorCode.NONE }
 const FENCED: Decision = { code: errorCode.PRODUCER_FENCED }
 const BUSY: Decision = { code: errorCode.CONCURRENT_TRANSACTIONS }
 const INVALID: Decision = { code: errorCode.INVALID_TXN_STATE }
@@ -59,32 +60,34 @@ export function decide(state: KnownState | undefined, command: Command, level: n
 
 /** The coordinator aborts an ongoing transaction itself, and raises the epoch so that its producer cannot continue. */
 export function fenced(state: KnownState, level: number): KnownState {
-  const { producerEpoch } = state
-  const aborted = {
-    ...state,
-    status: 'PrepareAbort',
-    producerEpoch: producerEpoch + 1,
-    previousProducerId: -1,
-  } as const
-  if (level < 2) return { ...aborted, transactionVersion: 0, lastEpoch: -1 }
-  const nextProducerId = producerEpoch >= EPOCH_MAX ? NEW_ID : -1
-  return { ...aborted, transactionVersion: 2, lastEpoch: producerEpoch, nextProducerId }
+  if (level >= 2) return preparedWithNewEpoch(state, 'PrepareAbort')
+  return { ...prepared(state, 'PrepareAbort'), producerEpoch: state.producerEpoch + 1, lastEpoch: -1 }
+}
+
+function prepared(state: KnownState, status: Status): KnownState {
+  return { ...state, status, transactionVersion: 0, previousProducerId: -1 }
+}
+
+function preparedWithNewEpoch(state: KnownState, status: Status): KnownState {
+  const lastEpoch = state.producerEpoch
+  const nextProducerId = lastEpoch >= EPOCH_MAX ? NEW_ID : -1
+  return { ...prepared(state, status), transactionVersion: 2, producerEpoch: lastEpoch + 1, lastEpoch, nextProducerId }
+}
+
+export function needsNewId({ producerId, nextProducerId }: KnownState): boolean {
+  return producerId === NEW_ID || nextProducerId === NEW_ID
 }
 
 /** All markers of a prepared transaction are written. */
 export function completed(state: KnownState): KnownState {
-  const { status, producerId, nextProducerId } = state
-  const rotation = nextProducerId >= 0 && {
-    producerId: nextProducerId,
-    producerEpoch: 0,
-    previousProducerId: producerId,
-  }
-  const complete = status === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort'
-  return { ...state, previousProducerId: -1, ...rotation, status: complete, partitions: [], nextProducerId: -1 }
+  const status = state.status === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort'
+  const next = { ...state, status, partitions: [], previousProducerId: -1, nextProducerId: -1 } as const
+  if (state.nextProducerId < 0) return next
+  return { ...next, producerId: state.nextProducerId, producerEpoch: 0, previousProducerId: state.producerId }
 }
 
 /** The first field in which a stored state differs from the expected one, or undefined if there is none. */
-export function differenceOf(expected: KnownState, actual: StoredState): keyof StoredState | undefined {
+export function differingField(expected: KnownState, actual: StoredState): keyof StoredState | undefined {
   const isId = (wanted: number, id: number) => (wanted === NEW_ID ? id >= 0 : id === wanted)
   if (actual.status !== expected.status) return 'status'
   if (!isId(expected.producerId, actual.producerId)) return 'producerId'
@@ -128,14 +131,11 @@ function add(state: KnownState, { kind, producerId, producerEpoch, partitions }:
   if (producerId !== state.producerId) return UNMAPPED
   if (!isWriter(state, producerEpoch)) return FENCED
   const isOngoing = state.status === 'Ongoing'
-  if (isOngoing && partitions.every((name) => state.partitions.includes(name))) return { code: errorCode.NONE }
+  if (isOngoing && partitions.every((name) => state.partitions.includes(name))) return OK
   if (kind === 'verify') return { code: errorCode.TRANSACTION_ABORTABLE }
   const all = [...new Set([...state.partitions, ...partitions])].sort()
   const startMs = isOngoing ? state.startMs : NOW
-  return {
-    code: errorCode.NONE,
-    next: { ...state, status: 'Ongoing', partitions: all, startMs, previousProducerId: -1 },
-  }
+  return { ...OK, next: { ...state, status: 'Ongoing', partitions: all, startMs, previousProducerId: -1 } }
 }
 
 /** The epoch above EPOCH_MAX only fences. No producer is given it, and a transaction in it could not be fenced in turn. */
@@ -147,9 +147,7 @@ function endInSameEpoch(state: KnownState, { producerId, producerEpoch, isCommit
   if (producerId !== state.producerId) return UNMAPPED
   if (producerEpoch !== state.producerEpoch) return FENCED
   const status = isCommitted ? 'PrepareCommit' : 'PrepareAbort'
-  if (state.status === 'Ongoing')
-    return { code: errorCode.NONE, next: { ...state, status, transactionVersion: 0, previousProducerId: -1 } }
-  return repeated(state, isCommitted)
+  return state.status === 'Ongoing' ? { ...OK, next: prepared(state, status) } : repeated(state, isCommitted)
 }
 
 function endWithNewEpoch(state: KnownState, { producerId, producerEpoch, isCommitted }: EndCommand): Decision {
@@ -162,17 +160,12 @@ function endWithNewEpoch(state: KnownState, { producerId, producerEpoch, isCommi
   }
   if (!isWriter(state, producerEpoch)) return FENCED
   if (isCommitted && state.status !== 'Ongoing') return INVALID
-  const isExhausted = producerEpoch >= EPOCH_MAX
-  const next: KnownState = {
-    ...state,
-    status: isCommitted ? 'PrepareCommit' : 'PrepareAbort',
-    ...{ producerEpoch: producerEpoch + 1, lastEpoch: producerEpoch, nextProducerId: isExhausted ? NEW_ID : -1 },
-    ...{ transactionVersion: 2, previousProducerId: -1, startMs: state.status === 'Ongoing' ? state.startMs : NOW },
-  }
-  return { code: errorCode.NONE, next, granted: isExhausted ? { producerId: NEW_ID, producerEpoch: 0 } : next }
+  const begun = state.status === 'Ongoing' ? state : { ...state, startMs: NOW }
+  const next = preparedWithNewEpoch(begun, isCommitted ? 'PrepareCommit' : 'PrepareAbort')
+  return { ...OK, next, granted: needsNewId(next) ? { producerId: NEW_ID, producerEpoch: 0 } : next }
 }
 
 /** An EndTxn for a transaction that has been decided already. */
 function repeated({ status }: KnownState, isCommitted: boolean): Decision {
-  return status.endsWith(isCommitted ? 'Commit' : 'Abort') ? { code: errorCode.NONE } : INVALID
+  return status.endsWith(isCommitted ? 'Commit' : 'Abort') ? OK : INVALID
 }

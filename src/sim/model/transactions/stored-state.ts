@@ -57,12 +57,12 @@ export function isIdle(state: Pick<StoredState, 'status'>): boolean {
   return state.status !== 'Ongoing' && !isPreparing(state)
 }
 
-export function stateRecordsIn({ header: { leaderEpoch }, bytes }: Batch): readonly StateRecord[] {
+export function stateRecordsIn({ header: { leaderEpoch }, bytes }: Batch, committedUs: number): readonly StateRecord[] {
   return decodeRecords(bytes, 0).flatMap(({ offset, key, value }) => {
     const record = key === null ? undefined : decodeTransactionRecord(key, value)
     if (record === undefined) return []
     const state = record.value === null ? undefined : stateOf(record.value)
-    return [{ transactionalId: record.transactionalId, state, offset, leaderEpoch, committedUs: Infinity }]
+    return [{ transactionalId: record.transactionalId, state, offset, leaderEpoch, committedUs }]
   })
 }
 
@@ -72,9 +72,7 @@ export function producerOf({ producerId, producerEpoch }: ProducerIdentity): str
 }
 
 /** For messages: `Ongoing for producer 7 in epoch 2 with orders-0, orders-1`. */
-export function describeState(
-  state: Pick<StoredState, 'status' | 'producerId' | 'producerEpoch' | 'partitions'> | undefined,
-): string {
+export function describeState(state: StoredState | undefined): string {
   if (state === undefined) return 'unknown'
   const partitions = state.partitions.length > 0 ? ` with ${state.partitions.join(', ')}` : ''
   return `${state.status} for ${producerOf(state)}${partitions}`

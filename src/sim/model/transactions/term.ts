@@ -1,6 +1,7 @@
 /** One period in which a node coordinates a partition of `__transaction_state`, and the states that it has loaded or written. */
 
-import type { Node, Replica } from '../nodes/node.ts'
+import type { Batch } from '../../facts/batch.ts'
+import type { Node, PartitionLog, Replica } from '../nodes/node.ts'
 import type { View } from '../view.ts'
 import type { KnownState } from './specification.ts'
 import type { StateRecord } from './stored-state.ts'
@@ -12,7 +13,7 @@ export interface Version {
   /** There are several if requests that differ in what the coordinator remembers may have caused the record. */
   readonly candidates: readonly (KnownState | undefined)[]
   /** When this coordinator noticed that the record is committed. Infinite until then. */
-  readonly settledUs: number
+  settledUs: number
 }
 
 const ABSENT: Version = { record: undefined, candidates: [undefined], settledUs: -1 }
@@ -32,7 +33,7 @@ export class TermState {
   /** When a write was last refused, or −1. */
   refusedUs = -1
   readonly #versions = new Map<string, Version[]>()
-  #unsettled: Version[] = []
+  readonly #unsettled: Version[] = []
   #loadedEnd = Infinity
 
   constructor(replica: Replica, nowUs: number) {
@@ -60,15 +61,11 @@ export class TermState {
     return versions.slice(versions.findLastIndex(({ settledUs }) => settledUs < sinceUs))
   }
 
-  /** `expected` are the states that may have been meant. A record omits the last epoch, and in version 0 also the previous id. */
-  applyRecord(record: StateRecord, expected: readonly KnownState[]): void {
+  /** `causes` have the states that may have been meant. A record omits the last epoch, and in version 0 also the previous id. */
+  applyRecord(record: StateRecord, causes: readonly { readonly next: KnownState }[]): void {
     const { transactionalId, state } = record
-    const remembered = new Map(
-      expected.map(({ lastEpoch, previousProducerId }) => [
-        `${lastEpoch}/${previousProducerId}`,
-        { lastEpoch, previousProducerId },
-      ]),
-    )
+    const all = causes.map(({ next: { lastEpoch, previousProducerId } }) => ({ lastEpoch, previousProducerId }))
+    const remembered = new Map(all.map((one) => [`${one.lastEpoch}/${one.previousProducerId}`, one]))
     const unstored = remembered.size === 0 ? [{ lastEpoch: -1 }] : [...remembered.values()]
     const candidates = state === undefined ? [undefined] : unstored.map((fields) => ({ ...state, ...fields }))
     const version = { record, candidates, settledUs: Infinity }
@@ -78,7 +75,8 @@ export class TermState {
   }
 
   /** Takes the records of the log. The coordinator does not remember their last epochs. */
-  applyLoad(records: readonly StateRecord[], nowUs: number): void {
+  applyLoad(recordsOf: (log: PartitionLog, batch: Batch) => readonly StateRecord[], nowUs: number): void {
+    const records = this.replica.batches.flatMap((batch) => recordsOf(this.replica.log!, batch))
     for (const record of records) this.applyRecord(record, [])
     this.loadedUs = nowUs
     this.#loadedEnd = (records.at(-1)?.offset ?? -1) + 1
@@ -88,9 +86,6 @@ export class TermState {
 
   applyHighWatermark(highWatermark: number, nowUs: number): void {
     if (highWatermark >= this.#loadedEnd) this.readyUs = Math.min(this.readyUs, nowUs)
-    for (const version of this.#unsettled) {
-      if (version.record!.offset < highWatermark) Object.assign(version, { settledUs: nowUs })
-    }
-    this.#unsettled = this.#unsettled.filter(({ settledUs }) => settledUs === Infinity)
+    while ((this.#unsettled[0]?.record?.offset ?? Infinity) < highWatermark) this.#unsettled.shift()!.settledUs = nowUs
   }
 }

@@ -11,17 +11,22 @@ import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf } from '../facts.ts'
+import { without } from '../metadata/node-lists.ts'
 import type { PartitionLog, Replica } from '../nodes/node.ts'
+import { offsetsWrite, producedWrites } from './commands.ts'
 import type { TransactionCoordinators } from './coordinators.ts'
 import type { Placement, Transaction } from './facts.ts'
-import { offsetsWrite, producedWrites } from './sent-writes.ts'
 import { isPreparing, type ProducerIdentity, type StateRecord } from './stored-state.ts'
 
 type Needs = Pick<Cluster, 'settings' | 'topicNames' | 'catalogs' | 'node' | 'logs' | 'isDamaged'> & {
   readonly transactionCoordinators: TransactionCoordinators
 }
 
+export type SentMarker = FactOf<'WriteTxnMarkersRequest'>['body']['markers'][number]
+
 export class Transactions {
+  /** The highest coordinator epoch in a marker of each producer. */
+  readonly coordinatorEpochs = new Map<number, number>()
   readonly #model: Needs
   readonly #bus: FactBus
   /** The last committed record of each transactional id. */
@@ -64,7 +69,7 @@ export class Transactions {
   }
 
   /** The transactions of a producer that a marker of this epoch and kind may be written for, oldest first. */
-  endedBy({ producerId, producerEpoch }: ProducerIdentity, isAborted: boolean): readonly Transaction[] {
+  #endedBy({ producerId, producerEpoch }: ProducerIdentity, isAborted: boolean): readonly Transaction[] {
     const status = isAborted ? 'PrepareAbort' : 'PrepareCommit'
     return (this.#byProducer.get(producerId) ?? []).filter(
       ({ decision }) => decision?.state.status === status && decision.state.producerEpoch === producerEpoch,
@@ -91,7 +96,9 @@ export class Transactions {
     for (const log of logs.values()) {
       if (names.includes(log.name) && (log.cuts > 0 || log.partition === undefined)) return false
     }
-    return partition === undefined || !this.#wasDeleted(partition)
+    // A topic may be deleted before it has a log.
+    const topic = partition?.slice(0, partition.lastIndexOf('-'))
+    return !this.#model.catalogs.at(Infinity).deleted.some(({ name }) => name === topic)
   }
 
   /**
@@ -104,22 +111,15 @@ export class Transactions {
     return owner !== undefined && fields.every((field) => sent[field] === stored[field]) && !this.isConsistent(owner)
   }
 
-  /** A topic may be deleted before it has a log. */
-  #wasDeleted(partition: string): boolean {
-    const topic = partition.slice(0, partition.lastIndexOf('-'))
-    return this.#model.catalogs.at(Infinity).deleted.some(({ name }) => name === topic)
+  /** The transactions that a marker in a request may repeat the decision of. */
+  repeatedBy(marker: SentMarker): readonly Transaction[] {
+    const names = marker.topics.flatMap((topic) => topic.partitionIndexes.map((index) => `${topic.name}-${index}`))
+    return this.#endedBy(marker, !marker.transactionResult).filter((one) => without(names, one.partitions).length === 0)
   }
 
-  #noteClientMarker(marker: FactOf<'WriteTxnMarkersRequest'>['body']['markers'][number]): void {
-    const { producerId, coordinatorEpoch, transactionResult, topics } = marker
-    const partitions = topics.flatMap(({ name, partitionIndexes }) =>
-      partitionIndexes.map((index) => `${name}-${index}`),
-    )
-    const isRepeated = this.endedBy(marker, !transactionResult).some((one) =>
-      partitions.every((name) => one.partitions.includes(name)),
-    )
-    if (isRepeated) this.#repeated.add(`${producerId}/${coordinatorEpoch}`)
-    else this.#overridden.add(producerId)
+  #noteClientMarker(marker: SentMarker): void {
+    if (this.repeatedBy(marker).length > 0) this.#repeated.add(`${marker.producerId}/${marker.coordinatorEpoch}`)
+    else this.#overridden.add(marker.producerId)
   }
 
   #commitState(record: StateRecord): void {
@@ -132,33 +132,26 @@ export class Transactions {
     if (status !== 'Ongoing' && !isPreparing(state)) return
     const transactions = this.#byProducer.get(producerId) ?? []
     this.#byProducer.set(producerId, transactions)
-    if (before?.status !== 'Ongoing' || before.producerId !== producerId) {
-      const { producerEpoch } = state
-      transactions.push({
-        transactionalId,
-        producerId,
-        producerEpoch,
-        partitions,
-        decision: undefined,
-        marked: new Set(),
-      })
-    }
+    if (before?.status !== 'Ongoing' || before.producerId !== producerId)
+      transactions.push({ producerId, producerEpoch: state.producerEpoch, partitions, marked: new Set() })
     Object.assign(transactions.at(-1)!, { partitions, decision: status === 'Ongoing' ? undefined : record })
   }
 
   #place({ replica, batch: { header, bytes } }: FactOf<'BatchAppended'>): void {
     const { log, role, producers } = replica
+    const marker = header.isControl ? readEndTxnMarker(bytes, 0) : undefined
+    const known = this.coordinatorEpochs.get(header.producerId) ?? -1
+    if (marker !== undefined) this.coordinatorEpochs.set(header.producerId, Math.max(known, marker.coordinatorEpoch))
     const transactionalId = this.#owners.get(header.producerId)
     if (log === undefined || role !== 'leader' || transactionalId === undefined) return
     const producer = producers.get(header.producerId)
     const previous = producer && this.placementOf(log, producer.last)
     const open = previous?.marker === undefined ? previous : undefined
-    const marker = header.isControl ? readEndTxnMarker(bytes, 0) : undefined
     const hasPartition = ({ partitions }: Transaction) => partitions.includes(log.name)
     const latest = this.#byProducer.get(header.producerId)?.findLast(hasPartition)
     const isMarked = latest?.marked.has(log.name) || (previous?.marker !== undefined && previous.transaction === latest)
     const joined = latest?.producerEpoch === header.producerEpoch && !isMarked ? latest : undefined
-    const transaction = marker === undefined ? joined : this.endedBy(header, marker.isAborted).findLast(hasPartition)
+    const transaction = marker === undefined ? joined : this.#endedBy(header, marker.isAborted).findLast(hasPartition)
     const isStray = marker === undefined && transaction === undefined
     const isUnverified =
       isStray && (open?.isUnverified === true || this.#mayBeUnverified(replica, transactionalId, latest))

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { backups } from '../../../../src/sim/invariants/disk/faults.ts'
-import { invalidRequestsAreRefused } from '../../../../src/sim/invariants/responses/invalid-requests-are-refused.ts'
+import { invalidRequestsAreRefused } from '../../../../src/sim/invariants/responses/refusals.ts'
 import type { OutsideFact } from '../../../../src/sim/model/facts.ts'
 import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 

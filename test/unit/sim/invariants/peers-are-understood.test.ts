@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
-import { peersAreUnderstood } from '../../../../src/sim/invariants/responses/peers-are-understood.ts'
+import { peersAreUnderstood } from '../../../../src/sim/invariants/responses/refusals.ts'
 import { CLIENT, ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
 function violationsOf(client: number, code: number): readonly string[] {

@@ -1,9 +1,11 @@
 import { apis } from '../../../../../src/protocol/apis.ts'
-import { elrChanges } from '../../../../../src/sim/invariants/controller/elr-changes.ts'
-import { isrChanges } from '../../../../../src/sim/invariants/controller/isr-changes.ts'
-import { leaderElections } from '../../../../../src/sim/invariants/controller/leader-elections.ts'
+import {
+  elrChanges,
+  isrChanges,
+  leaderElections,
+  reassignments,
+} from '../../../../../src/sim/invariants/controller/partition-changes.ts'
 import { placement } from '../../../../../src/sim/invariants/controller/placement.ts'
-import { reassignments } from '../../../../../src/sim/invariants/controller/reassignments.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
 import { configRecord } from '../../../../support/sim/observed-cluster.ts'
 import {

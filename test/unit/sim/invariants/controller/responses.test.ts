@@ -1,8 +1,8 @@
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
-import { controllerRefusals } from '../../../../../src/sim/invariants/controller/controller-refusals.ts'
-import { controllerResponds } from '../../../../../src/sim/invariants/controller/controller-responds.ts'
+import { controllerRefusals } from '../../../../../src/sim/invariants/controller/broker-responses.ts'
 import { operatorResponses } from '../../../../../src/sim/invariants/controller/operator-responses.ts'
+import { controllerResponds } from '../../../../../src/sim/invariants/controller/progress.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
 import { ClusterScript, describeCases, uuid } from '../cluster-script.ts'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
-import { describedQuorum } from '../../../../../src/sim/invariants/responses/cluster/described-quorum.ts'
+import { describedQuorum } from '../../../../../src/sim/invariants/responses/described-metadata.ts'
 import { QuorumScript } from '../quorum-script.ts'
 
 test.each([

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { apis } from '../../../../../src/protocol/apis.ts'
-import { incrementalResponses } from '../../../../../src/sim/invariants/responses/replicas/incremental-responses.ts'
+import { incrementalResponses } from '../../../../../src/sim/invariants/responses/fetches.ts'
 import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 const orders = { topic: 'orders', topicId: '' }

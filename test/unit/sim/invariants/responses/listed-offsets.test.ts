@@ -6,7 +6,7 @@ import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import { setLogAppendTime } from '../../../../../src/protocol/record-batch-patch.ts'
 import { uuidFromBytes } from '../../../../../src/protocol/uuid.ts'
 import { simCodecs } from '../../../../../src/sim/devices/sim-codecs.ts'
-import { listedOffsets } from '../../../../../src/sim/invariants/responses/replicas/listed-offsets.ts'
+import { listedOffsets } from '../../../../../src/sim/invariants/responses/listed-offsets.ts'
 import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 
 const topicId = uuidFromBytes(new Uint8Array(16).fill(1))

@@ -1,6 +1,6 @@
 import { apis } from '../../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../../src/protocol/errors.ts'
-import { produces } from '../../../../../src/sim/invariants/responses/replicas/produces.ts'
+import { produces } from '../../../../../src/sim/invariants/responses/produces.ts'
 import { batchOf } from '../../../../support/broker/log-fixture.ts'
 import { ClusterScript, describeCases, topicId } from '../cluster-script.ts'
 

@@ -1,6 +1,6 @@
 import { RACK_AWARE_SELECTOR } from '../../../../../src/broker/config/replication-settings.ts'
 import { apis } from '../../../../../src/protocol/apis.ts'
-import { fetches } from '../../../../../src/sim/invariants/responses/replicas/fetches.ts'
+import { fetches } from '../../../../../src/sim/invariants/responses/fetches.ts'
 import { configRecord } from '../../../../support/sim/observed-cluster.ts'
 import { ClusterScript, describeCases, registration, topicId } from '../cluster-script.ts'
 

@@ -335,7 +335,7 @@ describe('timely responses', () => {
 
 test('FindCoordinator names no broker that is not registered', () => {
   const find = (code: number, nodeId: number) => {
-    const scene = new TransactionScene('S31 found coordinators')
+    const scene = new TransactionScene('S31 described metadata')
     scene.cluster.request(
       1,
       apis.findCoordinator,

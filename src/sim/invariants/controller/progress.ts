@@ -1,0 +1,142 @@
+/** The preconditions say when a decision is allowed. This checks that the decisions that are due are made in time. */
+
+import { apiByKey, apis } from '../../../protocol/apis.ts'
+import type { ControllerFact } from '../../model/controller/facts.ts'
+import type { Term } from '../../model/controller/term.ts'
+import type { Model } from '../../model/model.ts'
+import { checkEach, innerCheck, type Outcome, protocolRule } from '../invariant.ts'
+import { candidatesOf, described, isReady } from './listeners.ts'
+
+/** The state holds since when each decision of a controller's term has been due, by subject. */
+export const timelyDecisions = protocolRule('L4 the controller acts in time', {
+  statement:
+    'An undisturbed controller fences a silent broker after the session timeout, elects leaders at its intervals, and keeps the metadata log moving.',
+  source: 'KIP-631; KIP-835',
+  initial: () => new WeakMap<Term, ReadonlyMap<string, number>>(),
+  on: {
+    NodeTick: (dueSince, { node }, model) => {
+      const term = model.controllers.termAt(node)
+      if (term === undefined) return undefined
+      const [before, due] = [dueSince.get(term), new Map<string, number>()]
+      dueSince.set(term, due)
+      return checkEach(term.history.current.isInTransaction ? [] : dutiesOf(term), ([subject, withinMs, lack]) => {
+        const dueUs = before?.get(subject) ?? model.nowUs
+        due.set(subject, dueUs)
+        if (!term.node.isOverdue(dueUs, withinMs * 1000)) return true
+        return `controller ${node} ${lack} after ${Math.round((model.nowUs - dueUs) / 1000)} ms`
+      })
+    },
+  },
+})
+
+/** The subject changes whenever the wait starts again. */
+function* dutiesOf(term: Term): Generator<readonly [subject: string, withinMs: number, lack: string]> {
+  const { node } = term
+  const { latest: state, current } = term.history
+  // A controller waits for the commit of one fencing before the next.
+  for (const [id, { isFenced, brokerEpoch }] of state.endOffset > node.deliveredEnd ? [] : state.brokers) {
+    const subject = `broker ${id}/${brokerEpoch}/${term.sessions.get(id)?.contactUs}`
+    if (!isFenced) yield [subject, term.sessionUs / 1000, `has not fenced the silent broker ${id}`]
+  }
+  const balances = node.isEnabled('auto.leader.rebalance.enable')
+  for (const [key, partition] of state.partitions) {
+    const { topicId, leader, replicas, partitionEpoch } = partition
+    if (leader === replicas[0] || (leader >= 0 && !balances)) continue
+    const isAvailable = (id: number): boolean => isReady(term, state, partition, id)
+    const subject = `${key}/${partitionEpoch}`
+    const lacks = (whom: string) => `has not elected ${whom} of ${state.nameOf(partition)} ${described(partition)}`
+    if (leader < 0 && (term.allowsUnclean(state, topicId) ? replicas : candidatesOf(partition)).some(isAvailable))
+      yield [subject, node.setting('unclean.leader.election.interval.ms'), lacks('a leader')]
+    else if (balances && partition.isr.includes(replicas[0]!) && isAvailable(replicas[0]!))
+      yield [subject, node.setting('leader.imbalance.check.interval.seconds') * 1000, lacks('the preferred leader')]
+  }
+  // A node that is alone writes no NoOp records.
+  const idleMs = node.setting('metadata.max.idle.interval.ms')
+  if (idleMs > 0 && node.isInCluster) yield [`log ${current.endOffset}`, idleMs, 'has appended no NoOp record']
+}
+
+/** A request may be examined in this many slices, each in an event of its own. */
+const SLICES_MAX = 40
+/** A node whose controller is not active traces these too, and then waits for the one to which it forwards them. */
+const forwarded: readonly number[] = [apis.alterConfigs.key, apis.incrementalAlterConfigs.key]
+
+interface Pending {
+  readonly api: number
+  /** Counts the node's requests from 1. */
+  readonly ordinal: number
+  /** Since when nothing has been left to wait for, where the metadata log ended then, and how many requests had arrived. */
+  idle?: { readonly sinceUs: number; readonly endOffset: number; readonly arrived: number } | undefined
+}
+
+interface State {
+  readonly pending: Map<object, Pending>
+  isActive: boolean
+  arrived: number
+  /** The ordinal of the last heartbeat that got a response. */
+  lastHeartbeat: number
+}
+
+/** Brokers and clients retry a request that gets no response, so nothing else would show it. */
+export const controllerResponds = innerCheck<State>('L2 the controller responds', {
+  statement: 'A controller responds to a request as soon as all its decisions are committed, or when it resigns.',
+  source: 'KIP-631',
+  scope: 'node',
+  initial: () => ({ pending: new Map(), isActive: false, arrived: 0, lastHeartbeat: 0 }),
+  on: {
+    ControllerRequestStarted(state, { api, request }) {
+      if (state.isActive || !forwarded.includes(api)) state.pending.set(request, { api, ordinal: ++state.arrived })
+    },
+    ControllerRequestAnswered(state, { api, request }) {
+      if (api === apis.brokerHeartbeat.key) state.lastHeartbeat = state.pending.get(request)?.ordinal ?? 0
+      return state.pending.delete(request) || undefined
+    },
+    ControllerElected: (state) => restartWaits(state, true),
+    ControllerResigned: (state) => restartWaits(state, false),
+    ControllerDecided: (state) => restartWaits(state, true),
+    ProcessEnded(state) {
+      state.pending.clear()
+      state.isActive = false
+    },
+    NodeTick({ pending, isActive, arrived, lastHeartbeat }, { node: id }, model) {
+      if (pending.size === 0) return undefined
+      const node = model.node(id)
+      const { endOffset } = node.metadataLog
+      if (isActive && node.deliveredEnd < endOffset) return undefined
+      return checkEach(pending.values(), (request) => {
+        request.idle ??= { sinceUs: model.nowUs, endOffset, arrived }
+        // NoOp records and heartbeats are handled only between operations, so they show that no long one is in progress.
+        if (isActive && endOffset === request.idle.endOffset && lastHeartbeat <= request.idle.arrived) return undefined
+        if (!node.isOverdue(request.idle.sinceUs, SLICES_MAX * node.momentUs)) return undefined
+        const although = isActive ? 'all its decisions are committed' : 'it is not active'
+        return `the controller has not responded to ${apiByKey(request.api)?.name}, although ${although}`
+      })
+    },
+  },
+})
+
+function restartWaits(state: State, isActive: boolean): undefined {
+  state.isActive = isActive
+  for (const request of state.pending.values()) request.idle = undefined
+}
+
+export const noOpRecords = innerCheck<Idleness>('S21 NoOp records are due', {
+  statement:
+    'A controller appends a NoOp record only for each metadata.max.idle.interval.ms in which it has appended nothing.',
+  source: 'KIP-835',
+  initial: () => new WeakMap(),
+  on: { ControllerDecided: checkIdleness, ControllerIdled: checkIdleness },
+})
+
+/** For each term, its last append and the idle intervals without a record. A record waits during a long operation. */
+type Idleness = WeakMap<Term, { readonly appendedUs: number; readonly intervals: number }>
+
+function checkIdleness(terms: Idleness, { type, node, term }: ControllerFact, { nowUs }: Model): Outcome {
+  const { appendedUs = term.startedUs, intervals = 0 } = terms.get(term) ?? {}
+  const intervalMs = term.node.setting('metadata.max.idle.interval.ms')
+  let passed = 0
+  while (intervalMs > 0 && term.node.mayHaveWaited(appendedUs, (passed + 1) * intervalMs * 1000)) passed++
+  terms.set(term, { appendedUs: nowUs, intervals: intervals + passed - Number(type === 'ControllerIdled') })
+  if (type !== 'ControllerIdled') return undefined
+  if (intervals + passed > 0) return true
+  return `controller ${node} appends a NoOp record after ${Math.round((nowUs - appendedUs) / 1000)} ms, but its interval is ${intervalMs} ms`
+}

@@ -1,0 +1,50 @@
+/** What the controller's responses to changes have in common. Each entry of a request has its own result. */
+
+import { errorCode } from '../../../protocol/errors.ts'
+import { undecidedCodes } from '../../../protocol/response-outcome.ts'
+import type { FactOf } from '../../model/facts.ts'
+import type { PastState } from '../../model/metadata/metadata-history.ts'
+import type { Outcome } from '../invariant.ts'
+import { checkCode } from './codes.ts'
+
+/** One entry of a request, with the error code of its result. */
+interface Change {
+  readonly code: number | undefined
+  /** Whether another entry names the same thing. */
+  readonly isRepeated?: boolean
+  /** Why a controller in this state must refuse it. */
+  readonly refusals: (state: PastState) => readonly number[]
+  /** Whether `after` shows its effect on `before`. */
+  readonly isDone: (after: PastState, before: PastState) => boolean
+}
+
+/** The result must follow from a committed state that the controller had during the request, and a success must be committed. */
+export function checkChange(fact: FactOf<'ControllerResponded'>, what: string, change: Change): Outcome {
+  const { request, committed, states } = fact
+  const { code, isRepeated, refusals, isDone } = change
+  if (code === undefined) return `${what} has no result`
+  // The invariants of the controller check the causes of these.
+  if (undecidedCodes.includes(code)) return undefined
+  if (code === errorCode.NONE && allowsNoTime(request.body))
+    return `${what} was accepted, although its timeout had passed`
+  if (isRepeated) return checkCode(what, code, [errorCode.INVALID_REQUEST])
+  // A request that is invalid in any state may be refused before anything is committed.
+  const known = committed.length > 0 && code === errorCode.NONE ? committed : states
+  const outcome = checkCode(what, code, ...known.map(refusals).reverse())
+  const { validateOnly } = request.body as { readonly validateOnly?: boolean }
+  if (outcome !== true || code !== errorCode.NONE || validateOnly) return outcome
+  const isCommitted = committed.some(
+    (before, at) => refusals(before).length === 0 && committed.slice(at).some((after) => isDone(after, before)),
+  )
+  return isCommitted || `${what} was acknowledged, but is not committed as it was requested`
+}
+
+/** Whether two maps have the same entries in any order. */
+export function haveSameEntries(one: ReadonlyMap<string, unknown>, other: ReadonlyMap<string, unknown>): boolean {
+  return one.size === other.size && [...one].every(([key, value]) => other.get(key) === value)
+}
+
+/** Whether the timeout of a request has passed when it arrives. */
+export function allowsNoTime(body: unknown): boolean {
+  return ((body as { readonly timeoutMs?: number }).timeoutMs ?? Infinity) <= 0
+}

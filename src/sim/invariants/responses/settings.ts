@@ -1,0 +1,201 @@
+import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
+import { brokerSetting } from '../../../broker/config/broker-settings.ts'
+import { isDynamic } from '../../../broker/config/describe-settings.ts'
+import type { Setting } from '../../../broker/config/setting.ts'
+import { topicSetting } from '../../../broker/config/topic-settings.ts'
+import { apis } from '../../../protocol/apis.ts'
+import { errorCode } from '../../../protocol/errors.ts'
+import type { Responded } from '../../model/controller/controllers.ts'
+import { codesIf } from '../../model/error-codes.ts'
+import type { FactOf } from '../../model/facts.ts'
+import { RESOURCE_GROUP } from '../../model/groups/catalog.ts'
+import { distinct } from '../../model/groups/partition-keys.ts'
+import { MIN_IN_SYNC, RESOURCE_BROKER, RESOURCE_TOPIC } from '../../model/metadata/cluster-state.ts'
+import type { PastState } from '../../model/metadata/metadata-history.ts'
+import { without } from '../../model/metadata/node-lists.ts'
+import type { Model } from '../../model/model.ts'
+import type { Node } from '../../model/nodes/node.ts'
+import { ofResponses } from '../controller/listeners.ts'
+import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
+import { checkChange, haveSameEntries } from './changes.ts'
+import { checkCode, checkEquals, topicErrors } from './codes.ts'
+import { Intervals, ofImages } from './intervals.ts'
+
+type Response = FactOf<'DescribeConfigsResponse'>
+
+/** Kafka's other resource types. */
+const [LOGGER, CLIENT_METRICS] = [8, 16]
+const resourceTypes: readonly number[] = [RESOURCE_TOPIC, RESOURCE_BROKER, LOGGER, CLIENT_METRICS, RESOURCE_GROUP]
+
+/** Kafka's `ConfigSource` counts the topic, the broker and the cluster from 1. Static values and defaults have 4 or more. */
+const NOT_DYNAMIC = 4
+
+export const describedSettings = protocolRule<Intervals>('S31 described settings', {
+  statement:
+    "DescribeConfigs reports the effective value of each setting in the node's image and where it comes from. ListConfigResources lists the topics and live brokers.",
+  source: 'KIP-226; KIP-1142',
+  scope: 'node',
+  initial: () => new Intervals(),
+  on: {
+    ...ofImages('DescribeConfigs', (fact, states, model) =>
+      checkEach(fact.request.body.resources.keys(), (at) => {
+        const outcomes = states.map((state) => checkResource(model, state, fact, at))
+        return outcomes.includes(true) || outcomes.at(-1)
+      }),
+    ),
+    ...ofImages('ListConfigResources', ({ request, body }, states) => {
+      const asked = request.body.resourceTypes
+      const types = request.version === 0 || asked.length > 0 ? asked : resourceTypes
+      const refusals = codesIf({ UNSUPPORTED_VERSION: without(types, resourceTypes).length > 0 })
+      if (refusals.length > 0 || body.errorCode !== errorCode.NONE)
+        return checkCode('ListConfigResources', body.errorCode, refusals)
+      const listed = body.configResources.filter(({ resourceType }) => resourceType !== RESOURCE_GROUP)
+      const actual = listed.map((one) => `${one.resourceType}/${one.resourceName}`).sort()
+      const expected = states.map(({ topics, brokers }) => {
+        const live = [...brokers].flatMap(([id, { isFenced }]) => (isFenced ? [] : String(id)))
+        const namesOf = (type: number) =>
+          type === RESOURCE_TOPIC ? [...topics.values()] : type === RESOURCE_BROKER || type === LOGGER ? live : []
+        return distinct(types.flatMap((type) => namesOf(type).map((name) => `${type}/${name}`)))
+      })
+      return checkEquals('ListConfigResources', actual, expected)
+    }),
+  },
+})
+
+function checkResource(model: Model, state: PastState, { node, request, body }: Response, at: number): Outcome {
+  const { resourceType: type, resourceName: resource, configurationKeys: keys } = request.body.resources[at]!
+  const { errorCode: code = -1, configs = [] } = body.results[at] ?? {}
+  const isOfTopic = type === RESOURCE_TOPIC
+  if (!isOfTopic && type !== RESOURCE_BROKER && resourceTypes.includes(type)) return undefined
+  const what = `DescribeConfigs for ${isOfTopic ? 'topic' : 'broker'} "${resource}"`
+  const hasUnknownType = request.body.resources.some(({ resourceType }) => !resourceTypes.includes(resourceType))
+  const invalid = codesIf({ INVALID_REQUEST: hasUnknownType || isOfOtherBroker(type, resource, node) })
+  const refusals = isOfTopic ? [...invalid, ...topicErrors(state, resource)] : invalid
+  if (refusals.length > 0 || code !== errorCode.NONE) return checkCode(what, code, refusals)
+  const dynamic = [...state.configsOf(resource, type).keys()].filter((key) => !keys?.length || keys.includes(key))
+  const missing = dynamic.find((key) => !configs.some(({ name }) => name === key))
+  if (missing !== undefined) return `${what} omits ${missing}`
+  const [ofBroker, ofCluster] = [String(node), ''].map((name) => state.configsOf(name, RESOURCE_BROKER))
+  for (const { name, value, configSource } of configs) {
+    const synonym = isOfTopic ? (topicSetting(name)?.synonym ?? '') : name
+    const ofTopic = isOfTopic ? state.configsOf(resource).get(name) : undefined
+    const layers = [ofTopic, resource === '' ? undefined : ofBroker!.get(synonym), ofCluster!.get(synonym)]
+    const text = layers.find((layer) => layer !== undefined)
+    const source = text === undefined ? NOT_DYNAMIC : layers.indexOf(text) + 1
+    if (Math.min(configSource, NOT_DYNAMIC) !== source)
+      return `${what} reports ${name} from source ${configSource}; expected ${source}`
+    // Kafka reports no default for some settings.
+    if (text === undefined && (value === null || !brokerSetting(synonym))) continue
+    const expected = text ?? model.settings.brokerValue(node, synonym as BrokerSettingName, 0)
+    if (canonical(value) !== canonical(expected)) return `${what} reports ${name}=${value}; expected ${expected}`
+  }
+  return true
+}
+
+function canonical(text: string | null): unknown {
+  return text === '' || Number.isNaN(Number(text)) ? text : Math.min(Number(text), Number.MAX_SAFE_INTEGER)
+}
+
+function isOfOtherBroker(type: number, name: string, node: number): boolean {
+  return type === RESOURCE_BROKER && name !== '' && name !== String(node)
+}
+
+/** A resource of either API. AlterConfigs has no operations, and replaces all settings. */
+interface Alteration extends Omit<FactOf<'AlterConfigsRequest'>['body']['resources'][number], 'configs'> {
+  readonly configs: readonly Readonly<{ name: string; value: string | null; configOperation?: number }>[]
+  readonly replacesAll: boolean
+}
+
+const [SET, DELETE, APPEND, SUBTRACT] = [0, 1, 2, 3]
+
+export const settingChanges = protocolRule('S32 setting changes', {
+  statement:
+    'The settings of a topic or broker change exactly if the request is valid, all at once, and exactly as it says.',
+  source: 'KIP-133; KIP-226; KIP-339',
+  on: { ControllerResponded: ofResponses({ AlterConfigs: checkAltered, IncrementalAlterConfigs: checkAltered }) },
+})
+
+function checkAltered(fact: Responded<'AlterConfigs'>, model: Model): Outcome {
+  const { node, request, response } = fact
+  return checkEach(request.body.resources, (resource) => {
+    const { resourceType: type, resourceName: name } = resource
+    const isSame = (other: Partial<Alteration>) => other.resourceType === type && other.resourceName === name
+    const code = response.responses.find(isSame)?.errorCode
+    // A broker refuses the settings of another broker, and a controller cannot see whether the request was forwarded.
+    if (type === RESOURCE_GROUP || (isOfOtherBroker(type, name, node) && code === errorCode.INVALID_REQUEST)) return
+    const alteration = { ...resource, replacesAll: request.api === apis.alterConfigs.key }
+    return checkChange(fact, `the change ${JSON.stringify(resource.configs)} of resource "${name}" of type ${type}`, {
+      code,
+      isRepeated: request.body.resources.filter(isSame).length > 1,
+      refusals: (state) => errorsOf(model, node, state, alteration),
+      isDone: (after, before) => haveSameEntries(after.configsOf(name, type), altered(before, alteration)),
+    })
+  })
+}
+
+function settingOf({ resourceType }: Alteration, name: string) {
+  return resourceType === RESOURCE_TOPIC ? topicSetting(name) : brokerSetting(name)
+}
+
+/** The dynamic settings of the resource after the alteration. */
+function altered(state: PastState, alteration: Alteration): ReadonlyMap<string, string> {
+  const { replacesAll, resourceName, resourceType } = alteration
+  const settings = new Map(replacesAll ? [] : state.configsOf(resourceName, resourceType))
+  const wordsOf = (text: unknown): readonly string[] => String(text ?? '').match(/[^,]+/g) ?? []
+  for (const { name, value, configOperation = SET } of alteration.configs) {
+    const words = wordsOf(settings.get(name) ?? settingOf(alteration, name)?.default)
+    if (configOperation === DELETE) settings.delete(name)
+    else if (configOperation === APPEND) settings.set(name, [...new Set([...words, ...wordsOf(value)])].join())
+    else if (configOperation === SUBTRACT) settings.set(name, without(words, wordsOf(value)).join())
+    else settings.set(name, value ?? '')
+  }
+  return settings
+}
+
+function errorsOf(model: Model, node: number, state: PastState, alteration: Alteration): readonly number[] {
+  const { resourceType: type, resourceName: resource, configs } = alteration
+  const names = configs.map(({ name }) => name)
+  const isMalformed =
+    (type !== RESOURCE_TOPIC && type !== RESOURCE_BROKER) ||
+    new Set(names).size < names.length ||
+    configs.some(
+      ({ value, configOperation: op = SET }) => op < SET || op > SUBTRACT || (value === null && op !== DELETE),
+    )
+  if (isMalformed) return [errorCode.INVALID_REQUEST]
+  const settings = altered(state, alteration)
+  const written = [...settings].filter(([name]) => names.includes(name))
+  const lists = configs.filter(({ configOperation = SET }) => configOperation >= APPEND)
+  const isNoList = lists.some(({ name }) => settingOf(alteration, name)?.type !== 'list')
+  if (type === RESOURCE_TOPIC) {
+    const isInvalid = isNoList || !areValidForTopic(model.node(node), settings, written)
+    return codesIf({ INVALID_REQUEST: resource === '', INVALID_CONFIG: isInvalid }).concat(topicErrors(state, resource))
+  }
+  // Eligible leader replicas need one value of min.insync.replicas for the whole cluster (KIP-966).
+  const breaksMinInSync = resource === '' ? !settings.has(MIN_IN_SYNC) : names.includes(MIN_IN_SYNC)
+  const known = written.filter(([name]) => brokerSetting(name))
+  return codesIf({
+    BROKER_ID_NOT_REGISTERED: resource !== '' && ![...state.brokers.keys(), ...model.voters].includes(Number(resource)),
+    INVALID_CONFIG: isNoList || known.length < written.length || (state.tracksEligibleLeaders && breaksMinInSync),
+    INVALID_REQUEST: known.some(([name, text]) => !isDynamic(name) || !isValidValue(brokerSetting(name), text)),
+  })
+}
+
+/** The minimum compaction lag must not exceed the maximum, with the defaults in the image of the controller's node. */
+export function areValidForTopic(node: Node, all: ReadonlyMap<string, string | null>, written = [...all]): boolean {
+  const lagMs = (bound: 'min' | 'max') =>
+    Number(all.get(`${bound}.compaction.lag.ms`) ?? node.setting(`log.cleaner.${bound}.compaction.lag.ms`))
+  return written.every(([name, text]) => isValidValue(topicSetting(name), text)) && lagMs('min') <= lagMs('max')
+}
+
+/** Only the tables of names, types and bounds are the broker's. */
+function isValidValue(setting: Setting | undefined, text: string | null): boolean {
+  if (setting === undefined || text === null) return false
+  const { type, min = -Infinity, minAsked = min, max = Infinity, except = [], oneOf, each } = setting
+  if (type === 'boolean') return /^(true|false)$/i.test(text)
+  if (type === 'string' || type === 'list') {
+    const words = type === 'list' ? text.split(',') : [text]
+    return words.every((word) => (oneOf?.includes(word) ?? true) && (each?.test(word) ?? true))
+  }
+  const isNumber = type === 'double' ? text !== '' && !Number.isNaN(Number(text)) : /^-?\d+$/.test(text)
+  return isNumber && Number(text) >= minAsked && Number(text) <= max && !except.includes(Number(text))
+}

@@ -1,0 +1,160 @@
+import type { TracedRequest } from '../../../broker/observe/events.ts'
+import { apiByKey, apis } from '../../../protocol/apis.ts'
+import { errorCode, errorName } from '../../../protocol/errors.ts'
+import type { EndTxnRequest } from '../../../protocol/messages/26-end-txn.ts'
+import { LOCAL } from '../../model/clock.ts'
+import { isOffsetsPartition } from '../../model/groups/stored-group.ts'
+import type { Model } from '../../model/model.ts'
+import {
+  describeState,
+  isIdle,
+  isPreparing,
+  isStatePartition,
+  type StoredState,
+} from '../../model/transactions/stored-state.ts'
+import type { Term } from '../../model/transactions/term.ts'
+import { checkEach, guarantee, innerCheck, type Outcome } from '../invariant.ts'
+import { Waits } from '../progress/waits.ts'
+import { mayNotFit } from '../responses/log-queries.ts'
+import { COMMIT_TIMEOUT_US, problemOf } from './availability.ts'
+
+/** A marker may wait for a dead connection until its request times out, which takes 30 s. */
+const RECOVERY_US = 35_000_000
+/** More network hops than a marker needs to be sent again and replicated. */
+const HOPS = 100
+
+/** Something that a coordinator must do, and how much undisturbed time it has for that. */
+interface Duty {
+  readonly what: string
+  readonly boundUs: number
+  /** The wait starts again when this changes. */
+  readonly epoch?: string
+}
+
+export const transactionsEnd = guarantee<Waits>('L5 transactions end', {
+  statement:
+    'The leader of a partition of __transaction_state loads it. It aborts a transaction soon after its timeout, completes a decided one while all partitions are available, and deletes a transactional id soon after it expires.',
+  source: 'KIP-98; KAFKA-9777',
+  scope: 'node',
+  initial: () => new Waits([...LOCAL, 'clock']),
+  on: {
+    NodeTick(waits, fact, model) {
+      const node = model.node(fact.node)
+      return checkEach(node.replicas.values(), ({ name, role, endOffset }) => {
+        if (role !== 'leader' || !isStatePartition(name)) return undefined
+        const term = model.transactionCoordinators.termsAt(node.id, 0).findLast((one) => one.replica.name === name)
+        if (term?.isCurrent === true && term.loadedUs < Infinity)
+          return checkEach(term.ids, (id) => checkId(waits, model, term, id))
+        // `L2 coordinators respond in time` checks the cause of a failure.
+        if (term?.hasFailed === true) return undefined
+        const boundUs = node.slackUs + endOffset * node.momentUs
+        return waits.measure(model, node, name) <= boundUs || { message: `${name} is not loaded`, partition: name }
+      })
+    },
+  },
+})
+
+function checkId(waits: Waits, model: Model, term: Term, id: string): Outcome {
+  const { record } = term.latest(id)
+  const { highWatermark, endOffset } = term.replica
+  const awaitedEnd = term.readyUs === Infinity ? endOffset : (record?.offset ?? 0) + 1
+  if (record?.state === undefined || highWatermark < awaitedEnd) return undefined
+  const duty = isPreparing(record.state) ? completionOf(model, term) : deadlineOf(model, term, record.state)
+  if (duty === undefined) return undefined
+  const condition = [id, record.offset, term.startedUs, term.refusedUs, duty.epoch].join('/')
+  const waitedUs = waits.measure(model, term.node, condition)
+  if (waitedUs <= duty.boundUs + term.node.slackUs) return true
+  const message = `${id} is still ${describeState(record.state)}, ${Math.round(waitedUs / 1000)} ms after ${duty.what}`
+  return problemOf(model, id, message, record.state.status)
+}
+
+function deadlineOf(model: Model, { node, ids }: Term, state: StoredState): Duty | undefined {
+  const intervalUs = (check: 'abort.timed.out' | 'remove.expired') =>
+    node.surelyWaitedUs(node.setting(`transaction.${check}.transaction.cleanup.interval.ms`) * 1000) - model.nowUs
+  if (!isIdle(state)) {
+    if (model.transactionCoordinators.mayAwaitProducerIds(node, state.producerEpoch)) return undefined
+    if (node.wallMs <= state.startMs + state.timeoutMs) return undefined
+    return { what: 'it timed out', boundUs: intervalUs('abort.timed.out') }
+  }
+  if (node.wallMs < state.updatedMs + node.setting('transactional.id.expiration.ms')) return undefined
+  // A check works in slices, and the next one is set when it ends.
+  return { what: 'it expired', boundUs: intervalUs('remove.expired') + 2 * ids.length * node.momentUs }
+}
+
+/**
+ * Undefined while a partition cannot commit, or a node that takes part is disturbed or lacks the latest metadata. All partitions
+ * count, because markers wait behind those of other transactions.
+ */
+function completionOf(model: Model, term: Term): Duty | undefined {
+  const logs = [...model.logs.values()].filter((log) => log.partition !== undefined)
+  const isAvailable = logs.every((log) => {
+    const { leader, isr } = log.partition!
+    if (leader < 0) return false
+    if (isOffsetsPartition(log.name) && model.groups.termsAt(leader).get(log.name)?.state !== 'serving') return false
+    const minimum = Math.max(...log.replicas.map(({ config }) => config.minInsyncReplicas))
+    return log.replicaAt(leader)?.role === 'leader' && isr.length >= Math.min(log.replicationFactor, minimum)
+  })
+  const parties = [...new Set([term.node.id, ...logs.flatMap((log) => log.partition!.isr)])]
+  const involved = model.nodes.filter(({ id }) => parties.includes(id))
+  const { latest } = model.metadataHistory
+  const [disturbedUs, cutUs] = [model.clock.allQuietSinceUs(parties), model.clock.allQuietSinceUs(parties, [])]
+  const isUpToDate = involved.every(({ imageEnd }) => imageEnd >= latest.endOffset)
+  if (!isAvailable || !isUpToDate || disturbedUs > model.nowUs || model.isDamaged) return undefined
+  // A cut link or a power loss leaves connections that are dead but not closed.
+  const brokenUs = Math.max(cutUs, ...involved.map((one) => (one.lastLossUs > 0 ? one.quietSinceUs(['process']) : 0)))
+  if (brokenUs > 0 && brokenUs + RECOVERY_US > model.nowUs && involved.length > 1) return undefined
+  const slackUs = Math.max(...involved.map((node) => node.slackUs))
+  const epoch = `${disturbedUs}/${latest.endOffset}/${involved.map(({ id }) => Math.floor(model.clock.diskBusyUs(id) / slackUs))}`
+  return { what: 'all partitions were available', boundUs: 2 * slackUs + HOPS * model.latencyUs, epoch }
+}
+
+/** InitProducerId is left out, because it may wait for the controller. */
+const commands = [apis.addPartitionsToTxn, apis.addOffsetsToTxn, apis.endTxn] as const
+const watched = [...commands, apis.describeTransactions, apis.listTransactions].map(({ key }) => key)
+
+/** A broker gives up its request for producer ids after this time. */
+const ALLOCATION_TIMEOUT_US = 30_000_000
+
+/** More than any state of a simulation needs. */
+const BATCH_BYTES_AMPLE = 1000
+
+export const coordinatorsRespond = innerCheck('L2 transaction coordinators respond', {
+  statement:
+    'A transaction coordinator responds soon if none of its records waits to be committed, and otherwise after the commit timeout at the latest. It refuses to write only if its partition or its disk cannot take the record.',
+  source: 'KIP-98',
+  scope: 'node',
+  // The requests that the broker has started and not answered.
+  initial: () => ({ waits: new Waits(), pending: new Map<TracedRequest, { name: string; id: number }>(), started: 0 }),
+  on: {
+    BrokerStarting: ({ pending }) => pending.clear(),
+    RequestStarted(state, { api, clientId, request }) {
+      if (request === undefined || !watched.includes(api)) return
+      state.pending.set(request, { name: `${apiByKey(api)?.name} of ${clientId}`, id: state.started++ })
+    },
+    RequestAnswered: ({ pending }, { request }) => (request !== undefined && pending.delete(request)) || undefined,
+    NodeTick: ({ waits, pending }, fact, model) =>
+      checkEach(pending, ([{ body }, { name, id }]) => {
+        const [node, coordinators] = [model.node(fact.node), model.transactionCoordinators]
+        const isWithin = (wait: string, us: number) => waits.measure(model, node, `${id}/${wait}`) <= us + node.slackUs
+        const commitUs = COMMIT_TIMEOUT_US + node.slackUs
+        if (name.startsWith('EndTxn') && coordinators.mayAwaitProducerIds(node, (body as EndTxnRequest).producerEpoch))
+          return isWithin('ids', ALLOCATION_TIMEOUT_US + commitUs) || `${name} still waits for producer ids`
+        const logs = coordinators.termsAt(node.id).map(({ replica }) => replica)
+        const ends = logs.map(({ highWatermark, endOffset }) => (highWatermark < endOffset ? -1 : endOffset))
+        if (!ends.includes(-1) && !isWithin(ends.join(), 0))
+          return `${name} has no response, although everything is committed`
+        return isWithin('commit', commitUs) || `${name} has no response after the commit timeout`
+      }),
+    CoordinatorWrote(_, { node: id, partition, error }, model) {
+      if (error === errorCode.NONE) return undefined
+      const { node, replica } =
+        model.transactionCoordinators.termsAt(id).find((one) => one.replica.name === partition) ?? {}
+      if (node === undefined || replica === undefined) return undefined
+      const inSync = model.leaderships.of(replica)?.isr.length ?? 0
+      const lacksReplicas = replica.recentConfigs.some(({ minInsyncReplicas }) => inSync < minInsyncReplicas)
+      const isTroubled = node.hadDiskTrouble || !node.isServing || lacksReplicas
+      if (error === errorCode.UNKNOWN_SERVER_ERROR ? mayNotFit(replica, BATCH_BYTES_AMPLE) : isTroubled) return true
+      return { message: `a write to ${partition} failed with ${errorName(error)} without a cause`, partition }
+    },
+  },
+})
