@@ -13,7 +13,6 @@ export const servedBeforeLoaded: Mutant = {
   invariants: [
     'S16 groups are described as they are',
     'S16 errors have a cause',
-    'S16 only members are answered as members',
     'S8 member epochs never fall',
     'S17 committed positions stay',
     'S17 dead generations commit nothing',

@@ -9,7 +9,7 @@ export const aCommitOfAnEpochThatIsOver: Mutant = {
   source: 'KIP-848, STALE_MEMBER_EPOCH',
   fault: 'a member that is silent for longer than its session',
   invariants: [
-    'S16 only members are answered as members',
+    'S16 errors have a cause',
     'S17 dead generations commit nothing',
     'commit-lost',
     'order-processed-twice',

@@ -8,6 +8,6 @@ export const aNameTakenFromWhoIsThere: Mutant = {
     'A second process starts with the same group.instance.id and takes over the partitions, although the first one has not left and keeps consuming.',
   source: 'KIP-848, UNRELEASED_INSTANCE_ID',
   fault: 'a static member that is started a second time',
-  invariants: ['S16 only members are answered as members', 'S16 assigned partitions have one owner'],
+  invariants: ['S16 errors have a cause', 'S16 one partition has one owner'],
   replace: (rules) => ({ ...rules, groups: { ...rules.groups, isReleased: () => true } }),
 }

@@ -8,6 +8,6 @@ export const givenBeforeItIsGivenBack: Mutant = {
     'A new member gets its partitions before their previous owner has revoked them. Both members process the same records.',
   source: 'KIP-848',
   fault: 'a member that joins',
-  invariants: ['S16 assigned partitions have one owner'],
+  invariants: ['S16 one partition has one owner'],
   replace: (rules) => ({ ...rules, groups: { ...rules.groups, isFree: () => true } }),
 }

@@ -8,6 +8,6 @@ export const silenceTakenForConsent: Mutant = {
     'A member is asked to revoke a partition and is still processing its records. The coordinator treats its next heartbeat as confirmation, and assigns the partition to another member.',
   source: 'KIP-848',
   fault: 'a member that joins',
-  invariants: ['S16 assigned partitions have one owner'],
+  invariants: ['S16 one partition has one owner'],
   replace: (rules) => ({ ...rules, groups: { ...rules.groups, hasGivenBack: (hasSomeOfIt) => hasSomeOfIt !== true } }),
 }

@@ -3,7 +3,6 @@
 import { apis } from '../../protocol/apis.ts'
 import { errorName } from '../../protocol/errors.ts'
 import type { Fact, FactOf } from '../model/facts.ts'
-import { namesOf } from '../model/groups/partition-keys.ts'
 import type { Model } from '../model/model.ts'
 import type { Line } from './entry.ts'
 import { groupWords } from './group-words.ts'
@@ -54,7 +53,7 @@ function groupWrite({ term: { catalog }, group: { id: group }, records, after, c
     if (type === 'ConsumerGroupMetadata') return value ? `epoch ${value.epoch}` : 'no consumer group'
     if (type !== 'ConsumerGroupCurrentMemberAssignment') return []
     const member = after.consumer?.members.get(key.memberId)
-    return `${key.memberId} ${member ? `in epoch ${member.epoch} with ${namesOf(catalog, member.assigned)}` : 'removed'}`
+    return `${key.memberId} ${member ? `in epoch ${member.epoch} with ${catalog.namesOf(member.assigned)}` : 'removed'}`
   })
   const cause = call === undefined ? '' : `, for the ${call.api} of ${call.clientId}`
   return { what: `stores in group ${group}${cause}: ${firstOf(clauses) || 'its members'}`, group }

@@ -2,7 +2,7 @@ import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { decodeSubscription } from '../../../protocol/consumer-protocol.ts'
 import type { Client } from '../../model/clients/client.ts'
-import { assignmentIn, partitionNames } from '../../model/groups/partition-keys.ts'
+import { assignmentIn, partitionNames } from '../../model/groups/catalog.ts'
 import { checkEach, guarantee, innerCheck, type Outcome, protocolRule } from '../invariant.ts'
 import { elapsedMs, ROUNDING_MS } from './timing.ts'
 

@@ -7,6 +7,7 @@ import type { Uuid } from '../../../protocol/uuid.ts'
 import type { Responded } from '../../model/controller/controllers.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { listed, sameMembers, without } from '../../model/metadata/node-lists.ts'
+import { entriesOf } from '../../model/topic-lists.ts'
 import type { Finding } from '../findings.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { hasCode } from '../responses/codes.ts'
@@ -22,14 +23,11 @@ export const isrResponses = protocolRule('S21 ISR changes get the right response
 })
 
 function checkProposals(fact: Responded<'AlterPartition'>): Outcome {
-  const { brokerId, topics } = fact.request.body
+  const { brokerId } = fact.request.body
   if (fact.response.errorCode !== errorCode.NONE) return undefined
-  const proposals = topics.flatMap(({ topicId, partitions }) =>
-    partitions.map((one) => ({ brokerId, topicId, ...one })),
-  )
-  const results = fact.response.topics.flatMap(({ partitions }) => partitions)
-  return checkEach(proposals.entries(), ([at, proposal]) => {
-    const problem = resultProblem(fact, proposal, results[at])
+  const results = entriesOf(fact.response)
+  return checkEach(entriesOf(fact.request.body).entries(), ([at, proposal]) => {
+    const problem = resultProblem(fact, { brokerId, ...proposal }, results[at])
     if (!problem) return true
     const partition = `${fact.states[0]!.topics.get(proposal.topicId) ?? proposal.topicId}-${proposal.partitionIndex}`
     const asked = `the ISR ${listed(proposedIsr(proposal))} of ${partition} in partition epoch ${proposal.partitionEpoch}`

@@ -19,8 +19,7 @@ export type Decision = FactOf<'ControllerDecided'>
 export type IsrProposal = AlterPartitionRequest['topics'][number]['partitions'][number]
 
 /** Kafka's `ElectionType`. */
-export const PREFERRED = 0
-export const UNCLEAN = 1
+export const electionTypes = { preferred: 0, unclean: 1 } as const
 
 /** Makes a listener from a check of one change, which returns its problem. */
 export function eachChange(problemOf: (change: PartitionChange, decision: Decision) => Finding) {

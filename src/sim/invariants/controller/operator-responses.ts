@@ -10,7 +10,7 @@ import { type Finding, findProblem } from '../findings.ts'
 import { type Outcome, protocolRule } from '../invariant.ts'
 import { allowsNoTime } from '../responses/changes.ts'
 import { checkEquals } from '../responses/codes.ts'
-import { byController, candidatesOf, described, ofResponses, PREFERRED } from './listeners.ts'
+import { byController, candidatesOf, described, electionTypes, ofResponses } from './listeners.ts'
 
 type FeatureUpdate = FactOf<'UpdateFeaturesRequest'>['body']['featureUpdates'][number]
 
@@ -38,7 +38,7 @@ export const operatorResponses = protocolRule('S21 maintenance has its effect', 
 
 function electionProblem({ term, request, response, states, committed }: Responded<'ElectLeaders'>): Finding {
   const { topicPartitions, electionType } = request.body
-  const first = states[0]!
+  const [first, isPreferred] = [states[0]!, electionType === electionTypes.preferred]
   if (response.errorCode !== errorCode.NONE || request.version < 1) return undefined
   if (allowsNoTime(request.body) && topicPartitions?.length !== 0) return 'holds an election after its timeout'
   return findProblem(first.partitions.values(), (partition) => {
@@ -47,7 +47,7 @@ function electionProblem({ term, request, response, states, committed }: Respond
     const results = response.replicaElectionResults.flatMap((one) => (one.topic === topic ? one.partitionResult : []))
     const omitted = topicPartitions === null ? errorCode.ELECTION_NOT_NEEDED : undefined
     const code = results.find(({ partitionId }) => partitionId === index)?.errorCode ?? omitted
-    const expected = committed.map((state) => electionCode(state, state.partition(topicId, index), electionType))
+    const expected = committed.map((state) => electionCode(state, state.partition(topicId, index), isPreferred))
     if (code === undefined || expected.includes(errorCode.UNKNOWN_TOPIC_OR_PARTITION)) return false
     // A partition whose leader was elected needs no election afterwards.
     if (code === errorCode.NONE ? expected.slice(1).some((each) => each !== code) : expected.includes(code))
@@ -60,13 +60,13 @@ function electionProblem({ term, request, response, states, committed }: Respond
   })
 }
 
-function electionCode(state: PastState, partition: CommittedPartition | undefined, type: number): number {
+function electionCode(state: PastState, partition: CommittedPartition | undefined, isPreferred: boolean): number {
   if (partition === undefined) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
   const [preferred = -1] = partition.replicas
-  if (type === PREFERRED ? partition.leader === preferred : partition.leader >= 0) return errorCode.ELECTION_NOT_NEEDED
-  const candidates = type === PREFERRED ? candidatesOf(partition).filter((id) => id === preferred) : partition.replicas
+  if (isPreferred ? partition.leader === preferred : partition.leader >= 0) return errorCode.ELECTION_NOT_NEEDED
+  const candidates = isPreferred ? candidatesOf(partition).filter((id) => id === preferred) : partition.replicas
   if (candidates.some((id) => state.isAvailable(partition, id))) return errorCode.NONE
-  return type === PREFERRED ? errorCode.PREFERRED_LEADER_NOT_AVAILABLE : errorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE
+  return isPreferred ? errorCode.PREFERRED_LEADER_NOT_AVAILABLE : errorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE
 }
 
 function reassignmentProblem(fact: Responded<'AlterPartitionReassignments'>): Finding {
@@ -118,9 +118,8 @@ function checkListing({ request, response, committed }: Responded<'ListPartition
     partitions.map((one) => [`${name}-${one.partitionIndex}`, one.replicas, one.addingReplicas, one.removingReplicas]),
   )
   const expected = committed.map((state) => {
-    const shown = [...state.partitions.values()].filter(
-      (one) => isMoving(one) && (asked?.includes(state.nameOf(one)) ?? true),
-    )
+    const moving = [...state.partitions.values()].filter(isMoving)
+    const shown = moving.filter((one) => asked?.includes(state.nameOf(one)) ?? true)
     return shown.map((one) => [state.nameOf(one), one.replicas, one.adding, one.removing]).sort()
   })
   return checkEquals('ListPartitionReassignments, as replicas, added and removed ones,', actual.sort(), expected)

@@ -9,6 +9,7 @@ import {
   RESOURCE_TOPIC,
 } from '../../model/metadata/cluster-state.ts'
 import { listed, sameMembers, sameOrder, without } from '../../model/metadata/node-lists.ts'
+import { entriesOf } from '../../model/topic-lists.ts'
 import type { Finding } from '../findings.ts'
 import { protocolRule } from '../invariant.ts'
 import {
@@ -16,11 +17,10 @@ import {
   type Decision,
   described,
   eachChange,
+  electionTypes,
   hasIsr,
   isReady,
-  PREFERRED,
   proposedIsr,
-  UNCLEAN,
 } from './listeners.ts'
 
 export const leaderElections = protocolRule('S21 leaders are elected by the rules', {
@@ -50,7 +50,8 @@ function replacementProblem({ from, to }: PartitionChange, decision: Decision): 
   const interval = term.node.setting('leader.imbalance.check.interval.seconds') * 1_000_000
   const isAutomatic =
     term.node.isEnabled('auto.leader.rebalance.enable') && term.node.mayHaveWaited(term.startedUs, interval)
-  if (to.leader === to.replicas[0] && (isAutomatic || isElectionRequested(decision, from, PREFERRED))) return undefined
+  if (to.leader === to.replicas[0] && (isAutomatic || isElectionRequested(decision, from, 'preferred')))
+    return undefined
   return `broker ${from.leader} can still lead, and no election of the preferred leader is due`
 }
 
@@ -58,7 +59,7 @@ function vacancyProblem({ to }: PartitionChange, decision: Decision): Finding {
   const { term, after } = decision
   const candidates = candidatesOf(to).length > 0 ? candidatesOf(to) : to.lastKnownElr
   // Reassignments and preferred elections never fall back to an unclean election.
-  const isExplicit = requestedMoves(decision, to).length > 0 || isElectionRequested(decision, to, PREFERRED)
+  const isExplicit = requestedMoves(decision, to).length > 0 || isElectionRequested(decision, to, 'preferred')
   const mayBeUnclean = term.allowsUnclean(after, to.topicId) && !isExplicit
   const ready = to.replicas.find((id) => (mayBeUnclean || candidates.includes(id)) && isReady(term, after, to, id))
   return ready === undefined ? undefined : `broker ${ready} can lead`
@@ -81,7 +82,7 @@ function uncleanProblem({ from, to }: PartitionChange, decision: Decision): Find
   if (!to.isRecovering) return `broker ${to.leader} may lack committed records and is not marked as recovering`
   const isLastResort = from.lastKnownElr.includes(to.leader) && complete.every((id) => term.mayRemove(before, id))
   if (isLastResort) return undefined
-  if (term.allowsUnclean(before, from.topicId) || isElectionRequested(decision, from, UNCLEAN)) {
+  if (term.allowsUnclean(before, from.topicId) || isElectionRequested(decision, from, 'unclean')) {
     return orderProblem(decision, to, to.replicas)
   }
   return `broker ${to.leader} may lack committed records, and unclean elections are disabled`
@@ -95,10 +96,10 @@ function orderProblem({ term, after }: Decision, to: CommittedPartition, candida
 }
 
 /** Whether a pending ElectLeaders request asks for this kind of election in the partition. */
-function isElectionRequested({ term, before }: Decision, { topicId, index }: CommittedPartition, type: number) {
+function isElectionRequested({ term, before }: Decision, of: CommittedPartition, type: 'preferred' | 'unclean') {
   return term.pending(apis.electLeaders).some(({ body: { electionType, topicPartitions: named } }) => {
-    const isNamed = named?.some((one) => one.topic === before.topics.get(topicId) && one.partitions.includes(index))
-    return electionType === type && (isNamed ?? true)
+    const isNamed = named?.some((one) => before.topicId(one.topic) === of.topicId && one.partitions.includes(of.index))
+    return electionType === electionTypes[type] && (isNamed ?? true)
   })
 }
 
@@ -111,8 +112,7 @@ function isUnclean(decision: Decision, change: PartitionChange): boolean {
 /** Whether the leader has proposed the new ISR for the partition's current state. */
 function isProposed({ term }: Decision, { from, to }: PartitionChange): boolean {
   return term.pending(apis.alterPartition).some(({ body }) => {
-    const entries = body.topics.flatMap(({ topicId, partitions }) => (topicId === from.topicId ? partitions : []))
-    const entry = entries.find(({ partitionIndex }) => partitionIndex === from.index)
+    const entry = entriesOf(body).find(({ topicId, index }) => topicId === from.topicId && index === from.index)
     const isCurrent = body.brokerId === from.leader && entry?.partitionEpoch === from.partitionEpoch
     return isCurrent && hasIsr(to, proposedIsr(entry))
   })
@@ -253,9 +253,8 @@ function isSame({ replicas, adding, removing }: Assignment, to: Assignment): boo
 
 /** The targets of the pending reassignment requests for the partition. Null cancels. */
 function requestedMoves({ term, before }: Decision, { topicId, index }: CommittedPartition) {
-  const topics = term.pending(apis.alterPartitionReassignments).flatMap(({ body }) => body.topics)
-  const entries = topics.flatMap(({ name, partitions }) => (name === before.topics.get(topicId) ? partitions : []))
-  return entries.filter(({ partitionIndex }) => partitionIndex === index).map(({ replicas }) => replicas)
+  const moves = term.pending(apis.alterPartitionReassignments).flatMap(({ body }) => entriesOf(body))
+  return moves.filter((one) => before.topicId(one.topic) === topicId && one.index === index).map((one) => one.replicas)
 }
 
 function directoryProblem({ from, to }: PartitionChange, { term, before }: Decision): Finding {

@@ -68,20 +68,13 @@ interface Pending {
   idle?: { readonly sinceUs: number; readonly endOffset: number; readonly arrived: number } | undefined
 }
 
-interface State {
-  readonly pending: Map<object, Pending>
-  isActive: boolean
-  arrived: number
-  /** The ordinal of the last heartbeat that got a response. */
-  lastHeartbeat: number
-}
-
 /** Brokers and clients retry a request that gets no response, so nothing else would show it. */
-export const controllerResponds = innerCheck<State>('L2 the controller responds', {
+export const controllerResponds = innerCheck('L2 the controller responds', {
   statement: 'A controller responds to a request as soon as all its decisions are committed, or when it resigns.',
   source: 'KIP-631',
   scope: 'node',
-  initial: () => ({ pending: new Map(), isActive: false, arrived: 0, lastHeartbeat: 0 }),
+  // `lastHeartbeat` is the ordinal of the last heartbeat that got a response.
+  initial: () => ({ pending: new Map<object, Pending>(), isActive: false, arrived: 0, lastHeartbeat: 0 }),
   on: {
     ControllerRequestStarted(state, { api, request }) {
       if (state.isActive || !forwarded.includes(api)) state.pending.set(request, { api, ordinal: ++state.arrived })
@@ -114,7 +107,7 @@ export const controllerResponds = innerCheck<State>('L2 the controller responds'
   },
 })
 
-function restartWaits(state: State, isActive: boolean): undefined {
+function restartWaits(state: { pending: Map<object, Pending>; isActive: boolean }, isActive: boolean): undefined {
   state.isActive = isActive
   for (const request of state.pending.values()) request.idle = undefined
 }

@@ -13,7 +13,7 @@ import { nameOf, ofGroup } from './listeners.ts'
 export const errorsHaveACause = protocolRule('S16 errors have a cause', {
   statement:
     'A request about a group fails if and only if an error applies to it, and then with such an error. It succeeds only when ' +
-    'the state that it met is committed, and times out only after the commit timeout.',
+    'the state that it met is committed, and times out only after the commit timeout. A sender that is no current member changes nothing.',
   source: 'Kafka protocol guide; KIP-345; KIP-848',
   on: {
     GroupCallAnswered: (_, { node, call }, model) => {
@@ -23,42 +23,13 @@ export const errorsHaveACause = protocolRule('S16 errors have a cause', {
       const expected = acceptable.length === 0 ? waiting : `get ${acceptable.map(errorName).join(' or ')}`
       return `${model.node(node).name} answered ${nameOf(call)} with ${errorName(call.error)}, but it must ${expected}`
     },
-    CoordinatorWrote: (_, { node, partition, error, transactional }, model) => {
-      const term = model.groups.termsAt(node).get(partition)
-      if (error === errorCode.NONE || term?.state !== 'serving') return undefined
-      if (transactional !== undefined && producerErrors.includes(error)) return undefined
-      // The model does not see the records of a failed write, so it accepts a size error if batches are limited at all.
-      const { node: writer, replica } = term
-      const isTroubled = replica.role !== 'leader' || writer.quietSinceUs() + writer.slackUs >= model.nowUs
-      if (error === errorCode.UNKNOWN_SERVER_ERROR ? mayNotFit(replica, BATCH_BYTES_AMPLE) : isTroubled) return true
-      return { message: `a write of ${writer.name} failed with ${errorName(error)} without a cause`, partition }
-    },
-  },
-})
-
-/** More than the records of any group in a simulation. */
-const BATCH_BYTES_AMPLE = 100_000
-
-export const onlyMembersAreAnsweredAsMembers = protocolRule('S16 only members are answered as members', {
-  statement:
-    'A request with an unknown or replaced member id, or with a stale generation or epoch, is refused and changes nothing.',
-  source: 'KIP-345; KIP-848',
-  on: {
-    GroupWritten: (_, { call, records }) => {
+    GroupWritten: (_, { term, call, records }) => {
       // The retention check or a new group may write during a refused request.
-      const isOfCall = records.some(({ record }) => record.type.startsWith('ConsumerGroup'))
-      return isOfCall && call?.isImpostor ? accepted(call) : undefined
-    },
-    GroupCallAnswered: (_, { call }) => {
-      if (!call.isImpostor || isCommit(call)) return undefined
-      return (call.error !== errorCode.NONE && call.error !== errorCode.REBALANCE_IN_PROGRESS) || accepted(call)
+      if (!call?.isImpostor || !records.some(({ record }) => record.type.startsWith('ConsumerGroup'))) return undefined
+      return `${term.node.name} accepted ${nameOf(call)}, but it must fail with ${errorName(call.errors[0]!)}`
     },
   },
 })
-
-function accepted(call: RoutedCall): string {
-  return `${call.term?.node.name} accepted ${nameOf(call)}, but it must fail with ${errorName(call.errors[0]!)}`
-}
 
 export const deadGenerationsCommitNothing = guarantee('S17 dead generations commit nothing', {
   statement:
@@ -78,21 +49,12 @@ export const deadGenerationsCommitNothing = guarantee('S17 dead generations comm
 
 export const coordinatorsRespondInTime = innerCheck<WeakMap<RoutedCall, number>>('L2 coordinators respond in time', {
   statement:
-    'The leader of a partition of __consumer_offsets loads it. A load of any coordinator fails only if the log cannot be read. A request is answered as ' +
+    'The leader of a partition of __consumer_offsets loads it. A request is answered as ' +
     'soon as it is decided and committed, and at the latest after the commit timeout.',
   source: 'KIP-848',
   // Since when each pending call could have been answered.
   initial: () => new WeakMap(),
   on: {
-    CoordinatorLoadFailed: (_, { node, partition, problem }, model) => {
-      const terms = [...model.groups.termsAt(node).values(), ...model.transactionCoordinators.termsAt(node)]
-      const term = terms.find(({ replica }) => replica.name === partition)
-      if (term === undefined) return undefined
-      const { node: loader, startedUs: sinceUs } = term
-      const isRetried = loader.quietSinceUs(['disk']) >= sinceUs && loader.mayHaveWaited(sinceUs, READ_RETRIES_US)
-      if (isRetried || loader.damage.affects(partition)) return true
-      return { message: `${loader.name} gave up loading ${partition}: ${problem}`, partition }
-    },
     CoordinatorLoading: (_, { node, partition }, model) => {
       if (!isOffsetsPartition(partition)) return undefined
       const { name, replicas } = model.node(node)
@@ -108,9 +70,6 @@ export const coordinatorsRespondInTime = innerCheck<WeakMap<RoutedCall, number>>
     },
   },
 })
-
-/** A coordinator tries a failed read again for at least this time. */
-const READ_RETRIES_US = 1_500_000
 
 /** Each record may take a read and a late timer, if the slices are small. */
 function problemOfLoad({ clock, groups }: Model, { node, name, role, endOffset }: Replica): Finding {
@@ -131,4 +90,46 @@ function problemOfCall(readySince: WeakMap<RoutedCall, number>, call: RoutedCall
   const deadline = isReady ? { sinceUs: readySince.get(call)!, ms: 0 } : term.commitDeadlineOf(call)
   const why = isReady ? 'nothing is left to wait for' : `the commit timeout is ${deadline.ms} ms`
   return term.mustHaveExpired(deadline) ? `${nameOf(call)} has no response, although ${why}` : undefined
+}
+
+/** A coordinator tries a failed read again for at least this time. */
+const READ_RETRIES_US = 1_500_000
+/** More than the records of any group, or any state of a transaction, in a simulation. */
+const AMPLE_BYTES = { group: 100_000, transaction: 1000 } as const
+
+/** Other checks give a coordinator more time after such a failure, so its own report must not be enough. */
+export const coordinatorsFailForACause = innerCheck('S16 coordinators fail for a cause', {
+  statement:
+    'A coordinator of groups or transactions fails to load only if its log cannot be read, and to write only if its partition or its disk cannot take the records.',
+  source: 'KIP-98; KIP-848',
+  on: {
+    CoordinatorLoadFailed: (_, { node: id, partition, problem }, model) => {
+      const { node, startedUs = 0 } = termAt(model, id, partition) ?? {}
+      if (node === undefined || node.damage.affects(partition)) return undefined
+      const isRetried = node.quietSinceUs(['disk']) >= startedUs && node.mayHaveWaited(startedUs, READ_RETRIES_US)
+      return isRetried || { message: `${node.name} gave up loading ${partition}: ${problem}`, partition }
+    },
+    CoordinatorWrote: (_, { node: id, partition, error, transactional }, model) => {
+      if (error === errorCode.NONE || (transactional !== undefined && producerErrors.includes(error))) return undefined
+      const term = termAt(model, id, partition)
+      if (term === undefined || ('state' in term && term.state !== 'serving')) return undefined
+      const message = `a write to ${partition} failed with ${errorName(error)} without a cause`
+      return mayRefuse(model, term.replica, error) || { message, partition }
+    },
+  },
+})
+
+function termAt({ groups, transactionCoordinators }: Model, node: number, partition: string) {
+  const terms = [...groups.termsAt(node).values(), ...transactionCoordinators.termsAt(node)]
+  return terms.find(({ replica }) => replica.name === partition)
+}
+
+function mayRefuse({ leaderships, nowUs }: Model, replica: Replica, error: number): boolean {
+  const { node, name, role, recentConfigs } = replica
+  const kind = isOffsetsPartition(name) ? 'group' : 'transaction'
+  // The model does not see the records of a failed write, so it accepts a size error if batches are limited at all.
+  if (error === errorCode.UNKNOWN_SERVER_ERROR) return mayNotFit(replica, AMPLE_BYTES[kind])
+  if (kind === 'group') return role !== 'leader' || node.quietSinceUs() + node.slackUs >= nowUs
+  const inSync = leaderships.of(replica)?.isr.length ?? 0
+  return node.hadDiskTrouble || !node.isServing || recentConfigs.some((config) => inSync < config.minInsyncReplicas)
 }

@@ -1,15 +1,9 @@
 import { NO_AUTHORIZED_OPERATIONS } from '../../../protocol/authorized-operations.ts'
 import { firstCode } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
+import { keysOf } from '../../model/groups/catalog.ts'
 import { NO_BYTES } from '../../model/groups/classic/classic-group.ts'
-import {
-  membersOf,
-  preferredAssignor,
-  stateOf,
-  targetOf,
-  usesClassicProtocol,
-} from '../../model/groups/consumer-group.ts'
-import { existing, keysOf } from '../../model/groups/partition-keys.ts'
+import { membersOf } from '../../model/groups/consumer-group.ts'
 import type { AnsweredCall, Term } from '../../model/groups/term.ts'
 import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { protocolRule } from '../invariant.ts'
@@ -60,19 +54,19 @@ function problemOfClassic({ group, response, version }: AnsweredCall<'DescribeGr
 function problemOfConsumer(call: AnsweredCall<'ConsumerGroupDescribe'>): Finding {
   const group = call.before.consumer!
   const described = call.response.groups.find(({ groupId }) => groupId === call.groupId)!
-  const assignorName = preferredAssignor(group, call.term!.text('group.consumer.assignors').split(','))
+  const assignorName = group.preferredAssignor(call.term!.text('group.consumer.assignors').split(','))
   const { epoch: groupEpoch, targetEpoch: assignmentEpoch } = group
   const members = membersOf(group).map((member) => {
     const { id: memberId, epoch: memberEpoch, instanceId, clientId } = member
-    const memberType = call.version < 1 ? -1 : Number(!usesClassicProtocol(member))
+    const memberType = call.version < 1 ? -1 : Number(!member.isClassic)
     return { memberId, memberEpoch, instanceId, clientId, memberType }
   })
   return (
-    differenceOf({ groupState: stateOf(group), groupEpoch, assignmentEpoch, assignorName, members }, described) ||
+    differenceOf({ groupState: group.state, groupEpoch, assignmentEpoch, assignorName, members }, described) ||
     findProblem(described.members, (shown) => {
       const member = group.members.get(shown.memberId)!
       const { rackId, clientHost, subscribedTopicNames, subscribedTopicRegex } = member.subscriber
-      const [held, target] = [member.assigned, targetOf(group, member)].map((keys) => existing(call.catalog, keys))
+      const [held, target] = [member.assigned, group.targetOf(member)].map((keys) => call.catalog.existing(keys))
       return (
         differenceOf({ rackId, clientHost, subscribedTopicNames, subscribedTopicRegex }, shown, member.id) ||
         differenceOf(held, keysOf(shown.assignment.topicPartitions), `${member.id}.assignment`) ||
@@ -95,7 +89,7 @@ function problemOfList(
   const passes = (filter: readonly string[], value: string) =>
     filter.length === 0 || filter.some((one) => one.trim().toLowerCase() === value.toLowerCase())
   return findProblem(groups, ({ id, classic, stored: { consumer }, exists }) => {
-    const [groupType, groupState] = consumer ? ['consumer', stateOf(consumer)] : ['classic', classic?.phase ?? 'Empty']
+    const [groupType, groupState] = consumer ? ['consumer', consumer.state] : ['classic', classic?.phase ?? 'Empty']
     const listed = response.groups.filter(({ groupId }) => groupId === id)
     const isWanted =
       passes(body.statesFilter, groupState) && passes(body.typesFilter, groupType) && (exists || listed.length > 0)

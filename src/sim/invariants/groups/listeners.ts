@@ -3,8 +3,8 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { Call, GroupApi } from '../../model/groups/call.ts'
+import type { ConsumerGroup } from '../../model/groups/consumer-group.ts'
 import type { AtGroup } from '../../model/groups/facts.ts'
-import type { ConsumerGroup } from '../../model/groups/stored-group.ts'
 import type { AnsweredCall } from '../../model/groups/term.ts'
 import type { Model } from '../../model/model.ts'
 import { type Finding, outcomeOf } from '../findings.ts'
@@ -17,12 +17,9 @@ export function nameOf({ api, clientId, groupId }: Call): string {
   return `the ${api} of ${clientId} for the group ${groupId}`
 }
 
-export function inGroup(
-  { term: { node, replica }, group }: Pick<AtGroup, 'term' | 'group'>,
-  finding: Finding,
-): Outcome {
+export function inGroup({ term, group }: Pick<AtGroup, 'term' | 'group'>, finding: Finding): Outcome {
   if (!finding) return finding === false || undefined
-  return { message: `in the group ${group.id} at ${node.name}, ${finding}`, partition: replica.name }
+  return { message: `in the group ${group.id} at ${term.node.name}, ${finding}`, partition: term.replica.name }
 }
 
 export function ofGroup<Fact extends AtGroup>(check: (fact: Fact, model: Model) => Finding) {

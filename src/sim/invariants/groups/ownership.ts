@@ -1,13 +1,6 @@
-import {
-  heldBy,
-  isRestartOf,
-  membersOf,
-  reportedBy,
-  successorOf,
-  usesClassicProtocol,
-} from '../../model/groups/consumer-group.ts'
-import { assignmentIn, namesOf, partitionNames } from '../../model/groups/partition-keys.ts'
-import { AWAY_EPOCH, type ConsumerMember, type Identity } from '../../model/groups/stored-group.ts'
+import { isRestartOf, reportedBy } from '../../model/groups/call.ts'
+import { assignmentIn, partitionNames } from '../../model/groups/catalog.ts'
+import { AWAY_EPOCH, type ConsumerMember, type Identity, membersOf } from '../../model/groups/consumer-group.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { guarantee, protocolRule } from '../invariant.ts'
@@ -15,11 +8,19 @@ import { ofConsumerGroup, ofGroup, ofSuccess, type Written } from './listeners.t
 
 export const onePartitionHasOneOwner = guarantee('S16 one partition has one owner', {
   statement:
-    'In a generation of a classic group, a partition and an instance id belong to one member. A member receives the assignment ' +
-    'of the leader, and only after it is committed.',
-  source: 'KIP-345; KAFKA-8225',
+    'A partition and an instance id belong to one member of a group at a time. A classic member receives the committed assignment of its leader. ' +
+    'In a consumer group, a member keeps a partition until it reports that it no longer has it, and its instance id until it has left.',
+  source: 'KIP-345; KIP-848; KAFKA-8225; KAFKA-17228',
   on: {
-    GroupWritten: ofGroup(({ before, after: { classic } }) => {
+    GroupWritten: ofGroup((fact) => {
+      const { term, before } = fact
+      const { classic, consumer } = fact.after
+      if (consumer !== undefined && consumer !== before.consumer) {
+        const shared = sharedBy(membersOf(consumer), (key) => term.catalog.namesOf([key]))
+        return (
+          shared || findProblem(membersOf(before.consumer), (one) => takenFrom(fact, one, consumer.successorOf(one)))
+        )
+      }
       if (classic === undefined || classic === before.classic) return undefined
       const owners = classic.members.map(({ memberId: id, groupInstanceId: instanceId, assignment }) => {
         const topics = classic.protocolType === 'consumer' ? assignmentIn(assignment)?.assignedPartitions : []
@@ -42,20 +43,6 @@ export const onePartitionHasOneOwner = guarantee('S16 one partition has one owne
   },
 })
 
-export const assignedPartitionsHaveOneOwner = guarantee('S16 assigned partitions have one owner', {
-  statement:
-    'In a consumer group, a partition belongs to one member at a time. It is taken from a member only when that member reports ' +
-    'that it no longer has it. A static member keeps its instance id until it has left.',
-  source: 'KIP-848; KIP-345; KAFKA-17228',
-  on: {
-    GroupWritten: ofConsumerGroup((fact, after, before) => {
-      const owners = membersOf(after).map((one) => ({ id: one.id, instanceId: one.instanceId, held: heldBy(one) }))
-      const shared = sharedBy(owners, (key) => namesOf(fact.term.catalog, [key]))
-      return shared || findProblem(membersOf(before), (member) => takenFrom(fact, member, successorOf(member, after)))
-    }),
-  },
-})
-
 type Owner = Omit<Identity, 'clientId'> & { readonly held?: readonly string[] }
 
 function sharedBy(members: readonly Owner[], describe: (partition: string) => string): Finding {
@@ -74,13 +61,13 @@ function sharedBy(members: readonly Owner[], describe: (partition: string) => st
 function takenFrom({ term, call }: Written, member: ConsumerMember, now: ConsumerMember | undefined): Finding {
   if (now === undefined || now === member) return false
   const { id, epoch, instanceId, clientId } = member
-  if (now.id !== id && epoch !== AWAY_EPOCH && !usesClassicProtocol(member) && !usesClassicProtocol(now))
+  if (now.id !== id && epoch !== AWAY_EPOCH && !member.isClassic && !now.isClassic)
     return `${now.clientId} has taken the instance id ${instanceId} from ${clientId}, which has not left`
   // A member that has left holds nothing.
   const reported = now.epoch === AWAY_EPOCH ? [] : call && reportedBy(call, member)
-  const taken = without(heldBy(member), heldBy(now)).filter((key) => reported?.includes(key) ?? true)
+  const taken = without(member.held, now.held).filter((key) => reported?.includes(key) ?? true)
   if (taken.length === 0) return false
-  return `${namesOf(term.catalog, taken)} was taken from ${clientId}, which has not confirmed its revocation`
+  return `${term.catalog.namesOf(taken)} was taken from ${clientId}, which has not confirmed its revocation`
 }
 
 export const memberEpochsNeverFall = protocolRule('S8 member epochs never fall', {

@@ -1,9 +1,7 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { re2Patterns } from '../../../world/re2-patterns.ts'
-import type { Catalog } from '../../model/groups/catalog.ts'
-import { membersOf, patternOf } from '../../model/groups/consumer-group.ts'
-import { distinct } from '../../model/groups/partition-keys.ts'
-import type { ConsumerGroup } from '../../model/groups/stored-group.ts'
+import { type Catalog, distinct } from '../../model/groups/catalog.ts'
+import { type ConsumerGroup, membersOf } from '../../model/groups/consumer-group.ts'
 import type { GroupState } from '../../model/groups/term.ts'
 import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { checkEach, protocolRule } from '../invariant.ts'
@@ -59,7 +57,13 @@ export const patternsAreMatched = protocolRule('L6 patterns are matched', {
 })
 
 function patternsOf(group: ConsumerGroup | undefined): readonly string[] {
-  return [...new Set(membersOf(group).map(patternOf).filter(Boolean))].sort()
+  return [
+    ...new Set(
+      membersOf(group)
+        .map((one) => one.pattern)
+        .filter(Boolean),
+    ),
+  ].sort()
 }
 
 function lackOf(known: Matches, catalog: Catalog, group: ConsumerGroup): Finding {

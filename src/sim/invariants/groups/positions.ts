@@ -1,12 +1,12 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { firstCode } from '../../model/error-codes.ts'
 import { type CommitApi, isCommit } from '../../model/groups/call.ts'
-import { hasPartition, topicIn, topicNamed } from '../../model/groups/catalog.ts'
 import { isOfDeletedTopic } from '../../model/groups/retention.ts'
 import { isSamePartition, type StoredOffset } from '../../model/groups/stored-group.ts'
 import type { AnsweredCall } from '../../model/groups/term.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import type { Node } from '../../model/nodes/node.ts'
+import { entriesOf } from '../../model/topic-lists.ts'
 import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { guarantee } from '../invariant.ts'
 import { nameOf } from './listeners.ts'
@@ -36,29 +36,27 @@ function problemOfCommit(call: AnsweredCall<CommitApi>, node: Node): Finding {
   const written = without(after.offsets, before.offsets)
   const producerId = call.api === 'TxnOffsetCommit' ? call.body.producerId : -1
   const retentionMs = call.api === 'OffsetCommit' ? Number(call.body.retentionTimeMs) : -1
-  return findProblem(body.topics.entries(), ([at, asked]) =>
-    findProblem(asked.partitions.entries(), ([place, { partitionIndex: partition, ...committed }]) => {
-      const topic = topicIn(catalog, asked)
-      const name = `${topic?.name ?? asked.name}-${partition}`
-      const { committedOffset: offset, committedLeaderEpoch: leaderEpoch } = committed
-      const metadata = committed.committedMetadata ?? ''
-      const error = firstCode({
-        UNKNOWN_TOPIC_ID: topic === undefined && call.version >= 10,
-        UNKNOWN_TOPIC_OR_PARTITION: !hasPartition(topic, partition),
-        OFFSET_METADATA_TOO_LARGE: metadata.length > node.setting('offset.metadata.max.bytes'),
-      })
-      const result = response.topics[at]?.partitions[place] ?? {}
-      const problem = differenceOf({ partitionIndex: partition, errorCode: error }, result, name)
-      const stored = written.find((one) => one.topic === topic?.name && one.partition === partition)
-      if (problem || error !== errorCode.NONE) return problem || (stored && `the refused offset of ${name} was stored`)
-      if (stored === undefined || !call.term!.isCommitted(stored.recordOffset + 1))
-        return `the record of offset ${offset} of ${name} is not committed`
-      // Only the old record format has an expiry time, and only the new one a topic id and a leader epoch.
-      const extra = retentionMs >= 0 ? { expireTimestamp: wallMs + retentionMs } : { topicId: topic?.id, leaderEpoch }
-      const value = { offset, metadata, commitTimestamp: wallMs, ...extra }
-      return differenceOf({ producerId, value }, stored, `the record of ${name}`)
-    }),
-  )
+  const results = entriesOf<(typeof response.topics)[number]>(response)
+  return findProblem(entriesOf<(typeof body.topics)[number]>(body).entries(), ([at, committed]) => {
+    const topic = catalog.topicNamed(committed.topic, committed.topicId)
+    const name = `${topic?.name ?? committed.topic}-${committed.index}`
+    const { index: partition, committedOffset: offset, committedLeaderEpoch: leaderEpoch } = committed
+    const metadata = committed.committedMetadata ?? ''
+    const error = firstCode({
+      UNKNOWN_TOPIC_ID: topic === undefined && call.version >= 10,
+      UNKNOWN_TOPIC_OR_PARTITION: !topic?.keys[partition],
+      OFFSET_METADATA_TOO_LARGE: metadata.length > node.setting('offset.metadata.max.bytes'),
+    })
+    const problem = differenceOf({ partitionIndex: partition, errorCode: error }, results[at] ?? {}, name)
+    const stored = written.find((one) => one.topic === topic?.name && one.partition === partition)
+    if (problem || error !== errorCode.NONE) return problem || (stored && `the refused offset of ${name} was stored`)
+    if (stored === undefined || !call.term!.isCommitted(stored.recordOffset + 1))
+      return `the record of offset ${offset} of ${name} is not committed`
+    // Only the old record format has an expiry time, and only the new one a topic id and a leader epoch.
+    const extra = retentionMs >= 0 ? { expireTimestamp: wallMs + retentionMs } : { topicId: topic?.id, leaderEpoch }
+    const value = { offset, metadata, commitTimestamp: wallMs, ...extra }
+    return differenceOf({ producerId, value }, stored, `the record of ${name}`)
+  })
 }
 
 /** The response must match one committed version of the group, which is not older than the high watermark at the request. */
@@ -79,7 +77,7 @@ function differenceOfOffsets(call: AnsweredCall<'OffsetFetch'>, offsets: readonl
   const { catalog, body, response, version } = call
   const { topics } = version < 8 ? body : body.groups.find(({ groupId }) => groupId === call.groupId)!
   const result = version < 8 ? response : response.groups.find(({ groupId }) => groupId === call.groupId)!
-  const named = (topic: { readonly name: string }) => topic.name || (topicIn(catalog, topic)?.name ?? '')
+  const named = (one: { name: string; topicId?: string }) => catalog.topicNamed(one.name, one.topicId)?.name ?? one.name
   const asked = topics?.flatMap((one) => one.partitionIndexes.map((partition) => ({ topic: named(one), partition })))
   const fetched = result.topics.flatMap((topic) =>
     topic.partitions.map((one) => ({ topic: named(topic), partition: one.partitionIndex, ...one })),
@@ -94,7 +92,7 @@ function differenceOfOffsets(call: AnsweredCall<'OffsetFetch'>, offsets: readonl
     const code = firstCode({ UNKNOWN_TOPIC_ID: one.topic === '', UNSTABLE_OFFSET_COMMIT: isUnstable })
     if (isUnstable && one.errorCode === errorCode.NONE)
       return `it returned a position in ${name} as stable, although an open transaction has an offset for it`
-    const stored = own.find((other) => (topicNamed(catalog, one.topic) ? valid.includes(other) : other.producerId < 0))
+    const stored = own.find((other) => (catalog.topicNamed(one.topic) ? valid.includes(other) : other.producerId < 0))
     const { offset = -1, metadata = '', leaderEpoch = -1 } = (code === errorCode.NONE && stored?.value) || {}
     const [returned, due] = [one.committedOffset, offset].map((position) => (position === -1 ? 'nothing' : position))
     if (returned !== due) return `it returned ${returned} as the position in ${name}, and the group committed ${due}`

@@ -1,12 +1,9 @@
 import { errorCode, errorName } from '../../../protocol/errors.ts'
-import type { Catalog } from '../../model/groups/catalog.ts'
+import { type Catalog, subscriptionIn } from '../../model/groups/catalog.ts'
 import type { ChangeOf } from '../../model/groups/classic/changes.ts'
 import type { ClassicGroup } from '../../model/groups/classic/classic-group.ts'
-import { gapInTarget, membersOf, patternOf, successorOf } from '../../model/groups/consumer-group.ts'
-import { subscriptionIn } from '../../model/groups/partition-keys.ts'
-import type { ConsumerGroup, Identity } from '../../model/groups/stored-group.ts'
+import { type ConsumerGroup, type Identity, membersOf } from '../../model/groups/consumer-group.ts'
 import type { Term } from '../../model/groups/term.ts'
-import { topicsOf } from '../../model/groups/writes.ts'
 import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { guarantee, protocolRule } from '../invariant.ts'
 import { inGroup, nameOf, ofConsumerGroup, ofGroup } from './listeners.ts'
@@ -28,7 +25,8 @@ export const rebalancesHaveACause = protocolRule('S16 rebalances have a cause', 
       if (before === undefined) return undefined
       const change = changeOf(before, after)
       if (after.epoch === before.epoch) return change && `the epoch stays ${after.epoch}, although ${change}`
-      const hasOtherTopics = after.topicsHash !== before.topicsHash && topicsOf(term, after) !== group.topicsAtEpoch
+      const keys = after.subscribedPartitions(term.catalog)
+      const hasOtherTopics = after.topicsHash !== before.topicsHash && keys.join() !== group.keysAtEpoch?.join()
       const hasCause = change || hasOtherTopics || hasOtherMatches(term.catalog, before, after)
       return !hasCause && `the epoch rose to ${after.epoch}, although no member and no topic has changed`
     }),
@@ -37,15 +35,15 @@ export const rebalancesHaveACause = protocolRule('S16 rebalances have a cause', 
 
 /** A change of the members that needs a new target assignment. A new pattern needs one only when it has been matched. */
 function changeOf(before: ConsumerGroup, after: ConsumerGroup): Finding {
-  const left = membersOf(before).find((member) => successorOf(member, after) === undefined)
+  const left = membersOf(before).find((member) => after.successorOf(member) === undefined)
   if (left !== undefined) return `${left.clientId} was removed`
   return findProblem(membersOf(after), (member) => {
-    const earlier = successorOf(member, before)
-    const pattern = patternOf(member)
+    const earlier = before.successorOf(member)
+    const pattern = member.pattern
     const isMatched = pattern === '' || before.matches.has(pattern)
     const hasOtherNames =
       member.subscriber.subscribedTopicNames.join() !== (earlier?.subscriber.subscribedTopicNames.join() ?? '')
-    const isChanged = hasOtherNames || (isMatched && pattern !== (earlier === undefined ? '' : patternOf(earlier)))
+    const isChanged = hasOtherNames || (isMatched && pattern !== (earlier === undefined ? '' : earlier.pattern))
     return isChanged ? `${member.clientId} has a new subscription` : undefined
   })
 }
@@ -53,7 +51,7 @@ function changeOf(before: ConsumerGroup, after: ConsumerGroup): Finding {
 /** A pattern that matches nothing matters only if a member has switched to it and must give up its partitions. */
 function hasOtherMatches(catalog: Catalog, { matches }: ConsumerGroup, after: ConsumerGroup): boolean {
   const isChanged = [...after.matches].some(([pattern, names]) => names.join() !== (matches.get(pattern) ?? []).join())
-  return isChanged || (after.matches !== matches && gapInTarget(catalog, after) !== false)
+  return isChanged || (after.matches !== matches && after.gapInTarget(catalog) !== false)
 }
 
 export const generationsHaveTheJoinedMembers = protocolRule('S16 generations have the joined members', {

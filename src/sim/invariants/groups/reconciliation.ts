@@ -1,18 +1,6 @@
-import type { Call } from '../../model/groups/call.ts'
-import type { Catalog } from '../../model/groups/catalog.ts'
-import {
-  gapInTarget,
-  hasCurrentTarget,
-  heldByOthers,
-  isRestartOf,
-  patternOf,
-  reportedBy,
-  subscribedPartitions,
-  successorOf,
-  targetOf,
-} from '../../model/groups/consumer-group.ts'
-import { assignedKeys, existing, keysOf, namesOf, type PartitionKeys } from '../../model/groups/partition-keys.ts'
-import { AWAY_EPOCH, type ConsumerGroup, type ConsumerMember, memberStates } from '../../model/groups/stored-group.ts'
+import { type Call, isRestartOf, reportedBy } from '../../model/groups/call.ts'
+import { type Catalog, keysOf, type PartitionKeys } from '../../model/groups/catalog.ts'
+import { AWAY_EPOCH, type ConsumerGroup, type ConsumerMember, memberStates } from '../../model/groups/consumer-group.ts'
 import type { AnsweredCall } from '../../model/groups/term.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import { differenceOf, type Finding } from '../findings.ts'
@@ -55,7 +43,7 @@ function problemOfResponse(call: AnsweredCall<'ConsumerGroupHeartbeat' | 'JoinGr
   const [own] = member.subscriber.classicMemberMetadata?.supportedProtocols ?? []
   const [version, given] = [Math.min(own?.metadata[1] ?? 0, ASSIGNMENT_VERSION_MAX), response.assignment[1]]
   if (given !== version) return `the assignment has version ${given} instead of ${version}`
-  return otherThan(catalog, assignedKeys(catalog, response.assignment), existing(catalog, member.assigned))
+  return otherThan(catalog, catalog.assignedKeys(response.assignment), catalog.existing(member.assigned))
 }
 
 function problemOfHeartbeat(call: AnsweredCall<'ConsumerGroupHeartbeat'>, member: ConsumerMember): Finding {
@@ -68,12 +56,12 @@ function problemOfHeartbeat(call: AnsweredCall<'ConsumerGroupHeartbeat'>, member
   const isSubscribed = body.subscribedTopicNames !== null || body.subscribedTopicRegex !== null
   const isFull = body.rebalanceTimeoutMs !== -1 && isSubscribed && body.topicPartitions !== null
   if (!isFull && call.before.consumer?.members.get(member.id)?.assigned.join() === member.assigned.join()) return false
-  return `the assignment is missing, although the member may not know that it is ${namesOf(catalog, member.assigned)}`
+  return `the assignment is missing, although the member may not know that it is ${catalog.namesOf(member.assigned)}`
 }
 
 function otherThan(catalog: Catalog, received: PartitionKeys, stored: PartitionKeys): Finding {
   if (received.join() === stored.join()) return false
-  return `the assignment is ${namesOf(catalog, received)}, but ${namesOf(catalog, stored)} is stored`
+  return `the assignment is ${catalog.namesOf(received)}, but ${catalog.namesOf(stored)} is stored`
 }
 
 /**
@@ -97,15 +85,15 @@ function problemOfStep(call: AnsweredCall<'JoinGroup' | 'ConsumerGroupHeartbeat'
   if (targetEpoch >= epoch && call.deferral === 'yes' && targetEpoch !== call.before.consumer?.targetEpoch)
     return 'a large group has got a new target too soon'
   const problem = problemOfMember(call, group, member)
-  return (hasCurrentTarget(group) && gapInTarget(call.catalog, group)) || (problem && `the member ${problem}`)
+  return (group.hasCurrentTarget && group.gapInTarget(call.catalog)) || (problem && `the member ${problem}`)
 }
 
 function problemOfMember(call: Call, group: ConsumerGroup, member: ConsumerMember): Finding {
   const { epoch, state, assigned, revoking } = member
-  const earlier = successorOf(member, call.before.consumer) ?? member
-  const subscribed = subscribedPartitions(call.catalog, group, member)
-  const target = targetOf(group, member).filter((key) => subscribed.includes(key))
-  const names = (keys: PartitionKeys): string => namesOf(call.catalog, keys)
+  const earlier = call.before.consumer?.successorOf(member) ?? member
+  const subscribed = group.subscribedPartitions(call.catalog, member)
+  const target = group.targetOf(member).filter((key) => subscribed.includes(key))
+  const names = (keys: PartitionKeys): string => call.catalog.namesOf(keys)
   const gained = without(without(assigned, earlier.assigned), target)
   if (gained.length > 0) return `has got ${names(gained)}, which is not in its target`
   const lost = without(earlier.assigned, assigned).filter((key) => target.includes(key))
@@ -114,7 +102,7 @@ function problemOfMember(call: Call, group: ConsumerGroup, member: ConsumerMembe
   if (isRevoking !== (state === memberStates.revoking)) return `is in state ${state} and must revoke ${names(revoking)}`
   const hasNewEpoch = epoch > earlier.epoch && !isRestartOf(call, member)
   if (hasNewEpoch && member.previousEpoch !== earlier.epoch) return `has the previous epoch ${member.previousEpoch}`
-  const subscriptionOf = (one: ConsumerMember): string => [patternOf(one), one.subscriber.subscribedTopicNames].join()
+  const subscriptionOf = (one: ConsumerMember): string => [one.pattern, one.subscriber.subscribedTopicNames].join()
   if (without(assigned, subscribed).length > 0 && subscriptionOf(member) !== subscriptionOf(earlier))
     return 'keeps partitions that it has unsubscribed from'
   if (isRevoking) {
@@ -123,8 +111,8 @@ function problemOfMember(call: Call, group: ConsumerGroup, member: ConsumerMembe
     return hasRevoked && `still holds ${names(revoking)}, which it has revoked`
   }
   if (epoch !== group.targetEpoch) return `is in epoch ${epoch} instead of ${group.targetEpoch}`
-  if (!hasCurrentTarget(group)) return false
-  const free = without(target, heldByOthers(group, member))
+  if (!group.hasCurrentTarget) return false
+  const free = without(target, group.heldByOthers(member))
   if (assigned.join() !== free.join()) return `has ${names(assigned)}, but ${names(free)} is in its target and free`
   const isStable = state === memberStates.stable
   return isStable !== (free.length === target.length) && `is in state ${state} with ${names(free)} of ${names(target)}`

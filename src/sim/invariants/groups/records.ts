@@ -1,27 +1,9 @@
-import { type Call, hasInstanceId } from '../../model/groups/call.ts'
-import type { Catalog } from '../../model/groups/catalog.ts'
+import type { Call } from '../../model/groups/call.ts'
+import { type Catalog, distinct, type PartitionKeys, subscriptionIn } from '../../model/groups/catalog.ts'
 import type { ClassicGroup, ClassicMember } from '../../model/groups/classic/classic-group.ts'
 import { fieldsOfJoin } from '../../model/groups/classic/requests.ts'
-import {
-  areAtTarget,
-  gapInTarget,
-  heldByOthers,
-  membersOf,
-  patternOf,
-  successorOf,
-  targetOf,
-  usesClassicProtocol,
-} from '../../model/groups/consumer-group.ts'
-import {
-  assignedKeys,
-  distinct,
-  existing,
-  keysByName,
-  namesOf,
-  type PartitionKeys,
-  subscriptionIn,
-} from '../../model/groups/partition-keys.ts'
-import type { ClassicRecord, ConsumerGroup } from '../../model/groups/stored-group.ts'
+import { type ConsumerGroup, hasInstanceId, membersOf } from '../../model/groups/consumer-group.ts'
+import type { ClassicRecord } from '../../model/groups/stored-group.ts'
 import type { AnsweredCall, Term } from '../../model/groups/term.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import { differenceOf, type Finding, findProblem } from '../findings.ts'
@@ -70,7 +52,7 @@ function recordOf(group: ClassicGroup): object {
 function problemOfMember(call: AnsweredCall<'JoinGroup' | 'ConsumerGroupHeartbeat'>): Finding {
   const member = call.after.consumer?.members.get(call.response.memberId ?? '')
   if (member === undefined || (call.api !== 'JoinGroup' && call.body.memberEpoch < 0)) return undefined
-  const earlier = successorOf(member, call.before.consumer)?.subscriber
+  const earlier = call.before.consumer?.successorOf(member)?.subscriber
   const expected: Record<string, unknown> = { clientId: call.clientId, classicMemberMetadata: null }
   for (const [name, value] of Object.entries(requestedBy(call))) expected[name] = value ?? earlier?.[name as never]
   return differenceOf(expected, member.subscriber, 'the stored member')
@@ -102,7 +84,10 @@ function leftoverIn({ before: { consumer: before }, after: { consumer: after }, 
   const ofMember = ['CurrentMemberAssignment', 'TargetAssignmentMember', 'MemberMetadata']
   const needed = [
     ...gone.flatMap(({ id }) => ofMember.map((type) => `${type} ${id}`)),
-    ...without(patterns, membersOf(after).map(patternOf)).map((pattern) => `RegularExpression ${pattern}`),
+    ...without(
+      patterns,
+      membersOf(after).map((one) => one.pattern),
+    ).map((pattern) => `RegularExpression ${pattern}`),
     ...(after === undefined ? ['TargetAssignmentMetadata'] : []),
   ]
   const tombstones = records.filter(({ record }) => record.value === null)
@@ -142,10 +127,10 @@ function problemOfUpgrade({ term: { catalog }, call }: Written, classic: Classic
     const { id, instanceId, clientId } = member
     const upgraded = group.members.get(id)
     if (upgraded === undefined) return `${clientId} is no longer a member`
-    const held = classic.phase === 'Stable' ? assignedKeys(catalog, member.assignment) : claimOf(catalog, member)
-    const lost = without(without(held, upgraded.assigned), heldByOthers(group, upgraded))
+    const held = classic.phase === 'Stable' ? catalog.assignedKeys(member.assignment) : claimOf(catalog, member)
+    const lost = without(without(held, upgraded.assigned), group.heldByOthers(upgraded))
     if (lost.some((key) => claims.indexOf(key) === claims.lastIndexOf(key)))
-      return `${namesOf(catalog, lost)} was taken from ${clientId}, which has not confirmed its revocation`
+      return `${catalog.namesOf(lost)} was taken from ${clientId}, which has not confirmed its revocation`
     const [subscriber, assigned] = [asSubscriber(member), upgraded.assigned.filter((key) => held.includes(key))]
     return differenceOf({ epoch: classic.generation, instanceId, clientId, subscriber, assigned }, upgraded, clientId)
   })
@@ -153,8 +138,8 @@ function problemOfUpgrade({ term: { catalog }, call }: Written, classic: Classic
 
 /** A rebalance clears the assignment of a member, which has listed its partitions in JoinGroup. */
 function claimOf(catalog: Catalog, { assignment, protocols }: ClassicMember): PartitionKeys {
-  if (assignment.length > 0) return assignedKeys(catalog, assignment)
-  return keysByName(catalog, subscriptionIn(protocols[0]!.metadata)?.ownedPartitions)
+  if (assignment.length > 0) return catalog.assignedKeys(assignment)
+  return catalog.keysByName(subscriptionIn(protocols[0]!.metadata)?.ownedPartitions)
 }
 
 /** How a consumer group stores what a classic member has requested. */
@@ -174,10 +159,10 @@ function needlessEpoch({ catalog }: Term, classic: ClassicGroup, group: Consumer
   for (const member of membersOf(group)) {
     const earlier = members.get(member.id) ?? classic.all.find((one) => one.instanceId === member.instanceId)!
     const topics = asSubscriber(earlier).subscribedTopicNames
-    if (topics.join() !== member.subscriber.subscribedTopicNames.join() || patternOf(member) !== '') return false
-    targets.set(member.id, assignedKeys(catalog, earlier.assignment))
+    if (topics.join() !== member.subscriber.subscribedTopicNames.join() || member.pattern !== '') return false
+    targets.set(member.id, catalog.assignedKeys(earlier.assignment))
   }
-  return !gapInTarget(catalog, { ...group, targets }) && 'it starts a rebalance, although nothing has changed'
+  return !group.with({ targets }).gapInTarget(catalog) && 'it starts a rebalance, although nothing has changed'
 }
 
 function problemOfDowngrade({ term, call }: Written, before: ConsumerGroup, record: ClassicRecord): Finding {
@@ -185,24 +170,25 @@ function problemOfDowngrade({ term, call }: Written, before: ConsumerGroup, reco
   const join = call?.api === 'JoinGroup' ? call.body : undefined
   const kept = membersOf(before).filter(({ id }) => id !== join?.memberId && stored.has(id))
   if (!mayDowngrade(term, record.members.length)) return 'the settings do not allow it'
-  if (!kept.every(usesClassicProtocol)) return 'a member still uses the consumer protocol'
-  if (record.currentStateTimestamp >= 0 && !(join && areAtTarget(before, kept))) return 'it leads to no rebalance'
+  if (!kept.every((one) => one.isClassic)) return 'a member still uses the consumer protocol'
+  if (record.currentStateTimestamp >= 0 && !(join && before.areAtTarget(kept))) return 'it leads to no rebalance'
   if (!stored.has(record.leader ?? '')) return 'the leader is not a member'
   const problem = findProblem(kept, (member) => {
     const { instanceId: groupInstanceId, clientId, rebalanceTimeoutMs: rebalanceTimeout } = member.subscriber
     const { sessionTimeoutMs: sessionTimeout, supportedProtocols } = member.subscriber.classicMemberMetadata!
     const subscription = supportedProtocols.find(({ name }) => name === record.protocol)?.metadata ?? null
-    const [actual, assignment] = [stored.get(member.id)!, existing(term.catalog, targetOf(before, member))]
+    const [actual, assignment] = [stored.get(member.id)!, term.catalog.existing(before.targetOf(member))]
     const expected = { groupInstanceId, clientId, rebalanceTimeout, sessionTimeout, subscription, assignment }
-    return differenceOf(expected, { ...actual, assignment: assignedKeys(term.catalog, actual.assignment) }, clientId)
+    return differenceOf(expected, { ...actual, assignment: term.catalog.assignedKeys(actual.assignment) }, clientId)
   })
   return problem || differenceOf({ generation: before.epoch, protocolType: 'consumer' }, record)
 }
 
 function missedDowngrade(term: Term, before: ConsumerGroup | undefined, after: ConsumerGroup): Finding {
-  const hasLostConsumer = membersOf(before).some((one) => !usesClassicProtocol(one) && !after.members.has(one.id))
+  const hasLostConsumer = membersOf(before).some((one) => !one.isClassic && !after.members.has(one.id))
   // The record of the classic group may have been too large.
-  if (!hasLostConsumer || !membersOf(after).every(usesClassicProtocol) || term.failedUs === term.nowUs) return undefined
+  if (!hasLostConsumer || !membersOf(after).every((one) => one.isClassic) || term.failedUs === term.nowUs)
+    return undefined
   return mayDowngrade(term, after.members.size) && 'only classic members are left, but it was not downgraded'
 }
 

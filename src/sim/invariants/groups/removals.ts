@@ -1,11 +1,10 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { FactOf } from '../../model/facts.ts'
-import type { Call, Deadline } from '../../model/groups/call.ts'
+import { type Call, type Deadline, isRestartOf } from '../../model/groups/call.ts'
 import type { ChangeOf } from '../../model/groups/classic/changes.ts'
 import type { ClassicMember } from '../../model/groups/classic/classic-group.ts'
-import { isRestartOf, membersOf, usesClassicProtocol } from '../../model/groups/consumer-group.ts'
+import { type ConsumerMember, membersOf } from '../../model/groups/consumer-group.ts'
 import type { AtGroup } from '../../model/groups/facts.ts'
-import type { ConsumerMember } from '../../model/groups/stored-group.ts'
 import type { GroupState, Term } from '../../model/groups/term.ts'
 import { type Finding, findProblem } from '../findings.ts'
 import { guarantee, protocolRule } from '../invariant.ts'
@@ -91,6 +90,6 @@ function missedBy(group: GroupState, member: ClassicMember | ConsumerMember, isO
     return (member.isNew || !(member.join ?? member.sync)) && missed('sent no heartbeat for', member.session)
   const { session, rebalance, join, sync } = group.deadlines.get(member.id) ?? {}
   if (isOver(session)) return missed('sent no heartbeat for', session)
-  if (usesClassicProtocol(member)) return missed('has not rejoined in', join) || missed('sent no SyncGroup in', sync)
+  if (member.isClassic) return missed('has not rejoined in', join) || missed('sent no SyncGroup in', sync)
   return member.revoking.length > 0 && missed('has not revoked its partitions in', rebalance)
 }

@@ -1,5 +1,4 @@
 import type { FactOf } from '../../model/facts.ts'
-import { topicNamed } from '../../model/groups/catalog.ts'
 import { hasExpired, isOfDeletedTopic } from '../../model/groups/retention.ts'
 import { isSamePartition, type StoredOffset } from '../../model/groups/stored-group.ts'
 import { deletesGroup } from '../../model/groups/writes.ts'
@@ -68,7 +67,7 @@ export const unusedOffsetsExpire = protocolRule('L7 unused offsets expire', {
         if (!isOrphaned && !hasExpired(term, group, offset, node.wallMs)) return void dueSince.delete(offset)
         if (dueSince.get(offset)?.isOrphaned !== isOrphaned) dueSince.set(offset, { sinceUs: term.nowUs, isOrphaned })
         const sinceUs = Math.max(dueSince.get(offset)!.sinceUs, changedUs, markedUs ?? 0, node.quietSinceUs(['clock']))
-        const mayHaveWaited = markedUs !== undefined && topicNamed(catalog, offset.topic) !== undefined
+        const mayHaveWaited = markedUs !== undefined && catalog.topicNamed(offset.topic) !== undefined
         const isPrompt = isOrphaned && term.failedUs === undefined && !mayHaveWaited
         const isLate = isPrompt
           ? term.mustHaveExpired({ sinceUs, ms: term.sweepMs })

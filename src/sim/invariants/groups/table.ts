@@ -1,13 +1,13 @@
 /** The invariants of this folder. Each export watches every cluster. */
 
 export {
+  coordinatorsFailForACause,
   coordinatorsRespondInTime,
   deadGenerationsCommitNothing,
   errorsHaveACause,
-  onlyMembersAreAnsweredAsMembers,
 } from './calls.ts'
 export { groupsAreDescribedAsTheyAre } from './descriptions.ts'
-export { assignedPartitionsHaveOneOwner, memberEpochsNeverFall, onePartitionHasOneOwner } from './ownership.ts'
+export { memberEpochsNeverFall, onePartitionHasOneOwner } from './ownership.ts'
 export { patternsAreMatched } from './patterns.ts'
 export { committedPositionsStay } from './positions.ts'
 export { generationsHaveTheJoinedMembers, groupsGetStable, rebalancesHaveACause } from './rebalances.ts'

@@ -1,16 +1,5 @@
 import type { Catalog } from '../../model/groups/catalog.ts'
-import {
-  gapInTarget,
-  membersOf,
-  preferredAssignor,
-  subscribedNames,
-  subscribedPartitions,
-  subscribedTopics,
-  successorOf,
-  targetOf,
-} from '../../model/groups/consumer-group.ts'
-import { keysOfTopic, namesOf } from '../../model/groups/partition-keys.ts'
-import type { ConsumerGroup, Identity } from '../../model/groups/stored-group.ts'
+import { type ConsumerGroup, type Identity, membersOf } from '../../model/groups/consumer-group.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import { type Finding, findProblem } from '../findings.ts'
 import { innerCheck } from '../invariant.ts'
@@ -26,9 +15,9 @@ export const targetsAreBalancedAndSticky = innerCheck('S16 targets are balanced 
       // An upgrade takes the assignment of the classic group as its first target.
       const lastEpoch = before?.targetEpoch ?? (group.hasMembers ? group.classic?.generation : undefined)
       if (after.targetEpoch === lastEpoch || after.members.size === 0) return undefined
-      const assignor = preferredAssignor(after, term.text('group.consumer.assignors').split(','))
+      const assignor = after.preferredAssignor(term.text('group.consumer.assignors').split(','))
       const problemOf = assignor === 'range' ? problemOfRanges : problemOfUniform
-      const problem = gapInTarget(term.catalog, after) || problemOf(term.catalog, after, before)
+      const problem = after.gapInTarget(term.catalog) || problemOf(term.catalog, after, before)
       return problem && `the ${assignor} assignor is wrong in epoch ${after.targetEpoch}: ${problem}`
     }),
   },
@@ -38,33 +27,30 @@ export const targetsAreBalancedAndSticky = innerCheck('S16 targets are balanced 
 function problemOfRanges(catalog: Catalog, group: ConsumerGroup): Finding {
   const rankOf = ({ id, instanceId }: Identity): string => (instanceId === null ? `1${id}` : `0${instanceId}`)
   const ordered = membersOf(group).toSorted((one, other) => (rankOf(one) < rankOf(other) ? -1 : 1))
-  return findProblem(subscribedTopics(catalog, group), (topic) => {
-    const readers = ordered.filter((member) => subscribedNames(group, [member]).includes(topic.name))
-    const left = [...keysOfTopic(topic)]
+  return findProblem(catalog.topics, (topic) => {
+    const readers = ordered.filter((member) => group.subscribedNames([member]).includes(topic.name))
+    const left = [...topic.keys]
     return findProblem(readers.entries(), ([place, member]) => {
       const range = left.splice(0, Math.ceil(left.length / (readers.length - place)))
-      const missing = without(range, targetOf(group, member))
-      return missing.length > 0 && `${member.clientId} lacks ${namesOf(catalog, missing)} of its range`
+      const missing = without(range, group.targetOf(member))
+      return missing.length > 0 && `${member.clientId} lacks ${catalog.namesOf(missing)} of its range`
     })
   })
 }
 
 function problemOfUniform(catalog: Catalog, group: ConsumerGroup, before?: ConsumerGroup): Finding {
   const shares = membersOf(group).map((member) => {
-    const subscribed = subscribedPartitions(catalog, group, member)
-    const earlier = before && successorOf(member, before)
-    const previous = earlier === undefined ? [] : targetOf(before!, earlier).filter((key) => subscribed.includes(key))
-    return { name: member.clientId, subscribed, target: targetOf(group, member), previous }
+    const subscribed = group.subscribedPartitions(catalog, member)
+    const earlier = before?.successorOf(member)
+    const previous = earlier === undefined ? [] : before!.targetOf(earlier).filter((key) => subscribed.includes(key))
+    return { name: member.clientId, subscribed, target: group.targetOf(member), previous }
   })
   const imbalanceOf = (of: 'target' | 'previous') =>
     findProblem(shares, ({ name, [of]: keys }) => {
-      const poor = shares.find(
-        (one) => one[of].length + 1 < keys.length && keys.some((key) => one.subscribed.includes(key)),
-      )
-      return (
-        poor &&
-        `${name} has ${keys.length} partitions and ${poor.name} has ${poor[of].length}, although it could take one`
-      )
+      const poorer = shares.filter((one) => one[of].length + 1 < keys.length)
+      const taker = poorer.find((one) => keys.some((key) => one.subscribed.includes(key)))
+      if (taker === undefined) return false
+      return `${name} has ${keys.length} partitions and ${taker.name} has ${taker[of].length}, although it could take one`
     })
   const sum = (counts: readonly number[]): number => counts.reduce((all, count) => all + count, 0)
   const descending = (counts: readonly number[]): readonly number[] => counts.toSorted((one, other) => other - one)

@@ -2,11 +2,11 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import { codesIf, firstCode } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
-import { indexFor } from '../../model/groups/catalog.ts'
-import { distinct } from '../../model/groups/partition-keys.ts'
+import { distinct, indexFor } from '../../model/groups/catalog.ts'
 import { OFFSETS_TOPIC } from '../../model/groups/stored-group.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { STATE_TOPIC } from '../../model/transactions/stored-state.ts'
+import { type Finding, findProblem } from '../findings.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { checkBetween, checkCode, checkEquals, firstViolation, topicErrors } from './codes.ts'
 import { Intervals, ofImages } from './intervals.ts'
@@ -50,9 +50,8 @@ function checkCluster({ request, body }: FactOf<'DescribeClusterResponse'>, stat
 }
 
 function brokersOf({ brokers }: PastState, includesFenced: boolean) {
-  return [...brokers]
-    .flatMap(([id, one]) => (includesFenced || !one.isFenced ? [[id, one.rack, one.isFenced]] : []))
-    .sort()
+  const shown = [...brokers].filter(([, { isFenced }]) => includesFenced || !isFenced)
+  return shown.map(([id, { rack, isFenced }]) => [id, rack, isFenced]).sort()
 }
 
 function isLive({ brokers }: PastState, id: number): boolean {
@@ -69,7 +68,7 @@ function checkMetadata(fact: Metadata, states: readonly PastState[]): Outcome {
   return firstViolation(
     checkEquals('Metadata, as brokers,', body.brokers.map(({ nodeId }) => nodeId).sort(), brokers),
     checkEquals('Metadata, as error codes of topics,', codes, expectedCodes),
-    states.some((state) => hiddenLeader(state, fact) === undefined) || hiddenLeader(states.at(-1)!, fact),
+    states.some((state) => !hiddenLeader(state, fact)) || String(hiddenLeader(states.at(-1)!, fact)),
   )
 }
 
@@ -83,15 +82,13 @@ function topicCodes(state: PastState, { request: { version, body } }: Metadata):
 }
 
 /** A broker may hide itself as a leader, because it may not have created the log yet. */
-function hiddenLeader(state: PastState, { node, body }: Metadata): string | undefined {
-  for (const { name, partitions } of body.topics) {
-    for (const { partitionIndex: index } of partitions.filter(({ leaderId }) => leaderId < 0)) {
-      const leader = state.partition(state.topicId(name ?? ''), index)?.leader ?? -1
-      if (leader !== node && isLive(state, leader))
-        return `Metadata returned no leader for ${name}-${index}, although broker ${leader} leads it`
-    }
-  }
-  return undefined
+function hiddenLeader(state: PastState, { node, body }: Metadata): Finding {
+  return findProblem(body.topics, ({ name, partitions }) => {
+    const hidden = partitions.filter(({ leaderId }) => leaderId < 0)
+    const known = hidden.flatMap((one) => state.partition(state.topicId(name ?? ''), one.partitionIndex) ?? [])
+    const led = known.find(({ leader }) => leader !== node && isLive(state, leader))
+    return led && `Metadata returned no leader for ${name}-${led.index}, although broker ${led.leader} leads it`
+  })
 }
 
 /** A page as a flat list: a partition or an error per entry, and at the end the position of the next page. */

@@ -1,13 +1,14 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import type { FactOf } from '../../model/facts.ts'
+import { type EntryOf, entriesOf } from '../../model/topic-lists.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { checkBetween, checkCode, checkEquals, firstViolation } from './codes.ts'
 import { checkRouted, Intervals, ofPartitions, type Served } from './intervals.ts'
 import { endOfEpoch, headersIn, stableOffsets, storedBatches } from './log-queries.ts'
 
 type Result = FactOf<'FetchResponse'>['body']['responses'][number]['partitions'][number]
-type Fetch = Served<'Fetch', ReturnType<typeof entriesOf>[number]>
+type Fetch = Served<'Fetch', EntryOf<FactOf<'FetchRequest'>['body']['topics'][number]>>
 
 /** From this version on, followers serve consumers. */
 const ANY_REPLICA_SINCE = 11
@@ -22,31 +23,19 @@ export const fetches = protocolRule<Intervals>('S30 fetches', {
     // Partitions that the request leaves to its session, and those that the response omits, are not checked.
     ...ofPartitions('Fetch', entriesOf, (asked) => {
       const { fact, entry } = asked
-      const results = fact.body.responses.find(
-        ({ topic, topicId }) => topic === entry.topic && topicId === entry.topicId,
-      )
+      const results = fact.body.responses.find((one) => one.topic === entry.topic && one.topicId === entry.topicId)
       const result = results?.partitions.find(({ partitionIndex }) => partitionIndex === entry.index)
       const isForAnyReplica = fact.request.version >= ANY_REPLICA_SINCE
       return result && checkRouted(asked, result, checkFetch, { isForAnyReplica })
     }),
-    ...ofPartitions('OffsetForLeaderEpoch', epochsOf, (asked) =>
-      checkRouted(asked, asked.fact.body.topics.flatMap(({ partitions }) => partitions)[asked.at], (served, result) => {
+    ...ofPartitions('OffsetForLeaderEpoch', entriesOf, (asked) =>
+      checkRouted(asked, entriesOf(asked.fact.body)[asked.at], (served, result) => {
         if (result.errorCode !== errorCode.NONE) return checkCode(served.what, result.errorCode, [])
         return checkEpochEnd(served, served.entry.leaderEpoch, result.leaderEpoch, result.endOffset)
       }),
     ),
   },
 })
-
-function entriesOf({ topics }: FactOf<'FetchRequest'>['body']) {
-  return topics.flatMap(({ topic, topicId, partitions }) =>
-    partitions.map((one) => ({ topic, topicId, index: one.partition, ...one })),
-  )
-}
-
-function epochsOf({ topics }: FactOf<'OffsetForLeaderEpochRequest'>['body']) {
-  return topics.flatMap(({ topic, partitions }) => partitions.map((one) => ({ topic, index: one.partition, ...one })))
-}
 
 function checkFetch(served: Fetch, result: Result): Outcome {
   const { before } = served

@@ -2,13 +2,14 @@ import { errorCode } from '../../../protocol/errors.ts'
 import type { Batch } from '../../facts/batch.ts'
 import { codesIf } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
+import { entriesOf } from '../../model/topic-lists.ts'
 import { guarantee, type Outcome } from '../invariant.ts'
 import { checkBetween, checkCode, checkEquals } from './codes.ts'
 import { checkRouted, Intervals, ofPartitions, type Served } from './intervals.ts'
 import { stableOffsets, storedBatches } from './log-queries.ts'
 
 type Listed = FactOf<'ListOffsetsResponse'>['body']['topics'][number]['partitions'][number]
-type Lookup = Served<'ListOffsets', ReturnType<typeof entriesOf>[number]>
+type Lookup = Served<'ListOffsets', { readonly timestamp: number }>
 
 const [LATEST, EARLIEST, MAX_TIMESTAMP, EARLIEST_LOCAL] = [-1, -2, -3, -4]
 /** The first version that has the special timestamps −1 to −6. */
@@ -24,9 +25,7 @@ export const listedOffsets = guarantee<Intervals>('S5 offsets for times', {
   on: ofPartitions('ListOffsets', entriesOf, (asked) => {
     const { request, body } = asked.fact
     const { topic, index, timestamp } = asked.entry
-    const listed = body.topics
-      .find(({ name }) => name === topic)
-      ?.partitions.find((one) => one.partitionIndex === index)
+    const listed = entriesOf(body).find((one) => one.topic === topic && one.index === index)
     const invalid = codesIf({
       INVALID_REQUEST: entriesOf(request.body).filter((one) => one.topic === topic && one.index === index).length > 1,
       UNSUPPORTED_VERSION: timestamp < 0 && request.version < (SINCE_VERSION[-1 - timestamp] ?? Infinity),
@@ -35,12 +34,6 @@ export const listedOffsets = guarantee<Intervals>('S5 offsets for times', {
     return checkRouted(asked, listed, checkListed, { invalid, isForAnyReplica })
   }),
 })
-
-function entriesOf({ topics }: FactOf<'ListOffsetsRequest'>['body']) {
-  return topics.flatMap(({ name: topic, partitions }) =>
-    partitions.map((one) => ({ topic, index: one.partitionIndex, ...one })),
-  )
-}
 
 function checkListed(served: Lookup, listed: Listed): Outcome {
   const { before } = served

@@ -40,17 +40,6 @@ function checkDisabled({ options }: Node, what: string, results: readonly Respon
   return checkEquals(`${what}, as error codes,`, codes, [Array(count).fill(errorCode.SECURITY_DISABLED)])
 }
 
-export const invalidRequestsAreRefused = protocolRule('S24 invalid peers are refused', {
-  statement:
-    'A controller refuses a malformed, misdirected or foreign request of a node or an administrator with the error for that flaw.',
-  source: 'KIP-497; KIP-595; KIP-630; KIP-631; KIP-858',
-  on: {
-    InvalidRequestAnswered: (_, { node, api, flaw, expected, error }) =>
-      error === expected ||
-      `controller ${node} responds to ${expected === errorCode.NONE ? 'a valid' : 'an invalid'} ${api} (${flaw}) with ${errorName(error)} instead of ${errorName(expected)}`,
-  },
-})
-
 const ofQuorum = [apis.fetch, apis.vote, apis.beginQuorumEpoch, apis.endQuorumEpoch, apis.fetchSnapshot] as const
 const ofNodes = [apis.apiVersions, apis.envelope, apis.controllerRegistration, apis.writeTxnMarkers] as const
 
@@ -64,9 +53,13 @@ const misunderstandings: ReadonlySet<number | undefined> = new Set([
 ])
 
 export const peersAreUnderstood = protocolRule('S24 peers are understood', {
-  statement: 'A node never refuses a request of another node of its cluster as invalid, unsupported or foreign.',
-  source: 'Kafka protocol guide; KIP-595; KIP-631',
+  statement:
+    'A node never refuses a request of another node of its cluster as invalid, unsupported or foreign. A controller refuses a request that has such a flaw with the error for it.',
+  source: 'Kafka protocol guide; KIP-497; KIP-595; KIP-630; KIP-631; KIP-858',
   on: {
+    InvalidRequestAnswered: (_, { node, api, flaw, expected, error }) =>
+      error === expected ||
+      `controller ${node} responds to ${expected === errorCode.NONE ? 'a valid' : 'an invalid'} ${api} (${flaw}) with ${errorName(error)} instead of ${errorName(expected)}`,
     Response(_, { node, request, isFromClient, body }) {
       if (isFromClient || !ownRequests.has(request.api.key)) return undefined
       const error = misunderstandingIn(body)

@@ -4,6 +4,7 @@ import type { FactOf } from '../../model/facts.ts'
 import { hasPolicy } from '../../model/metadata/settings.ts'
 import type { Model } from '../../model/model.ts'
 import { lastInEpoch, lastSequenceOf, type Producer } from '../../model/nodes/producers.ts'
+import { entriesOf } from '../../model/topic-lists.ts'
 import { differenceOf } from '../findings.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { checkBetween, checkCode, isInternalName, isValidTopicName } from './codes.ts'
@@ -17,14 +18,14 @@ export const describedProducers = protocolRule<Intervals>('S30 described produce
   source: 'KIP-664',
   scope: 'node',
   initial: () => new Intervals(),
-  on: ofPartitions('DescribeProducers', entriesOf, (asked) => {
-    const result = asked.fact.body.topics.flatMap(({ partitions }) => partitions)[asked.at]
+  on: ofPartitions('DescribeProducers', namedIn, (asked) => {
+    const result = entriesOf(asked.fact.body)[asked.at]
     const invalid = codesIf({ INVALID_TOPIC_EXCEPTION: !isValidTopicName(asked.entry.topic) })
     return checkRouted(asked, result, checkProducers, { invalid, isForAnyReplica: true })
   }),
 })
 
-function entriesOf({ topics }: FactOf<'DescribeProducersRequest'>['body']) {
+function namedIn({ topics }: FactOf<'DescribeProducersRequest'>['body']) {
   return topics.flatMap(({ name: topic, partitionIndexes }) => partitionIndexes.map((index) => ({ topic, index })))
 }
 
@@ -65,18 +66,12 @@ export const recordDeletions = protocolRule('S30 record deletions', {
   source: 'KIP-107',
   scope: 'node',
   initial: () => new Intervals(),
-  on: ofPartitions('DeleteRecords', deletionsOf, (asked) => {
-    const result = asked.fact.body.topics.flatMap(({ partitions }) => partitions)[asked.at]
+  on: ofPartitions('DeleteRecords', entriesOf, (asked) => {
+    const result = entriesOf(asked.fact.body)[asked.at]
     const invalid = codesIf({ INVALID_TOPIC_EXCEPTION: isInternalName(asked.entry.topic) })
     return checkRouted(asked, result, (served, { errorCode: code }) => checkDeletion(served, code), { invalid })
   }),
 })
-
-function deletionsOf({ topics }: FactOf<'DeleteRecordsRequest'>['body']) {
-  return topics.flatMap(({ name: topic, partitions }) =>
-    partitions.map(({ partitionIndex: index, offset }) => ({ topic, index, offset })),
-  )
-}
 
 function checkDeletion({ what, before, states, entry }: Served<'DeleteRecords', { offset: number }>, code: number) {
   const { replica } = before
@@ -131,9 +126,7 @@ function checkDirectory({ model, fact, entry: { topic, index }, name, before }: 
   // The replica of a deleted topic with the same name may still be listed.
   if (directory.errorCode === errorCode.KAFKA_STORAGE_ERROR || (!before && node.replicas.has(name))) return undefined
   const isRequested = fact.request.body.topics?.some((one) => one.topic === topic && one.partitions.includes(index))
-  const shown = directory.topics
-    .find((one) => one.name === topic)
-    ?.partitions.find((one) => one.partitionIndex === index)
+  const shown = entriesOf(directory).find((one) => one.topic === topic && one.index === index)
   if (isRequested === false || before === undefined) return !shown || `DescribeLogDirs unexpectedly lists ${name}`
   if (shown === undefined) return `DescribeLogDirs omits ${name}`
   const { isSwapping, startOffset, endOffset } = before.replica

@@ -86,10 +86,8 @@ export const coordinatorResponses = protocolRule('S12 responses agree with the t
         const states = model.metadataHistory.since(Math.min(ends.get(fact.request) ?? 0, node.imageEnd))
         const exists = states.map((state) => state.partition(state.topicId(topic), Number(index)) !== undefined)
         if (code === errorCode.UNKNOWN_TOPIC_OR_PARTITION && exists.includes(false)) return true
-        const refusal = exists.includes(true)
-          ? partition.isRefused && 'OPERATION_NOT_ATTEMPTED'
-          : 'UNKNOWN_TOPIC_OR_PARTITION'
-        if (refusal) return checkCode(`${what} and ${partition.name}`, code, [errorCode[refusal]])
+        const refusal = exists.includes(true) ? errorCode.OPERATION_NOT_ATTEMPTED : errorCode.UNKNOWN_TOPIC_OR_PARTITION
+        if (partition.isRefused || !exists.includes(true)) return checkCode(`${what} and ${topic}`, code, [refusal])
       }
       const [isInit, maxMs] = [command.kind === 'init', node.setting('transaction.max.timeout.ms')]
       const isHalfKnown = (command.producerId === -1) !== (command.producerEpoch === -1)
@@ -118,9 +116,8 @@ function checkAnswer(model: Model, fact: OnWire, answer: Answer): Outcome {
     // A record was waiting to be committed.
     if (answer.code === errorCode.CONCURRENT_TRANSACTIONS && versions.length > 1) return true
     for (const [at, { candidates, record }] of versions.entries()) {
-      for (const decision of candidates.flatMap((one) =>
-        levels.map((level) => decide(one, command, level, firstEpoch)),
-      )) {
+      const decisions = candidates.flatMap((state) => levels.map((level) => decide(state, command, level, firstEpoch)))
+      for (const decision of decisions) {
         const code = decision.code === errorCode.PRODUCER_FENCED ? fencedCode : decision.code
         const problem =
           code === answer.code ? effectProblem(decision, versions.slice(at), answer) : `expected ${errorName(code)}`

@@ -1,6 +1,5 @@
 import type { TracedRequest } from '../../../broker/observe/events.ts'
 import { apiByKey, apis } from '../../../protocol/apis.ts'
-import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { EndTxnRequest } from '../../../protocol/messages/26-end-txn.ts'
 import { LOCAL } from '../../model/clock.ts'
 import { isOffsetsPartition } from '../../model/groups/stored-group.ts'
@@ -15,7 +14,6 @@ import {
 import type { Term } from '../../model/transactions/term.ts'
 import { checkEach, guarantee, innerCheck, type Outcome } from '../invariant.ts'
 import { Waits } from '../progress/waits.ts'
-import { mayNotFit } from '../responses/log-queries.ts'
 import { COMMIT_TIMEOUT_US, problemOf } from './availability.ts'
 
 /** A marker may wait for a dead connection until its request times out, which takes 30 s. */
@@ -45,7 +43,7 @@ export const transactionsEnd = guarantee<Waits>('L5 transactions end', {
         const term = model.transactionCoordinators.termsAt(node.id, 0).findLast((one) => one.replica.name === name)
         if (term?.isCurrent === true && term.loadedUs < Infinity)
           return checkEach(term.ids, (id) => checkId(waits, model, term, id))
-        // `L2 coordinators respond in time` checks the cause of a failure.
+        // `S16 coordinators fail for a cause` checks the cause of a failure.
         if (term?.hasFailed === true) return undefined
         const boundUs = node.slackUs + endOffset * node.momentUs
         return waits.measure(model, node, name) <= boundUs || { message: `${name} is not loaded`, partition: name }
@@ -115,12 +113,9 @@ const watched = [...commands, apis.describeTransactions, apis.listTransactions].
 /** A broker gives up its request for producer ids after this time. */
 const ALLOCATION_TIMEOUT_US = 30_000_000
 
-/** More than any state of a simulation needs. */
-const BATCH_BYTES_AMPLE = 1000
-
 export const coordinatorsRespond = innerCheck('L2 transaction coordinators respond', {
   statement:
-    'A transaction coordinator responds soon if none of its records waits to be committed, and otherwise after the commit timeout at the latest. It refuses to write only if its partition or its disk cannot take the record.',
+    'A transaction coordinator responds soon if none of its records waits to be committed, and otherwise after the commit timeout at the latest.',
   source: 'KIP-98',
   scope: 'node',
   // The requests that the broker has started and not answered.
@@ -145,16 +140,5 @@ export const coordinatorsRespond = innerCheck('L2 transaction coordinators respo
           return `${name} has no response, although everything is committed`
         return isWithin('commit', commitUs) || `${name} has no response after the commit timeout`
       }),
-    CoordinatorWrote(_, { node: id, partition, error }, model) {
-      if (error === errorCode.NONE) return undefined
-      const { node, replica } =
-        model.transactionCoordinators.termsAt(id).find((one) => one.replica.name === partition) ?? {}
-      if (node === undefined || replica === undefined) return undefined
-      const inSync = model.leaderships.of(replica)?.isr.length ?? 0
-      const lacksReplicas = replica.recentConfigs.some(({ minInsyncReplicas }) => inSync < minInsyncReplicas)
-      const isTroubled = node.hadDiskTrouble || !node.isServing || lacksReplicas
-      if (error === errorCode.UNKNOWN_SERVER_ERROR ? mayNotFit(replica, BATCH_BYTES_AMPLE) : isTroubled) return true
-      return { message: `a write to ${partition} failed with ${errorName(error)} without a cause`, partition }
-    },
   },
 })

@@ -12,11 +12,8 @@ export const readCommitted = guarantee('S13 read committed', {
   on: {
     Fetched(_, fact, model) {
       if (fact.aborted === undefined) return undefined
-      return checkEach(headersIn(fact.records), (header) =>
-        header.isTransactional && !header.isControl && header.recordCount > 0
-          ? checkBatch(fact, header, model)
-          : undefined,
-      )
+      const headers = headersIn(fact.records).filter((one) => one.isTransactional && !one.isControl && one.recordCount)
+      return checkEach(headers, (header) => checkBatch(fact, header, model))
     },
   },
 })

@@ -1,6 +1,6 @@
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import { BATCH_HEADER_BYTES, readBatchHeader } from '../../../protocol/record-batch.ts'
-import { codesIf, codesOf } from '../../model/error-codes.ts'
+import { codesOf } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Model } from '../../model/model.ts'
@@ -50,16 +50,13 @@ export const refusedWrites = protocolRule('S30 transactional produces', {
       const command = code === errorCode.NONE ? undefined : commandOf(fact)
       if (command === undefined) return undefined
       const refused = `Produce v${version} of ${producerOf(command)} to ${name} failed with ${errorName(code)}`
-      const unknown = {
-        TRANSACTION_ABORTABLE: version < ABORTABLE_SINCE,
-        CONCURRENT_TRANSACTIONS: command.kind !== 'add',
-      }
-      if (codesIf(unknown).includes(code)) return `${refused}, which that version does not know`
-      const hasChanged = [name, `${name}/${command.producerId}/marker`].some(
-        (key) => (changedUs.get(key) ?? -1) >= atUs,
-      )
+      const isUnknown =
+        (code === errorCode.TRANSACTION_ABORTABLE && version < ABORTABLE_SINCE) ||
+        (code === errorCode.CONCURRENT_TRANSACTIONS && command.kind === 'verify')
+      if (isUnknown) return `${refused}, which that version does not know`
+      const lastUs = Math.max(changedUs.get(name) ?? -1, changedUs.get(`${name}/${command.producerId}/marker`) ?? -1)
       const isFenced = (producers.get(command.producerId)?.last.producerEpoch ?? -1) > command.producerEpoch
-      if (!fatalCodes.includes(code) || hasChanged || isFenced || mayBeRefused(model, command, atUs)) return true
+      if (!fatalCodes.includes(code) || lastUs >= atUs || isFenced || mayBeRefused(model, command, atUs)) return true
       // The leader forgets a verification as it forgets a producer.
       const expirationUs = node.setting('producer.id.expiration.ms') * 1000
       if (node.mayHaveWaited(atUs, expirationUs) || node.quietSinceUs(['clock']) >= atUs) return undefined

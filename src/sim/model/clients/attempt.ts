@@ -3,6 +3,7 @@
 import type { ClientEvent, TracedAttempt, TracedError } from '../../../client/trace.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
 import type { Decoded, Encodable } from '../../../protocol/schema.ts'
+import type { ByType } from '../view.ts'
 import type { KnownLeaders } from './known-leaders.ts'
 
 type Apis = typeof apis
@@ -66,10 +67,7 @@ function collectCodes(part: unknown, codes: number[]): void {
 export type AttemptEvent = Extract<ClientEvent, { readonly attempt: TracedAttempt }>
 
 /** The attempt of `AttemptSent` already has its request, and that of `AttemptEnded` its outcome. */
-export type RoleEvent =
-  | Exclude<ClientEvent, AttemptEvent>
-  | { [Type in AttemptEvent['type']]: { readonly type: Type; readonly attempt: Attempt } }[AttemptEvent['type']]
-
+export type RoleEvent = Exclude<ClientEvent, AttemptEvent> | ByType<Record<AttemptEvent['type'], { attempt: Attempt }>>
 /** What the models of a producer, a consumer and a member read of their client. */
 export interface RoleClient {
   readonly nowUs: number

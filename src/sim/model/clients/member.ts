@@ -5,7 +5,7 @@ import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { JoinGroupResponse } from '../../../protocol/messages/11-join-group.ts'
-import { assignmentIn, keysOf, partitionNames } from '../groups/partition-keys.ts'
+import { assignmentIn, keysOf, partitionNames } from '../groups/catalog.ts'
 import type { Attempt, EventOf, RoleClient, RoleEvent } from './attempt.ts'
 
 /** After these errors, other members may own the member's partitions. */

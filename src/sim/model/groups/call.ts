@@ -9,8 +9,9 @@ import { type Api, apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { RequestFact, ResponseFact } from '../../facts/facts.ts'
 import { codesIf, codesOf } from '../error-codes.ts'
-import type { Catalog } from './catalog.ts'
-import type { Identity, StoredGroup } from './stored-group.ts'
+import { type Catalog, keysOf, type PartitionKeys, subscriptionIn } from './catalog.ts'
+import { hasInstanceId, type Identity } from './consumer-group.ts'
+import type { StoredGroup } from './stored-group.ts'
 
 const memberApis = ['joinGroup', 'syncGroup', 'heartbeat', 'leaveGroup', 'consumerGroupHeartbeat'] as const
 const offsetApis = ['offsetCommit', 'txnOffsetCommit', 'offsetFetch', 'offsetDelete'] as const
@@ -24,12 +25,7 @@ export type RequestOf<Name extends GroupApi> = RequestFact<Name>['body']
 export type ResponseOf<Name extends GroupApi> = ResponseFact<Name>['body']
 
 export type GroupRequest<Name extends GroupApi = GroupApi> = {
-  readonly [Each in Name]: {
-    readonly api: Each
-    readonly version: number
-    readonly clientId: string
-    readonly body: RequestOf<Each>
-  }
+  readonly [Each in Name]: Readonly<{ api: Each; version: number; clientId: string; body: RequestOf<Each> }>
 }[Name]
 
 export type Call<Name extends GroupApi = GroupApi> = GroupRequest<Name> & CallState
@@ -122,13 +118,25 @@ export function decideLeave(call: Call<'LeaveGroup'>, members: readonly Identity
   call.removes = removed
 }
 
-export function hasInstanceId(member: Identity, instanceId: string | null): boolean {
-  return instanceId !== null && instanceId === member.instanceId
-}
-
 /** Fails the call if an error about its sender, or another one, applies. Returns whether it did. */
 export function refuse(call: Call, ofSender: readonly number[], others: readonly number[] = []): boolean {
   call.isImpostor = ofSender.length > 0
   if (ofSender.length + others.length > 0) fail(call, ...ofSender, ...others)
   return call.errors.length > 0
+}
+
+/** Whether the call starts a new incarnation of a static member. Its epochs start again, even if it keeps its member id. */
+export function isRestartOf(call: Call | undefined, member: Identity): boolean {
+  if (call?.api === 'JoinGroup') return call.body.memberId === '' && hasInstanceId(member, call.body.groupInstanceId)
+  if (call?.api !== 'ConsumerGroupHeartbeat') return false
+  return call.body.memberEpoch === 0 && hasInstanceId(member, call.body.instanceId)
+}
+
+/** The partitions that the request of a member lists as its own. Returns undefined if it is not its request, or lists none. */
+export function reportedBy({ api, body, catalog }: Call, member: Identity): PartitionKeys | undefined {
+  if (api !== 'JoinGroup' && api !== 'ConsumerGroupHeartbeat') return undefined
+  const instanceId = api === 'JoinGroup' ? body.groupInstanceId : body.instanceId
+  if (body.memberId !== member.id && body.memberId !== '' && !hasInstanceId(member, instanceId)) return undefined
+  if (api === 'JoinGroup') return catalog.keysByName(subscriptionIn(body.protocols[0]!.metadata)?.ownedPartitions)
+  return body.topicPartitions === null ? undefined : keysOf(body.topicPartitions)
 }

@@ -7,12 +7,18 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { re2Patterns } from '../../../world/re2-patterns.ts'
 import { codesIf } from '../error-codes.ts'
 import { without } from '../metadata/node-lists.ts'
-import { type Call, type Deadline, fail, hasInstanceId, identityErrors, refuse } from './call.ts'
+import { type Call, type Deadline, fail, identityErrors, refuse } from './call.ts'
+import { assignmentIn, keysOf, subscriptionIn } from './catalog.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
 import { fieldsOfJoin } from './classic/requests.ts'
-import { heldByOthers, membersOf, targetOf, usesClassicProtocol } from './consumer-group.ts'
-import { assignmentIn, keysOf, subscriptionIn } from './partition-keys.ts'
-import { AWAY_EPOCH, type ConsumerGroup, type ConsumerMember, memberStates } from './stored-group.ts'
+import {
+  AWAY_EPOCH,
+  type ConsumerGroup,
+  type ConsumerMember,
+  hasInstanceId,
+  memberStates,
+  membersOf,
+} from './consumer-group.ts'
 import type { GroupState, RoutedCall, Term, Timeouts } from './term.ts'
 
 /** A large group gets a new target after this time, or after one change for this number of members (KIP-1263). */
@@ -39,7 +45,7 @@ export function consumerHeartbeat(term: Term, state: GroupState, call: Call<'Con
 
 function instanceErrors({ members, consumer }: GroupState, { body }: Call<'ConsumerGroupHeartbeat'>) {
   const owner = membersOf(consumer).find((one) => hasInstanceId(one, body.instanceId))
-  if (owner && !usesClassicProtocol(owner) && owner.epoch !== AWAY_EPOCH) return [errorCode.UNRELEASED_INSTANCE_ID]
+  if (owner && !owner.isClassic && owner.epoch !== AWAY_EPOCH) return [errorCode.UNRELEASED_INSTANCE_ID]
   const replacesAnother = members.some((one) => hasInstanceId(one, body.instanceId) && one.id !== body.memberId)
   return codesIf({ FENCED_INSTANCE_ID: replacesAnother && members.some(({ id }) => id === body.memberId) })
 }
@@ -112,9 +118,9 @@ export function heartbeat(term: Term, state: GroupState, call: Call<'Heartbeat'>
   const group = state.consumer!
   state.timeoutsOf(member.id).session = sessionOf(term, state, member)
   call.waitsFor = 'commit'
-  const missing = without(targetOf(group, member), member.assigned)
+  const missing = without(group.targetOf(member), member.assigned)
   const isFreed =
-    member.state === memberStates.waiting && without(missing, heldByOthers(group, member)).length === missing.length
+    member.state === memberStates.waiting && without(missing, group.heldByOthers(member)).length === missing.length
   if (member.state === memberStates.revoking || isFreed) fail(call, errorCode.REBALANCE_IN_PROGRESS)
   else askToRejoinIfBehind(state, member, call)
 }
@@ -129,8 +135,8 @@ function askToRejoinIfBehind(state: GroupState, member: ConsumerMember, call: Ca
 /** Starts the timeouts that depend on whether a classic member is asked to rejoin. The coordinator decides that at once. */
 export function applyRejoinDecision(call: RoutedCall, mustRejoin: boolean): void {
   const { api, body, term, group } = call
-  const member = (api === 'SyncGroup' || api === 'Heartbeat') && group?.consumer?.members.get(body.memberId)
-  if (!member || !usesClassicProtocol(member)) return
+  const member = api === 'SyncGroup' || api === 'Heartbeat' ? group?.consumer?.members.get(body.memberId) : undefined
+  if (!member?.isClassic) return
   const timeouts = group!.timeoutsOf(member.id)
   if (mustRejoin) timeouts.join ??= term!.deadline(member.subscriber.rebalanceTimeoutMs)
   else if (api === 'SyncGroup') Object.assign(timeouts, { sync: undefined, session: sessionOf(term!, group!, member) })
@@ -156,13 +162,13 @@ export function epochErrors(group: ConsumerGroup, memberId: string, epoch: numbe
   const member = group.members.get(memberId)
   if (member === undefined) return [errorCode.UNKNOWN_MEMBER_ID]
   if (member.epoch === epoch) return []
-  return [usesClassicProtocol(member) ? errorCode.ILLEGAL_GENERATION : errorCode.STALE_MEMBER_EPOCH]
+  return [member.isClassic ? errorCode.ILLEGAL_GENERATION : errorCode.STALE_MEMBER_EPOCH]
 }
 
 function classicSender({ consumer, members }: GroupState, call: Call<'SyncGroup' | 'Heartbeat'>) {
   const { memberId: id, groupInstanceId, generationId } = call.body
   if (refuse(call, identityErrors(members, id, groupInstanceId))) return undefined
   const member = consumer!.members.get(id)!
-  const errors = usesClassicProtocol(member) ? epochErrors(consumer!, id, generationId) : [errorCode.UNKNOWN_MEMBER_ID]
+  const errors = member.isClassic ? epochErrors(consumer!, id, generationId) : [errorCode.UNKNOWN_MEMBER_ID]
   return refuse(call, errors) ? undefined : member
 }

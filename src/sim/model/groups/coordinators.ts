@@ -14,7 +14,7 @@ import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf, Listeners } from '../facts.ts'
 import { fail, type GroupRequest, groupApisByKey, groupIdsOf, producerErrors, type ResponseOf } from './call.ts'
-import { Catalogs, indexFor, topicNamed } from './catalog.ts'
+import { Catalogs, indexFor } from './catalog.ts'
 import { applyChange, endReplacement } from './classic/changes.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
 import { applyRejoinDecision, deferralOf, startAfterJoin } from './consumer-requests.ts'
@@ -250,7 +250,7 @@ export class Coordinators {
   }
 
   #termFor(node: number, groupId: string): Term | undefined {
-    const count = topicNamed(this.catalogs.at(this.#model.node(node).imageEnd), OFFSETS_TOPIC)?.partitions ?? 1
+    const count = this.catalogs.at(this.#model.node(node).imageEnd).topicNamed(OFFSETS_TOPIC)?.keys.length ?? 1
     return this.#at(node).terms.get(`${OFFSETS_TOPIC}-${indexFor(groupId, count)}`)
   }
 

@@ -2,6 +2,7 @@
 
 import type { GroupChange } from '../../../broker/observe/group-events.ts'
 import type { AtNode } from '../../facts/facts.ts'
+import type { ByType } from '../view.ts'
 import type { GroupRequest, ResponseOf } from './call.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
 import type { LoggedRecord, StoredGroup } from './stored-group.ts'
@@ -13,28 +14,16 @@ export interface AtGroup extends AtNode {
 }
 
 /** `call` is the request about this group that the coordinator is handling, if any. */
-export type GroupFact =
-  | (AtNode & { readonly type: 'GroupCallAnswered'; readonly call: AnsweredCall })
-  | (AtNode & {
-      readonly type: 'GroupsListed'
-      readonly request: GroupRequest<'ListGroups'>
-      readonly response: ResponseOf<'ListGroups'>
-    })
+type InCall = AtGroup & { call: RoutedCall | undefined }
+
+export type GroupFact = ByType<{
+  GroupCallAnswered: AtNode & { call: AnsweredCall }
+  GroupsListed: AtNode & { request: GroupRequest<'ListGroups'>; response: ResponseOf<'ListGroups'> }
   /** A coordinator has appended these records in one batch. They are not committed yet. */
-  | (AtGroup & {
-      readonly type: 'GroupWritten'
-      readonly records: readonly LoggedRecord[]
-      readonly before: StoredGroup
-      readonly after: StoredGroup
-      readonly call: RoutedCall | undefined
-    })
-  | (AtGroup & {
-      readonly type: 'ClassicGroupChanged'
-      readonly classic: ClassicGroup
-      readonly change: GroupChange
-      readonly call: RoutedCall | undefined
-    })
+  GroupWritten: InCall & { records: readonly LoggedRecord[]; before: StoredGroup; after: StoredGroup }
+  ClassicGroupChanged: InCall & { classic: ClassicGroup; change: GroupChange }
   /** An event has ended in which the group was used, so everything that must follow at once has happened. */
-  | (AtGroup & { readonly type: 'GroupSettled' })
+  GroupSettled: AtGroup
   /** At each `NodeTick`, for each group that the node serves. */
-  | (AtGroup & { readonly type: 'GroupTick' })
+  GroupTick: AtGroup
+}>

@@ -3,25 +3,15 @@
 import { errorCode } from '../../../protocol/errors.ts'
 import { codesIf, codesOf, firstCode } from '../error-codes.ts'
 import type { Node } from '../nodes/node.ts'
-import {
-  type Call,
-  type CommitApi,
-  decideLeave,
-  fail,
-  type GroupApi,
-  isCommit,
-  type RequestOf,
-  refuse,
-} from './call.ts'
-import { hasPartition, topicIn, topicNamed } from './catalog.ts'
+import { entriesOf } from '../topic-lists.ts'
+import { type Call, type CommitApi, decideLeave, fail, isCommit, type RequestOf, refuse } from './call.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
 import * as classic from './classic/requests.ts'
-import { usesClassicProtocol } from './consumer-group.ts'
 import * as consumer from './consumer-requests.ts'
 import { isSubscribed } from './retention.ts'
 import type { AnsweredCall, GroupState, RoutedCall, Term } from './term.ts'
 
-const needingGroupId: readonly GroupApi[] = ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', 'OffsetDelete']
+const needingGroupId: readonly string[] = ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', 'OffsetDelete']
 
 /** The errors that do not depend on the group. */
 export function validationErrors(node: Node, assignors: string, call: Call): readonly number[] {
@@ -54,9 +44,8 @@ function isMalformed(version: number, body: RequestOf<'ConsumerGroupHeartbeat'>)
 /** A commit that names no existing partition does not reach its group. */
 export function reachesGroup(call: Call): boolean {
   if (!isCommit(call)) return true
-  return call.body.topics.some((topic) =>
-    topic.partitions.some(({ partitionIndex }) => hasPartition(topicIn(call.catalog, topic), partitionIndex)),
-  )
+  const entries = entriesOf<RequestOf<CommitApi>['topics'][number]>(call.body)
+  return entries.some(({ topic, topicId, index }) => call.catalog.topicNamed(topic, topicId)?.keys[index])
 }
 
 /** Decides a valid call at the coordinator of its group. */
@@ -118,7 +107,7 @@ function commit(term: Term, state: GroupState, call: Call<CommitApi>): void {
     refuse(call, codesIf({ UNKNOWN_MEMBER_ID: state.exists || state.mayLinger, [notFound]: !state.exists }))
   } else if (!isAnonymous || generationId !== -1) {
     const member = state.consumer.members.get(memberId)
-    const isOld = isPlain && member !== undefined && !usesClassicProtocol(member) && call.version < 9
+    const isOld = isPlain && member !== undefined && !member.isClassic && call.version < 9
     refuse(call, consumer.epochErrors(state.consumer, memberId, generationId), codesIf({ UNSUPPORTED_VERSION: isOld }))
   }
 }
@@ -133,10 +122,10 @@ function fetch({ stored }: GroupState, call: Call<'OffsetFetch'>): void {
 
 function deleteOffsets(state: GroupState, call: Call<'OffsetDelete'>): void {
   const topics = call.body.topics.map(({ name, partitions }) => {
-    const [topic, isUsed] = [topicNamed(call.catalog, name), isSubscribed(state, name)]
+    const [topic, isUsed] = [call.catalog.topicNamed(name), isSubscribed(state, name)]
     const results = partitions.map(({ partitionIndex: index }) => {
       const code = firstCode({
-        UNKNOWN_TOPIC_OR_PARTITION: !hasPartition(topic, index),
+        UNKNOWN_TOPIC_OR_PARTITION: !topic?.keys[index],
         GROUP_SUBSCRIBED_TO_TOPIC: isUsed,
       })
       if (code === errorCode.NONE) call.removes = [...(call.removes ?? []), `${name}-${index}`]

@@ -1,9 +1,7 @@
 /** Which committed offsets are in use, and when the others expire. Sources: KIP-211, KIP-496. */
 
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
-import { type Catalog, topicNamed } from './catalog.ts'
-import { subscribedNames } from './consumer-group.ts'
-import { subscriptionIn } from './partition-keys.ts'
+import { type Catalog, subscriptionIn } from './catalog.ts'
 import { isSamePartition, type StoredOffset } from './stored-group.ts'
 import type { GroupState, Term } from './term.ts'
 
@@ -11,7 +9,7 @@ const MINUTE_MS = 60_000
 
 /** A classic group of consumers may subscribe to any topic until its subscriptions are known. */
 export function isSubscribed({ stored, classic }: GroupState, topic: string): boolean {
-  if (stored.consumer !== undefined) return subscribedNames(stored.consumer).includes(topic)
+  if (stored.consumer !== undefined) return stored.consumer.subscribedNames().includes(topic)
   if (classic?.protocolType !== 'consumer') return false
   const protocols = classic.all.flatMap((member) => member.protocols)
   return protocols.some(
@@ -36,6 +34,6 @@ export function hasExpired({ node }: Term, group: GroupState, offset: StoredOffs
 export function isOfDeletedTopic(catalog: Catalog, { topic, value }: StoredOffset): 'no' | 'maybe' | 'yes' {
   const { topicId = ZERO_UUID } = value
   if (topicId !== ZERO_UUID) return catalog.deleted.some(({ id }) => id === topicId) ? 'yes' : 'no'
-  if (topicNamed(catalog, topic) === undefined) return 'yes'
+  if (catalog.topicNamed(topic) === undefined) return 'yes'
   return catalog.deleted.some(({ name }) => name === topic) ? 'maybe' : 'no'
 }

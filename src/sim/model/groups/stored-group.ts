@@ -8,47 +8,14 @@ import { decodeGroupRecord, type GroupRecord } from '../../../protocol/group-rec
 import { unlessMalformed } from '../../../protocol/protocol-error.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import type { Batch } from '../../facts/batch.ts'
-import { keysOf, type PartitionKeys } from './partition-keys.ts'
-
-type ValueOf<Type> = NonNullable<Extract<GroupRecord, { readonly type: Type }>['value']>
+import { type ConsumerGroup, type ValueOf, withConsumerRecord } from './consumer-group.ts'
 
 export type ClassicRecord = ValueOf<'GroupMetadata'>
-export type Subscriber = ValueOf<'ConsumerGroupMemberMetadata'>
 
 export const OFFSETS_TOPIC = '__consumer_offsets'
 
 export function isOffsetsPartition(name: string): boolean {
   return name.startsWith(`${OFFSETS_TOPIC}-`)
-}
-
-/** The epoch of a static member that has left and intends to return. */
-export const AWAY_EPOCH = -2
-export const memberStates = { stable: 0, revoking: 1, waiting: 2 } as const
-
-/** A member of either type of group. */
-export interface Identity {
-  readonly id: string
-  readonly instanceId: string | null
-  readonly clientId: string
-}
-
-export interface ConsumerMember extends Identity {
-  readonly subscriber: Subscriber
-  readonly epoch: number
-  readonly previousEpoch: number
-  readonly state: number
-  readonly assigned: PartitionKeys
-  readonly revoking: PartitionKeys
-}
-
-export interface ConsumerGroup {
-  readonly epoch: number
-  readonly topicsHash: string
-  readonly targetEpoch: number
-  readonly members: ReadonlyMap<string, ConsumerMember>
-  readonly targets: ReadonlyMap<string, PartitionKeys>
-  /** The topics that each pattern has matched. */
-  readonly matches: ReadonlyMap<string, readonly string[]>
 }
 
 export interface StoredOffset {
@@ -93,7 +60,6 @@ export function commitsIn(batch: Batch) {
     return offsets.map((one) => ({ group, key: `${one.topic}-${one.partition}`, offset: Number(one.value.offset) }))
   })
 }
-const none: ReadonlyMap<string, never> = new Map<string, never>()
 
 /** The groups whose members or assignments a batch changes. */
 export function groupsChangedIn(batch: Batch): readonly string[] {
@@ -130,55 +96,4 @@ export function withMarker(group: StoredGroup, { header, bytes }: Batch): Stored
 
 export function isSamePartition(one: Pick<StoredOffset, 'topic' | 'partition'>, other: typeof one): boolean {
   return one.topic === other.topic && one.partition === other.partition
-}
-
-const newGroup: ConsumerGroup = {
-  epoch: 0,
-  topicsHash: '',
-  targetEpoch: 0,
-  members: none,
-  targets: none,
-  matches: none,
-}
-const unassigned = { epoch: 0, previousEpoch: 0, state: memberStates.stable, assigned: [], revoking: [] }
-const undescribed = { instanceId: null, clientId: '', subscriber: {} as Subscriber }
-
-function withConsumerRecord(before: ConsumerGroup | undefined, record: GroupRecord): ConsumerGroup | undefined {
-  const { type, key, value } = record
-  if (before === undefined && value === null) return undefined
-  const group = before ?? newGroup
-  const id = 'memberId' in key ? key.memberId : ''
-  // Compaction can leave the assignment of a member before its metadata.
-  const member = group.members.get(id) ?? { id, ...undescribed, ...unassigned }
-  const withMember = (fields: Partial<ConsumerMember> | null) => ({
-    ...group,
-    members: withEntry(group.members, id, fields && { ...member, ...fields }),
-  })
-  switch (type) {
-    case 'ConsumerGroupMetadata':
-      return value === null ? undefined : { ...group, epoch: value.epoch, topicsHash: value.metadataHash }
-    case 'ConsumerGroupTargetAssignmentMetadata':
-      return { ...group, targetEpoch: value?.assignmentEpoch ?? 0 }
-    case 'ConsumerGroupTargetAssignmentMember':
-      return { ...group, targets: withEntry(group.targets, id, value && keysOf(value.topicPartitions)) }
-    case 'ConsumerGroupRegularExpression':
-      return { ...group, matches: withEntry(group.matches, key.regularExpression, value?.topics) }
-    case 'ConsumerGroupMemberMetadata':
-      return withMember(value && { instanceId: value.instanceId, clientId: value.clientId, subscriber: value })
-    case 'ConsumerGroupCurrentMemberAssignment': {
-      if (value === null) return group.members.has(id) ? withMember(unassigned) : group
-      const { memberEpoch: epoch, previousMemberEpoch: previousEpoch, state } = value
-      const [assigned, revoking] = [keysOf(value.assignedPartitions), keysOf(value.partitionsPendingRevocation)]
-      return withMember({ epoch, previousEpoch, state, assigned, revoking })
-    }
-    default:
-      return before
-  }
-}
-
-function withEntry<T>(map: ReadonlyMap<string, T>, key: string, value: T | null | undefined): ReadonlyMap<string, T> {
-  const changed = new Map(map)
-  if (value === null || value === undefined) changed.delete(key)
-  else changed.set(key, value)
-  return changed
 }

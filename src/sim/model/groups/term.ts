@@ -6,10 +6,10 @@ import { errorCode } from '../../../protocol/errors.ts'
 import type { Basis } from '../basis.ts'
 import type { Node, Replica } from '../nodes/node.ts'
 import type { Call, Deadline, GroupApi, ResponseOf } from './call.ts'
-import { type Catalog, RESOURCE_GROUP } from './catalog.ts'
+import { type Catalog, type PartitionKeys, RESOURCE_GROUP } from './catalog.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
-import { membersOf } from './consumer-group.ts'
-import type { ConsumerGroup, Identity, StoredGroup } from './stored-group.ts'
+import { type ConsumerGroup, type Identity, membersOf } from './consumer-group.ts'
+import type { StoredGroup } from './stored-group.ts'
 
 type Needs = Pick<Basis, 'nowUs' | 'settings' | 'catalogs'>
 
@@ -49,8 +49,8 @@ export class GroupState {
   markedUs: number | undefined
   /** When the target assignment was last computed in this term. */
   assignedUs: number | undefined
-  /** The subscribed topics when the group epoch was last raised in this term. */
-  topicsAtEpoch: string | undefined
+  /** The subscribed partitions when the group epoch was last raised in this term. */
+  keysAtEpoch: PartitionKeys | undefined
 
   constructor(id: string, nowUs: number) {
     this.id = id

@@ -6,16 +6,9 @@ import type { FactOf } from '../facts.ts'
 import type { Call } from './call.ts'
 import { failPending } from './classic/changes.ts'
 import { ClassicGroup } from './classic/classic-group.ts'
-import { membersOf, subscribedTopics, usesClassicProtocol } from './consumer-group.ts'
+import { type ConsumerGroup, membersOf } from './consumer-group.ts'
 import { sessionOf, startAfterJoin } from './consumer-requests.ts'
-import {
-  type ConsumerGroup,
-  type LoggedRecord,
-  recordsByGroup,
-  type StoredGroup,
-  withMarker,
-  withRecord,
-} from './stored-group.ts'
+import { type LoggedRecord, recordsByGroup, type StoredGroup, withMarker, withRecord } from './stored-group.ts'
 import type { GroupState, Term } from './term.ts'
 
 function applyRecords(group: GroupState, records: readonly LoggedRecord[], stored: StoredGroup, batch: Batch): void {
@@ -70,13 +63,8 @@ export function applyWrite({ term, group, before, after, records, call }: FactOf
     }
   }
   if (consumer?.targetEpoch !== before.consumer?.targetEpoch) group.assignedUs = term.nowUs
-  if (consumer?.epoch !== before.consumer?.epoch) group.topicsAtEpoch = consumer && topicsOf(term, consumer)
+  if (consumer?.epoch !== before.consumer?.epoch) group.keysAtEpoch = consumer?.subscribedPartitions(term.catalog)
   startDeadlines(term, group, before.consumer, call)
-}
-
-/** The subscribed topics with their ids and sizes, as one text. */
-export function topicsOf(term: Term, group: ConsumerGroup): string {
-  return JSON.stringify(subscribedTopics(term.catalog, group))
 }
 
 function startDeadlines(term: Term, group: GroupState, before?: ConsumerGroup, call?: Call): void {
@@ -86,7 +74,7 @@ function startDeadlines(term: Term, group: GroupState, before?: ConsumerGroup, c
     const [earlier, timeouts] = [before?.members.get(member.id), group.timeoutsOf(member.id)]
     if (earlier === undefined && call?.api === 'JoinGroup') startAfterJoin(term, timeouts, call)
     else if (earlier === undefined) timeouts.session = sessionOf(term, group, member)
-    if (member.revoking !== earlier?.revoking && member.revoking.length > 0 && !usesClassicProtocol(member))
+    if (member.revoking !== earlier?.revoking && member.revoking.length > 0 && !member.isClassic)
       timeouts.rebalance = term.deadline(member.subscriber.rebalanceTimeoutMs)
   }
 }

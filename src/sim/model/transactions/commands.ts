@@ -5,7 +5,7 @@ import type { TornTransaction } from '../../../workloads/checker/torn-transactio
 import type { RequestFact } from '../../facts/facts.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { Cluster } from '../cluster.ts'
-import { indexFor, topicNamed } from '../groups/catalog.ts'
+import { indexFor } from '../groups/catalog.ts'
 import { OFFSETS_TOPIC } from '../groups/stored-group.ts'
 import type { ProducerIdentity } from './stored-state.ts'
 
@@ -67,7 +67,7 @@ export function commandsOf(model: Needs, { server, version, body: sent }: SeenRe
 
 /** The partition that stores a group. Until its topic exists, the node's setting gives the number of partitions. */
 function offsetsPartitionOf(model: Needs, node: number, groupId: string): string {
-  const count = topicNamed(model.catalogs.at(Infinity), OFFSETS_TOPIC)?.partitions
+  const count = model.catalogs.at(Infinity).topicNamed(OFFSETS_TOPIC)?.keys.length
   return `${OFFSETS_TOPIC}-${indexFor(groupId, count ?? model.node(node).setting('offsets.topic.num.partitions'))}`
 }
 

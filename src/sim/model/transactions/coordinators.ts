@@ -10,7 +10,7 @@ import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { FactOf, Listeners } from '../facts.ts'
-import { indexFor, topicNamed } from '../groups/catalog.ts'
+import { indexFor } from '../groups/catalog.ts'
 import type { Node, PartitionLog } from '../nodes/node.ts'
 import { type AddCommand, type Command, commandsOf, type SentWrite } from './commands.ts'
 import type { Transition } from './facts.ts'
@@ -54,7 +54,7 @@ export class TransactionCoordinators {
 
   /** The partition that stores an id, or undefined until the topic exists. */
   partitionOf(transactionalId: string): string | undefined {
-    const count = topicNamed(this.#model.catalogs.at(Infinity), STATE_TOPIC)?.partitions
+    const count = this.#model.catalogs.at(Infinity).topicNamed(STATE_TOPIC)?.keys.length
     return count === undefined ? undefined : `${STATE_TOPIC}-${indexFor(transactionalId, count)}`
   }
 
@@ -180,8 +180,7 @@ export class TransactionCoordinators {
   }
 
   #termOf({ node, partition }: AtNode & { readonly partition: string }): TermState | undefined {
-    return isStatePartition(partition)
-      ? this.termsAt(node).findLast((one) => one.replica.name === partition)
-      : undefined
+    if (!isStatePartition(partition)) return undefined
+    return this.termsAt(node).findLast((one) => one.replica.name === partition)
   }
 }

@@ -5,6 +5,7 @@ import type { TornTransaction } from '../../../workloads/checker/torn-transactio
 import type { Batch } from '../../facts/batch.ts'
 import type { AtNode } from '../../facts/facts.ts'
 import type { PartitionLog } from '../nodes/node.ts'
+import type { ByType } from '../view.ts'
 import type { Command, SentWrite } from './commands.ts'
 import type { KnownState } from './specification.ts'
 import type { ProducerIdentity, StateRecord, StoredState } from './stored-state.ts'
@@ -42,28 +43,19 @@ export interface Placement {
   readonly isUnverified: boolean
 }
 
-export type TransactionFact =
-  | { readonly type: 'TransactionalWriteSent'; readonly write: SentWrite }
+export type TransactionFact = ByType<{
+  TransactionalWriteSent: { write: SentWrite }
   /** A coordinator has appended a record. `causes` are those of the `possible` transitions that lead to it. */
-  | (AtNode & {
-      readonly type: 'TransactionStateWritten'
-      readonly term: Term
-      readonly record: StateRecord
-      readonly before: StateRecord | undefined
-      readonly possible: readonly Transition[]
-      readonly causes: readonly Transition[]
-    })
-  | { readonly type: 'TransactionStateCommitted'; readonly log: PartitionLog; readonly record: StateRecord }
+  TransactionStateWritten: AtNode & {
+    term: Term
+    record: StateRecord
+    before: StateRecord | undefined
+    possible: readonly Transition[]
+    causes: readonly Transition[]
+  }
+  TransactionStateCommitted: { log: PartitionLog; record: StateRecord }
   /** Records or a marker of a producer that a coordinator knows have been committed to a partition. */
-  | {
-      readonly type: 'TransactionalBatchCommitted'
-      readonly log: PartitionLog
-      readonly batch: Batch
-      readonly placement: Placement
-    }
+  TransactionalBatchCommitted: { log: PartitionLog; batch: Batch; placement: Placement }
   /** A late request of the old protocol has taken effect in a later transaction. `partition` has records of the torn one. */
-  | (ProducerIdentity &
-      Pick<TornTransaction, 'transactionalId' | 'cause'> & {
-        readonly type: 'TransactionTorn'
-        readonly partition: string
-      })
+  TransactionTorn: ProducerIdentity & Pick<TornTransaction, 'transactionalId' | 'cause'> & { partition: string }
+}>

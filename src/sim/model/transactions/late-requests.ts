@@ -105,10 +105,9 @@ export class LateRequests {
     const sent = this.#sentBy(producer)
     const last = sent.at(-1)
     if (last !== undefined && Object.keys(last.askedUs).length === 0) return
-    const lateEnds = [...this.#ends.values()].flatMap((end) =>
-      end.producer === producerOf(producer) ? end.status : [],
-    )
-    this.#sent.set(producerOf(producer), [...sent, { beganUs: this.#model.nowUs, writes: [], askedUs: {}, lateEnds }])
+    const key = producerOf(producer)
+    const lateEnds = [...this.#ends.values()].flatMap((end) => (end.producer === key ? end.status : []))
+    this.#sent.set(key, [...sent, { beganUs: this.#model.nowUs, writes: [], askedUs: {}, lateEnds }])
   }
 
   #land({ log, batch, placement }: FactOf<'TransactionalBatchCommitted'>): void {

@@ -5,7 +5,8 @@
 
 import type { Node } from '../../nodes/node.ts'
 import type { Call, Deadline, RequestOf } from '../call.ts'
-import type { ClassicRecord, Identity } from '../stored-group.ts'
+import type { Identity } from '../consumer-group.ts'
+import type { ClassicRecord } from '../stored-group.ts'
 
 export const NO_BYTES = new Uint8Array(0)
 

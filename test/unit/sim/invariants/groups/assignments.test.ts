@@ -59,8 +59,8 @@ describe('S16 one partition has one owner', () => {
   })
 })
 
-describe('S16 assigned partitions have one owner', () => {
-  const name = 'S16 assigned partitions have one owner'
+describe('S16 one partition has one owner in a consumer group', () => {
+  const name = 'S16 one partition has one owner'
   const taken = 'orders-1 was taken from a, which has not confirmed its revocation'
 
   test.each([

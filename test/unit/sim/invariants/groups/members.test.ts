@@ -32,8 +32,8 @@ function completing(name: string): CoordinatorScene {
   return scene.report(generation('GenerationBegun'))
 }
 
-describe('S16 only members are answered as members', () => {
-  const name = 'S16 only members are answered as members'
+describe('only members are answered as members', () => {
+  const name = 'S16 errors have a cause'
 
   test.each([
     ['a', 3, undefined],
@@ -42,7 +42,8 @@ describe('S16 only members are answered as members', () => {
   ])('a heartbeat of %s in generation %i must fail with %s', (member, asked, error) => {
     const { violation } = new CoordinatorScene(name, { stored: aAndB }).heartbeat(member, asked)
     expect(violation).toBe(
-      error && `the broker accepted the Heartbeat of ${member} for the group billing, but it must fail with ${error}`,
+      error &&
+        `the broker answered the Heartbeat of ${member} for the group billing with NONE, but it must get ${error}`,
     )
   })
 
@@ -53,7 +54,7 @@ describe('S16 only members are answered as members', () => {
   test('a member may use its previous epoch, but no earlier one', () => {
     const scene = new CoordinatorScene(name, { stored: aAlone })
     expect(scene.beat('a', 2, [0])(3).violation).toBeUndefined()
-    expect(scene.beat('a', 1, [0])(3).violation).toContain('must fail with FENCED_MEMBER_EPOCH')
+    expect(scene.beat('a', 1, [0])(3).violation).toContain('must get FENCED_MEMBER_EPOCH')
   })
 })
 

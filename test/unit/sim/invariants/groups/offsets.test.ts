@@ -98,9 +98,7 @@ describe('S17 offsets are deleted for a cause', () => {
       throttleTimeMs: 0,
       results: [{ groupId, errorCode: 0 }],
     })
-    expect(scene.violation).toBe(
-      'after the DeleteGroups of tool for the group billing, records of it are left',
-    )
+    expect(scene.violation).toBe('after the DeleteGroups of tool for the group billing, records of it are left')
   })
 })
 

@@ -324,8 +324,14 @@ describe('timely responses', () => {
     expect(start(opened(), 32_766).pass(2000).violation).toContain('although everything is committed')
   })
 
+  test('a coordinator gives up loading only if its disk has failed', () => {
+    const scene = new TransactionScene('S16 coordinators fail for a cause')
+    scene.cluster.trace(1, { type: 'CoordinatorLoadFailed', partition: STATE, problem: 'a whim' })
+    expect(scene.violation).toContain(`gave up loading ${STATE}: a whim`)
+  })
+
   test('a healthy partition refuses no write', () => {
-    const scene = opened()
+    const scene = new TransactionScene('S16 coordinators fail for a cause').opened()
     scene.cluster.trace(1, { type: 'IsrAdopted', partition: STATE, partitionEpoch: 0, isr: [1] })
     const error = errorCode.COORDINATOR_NOT_AVAILABLE
     scene.cluster.trace(1, { type: 'CoordinatorWrote', partition: STATE, baseOffset: 2, endOffset: 2, error })
