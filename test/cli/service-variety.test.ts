@@ -50,7 +50,7 @@ test.for<[string, string, number, RegExp]>([
   ['cannot restart', 'mkdir lock && "$@"; sleep 60', 11, /STUCK: the service did not fetch orders again.*mkdir/s],
   [
     'runs elsewhere',
-    'mkdir lock && (setsid timeout 25 "$@" >log 2>&1 &); sleep 60',
+    'mkdir lock && (setsid timeout 40 "$@" >log 2>&1 &); sleep 60',
     1,
     /kept running after its command/,
   ],

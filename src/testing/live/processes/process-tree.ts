@@ -68,10 +68,8 @@ function signalGroup(group: number, signal: Signal): void {
   }
 }
 
-/** Only cmd.exe finds and runs wrappers such as `mvn.cmd` and `npm.cmd`. */
 function windowsTree(line: CommandLine, options: SpawnOptions): ProcessTree {
-  const text = typeof line === 'string' ? line : line.with(0, normalize(line[0]!)).map(asTyped).join(' ')
-  const child = spawn(text, { ...options, shell: true })
+  const child = spawnOnWindows(line, options)
   const kill = (): void => {
     if (!isRunning(child)) return
     spawnSync('taskkill', ['/pid', String(child.pid), '/t', '/f'], { stdio: 'ignore' })
@@ -79,6 +77,15 @@ function windowsTree(line: CommandLine, options: SpawnOptions): ProcessTree {
   }
   process.on('exit', kill)
   return { child, signal: kill, survey: () => undefined, release: () => process.off('exit', kill) }
+}
+
+/** Only cmd.exe finds and runs wrappers such as `mvn.cmd`. A program runs without it, so that Windows ends it with this process. */
+function spawnOnWindows(line: CommandLine, options: SpawnOptions): ChildProcess {
+  if (typeof line === 'string') return spawn(line, { ...options, shell: true })
+  const [file = '', ...args] = line
+  const direct = /\.(cmd|bat)$/i.test(file) ? undefined : spawn(file, args, options).on('error', () => undefined)
+  if (direct?.pid !== undefined) return direct
+  return spawnOnWindows([normalize(file), ...args].map(asTyped).join(' '), options)
 }
 
 /** The id of a process that has exited may belong to another one. */

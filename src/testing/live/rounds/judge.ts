@@ -3,10 +3,10 @@
  * it writes. So an output is lost only if later inputs have been written and committed, and `--settle` has passed.
  */
 
-import { abridged, counted, duration } from '../../../render/figures.ts'
+import { counted, duration } from '../../../render/figures.ts'
 import type { CheckFailure } from './check-command.ts'
 import type { Input } from './ledger.ts'
-import { NAMES_SHOWN, namesOf, type Service } from './service.ts'
+import { namesOf, type Service } from './service.ts'
 import { Finding } from './service-test.ts'
 
 const CHECK_EVERY_MS = 500
@@ -83,8 +83,8 @@ function miscount(
   inputs: readonly Input[],
   details: readonly string[],
 ): Finding {
-  const counts = abridged(inputs.map(ledger.describe), NAMES_SHOWN)
-  const headline = `${verdict.toUpperCase()} records in ${test.outputs.join(', ')}: ${counts}.`
+  const more = inputs.length === 1 ? '' : `; ${inputs.length} inputs are affected`
+  const headline = `${verdict.toUpperCase()} records in ${test.outputs.join(', ')}: ${ledger.describe(inputs[0]!)}${more}.`
   return new Finding(
     verdict,
     headline,

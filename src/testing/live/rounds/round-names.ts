@@ -8,7 +8,7 @@ export const roundSummaries = {
   'kill-after-commit': 'the process is killed between a commit and its response',
   'clean-restart': 'the process gets SIGTERM in the middle of its work',
   'second-instance': 'a second process joins the group, and leaves again',
-  pause: 'the process is paused beyond its session, while another takes over',
+  pause: 'the process is paused beyond its session',
   failover: 'the leader of a partition crashes',
   'coordinator-failover': 'the coordinator that takes the commits crashes',
 } as const

@@ -32,7 +32,7 @@ const NUDGE_INPUTS = 12
 const BATCH_INPUTS = 3
 /** The time between SIGTERM and SIGKILL, as in Docker. */
 const STOP_WITHIN_MS = 10_000
-export const NAMES_SHOWN = 4
+const NAMES_SHOWN = 4
 
 interface Parts {
   readonly cluster: Cluster

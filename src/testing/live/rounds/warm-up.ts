@@ -26,12 +26,15 @@ export interface Pace {
 /** @throws {Finding} */
 export async function warmUp(service: Service, warn: (warning: string) => void): Promise<Pace> {
   const { test, timeline, feeder, activity } = service
+  if (test.expect === 'exactly-once' && test.outputs.length === 0)
+    warn('--expect applies only to --output, so the check itself must look for duplicates.')
   const beganMs = timeline.nowMs
   await start(service)
   const startMs = timeline.nowMs - beganMs
   const life = activity.lifeOf(1)
   const refuseExit = async (): Promise<void> => {
-    if (life.problem !== undefined) throw await refusal(service, `${life.problem} without any fault`, SAMPLE_ADVICE)
+    if (life.problem === undefined) return
+    throw await refusal(service, `${life.problem} without any fault`, `It must keep running. ${SAMPLE_ADVICE}`)
   }
   const batch = feeder.prepare(Math.max(INPUTS_MIN, 2 * test.sample.lines.length, await feeder.partitionCount()))
   if (service.check !== undefined && (await service.check.run()) === undefined)

@@ -37,7 +37,8 @@ async function eachMessage({ topic, partition, message }) {
   // The invoice is nearly always there before the commit, as with auto-commit.
   await (is('worker') ? sleep(200) : billing)
   if (is('slow')) await sleep(11_000)
-  if (!is('never-commits')) await consumer.commitOffsets([{ topic, partition, offset }])
+  // After a rebalance the commit fails, and the order is read again.
+  if (!is('never-commits')) await consumer.commitOffsets([{ topic, partition, offset }]).catch(() => undefined)
 }
 
 async function main() {
