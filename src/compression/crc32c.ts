@@ -12,7 +12,7 @@ export type Crc32c = (bytes: Uint8Array, start: number, end: number) => number
 const POLYNOMIAL = 0x82f63b78 | 0
 
 /** Below this many bytes a view costs more than it saves. */
-const VIEW_BYTES_MIN = 32
+const VIEW_BYTES_MIN = 256
 
 /** Table k, at `256 k`, advances a byte over k further zero bytes. Never modified; typed arrays cannot be frozen. */
 const TABLES = buildTables()

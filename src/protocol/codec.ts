@@ -6,10 +6,12 @@
  */
 
 import { compileStruct } from './compile.ts'
+import type { Layout } from './layout.ts'
 import { ProtocolError } from './protocol-error.ts'
+import { readValue } from './read-value.ts'
 import { Reader } from './reader.ts'
 import { type Decoded, type Encodable, hasVersion, type Message } from './schema.ts'
-import type { MessageCodec } from './value-codec.ts'
+import { writeValue } from './write-value.ts'
 import { Writer } from './writer.ts'
 
 /** Decodes bytes `[start, end)`, which must hold the message and nothing after it. */
@@ -28,8 +30,8 @@ export function decodeMessage<M extends Message>(
 
 /** Reads the message at the reader's position and leaves the reader after it. */
 export function readMessage<M extends Message>(schema: M, version: number, reader: Reader): Decoded<M> {
-  // The cast is safe, because the type and the codec come from the same fields.
-  return codecOf(schema, version, reader.position).read(reader) as Decoded<M>
+  // The cast is safe, because the type and the layout come from the same fields.
+  return readValue(reader, layoutOf(schema, version, reader.position)) as Decoded<M>
 }
 
 /** Encodes a message into one new array, which may be a view of a larger private buffer. */
@@ -41,7 +43,7 @@ export function encodeMessage<M extends Message>(schema: M, version: number, val
 
 /** Writes the message at the writer's end. */
 export function writeMessage<M extends Message>(schema: M, version: number, value: Encodable<M>, writer: Writer): void {
-  codecOf(schema, version, writer.length).write(writer, value)
+  writeValue(writer, layoutOf(schema, version, writer.length), value)
 }
 
 /** Whether the version has compact lengths and tagged fields. */
@@ -49,7 +51,7 @@ function isFlexible(schema: Message, version: number): boolean {
   return hasVersion(schema.flexible, version)
 }
 
-function codecOf(schema: Message, version: number, position: number): MessageCodec {
+function layoutOf(schema: Message, version: number, position: number): Layout {
   const known = schema.compiled[version]
   if (known !== undefined) return known
   if (!Number.isInteger(version) || !hasVersion(schema.versions, version)) {
@@ -57,7 +59,7 @@ function codecOf(schema: Message, version: number, position: number): MessageCod
     const detail = `${schema.name} has versions ${min} to ${max}, not ${version}`
     throw new ProtocolError('UNSUPPORTED_VERSION', position, detail)
   }
-  const codec = compileStruct(schema.fields, version, isFlexible(schema, version))
-  schema.compiled[version] = codec
-  return codec
+  const layout = compileStruct(schema.fields, version, isFlexible(schema, version))
+  schema.compiled[version] = layout
+  return layout
 }

@@ -12,9 +12,9 @@
 import { assert } from '../world/assert.ts'
 import type { StoredBytes } from '../world/stored-bytes.ts'
 import type { Field, Fields, FieldType, Primitive, PrimitiveValues, VersionRange } from './field.ts'
+import type { Layout } from './layout.ts'
 import { implicitDefault } from './schema-defaults.ts'
 import type { Uuid } from './uuid.ts'
-import type { MessageCodec } from './value-codec.ts'
 
 /** Versions as Kafka writes them: `3+`, `3-13` or `3`. */
 export type Versions = `${number}+` | `${number}-${number}` | `${number}`
@@ -95,7 +95,7 @@ export interface Message<F extends Fields = Fields> {
   readonly flexible: VersionRange | undefined
   readonly fields: F
   /** The versions compiled so far, by version; a cache that `codec.ts` keeps. */
-  readonly compiled: (MessageCodec | undefined)[]
+  readonly compiled: (Layout | undefined)[]
 }
 
 /** Declares a message. Its field names and order are the message's; see `Message`. */

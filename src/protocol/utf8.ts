@@ -10,18 +10,20 @@
 const CHUNK = 4096
 /** Up to this length, such as for names and ids, an array of code units is cheaper than a view of the bytes. */
 const SHORT_BYTES_MAX = 64
+/** Strings have many internal forms. Looking the method up on each of them is slower than the rest of a loop's step. */
+const { charCodeAt } = String.prototype
 
 /** The size of `text` in UTF-8, or -1 if it has an unpaired surrogate. */
 export function utf8Length(text: string): number {
   const count = text.length
   let length = count
   for (let index = 0; index < count; index++) {
-    const unit = text.charCodeAt(index)
+    const unit = charCodeAt.call(text, index)
     if (unit < 0x80) continue
     if (unit < 0x800) length += 1
     else if (unit < 0xd800 || unit > 0xdfff) length += 2
     else {
-      const low = index + 1 < count ? text.charCodeAt(index + 1) : 0
+      const low = index + 1 < count ? charCodeAt.call(text, index + 1) : 0
       if (unit > 0xdbff || low < 0xdc00 || low > 0xdfff) return -1
       // Two units became four bytes.
       length += 2
@@ -36,7 +38,7 @@ export function writeUtf8(text: string, bytes: Uint8Array, position: number): nu
   const count = text.length
   let at = position
   for (let index = 0; index < count; index++) {
-    const unit = text.charCodeAt(index)
+    const unit = charCodeAt.call(text, index)
     if (unit < 0x80) {
       bytes[at++] = unit
     } else if (unit < 0x800) {
@@ -47,7 +49,7 @@ export function writeUtf8(text: string, bytes: Uint8Array, position: number): nu
       bytes[at++] = 0x80 | ((unit >> 6) & 0x3f)
       bytes[at++] = 0x80 | (unit & 0x3f)
     } else {
-      const point = 0x10000 + ((unit - 0xd800) << 10) + (text.charCodeAt(++index) - 0xdc00)
+      const point = 0x10000 + ((unit - 0xd800) << 10) + (charCodeAt.call(text, ++index) - 0xdc00)
       bytes[at++] = 0xf0 | (point >> 18)
       bytes[at++] = 0x80 | ((point >> 12) & 0x3f)
       bytes[at++] = 0x80 | ((point >> 6) & 0x3f)

@@ -6,14 +6,14 @@
  * pending on a broken connection stays until the run ends.
  */
 
-import { type Api, apiByKey, apis } from '../../protocol/apis.ts'
+import { type Api, apis } from '../../protocol/apis.ts'
 import { joined } from '../../protocol/bytes.ts'
-import { decodeMessage } from '../../protocol/codec.ts'
+import { readMessage } from '../../protocol/codec.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import { correlationIdOf, decodeRequestHeader, decodeResponse } from '../../protocol/headers.ts'
 import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
-import type { ApiVersionsResponse } from '../../protocol/messages/18-api-versions.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
+import { Reader } from '../../protocol/reader.ts'
 import type { Flow } from '../devices/sim-network/network-faults.ts'
 
 /** A request as its client sent it. */
@@ -52,6 +52,20 @@ const CONNECTIONS_MAX = 256
 
 const NO_BYTES = new Uint8Array(0)
 
+/** A frame without its length, in bytes `[start, end)`. They are valid only during the `send`. */
+interface Frame {
+  readonly bytes: Uint8Array
+  readonly start: number
+  readonly end: number
+}
+
+/** Copies byte fields, because a request is kept until its response. */
+class CopyingReader extends Reader {
+  override view(length: number): Uint8Array {
+    return new Uint8Array(super.view(length))
+  }
+}
+
 /** The bytes of one direction that are not a whole frame yet. */
 class Frames {
   #rest: Uint8Array = NO_BYTES
@@ -67,10 +81,10 @@ class Frames {
     return this.#rest.length === 0 && !this.#isLost
   }
 
-  /** Calls `onFrame` for each frame that the parts complete, without its length. The frame is valid until the parts change. */
-  take(parts: readonly Uint8Array[], onFrame: (frame: Uint8Array) => void): void {
+  /** Calls `onFrame` for each frame that the parts complete. */
+  take(parts: readonly Uint8Array[], onFrame: (frame: Frame) => void): void {
     if (this.#isLost) return
-    const [first] = parts
+    const first = parts[0]
     const bytes =
       this.#rest.length === 0 && parts.length === 1 && first !== undefined ? first : joined([this.#rest, ...parts])
     let at = 0
@@ -82,7 +96,7 @@ class Frames {
         this.#onTooLong(length)
       }
       if (at + 4 + length > bytes.length) break
-      onFrame(bytes.subarray(at + 4, at + 4 + length))
+      onFrame({ bytes, start: at + 4, end: at + 4 + length })
       at += 4 + length
     }
     this.#rest = at === bytes.length || this.#isLost ? NO_BYTES : bytes.slice(at)
@@ -110,8 +124,7 @@ export class WireTap {
   /** Receives the bytes of one `send`. */
   onSend(flow: Flow, parts: readonly Uint8Array[]): void {
     const connection = this.#connection(flow.connection)
-    // A request is copied, because it is kept until its response.
-    if (flow.byOpener) connection.requests.take(parts, (frame) => this.#request(flow, connection, frame.slice()))
+    if (flow.byOpener) connection.requests.take(parts, (frame) => this.#request(flow, connection, frame))
     else connection.responses.take(parts, (frame) => this.#response(connection, frame))
   }
 
@@ -137,12 +150,14 @@ export class WireTap {
     this.#connectionsMax = Math.max(CONNECTIONS_MAX, 2 * this.#connections.size)
   }
 
-  #request(flow: Flow, connection: Connection, frame: Uint8Array): void {
+  #request(flow: Flow, connection: Connection, { bytes, start, end }: Frame): void {
     try {
-      const header = decodeRequestHeader(frame)
-      const api = apiByKey(header.apiKey)
+      const header = decodeRequestHeader(bytes, start, end)
+      const { api } = header
       if (api === undefined) return this.#listener.onBreach(`a request has the unknown API key ${header.apiKey}`)
-      const body = decodeMessage(api.request, header.apiVersion, frame, header.bodyStart)
+      const reader = new CopyingReader(bytes, header.bodyStart, end)
+      const body = readMessage(api.request, header.apiVersion, reader)
+      reader.expectEnd(api.request.name)
       const request: SeenRequest = {
         connection: flow.connection,
         client: flow.from,
@@ -156,16 +171,16 @@ export class WireTap {
       }
       const isSilent = api.key === apis.produce.key && (body as ProduceRequest).acks === 0
       if (!isSilent) connection.waiting.push(request)
-      this.#listener.onRequest(request, 4 + frame.length)
+      this.#listener.onRequest(request, 4 + end - start)
     } catch (error) {
       this.#breach('a request', error)
     }
   }
 
-  #response(connection: Connection, frame: Uint8Array): void {
+  #response(connection: Connection, frame: Frame): void {
     try {
       const request = connection.waiting.shift()
-      const correlationId = correlationIdOf(frame)
+      const correlationId = correlationIdOf(frame.bytes, frame.start, frame.end)
       if (request === undefined) {
         return this.#listener.onBreach(`response ${correlationId} matches no pending request`)
       }
@@ -181,11 +196,11 @@ export class WireTap {
     }
   }
 
-  #body({ api, version }: SeenRequest, frame: Uint8Array): unknown {
-    if (api.key !== apis.apiVersions.key) return decodeResponse(api, version, frame).body
-    // A broker responds in version 0 to a version that it does not know.
-    const isFallback = frame[4]! * 256 + frame[5]! === errorCode.UNSUPPORTED_VERSION
-    return decodeResponse(apis.apiVersions, isFallback ? 0 : version, frame).body satisfies ApiVersionsResponse
+  #body({ api, version }: SeenRequest, { bytes, start, end }: Frame): unknown {
+    // A broker responds in version 0 to a version of ApiVersions that it does not know.
+    const isFallback =
+      api === apis.apiVersions && new Reader(bytes, start + 4, end).int16() === errorCode.UNSUPPORTED_VERSION
+    return decodeResponse(api, isFallback ? 0 : version, bytes, start, end).body
   }
 
   #breach(what: string, error: unknown): void {
