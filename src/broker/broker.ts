@@ -166,7 +166,7 @@ export class Broker {
     const observer = new Observer(surroundings.trace, options.onLogLine)
     const reserveBytes = settings.value('internal.disk.reserve.bytes')
     const disk = portableDisk(surroundings.disk, rules.log)
-    const room = new Room({ ...surroundings, disk, observer, reserveBytes })
+    const room = new Room({ reserveBytes, ...surroundings, disk, observer })
     const world: World = { ...surroundings, disk: guardedDisk(disk, room) }
     if (settings.withoutEffect.size > 0) observer.info(sayWithoutEffect(settings.withoutEffect))
     for (const warning of settingWarnings(options.settings ?? {}, settings, sasl)) observer.warn(warning)

@@ -79,7 +79,7 @@ const IDLE_BUFFER_BYTES_MAX = 32 * 1024 * 1024
 export function makeParts(options: PartsOptions): Parts {
   const { world, observer, settings, place, rules, directory, logDirectoryPath, beforeApply, intercept, sasl } = options
   const { nodeId, voters } = place
-  const { clusterId, directoryId } = directory.meta
+  const { clusterId } = directory.meta
   const image = new MetadataImage()
   const isActiveController = (): boolean => controller.isActive
   const counters = options.isMonitored
@@ -87,59 +87,59 @@ export function makeParts(options: PartsOptions): Parts {
     : undefined
   // The quorum needs separate connections. Responses are ordered, so a registration that waits for its commit would
   // otherwise block the fetch that commits it.
-  const quorumPeers = new Peers({ ...poolSettings(options, 'toControllers'), traffic: counters?.quorum.channel })
+  const quorumPeers = new Peers({ traffic: counters?.quorum.channel, ...poolSettings(options, 'toControllers') })
   const peers = new Peers(poolSettings(options, 'toControllers'))
   const about = poolSettings(options, 'toBrokers')
   // When the broker is traced, overwrite returned buffers to expose use-after-release bugs.
-  const buffers = new BufferPool({
-    idleBytesMax: world.sizes?.idleBufferBytes ?? IDLE_BUFFER_BYTES_MAX,
-    poisons: () => observer.watching,
-  })
-  const replicaPeers = { peers: new Peers({ ...about, buffers }), peersBeside: new Peers({ ...about, buffers }) }
+  const idleBytesMax = world.sizes?.idleBufferBytes ?? IDLE_BUFFER_BYTES_MAX
+  const buffers = new BufferPool({ idleBytesMax, poisons: () => observer.watching })
+  const replicaPeers = { peers: new Peers({ buffers , ...about}), peersBeside: new Peers({ buffers , ...about}) }
   const quorum = quorumOf(options, quorumPeers, counters)
-  const controller = new Controller({
-    ...{ world, observer, settings, rules: rules.controller, quorum, clusterId, nodeId, counters },
-    otherVoters: [...voters.keys()].filter((id) => id !== nodeId),
-    // A single node has no followers, so it needs no no-op records.
-    idleIntervalMs: ownControllerAddress(place) === undefined ? 0 : settings.value('metadata.max.idle.interval.ms'),
-    isDiskFull: () => directory.isFull,
-    ignoresCase: directory.ignoresCase,
-    beforeApply: (type) => beforeApply('controller', type),
-  })
+  const controller = controllerOf(options, quorum, counters)
   const sessionsMax = settings.value('max.incremental.fetch.session.cache.slots')
-  const parts: Parts = {
-    ...{ world, observer, settings, place, rules, clusterId, nodeId, voters, directory, quorum, image },
-    ...{ controller, quorumPeers, peers, logDirectoryPath, beforeApply, intercept, sasl },
-    authenticator: new Authenticator({ ...options, image, listeners: sasl.listeners, rules: rules.authentication }),
+  const first: Omit<Parts, 'lifecycle' | 'registration' | keyof Coordinators> = {
+    world,
+    observer,
+    settings,
+    place,
+    rules,
+    clusterId,
+    nodeId,
+    voters,
+    directory,
+    quorum,
+    image,
+    controller,
+    quorumPeers,
+    peers,
+    logDirectoryPath,
+    beforeApply,
+    intercept,
+    sasl,
+    authenticator: new Authenticator({ image, ...options, listeners: sasl.listeners, rules: rules.authentication }),
     replicaPeers: Object.values(replicaPeers),
     buffers,
     counters,
     partitions: new Partitions({
-      ...{ world, observer, settings, rules: rules.replication, directory, image, ...replicaPeers },
+      world,
+      observer,
+      settings,
+      rules: rules.replication,
+      directory,
+      image,
+      ...replicaPeers,
       ...linksOf(() => parts),
       traffic: counters?.traffic,
       interBrokerListener: place.listeners.interBroker,
     }),
     channel: new ControllerChannel({
-      ...{ world, nodeId, quorum, peers },
+      world,
+      nodeId,
+      quorum,
+      peers,
       addressOf: (id) => voters.get(id),
       callLocally: localCalls(() => parts, controllerHandlers, controllerListenerNames(settings)[0]!),
     }),
-    get groups() {
-      return coordinators.groups
-    },
-    get transactions() {
-      return coordinators.transactions
-    },
-    get verifier() {
-      return coordinators.verifier
-    },
-    get lifecycle() {
-      return lifecycle
-    },
-    get registration() {
-      return registration
-    },
     authorizer: authorizerOf(options, image),
     producerIds: new ProducerIds((done) => allocate(parts, done)),
     unserved: new Unserved(new Complaints(world.clock, observer, 'clients')),
@@ -147,15 +147,53 @@ export function makeParts(options: PartsOptions): Parts {
     fetchBytes: new ByteBudget(world.sizes?.fetchMemoryBytes ?? FETCH_BYTES_MAX),
     fetchSessions: new FetchSessions(world.clock, world.random, sessionsMax, world.sizes?.fetchSessionPartitions),
   }
-  const lifecycle = new BrokerLifecycle({
-    ...{ world, observer, settings, clusterId, nodeId, directoryId, channel: parts.channel },
+  // The other components refer to `parts`. They are added to it, because getters would slow down every access to it.
+  const parts: Parts = first as Parts
+  Object.assign(parts, { lifecycle: lifecycleOf(parts), registration: registrationOf(parts) })
+  return Object.assign(parts, coordinatorsOf(parts))
+}
+
+type Coordinators = Pick<Parts, 'groups' | 'transactions' | 'verifier'>
+
+function controllerOf(
+  { world, observer, settings, place, rules, directory, beforeApply }: PartsOptions,
+  quorum: QuorumNode,
+  counters: Counters | undefined,
+): Controller {
+  const { nodeId, voters } = place
+  const { clusterId } = directory.meta
+  return new Controller({
+    world,
+    observer,
+    settings,
+    rules: rules.controller,
+    quorum,
+    clusterId,
+    nodeId,
+    counters,
+    otherVoters: [...voters.keys()].filter((id) => id !== nodeId),
+    // A single node has no followers, so it needs no no-op records.
+    idleIntervalMs: ownControllerAddress(place) === undefined ? 0 : settings.value('metadata.max.idle.interval.ms'),
+    isDiskFull: () => directory.isFull,
+    ignoresCase: directory.ignoresCase,
+    beforeApply: (type) => beforeApply('controller', type),
+  })
+}
+
+function lifecycleOf({ world, observer, settings, place, directory, nodeId, channel, image }: Parts): BrokerLifecycle {
+  const { clusterId, directoryId } = directory.meta
+  return new BrokerLifecycle({
+    world,
+    observer,
+    settings,
+    clusterId,
+    nodeId,
+    directoryId,
+    channel,
     listeners: place.listeners.broker,
     previousEpoch: directory.previousBrokerEpoch,
     appliedEnd: () => image.endOffset,
   })
-  const registration = registrationOf(parts)
-  const coordinators = coordinatorsOf(parts)
-  return parts
 }
 
 function quorumOf(
@@ -171,7 +209,12 @@ function quorumOf(
     observer.error(foreignText(id, voters.get(id)!, clusterId), { cause: 'configuration' }),
   )
   return new QuorumNode({
-    ...{ world, observer, settings, rules: rules.quorum, directory, voters: [...voters.keys()] },
+    world,
+    observer,
+    settings,
+    rules: rules.quorum,
+    directory,
+    voters: [...voters.keys()],
     timeouts: quorumTimeouts(settings),
     sliceRecords: settings.value('internal.metadata.slice.records'),
     snapshotRules: rules.snapshots,
@@ -201,18 +244,27 @@ function authorizerOf(
   })
 }
 
-function coordinatorsOf(parts: Parts): Pick<Parts, 'groups' | 'transactions' | 'verifier'> {
+function coordinatorsOf(parts: Parts): Coordinators {
   const { world, observer, settings, place, rules, image, partitions, producerIds } = parts
   const shared = {
-    ...{ world, observer, settings, rules, image, partitions },
+    world,
+    observer,
+    settings,
+    rules,
+    image,
+    partitions,
     counters: parts.counters,
     hasFellowVoters: place.isController && place.voters.size > 1,
     askController: linksOf(() => parts).askController,
   }
   const groups = new Groups(shared)
-  const transactions = new Transactions({ ...shared, producerIds, channel: brokerChannelOf(parts) })
+  const transactions = new Transactions({ producerIds, ...shared, channel: brokerChannelOf(parts) })
   const verifier = new TransactionVerifier({
-    ...{ clock: world.clock, observer, settings, rules: rules.verification, nodeId: parts.nodeId },
+    clock: world.clock,
+    observer,
+    settings,
+    rules: rules.verification,
+    nodeId: parts.nodeId,
     channel: brokerChannelOf(parts),
     sizes: world.sizes,
     coordinators: transactions.topic,

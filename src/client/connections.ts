@@ -51,9 +51,9 @@ export class Connections extends ConnectionPool<number> {
   ): void {
     const { requestTimeoutMs, defaultApiTimeoutMs, apiVersionsMax } = this.#settings
     const versionMax = Math.min(options.versionMax ?? api.versions.max, apiVersionsMax[api.name] ?? api.versions.max)
-    const { timeoutMs = requestTimeoutMs } = options
+    const { timeoutMs = requestTimeoutMs, expectsResponse = true, deadlineUs } = options
     const { throttledTimeoutMs = options.timeoutMs ?? requestTimeoutMs + defaultApiTimeoutMs } = options
-    super.request(id, api, body, { ...options, versionMax, timeoutMs, throttledTimeoutMs }, done)
+    super.request(id, api, body, { versionMax, timeoutMs, throttledTimeoutMs, expectsResponse, deadlineUs }, done)
   }
 
   /**

@@ -74,7 +74,7 @@ export class CoordinatorCalls {
       else this.#find(found)
       trustsNode = false
     }
-    callApi(this.#services, { ...call, isFinal, isBusy, findNode, pickNode: () => this.#node! }, (failure, ...rest) => {
+    callApi(this.#services, { findNode, ...call, isFinal, isBusy, pickNode: () => this.#node! }, (failure, ...rest) => {
       this.#isSuspect ||= failure !== undefined
       done(failure, ...rest)
     })

@@ -54,7 +54,10 @@ function tlsProblem(tls: TlsOptions | undefined, name: string): string | undefin
 
 function textProblem({ key, keyPassword, keyStore, trustStore }: TlsOptions, name: string): string | undefined {
   const texts = {
-    ...{ key, keyPassword, 'keyStore.password': keyStore?.password, 'trustStore.password': trustStore?.password },
+    key,
+    keyPassword,
+    'keyStore.password': keyStore?.password,
+    'trustStore.password': trustStore?.password,
     'keyStore.location': keyStore && (keyStore.location ?? null),
     'trustStore.location': trustStore && (trustStore.location ?? null),
   }

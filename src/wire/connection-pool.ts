@@ -54,7 +54,7 @@ export interface PoolRequestOptions extends RequestOptions {
   /** The highest version to use. Default: the highest that both sides support. */
   readonly versionMax?: number
   /** A monotonic time that ends the wait for a connection and for the response, even if it is throttled. Default: none. */
-  readonly deadlineUs?: number
+  readonly deadlineUs?: number | undefined
 }
 
 /** Called when a connection attempt ends. If there is no error, the connection is open. */

@@ -24,9 +24,9 @@ export class Peers {
   constructor(settings: PoolSettings) {
     this.#clock = settings.world.clock
     this.#pool = new ConnectionPool<string>({
+      addressOf: (key) => this.#addresses.get(key),
       ...settings,
       requestsInFlightMax: REQUESTS_IN_FLIGHT_MAX,
-      addressOf: (key) => this.#addresses.get(key),
       backoffMs: (failures) => Math.min(BACKOFF_MS * 2 ** Math.min(failures - 1, 10), BACKOFF_MAX_MS),
     })
   }

@@ -13,9 +13,13 @@ import {
 import { settingAliases, withoutAliases } from './setting-aliases.ts'
 import { isKnownUnserved, judgeUnserved, nearestSetting } from './unserved-settings.ts'
 
+const settingsByName: ReadonlyMap<string, Setting> = new Map(
+  Object.entries(brokerSettings).map(([name, setting]) => [name, { name, ...setting }]),
+)
+
 /** Returns undefined if the broker does not apply a setting with this name. */
 export function brokerSetting(name: string): Setting | undefined {
-  return Object.hasOwn(brokerSettings, name) ? { ...brokerSettings[name as BrokerSettingName], name } : undefined
+  return settingsByName.get(name)
 }
 
 /** Whether a name is in none of the tables. */
@@ -41,6 +45,8 @@ export class BrokerSettings {
   readonly #static: ReadonlyMap<string, SettingValue>
   #ofCluster: ReadonlyMap<string, SettingValue> = new Map()
   #ofBroker: ReadonlyMap<string, SettingValue> = new Map()
+  /** The three layers in one. */
+  #effective: ReadonlyMap<string, SettingValue>
   readonly #onChanged: (() => void)[] = []
   /** The static settings that have no effect, grouped by the reason. */
   readonly withoutEffect: ReadonlyMap<string, readonly string[]>
@@ -66,7 +72,7 @@ export class BrokerSettings {
       if (parsed.ok) values.set(name, parsed.value)
       else problems.push({ kind: 'invalid', setting: name, message: parsed.problem })
     }
-    this.#static = values
+    this.#static = this.#effective = values
     this.withoutEffect = withoutEffect
     problems.push(...this.#conflicts((name) => values.has(name) || set[name] === undefined))
     if (report !== undefined) for (const problem of problems) report(problem)
@@ -92,12 +98,11 @@ export class BrokerSettings {
 
   /** Whether the setting has a dynamic or static value. */
   isSet(name: BrokerSettingName): boolean {
-    return this.#ofBroker.has(name) || this.#ofCluster.has(name) || this.#static.has(name)
+    return this.#effective.has(name)
   }
 
   value<N extends BrokerSettingName>(name: N): ValueOf<N> {
-    const set = this.#ofBroker.get(name) ?? this.#ofCluster.get(name) ?? this.#static.get(name)
-    return (set ?? brokerSettings[name].default) as ValueOf<N>
+    return (this.#effective.get(name) ?? brokerSettings[name].default) as ValueOf<N>
   }
 
   /** The value for a listener: that with the mechanism's prefix, or with the listener's, or else the general one. */
@@ -131,6 +136,7 @@ export class BrokerSettings {
   changeDynamic(ofCluster: ReadonlyMap<string, string>, ofBroker: ReadonlyMap<string, string>): void {
     this.#ofCluster = parsedOnes(ofCluster)
     this.#ofBroker = parsedOnes(ofBroker)
+    this.#effective = new Map([...this.#static, ...this.#ofCluster, ...this.#ofBroker])
     for (const changed of this.#onChanged) changed()
   }
 

@@ -153,9 +153,16 @@ function described(
   synonyms: readonly SettingSynonym[],
   isReadOnly: boolean,
 ): DescribedSetting {
-  const about = { name, source, isReadOnly, isSensitive: isSecret, doc }
-  if (!isSecret) return { ...about, value, synonyms, type: TYPE_NUMBERS[type] }
-  return { ...about, value: null, synonyms: synonyms.map((each) => ({ ...each, value: null })), type: PASSWORD_TYPE }
+  return {
+    name,
+    source,
+    isReadOnly,
+    isSensitive: isSecret,
+    doc,
+    value: isSecret ? null : value,
+    synonyms: isSecret ? synonyms.map((each) => ({ ...each, value: null })) : synonyms,
+    type: isSecret ? PASSWORD_TYPE : TYPE_NUMBERS[type],
+  }
 }
 
 function asParsed(setting: Setting, text: string): string {

@@ -274,8 +274,8 @@ export class Controller implements Decider {
   /** Makes other operations wait until the transaction is ended or aborted. */
   #newTransaction(term: Term, records: readonly MetadataRecord[], done: Decided): TransactionWriting {
     const options = {
-      ...this.#slices(term),
       batchRecords: this.options.settings.value('internal.metadata.batch.records'),
+      ...this.#slices(term),
       append: (batch: readonly MetadataRecord[], told: Decided | undefined) => this.#append(batch, told),
       ended: () => {
         this.#underWay = undefined

@@ -47,7 +47,7 @@ export class Coordinator<S extends Shard> {
   /** Must be constructed before the partitions are loaded. */
   constructor(options: CoordinatorOptions<S>) {
     this.#options = options
-    this.#termOptions = { ...options, completeWaiting: () => options.partitions.completeWaiting() }
+    this.#termOptions = { completeWaiting: () => options.partitions.completeWaiting(), ...options }
     options.partitions.watch(options.topic.name, (partition) => this.#onPartitionChanged(partition))
   }
 

@@ -87,8 +87,8 @@ export class ConsumerGroups implements GroupKind {
   constructor(options: ConsumerGroupsOptions) {
     this.#options = options
     this.#matching = new TopicMatching({
-      ...options,
       groupOf: (groupId) => this.get(groupId),
+      ...options,
       write: (groupId, change, done) => this.#write(groupId, change, done),
     })
   }

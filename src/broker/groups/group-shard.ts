@@ -63,10 +63,10 @@ export class GroupShard implements Shard {
     this.consumers = options.newConsumers(log, (groupId, group) => this.classic.takeOver(groupId, group))
     this.#kinds = [this.consumers, this.classic, this.#simple]
     this.upkeep = new OffsetUpkeep({
+      kindOf: (group) => this.kindOf(group),
       ...options,
       log,
       offsets: this.offsets,
-      kindOf: (group) => this.kindOf(group),
       groupIds: () => this.ids(),
       deleteIfUnused: (group) => this.#deleteIfUnused(group),
     })

@@ -59,13 +59,13 @@ export class Groups {
     const shardOptions: GroupShardOptions = {
       ...options,
       rules: rules.offsets,
-      newClassic: (log, hasOffsets) => new ClassicGroups({ ...ofMembers, log, hasOffsets }),
-      newConsumers: (log, becameClassic) => new ConsumerGroups({ ...ofMembers, log, becameClassic }),
+      newClassic: (log, hasOffsets) => new ClassicGroups({ log, ...ofMembers, hasOffsets }),
+      newConsumers: (log, becameClassic) => new ConsumerGroups({ log, ...ofMembers, becameClassic }),
     }
     this.#coordinator = new Coordinator({
+      topic: internalTopics.offsets,
       ...options,
       rules: rules.coordinator,
-      topic: internalTopics.offsets,
       loadMs: options.counters?.groupLoadMs,
       commitTimeoutMs: () => settings.value('offsets.commit.timeout.ms'),
       newShard: (log) => new GroupShard(shardOptions, log),

@@ -63,8 +63,8 @@ export const handleConsumerGroupHeartbeat = handler(
     }
     takeHeartbeat(shard, groupId, heartbeat, ({ error, message, assignment, ...told }) => {
       answer({
-        ...told,
         throttleTimeMs: 0,
+        ...told,
         errorCode: error,
         errorMessage: message === null ? null : shortened(message),
         assignment: assignment === undefined ? null : { topicPartitions: listed(assignment) },

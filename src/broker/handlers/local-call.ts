@@ -23,7 +23,7 @@ export function localCalls(services: () => Services, table: HandlerTable, listen
     const context = {
       apiVersion: version,
       clientId: SELF,
-      session: { ...anonymousSession('127.0.0.1'), isThisNode: true as const },
+      session: { isThisNode: true as const, ...anonymousSession('127.0.0.1') },
       listener,
       remote: { host: 'localhost', port: 0 },
     }

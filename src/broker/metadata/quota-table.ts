@@ -68,6 +68,7 @@ export class QuotaTable {
 
 /** The entity with its types in descending order, so that a user comes first. Of a repeated type, the last name counts. */
 export function canonicalEntity(entity: QuotaEntity): QuotaEntity {
+  if (entity.every((part, at) => at === 0 || entity[at - 1]!.entityType > part.entityType)) return entity
   const byType = new Map(entity.map((part) => [part.entityType, part]))
   return [...byType.values()].sort((a, b) => (a.entityType < b.entityType ? 1 : -1))
 }

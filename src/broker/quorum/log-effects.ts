@@ -123,7 +123,7 @@ export class LogEffects {
     log.read(request.offset, upTo, (error, records) => {
       if (error?.code === 'CLOSED') return done(undefined)
       if (error !== undefined) return directory.fail(error)
-      done({ ...answer, fetched: { ...fetched, records } })
+      done({ ...answer, fetched: { records, ...fetched } })
     })
   }
 }

@@ -28,10 +28,20 @@ const BROKER_ONLY_SINCE = 4
 
 export const quotaRules: QuotaRules = {
   precedence(user, clientId) {
-    const users = [user, null].map((entityName) => ({ entityType: USER, entityName }))
-    const clients = [clientId, null].map((entityName) => ({ entityType: CLIENT_ID, entityName }))
-    const withUser = users.flatMap((each) => [...clients.map((client) => [each, client]), [each]])
-    return [...withUser, ...clients.map((client) => [client])]
+    const named = { entityType: USER, entityName: user }
+    const anyUser = { entityType: USER, entityName: null }
+    const client = { entityType: CLIENT_ID, entityName: clientId }
+    const anyClient = { entityType: CLIENT_ID, entityName: null }
+    return [
+      [named, client],
+      [named, anyClient],
+      [named],
+      [anyUser, client],
+      [anyUser, anyClient],
+      [anyUser],
+      [client],
+      [anyClient],
+    ]
   },
   isExempt(apiKey, apiVersion, { replicaId = -1, replicaState }) {
     if (apiKey === apis.writeTxnMarkers.key) return true

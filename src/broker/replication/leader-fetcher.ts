@@ -176,9 +176,9 @@ export class LeaderFetcher {
   #fetchAll(asked: ReadonlyMap<string, Asked>): void {
     this.#underWay = asked
     const targets = new Map([...asked].map(([key, one]) => [key, this.#targetOf(one)]))
-    const { targets: changed, ...session } = this.#session.next(targets)
+    const session = this.#session.next(targets)
     const waitMs = this.#options.settings.value('replica.fetch.wait.max.ms')
-    this.#send(this.#options.peers, { ...session, targets: changed }, waitMs, (response) => {
+    this.#send(this.#options.peers, session, waitMs, (response) => {
       this.#underWay = undefined
       if (response?.errorCode === errorCode.NONE) this.#session.answered(response.sessionId)
       else this.#session.lost()
@@ -213,7 +213,7 @@ export class LeaderFetcher {
     this.#besideUnderWay = true
     const targets = [...asked.values()].map((one) => this.#targetOf(one))
     const waitMs = this.#options.settings.value('internal.replica.side.fetch.wait.ms')
-    this.#send(this.#options.peersBeside, { ...NO_SESSION, targets }, waitMs, (response) => {
+    this.#send(this.#options.peersBeside, { targets, ...NO_SESSION }, waitMs, (response) => {
       this.#besideUnderWay = false
       this.#answered(asked, response)
     })

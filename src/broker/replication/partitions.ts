@@ -82,7 +82,7 @@ export class Partitions {
     this.deletions = new Purgatory(options.world.clock)
     const { world, observer, settings, rules, image, brokerEpoch, askController } = options
     const { nodeId, directoryId } = options.directory.meta
-    this.#directoryReport = new DirectoryReport({ ...options, clock: world.clock, nodeId, directoryId })
+    this.#directoryReport = new DirectoryReport({ directoryId, ...options, clock: world.clock, nodeId })
     this.#isrChanges = new IsrChanges({ clock: world.clock, nodeId, brokerEpoch, askController })
     const throttleOf = (side: ThrottledSide) =>
       new Throttle(world.clock, side, nodeId, () => settings.value(`${side}.replication.throttled.rate`))
@@ -119,7 +119,7 @@ export class Partitions {
       stepEnded: () => this.completeWaiting(),
       followingChanged: (partition) => this.#followers.follow(partition),
     }
-    this.#housekeeping = new Housekeeping({ ...options, partitions: this })
+    this.#housekeeping = new Housekeeping({ partitions: this, ...options })
     this.#cleaner = options.directory.newCleaner(settings, () => committedLogs(this.all(), image))
     this.#leadershipLines = new LeadershipLines({
       clock: world.clock,
@@ -128,8 +128,8 @@ export class Partitions {
       brokers: () => image.brokers(),
     })
     this.#lifecycle = new ReplicaLifecycle({
-      ...options,
       table: this.#table,
+      ...options,
       host,
       stepEnded: () => this.completeWaiting(),
       assignmentsChanged: () => this.#leadershipLines.changed(),

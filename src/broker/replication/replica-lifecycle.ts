@@ -269,7 +269,7 @@ export class ReplicaLifecycle {
 
   #add(topic: TopicImage, index: number, log: PartitionLog, highWatermark = 0): void {
     const about = { topic: topic.name, topicId: topic.id, index, assignment: topic.partitions[index]! }
-    const partition = new Partition({ ...this.#options.host, ...about, log, highWatermark })
+    const partition = new Partition({ log, ...this.#options.host, ...about, highWatermark })
     this.#table.add(partition)
     this.#traceConfig(log)
     log.onFlushed(() => {

@@ -70,7 +70,12 @@ export function initProducer(state: TransactionState | undefined, request: InitR
   const empty = (producerId: number | undefined, producerEpoch: number, lastProducerEpoch: number): Step => {
     if (producerId === undefined) return 'needs-producer-id'
     const next: TransactionState = {
-      ...{ status: 'Empty', producerId, producerEpoch, lastProducerEpoch, timeoutMs, partitions: new Map() },
+      status: 'Empty',
+      producerId,
+      producerEpoch,
+      lastProducerEpoch,
+      timeoutMs,
+      partitions: new Map(),
       ...{ startMs: NONE, updatedMs: context.nowMs, protocol: state?.protocol ?? 0, nextProducerId: NONE },
       previousProducerId: state === undefined ? NONE : previousIdOf(state, producerId, producerEpoch),
     }

@@ -61,7 +61,7 @@ export class TransactionShard implements Shard {
   #phase: 'loading' | 'serving' | 'stopped' = 'loading'
 
   constructor(options: TransactionShardOptions, log: ShardLog) {
-    const table = new StateTable({ ...options, log })
+    const table = new StateTable({ log, ...options })
     this.#options = options
     this.#log = log
     this.#table = table
@@ -70,8 +70,8 @@ export class TransactionShard implements Shard {
       (id) => this.#isBusy(id),
       options.world.sizes?.heldTransactionRequests,
     )
-    this.#completions = new Completions({ ...options, log, table })
-    this.upkeep = new Upkeep({ ...options, table, abort: (id, state) => this.#abortTimedOut(id, state) })
+    this.#completions = new Completions({ table , ...options, log})
+    this.upkeep = new Upkeep({ table, ...options, abort: (id, state) => this.#abortTimedOut(id, state) })
   }
 
   /** Whether the loaded states are committed, so that requests can be served. */

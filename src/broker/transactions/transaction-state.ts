@@ -57,7 +57,9 @@ export function recordOf(transactionalId: string, state: TransactionState | unde
   const isFlexible = level >= 1 || state.protocol !== 0
   const partitions = [...state.partitions].map(([topic, indexes]) => ({ topic, partitionIds: [...indexes] }))
   const value = {
-    ...{ version: isFlexible ? 1 : 0, producerId, producerEpoch },
+    version: isFlexible ? 1 : 0,
+    producerId,
+    producerEpoch,
     previousProducerId: isFlexible ? state.previousProducerId : NONE,
     nextProducerId: state.nextProducerId,
     transactionTimeoutMs: state.timeoutMs,
@@ -82,7 +84,11 @@ export function stateOf({ value }: TransactionRecord): TransactionState | undefi
   }
   const protocol = value.clientTransactionVersion >= 2 ? 2 : 0
   const state: TransactionState = {
-    ...{ status, producerId, producerEpoch, previousProducerId, protocol },
+    status,
+    producerId,
+    producerEpoch,
+    previousProducerId,
+    protocol,
     nextProducerId: NONE,
     lastProducerEpoch: NONE,
     timeoutMs: value.transactionTimeoutMs,

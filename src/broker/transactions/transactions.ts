@@ -49,9 +49,9 @@ export class Transactions {
     this.#options = options
     this.topic = new InternalTopic(internalTopics.transactions, options)
     this.#coordinator = new Coordinator({
+      topic: internalTopics.transactions,
       ...options,
       rules: rules.coordinator,
-      topic: internalTopics.transactions,
       loadMs: options.counters?.transactionLoadMs,
       commitTimeoutMs: () => COMMIT_MS,
       newShard: (log) => new TransactionShard(shardOptions, log),

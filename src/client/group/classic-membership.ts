@@ -201,7 +201,7 @@ export class ClassicMembership implements Membership {
     }
     const call = { api: apis.joinGroup, body, ...limits, timeoutMs: Math.max(limits.timeoutMs, limits.attemptMs) }
     const sentUs = this.#services.world.clock.monotonicUs()
-    this.#calls.call({ ...call, codesOf: ({ errorCode: code }) => [code] }, (failure, response) => {
+    this.#calls.call({ codesOf: ({ errorCode: code }) => [code], ...call }, (failure, response) => {
       if (response === undefined) return done(failure!)
       const { errorCode: code, memberId, generationId } = response
       if (code === errorCode.MEMBER_ID_REQUIRED) {
@@ -238,7 +238,7 @@ export class ClassicMembership implements Membership {
     const body = { ...who, protocolType: PROTOCOL_TYPE, protocolName, assignments }
     const timeoutMs = maxPollIntervalMs + JOIN_GRACE_MS
     const call = { api: apis.syncGroup, body, timeoutMs, attemptMs: timeoutMs }
-    this.#calls.call({ ...call, codesOf: ({ errorCode: code }) => [code] }, (failure, response) => {
+    this.#calls.call({ codesOf: ({ errorCode: code }) => [code], ...call }, (failure, response) => {
       if (response === undefined) return done(failure!)
       const { errorCode: code, assignment } = response
       if (outsideCodes.has(code)) return done(this.#forgotten(code))
@@ -272,7 +272,7 @@ export class ClassicMembership implements Membership {
       const call = { api: apis.heartbeat, body, timeoutMs: sessionTimeoutMs, attemptMs: heartbeatIntervalMs }
       const sentUs = clock.monotonicUs()
       this.#heartbeatsInFlight++
-      this.#calls.call({ ...call, codesOf: ({ errorCode: code }) => [code] }, (_failure, response) => {
+      this.#calls.call({ codesOf: ({ errorCode: code }) => [code], ...call }, (_failure, response) => {
         this.#heartbeatsInFlight--
         const isInGroup = this.#state === 'inside' || this.#state === 'awaiting-topics'
         // The member has rejoined or left since it sent the heartbeat.

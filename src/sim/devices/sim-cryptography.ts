@@ -15,7 +15,8 @@ export const simDigests: Pick<Cryptography, 'hash' | 'hmac'> = {
 /** The cryptography of one process. */
 export function simCryptography(clock: Clock): Cryptography {
   return {
-    ...simDigests,
+    hash: simDigests.hash,
+    hmac: simDigests.hmac,
     areEqual: (a, b) => a.length === b.length && a.every((byte, index) => byte === b[index]),
     deriveKey({ algorithm, password, salt, iterations }, done) {
       const key = mix(algorithm, iterations, [password, salt])
@@ -41,5 +42,7 @@ function mix(algorithm: HashAlgorithm, seed: number, parts: readonly Uint8Array[
       high = scramble(high + low)
     }
   }
-  return Uint8Array.from({ length: HASH_BYTES[algorithm] }, (_, index) => scramble(absorbInteger(low + index, high)))
+  const digest = new Uint8Array(HASH_BYTES[algorithm])
+  for (let index = 0; index < digest.length; index++) digest[index] = scramble(absorbInteger(low + index, high))
+  return digest
 }

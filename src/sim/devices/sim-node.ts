@@ -34,6 +34,9 @@ export interface SimWorld extends World {
   readonly alive: boolean
 }
 
+/** `alive` is no getter, because V8 stores a literal with a getter as a hash table, and all code reads the world. */
+type LiveWorld = Omit<SimWorld, 'alive'> & { alive: boolean }
+
 export interface SimNodeOptions {
   /** A unique integer in [0, 65536). */
   readonly id: number
@@ -74,6 +77,7 @@ export class SimNode {
   readonly #sizes: Sizes | undefined
   readonly #listeners: NodeListeners
   #incarnation: Incarnation | undefined = undefined
+  #world: LiveWorld | undefined = undefined
   #incarnations = 0
   #lastEnd: 'kill' | 'powerLoss' | undefined
 
@@ -113,11 +117,10 @@ export class SimNode {
     this.#network.powerOn(this.id)
     const clock = new SimClock(loop, incarnation, this.clock, this.#draws)
     const random = new KeyedRandom(this.#draws, this.id, incarnation.number)
-    return {
+    const { onTrace } = this.#listeners
+    const world: LiveWorld = {
       incarnation: incarnation.number,
-      get alive() {
-        return incarnation.alive
-      },
+      alive: true,
       clock,
       network: new ProcessNetwork(this.#network, incarnation, this.#host),
       disk: new ProcessDisk(this.disk, incarnation),
@@ -126,12 +129,14 @@ export class SimNode {
       background: simBackground(clock, random, this.#codecs),
       cryptography: simCryptography(clock),
       patterns: re2Patterns,
-      trace: this.#traceOf(incarnation),
+      trace: onTrace === undefined ? silentTrace : new ProcessTrace(incarnation, onTrace),
       promises: simPromises(loop, incarnation),
       checksState: true,
       sizes: this.#sizes,
       halt: (reason) => this.#halt(incarnation, reason),
     }
+    this.#world = world
+    return world
   }
 
   /** Kills the process, if there is one. The page cache survives, and the kernel closes the connections. */
@@ -162,6 +167,7 @@ export class SimNode {
     const incarnation = this.#incarnation
     if (incarnation === undefined) return false
     incarnation.end()
+    this.#world!.alive = false
     this.#incarnation = undefined
     this.#lastEnd = how
     this.#loop.hash.note(how === 'kill' ? 1 : 2)
@@ -175,17 +181,23 @@ export class SimNode {
     this.kill()
     this.#listeners.onHalt?.(this.id, reason)
   }
+}
 
-  #traceOf(incarnation: Incarnation): Trace {
-    const { onTrace } = this.#listeners
-    if (onTrace === undefined) return silentTrace
-    return {
-      get listening() {
-        return incarnation.alive
-      },
-      emit: (event) => {
-        if (incarnation.alive) onTrace(incarnation.node, incarnation.number, event)
-      },
-    }
+class ProcessTrace implements Trace {
+  readonly #incarnation: Incarnation
+  readonly #onTrace: NonNullable<NodeListeners['onTrace']>
+
+  constructor(incarnation: Incarnation, onTrace: NonNullable<NodeListeners['onTrace']>) {
+    this.#incarnation = incarnation
+    this.#onTrace = onTrace
+  }
+
+  get listening(): boolean {
+    return this.#incarnation.alive
+  }
+
+  emit(event: TraceEvent): void {
+    const { alive, node, number } = this.#incarnation
+    if (alive) this.#onTrace(node, number, event)
   }
 }

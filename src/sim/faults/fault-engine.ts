@@ -200,9 +200,9 @@ export class FaultEngine {
   #target(fault: Fault, node: number): Target {
     const { machines, victims } = this.#options
     return {
+      faultId: fault.id,
       ...this.#options,
       node,
-      faultId: fault.id,
       victim: (id = node) => {
         const victim = victims.get(id)
         assert(victim !== undefined, 'a fault targets a node of the plan')

@@ -15,6 +15,8 @@ export interface SentMessage {
   readonly clientId?: string | null
 }
 
+type Key = string | number
+
 interface Armed {
   readonly fault: Fault
   seen: number
@@ -24,7 +26,10 @@ interface Armed {
 
 export class Triggers {
   readonly #isTarget: (target: NodeTarget, node: number, fault: Fault) => boolean
-  #armed: Armed[] = []
+  /** By `keyOf` their triggers, so that most occurrences cost one look-up. */
+  readonly #armed = new Map<Key, readonly Armed[]>()
+  /** Those whose trigger has `afterState`. */
+  #afterState: Armed[] = []
 
   /** `isTarget` decides whether a node is the one that a fault's trigger names. */
   constructor(
@@ -35,25 +40,28 @@ export class Triggers {
 
   /** Starts counting for these faults. Faults that fire at a time are ignored. */
   arm(faults: readonly Fault[]): void {
-    for (const fault of faults)
-      if (fault.trigger.on !== 'time') this.#armed.push({ fault, seen: 0, entered: new Map() })
+    for (const fault of faults) {
+      const { trigger } = fault
+      if (trigger.on === 'time') continue
+      const armed = { fault, seen: 0, entered: new Map() }
+      this.#armed.set(keyOf(trigger), [...(this.#armed.get(keyOf(trigger)) ?? []), armed])
+      if (trigger.on === 'disk' && trigger.afterState !== undefined) this.#afterState.push(armed)
+    }
   }
 
   disarm(): void {
-    this.#armed = []
+    this.#armed.clear()
+    this.#afterState = []
   }
 
   onEvent(node: number, event: BrokerEvent): readonly Fault[] {
-    if (this.#armed.length === 0) return []
     if (event.type === 'StateEntered') {
-      for (const {
-        fault: { trigger },
-        entered,
-      } of this.#armed) {
+      for (const { fault, entered } of this.#afterState) {
+        const { trigger } = fault
         if (trigger.on === 'disk' && trigger.afterState === event.state) entered.set(node, event.partition ?? '')
       }
     }
-    return this.#count((fault) => {
+    return this.#count(event.type, (fault) => {
       const { trigger } = fault
       if (trigger.on !== 'event' && trigger.on !== 'state') return false
       const isNamed =
@@ -69,8 +77,7 @@ export class Triggers {
   }
 
   onDisk(operation: DiskOperation): readonly Fault[] {
-    if (this.#armed.length === 0) return []
-    return this.#count((fault, { entered }) => {
+    return this.#count(operation.kind, (fault, { entered }) => {
       const { trigger } = fault
       if (trigger.on !== 'disk' || trigger.operation !== operation.kind) return false
       const path = trigger.afterState === undefined ? '' : entered.get(operation.node)
@@ -81,8 +88,7 @@ export class Triggers {
   }
 
   onMessage({ kind, api, node, clientId }: SentMessage): readonly Fault[] {
-    if (this.#armed.length === 0) return []
-    return this.#count((fault) => {
+    return this.#count(api, (fault) => {
       const { trigger } = fault
       if (trigger.on !== kind || trigger.api !== api) return false
       if (trigger.client !== undefined && trigger.client !== clientId) return false
@@ -91,15 +97,17 @@ export class Triggers {
   }
 
   onStep({ step, when, name, process }: Step): readonly Fault[] {
-    return this.#count(({ trigger }) => {
+    return this.#count('step', ({ trigger }) => {
       if (trigger.on !== 'step' || trigger.step !== step || trigger.when !== when) return false
       return (trigger.name ?? name) === name && (trigger.process ?? process) === process
     })
   }
 
-  #count(matches: (fault: Fault, armed: Armed) => boolean): readonly Fault[] {
+  #count(key: Key, matches: (fault: Fault, armed: Armed) => boolean): readonly Fault[] {
+    const candidates = this.#armed.get(key)
+    if (candidates === undefined) return []
     let due: Fault[] | undefined
-    for (const armed of this.#armed) {
+    for (const armed of candidates) {
       if (!matches(armed.fault, armed)) continue
       armed.seen++
       const { trigger } = armed.fault
@@ -109,7 +117,27 @@ export class Triggers {
       }
     }
     if (due === undefined) return []
-    this.#armed = this.#armed.filter(({ fault }) => !due.includes(fault))
+    this.#armed.set(
+      key,
+      candidates.filter(({ fault }) => !due.includes(fault)),
+    )
     return due
+  }
+}
+
+/** What every occurrence that matches the trigger has: its type of event, its disk operation or its API. */
+function keyOf(trigger: Fault['trigger']): Key {
+  switch (trigger.on) {
+    case 'event':
+      return trigger.type
+    case 'state':
+      return 'StateEntered'
+    case 'disk':
+      return trigger.operation
+    case 'request':
+    case 'response':
+      return trigger.api
+    default:
+      return trigger.on
   }
 }

@@ -56,7 +56,7 @@ export class CopiesOnWire {
     const subjects = isForwarded ? subjectsInside(request.body as EnvelopeRequest) : subjectsOf(api.key, request.body)
     if (subjects.length === 0) return
     const decides = isForwarded ? 'once' : this.#model.voters.includes(server) ? 'often' : 'never'
-    const noted = subjects.map((subject): Noted => ({ ...subject, sentUs: atUs, decides, doneUs: NEVER }))
+    const noted = subjects.map((subject): Noted => ({ sentUs: atUs, ...subject, decides, doneUs: NEVER }))
     this.#noted.push(...noted)
     this.#open.set(request, noted)
   }

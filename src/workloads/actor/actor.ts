@@ -107,7 +107,7 @@ export class Actor {
 
   /** Sends the records and waits for all outcomes, which are in the order of the records. */
   send(producer: Sender, { topic, partition, acks, idempotent, records }: Burst): Promise<readonly SendOutcome[]> {
-    const addressed = records.map((record) => ({ ...record, topic, partition }))
+    const addressed = records.map((record) => ({ topic, ...record, partition }))
     return this.sendEach(producer, addressed, { acks, idempotent })
   }
 

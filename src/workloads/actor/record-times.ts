@@ -13,7 +13,7 @@ export function sentRecord(send: Send, outcome: SendOutcome | undefined, record:
   if (outcome?.kind !== 'acknowledged' || outcome.offset === undefined) return send
   const { offset, timestampMs, topicId } = outcome
   const sent =
-    timestampMs === record?.timestampMs ? { ...send, offset } : { ...send, offset, appendTimeMs: timestampMs }
+    timestampMs === record?.timestampMs ? { offset, ...send } : { offset, ...send, appendTimeMs: timestampMs }
   return topicId === undefined ? sent : { ...sent, topicId }
 }
 

@@ -105,7 +105,7 @@ export class Administrator {
     // Its topics are often out of date, so that it also names some that are gone.
     if (channel.topics.length === 0 || channel.below(3) === 0) await channel.refreshTopics()
     const groupId = allGroupIds[operation.partition % allGroupIds.length]!
-    await actions[operation.kind as keyof typeof actions]({ ...operation, groupId, channel, session: this.#session })
+    await actions[operation.kind as keyof typeof actions]({ channel, ...operation, groupId, session: this.#session })
   }
 
   close(): void {

@@ -57,7 +57,7 @@ export class ClassicMember extends Member {
     return names.map((name, index) => {
       const topics = narrowsFirst && index === 0 ? this.topics.slice(0, 1) : this.topics
       const { subscription: version } = this.style.versions
-      const whole = encodeConsumerProtocol(consumerProtocolSubscription, version, { ...fields, topics })
+      const whole = encodeConsumerProtocol(consumerProtocolSubscription, version, { topics, ...fields })
       return { name, metadata: index < malformedFrom ? whole : whole.subarray(0, 3) }
     })
   }

@@ -42,7 +42,9 @@ export class ConsumerMember extends Member {
     const { channel, style, claim } = this
     if (channel.nowMs >= this.stalledUntilMs) this.owned = this.#assigned
     const fields = {
-      ...{ rebalanceTimeoutMs: this.profile.pollMs, subscribedTopicNames: this.topics, serverAssignor: this.#assignor },
+      rebalanceTimeoutMs: this.profile.pollMs,
+      subscribedTopicNames: this.topics,
+      serverAssignor: this.#assignor,
       ...{
         rackId: 'west',
         topicPartitions: this.owned,

@@ -50,7 +50,9 @@ const join: Forgery = (channel, { groupId, memberId, instanceId }, member) => {
       : new ClassicMember(channel, { ...member.profile, assignor: 'range' }, member.style, member.topics)
   const { sessionMs, pollMs } = member.profile
   return channel.ask(groupId, apis.joinGroup, version, {
-    ...{ groupId, memberId, groupInstanceId: version >= 5 ? instanceId : null },
+    groupId,
+    memberId,
+    groupInstanceId: version >= 5 ? instanceId : null,
     ...{
       sessionTimeoutMs: sessionMs,
       rebalanceTimeoutMs: pollMs,
@@ -83,7 +85,11 @@ const misuseIssuedId: Forgery = async (channel, claim, member) => {
 const sync: Forgery = (channel, { groupId, memberId, instanceId, generation: generationId }) => {
   const version = channel.versionOf(apis.syncGroup)
   return channel.ask(groupId, apis.syncGroup, version, {
-    ...{ groupId, memberId, generationId, groupInstanceId: version >= 3 ? instanceId : null, assignments: [] },
+    groupId,
+    memberId,
+    generationId,
+    groupInstanceId: version >= 3 ? instanceId : null,
+    assignments: [],
     protocolType: channel.pick('consumer', 'consumer', 'consumer', 'connect', null),
     protocolName: channel.pick('range', 'cooperative-sticky'),
   })
@@ -113,7 +119,10 @@ const consumerHeartbeat: Forgery = (channel, { groupId, memberId, instanceId, ge
   const owned = member instanceof ConsumerMember ? member.owned : []
   const full = { rebalanceTimeoutMs: member.profile.pollMs, subscribedTopicNames: member.topics }
   return channel.ask(groupId, apis.consumerGroupHeartbeat, 1, {
-    ...{ groupId, memberId, memberEpoch, instanceId },
+    groupId,
+    memberId,
+    memberEpoch,
+    instanceId,
     ...channel.pick<object>(
       ...[
         {},

@@ -66,7 +66,9 @@ export function chooseMembers(ofPlan: Choose, ordinal: number, spanMs: number): 
     const turnMs = Math.floor((spanMs * (index + 1)) / (3 * count))
     const restartsMs = kind === 'migrating' ? [turnMs + (spanMs >> 3), turnMs + (spanMs >> 1)] : []
     return {
-      ...{ actor: `${group}-${index}`, readsAll, restartsMs },
+      actor: `${group}-${index}`,
+      readsAll,
+      restartsMs,
       profileAt: (atMs) => profiles[protocolOf(choose, kind, { index, restartsMs, atMs })],
     }
   })

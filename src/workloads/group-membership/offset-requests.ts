@@ -42,7 +42,10 @@ export function commit(
     })),
   }))
   return channel.ask(groupId, apis.offsetCommit, version, {
-    ...{ groupId, memberId, generationIdOrMemberEpoch: generation, topics },
+    groupId,
+    memberId,
+    generationIdOrMemberEpoch: generation,
+    topics,
     groupInstanceId: version >= 7 ? instanceId : null,
     retentionTimeMs: channel.pick(-1, -1, 0, 1500, 600_000),
   })

@@ -151,7 +151,10 @@ function planGroup(
   return [...scheduled, ...random]
     .filter(({ draft }) => !isInRecess(draft))
     .map(({ draft, member: { actor, profileAt, readsAll } }, ordinal) => ({
-      ...{ ...draft, actor, member: profileAt(draft.atMs), partition: choose('style', ordinal, clientStyles.length) },
+      ...draft,
+      actor,
+      member: profileAt(draft.atMs),
+      partition: choose('style', ordinal, clientStyles.length),
       topic: draft.kind === 'subscribe' || (draft.kind === 'start' && !readsAll) ? draft.topic : '',
     }))
 }

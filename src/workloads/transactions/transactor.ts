@@ -46,7 +46,10 @@ export class Transactor {
     const { transactionalId, protocol = 'auto', timeoutMs } = planned
     const { firstSequence: _, ...options } = producerOptions
     const producer = client.transactionalProducer({
-      ...{ batchBytes, deliveryTimeoutMs: 15_000, maxBlockMs: 10_000, ...options },
+      batchBytes,
+      deliveryTimeoutMs: 15_000,
+      maxBlockMs: 10_000,
+      ...options,
       transactionalId,
       transactionProtocol: protocol,
       transactionTimeoutMs: timeoutMs,

@@ -34,7 +34,7 @@ export function changesOfTopic(
     const isElectable = (replica: number): boolean => replica === partition.leader || !departing.includes(replica)
     const mayLead = (replica: number): boolean =>
       serves(replica) && isElectable(replica) && isOnline(controller, partition, goal, replica)
-    return changeTowards(partition, { election, ...goal }, { ...shared, mayLead })
+    return changeTowards(partition, { election, ...goal }, { mayLead, ...shared })
   }
 }
 

@@ -22,7 +22,7 @@ export class GroupReporter {
     const line = lineOf(change)
     if (line !== undefined) this.#observer.info(`group ${shortened(group)}: ${line}`)
     if (!this.#observer.watching) return
-    this.#observer.tell({ ...change, group })
+    this.#observer.tell({ group, ...change })
     const state = stateAfter(change)
     if (state !== undefined) this.enter(group, state)
   }

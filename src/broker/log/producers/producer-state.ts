@@ -85,7 +85,7 @@ export class ProducerState {
   entries(): readonly ProducerEntry[] {
     return Array.from(this.#entries.values(), ({ activeMs: _, ...entry }) => {
       const currentTransactionFirstOffset = this.#transactions.firstOffsetOf(entry.producerId) ?? NONE
-      return { ...entry, batches: [...entry.batches], currentTransactionFirstOffset }
+      return { currentTransactionFirstOffset, ...entry, batches: [...entry.batches] }
     })
   }
 
@@ -197,7 +197,7 @@ export class ProducerState {
     this.verifications.clear()
     const open: [number, number][] = []
     for (const { currentTransactionFirstOffset, ...entry } of entries) {
-      this.#entries.set(entry.producerId, { ...entry, batches: [...entry.batches], activeMs: undefined })
+      this.#entries.set(entry.producerId, { activeMs: undefined, ...entry, batches: [...entry.batches] })
       if (currentTransactionFirstOffset >= 0) open.push([entry.producerId, currentTransactionFirstOffset])
     }
     this.#transactions.restore(open, endOffset)
@@ -279,7 +279,7 @@ export class ProducerState {
 
   #metadataOf(header: BatchHeader): BatchMetadata {
     const { lastOffset, baseOffset, maxTimestamp } = header
-    return { ...this.#rangeOf(header), lastOffset, offsetDelta: lastOffset - baseOffset, timestamp: maxTimestamp }
+    return { lastOffset, ...this.#rangeOf(header), offsetDelta: lastOffset - baseOffset, timestamp: maxTimestamp }
   }
 
   /** The first and last sequence of a batch. A transactional batch written by a coordinator has none. */

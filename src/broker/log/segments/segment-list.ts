@@ -113,10 +113,11 @@ export class SegmentList {
   check(count: number): void {
     const segments = this.#segments
     for (let index = Math.max(0, segments.length - count); index < segments.length; index++) {
-      const [previous, segment] = [segments[index - 1], segments[index]!]
+      const segment = segments[index]!
       segment.check()
       assert(this.#replaced.get(segment.baseOffset) !== segment, 'a replaced segment is not in the log')
-      if (previous === undefined) continue
+      if (index === 0) continue
+      const previous = segments[index - 1]!
       assert(previous.baseOffset < segment.baseOffset, 'base offsets ascend')
       assert(previous.endOffset <= segment.baseOffset, 'segments do not overlap')
     }

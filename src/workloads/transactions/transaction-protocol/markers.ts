@@ -29,7 +29,9 @@ function repeatFirstIn(cluster: ClusterView, write: Write, records: Uint8Array):
     const marker = readEndTxnMarker(records, at)
     if (marker === undefined) continue
     const repeated = {
-      ...{ producerId, producerEpoch, transactionResult: !marker.isAborted },
+      producerId,
+      producerEpoch,
+      transactionResult: !marker.isAborted,
       coordinatorEpoch: Math.max(-1, marker.coordinatorEpoch - cluster.pick(0, 0, 1)),
       transactionVersion: producerEpoch > write.producerEpoch ? 2 : 0,
       topics: [{ name: write.topic, partitionIndexes: [write.partition] }],
@@ -48,7 +50,10 @@ export async function fetchFrom(
 ): Promise<Uint8Array> {
   const { topic, partition } = target
   const response = await cluster.request(target, apis.fetch, 12, {
-    ...{ maxWaitMs: 0, minBytes: 0, maxBytes: FETCH_BYTES, isolationLevel: Number(isolation === 'read_committed') },
+    maxWaitMs: 0,
+    minBytes: 0,
+    maxBytes: FETCH_BYTES,
+    isolationLevel: Number(isolation === 'read_committed'),
     topics: [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: FETCH_BYTES }] }],
   })()
   return response?.responses[0]?.partitions[0]?.records ?? new Uint8Array()

@@ -53,7 +53,10 @@ export function planTransactionProtocol(choose: Choose, size: number): ReturnTyp
       end: pick('end', ordinal, ends),
     }
     return {
-      ...{ atMs, kind: pick('kind', ordinal, kinds), topic: TOPIC, transaction },
+      atMs,
+      kind: pick('kind', ordinal, kinds),
+      topic: TOPIC,
+      transaction,
       actor: `producer-${choose('strays', ordinal, STRAYS_ONE_IN) === 0 ? OWNERS : owner}`,
       partition: choose('where', ordinal, partitions),
       count: pick('count', ordinal, [1, 1, 2]),

@@ -63,7 +63,9 @@ export function produce(
   records: Uint8Array,
 ): Request<Result & { readonly baseOffset: number }> {
   const request = cluster.request(target, apis.produce, isVersion2 ? 12 : cluster.pick(7, 9, 11), {
-    ...{ transactionalId, acks: -1, timeoutMs: 1000 },
+    transactionalId,
+    acks: -1,
+    timeoutMs: 1000,
     topicData: [{ name: target.topic, partitionData: [{ index: target.partition, records }] }],
   })
   return async (connection) => (await request(connection))?.responses[0]?.partitionResponses[0]
