@@ -81,9 +81,8 @@ export function makeParts(options: PartsOptions): Parts {
   const { nodeId, voters } = place
   const { clusterId } = directory.meta
   const image = new MetadataImage()
-  const isActiveController = (): boolean => controller.isActive
   const counters = options.isMonitored
-    ? new Counters({ clock: world.clock, image, nodeId, isActiveController })
+    ? new Counters({ clock: world.clock, image, nodeId, isActiveController: (): boolean => controller.isActive })
     : undefined
   // The quorum needs separate connections. Responses are ordered, so a registration that waits for its commit would
   // otherwise block the fetch that commits it.
@@ -93,7 +92,7 @@ export function makeParts(options: PartsOptions): Parts {
   // When the broker is traced, overwrite returned buffers to expose use-after-release bugs.
   const idleBytesMax = world.sizes?.idleBufferBytes ?? IDLE_BUFFER_BYTES_MAX
   const buffers = new BufferPool({ idleBytesMax, poisons: () => observer.watching })
-  const replicaPeers = { peers: new Peers({ buffers , ...about}), peersBeside: new Peers({ buffers , ...about}) }
+  const replicaPeers = { peers: new Peers({ buffers, ...about }), peersBeside: new Peers({ buffers, ...about }) }
   const quorum = quorumOf(options, quorumPeers, counters)
   const controller = controllerOf(options, quorum, counters)
   const sessionsMax = settings.value('max.incremental.fetch.session.cache.slots')

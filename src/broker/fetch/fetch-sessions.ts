@@ -212,7 +212,7 @@ function targetsOf(request: FetchRequest): Map<string, FetchTarget> {
     for (const asked of partitions) {
       const { partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset } = asked
       const position = { currentLeaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset }
-      const target = { topic, topicId, partition, ...position, maxBytes: asked.partitionMaxBytes }
+      const target = { topic, topicId, partition, maxBytes: asked.partitionMaxBytes, ...position }
       targets.set(keyOf(target), target)
     }
   }

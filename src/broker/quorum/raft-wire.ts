@@ -249,7 +249,7 @@ function fetchAnswer(error: WireError | undefined, response: FetchResponse | und
     error: code,
     leaderId,
     epoch,
-    fetched: { highWatermark, logStartOffset, ...elsewhere, records: records ?? NO_RECORDS },
+    fetched: { highWatermark, logStartOffset, records: records ?? NO_RECORDS, ...elsewhere },
   }
 }
 

@@ -175,7 +175,7 @@ export class PartitionLeader {
     const { observer } = this.#around
     if (observer.watching) {
       const about = { partition: this.#log.directory, follower, previousOffset: before.endOffset }
-      observer.tell({ type: 'FollowerFetched', ...about, ...fetch, previousStartOffset: before.logStartOffset })
+      observer.tell({ type: 'FollowerFetched', previousStartOffset: before.logStartOffset, ...about, ...fetch })
     }
     progress.fetched(fetch, this.#log.endOffset, this.#around.clock.monotonicUs())
     this.#proposals.grow(role, follower, progress)

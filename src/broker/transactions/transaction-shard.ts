@@ -70,7 +70,7 @@ export class TransactionShard implements Shard {
       (id) => this.#isBusy(id),
       options.world.sizes?.heldTransactionRequests,
     )
-    this.#completions = new Completions({ table , ...options, log})
+    this.#completions = new Completions({ table, ...options, log })
     this.upkeep = new Upkeep({ table, ...options, abort: (id, state) => this.#abortTimedOut(id, state) })
   }
 

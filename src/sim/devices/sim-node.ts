@@ -44,6 +44,8 @@ export interface SimNodeOptions {
   readonly hostName: string
   readonly clock?: ClockProfile | undefined
   readonly disk?: Partial<DiskProfile> | undefined
+  /** See `World.checksState`. Default: yes. */
+  readonly checksState?: boolean
 }
 
 /** Observers of the nodes. */
@@ -75,6 +77,7 @@ export class SimNode {
   readonly #host: Host
   readonly #codecs: Codecs
   readonly #sizes: Sizes | undefined
+  readonly #checksState: boolean
   readonly #listeners: NodeListeners
   #incarnation: Incarnation | undefined = undefined
   #world: LiveWorld | undefined = undefined
@@ -91,6 +94,7 @@ export class SimNode {
     this.#codecs = codecs
     this.#sizes = environment.sizes
     this.#listeners = listeners
+    this.#checksState = options.checksState ?? true
     this.#host = network.addHost(options.id, options.hostName)
     this.clock = new MachineClock(options.clock)
     const crash = (how: 'kill' | 'powerLoss'): void => (how === 'kill' ? this.kill() : this.powerLoss())
@@ -131,8 +135,8 @@ export class SimNode {
       patterns: re2Patterns,
       trace: onTrace === undefined ? silentTrace : new ProcessTrace(incarnation, onTrace),
       promises: simPromises(loop, incarnation),
-      checksState: true,
       sizes: this.#sizes,
+      checksState: this.#checksState,
       halt: (reason) => this.#halt(incarnation, reason),
     }
     this.#world = world

@@ -24,17 +24,31 @@ export function watch(model: Model, watched: readonly AnyInvariant[], outcomesOf
     const outcomes = outcomesOf(invariant)
     // Facts about no node or replica share a state.
     const states = new DefaultMap<Replica | number | undefined, unknown>(() => initial?.())
-    const shared = states.of(undefined)
-    const isShared = scope === 'cluster' || initial === undefined
-    const checking = (listener: Listener) => (fact: Fact, node: number | undefined) => {
-      const state = isShared ? shared : states.of(scope === 'replica' ? (fact as AtReplica).replica : node)
-      const outcome = listener(state, fact, model)
-      if (outcome === true) outcomes.checked()
-      else if (outcome !== undefined) report(model, invariant, outcomes, { fact, node, problem: asProblem(outcome) })
-    }
     if (scope === 'process') model.listen({ BrokerStarting: ({ node }) => states.delete(node) })
-    for (const [type, listener] of Object.entries(on)) model.listen({ [type]: checking(listener as Listener) })
+    for (const [type, listener] of Object.entries(on))
+      model.listen({ [type]: checking(listener as Listener, { model, invariant, outcomes, states }) })
     if (scope === 'node') model.listen({ DiskReplaced: ({ node }) => states.delete(node) })
+  }
+}
+
+interface Watched {
+  readonly model: Model
+  readonly invariant: AnyInvariant
+  readonly outcomes: Outcomes
+  readonly states: DefaultMap<Replica | number | undefined, unknown>
+}
+
+/** The result is the hottest function of a run, so all that it reads is in one scope. */
+function checking(listener: Listener, watched: Watched) {
+  const { model, invariant, outcomes, states } = watched
+  const { scope = 'cluster', initial } = invariant
+  const shared = states.of(undefined)
+  const isShared = scope === 'cluster' || initial === undefined
+  return (fact: Fact, node: number | undefined): void => {
+    const state = isShared ? shared : states.of(scope === 'replica' ? (fact as AtReplica).replica : node)
+    const outcome = listener(state, fact, model)
+    if (outcome === true) outcomes.checked()
+    else if (outcome !== undefined) report(model, invariant, outcomes, { fact, node, problem: asProblem(outcome) })
   }
 }
 

@@ -66,6 +66,8 @@ export interface ModelOptions {
   readonly isStrictAboutTransactions?: boolean
   /** Whether all listeners use SASL. Default: no. */
   readonly isSecured?: boolean
+  /** Whether to follow groups, controllers, leaders and files, which only the broker's invariants and stories need. Default: yes. */
+  readonly isDetailed?: boolean
   readonly nowUs: () => number
   readonly clock: UndisturbedClock
   /** The average latency of the network in one direction. */
@@ -125,6 +127,7 @@ export class ModelState implements Cluster {
 
   constructor(options: ModelOptions) {
     const bus = this.#bus
+    const details = options.isDetailed === false ? new FactBus() : bus
     this.#options = options
     this.isCluster = options.isCluster
     this.latencyUs = options.latencyUs
@@ -143,16 +146,18 @@ export class ModelState implements Cluster {
     this.#replicas = new ReplicaTracker(this, bus, (topicId, name) => this.#partitions.logOf(topicId, name))
     this.#partitions = new Partitions(this, bus)
     this.#releases.addAfterReplicas()
-    this.#inspections = new Inspections(bus)
+    this.#inspections = new Inspections(details)
     this.deletionReasons = new DeletionReasons(bus)
     this.lossWindows = new LossWindows(this, bus, options.isBeyondContract ?? false)
-    this.isrProposals = new IsrProposals(this, bus)
+    this.isrProposals = new IsrProposals(this, details)
     this.requestCopies = new CopiesOnWire(this, bus)
-    this.groups = this.#groups = new Coordinators(this, bus)
+    this.groups = this.#groups = new Coordinators(this, details)
+    // Transactions read the catalogs of the groups' part.
+    if (details !== bus) bus.addPart({ MetadataBatchCommitted: (fact) => details.emit(fact) })
     bus.addPart(this.#wirePart())
     this.quorum = new QuorumRoles(this, bus)
-    this.controllers = new Controllers(this, bus)
-    this.leaderships = new Leaderships(this, bus)
+    this.controllers = new Controllers(this, details)
+    this.leaderships = new Leaderships(this, details)
     this.#sessions = options.isSecured === true ? new Sessions(this, bus, options.clock) : undefined
     this.#clients = new Clients(this, bus)
     bus.addPart({ MetadataCommitted: (fact) => this.#commitMetadata(fact) })

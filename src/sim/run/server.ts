@@ -27,17 +27,20 @@ export function addMachine(machines: SimulatedMachines, plan: Plan, planned: Pla
   const { loop } = machines
   const { id, roles } = planned
   const profiles = { clock: { ...plan.clock, ...planned.clock }, disk: { ...plan.disk, ...planned.disk } }
-  const node = machines.addNode({ id, hostName: hostNameOf(plan, id), ...profiles })
+  const node = machines.addNode({
+    id,
+    hostName: hostNameOf(plan, id),
+    checksState: plan.application === undefined,
+    ...profiles,
+  })
   const { disk, clock } = node
   return {
-    ...{
-      id,
-      roles,
-      disk,
-      settings: settingsOf(plan, planned),
-      timersLateUs: clock.timersLateUs,
-      driftPpm: clock.driftPpm,
-    },
+    id,
+    roles,
+    disk,
+    settings: settingsOf(plan, planned),
+    timersLateUs: clock.timersLateUs,
+    driftPpm: clock.driftPpm,
     syncUs: Math.max(disk.profile.syncMinUs, disk.profile.syncMeanUs),
     wallAtEventMs: () => clock.wallMs(loop.nowUs),
     wallMs: () => clock.wallMs(node.incarnation === undefined ? loop.nowUs : loop.nowOf(node.incarnation)),
@@ -63,7 +66,11 @@ export class Server {
     this.node = machines.node(node)
     this.name = this.node.hostName
     this.process = new BrokerProcess({
-      ...{ machines, node: this.node, plan, planned, rules },
+      machines,
+      node: this.node,
+      plan,
+      planned,
+      rules,
       mayEnd: () => model.lossWindows.allows([node], 'process'),
       onReady: () => model.apply({ type: 'ProcessReady', node }),
       onEnded: (how) => model.apply({ type: 'ProcessEnded', node, how }),

@@ -58,6 +58,7 @@ export class Site {
       isBeyondContract: plan.profile !== 'default',
       isStrictAboutTransactions: plan.strictTransactions ?? false,
       isSecured: plan.security !== undefined,
+      isDetailed: plan.application === undefined || timeline !== undefined,
       nowUs: () => machines.loop.nowUs,
       clock,
       latencyUs: machines.network.profile.latencyMeanUs,

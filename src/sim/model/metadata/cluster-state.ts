@@ -227,7 +227,14 @@ function registeredBroker(record: RecordOf<'RegisterBrokerRecord'>, registeredAt
 function createdPartition(record: RecordOf<'PartitionRecord'>): CommittedPartition {
   const { topicId, partitionId: index, replicas, directories, isr, leader, leaderEpoch, partitionEpoch } = record
   return {
-    ...{ topicId, index, replicas, directories, isr, leader, leaderEpoch, partitionEpoch },
+    topicId,
+    index,
+    replicas,
+    directories,
+    isr,
+    leader,
+    leaderEpoch,
+    partitionEpoch,
     adding: record.addingReplicas,
     removing: record.removingReplicas,
     elr: record.eligibleLeaderReplicas ?? [],

@@ -75,6 +75,7 @@ export function quotaOf(
   user: string,
   clientId: string,
 ): AppliedQuota | undefined {
+  if (![...quotas.keys()].some((name) => name.startsWith(key))) return undefined
   for (const userName of [user, null, undefined]) {
     for (const clientName of [clientId, null, undefined]) {
       const entity = [

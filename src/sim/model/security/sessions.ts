@@ -76,7 +76,17 @@ export class Sessions {
       const states = this.#statesOf(at.node, sent.own)
       const statesOfControllers = () => this.#statesBetween(sent.ofControllers, Infinity)
       const committedStates = () => this.#statesBetween(sent.committed, Infinity)
-      this.#bus.emit({ type: 'Served', ...at, body, session, states, statesOfControllers, committedStates })
+      this.#bus.emit({
+        type: 'Served',
+        node: at.node,
+        request,
+        isFromClient,
+        body,
+        session,
+        states,
+        statesOfControllers,
+        committedStates,
+      })
       if (isFromClient && session !== undefined) this.#noteMuting(request, session, states)
     }
   }
