@@ -36,9 +36,10 @@ interface Definition<State> {
   readonly scope?: 'cluster' | 'node' | 'process' | 'replica'
   /** Whether it also holds for what was damaged beyond the durability contract. Default: no. */
   readonly survivesDamage?: boolean
-  readonly initial?: () => State
-  readonly on: { readonly [Type in FactType]?: Listener<[state: State, fact: FactOf<Type>, model: Model]> }
+  readonly initial?: (() => State) | undefined
 }
+
+type Checks<State> = { readonly [Type in FactType]?: Listener<[state: State, fact: FactOf<Type>, model: Model]> }
 
 export interface Invariant<State = undefined> extends Definition<State> {
   /** A code and a few words: `S9 watermarks`. The code begins with L if the invariant bounds how long something may take. */
@@ -47,20 +48,24 @@ export interface Invariant<State = undefined> extends Definition<State> {
   readonly kind?: 'safety' | 'liveness'
   /** The invariants of a user's application have none. */
   readonly category?: Category
+  readonly on: Checks<State>
 }
 
 export const guarantee = declaring('guarantee')
 export const protocolRule = declaring('protocol')
 export const innerCheck = declaring('implementation')
 
+/** Beside the fields of its definition, a declaration has a listener for each type of fact that it checks. */
 function declaring(category: Category) {
-  return <State = undefined>(name: string, definition: Definition<State>): Invariant<State> => {
-    return { name, category, kind: /^L\d/.test(name) ? 'liveness' : 'safety', ...definition }
+  return <State = undefined>(name: string, declared: Definition<State> & Checks<State>): Invariant<State> => {
+    const { statement, source, scope = 'cluster', survivesDamage = false, initial, ...on } = declared
+    const kind = /^L\d/.test(name) ? 'liveness' : 'safety'
+    return { name, category, kind, statement, source, scope, survivesDamage, initial, on }
   }
 }
 
 /** An invariant with any state. */
-export type AnyInvariant = Omit<Invariant<never>, 'initial'> & { readonly initial?: () => unknown }
+export type AnyInvariant = Omit<Invariant<never>, 'initial'> & { readonly initial?: (() => unknown) | undefined }
 
 /** Returns the first violation among the items, or `true` if one was checked and none is violated. */
 export function checkEach<Item>(items: Iterable<Item>, check: (item: Item) => Outcome): Outcome {

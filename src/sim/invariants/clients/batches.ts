@@ -11,18 +11,16 @@ export const batchesFollowTheOptions = protocolRule('S51 producers follow their 
   statement:
     'A producer sends each record to its partition, with its acks and compression and within its limits. A batch lingers until it is full, flushed or due, and no longer.',
   source: 'Kafka documentation, producer configs',
-  on: {
-    AttemptSent(_, { client, attempt }) {
-      const acks = attempt.request('produce')?.acks
-      const { name, producer } = client
-      if (acks === undefined || !producer?.batches.length) return
-      const { settings, inFlight, batches } = producer
-      if ((acks < 0 ? 'all' : acks) !== settings.acks) return `${name} sent acks=${acks} instead of ${settings.acks}`
-      const count = [...inFlight.keys()].filter(({ broker }) => broker === attempt.broker).length + 1
-      if (count > settings.maxInFlight)
-        return `${name} has ${count} requests in flight to node ${attempt.broker}, but maxInFlight is ${settings.maxInFlight}`
-      return checkEach(batches, (batch) => checkContent(client, batch) ?? checkLinger(client, batch))
-    },
+  AttemptSent(_, { client, attempt }) {
+    const acks = attempt.request('produce')?.acks
+    const { name, producer } = client
+    if (acks === undefined || !producer?.batches.length) return
+    const { settings, inFlight, batches } = producer
+    if ((acks < 0 ? 'all' : acks) !== settings.acks) return `${name} sent acks=${acks} instead of ${settings.acks}`
+    const count = [...inFlight.keys()].filter(({ broker }) => broker === attempt.broker).length + 1
+    if (count > settings.maxInFlight)
+      return `${name} has ${count} requests in flight to node ${attempt.broker}, but maxInFlight is ${settings.maxInFlight}`
+    return checkEach(batches, (batch) => checkContent(client, batch) ?? checkLinger(client, batch))
   },
 })
 
@@ -64,19 +62,17 @@ export const sequences = protocolRule<LastBatches>('S51 producers number their b
     'An idempotent producer numbers its records without gaps until something fails. A retry keeps its numbers, unless the leader has refused them.',
   source: 'KIP-98, KIP-360',
   initial: () => new WeakMap(),
-  on: {
-    ProducerOpened: (last, { client }) => void last.set(client, new Map()),
-    AttemptSent(last, { client }) {
-      const batches = client.producer?.settings.idempotent ? client.producer.batches : []
-      return checkEach(batches, (batch) => {
-        const { topic, partition, header } = batch
-        const [earlier, records = 0] = predecessorOf(client, batch, last.get(client)!) ?? []
-        if (earlier === undefined) return undefined
-        const actual = `sequence ${header.baseSequence} of ${producerOf(header)}`
-        const expected = `sequence ${nextSequence(earlier.baseSequence, records)} of ${producerOf(earlier)}`
-        return actual === expected || `${client.name} sent ${actual} to ${topic}-${partition}; expected ${expected}`
-      })
-    },
+  ProducerOpened: (last, { client }) => void last.set(client, new Map()),
+  AttemptSent(last, { client }) {
+    const batches = client.producer?.settings.idempotent ? client.producer.batches : []
+    return checkEach(batches, (batch) => {
+      const { topic, partition, header } = batch
+      const [earlier, records = 0] = predecessorOf(client, batch, last.get(client)!) ?? []
+      if (earlier === undefined) return undefined
+      const actual = `sequence ${header.baseSequence} of ${producerOf(header)}`
+      const expected = `sequence ${nextSequence(earlier.baseSequence, records)} of ${producerOf(earlier)}`
+      return actual === expected || `${client.name} sent ${actual} to ${topic}-${partition}; expected ${expected}`
+    })
   },
 })
 

@@ -10,17 +10,15 @@ export const fetchPositions = protocolRule('S52 consumers fetch from their posit
   statement:
     'A consumer fetches its assigned partitions where its last fetch ended, with the leader epoch of the last batch. It has one fetch per broker in flight, and continues its session.',
   source: 'KIP-227, KIP-320',
-  on: {
-    AttemptSent(_, { client, attempt }) {
-      const { name, consumer } = client
-      const request = attempt.request('fetch') ?? attempt.request('listOffsets')
-      if (consumer === undefined || request === undefined) return
-      const { isolationLevel } = consumer.settings
-      if ((request.isolationLevel === 1) !== (isolationLevel === 'read_committed'))
-        return `a ${attempt.api.name} request of ${name} is not ${isolationLevel}`
-      const positions = consumer.positionsOf(attempt)
-      return checkSession(client, attempt) ?? checkEach(positions, (one) => checkPosition(client, attempt, one))
-    },
+  AttemptSent(_, { client, attempt }) {
+    const { name, consumer } = client
+    const request = attempt.request('fetch') ?? attempt.request('listOffsets')
+    if (consumer === undefined || request === undefined) return
+    const { isolationLevel } = consumer.settings
+    if ((request.isolationLevel === 1) !== (isolationLevel === 'read_committed'))
+      return `a ${attempt.api.name} request of ${name} is not ${isolationLevel}`
+    const positions = consumer.positionsOf(attempt)
+    return checkSession(client, attempt) ?? checkEach(positions, (one) => checkPosition(client, attempt, one))
   },
 })
 
@@ -50,20 +48,18 @@ export const polls = guarantee('S52 a poll returns what was fetched', {
   statement:
     'A poll returns the fetched records at once, in order and up to its limits, without aborted ones. It reports a truncation or a lost position, but no error that a retry can resolve.',
   source: 'KIP-41, KIP-98, KIP-320',
-  on: {
-    PollEnded(_, { client, outcome }) {
-      if (outcome.kind === 'failed') return
-      return outcome.records.length > 0 ? checkRecords(client, outcome.records) : checkEmpty(client)
-    },
-    PartitionFailed(_, { client, topic, partition, failure: { error } }) {
-      const read = client.consumer!.assignment.get(`${topic}-${partition}`)
-      const code = read?.failure?.code
-      const isRefused = code !== undefined && errorName(code) === error
-      const isFinal = isRefused && (error === 'CORRUPT_MESSAGE' || !isRetriable(code))
-      const hasCause = isRefused ? isFinal : read?.isSeeking || error.includes('AUTH')
-      if (hasCause || read?.problem === error) return true
-      return `${client.name} reported ${error} for ${topic}-${partition} without a cause`
-    },
+  PollEnded(_, { client, outcome }) {
+    if (outcome.kind === 'failed') return
+    return outcome.records.length > 0 ? checkRecords(client, outcome.records) : checkEmpty(client)
+  },
+  PartitionFailed(_, { client, topic, partition, failure: { error } }) {
+    const read = client.consumer!.assignment.get(`${topic}-${partition}`)
+    const code = read?.failure?.code
+    const isRefused = code !== undefined && errorName(code) === error
+    const isFinal = isRefused && (error === 'CORRUPT_MESSAGE' || !isRetriable(code))
+    const hasCause = isRefused ? isFinal : read?.isSeeking || error.includes('AUTH')
+    if (hasCause || read?.problem === error) return true
+    return `${client.name} reported ${error} for ${topic}-${partition} without a cause`
   },
 })
 

@@ -10,31 +10,29 @@ export const ownership = guarantee('S53 members read what they own', {
   statement:
     'A group consumer takes only partitions that it was assigned, returns only their records, and reports them when it joins. It reports them as lost if, and only if, it may have been removed.',
   source: 'KIP-429, KIP-848',
-  on: {
-    MemberPollEnded(_, { client, outcome }) {
-      const { owned, removal, settings, isLeaving } = client.member!
-      const what = `${client.name} of ${settings.groupId}`
-      const check = (partitions: readonly TopicPartition[], holds: (one: TopicPartition) => boolean, problem: string) =>
-        checkEach(partitions, (one) => holds(one) || `${what} ${problem} ${one.topic}-${one.partition}`)
-      const isOwned = ({ topic, partition }: TopicPartition) => owned.has(`${topic}-${partition}`)
-      if (outcome.kind === 'failed') return
-      if (isLeaving && outcome.kind === 'records' && outcome.records.length === 0) return
-      if (outcome.kind === 'lost') return checkLoss(client, what, outcome.partitions.length)
-      if (removal !== undefined) return `${what} got ${removal}, but did not report its partitions as lost`
-      if (outcome.kind === 'records') return check(outcome.records, isOwned, 'returned records, but does not own')
-      if (outcome.kind === 'revoking') return check(outcome.partitions, isOwned, 'revoked, but does not own')
-      const isNew = (one: TopicPartition) => !isOwned(one) && client.member!.isGranted(one)
-      return check(outcome.partitions, isNew, 'took, but was not newly assigned')
-    },
-    AttemptSent(_, { client: { name, member }, attempt }) {
-      const [protocol] = (member && attempt.request('joinGroup')?.protocols) ?? []
-      if (protocol === undefined) return
-      const claimed = partitionNames(decodeSubscription(protocol.metadata).ownedPartitions).toSorted().join(', ')
-      const owned = [...member!.owned].sort().join(', ')
-      if (owned !== '' && member!.settings.assignors.includes('range'))
-        return `${name} joined an eager rebalance, but still reads ${owned}`
-      return claimed === owned || `${name} joined with [${claimed}], but reads [${owned}]`
-    },
+  MemberPollEnded(_, { client, outcome }) {
+    const { owned, removal, settings, isLeaving } = client.member!
+    const what = `${client.name} of ${settings.groupId}`
+    const check = (partitions: readonly TopicPartition[], holds: (one: TopicPartition) => boolean, problem: string) =>
+      checkEach(partitions, (one) => holds(one) || `${what} ${problem} ${one.topic}-${one.partition}`)
+    const isOwned = ({ topic, partition }: TopicPartition) => owned.has(`${topic}-${partition}`)
+    if (outcome.kind === 'failed') return
+    if (isLeaving && outcome.kind === 'records' && outcome.records.length === 0) return
+    if (outcome.kind === 'lost') return checkLoss(client, what, outcome.partitions.length)
+    if (removal !== undefined) return `${what} got ${removal}, but did not report its partitions as lost`
+    if (outcome.kind === 'records') return check(outcome.records, isOwned, 'returned records, but does not own')
+    if (outcome.kind === 'revoking') return check(outcome.partitions, isOwned, 'revoked, but does not own')
+    const isNew = (one: TopicPartition) => !isOwned(one) && client.member!.isGranted(one)
+    return check(outcome.partitions, isNew, 'took, but was not newly assigned')
+  },
+  AttemptSent(_, { client: { name, member }, attempt }) {
+    const [protocol] = (member && attempt.request('joinGroup')?.protocols) ?? []
+    if (protocol === undefined) return
+    const claimed = partitionNames(decodeSubscription(protocol.metadata).ownedPartitions).toSorted().join(', ')
+    const owned = [...member!.owned].sort().join(', ')
+    if (owned !== '' && member!.settings.assignors.includes('range'))
+      return `${name} joined an eager rebalance, but still reads ${owned}`
+    return claimed === owned || `${name} joined with [${claimed}], but reads [${owned}]`
   },
 })
 
@@ -50,35 +48,33 @@ export const heartbeats = protocolRule('S53 members keep their sessions', {
   statement:
     'A group consumer sends heartbeats at its interval for as long as its application polls. It rejoins if the group rebalances, and leaves or rejoins only for a cause.',
   source: 'KIP-62, KIP-345, KIP-848',
-  on: {
-    ClientTick(_, { client }) {
-      const { member, name, calls, isClosed } = client
-      if (member?.session === undefined || member.isLeaving || member.mayHaveLeft || calls.size > 0 || isClosed) return
-      // A classic member matches its pattern against fresh metadata before it sends JoinGroup.
-      if (member.joined !== undefined && member.settings.pattern !== null && hasCauseToJoin(client)) return
-      const { heartbeatUs, intervalMs } = member.session
-      const ms = client.ranForMs(heartbeatUs)
-      if (ms <= intervalMs + ROUNDING_MS) return true
-      return `${name} has sent no heartbeat for ${ms} ms, but its interval is ${intervalMs} ms`
-    },
-    CallStarted(_, { client, call: { api } }) {
-      const { member, name } = client
-      if (api === apis.joinGroup && member?.isLeaving)
-        return `${name} joined ${member.settings.groupId} while it was leaving`
-      if (member?.session === undefined) return
-      if (api === apis.joinGroup)
-        return hasCauseToJoin(client) || `${name} rejoined ${member.settings.groupId} without a cause`
-      if (api === apis.leaveGroup) return checkLeave(client)
-      if (api !== apis.heartbeat || member.poll !== undefined) return
-      const ms = elapsedMs(client, member.polledUs)
-      return ms <= member.settings.maxPollIntervalMs || `${name} sent a heartbeat ${ms} ms after its last poll`
-    },
-    MemberPollEnded(_, { client: { member, name, calls, isBusy }, outcome }) {
-      if (outcome.kind !== 'records' || outcome.records.length > 0 || calls.size > 0 || isBusy) return
-      const isWaiting = member!.isLeaving || member!.settings.pattern !== null
-      if (!member!.session?.mustRejoin || isWaiting) return true
-      return `${name} polled after REBALANCE_IN_PROGRESS, but did not rejoin`
-    },
+  ClientTick(_, { client }) {
+    const { member, name, calls, isClosed } = client
+    if (member?.session === undefined || member.isLeaving || member.mayHaveLeft || calls.size > 0 || isClosed) return
+    // A classic member matches its pattern against fresh metadata before it sends JoinGroup.
+    if (member.joined !== undefined && member.settings.pattern !== null && hasCauseToJoin(client)) return
+    const { heartbeatUs, intervalMs } = member.session
+    const ms = client.ranForMs(heartbeatUs)
+    if (ms <= intervalMs + ROUNDING_MS) return true
+    return `${name} has sent no heartbeat for ${ms} ms, but its interval is ${intervalMs} ms`
+  },
+  CallStarted(_, { client, call: { api } }) {
+    const { member, name } = client
+    if (api === apis.joinGroup && member?.isLeaving)
+      return `${name} joined ${member.settings.groupId} while it was leaving`
+    if (member?.session === undefined) return
+    if (api === apis.joinGroup)
+      return hasCauseToJoin(client) || `${name} rejoined ${member.settings.groupId} without a cause`
+    if (api === apis.leaveGroup) return checkLeave(client)
+    if (api !== apis.heartbeat || member.poll !== undefined) return
+    const ms = elapsedMs(client, member.polledUs)
+    return ms <= member.settings.maxPollIntervalMs || `${name} sent a heartbeat ${ms} ms after its last poll`
+  },
+  MemberPollEnded(_, { client: { member, name, calls, isBusy }, outcome }) {
+    if (outcome.kind !== 'records' || outcome.records.length > 0 || calls.size > 0 || isBusy) return
+    const isWaiting = member!.isLeaving || member!.settings.pattern !== null
+    if (!member!.session?.mustRejoin || isWaiting) return true
+    return `${name} polled after REBALANCE_IN_PROGRESS, but did not rejoin`
   },
 })
 
@@ -107,24 +103,22 @@ export const leaderAssignments = innerCheck('S53 leaders assign evenly', {
   statement:
     'The leader of a classic group gives each partition to one subscriber, evenly. A cooperative leader withholds only partitions that their owners must revoke.',
   source: 'KIP-54, KIP-429',
-  on: {
-    AttemptSent(_, { client: { name, member, leaders }, attempt }) {
-      const request = attempt.request('syncGroup')
-      const joined = member?.joined
-      if (!request || joined?.leader !== request.memberId || joined.skipAssignment) return
-      // If the metadata has changed since the call began, the assignment is for other topics.
-      if (leaders.topicsChangedUs > member!.syncStartedUs) return
-      const members = joined.members.map(({ memberId: id, metadata }): Member => {
-        const { topics, ownedPartitions } = decodeSubscription(metadata)
-        const bytes = request.assignments.find(({ memberId }) => memberId === id)?.assignment
-        const assigned = partitionNames(bytes && assignmentIn(bytes)?.assignedPartitions)
-        return { id, topics, owned: partitionNames(ownedPartitions), assigned }
-      })
-      const outcome = checkEach(new Set(members.flatMap(({ topics }) => topics)), (topic) =>
-        checkTopic(members, topic, leaders.partitionCount(topic), joined.protocolName === 'range'),
-      )
-      return typeof outcome === 'string' ? `as the leader of ${request.groupId}, ${name} ${outcome}` : outcome
-    },
+  AttemptSent(_, { client: { name, member, leaders }, attempt }) {
+    const request = attempt.request('syncGroup')
+    const joined = member?.joined
+    if (!request || joined?.leader !== request.memberId || joined.skipAssignment) return
+    // If the metadata has changed since the call began, the assignment is for other topics.
+    if (leaders.topicsChangedUs > member!.syncStartedUs) return
+    const members = joined.members.map(({ memberId: id, metadata }): Member => {
+      const { topics, ownedPartitions } = decodeSubscription(metadata)
+      const bytes = request.assignments.find(({ memberId }) => memberId === id)?.assignment
+      const assigned = partitionNames(bytes && assignmentIn(bytes)?.assignedPartitions)
+      return { id, topics, owned: partitionNames(ownedPartitions), assigned }
+    })
+    const outcome = checkEach(new Set(members.flatMap(({ topics }) => topics)), (topic) =>
+      checkTopic(members, topic, leaders.partitionCount(topic), joined.protocolName === 'range'),
+    )
+    return typeof outcome === 'string' ? `as the leader of ${request.groupId}, ${name} ${outcome}` : outcome
   },
 })
 

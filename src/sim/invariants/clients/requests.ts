@@ -25,26 +25,24 @@ export const callsFailForACause = protocolRule('S50 client calls fail for a caus
   statement:
     'A call fails only with an error that it has received, at its timeout, or because the client was closed. The failure is indefinite if a request got no response.',
   source: 'KIP-266; Jepsen, definite and indefinite errors',
-  on: {
-    CallEnded(_, { client, call, failure }) {
-      const what = `a ${call.api.name} call of ${client.name}`
-      const pending = client.calls.get(call)
-      if (pending === undefined) return `${what} ended twice`
-      const { api, startedUs, timeoutMs, attempts = [] } = pending
-      if (failure === undefined) {
-        const isChecked = (client.member ?? client.producer) !== undefined && PERSISTENT.includes(api)
-        const code = isChecked ? attempts.at(-1)?.codes.find((one) => TRANSIENT.includes(one)) : undefined
-        return code === undefined || `${what} was not retried after ${errorName(code)}`
-      }
-      const { error, certainty } = failure
-      if (certainty === 'definite' && api !== apis.listOffsets && attempts.some((attempt) => attempt.error?.sent))
-        return `${what} failed definitely with ${error}, although a request got no response`
-      if (error === 'CLOSED') return client.isClosed || `${what} failed with CLOSED, but the client is open`
-      if (error !== 'API_TIMED_OUT')
-        return client.hasReceived(error, startedUs) || `${what} failed with ${error}, which it has not received`
-      const ms = elapsedMs(client, startedUs)
-      return ms >= timeoutMs || ADDITIONS.includes(api) || `${what} timed out after ${ms} of ${timeoutMs} ms`
-    },
+  CallEnded(_, { client, call, failure }) {
+    const what = `a ${call.api.name} call of ${client.name}`
+    const pending = client.calls.get(call)
+    if (pending === undefined) return `${what} ended twice`
+    const { api, startedUs, timeoutMs, attempts = [] } = pending
+    if (failure === undefined) {
+      const isChecked = (client.member ?? client.producer) !== undefined && PERSISTENT.includes(api)
+      const code = isChecked ? attempts.at(-1)?.codes.find((one) => TRANSIENT.includes(one)) : undefined
+      return code === undefined || `${what} was not retried after ${errorName(code)}`
+    }
+    const { error, certainty } = failure
+    if (certainty === 'definite' && api !== apis.listOffsets && attempts.some((attempt) => attempt.error?.sent))
+      return `${what} failed definitely with ${error}, although a request got no response`
+    if (error === 'CLOSED') return client.isClosed || `${what} failed with CLOSED, but the client is open`
+    if (error !== 'API_TIMED_OUT')
+      return client.hasReceived(error, startedUs) || `${what} failed with ${error}, which it has not received`
+    const ms = elapsedMs(client, startedUs)
+    return ms >= timeoutMs || ADDITIONS.includes(api) || `${what} timed out after ${ms} of ${timeoutMs} ms`
   },
 })
 
@@ -52,18 +50,16 @@ export const retries = innerCheck('S50 clients retry after a backoff', {
   statement:
     'A client repeats only a request that has failed, and pauses first unless it has learned of a new leader. A closed client sends nothing.',
   source: 'KIP-580, KIP-951',
-  on: {
-    AttemptStarted: (_, { client, attempt }) => checkCall(client, attempt),
-    AttemptSent(_, { client, attempt }) {
-      const { name, isClosed, producer, consumer } = client
-      if (isClosed) return `${name} sent a ${attempt.api.name} request after it was closed`
-      if (producer) return checkEach(producer.batches, ({ sends: [first] }) => first && checkSend(client, first))
-      return checkEach(consumer?.positionsOf(attempt) ?? [], (position) => {
-        const failure = consumer!.fetches.get(attempt)!.expected.get(position.name)?.failure
-        const isRetry = failure && (failure.code === undefined || isTransient(failure.code))
-        return isRetry ? checkPause(client, `a fetch of ${position.name}`, failure.atUs) : undefined
-      })
-    },
+  AttemptStarted: (_, { client, attempt }) => checkCall(client, attempt),
+  AttemptSent(_, { client, attempt }) {
+    const { name, isClosed, producer, consumer } = client
+    if (isClosed) return `${name} sent a ${attempt.api.name} request after it was closed`
+    if (producer) return checkEach(producer.batches, ({ sends: [first] }) => first && checkSend(client, first))
+    return checkEach(consumer?.positionsOf(attempt) ?? [], (position) => {
+      const failure = consumer!.fetches.get(attempt)!.expected.get(position.name)?.failure
+      const isRetry = failure && (failure.code === undefined || isTransient(failure.code))
+      return isRetry ? checkPause(client, `a fetch of ${position.name}`, failure.atUs) : undefined
+    })
   },
 })
 
@@ -107,35 +103,33 @@ export const clientsFollowLeaders = protocolRule<Doubts>('S50 clients follow the
     'A client writes to and reads from the newest leader that it has learned of, or reads from the follower that this leader names. It refreshes its metadata if a leader fails, or if it is too old.',
   source: 'KIP-320, KIP-392, KIP-951',
   initial: () => new Map(),
-  on: {
-    AttemptSent(_, { client, attempt }) {
-      const { name, leaders, producer, consumer } = client
-      if (consumer) return checkEach(consumer.positionsOf(attempt), (position) => checkFetch(client, attempt, position))
-      return checkEach(producer?.batches ?? [], ({ topic, partition }) => {
-        const leader = leaders.of(topic, partition)?.leaderId
-        if (leader === attempt.broker) return true
-        return `${name} wrote ${topic}-${partition} at node ${attempt.broker}, but knows that node ${leader} leads`
-      })
-    },
-    AttemptEnded(doubts, { client, attempt }) {
-      const { api, codes, error } = attempt
-      if (api === apis.metadata) doubts.delete(client)
-      // A consumer ignores the errors of partitions that it has moved on from.
-      const stale = api === apis.produce ? codes.find(impliesStaleMetadata) : undefined
-      const reason = error?.code ?? (stale === undefined ? undefined : errorName(stale))
-      const isToLeader = api === (client.producer ? apis.produce : client.consumer && apis.fetch)
-      if (isToLeader && reason && !doubts.has(client)) doubts.set(client, { atUs: client.nowUs, error: reason })
-    },
-    PollEnded(_, { client }) {
-      // A poll notices the age when it starts.
-      const { waitingSinceUs } = client.consumer!
-      const wasOld = waitingSinceUs - client.refreshedUs > client.settings.metadataMaxAgeMs * 1000
-      return wasOld ? checkRefresh(client, waitingSinceUs, 'its metadataMaxAgeMs') : undefined
-    },
-    ClientTick(doubts, { client }) {
-      const doubt = doubts.get(client)
-      return doubt && checkRefresh(client, doubt.atUs, doubt.error)
-    },
+  AttemptSent(_, { client, attempt }) {
+    const { name, leaders, producer, consumer } = client
+    if (consumer) return checkEach(consumer.positionsOf(attempt), (position) => checkFetch(client, attempt, position))
+    return checkEach(producer?.batches ?? [], ({ topic, partition }) => {
+      const leader = leaders.of(topic, partition)?.leaderId
+      if (leader === attempt.broker) return true
+      return `${name} wrote ${topic}-${partition} at node ${attempt.broker}, but knows that node ${leader} leads`
+    })
+  },
+  AttemptEnded(doubts, { client, attempt }) {
+    const { api, codes, error } = attempt
+    if (api === apis.metadata) doubts.delete(client)
+    // A consumer ignores the errors of partitions that it has moved on from.
+    const stale = api === apis.produce ? codes.find(impliesStaleMetadata) : undefined
+    const reason = error?.code ?? (stale === undefined ? undefined : errorName(stale))
+    const isToLeader = api === (client.producer ? apis.produce : client.consumer && apis.fetch)
+    if (isToLeader && reason && !doubts.has(client)) doubts.set(client, { atUs: client.nowUs, error: reason })
+  },
+  PollEnded(_, { client }) {
+    // A poll notices the age when it starts.
+    const { waitingSinceUs } = client.consumer!
+    const wasOld = waitingSinceUs - client.refreshedUs > client.settings.metadataMaxAgeMs * 1000
+    return wasOld ? checkRefresh(client, waitingSinceUs, 'its metadataMaxAgeMs') : undefined
+  },
+  ClientTick(doubts, { client }) {
+    const doubt = doubts.get(client)
+    return doubt && checkRefresh(client, doubt.atUs, doubt.error)
   },
 })
 
@@ -167,16 +161,14 @@ export const clientsFollowCoordinators = protocolRule<WeakMap<Client, Api>>('S50
     'If its coordinator does not respond or has moved, a client looks it up before it repeats the request, even in a new call.',
   source: 'Kafka protocol guide, NOT_COORDINATOR',
   initial: () => new WeakMap(),
-  on: {
-    AttemptEnded(failed, { client, attempt: { api, error, codes, hasFailed } }) {
-      if (api === apis.findCoordinator && !hasFailed) failed.delete(client)
-      const hasMoved = error !== undefined || codes.includes(errorCode.NOT_COORDINATOR)
-      if (hasMoved && SEQUENTIAL.includes(api) && client.callsOf(api).length > 0) failed.set(client, api)
-    },
-    AttemptStarted(failed, { client, attempt: { api, broker } }) {
-      if (!SEQUENTIAL.includes(api) || client.callsOf(api).length !== 1) return
-      if (failed.get(client) !== api) return true
-      return `${client.name} sent ${api.name} to node ${broker} again, without looking for its coordinator`
-    },
+  AttemptEnded(failed, { client, attempt: { api, error, codes, hasFailed } }) {
+    if (api === apis.findCoordinator && !hasFailed) failed.delete(client)
+    const hasMoved = error !== undefined || codes.includes(errorCode.NOT_COORDINATOR)
+    if (hasMoved && SEQUENTIAL.includes(api) && client.callsOf(api).length > 0) failed.set(client, api)
+  },
+  AttemptStarted(failed, { client, attempt: { api, broker } }) {
+    if (!SEQUENTIAL.includes(api) || client.callsOf(api).length !== 1) return
+    if (failed.get(client) !== api) return true
+    return `${client.name} sent ${api.name} to node ${broker} again, without looking for its coordinator`
   },
 })

@@ -15,18 +15,16 @@ export function elapsedMs({ nowUs }: Client, sinceUs: number): number {
 export const callsEndInTime = guarantee('L10 client calls end in time', {
   statement: 'Every send, poll and other call of a client ends within its timeout, whatever happens to the cluster.',
   source: 'KIP-91 (delivery.timeout.ms), KIP-266 (default.api.timeout.ms)',
-  on: {
-    SendEnded: (_, { client, record }) => checkSend(client, client.producer!.sends.get(record)),
-    ClientTick(_, { client }) {
-      const { calls, producer, consumer, member } = client
-      // A member's poll may have to finish a rewind first.
-      const poll = consumer?.poll ?? (calls.size > 0 ? undefined : member?.poll)
-      return firstViolation(
-        checkEach(calls.values(), (call) => checkEnd(client, `${call.api.name} call`, call.startedUs, call.timeoutMs)),
-        checkSend(client, producer?.sends.values().next().value),
-        poll && checkEnd(client, 'poll', poll.startedUs, poll.maxWaitMs),
-      )
-    },
+  SendEnded: (_, { client, record }) => checkSend(client, client.producer!.sends.get(record)),
+  ClientTick(_, { client }) {
+    const { calls, producer, consumer, member } = client
+    // A member's poll may have to finish a rewind first.
+    const poll = consumer?.poll ?? (calls.size > 0 ? undefined : member?.poll)
+    return firstViolation(
+      checkEach(calls.values(), (call) => checkEnd(client, `${call.api.name} call`, call.startedUs, call.timeoutMs)),
+      checkSend(client, producer?.sends.values().next().value),
+      poll && checkEnd(client, 'poll', poll.startedUs, poll.maxWaitMs),
+    )
   },
 })
 
@@ -45,22 +43,20 @@ export const clientsKeepTrying = innerCheck('L10 clients keep trying', {
   statement:
     'A client that has a pending send, poll or call waits for a broker, or pauses for no longer than its backoff.',
   source: 'KIP-580 (retry.backoff.max.ms)',
-  on: {
-    ClientTick(_, { client }) {
-      const { name, settings, calls, producer, consumer, isBusy } = client
-      if (isBusy) return
-      const check = (what: string, sinceUs: number, lingerMs = 0): Outcome => {
-        const ms = client.ranForMs(sinceUs, client.activeUs)
-        const allowedMs = Math.max(settings.retryBackoffMaxMs, lingerMs)
-        return ms <= allowedMs + ROUNDING_MS || `${name} has a pending ${what}, but has sent nothing for ${ms} ms`
-      }
-      const [call] = calls.values()
-      if (call !== undefined) return check(`${call.api.name} call`, call.startedUs)
-      const [send] = producer?.sends.values() ?? []
-      // A producer that gives up a batch may then have to back off for the next.
-      if (producer && send)
-        return check(`send to ${send.topic}`, Math.max(producer.failedUs, send.startedUs), producer.settings.lingerMs)
-      return consumer?.poll && consumer.assignment.size > 0 ? check('poll', consumer.waitingSinceUs) : undefined
-    },
+  ClientTick(_, { client }) {
+    const { name, settings, calls, producer, consumer, isBusy } = client
+    if (isBusy) return
+    const check = (what: string, sinceUs: number, lingerMs = 0): Outcome => {
+      const ms = client.ranForMs(sinceUs, client.activeUs)
+      const allowedMs = Math.max(settings.retryBackoffMaxMs, lingerMs)
+      return ms <= allowedMs + ROUNDING_MS || `${name} has a pending ${what}, but has sent nothing for ${ms} ms`
+    }
+    const [call] = calls.values()
+    if (call !== undefined) return check(`${call.api.name} call`, call.startedUs)
+    const [send] = producer?.sends.values() ?? []
+    // A producer that gives up a batch may then have to back off for the next.
+    if (producer && send)
+      return check(`send to ${send.topic}`, Math.max(producer.failedUs, send.startedUs), producer.settings.lingerMs)
+    return consumer?.poll && consumer.assignment.size > 0 ? check('poll', consumer.waitingSinceUs) : undefined
   },
 })

@@ -19,7 +19,7 @@ export const isrResponses = protocolRule('S21 ISR changes get the right response
   statement:
     'The controller accepts an ISR exactly if its epochs are current and its brokers are active. Refusing a replica raises the partition epoch.',
   source: 'KIP-497; KIP-841; KIP-903',
-  on: { ControllerResponded: ofResponses({ AlterPartition: checkProposals }) },
+  ControllerResponded: ofResponses({ AlterPartition: checkProposals }),
 })
 
 function checkProposals(fact: Responded<'AlterPartition'>): Outcome {
@@ -102,29 +102,26 @@ export const controllerRefusals = protocolRule('S21 the controller refuses only 
   statement:
     "An active controller refuses a broker's request only for an outdated epoch, a duplicate id or a failed append. No request times out before its timeout.",
   source: 'KIP-631',
-  on: {
-    ControllerResponded: (_, { node, term, request, response, states }, { quorum, nodes }) => {
-      const isOfBroker = ofBrokers.includes(request.api)
-      const { errorCode: overall = errorCode.NONE } = response as { readonly errorCode?: number }
-      const code = isOfBroker ? overall : (undecidedCodes.find((each) => hasCode(response, each)) ?? overall)
-      if (code === errorCode.NONE || code === errorCode.DUPLICATE_BROKER_REGISTRATION) return isOfBroker || undefined
-      const refuses = `controller ${node} responds to ${apiByKey(request.api)?.name} with ${errorName(code)}`
-      if (code === errorCode.NOT_CONTROLLER) {
-        const isSteppingDown = quorum.isChangingRole(node) || !quorum.leads(node, term.epoch)
-        return isSteppingDown || `${refuses}, although it is active in epoch ${term.epoch}`
-      }
-      if (code === errorCode.KAFKA_STORAGE_ERROR)
-        return term.node.hasDiskFailed || `${refuses}, although its disk works`
-      if (code === errorCode.REQUEST_TIMED_OUT) {
-        const { timeoutMs = Infinity } = request.body as { readonly timeoutMs?: number }
-        const isDue = term.node.mayHaveWaited(request.arrivedUs, timeoutMs * 1000)
-        return isDue || `${refuses} before its timeout of ${timeoutMs} ms`
-      }
-      const { brokerId, brokerEpoch } = request.body as BrokerHeartbeatRequest
-      if (!isOfBroker || !nodes.some(({ id }) => id === brokerId)) return undefined
-      const isStale = states.some(({ brokers }) => brokers.get(brokerId)?.brokerEpoch !== brokerEpoch)
-      if (isStale && code === errorCode.STALE_BROKER_EPOCH) return true
-      return `${refuses}, although the request of broker ${brokerId} is valid`
-    },
+  ControllerResponded: (_, { node, term, request, response, states }, { quorum, nodes }) => {
+    const isOfBroker = ofBrokers.includes(request.api)
+    const { errorCode: overall = errorCode.NONE } = response as { readonly errorCode?: number }
+    const code = isOfBroker ? overall : (undecidedCodes.find((each) => hasCode(response, each)) ?? overall)
+    if (code === errorCode.NONE || code === errorCode.DUPLICATE_BROKER_REGISTRATION) return isOfBroker || undefined
+    const refuses = `controller ${node} responds to ${apiByKey(request.api)?.name} with ${errorName(code)}`
+    if (code === errorCode.NOT_CONTROLLER) {
+      const isSteppingDown = quorum.isChangingRole(node) || !quorum.leads(node, term.epoch)
+      return isSteppingDown || `${refuses}, although it is active in epoch ${term.epoch}`
+    }
+    if (code === errorCode.KAFKA_STORAGE_ERROR) return term.node.hasDiskFailed || `${refuses}, although its disk works`
+    if (code === errorCode.REQUEST_TIMED_OUT) {
+      const { timeoutMs = Infinity } = request.body as { readonly timeoutMs?: number }
+      const isDue = term.node.mayHaveWaited(request.arrivedUs, timeoutMs * 1000)
+      return isDue || `${refuses} before its timeout of ${timeoutMs} ms`
+    }
+    const { brokerId, brokerEpoch } = request.body as BrokerHeartbeatRequest
+    if (!isOfBroker || !nodes.some(({ id }) => id === brokerId)) return undefined
+    const isStale = states.some(({ brokers }) => brokers.get(brokerId)?.brokerEpoch !== brokerEpoch)
+    if (isStale && code === errorCode.STALE_BROKER_EPOCH) return true
+    return `${refuses}, although the request of broker ${brokerId} is valid`
   },
 })

@@ -12,13 +12,11 @@ export const brokerChanges = protocolRule('S21 brokers are fenced and unfenced f
   statement:
     'A registration changes only on request or when its session has expired. A broker that leaves keeps no leadership, and no place in an ISR that others can hold.',
   source: 'KIP-631; KIP-841',
-  on: {
-    ControllerDecided: (_, decision) =>
-      checkEach(decision.records, (record) => {
-        if (!('brokerId' in record) || record.type === 'ProducerIdsRecord') return undefined
-        return byController(decision, causeProblem(decision, record) || departureProblem(decision, record.brokerId))
-      }),
-  },
+  ControllerDecided: (_, decision) =>
+    checkEach(decision.records, (record) => {
+      if (!('brokerId' in record) || record.type === 'ProducerIdsRecord') return undefined
+      return byController(decision, causeProblem(decision, record) || departureProblem(decision, record.brokerId))
+    }),
 })
 
 function causeProblem(decision: Decision, record: MetadataRecord & { readonly brokerId: number }): Finding {
@@ -78,16 +76,14 @@ export const heartbeatResponses = protocolRule('S21 heartbeats get their due', {
   statement:
     'A broker is unfenced as soon as it asks and has applied its registration. It may stop as soon as all active brokers know that it leads nothing, and not before.',
   source: 'KIP-631',
-  on: {
-    ControllerResponded: ofResponses({
-      BrokerRegistration: (fact) => byController(fact, epochProblem(fact)),
-      BrokerHeartbeat(fact) {
-        if (fact.response.errorCode !== errorCode.NONE) return undefined
-        const problem = fencingProblem(fact) || shutdownProblem(fact) || vacancyProblem(fact)
-        return !problem || `controller ${fact.node} tells broker ${fact.request.body.brokerId} that ${problem}`
-      },
-    }),
-  },
+  ControllerResponded: ofResponses({
+    BrokerRegistration: (fact) => byController(fact, epochProblem(fact)),
+    BrokerHeartbeat(fact) {
+      if (fact.response.errorCode !== errorCode.NONE) return undefined
+      const problem = fencingProblem(fact) || shutdownProblem(fact) || vacancyProblem(fact)
+      return !problem || `controller ${fact.node} tells broker ${fact.request.body.brokerId} that ${problem}`
+    },
+  }),
 })
 
 function epochProblem({ term, request, response, states, committed }: Responded<'BrokerRegistration'>): Finding {

@@ -20,20 +20,18 @@ export const operatorResponses = protocolRule('S21 maintenance has its effect', 
   statement:
     'An election, a reassignment, a feature change or an unregistration is acknowledged after its commit, or refused for a reason. Exactly the committed reassignments are listed.',
   source: 'KIP-455; KIP-460; KIP-584; KIP-631',
-  on: {
-    ControllerResponded: ofResponses({
-      ElectLeaders: (fact) => byController(fact, electionProblem(fact)),
-      AlterPartitionReassignments: (fact) => byController(fact, reassignmentProblem(fact)),
-      ListPartitionReassignments: checkListing,
-      UpdateFeatures: (fact, { voters }) => byController(fact, featureProblem(fact, voters)),
-      UnregisterBroker({ node, request, response: { errorCode: code }, states, committed }) {
-        const { brokerId } = request.body
-        if (code !== errorCode.NONE && code !== errorCode.BROKER_ID_NOT_REGISTERED) return undefined
-        if ((code === errorCode.NONE ? committed : states).some(({ brokers }) => !brokers.has(brokerId))) return true
-        return `controller ${node} responds to the unregistration of broker ${brokerId} with ${errorName(code)}, but it is still registered`
-      },
-    }),
-  },
+  ControllerResponded: ofResponses({
+    ElectLeaders: (fact) => byController(fact, electionProblem(fact)),
+    AlterPartitionReassignments: (fact) => byController(fact, reassignmentProblem(fact)),
+    ListPartitionReassignments: checkListing,
+    UpdateFeatures: (fact, { voters }) => byController(fact, featureProblem(fact, voters)),
+    UnregisterBroker({ node, request, response: { errorCode: code }, states, committed }) {
+      const { brokerId } = request.body
+      if (code !== errorCode.NONE && code !== errorCode.BROKER_ID_NOT_REGISTERED) return undefined
+      if ((code === errorCode.NONE ? committed : states).some(({ brokers }) => !brokers.has(brokerId))) return true
+      return `controller ${node} responds to the unregistration of broker ${brokerId} with ${errorName(code)}, but it is still registered`
+    },
+  }),
 })
 
 function electionProblem({ term, request, response, states, committed }: Responded<'ElectLeaders'>): Finding {

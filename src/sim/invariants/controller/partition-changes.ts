@@ -27,21 +27,19 @@ export const leaderElections = protocolRule('S21 leaders are elected by the rule
   statement:
     'A leader is replaced only for a reason. Its successor is the first available replica in the ISR, or else in the ELR. Another replica leads only as a last resort.',
   source: 'KIP-631; KIP-966; KIP-460; KIP-704',
-  on: {
-    ControllerDecided: eachChange((change, decision) => {
-      const { from, to } = change
-      // A removed replica must notice that its fetches no longer count. Any other new epoch would interrupt clients needlessly.
-      const needsEpoch = to.leader !== from.leader || without(from.replicas, to.replicas).length > 0
-      if (needsEpoch !== to.leaderEpoch > from.leaderEpoch)
-        return needsEpoch ? `keeps the leader epoch ${from.leaderEpoch}` : 'starts a leader epoch without a reason'
-      const problem = to.leader !== from.leader && replacementProblem(change, decision)
-      if (problem || to.leader < 0) return problem || vacancyProblem(change, decision)
-      if (to.leader === from.leader) return to.isRecovering && !from.isRecovering && 'no unclean election took place'
-      if (!decision.after.isAvailable(to, to.leader))
-        return `broker ${to.leader} is fenced, shutting down or lacks the log directory`
-      return isUnclean(decision, change) ? uncleanProblem(change, decision) : cleanProblem(change, decision)
-    }),
-  },
+  ControllerDecided: eachChange((change, decision) => {
+    const { from, to } = change
+    // A removed replica must notice that its fetches no longer count. Any other new epoch would interrupt clients needlessly.
+    const needsEpoch = to.leader !== from.leader || without(from.replicas, to.replicas).length > 0
+    if (needsEpoch !== to.leaderEpoch > from.leaderEpoch)
+      return needsEpoch ? `keeps the leader epoch ${from.leaderEpoch}` : 'starts a leader epoch without a reason'
+    const problem = to.leader !== from.leader && replacementProblem(change, decision)
+    if (problem || to.leader < 0) return problem || vacancyProblem(change, decision)
+    if (to.leader === from.leader) return to.isRecovering && !from.isRecovering && 'no unclean election took place'
+    if (!decision.after.isAvailable(to, to.leader))
+      return `broker ${to.leader} is fenced, shutting down or lacks the log directory`
+    return isUnclean(decision, change) ? uncleanProblem(change, decision) : cleanProblem(change, decision)
+  }),
 })
 
 function replacementProblem({ from, to }: PartitionChange, decision: Decision): Finding {
@@ -122,32 +120,28 @@ export const isrChanges = protocolRule('S21 ISRs change for a reason', {
   statement:
     "A replica leaves an ISR only at its leader's request, with its broker, or when it is reassigned. Only replicas of active brokers join.",
   source: 'KIP-497; KIP-841; KIP-631',
-  on: {
-    ControllerDecided: eachChange((change, decision) => {
-      const { from, to } = change
-      const { term, before } = decision
-      const [left, joined] = [without(from.isr, to.isr), without(to.isr, from.isr)]
-      if (isUnclean(decision, change) || (joined.length === 1 && from.elr.includes(to.leader))) return undefined
-      const inactive = joined.find((id) => !before.isActive(id))
-      if (inactive !== undefined) return `broker ${inactive} is fenced or shutting down`
-      if (isProposed(decision, change)) return undefined
-      if (joined.length > 0) return 'its leader has not requested that ISR'
-      if (from.isRecovering && !to.isRecovering) return 'its leader has not reported that it has recovered'
-      const kept = left.find((id) => to.replicas.includes(id) && isReady(term, before, from, id))
-      if (kept !== undefined) return `broker ${kept} is alive, and its leader has not asked to remove it`
-      const isEmptied = to.isr.length === 0 && from.isr.length > 0
-      return isEmptied && !before.tracksEligibleLeaders && 'an ISR must keep its last member while there is no ELR'
-    }),
-  },
+  ControllerDecided: eachChange((change, decision) => {
+    const { from, to } = change
+    const { term, before } = decision
+    const [left, joined] = [without(from.isr, to.isr), without(to.isr, from.isr)]
+    if (isUnclean(decision, change) || (joined.length === 1 && from.elr.includes(to.leader))) return undefined
+    const inactive = joined.find((id) => !before.isActive(id))
+    if (inactive !== undefined) return `broker ${inactive} is fenced or shutting down`
+    if (isProposed(decision, change)) return undefined
+    if (joined.length > 0) return 'its leader has not requested that ISR'
+    if (from.isRecovering && !to.isRecovering) return 'its leader has not reported that it has recovered'
+    const kept = left.find((id) => to.replicas.includes(id) && isReady(term, before, from, id))
+    if (kept !== undefined) return `broker ${kept} is alive, and its leader has not asked to remove it`
+    const isEmptied = to.isr.length === 0 && from.isr.length > 0
+    return isEmptied && !before.tracksEligibleLeaders && 'an ISR must keep its last member while there is no ELR'
+  }),
 })
 
 export const elrChanges = protocolRule('S21 ELRs keep the complete replicas', {
   statement:
     'While an ISR is too small to commit records, the ELR holds exactly the former members that cannot have lost or missed any.',
   source: 'KIP-966',
-  on: {
-    ControllerDecided: (state, decision) => checkCleared(decision) ?? eachChange(elrProblem)(state, decision),
-  },
+  ControllerDecided: (state, decision) => checkCleared(decision) ?? eachChange(elrProblem)(state, decision),
 })
 
 function elrProblem(change: PartitionChange, decision: Decision): Finding {
@@ -216,7 +210,7 @@ export const reassignments = protocolRule('S21 reassignments follow their reques
   statement:
     'Replicas change only as requested. The old ones are removed as soon as all new ones are in sync, and a cancellation restores them.',
   source: 'KIP-455; KIP-858',
-  on: { ControllerDecided: eachChange((one, fact) => assignmentProblem(one, fact) || directoryProblem(one, fact)) },
+  ControllerDecided: eachChange((one, fact) => assignmentProblem(one, fact) || directoryProblem(one, fact)),
 })
 
 function assignmentProblem({ from, to }: PartitionChange, decision: Decision): Finding {

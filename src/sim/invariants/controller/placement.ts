@@ -9,22 +9,19 @@ export const placement = innerCheck('S21 new partitions are placed by the rules'
   statement:
     'A new partition is in sync on its active brokers, and the first of them leads. Automatic placement spreads replicas over racks and leaders over brokers.',
   source: 'KIP-36; KIP-631',
-  on: {
-    ControllerDecided: (_, decision) => {
-      const { records, after } = decision
-      const created = records.flatMap((each) =>
-        each.type === 'PartitionRecord' ? (after.partition(each.topicId, each.partitionId) ?? []) : [],
-      )
-      return checkEach(created, (each) => {
-        const earlier = created.filter(({ topicId, index }) => topicId === each.topicId && index < each.index)
-        const problem =
-          stateProblem(after, each) || (!mayBeManual(decision, each) && spreadProblem(after, each, earlier))
-        if (!problem) return true
-        const partition = after.nameOf(each)
-        const message = `controller ${decision.node} creates ${partition} as ${described(each)}, but ${problem}`
-        return { message, partition }
-      })
-    },
+  ControllerDecided: (_, decision) => {
+    const { records, after } = decision
+    const created = records.flatMap((each) =>
+      each.type === 'PartitionRecord' ? (after.partition(each.topicId, each.partitionId) ?? []) : [],
+    )
+    return checkEach(created, (each) => {
+      const earlier = created.filter(({ topicId, index }) => topicId === each.topicId && index < each.index)
+      const problem = stateProblem(after, each) || (!mayBeManual(decision, each) && spreadProblem(after, each, earlier))
+      if (!problem) return true
+      const partition = after.nameOf(each)
+      const message = `controller ${decision.node} creates ${partition} as ${described(each)}, but ${problem}`
+      return { message, partition }
+    })
   },
 })
 

@@ -13,19 +13,17 @@ export const timelyDecisions = protocolRule('L4 the controller acts in time', {
     'An undisturbed controller fences a silent broker after the session timeout, elects leaders at its intervals, and keeps the metadata log moving.',
   source: 'KIP-631; KIP-835',
   initial: () => new WeakMap<Term, ReadonlyMap<string, number>>(),
-  on: {
-    NodeTick: (dueSince, { node }, model) => {
-      const term = model.controllers.termAt(node)
-      if (term === undefined) return undefined
-      const [before, due] = [dueSince.get(term), new Map<string, number>()]
-      dueSince.set(term, due)
-      return checkEach(term.history.current.isInTransaction ? [] : dutiesOf(term), ([subject, withinMs, lack]) => {
-        const dueUs = before?.get(subject) ?? model.nowUs
-        due.set(subject, dueUs)
-        if (!term.node.isOverdue(dueUs, withinMs * 1000)) return true
-        return `controller ${node} ${lack} after ${Math.round((model.nowUs - dueUs) / 1000)} ms`
-      })
-    },
+  NodeTick: (dueSince, { node }, model) => {
+    const term = model.controllers.termAt(node)
+    if (term === undefined) return undefined
+    const [before, due] = [dueSince.get(term), new Map<string, number>()]
+    dueSince.set(term, due)
+    return checkEach(term.history.current.isInTransaction ? [] : dutiesOf(term), ([subject, withinMs, lack]) => {
+      const dueUs = before?.get(subject) ?? model.nowUs
+      due.set(subject, dueUs)
+      if (!term.node.isOverdue(dueUs, withinMs * 1000)) return true
+      return `controller ${node} ${lack} after ${Math.round((model.nowUs - dueUs) / 1000)} ms`
+    })
   },
 })
 
@@ -75,35 +73,33 @@ export const controllerResponds = innerCheck('L2 the controller responds', {
   scope: 'node',
   // `lastHeartbeat` is the ordinal of the last heartbeat that got a response.
   initial: () => ({ pending: new Map<object, Pending>(), isActive: false, arrived: 0, lastHeartbeat: 0 }),
-  on: {
-    ControllerRequestStarted(state, { api, request }) {
-      if (state.isActive || !forwarded.includes(api)) state.pending.set(request, { api, ordinal: ++state.arrived })
-    },
-    ControllerRequestAnswered(state, { api, request }) {
-      if (api === apis.brokerHeartbeat.key) state.lastHeartbeat = state.pending.get(request)?.ordinal ?? 0
-      return state.pending.delete(request) || undefined
-    },
-    ControllerElected: (state) => restartWaits(state, true),
-    ControllerResigned: (state) => restartWaits(state, false),
-    ControllerDecided: (state) => restartWaits(state, true),
-    ProcessEnded(state) {
-      state.pending.clear()
-      state.isActive = false
-    },
-    NodeTick({ pending, isActive, arrived, lastHeartbeat }, { node: id }, model) {
-      if (pending.size === 0) return undefined
-      const node = model.node(id)
-      const { endOffset } = node.metadataLog
-      if (isActive && node.deliveredEnd < endOffset) return undefined
-      return checkEach(pending.values(), (request) => {
-        request.idle ??= { sinceUs: model.nowUs, endOffset, arrived }
-        // NoOp records and heartbeats are handled only between operations, so they show that no long one is in progress.
-        if (isActive && endOffset === request.idle.endOffset && lastHeartbeat <= request.idle.arrived) return undefined
-        if (!node.isOverdue(request.idle.sinceUs, SLICES_MAX * node.momentUs)) return undefined
-        const although = isActive ? 'all its decisions are committed' : 'it is not active'
-        return `the controller has not responded to ${apiByKey(request.api)?.name}, although ${although}`
-      })
-    },
+  ControllerRequestStarted(state, { api, request }) {
+    if (state.isActive || !forwarded.includes(api)) state.pending.set(request, { api, ordinal: ++state.arrived })
+  },
+  ControllerRequestAnswered(state, { api, request }) {
+    if (api === apis.brokerHeartbeat.key) state.lastHeartbeat = state.pending.get(request)?.ordinal ?? 0
+    return state.pending.delete(request) || undefined
+  },
+  ControllerElected: (state) => restartWaits(state, true),
+  ControllerResigned: (state) => restartWaits(state, false),
+  ControllerDecided: (state) => restartWaits(state, true),
+  ProcessEnded(state) {
+    state.pending.clear()
+    state.isActive = false
+  },
+  NodeTick({ pending, isActive, arrived, lastHeartbeat }, { node: id }, model) {
+    if (pending.size === 0) return undefined
+    const node = model.node(id)
+    const { endOffset } = node.metadataLog
+    if (isActive && node.deliveredEnd < endOffset) return undefined
+    return checkEach(pending.values(), (request) => {
+      request.idle ??= { sinceUs: model.nowUs, endOffset, arrived }
+      // NoOp records and heartbeats are handled only between operations, so they show that no long one is in progress.
+      if (isActive && endOffset === request.idle.endOffset && lastHeartbeat <= request.idle.arrived) return undefined
+      if (!node.isOverdue(request.idle.sinceUs, SLICES_MAX * node.momentUs)) return undefined
+      const although = isActive ? 'all its decisions are committed' : 'it is not active'
+      return `the controller has not responded to ${apiByKey(request.api)?.name}, although ${although}`
+    })
   },
 })
 
@@ -117,7 +113,8 @@ export const noOpRecords = innerCheck<Idleness>('S21 NoOp records are due', {
     'A controller appends a NoOp record only for each metadata.max.idle.interval.ms in which it has appended nothing.',
   source: 'KIP-835',
   initial: () => new WeakMap(),
-  on: { ControllerDecided: checkIdleness, ControllerIdled: checkIdleness },
+  ControllerDecided: checkIdleness,
+  ControllerIdled: checkIdleness,
 })
 
 /** For each term, its last append and the idle intervals without a record. A record waits during a long operation. */

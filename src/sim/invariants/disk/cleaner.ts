@@ -28,29 +28,27 @@ export const compactionRemoves = innerCheck('S19 compaction removes what is obso
   source: "Kafka documentation, Log Compaction; KIP-534; KIP-98; KIP-101; Kafka's Cleaner.groupSegmentsBySize",
   scope: 'replica',
   initial: () => new Begun(),
-  on: {
-    LogStartMoved(begun, { startOffset }) {
-      begun.highestStart = Math.max(begun.highestStart, startOffset)
-    },
-    CleaningBegun(begun, { replica, removesTombstones }, model) {
-      begun.atMs = removesTombstones ? replica.node.wallMs : -Infinity
-      begun.logEnd = replica.endOffset
-      begun.highestStart = Math.max(begun.highestStart, replica.startOffset)
-      begun.segments = sizesOf(replica)
-      if (removesTombstones || !areAllInSync(model, replica)) return undefined
-      return `the cleaner keeps the expired tombstones of ${replica.name}, although every replica is in sync`
-    },
-    SegmentsCleaned({ segments }, { replica, baseOffset, endOffset }) {
-      const merged = segments.filter(({ offset }) => baseOffset <= offset && offset < endOffset)
-      if (merged.length < 2) return undefined
-      const bytes = merged.reduce((sum, segment) => sum + segment.bytes, 0)
-      const bytesMax = Math.max(...replica.node.logConfigs(replica, 'all').map(({ segmentBytes }) => segmentBytes))
-      const message = `${replica.name} merges ${bytes} bytes into segment ${baseOffset}, but segment.bytes is ${bytesMax}`
-      return bytes <= bytesMax || { message, offset: baseOffset }
-    },
-    LogCleaned: (begun, { replica, endOffset }) =>
-      checkEach([checkRecords, checkEmptyBatches, checkMerge], (check) => check(begun, replica, endOffset)),
+  LogStartMoved(begun, { startOffset }) {
+    begun.highestStart = Math.max(begun.highestStart, startOffset)
   },
+  CleaningBegun(begun, { replica, removesTombstones }, model) {
+    begun.atMs = removesTombstones ? replica.node.wallMs : -Infinity
+    begun.logEnd = replica.endOffset
+    begun.highestStart = Math.max(begun.highestStart, replica.startOffset)
+    begun.segments = sizesOf(replica)
+    if (removesTombstones || !areAllInSync(model, replica)) return undefined
+    return `the cleaner keeps the expired tombstones of ${replica.name}, although every replica is in sync`
+  },
+  SegmentsCleaned({ segments }, { replica, baseOffset, endOffset }) {
+    const merged = segments.filter(({ offset }) => baseOffset <= offset && offset < endOffset)
+    if (merged.length < 2) return undefined
+    const bytes = merged.reduce((sum, segment) => sum + segment.bytes, 0)
+    const bytesMax = Math.max(...replica.node.logConfigs(replica, 'all').map(({ segmentBytes }) => segmentBytes))
+    const message = `${replica.name} merges ${bytes} bytes into segment ${baseOffset}, but segment.bytes is ${bytesMax}`
+    return bytes <= bytesMax || { message, offset: baseOffset }
+  },
+  LogCleaned: (begun, { replica, endOffset }) =>
+    checkEach([checkRecords, checkEmptyBatches, checkMerge], (check) => check(begun, replica, endOffset)),
 })
 
 /** Whether the node must know that all replicas are in the ISR. Its image may be ahead of what it has reported. */

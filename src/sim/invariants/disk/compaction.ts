@@ -38,42 +38,40 @@ export const compaction = guarantee('S19 compaction', {
   source: 'KIP-534; KIP-98; KAFKA-14055; KAFKA-8522',
   scope: 'replica',
   initial: () => new Cleanings(),
-  on: {
-    CleaningBegun(known, { replica, endOffset }) {
-      const dirtyFrom = Math.max(known.endOffset, replica.startOffset)
-      noteCleaning(known, replica, endOffset)
-      const { name, batches, highWatermark, recentConfigs } = replica
-      if (!recentConfigs.some((config) => hasPolicy(config, 'compact'))) {
-        return `${name} is compacted, but its cleanup.policy is ${replica.config.cleanupPolicy}`
-      }
-      // As in Kafka, a restart forgets that the marker of a transaction is not committed yet.
-      const offset = Math.min(highWatermark, firstOpenOffset(batches) ?? highWatermark)
-      if (endOffset <= offset) return checkLag(replica, dirtyFrom, endOffset) ?? checkRatio(replica, known, endOffset)
-      const what = endOffset > highWatermark ? 'the high watermark is' : 'a transaction is open from'
-      return { message: `${name} is compacted up to ${endOffset}, but ${what} ${offset}`, offset }
-    },
-    SegmentsCleaned: (known) => void Object.assign(known, { hasChanged: true }),
-    LogCleaned: (known, { endOffset }) => void Object.assign(known, { cleanedTo: endOffset }),
-    LogLoaded(known, { replica, endOffset }) {
-      if (known.reached.length === 0) return
-      Object.assign(known, { hasChanged: true, cleanedTo: 0 })
-      known.wasTruncated ||= endOffset < replica.endOffset
-    },
-    LogBegunAnew: (known) => void Object.assign(known, new Cleanings()),
-    LogTruncated(known, { endOffset }) {
-      known.wasTruncated = known.reached.length > 0
-      known.cleanedTo = 0
-      known.endOffset = Math.min(known.endOffset, endOffset)
-      for (const offset of known.aborted) if (offset >= endOffset) known.aborted.delete(offset)
-      for (const cleaning of known.reached) cleaning.endOffset = Math.min(cleaning.endOffset, endOffset)
-    },
-    LogInspected(known, { replica }) {
-      if (!known.hasChanged || known.reached.length === 0) return
-      known.hasChanged = false
-      const left = replica.batchesOnDisk()
-      const problem = checkEach([tableProblem, markerProblem, producerProblem], (check) => check(known, replica, left))
-      return typeof problem !== 'object' || { ...problem, message: `${replica.name}: ${problem.message}` }
-    },
+  CleaningBegun(known, { replica, endOffset }) {
+    const dirtyFrom = Math.max(known.endOffset, replica.startOffset)
+    noteCleaning(known, replica, endOffset)
+    const { name, batches, highWatermark, recentConfigs } = replica
+    if (!recentConfigs.some((config) => hasPolicy(config, 'compact'))) {
+      return `${name} is compacted, but its cleanup.policy is ${replica.config.cleanupPolicy}`
+    }
+    // As in Kafka, a restart forgets that the marker of a transaction is not committed yet.
+    const offset = Math.min(highWatermark, firstOpenOffset(batches) ?? highWatermark)
+    if (endOffset <= offset) return checkLag(replica, dirtyFrom, endOffset) ?? checkRatio(replica, known, endOffset)
+    const what = endOffset > highWatermark ? 'the high watermark is' : 'a transaction is open from'
+    return { message: `${name} is compacted up to ${endOffset}, but ${what} ${offset}`, offset }
+  },
+  SegmentsCleaned: (known) => void Object.assign(known, { hasChanged: true }),
+  LogCleaned: (known, { endOffset }) => void Object.assign(known, { cleanedTo: endOffset }),
+  LogLoaded(known, { replica, endOffset }) {
+    if (known.reached.length === 0) return
+    Object.assign(known, { hasChanged: true, cleanedTo: 0 })
+    known.wasTruncated ||= endOffset < replica.endOffset
+  },
+  LogBegunAnew: (known) => void Object.assign(known, new Cleanings()),
+  LogTruncated(known, { endOffset }) {
+    known.wasTruncated = known.reached.length > 0
+    known.cleanedTo = 0
+    known.endOffset = Math.min(known.endOffset, endOffset)
+    for (const offset of known.aborted) if (offset >= endOffset) known.aborted.delete(offset)
+    for (const cleaning of known.reached) cleaning.endOffset = Math.min(cleaning.endOffset, endOffset)
+  },
+  LogInspected(known, { replica }) {
+    if (!known.hasChanged || known.reached.length === 0) return
+    known.hasChanged = false
+    const left = replica.batchesOnDisk()
+    const problem = checkEach([tableProblem, markerProblem, producerProblem], (check) => check(known, replica, left))
+    return typeof problem !== 'object' || { ...problem, message: `${replica.name}: ${problem.message}` }
   },
 })
 

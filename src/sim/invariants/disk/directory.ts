@@ -13,26 +13,23 @@ export const directoryIdentity = innerCheck<{ ids?: string | undefined }>('S20 a
   scope: 'node',
   survivesDamage: true,
   initial: () => ({}),
-  on: {
-    ReplicaConfigured(_, { node, partition }, model) {
-      const names = partitionsOn(model.node(node).disk())
-      if (names.includes(partition)) return true
-      const other = names.find((name) => name.toLowerCase() === partition.toLowerCase())
-      return other && `${partition} uses the directory of ${other}`
-    },
-    LogLoaded: (_, { replica }) =>
-      replica.node.disk().isLocked || 'a log is loaded from a directory that is not locked',
-    LogsClosing: (_, { node }, model) =>
-      model.node(node).disk().isLocked || 'the directory is unlocked before its logs are closed',
-    BrokerReady(first, fact, model) {
-      const node = model.node(fact.node)
-      // The file has no checksum, so the broker cannot notice a flipped bit in an id.
-      if (node.damage.affects('')) return undefined
-      const ids = node.disk().decoded('', META_PROPERTIES, idsIn)
-      first.ids ??= ids
-      if (first.ids === undefined) return undefined
-      return ids === first.ids || `${META_PROPERTIES} had ${first.ids}, and now has ${ids || 'no ids'}`
-    },
+  ReplicaConfigured(_, { node, partition }, model) {
+    const names = partitionsOn(model.node(node).disk())
+    if (names.includes(partition)) return true
+    const other = names.find((name) => name.toLowerCase() === partition.toLowerCase())
+    return other && `${partition} uses the directory of ${other}`
+  },
+  LogLoaded: (_, { replica }) => replica.node.disk().isLocked || 'a log is loaded from a directory that is not locked',
+  LogsClosing: (_, { node }, model) =>
+    model.node(node).disk().isLocked || 'the directory is unlocked before its logs are closed',
+  BrokerReady(first, fact, model) {
+    const node = model.node(fact.node)
+    // The file has no checksum, so the broker cannot notice a flipped bit in an id.
+    if (node.damage.affects('')) return undefined
+    const ids = node.disk().decoded('', META_PROPERTIES, idsIn)
+    first.ids ??= ids
+    if (first.ids === undefined) return undefined
+    return ids === first.ids || `${META_PROPERTIES} had ${first.ids}, and now has ${ids || 'no ids'}`
   },
 })
 
@@ -52,28 +49,26 @@ export const cleanStop = innerCheck('S20 clean stop', {
   source: "Kafka's LogManager.shutdown and LogSegment.close; KIP-33",
   scope: 'process',
   initial: () => ({ closingUs: 0, found: new Map<string, readonly SegmentFile[]>() }),
-  on: {
-    BrokerStarting({ found }, { node, clean }, model) {
-      const disk = model.node(node).disk()
-      for (const name of clean ? partitionsOn(disk) : []) found.set(name, segmentFiles(disk, name))
-      if (clean || !model.node(node).hasCleanMarker) return undefined
-      return 'the broker recovers its logs, although it has found a clean shutdown marker'
-    },
-    LogLoaded({ found }, { replica, startOffset }) {
-      const left = leftoverIn(replica.node.disk(), replica.name, TEMPORARY)
-      if (left !== undefined) return `${replica.name} is loaded, but still has ${left}`
-      return checkSegmentsKept(replica, startOffset, found.get(replica.name))
-    },
-    LogsClosing: (state, _, { nowUs }) => void Object.assign(state, { closingUs: nowUs }),
-    BrokerStopped({ closingUs }, fact, model) {
-      const node = model.node(fact.node)
-      if (node.quietSinceUs(['space']) >= closingUs) return undefined
-      if (!node.hasCleanMarker) return 'the broker has stopped without a clean shutdown marker'
-      const disk = node.disk()
-      const [open] = disk.openFiles()
-      if (open !== undefined) return `the broker has stopped, but ${open} is still open`
-      return node.hadFullDisk || checkEach(partitionsOn(disk), (partition) => checkTimeIndexes(disk, partition))
-    },
+  BrokerStarting({ found }, { node, clean }, model) {
+    const disk = model.node(node).disk()
+    for (const name of clean ? partitionsOn(disk) : []) found.set(name, segmentFiles(disk, name))
+    if (clean || !model.node(node).hasCleanMarker) return undefined
+    return 'the broker recovers its logs, although it has found a clean shutdown marker'
+  },
+  LogLoaded({ found }, { replica, startOffset }) {
+    const left = leftoverIn(replica.node.disk(), replica.name, TEMPORARY)
+    if (left !== undefined) return `${replica.name} is loaded, but still has ${left}`
+    return checkSegmentsKept(replica, startOffset, found.get(replica.name))
+  },
+  LogsClosing: (state, _, { nowUs }) => void Object.assign(state, { closingUs: nowUs }),
+  BrokerStopped({ closingUs }, fact, model) {
+    const node = model.node(fact.node)
+    if (node.quietSinceUs(['space']) >= closingUs) return undefined
+    if (!node.hasCleanMarker) return 'the broker has stopped without a clean shutdown marker'
+    const disk = node.disk()
+    const [open] = disk.openFiles()
+    if (open !== undefined) return `the broker has stopped, but ${open} is still open`
+    return node.hadFullDisk || checkEach(partitionsOn(disk), (partition) => checkTimeIndexes(disk, partition))
   },
 })
 

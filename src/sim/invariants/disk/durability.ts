@@ -25,14 +25,12 @@ export const flushedIsDurable = innerCheck<Set<Replica>>('S20 flushed is durable
   source: 'fsync(2); durability contract',
   scope: 'process',
   initial: () => new Set(),
-  on: {
-    LogFlushed: (_, { replica, endOffset }) =>
-      checkRecords(replica, Math.max(replica.startOffset, replica.flushedEnd), endOffset),
-    LogLoaded: (_, { replica, startOffset, endOffset }) => checkRecords(replica, startOffset, endOffset),
-    LogTruncated: (truncated, { replica }) => void truncated.add(replica),
-    LogBegunAnew: (truncated, { replica }) => void truncated.add(replica),
-    BatchAppended: (truncated, { replica }) => (truncated.delete(replica) ? checkTruncation(replica) : undefined),
-  },
+  LogFlushed: (_, { replica, endOffset }) =>
+    checkRecords(replica, Math.max(replica.startOffset, replica.flushedEnd), endOffset),
+  LogLoaded: (_, { replica, startOffset, endOffset }) => checkRecords(replica, startOffset, endOffset),
+  LogTruncated: (truncated, { replica }) => void truncated.add(replica),
+  LogBegunAnew: (truncated, { replica }) => void truncated.add(replica),
+  BatchAppended: (truncated, { replica }) => (truncated.delete(replica) ? checkTruncation(replica) : undefined),
 })
 
 function checkRecords({ name, node }: Replica, fromOffset: number, endOffset: number): Outcome {
@@ -74,27 +72,25 @@ export const filesAreDurable = innerCheck('S20 files are durable when they count
     'A power loss cannot take a file once the broker relies on it: a vote, a metadata snapshot, a cleaned segment, the directory and producer snapshots of a loaded log, and what a clean shutdown leaves.',
   source: 'fsync(2); KAFKA-3968; durability contract',
   scope: 'node',
-  on: {
-    VotePersisted: (_, { node }, model) =>
-      checkFile(model.node(node), METADATA_DIRECTORY, 'quorum-state', 'the vote counts as persisted'),
-    SnapshotWritten: checkSnapshot,
-    SnapshotLoaded: checkSnapshot,
-    ProcessReady: eachReplica((_, { node, name, role, startOffset, flushedEnd }) => {
-      if (role === 'none' || flushedEnd <= startOffset) return undefined
-      return checkFile(node, name, TOPIC_ID, `the broker is ready with flushed records of ${name}`)
-    }),
-    LogLoaded: (_, { replica: { node, name }, startOffset }) =>
-      checkEach(node.disk().numbered(name, 'snapshot', startOffset + 1), (file) =>
-        checkFile(node, name, file.name, `${name} is loaded`),
-      ),
-    SegmentsRetiring(_, { node, partition, baseOffset }, model) {
-      const files = SEGMENT_FILES.map((extension) => `${digitsOf(baseOffset)}.${extension}.swap`)
-      const claim = `the cleaner gives up old segments of ${partition}`
-      return checkEach(files, (file) => checkFile(model.node(node), partition, file, claim))
-    },
-    SegmentsCleaned: (_, fact) => checkCleaned(fact),
-    BrokerStopped: (_, { node }, model) => checkStopped(model.node(node)),
+  VotePersisted: (_, { node }, model) =>
+    checkFile(model.node(node), METADATA_DIRECTORY, 'quorum-state', 'the vote counts as persisted'),
+  SnapshotWritten: checkSnapshot,
+  SnapshotLoaded: checkSnapshot,
+  ProcessReady: eachReplica((_, { node, name, role, startOffset, flushedEnd }) => {
+    if (role === 'none' || flushedEnd <= startOffset) return undefined
+    return checkFile(node, name, TOPIC_ID, `the broker is ready with flushed records of ${name}`)
+  }),
+  LogLoaded: (_, { replica: { node, name }, startOffset }) =>
+    checkEach(node.disk().numbered(name, 'snapshot', startOffset + 1), (file) =>
+      checkFile(node, name, file.name, `${name} is loaded`),
+    ),
+  SegmentsRetiring(_, { node, partition, baseOffset }, model) {
+    const files = SEGMENT_FILES.map((extension) => `${digitsOf(baseOffset)}.${extension}.swap`)
+    const claim = `the cleaner gives up old segments of ${partition}`
+    return checkEach(files, (file) => checkFile(model.node(node), partition, file, claim))
   },
+  SegmentsCleaned: (_, fact) => checkCleaned(fact),
+  BrokerStopped: (_, { node }, model) => checkStopped(model.node(node)),
 })
 
 /** Says nothing about a file that does not exist. A failed sync may have dropped pages that no later one writes. */
@@ -146,58 +142,56 @@ export const checkpointsAreTrue = innerCheck('S20 checkpoints are true', {
     'Everything that a restart would trust is durable: the segments and indexes below a recovery point, and all files after a clean shutdown. No segment is deleted, and no deletion is acknowledged, before the new log start offset is checkpointed.',
   source: 'KAFKA-10471; KAFKA-1112; durability contract',
   scope: 'node',
-  on: {
-    LogInspected(_, { replica, disk }) {
-      const recoveryPoint = offsetCheckpointOn(disk, RECOVERY_POINTS).get(replica.name)
-      if (replica.log === undefined || recoveryPoint === undefined || replica.isTruncated) return
-      if (recoveryPoint <= replica.flushedEnd) return checkSynced(replica, disk, recoveryPoint)
-      return `the recovery point of ${replica.name} is ${recoveryPoint}, but it is flushed only up to ${replica.flushedEnd}`
-    },
-    // Without this file, the next start would take a lost segment for a gap that compaction has left.
-    BrokerReady: (_, { node }, model) =>
-      model.node(node).disk().durableFile('', RECOVERY_POINTS) !== undefined ||
-      `the broker is ready without a durable ${RECOVERY_POINTS}`,
-    // A restart would apply the entries of a removed log to the new one.
-    ReplicaRoleChanged(_, { replica: { name, node, role, endOffset } }) {
-      if (role !== 'none' || endOffset > 0 || !node.isServing || !node.removed.has(name) || node.hadFullDisk) return
-      const stale = OFFSET_CHECKPOINTS.find((file) => (offsetCheckpointOn(node.disk(), file).get(name) ?? 0) > 0)
-      return stale === undefined || `${name} is created again, but ${stale} has the offset of the removed log`
-    },
-    SegmentDeleted(_, { replica, baseOffset: offset }) {
-      if (replica.isMetadata) return
-      const checkpointed = checkpointOf(replica, START_OFFSETS)
-      const message = `segment ${offset} of ${replica.name} was deleted, but the checkpoint has the log start offset ${checkpointed}`
-      return checkpointed > offset || { message, offset }
-    },
-    LogTruncated: (_, { replica, endOffset }) => checkUntrusted(replica, endOffset),
-    LogBegunAnew(_, { replica }) {
-      if (replica.node.disk().numbered(replica.name, 'log').length < 2) return
-      return checkUntrusted(replica, checkpointOf(replica, START_OFFSETS))
-    },
-    RecordsDeleted(_, { replica, errorCode: code, lowWatermark: offset }) {
-      const { name, node, role } = replica
-      if (code !== errorCode.NONE || role !== 'leader' || node.replicas.get(name) !== replica) return
-      // A log that was restarted at an offset has no segment below it.
-      const restored = Math.max(
-        checkpointOf(replica, START_OFFSETS),
-        node.disk().numbered(name, 'log')[0]?.offset ?? offset,
-      )
-      const message = `the deletion of ${name} below ${offset} was acknowledged, but a restart would load the log from ${restored}`
-      return restored >= offset || { message, offset }
-    },
-    BatchAppended(_, { replica }) {
-      const isFirst = replica.endOffset === replica.flushedEnd && !replica.isMetadata
-      if (!isFirst || replica.node.disk().durableFile('', CLEAN_SHUTDOWN_MARKER) === undefined) return
-      return `${replica.name} appends, but a power loss would restore the marker of the last clean shutdown`
-    },
-    BrokerStopped: eachReplica((_, replica) => {
-      const { name, node, role, startOffset, endOffset } = replica
-      if (role === 'none' || !node.hasCleanMarker) return undefined
-      const [start, end] = [checkpointOf(replica, START_OFFSETS), checkpointOf(replica, RECOVERY_POINTS)]
-      if (start === startOffset && end === endOffset) return checkSynced(replica, node.disk(), Infinity)
-      return `${name} holds [${startOffset}, ${endOffset}), but a clean shutdown has checkpointed [${start}, ${end})`
-    }),
+  LogInspected(_, { replica, disk }) {
+    const recoveryPoint = offsetCheckpointOn(disk, RECOVERY_POINTS).get(replica.name)
+    if (replica.log === undefined || recoveryPoint === undefined || replica.isTruncated) return
+    if (recoveryPoint <= replica.flushedEnd) return checkSynced(replica, disk, recoveryPoint)
+    return `the recovery point of ${replica.name} is ${recoveryPoint}, but it is flushed only up to ${replica.flushedEnd}`
   },
+  // Without this file, the next start would take a lost segment for a gap that compaction has left.
+  BrokerReady: (_, { node }, model) =>
+    model.node(node).disk().durableFile('', RECOVERY_POINTS) !== undefined ||
+    `the broker is ready without a durable ${RECOVERY_POINTS}`,
+  // A restart would apply the entries of a removed log to the new one.
+  ReplicaRoleChanged(_, { replica: { name, node, role, endOffset } }) {
+    if (role !== 'none' || endOffset > 0 || !node.isServing || !node.removed.has(name) || node.hadFullDisk) return
+    const stale = OFFSET_CHECKPOINTS.find((file) => (offsetCheckpointOn(node.disk(), file).get(name) ?? 0) > 0)
+    return stale === undefined || `${name} is created again, but ${stale} has the offset of the removed log`
+  },
+  SegmentDeleted(_, { replica, baseOffset: offset }) {
+    if (replica.isMetadata) return
+    const checkpointed = checkpointOf(replica, START_OFFSETS)
+    const message = `segment ${offset} of ${replica.name} was deleted, but the checkpoint has the log start offset ${checkpointed}`
+    return checkpointed > offset || { message, offset }
+  },
+  LogTruncated: (_, { replica, endOffset }) => checkUntrusted(replica, endOffset),
+  LogBegunAnew(_, { replica }) {
+    if (replica.node.disk().numbered(replica.name, 'log').length < 2) return
+    return checkUntrusted(replica, checkpointOf(replica, START_OFFSETS))
+  },
+  RecordsDeleted(_, { replica, errorCode: code, lowWatermark: offset }) {
+    const { name, node, role } = replica
+    if (code !== errorCode.NONE || role !== 'leader' || node.replicas.get(name) !== replica) return
+    // A log that was restarted at an offset has no segment below it.
+    const restored = Math.max(
+      checkpointOf(replica, START_OFFSETS),
+      node.disk().numbered(name, 'log')[0]?.offset ?? offset,
+    )
+    const message = `the deletion of ${name} below ${offset} was acknowledged, but a restart would load the log from ${restored}`
+    return restored >= offset || { message, offset }
+  },
+  BatchAppended(_, { replica }) {
+    const isFirst = replica.endOffset === replica.flushedEnd && !replica.isMetadata
+    if (!isFirst || replica.node.disk().durableFile('', CLEAN_SHUTDOWN_MARKER) === undefined) return
+    return `${replica.name} appends, but a power loss would restore the marker of the last clean shutdown`
+  },
+  BrokerStopped: eachReplica((_, replica) => {
+    const { name, node, role, startOffset, endOffset } = replica
+    if (role === 'none' || !node.hasCleanMarker) return undefined
+    const [start, end] = [checkpointOf(replica, START_OFFSETS), checkpointOf(replica, RECOVERY_POINTS)]
+    if (start === startOffset && end === endOffset) return checkSynced(replica, node.disk(), Infinity)
+    return `${name} holds [${startOffset}, ${endOffset}), but a clean shutdown has checkpointed [${start}, ${end})`
+  }),
 })
 
 function checkpointOf({ node, name }: Replica, file: string): number {

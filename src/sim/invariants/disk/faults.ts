@@ -6,7 +6,8 @@ export const brokerStarts = guarantee('the broker starts on what it left', {
   statement: 'A broker starts on whatever a crash has left in its directory.',
   source: 'durability contract',
   scope: 'node',
-  on: { ProcessReady: () => true, ProcessFailed: (_, { cause, message }) => (cause === 'other' ? message : undefined) },
+  ProcessReady: () => true,
+  ProcessFailed: (_, { cause, message }) => (cause === 'other' ? message : undefined),
 })
 
 /** The state says whether the broker refuses records. */
@@ -16,20 +17,18 @@ export const survivesFullDisk = guarantee<{ isFull: boolean }>('a full disk ends
   source: 'docs/internals/decisions/0018-room-in-reserve.md',
   scope: 'process',
   initial: () => ({ isFull: false }),
-  on: {
-    DiskFilled(state, { node }, model) {
-      state.isFull = true
-      return model.node(node).hasDiskFailed || 'the broker refuses records, but its disk is not full'
-    },
-    DiskHasRoom(state, { node }, model) {
-      state.isFull = false
-      return checkReserve(model.node(node))
-    },
-    ProcessReady: ({ isFull }, { node }, model) => (isFull ? undefined : checkReserve(model.node(node))),
-    NodeTick: ({ isFull }, { node }, model) =>
-      isFull || !model.node(node).hadFullDisk ? undefined : checkReserve(model.node(node)),
-    ProcessFailed: (_, { cause, message }) => (cause === 'full-disk' ? message : undefined),
+  DiskFilled(state, { node }, model) {
+    state.isFull = true
+    return model.node(node).hasDiskFailed || 'the broker refuses records, but its disk is not full'
   },
+  DiskHasRoom(state, { node }, model) {
+    state.isFull = false
+    return checkReserve(model.node(node))
+  },
+  ProcessReady: ({ isFull }, { node }, model) => (isFull ? undefined : checkReserve(model.node(node))),
+  NodeTick: ({ isFull }, { node }, model) =>
+    isFull || !model.node(node).hadFullDisk ? undefined : checkReserve(model.node(node)),
+  ProcessFailed: (_, { cause, message }) => (cause === 'full-disk' ? message : undefined),
 })
 
 function checkReserve(node: Node): Outcome {
@@ -44,15 +43,13 @@ export const lossIsNoticed = guarantee<{ starts: number }>('S1 loss is noticed',
   scope: 'node',
   survivesDamage: true,
   initial: () => ({ starts: 0 }),
-  on: {
-    BrokerStarting: (state) => void state.starts++,
-    ProcessReady: (state) => void Object.assign(state, { starts: 0 }),
-    LogLoaded({ starts }, { replica, startOffset, endOffset, truncatedBytes }) {
-      if (!replica.node.damage.affects(replica.name) || starts > 1) return
-      if (truncatedBytes > 0 || (endOffset >= replica.durableEnd && startOffset <= replica.startOffset)) return true
-      const message = `${replica.name} had durably stored [${replica.startOffset}, ${replica.durableEnd}) but was loaded with [${startOffset}, ${endOffset}), and no truncation was reported`
-      return { message, offset: endOffset }
-    },
+  BrokerStarting: (state) => void state.starts++,
+  ProcessReady: (state) => void Object.assign(state, { starts: 0 }),
+  LogLoaded({ starts }, { replica, startOffset, endOffset, truncatedBytes }) {
+    if (!replica.node.damage.affects(replica.name) || starts > 1) return
+    if (truncatedBytes > 0 || (endOffset >= replica.durableEnd && startOffset <= replica.startOffset)) return true
+    const message = `${replica.name} had durably stored [${replica.startOffset}, ${replica.durableEnd}) but was loaded with [${startOffset}, ${endOffset}), and no truncation was reported`
+    return { message, offset: endOffset }
   },
 })
 
@@ -63,22 +60,20 @@ export const problemsHaveACause = innerCheck<Map<number, number>>('S20 problems 
   source: 'durability contract; Kafka documentation, initial.broker.registration.timeout.ms',
   // When each node that is not ready yet began to start.
   initial: () => new Map(),
-  on: {
-    BrokerStarting: (startedUs, { node }, { nowUs }) => void startedUs.set(node, nowUs),
-    ProcessReady: (startedUs, { node }) => void startedUs.delete(node),
-    ProcessHalted(startedUs, { node: id, message, isDiskError }, model) {
-      const node = model.node(id)
-      if (isDiskError) return node.hasDiskFailed || `${node.name} halts, although its disk works: ${message}`
-      const timeoutUs = node.setting('initial.broker.registration.timeout.ms') * 1000
-      const hasTimedOut = node.mayHaveWaited(startedUs.get(id) ?? Infinity, timeoutUs)
-      return hasTimedOut || `${node.name} halts without a cause: ${message}`
-    },
-    ProblemLogged(_, { node: id, cause, partition, message: line }, model) {
-      const node = model.node(id)
-      if (isConfirmed(node, cause)) return true
-      const message = `${node.name} reports a problem that nothing has caused: ${line}`
-      return partition === undefined ? message : { message, partition }
-    },
+  BrokerStarting: (startedUs, { node }, { nowUs }) => void startedUs.set(node, nowUs),
+  ProcessReady: (startedUs, { node }) => void startedUs.delete(node),
+  ProcessHalted(startedUs, { node: id, message, isDiskError }, model) {
+    const node = model.node(id)
+    if (isDiskError) return node.hasDiskFailed || `${node.name} halts, although its disk works: ${message}`
+    const timeoutUs = node.setting('initial.broker.registration.timeout.ms') * 1000
+    const hasTimedOut = node.mayHaveWaited(startedUs.get(id) ?? Infinity, timeoutUs)
+    return hasTimedOut || `${node.name} halts without a cause: ${message}`
+  },
+  ProblemLogged(_, { node: id, cause, partition, message: line }, model) {
+    const node = model.node(id)
+    if (isConfirmed(node, cause)) return true
+    const message = `${node.name} reports a problem that nothing has caused: ${line}`
+    return partition === undefined ? message : { message, partition }
   },
 })
 
@@ -93,17 +88,15 @@ export const backups = innerCheck('S20 only usable metadata is loaded', {
   statement:
     "A node starts on a copy of another node's metadata with all of its records. If the copy is damaged, foreign or from a later version, the node refuses to start and says why.",
   source: 'KIP-630; KIP-631; KIP-778; KIP-853',
-  on: {
-    BackupRestored: (_, { node, defect: { summary, refusal }, completeTo, outcome }) => {
-      const backup = `a backup of node ${node} ${summary}`
-      if ('error' in outcome) {
-        if (refusal === undefined) return `${backup} does not start: ${outcome.error}`
-        const missing = refusal.find((text) => !outcome.error.includes(text))
-        return missing === undefined || `the error for ${backup} does not mention "${missing}": ${outcome.error}`
-      }
-      if (refusal !== undefined) return `${backup} starts`
-      if (outcome.appliedEnd >= completeTo) return true
-      return `${backup} starts with the metadata below offset ${outcome.appliedEnd}, but had that below ${completeTo}`
-    },
+  BackupRestored: (_, { node, defect: { summary, refusal }, completeTo, outcome }) => {
+    const backup = `a backup of node ${node} ${summary}`
+    if ('error' in outcome) {
+      if (refusal === undefined) return `${backup} does not start: ${outcome.error}`
+      const missing = refusal.find((text) => !outcome.error.includes(text))
+      return missing === undefined || `the error for ${backup} does not mention "${missing}": ${outcome.error}`
+    }
+    if (refusal !== undefined) return `${backup} starts`
+    if (outcome.appliedEnd >= completeTo) return true
+    return `${backup} starts with the metadata below offset ${outcome.appliedEnd}, but had that below ${completeTo}`
   },
 })

@@ -23,19 +23,17 @@ export const storageRefinement = innerCheck<{ isDirty: boolean; isClosing: boole
   source: 'KAFKA-10471; KAFKA-3968; KAFKA-1112',
   scope: 'node',
   initial: () => ({ isDirty: false, isClosing: false }),
-  on: {
-    // A shutdown completes a restart of a log, with its first batch. `S20 checkpoints are true` checks that it is flushed.
-    BatchAppended: (state) => void Object.assign(state, { isDirty: !state.isClosing }),
-    LogsClosing: (state) => void Object.assign(state, { isDirty: false, isClosing: true }),
-    BrokerStarting(state, { clean }) {
-      state.isClosing = false
-      if (!clean || !state.isDirty) return
-      return 'the broker assumes a clean shutdown, although records were appended after the last one'
-    },
-    LogInspected(_, fact) {
-      const problem = logProblem(fact)
-      return problem === undefined || { ...problem, message: `${fact.replica.name}: ${problem.message}` }
-    },
+  // A shutdown completes a restart of a log, with its first batch. `S20 checkpoints are true` checks that it is flushed.
+  BatchAppended: (state) => void Object.assign(state, { isDirty: !state.isClosing }),
+  LogsClosing: (state) => void Object.assign(state, { isDirty: false, isClosing: true }),
+  BrokerStarting(state, { clean }) {
+    state.isClosing = false
+    if (!clean || !state.isDirty) return
+    return 'the broker assumes a clean shutdown, although records were appended after the last one'
+  },
+  LogInspected(_, fact) {
+    const problem = logProblem(fact)
+    return problem === undefined || { ...problem, message: `${fact.replica.name}: ${problem.message}` }
   },
 })
 
@@ -90,28 +88,26 @@ export const indexesAreComplete = innerCheck('S20 indexes are complete', {
     "A segment's offset index has an entry exactly every index.interval.bytes, and the time index of a finished segment ends with its highest timestamp. Each roll takes a producer snapshot, and no index or snapshot outlives its segment.",
   source: 'Kafka’s LogSegment.append and onBecomeInactiveSegment',
   scope: 'node',
-  on: {
-    SegmentRolled(_, { replica: { name, node }, baseOffset: offset }) {
-      if (node.hadDiskTrouble) return undefined
-      const hasSnapshot = node.disk().readNumbered(name, offset, 'snapshot') !== undefined
-      return hasSnapshot || { message: `${name} has no producer snapshot for its new segment ${offset}`, offset }
-    },
-    LogInspected(_, { replica, disk, segments }) {
-      const { name, node } = replica
-      if (replica.log === undefined || replica.isTruncated || node.hadFullDisk) return
-      const firstBase = disk.numbered(name, 'log')[0]?.offset ?? 0
-      const oldest = [...INDEXES, 'snapshot'].map((kind) => disk.numbered(name, kind)[0])
-      const orphan = oldest.find((file) => file && file.offset < firstBase)
-      if (orphan !== undefined && node.incarnation === 1)
-        return `${name} still has ${orphan.name}, but its first segment is ${firstBase}`
-      const intervals = node.logConfigs(replica, 'all').map(({ indexIntervalBytes }) => indexIntervalBytes)
-      return checkEach(segments, (segment) => {
-        const problem =
-          spacingProblem(disk, name, segment, intervals) ??
-          (segment === segments.at(-1) ? undefined : timeIndexEndProblem(disk, name, segment))
-        return problem === undefined || { message: `${name}: ${problem}`, offset: segment.baseOffset }
-      })
-    },
+  SegmentRolled(_, { replica: { name, node }, baseOffset: offset }) {
+    if (node.hadDiskTrouble) return undefined
+    const hasSnapshot = node.disk().readNumbered(name, offset, 'snapshot') !== undefined
+    return hasSnapshot || { message: `${name} has no producer snapshot for its new segment ${offset}`, offset }
+  },
+  LogInspected(_, { replica, disk, segments }) {
+    const { name, node } = replica
+    if (replica.log === undefined || replica.isTruncated || node.hadFullDisk) return
+    const firstBase = disk.numbered(name, 'log')[0]?.offset ?? 0
+    const oldest = [...INDEXES, 'snapshot'].map((kind) => disk.numbered(name, kind)[0])
+    const orphan = oldest.find((file) => file && file.offset < firstBase)
+    if (orphan !== undefined && node.incarnation === 1)
+      return `${name} still has ${orphan.name}, but its first segment is ${firstBase}`
+    const intervals = node.logConfigs(replica, 'all').map(({ indexIntervalBytes }) => indexIntervalBytes)
+    return checkEach(segments, (segment) => {
+      const problem =
+        spacingProblem(disk, name, segment, intervals) ??
+        (segment === segments.at(-1) ? undefined : timeIndexEndProblem(disk, name, segment))
+      return problem === undefined || { message: `${name}: ${problem}`, offset: segment.baseOffset }
+    })
   },
 })
 
@@ -151,22 +147,20 @@ export const segmentsRollWhenFull = innerCheck<Map<Replica, Segment>>('S20 segme
   source: 'Kafka’s LogSegment.shouldRoll',
   scope: 'node',
   initial: () => new Map(),
-  on: {
-    ...{ LogLoaded: forget, LogMissing: forget, LogTruncated: forget, LogBegunAnew: forget },
-    SegmentRolled(active, { replica, baseOffset }, { eventNumber }) {
-      const before = active.get(replica)
-      const from = before && { baseOffset: before.baseOffset, bytes: before.bytes, firstMs: before.firstMs }
-      active.set(replica, { baseOffset, bytes: 0, firstMs: undefined, rolled: { from, inEvent: eventNumber } })
-    },
-    BatchAppended(active, { replica, batch: { header } }, { eventNumber }) {
-      if (replica.log === undefined) return
-      const segment = active.get(replica) ?? activeOnDisk(replica, header)
-      const outcome = check(replica, segment, header, eventNumber)
-      active.set(replica, segment)
-      segment.bytes += header.sizeBytes
-      segment.firstMs ??= header.maxTimestamp
-      return outcome
-    },
+  ...{ LogLoaded: forget, LogMissing: forget, LogTruncated: forget, LogBegunAnew: forget },
+  SegmentRolled(active, { replica, baseOffset }, { eventNumber }) {
+    const before = active.get(replica)
+    const from = before && { baseOffset: before.baseOffset, bytes: before.bytes, firstMs: before.firstMs }
+    active.set(replica, { baseOffset, bytes: 0, firstMs: undefined, rolled: { from, inEvent: eventNumber } })
+  },
+  BatchAppended(active, { replica, batch: { header } }, { eventNumber }) {
+    if (replica.log === undefined) return
+    const segment = active.get(replica) ?? activeOnDisk(replica, header)
+    const outcome = check(replica, segment, header, eventNumber)
+    active.set(replica, segment)
+    segment.bytes += header.sizeBytes
+    segment.firstMs ??= header.maxTimestamp
+    return outcome
   },
 })
 

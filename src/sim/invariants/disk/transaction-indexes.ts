@@ -14,15 +14,13 @@ export const transactionIndexes = innerCheck('S20 transaction indexes are true',
     "A segment's transaction index lists exactly the transactions that its markers abort, each with its first offset and the last stable offset.",
   source: 'KIP-98',
   scope: 'node',
-  on: {
-    LogInspected(_, { replica, disk, fromOffset }) {
-      if (replica.isTruncated || replica.transactions.length === 0) return undefined
-      const segments = segmentsOn(disk, replica.name)
-      const log = storedTransactions(segments)
-      return checkEach(segments, (segment) =>
-        segment.baseOffset < fromOffset ? undefined : checkTransactionIndex(disk, replica.name, segment, log),
-      )
-    },
+  LogInspected(_, { replica, disk, fromOffset }) {
+    if (replica.isTruncated || replica.transactions.length === 0) return undefined
+    const segments = segmentsOn(disk, replica.name)
+    const log = storedTransactions(segments)
+    return checkEach(segments, (segment) =>
+      segment.baseOffset < fromOffset ? undefined : checkTransactionIndex(disk, replica.name, segment, log),
+    )
   },
 })
 

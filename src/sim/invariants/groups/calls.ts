@@ -15,19 +15,17 @@ export const errorsHaveACause = protocolRule('S16 errors have a cause', {
     'A request about a group fails if and only if an error applies to it, and then with such an error. It succeeds only when ' +
     'the state that it met is committed, and times out only after the commit timeout. A sender that is no current member changes nothing.',
   source: 'Kafka protocol guide; KIP-345; KIP-848',
-  on: {
-    GroupCallAnswered: (_, { node, call }, model) => {
-      const acceptable = acceptableErrors(call)
-      if (acceptable.some((error) => error === call.error)) return true
-      const waiting = call.waitsFor === 'members' ? 'wait for the other members' : 'wait for its commit'
-      const expected = acceptable.length === 0 ? waiting : `get ${acceptable.map(errorName).join(' or ')}`
-      return `${model.node(node).name} answered ${nameOf(call)} with ${errorName(call.error)}, but it must ${expected}`
-    },
-    GroupWritten: (_, { term, call, records }) => {
-      // The retention check or a new group may write during a refused request.
-      if (!call?.isImpostor || !records.some(({ record }) => record.type.startsWith('ConsumerGroup'))) return undefined
-      return `${term.node.name} accepted ${nameOf(call)}, but it must fail with ${errorName(call.errors[0]!)}`
-    },
+  GroupCallAnswered: (_, { node, call }, model) => {
+    const acceptable = acceptableErrors(call)
+    if (acceptable.some((error) => error === call.error)) return true
+    const waiting = call.waitsFor === 'members' ? 'wait for the other members' : 'wait for its commit'
+    const expected = acceptable.length === 0 ? waiting : `get ${acceptable.map(errorName).join(' or ')}`
+    return `${model.node(node).name} answered ${nameOf(call)} with ${errorName(call.error)}, but it must ${expected}`
+  },
+  GroupWritten: (_, { term, call, records }) => {
+    // The retention check or a new group may write during a refused request.
+    if (!call?.isImpostor || !records.some(({ record }) => record.type.startsWith('ConsumerGroup'))) return undefined
+    return `${term.node.name} accepted ${nameOf(call)}, but it must fail with ${errorName(call.errors[0]!)}`
   },
 })
 
@@ -36,15 +34,13 @@ export const deadGenerationsCommitNothing = guarantee('S17 dead generations comm
     'Only a member with the current generation or epoch commits offsets, unless the group has no members. ' +
     'The same holds for a transaction that names a member.',
   source: 'Kafka protocol guide, ILLEGAL_GENERATION; KIP-447; KIP-848',
-  on: {
-    GroupWritten: ofGroup(({ call }) => {
-      if (call === undefined || !isCommit(call)) return undefined
-      if (call.errors.length === 0) return false
-      const generation = call.api === 'OffsetCommit' ? call.body.generationIdOrMemberEpoch : call.body.generationId
-      const commit = `${call.api === 'OffsetCommit' ? '' : 'transactional '}commit of ${call.clientId}`
-      return `the ${commit} in generation ${generation} was accepted, but it must fail with ${errorName(call.errors[0]!)}`
-    }),
-  },
+  GroupWritten: ofGroup(({ call }) => {
+    if (call === undefined || !isCommit(call)) return undefined
+    if (call.errors.length === 0) return false
+    const generation = call.api === 'OffsetCommit' ? call.body.generationIdOrMemberEpoch : call.body.generationId
+    const commit = `${call.api === 'OffsetCommit' ? '' : 'transactional '}commit of ${call.clientId}`
+    return `the ${commit} in generation ${generation} was accepted, but it must fail with ${errorName(call.errors[0]!)}`
+  }),
 })
 
 export const coordinatorsRespondInTime = innerCheck<WeakMap<RoutedCall, number>>('L2 coordinators respond in time', {
@@ -54,20 +50,18 @@ export const coordinatorsRespondInTime = innerCheck<WeakMap<RoutedCall, number>>
   source: 'KIP-848',
   // Since when each pending call could have been answered.
   initial: () => new WeakMap(),
-  on: {
-    CoordinatorLoading: (_, { node, partition }, model) => {
-      if (!isOffsetsPartition(partition)) return undefined
-      const { name, replicas } = model.node(node)
-      const isNew = replicas.get(partition)?.role === 'leader' && !model.groups.termsAt(node).has(partition)
-      return isNew || { message: `${name} loads ${partition}, although it has not just become its leader`, partition }
-    },
-    NodeTick: (readySince, { node }, model) => {
-      const { name, replicas } = model.node(node)
-      const finding =
-        findProblem(model.groups.callsAt(node), (call) => problemOfCall(readySince, call)) ||
-        findProblem(replicas.values(), (replica) => problemOfLoad(model, replica))
-      return outcomeOf(finding, (problem) => `at ${name}, ${problem}`)
-    },
+  CoordinatorLoading: (_, { node, partition }, model) => {
+    if (!isOffsetsPartition(partition)) return undefined
+    const { name, replicas } = model.node(node)
+    const isNew = replicas.get(partition)?.role === 'leader' && !model.groups.termsAt(node).has(partition)
+    return isNew || { message: `${name} loads ${partition}, although it has not just become its leader`, partition }
+  },
+  NodeTick: (readySince, { node }, model) => {
+    const { name, replicas } = model.node(node)
+    const finding =
+      findProblem(model.groups.callsAt(node), (call) => problemOfCall(readySince, call)) ||
+      findProblem(replicas.values(), (replica) => problemOfLoad(model, replica))
+    return outcomeOf(finding, (problem) => `at ${name}, ${problem}`)
   },
 })
 
@@ -102,20 +96,18 @@ export const coordinatorsFailForACause = innerCheck('S16 coordinators fail for a
   statement:
     'A coordinator of groups or transactions fails to load only if its log cannot be read, and to write only if its partition or its disk cannot take the records.',
   source: 'KIP-98; KIP-848',
-  on: {
-    CoordinatorLoadFailed: (_, { node: id, partition, problem }, model) => {
-      const { node, startedUs = 0 } = termAt(model, id, partition) ?? {}
-      if (node === undefined || node.damage.affects(partition)) return undefined
-      const isRetried = node.quietSinceUs(['disk']) >= startedUs && node.mayHaveWaited(startedUs, READ_RETRIES_US)
-      return isRetried || { message: `${node.name} gave up loading ${partition}: ${problem}`, partition }
-    },
-    CoordinatorWrote: (_, { node: id, partition, error, transactional }, model) => {
-      if (error === errorCode.NONE || (transactional !== undefined && producerErrors.includes(error))) return undefined
-      const term = termAt(model, id, partition)
-      if (term === undefined || ('state' in term && term.state !== 'serving')) return undefined
-      const message = `a write to ${partition} failed with ${errorName(error)} without a cause`
-      return mayRefuse(model, term.replica, error) || { message, partition }
-    },
+  CoordinatorLoadFailed: (_, { node: id, partition, problem }, model) => {
+    const { node, startedUs = 0 } = termAt(model, id, partition) ?? {}
+    if (node === undefined || node.damage.affects(partition)) return undefined
+    const isRetried = node.quietSinceUs(['disk']) >= startedUs && node.mayHaveWaited(startedUs, READ_RETRIES_US)
+    return isRetried || { message: `${node.name} gave up loading ${partition}: ${problem}`, partition }
+  },
+  CoordinatorWrote: (_, { node: id, partition, error, transactional }, model) => {
+    if (error === errorCode.NONE || (transactional !== undefined && producerErrors.includes(error))) return undefined
+    const term = termAt(model, id, partition)
+    if (term === undefined || ('state' in term && term.state !== 'serving')) return undefined
+    const message = `a write to ${partition} failed with ${errorName(error)} without a cause`
+    return mayRefuse(model, term.replica, error) || { message, partition }
   },
 })
 

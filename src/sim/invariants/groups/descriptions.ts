@@ -13,17 +13,15 @@ export const groupsAreDescribedAsTheyAre = protocolRule('S16 groups are describe
   statement:
     'DescribeGroups, ConsumerGroupDescribe and ListGroups show the groups, states, members and assignments that the coordinator has.',
   source: 'KIP-518; KIP-848; KIP-1043',
-  on: {
-    GroupCallAnswered: ofSuccess('in the response to', {
-      DescribeGroups: (call) => problemOfOperations(call) || problemOfClassic(call),
-      ConsumerGroupDescribe: (call) => problemOfOperations(call) || problemOfConsumer(call),
-    }),
-    GroupsListed: (_, fact, model) => {
-      const terms = [...model.groups.termsAt(fact.node).values()]
-      if (terms.some(({ state }) => state === 'damaged')) return undefined
-      const problem = problemOfList(fact, terms)
-      return !problem || `in the ListGroups response of ${model.node(fact.node).name}, ${problem}`
-    },
+  GroupCallAnswered: ofSuccess('in the response to', {
+    DescribeGroups: (call) => problemOfOperations(call) || problemOfClassic(call),
+    ConsumerGroupDescribe: (call) => problemOfOperations(call) || problemOfConsumer(call),
+  }),
+  GroupsListed: (_, fact, model) => {
+    const terms = [...model.groups.termsAt(fact.node).values()]
+    if (terms.some(({ state }) => state === 'damaged')) return undefined
+    const problem = problemOfList(fact, terms)
+    return !problem || `in the ListGroups response of ${model.node(fact.node).name}, ${problem}`
   },
 })
 

@@ -11,36 +11,32 @@ export const onePartitionHasOneOwner = guarantee('S16 one partition has one owne
     'A partition and an instance id belong to one member of a group at a time. A classic member receives the committed assignment of its leader. ' +
     'In a consumer group, a member keeps a partition until it reports that it no longer has it, and its instance id until it has left.',
   source: 'KIP-345; KIP-848; KAFKA-8225; KAFKA-17228',
-  on: {
-    GroupWritten: ofGroup((fact) => {
-      const { term, before } = fact
-      const { classic, consumer } = fact.after
-      if (consumer !== undefined && consumer !== before.consumer) {
-        const shared = sharedBy(membersOf(consumer), (key) => term.catalog.namesOf([key]))
-        return (
-          shared || findProblem(membersOf(before.consumer), (one) => takenFrom(fact, one, consumer.successorOf(one)))
-        )
-      }
-      if (classic === undefined || classic === before.classic) return undefined
-      const owners = classic.members.map(({ memberId: id, groupInstanceId: instanceId, assignment }) => {
-        const topics = classic.protocolType === 'consumer' ? assignmentIn(assignment)?.assignedPartitions : []
-        return { id, instanceId, held: partitionNames(topics) }
-      })
-      const problem = sharedBy(owners, String)
-      return problem && `${problem} in generation ${classic.generation}`
-    }),
-    ClassicGroupChanged: ofGroup(({ term, change, classic }) => {
-      if (change.type === 'MemberJoined' && change.replacedId === undefined)
-        return sharedBy([...classic.all, { id: change.memberId, instanceId: change.instanceId }], String)
-      if (change.type !== 'GenerationCompleted') return undefined
-      const { proposal } = classic
-      const isCommitted = proposal && proposal.after !== proposal.before && term.isCommitted(proposal.needsEnd)
-      return !isCommitted && `members are sent an assignment for generation ${change.generation} that is not committed`
-    }),
-    GroupCallAnswered: ofSuccess('in the response to', {
-      SyncGroup: (call) => differenceOf(call.expected, call.response),
-    }),
-  },
+  GroupWritten: ofGroup((fact) => {
+    const { term, before } = fact
+    const { classic, consumer } = fact.after
+    if (consumer !== undefined && consumer !== before.consumer) {
+      const shared = sharedBy(membersOf(consumer), (key) => term.catalog.namesOf([key]))
+      return shared || findProblem(membersOf(before.consumer), (one) => takenFrom(fact, one, consumer.successorOf(one)))
+    }
+    if (classic === undefined || classic === before.classic) return undefined
+    const owners = classic.members.map(({ memberId: id, groupInstanceId: instanceId, assignment }) => {
+      const topics = classic.protocolType === 'consumer' ? assignmentIn(assignment)?.assignedPartitions : []
+      return { id, instanceId, held: partitionNames(topics) }
+    })
+    const problem = sharedBy(owners, String)
+    return problem && `${problem} in generation ${classic.generation}`
+  }),
+  ClassicGroupChanged: ofGroup(({ term, change, classic }) => {
+    if (change.type === 'MemberJoined' && change.replacedId === undefined)
+      return sharedBy([...classic.all, { id: change.memberId, instanceId: change.instanceId }], String)
+    if (change.type !== 'GenerationCompleted') return undefined
+    const { proposal } = classic
+    const isCommitted = proposal && proposal.after !== proposal.before && term.isCommitted(proposal.needsEnd)
+    return !isCommitted && `members are sent an assignment for generation ${change.generation} that is not committed`
+  }),
+  GroupCallAnswered: ofSuccess('in the response to', {
+    SyncGroup: (call) => differenceOf(call.expected, call.response),
+  }),
 })
 
 type Owner = Omit<Identity, 'clientId'> & { readonly held?: readonly string[] }
@@ -74,17 +70,15 @@ export const memberEpochsNeverFall = protocolRule('S8 member epochs never fall',
   statement:
     'The epochs of a consumer group, of its target and of its members never fall, and none is above the one before it in this list.',
   source: 'KIP-848',
-  on: {
-    GroupWritten: ofConsumerGroup(
-      ({ call }, after, before) =>
-        problemOf('the group', before?.epoch, after.epoch, before === undefined ? after.epoch : before.epoch + 1) ||
-        problemOf('the target assignment', before?.targetEpoch, after.targetEpoch, after.epoch) ||
-        findProblem(membersOf(after), (one) => {
-          const earlier = isRestartOf(call, one) ? undefined : before?.members.get(one.id)
-          return one.epoch !== AWAY_EPOCH && problemOf(one.clientId, earlier?.epoch, one.epoch, after.targetEpoch)
-        }),
-    ),
-  },
+  GroupWritten: ofConsumerGroup(
+    ({ call }, after, before) =>
+      problemOf('the group', before?.epoch, after.epoch, before === undefined ? after.epoch : before.epoch + 1) ||
+      problemOf('the target assignment', before?.targetEpoch, after.targetEpoch, after.epoch) ||
+      findProblem(membersOf(after), (one) => {
+        const earlier = isRestartOf(call, one) ? undefined : before?.members.get(one.id)
+        return one.epoch !== AWAY_EPOCH && problemOf(one.clientId, earlier?.epoch, one.epoch, after.targetEpoch)
+      }),
+  ),
 })
 
 function problemOf(whose: string, earlier: number | undefined, epoch: number, epochMax: number): string | undefined {

@@ -25,34 +25,32 @@ export const patternsAreMatched = protocolRule('L6 patterns are matched', {
     'The stored matches of a pattern are the topics that match it. A new pattern or topic is matched within the refresh interval.',
   source: 'KIP-848',
   initial: () => ({ lacks: new WeakMap<GroupState, Lack>(), known: new Map() as Matches }),
-  on: {
-    GroupWritten: ({ lacks, known }, fact, model) => {
-      if (patternsOf(fact.before.consumer).join() !== patternsOf(fact.after.consumer).join()) lacks.delete(fact.group)
-      return checkEach(fact.records, ({ record }) => {
-        if (record.type !== 'ConsumerGroupRegularExpression' || record.value === null) return undefined
-        const { regularExpression: pattern } = record.key
-        const expected = matchesOf(known, model.catalogs.at(Number(record.value.version) + 1), pattern)
-        const problem = differenceOf(expected, record.value.topics, 'topics')
-        return inGroup(fact, problem && `the matches of ${pattern} are wrong: ${problem}`)
-      })
-    },
-    GroupCallAnswered: ({ lacks, known }, { call }) => {
-      const { term, group } = call
-      if (call.api !== 'ConsumerGroupHeartbeat' || call.error !== errorCode.NONE || !term || !group) return undefined
-      // A coordinator does not try again if the matches were too large to be written.
-      const what = group.consumer && !term.hasRefusedBatch && lackOf(known, term.catalog, group.consumer)
-      const lack = lacks.get(group)
-      if (!what) return void lacks.delete(group)
-      if (lack?.what !== what) return void lacks.set(group, { what, sinceUs: term.nowUs })
-      const ms = term.node.setting('internal.group.regex.interval.ms')
-      // The matching starts with a heartbeat, which may have waited long for its response.
-      // As in Kafka, one with which a member leaves need not start it.
-      const interval = { sinceUs: lack.sinceUs, ms: ms + (term.nowUs - call.waitsSinceUs) / 1000 }
-      const isDue = call.body.memberEpoch >= 0 && term.mustHaveExpired(interval)
-      if (lack.dueUs === undefined) return void (isDue && lacks.set(group, { ...lack, dueUs: term.nowUs }))
-      const isLate = term.mustHaveExpired({ sinceUs: lack.dueUs, ms: term.slicesMs(SLICES_MAX) })
-      return inGroup({ term, group }, isLate && `${what} is still not matched after the refresh interval of ${ms} ms`)
-    },
+  GroupWritten: ({ lacks, known }, fact, model) => {
+    if (patternsOf(fact.before.consumer).join() !== patternsOf(fact.after.consumer).join()) lacks.delete(fact.group)
+    return checkEach(fact.records, ({ record }) => {
+      if (record.type !== 'ConsumerGroupRegularExpression' || record.value === null) return undefined
+      const { regularExpression: pattern } = record.key
+      const expected = matchesOf(known, model.catalogs.at(Number(record.value.version) + 1), pattern)
+      const problem = differenceOf(expected, record.value.topics, 'topics')
+      return inGroup(fact, problem && `the matches of ${pattern} are wrong: ${problem}`)
+    })
+  },
+  GroupCallAnswered: ({ lacks, known }, { call }) => {
+    const { term, group } = call
+    if (call.api !== 'ConsumerGroupHeartbeat' || call.error !== errorCode.NONE || !term || !group) return undefined
+    // A coordinator does not try again if the matches were too large to be written.
+    const what = group.consumer && !term.hasRefusedBatch && lackOf(known, term.catalog, group.consumer)
+    const lack = lacks.get(group)
+    if (!what) return void lacks.delete(group)
+    if (lack?.what !== what) return void lacks.set(group, { what, sinceUs: term.nowUs })
+    const ms = term.node.setting('internal.group.regex.interval.ms')
+    // The matching starts with a heartbeat, which may have waited long for its response.
+    // As in Kafka, one with which a member leaves need not start it.
+    const interval = { sinceUs: lack.sinceUs, ms: ms + (term.nowUs - call.waitsSinceUs) / 1000 }
+    const isDue = call.body.memberEpoch >= 0 && term.mustHaveExpired(interval)
+    if (lack.dueUs === undefined) return void (isDue && lacks.set(group, { ...lack, dueUs: term.nowUs }))
+    const isLate = term.mustHaveExpired({ sinceUs: lack.dueUs, ms: term.slicesMs(SLICES_MAX) })
+    return inGroup({ term, group }, isLate && `${what} is still not matched after the refresh interval of ${ms} ms`)
   },
 })
 

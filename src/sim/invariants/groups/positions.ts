@@ -17,17 +17,15 @@ export const committedPositionsStay = guarantee('S17 committed positions stay', 
     'those that survive a failover. The offsets of a transaction count from its commit marker on, and never if it aborts. Until ' +
     'the marker, a fetch that requires stable offsets gets UNSTABLE_OFFSET_COMMIT.',
   source: 'KIP-447; KAFKA-5600',
-  on: {
-    GroupCallAnswered: (_, { node: id, call }, model) => {
-      if (call.error !== errorCode.NONE || (!isCommit(call) && call.api !== 'OffsetFetch')) return undefined
-      const node = model.node(id)
-      if (call.errors.includes(errorCode.COORDINATOR_LOAD_IN_PROGRESS))
-        return `${node.name} answered ${nameOf(call)} before it had loaded the group`
-      if (call.errors.length > 0) return undefined
-      const problem = call.api === 'OffsetFetch' ? problemOfFetch(call) : problemOfCommit(call, node)
-      const place = call.term && { partition: call.term.replica.name }
-      return !problem || { message: `${node.name} answered ${nameOf(call)}, but ${problem}`, ...place }
-    },
+  GroupCallAnswered: (_, { node: id, call }, model) => {
+    if (call.error !== errorCode.NONE || (!isCommit(call) && call.api !== 'OffsetFetch')) return undefined
+    const node = model.node(id)
+    if (call.errors.includes(errorCode.COORDINATOR_LOAD_IN_PROGRESS))
+      return `${node.name} answered ${nameOf(call)} before it had loaded the group`
+    if (call.errors.length > 0) return undefined
+    const problem = call.api === 'OffsetFetch' ? problemOfFetch(call) : problemOfCommit(call, node)
+    const place = call.term && { partition: call.term.replica.name }
+    return !problem || { message: `${node.name} answered ${nameOf(call)}, but ${problem}`, ...place }
   },
 })
 

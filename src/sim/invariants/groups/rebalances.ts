@@ -12,25 +12,23 @@ export const rebalancesHaveACause = protocolRule('S16 rebalances have a cause', 
   statement:
     'A group rebalances if and only if its members, their subscriptions or their topics change, or its assignment cannot be stored.',
   source: 'KIP-345; KIP-848',
-  on: {
-    ClassicGroupChanged: ofGroup(({ term, change, classic: { phase, proposal, rebalanceCause } }) => {
-      if (change.type !== 'RebalanceBegun') return undefined
-      const isUnstored = phase === 'CompletingRebalance' && proposal && term.commitFailuresOf(proposal).length > 0
-      return !rebalanceCause && !isUnstored && `a rebalance began for a reason that does not hold: ${change.reason}`
-    }),
-    GroupSettled: ofGroup(
-      ({ group: { classic } }) => classic?.rebalanceCause && `no rebalance began, although ${classic.rebalanceCause}`,
-    ),
-    GroupWritten: ofConsumerGroup(({ term, group }, after, before) => {
-      if (before === undefined) return undefined
-      const change = changeOf(before, after)
-      if (after.epoch === before.epoch) return change && `the epoch stays ${after.epoch}, although ${change}`
-      const keys = after.subscribedPartitions(term.catalog)
-      const hasOtherTopics = after.topicsHash !== before.topicsHash && keys.join() !== group.keysAtEpoch?.join()
-      const hasCause = change || hasOtherTopics || hasOtherMatches(term.catalog, before, after)
-      return !hasCause && `the epoch rose to ${after.epoch}, although no member and no topic has changed`
-    }),
-  },
+  ClassicGroupChanged: ofGroup(({ term, change, classic: { phase, proposal, rebalanceCause } }) => {
+    if (change.type !== 'RebalanceBegun') return undefined
+    const isUnstored = phase === 'CompletingRebalance' && proposal && term.commitFailuresOf(proposal).length > 0
+    return !rebalanceCause && !isUnstored && `a rebalance began for a reason that does not hold: ${change.reason}`
+  }),
+  GroupSettled: ofGroup(
+    ({ group: { classic } }) => classic?.rebalanceCause && `no rebalance began, although ${classic.rebalanceCause}`,
+  ),
+  GroupWritten: ofConsumerGroup(({ term, group }, after, before) => {
+    if (before === undefined) return undefined
+    const change = changeOf(before, after)
+    if (after.epoch === before.epoch) return change && `the epoch stays ${after.epoch}, although ${change}`
+    const keys = after.subscribedPartitions(term.catalog)
+    const hasOtherTopics = after.topicsHash !== before.topicsHash && keys.join() !== group.keysAtEpoch?.join()
+    const hasCause = change || hasOtherTopics || hasOtherMatches(term.catalog, before, after)
+    return !hasCause && `the epoch rose to ${after.epoch}, although no member and no topic has changed`
+  }),
 })
 
 /** A change of the members that needs a new target assignment. A new pattern needs one only when it has been matched. */
@@ -59,24 +57,22 @@ export const generationsHaveTheJoinedMembers = protocolRule('S16 generations hav
     'A classic group begins its next generation when all members have joined or the deadline has passed. Its leader has joined, ' +
     'its protocol has won the vote, and each member receives this result.',
   source: 'KIP-62; KIP-134; KIP-394; KIP-814',
-  on: {
-    ClassicGroupChanged: ofGroup(({ term, classic, change, call }) => {
-      if (change.type === 'GenerationBegun' || change.type === 'GroupEmptied') {
-        const problem = problemOfGeneration(term, classic, change)
-        return problem && `generation ${change.generation} ${problem}`
-      }
-      if (change.type !== 'MemberJoined' || change.replacedId !== undefined) return undefined
-      if (call?.api === 'JoinGroup' && call.waitsFor === 'members') return false
-      return `${change.clientId} became a member, but its request must fail with ${call?.errors.map(errorName).join(' or ')}`
-    }),
-    GroupCallAnswered: (_, { call }) => {
-      if (call.api !== 'JoinGroup' && call.api !== 'LeaveGroup') return undefined
-      const isAccepted = call.error === errorCode.NONE || call.error === errorCode.MEMBER_ID_REQUIRED
-      if (!isAccepted || call.term === undefined) return undefined
-      const needsId = call.error === errorCode.MEMBER_ID_REQUIRED && call.after.consumer === undefined
-      const problem = needsId && !call.expected ? 'no member id was issued' : differenceOf(call.expected, call.response)
-      return !problem || `in the response to ${nameOf(call)}, ${problem}`
-    },
+  ClassicGroupChanged: ofGroup(({ term, classic, change, call }) => {
+    if (change.type === 'GenerationBegun' || change.type === 'GroupEmptied') {
+      const problem = problemOfGeneration(term, classic, change)
+      return problem && `generation ${change.generation} ${problem}`
+    }
+    if (change.type !== 'MemberJoined' || change.replacedId !== undefined) return undefined
+    if (call?.api === 'JoinGroup' && call.waitsFor === 'members') return false
+    return `${change.clientId} became a member, but its request must fail with ${call?.errors.map(errorName).join(' or ')}`
+  }),
+  GroupCallAnswered: (_, { call }) => {
+    if (call.api !== 'JoinGroup' && call.api !== 'LeaveGroup') return undefined
+    const isAccepted = call.error === errorCode.NONE || call.error === errorCode.MEMBER_ID_REQUIRED
+    if (!isAccepted || call.term === undefined) return undefined
+    const needsId = call.error === errorCode.MEMBER_ID_REQUIRED && call.after.consumer === undefined
+    const problem = needsId && !call.expected ? 'no member id was issued' : differenceOf(call.expected, call.response)
+    return !problem || `in the response to ${nameOf(call)}, ${problem}`
   },
 })
 
@@ -107,24 +103,22 @@ export const groupsGetStable = guarantee<Repetitions>('L6 groups get stable', {
     'beyond the rebalance timeout. A group does not rebalance forever with the same members.',
   source: 'KIP-62; KAFKA-12890',
   initial: () => new WeakMap(),
-  on: {
-    GroupSettled: ofGroup(({ group: { classic } }) => {
-      if (classic?.joinDeadline?.isInitial !== false) return undefined
-      return classic.hasAllJoined && 'the rebalance continues, although all members have joined'
-    }),
-    GroupTick: ofGroup(({ term, group }) => group.classic && overdueIn(term, group.classic)),
-    ClassicGroupChanged: (repetitions, fact) => {
-      const { change, classic } = fact
-      // These changes end a wait, which may have been overdue since the last tick.
-      if (change.type === 'GenerationBegun' || change.type === 'RebalanceBegun' || change.type === 'MemberRemoved')
-        return inGroup(fact, overdueIn(fact.term, classic))
-      if (change.type !== 'GenerationCompleted') return undefined
-      const members = classic.all.map((one) => [one.id, subscriptionIn(classic.metadataOf(one))?.topics]).join(';')
-      const last = repetitions.get(classic)
-      const count = last?.members === members ? last.count + 1 : 0
-      repetitions.set(classic, { members, count })
-      return inGroup(fact, count > REPETITIONS_MAX && `${count} generations in a row have had the same members`)
-    },
+  GroupSettled: ofGroup(({ group: { classic } }) => {
+    if (classic?.joinDeadline?.isInitial !== false) return undefined
+    return classic.hasAllJoined && 'the rebalance continues, although all members have joined'
+  }),
+  GroupTick: ofGroup(({ term, group }) => group.classic && overdueIn(term, group.classic)),
+  ClassicGroupChanged: (repetitions, fact) => {
+    const { change, classic } = fact
+    // These changes end a wait, which may have been overdue since the last tick.
+    if (change.type === 'GenerationBegun' || change.type === 'RebalanceBegun' || change.type === 'MemberRemoved')
+      return inGroup(fact, overdueIn(fact.term, classic))
+    if (change.type !== 'GenerationCompleted') return undefined
+    const members = classic.all.map((one) => [one.id, subscriptionIn(classic.metadataOf(one))?.topics]).join(';')
+    const last = repetitions.get(classic)
+    const count = last?.members === members ? last.count + 1 : 0
+    repetitions.set(classic, { members, count })
+    return inGroup(fact, count > REPETITIONS_MAX && `${count} generations in a row have had the same members`)
   },
 })
 

@@ -14,13 +14,11 @@ export const membersHearWhatIsCommitted = protocolRule('S16 members hear what is
     'A member of a consumer group receives its stored epoch, and its stored assignment whenever it may not know it. ' +
     'Both are committed by then.',
   source: 'KIP-848',
-  on: {
-    GroupCallAnswered: ofSuccess('in the response to', {
-      ConsumerGroupHeartbeat: problemOfResponse,
-      JoinGroup: problemOfResponse,
-      SyncGroup: problemOfResponse,
-    }),
-  },
+  GroupCallAnswered: ofSuccess('in the response to', {
+    ConsumerGroupHeartbeat: problemOfResponse,
+    JoinGroup: problemOfResponse,
+    SyncGroup: problemOfResponse,
+  }),
 })
 
 function problemOfResponse(call: AnsweredCall<'ConsumerGroupHeartbeat' | 'JoinGroup' | 'SyncGroup'>): Finding {
@@ -73,7 +71,7 @@ export const partitionsFindAReader = guarantee('L6 partitions find a reader', {
     'After each heartbeat, the target of a consumer group has every subscribed partition. The member must revoke what is not in ' +
     'its target, and otherwise has the target epoch and all of its target that no other member holds.',
   source: 'KIP-848; KIP-1263',
-  on: { GroupCallAnswered: ofSuccess('after', { JoinGroup: problemOfStep, ConsumerGroupHeartbeat: problemOfStep }) },
+  GroupCallAnswered: ofSuccess('after', { JoinGroup: problemOfStep, ConsumerGroupHeartbeat: problemOfStep }),
 })
 
 function problemOfStep(call: AnsweredCall<'JoinGroup' | 'ConsumerGroupHeartbeat'>): Finding {

@@ -14,25 +14,22 @@ export const groupsAreStoredAsTheyAre = innerCheck('S16 groups are stored as the
   statement:
     'The records of a group have its members with what they have requested, and nothing is left of those that are gone.',
   source: 'KIP-345; KIP-848',
-  on: {
-    GroupWritten: ofGroup((fact) => {
-      const { group, before, after } = fact
-      if (after.consumer !== before.consumer) return leftoverIn(fact) || repetitionIn(fact)
-      if (after.classic === undefined || after.classic === before.classic) return undefined
-      const expected = group.classic === undefined ? { generation: 0, members: [] } : recordOf(group.classic)
-      const problem = differenceOf(expected, after.classic)
-      return problem && `the record of generation ${after.classic.generation} is wrong: ${problem}`
-    }),
-    GroupSettled: ofGroup(({ term, group: { classic, stored } }) => {
-      const isAtRest = classic?.phase === 'Stable' || (classic?.phase === 'Empty' && classic.generation > 0)
-      if (!isAtRest || term.failedUs !== undefined) return undefined
-      const { generation, members } = stored.classic ?? { members: [] }
-      const isSame =
-        members.length === classic.members.size && members.every((one) => classic.members.has(one.memberId))
-      return !(isSame && generation === classic.generation) && `generation ${classic.generation} is not stored as it is`
-    }),
-    GroupCallAnswered: ofSuccess('after', { JoinGroup: problemOfMember, ConsumerGroupHeartbeat: problemOfMember }),
-  },
+  GroupWritten: ofGroup((fact) => {
+    const { group, before, after } = fact
+    if (after.consumer !== before.consumer) return leftoverIn(fact) || repetitionIn(fact)
+    if (after.classic === undefined || after.classic === before.classic) return undefined
+    const expected = group.classic === undefined ? { generation: 0, members: [] } : recordOf(group.classic)
+    const problem = differenceOf(expected, after.classic)
+    return problem && `the record of generation ${after.classic.generation} is wrong: ${problem}`
+  }),
+  GroupSettled: ofGroup(({ term, group: { classic, stored } }) => {
+    const isAtRest = classic?.phase === 'Stable' || (classic?.phase === 'Empty' && classic.generation > 0)
+    if (!isAtRest || term.failedUs !== undefined) return undefined
+    const { generation, members } = stored.classic ?? { members: [] }
+    const isSame = members.length === classic.members.size && members.every((one) => classic.members.has(one.memberId))
+    return !(isSame && generation === classic.generation) && `generation ${classic.generation} is not stored as it is`
+  }),
+  GroupCallAnswered: ofSuccess('after', { JoinGroup: problemOfMember, ConsumerGroupHeartbeat: problemOfMember }),
 })
 
 function recordOf(group: ClassicGroup): object {
@@ -101,21 +98,19 @@ export const conversionsKeepTheMembers = protocolRule('S16 conversions keep the 
     'A group changes its protocol exactly when the migration policy says so, and its members keep their generation, ' +
     'subscriptions, timeouts and partitions.',
   source: 'KIP-848',
-  on: {
-    GroupWritten: ofGroup((fact) => {
-      const { term, group, before } = fact
-      const { classic, consumer } = fact.after
-      if (before.consumer !== undefined && classic !== undefined) {
-        const problem = problemOfDowngrade(fact, before.consumer, classic)
-        return problem && `the downgrade is wrong: ${problem}`
-      }
-      if (consumer === undefined || consumer === before.consumer) return undefined
-      if (group.classic === undefined) return missedDowngrade(term, before.consumer, consumer)
-      if (classic !== undefined) return 'the upgrade leaves the classic record'
-      const problem = problemOfUpgrade(fact, group.classic, consumer) || needlessEpoch(term, group.classic, consumer)
-      return problem && `the upgrade is wrong: ${problem}`
-    }),
-  },
+  GroupWritten: ofGroup((fact) => {
+    const { term, group, before } = fact
+    const { classic, consumer } = fact.after
+    if (before.consumer !== undefined && classic !== undefined) {
+      const problem = problemOfDowngrade(fact, before.consumer, classic)
+      return problem && `the downgrade is wrong: ${problem}`
+    }
+    if (consumer === undefined || consumer === before.consumer) return undefined
+    if (group.classic === undefined) return missedDowngrade(term, before.consumer, consumer)
+    if (classic !== undefined) return 'the upgrade leaves the classic record'
+    const problem = problemOfUpgrade(fact, group.classic, consumer) || needlessEpoch(term, group.classic, consumer)
+    return problem && `the upgrade is wrong: ${problem}`
+  }),
 })
 
 function problemOfUpgrade({ term: { catalog }, call }: Written, classic: ClassicGroup, group: ConsumerGroup): Finding {

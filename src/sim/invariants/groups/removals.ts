@@ -13,25 +13,23 @@ import { ofGroup, ofSuccess } from './listeners.ts'
 export const membersAreRemovedForACause = protocolRule('S16 members are removed for a cause', {
   statement: 'A member is removed only if it leaves, is replaced, does not fit in the group, or has missed a deadline.',
   source: 'KIP-62; KIP-345; KIP-394; KIP-848',
-  on: {
-    ClassicGroupChanged: ofGroup((fact) => {
-      const { change, classic } = fact
-      if (change.type !== 'MemberRemoved' && change.type !== 'MemberIdDropped') return undefined
-      const who = classic.members.get(change.memberId)?.clientId ?? `the pending id ${change.memberId}`
-      const why = change.type === 'MemberRemoved' ? change.reason : change.cause
-      return !mayRemoveClassic(fact, change) && `${who} was removed for a reason that does not hold: ${why}`
+  ClassicGroupChanged: ofGroup((fact) => {
+    const { change, classic } = fact
+    if (change.type !== 'MemberRemoved' && change.type !== 'MemberIdDropped') return undefined
+    const who = classic.members.get(change.memberId)?.clientId ?? `the pending id ${change.memberId}`
+    const why = change.type === 'MemberRemoved' ? change.reason : change.cause
+    return !mayRemoveClassic(fact, change) && `${who} was removed for a reason that does not hold: ${why}`
+  }),
+  GroupWritten: ofGroup(({ term, group, call, before, after: { classic, consumer } }) =>
+    findProblem(membersOf(before.consumer), (member) => {
+      if (consumer?.members.has(member.id) ?? classic?.members.some((one) => one.memberId === member.id)) return
+      const isAsked = call !== undefined && ['JoinGroup', 'LeaveGroup', 'ConsumerGroupHeartbeat'].includes(call.api)
+      const hasCause = isAsked
+        ? isRestartOf(call, member) || call.removes?.includes(member.id)
+        : missedBy(group, member, (deadline) => term.mayHaveExpired(deadline))
+      return !hasCause && `${member.clientId} was removed, although it has not left and has missed no deadline`
     }),
-    GroupWritten: ofGroup(({ term, group, call, before, after: { classic, consumer } }) =>
-      findProblem(membersOf(before.consumer), (member) => {
-        if (consumer?.members.has(member.id) ?? classic?.members.some((one) => one.memberId === member.id)) return
-        const isAsked = call !== undefined && ['JoinGroup', 'LeaveGroup', 'ConsumerGroupHeartbeat'].includes(call.api)
-        const hasCause = isAsked
-          ? isRestartOf(call, member) || call.removes?.includes(member.id)
-          : missedBy(group, member, (deadline) => term.mayHaveExpired(deadline))
-        return !hasCause && `${member.clientId} was removed, although it has not left and has missed no deadline`
-      }),
-    ),
-  },
+  ),
 })
 
 function mayRemoveClassic(
@@ -59,14 +57,12 @@ export const silentMembersAreRemoved = guarantee('L6 silent members are removed'
   statement:
     'A member is removed when it leaves, and as soon as it misses a heartbeat or a deadline for rejoining or revoking.',
   source: 'KIP-62; KIP-394; KIP-848',
-  on: {
-    GroupTick: ofGroup(overdueIn),
-    // A late removal may happen between two ticks.
-    ClassicGroupChanged: ofGroup((fact) => (fact.change.type === 'MemberRemoved' ? overdueIn(fact) : undefined)),
-    GroupWritten: ofGroup((fact) => (fact.call === undefined ? overdueIn(fact) : undefined)),
-    GroupSettled: ofGroup(({ group }) => findProblem(group.classic?.leaving ?? [], (id) => `${id} has left but stays`)),
-    GroupCallAnswered: ofSuccess('after', { LeaveGroup: stayingAfter, ConsumerGroupHeartbeat: stayingAfter }),
-  },
+  GroupTick: ofGroup(overdueIn),
+  // A late removal may happen between two ticks.
+  ClassicGroupChanged: ofGroup((fact) => (fact.change.type === 'MemberRemoved' ? overdueIn(fact) : undefined)),
+  GroupWritten: ofGroup((fact) => (fact.call === undefined ? overdueIn(fact) : undefined)),
+  GroupSettled: ofGroup(({ group }) => findProblem(group.classic?.leaving ?? [], (id) => `${id} has left but stays`)),
+  GroupCallAnswered: ofSuccess('after', { LeaveGroup: stayingAfter, ConsumerGroupHeartbeat: stayingAfter }),
 })
 
 function stayingAfter({ removes = [], after }: Call): Finding {

@@ -10,17 +10,15 @@ export const targetsAreBalancedAndSticky = innerCheck('S16 targets are balanced 
     'A new target gives each subscribed partition to one subscriber. The range assignor splits each topic evenly and in order. ' +
     'The uniform assignor balances the members and moves no more partitions than that needs.',
   source: 'KIP-848',
-  on: {
-    GroupWritten: ofConsumerGroup(({ term, group }, after, before) => {
-      // An upgrade takes the assignment of the classic group as its first target.
-      const lastEpoch = before?.targetEpoch ?? (group.hasMembers ? group.classic?.generation : undefined)
-      if (after.targetEpoch === lastEpoch || after.members.size === 0) return undefined
-      const assignor = after.preferredAssignor(term.text('group.consumer.assignors').split(','))
-      const problemOf = assignor === 'range' ? problemOfRanges : problemOfUniform
-      const problem = after.gapInTarget(term.catalog) || problemOf(term.catalog, after, before)
-      return problem && `the ${assignor} assignor is wrong in epoch ${after.targetEpoch}: ${problem}`
-    }),
-  },
+  GroupWritten: ofConsumerGroup(({ term, group }, after, before) => {
+    // An upgrade takes the assignment of the classic group as its first target.
+    const lastEpoch = before?.targetEpoch ?? (group.hasMembers ? group.classic?.generation : undefined)
+    if (after.targetEpoch === lastEpoch || after.members.size === 0) return undefined
+    const assignor = after.preferredAssignor(term.text('group.consumer.assignors').split(','))
+    const problemOf = assignor === 'range' ? problemOfRanges : problemOfUniform
+    const problem = after.gapInTarget(term.catalog) || problemOf(term.catalog, after, before)
+    return problem && `the ${assignor} assignor is wrong in epoch ${after.targetEpoch}: ${problem}`
+  }),
 })
 
 /** Static members come first, so that a restart does not move their ranges. */

@@ -8,19 +8,17 @@ export const eligibleLeaders = protocolRule('S21 ISRs and ELRs are well-formed',
   statement:
     'An ISR consists of replicas and includes the leader. A fenced broker stays in it only as the last member. Eligible leaders are replicas outside the ISR, and there are none while the ISR is large enough to commit records.',
   source: 'KIP-631; KIP-841; KIP-966',
-  on: {
-    MetadataBatchCommitted(_, { batch, records }, { metadata, metadataHistory }) {
-      if (records.every(({ type }) => type === 'NoOpRecord')) return undefined
-      const before = metadataHistory.at(batch.header.baseOffset)
-      return checkEach(metadata.partitions.values(), (each) => {
-        const { leader, isr, elr, replicas } = each
-        const problem = isrProblem(before, metadata, each) ?? (elr.length > 0 ? elrProblem(metadata, each) : undefined)
-        if (problem === undefined) return true
-        const [partition, eligible] = [metadata.nameOf(each), elr.length > 0 ? `, ELR ${listed(elr)}` : '']
-        const roles = `leader ${leader}, ISR ${listed(isr)}${eligible} and replicas ${listed(replicas)}`
-        return { message: `partition ${partition} with ${roles}: ${problem}`, partition }
-      })
-    },
+  MetadataBatchCommitted(_, { batch, records }, { metadata, metadataHistory }) {
+    if (records.every(({ type }) => type === 'NoOpRecord')) return undefined
+    const before = metadataHistory.at(batch.header.baseOffset)
+    return checkEach(metadata.partitions.values(), (each) => {
+      const { leader, isr, elr, replicas } = each
+      const problem = isrProblem(before, metadata, each) ?? (elr.length > 0 ? elrProblem(metadata, each) : undefined)
+      if (problem === undefined) return true
+      const [partition, eligible] = [metadata.nameOf(each), elr.length > 0 ? `, ELR ${listed(elr)}` : '']
+      const roles = `leader ${leader}, ISR ${listed(isr)}${eligible} and replicas ${listed(replicas)}`
+      return { message: `partition ${partition} with ${roles}: ${problem}`, partition }
+    })
   },
 })
 
@@ -62,24 +60,22 @@ export const isrsGrowAsAsked = protocolRule('S21 ISRs grow as asked', {
     'A follower joins an ISR only if its leader asked for that, with the current partition epoch and broker epoch.',
   source: 'KIP-497; KIP-903',
   initial: () => new DefaultMap<string, Request[]>(() => []),
-  on: {
-    IsrChangeAsked(requests, { replica: { log }, isr, partitionEpoch }) {
-      for (const one of isr) requests.of(`${log?.key}/${one.brokerId}`).push({ ...one, partitionEpoch })
-    },
-    MetadataBatchCommitted: (requests, { batch, records }, { metadata, metadataHistory }) =>
-      checkEach(records, (record) => {
-        if (record.type !== 'PartitionChangeRecord' || record.isr === null || record.isr.length === 1) return undefined
-        const key = `${record.topicId}/${record.partitionId}`
-        const before = metadataHistory.at(batch.header.baseOffset).partitions.get(key)
-        if (before === undefined) return undefined
-        return checkEach(without(record.isr, before.isr), (id) => {
-          const problem = joinProblem(requests.of(`${key}/${id}`), before, metadata.brokers.get(id)?.brokerEpoch)
-          const partition = metadata.nameOf(before)
-          const joins = `node ${id} joins the ISR of ${partition} in partition epoch ${before.partitionEpoch}`
-          return problem === undefined || { message: `${joins}; ${problem}`, partition }
-        })
-      }),
+  IsrChangeAsked(requests, { replica: { log }, isr, partitionEpoch }) {
+    for (const one of isr) requests.of(`${log?.key}/${one.brokerId}`).push({ ...one, partitionEpoch })
   },
+  MetadataBatchCommitted: (requests, { batch, records }, { metadata, metadataHistory }) =>
+    checkEach(records, (record) => {
+      if (record.type !== 'PartitionChangeRecord' || record.isr === null || record.isr.length === 1) return undefined
+      const key = `${record.topicId}/${record.partitionId}`
+      const before = metadataHistory.at(batch.header.baseOffset).partitions.get(key)
+      if (before === undefined) return undefined
+      return checkEach(without(record.isr, before.isr), (id) => {
+        const problem = joinProblem(requests.of(`${key}/${id}`), before, metadata.brokers.get(id)?.brokerEpoch)
+        const partition = metadata.nameOf(before)
+        const joins = `node ${id} joins the ISR of ${partition} in partition epoch ${before.partitionEpoch}`
+        return problem === undefined || { message: `${joins}; ${problem}`, partition }
+      })
+    }),
 })
 
 function joinProblem(named: readonly Request[], before: CommittedPartition, registered: number | undefined) {
@@ -101,23 +97,21 @@ export const uncleanStopsExclude = protocolRule<Map<number, number>>('S23 unclea
   statement: 'A broker that registers after an unclean shutdown is in no ISR and no ELR of a replicated partition.',
   source: 'KIP-966; KAFKA-15586',
   initial: () => new Map(),
-  on: {
-    BrokerRegistered: (unclosed, { node, brokerEpoch }) => void unclosed.set(node, brokerEpoch),
-    LogsClosing: (unclosed, { node }) => void unclosed.delete(node),
-    MetadataBatchCommitted: (unclosed, { batch, records }, { metadata, metadataHistory }) => {
-      const record = records.find((each) => each.type === 'RegisterBrokerRecord')
-      if (record === undefined || !metadata.tracksEligibleLeaders) return undefined
-      const id = record.brokerId
-      const before = metadataHistory.at(batch.header.baseOffset).brokers.get(id)?.brokerEpoch
-      if (before === undefined || before === record.brokerEpoch || unclosed.get(id) !== before) return undefined
-      for (const each of metadata.partitions.values()) {
-        const role = each.isr.includes(id) ? 'in sync' : each.elr.includes(id) ? 'eligible to lead' : undefined
-        if (role === undefined || each.replicas.length === 1) continue
-        const partition = metadata.nameOf(each)
-        const message = `node ${id} has registered again after an unclean shutdown, but is still ${role} in ${partition}`
-        return { message, partition }
-      }
-      return true
-    },
+  BrokerRegistered: (unclosed, { node, brokerEpoch }) => void unclosed.set(node, brokerEpoch),
+  LogsClosing: (unclosed, { node }) => void unclosed.delete(node),
+  MetadataBatchCommitted: (unclosed, { batch, records }, { metadata, metadataHistory }) => {
+    const record = records.find((each) => each.type === 'RegisterBrokerRecord')
+    if (record === undefined || !metadata.tracksEligibleLeaders) return undefined
+    const id = record.brokerId
+    const before = metadataHistory.at(batch.header.baseOffset).brokers.get(id)?.brokerEpoch
+    if (before === undefined || before === record.brokerEpoch || unclosed.get(id) !== before) return undefined
+    for (const each of metadata.partitions.values()) {
+      const role = each.isr.includes(id) ? 'in sync' : each.elr.includes(id) ? 'eligible to lead' : undefined
+      if (role === undefined || each.replicas.length === 1) continue
+      const partition = metadata.nameOf(each)
+      const message = `node ${id} has registered again after an unclean shutdown, but is still ${role} in ${partition}`
+      return { message, partition }
+    }
+    return true
   },
 })

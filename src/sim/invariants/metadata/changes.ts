@@ -16,19 +16,17 @@ const SET = 0
 export const answeredIsCommitted = guarantee('S7 answered is committed', {
   statement: 'A change of the metadata is acknowledged only after it is committed as it was requested.',
   source: 'KIP-500; KIP-631; KIP-730',
-  on: {
-    CreateTopicsResponse: (_, fact, model) => acknowledged(fact, creationProblem(fact, model)),
-    DeleteTopicsResponse: (_, fact, { metadata: { topics } }) => {
-      const kept = fact.body.responses.find((one) => one.errorCode === errorCode.NONE && topics.has(one.topicId))
-      return acknowledged(fact, kept && `topic ${kept.name ?? kept.topicId} exists`)
-    },
-    IncrementalAlterConfigsResponse: (_, fact, model) => acknowledged(fact, settingProblem(fact, model)),
-    AllocateProducerIdsResponse: (_, fact, { metadata: { nextProducerId } }) => {
-      const { errorCode: code, producerIdStart: first, producerIdLen: count } = fact.body
-      if (code !== errorCode.NONE) return undefined
-      const problem = `the log allocates producer ids below ${nextProducerId}, not the ${count} from ${first} on`
-      return acknowledged(fact, first + count <= nextProducerId ? undefined : problem)
-    },
+  CreateTopicsResponse: (_, fact, model) => acknowledged(fact, creationProblem(fact, model)),
+  DeleteTopicsResponse: (_, fact, { metadata: { topics } }) => {
+    const kept = fact.body.responses.find((one) => one.errorCode === errorCode.NONE && topics.has(one.topicId))
+    return acknowledged(fact, kept && `topic ${kept.name ?? kept.topicId} exists`)
+  },
+  IncrementalAlterConfigsResponse: (_, fact, model) => acknowledged(fact, settingProblem(fact, model)),
+  AllocateProducerIdsResponse: (_, fact, { metadata: { nextProducerId } }) => {
+    const { errorCode: code, producerIdStart: first, producerIdLen: count } = fact.body
+    if (code !== errorCode.NONE) return undefined
+    const problem = `the log allocates producer ids below ${nextProducerId}, not the ${count} from ${first} on`
+    return acknowledged(fact, first + count <= nextProducerId ? undefined : problem)
   },
 })
 
@@ -79,16 +77,14 @@ export const topicsAreUnique = guarantee<Set<Uuid>>('S21 topics', {
     "A name belongs to one topic at a time, an id is never reused, and a topic's partitions are numbered without gaps.",
   source: 'KIP-516; KIP-631',
   initial: () => new Set(),
-  on: {
-    MetadataBatchCommitted: (deleted, { batch, records }, { metadata }) =>
-      checkEach(records, (record) => {
-        if (record.type === 'RemoveTopicRecord') deleted.add(record.topicId)
-        if (record.type !== 'TopicRecord' && record.type !== 'PartitionRecord') return undefined
-        const message =
-          record.type === 'TopicRecord' ? topicProblem(metadata, deleted, record) : indexProblem(metadata, record)
-        return message === undefined || { message, offset: batch.header.baseOffset }
-      }),
-  },
+  MetadataBatchCommitted: (deleted, { batch, records }, { metadata }) =>
+    checkEach(records, (record) => {
+      if (record.type === 'RemoveTopicRecord') deleted.add(record.topicId)
+      if (record.type !== 'TopicRecord' && record.type !== 'PartitionRecord') return undefined
+      const message =
+        record.type === 'TopicRecord' ? topicProblem(metadata, deleted, record) : indexProblem(metadata, record)
+      return message === undefined || { message, offset: batch.header.baseOffset }
+    }),
 })
 
 function topicProblem(state: PastState, deleted: ReadonlySet<Uuid>, { name, topicId }: RecordOf<'TopicRecord'>) {
@@ -112,15 +108,13 @@ export const openTransactions = protocolRule('S7 transactions end with their con
   statement: 'A new controller aborts an open metadata transaction before it decides anything.',
   source: 'KIP-868',
   initial: (): { epoch: number | undefined } => ({ epoch: undefined }),
-  on: {
-    MetadataBatchCommitted: (open, { batch: { header, bytes } }, { metadata }) => {
-      if (header.isControl) return undefined
-      const [began, epoch] = [open.epoch, header.leaderEpoch]
-      open.epoch = metadata.isInTransaction ? (began ?? epoch) : undefined
-      if (began === undefined || began === epoch) return undefined
-      const { type } = decodeMetadataRecord(decodeRecords(bytes, 0)[0]!.value!)
-      const message = `a transaction of epoch ${began} is still open, but the controller of epoch ${epoch} appends a ${type}`
-      return type === 'AbortTransactionRecord' || { message, offset: header.baseOffset }
-    },
+  MetadataBatchCommitted: (open, { batch: { header, bytes } }, { metadata }) => {
+    if (header.isControl) return undefined
+    const [began, epoch] = [open.epoch, header.leaderEpoch]
+    open.epoch = metadata.isInTransaction ? (began ?? epoch) : undefined
+    if (began === undefined || began === epoch) return undefined
+    const { type } = decodeMetadataRecord(decodeRecords(bytes, 0)[0]!.value!)
+    const message = `a transaction of epoch ${began} is still open, but the controller of epoch ${epoch} appends a ${type}`
+    return type === 'AbortTransactionRecord' || { message, offset: header.baseOffset }
   },
 })

@@ -16,18 +16,16 @@ export const metadataMatching = protocolRule('S7 metadata matching', {
     'Nodes that have applied the same offsets have the same image, and clients see only topics that are committed.',
   source: 'KIP-500; KIP-631',
   initial: () => new Map<number, { readonly hash: string; readonly node: number }>(),
-  on: {
-    ImageApplied: (images, { node, endOffset: offset, hash }) => {
-      const first = images.get(offset)
-      if (first === undefined) return void images.set(offset, { hash, node })
-      if (first.hash === hash) return true
-      const other = first.node === node ? 'it had before' : `node ${first.node} has`
-      const after = `after applying the same metadata up to offset ${offset}`
-      return { message: `${after}, node ${node} has a different image than ${other}`, offset }
-    },
-    MetadataResponse: (_, fact, model) => checkShown(fact, model),
-    CreateTopicsResponse: (_, fact, model) => (fact.request.body.validateOnly ? undefined : checkShown(fact, model)),
+  ImageApplied: (images, { node, endOffset: offset, hash }) => {
+    const first = images.get(offset)
+    if (first === undefined) return void images.set(offset, { hash, node })
+    if (first.hash === hash) return true
+    const other = first.node === node ? 'it had before' : `node ${first.node} has`
+    const after = `after applying the same metadata up to offset ${offset}`
+    return { message: `${after}, node ${node} has a different image than ${other}`, offset }
   },
+  MetadataResponse: (_, fact, model) => checkShown(fact, model),
+  CreateTopicsResponse: (_, fact, model) => (fact.request.body.validateOnly ? undefined : checkShown(fact, model)),
 })
 
 function checkShown({ node, request, body }: FactOf<'MetadataResponse' | 'CreateTopicsResponse'>, model: Model) {
@@ -46,15 +44,13 @@ export const failedAppliesAreFatal = innerCheck('S7 failed applies are fatal', {
   source: 'KAFKA-14275',
   scope: 'process',
   initial: (): { failure?: { readonly what: string; readonly atUs: number } } => ({}),
-  on: {
-    ApplyFailed(state, { to, recordType }, { nowUs }) {
-      state.failure ??= { what: `a ${recordType} to its ${to}`, atUs: nowUs }
-    },
-    ProcessEnded: ({ failure }) => failure && true,
-    NodeTick({ failure }, _, { nowUs }) {
-      if (failure === undefined || failure.atUs >= nowUs) return undefined
-      return `the process keeps running although it failed to apply ${failure.what}`
-    },
+  ApplyFailed(state, { to, recordType }, { nowUs }) {
+    state.failure ??= { what: `a ${recordType} to its ${to}`, atUs: nowUs }
+  },
+  ProcessEnded: ({ failure }) => failure && true,
+  NodeTick({ failure }, _, { nowUs }) {
+    if (failure === undefined || failure.atUs >= nowUs) return undefined
+    return `the process keeps running although it failed to apply ${failure.what}`
   },
 })
 
@@ -69,18 +65,16 @@ export const shownAsCommitted = protocolRule('S7 shown as committed', {
   statement: 'A broker shows exactly the topics and partitions that were committed at the offset of its image.',
   source: 'KIP-500; KIP-631',
   initial: () => new WeakMap<SeenRequest, Pick<Node, 'incarnation' | 'imageEnd'>>(),
-  on: {
-    MetadataRequest(images, { node, request }, model) {
-      const { incarnation, imageEnd } = model.node(node)
-      images.set(request, { incarnation, imageEnd })
-    },
-    MetadataResponse(images, fact, model) {
-      const [first, { id, incarnation, imageEnd }] = [images.get(fact.request), model.node(fact.node)]
-      if (first?.incarnation !== incarnation) return undefined
-      const states = model.metadataHistory.since(first.imageEnd).filter(({ endOffset }) => endOffset <= imageEnd)
-      if (states.some((state) => wrongTopics(state, fact) === undefined)) return true
-      return `node ${id} has applied the metadata up to offset ${imageEnd}, but reports ${wrongTopics(states.at(-1)!, fact)}`
-    },
+  MetadataRequest(images, { node, request }, model) {
+    const { incarnation, imageEnd } = model.node(node)
+    images.set(request, { incarnation, imageEnd })
+  },
+  MetadataResponse(images, fact, model) {
+    const [first, { id, incarnation, imageEnd }] = [images.get(fact.request), model.node(fact.node)]
+    if (first?.incarnation !== incarnation) return undefined
+    const states = model.metadataHistory.since(first.imageEnd).filter(({ endOffset }) => endOffset <= imageEnd)
+    if (states.some((state) => wrongTopics(state, fact) === undefined)) return true
+    return `node ${id} has applied the metadata up to offset ${imageEnd}, but reports ${wrongTopics(states.at(-1)!, fact)}`
   },
 })
 
@@ -111,7 +105,7 @@ export const metadataConverges = guarantee('L4 brokers are unfenced and metadata
   statement:
     'Once the faults are healed, every reachable node applies the committed metadata and is registered, and exactly the reachable brokers are unfenced.',
   source: 'KIP-631; KIP-919; KAFKA-15019; KAFKA-13959; KAFKA-14275',
-  on: { ConvergenceDue: (_, goal, model) => convergenceProblem(model, goal) ?? true },
+  ConvergenceDue: (_, goal, model) => convergenceProblem(model, goal) ?? true,
 })
 
 /** Undefined if the nodes of the core have converged. A run waits for that, or until its time is up. */

@@ -15,20 +15,17 @@ export const registrationAnswers = protocolRule<Map<number, number>>('S21 regist
   statement: 'A broker receives the epoch of a committed registration, and keeps it while that registration lasts.',
   source: 'KIP-631; KAFKA-16952',
   initial: () => new Map(),
-  on: {
-    BrokerStarting: (epochs, { node }) => void epochs.delete(node),
-    BrokerRegistered: (epochs, { node, brokerId, brokerEpoch }, { metadataHistory }) => {
-      const before = epochs.get(node) ?? brokerEpoch
-      epochs.set(node, brokerEpoch)
-      const received = `broker ${brokerId} receives a registration response with epoch ${brokerEpoch}`
-      const holders = metadataHistory.since(0).map(({ brokers }) => brokers.get(brokerId))
-      const at = (epoch: number): number => holders.findIndex((broker) => broker?.brokerEpoch === epoch)
-      if (at(brokerEpoch) < 0) return `${received}, but no such registration is committed`
-      const since = holders.slice(at(before))
-      if (before === brokerEpoch || since.some((broker) => broker?.incarnationId !== since[0]?.incarnationId))
-        return true
-      return `${received}, but the same incarnation already has epoch ${before}, which is still valid`
-    },
+  BrokerStarting: (epochs, { node }) => void epochs.delete(node),
+  BrokerRegistered: (epochs, { node, brokerId, brokerEpoch }, { metadataHistory }) => {
+    const before = epochs.get(node) ?? brokerEpoch
+    epochs.set(node, brokerEpoch)
+    const received = `broker ${brokerId} receives a registration response with epoch ${brokerEpoch}`
+    const holders = metadataHistory.since(0).map(({ brokers }) => brokers.get(brokerId))
+    const at = (epoch: number): number => holders.findIndex((broker) => broker?.brokerEpoch === epoch)
+    if (at(brokerEpoch) < 0) return `${received}, but no such registration is committed`
+    const since = holders.slice(at(before))
+    if (before === brokerEpoch || since.some((broker) => broker?.incarnationId !== since[0]?.incarnationId)) return true
+    return `${received}, but the same incarnation already has epoch ${before}, which is still valid`
   },
 })
 
@@ -42,20 +39,18 @@ export const earlierIncarnationsAreRefused = protocolRule<WeakMap<object, number
   statement: 'The controller refuses a request with the broker epoch of an earlier registration.',
   source: 'KIP-380; KAFKA-7235; KIP-631',
   initial: () => new WeakMap(),
-  on: {
-    ControllerRequestStarted: (epochs, { node, api, request }, model) => {
-      if (!withBrokerEpoch.some(({ key }) => key === api)) return undefined
-      const { brokers } = model.metadataHistory.at(model.node(node).deliveredEnd)
-      return void epochs.set(request, brokers.get((request as BrokerHeartbeatRequest).brokerId)?.brokerEpoch ?? -1)
-    },
-    ControllerRequestAnswered: (epochs, { node, api, request, response }) => {
-      const registered = epochs.get(request)
-      const { brokerId, brokerEpoch } = request as BrokerHeartbeatRequest
-      if (registered === undefined || brokerEpoch >= registered) return undefined
-      if ((response as BrokerHeartbeatResponse).errorCode !== errorCode.NONE) return true
-      const accepted = `node ${node} accepted ${apiByKey(api)?.name} from broker ${brokerId} in epoch ${brokerEpoch}`
-      return `${accepted}; that broker has restarted, and is registered with epoch ${registered}`
-    },
+  ControllerRequestStarted: (epochs, { node, api, request }, model) => {
+    if (!withBrokerEpoch.some(({ key }) => key === api)) return undefined
+    const { brokers } = model.metadataHistory.at(model.node(node).deliveredEnd)
+    return void epochs.set(request, brokers.get((request as BrokerHeartbeatRequest).brokerId)?.brokerEpoch ?? -1)
+  },
+  ControllerRequestAnswered: (epochs, { node, api, request, response }) => {
+    const registered = epochs.get(request)
+    const { brokerId, brokerEpoch } = request as BrokerHeartbeatRequest
+    if (registered === undefined || brokerEpoch >= registered) return undefined
+    if ((response as BrokerHeartbeatResponse).errorCode !== errorCode.NONE) return true
+    const accepted = `node ${node} accepted ${apiByKey(api)?.name} from broker ${brokerId} in epoch ${brokerEpoch}`
+    return `${accepted}; that broker has restarted, and is registered with epoch ${registered}`
   },
 })
 
@@ -83,49 +78,47 @@ export const membership = protocolRule<Map<number, Membership>>('S21 nodes join 
     'A broker reports its last clean shutdown and its metadata offset truthfully, and a node hands over its leaderships before it stops.',
   source: 'KIP-631; KIP-966; KIP-595',
   initial: () => new Map(),
-  on: {
-    BrokerStarting: (nodes, { node, clean }) => {
-      const cleanEpoch = clean ? (nodes.get(node)?.epoch ?? -1) : -1
-      const wasCleanEpochRefused = nodes.get(node)?.wasRefused === true
-      nodes.set(node, Object.assign(new Membership(), { cleanEpoch, wasCleanEpochRefused }))
-    },
-    BrokerRegistering: (nodes, { node, incarnationId }) => void Object.assign(nodes.get(node) ?? {}, { incarnationId }),
-    BrokerRegistered: (nodes, { node, brokerEpoch: epoch }) =>
-      void Object.assign(nodes.get(node) ?? {}, { epoch, mayStop: false, wasRefused: false }),
-    BrokerStopping: (nodes, { node }, { nowUs }) => void Object.assign(nodes.get(node) ?? {}, { stoppingUs: nowUs }),
-    ControllerRequestStarted: (nodes, { api, request }, model) => {
-      if (api === apis.brokerRegistration.key)
-        return checkRegistration(nodes, request as BrokerRegistrationRequest, model)
-      if (api !== apis.brokerHeartbeat.key) return undefined
-      const { brokerId: id, brokerEpoch, currentMetadataOffset: offset } = request as BrokerHeartbeatRequest
-      if (nodes.get(id)?.epoch !== brokerEpoch) return undefined
-      const { imageEnd } = model.node(id)
-      if (offset < imageEnd) return true
-      return `broker ${id} reports the metadata offset ${offset}, but has applied only those below ${imageEnd}`
-    },
-    ControllerRequestAnswered: (nodes, { api, request, response }) => {
-      if (api !== apis.brokerHeartbeat.key) return
-      const { brokerId, brokerEpoch, wantShutDown } = request as BrokerHeartbeatRequest
-      const own = nodes.get(brokerId)
-      const answer = response as BrokerHeartbeatResponse | undefined
-      if (own?.epoch !== brokerEpoch) return
-      if (own.stoppingUs > 0 && answer?.errorCode === errorCode.NONE) own.askedToStop.push(wantShutDown)
-      own.wasRefused ||= answer?.errorCode === errorCode.STALE_BROKER_EPOCH
-      own.mayStop ||= own.wasRefused || answer?.shouldShutDown === true
-    },
-    LogsClosing: (nodes, { node: id }, model) => {
-      const [own, node, registered] = [nodes.get(id), model.node(id), model.metadata.brokers.get(id)]
-      if (model.voters.length > 1 && model.quorum.partOf(id)?.role === 'leader')
-        return `node ${id} stops without resigning from the quorum`
-      if (own === undefined || registered?.brokerEpoch !== own.epoch || own.mayStop) return undefined
-      // One heartbeat may have been sent before, and a disturbance may make the broker repeat it.
-      const isSilent = own.askedToStop.length > 1 && !own.askedToStop.includes(true)
-      if (isSilent && model.nodes.every((each) => each.quietSinceUs(EVERYTHING) < own.stoppingUs))
-        return `${node.name} stops without asking for a controlled shutdown`
-      const hasTimedOut = node.mayHaveWaited(own.stoppingUs, node.setting('broker.session.timeout.ms') * 1000)
-      if (registered.isFenced || hasTimedOut) return true
-      return `${node.name} stops before its controlled shutdown has finished or timed out`
-    },
+  BrokerStarting: (nodes, { node, clean }) => {
+    const cleanEpoch = clean ? (nodes.get(node)?.epoch ?? -1) : -1
+    const wasCleanEpochRefused = nodes.get(node)?.wasRefused === true
+    nodes.set(node, Object.assign(new Membership(), { cleanEpoch, wasCleanEpochRefused }))
+  },
+  BrokerRegistering: (nodes, { node, incarnationId }) => void Object.assign(nodes.get(node) ?? {}, { incarnationId }),
+  BrokerRegistered: (nodes, { node, brokerEpoch: epoch }) =>
+    void Object.assign(nodes.get(node) ?? {}, { epoch, mayStop: false, wasRefused: false }),
+  BrokerStopping: (nodes, { node }, { nowUs }) => void Object.assign(nodes.get(node) ?? {}, { stoppingUs: nowUs }),
+  ControllerRequestStarted: (nodes, { api, request }, model) => {
+    if (api === apis.brokerRegistration.key)
+      return checkRegistration(nodes, request as BrokerRegistrationRequest, model)
+    if (api !== apis.brokerHeartbeat.key) return undefined
+    const { brokerId: id, brokerEpoch, currentMetadataOffset: offset } = request as BrokerHeartbeatRequest
+    if (nodes.get(id)?.epoch !== brokerEpoch) return undefined
+    const { imageEnd } = model.node(id)
+    if (offset < imageEnd) return true
+    return `broker ${id} reports the metadata offset ${offset}, but has applied only those below ${imageEnd}`
+  },
+  ControllerRequestAnswered: (nodes, { api, request, response }) => {
+    if (api !== apis.brokerHeartbeat.key) return
+    const { brokerId, brokerEpoch, wantShutDown } = request as BrokerHeartbeatRequest
+    const own = nodes.get(brokerId)
+    const answer = response as BrokerHeartbeatResponse | undefined
+    if (own?.epoch !== brokerEpoch) return
+    if (own.stoppingUs > 0 && answer?.errorCode === errorCode.NONE) own.askedToStop.push(wantShutDown)
+    own.wasRefused ||= answer?.errorCode === errorCode.STALE_BROKER_EPOCH
+    own.mayStop ||= own.wasRefused || answer?.shouldShutDown === true
+  },
+  LogsClosing: (nodes, { node: id }, model) => {
+    const [own, node, registered] = [nodes.get(id), model.node(id), model.metadata.brokers.get(id)]
+    if (model.voters.length > 1 && model.quorum.partOf(id)?.role === 'leader')
+      return `node ${id} stops without resigning from the quorum`
+    if (own === undefined || registered?.brokerEpoch !== own.epoch || own.mayStop) return undefined
+    // One heartbeat may have been sent before, and a disturbance may make the broker repeat it.
+    const isSilent = own.askedToStop.length > 1 && !own.askedToStop.includes(true)
+    if (isSilent && model.nodes.every((each) => each.quietSinceUs(EVERYTHING) < own.stoppingUs))
+      return `${node.name} stops without asking for a controlled shutdown`
+    const hasTimedOut = node.mayHaveWaited(own.stoppingUs, node.setting('broker.session.timeout.ms') * 1000)
+    if (registered.isFenced || hasTimedOut) return true
+    return `${node.name} stops before its controlled shutdown has finished or timed out`
   },
 })
 

@@ -56,43 +56,41 @@ export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when th
   source: 'Kafka’s DelayedOperationPurgatory',
   scope: 'process',
   initial: () => new State(),
-  on: {
-    ...{ HighWatermarkMoved: changed, ReplicaRoleChanged: changed, LogStartMoved: changed, IsrAdopted: changed },
-    ...{ QuorumRoleChanged: changed, VotePersisted: changed, MetadataCommitted: changed, SnapshotWritten: changed },
-    ...{ SnapshotLoaded: changed, LogTruncated: shortened, LogLoaded: shortened },
-    // Before the first batch of a new log, the flushes were those of a deleted topic with the same name.
-    BatchAppended: (state, fact, model) => (fact.batch.header.baseOffset > 0 ? changed : shortened)(state, fact, model),
-    LogFlushed({ logs }, { partition, endOffset }, { nowUs }) {
-      const log = logs.of(partition)
-      log.changedUs = nowUs
-      if (log.flushes.push({ endOffset, atUs: nowUs }) > FLUSHES_MAX) log.flushes.shift()
-    },
-    StateEntered({ logs }, { state, partition = '' }, { nowUs }) {
-      if (state === 'verifying-transaction') logs.of(partition).verifyingUs = nowUs
-    },
-    SegmentsCleaned({ logs }, { partition }, { nowUs }) {
-      logs.of(partition).cleanedUs = nowUs
-    },
-    BatchDecompressed({ logs }, { partition }, { nowUs }) {
-      logs.of(partition).decompressedUs = nowUs
-    },
-    ImageApplied: (state, _, { nowUs }) => void Object.assign(state, { imageUs: nowUs }),
-    // A broker that stops completes what still waits.
-    BrokerStopping: ({ pending }) => pending.clear(),
-    RequestStarted({ pending }, { node, api, clientId, correlationId }, model) {
-      if ((api !== apis.fetch.key && api !== apis.produce.key) || !model.node(node).isServing) return
-      if (pending.size >= PENDING_MAX) pending.delete(pending.keys().next().value!)
-      const key = `${clientId}/${api}/${correlationId}`
-      pending.set(key, pending.has(key) ? {} : { beganUs: model.nowUs })
-    },
-    RequestAnswered({ pending }, { api, clientId, correlationId }, { nowUs }) {
-      if (api !== apis.fetch.key && api !== apis.produce.key) return
-      const times = pending.get(`${clientId}/${api}/${correlationId}`)
-      if (times !== undefined) times.doneUs = nowUs
-    },
-    ProduceResponse: checkResponse,
-    FetchResponse: checkResponse,
+  ...{ HighWatermarkMoved: changed, ReplicaRoleChanged: changed, LogStartMoved: changed, IsrAdopted: changed },
+  ...{ QuorumRoleChanged: changed, VotePersisted: changed, MetadataCommitted: changed, SnapshotWritten: changed },
+  ...{ SnapshotLoaded: changed, LogTruncated: shortened, LogLoaded: shortened },
+  // Before the first batch of a new log, the flushes were those of a deleted topic with the same name.
+  BatchAppended: (state, fact, model) => (fact.batch.header.baseOffset > 0 ? changed : shortened)(state, fact, model),
+  LogFlushed({ logs }, { partition, endOffset }, { nowUs }) {
+    const log = logs.of(partition)
+    log.changedUs = nowUs
+    if (log.flushes.push({ endOffset, atUs: nowUs }) > FLUSHES_MAX) log.flushes.shift()
   },
+  StateEntered({ logs }, { state, partition = '' }, { nowUs }) {
+    if (state === 'verifying-transaction') logs.of(partition).verifyingUs = nowUs
+  },
+  SegmentsCleaned({ logs }, { partition }, { nowUs }) {
+    logs.of(partition).cleanedUs = nowUs
+  },
+  BatchDecompressed({ logs }, { partition }, { nowUs }) {
+    logs.of(partition).decompressedUs = nowUs
+  },
+  ImageApplied: (state, _, { nowUs }) => void Object.assign(state, { imageUs: nowUs }),
+  // A broker that stops completes what still waits.
+  BrokerStopping: ({ pending }) => pending.clear(),
+  RequestStarted({ pending }, { node, api, clientId, correlationId }, model) {
+    if ((api !== apis.fetch.key && api !== apis.produce.key) || !model.node(node).isServing) return
+    if (pending.size >= PENDING_MAX) pending.delete(pending.keys().next().value!)
+    const key = `${clientId}/${api}/${correlationId}`
+    pending.set(key, pending.has(key) ? {} : { beganUs: model.nowUs })
+  },
+  RequestAnswered({ pending }, { api, clientId, correlationId }, { nowUs }) {
+    if (api !== apis.fetch.key && api !== apis.produce.key) return
+    const times = pending.get(`${clientId}/${api}/${correlationId}`)
+    if (times !== undefined) times.doneUs = nowUs
+  },
+  ProduceResponse: checkResponse,
+  FetchResponse: checkResponse,
 })
 
 type Response = FactOf<'ProduceResponse' | 'FetchResponse'>

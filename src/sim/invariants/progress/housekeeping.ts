@@ -14,21 +14,19 @@ export const recordsAreFlushed = innerCheck<Waits>('L7 records are flushed', {
   source: 'Kafka documentation, flush.ms, flush.messages and log.flush.offset.checkpoint.interval.ms',
   scope: 'node',
   initial: () => new Waits(),
-  on: {
-    LogTruncated: (waits) => waits.clear(),
-    NodeTick: eachReplica((waits, replica, model) => {
-      const { name, node, log, endOffset, flushedEnd: offset } = replica
-      const late = checkRecoveryPoint(waits, model, replica, log!.key)
-      if (late !== undefined || endOffset <= offset) return late
-      const { flushMs, flushMessages } = replica.config
-      const isMany = endOffset - offset >= flushMessages
-      if (!isMany && flushMs === Number.MAX_SAFE_INTEGER) return undefined
-      const limit = isMany ? `flush.messages is ${flushMessages}` : `flush.ms is ${flushMs}`
-      // A flush of some records starts a new wait, and so does a change of the limits.
-      if (!waits.isOverdue(model, node, `${log!.key}/${offset}/${limit}`, isMany ? 0 : flushMs * 1000)) return true
-      return { message: `${name} is flushed only up to ${offset} and ends at ${endOffset}, although ${limit}`, offset }
-    }),
-  },
+  LogTruncated: (waits) => waits.clear(),
+  NodeTick: eachReplica((waits, replica, model) => {
+    const { name, node, log, endOffset, flushedEnd: offset } = replica
+    const late = checkRecoveryPoint(waits, model, replica, log!.key)
+    if (late !== undefined || endOffset <= offset) return late
+    const { flushMs, flushMessages } = replica.config
+    const isMany = endOffset - offset >= flushMessages
+    if (!isMany && flushMs === Number.MAX_SAFE_INTEGER) return undefined
+    const limit = isMany ? `flush.messages is ${flushMessages}` : `flush.ms is ${flushMs}`
+    // A flush of some records starts a new wait, and so does a change of the limits.
+    if (!waits.isOverdue(model, node, `${log!.key}/${offset}/${limit}`, isMany ? 0 : flushMs * 1000)) return true
+    return { message: `${name} is flushed only up to ${offset} and ends at ${endOffset}, although ${limit}`, offset }
+  }),
 })
 
 /** A flush that reaches into the active segment has synced all earlier ones, so a restart need not recover those. */
@@ -52,24 +50,22 @@ export const expiredRecordsGo = guarantee<Waits>('L7 expired records go', {
   source: 'Kafka documentation, retention.ms and retention.bytes',
   scope: 'node',
   initial: () => new Waits(['process', 'disk']),
-  on: {
-    NodeTick: eachReplica((waits, replica, model) => {
-      const { name, node, log, startOffset: offset } = replica
-      if (replica.endOffset === 0 || node.isOutOfSpace) return undefined
-      const allowedUs = CHECKS * node.setting('log.retention.check.interval.ms') * 1000
-      const segments = node.disk().numbered(name, 'log')
-      const due = expiredEnd(replica, segments)
-      // Each move of the start is progress: a follower may copy expired records as fast as it deletes them.
-      if (due !== undefined && waits.isOverdue(model, node, `${log!.key}/${offset}`, allowedUs)) {
-        const message = `${name} still starts at ${offset}, although its records below ${due} exceed the retention limits`
-        return { message, offset }
-      }
-      const left = (segments[1]?.offset ?? Infinity) <= offset ? segments[0]!.offset : undefined
-      if (left !== undefined && waits.isOverdue(model, node, `${log!.key}/${left}/files`, allowedUs))
-        return { message: `${name} starts at ${offset}, but its segment ${left} is still on disk`, offset }
-      return due !== undefined || undefined
-    }),
-  },
+  NodeTick: eachReplica((waits, replica, model) => {
+    const { name, node, log, startOffset: offset } = replica
+    if (replica.endOffset === 0 || node.isOutOfSpace) return undefined
+    const allowedUs = CHECKS * node.setting('log.retention.check.interval.ms') * 1000
+    const segments = node.disk().numbered(name, 'log')
+    const due = expiredEnd(replica, segments)
+    // Each move of the start is progress: a follower may copy expired records as fast as it deletes them.
+    if (due !== undefined && waits.isOverdue(model, node, `${log!.key}/${offset}`, allowedUs)) {
+      const message = `${name} still starts at ${offset}, although its records below ${due} exceed the retention limits`
+      return { message, offset }
+    }
+    const left = (segments[1]?.offset ?? Infinity) <= offset ? segments[0]!.offset : undefined
+    if (left !== undefined && waits.isOverdue(model, node, `${log!.key}/${left}/files`, allowedUs))
+      return { message: `${name} starts at ${offset}, but its segment ${left} is still on disk`, offset }
+    return due !== undefined || undefined
+  }),
 })
 
 /** The end of the first segment with visible records, if it must be deleted. */
@@ -100,20 +96,18 @@ export const leftoversGo = innerCheck<Waits>('L7 leftovers go', {
   source: 'Kafka documentation, file.delete.delay.ms',
   scope: 'node',
   initial: () => new Waits(['process', 'disk']),
-  on: {
-    // The next cleaning may give other files the same names.
-    SegmentsCleaned: (waits) => waits.clear(),
-    LogLoaded: (_, { replica }) => checkSnapshots(replica),
-    NodeTick(waits, fact, model) {
-      const node = model.node(fact.node)
-      return checkEach(leftoversOf(node), ({ path, partition }) => {
-        const waitedUs = waits.measure(model, node, path)
-        if (waitedUs <= node.slackUs) return true
-        const delayMs = longestDelayMs(model, node, partition)
-        if (waitedUs <= delayMs * 1000 + node.slackUs) return true
-        return { message: `${path} is still on disk, but should have been deleted after ${delayMs} ms`, partition }
-      })
-    },
+  // The next cleaning may give other files the same names.
+  SegmentsCleaned: (waits) => waits.clear(),
+  LogLoaded: (_, { replica }) => checkSnapshots(replica),
+  NodeTick(waits, fact, model) {
+    const node = model.node(fact.node)
+    return checkEach(leftoversOf(node), ({ path, partition }) => {
+      const waitedUs = waits.measure(model, node, path)
+      if (waitedUs <= node.slackUs) return true
+      const delayMs = longestDelayMs(model, node, partition)
+      if (waitedUs <= delayMs * 1000 + node.slackUs) return true
+      return { message: `${path} is still on disk, but should have been deleted after ${delayMs} ms`, partition }
+    })
   },
 })
 
@@ -157,18 +151,16 @@ export const roomIsNoticed = innerCheck('L7 room is noticed', {
   source: 'docs/internals/decisions/0018-room-in-reserve.md',
   scope: 'process',
   initial: () => ({ waits: new Waits(), isFull: false }),
-  on: {
-    DiskFilled: (state) => void Object.assign(state, { isFull: true }),
-    DiskHasRoom(state) {
-      state.isFull = false
-      return true
-    },
-    NodeTick({ waits, isFull }, fact, model) {
-      if (!isFull) return
-      const node = model.node(fact.node)
-      const waitedUs = waits.measure(model, node, 'full')
-      if (waitedUs <= node.slackUs) return
-      return `records are still rejected, although the disk has had free space for ${Math.round(waitedUs / 1000)} ms`
-    },
+  DiskFilled: (state) => void Object.assign(state, { isFull: true }),
+  DiskHasRoom(state) {
+    state.isFull = false
+    return true
+  },
+  NodeTick({ waits, isFull }, fact, model) {
+    if (!isFull) return
+    const node = model.node(fact.node)
+    const waitedUs = waits.measure(model, node, 'full')
+    if (waitedUs <= node.slackUs) return
+    return `records are still rejected, although the disk has had free space for ${Math.round(waitedUs / 1000)} ms`
   },
 })

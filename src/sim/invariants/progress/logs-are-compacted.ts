@@ -16,33 +16,31 @@ export const logsAreCompacted = guarantee('L7 logs are compacted', {
   source: 'Kafka documentation, min.cleanable.dirty.ratio',
   scope: 'node',
   initial: () => ({ waits: new Waits(), cleanedTo: new Map<Replica, number>(), limitUs: 0 }),
-  on: {
-    LogTruncated: ({ cleanedTo }, { replica, endOffset }) =>
-      void cleanedTo.set(replica, Math.min(cleanedTo.get(replica) ?? 0, endOffset)),
-    LogLoaded({ cleanedTo }, { replica, endOffset }) {
-      // A crash may have interrupted the removal of a log, which then keeps its checkpoint.
-      const known = cleanedTo.get(replica) ?? cleanedTo.get(replica.node.removed.get(replica.name) ?? replica)
-      cleanedTo.set(replica, Math.min(known ?? 0, endOffset))
-    },
-    CleaningBegun: (_, { replica: { name, node } }) =>
-      node.isEnabled('log.cleaner.enable') || `${name} is compacted, although the cleaner is disabled`,
-    LogCleaned(state, { replica, endOffset }) {
-      state.cleanedTo.set(replica, endOffset)
-      state.waits.clear()
-      state.limitUs = 0
-      return true
-    },
-    NodeTick: eachReplica((state, replica, model) => {
-      const { name, node, log, config } = replica
-      if (!hasPolicy(config, 'compact') || !node.isEnabled('log.cleaner.enable')) return undefined
-      const cleaned = state.cleanedTo.get(replica) ?? 0
-      const offset = cleanableEnd(replica, node.disk(), cleaned)
-      if (offset === undefined) return undefined
-      state.limitUs = Math.max(state.limitUs, roundUsMax(node))
-      if (!state.waits.isOverdue(model, node, log!.key, state.limitUs)) return undefined
-      return { message: `${name} is compacted only up to ${cleaned}, but could be compacted up to ${offset}`, offset }
-    }),
+  LogTruncated: ({ cleanedTo }, { replica, endOffset }) =>
+    void cleanedTo.set(replica, Math.min(cleanedTo.get(replica) ?? 0, endOffset)),
+  LogLoaded({ cleanedTo }, { replica, endOffset }) {
+    // A crash may have interrupted the removal of a log, which then keeps its checkpoint.
+    const known = cleanedTo.get(replica) ?? cleanedTo.get(replica.node.removed.get(replica.name) ?? replica)
+    cleanedTo.set(replica, Math.min(known ?? 0, endOffset))
   },
+  CleaningBegun: (_, { replica: { name, node } }) =>
+    node.isEnabled('log.cleaner.enable') || `${name} is compacted, although the cleaner is disabled`,
+  LogCleaned(state, { replica, endOffset }) {
+    state.cleanedTo.set(replica, endOffset)
+    state.waits.clear()
+    state.limitUs = 0
+    return true
+  },
+  NodeTick: eachReplica((state, replica, model) => {
+    const { name, node, log, config } = replica
+    if (!hasPolicy(config, 'compact') || !node.isEnabled('log.cleaner.enable')) return undefined
+    const cleaned = state.cleanedTo.get(replica) ?? 0
+    const offset = cleanableEnd(replica, node.disk(), cleaned)
+    if (offset === undefined) return undefined
+    state.limitUs = Math.max(state.limitUs, roundUsMax(node))
+    if (!state.waits.isOverdue(model, node, log!.key, state.limitUs)) return undefined
+    return { message: `${name} is compacted only up to ${cleaned}, but could be compacted up to ${offset}`, offset }
+  }),
 })
 
 /** A round reads its log twice and writes it once, and all logs share the rate. It yields to a timer after each slice that it reads. */

@@ -6,7 +6,7 @@ export const replicasCatchUp = guarantee('L1 replicas catch up', {
   statement:
     'Once the faults are healed, every partition with an eligible replica has a leader, all reachable replicas are in sync, everything is committed, and reassignments complete.',
   source: 'KIP-497; KIP-631; KIP-966',
-  on: { CatchUpDue: (_, { brokers, dueEnds }, model) => catchUpOutcome(model, brokers, dueEnds) },
+  CatchUpDue: (_, { brokers, dueEnds }, model) => catchUpOutcome(model, brokers, dueEnds),
 })
 
 /** Checks the replicas on these brokers. A run waits until this finds no problem, or its time is up. */

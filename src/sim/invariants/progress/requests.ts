@@ -35,26 +35,24 @@ export const requestsEnd = innerCheck('L2 local requests end', {
   source: 'KIP-79; KIP-107',
   scope: 'process',
   initial: () => ({ waits: new Waits(), pending: new Map<TracedRequest, Pending>(), started: 0 }),
-  on: {
-    RequestStarted(state, { node, api, clientId, request }, { controllers }) {
-      // Other nodes forward DescribeQuorum.
-      const isLocal = api === apis.describeQuorum.key ? controllers.termAt(node) !== undefined : localApis.has(api)
-      if (request === undefined || (!isLocal && api !== apis.deleteRecords.key)) return
-      const timeoutMs = api === apis.deleteRecords.key ? (request.body as DeleteRecordsRequest).timeoutMs : 0
-      const name = `${apiByKey(api)!.name} of ${clientId}`
-      state.pending.set(request, { name, ordinal: state.started++, allowedUs: Math.max(timeoutMs, 0) * 1000 })
-    },
-    RequestAnswered: ({ pending }, { request }) => (request !== undefined && pending.delete(request)) || undefined,
-    NodeTick({ waits, pending }, fact, model) {
-      const node = model.node(fact.node)
-      // A flush waits for as long as the disk is full.
-      if (pending.size === 0 || node.hadFullDisk) return undefined
-      return checkEach(pending.values(), ({ name, ordinal, allowedUs }) => {
-        const waitedUs = waits.measure(model, node, `${ordinal}`)
-        if (waitedUs <= allowedUs + 2 * node.slackUs) return true
-        return `${name} has no response after ${Math.round(waitedUs / 1000)} ms`
-      })
-    },
+  RequestStarted(state, { node, api, clientId, request }, { controllers }) {
+    // Other nodes forward DescribeQuorum.
+    const isLocal = api === apis.describeQuorum.key ? controllers.termAt(node) !== undefined : localApis.has(api)
+    if (request === undefined || (!isLocal && api !== apis.deleteRecords.key)) return
+    const timeoutMs = api === apis.deleteRecords.key ? (request.body as DeleteRecordsRequest).timeoutMs : 0
+    const name = `${apiByKey(api)!.name} of ${clientId}`
+    state.pending.set(request, { name, ordinal: state.started++, allowedUs: Math.max(timeoutMs, 0) * 1000 })
+  },
+  RequestAnswered: ({ pending }, { request }) => (request !== undefined && pending.delete(request)) || undefined,
+  NodeTick({ waits, pending }, fact, model) {
+    const node = model.node(fact.node)
+    // A flush waits for as long as the disk is full.
+    if (pending.size === 0 || node.hadFullDisk) return undefined
+    return checkEach(pending.values(), ({ name, ordinal, allowedUs }) => {
+      const waitedUs = waits.measure(model, node, `${ordinal}`)
+      if (waitedUs <= allowedUs + 2 * node.slackUs) return true
+      return `${name} has no response after ${Math.round(waitedUs / 1000)} ms`
+    })
   },
 })
 
@@ -69,31 +67,29 @@ export const timeoutsHaveACause = innerCheck<Map<number, number>>('L2 timeouts h
     'No request times out in an undisturbed cluster if it allows enough time, and no write times out before its timeout has passed.',
   source: 'Kafka protocol guide, REQUEST_TIMED_OUT',
   initial: () => new Map(),
-  on: {
-    ProcessReady: (readyUs, { node }, { nowUs }) => void readyUs.set(node, readyUs.get(node) ?? nowUs),
-    Response(readyUs, { node, request, body }, model) {
-      const { api, atUs, clientId } = request
-      if (api === apis.fetch) return
-      const waitedUs = model.nowUs - atUs
-      const isWrite = api === apis.produce || api === apis.deleteRecords
-      // A follower that has caught up during another change of the ISR joins it with its next fetch.
-      const rejoinUs = isWrite ? model.node(node).setting('replica.fetch.wait.max.ms') * 1000 : 0
-      const enoughUs = model.node(node).slackUs + HOPS * model.latencyUs + rejoinUs
-      if (!isWrite && waitedUs <= enoughUs) return
-      if (!hasCode(body, errorCode.REQUEST_TIMED_OUT)) return true
-      const timedOut = `the ${api.name} request of ${clientId} timed out at ${model.node(node).name} after ${Math.round(waitedUs / 1000)} ms`
-      const { timeoutMs = 0 } = request.body as { readonly timeoutMs?: number }
-      // Clocks drift, and a broker that stops completes what still waits.
-      if (isWrite && waitedUs < timeoutMs * 990 && model.node(node).isServing)
-        return `${timedOut}, but allowed ${timeoutMs} ms`
-      // A client that is paused neither finishes its request nor reads earlier responses.
-      if (model.clock.allQuietSinceUs([node, request.client]) > atUs) return true
-      const isCalm = model.nodes.every(({ id }) => {
-        const quietUs = model.clock.quietSinceUs(id, EVERYTHING)
-        return quietUs <= (readyUs.get(id) ?? -1) ? quietUs <= atUs : quietUs + RECOVERY_US <= atUs
-      })
-      return waitedUs > enoughUs && isCalm ? `${timedOut}, although nothing disturbed the cluster` : true
-    },
+  ProcessReady: (readyUs, { node }, { nowUs }) => void readyUs.set(node, readyUs.get(node) ?? nowUs),
+  Response(readyUs, { node, request, body }, model) {
+    const { api, atUs, clientId } = request
+    if (api === apis.fetch) return
+    const waitedUs = model.nowUs - atUs
+    const isWrite = api === apis.produce || api === apis.deleteRecords
+    // A follower that has caught up during another change of the ISR joins it with its next fetch.
+    const rejoinUs = isWrite ? model.node(node).setting('replica.fetch.wait.max.ms') * 1000 : 0
+    const enoughUs = model.node(node).slackUs + HOPS * model.latencyUs + rejoinUs
+    if (!isWrite && waitedUs <= enoughUs) return
+    if (!hasCode(body, errorCode.REQUEST_TIMED_OUT)) return true
+    const timedOut = `the ${api.name} request of ${clientId} timed out at ${model.node(node).name} after ${Math.round(waitedUs / 1000)} ms`
+    const { timeoutMs = 0 } = request.body as { readonly timeoutMs?: number }
+    // Clocks drift, and a broker that stops completes what still waits.
+    if (isWrite && waitedUs < timeoutMs * 990 && model.node(node).isServing)
+      return `${timedOut}, but allowed ${timeoutMs} ms`
+    // A client that is paused neither finishes its request nor reads earlier responses.
+    if (model.clock.allQuietSinceUs([node, request.client]) > atUs) return true
+    const isCalm = model.nodes.every(({ id }) => {
+      const quietUs = model.clock.quietSinceUs(id, EVERYTHING)
+      return quietUs <= (readyUs.get(id) ?? -1) ? quietUs <= atUs : quietUs + RECOVERY_US <= atUs
+    })
+    return waitedUs > enoughUs && isCalm ? `${timedOut}, although nothing disturbed the cluster` : true
   },
 })
 
@@ -113,21 +109,19 @@ export const nodesDoNotSpin = innerCheck<Counts>('L8 nodes do not spin', {
     'A node does not repeat a request to another node without a pause while no log changes. Nor does a client repeat a lookup.',
   source: 'Kafka documentation, replica.fetch.backoff.ms and retry.backoff.ms',
   initial: () => new Map(),
-  on: {
-    ...{ Tick: restart, BatchAppended: restart, LogTruncated: restart },
-    Request(counts, { request, isFromClient }) {
-      const { client, server, api, connection } = request
-      // A snapshot may be fetched in many small pieces.
-      if (isFromClient ? !lookups.includes(api) : api === apis.fetchSnapshot) return undefined
-      const link = (isFromClient ? -1 - connection : client * 1024 + server) * 1024 + api.key
-      const sent = counts.get(link) ?? []
-      counts.set(link, sent)
-      if (sent.push(request) <= REQUESTS_MAX) return true
-      const subject = subjectOf(request)
-      const repeated = sent.filter((earlier) => subjectOf(earlier) === subject).length
-      if (repeated <= REQUESTS_MAX) return true
-      return `${isFromClient ? 'a client on ' : ''}node ${client} sent ${repeated} ${api.name} requests to node ${server} within 250 ms, and no log changed`
-    },
+  ...{ Tick: restart, BatchAppended: restart, LogTruncated: restart },
+  Request(counts, { request, isFromClient }) {
+    const { client, server, api, connection } = request
+    // A snapshot may be fetched in many small pieces.
+    if (isFromClient ? !lookups.includes(api) : api === apis.fetchSnapshot) return undefined
+    const link = (isFromClient ? -1 - connection : client * 1024 + server) * 1024 + api.key
+    const sent = counts.get(link) ?? []
+    counts.set(link, sent)
+    if (sent.push(request) <= REQUESTS_MAX) return true
+    const subject = subjectOf(request)
+    const repeated = sent.filter((earlier) => subjectOf(earlier) === subject).length
+    if (repeated <= REQUESTS_MAX) return true
+    return `${isFromClient ? 'a client on ' : ''}node ${client} sent ${repeated} ${api.name} requests to node ${server} within 250 ms, and no log changed`
   },
 })
 
@@ -148,12 +142,10 @@ export const stopsEnd = innerCheck<{ sinceUs?: number }>('L2 a stop ends', {
   source: "Kafka's BrokerServer.shutdown",
   scope: 'process',
   initial: () => ({}),
-  on: {
-    ComponentsStopping: (state, _, { nowUs }) => void Object.assign(state, { sinceUs: nowUs }),
-    LogsClosing({ sinceUs }, fact, model) {
-      const node = model.node(fact.node)
-      if (sinceUs === undefined || !node.isOverdue(sinceUs, PEERS_US + node.slackUs)) return true
-      return `the broker took ${Math.round((model.nowUs - sinceUs) / 1000)} ms to stop its components`
-    },
+  ComponentsStopping: (state, _, { nowUs }) => void Object.assign(state, { sinceUs: nowUs }),
+  LogsClosing({ sinceUs }, fact, model) {
+    const node = model.node(fact.node)
+    if (sinceUs === undefined || !node.isOverdue(sinceUs, PEERS_US + node.slackUs)) return true
+    return `the broker took ${Math.round((model.nowUs - sinceUs) / 1000)} ms to stop its components`
   },
 })

@@ -8,19 +8,17 @@ import { atOffset, hasBatch, isAsRecent, isMajorityOf, logEndOf, reportsCommitte
 export const committedByMajority = protocolRule('S1 committed by a majority', {
   statement: 'Metadata is committed only after a majority of the voters has flushed it.',
   source: 'Raft §5.3; KIP-595; KAFKA-10533',
-  on: {
-    MetadataBatchCommitted: (_, { node, batch }, model) => {
-      const { baseOffset, lastOffset, leaderEpoch } = batch.header
-      const holders = model.voters.filter((voter) => {
-        if (lastOffset < (model.quorum.lostBy(voter)?.flushedEnd ?? 0)) return true
-        const log = model.node(voter).metadataLog
-        return log.flushedEnd > lastOffset && hasBatch(log, batch)
-      })
-      if (isMajorityOf(model, holders)) return true
-      const what = `metadata offsets ${baseOffset} to ${lastOffset} of epoch ${leaderEpoch}`
-      const few = `only ${holders.length} of ${model.voters.length} voters have flushed them (${listed(holders)})`
-      return atOffset(baseOffset, `node ${node} reports ${what} as committed, but ${few}`)
-    },
+  MetadataBatchCommitted: (_, { node, batch }, model) => {
+    const { baseOffset, lastOffset, leaderEpoch } = batch.header
+    const holders = model.voters.filter((voter) => {
+      if (lastOffset < (model.quorum.lostBy(voter)?.flushedEnd ?? 0)) return true
+      const log = model.node(voter).metadataLog
+      return log.flushedEnd > lastOffset && hasBatch(log, batch)
+    })
+    if (isMajorityOf(model, holders)) return true
+    const what = `metadata offsets ${baseOffset} to ${lastOffset} of epoch ${leaderEpoch}`
+    const few = `only ${holders.length} of ${model.voters.length} voters have flushed them (${listed(holders)})`
+    return atOffset(baseOffset, `node ${node} reports ${what} as committed, but ${few}`)
   },
 })
 
@@ -34,33 +32,31 @@ export const leaderCompleteness = protocolRule<Map<number, Batch>>('S3 leader co
     'A quorum leader has all metadata that was committed before its epoch, and no node without it can be elected.',
   source: 'Raft §5.4; KAFKA-12619',
   initial: () => new Map(),
-  on: {
-    QuorumRoleChanged: (committed, { node, role, epoch }, model) => {
-      const last = role === 'leader' ? [...committed].findLast(([inEpoch]) => inEpoch < epoch)?.[1] : undefined
-      if (last === undefined) return undefined
-      if (covers(model.node(node).metadataLog, last)) return true
-      const { baseOffset, leaderEpoch } = last.header
-      const what = `metadata offset ${baseOffset} of epoch ${leaderEpoch}, which was reported as committed`
-      return atOffset(baseOffset, `node ${node} leads in epoch ${epoch} without ${what}`)
-    },
-    // An earlier leader has usually committed the same records, so the check of new batches below would not see this.
-    QuorumHighWatermarkMoved: (_, { node, highWatermark }, model) => {
-      const part = model.quorum.partOf(node)
-      if (part?.role !== 'leader' || model.quorum.isChangingRole(node)) return undefined
-      const problem = ownEpochProblem(model, part.epoch)
-      const what = `node ${node} raises the high watermark of the metadata log to ${highWatermark}`
-      return problem === undefined || atOffset(highWatermark - 1, `${what}, but ${problem}`)
-    },
-    MetadataBatchCommitted: (committed, { node, batch }, model) => {
-      const part = model.quorum.partOf(node)
-      committed.set(part?.epoch ?? 0, batch)
-      // A new leader may still be delivering what its predecessor has committed.
-      const isItsOwnCommit = part?.role === 'leader' && batch.header.lastOffset >= model.quorum.highWatermark
-      const problem = (isItsOwnCommit ? ownEpochProblem(model, part.epoch) : undefined) ?? rivalProblem(model, batch)
-      const { baseOffset, leaderEpoch } = batch.header
-      if (problem === undefined) return true
-      return atOffset(baseOffset, `${reportsCommitted(node, baseOffset, leaderEpoch)}, but ${problem}`)
-    },
+  QuorumRoleChanged: (committed, { node, role, epoch }, model) => {
+    const last = role === 'leader' ? [...committed].findLast(([inEpoch]) => inEpoch < epoch)?.[1] : undefined
+    if (last === undefined) return undefined
+    if (covers(model.node(node).metadataLog, last)) return true
+    const { baseOffset, leaderEpoch } = last.header
+    const what = `metadata offset ${baseOffset} of epoch ${leaderEpoch}, which was reported as committed`
+    return atOffset(baseOffset, `node ${node} leads in epoch ${epoch} without ${what}`)
+  },
+  // An earlier leader has usually committed the same records, so the check of new batches below would not see this.
+  QuorumHighWatermarkMoved: (_, { node, highWatermark }, model) => {
+    const part = model.quorum.partOf(node)
+    if (part?.role !== 'leader' || model.quorum.isChangingRole(node)) return undefined
+    const problem = ownEpochProblem(model, part.epoch)
+    const what = `node ${node} raises the high watermark of the metadata log to ${highWatermark}`
+    return problem === undefined || atOffset(highWatermark - 1, `${what}, but ${problem}`)
+  },
+  MetadataBatchCommitted: (committed, { node, batch }, model) => {
+    const part = model.quorum.partOf(node)
+    committed.set(part?.epoch ?? 0, batch)
+    // A new leader may still be delivering what its predecessor has committed.
+    const isItsOwnCommit = part?.role === 'leader' && batch.header.lastOffset >= model.quorum.highWatermark
+    const problem = (isItsOwnCommit ? ownEpochProblem(model, part.epoch) : undefined) ?? rivalProblem(model, batch)
+    const { baseOffset, leaderEpoch } = batch.header
+    if (problem === undefined) return true
+    return atOffset(baseOffset, `${reportsCommitted(node, baseOffset, leaderEpoch)}, but ${problem}`)
   },
 })
 

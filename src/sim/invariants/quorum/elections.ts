@@ -17,30 +17,28 @@ export const electionSafety = protocolRule('S6 election safety', {
   statement: 'Each epoch has at most one leader process, and each voter has one vote in it, which it persists first.',
   source: 'Raft §5.2; KIP-595; KAFKA-10527',
   initial: () => new Claims(),
-  on: {
-    ControllerElected: (claims, { node, epoch }, model) =>
-      claim(claims, 'the active controller', model.node(node), epoch),
-    QuorumRoleChanged: (claims, { node, role, epoch, leaderId }, model) => {
-      const claimed = role === 'leader' ? claim(claims, 'the leader', model.node(node), epoch) : true
-      if (claimed !== true) return claimed
-      const leader = role === 'leader' ? node : leaderId
-      if (leader < 0) return undefined
-      const first = claims.named.get(epoch) ?? { leader, by: node }
-      claims.named.set(epoch, first)
-      const other = `for node ${first.by} it was node ${first.leader}`
-      if (first.leader === leader) return true
-      return `node ${node} treats node ${leader} as the leader of epoch ${epoch}, but ${other}`
-    },
-    VoteAnswered: ({ votes }, { node, epoch, candidateId, isPreVote, isGranted }, { quorum }) => {
-      if (isPreVote || !isGranted) return undefined
-      const first = votes.get(`${node}/${epoch}`) ?? candidateId
-      votes.set(`${node}/${epoch}`, first)
-      const vote = `for node ${candidateId} in epoch ${epoch}`
-      if (first !== candidateId) return `node ${node} voted for node ${first} and ${vote}`
-      const persisted = quorum.voteOf(node)
-      const isPersisted = persisted?.epoch === epoch && persisted.votedFor === candidateId
-      return isPersisted || `node ${node} voted ${vote} without persisting the vote`
-    },
+  ControllerElected: (claims, { node, epoch }, model) =>
+    claim(claims, 'the active controller', model.node(node), epoch),
+  QuorumRoleChanged: (claims, { node, role, epoch, leaderId }, model) => {
+    const claimed = role === 'leader' ? claim(claims, 'the leader', model.node(node), epoch) : true
+    if (claimed !== true) return claimed
+    const leader = role === 'leader' ? node : leaderId
+    if (leader < 0) return undefined
+    const first = claims.named.get(epoch) ?? { leader, by: node }
+    claims.named.set(epoch, first)
+    const other = `for node ${first.by} it was node ${first.leader}`
+    if (first.leader === leader) return true
+    return `node ${node} treats node ${leader} as the leader of epoch ${epoch}, but ${other}`
+  },
+  VoteAnswered: ({ votes }, { node, epoch, candidateId, isPreVote, isGranted }, { quorum }) => {
+    if (isPreVote || !isGranted) return undefined
+    const first = votes.get(`${node}/${epoch}`) ?? candidateId
+    votes.set(`${node}/${epoch}`, first)
+    const vote = `for node ${candidateId} in epoch ${epoch}`
+    if (first !== candidateId) return `node ${node} voted for node ${first} and ${vote}`
+    const persisted = quorum.voteOf(node)
+    const isPersisted = persisted?.epoch === epoch && persisted.votedFor === candidateId
+    return isPersisted || `node ${node} voted ${vote} without persisting the vote`
   },
 })
 
@@ -55,20 +53,18 @@ export const monotoneQuorumEpochs = protocolRule('S8 monotone epochs of the quor
   statement:
     "A node's quorum epoch never decreases, even across restarts, and its persisted vote in an epoch never changes.",
   source: 'Raft §5.1; KIP-595',
-  on: {
-    QuorumRoleChanged: (_, { node, epoch }, { quorum }) => {
-      const [current = 0, persisted = 0] = [quorum.partOf(node)?.epoch, quorum.voteOf(node)?.epoch]
-      if (epoch < current) return `node ${node} went back from epoch ${current} to ${epoch}`
-      return epoch >= persisted || `node ${node} is in epoch ${epoch}, but has persisted epoch ${persisted}`
-    },
-    VotePersisted: (_, { node, epoch, votedFor }, { quorum }) => {
-      const before = quorum.voteOf(node)
-      if (before === undefined) return undefined
-      if (epoch < before.epoch) return `node ${node} persisted epoch ${epoch} after ${before.epoch}`
-      if (epoch > before.epoch || before.votedFor < 0 || votedFor === before.votedFor) return true
-      const vote = votedFor < 0 ? 'no vote' : `a vote for node ${votedFor}`
-      return `node ${node} persisted ${vote} in epoch ${epoch} after one for node ${before.votedFor}`
-    },
+  QuorumRoleChanged: (_, { node, epoch }, { quorum }) => {
+    const [current = 0, persisted = 0] = [quorum.partOf(node)?.epoch, quorum.voteOf(node)?.epoch]
+    if (epoch < current) return `node ${node} went back from epoch ${current} to ${epoch}`
+    return epoch >= persisted || `node ${node} is in epoch ${epoch}, but has persisted epoch ${persisted}`
+  },
+  VotePersisted: (_, { node, epoch, votedFor }, { quorum }) => {
+    const before = quorum.voteOf(node)
+    if (before === undefined) return undefined
+    if (epoch < before.epoch) return `node ${node} persisted epoch ${epoch} after ${before.epoch}`
+    if (epoch > before.epoch || before.votedFor < 0 || votedFor === before.votedFor) return true
+    const vote = votedFor < 0 ? 'no vote' : `a vote for node ${votedFor}`
+    return `node ${node} persisted ${vote} in epoch ${epoch} after one for node ${before.votedFor}`
   },
 })
 
@@ -78,36 +74,30 @@ export const votes = protocolRule('S6 votes follow the rules', {
     "A voter grants its vote exactly if it is still free in that epoch and the candidate's log is at least as recent as its own. After losing its disk, it first catches up. An election starts only with the pre-votes of a majority.",
   source: 'Raft §5.2, §5.4.1; KIP-996',
   initial: () => new DefaultMap<string, Set<number>>(() => new Set()),
-  on: {
-    VoteAnswered(preVotes, { node, epoch, candidateId, candidateLog, isPreVote, isGranted }, model) {
-      if (isPreVote && isGranted) preVotes.of(`${candidateId}/${epoch}`).add(node)
-      const [part, own, lostEnd] = [
-        model.quorum.partOf(node),
-        logEndOf(model, node),
-        model.quorum.wipedVoters.get(node),
-      ]
-      const vote = `node ${candidateId} its ${isPreVote ? 'pre-vote' : 'vote'}`
-      if (isGranted && own.endOffset < (lostEnd ?? 0))
-        return `node ${node} gives ${vote}, although its log ends at ${own.endOffset}, and ${lostEnd} records were committed before it lost its disk`
-      if (candidateLog === undefined || part === undefined) return undefined
-      const logs = `the candidate's log ends at ${described(candidateLog)} and its own at ${described(own)}`
-      const isFit = isAsRecent(candidateLog, own) && epoch >= part.epoch
-      if (isGranted)
-        return isFit || `node ${node}, in epoch ${part.epoch}, grants ${vote} in epoch ${epoch}, although ${logs}`
-      const votedFor = model.quorum.voteOf(node)?.votedFor ?? -1
-      const isBound = isPreVote
-        ? part.role === 'leader' || part.role === 'resigned' || part.role === 'follower'
-        : part.leaderId >= 0 || (votedFor >= 0 && votedFor !== candidateId)
-      if (!model.voters.includes(candidateId) || lostEnd !== undefined) return true
-      if (!isFit || (isBound && epoch === part.epoch)) return true
-      return `node ${node}, which is ${part.role} in epoch ${part.epoch}, denies ${vote} in epoch ${epoch} without a reason: ${logs}`
-    },
-    VotePersisted(preVotes, { node, epoch, votedFor }, model) {
-      if (votedFor !== node) return undefined
-      const voters = [node, ...preVotes.of(`${node}/${epoch - 1}`)]
-      const few = `only ${voters.length} of ${model.voters.length} voters have granted it a pre-vote`
-      return isMajorityOf(model, voters) || `node ${node} starts an election in epoch ${epoch}, but ${few}`
-    },
+  VoteAnswered(preVotes, { node, epoch, candidateId, candidateLog, isPreVote, isGranted }, model) {
+    if (isPreVote && isGranted) preVotes.of(`${candidateId}/${epoch}`).add(node)
+    const [part, own, lostEnd] = [model.quorum.partOf(node), logEndOf(model, node), model.quorum.wipedVoters.get(node)]
+    const vote = `node ${candidateId} its ${isPreVote ? 'pre-vote' : 'vote'}`
+    if (isGranted && own.endOffset < (lostEnd ?? 0))
+      return `node ${node} gives ${vote}, although its log ends at ${own.endOffset}, and ${lostEnd} records were committed before it lost its disk`
+    if (candidateLog === undefined || part === undefined) return undefined
+    const logs = `the candidate's log ends at ${described(candidateLog)} and its own at ${described(own)}`
+    const isFit = isAsRecent(candidateLog, own) && epoch >= part.epoch
+    if (isGranted)
+      return isFit || `node ${node}, in epoch ${part.epoch}, grants ${vote} in epoch ${epoch}, although ${logs}`
+    const votedFor = model.quorum.voteOf(node)?.votedFor ?? -1
+    const isBound = isPreVote
+      ? part.role === 'leader' || part.role === 'resigned' || part.role === 'follower'
+      : part.leaderId >= 0 || (votedFor >= 0 && votedFor !== candidateId)
+    if (!model.voters.includes(candidateId) || lostEnd !== undefined) return true
+    if (!isFit || (isBound && epoch === part.epoch)) return true
+    return `node ${node}, which is ${part.role} in epoch ${part.epoch}, denies ${vote} in epoch ${epoch} without a reason: ${logs}`
+  },
+  VotePersisted(preVotes, { node, epoch, votedFor }, model) {
+    if (votedFor !== node) return undefined
+    const voters = [node, ...preVotes.of(`${node}/${epoch - 1}`)]
+    const few = `only ${voters.length} of ${model.voters.length} voters have granted it a pre-vote`
+    return isMajorityOf(model, voters) || `node ${node} starts an election in epoch ${epoch}, but ${few}`
   },
 })
 

@@ -14,16 +14,14 @@ export const quorumHasLeader = guarantee('L3 the quorum has a leader and keeps i
   statement:
     'Once the faults are healed, the reachable nodes follow one leader and keep it. A leader that stays cut off resigns.',
   source: 'Raft §5.2; KIP-996; KAFKA-15489',
-  on: {
-    QuorumLeaderDue: (_, { core }, model) => leaderProblem(model, core) ?? true,
-    QuorumObserved: (_, { core, outside, fromEpoch, forUs }, model) => {
-      const stale = outside.find((node) => model.quorum.partOf(node)?.role === 'leader')
-      if (stale !== undefined)
-        return `node ${stale} still acts as the leader, although it lost contact with the majority long ago`
-      const changes = highestEpoch(model, core) - fromEpoch
-      const rose = `the epoch rose from ${fromEpoch} by ${changes} in ${forUs / 1_000_000} s although all faults are healed`
-      return changes <= EPOCH_CHANGES_MAX || rose
-    },
+  QuorumLeaderDue: (_, { core }, model) => leaderProblem(model, core) ?? true,
+  QuorumObserved: (_, { core, outside, fromEpoch, forUs }, model) => {
+    const stale = outside.find((node) => model.quorum.partOf(node)?.role === 'leader')
+    if (stale !== undefined)
+      return `node ${stale} still acts as the leader, although it lost contact with the majority long ago`
+    const changes = highestEpoch(model, core) - fromEpoch
+    const rose = `the epoch rose from ${fromEpoch} by ${changes} in ${forUs / 1_000_000} s although all faults are healed`
+    return changes <= EPOCH_CHANGES_MAX || rose
   },
 })
 
@@ -51,34 +49,32 @@ const CONTROLLER_REQUEST_US = 5_000_000
 export const noNeedlessFailover = innerCheck('L3 no failover without a disturbance', {
   statement: 'While nothing disturbs the cluster, no quorum leader is given up and no running broker is fenced.',
   source: 'KIP-595; KIP-631',
-  on: {
-    QuorumRoleChanged: (_, { node: id, role }, model) => {
-      const [node, before] = [model.node(id), model.quorum.partOf(id)]
-      const timesOut =
-        before?.role === 'leader' ? role === 'resigned' : before?.role === 'follower' && role === 'prospective'
-      if (before === undefined || !timesOut) return undefined
-      const timeoutUs = node.setting('controller.quorum.fetch.timeout.ms') * 1000
-      const requestUs = node.setting('controller.quorum.request.timeout.ms') * 1000
-      if (!model.quorum.leads(before.leaderId, before.epoch)) return true
-      if (Math.min(timeoutUs, requestUs) < FETCH_WAIT_US + roundTripsUs(model)) return undefined
-      const what = role === 'resigned' ? 'resigns' : `gives up on its leader, node ${before.leaderId},`
-      if (!isCalmFor(model, 3 * timeoutUs + requestUs)) return true
-      return `node ${id} ${what} in epoch ${before.epoch}, although nothing has been disturbed`
-    },
-    ControllerDecided: (_, { node, term, before, after }, model) => {
-      const id = [...before.brokers.keys()].find(
-        (each) => before.isActive(each) && after.brokers.get(each)?.isFenced && term.mayHaveExpired(each),
-      )
-      if (id === undefined) return undefined
-      // The broker's partitions are moved first, in slices, so its session may have expired long before this record.
-      const expiredUs = term.sessions.get(id)?.fencingUs ?? model.nowUs
-      if (term.sessionUs < term.node.setting('broker.heartbeat.interval.ms') * 1000 + 2 * roundTripsUs(model))
-        return undefined
-      const calmUs = 2 * term.sessionUs + CONTROLLER_REQUEST_US + (model.nowUs - expiredUs)
-      const isNeedless = term.node.hasWaited(term.startedUs, calmUs) && isCalmFor(model, calmUs)
-      if (!isNeedless) return true
-      return `controller ${node} fences broker ${id} for its silence, although nothing has been disturbed`
-    },
+  QuorumRoleChanged: (_, { node: id, role }, model) => {
+    const [node, before] = [model.node(id), model.quorum.partOf(id)]
+    const timesOut =
+      before?.role === 'leader' ? role === 'resigned' : before?.role === 'follower' && role === 'prospective'
+    if (before === undefined || !timesOut) return undefined
+    const timeoutUs = node.setting('controller.quorum.fetch.timeout.ms') * 1000
+    const requestUs = node.setting('controller.quorum.request.timeout.ms') * 1000
+    if (!model.quorum.leads(before.leaderId, before.epoch)) return true
+    if (Math.min(timeoutUs, requestUs) < FETCH_WAIT_US + roundTripsUs(model)) return undefined
+    const what = role === 'resigned' ? 'resigns' : `gives up on its leader, node ${before.leaderId},`
+    if (!isCalmFor(model, 3 * timeoutUs + requestUs)) return true
+    return `node ${id} ${what} in epoch ${before.epoch}, although nothing has been disturbed`
+  },
+  ControllerDecided: (_, { node, term, before, after }, model) => {
+    const id = [...before.brokers.keys()].find(
+      (each) => before.isActive(each) && after.brokers.get(each)?.isFenced && term.mayHaveExpired(each),
+    )
+    if (id === undefined) return undefined
+    // The broker's partitions are moved first, in slices, so its session may have expired long before this record.
+    const expiredUs = term.sessions.get(id)?.fencingUs ?? model.nowUs
+    if (term.sessionUs < term.node.setting('broker.heartbeat.interval.ms') * 1000 + 2 * roundTripsUs(model))
+      return undefined
+    const calmUs = 2 * term.sessionUs + CONTROLLER_REQUEST_US + (model.nowUs - expiredUs)
+    const isNeedless = term.node.hasWaited(term.startedUs, calmUs) && isCalmFor(model, calmUs)
+    if (!isNeedless) return true
+    return `controller ${node} fences broker ${id} for its silence, although nothing has been disturbed`
   },
 })
 
@@ -97,27 +93,25 @@ export const isolatedLeadersResign = protocolRule('L3 isolated leaders resign', 
   source: 'KIP-595; KAFKA-15489',
   scope: 'node',
   initial: () => ({ sinceUs: 0, fetchedUs: new Map<number, number>() }),
-  on: {
-    QuorumRoleChanged(state, _, { nowUs }) {
-      state.sinceUs = nowUs
-    },
-    RequestStarted({ fetchedUs }, fact, { nowUs }) {
-      const replica = fetcherOf(fact)
-      if (replica !== undefined) fetchedUs.set(replica, nowUs)
-    },
-    NodeTick({ sinceUs, fetchedUs }, { node: id }, model) {
-      const { voters, quorum } = model
-      if (voters.length < 2 || quorum.partOf(id)?.role !== 'leader' || quorum.isChangingRole(id)) return undefined
-      const node = model.node(id)
-      const needed = voters.length >> 1
-      const times = voters.flatMap((voter) => (voter === id ? [] : (fetchedUs.get(voter) ?? 0))).sort((a, b) => b - a)
-      const heardUs = Math.max(sinceUs, times[needed - 1]!)
-      // If several followers are needed, the fetch of one may count for a whole period before that of another arrives.
-      const limitUs = (needed > 1 ? 3 : 1.5) * node.setting('controller.quorum.fetch.timeout.ms') * 1000
-      // A fetch counts again when the leader stops holding it.
-      if (!node.isOverdue(heardUs, limitUs + FETCH_WAIT_US)) return true
-      return `it still leads the quorum, although no majority has fetched for ${Math.round((model.nowUs - heardUs) / 1000)} ms`
-    },
+  QuorumRoleChanged(state, _, { nowUs }) {
+    state.sinceUs = nowUs
+  },
+  RequestStarted({ fetchedUs }, fact, { nowUs }) {
+    const replica = fetcherOf(fact)
+    if (replica !== undefined) fetchedUs.set(replica, nowUs)
+  },
+  NodeTick({ sinceUs, fetchedUs }, { node: id }, model) {
+    const { voters, quorum } = model
+    if (voters.length < 2 || quorum.partOf(id)?.role !== 'leader' || quorum.isChangingRole(id)) return undefined
+    const node = model.node(id)
+    const needed = voters.length >> 1
+    const times = voters.flatMap((voter) => (voter === id ? [] : (fetchedUs.get(voter) ?? 0))).sort((a, b) => b - a)
+    const heardUs = Math.max(sinceUs, times[needed - 1]!)
+    // If several followers are needed, the fetch of one may count for a whole period before that of another arrives.
+    const limitUs = (needed > 1 ? 3 : 1.5) * node.setting('controller.quorum.fetch.timeout.ms') * 1000
+    // A fetch counts again when the leader stops holding it.
+    if (!node.isOverdue(heardUs, limitUs + FETCH_WAIT_US)) return true
+    return `it still leads the quorum, although no majority has fetched for ${Math.round((model.nowUs - heardUs) / 1000)} ms`
   },
 })
 

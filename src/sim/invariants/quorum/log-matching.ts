@@ -18,36 +18,34 @@ export const logMatching = guarantee<Map<string, FirstCopy>>('S2 log matching', 
     'Metadata logs that have the same epoch at an offset are identical up to there, and committed metadata never changes.',
   source: 'Raft §5.3; KIP-595; KIP-101',
   initial: () => new Map(),
-  on: {
-    BatchAppended: (copies, { node, replica, batch }) => {
-      if (!replica.isMetadata) return undefined
-      const last = replica.batches.at(-1)
-      const copy = { node, batch, previous: last && placeOf(last) }
-      const first = copies.get(placeOf(batch))
-      if (first === undefined) return void copies.set(placeOf(batch), copy)
-      const { leaderEpoch, baseOffset } = batch.header
-      const [nodes, place] = [`nodes ${first.node} and ${node}`, `of epoch ${leaderEpoch} at offset ${baseOffset}`]
-      if (!sameBytes(first.batch.bytes, batch.bytes)) {
-        return atOffset(baseOffset, `${nodes} have different records ${place} of the metadata log`)
+  BatchAppended: (copies, { node, replica, batch }) => {
+    if (!replica.isMetadata) return undefined
+    const last = replica.batches.at(-1)
+    const copy = { node, batch, previous: last && placeOf(last) }
+    const first = copies.get(placeOf(batch))
+    if (first === undefined) return void copies.set(placeOf(batch), copy)
+    const { leaderEpoch, baseOffset } = batch.header
+    const [nodes, place] = [`nodes ${first.node} and ${node}`, `of epoch ${leaderEpoch} at offset ${baseOffset}`]
+    if (!sameBytes(first.batch.bytes, batch.bytes)) {
+      return atOffset(baseOffset, `${nodes} have different records ${place} of the metadata log`)
+    }
+    if (first.previous === undefined || copy.previous === undefined || first.previous === copy.previous) return true
+    return atOffset(baseOffset, `${nodes} have different records before identical records ${place}`)
+  },
+  LogTruncated: (_, { replica, endOffset }) => checkTruncation(replica, endOffset),
+  LogBegunAnew: (_, { replica, offset }) => checkTruncation(replica, offset),
+  MetadataCommitted: (_, { node, endOffset }, model) => {
+    const { metadataLog, deliveredEnd } = model.node(node)
+    for (let batch = metadataLog.batchAt(endOffset - 1); batch !== undefined; ) {
+      const { baseOffset, leaderEpoch } = batch.header
+      const known = batchAt(model.metadataBatches, baseOffset)
+      if (known !== undefined && !sameBytes(known.bytes, batch.bytes)) {
+        const other = `a different record, of epoch ${known.header.leaderEpoch}, was committed there`
+        return atOffset(baseOffset, `${reportsCommitted(node, baseOffset, leaderEpoch)}, but ${other}`)
       }
-      if (first.previous === undefined || copy.previous === undefined || first.previous === copy.previous) return true
-      return atOffset(baseOffset, `${nodes} have different records before identical records ${place}`)
-    },
-    LogTruncated: (_, { replica, endOffset }) => checkTruncation(replica, endOffset),
-    LogBegunAnew: (_, { replica, offset }) => checkTruncation(replica, offset),
-    MetadataCommitted: (_, { node, endOffset }, model) => {
-      const { metadataLog, deliveredEnd } = model.node(node)
-      for (let batch = metadataLog.batchAt(endOffset - 1); batch !== undefined; ) {
-        const { baseOffset, leaderEpoch } = batch.header
-        const known = batchAt(model.metadataBatches, baseOffset)
-        if (known !== undefined && !sameBytes(known.bytes, batch.bytes)) {
-          const other = `a different record, of epoch ${known.header.leaderEpoch}, was committed there`
-          return atOffset(baseOffset, `${reportsCommitted(node, baseOffset, leaderEpoch)}, but ${other}`)
-        }
-        batch = baseOffset > deliveredEnd ? metadataLog.batchAt(baseOffset - 1) : undefined
-      }
-      return true
-    },
+      batch = baseOffset > deliveredEnd ? metadataLog.batchAt(baseOffset - 1) : undefined
+    }
+    return true
   },
 })
 
@@ -66,7 +64,8 @@ export const onlyTheLeaderAppends = protocolRule<Set<string>>('S2 only the leade
   statement: "Each batch of the metadata log first appears at its epoch's leader, while that node leads.",
   source: 'Raft §5.3; KIP-595; analogous to KAFKA-6082',
   initial: () => new Set(),
-  on: { BatchAppended: checkOrigin, BatchRecovered: checkOrigin },
+  BatchAppended: checkOrigin,
+  BatchRecovered: checkOrigin,
 })
 
 function checkOrigin(known: Set<string>, fact: FactOf<'BatchAppended' | 'BatchRecovered'>, { quorum }: Model): Outcome {
@@ -93,24 +92,22 @@ export const followersCopyTheirLeader = protocolRule<Map<number, readonly Sent[]
   statement: 'A follower appends only metadata that the leader of its current epoch sent to it.',
   source: 'KIP-595; Raft §5.3',
   initial: () => new Map(),
-  on: {
-    FetchResponse: (sentTo, { node: leader, request, body }) => {
-      const fetch = metadataFetchOf(request.body)
-      if (fetch === undefined || !body.responses[0]?.partitions[0]?.records?.length) return
-      const earlier = sentTo.get(request.client)?.slice(1 - SENT_MAX) ?? []
-      sentTo.set(request.client, [...earlier, { leader, epoch: fetch.currentLeaderEpoch, offset: fetch.fetchOffset }])
-    },
-    BatchAppended: (sentTo, { node, replica, batch }, { quorum }) => {
-      const part = replica.isMetadata ? quorum.partOf(node) : undefined
-      if (part === undefined || part.role === 'leader') return undefined
-      const { baseOffset } = batch.header
-      const isFromLeader = ({ leader, epoch, offset }: Sent): boolean =>
-        leader === part.leaderId && epoch === part.epoch && offset <= baseOffset
-      if (sentTo.get(node)?.some(isFromLeader)) return true
-      const who = `node ${node}, which follows node ${part.leaderId} in epoch ${part.epoch},`
-      const what = `appends offset ${baseOffset} to its metadata log, but received it from a different leader`
-      return atOffset(baseOffset, `${who} ${what}`)
-    },
+  FetchResponse: (sentTo, { node: leader, request, body }) => {
+    const fetch = metadataFetchOf(request.body)
+    if (fetch === undefined || !body.responses[0]?.partitions[0]?.records?.length) return
+    const earlier = sentTo.get(request.client)?.slice(1 - SENT_MAX) ?? []
+    sentTo.set(request.client, [...earlier, { leader, epoch: fetch.currentLeaderEpoch, offset: fetch.fetchOffset }])
+  },
+  BatchAppended: (sentTo, { node, replica, batch }, { quorum }) => {
+    const part = replica.isMetadata ? quorum.partOf(node) : undefined
+    if (part === undefined || part.role === 'leader') return undefined
+    const { baseOffset } = batch.header
+    const isFromLeader = ({ leader, epoch, offset }: Sent): boolean =>
+      leader === part.leaderId && epoch === part.epoch && offset <= baseOffset
+    if (sentTo.get(node)?.some(isFromLeader)) return true
+    const who = `node ${node}, which follows node ${part.leaderId} in epoch ${part.epoch},`
+    const what = `appends offset ${baseOffset} to its metadata log, but received it from a different leader`
+    return atOffset(baseOffset, `${who} ${what}`)
   },
 })
 
@@ -118,24 +115,22 @@ export const metadataFetches = protocolRule('S2 the quorum leader compares logs 
   statement:
     "The quorum leader serves only fetches of its epoch. It reports a divergence or offers a snapshot exactly if the follower's last record is not in its own log.",
   source: 'KIP-595; KIP-630',
-  on: {
-    FetchResponse: (_, { node, request, body }, model) => {
-      const fetch = metadataFetchOf(request.body)
-      const result = body.responses[0]?.partitions[0]
-      if (fetch === undefined || result?.errorCode !== errorCode.NONE) return undefined
-      const { fetchOffset: offset, lastFetchedEpoch, currentLeaderEpoch } = fetch
-      const { leaderEpoch } = result.currentLeader
-      if (leaderEpoch !== currentLeaderEpoch)
-        return atOffset(offset, `node ${node} serves a fetch of epoch ${currentLeaderEpoch} in epoch ${leaderEpoch}`)
-      const log = model.node(node).metadataLog
-      const isLeading = model.quorum.leads(node, currentLeaderEpoch) && !model.quorum.isChangingRole(node)
-      if (offset <= log.startOffset || !isLeading) return undefined
-      const isMatched = log.batchAt(offset - 1)?.header.leaderEpoch === lastFetchedEpoch
-      const isServed = result.divergingEpoch.endOffset < 0 && result.snapshotId.endOffset < 0
-      if (isMatched === isServed) return true
-      const [verb, truth] = isServed ? ['accepts', 'differs'] : ['rejects', 'matches']
-      const what = `a fetch of node ${request.client} at offset ${offset} after epoch ${lastFetchedEpoch}`
-      return atOffset(offset, `node ${node} ${verb} ${what}, although its own log ${truth} there`)
-    },
+  FetchResponse: (_, { node, request, body }, model) => {
+    const fetch = metadataFetchOf(request.body)
+    const result = body.responses[0]?.partitions[0]
+    if (fetch === undefined || result?.errorCode !== errorCode.NONE) return undefined
+    const { fetchOffset: offset, lastFetchedEpoch, currentLeaderEpoch } = fetch
+    const { leaderEpoch } = result.currentLeader
+    if (leaderEpoch !== currentLeaderEpoch)
+      return atOffset(offset, `node ${node} serves a fetch of epoch ${currentLeaderEpoch} in epoch ${leaderEpoch}`)
+    const log = model.node(node).metadataLog
+    const isLeading = model.quorum.leads(node, currentLeaderEpoch) && !model.quorum.isChangingRole(node)
+    if (offset <= log.startOffset || !isLeading) return undefined
+    const isMatched = log.batchAt(offset - 1)?.header.leaderEpoch === lastFetchedEpoch
+    const isServed = result.divergingEpoch.endOffset < 0 && result.snapshotId.endOffset < 0
+    if (isMatched === isServed) return true
+    const [verb, truth] = isServed ? ['accepts', 'differs'] : ['rejects', 'matches']
+    const what = `a fetch of node ${request.client} at offset ${offset} after epoch ${lastFetchedEpoch}`
+    return atOffset(offset, `node ${node} ${verb} ${what}, although its own log ${truth} there`)
   },
 })

@@ -12,28 +12,26 @@ export const snapshots = protocolRule('S22 snapshots', {
   statement:
     'A metadata log starts at 0 or at the end of a snapshot. A snapshot holds committed records and is named after their end and last epoch.',
   source: 'KIP-630; KAFKA-14618; KAFKA-14238',
-  on: {
-    LogStartMoved: (_, { replica, startOffset }) => checkStart(replica, startOffset),
-    LogLoaded: (_, { replica, startOffset }) => checkStart(replica, startOffset),
-    LogBegunAnew: (_, { node, replica, offset }, { metadata }) => {
-      if (!replica.isMetadata || offset <= metadata.endOffset) return checkStart(replica, offset)
-      const committed = `metadata is committed up to ${metadata.endOffset}`
-      return atOffset(offset, `the metadata log of node ${node} restarts at ${offset}, but ${committed}`)
-    },
-    SnapshotWritten: (_, { node, endOffset, epoch }, model) => {
-      const { deliveredEnd } = model.node(node)
-      if (endOffset > deliveredEnd) {
-        const what = `node ${node} has a snapshot up to ${endOffset}, but its high watermark is ${deliveredEnd}`
-        return atOffset(endOffset, what)
-      }
-      const lastEpoch = batchAt(model.metadataBatches, endOffset - 1)?.header.leaderEpoch
-      if (endOffset === 0 || lastEpoch === epoch) return true
-      const last = `the last record in it has epoch ${lastEpoch ?? 'none'}`
-      return atOffset(endOffset, `node ${node} named a snapshot ${endOffset} of epoch ${epoch}, but ${last}`)
-    },
-    SnapshotLoaded: (_, { node }, { quorum }) =>
-      quorum.partOf(node)?.role !== 'leader' || `node ${node} loads a snapshot while it leads`,
+  LogStartMoved: (_, { replica, startOffset }) => checkStart(replica, startOffset),
+  LogLoaded: (_, { replica, startOffset }) => checkStart(replica, startOffset),
+  LogBegunAnew: (_, { node, replica, offset }, { metadata }) => {
+    if (!replica.isMetadata || offset <= metadata.endOffset) return checkStart(replica, offset)
+    const committed = `metadata is committed up to ${metadata.endOffset}`
+    return atOffset(offset, `the metadata log of node ${node} restarts at ${offset}, but ${committed}`)
   },
+  SnapshotWritten: (_, { node, endOffset, epoch }, model) => {
+    const { deliveredEnd } = model.node(node)
+    if (endOffset > deliveredEnd) {
+      const what = `node ${node} has a snapshot up to ${endOffset}, but its high watermark is ${deliveredEnd}`
+      return atOffset(endOffset, what)
+    }
+    const lastEpoch = batchAt(model.metadataBatches, endOffset - 1)?.header.leaderEpoch
+    if (endOffset === 0 || lastEpoch === epoch) return true
+    const last = `the last record in it has epoch ${lastEpoch ?? 'none'}`
+    return atOffset(endOffset, `node ${node} named a snapshot ${endOffset} of epoch ${epoch}, but ${last}`)
+  },
+  SnapshotLoaded: (_, { node }, { quorum }) =>
+    quorum.partOf(node)?.role !== 'leader' || `node ${node} loads a snapshot while it leads`,
 })
 
 function checkStart({ isMetadata, node }: Replica, offset: number) {
@@ -66,26 +64,24 @@ export const snapshotsAreTaken = innerCheck<State>('L7 snapshots are taken', {
   source: 'KIP-630',
   scope: 'node',
   initial: () => ({ coveredEnd: 0, coveredUs: 0, due: undefined }),
-  on: {
-    SnapshotWritten: covered,
-    SnapshotLoaded: covered,
-    ImageApplied(state, fact, model) {
-      const node = model.node(fact.node)
-      if (node.imageEnd === 0) covered(state, fact, model)
-      if (state.due !== undefined) return void state.due.reminders++
-      const batches = node.metadataLog.batchesFrom(state.coveredEnd)
-      const applied = batches.filter(({ header }) => !header.isControl && header.lastOffset < fact.endOffset)
-      const due = (after: string) => ({ sinceUs: model.nowUs, after, reminders: 0 })
-      if (bytesOf(applied) > node.setting(LIMIT)) state.due = due(`${node.setting(LIMIT)} bytes`)
-      else if (node.hasWaited(state.coveredUs, node.setting(INTERVAL) * 1000))
-        state.due = due(`${node.setting(INTERVAL)} ms`)
-    },
-    NodeTick({ coveredEnd: offset, due }, fact, model) {
-      const node = model.node(fact.node)
-      if (due === undefined || due.reminders < REMINDERS || !node.isOverdue(due.sinceUs)) return
-      const message = `metadata is applied up to ${node.imageEnd} and the last snapshot ends at ${offset}, with more than ${due.after} between them`
-      return atOffset(offset, message)
-    },
+  SnapshotWritten: covered,
+  SnapshotLoaded: covered,
+  ImageApplied(state, fact, model) {
+    const node = model.node(fact.node)
+    if (node.imageEnd === 0) covered(state, fact, model)
+    if (state.due !== undefined) return void state.due.reminders++
+    const batches = node.metadataLog.batchesFrom(state.coveredEnd)
+    const applied = batches.filter(({ header }) => !header.isControl && header.lastOffset < fact.endOffset)
+    const due = (after: string) => ({ sinceUs: model.nowUs, after, reminders: 0 })
+    if (bytesOf(applied) > node.setting(LIMIT)) state.due = due(`${node.setting(LIMIT)} bytes`)
+    else if (node.hasWaited(state.coveredUs, node.setting(INTERVAL) * 1000))
+      state.due = due(`${node.setting(INTERVAL)} ms`)
+  },
+  NodeTick({ coveredEnd: offset, due }, fact, model) {
+    const node = model.node(fact.node)
+    if (due === undefined || due.reminders < REMINDERS || !node.isOverdue(due.sinceUs)) return
+    const message = `metadata is applied up to ${node.imageEnd} and the last snapshot ends at ${offset}, with more than ${due.after} between them`
+    return atOffset(offset, message)
   },
 })
 
@@ -100,25 +96,23 @@ export const snapshotsAreDue = innerCheck<Map<number, Count>>('S22 snapshots are
   statement: 'A node takes a snapshot only after the configured bytes or time since its last one.',
   source: 'KIP-630',
   initial: () => new Map(),
-  on: {
-    BrokerStarting: (counts, { node }, { nowUs }) => void counts.set(node, { offset: 0, sinceUs: nowUs }),
-    SnapshotLoaded: (counts, { node, endOffset }) =>
-      void counts.set(node, { sinceUs: 0, ...counts.get(node), offset: endOffset }),
-    SnapshotWritten: (counts, { node }) => void counts.set(node, counts.get(node)?.next ?? { offset: 0, sinceUs: 0 }),
-    StateEntered: (counts, { node: id, state }, model) => {
-      const [count, node] = [counts.get(id), model.node(id)]
-      if (state !== 'writing-snapshot' || count === undefined) return undefined
-      counts.set(id, { ...count, next: { offset: node.imageEnd, sinceUs: model.nowUs } })
-      const isNew = ({ header }: Batch) => header.baseOffset >= count.offset && header.lastOffset < node.imageEnd
-      const bytes = bytesOf(model.metadataBatches.filter(isNew))
-      const isDue =
-        bytes >= node.setting(LIMIT) ||
-        node.mayHaveWaited(count.sinceUs, node.setting(INTERVAL) * 1000) ||
-        // The records of an open transaction were replayed too, although the image does not have them yet.
-        Math.max(node.imageEnd, node.deliveredEnd) - count.offset > node.setting('internal.snapshot.replayed.records')
-      const after = `${bytes} bytes and ${Math.round((model.nowUs - count.sinceUs) / 1000)} ms`
-      return isDue || atOffset(node.imageEnd, `${node.name} takes a metadata snapshot after only ${after}`)
-    },
+  BrokerStarting: (counts, { node }, { nowUs }) => void counts.set(node, { offset: 0, sinceUs: nowUs }),
+  SnapshotLoaded: (counts, { node, endOffset }) =>
+    void counts.set(node, { sinceUs: 0, ...counts.get(node), offset: endOffset }),
+  SnapshotWritten: (counts, { node }) => void counts.set(node, counts.get(node)?.next ?? { offset: 0, sinceUs: 0 }),
+  StateEntered: (counts, { node: id, state }, model) => {
+    const [count, node] = [counts.get(id), model.node(id)]
+    if (state !== 'writing-snapshot' || count === undefined) return undefined
+    counts.set(id, { ...count, next: { offset: node.imageEnd, sinceUs: model.nowUs } })
+    const isNew = ({ header }: Batch) => header.baseOffset >= count.offset && header.lastOffset < node.imageEnd
+    const bytes = bytesOf(model.metadataBatches.filter(isNew))
+    const isDue =
+      bytes >= node.setting(LIMIT) ||
+      node.mayHaveWaited(count.sinceUs, node.setting(INTERVAL) * 1000) ||
+      // The records of an open transaction were replayed too, although the image does not have them yet.
+      Math.max(node.imageEnd, node.deliveredEnd) - count.offset > node.setting('internal.snapshot.replayed.records')
+    const after = `${bytes} bytes and ${Math.round((model.nowUs - count.sinceUs) / 1000)} ms`
+    return isDue || atOffset(node.imageEnd, `${node.name} takes a metadata snapshot after only ${after}`)
   },
 })
 
@@ -137,38 +131,36 @@ export const metadataRetention = innerCheck<Unchecked>('S22 metadata is retained
   source: 'KIP-630',
   scope: 'process',
   initial: () => ({}),
-  on: {
-    LogStartMoved(unchecked, { replica: { isMetadata, node }, startOffset }, model) {
-      if (!isMetadata) return undefined
-      unchecked.trimmedTo = startOffset
-      const message = `it deletes the metadata below offset ${startOffset}, although no retention limit is exceeded`
-      return isExceeded(model, node, ['checkpoint', 'log'], node.wallMs) || atOffset(startOffset, message)
-    },
-    SnapshotWritten: (unchecked, _, { nowUs }) => void Object.assign(unchecked, { writtenUs: nowUs }),
-    SnapshotLoaded: (unchecked) => void Object.assign(unchecked, { writtenUs: undefined }),
-    RequestStarted(unchecked, { api }, { nowUs }) {
-      if (api === apis.fetchSnapshot.key) unchecked.downloadedUs = nowUs
-    },
-    StateEntered(unchecked, { state }) {
-      if (state === 'writing-snapshot' || state === 'fetching-snapshot') unchecked.writtenUs = undefined
-    },
-    NodeTick(unchecked, fact, model) {
-      const [node, { writtenUs, trimmedTo, downloadedUs = -Infinity }] = [model.node(fact.node), unchecked]
-      unchecked.trimmedTo = undefined
-      const [first, second] = trimmedTo === undefined ? [] : node.disk().numbered(METADATA_DIRECTORY, 'log')
-      if (second !== undefined && second.offset <= trimmedTo! && !node.hasDiskFailed)
-        return `it keeps the metadata segment ${first!.offset}, although its log starts at ${trimmedTo}`
-      if (writtenUs === undefined || !node.hasWaited(writtenUs, node.slackUs)) return undefined
-      unchecked.writtenUs = undefined
-      const leaseUs = node.setting('controller.quorum.fetch.timeout.ms') * 1000
-      if (!node.hasWaited(downloadedUs, model.nowUs - writtenUs + leaseUs)) return undefined
-      const ends = snapshotEndsOn(node.disk())
-      if (node.quietSinceUs([...LOCAL, 'clock']) > writtenUs || ends.length < 2) return undefined
-      // The log has grown since retention ran, so only the snapshots count.
-      const writtenMs = node.wallMs - Math.ceil((model.nowUs - writtenUs) / 900)
-      if (!isExceeded(model, node, ['checkpoint'], writtenMs)) return true
-      return `it keeps ${ends.length} metadata snapshots, although a retention limit is exceeded`
-    },
+  LogStartMoved(unchecked, { replica: { isMetadata, node }, startOffset }, model) {
+    if (!isMetadata) return undefined
+    unchecked.trimmedTo = startOffset
+    const message = `it deletes the metadata below offset ${startOffset}, although no retention limit is exceeded`
+    return isExceeded(model, node, ['checkpoint', 'log'], node.wallMs) || atOffset(startOffset, message)
+  },
+  SnapshotWritten: (unchecked, _, { nowUs }) => void Object.assign(unchecked, { writtenUs: nowUs }),
+  SnapshotLoaded: (unchecked) => void Object.assign(unchecked, { writtenUs: undefined }),
+  RequestStarted(unchecked, { api }, { nowUs }) {
+    if (api === apis.fetchSnapshot.key) unchecked.downloadedUs = nowUs
+  },
+  StateEntered(unchecked, { state }) {
+    if (state === 'writing-snapshot' || state === 'fetching-snapshot') unchecked.writtenUs = undefined
+  },
+  NodeTick(unchecked, fact, model) {
+    const [node, { writtenUs, trimmedTo, downloadedUs = -Infinity }] = [model.node(fact.node), unchecked]
+    unchecked.trimmedTo = undefined
+    const [first, second] = trimmedTo === undefined ? [] : node.disk().numbered(METADATA_DIRECTORY, 'log')
+    if (second !== undefined && second.offset <= trimmedTo! && !node.hasDiskFailed)
+      return `it keeps the metadata segment ${first!.offset}, although its log starts at ${trimmedTo}`
+    if (writtenUs === undefined || !node.hasWaited(writtenUs, node.slackUs)) return undefined
+    unchecked.writtenUs = undefined
+    const leaseUs = node.setting('controller.quorum.fetch.timeout.ms') * 1000
+    if (!node.hasWaited(downloadedUs, model.nowUs - writtenUs + leaseUs)) return undefined
+    const ends = snapshotEndsOn(node.disk())
+    if (node.quietSinceUs([...LOCAL, 'clock']) > writtenUs || ends.length < 2) return undefined
+    // The log has grown since retention ran, so only the snapshots count.
+    const writtenMs = node.wallMs - Math.ceil((model.nowUs - writtenUs) / 900)
+    if (!isExceeded(model, node, ['checkpoint'], writtenMs)) return true
+    return `it keeps ${ends.length} metadata snapshots, although a retention limit is exceeded`
   },
 })
 

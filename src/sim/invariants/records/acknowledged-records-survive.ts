@@ -20,37 +20,35 @@ export const acknowledgedRecordsSurvive = guarantee('S1 acknowledged records sur
   source: 'KIP-101; KIP-631; KIP-730',
   scope: 'node',
   initial: () => new Set<number>(),
-  on: {
-    LogLoaded(_, { replica, startOffset, endOffset }) {
-      // A snapshot replaces the metadata records below its end.
-      const snapshots = replica.isMetadata ? snapshotEndsOn(replica.node.disk()) : []
-      // A follower may restart its log inside records that were deleted already, and a crash may undo that.
-      const released = replica.isMetadata ? 0 : (replica.log?.startOffset ?? 0)
-      if (startOffset <= Math.max(replica.startOffset, released) || snapshots.includes(startOffset)) {
-        return checkEnd(replica, Math.max(endOffset, ...snapshots))
-      }
-      const message = `${replica.name} had log start offset ${replica.startOffset} before the restart and ${startOffset} after it`
-      return { message, offset: startOffset }
-    },
-    LogMissing: (_, { replica }) => checkEnd(replica, 0),
-    Produced(_, { replica, errorCode: code, baseOffset: offset, sent }, { transactions }) {
-      if (code !== errorCode.NONE) return
-      const batch = replica.batchAt(offset)
-      const isThere = batch?.header.baseOffset === offset
-      if (isThere && holdsRecords(batch, sent)) return true
-      if (isThere && transactions.mayBeTakenForRetry(readBatchHeader(sent, 0), batch.header)) return
-      const found = isThere ? 'other records are stored there' : 'no batch starts there'
-      return { message: `records were acknowledged at offset ${offset} of ${replica.name}, but ${found}`, offset }
-    },
-    InitProducerIdResponse(producerIds, { request, body: { errorCode: code, producerId } }, { metadata }) {
-      if (code !== errorCode.NONE) return
-      // A transactional id keeps its producer id. S15 checks that it shares it with no other.
-      if (!request.body.transactionalId && producerIds.has(producerId))
-        return `producer id ${producerId} was assigned twice`
-      producerIds.add(producerId)
-      if (producerId < metadata.nextProducerId) return true
-      return `producer id ${producerId} was assigned from a block that is not in the metadata log`
-    },
+  LogLoaded(_, { replica, startOffset, endOffset }) {
+    // A snapshot replaces the metadata records below its end.
+    const snapshots = replica.isMetadata ? snapshotEndsOn(replica.node.disk()) : []
+    // A follower may restart its log inside records that were deleted already, and a crash may undo that.
+    const released = replica.isMetadata ? 0 : (replica.log?.startOffset ?? 0)
+    if (startOffset <= Math.max(replica.startOffset, released) || snapshots.includes(startOffset)) {
+      return checkEnd(replica, Math.max(endOffset, ...snapshots))
+    }
+    const message = `${replica.name} had log start offset ${replica.startOffset} before the restart and ${startOffset} after it`
+    return { message, offset: startOffset }
+  },
+  LogMissing: (_, { replica }) => checkEnd(replica, 0),
+  Produced(_, { replica, errorCode: code, baseOffset: offset, sent }, { transactions }) {
+    if (code !== errorCode.NONE) return
+    const batch = replica.batchAt(offset)
+    const isThere = batch?.header.baseOffset === offset
+    if (isThere && holdsRecords(batch, sent)) return true
+    if (isThere && transactions.mayBeTakenForRetry(readBatchHeader(sent, 0), batch.header)) return
+    const found = isThere ? 'other records are stored there' : 'no batch starts there'
+    return { message: `records were acknowledged at offset ${offset} of ${replica.name}, but ${found}`, offset }
+  },
+  InitProducerIdResponse(producerIds, { request, body: { errorCode: code, producerId } }, { metadata }) {
+    if (code !== errorCode.NONE) return
+    // A transactional id keeps its producer id. S15 checks that it shares it with no other.
+    if (!request.body.transactionalId && producerIds.has(producerId))
+      return `producer id ${producerId} was assigned twice`
+    producerIds.add(producerId)
+    if (producerId < metadata.nextProducerId) return true
+    return `producer id ${producerId} was assigned from a block that is not in the metadata log`
   },
 })
 

@@ -9,32 +9,30 @@ export const retention = guarantee('S1 retention deletes what it may', {
   source: 'Kafka documentation, retention.ms and retention.bytes',
   scope: 'node',
   initial: () => ({ deleted: new Map<Replica, number>(), wasStopIncomplete: false }),
-  on: {
-    LogStartMoved(_, { replica, startOffset: offset }, model) {
-      if (replica.isMetadata) return
-      const deleted = `${replica.name} deleted records up to ${offset}`
-      if (offset > replica.highWatermark) return { message: `${deleted}, above the high watermark`, offset }
-      // Another replica has released these records already.
-      if (offset <= (replica.log?.startOffset ?? 0)) return true
-      if (model.deletionReasons.of(replica, offset) !== undefined) return true
-      return { message: `${deleted} that it must keep`, offset }
-    },
-    SegmentDeleted: ({ deleted }, { replica, baseOffset }) => void deleted.set(replica, baseOffset),
-    BrokerStopped(state, { node }, model) {
-      state.wasStopIncomplete = model.node(node).hadFullDisk && !model.node(node).hasCleanMarker
-    },
-    LogLoaded({ deleted, wasStopIncomplete }, { replica, startOffset: offset }) {
-      if (replica.isMetadata) return
-      const { name, startOffset: before, node } = replica
-      const segment = deleted.get(replica) ?? -1
-      if (offset <= segment) {
-        const message = `${name} was loaded with log start offset ${offset}, although segment ${segment} was removed`
-        return { message, offset }
-      }
-      if (node.lastEnd !== 'clean' || wasStopIncomplete || offset >= before) return
-      const message = `${name} had log start offset ${before} before a clean shutdown and ${offset} after it`
+  LogStartMoved(_, { replica, startOffset: offset }, model) {
+    if (replica.isMetadata) return
+    const deleted = `${replica.name} deleted records up to ${offset}`
+    if (offset > replica.highWatermark) return { message: `${deleted}, above the high watermark`, offset }
+    // Another replica has released these records already.
+    if (offset <= (replica.log?.startOffset ?? 0)) return true
+    if (model.deletionReasons.of(replica, offset) !== undefined) return true
+    return { message: `${deleted} that it must keep`, offset }
+  },
+  SegmentDeleted: ({ deleted }, { replica, baseOffset }) => void deleted.set(replica, baseOffset),
+  BrokerStopped(state, { node }, model) {
+    state.wasStopIncomplete = model.node(node).hadFullDisk && !model.node(node).hasCleanMarker
+  },
+  LogLoaded({ deleted, wasStopIncomplete }, { replica, startOffset: offset }) {
+    if (replica.isMetadata) return
+    const { name, startOffset: before, node } = replica
+    const segment = deleted.get(replica) ?? -1
+    if (offset <= segment) {
+      const message = `${name} was loaded with log start offset ${offset}, although segment ${segment} was removed`
       return { message, offset }
-    },
+    }
+    if (node.lastEnd !== 'clean' || wasStopIncomplete || offset >= before) return
+    const message = `${name} had log start offset ${before} before a clean shutdown and ${offset} after it`
+    return { message, offset }
   },
 })
 
@@ -45,18 +43,16 @@ export const deletionsLast = guarantee('S1 deletions last', {
   source: 'KIP-107; durability contract',
   scope: 'replica',
   initial: () => ({ least: 0 }),
-  on: {
-    RecordsDeleted(state, { replica: { name, startOffset }, errorCode: code, requestedOffset, lowWatermark: offset }) {
-      if (code !== errorCode.NONE) return
-      state.least = Math.max(state.least, offset)
-      const returned = `DeleteRecords for ${name} returned the log start offset ${offset}`
-      if (offset > startOffset) return { message: `${returned}, but the log starts at ${startOffset}`, offset }
-      if (offset >= requestedOffset) return true
-      return { message: `${returned}, but the request was for offset ${requestedOffset}`, offset }
-    },
-    LogLoaded({ least }, { replica, startOffset: offset }) {
-      const message = `${replica.name} was loaded with log start offset ${offset}, although the deletion of records below ${least} was acknowledged`
-      return offset >= least ? undefined : { message, offset }
-    },
+  RecordsDeleted(state, { replica: { name, startOffset }, errorCode: code, requestedOffset, lowWatermark: offset }) {
+    if (code !== errorCode.NONE) return
+    state.least = Math.max(state.least, offset)
+    const returned = `DeleteRecords for ${name} returned the log start offset ${offset}`
+    if (offset > startOffset) return { message: `${returned}, but the log starts at ${startOffset}`, offset }
+    if (offset >= requestedOffset) return true
+    return { message: `${returned}, but the request was for offset ${requestedOffset}`, offset }
+  },
+  LogLoaded({ least }, { replica, startOffset: offset }) {
+    const message = `${replica.name} was loaded with log start offset ${offset}, although the deletion of records below ${least} was acknowledged`
+    return offset >= least ? undefined : { message, offset }
   },
 })

@@ -20,30 +20,28 @@ export const idempotence = guarantee('S10 idempotence', {
     "A producer's sequence numbers in a partition have no gap and no repetition. A retry of one of its last five batches is recognised, also after a restart.",
   source: 'KIP-98; KAFKA-5494',
   scope: 'node',
-  on: {
-    BatchAppended(_, { replica, batch: { header } }) {
-      const { producerId, baseSequence, baseOffset: offset } = header
-      // Markers and transactional offset commits have no sequence.
-      const last = baseSequence < 0 ? undefined : knownBatches(replica, header).at(-1)
-      if (last === undefined) return
-      const expected = nextSequence(lastSequenceOf(last), 1)
-      if (baseSequence === expected) return true
-      // A follower copies gaps that compaction left, and what a leader accepted from a producer that it did not know.
-      const isReleased = replica.mayBeCompacted || last.lastOffset < (replica.log?.startOffset ?? 0)
-      if (replica.role === 'follower' && isReleased) return
-      const message = `${replica.name} accepted sequence ${baseSequence} of producer ${producerId}; expected ${expected}`
-      return { message, offset }
-    },
-    Produced(_, { replica, errorCode: code, sent }) {
-      if (code !== errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && code !== errorCode.DUPLICATE_SEQUENCE_NUMBER) return
-      const retry = readBatchHeader(sent, 0)
-      const offset = knownBatches(replica, retry).findLast(
-        ({ baseSequence, recordCount }) => baseSequence === retry.baseSequence && recordCount === retry.recordCount,
-      )?.baseOffset
-      if (offset === undefined) return true
-      const message = `a retry of the batch at offset ${offset} of ${replica.name} failed with ${errorName(code)} instead of returning that offset`
-      return { message, offset }
-    },
+  BatchAppended(_, { replica, batch: { header } }) {
+    const { producerId, baseSequence, baseOffset: offset } = header
+    // Markers and transactional offset commits have no sequence.
+    const last = baseSequence < 0 ? undefined : knownBatches(replica, header).at(-1)
+    if (last === undefined) return
+    const expected = nextSequence(lastSequenceOf(last), 1)
+    if (baseSequence === expected) return true
+    // A follower copies gaps that compaction left, and what a leader accepted from a producer that it did not know.
+    const isReleased = replica.mayBeCompacted || last.lastOffset < (replica.log?.startOffset ?? 0)
+    if (replica.role === 'follower' && isReleased) return
+    const message = `${replica.name} accepted sequence ${baseSequence} of producer ${producerId}; expected ${expected}`
+    return { message, offset }
+  },
+  Produced(_, { replica, errorCode: code, sent }) {
+    if (code !== errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && code !== errorCode.DUPLICATE_SEQUENCE_NUMBER) return
+    const retry = readBatchHeader(sent, 0)
+    const offset = knownBatches(replica, retry).findLast(
+      ({ baseSequence, recordCount }) => baseSequence === retry.baseSequence && recordCount === retry.recordCount,
+    )?.baseOffset
+    if (offset === undefined) return true
+    const message = `a retry of the batch at offset ${offset} of ${replica.name} failed with ${errorName(code)} instead of returning that offset`
+    return { message, offset }
   },
 })
 
@@ -64,18 +62,16 @@ export const producerOrder = guarantee('S11 per-producer order', {
   source: 'Kafka documentation, Guarantees',
   scope: 'replica',
   initial: () => new Map<number, number>(),
-  on: {
-    LogLoaded: (offsets) => offsets.clear(),
-    LogTruncated: (offsets) => offsets.clear(),
-    Produced(offsets, { replica, request: { connection }, errorCode: code, baseOffset: offset, sent }) {
-      // The retry of an idempotent producer receives an earlier offset. S10 covers its order.
-      if (code !== errorCode.NONE || batchProducerId(sent, 0) >= 0) return
-      const before = offsets.get(connection) ?? -1
-      offsets.set(connection, offset)
-      if (offset > before) return true
-      const message = `two requests on one connection were appended to ${replica.name} out of order: the later at ${offset}, the earlier at ${before}`
-      return { message, offset }
-    },
+  LogLoaded: (offsets) => offsets.clear(),
+  LogTruncated: (offsets) => offsets.clear(),
+  Produced(offsets, { replica, request: { connection }, errorCode: code, baseOffset: offset, sent }) {
+    // The retry of an idempotent producer receives an earlier offset. S10 covers its order.
+    if (code !== errorCode.NONE || batchProducerId(sent, 0) >= 0) return
+    const before = offsets.get(connection) ?? -1
+    offsets.set(connection, offset)
+    if (offset > before) return true
+    const message = `two requests on one connection were appended to ${replica.name} out of order: the later at ${offset}, the earlier at ${before}`
+    return { message, offset }
   },
 })
 
@@ -83,19 +79,17 @@ export const monotoneEpochs = protocolRule('S8 monotone epochs', {
   statement: "The leader epochs in a log and a producer's epochs never fall.",
   source: 'Raft §5.1; KIP-98; KIP-101',
   scope: 'node',
-  on: {
-    BatchAppended(_, { replica, batch }) {
-      const { leaderEpoch, producerId, producerEpoch, baseOffset: offset } = batch.header
-      const lastEpoch = replica.batches.at(-1)?.header.leaderEpoch ?? -1
-      if (leaderEpoch < lastEpoch) return `${replica.name} got leader epoch ${leaderEpoch} after ${lastEpoch}`
-      const producer = replica.producers.get(producerId)
-      // A follower copies the late marker of a producer that its leader has forgotten.
-      const isKnown = producer?.mayBeForgotten === false && !(batch.header.isControl && replica.role === 'follower')
-      const before = isKnown ? producer.last.producerEpoch : -1
-      if (before <= producerEpoch) return true
-      const message = `${replica.name} accepted epoch ${producerEpoch} of producer ${producerId} after ${before}`
-      return { message, offset }
-    },
+  BatchAppended(_, { replica, batch }) {
+    const { leaderEpoch, producerId, producerEpoch, baseOffset: offset } = batch.header
+    const lastEpoch = replica.batches.at(-1)?.header.leaderEpoch ?? -1
+    if (leaderEpoch < lastEpoch) return `${replica.name} got leader epoch ${leaderEpoch} after ${lastEpoch}`
+    const producer = replica.producers.get(producerId)
+    // A follower copies the late marker of a producer that its leader has forgotten.
+    const isKnown = producer?.mayBeForgotten === false && !(batch.header.isControl && replica.role === 'follower')
+    const before = isKnown ? producer.last.producerEpoch : -1
+    if (before <= producerEpoch) return true
+    const message = `${replica.name} accepted epoch ${producerEpoch} of producer ${producerId} after ${before}`
+    return { message, offset }
   },
 })
 
@@ -106,32 +100,30 @@ export const producerExpiry = protocolRule('S10 producers expire on time', {
   source: 'KIP-98; KIP-854',
   scope: 'node',
   initial: () => ({ waits: new Waits(), activeMs: new WeakMap<Replica, number>() }),
-  on: {
-    BatchAppended: noteActive,
-    LogLoaded: noteActive,
-    LogTruncated: noteActive,
-    ProducerExpired(_, { replica, producerId }) {
-      const { last, openTransaction } = replica.producers.get(producerId) ?? {}
-      if (last === undefined) return undefined
-      const forgets = `${replica.name} forgets producer ${producerId}`
-      if (openTransaction !== undefined) return `${forgets}, whose transaction is open`
-      const idleMs = replica.node.wallMs - last.maxTimestamp
-      if (idleMs >= replica.node.setting('producer.id.expiration.ms')) return true
-      return `${forgets} only ${idleMs} ms after its last batch`
-    },
-    NodeTick: eachReplica(({ waits, activeMs }, replica, model) => {
-      const { node, name, log, producers } = replica
-      if (producers.size === 0) return undefined
-      const expiredBelowMs = node.wallMs - node.setting('producer.id.expiration.ms')
-      if ((activeMs.get(replica) ?? Infinity) > expiredBelowMs) return undefined
-      const allowedUs = node.setting('log.retention.check.interval.ms') * 1000
-      return checkEach(producers, ([producerId, { last, openTransaction, mayBeForgotten }]) => {
-        if (mayBeForgotten || openTransaction !== undefined || last.maxTimestamp > expiredBelowMs) return undefined
-        if (!waits.isOverdue(model, node, `${log!.key}/${producerId}`, allowedUs)) return undefined
-        return { message: `${name} still remembers the expired producer ${producerId}`, about: 'too late' }
-      })
-    }),
+  BatchAppended: noteActive,
+  LogLoaded: noteActive,
+  LogTruncated: noteActive,
+  ProducerExpired(_, { replica, producerId }) {
+    const { last, openTransaction } = replica.producers.get(producerId) ?? {}
+    if (last === undefined) return undefined
+    const forgets = `${replica.name} forgets producer ${producerId}`
+    if (openTransaction !== undefined) return `${forgets}, whose transaction is open`
+    const idleMs = replica.node.wallMs - last.maxTimestamp
+    if (idleMs >= replica.node.setting('producer.id.expiration.ms')) return true
+    return `${forgets} only ${idleMs} ms after its last batch`
   },
+  NodeTick: eachReplica(({ waits, activeMs }, replica, model) => {
+    const { node, name, log, producers } = replica
+    if (producers.size === 0) return undefined
+    const expiredBelowMs = node.wallMs - node.setting('producer.id.expiration.ms')
+    if ((activeMs.get(replica) ?? Infinity) > expiredBelowMs) return undefined
+    const allowedUs = node.setting('log.retention.check.interval.ms') * 1000
+    return checkEach(producers, ([producerId, { last, openTransaction, mayBeForgotten }]) => {
+      if (mayBeForgotten || openTransaction !== undefined || last.maxTimestamp > expiredBelowMs) return undefined
+      if (!waits.isOverdue(model, node, `${log!.key}/${producerId}`, allowedUs)) return undefined
+      return { message: `${name} still remembers the expired producer ${producerId}`, about: 'too late' }
+    })
+  }),
 })
 
 function noteActive({ activeMs }: { readonly activeMs: WeakMap<Replica, number> }, { replica }: AtReplica): void {

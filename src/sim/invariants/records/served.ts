@@ -11,24 +11,22 @@ export const consistentRead = guarantee('S5 consistent read', {
     'Every batch that a consumer receives is intact, and is the one that was appended there or what compaction left of it.',
   source: 'KIP-101',
   scope: 'node',
-  on: {
-    Fetched(_, { replica, records }) {
-      for (let at = 0; at < records.length; at += batchBytes(records, at)) {
-        const problem =
-          at + BATCH_HEADER_BYTES > records.length
-            ? { message: 'it is truncated' }
-            : checkBatchFrame(records, at, records.length, simCodecs.crc32c)
-        if (problem !== undefined) return `${replica.name} served a corrupt batch: ${problem.message}`
-        const offset = batchBaseOffset(records, at)
-        const appended = replica.batchAt(offset)
-        if (appended !== undefined && sameBatch(appended.bytes, records.subarray(at, at + batchBytes(records, at))))
-          continue
-        const what = appended === undefined ? 'nothing was appended' : 'something else was appended'
-        const message = `${replica.name} served offsets ${offset} to ${batchLastOffset(records, at)}, where ${what}`
-        return { message, offset }
-      }
-      return records.length > 0 || undefined
-    },
+  Fetched(_, { replica, records }) {
+    for (let at = 0; at < records.length; at += batchBytes(records, at)) {
+      const problem =
+        at + BATCH_HEADER_BYTES > records.length
+          ? { message: 'it is truncated' }
+          : checkBatchFrame(records, at, records.length, simCodecs.crc32c)
+      if (problem !== undefined) return `${replica.name} served a corrupt batch: ${problem.message}`
+      const offset = batchBaseOffset(records, at)
+      const appended = replica.batchAt(offset)
+      if (appended !== undefined && sameBatch(appended.bytes, records.subarray(at, at + batchBytes(records, at))))
+        continue
+      const what = appended === undefined ? 'nothing was appended' : 'something else was appended'
+      const message = `${replica.name} served offsets ${offset} to ${batchLastOffset(records, at)}, where ${what}`
+      return { message, offset }
+    }
+    return records.length > 0 || undefined
   },
 })
 
@@ -37,25 +35,23 @@ export const watermarks = protocolRule('S9 watermarks', {
     'The high watermark never falls while a broker runs. Neither it nor what consumers see passes the log end, or the flushed end of a topic that flushes first.',
   source: 'KIP-207; durability contract',
   scope: 'node',
-  on: {
-    HighWatermarkMoved(_, { replica, highWatermark: offset }, model) {
-      const { name, highWatermark, endOffset, flushedEnd } = replica
-      // A follower of the metadata log may learn of more than it has flushed.
-      const isUnflushed = offset > flushedEnd && !(replica.isMetadata && model.isCluster) && replica.flushesFirst
-      if (offset >= highWatermark && offset <= endOffset && !isUnflushed) return true
-      const bound = offset > endOffset ? `log end offset ${endOffset}` : `flushed end ${flushedEnd}`
-      const how = offset < highWatermark ? '' : `, above its ${bound}`
-      return { message: `the high watermark of ${name} moved from ${highWatermark} to ${offset}${how}`, offset }
-    },
-    Fetched(_, { replica, highWatermark, records }) {
-      let end = 0
-      for (let at = 0; at < records.length; at += batchBytes(records, at)) end = batchLastOffset(records, at) + 1
-      const outcome = checkShown(replica, highWatermark, 'given a high watermark of')
-      return outcome === true ? checkShown(replica, end, 'shown records up to') : outcome
-    },
-    OffsetListed: (_, { replica, errorCode: code, offset }) =>
-      code === errorCode.NONE ? checkShown(replica, offset, 'given offset') : undefined,
+  HighWatermarkMoved(_, { replica, highWatermark: offset }, model) {
+    const { name, highWatermark, endOffset, flushedEnd } = replica
+    // A follower of the metadata log may learn of more than it has flushed.
+    const isUnflushed = offset > flushedEnd && !(replica.isMetadata && model.isCluster) && replica.flushesFirst
+    if (offset >= highWatermark && offset <= endOffset && !isUnflushed) return true
+    const bound = offset > endOffset ? `log end offset ${endOffset}` : `flushed end ${flushedEnd}`
+    const how = offset < highWatermark ? '' : `, above its ${bound}`
+    return { message: `the high watermark of ${name} moved from ${highWatermark} to ${offset}${how}`, offset }
   },
+  Fetched(_, { replica, highWatermark, records }) {
+    let end = 0
+    for (let at = 0; at < records.length; at += batchBytes(records, at)) end = batchLastOffset(records, at) + 1
+    const outcome = checkShown(replica, highWatermark, 'given a high watermark of')
+    return outcome === true ? checkShown(replica, end, 'shown records up to') : outcome
+  },
+  OffsetListed: (_, { replica, errorCode: code, offset }) =>
+    code === errorCode.NONE ? checkShown(replica, offset, 'given offset') : undefined,
 })
 
 function checkShown(replica: Replica, offset: number, how: string): Outcome {
@@ -69,29 +65,27 @@ export const timestamps = guarantee('S5 timestamps', {
     "A record has its producer's timestamp, or the time of its append if the topic says so. The producer receives that time.",
   source: 'KIP-32',
   scope: 'node',
-  on: {
-    BatchAppended(_, { replica, batch: { header } }) {
-      if (replica.isMetadata || replica.role === 'follower' || header.isControl) return
-      const { timestampType: type, maxTimestamp: timeMs, baseOffset: offset } = header
-      const { name, node } = replica
-      const expected = replica.recentConfigs.map(({ timestampType }) => timestampType)
-      if (!expected.includes(type)) {
-        return { message: `${name} uses ${expected[0]}, but a batch with ${type} was appended at ${offset}`, offset }
-      }
-      if (type === 'CreateTime' || (timeMs >= node.options.wallAtEventMs() && timeMs <= node.wallMs)) return true
-      const message = `${name} gave the batch at ${offset} the append time ${timeMs} when its clock showed ${node.wallMs}`
-      return { message, offset }
-    },
-    Produced(_, { replica, errorCode: code, baseOffset: offset, logAppendTimeMs }) {
-      const header = code === errorCode.NONE ? replica.batchAt(offset)?.header : undefined
-      if (header === undefined) return
-      // As in Kafka, a retry receives the highest timestamp of the first copy, whatever its type is.
-      if (header.maxTimestamp === logAppendTimeMs || (header.timestampType === 'CreateTime' && logAppendTimeMs === -1))
-        return true
-      if (replica.producers.get(header.producerId)?.snapshotTimestampsOf(header).includes(logAppendTimeMs)) return true
-      const message = `the producer of the batch at ${offset} of ${replica.name} received the append time ${logAppendTimeMs}, but the batch has ${header.timestampType} ${header.maxTimestamp}`
-      return { message, offset }
-    },
+  BatchAppended(_, { replica, batch: { header } }) {
+    if (replica.isMetadata || replica.role === 'follower' || header.isControl) return
+    const { timestampType: type, maxTimestamp: timeMs, baseOffset: offset } = header
+    const { name, node } = replica
+    const expected = replica.recentConfigs.map(({ timestampType }) => timestampType)
+    if (!expected.includes(type)) {
+      return { message: `${name} uses ${expected[0]}, but a batch with ${type} was appended at ${offset}`, offset }
+    }
+    if (type === 'CreateTime' || (timeMs >= node.options.wallAtEventMs() && timeMs <= node.wallMs)) return true
+    const message = `${name} gave the batch at ${offset} the append time ${timeMs} when its clock showed ${node.wallMs}`
+    return { message, offset }
+  },
+  Produced(_, { replica, errorCode: code, baseOffset: offset, logAppendTimeMs }) {
+    const header = code === errorCode.NONE ? replica.batchAt(offset)?.header : undefined
+    if (header === undefined) return
+    // As in Kafka, a retry receives the highest timestamp of the first copy, whatever its type is.
+    if (header.maxTimestamp === logAppendTimeMs || (header.timestampType === 'CreateTime' && logAppendTimeMs === -1))
+      return true
+    if (replica.producers.get(header.producerId)?.snapshotTimestampsOf(header).includes(logAppendTimeMs)) return true
+    const message = `the producer of the batch at ${offset} of ${replica.name} received the append time ${logAppendTimeMs}, but the batch has ${header.timestampType} ${header.maxTimestamp}`
+    return { message, offset }
   },
 })
 
@@ -99,5 +93,6 @@ export const protocol = protocolRule('S24 protocol', {
   statement: 'Every message parses at its version. Responses come in the order of their requests, and acks=0 has none.',
   source: 'Kafka protocol guide',
   survivesDamage: true,
-  on: { Response: () => true, ProtocolViolated: (_, { message }) => message },
+  Response: () => true,
+  ProtocolViolated: (_, { message }) => message,
 })

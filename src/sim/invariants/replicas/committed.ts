@@ -10,13 +10,11 @@ import { checkEach, guarantee, type Outcome, type Problem, protocolRule } from '
 export const leadersHaveWhatIsCommitted = guarantee('S1 leaders have what is committed', {
   statement: 'A new leader has every record that was committed in earlier epochs.',
   source: 'KIP-101; KIP-966',
-  on: {
-    ReplicaRoleChanged(_, { replica: { log, node, endOffset: offset }, role, leaderEpoch }) {
-      const committed = role === 'leader' ? (log?.committedBefore(leaderEpoch) ?? 0) : 0
-      if (offset >= committed) return committed > 0 || undefined
-      const message = `${node.name} leads ${log!.name} in epoch ${leaderEpoch} with a log that ends at ${offset}, but offsets below ${committed} are committed`
-      return { message, offset }
-    },
+  ReplicaRoleChanged(_, { replica: { log, node, endOffset: offset }, role, leaderEpoch }) {
+    const committed = role === 'leader' ? (log?.committedBefore(leaderEpoch) ?? 0) : 0
+    if (offset >= committed) return committed > 0 || undefined
+    const message = `${node.name} leads ${log!.name} in epoch ${leaderEpoch} with a log that ends at ${offset}, but offsets below ${committed} are committed`
+    return { message, offset }
   },
 })
 
@@ -26,26 +24,24 @@ export const committedRecordsStay = guarantee<Map<Replica, number>>('S2 committe
     "Below its high watermark, every replica has exactly the committed records. No replica truncates a committed record, unless compaction has removed it before its leader's first batch, or a later leader has committed it without that replica.",
   source: 'KIP-101; KIP-279',
   initial: () => new Map(),
-  on: {
-    HighWatermarkMoved: checkCovered,
-    ReplicaRoleChanged: (compared, fact) => (fact.role === 'none' ? undefined : checkCovered(compared, fact)),
-    LogLoaded: shorten,
-    LogMissing: shorten,
-    LogTruncated(compared, fact) {
-      const { replica, endOffset } = fact
-      const { log, node } = replica
-      shorten(compared, fact)
-      if (log === undefined) return
-      // The leader that asked for the truncation may have been replaced since.
-      const leaders = log.replicas.filter((other) => other !== replica && other.epochsLed.has(replica.leaderEpoch))
-      const lost = replica
-        .batchesFrom(endOffset)
-        .find((batch) => log.fateOf(batch) === 'committed' && !leaders.some((one) => log.isCompactedAway(batch, one)))
-      if (lost === undefined || isCommittedWithout(replica, log, lost.header.baseOffset)) return true
-      const { baseOffset: offset, leaderEpoch } = lost.header
-      const message = `${node.name} truncated ${log.name} to ${endOffset} and removed the record of epoch ${leaderEpoch} at ${offset}, but offsets below ${log.endOffset} are committed`
-      return { message, offset }
-    },
+  HighWatermarkMoved: checkCovered,
+  ReplicaRoleChanged: (compared, fact) => (fact.role === 'none' ? undefined : checkCovered(compared, fact)),
+  LogLoaded: shorten,
+  LogMissing: shorten,
+  LogTruncated(compared, fact) {
+    const { replica, endOffset } = fact
+    const { log, node } = replica
+    shorten(compared, fact)
+    if (log === undefined) return
+    // The leader that asked for the truncation may have been replaced since.
+    const leaders = log.replicas.filter((other) => other !== replica && other.epochsLed.has(replica.leaderEpoch))
+    const lost = replica
+      .batchesFrom(endOffset)
+      .find((batch) => log.fateOf(batch) === 'committed' && !leaders.some((one) => log.isCompactedAway(batch, one)))
+    if (lost === undefined || isCommittedWithout(replica, log, lost.header.baseOffset)) return true
+    const { baseOffset: offset, leaderEpoch } = lost.header
+    const message = `${node.name} truncated ${log.name} to ${endOffset} and removed the record of epoch ${leaderEpoch} at ${offset}, but offsets below ${log.endOffset} are committed`
+    return { message, offset }
   },
 })
 
@@ -78,18 +74,16 @@ export const inSyncReplicasHaveWhatIsCommitted = protocolRule('S3 in-sync replic
   statement:
     'Every replica that could be elected has all committed records: those in the ISR, the eligible ones, and those that a request in flight would add.',
   source: 'KAFKA-7128; KIP-903; KIP-966',
-  on: {
-    IsrChangeAsked: (_, { replica: { log }, partitionEpoch, isr }, model) =>
-      log && checkAll(model, log, model.isrProposals.addedBy(log, partitionEpoch, isr), 'proposed for the ISR'),
-    PartitionSettled(_, { log, partition: { replicas, isr, elr } }, model) {
-      if (replicas.length === 1) return
-      const candidates = [
-        [isr, 'in sync'],
-        [elr, 'eligible to lead'],
-        [model.isrProposals.joining(log), 'still proposed for the ISR'],
-      ] as const
-      return checkEach(candidates, ([nodes, as]) => checkAll(model, log, nodes, as))
-    },
+  IsrChangeAsked: (_, { replica: { log }, partitionEpoch, isr }, model) =>
+    log && checkAll(model, log, model.isrProposals.addedBy(log, partitionEpoch, isr), 'proposed for the ISR'),
+  PartitionSettled(_, { log, partition: { replicas, isr, elr } }, model) {
+    if (replicas.length === 1) return
+    const candidates = [
+      [isr, 'in sync'],
+      [elr, 'eligible to lead'],
+      [model.isrProposals.joining(log), 'still proposed for the ISR'],
+    ] as const
+    return checkEach(candidates, ([nodes, as]) => checkAll(model, log, nodes, as))
   },
 })
 
@@ -114,29 +108,27 @@ export const acknowledgedByEnough = guarantee('S4 acknowledged by enough replica
   statement:
     'A batch that is acknowledged with acks=all is committed, and at least min.insync.replicas replicas have received it.',
   source: 'Kafka documentation, min.insync.replicas; KIP-966',
-  on: {
-    Produced(_, { replica, acks, errorCode: code, baseOffset: offset, sent }, model) {
-      const { log, node } = replica
-      if (log === undefined || acks !== ACKS_ALL || code !== errorCode.NONE || offset < 0) return
-      const acknowledged = `${node.name} acknowledged offset ${offset} of ${log.name} with acks=all`
-      if (offset + batchRecordCount(sent, 0) > log.endOffset) {
-        return { message: `${acknowledged}, but only offsets below ${log.endOffset} are committed`, offset }
-      }
-      const batch = log.batchAt(offset)
-      // A retry is acknowledged even if its batch has been released, and replicas that joined since never had it.
-      if (batch === undefined || log.partition === undefined || log.fateOf(batch) !== 'committed') return
-      const hadIt = (id: number) => {
-        const held = log.replicaAt(id)?.batchAt(offset)
-        return (held !== undefined && log.holds(held)) || model.lossWindows.mayHaveLost(log, id, offset)
-      }
-      // A follower that a reassignment has removed counts until the leader learns of that. Its log may be deleted already.
-      const { isr = [], fetches } = model.leaderships.of(replica) ?? {}
-      const removed = isr.filter((id) => !log.isAssignedTo(id) && (fetches?.get(id)?.offset ?? -1) > offset)
-      const counted = [...log.partition.replicas.filter(hadIt), ...removed]
-      if (counted.length >= log.minInSync) return true
-      const message = `${acknowledged}; min.insync.replicas requires ${log.minInSync} replicas, but only ${counted.length} have it (${listed(counted)})`
-      return { message, offset }
-    },
+  Produced(_, { replica, acks, errorCode: code, baseOffset: offset, sent }, model) {
+    const { log, node } = replica
+    if (log === undefined || acks !== ACKS_ALL || code !== errorCode.NONE || offset < 0) return
+    const acknowledged = `${node.name} acknowledged offset ${offset} of ${log.name} with acks=all`
+    if (offset + batchRecordCount(sent, 0) > log.endOffset) {
+      return { message: `${acknowledged}, but only offsets below ${log.endOffset} are committed`, offset }
+    }
+    const batch = log.batchAt(offset)
+    // A retry is acknowledged even if its batch has been released, and replicas that joined since never had it.
+    if (batch === undefined || log.partition === undefined || log.fateOf(batch) !== 'committed') return
+    const hadIt = (id: number) => {
+      const held = log.replicaAt(id)?.batchAt(offset)
+      return (held !== undefined && log.holds(held)) || model.lossWindows.mayHaveLost(log, id, offset)
+    }
+    // A follower that a reassignment has removed counts until the leader learns of that. Its log may be deleted already.
+    const { isr = [], fetches } = model.leaderships.of(replica) ?? {}
+    const removed = isr.filter((id) => !log.isAssignedTo(id) && (fetches?.get(id)?.offset ?? -1) > offset)
+    const counted = [...log.partition.replicas.filter(hadIt), ...removed]
+    if (counted.length >= log.minInSync) return true
+    const message = `${acknowledged}; min.insync.replicas requires ${log.minInSync} replicas, but only ${counted.length} have it (${listed(counted)})`
+    return { message, offset }
   },
 })
 
@@ -147,33 +139,30 @@ export const shownIsCommitted = guarantee('S9 shown is committed', {
   statement:
     "Leaders and followers show consumers only committed records and offsets. A follower's high watermark never passes its leader's.",
   source: 'KIP-392; KAFKA-14704; KIP-207',
-  on: {
-    HighWatermarkMoved(_, { replica: { log, node, role }, highWatermark: offset }) {
-      if (log === undefined || role === 'leader' || offset <= log.endOffset) return
-      const message = `${node.name}, a follower of ${log.name}, has the high watermark ${offset}, but no leader has committed more than ${log.endOffset}`
+  HighWatermarkMoved(_, { replica: { log, node, role }, highWatermark: offset }) {
+    if (log === undefined || role === 'leader' || offset <= log.endOffset) return
+    const message = `${node.name}, a follower of ${log.name}, has the high watermark ${offset}, but no leader has committed more than ${log.endOffset}`
+    return { message, offset }
+  },
+  Fetched(_, { replica, highWatermark, records }) {
+    const { log, node } = replica
+    if (log === undefined) return
+    if (highWatermark > log.endOffset) return uncommitted(node, log, `reported ${highWatermark} as its high watermark`)
+    for (let at = 0; at < records.length; at += batchBytes(records, at)) {
+      const [offset, lastOffset] = [batchBaseOffset(records, at), batchLastOffset(records, at)]
+      if (lastOffset >= log.endOffset) return uncommitted(node, log, `showed a consumer the record at ${lastOffset}`)
+      const committed = log.batchAt(offset)
+      // S5 has compared the served bytes with the replica's batch.
+      if (committed === undefined || committed === replica.batchAt(offset)) continue
+      if (sameBatch(committed.bytes, records.subarray(at, at + batchBytes(records, at)))) continue
+      const message = `${node.name} showed a consumer a record at offset ${offset} of ${log.name}, but a different record is committed there, of epoch ${committed.header.leaderEpoch}`
       return { message, offset }
-    },
-    Fetched(_, { replica, highWatermark, records }) {
-      const { log, node } = replica
-      if (log === undefined) return
-      if (highWatermark > log.endOffset)
-        return uncommitted(node, log, `reported ${highWatermark} as its high watermark`)
-      for (let at = 0; at < records.length; at += batchBytes(records, at)) {
-        const [offset, lastOffset] = [batchBaseOffset(records, at), batchLastOffset(records, at)]
-        if (lastOffset >= log.endOffset) return uncommitted(node, log, `showed a consumer the record at ${lastOffset}`)
-        const committed = log.batchAt(offset)
-        // S5 has compared the served bytes with the replica's batch.
-        if (committed === undefined || committed === replica.batchAt(offset)) continue
-        if (sameBatch(committed.bytes, records.subarray(at, at + batchBytes(records, at)))) continue
-        const message = `${node.name} showed a consumer a record at offset ${offset} of ${log.name}, but a different record is committed there, of epoch ${committed.header.leaderEpoch}`
-        return { message, offset }
-      }
-      return records.length > 0 || undefined
-    },
-    OffsetListed(_, { replica: { log, node }, errorCode: code, requestedTimestamp, offset }) {
-      if (log === undefined || code !== errorCode.NONE || requestedTimestamp !== LATEST) return
-      return offset <= log.endOffset || uncommitted(node, log, `reported ${offset} as its latest offset`)
-    },
+    }
+    return records.length > 0 || undefined
+  },
+  OffsetListed(_, { replica: { log, node }, errorCode: code, requestedTimestamp, offset }) {
+    if (log === undefined || code !== errorCode.NONE || requestedTimestamp !== LATEST) return
+    return offset <= log.endOffset || uncommitted(node, log, `reported ${offset} as its latest offset`)
   },
 })
 

@@ -8,14 +8,12 @@ export const deletionsReachEveryReplica = guarantee('S19 deletions reach every r
   statement:
     'A follower that has a record also receives the tombstone or marker that ends it, unless it was in sync when that was removed.',
   source: 'Kafka documentation, delete.retention.ms',
-  on: {
-    SegmentsCleaned: (_, { replica }) => (replica.log?.replicationFactor ?? 1) > 1 || undefined,
-    DeletionMissed(_, { replica: { log, node, name }, what, offset, keptOffset }) {
-      const cleanings = releasedBy(log?.releases ?? [], 'compaction')
-      if (cleanings.some(({ missed }) => missed.some((one) => one.offset === offset))) return true
-      const message = `${node.name} keeps offset ${keptOffset} of ${name} forever: the ${what} at ${offset} was removed before this replica fetched it`
-      return { message, offset }
-    },
+  SegmentsCleaned: (_, { replica }) => (replica.log?.replicationFactor ?? 1) > 1 || undefined,
+  DeletionMissed(_, { replica: { log, node, name }, what, offset, keptOffset }) {
+    const cleanings = releasedBy(log?.releases ?? [], 'compaction')
+    if (cleanings.some(({ missed }) => missed.some((one) => one.offset === offset))) return true
+    const message = `${node.name} keeps offset ${keptOffset} of ${name} forever: the ${what} at ${offset} was removed before this replica fetched it`
+    return { message, offset }
   },
 })
 
@@ -26,27 +24,25 @@ export const tombstonesWaitForReplicas = innerCheck('S19 tombstones wait for rep
   source: 'docs/internals/decisions/0022-tombstones-wait-for-replicas.md',
   scope: 'replica',
   initial: () => new Set<number>(),
-  on: {
-    CleaningBegun(kept, { replica, endOffset, removesTombstones }, model) {
-      kept.clear()
-      if (model.mayRemoveDeletions(replica)) return undefined
-      for (const offset of expiringDeletions(replica, endOffset)) kept.add(offset)
-      return (
-        !removesTombstones ||
-        `the cleaner starts to remove tombstones from ${replica.name}, although a replica is out of sync`
-      )
-    },
-    LogTruncated: (kept) => kept.clear(),
-    LogBegunAnew: (kept) => kept.clear(),
-    LogCleaned(kept, { replica }) {
-      const offsets = [...kept].filter((offset) => offset >= replica.startOffset)
-      if (offsets.length === 0) return undefined
-      const left = new Set(replica.batchesOnDisk().flatMap(({ records }) => records.map(({ offset }) => offset)))
-      return checkEach(offsets, (offset) => {
-        const message = `the tombstone or marker at ${offset} of ${replica.name} was removed while a replica was out of sync`
-        return left.has(offset) || { message, offset }
-      })
-    },
+  CleaningBegun(kept, { replica, endOffset, removesTombstones }, model) {
+    kept.clear()
+    if (model.mayRemoveDeletions(replica)) return undefined
+    for (const offset of expiringDeletions(replica, endOffset)) kept.add(offset)
+    return (
+      !removesTombstones ||
+      `the cleaner starts to remove tombstones from ${replica.name}, although a replica is out of sync`
+    )
+  },
+  LogTruncated: (kept) => kept.clear(),
+  LogBegunAnew: (kept) => kept.clear(),
+  LogCleaned(kept, { replica }) {
+    const offsets = [...kept].filter((offset) => offset >= replica.startOffset)
+    if (offsets.length === 0) return undefined
+    const left = new Set(replica.batchesOnDisk().flatMap(({ records }) => records.map(({ offset }) => offset)))
+    return checkEach(offsets, (offset) => {
+      const message = `the tombstone or marker at ${offset} of ${replica.name} was removed while a replica was out of sync`
+      return left.has(offset) || { message, offset }
+    })
   },
 })
 

@@ -16,23 +16,21 @@ export const followersKeepUp = innerCheck('L1 followers keep fetching', {
     "An undisturbed follower keeps fetching, and moves towards its leader's log end, high watermark and log start offset.",
   source: 'KIP-101; KIP-107; KIP-392',
   initial: () => new WeakMap<Replica, { readonly position: readonly unknown[]; readonly sinceUs: number }>(),
-  on: {
-    NodeTick: eachReplica((standstills, replica, model) => {
-      const { node, name, role, leaderEpoch, startOffset, highWatermark, endOffset } = replica
-      const leader = role === 'follower' ? servingLeaderOf(model, replica) : undefined
-      if (leader === undefined) return void standstills.delete(replica)
-      const lack = lackOf(replica, leader)
-      const fetchedUs = lack === undefined ? model.leaderships.of(leader)?.fetches.get(node.id)?.atUs : -1
-      const position = [leaderEpoch, startOffset, highWatermark, endOffset, fetchedUs]
-      if (!standstills.get(replica)?.position.every((value, at) => value === position[at]))
-        standstills.set(replica, { position, sinceUs: model.nowUs })
-      const { sinceUs } = standstills.get(replica)!
-      if (model.nowUs - sinceUs < node.slackUs) return true
-      if (!node.isOverdue(sinceUs, patienceUs(model, replica, leader), [leader.node.id], NEEDS)) return true
-      const what = `has ${lack ?? 'sent no fetch'} of ${name} from node ${leader.node.id}`
-      return byReplica(replica, `${what} for ${Math.round((model.nowUs - sinceUs) / 1000)} ms`, endOffset)
-    }),
-  },
+  NodeTick: eachReplica((standstills, replica, model) => {
+    const { node, name, role, leaderEpoch, startOffset, highWatermark, endOffset } = replica
+    const leader = role === 'follower' ? servingLeaderOf(model, replica) : undefined
+    if (leader === undefined) return void standstills.delete(replica)
+    const lack = lackOf(replica, leader)
+    const fetchedUs = lack === undefined ? model.leaderships.of(leader)?.fetches.get(node.id)?.atUs : -1
+    const position = [leaderEpoch, startOffset, highWatermark, endOffset, fetchedUs]
+    if (!standstills.get(replica)?.position.every((value, at) => value === position[at]))
+      standstills.set(replica, { position, sinceUs: model.nowUs })
+    const { sinceUs } = standstills.get(replica)!
+    if (model.nowUs - sinceUs < node.slackUs) return true
+    if (!node.isOverdue(sinceUs, patienceUs(model, replica, leader), [leader.node.id], NEEDS)) return true
+    const what = `has ${lack ?? 'sent no fetch'} of ${name} from node ${leader.node.id}`
+    return byReplica(replica, `${what} for ${Math.round((model.nowUs - sinceUs) / 1000)} ms`, endOffset)
+  }),
 })
 
 /** The replica that leads in the follower's epoch, if it serves that follower at full speed. */
@@ -67,43 +65,39 @@ function patienceUs({ latencyUs }: Model, { node }: Replica, leader: Replica): n
 export const followersFlushFirst = innerCheck('S1 followers flush before they fetch', {
   statement: 'With flush.messages=1, a follower fetches at its log end only after it has flushed its log.',
   source: 'durability contract',
-  on: {
-    FetchRequest(_, { request, body, isFromClient }, { logs }) {
-      if (isFromClient) return undefined
-      return checkEach(body.topics, ({ topicId, partitions }) =>
-        checkEach(partitions, ({ partition, fetchOffset, currentLeaderEpoch, lastFetchedEpoch }) => {
-          const replica = logs.get(`${topicId}/${partition}`)?.replicaAt(request.client)
-          // The log may have changed while the request waited for its connection.
-          const isCurrent = replica?.endOffset === fetchOffset && replica.leaderEpoch === currentLeaderEpoch
-          if (!isCurrent || replica.config.flushMessages !== 1 || !replica.flushesFirst) return undefined
-          if (replica.flushedEnd >= fetchOffset) return true
-          // Another connection has replaced the last records meanwhile. The leader sees that this request diverges.
-          const lastEpoch = replica.batches.at(-1)?.header.leaderEpoch ?? lastFetchedEpoch
-          if (lastFetchedEpoch >= 0 && lastFetchedEpoch !== lastEpoch) return undefined
-          const what = `fetches ${replica.name} at offset ${fetchOffset}, but has flushed it only up to ${replica.flushedEnd}`
-          return byReplica(replica, what, replica.flushedEnd)
-        }),
-      )
-    },
+  FetchRequest(_, { request, body, isFromClient }, { logs }) {
+    if (isFromClient) return undefined
+    return checkEach(body.topics, ({ topicId, partitions }) =>
+      checkEach(partitions, ({ partition, fetchOffset, currentLeaderEpoch, lastFetchedEpoch }) => {
+        const replica = logs.get(`${topicId}/${partition}`)?.replicaAt(request.client)
+        // The log may have changed while the request waited for its connection.
+        const isCurrent = replica?.endOffset === fetchOffset && replica.leaderEpoch === currentLeaderEpoch
+        if (!isCurrent || replica.config.flushMessages !== 1 || !replica.flushesFirst) return undefined
+        if (replica.flushedEnd >= fetchOffset) return true
+        // Another connection has replaced the last records meanwhile. The leader sees that this request diverges.
+        const lastEpoch = replica.batches.at(-1)?.header.leaderEpoch ?? lastFetchedEpoch
+        if (lastFetchedEpoch >= 0 && lastFetchedEpoch !== lastEpoch) return undefined
+        const what = `fetches ${replica.name} at offset ${fetchOffset}, but has flushed it only up to ${replica.flushedEnd}`
+        return byReplica(replica, what, replica.flushedEnd)
+      }),
+    )
   },
 })
 
 export const noNeedlessTruncation = protocolRule('S2 followers truncate only what diverges', {
   statement: 'A follower never removes a batch that the leader of its epoch has, whether or not it is committed.',
   source: 'KIP-101; KIP-279; KIP-595',
-  on: {
-    LogTruncated: (_, { replica, endOffset }, model) =>
-      checkRemoval(model, replica, endOffset, `truncates ${replica.name} to ${endOffset}`),
-    LogBegunAnew: (_, { replica, offset }, model) => {
-      const leader = leaderOf(model, replica)
-      const what = `restarts ${replica.name} at ${offset}`
-      // The log of the quorum restarts at the end of a snapshot, which is above the leader's log start.
-      if (replica.isMetadata || leader === undefined) return undefined
-      // A leader's start offset can move back in a crash. An empty follower then restarts at the batch that holds its own.
-      if (offset > Math.max(leader.startOffset, replica.startOffset))
-        return byReplica(replica, `${what}, but its leader's log starts at ${leader.startOffset}`, offset)
-      return checkRemoval(model, replica, 0, what)
-    },
+  LogTruncated: (_, { replica, endOffset }, model) =>
+    checkRemoval(model, replica, endOffset, `truncates ${replica.name} to ${endOffset}`),
+  LogBegunAnew: (_, { replica, offset }, model) => {
+    const leader = leaderOf(model, replica)
+    const what = `restarts ${replica.name} at ${offset}`
+    // The log of the quorum restarts at the end of a snapshot, which is above the leader's log start.
+    if (replica.isMetadata || leader === undefined) return undefined
+    // A leader's start offset can move back in a crash. An empty follower then restarts at the batch that holds its own.
+    if (offset > Math.max(leader.startOffset, replica.startOffset))
+      return byReplica(replica, `${what}, but its leader's log starts at ${leader.startOffset}`, offset)
+    return checkRemoval(model, replica, 0, what)
   },
 })
 
@@ -146,36 +140,34 @@ export const followersUseSessions = innerCheck<Map<string, LastFetch>>('S24 foll
     'A follower continues its fetch session with the next epoch, and lists only the partitions that have changed.',
   source: 'KIP-227',
   initial: () => new Map(),
-  on: {
-    // A follower starts a new session if it has had no partitions of that leader in between. One more request of the old
-    // session may still be waiting for its connection.
-    ReplicaRoleChanged: (fetches, { node }) => {
-      for (const [key, last] of fetches) if (key.startsWith(`${node}/`)) last.restarts = 2
-    },
-    // A fetch waits while its connection authenticates again, and may time out before it is sent.
-    SaslHandshakeRequest: (fetches, { node, request }) => {
-      const last = fetches.get(`${request.client}/${node}`)
-      if (last?.request.connection === request.connection) last.restarts = Math.max(last.restarts, 1)
-    },
-    FetchRequest: (fetches, { node, request, body, isFromClient }, model) => {
-      if (isFromClient || body.sessionEpoch < 0) return undefined
-      const last = fetches.get(`${request.client}/${node}`)
-      const restarts = last?.restarts ?? (hasOldEpoch(model, request.client, body) ? 2 : 0)
-      fetches.set(`${request.client}/${node}`, { request, restarts: Math.max(restarts - 1, 0) })
-      // A connection is closed when its request times out, so the follower has received the last response on this one.
-      if (!last?.sessionId || last.restarts > 0 || last.request.connection !== request.connection) return undefined
-      const before = last.request.body as FetchRequest
-      const fetch = () =>
-        `node ${request.client} fetches from node ${node} in session ${body.sessionId}, epoch ${body.sessionEpoch},`
-      if (body.sessionId !== last.sessionId || body.sessionEpoch !== before.sessionEpoch + 1) {
-        return `${fetch()} after session ${last.sessionId}, epoch ${before.sessionEpoch}`
-      }
-      return !repeatsPartition(before, body) || `${fetch()} and repeats a partition that has not changed`
-    },
-    FetchResponse: (fetches, { node, request, body }) => {
-      const last = fetches.get(`${request.client}/${node}`)
-      if (last?.request === request && body.errorCode === errorCode.NONE) last.sessionId = body.sessionId
-    },
+  // A follower starts a new session if it has had no partitions of that leader in between. One more request of the old
+  // session may still be waiting for its connection.
+  ReplicaRoleChanged: (fetches, { node }) => {
+    for (const [key, last] of fetches) if (key.startsWith(`${node}/`)) last.restarts = 2
+  },
+  // A fetch waits while its connection authenticates again, and may time out before it is sent.
+  SaslHandshakeRequest: (fetches, { node, request }) => {
+    const last = fetches.get(`${request.client}/${node}`)
+    if (last?.request.connection === request.connection) last.restarts = Math.max(last.restarts, 1)
+  },
+  FetchRequest: (fetches, { node, request, body, isFromClient }, model) => {
+    if (isFromClient || body.sessionEpoch < 0) return undefined
+    const last = fetches.get(`${request.client}/${node}`)
+    const restarts = last?.restarts ?? (hasOldEpoch(model, request.client, body) ? 2 : 0)
+    fetches.set(`${request.client}/${node}`, { request, restarts: Math.max(restarts - 1, 0) })
+    // A connection is closed when its request times out, so the follower has received the last response on this one.
+    if (!last?.sessionId || last.restarts > 0 || last.request.connection !== request.connection) return undefined
+    const before = last.request.body as FetchRequest
+    const fetch = () =>
+      `node ${request.client} fetches from node ${node} in session ${body.sessionId}, epoch ${body.sessionEpoch},`
+    if (body.sessionId !== last.sessionId || body.sessionEpoch !== before.sessionEpoch + 1) {
+      return `${fetch()} after session ${last.sessionId}, epoch ${before.sessionEpoch}`
+    }
+    return !repeatsPartition(before, body) || `${fetch()} and repeats a partition that has not changed`
+  },
+  FetchResponse: (fetches, { node, request, body }) => {
+    const last = fetches.get(`${request.client}/${node}`)
+    if (last?.request === request && body.errorCode === errorCode.NONE) last.sessionId = body.sessionId
   },
 })
 

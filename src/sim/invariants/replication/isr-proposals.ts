@@ -16,40 +16,38 @@ export const leadersProposeTheRightIsr = protocolRule('S21 leaders propose the r
     'A leader proposes to add a follower exactly when it has caught up and its broker is active, and to remove one only after it has lagged for replica.lag.time.max.ms.',
   source: 'KIP-497; KIP-841; KIP-903; KAFKA-7128',
   initial: () => new WeakMap<Replica, { readonly follower: number; readonly atUs: number }>(),
-  on: {
-    IsrAdopted: (_, { replica, isr, partitionEpoch }, { metadataHistory }) => {
-      const committed = metadataHistory.partitionAt(replica.log?.key ?? '', partitionEpoch)
-      if (committed === undefined) return undefined
-      if (sameMembers(isr, committed.isr) && committed.leaderEpoch === replica.leaderEpoch) return true
-      const adopted = `the ISR ${listed(isr)} in leader epoch ${replica.leaderEpoch}`
-      const actual = `partition epoch ${partitionEpoch} has the ISR ${listed(committed.isr)} in leader epoch ${committed.leaderEpoch}`
-      return byReplica(replica, `leads ${replica.name} with ${adopted}, but ${actual}`)
-    },
-    FollowerFetched: (qualified, fact, model) => {
-      const { replica, follower, offset, logStartOffset } = fact
-      const leadership = model.leaderships.of(replica)
-      if (leadership === undefined || leadership.proposed !== undefined || leadership.isr.includes(follower))
-        return undefined
-      const missed = qualified.get(replica)
-      if (missed !== undefined && missed.atUs >= leadership.adoptedUs) {
-        const what = `does not propose node ${missed.follower} for the ISR of ${replica.name}, although it has caught up`
-        return byReplica(replica, what)
-      }
-      const hasOnlyDeleted = offset <= replica.startOffset && logStartOffset < offset
-      if (!hasOnlyDeleted && joinProblem(model, replica, follower, fact) === undefined)
-        qualified.set(replica, { follower, atUs: model.nowUs })
+  IsrAdopted: (_, { replica, isr, partitionEpoch }, { metadataHistory }) => {
+    const committed = metadataHistory.partitionAt(replica.log?.key ?? '', partitionEpoch)
+    if (committed === undefined) return undefined
+    if (sameMembers(isr, committed.isr) && committed.leaderEpoch === replica.leaderEpoch) return true
+    const adopted = `the ISR ${listed(isr)} in leader epoch ${replica.leaderEpoch}`
+    const actual = `partition epoch ${partitionEpoch} has the ISR ${listed(committed.isr)} in leader epoch ${committed.leaderEpoch}`
+    return byReplica(replica, `leads ${replica.name} with ${adopted}, but ${actual}`)
+  },
+  FollowerFetched: (qualified, fact, model) => {
+    const { replica, follower, offset, logStartOffset } = fact
+    const leadership = model.leaderships.of(replica)
+    if (leadership === undefined || leadership.proposed !== undefined || leadership.isr.includes(follower))
       return undefined
-    },
-    IsrChangeAsked: (qualified, fact, model) => {
-      const { replica, partitionEpoch } = fact
-      const leadership = model.leaderships.of(replica)
-      qualified.delete(replica)
-      if (leadership === undefined) return undefined
-      const problem = proposalProblem(model, leadership, fact)
-      const change = `${listed(leadership.isr)} to ${listed(fact.isr.map(({ brokerId }) => brokerId))}`
-      const what = `proposes to change the ISR of ${replica.name} from ${change} in partition epoch ${partitionEpoch}, but ${problem}`
-      return problem === undefined || byReplica(replica, what)
-    },
+    const missed = qualified.get(replica)
+    if (missed !== undefined && missed.atUs >= leadership.adoptedUs) {
+      const what = `does not propose node ${missed.follower} for the ISR of ${replica.name}, although it has caught up`
+      return byReplica(replica, what)
+    }
+    const hasOnlyDeleted = offset <= replica.startOffset && logStartOffset < offset
+    if (!hasOnlyDeleted && joinProblem(model, replica, follower, fact) === undefined)
+      qualified.set(replica, { follower, atUs: model.nowUs })
+    return undefined
+  },
+  IsrChangeAsked: (qualified, fact, model) => {
+    const { replica, partitionEpoch } = fact
+    const leadership = model.leaderships.of(replica)
+    qualified.delete(replica)
+    if (leadership === undefined) return undefined
+    const problem = proposalProblem(model, leadership, fact)
+    const change = `${listed(leadership.isr)} to ${listed(fact.isr.map(({ brokerId }) => brokerId))}`
+    const what = `proposes to change the ISR of ${replica.name} from ${change} in partition epoch ${partitionEpoch}, but ${problem}`
+    return problem === undefined || byReplica(replica, what)
   },
 })
 
@@ -87,23 +85,21 @@ export const laggingFollowers = protocolRule('L1 lagging followers leave the ISR
     'An undisturbed leader proposes to remove a follower at most 1.5 times replica.lag.time.max.ms after it was last caught up.',
   source: 'Kafka documentation, replica.lag.time.max.ms',
   initial: () => new DefaultMap<Leadership, Map<number, number>>(() => new Map()),
-  on: {
-    NodeTick: eachReplica((behindSince, replica, { leaderships, nowUs }) => {
-      const leadership = leaderships.of(replica)
-      if (leadership === undefined || leadership.proposed !== undefined) return undefined
-      const [{ node, name, endOffset }, behind] = [replica, behindSince.of(leadership)]
-      return checkEach(leadership.isr, (id) => {
-        if (id === node.id) return undefined
-        if (leadership.fetches.get(id)?.offset === endOffset) behind.delete(id)
-        else if (!behind.has(id)) behind.set(id, nowUs)
-        if (!behind.has(id)) return true
-        const caughtUpUs = leadership.caughtUpUs.get(id) ?? 0
-        const sinceUs = Math.max(caughtUpUs + lagUsOf(replica), behind.get(id)!, leadership.adoptedUs)
-        if (!node.isOverdue(sinceUs, lagUsOf(replica) / 2, [], ['process'])) return true
-        return `${node.name} keeps node ${id} in the ISR of ${name}, although it was last caught up ${Math.round((nowUs - caughtUpUs) / 1000)} ms ago`
-      })
-    }),
-  },
+  NodeTick: eachReplica((behindSince, replica, { leaderships, nowUs }) => {
+    const leadership = leaderships.of(replica)
+    if (leadership === undefined || leadership.proposed !== undefined) return undefined
+    const [{ node, name, endOffset }, behind] = [replica, behindSince.of(leadership)]
+    return checkEach(leadership.isr, (id) => {
+      if (id === node.id) return undefined
+      if (leadership.fetches.get(id)?.offset === endOffset) behind.delete(id)
+      else if (!behind.has(id)) behind.set(id, nowUs)
+      if (!behind.has(id)) return true
+      const caughtUpUs = leadership.caughtUpUs.get(id) ?? 0
+      const sinceUs = Math.max(caughtUpUs + lagUsOf(replica), behind.get(id)!, leadership.adoptedUs)
+      if (!node.isOverdue(sinceUs, lagUsOf(replica) / 2, [], ['process'])) return true
+      return `${node.name} keeps node ${id} in the ISR of ${name}, although it was last caught up ${Math.round((nowUs - caughtUpUs) / 1000)} ms ago`
+    })
+  }),
 })
 
 /** The proposal is based on an older state of the partition, so its leader must wait for the metadata. */
@@ -118,21 +114,19 @@ export const isrResultsAreUsed = innerCheck('S21 committed ISR changes are not r
     'A leader that has received the new partition epoch for its ISR change, or has learned that its state is outdated, does not propose that change again.',
   source: 'KIP-497',
   initial: () => new Map<number, FactOf<'AlterPartitionResponse'>>(),
-  on: {
-    AlterPartitionResponse: (responses, fact) => void responses.set(fact.request.connection, fact),
-    AlterPartitionRequest(responses, { request, body, isFromClient }, { topicNames, quorum }) {
-      const last = responses.get(request.connection)
-      if (isFromClient || last === undefined || quorum.mayHaveAbandoned(last.request)) return undefined
-      const [proposals, results] = [new Map(entriesIn(last.request.body)), new Map(entriesIn(last.body))]
-      return checkEach(entriesIn(body), ([key, { partitionIndex, partitionEpoch }]) => {
-        const result = results.get(key)
-        if (result === undefined || proposals.get(key)?.partitionEpoch !== partitionEpoch) return true
-        const isCommitted = result.errorCode === errorCode.NONE && result.partitionEpoch > partitionEpoch
-        if (!isCommitted && !OUTDATED.includes(result.errorCode)) return true
-        const partition = `${topicNames.get(key.split('/')[0] as Uuid)}-${partitionIndex}`
-        const message = `node ${body.brokerId} repeats its ISR change of ${partition} in partition epoch ${partitionEpoch}, although the controller has decided it`
-        return { message, partition }
-      })
-    },
+  AlterPartitionResponse: (responses, fact) => void responses.set(fact.request.connection, fact),
+  AlterPartitionRequest(responses, { request, body, isFromClient }, { topicNames, quorum }) {
+    const last = responses.get(request.connection)
+    if (isFromClient || last === undefined || quorum.mayHaveAbandoned(last.request)) return undefined
+    const [proposals, results] = [new Map(entriesIn(last.request.body)), new Map(entriesIn(last.body))]
+    return checkEach(entriesIn(body), ([key, { partitionIndex, partitionEpoch }]) => {
+      const result = results.get(key)
+      if (result === undefined || proposals.get(key)?.partitionEpoch !== partitionEpoch) return true
+      const isCommitted = result.errorCode === errorCode.NONE && result.partitionEpoch > partitionEpoch
+      if (!isCommitted && !OUTDATED.includes(result.errorCode)) return true
+      const partition = `${topicNames.get(key.split('/')[0] as Uuid)}-${partitionIndex}`
+      const message = `node ${body.brokerId} repeats its ISR change of ${partition} in partition epoch ${partitionEpoch}, although the controller has decided it`
+      return { message, partition }
+    })
   },
 })

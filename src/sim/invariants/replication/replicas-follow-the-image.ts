@@ -20,31 +20,29 @@ export const replicasFollowTheImage = innerCheck('S7 replicas follow the image',
     /** The state of each node's image, since when it has had it, and whether its replicas were found to match. */
     images: new Map<number, { readonly state: PastState; readonly sinceUs: number; isMatched: boolean }>(),
   }),
-  on: {
-    ProcessEnded: ({ images }, { node }) => void images.delete(node),
-    ReplicaConfigured({ configs, images }, { node, replica, config }) {
-      configs.set(replica, { config, matched: undefined })
-      images.delete(node)
-    },
-    NodeTick({ configs, images }, { node: id }, model) {
-      const node = model.node(id)
-      const state = model.metadataHistory.at(node.imageEnd)
-      if (images.get(id)?.state !== state) {
-        images.set(id, { state, sinceUs: model.nowUs, isMatched: false })
-        const live = [...node.replicas.values()].filter((one) => one.role !== 'none' && state.topics.has(one.topicId!))
-        const wrong = checkEach(live, (replica) => checkSettings(replica, configs.get(replica)))
-        if (wrong !== undefined) return wrong
-      }
-      const image = images.get(id)!
-      if (image.isMatched) return undefined
-      const mismatch = firstMismatch(model, node, state)
-      image.isMatched = mismatch === undefined
-      // A log that could not be created is tried again with the next checkpoint.
-      const retryUs = node.hadFullDisk ? node.setting('replica.high.watermark.checkpoint.interval.ms') * 1000 : 0
-      if (mismatch === undefined || !node.isOverdue(image.sinceUs, node.imageBacklogUs + retryUs)) return true
-      const message = `${node.name} has applied the metadata up to offset ${node.imageEnd}, but ${mismatch.message}`
-      return { ...mismatch, message }
-    },
+  ProcessEnded: ({ images }, { node }) => void images.delete(node),
+  ReplicaConfigured({ configs, images }, { node, replica, config }) {
+    configs.set(replica, { config, matched: undefined })
+    images.delete(node)
+  },
+  NodeTick({ configs, images }, { node: id }, model) {
+    const node = model.node(id)
+    const state = model.metadataHistory.at(node.imageEnd)
+    if (images.get(id)?.state !== state) {
+      images.set(id, { state, sinceUs: model.nowUs, isMatched: false })
+      const live = [...node.replicas.values()].filter((one) => one.role !== 'none' && state.topics.has(one.topicId!))
+      const wrong = checkEach(live, (replica) => checkSettings(replica, configs.get(replica)))
+      if (wrong !== undefined) return wrong
+    }
+    const image = images.get(id)!
+    if (image.isMatched) return undefined
+    const mismatch = firstMismatch(model, node, state)
+    image.isMatched = mismatch === undefined
+    // A log that could not be created is tried again with the next checkpoint.
+    const retryUs = node.hadFullDisk ? node.setting('replica.high.watermark.checkpoint.interval.ms') * 1000 : 0
+    if (mismatch === undefined || !node.isOverdue(image.sinceUs, node.imageBacklogUs + retryUs)) return true
+    const message = `${node.name} has applied the metadata up to offset ${node.imageEnd}, but ${mismatch.message}`
+    return { ...mismatch, message }
   },
 })
 

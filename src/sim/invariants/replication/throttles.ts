@@ -16,26 +16,24 @@ export const leadersThrottle = protocolRule<{ sent: readonly Sent[] }>('S24 lead
   source: 'KIP-73',
   scope: 'process',
   initial: () => ({ sent: [] }),
-  on: {
-    FetchResponse: (state, { node: id, request, body, isFromClient }, model) => {
-      const node = model.node(id)
-      for (const { topicId, partitions } of isFromClient ? [] : body.responses) {
-        for (const { partitionIndex, records } of partitions) {
-          const replica = records?.length ? model.logs.get(`${topicId}/${partitionIndex}`)?.replicaAt(id) : undefined
-          if (!records || !replica?.recentConfigs.every(({ leaderThrottled }) => leaderThrottled === '*')) continue
-          const recent = state.sent.filter(({ fromUs }) => !node.mayHaveWaited(fromUs, WINDOW_US))
-          state.sent = [...recent, { fromUs: request.atUs, toUs: model.nowUs, bytes: records.length }]
-          const { isr, adoptedUs = Infinity } = model.leaderships.of(replica) ?? {}
-          if (isr?.includes(request.client) || adoptedUs >= request.atUs) continue
-          const bytes = recent.reduce((sum, each) => sum + (each.toUs < request.atUs ? each.bytes : 0), 0)
-          const rates = [node.recentImageEnd, node.imageEnd].map((offset) =>
-            Number(model.settings.brokerValue(id, 'leader.replication.throttled.rate', offset)),
-          )
-          const sends = `sends records of ${replica.name} to node ${request.client} after ${bytes} bytes in ${SAMPLES} s`
-          return bytes <= Math.max(...rates) * SAMPLES || `${sends}, although its throttled rate is ${rates[1]}`
-        }
+  FetchResponse: (state, { node: id, request, body, isFromClient }, model) => {
+    const node = model.node(id)
+    for (const { topicId, partitions } of isFromClient ? [] : body.responses) {
+      for (const { partitionIndex, records } of partitions) {
+        const replica = records?.length ? model.logs.get(`${topicId}/${partitionIndex}`)?.replicaAt(id) : undefined
+        if (!records || !replica?.recentConfigs.every(({ leaderThrottled }) => leaderThrottled === '*')) continue
+        const recent = state.sent.filter(({ fromUs }) => !node.mayHaveWaited(fromUs, WINDOW_US))
+        state.sent = [...recent, { fromUs: request.atUs, toUs: model.nowUs, bytes: records.length }]
+        const { isr, adoptedUs = Infinity } = model.leaderships.of(replica) ?? {}
+        if (isr?.includes(request.client) || adoptedUs >= request.atUs) continue
+        const bytes = recent.reduce((sum, each) => sum + (each.toUs < request.atUs ? each.bytes : 0), 0)
+        const rates = [node.recentImageEnd, node.imageEnd].map((offset) =>
+          Number(model.settings.brokerValue(id, 'leader.replication.throttled.rate', offset)),
+        )
+        const sends = `sends records of ${replica.name} to node ${request.client} after ${bytes} bytes in ${SAMPLES} s`
+        return bytes <= Math.max(...rates) * SAMPLES || `${sends}, although its throttled rate is ${rates[1]}`
       }
-      return undefined
-    },
+    }
+    return undefined
   },
 })

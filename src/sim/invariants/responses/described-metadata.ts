@@ -28,13 +28,11 @@ export const describedMetadata = protocolRule<Intervals>('S31 described metadata
   source: 'KIP-516; KIP-584; KIP-699; KIP-700; KIP-966; KIP-1073; KAFKA-17492',
   scope: 'node',
   initial: () => new Intervals(),
-  on: {
-    ...ofImages('Metadata', checkMetadata),
-    ...ofImages('DescribeCluster', checkCluster),
-    ...ofImages('DescribeTopicPartitions', checkPage),
-    ...ofImages('FindCoordinator', checkCoordinators),
-    ...ofImages('ApiVersions', checkFeatures),
-  },
+  ...ofImages('Metadata', checkMetadata),
+  ...ofImages('DescribeCluster', checkCluster),
+  ...ofImages('DescribeTopicPartitions', checkPage),
+  ...ofImages('FindCoordinator', checkCoordinators),
+  ...ofImages('ApiVersions', checkFeatures),
 })
 
 function checkCluster({ request, body }: FactOf<'DescribeClusterResponse'>, states: readonly PastState[]): Outcome {
@@ -157,24 +155,22 @@ function checkFeatures({ request: { version }, body }: FactOf<'ApiVersionsRespon
 export const describedQuorum = protocolRule('S31 described quorum', {
   statement: 'DescribeQuorum names the leader of its epoch, all voters, and a high watermark that is committed.',
   source: 'KIP-595; KIP-836',
-  on: {
-    DescribeQuorumResponse(_, { request, body, isFromClient }, { quorum, voters }) {
-      const partition = body.topics[0]?.partitions[0]
-      if (!isFromClient || partition === undefined || partition.errorCode === errorCode.NOT_LEADER_OR_FOLLOWER) return
-      const { errorCode: code, leaderId, leaderEpoch: epoch, highWatermark, currentVoters, observers } = partition
-      const isOther = request.body.topics[0]?.topicName !== '__cluster_metadata'
-      if (isOther || code !== errorCode.NONE)
-        return checkCode('DescribeQuorum', code, codesIf({ UNKNOWN_TOPIC_OR_PARTITION: isOther }))
-      const leaderEnd = currentVoters.find(({ replicaId }) => replicaId === leaderId)?.logEndOffset ?? -1
-      const furthest = Math.max(...[...currentVoters, ...observers].map(({ logEndOffset }) => logEndOffset))
-      const committedEnd = Math.min(leaderEnd, quorum.highWatermark)
-      const ids = currentVoters.map(({ replicaId }) => replicaId)
-      return firstViolation(
-        checkEquals(`DescribeQuorum, as the leader of epoch ${epoch},`, leaderId, [quorum.leaderOf(epoch)]),
-        checkEquals('DescribeQuorum, as voters,', ids.sort(), [voters.toSorted()]),
-        checkBetween('DescribeQuorum returned the high watermark', highWatermark, -1, committedEnd),
-        checkBetween('DescribeQuorum returned a replica with the log end', furthest, 0, leaderEnd),
-      )
-    },
+  DescribeQuorumResponse(_, { request, body, isFromClient }, { quorum, voters }) {
+    const partition = body.topics[0]?.partitions[0]
+    if (!isFromClient || partition === undefined || partition.errorCode === errorCode.NOT_LEADER_OR_FOLLOWER) return
+    const { errorCode: code, leaderId, leaderEpoch: epoch, highWatermark, currentVoters, observers } = partition
+    const isOther = request.body.topics[0]?.topicName !== '__cluster_metadata'
+    if (isOther || code !== errorCode.NONE)
+      return checkCode('DescribeQuorum', code, codesIf({ UNKNOWN_TOPIC_OR_PARTITION: isOther }))
+    const leaderEnd = currentVoters.find(({ replicaId }) => replicaId === leaderId)?.logEndOffset ?? -1
+    const furthest = Math.max(...[...currentVoters, ...observers].map(({ logEndOffset }) => logEndOffset))
+    const committedEnd = Math.min(leaderEnd, quorum.highWatermark)
+    const ids = currentVoters.map(({ replicaId }) => replicaId)
+    return firstViolation(
+      checkEquals(`DescribeQuorum, as the leader of epoch ${epoch},`, leaderId, [quorum.leaderOf(epoch)]),
+      checkEquals('DescribeQuorum, as voters,', ids.sort(), [voters.toSorted()]),
+      checkBetween('DescribeQuorum returned the high watermark', highWatermark, -1, committedEnd),
+      checkBetween('DescribeQuorum returned a replica with the log end', furthest, 0, leaderEnd),
+    )
   },
 })

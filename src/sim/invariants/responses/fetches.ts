@@ -19,22 +19,20 @@ export const fetches = protocolRule<Intervals>('S30 fetches', {
   source: 'KIP-74; KIP-98; KIP-101; KIP-279; KIP-320; KIP-392',
   scope: 'node',
   initial: () => new Intervals(),
-  on: {
-    // Partitions that the request leaves to its session, and those that the response omits, are not checked.
-    ...ofPartitions('Fetch', entriesOf, (asked) => {
-      const { fact, entry } = asked
-      const results = fact.body.responses.find((one) => one.topic === entry.topic && one.topicId === entry.topicId)
-      const result = results?.partitions.find(({ partitionIndex }) => partitionIndex === entry.index)
-      const isForAnyReplica = fact.request.version >= ANY_REPLICA_SINCE
-      return result && checkRouted(asked, result, checkFetch, { isForAnyReplica })
+  // Partitions that the request leaves to its session, and those that the response omits, are not checked.
+  ...ofPartitions('Fetch', entriesOf, (asked) => {
+    const { fact, entry } = asked
+    const results = fact.body.responses.find((one) => one.topic === entry.topic && one.topicId === entry.topicId)
+    const result = results?.partitions.find(({ partitionIndex }) => partitionIndex === entry.index)
+    const isForAnyReplica = fact.request.version >= ANY_REPLICA_SINCE
+    return result && checkRouted(asked, result, checkFetch, { isForAnyReplica })
+  }),
+  ...ofPartitions('OffsetForLeaderEpoch', entriesOf, (asked) =>
+    checkRouted(asked, entriesOf(asked.fact.body)[asked.at], (served, result) => {
+      if (result.errorCode !== errorCode.NONE) return checkCode(served.what, result.errorCode, [])
+      return checkEpochEnd(served, served.entry.leaderEpoch, result.leaderEpoch, result.endOffset)
     }),
-    ...ofPartitions('OffsetForLeaderEpoch', entriesOf, (asked) =>
-      checkRouted(asked, entriesOf(asked.fact.body)[asked.at], (served, result) => {
-        if (result.errorCode !== errorCode.NONE) return checkCode(served.what, result.errorCode, [])
-        return checkEpochEnd(served, served.entry.leaderEpoch, result.leaderEpoch, result.endOffset)
-      }),
-    ),
-  },
+  ),
 })
 
 function checkFetch(served: Fetch, result: Result): Outcome {
@@ -148,32 +146,30 @@ export const incrementalResponses = protocolRule('S30 incremental fetches omit w
   source: 'KIP-227',
   scope: 'node',
   initial: () => new Map<number, Reported>(),
-  on: {
-    ProcessEnded: (sessions) => sessions.clear(),
-    FetchResponse(sessions, { request, body: { sessionId, responses } }, { topicNames }) {
-      if (sessionId === 0) return undefined
-      const { sessionEpoch, topics } = request.body
-      const reported: Reported = (sessionEpoch > 0 && sessions.get(sessionId)) || new Map()
-      sessions.set(sessionId, reported)
-      for (const { topic, topicId, partitions } of topics)
-        for (const { partition } of partitions) reported.delete(`${topic}${topicId}/${partition}`)
-      for (const { topic, topicId, partitions } of responses) {
-        for (const result of partitions) {
-          const { partitionIndex, highWatermark, logStartOffset } = result
-          const key = `${topic}${topicId}/${partitionIndex}`
-          const before = reported.get(key)
-          const isSame = before?.highWatermark === highWatermark && before.logStartOffset === logStartOffset
-          // A client ignores the offsets of a refusal.
-          if (result.errorCode !== errorCode.NONE || result.divergingEpoch.endOffset >= 0) reported.delete(key)
-          else if (!isSame) reported.set(key, { highWatermark, logStartOffset })
-          else if (!result.records?.length && result.preferredReadReplica < 0) {
-            const partition = `${topic || topicNames.get(topicId)}-${partitionIndex}`
-            const message = `the fetch of ${request.clientId} in session epoch ${sessionEpoch} returned ${partition} unchanged`
-            return { message, partition }
-          }
+  ProcessEnded: (sessions) => sessions.clear(),
+  FetchResponse(sessions, { request, body: { sessionId, responses } }, { topicNames }) {
+    if (sessionId === 0) return undefined
+    const { sessionEpoch, topics } = request.body
+    const reported: Reported = (sessionEpoch > 0 && sessions.get(sessionId)) || new Map()
+    sessions.set(sessionId, reported)
+    for (const { topic, topicId, partitions } of topics)
+      for (const { partition } of partitions) reported.delete(`${topic}${topicId}/${partition}`)
+    for (const { topic, topicId, partitions } of responses) {
+      for (const result of partitions) {
+        const { partitionIndex, highWatermark, logStartOffset } = result
+        const key = `${topic}${topicId}/${partitionIndex}`
+        const before = reported.get(key)
+        const isSame = before?.highWatermark === highWatermark && before.logStartOffset === logStartOffset
+        // A client ignores the offsets of a refusal.
+        if (result.errorCode !== errorCode.NONE || result.divergingEpoch.endOffset >= 0) reported.delete(key)
+        else if (!isSame) reported.set(key, { highWatermark, logStartOffset })
+        else if (!result.records?.length && result.preferredReadReplica < 0) {
+          const partition = `${topic || topicNames.get(topicId)}-${partitionIndex}`
+          const message = `the fetch of ${request.clientId} in session epoch ${sessionEpoch} returned ${partition} unchanged`
+          return { message, partition }
         }
       }
-      return true
-    },
+    }
+    return true
   },
 })

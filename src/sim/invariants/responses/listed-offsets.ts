@@ -22,7 +22,7 @@ export const listedOffsets = guarantee<Intervals>('S5 offsets for times', {
   source: 'KIP-79; KIP-207; KIP-320; KIP-734',
   scope: 'node',
   initial: () => new Intervals(),
-  on: ofPartitions('ListOffsets', entriesOf, (asked) => {
+  ...ofPartitions('ListOffsets', entriesOf, (asked) => {
     const { request, body } = asked.fact
     const { topic, index, timestamp } = asked.entry
     const listed = entriesOf(body).find((one) => one.topic === topic && one.index === index)

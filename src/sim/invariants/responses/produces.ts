@@ -30,7 +30,7 @@ export const produces = protocolRule<Intervals>('S30 produces', {
   source: 'Kafka protocol guide; KIP-32; KIP-98; KIP-110',
   scope: 'node',
   initial: () => new Intervals(),
-  on: ofPartitions('Produce', entriesOf, (asked) => {
+  ...ofPartitions('Produce', entriesOf, (asked) => {
     const { model, fact, entry, at } = asked
     const result = fact.body.responses.flatMap(({ partitionResponses }) => partitionResponses)[at]
     const code = result?.errorCode ?? errorCode.NONE

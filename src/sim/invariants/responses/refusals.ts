@@ -13,24 +13,22 @@ export const fixedResponses = protocolRule('S31 fixed responses', {
   statement:
     'Without an authorizer, requests about ACLs are refused as unsupported. Malformed ApiVersions and InitProducerId requests are refused as invalid.',
   source: 'KIP-140; KIP-360; KIP-511',
-  on: {
-    DescribeAclsResponse: (_, { node, body }, model) => checkDisabled(model.node(node), 'DescribeAcls', [body], 1),
-    CreateAclsResponse: (_, { node, request, body }, model) =>
-      checkDisabled(model.node(node), 'CreateAcls', body.results, request.body.creations.length),
-    DeleteAclsResponse: (_, { node, request, body }, model) =>
-      checkDisabled(model.node(node), 'DeleteAcls', body.filterResults, request.body.filters.length),
-    ApiVersionsResponse(_, { request: { version, body: sent }, body }) {
-      const isValid = SOFTWARE_WORD.test(sent.clientSoftwareName) && SOFTWARE_WORD.test(sent.clientSoftwareVersion)
-      return checkCode('ApiVersions', body.errorCode, codesIf({ INVALID_REQUEST: version >= 3 && !isValid }))
-    },
-    InitProducerIdResponse(_, { request, body }) {
-      const { transactionalId, producerId, producerEpoch } = request.body
-      if (transactionalId !== null) return undefined
-      const isInvalid = producerId < 0 !== producerEpoch < 0
-      // The broker may be waiting for a block of ids from the controller.
-      if (!isInvalid && body.errorCode === errorCode.COORDINATOR_LOAD_IN_PROGRESS) return undefined
-      return checkCode('InitProducerId', body.errorCode, codesIf({ INVALID_REQUEST: isInvalid }))
-    },
+  DescribeAclsResponse: (_, { node, body }, model) => checkDisabled(model.node(node), 'DescribeAcls', [body], 1),
+  CreateAclsResponse: (_, { node, request, body }, model) =>
+    checkDisabled(model.node(node), 'CreateAcls', body.results, request.body.creations.length),
+  DeleteAclsResponse: (_, { node, request, body }, model) =>
+    checkDisabled(model.node(node), 'DeleteAcls', body.filterResults, request.body.filters.length),
+  ApiVersionsResponse(_, { request: { version, body: sent }, body }) {
+    const isValid = SOFTWARE_WORD.test(sent.clientSoftwareName) && SOFTWARE_WORD.test(sent.clientSoftwareVersion)
+    return checkCode('ApiVersions', body.errorCode, codesIf({ INVALID_REQUEST: version >= 3 && !isValid }))
+  },
+  InitProducerIdResponse(_, { request, body }) {
+    const { transactionalId, producerId, producerEpoch } = request.body
+    if (transactionalId !== null) return undefined
+    const isInvalid = producerId < 0 !== producerEpoch < 0
+    // The broker may be waiting for a block of ids from the controller.
+    if (!isInvalid && body.errorCode === errorCode.COORDINATOR_LOAD_IN_PROGRESS) return undefined
+    return checkCode('InitProducerId', body.errorCode, codesIf({ INVALID_REQUEST: isInvalid }))
   },
 })
 
@@ -56,16 +54,14 @@ export const peersAreUnderstood = protocolRule('S24 peers are understood', {
   statement:
     'A node never refuses a request of another node of its cluster as invalid, unsupported or foreign. A controller refuses a request that has such a flaw with the error for it.',
   source: 'Kafka protocol guide; KIP-497; KIP-595; KIP-630; KIP-631; KIP-858',
-  on: {
-    InvalidRequestAnswered: (_, { node, api, flaw, expected, error }) =>
-      error === expected ||
-      `controller ${node} responds to ${expected === errorCode.NONE ? 'a valid' : 'an invalid'} ${api} (${flaw}) with ${errorName(error)} instead of ${errorName(expected)}`,
-    Response(_, { node, request, isFromClient, body }) {
-      if (isFromClient || !ownRequests.has(request.api.key)) return undefined
-      const error = misunderstandingIn(body)
-      if (error === undefined) return true
-      return `node ${node} refuses the ${request.api.name} of node ${request.client} with ${error}`
-    },
+  InvalidRequestAnswered: (_, { node, api, flaw, expected, error }) =>
+    error === expected ||
+    `controller ${node} responds to ${expected === errorCode.NONE ? 'a valid' : 'an invalid'} ${api} (${flaw}) with ${errorName(error)} instead of ${errorName(expected)}`,
+  Response(_, { node, request, isFromClient, body }) {
+    if (isFromClient || !ownRequests.has(request.api.key)) return undefined
+    const error = misunderstandingIn(body)
+    if (error === undefined) return true
+    return `node ${node} refuses the ${request.api.name} of node ${request.client} with ${error}`
   },
 })
 

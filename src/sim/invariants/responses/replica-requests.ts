@@ -18,7 +18,7 @@ export const describedProducers = protocolRule<Intervals>('S30 described produce
   source: 'KIP-664',
   scope: 'node',
   initial: () => new Intervals(),
-  on: ofPartitions('DescribeProducers', namedIn, (asked) => {
+  ...ofPartitions('DescribeProducers', namedIn, (asked) => {
     const result = entriesOf(asked.fact.body)[asked.at]
     const invalid = codesIf({ INVALID_TOPIC_EXCEPTION: !isValidTopicName(asked.entry.topic) })
     return checkRouted(asked, result, checkProducers, { invalid, isForAnyReplica: true })
@@ -66,7 +66,7 @@ export const recordDeletions = protocolRule('S30 record deletions', {
   source: 'KIP-107',
   scope: 'node',
   initial: () => new Intervals(),
-  on: ofPartitions('DeleteRecords', entriesOf, (asked) => {
+  ...ofPartitions('DeleteRecords', entriesOf, (asked) => {
     const result = entriesOf(asked.fact.body)[asked.at]
     const invalid = codesIf({ INVALID_TOPIC_EXCEPTION: isInternalName(asked.entry.topic) })
     return checkRouted(asked, result, (served, { errorCode: code }) => checkDeletion(served, code), { invalid })
@@ -95,18 +95,16 @@ export const logDirectories = protocolRule('S30 log directories', {
   source: 'KIP-113',
   scope: 'node',
   initial: () => new Intervals(),
-  on: {
-    ...ofPartitions('DescribeLogDirs', allPartitions, checkDirectory),
-    ...ofPartitions('AlterReplicaLogDirs', movesOf, ({ fact, entry, at, before, absence, what }) => {
-      const refusals = codesIf({
-        // A simulated broker has the root of its disk as its directory.
-        LOG_DIR_NOT_FOUND: entry.path !== '/',
-        UNKNOWN_TOPIC_OR_PARTITION: absence !== errorCode.NONE,
-        REPLICA_NOT_AVAILABLE: absence === errorCode.NONE && before === undefined,
-      })
-      return checkCode(what, fact.body.results.flatMap(({ partitions }) => partitions)[at]?.errorCode ?? -1, refusals)
-    }),
-  },
+  ...ofPartitions('DescribeLogDirs', allPartitions, checkDirectory),
+  ...ofPartitions('AlterReplicaLogDirs', movesOf, ({ fact, entry, at, before, absence, what }) => {
+    const refusals = codesIf({
+      // A simulated broker has the root of its disk as its directory.
+      LOG_DIR_NOT_FOUND: entry.path !== '/',
+      UNKNOWN_TOPIC_OR_PARTITION: absence !== errorCode.NONE,
+      REPLICA_NOT_AVAILABLE: absence === errorCode.NONE && before === undefined,
+    })
+    return checkCode(what, fact.body.results.flatMap(({ partitions }) => partitions)[at]?.errorCode ?? -1, refusals)
+  }),
 })
 
 function allPartitions(_: unknown, { metadata: { partitions, topics } }: Model) {

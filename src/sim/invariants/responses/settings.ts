@@ -35,30 +35,28 @@ export const describedSettings = protocolRule<Intervals>('S31 described settings
   source: 'KIP-226; KIP-1142',
   scope: 'node',
   initial: () => new Intervals(),
-  on: {
-    ...ofImages('DescribeConfigs', (fact, states, model) =>
-      checkEach(fact.request.body.resources.keys(), (at) => {
-        const outcomes = states.map((state) => checkResource(model, state, fact, at))
-        return outcomes.includes(true) || outcomes.at(-1)
-      }),
-    ),
-    ...ofImages('ListConfigResources', ({ request, body }, states) => {
-      const asked = request.body.resourceTypes
-      const types = request.version === 0 || asked.length > 0 ? asked : resourceTypes
-      const refusals = codesIf({ UNSUPPORTED_VERSION: without(types, resourceTypes).length > 0 })
-      if (refusals.length > 0 || body.errorCode !== errorCode.NONE)
-        return checkCode('ListConfigResources', body.errorCode, refusals)
-      const listed = body.configResources.filter(({ resourceType }) => resourceType !== RESOURCE_GROUP)
-      const actual = listed.map((one) => `${one.resourceType}/${one.resourceName}`).sort()
-      const expected = states.map(({ topics, brokers }) => {
-        const live = [...brokers].flatMap(([id, { isFenced }]) => (isFenced ? [] : String(id)))
-        const namesOf = (type: number) =>
-          type === RESOURCE_TOPIC ? [...topics.values()] : type === RESOURCE_BROKER || type === LOGGER ? live : []
-        return distinct(types.flatMap((type) => namesOf(type).map((name) => `${type}/${name}`)))
-      })
-      return checkEquals('ListConfigResources', actual, expected)
+  ...ofImages('DescribeConfigs', (fact, states, model) =>
+    checkEach(fact.request.body.resources.keys(), (at) => {
+      const outcomes = states.map((state) => checkResource(model, state, fact, at))
+      return outcomes.includes(true) || outcomes.at(-1)
     }),
-  },
+  ),
+  ...ofImages('ListConfigResources', ({ request, body }, states) => {
+    const asked = request.body.resourceTypes
+    const types = request.version === 0 || asked.length > 0 ? asked : resourceTypes
+    const refusals = codesIf({ UNSUPPORTED_VERSION: without(types, resourceTypes).length > 0 })
+    if (refusals.length > 0 || body.errorCode !== errorCode.NONE)
+      return checkCode('ListConfigResources', body.errorCode, refusals)
+    const listed = body.configResources.filter(({ resourceType }) => resourceType !== RESOURCE_GROUP)
+    const actual = listed.map((one) => `${one.resourceType}/${one.resourceName}`).sort()
+    const expected = states.map(({ topics, brokers }) => {
+      const live = [...brokers].flatMap(([id, { isFenced }]) => (isFenced ? [] : String(id)))
+      const namesOf = (type: number) =>
+        type === RESOURCE_TOPIC ? [...topics.values()] : type === RESOURCE_BROKER || type === LOGGER ? live : []
+      return distinct(types.flatMap((type) => namesOf(type).map((name) => `${type}/${name}`)))
+    })
+    return checkEquals('ListConfigResources', actual, expected)
+  }),
 })
 
 function checkResource(model: Model, state: PastState, { node, request, body }: Response, at: number): Outcome {
@@ -111,7 +109,7 @@ export const settingChanges = protocolRule('S32 setting changes', {
   statement:
     'The settings of a topic or broker change exactly if the request is valid, all at once, and exactly as it says.',
   source: 'KIP-133; KIP-226; KIP-339',
-  on: { ControllerResponded: ofResponses({ AlterConfigs: checkAltered, IncrementalAlterConfigs: checkAltered }) },
+  ControllerResponded: ofResponses({ AlterConfigs: checkAltered, IncrementalAlterConfigs: checkAltered }),
 })
 
 function checkAltered(fact: Responded<'AlterConfigs'>, model: Model): Outcome {

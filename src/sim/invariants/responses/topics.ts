@@ -27,13 +27,11 @@ const PARTITIONS_MAX = 10_000
 export const topicChanges = protocolRule('S32 topic changes', {
   statement: 'A topic is created, grown or deleted exactly if the request is valid, and exactly as it says.',
   source: 'KIP-4; KIP-195; KIP-516',
-  on: {
-    ControllerResponded: ofResponses({
-      CreateTopics: checkCreated,
-      CreatePartitions: checkGrown,
-      DeleteTopics: checkDeleted,
-    }),
-  },
+  ControllerResponded: ofResponses({
+    CreateTopics: checkCreated,
+    CreatePartitions: checkGrown,
+    DeleteTopics: checkDeleted,
+  }),
 })
 
 function checkCreated(fact: Responded<'CreateTopics'>): Outcome {
@@ -173,24 +171,22 @@ export const requestedChanges = guarantee<WeakMap<object, Set<string>>>('S32 onl
     'Topics, their partitions and settings change only for a request that is in progress, that does not only validate, and that is not refused.',
   source: 'KIP-4; KIP-108',
   initial: () => new WeakMap(),
-  on: {
-    ControllerDecided: (changed, fact) =>
-      checkEach(fact.records, (record) => {
-        const [name, requests = []] = causeOf(fact, record) ?? []
-        if (name === undefined) return undefined
-        const [request, another] = requests.filter(({ body }) => !body.validateOnly)
-        if (!request) return `controller ${fact.node} writes a ${record.type} for "${name}", which no request asks for`
-        if (!another) changed.set(request, (changed.get(request) ?? new Set()).add(name))
-        return true
-      }),
-    ControllerResponded: (changed, fact) =>
-      checkEach(changed.get(fact.request) ?? [], (name) => {
-        const { topics, results, responses } = fact.response as Results
-        const own = (topics ?? results ?? responses ?? []).filter((one) => (one.name ?? one.resourceName) === name)
-        const isRefused = own.length > 0 && !own.some((one) => unrefusedCodes.includes(one.errorCode))
-        return !isRefused || `controller ${fact.node} refuses a change of "${name}", but has made it`
-      }),
-  },
+  ControllerDecided: (changed, fact) =>
+    checkEach(fact.records, (record) => {
+      const [name, requests = []] = causeOf(fact, record) ?? []
+      if (name === undefined) return undefined
+      const [request, another] = requests.filter(({ body }) => !body.validateOnly)
+      if (!request) return `controller ${fact.node} writes a ${record.type} for "${name}", which no request asks for`
+      if (!another) changed.set(request, (changed.get(request) ?? new Set()).add(name))
+      return true
+    }),
+  ControllerResponded: (changed, fact) =>
+    checkEach(changed.get(fact.request) ?? [], (name) => {
+      const { topics, results, responses } = fact.response as Results
+      const own = (topics ?? results ?? responses ?? []).filter((one) => (one.name ?? one.resourceName) === name)
+      const isRefused = own.length > 0 && !own.some((one) => unrefusedCodes.includes(one.errorCode))
+      return !isRefused || `controller ${fact.node} refuses a change of "${name}", but has made it`
+    }),
 })
 
 /** The name that a record changes, and the pending requests that ask for that. Undefined if it needs none. */
@@ -231,19 +227,17 @@ export const automaticTopics = protocolRule<Set<string>>('S32 topics are created
     'A topic that no client has asked to create is internal, or was named in a Metadata request that allows its creation while auto.create.topics.enable is true.',
   source: 'KIP-361; Kafka documentation, auto.create.topics.enable',
   initial: () => new Set(),
-  on: {
-    CreateTopicsRequest(allowed, { isFromClient, body }) {
-      if (isFromClient) for (const { name } of body.topics) allowed.add(name)
-    },
-    MetadataRequest(allowed, { node, request, body }, model) {
-      if (request.version >= 4 && !body.allowAutoTopicCreation) return
-      if (isDisabled(model, node, 'auto.create.topics.enable')) return
-      for (const { name } of body.topics ?? []) allowed.add(name ?? '')
-    },
-    MetadataBatchCommitted: (allowed, { records }) =>
-      checkEach(records, (record) => {
-        if (record.type !== 'TopicRecord' || record.name.startsWith('__')) return undefined
-        return allowed.has(record.name) || `topic "${record.name}" is created, although no request allows that`
-      }),
+  CreateTopicsRequest(allowed, { isFromClient, body }) {
+    if (isFromClient) for (const { name } of body.topics) allowed.add(name)
   },
+  MetadataRequest(allowed, { node, request, body }, model) {
+    if (request.version >= 4 && !body.allowAutoTopicCreation) return
+    if (isDisabled(model, node, 'auto.create.topics.enable')) return
+    for (const { name } of body.topics ?? []) allowed.add(name ?? '')
+  },
+  MetadataBatchCommitted: (allowed, { records }) =>
+    checkEach(records, (record) => {
+      if (record.type !== 'TopicRecord' || record.name.startsWith('__')) return undefined
+      return allowed.has(record.name) || `topic "${record.name}" is created, although no request allows that`
+    }),
 })

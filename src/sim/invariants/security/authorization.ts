@@ -33,46 +33,43 @@ export const aclsAreEnforced = guarantee<FetchSessions>('S41 ACLs are enforced',
     'No request succeeds that the ACLs deny, as the deciding node has them, and no request is denied that they allow. No response reveals what they hide.',
   source: 'KIP-11; KIP-590; KIP-801',
   initial: () => new Map(),
-  on: {
-    Served(fetchSessions, fact, model) {
-      const { request, body, session } = fact
-      if (session === undefined || !fact.isFromClient) return undefined
-      const node = model.node(fact.node)
-      const denials = denialsIn(body)
-      const problem = (about: string, why: string, verb = about) => ({
-        about,
-        message: `${node.name} ${verb} the ${request.api.name} request of ${session.user} (${request.clientId}), ${why}`,
-      })
-      if (!isTenant(request.clientId)) return denials.length === 0 || problem('denied', 'who may do everything')
-      const rule = neededPermissions.get(request.api)!
-      const asked = request.api === apis.fetch ? checkedFetch(fetchSessions, fact) : request.body
-      const has = (...codes: readonly number[]) => hasCode(body, ...codes)
-      if (asked === undefined || has(...UNCHECKED) || (rule.isForwarded && hasCode(body, ...UNDECIDED)))
-        return undefined
-      const states = rule.isForwarded ? [...fact.states, ...fact.statesOfControllers()] : fact.states
-      const mayBe = (need: Need, isHeld: boolean) =>
-        states.some(
-          (state) => need.some((each) => isAllowed(state, node.options.settings, session.user, each)) === isHeld,
-        )
-      const createsTopics = node.isEnabled('auto.create.topics.enable')
-      const given = { version: request.version, has, topicNames: model.topicNames, createsTopics }
-      const needs = rule.needs?.(asked as never, given) ?? []
-      const lacked = denials.length === 0 && needs.find((need) => !mayBe(need, true))
-      if (lacked) return problem('served', `although the ACLs do not allow ${textOf(lacked)}`)
-      const missing = needs.filter((need) => mayBe(need, false)).map((need) => need.about ?? need[0]!)
-      for (const { type, name, part } of denials) {
-        if (!missing.some((each) => each.type === type && (type !== 'Topic' || (name ?? each.name) === each.name)))
-          return problem('denied', `although the ACLs allow what it needs on ${type} ${name ?? ''}`.trim())
-        const known = contentsOf(asked).map(([, value]) => value)
-        const visible = missing.filter((each) => mayBe([{ ...each, operation: 'Describe' }], true))
-        const leak = contentsOf(part).find(
-          ([, value]) => !known.includes(value) && !visible.some((each) => each.name === value),
-        )
-        if (leak) return problem('leak', `but revealed the ${leak[0]}`, 'denied')
-      }
-      const [shown, isHeld] = rule.shows?.(body as never, given).find((claim) => !mayBe(...claim)) ?? []
-      return !shown || problem('leak', `as if the ACLs ${isHeld ? 'allowed' : 'denied'} ${textOf(shown)}`, 'answered')
-    },
+  Served(fetchSessions, fact, model) {
+    const { request, body, session } = fact
+    if (session === undefined || !fact.isFromClient) return undefined
+    const node = model.node(fact.node)
+    const denials = denialsIn(body)
+    const problem = (about: string, why: string, verb = about) => ({
+      about,
+      message: `${node.name} ${verb} the ${request.api.name} request of ${session.user} (${request.clientId}), ${why}`,
+    })
+    if (!isTenant(request.clientId)) return denials.length === 0 || problem('denied', 'who may do everything')
+    const rule = neededPermissions.get(request.api)!
+    const asked = request.api === apis.fetch ? checkedFetch(fetchSessions, fact) : request.body
+    const has = (...codes: readonly number[]) => hasCode(body, ...codes)
+    if (asked === undefined || has(...UNCHECKED) || (rule.isForwarded && hasCode(body, ...UNDECIDED))) return undefined
+    const states = rule.isForwarded ? [...fact.states, ...fact.statesOfControllers()] : fact.states
+    const mayBe = (need: Need, isHeld: boolean) =>
+      states.some(
+        (state) => need.some((each) => isAllowed(state, node.options.settings, session.user, each)) === isHeld,
+      )
+    const createsTopics = node.isEnabled('auto.create.topics.enable')
+    const given = { version: request.version, has, topicNames: model.topicNames, createsTopics }
+    const needs = rule.needs?.(asked as never, given) ?? []
+    const lacked = denials.length === 0 && needs.find((need) => !mayBe(need, true))
+    if (lacked) return problem('served', `although the ACLs do not allow ${textOf(lacked)}`)
+    const missing = needs.filter((need) => mayBe(need, false)).map((need) => need.about ?? need[0]!)
+    for (const { type, name, part } of denials) {
+      if (!missing.some((each) => each.type === type && (type !== 'Topic' || (name ?? each.name) === each.name)))
+        return problem('denied', `although the ACLs allow what it needs on ${type} ${name ?? ''}`.trim())
+      const known = contentsOf(asked).map(([, value]) => value)
+      const visible = missing.filter((each) => mayBe([{ ...each, operation: 'Describe' }], true))
+      const leak = contentsOf(part).find(
+        ([, value]) => !known.includes(value) && !visible.some((each) => each.name === value),
+      )
+      if (leak) return problem('leak', `but revealed the ${leak[0]}`, 'denied')
+    }
+    const [shown, isHeld] = rule.shows?.(body as never, given).find((claim) => !mayBe(...claim)) ?? []
+    return !shown || problem('leak', `as if the ACLs ${isHeld ? 'allowed' : 'denied'} ${textOf(shown)}`, 'answered')
   },
 })
 

@@ -38,18 +38,16 @@ export const quotasAreEnforced = guarantee<State>('S42 quotas are enforced', {
   source: 'KIP-13; KIP-55; KIP-124; KIP-219',
   scope: 'node',
   initial: () => ({ uses: new Map(), throttled: new Map() }),
-  on: {
-    ProcessEnded: ({ uses }) => uses.clear(),
-    Served(state, fact, model) {
-      const { throttleTimeMs: throttleMs = 0 } = fact.body as { readonly throttleTimeMs?: number }
-      if (throttleMs > 0 && !isLimited(fact)) {
-        const message = `the ${fact.request.api.name} request of ${fact.request.clientId} was throttled, but no quota limits it`
-        return { about: 'cause', message }
-      }
-      if (!isTenant(fact.request.clientId)) return undefined
-      const checks = amountsOf(fact).map(([key, amount]) => checkUse(state, fact, model, { key, amount, throttleMs }))
-      return checkEach([checkMuting(state, fact, model.node(fact.node), throttleMs), ...checks], (outcome) => outcome)
-    },
+  ProcessEnded: ({ uses }) => uses.clear(),
+  Served(state, fact, model) {
+    const { throttleTimeMs: throttleMs = 0 } = fact.body as { readonly throttleTimeMs?: number }
+    if (throttleMs > 0 && !isLimited(fact)) {
+      const message = `the ${fact.request.api.name} request of ${fact.request.clientId} was throttled, but no quota limits it`
+      return { about: 'cause', message }
+    }
+    if (!isTenant(fact.request.clientId)) return undefined
+    const checks = amountsOf(fact).map(([key, amount]) => checkUse(state, fact, model, { key, amount, throttleMs }))
+    return checkEach([checkMuting(state, fact, model.node(fact.node), throttleMs), ...checks], (outcome) => outcome)
   },
 })
 
@@ -58,19 +56,17 @@ export const mutingEnds = guarantee<Map<string | null, number>>('L9 muting ends'
   statement: 'A throttled client is served again when its throttle time is over.',
   source: 'KIP-219',
   initial: () => new Map(),
-  on: {
-    Served(machines, { request: { clientId, client } }) {
-      if (!isTenant(clientId)) return undefined
-      machines.set(clientId, client)
-      return true
-    },
-    TenantWaited(machines, { node: id, tenant, sinceUs, throttleMs, overdueMs }, model) {
-      const node = model.node(id)
-      const parties = [id, machines.get(tenant) ?? id]
-      if (model.clock.allQuietSinceUs(parties) > sinceUs || !node.isServing) return undefined
-      if (overdueMs * 1000 <= PROMPT_US + node.momentUs + HOPS * model.latencyUs) return undefined
-      return `${node.name} throttled ${tenant} for ${throttleMs} ms, but has not served it ${overdueMs} ms after that`
-    },
+  Served(machines, { request: { clientId, client } }) {
+    if (!isTenant(clientId)) return undefined
+    machines.set(clientId, client)
+    return true
+  },
+  TenantWaited(machines, { node: id, tenant, sinceUs, throttleMs, overdueMs }, model) {
+    const node = model.node(id)
+    const parties = [id, machines.get(tenant) ?? id]
+    if (model.clock.allQuietSinceUs(parties) > sinceUs || !node.isServing) return undefined
+    if (overdueMs * 1000 <= PROMPT_US + node.momentUs + HOPS * model.latencyUs) return undefined
+    return `${node.name} throttled ${tenant} for ${throttleMs} ms, but has not served it ${overdueMs} ms after that`
   },
 })
 

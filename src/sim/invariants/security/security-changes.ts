@@ -142,8 +142,5 @@ export const securityChangesTakeEffect = guarantee('S43 security changes take ef
   statement:
     'A change of ACLs, quotas or SCRAM credentials is acknowledged after its commit, or refused for a reason. A node describes them as its metadata has them.',
   source: 'KIP-140; KIP-546; KIP-554',
-  on: {
-    Served: (_, fact) =>
-      fact.request.clientId === ADMINISTRATOR ? checks.get(fact.request.api.key)?.(fact) : undefined,
-  },
+  Served: (_, fact) => (fact.request.clientId === ADMINISTRATOR ? checks.get(fact.request.api.key)?.(fact) : undefined),
 })

@@ -18,32 +18,30 @@ export const atomicity = guarantee<WeakMap<StateRecord, number>>('S12 transactio
     'Every marker repeats the committed decision of its transaction, and ends no records of another one. A transaction is complete only when all its partitions have committed their markers.',
   source: 'KIP-98; KIP-890; KIP-1228',
   initial: () => new WeakMap(),
-  on: {
-    TransactionalBatchCommitted(_, fact, model) {
-      const { log, batch, placement } = fact
-      if (placement.marker === undefined) return undefined
-      const problem = markerProblem(fact, model)
-      if (problem === undefined) return true
-      const { baseOffset: offset } = batch.header
-      const marker = `${placement.marker.isAborted ? 'an abort' : 'a commit'} marker of ${producerOf(batch.header)}`
-      return { message: `${log.name} has ${marker} at offset ${offset}, but ${problem}`, offset, about: 'marker' }
-    },
-    WriteTxnMarkersRequest: (_, fact, model) =>
-      fact.isFromClient ? undefined : checkEach(fact.body.markers, (marker) => checkSent(model, fact, marker)),
-    TransactionStateWritten(imageEnds, { term, record, before }, { transactions, metadataHistory }) {
-      const { transactionalId: id, state } = record
-      if (state !== undefined && isPreparing(state)) imageEnds.set(record, term.node.imageEnd)
-      if (before?.state === undefined || !isPreparing(before.state) || state === undefined || !isIdle(state))
-        return undefined
-      const marked = transactions.decidedBy(before)?.marked
-      // AddOffsetsToTxn may name a partition of `__consumer_offsets` before that topic exists.
-      const hadOffsets = metadataHistory.at(imageEnds.get(before) ?? 0).topicId(OFFSETS_TOPIC) !== undefined
-      const due = before.state.partitions.filter((name) => hadOffsets || !isOffsetsPartition(name))
-      const partition = due.find((name) => !marked?.has(name) && transactions.isConsistent(id, name))
-      if (partition === undefined) return true
-      const message = `${term.node.name} completes the transaction of ${id}, but ${partition} has not committed its marker for ${producerOf(before.state)}`
-      return { message, partition, about: 'completion' }
-    },
+  TransactionalBatchCommitted(_, fact, model) {
+    const { log, batch, placement } = fact
+    if (placement.marker === undefined) return undefined
+    const problem = markerProblem(fact, model)
+    if (problem === undefined) return true
+    const { baseOffset: offset } = batch.header
+    const marker = `${placement.marker.isAborted ? 'an abort' : 'a commit'} marker of ${producerOf(batch.header)}`
+    return { message: `${log.name} has ${marker} at offset ${offset}, but ${problem}`, offset, about: 'marker' }
+  },
+  WriteTxnMarkersRequest: (_, fact, model) =>
+    fact.isFromClient ? undefined : checkEach(fact.body.markers, (marker) => checkSent(model, fact, marker)),
+  TransactionStateWritten(imageEnds, { term, record, before }, { transactions, metadataHistory }) {
+    const { transactionalId: id, state } = record
+    if (state !== undefined && isPreparing(state)) imageEnds.set(record, term.node.imageEnd)
+    if (before?.state === undefined || !isPreparing(before.state) || state === undefined || !isIdle(state))
+      return undefined
+    const marked = transactions.decidedBy(before)?.marked
+    // AddOffsetsToTxn may name a partition of `__consumer_offsets` before that topic exists.
+    const hadOffsets = metadataHistory.at(imageEnds.get(before) ?? 0).topicId(OFFSETS_TOPIC) !== undefined
+    const due = before.state.partitions.filter((name) => hadOffsets || !isOffsetsPartition(name))
+    const partition = due.find((name) => !marked?.has(name) && transactions.isConsistent(id, name))
+    if (partition === undefined) return true
+    const message = `${term.node.name} completes the transaction of ${id}, but ${partition} has not committed its marker for ${producerOf(before.state)}`
+    return { message, partition, about: 'completion' }
   },
 })
 
@@ -81,17 +79,15 @@ export const noOrphans = protocolRule('S14 no orphaned transactions', {
   statement:
     'Transactional records are appended only in the epoch of their transaction, after its coordinator has committed that it has their partition, and before its marker. So every open transaction of a partition gets a marker.',
   source: 'KIP-890; KAFKA-14402',
-  on: {
-    TransactionalBatchCommitted(_, { log, batch: { header }, placement }, { lateRequests }) {
-      const { transactionalId, transaction, marker, state, isUnverified } = placement
-      if (marker !== undefined) return undefined
-      if (transaction !== undefined) return true
-      // Nothing else protects a producer of the old protocol. `S12 late requests` reports that.
-      if (isUnverified && lateRequests.usesOldProtocol(header)) return undefined
-      const { baseOffset: offset } = header
-      const records = `${log.name} has records of ${producerOf(header)} at offset ${offset} that no marker will end`
-      return { message: `${records}: ${transactionalId} was ${describeState(state)} when they were appended`, offset }
-    },
+  TransactionalBatchCommitted(_, { log, batch: { header }, placement }, { lateRequests }) {
+    const { transactionalId, transaction, marker, state, isUnverified } = placement
+    if (marker !== undefined) return undefined
+    if (transaction !== undefined) return true
+    // Nothing else protects a producer of the old protocol. `S12 late requests` reports that.
+    if (isUnverified && lateRequests.usesOldProtocol(header)) return undefined
+    const { baseOffset: offset } = header
+    const records = `${log.name} has records of ${producerOf(header)} at offset ${offset} that no marker will end`
+    return { message: `${records}: ${transactionalId} was ${describeState(state)} when they were appended`, offset }
   },
 })
 
@@ -106,14 +102,12 @@ export const lateRequests = guarantee('S12 late requests', {
   statement:
     'A late request does not end or join a later transaction. The old protocol cannot prevent that, so for its producers this is required only by plans with strictTransactions.',
   source: 'KAFKA-17754; KIP-890',
-  on: {
-    TransactionalBatchCommitted: (_, { batch }, model) =>
-      (model.lateRequests.isStrict && model.lateRequests.usesOldProtocol(batch.header)) || undefined,
-    TransactionTorn(_, fact, model) {
-      if (!model.lateRequests.isStrict) return undefined
-      const { transactionalId, cause, partition } = fact
-      const message = `${effects[cause]}: ${transactionalId}, ${producerOf(fact)}, with records in ${partition}`
-      return { message, partition, about: cause }
-    },
+  TransactionalBatchCommitted: (_, { batch }, model) =>
+    (model.lateRequests.isStrict && model.lateRequests.usesOldProtocol(batch.header)) || undefined,
+  TransactionTorn(_, fact, model) {
+    if (!model.lateRequests.isStrict) return undefined
+    const { transactionalId, cause, partition } = fact
+    const message = `${effects[cause]}: ${transactionalId}, ${producerOf(fact)}, with records in ${partition}`
+    return { message, partition, about: cause }
   },
 })

@@ -75,29 +75,27 @@ export const coordinatorResponses = protocolRule('S12 responses agree with the t
     'The response to InitProducerId, AddPartitionsToTxn, AddOffsetsToTxn or EndTxn is right for a state that the transactional id had while the request was pending. It reports success only for what is committed.',
   source: 'KIP-98; KIP-360; KIP-588; KIP-890',
   initial: () => new WeakMap<SeenRequest, number>(),
-  on: {
-    AddPartitionsToTxnRequest: (ends, { node, request }, model) => void ends.set(request, model.node(node).imageEnd),
-    ...ofAnswers<WeakMap<SeenRequest, number>>((ends, fact, model, answer) => {
-      const node = model.node(fact.node)
-      const { command, code, partition } = answer
-      const what = `${fact.request.api.name} for "${command.transactionalId}"`
-      if (partition !== undefined) {
-        const [, topic = '', index] = /^(.*?)-(-?\d+)$/s.exec(partition.name) ?? []
-        const states = model.metadataHistory.since(Math.min(ends.get(fact.request) ?? 0, node.imageEnd))
-        const exists = states.map((state) => state.partition(state.topicId(topic), Number(index)) !== undefined)
-        if (code === errorCode.UNKNOWN_TOPIC_OR_PARTITION && exists.includes(false)) return true
-        const refusal = exists.includes(true) ? errorCode.OPERATION_NOT_ATTEMPTED : errorCode.UNKNOWN_TOPIC_OR_PARTITION
-        if (partition.isRefused || !exists.includes(true)) return checkCode(`${what} and ${topic}`, code, [refusal])
-      }
-      const [isInit, maxMs] = [command.kind === 'init', node.setting('transaction.max.timeout.ms')]
-      const isHalfKnown = (command.producerId === -1) !== (command.producerEpoch === -1)
-      const invalid = codesIf({
-        INVALID_REQUEST: command.transactionalId === '' || (isInit && isHalfKnown),
-        INVALID_TRANSACTION_TIMEOUT: command.kind === 'init' && (command.timeoutMs <= 0 || command.timeoutMs > maxMs),
-      })
-      return invalid.length > 0 ? checkCode(what, code, invalid) : checkAnswer(model, fact, answer)
-    }),
-  },
+  AddPartitionsToTxnRequest: (ends, { node, request }, model) => void ends.set(request, model.node(node).imageEnd),
+  ...ofAnswers<WeakMap<SeenRequest, number>>((ends, fact, model, answer) => {
+    const node = model.node(fact.node)
+    const { command, code, partition } = answer
+    const what = `${fact.request.api.name} for "${command.transactionalId}"`
+    if (partition !== undefined) {
+      const [, topic = '', index] = /^(.*?)-(-?\d+)$/s.exec(partition.name) ?? []
+      const states = model.metadataHistory.since(Math.min(ends.get(fact.request) ?? 0, node.imageEnd))
+      const exists = states.map((state) => state.partition(state.topicId(topic), Number(index)) !== undefined)
+      if (code === errorCode.UNKNOWN_TOPIC_OR_PARTITION && exists.includes(false)) return true
+      const refusal = exists.includes(true) ? errorCode.OPERATION_NOT_ATTEMPTED : errorCode.UNKNOWN_TOPIC_OR_PARTITION
+      if (partition.isRefused || !exists.includes(true)) return checkCode(`${what} and ${topic}`, code, [refusal])
+    }
+    const [isInit, maxMs] = [command.kind === 'init', node.setting('transaction.max.timeout.ms')]
+    const isHalfKnown = (command.producerId === -1) !== (command.producerEpoch === -1)
+    const invalid = codesIf({
+      INVALID_REQUEST: command.transactionalId === '' || (isInit && isHalfKnown),
+      INVALID_TRANSACTION_TIMEOUT: command.kind === 'init' && (command.timeoutMs <= 0 || command.timeoutMs > maxMs),
+    })
+    return invalid.length > 0 ? checkCode(what, code, invalid) : checkAnswer(model, fact, answer)
+  }),
 })
 
 function checkAnswer(model: Model, fact: OnWire, answer: Answer): Outcome {
@@ -167,7 +165,7 @@ export const fencedForACause = protocolRule<Map<number, string>>('S15 producers 
   source: 'KIP-98; KIP-588; KIP-890',
   // The producer id and epoch that EndTxn has last returned on each connection.
   initial: () => new Map(),
-  on: ofAnswers<Map<number, string>>((grants, fact, model, { command, code, granted }) => {
+  ...ofAnswers<Map<number, string>>((grants, fact, model, { command, code, granted }) => {
     const { api, version, atUs, connection } = fact.request
     const id = command.transactionalId
     if (command.kind === 'end' && code === errorCode.NONE) grants.set(connection, granted ? producerOf(granted) : '')

@@ -22,24 +22,22 @@ export const fencing = guarantee<State>('S15 fencing', {
     'A producer id belongs to one transactional id, and each of its epochs to one client. A partition accepts no marker from an older coordinator than that of the last one.',
   source: 'KIP-98; KIP-360; KIP-588; KAFKA-9144',
   initial: () => ({ predecessors: new Map(), owners: new Map() }),
-  on: {
-    InitProducerIdResponse: checkGrant,
-    EndTxnResponse: (state, fact, model) =>
-      fact.request.version >= VERSION_2_SINCE.endTxn ? checkGrant(state, fact, model) : undefined,
-    BatchAppended(_, { replica, batch: { header, bytes } }) {
-      if (!header.isControl || replica.role !== 'leader') return undefined
-      const producer = replica.producers.get(header.producerId)
-      const last = producer?.markers.at(-1)
-      const marker = last && readEndTxnMarker(bytes, 0)
-      if (last === undefined || marker === undefined || producer!.mayBeForgotten) return undefined
-      // The broker forgets a marker with its producer, and may not find it again when it reads the log.
-      if (last.header.lastOffset < Math.max(producer!.expiredEnd, replica.startOffset) || replica.wasCleaned)
-        return undefined
-      if (marker.coordinatorEpoch >= last.coordinatorEpoch) return true
-      const epochs = `coordinator epoch ${marker.coordinatorEpoch} after one from epoch ${last.coordinatorEpoch}`
-      const message = `${replica.name} accepted a marker of ${producerOf(header)} from ${epochs}`
-      return { message, offset: header.baseOffset, about: 'coordinator' }
-    },
+  InitProducerIdResponse: checkGrant,
+  EndTxnResponse: (state, fact, model) =>
+    fact.request.version >= VERSION_2_SINCE.endTxn ? checkGrant(state, fact, model) : undefined,
+  BatchAppended(_, { replica, batch: { header, bytes } }) {
+    if (!header.isControl || replica.role !== 'leader') return undefined
+    const producer = replica.producers.get(header.producerId)
+    const last = producer?.markers.at(-1)
+    const marker = last && readEndTxnMarker(bytes, 0)
+    if (last === undefined || marker === undefined || producer!.mayBeForgotten) return undefined
+    // The broker forgets a marker with its producer, and may not find it again when it reads the log.
+    if (last.header.lastOffset < Math.max(producer!.expiredEnd, replica.startOffset) || replica.wasCleaned)
+      return undefined
+    if (marker.coordinatorEpoch >= last.coordinatorEpoch) return true
+    const epochs = `coordinator epoch ${marker.coordinatorEpoch} after one from epoch ${last.coordinatorEpoch}`
+    const message = `${replica.name} accepted a marker of ${producerOf(header)} from ${epochs}`
+    return { message, offset: header.baseOffset, about: 'coordinator' }
   },
 })
 
@@ -81,32 +79,30 @@ export const firstBatches = protocolRule('S10 transactions begin with their firs
     'A leader that does not know a transactional producer accepts no batch that overtakes one whose verification has failed. In version 2 of the protocol, it accepts only sequence 0.',
   source: 'KIP-360; KIP-890; KAFKA-14920',
   initial: () => new Map<string, Map<number, Attempts>>(),
-  on: {
-    TransactionalWriteSent(sent, { write: { partition, producerId, producerEpoch, isVersion2 } }) {
-      const epochs = sent.get(`${partition}/${producerId}`) ?? new Map<number, Attempts>()
-      const attempts = epochs.get(producerEpoch) ?? { usesOldProtocol: false }
-      attempts.usesOldProtocol ||= !isVersion2
-      sent.set(`${partition}/${producerId}`, epochs.set(producerEpoch, attempts))
-    },
-    Produced(sent, { replica, request, errorCode: code, sent: batch }) {
-      if (!unverifiedCodes.includes(code) || batch.length < BATCH_HEADER_BYTES) return
-      const { producerId, producerEpoch, baseSequence: sequence } = readBatchHeader(batch, 0)
-      const attempts = sent.get(`${replica.name}/${producerId}`)?.get(producerEpoch)
-      if (attempts) attempts.refused = { replica, rewrites: replica.rewrites, sequence, sentUs: request.atUs }
-    },
-    BatchAppended(sent, { replica, batch: { header } }, { nowUs }) {
-      const { producerId, producerEpoch, baseSequence, baseOffset: offset, isTransactional } = header
-      if (!isTransactional || baseSequence < 0 || replica.role !== 'leader' || replica.producers.has(producerId)) return
-      const epochs = sent.get(`${replica.name}/${producerId}`)
-      const attempts = epochs?.get(producerEpoch)
-      if (epochs === undefined || attempts === undefined) return
-      const accepted = `${replica.name} accepted sequence ${baseSequence} as the first of ${producerOf(header)}`
-      if (baseSequence > 0 && !attempts.usesOldProtocol) return { message: `${accepted}, which uses version 2`, offset }
-      const { refused } = attempts
-      if (refused === undefined || baseSequence <= refused.sequence) return true
-      if (epochs.size > EPOCHS_MAX || !mustRemember(replica, refused, nowUs)) return
-      return { message: `${accepted}, although it had refused sequence ${refused.sequence}`, offset }
-    },
+  TransactionalWriteSent(sent, { write: { partition, producerId, producerEpoch, isVersion2 } }) {
+    const epochs = sent.get(`${partition}/${producerId}`) ?? new Map<number, Attempts>()
+    const attempts = epochs.get(producerEpoch) ?? { usesOldProtocol: false }
+    attempts.usesOldProtocol ||= !isVersion2
+    sent.set(`${partition}/${producerId}`, epochs.set(producerEpoch, attempts))
+  },
+  Produced(sent, { replica, request, errorCode: code, sent: batch }) {
+    if (!unverifiedCodes.includes(code) || batch.length < BATCH_HEADER_BYTES) return
+    const { producerId, producerEpoch, baseSequence: sequence } = readBatchHeader(batch, 0)
+    const attempts = sent.get(`${replica.name}/${producerId}`)?.get(producerEpoch)
+    if (attempts) attempts.refused = { replica, rewrites: replica.rewrites, sequence, sentUs: request.atUs }
+  },
+  BatchAppended(sent, { replica, batch: { header } }, { nowUs }) {
+    const { producerId, producerEpoch, baseSequence, baseOffset: offset, isTransactional } = header
+    if (!isTransactional || baseSequence < 0 || replica.role !== 'leader' || replica.producers.has(producerId)) return
+    const epochs = sent.get(`${replica.name}/${producerId}`)
+    const attempts = epochs?.get(producerEpoch)
+    if (epochs === undefined || attempts === undefined) return
+    const accepted = `${replica.name} accepted sequence ${baseSequence} as the first of ${producerOf(header)}`
+    if (baseSequence > 0 && !attempts.usesOldProtocol) return { message: `${accepted}, which uses version 2`, offset }
+    const { refused } = attempts
+    if (refused === undefined || baseSequence <= refused.sequence) return true
+    if (epochs.size > EPOCHS_MAX || !mustRemember(replica, refused, nowUs)) return
+    return { message: `${accepted}, although it had refused sequence ${refused.sequence}`, offset }
   },
 })
 

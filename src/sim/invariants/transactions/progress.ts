@@ -35,20 +35,18 @@ export const transactionsEnd = guarantee<Waits>('L5 transactions end', {
   source: 'KIP-98; KAFKA-9777',
   scope: 'node',
   initial: () => new Waits([...LOCAL, 'clock']),
-  on: {
-    NodeTick(waits, fact, model) {
-      const node = model.node(fact.node)
-      return checkEach(node.replicas.values(), ({ name, role, endOffset }) => {
-        if (role !== 'leader' || !isStatePartition(name)) return undefined
-        const term = model.transactionCoordinators.termsAt(node.id, 0).findLast((one) => one.replica.name === name)
-        if (term?.isCurrent === true && term.loadedUs < Infinity)
-          return checkEach(term.ids, (id) => checkId(waits, model, term, id))
-        // `S16 coordinators fail for a cause` checks the cause of a failure.
-        if (term?.hasFailed === true) return undefined
-        const boundUs = node.slackUs + endOffset * node.momentUs
-        return waits.measure(model, node, name) <= boundUs || { message: `${name} is not loaded`, partition: name }
-      })
-    },
+  NodeTick(waits, fact, model) {
+    const node = model.node(fact.node)
+    return checkEach(node.replicas.values(), ({ name, role, endOffset }) => {
+      if (role !== 'leader' || !isStatePartition(name)) return undefined
+      const term = model.transactionCoordinators.termsAt(node.id, 0).findLast((one) => one.replica.name === name)
+      if (term?.isCurrent === true && term.loadedUs < Infinity)
+        return checkEach(term.ids, (id) => checkId(waits, model, term, id))
+      // `S16 coordinators fail for a cause` checks the cause of a failure.
+      if (term?.hasFailed === true) return undefined
+      const boundUs = node.slackUs + endOffset * node.momentUs
+      return waits.measure(model, node, name) <= boundUs || { message: `${name} is not loaded`, partition: name }
+    })
   },
 })
 
@@ -120,25 +118,23 @@ export const coordinatorsRespond = innerCheck('L2 transaction coordinators respo
   scope: 'node',
   // The requests that the broker has started and not answered.
   initial: () => ({ waits: new Waits(), pending: new Map<TracedRequest, { name: string; id: number }>(), started: 0 }),
-  on: {
-    BrokerStarting: ({ pending }) => pending.clear(),
-    RequestStarted(state, { api, clientId, request }) {
-      if (request === undefined || !watched.includes(api)) return
-      state.pending.set(request, { name: `${apiByKey(api)?.name} of ${clientId}`, id: state.started++ })
-    },
-    RequestAnswered: ({ pending }, { request }) => (request !== undefined && pending.delete(request)) || undefined,
-    NodeTick: ({ waits, pending }, fact, model) =>
-      checkEach(pending, ([{ body }, { name, id }]) => {
-        const [node, coordinators] = [model.node(fact.node), model.transactionCoordinators]
-        const isWithin = (wait: string, us: number) => waits.measure(model, node, `${id}/${wait}`) <= us + node.slackUs
-        const commitUs = COMMIT_TIMEOUT_US + node.slackUs
-        if (name.startsWith('EndTxn') && coordinators.mayAwaitProducerIds(node, (body as EndTxnRequest).producerEpoch))
-          return isWithin('ids', ALLOCATION_TIMEOUT_US + commitUs) || `${name} still waits for producer ids`
-        const logs = coordinators.termsAt(node.id).map(({ replica }) => replica)
-        const ends = logs.map(({ highWatermark, endOffset }) => (highWatermark < endOffset ? -1 : endOffset))
-        if (!ends.includes(-1) && !isWithin(ends.join(), 0))
-          return `${name} has no response, although everything is committed`
-        return isWithin('commit', commitUs) || `${name} has no response after the commit timeout`
-      }),
+  BrokerStarting: ({ pending }) => pending.clear(),
+  RequestStarted(state, { api, clientId, request }) {
+    if (request === undefined || !watched.includes(api)) return
+    state.pending.set(request, { name: `${apiByKey(api)?.name} of ${clientId}`, id: state.started++ })
   },
+  RequestAnswered: ({ pending }, { request }) => (request !== undefined && pending.delete(request)) || undefined,
+  NodeTick: ({ waits, pending }, fact, model) =>
+    checkEach(pending, ([{ body }, { name, id }]) => {
+      const [node, coordinators] = [model.node(fact.node), model.transactionCoordinators]
+      const isWithin = (wait: string, us: number) => waits.measure(model, node, `${id}/${wait}`) <= us + node.slackUs
+      const commitUs = COMMIT_TIMEOUT_US + node.slackUs
+      if (name.startsWith('EndTxn') && coordinators.mayAwaitProducerIds(node, (body as EndTxnRequest).producerEpoch))
+        return isWithin('ids', ALLOCATION_TIMEOUT_US + commitUs) || `${name} still waits for producer ids`
+      const logs = coordinators.termsAt(node.id).map(({ replica }) => replica)
+      const ends = logs.map(({ highWatermark, endOffset }) => (highWatermark < endOffset ? -1 : endOffset))
+      if (!ends.includes(-1) && !isWithin(ends.join(), 0))
+        return `${name} has no response, although everything is committed`
+      return isWithin('commit', commitUs) || `${name} has no response after the commit timeout`
+    }),
 })

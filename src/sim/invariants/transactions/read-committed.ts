@@ -9,12 +9,10 @@ export const readCommitted = guarantee('S13 read committed', {
     'A read_committed consumer receives no records of an undecided transaction. A response lists the aborted transactions among its records, and no committed one.',
   source: 'KIP-98',
   scope: 'node',
-  on: {
-    Fetched(_, fact, model) {
-      if (fact.aborted === undefined) return undefined
-      const headers = headersIn(fact.records).filter((one) => one.isTransactional && !one.isControl && one.recordCount)
-      return checkEach(headers, (header) => checkBatch(fact, header, model))
-    },
+  Fetched(_, fact, model) {
+    if (fact.aborted === undefined) return undefined
+    const headers = headersIn(fact.records).filter((one) => one.isTransactional && !one.isControl && one.recordCount)
+    return checkEach(headers, (header) => checkBatch(fact, header, model))
   },
 })
 
@@ -43,17 +41,15 @@ export const truncatedTransactions = innerCheck('S14 open transactions follow th
     'After a truncation, a replica has exactly the open transactions of its remaining batches. A transaction whose marker is removed is open again.',
   source: 'KIP-98',
   scope: 'node',
-  on: {
-    TransactionsRebuilt(_, { replica, openProducerIds }, { isDamaged }) {
-      // The model keeps the batches that retention and compaction have removed.
-      if (isDamaged || replica.mayBeCompacted) return undefined
-      return checkEach(replica.producers, ([producerId, { openTransaction, transactions }]) => {
-        const last = transactions.at(-1)
-        if (last !== undefined && last.firstOffset < replica.startOffset) return undefined
-        if (openProducerIds.includes(producerId) === (openTransaction !== undefined)) return true
-        const [believed, actual] = openTransaction === undefined ? ['an', 'none'] : ['no', 'one']
-        return `after its truncation, ${replica.name} has ${believed} open transaction of producer ${producerId}, but its batches have ${actual}`
-      })
-    },
+  TransactionsRebuilt(_, { replica, openProducerIds }, { isDamaged }) {
+    // The model keeps the batches that retention and compaction have removed.
+    if (isDamaged || replica.mayBeCompacted) return undefined
+    return checkEach(replica.producers, ([producerId, { openTransaction, transactions }]) => {
+      const last = transactions.at(-1)
+      if (last !== undefined && last.firstOffset < replica.startOffset) return undefined
+      if (openProducerIds.includes(producerId) === (openTransaction !== undefined)) return true
+      const [believed, actual] = openTransaction === undefined ? ['an', 'none'] : ['no', 'one']
+      return `after its truncation, ${replica.name} has ${believed} open transaction of producer ${producerId}, but its batches have ${actual}`
+    })
   },
 })

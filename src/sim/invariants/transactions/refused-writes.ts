@@ -36,46 +36,44 @@ export const refusedWrites = protocolRule('S30 transactional produces', {
   source: 'KIP-98; KIP-890; KIP-1228; KAFKA-19999',
   scope: 'node',
   initial: () => new Map<string, number>(),
-  on: {
-    BatchAppended(changedUs, { replica, batch: { header } }, { nowUs }) {
-      if (header.isTransactional) changedUs.set(`${replica.name}/${header.producerId}`, nowUs)
-      if (header.isControl) changedUs.set(`${replica.name}/${header.producerId}/marker`, nowUs)
-    },
-    LogLoaded: (changedUs, { replica }, { nowUs }) => void changedUs.set(replica.name, nowUs),
-    LogTruncated: (changedUs, { replica }, { nowUs }) => void changedUs.set(replica.name, nowUs),
-    Produced(changedUs, fact, model) {
-      const { name, node, producers } = fact.replica
-      const { version, atUs } = fact.request
-      const code = fact.errorCode
-      const command = code === errorCode.NONE ? undefined : commandOf(fact)
-      if (command === undefined) return undefined
-      const refused = `Produce v${version} of ${producerOf(command)} to ${name} failed with ${errorName(code)}`
-      const isUnknown =
-        (code === errorCode.TRANSACTION_ABORTABLE && version < ABORTABLE_SINCE) ||
-        (code === errorCode.CONCURRENT_TRANSACTIONS && command.kind === 'verify')
-      if (isUnknown) return `${refused}, which that version does not know`
-      const lastUs = Math.max(changedUs.get(name) ?? -1, changedUs.get(`${name}/${command.producerId}/marker`) ?? -1)
-      const isFenced = (producers.get(command.producerId)?.last.producerEpoch ?? -1) > command.producerEpoch
-      if (!fatalCodes.includes(code) || lastUs >= atUs || isFenced || mayBeRefused(model, command, atUs)) return true
-      // The leader forgets a verification as it forgets a producer.
-      const expirationUs = node.setting('producer.id.expiration.ms') * 1000
-      if (node.mayHaveWaited(atUs, expirationUs) || node.quietSinceUs(['clock']) >= atUs) return undefined
-      return `${refused}, although every coordinator of ${command.transactionalId} would have accepted it`
-    },
-    WriteTxnMarkersResponse: (changedUs, { node, request, body }, model) =>
-      checkEach(body.markers, ({ producerId, topics }) => {
-        const [marker, another] = request.body.markers.filter((one) => one.producerId === producerId)
-        return checkEach(marker === undefined || another !== undefined ? [] : topics, ({ name: topic, partitions }) =>
-          checkEach(partitions, ({ partitionIndex, errorCode: code }) => {
-            const name = `${topic}-${partitionIndex}`
-            const replica = model.node(node).replicas.get(name)
-            const lastUs = Math.max(changedUs.get(name) ?? -1, changedUs.get(`${name}/${producerId}`) ?? -1)
-            if (replica === undefined || Math.max(lastUs, replica.createdUs) >= request.atUs) return undefined
-            return checkRefusal(replica, marker!, code)
-          }),
-        )
-      }),
+  BatchAppended(changedUs, { replica, batch: { header } }, { nowUs }) {
+    if (header.isTransactional) changedUs.set(`${replica.name}/${header.producerId}`, nowUs)
+    if (header.isControl) changedUs.set(`${replica.name}/${header.producerId}/marker`, nowUs)
   },
+  LogLoaded: (changedUs, { replica }, { nowUs }) => void changedUs.set(replica.name, nowUs),
+  LogTruncated: (changedUs, { replica }, { nowUs }) => void changedUs.set(replica.name, nowUs),
+  Produced(changedUs, fact, model) {
+    const { name, node, producers } = fact.replica
+    const { version, atUs } = fact.request
+    const code = fact.errorCode
+    const command = code === errorCode.NONE ? undefined : commandOf(fact)
+    if (command === undefined) return undefined
+    const refused = `Produce v${version} of ${producerOf(command)} to ${name} failed with ${errorName(code)}`
+    const isUnknown =
+      (code === errorCode.TRANSACTION_ABORTABLE && version < ABORTABLE_SINCE) ||
+      (code === errorCode.CONCURRENT_TRANSACTIONS && command.kind === 'verify')
+    if (isUnknown) return `${refused}, which that version does not know`
+    const lastUs = Math.max(changedUs.get(name) ?? -1, changedUs.get(`${name}/${command.producerId}/marker`) ?? -1)
+    const isFenced = (producers.get(command.producerId)?.last.producerEpoch ?? -1) > command.producerEpoch
+    if (!fatalCodes.includes(code) || lastUs >= atUs || isFenced || mayBeRefused(model, command, atUs)) return true
+    // The leader forgets a verification as it forgets a producer.
+    const expirationUs = node.setting('producer.id.expiration.ms') * 1000
+    if (node.mayHaveWaited(atUs, expirationUs) || node.quietSinceUs(['clock']) >= atUs) return undefined
+    return `${refused}, although every coordinator of ${command.transactionalId} would have accepted it`
+  },
+  WriteTxnMarkersResponse: (changedUs, { node, request, body }, model) =>
+    checkEach(body.markers, ({ producerId, topics }) => {
+      const [marker, another] = request.body.markers.filter((one) => one.producerId === producerId)
+      return checkEach(marker === undefined || another !== undefined ? [] : topics, ({ name: topic, partitions }) =>
+        checkEach(partitions, ({ partitionIndex, errorCode: code }) => {
+          const name = `${topic}-${partitionIndex}`
+          const replica = model.node(node).replicas.get(name)
+          const lastUs = Math.max(changedUs.get(name) ?? -1, changedUs.get(`${name}/${producerId}`) ?? -1)
+          if (replica === undefined || Math.max(lastUs, replica.createdUs) >= request.atUs) return undefined
+          return checkRefusal(replica, marker!, code)
+        }),
+      )
+    }),
 })
 
 /** What the leader must ask the coordinator. Undefined unless all batches of the request are of one producer. */
@@ -107,23 +105,21 @@ export const postponedWrites = innerCheck('S30 transactional produces are postpo
     'A leader that is also the coordinator makes a transactional producer retry only if replicas are missing or the transactional id is in transition. Any leader waits for add.partitions.to.txn.retry.backoff.max.ms before it returns CONCURRENT_TRANSACTIONS.',
   source: 'KIP-890',
   initial: () => new Intervals(),
-  on: {
-    ProduceRequest: (intervals, fact, model) => (fact.body.transactionalId ? intervals.begin(model, fact) : undefined),
-    Produced(intervals, fact, model) {
-      const { replica, request, errorCode: code } = fact
-      if (code !== errorCode.NOT_ENOUGH_REPLICAS && code !== errorCode.CONCURRENT_TRANSACTIONS) return undefined
-      const command = commandOf(fact)
-      const { node } = replica
-      const { atUs } = request
-      const states = intervals.states(model, fact)
-      if (command === undefined || states?.length !== 1) return undefined
-      const postponed = `Produce of ${producerOf(command)} to ${replica.name} failed with ${errorName(code)}`
-      const retryMs = Math.min(node.setting('add.partitions.to.txn.retry.backoff.max.ms'), RETRY_MS_MAX)
-      if (code === errorCode.CONCURRENT_TRANSACTIONS && !node.mayHaveWaited(atUs, retryMs * 1000))
-        return `${postponed}, before ${node.name} had retried for ${retryMs} ms`
-      if (mayLackReplicas(model, replica, atUs) || !isIdleCoordinator(model, fact, command, states[0]!)) return true
-      return `${postponed}, although ${node.name} coordinates ${command.transactionalId} and nothing is pending for it`
-    },
+  ProduceRequest: (intervals, fact, model) => (fact.body.transactionalId ? intervals.begin(model, fact) : undefined),
+  Produced(intervals, fact, model) {
+    const { replica, request, errorCode: code } = fact
+    if (code !== errorCode.NOT_ENOUGH_REPLICAS && code !== errorCode.CONCURRENT_TRANSACTIONS) return undefined
+    const command = commandOf(fact)
+    const { node } = replica
+    const { atUs } = request
+    const states = intervals.states(model, fact)
+    if (command === undefined || states?.length !== 1) return undefined
+    const postponed = `Produce of ${producerOf(command)} to ${replica.name} failed with ${errorName(code)}`
+    const retryMs = Math.min(node.setting('add.partitions.to.txn.retry.backoff.max.ms'), RETRY_MS_MAX)
+    if (code === errorCode.CONCURRENT_TRANSACTIONS && !node.mayHaveWaited(atUs, retryMs * 1000))
+      return `${postponed}, before ${node.name} had retried for ${retryMs} ms`
+    if (mayLackReplicas(model, replica, atUs) || !isIdleCoordinator(model, fact, command, states[0]!)) return true
+    return `${postponed}, although ${node.name} coordinates ${command.transactionalId} and nothing is pending for it`
   },
 })
 

@@ -18,16 +18,14 @@ export const stateChanges = protocolRule('S12 transaction states have a cause', 
   statement:
     'A coordinator stores a new state of a transactional id only if it follows from the last committed one: by a pending request, by completing a decided transaction, or because the transaction has timed out or the id has expired.',
   source: 'KIP-98; KIP-360; KIP-890; KAFKA-6119',
-  on: {
-    TransactionStateWritten(_, fact, model) {
-      const { term, record, before } = fact
-      const { transactionalId: id, state } = record
-      const problem =
-        placeProblem(fact, model) || (state === undefined ? expiryProblem(fact) : causeProblem(fact, state, model))
-      if (!problem) return true
-      const change = `from ${describeState(before?.state)} to ${state === undefined ? 'deleted' : describeState(state)}`
-      return problemOf(model, id, `${term.node.name} changes the transactional id ${id} ${change}, but ${problem}`)
-    },
+  TransactionStateWritten(_, fact, model) {
+    const { term, record, before } = fact
+    const { transactionalId: id, state } = record
+    const problem =
+      placeProblem(fact, model) || (state === undefined ? expiryProblem(fact) : causeProblem(fact, state, model))
+    if (!problem) return true
+    const change = `from ${describeState(before?.state)} to ${state === undefined ? 'deleted' : describeState(state)}`
+    return problemOf(model, id, `${term.node.name} changes the transactional id ${id} ${change}, but ${problem}`)
   },
 })
 
@@ -76,31 +74,29 @@ export const describedTransactions = protocolRule('S31 described transactions', 
   statement:
     'DescribeTransactions and ListTransactions return committed states that the coordinator had while the request was pending, and omit no id that matches the filters.',
   source: 'KIP-664; KIP-994; KIP-1152',
-  on: {
-    DescribeTransactionsResponse: (_, fact, model) =>
-      checkEach(fact.request.body.transactionalIds, (id) => {
-        const described = fact.body.transactionStates.find(({ transactionalId }) => transactionalId === id)
-        const outcome =
-          described === undefined ? `DescribeTransactions omits ${id}` : checkDescribed(model, fact, described)
-        return typeof outcome === 'string' ? problemOf(model, id, outcome) : outcome
-      }),
-    ListTransactionsResponse(_, fact, model) {
-      const { node, request, body } = fact
-      const terms = model.transactionCoordinators.termsAt(node, request.atUs)
-      const refusals = codesIf({
-        COORDINATOR_LOAD_IN_PROGRESS: terms.some(({ readyUs }) => readyUs >= request.atUs),
-        INVALID_REGULAR_EXPRESSION: !PLAIN_PATTERN.test(request.body.transactionalIdPattern ?? ''),
-      })
-      if (refusals.includes(body.errorCode) || model.isDamaged) return undefined
-      const unknown = without([...new Set(request.body.stateFilters)], TRANSACTION_STATUSES)
-      const listed = body.transactionStates.map((one) => one.transactionalId)
-      const ids = new Set([...terms.flatMap((term) => term.ids), ...listed])
-      return firstViolation(
-        checkCode('ListTransactions', body.errorCode, []),
-        checkEquals('ListTransactions, as unknown states,', body.unknownStateFilters, [unknown]),
-        checkEach(ids, (id) => checkListed(model, fact, id)),
-      )
-    },
+  DescribeTransactionsResponse: (_, fact, model) =>
+    checkEach(fact.request.body.transactionalIds, (id) => {
+      const described = fact.body.transactionStates.find(({ transactionalId }) => transactionalId === id)
+      const outcome =
+        described === undefined ? `DescribeTransactions omits ${id}` : checkDescribed(model, fact, described)
+      return typeof outcome === 'string' ? problemOf(model, id, outcome) : outcome
+    }),
+  ListTransactionsResponse(_, fact, model) {
+    const { node, request, body } = fact
+    const terms = model.transactionCoordinators.termsAt(node, request.atUs)
+    const refusals = codesIf({
+      COORDINATOR_LOAD_IN_PROGRESS: terms.some(({ readyUs }) => readyUs >= request.atUs),
+      INVALID_REGULAR_EXPRESSION: !PLAIN_PATTERN.test(request.body.transactionalIdPattern ?? ''),
+    })
+    if (refusals.includes(body.errorCode) || model.isDamaged) return undefined
+    const unknown = without([...new Set(request.body.stateFilters)], TRANSACTION_STATUSES)
+    const listed = body.transactionStates.map((one) => one.transactionalId)
+    const ids = new Set([...terms.flatMap((term) => term.ids), ...listed])
+    return firstViolation(
+      checkCode('ListTransactions', body.errorCode, []),
+      checkEquals('ListTransactions, as unknown states,', body.unknownStateFilters, [unknown]),
+      checkEach(ids, (id) => checkListed(model, fact, id)),
+    )
   },
 })
 

@@ -12,21 +12,19 @@ export const checkpointsFollowRecords = innerCheck<Map<string, number>>('checkpo
   statement: 'A mirror never translates an offset to one beyond the end of the copy.',
   source: 'KAFKA-12468',
   initial: () => new Map(),
-  on: {
-    BatchRecovered: noteEnd,
-    BatchAppended(ends, fact) {
-      const { replica, batch } = fact
-      noteEnd(ends, fact)
-      if (!isCheckpoints(replica.name)) return undefined
-      return checkEach(decodeRecords(batch.bytes, 0), (record) => {
-        const checkpoint = decodeCheckpoint(record)!
-        const { group, downstream: offset } = checkpoint
-        const partition = partitionName(checkpoint)
-        const end = ends.get(partition) ?? 0
-        const message = `a checkpoint puts group ${group} at offset ${offset} of ${partition}, which ends at ${end}`
-        return offset <= end || { message, partition, offset }
-      })
-    },
+  BatchRecovered: noteEnd,
+  BatchAppended(ends, fact) {
+    const { replica, batch } = fact
+    noteEnd(ends, fact)
+    if (!isCheckpoints(replica.name)) return undefined
+    return checkEach(decodeRecords(batch.bytes, 0), (record) => {
+      const checkpoint = decodeCheckpoint(record)!
+      const { group, downstream: offset } = checkpoint
+      const partition = partitionName(checkpoint)
+      const end = ends.get(partition) ?? 0
+      const message = `a checkpoint puts group ${group} at offset ${offset} of ${partition}, which ends at ${end}`
+      return offset <= end || { message, partition, offset }
+    })
   },
 })
 

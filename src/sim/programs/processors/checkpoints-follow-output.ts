@@ -15,27 +15,25 @@ export const checkpointsFollowOutput = innerCheck<Written>('checkpoints follow t
   statement: 'A processor writes a checkpoint only after all output of the input that it covers.',
   source: 'Kafka Streams documentation, Processing Guarantees',
   initial: () => ({ checkpoints: new Map(), sources: new Set() }),
-  on: {
-    BatchAppended({ checkpoints, sources }, { replica: { name, role }, batch }) {
-      if (role !== 'leader') return undefined
-      if (name.startsWith(CHANGELOG)) {
-        for (const { key } of batch.records) {
-          if (!key?.startsWith('["checkpoint"')) continue
-          const [, , inputOffset] = JSON.parse(key) as readonly [string, number, number]
-          checkpoints.set(name, Math.max(checkpoints.get(name) ?? 0, inputOffset))
-        }
+  BatchAppended({ checkpoints, sources }, { replica: { name, role }, batch }) {
+    if (role !== 'leader') return undefined
+    if (name.startsWith(CHANGELOG)) {
+      for (const { key } of batch.records) {
+        if (!key?.startsWith('["checkpoint"')) continue
+        const [, , inputOffset] = JSON.parse(key) as readonly [string, number, number]
+        checkpoints.set(name, Math.max(checkpoints.get(name) ?? 0, inputOffset))
       }
-      if (!name.startsWith(OUTPUT)) return undefined
-      return checkEach(decodeRecords(batch.bytes, 0).map(sourceOf), (source) => {
-        const { partition, offset } = originOf(source)
-        const checkpointed = checkpoints.get(`${CHANGELOG}-${partition}`) ?? 0
-        const isInTime = sources.has(source) || offset >= checkpointed
-        sources.add(source)
-        return (
-          isInTime ||
-          `the output of offset ${offset} of ${INPUT}-${partition} is first written after the checkpoint at ${checkpointed}`
-        )
-      })
-    },
+    }
+    if (!name.startsWith(OUTPUT)) return undefined
+    return checkEach(decodeRecords(batch.bytes, 0).map(sourceOf), (source) => {
+      const { partition, offset } = originOf(source)
+      const checkpointed = checkpoints.get(`${CHANGELOG}-${partition}`) ?? 0
+      const isInTime = sources.has(source) || offset >= checkpointed
+      sources.add(source)
+      return (
+        isInTime ||
+        `the output of offset ${offset} of ${INPUT}-${partition} is first written after the checkpoint at ${checkpointed}`
+      )
+    })
   },
 })

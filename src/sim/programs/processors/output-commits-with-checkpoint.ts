@@ -11,32 +11,30 @@ export const outputCommitsWithCheckpoint = innerCheck<Map<number, number>>('outp
   statement: 'An exactly-once processor commits output only together with a checkpoint that covers its input.',
   source: 'KIP-129',
   initial: () => new Map(),
-  on: {
-    BatchAppended(checkpoints, { replica, batch: { header, bytes } }) {
-      const { producerId, baseOffset, isControl } = header
-      if (replica.role !== 'leader') return undefined
-      if (replica.name.startsWith(CHANGELOG) && !isControl) {
-        for (const { key, value } of decodeRecords(bytes, 0)) {
-          if (textOf(key!) !== CHECKPOINT_KEY) continue
-          const [inputOffset] = JSON.parse(textOf(value!)) as readonly [number, number]
-          checkpoints.set(producerId, Math.max(checkpoints.get(producerId) ?? 0, inputOffset))
-        }
+  BatchAppended(checkpoints, { replica, batch: { header, bytes } }) {
+    const { producerId, baseOffset, isControl } = header
+    if (replica.role !== 'leader') return undefined
+    if (replica.name.startsWith(CHANGELOG) && !isControl) {
+      for (const { key, value } of decodeRecords(bytes, 0)) {
+        if (textOf(key!) !== CHECKPOINT_KEY) continue
+        const [inputOffset] = JSON.parse(textOf(value!)) as readonly [number, number]
+        checkpoints.set(producerId, Math.max(checkpoints.get(producerId) ?? 0, inputOffset))
       }
-      if (!replica.name.startsWith(OUTPUT) || !isControl) return undefined
-      const ended = replica.producers.get(producerId)?.openTransaction
-      if (ended === undefined || readEndTxnMarker(bytes, 0)?.isAborted !== false) return undefined
-      const checkpointed = checkpoints.get(producerId) ?? 0
-      const sources = replica
-        .batchesBetween(ended.firstOffset, baseOffset)
-        .filter((batch) => batch.header.producerId === producerId)
-        .flatMap((batch) => decodeRecords(batch.bytes, 0).map(sourceOf))
-      return checkEach(sources, (source) => {
-        const { partition, offset } = originOf(source)
-        return (
-          offset < checkpointed ||
-          `the output of offset ${offset} of ${INPUT}-${partition} is committed, but its producer's last checkpoint is at ${checkpointed}`
-        )
-      })
-    },
+    }
+    if (!replica.name.startsWith(OUTPUT) || !isControl) return undefined
+    const ended = replica.producers.get(producerId)?.openTransaction
+    if (ended === undefined || readEndTxnMarker(bytes, 0)?.isAborted !== false) return undefined
+    const checkpointed = checkpoints.get(producerId) ?? 0
+    const sources = replica
+      .batchesBetween(ended.firstOffset, baseOffset)
+      .filter((batch) => batch.header.producerId === producerId)
+      .flatMap((batch) => decodeRecords(batch.bytes, 0).map(sourceOf))
+    return checkEach(sources, (source) => {
+      const { partition, offset } = originOf(source)
+      return (
+        offset < checkpointed ||
+        `the output of offset ${offset} of ${INPUT}-${partition} is committed, but its producer's last checkpoint is at ${checkpointed}`
+      )
+    })
   },
 })

@@ -47,7 +47,7 @@ beforeAll(async () => {
     served.push(fact)
     model = seen
   }
-  const invariants = [innerCheck('listener', { statement: '', source: '', on: { Served } })]
+  const invariants = [innerCheck('listener', { statement: '', source: '', Served })]
   const program = workloadProgram(changingTopics)
   const start: typeof program.start = (context) => ({ ...program.start(context), invariants })
   expect((await simulate(plan, immediateHost(), { programs: [{ ...program, start }] })).violations).toEqual([])

@@ -16,13 +16,11 @@ export const restoredLogs = innerCheck('S20 a damaged log is recovered', {
   statement:
     'A broker loads a log up to its first damaged batch, and rebuilds lost or invalid indexes, producer snapshots and leader epochs. It can then truncate, compact, read and search that log, and survives a crash or a disk failure during any of this.',
   source: "Kafka's LogLoader; KAFKA-1112; KAFKA-6264",
-  on: {
-    LogRestored(_, { node, partition, summary, outcome }) {
-      const problem = 'error' in outcome ? outcome.error : checkLog(partition, outcome)
-      if (problem === true || problem === undefined) return true
-      const { message } = asProblem(problem)
-      return { message: `a copy of ${partition} of node ${node} ${summary}: ${message}`, partition }
-    },
+  LogRestored(_, { node, partition, summary, outcome }) {
+    const problem = 'error' in outcome ? outcome.error : checkLog(partition, outcome)
+    if (problem === true || problem === undefined) return true
+    const { message } = asProblem(problem)
+    return { message: `a copy of ${partition} of node ${node} ${summary}: ${message}`, partition }
   },
 })
 
