@@ -14,6 +14,7 @@ export const layers = [
   ['testing'],
   ['campaign'],
   ['lab'],
+  ['course'],
   ['cli', 'index'],
 ]
 
@@ -64,6 +65,7 @@ const nodeAllowed = [
   'testing',
   'campaign',
   'lab/node',
+  'course',
   'cli',
   'index',
 ]

@@ -1,6 +1,6 @@
 /**
- * Builds the pages of the lab, each one file: `dist/lab/lab.html` has the lessons, `failure.html` shows a run, and
- * `live.html` a real cluster. It fails if a page names a place in the source that does not exist. With `--watch`
+ * Builds the pages of the lab, each one file: `dist/lab/lab.html` has the lessons, `failure.html` shows a run, `recording.html` a stored one,
+ * and `live.html` a real cluster. It fails if a page names a place in the source that does not exist. With `--watch`
  * (`npm run lab`) it builds again after each change in `src`.
  */
 
@@ -79,15 +79,16 @@ async function buildPage() {
   mkdirSync(new URL('.', target), { recursive: true })
   writeFileSync(target, without('failure'))
   writeFileSync(new URL('failure.html', target), without('lessons'))
-  writeFileSync(new URL('live.html', target), await livePage())
+  for (const name of ['live', 'recording']) writeFileSync(new URL(`${name}.html`, target), await picturePage(name))
 }
 
-async function livePage() {
-  const styles = await Promise.all(['styles/base', 'picture/picture', 'live/live'].map(styleElement))
-  const script = await scriptOf('src/lab/page/live/main.ts')
-  return read('src/lab/page/live/live.html')
+/** A page that has the picture, but no simulator. */
+async function picturePage(name) {
+  const styles = await Promise.all(['styles/base', 'picture/picture', `${name}/${name}`].map(styleElement))
+  const script = await scriptOf(`src/lab/page/${name}/main.ts`)
+  return read(`src/lab/page/${name}/${name}.html`)
     .replace('<!-- styles -->', () => styles.join(''))
-    .replace('/* live.js */', () => script)
+    .replace(`/* ${name}.js */`, () => script)
 }
 
 function buildAndReport() {

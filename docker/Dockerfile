@@ -10,6 +10,7 @@ FROM node:24-slim
 COPY --from=build /opt/samsa/package.json /opt/samsa/LICENSE /opt/samsa/
 COPY --from=build /opt/samsa/node_modules /opt/samsa/node_modules
 COPY --from=build /opt/samsa/dist /opt/samsa/dist
+COPY --from=build /opt/samsa/course /opt/samsa/course
 COPY --from=build /opt/samsa/bin /opt/samsa/bin
 COPY --from=build /opt/samsa/docker /opt/samsa/docker
 RUN ln -s /opt/samsa/bin/samsa.js /usr/local/bin/samsa \

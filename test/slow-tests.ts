@@ -56,6 +56,8 @@ export const slowTests: readonly string[] = [
   ...inFolder('package', 'types'),
   ...inFolder('cli', 'service-variety'),
   ...inFolder('unit', 'testing/live/slow-commands'),
+  ...inFolder('cli', 'course'),
+  ...inFolder('lab', 'course'),
   ...inFolder('compatibility', 'cluster', 'committed-reads'),
   ...inFolder('compatibility', 'apache-sasl', 'secured-clients'),
   ...inFolder('compatibility', 'apache-administration', 'apache-broker-joins', 'apache-cleaned-logs'),

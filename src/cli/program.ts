@@ -11,9 +11,10 @@ import { addFormatCommands } from './broker/format-commands.ts'
 import { addChaos, addDemo, addInit, addMerge, addMutants, addReplay } from './campaign/commands.ts'
 import { withCommandConfig } from './command-config-option.ts'
 import type { UpFlags } from './configuration/configured.ts'
+import { addCourse, seedList } from './course/commands.ts'
 import type { ExitCode } from './exit-codes.ts'
 import { addKafkaCommands } from './kafka/commands.ts'
-import type { GradeOptions } from './lab/grade.ts'
+import type { GradeOptions } from './lab/grade-options.ts'
 import type { LabOptions } from './lab/lab.ts'
 import { addMirror } from './mirror/command.ts'
 import {
@@ -61,6 +62,7 @@ export function samsaProgram(argv: readonly string[], done: (code: ExitCode) => 
   addDoctor(program, done)
   program.commandsGroup('Teaching:')
   addLab(program, done)
+  addCourse(program, done)
   addGrade(program, done)
   program.commandsGroup('Running:')
   addUp(program, done)
@@ -185,9 +187,22 @@ function addLab(program: Command, done: (code: ExitCode) => void): void {
 function addGrade(program: Command, done: (code: ExitCode) => void): void {
   program
     .command('grade')
-    .description('grade lab submissions by running every attempt again')
-    .argument('<file|folder...>', 'text files that the page has saved, or folders or zip archives of them')
+    .description('grade lab attempts or course folders by running them again')
+    .argument(
+      '<file|folder...>',
+      'text files that the page has saved, course folders, or folders or zip archives of them',
+    )
     .option('--lessons <list>', 'only these lessons, such as offsets,in-sync (default: all)', words)
+    .addOption(
+      new Option('--assignments <list>', 'only these assignments of the course, such as log,election')
+        .argParser(words)
+        .conflicts('lessons'),
+    )
+    .addOption(
+      new Option('--seeds <list>', "the seeds of the assignments' random stages (default: 1,2,3)")
+        .argParser(seedList)
+        .conflicts('lessons'),
+    )
     .option('--csv <file>', 'write the results as CSV')
     .option('--gradescope <file>', 'write the results.json of one submission for Gradescope')
     .addOption(new Option('--lang <language>', 'the language of the report').choices(['en', 'ko']).default('en'))

@@ -22,7 +22,10 @@ import { readmeCommands } from './readme-commands.ts'
 // Apache Kafka's tool for ACLs runs in `test/compatibility/apache-acls.test.ts`.
 // The wrong versions of the order service need PostgreSQL, and run in `npm run test:long databases`.
 // The Python example runs in `test/compatibility/python-service.test.ts`.
-const commands = readmeCommands().filter(({ line }) => !/^(kubectl|kafka-acls\.sh|BUG=\S+) | -- python3 /.test(line))
+const ofCourse = /^(npx samsa (course|grade class)|cd my-kafka)/
+const commands = readmeCommands()
+  .filter(({ line }) => !ofCourse.test(line))
+  .filter(({ line }) => !/^(kubectl|kafka-acls\.sh|BUG=\S+) | -- python3 /.test(line))
 const secured = commands.filter(({ line }) => line.includes('--command-config'))
 const ofSamsa = (name: string) => commands.filter(({ line }) => line.startsWith(`npx samsa ${name}`))
 const ofTerminal = commands.filter(
@@ -184,6 +187,15 @@ test('a cluster, each node of it in a terminal of its own', async () => {
     line.replaceAll(/(?<=127\.0\.0\.1:|--port )\d+/g, (port) => String(free.get(port))),
   )
   await Promise.all(onFreePorts.map((line) => untilReady(line)))
+})
+
+test('the commands of the course, on its starters', async () => {
+  await toItsEnd('npx samsa course start class/ada')
+  for (const { line } of readmeCommands().filter((each) => ofCourse.test(each.line))) {
+    const inFolder = / (check|up) /.test(line) ? `cd my-kafka && ${line}` : line
+    if (line.includes(' up ')) await untilReady(`export TMPDIR="$PWD"; ${inFolder}`)
+    else expect(await toItsEnd(inFolder)).toMatchObject({ code: line.includes(' check ') ? 10 : 0 })
+  }
 })
 
 test('every other command is an npm script that there is, or npm ci', () => {

@@ -2,11 +2,12 @@
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { copyFileSync, readFileSync } from 'node:fs'
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { createConnection } from 'node:net'
 import { join, posix } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { startCluster } from '../../src/cluster/start-cluster.ts'
+import { consumer } from '../support/course/clients.ts'
 import { bytesBelow, install, installedPackages, newFolder, pack, printed, root } from '../support/processes/packed.ts'
 
 const { folder, remove } = newFolder()
@@ -36,9 +37,11 @@ test('the package contains the build and the manual, and no sources or tests of 
     'LICENSE',
   ])
     expect(paths).toContain(path)
-  const expected = /^(bin|dist|docs|examples|reports)\/|^[\w.]+\.md$|^LICENSE$|^package\.json$/
+  const expected = /^(bin|course|dist|docs|examples|reports)\/|^[\w.]+\.md$|^LICENSE$|^package\.json$/
   expect(paths.filter((path) => !expected.test(path))).toEqual([])
-  expect(paths.filter((path) => /^(?!examples\/).*(tsbuildinfo|\.test\.|(?<!\.d)\.ts$)/.test(path))).toEqual([])
+  expect(paths.filter((path) => /^(?!examples\/|course\/).*(tsbuildinfo|\.test\.|(?<!\.d)\.ts$)/.test(path))).toEqual(
+    [],
+  )
 })
 
 test('every link in the packed README and manual leads to a file in the package', () => {
@@ -58,6 +61,16 @@ describe('installed into an empty project', () => {
     const megabytes = Math.round(bytesBelow(join(project, 'node_modules')) / 1e6)
     process.stdout.write(`The installation has ${installedPackages(project).length} packages and ${megabytes} MB.\n`)
     expect(installedPackages(project)).not.toContain('vitest')
+  })
+
+  test('the course runs TypeScript and kafkajs in a folder outside the project', async ({ skip }) => {
+    skip(whyNot !== undefined, whyNot)
+    const own = join(folder, '내 과제')
+    await printed(process.execPath, [cli, 'course', 'start', own], folder)
+    writeFileSync(join(own, 'consumer.ts'), consumer.right[1])
+    expect(await printed(process.execPath, [cli, 'course', 'check', 'consumer', '--stage', 'charge'], own)).toContain(
+      '2 of 2 points',
+    )
   })
 
   test('the entries for jest load without fast-check and jest', async ({ skip }) => {

@@ -1,9 +1,10 @@
 /**
  * `samsa grade`: replays the attempts that students submitted, and reports which tasks each has solved and why the
- * others failed.
+ * others failed. Folders of the course go to `gradeCourse`.
  */
 
 import { writeFileSync } from 'node:fs'
+import { hasCourseFolder } from '../../course/grade/submissions.ts'
 import type { Language } from '../../lab/bilingual.ts'
 import type { Lesson } from '../../lab/lessons/lesson.ts'
 import { lessons } from '../../lab/lessons/table.ts'
@@ -13,26 +14,26 @@ import { gradesText, nameOf } from '../../lab/node/grade/grade-report.ts'
 import { InvalidPaths, problems } from '../../lab/node/grade/problems.ts'
 import { printable } from '../../render/printable.ts'
 import { wrongUsage } from '../command-error.ts'
+import { gradeCourse } from '../course/grade-course.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { checkWritable } from '../option-values.ts'
-
-export interface GradeOptions {
-  /** The path of the CSV file to write. */
-  readonly csv?: string
-  /** The path of Gradescope's `results.json` for one submission. */
-  readonly gradescope?: string
-  /** The ids of the lessons to grade. Default: all. */
-  readonly lessons?: readonly string[]
-  readonly lang: Language
-}
+import type { GradeOptions } from './grade-options.ts'
 
 export async function grade(paths: readonly string[], options: GradeOptions): Promise<ExitCode> {
-  const { csv, gradescope, lang } = options
-  const counted = countedLessons(options.lessons, lang)
+  const { csv, gradescope, assignments, seeds, lang } = options
   for (const file of [csv, gradescope]) if (file !== undefined) checkWritable(file)
-  const report = await gradePaths(paths, counted, lang).catch((error: unknown) => {
+  try {
+    const isCourse =
+      options.lessons === undefined && ((assignments ?? seeds) !== undefined || (await hasCourseFolder(paths, lang)))
+    return await (isCourse ? gradeCourse : gradeLessons)(paths, options)
+  } catch (error) {
     throw error instanceof InvalidPaths ? wrongUsage(error.message) : error
-  })
+  }
+}
+
+async function gradeLessons(paths: readonly string[], options: GradeOptions): Promise<ExitCode> {
+  const { csv, gradescope, lang } = options
+  const report = await gradePaths(paths, countedLessons(options.lessons, lang), lang)
   const { graded, ungraded } = report
   const isMixed = gradescope !== undefined && graded.length > 1
   process.stdout.write(gradesText(report))

@@ -1,6 +1,5 @@
 /** `samsa lab`: opens the page that shows Kafka at work. The page is a single file that needs no server. */
 
-import { spawn } from 'node:child_process'
 import { mkdtempSync } from 'node:fs'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -15,6 +14,7 @@ import type { Address } from '../../world/network.ts'
 import { operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { planInFile } from '../plan-file.ts'
+import { openInBrowser } from '../process/open-in-browser.ts'
 
 export interface LabOptions {
   /** Writes the page to this file instead of opening it. */
@@ -67,17 +67,4 @@ async function writePage(path: string, html: string): Promise<string> {
   } catch (error) {
     throw operatingFailure(`cannot write ${path}: ${messageOf(error)}; choose another file with --out FILE`, error)
   }
-}
-
-/** Uses the system's opener. If there is none, the user can still open the printed address. */
-function openInBrowser(path: string): void {
-  const [command, ...args] =
-    process.platform === 'darwin'
-      ? ['open', path]
-      : process.platform === 'win32'
-        ? ['explorer.exe', path]
-        : ['xdg-open', path]
-  const opener = spawn(command!, args, { stdio: 'ignore', detached: true })
-  opener.on('error', () => process.stderr.write('open this address in a browser\n'))
-  opener.unref()
 }

@@ -28,6 +28,7 @@ export interface ApplicationRun {
   readonly result: RunResult
   readonly running: RunningApplication
   readonly warnings: Warnings
+  readonly outside: unknown
 }
 
 export interface ApplicationOptions extends SimulateOptions {
@@ -92,7 +93,12 @@ export class Application {
       )
       observations?.add('outside', definition.outside)
       observations?.add('the failure', result.violations[0]?.message ?? 'none')
-      return { result: { ...result, observations: observations?.all }, running: running!, warnings: scope.warnings }
+      return {
+        result: { ...result, observations: observations?.all },
+        running: running!,
+        warnings: scope.warnings,
+        outside: definition.outside,
+      }
     })
     return { ...run, result: { ...run.result, coverage: coverageOf(run) } }
   }

@@ -10,7 +10,7 @@ export function decodeFileName(bytes: Uint8Array): string {
   return new TextDecoder(isUtf8(bytes) ? 'utf-8' : 'euc-kr').decode(bytes).normalize('NFC')
 }
 
-/** Hidden files, and what macOS and Windows add to folders. */
+/** Hidden files, and what macOS, Windows and npm add to folders. */
 export function isSystemFile(name: string): boolean {
-  return /^(\.(?!\.?$)|__MACOSX$|Thumbs\.db$|desktop\.ini$)/i.test(name)
+  return /^(\.(?!\.?$)|__MACOSX$|node_modules$|Thumbs\.db$|desktop\.ini$)/i.test(name)
 }

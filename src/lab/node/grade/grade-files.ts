@@ -4,6 +4,7 @@ import { csvText, textCell } from '../../../render/csv.ts'
 import type { Language } from '../../bilingual.ts'
 import { gradesOfNobody, type TaskGrade } from '../../grading/student-grades.ts'
 import { nameOf, type Report, taskLabel, unreadableIn } from './grade-report.ts'
+import { gradescopeResults } from './gradescope.ts'
 import { problems } from './problems.ts'
 
 /**
@@ -54,11 +55,8 @@ export function gradescopeOf({ graded, ungraded, counted, language }: Report): s
     score: Number(grade.isSolved),
     max_score: 1,
     output: outputOf(grade, language),
-    visibility: 'visible',
   }))
-  // Names and file names come from students, and Gradescope's other formats interpret HTML.
-  const formats = { output_format: 'text', test_output_format: 'text' }
-  return `${JSON.stringify({ output: output.join('\n'), ...formats, tests }, null, 2)}\n`
+  return gradescopeResults(output, tests)
 }
 
 /** The reason for the grade. An unsolved task also shows the attempt. */

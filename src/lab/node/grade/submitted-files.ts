@@ -39,7 +39,7 @@ interface Budget {
 }
 
 /** Yields each file once, and reads it only then. @throws {InvalidPaths} if a given path cannot be read. */
-export async function* submittedFiles(paths: readonly string[], language: Language): Files {
+export async function* submittedFiles(paths: readonly string[], language: Language, filesMax = FILES_MAX): Files {
   let count = 0
   const seen = new Set<string>()
   for (const path of paths) {
@@ -47,7 +47,7 @@ export async function* submittedFiles(paths: readonly string[], language: Langua
     const read = () => (isFolder(path, language) ? inFolder(place, seen) : onDisk(place, seen))
     for await (const file of guarded(path, read)) {
       // Stop at once, because a wrong folder may hold millions of files.
-      if (++count > FILES_MAX) throw new InvalidPaths(problems.tooManyFiles(FILES_MAX)[language])
+      if (++count > filesMax) throw new InvalidPaths(problems.tooManyFiles(filesMax)[language])
       yield file
     }
   }

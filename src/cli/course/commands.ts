@@ -1,0 +1,51 @@
+/** The options of `samsa course`. */
+
+import { type Command, Option } from 'commander'
+import type { ExitCode } from '../exit-codes.ts'
+import { integersIn, words } from '../option-values.ts'
+import { STOP_ON_EOF, type StopOptions } from '../process/stop-requests.ts'
+import type { CheckOptions } from './check-course.ts'
+import type { StartOptions } from './start-course.ts'
+
+export const seedList = integersIn(0, 2 ** 32 - 1)
+
+export function addCourse(program: Command, done: (code: ExitCode) => void): void {
+  const course = program
+    .command('course')
+    .description('programming assignments in which students write the hard parts of Kafka')
+  const language = (about: string) => new Option('--lang <language>', about).choices(['en', 'ko'])
+  course
+    .command('start')
+    .description('write a folder with handouts and starters; existing files are kept')
+    .argument('<dir>', 'the folder; created if missing')
+    .addOption(language('the language of handouts and messages').default('en'))
+    .option('--assignments <list>', 'only these, such as log,replication (default: all)', words)
+    .option('--classroom', 'add an autograding workflow for GitHub Classroom')
+    .action(async (folder: string, options: StartOptions) => {
+      const { startCourse } = await import('./start-course.ts')
+      done(startCourse(folder, options))
+    })
+  course
+    .command('check')
+    .description('run the solutions in this folder in a simulated cluster; exits with 10 unless all stages pass')
+    .argument('[name...]', 'assignments, such as log (default: all)')
+    .option('--hint', 'show the hint of a stage that fails')
+    .option('--open', 'open the first failure in a browser')
+    .option('--stage <id>', 'run only this stage')
+    .option('--all', 'go on after a stage has failed')
+    .option('--seeds <list>', 'the seeds of the random stage, such as 7,8 (default: three new ones)', seedList)
+    .addOption(language("the language of messages (default: the folder's)"))
+    .action(async (names: readonly string[], options: CheckOptions) => {
+      const { checkCourse } = await import('./check-course.ts')
+      done(await checkCourse(names, options))
+    })
+  course
+    .command('up')
+    .description('run three real brokers with the solutions in this folder, on a scratch directory')
+    .argument('[name...]', 'assignments (default: all that are started)')
+    .option(...STOP_ON_EOF)
+    .action(async (names: readonly string[], options: StopOptions) => {
+      const { upCourse } = await import('./up-course.ts')
+      await upCourse(names, options)
+    })
+}

@@ -1,0 +1,37 @@
+/** `samsa grade` for course folders: runs every stage of every submission, and reports the points. */
+
+import { writeFileSync } from 'node:fs'
+import { GRADING_SEEDS } from '../../course/engine/assignment.ts'
+import { fileNamesOf } from '../../course/folder/course-folder.ts'
+import { csvOf, gradescopeOf, gradesText, notOneFolder, scoreOf } from '../../course/grade/grade-report.ts'
+import { gradeAll } from '../../course/grade/grades.ts'
+import { submissionsIn } from '../../course/grade/submissions.ts'
+import { inBoth } from '../../lab/bilingual.ts'
+import { printable } from '../../render/printable.ts'
+import { ExitCode } from '../exit-codes.ts'
+import type { GradeOptions } from '../lab/grade-options.ts'
+import { selected } from './selection.ts'
+
+/** @throws {InvalidPaths} */
+export async function gradeCourse(paths: readonly string[], options: GradeOptions): Promise<ExitCode> {
+  const { csv, gradescope, assignments, lang: language, seeds = GRADING_SEEDS } = options
+  const wanted = selected(assignments)
+  const { submissions, ungraded } = await submissionsIn(paths, language)
+  const isHandedIn = (file: string): boolean => submissions.some(({ files }) => files.has(file))
+  const counted = wanted.filter((each) => assignments !== undefined || fileNamesOf(each).some(isHandedIn))
+  const note = (line: string) => process.stderr.write(`${printable(line)}\n`)
+  const { length } = submissions
+  let done = 0
+  note(inBoth(`Running the code of ${length} submission(s).`, `제출물 ${length}개의 코드를 실행합니다.`)[language])
+  const graded = await gradeAll(submissions, { counted, seeds, language }, (each) =>
+    note(`[${++done}/${length}] ${each.path}: ${scoreOf(each)}`),
+  )
+  const report = { graded, ungraded, counted, seeds, language }
+  const isMixed = gradescope !== undefined && length > 1
+  process.stdout.write(gradesText(report))
+  for (const { path, problem } of ungraded) note(`${path}: ${problem[language]}`)
+  if (isMixed) note(notOneFolder[language])
+  if (csv !== undefined) writeFileSync(csv, csvOf(report))
+  if (gradescope !== undefined) writeFileSync(gradescope, gradescopeOf(report))
+  return ungraded.length > 0 || isMixed || length === 0 ? ExitCode.failed : ExitCode.ok
+}

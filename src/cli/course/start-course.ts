@@ -1,0 +1,39 @@
+/** `samsa course start`: writes a student's folder. */
+
+import { writeFolder } from '../../course/folder/course-folder.ts'
+import { inBoth, type Language } from '../../lab/bilingual.ts'
+import { asTyped } from '../../real/shell.ts'
+import { messageOf } from '../../world/message-of.ts'
+import { operatingFailure } from '../command-error.ts'
+import { ExitCode } from '../exit-codes.ts'
+import { say } from './say.ts'
+import { selected } from './selection.ts'
+
+export interface StartOptions {
+  readonly lang: Language
+  readonly assignments?: readonly string[]
+  readonly classroom?: boolean
+}
+
+export function startCourse(
+  folder: string,
+  { lang: language, assignments: names, classroom = false }: StartOptions,
+): ExitCode {
+  const assignments = selected(names)
+  try {
+    const kept = writeFolder(folder, { assignments, language, hasWorkflow: classroom })
+    if (kept > 0)
+      say(inBoth(`${kept} existing file(s) were kept.`, `이미 있던 파일 ${kept}개는 그대로 두었습니다.`)[language])
+  } catch (error) {
+    throw operatingFailure(`cannot write into ${folder}: ${messageOf(error)}; choose another folder`, error)
+  }
+  const { name } = assignments[0]!
+  say(
+    inBoth(
+      `The course is ready. Read README.md and handouts/${name}.md, and then:`,
+      `준비되었습니다. README.md와 handouts/${name}.md를 읽고 다음을 실행하세요.`,
+    )[language],
+  )
+  say(`cd ${asTyped(folder)}\nnpx samsa course check ${name}`, 2)
+  return ExitCode.ok
+}

@@ -1,0 +1,101 @@
+/** `samsa course up`: runs a real cluster with the solutions in the current directory, until it is stopped or one of them fails. */
+
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import type { Cluster } from '../../cluster/cluster.ts'
+import { problemText } from '../../course/checker/verdict.ts'
+import { Watchdog } from '../../course/checker/watchdog.ts'
+import { Failure } from '../../course/engine/failure.ts'
+import { Solution } from '../../course/engine/solution.ts'
+import { isStarted } from '../../course/folder/course-folder.ts'
+import { startOwnCluster } from '../../course/own-cluster.ts'
+import { inBoth, type Language } from '../../lab/bilingual.ts'
+import { messageOf } from '../../world/message-of.ts'
+import { wrongUsage } from '../command-error.ts'
+import { ExitCode } from '../exit-codes.ts'
+import { type StopOptions, StopRequests } from '../process/stop-requests.ts'
+import { say } from './say.ts'
+import { currentFolder } from './selection.ts'
+
+const START_MS_MAX = 30_000
+
+const usage = inBoth(
+  'Type "kill 2" or "start 2" to crash or restart a broker. Ctrl-C deletes the cluster.',
+  '"kill 2"나 "start 2"를 입력하면 브로커를 강제 종료하거나 다시 시작합니다. Ctrl-C를 누르면 클러스터가 삭제됩니다.',
+)
+
+/** Ends the process, because a student's service cannot be asked to stop. */
+export async function upCourse(names: readonly string[], options: StopOptions): Promise<void> {
+  const { language, works } = currentFolder(names)
+  const used = works.filter(({ assignment, source }) => names.length > 0 || isStarted(assignment, source))
+  if (used.length === 0)
+    throw wrongUsage('no assignment in this folder is started; solve one, or name it: samsa course up log')
+  const files = used.map(({ source }) => source.file).join(', ')
+  const directory = mkdtempSync(join(tmpdir(), 'samsa-course-'))
+  let cluster: Cluster | undefined
+  process.on('exit', () => {
+    for (const broker of cluster?.brokers ?? []) broker.kill()
+    rmSync(directory, { recursive: true, force: true, maxRetries: 10 })
+  })
+  const fail = (error: unknown): never => {
+    const failure = error instanceof Failure ? error : stopped(files, messageOf(error))
+    say(problemText(failure, failure.culprit([]), language))
+    return process.exit(ExitCode.promiseBroken)
+  }
+  process.prependListener('uncaughtException', fail)
+  void new StopRequests(options).asked.then(() => process.exit(ExitCode.ok))
+  const parts = await Promise.all(
+    used.map(async ({ assignment, source }) => ({ assignment, solution: await Solution.compile(source).catch(fail) })),
+  )
+  const overdue = setTimeout(
+    () => fail(inBoth('it did not get ready in time', '제한 시간 안에 시작하지 못했습니다')[language]),
+    START_MS_MAX,
+  )
+  cluster = await startOwnCluster({
+    parts,
+    directory,
+    print: say,
+    watch: new Watchdog(language).watch,
+    onMistake: fail,
+  }).catch(fail)
+  clearTimeout(overdue)
+  const { bootstrap, brokers } = cluster
+  say(`ready ${bootstrap}`)
+  say(
+    inBoth(
+      `Your Kafka runs with ${files}. Its data is in ${directory}. Try:`,
+      `직접 만든 Kafka가 실행 중입니다(${files}). 데이터 위치: ${directory}`,
+    )[language],
+  )
+  say(`echo hello | kcat -P -b ${bootstrap[0]} -t greetings\nkcat -C -e -b ${bootstrap[0]} -t greetings`, 2)
+  say(usage[language])
+  createInterface({ input: process.stdin }).on('line', (line) => void obey(line, brokers, language))
+  setInterval(() => brokers.some(({ failure }) => failure && fail(failure)), 500)
+}
+
+async function obey(line: string, brokers: Cluster['brokers'], language: Language): Promise<void> {
+  const [, verb, id] = /^\s*(kill|start)\s+(\d)\s*$/.exec(line) ?? []
+  const broker = brokers.find((each) => String(each.id) === id)
+  if (broker === undefined) return say(usage[language])
+  try {
+    await (verb === 'kill' ? broker.kill() : broker.start())
+    say(
+      (verb === 'kill'
+        ? inBoth(`Broker ${id} is down.`, `브로커 ${id}: 종료됨`)
+        : inBoth(`Broker ${id} is back.`, `브로커 ${id}: 다시 시작됨`))[language],
+    )
+  } catch (error) {
+    say(messageOf(error))
+  }
+}
+
+function stopped(files: string, reason: string): Failure {
+  return new Failure(
+    inBoth(
+      `The cluster with ${files} has stopped: ${reason}\nRun "samsa course check" to look for the cause.`,
+      `클러스터(${files})가 멈췄습니다: ${reason}\n"samsa course check"로 원인을 찾아보세요.`,
+    ),
+  )
+}

@@ -1,0 +1,66 @@
+/** What the shop sends and what the bank has charged, and whether the two agree. */
+
+import type { Charge, Order } from '../../../../course/types.d.ts'
+import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
+
+/** The topic for records that are not orders. */
+export const REJECTED = 'rejected'
+
+/** One run. It is passed into the simulation as JSON. */
+export interface Setup {
+  /** In the order in which the shop sends them. A text is not a valid order. */
+  readonly records: readonly (Order | string)[]
+  /** The calls of the bank that time out, by their number, before or after they take effect. */
+  readonly timeouts: Readonly<Record<number, 'before' | 'after'>>
+  readonly instances: number
+}
+
+export interface BankCall {
+  readonly who: string
+  readonly wallMs: number
+  readonly charge: Charge
+  readonly isCharged: boolean
+  readonly timesOut: boolean
+}
+
+export interface Books {
+  readonly calls: BankCall[]
+  /** The last error that kafkajs has caught from the student's handler, other than the bank's. */
+  error?: Error
+}
+
+/** The first charge that is not the next order of its customer. If there is none, the orders that are still unpaid. */
+export function audit(
+  { records }: Setup,
+  { calls }: Books,
+): { readonly unpaid: readonly Order[]; readonly wrong?: { readonly what: Bilingual; readonly call: BankCall } } {
+  const orders = [
+    ...new Map(records.flatMap((each) => (typeof each === 'string' ? [] : [[each.id, each] as const]))).values(),
+  ]
+  const unpaid = [...orders]
+  for (const call of calls.filter(({ isCharged }) => isCharged)) {
+    const { customer, amount } = call.charge
+    const next = unpaid.find((order) => order.customer === customer)
+    if (next !== undefined && next.amount === amount) unpaid.splice(unpaid.indexOf(next), 1)
+    else {
+      const meant = orders.find((order) => order.customer === customer && order.amount === amount)
+      return { unpaid, wrong: { call, what: mischarged(meant, meant && unpaid.includes(meant) ? next : undefined) } }
+    }
+  }
+  return { unpaid }
+}
+
+function mischarged(meant: Order | undefined, skipped: Order | undefined): Bilingual {
+  if (meant === undefined)
+    return inBoth('The bank has charged something that nobody ordered.', '아무도 주문하지 않은 금액이 결제되었습니다.')
+  const { id, customer } = meant
+  if (skipped === undefined)
+    return inBoth(
+      `Customer ${customer} has paid twice for ${id}.`,
+      `고객 ${customer}의 ${id} 주문이 두 번 결제되었습니다.`,
+    )
+  return inBoth(
+    `${skipped.id} was skipped: it is unpaid, but the later ${id} of the same customer has been charged.`,
+    `${skipped.id} 주문을 건너뛰었습니다. 이 주문은 결제되지 않았는데 같은 고객의 나중 주문(${id})이 결제되었습니다.`,
+  )
+}

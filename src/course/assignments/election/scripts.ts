@@ -1,0 +1,124 @@
+/** Tries `election`. Lost vote requests decide who can stand, so the worst candidate always gets its chance first. */
+
+import { inBoth } from '../../../lab/bilingual.ts'
+import { joined } from '../../../protocol/bytes.ts'
+import type { Scripts } from '../../engine/attempt.ts'
+import { batchesIn } from '../../engine/requests.ts'
+import { Quorum } from './quorum.ts'
+
+export const scripts: Scripts = {
+  async rivals(attempt) {
+    const quorum = await Quorum.start(attempt, 3)
+    const { trial } = quorum
+    const [voter, one, other] = await quorum.commit()
+    const stands = (node: number): boolean => quorum.replica(node).role === 'candidate'
+    const areRivals = (): boolean =>
+      stands(one) && stands(other) && quorum.replica(one).epoch === quorum.replica(other).epoch
+    trial.cut(one, other)
+    trial.heal([trial.kill(voter)])
+    // Pre-votes arrive, but the real requests only once both stand. The winner's announcement never does.
+    trial.loses = ({ from, byOpener }, api) => byOpener && api === 'Vote' && (from === voter || stands(from))
+    await trial.until(areRivals)
+    trial.loses = (_flow, api) => api === 'BeginQuorumEpoch'
+    await trial.wait(600)
+    trial.loses = undefined
+    trial.heal()
+    await quorum.commit()
+  },
+  async stale(attempt) {
+    const quorum = await Quorum.start(attempt, 3)
+    await shorterLog(quorum)
+    await longerLog(quorum)
+  },
+  async majority(attempt) {
+    const three = await Quorum.start(attempt, 3)
+    const [leader, next, behind] = await three.commit()
+    const down = three.trial.kill(behind)
+    // The ends then differ in their number of digits.
+    await three.commit([leader, next], 100)
+    three.trial.cut(leader, behind)
+    three.trial.heal([down])
+    await split(three, [leader], [next, behind])
+    const five = await Quorum.start(attempt, 5)
+    const line = await five.commit()
+    await split(five, line.slice(0, 2), line.slice(2))
+  },
+  /** Figure 8 of the Raft paper. */
+  async inherited(attempt) {
+    const quorum = await Quorum.start(attempt, 3)
+    const { trial } = quorum
+    const [first, second, voter] = await quorum.commit()
+    const electWithoutFollowers = async (node: number): Promise<void> => {
+      trial.loses = ({ from, byOpener }, api) =>
+        byOpener ? api === 'Vote' && from !== node : api === 'Fetch' && from === node
+      await quorum.elect([node])
+      await trial.wait(50)
+    }
+    await electWithoutFollowers(first)
+    await quorum.propose(first)
+    const inheritedEnd = quorum.replica(first).endOffset
+    const firstDown = trial.kill(first)
+    await electWithoutFollowers(second)
+    const secondDown = trial.kill(second)
+    trial.heal([firstDown])
+    quorum.favour(first)
+    await trial.expect(
+      () => quorum.replica(voter).endOffset > inheritedEnd,
+      inBoth(`Controller ${voter} gets no more changes.`, `컨트롤러 ${voter}에 변경이 더 이상 들어오지 않습니다.`),
+    )
+    // A crash before the flush takes the record of the new epoch, and leaves the inherited one.
+    await trial.crashWith(voter, joined(batchesIn(trial.segmentOn(voter)).slice(0, -1)))
+    await electWithoutFollowers(first)
+    await trial.wait(600)
+    trial.kill(first)
+    trial.heal([secondDown])
+    await quorum.campaign(second)
+    await quorum.commit([second, voter])
+  },
+  async random(attempt) {
+    const size = attempt.choose.pick('size', [3, 3, 4, 5])
+    const quorum = await Quorum.start(attempt, size)
+    for (const choose of attempt.choose.several('rounds', 2, 2, (each) => each)) {
+      const [leader, ...followers] = await quorum.commit(quorum.voters, choose.between('records', 1, 9))
+      const line = [leader, ...choose.shuffled('followers', followers)]
+      const minority = choose.between('minority', 1, (size - 1) >> 1)
+      const successor = await split(quorum, line.slice(0, minority), line.slice(minority))
+      if (choose.oneIn('restart', 2)) quorum.trial.kill(successor)
+      quorum.trial.heal()
+      await quorum.trial.wait(choose.between('pause', 0, 2000))
+    }
+    await quorum.commit()
+  },
+}
+
+/** The leader, which is first in the minority, takes a change. The majority must go on without it. Returns its leader. */
+async function split(quorum: Quorum, minority: readonly number[], majority: readonly number[]): Promise<number> {
+  for (const one of minority) for (const other of majority) quorum.trial.cut(one, other)
+  await quorum.propose(minority[0]!, 12)
+  return (await quorum.commit(majority))[0]
+}
+
+/** The candidate has missed a change of the last epoch. */
+async function shorterLog(quorum: Quorum): Promise<void> {
+  const { trial } = quorum
+  const [leader, voter, candidate] = await quorum.commit()
+  const down = trial.kill(candidate)
+  await quorum.commit([leader, voter])
+  trial.kill(leader)
+  trial.heal([down])
+  await quorum.campaign(candidate)
+  await quorum.commit([voter, candidate])
+  trial.heal()
+  await trial.wait(1000)
+}
+
+/** The candidate has the longest log, but has missed an epoch. Afterwards it has to vote for a shorter log. */
+async function longerLog(quorum: Quorum): Promise<void> {
+  const { trial } = quorum
+  const [candidate, ...others] = await quorum.commit()
+  const successor = await split(quorum, [candidate], others)
+  trial.heal()
+  trial.kill(successor)
+  await quorum.campaign(candidate)
+  await quorum.commit(quorum.voters.filter((id) => id !== successor))
+}

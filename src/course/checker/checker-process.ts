@@ -1,0 +1,60 @@
+/** The process in which a student's code runs. It answers each task with a verdict, and ends when its parent does. */
+
+import { tuneEngineForRuns } from '../../campaign/engine-flags.ts'
+import type { Language } from '../../lab/bilingual.ts'
+import { recordingPage } from '../../lab/node/recording-page.ts'
+import { assignmentNamed, scriptsOf } from '../assignments/table.ts'
+import { randomStage } from '../engine/assignment.ts'
+import { Attempt } from '../engine/attempt.ts'
+import { Failure } from '../engine/failure.ts'
+import { Solution } from '../engine/solution.ts'
+import { problemText, shortened, type Task, type Verdict } from './verdict.ts'
+import { Watchdog } from './watchdog.ts'
+
+/** The seed of the stages that build their situation step by step. Any other would do. */
+const CHOSEN_SEED = 1
+
+const language = process.argv[2] as Language
+const watchdog = new Watchdog(language)
+/** That of the last task. */
+let solution: Solution | undefined
+
+tuneEngineForRuns()
+process.on('message', async (task: Task) => process.send!(await verdictOf(task)))
+process.on('disconnect', () => process.exit())
+
+async function verdictOf(task: Task): Promise<Verdict> {
+  const assignment = assignmentNamed(task.assignment)!
+  const stage = assignment.stages.find(({ id }) => id === task.stage)!
+  const { file, text } = task.source
+  let attempt: Attempt | undefined
+  try {
+    if (solution?.source.text !== text || solution.source.file !== file) solution = await Solution.compile(task.source)
+    const script = (await scriptsOf(assignment))[stage.id]!
+    for (const seed of stage === randomStage ? task.seeds : [CHOSEN_SEED]) {
+      watchdog.beginStage()
+      attempt = new Attempt({ assignment, solution, watch: watchdog.watch }, stage, seed)
+      await script(attempt)
+    }
+    return {}
+  } catch (failure) {
+    if (!(failure instanceof Failure)) throw failure
+    const call = failure.culprit(attempt?.calls ?? [])
+    const problem = problemText(failure, call, language)
+    const footage = task.wantsPage ? attempt?.footage?.() : undefined
+    return {
+      problem,
+      seed: stage === randomStage ? attempt?.seed : undefined,
+      printed: attempt?.printed.map(shortened) ?? [],
+      page:
+        footage &&
+        recordingPage(footage.subject, {
+          language,
+          title: `${file}: ${stage.title[language]}`,
+          finding: problem,
+          causeUs: call?.atUs,
+          story: footage.story.map(({ atUs, what }) => ({ atUs, what: what[language] })),
+        }),
+    }
+  }
+}

@@ -1,0 +1,80 @@
+/**
+ * Runs one student's stages in a process of its own, in a scratch directory and without this process's environment. If the
+ * process dies, that stage fails, and the next gets a new one.
+ */
+
+import { type ChildProcess, fork } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { inBoth, type Language } from '../../lab/bilingual.ts'
+import { shortened, type Task, type Verdict } from './verdict.ts'
+import { LAST_WORDS, MEMORY_MIB_MAX, outOfMemory, tooSlow } from './watchdog.ts'
+
+const PROGRAM = fileURLToPath(new URL('../../../dist/course/checker/checker-process.js', import.meta.url))
+/** For each seed. Only code that blocks without using the CPU gets this far. */
+const WALL_MS_MAX = 120_000
+const STDERR_LENGTH_MAX = 16_384
+
+export class Checker {
+  readonly #language: Language
+  readonly #scratch = realpathSync.native(mkdtempSync(join(tmpdir(), 'samsa-course-')))
+  #running: { readonly child: ChildProcess; readonly ended: Promise<unknown> } | undefined
+  #stderr = ''
+
+  constructor(language: Language) {
+    this.#language = language
+  }
+
+  /** Tasks must not overlap. */
+  async run(task: Task): Promise<Verdict> {
+    this.#running ??= this.#start()
+    const { child, ended } = this.#running
+    const timer = setTimeout(() => child.kill('SIGKILL'), WALL_MS_MAX * Math.max(1, task.seeds.length))
+    // If the process has died, `ended` reports that.
+    child.send(task, () => undefined)
+    const answer = await Promise.race([once(child, 'message'), ended.then(() => undefined)]).finally(() =>
+      clearTimeout(timer),
+    )
+    if (answer !== undefined) return answer[0]
+    this.#running = undefined
+    const [{ file }, reason] = [task.source, this.#causeOfDeath(child)]
+    return { problem: reason.startsWith(file) ? reason : `${file}: ${reason}` }
+  }
+
+  async close(): Promise<void> {
+    this.#running?.child.kill('SIGKILL')
+    await this.#running?.ended
+    rmSync(this.#scratch, { recursive: true, force: true, maxRetries: 10 })
+  }
+
+  #start() {
+    const child = fork(PROGRAM, [this.#language], {
+      cwd: this.#scratch,
+      env: { KAFKAJS_NO_PARTITIONER_WARNING: '1' },
+      execArgv: [`--max-old-space-size=${MEMORY_MIB_MAX / 2}`],
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    })
+    this.#stderr = ''
+    child.stderr!.setEncoding('utf8').on('data', (text: string) => {
+      this.#stderr = (this.#stderr + text).slice(-STDERR_LENGTH_MAX)
+    })
+    return { child, ended: once(child, 'close') }
+  }
+
+  #causeOfDeath({ killed, exitCode, signalCode }: ChildProcess): string {
+    const said = this.#stderr.trim()
+    const lastWords = said.split('\n').findLast((line) => line.startsWith(LAST_WORDS))
+    if (lastWords !== undefined) return lastWords.slice(LAST_WORDS.length)
+    if (killed) return tooSlow[this.#language]
+    if (/out of memory|invalid (size|table size)/i.test(said)) return outOfMemory[this.#language]
+    const how = signalCode ?? `exit ${exitCode}`
+    const what = inBoth(
+      `the process has ended in the middle of the stage (${how}).`,
+      `단계 도중에 프로세스가 종료되었습니다(${how}).`,
+    )
+    return shortened(`${what[this.#language]}\n${said}`.trim())
+  }
+}

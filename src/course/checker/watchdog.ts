@@ -1,0 +1,86 @@
+/**
+ * Ends this process if a student's code hangs or takes too much memory. A thread does that, because the code blocks the main
+ * one. Its limits are in CPU time, so a busy machine gives the same verdict.
+ */
+
+import { writeSync } from 'node:fs'
+import { isMainThread, Worker, workerData } from 'node:worker_threads'
+import { type Bilingual, inBoth, type Language } from '../../lab/bilingual.ts'
+
+/** Starts the watchdog's last words on standard error. */
+export const LAST_WORDS = 'samsa: '
+export const MEMORY_MIB_MAX = 1024
+
+const CALL_SECONDS_MAX = 3
+const STAGE_SECONDS_MAX = 30
+const POLL_MS = 100
+const NAME_BYTES_MAX = 64
+/** The shared counters. A stage of 0 has no limit, and a name of length 0 means that samsa's own code runs. */
+const [CALLS, STAGES, NAME_LENGTH] = [0, 1, 2]
+
+interface Watched {
+  readonly counters: Int32Array
+  readonly name: Uint8Array
+  readonly language: Language
+}
+
+export class Watchdog {
+  readonly #counters = new Int32Array(new SharedArrayBuffer(12))
+  readonly #name = Buffer.from(new SharedArrayBuffer(NAME_BYTES_MAX))
+
+  constructor(language: Language) {
+    const watched: Watched = { counters: this.#counters, name: this.#name, language }
+    new Worker(new URL(import.meta.url), { workerData: { watched }, execArgv: [] }).unref()
+  }
+
+  /** See `Caller.watch`. */
+  readonly watch = (activity = ''): void => {
+    Atomics.store(this.#counters, NAME_LENGTH, this.#name.write(activity))
+    Atomics.add(this.#counters, CALLS, 1)
+  }
+
+  /** Starts the time of one run of a stage. */
+  beginStage(): void {
+    Atomics.add(this.#counters, STAGES, 1)
+  }
+}
+
+function patrol({ counters, name, language }: Watched): void {
+  const [callSeconds, stageSeconds] = [stopwatchOf(counters, CALLS), stopwatchOf(counters, STAGES)]
+  setInterval(() => {
+    const activity = Buffer.from(name).toString('utf8', 0, Atomics.load(counters, NAME_LENGTH))
+    const end = (reason: Bilingual): void => {
+      writeSync(2, `\n${LAST_WORDS}${activity && `${activity}: `}${reason[language]}\n`)
+      process.kill(process.pid, 'SIGKILL')
+    }
+    if (process.memoryUsage.rss() > MEMORY_MIB_MAX * 2 ** 20) end(outOfMemory)
+    if (callSeconds() > CALL_SECONDS_MAX && activity !== '') {
+      end(
+        inBoth(
+          `it has not returned after ${CALL_SECONDS_MAX} s. Is there an endless loop?`,
+          `${CALL_SECONDS_MAX}초가 지나도 반환하지 않습니다. 무한 루프가 있나요?`,
+        ),
+      )
+    }
+    if (stageSeconds() > STAGE_SECONDS_MAX && Atomics.load(counters, STAGES) > 0) end(tooSlow)
+  }, POLL_MS)
+}
+
+export const outOfMemory = inBoth(
+  'it has run out of memory. Does a loop add to a list for ever?',
+  '메모리가 바닥났습니다. 배열에 끝없이 추가하는 루프가 있나요?',
+)
+export const tooSlow = inBoth('the stage does not end within its time limit.', '제한 시간 안에 단계가 끝나지 않습니다.')
+
+/** Returns a function that measures the CPU seconds since it last saw the counter change. */
+function stopwatchOf(counters: Int32Array, index: number): () => number {
+  let [seen, since] = [-1, process.cpuUsage()]
+  return () => {
+    const count = Atomics.load(counters, index)
+    if (count !== seen) [seen, since] = [count, process.cpuUsage()]
+    const { user, system } = process.cpuUsage(since)
+    return (user + system) / 1e6
+  }
+}
+
+if (!isMainThread && workerData?.watched) patrol(workerData.watched)

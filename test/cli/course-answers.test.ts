@@ -1,0 +1,52 @@
+/** The stages of the course tell right answers from wrong ones. */
+
+import { afterAll, describe, expect, test } from 'vitest'
+import { assignments } from '../../src/course/assignments/table.ts'
+import { Checker } from '../../src/course/checker/checker.ts'
+import { lessonNamed } from '../../src/lab/lessons/table.ts'
+import { read } from '../architecture/source-tree.ts'
+import { amount } from '../support/amount.ts'
+import { answers } from '../support/course/table.ts'
+
+const checker = new Checker('en')
+afterAll(() => checker.close())
+
+async function problemOf(assignment: string, stage: string, text: string): Promise<string | undefined> {
+  const source = { file: `${assignment}.ts`, text }
+  return (await checker.run({ assignment, stage, source, seeds: [1, 2, 3], wantsPage: false })).problem
+}
+
+describe.each(assignments)('$name', ({ name, stages, contracts }) => {
+  const { right, wrong } = answers[name]!
+  const ids = stages.map(({ id }) => id)
+  const mistakes = Object.entries(wrong)
+
+  test.for(['md', 'ko.md'])(
+    'the handout (%s) has its functions, stages and points, and lessons that exist',
+    (ending) => {
+      const { text } = read(`course/handouts/${name}.${ending}`)
+      for (const each of Object.keys(contracts)) expect(text).toContain(`## \`${each}(`)
+      const rows = [...text.matchAll(/^\| `(\w+)` +\| (\d) /gm)].map(([, id, points]) => ({
+        id,
+        points: Number(points),
+      }))
+      expect(stages).toMatchObject(rows)
+      expect(rows.reduce((sum, { points }) => sum + points, 0)).toBe(10)
+      for (const id of text.match(/(?<=#lesson=)[\w-]+/g)!) expect(lessonNamed(id), id).toBeDefined()
+    },
+  )
+
+  test.for(amount(ids, ids.slice(0, 1)))('right answers pass %s', async (stage) => {
+    for (const text of amount<readonly string[]>(right, [right[0]]))
+      expect(await problemOf(name, stage, text)).toBeUndefined()
+  })
+
+  test.for(amount(mistakes, mistakes.slice(0, 1)))('an answer that %s fails', async ([, [stage, part, by, says]]) => {
+    expect(await problemOf(name, stage, right[0].replace(part, by))).toMatch(says)
+  })
+
+  test.for(amount(ids, []))('the starter fails %s', async (stage) => {
+    // A message that begins with the file is about a broken file, not about a consequence.
+    expect(await problemOf(name, stage, read(`course/${name}.ts`).text)).toMatch(/^(?!\w+\.ts)/)
+  })
+})
