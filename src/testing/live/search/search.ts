@@ -6,6 +6,7 @@
  * processes can be too slow even for the minimum, so the test's timeout ends any of their runs with faults.
  */
 
+import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { FAILOVER_BROKERS } from '../../../faults/entries/leader.ts'
 import { nativeMonotonicMs } from '../../../real/native-timers.ts'
 import { type FaultReport, faultReport, Tally } from '../fault-report.ts'
@@ -95,7 +96,9 @@ export class Search<App, Act> {
       if (found !== undefined) return found
       if (this.#isOutOfTime && this.#test.command !== undefined) break
     }
-    return this.#report(plan, phases)
+    const report = this.#report(plan, phases)
+    if (this.#isOutOfTime && report.runs === 1) throw new ClusterError(`no fault was tested: ${report.warnings[0]}`)
+    return report
   }
 
   /** Yields the phase of each run. */
@@ -168,7 +171,8 @@ export class Search<App, Act> {
     const sum = (of: (phase: Phase<Act>) => number): number => phases.reduce((total, phase) => total + of(phase), 0)
     const left = ({ planned, runs }: Phase<Act>): number => Math.max(0, planned - runs)
     if (sum(left) > 0) {
-      const neededMs = this.#elapsedMs + sum((phase) => left(phase) * phase.expectedMs)
+      const meanMs = this.#elapsedMs / this.#tally.totals.runs
+      const neededMs = this.#elapsedMs + sum((phase) => left(phase) * (phase.runs === 0 ? meanMs : phase.expectedMs))
       warnings.push(`there was no time for ${sum(left)} of the planned runs. ${this.#advice(neededMs)}`)
     }
     if (used.whileActing.length === 0) {

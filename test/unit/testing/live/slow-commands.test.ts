@@ -37,4 +37,8 @@ test('a service that starts and commits slowly gets an incomplete pass within th
     ...billing('slow'),
     onReport: ({ warnings }) => expect(warnings[0]).toContain('Give the test a timeout of'),
   })
-}, 130_000)
+}, 240_000)
+
+test('a timeout that leaves no time for any fault is no pass', async () => {
+  await expect(assertUnderFaults(billing('slow'))).rejects.toThrow(/no fault was tested.*Give the test a timeout of/)
+}, 120_000)
