@@ -113,6 +113,8 @@ function drawAudits(choose: Chooser, plan: Plan, spanMs: number): readonly Timed
 function drawAclChanges(choose: Chooser, spanMs: number): readonly Timed<Change>[] {
   const changes = choose.several('acls', 8, 12, (each) => {
     const acl = drawAcl(each)
+    // Every change costs a login and a commit, and audits cover these types.
+    if (acl.resourceType !== 'Topic' && !each.oneIn('is-kept', 4)) return []
     const laterMs = each.several('changes', 1, 3, (change) => change.between('when', 1, spanMs))
     const timesMs = [...(each.oneIn('is-there', 2) ? [0] : []), ...laterMs.toSorted((a, b) => a - b)]
     const own = timesMs.map(
@@ -218,7 +220,7 @@ function drawVisit(choose: Chooser): Visit {
   const renewal = choose.pick('renewal', ['Fetch', 'Fetch', 'Reauthenticate', 'ReauthenticateAsOther'])
   const lastLogin = choose.pick('last-login', [[], ['Reauthenticate', 'Fetch'], ['ReauthenticateAsOther', 'Fetch']])
   const styles = {
-    curious: { pauseMs: 5, requests: [...choose.shuffled('requests', visitProbes).slice(0, 8), ...lastLogin] },
+    curious: { pauseMs: 5, requests: [...choose.shuffled('requests', visitProbes).slice(0, 5), ...lastLogin] },
     greedy: { pauseMs: 0, requests: Array<string>(12).fill(choose.pick('greed', ['Produce', 'Produce', 'Fetch'])) },
     staying: { pauseMs: 300, requests: choose.several('requests', 7, 10, staying).with(4, renewal) },
   }

@@ -74,13 +74,18 @@ function attemptsOf(machine: Machine, step: AuditStep, { metadata, topicNames }:
     const version = dice.oneIn(3) ? versions.max : versions.min + dice.below(versions.max - versions.min + 1)
     const add = (list: Attempt[], sent: RawRequest) =>
       list.splice(dice.below(list.length + 1), 0, { name, kind, request: sent })
-    const { needs, shows } = neededPermissions.get(api)!
+    const { needs, shows, isForwarded } = neededPermissions.get(api)!
     const change = request({ ...real, isForbidden: true }, version)
     const needsIf = (has: boolean) =>
       needs?.(change.body as never, { version, has: () => has, topicNames, createsTopics: true }) ?? []
-    if (shows === undefined && ![...needsIf(false), ...needsIf(true)].flat().some(isListed)) continue
+    const concerned = [...needsIf(false), ...needsIf(true)].flat()
+    const isList = shows !== undefined && (concerned.length === 0 || dice.oneIn(2))
+    if (!isList && !concerned.some(isListed)) continue
     const isDenied = step.permissionType === 'Deny' && needsIf(false).some((need) => need.every(isListed))
-    if (isDenied && kind !== 'reads') add(forbidden, change)
+    if (isDenied && kind !== 'reads') {
+      add(forbidden, change)
+      if (!isForwarded && !dice.oneIn(3)) continue
+    }
     if (!(name in harmlessWith) || idOf(harmlessWith[name]!))
       add(harmless, request(kind === 'reads' ? real : absent, version))
   }

@@ -6,7 +6,7 @@ import type { Plan } from '../../plan/plan.ts'
 import { sometimes } from './values.ts'
 
 const choices: Readonly<Record<keyof Sizes, readonly number[]>> = {
-  readAheadBytes: [128, 512],
+  readAheadBytes: [256, 1024],
   gatheredResponseBytes: [1, 100],
   queuedRequests: [1, 2],
   pipelinedRequestBytes: [1, 1000],
@@ -22,12 +22,12 @@ const choices: Readonly<Record<keyof Sizes, readonly number[]>> = {
   verificationsPerRequest: [1],
   heldTransactionRequests: [1],
   mirrorRounds: [1, 2],
-  mirrorRoundRecords: [3, 10],
-  mirrorRoundBytes: [300, 1000],
+  mirrorRoundRecords: [10, 30],
+  mirrorRoundBytes: [1000, 3000],
   mirrorInFlightBytes: [1, 500],
   mirrorResumingPartitions: [1, 2],
   processorTasks: [1, 2],
-  processorPendingBytes: [300, 1000],
+  processorPendingBytes: [1000, 3000],
   registryWaitingRequests: [1, 2],
 }
 
