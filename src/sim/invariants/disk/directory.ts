@@ -80,7 +80,7 @@ function checkTimeIndexes(disk: DiskView, partition: string): Outcome {
 }
 
 function segmentFiles(disk: DiskView, partition: string): readonly SegmentFile[] {
-  return disk.numbered(partition, 'log').map((file) => ({ ...file, bytes: disk.read(partition, file.name)?.length }))
+  return disk.numbered(partition, 'log').map((file) => ({ bytes: disk.read(partition, file.name)?.length, ...file }))
 }
 
 /** Only the segments below the log start offset may go. */

@@ -47,8 +47,11 @@ export function isInternalName(name: string): boolean {
 /** Whether any part of a response has one of these error codes. */
 export function hasCode(part: unknown, ...codes: readonly number[]): boolean {
   if (typeof part !== 'object' || part === null || part instanceof Uint8Array) return false
+  if (Array.isArray(part)) return part.some((inner) => hasCode(inner, ...codes))
   if ('errorCode' in part && codes.includes(part.errorCode as number)) return true
-  return Object.values(part).some((inner) => hasCode(inner, ...codes))
+  for (const name in part)
+    if (typeof part[name as never] === 'object' && hasCode(part[name as never], ...codes)) return true
+  return false
 }
 
 /** The errors for a request that needs this topic. */

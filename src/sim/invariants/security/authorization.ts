@@ -80,7 +80,8 @@ export function denialsIn(part: unknown, outer?: string, found: Denial[] = []): 
   const name = fields['name'] || fields['topic'] || fields['resourceName'] || outer
   const type = deniedTypes.get(fields['errorCode'] ?? fields['partitionErrorCode'])
   if (type !== undefined) found.push({ type, name, part })
-  for (const inner of Object.values(part)) denialsIn(inner, name, found)
+  if (Array.isArray(part)) for (const inner of part) denialsIn(inner, name, found)
+  else for (const key in fields) denialsIn(fields[key], name, found)
   return found
 }
 

@@ -82,7 +82,7 @@ export class ClientState {
     else if (type === 'CallStarted') {
       const others = this.callsOf(event.call.api)
       for (const other of others) other.attempts = undefined
-      this.calls.set(event.call, { ...event.call, startedUs: this.nowUs, attempts: others[0] ? undefined : [] })
+      this.calls.set(event.call, { startedUs: this.nowUs, ...event.call, attempts: others[0] ? undefined : [] })
     } else if (type === 'CallEnded') this.calls.delete(event.call)
     else if (type === 'ConnectionAwaited') this.#connectionWaits++
     else if (type === 'ConnectionWaitEnded') {

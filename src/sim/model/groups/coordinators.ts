@@ -206,12 +206,26 @@ export class Coordinators {
       const group = term?.group(groupId)
       const [before, catalog] = [group?.stored ?? { offsets: [] }, this.catalogs.at(node.imageEnd)]
       const call: RoutedCall = {
-        ...{ ...request, groupId, isAlone: ids.length === 1, catalog, term, group, before, after: before },
-        ...{ errors: [], possibleErrors: [], success: errorCode.NONE, isImpostor: false, writes: [] },
-        ...{ waitsFor: 'nothing', waitsSinceUs: this.#model.nowUs, needsEnd: term?.appliedEnd ?? 0, awaitsEnd: 0 },
+        groupId,
+        isAlone: ids.length === 1,
+        catalog,
+        term,
+        group,
+        before,
+        after: before,
+        errors: [],
+        possibleErrors: [],
+        success: errorCode.NONE,
+        isImpostor: false,
+        writes: [],
+        waitsFor: 'nothing',
+        waitsSinceUs: this.#model.nowUs,
+        needsEnd: term?.appliedEnd ?? 0,
+        awaitsEnd: 0,
         wallMs: node.wallMs,
         deferral: term === undefined ? 'no' : deferralOf(term, group!),
         committedEnd: term?.replica.highWatermark ?? 0,
+        ...request,
       }
       call.errors = validationErrors(node, assignors, call)
       if (term !== undefined) this.#unsettled.set(group!, term)

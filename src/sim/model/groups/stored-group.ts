@@ -75,7 +75,7 @@ export function withRecord(group: StoredGroup, { record, ...place }: LoggedRecor
   const { key, value } = record
   const isKept = (one: StoredOffset) => !isSamePartition(one, key) || (value && one.producerId !== place.producerId)
   const others = group.offsets.filter(isKept)
-  return { ...group, offsets: value === null ? others : [...others, { ...key, value, ...place }] }
+  return { ...group, offsets: value === null ? others : [...others, { value, ...key, ...place }] }
 }
 
 /**

@@ -45,8 +45,8 @@ export function addCommands(version: number, body: RequestFact<'AddPartitionsToT
   const { v3AndBelowProducerId: producerId, v3AndBelowProducerEpoch: producerEpoch } = body
   const single = { transactionalId, producerId, producerEpoch, topics, verifyOnly: false }
   return (version >= BATCHED_SINCE ? body.transactions : [single]).map(({ topics, verifyOnly, ...producer }) => ({
-    ...producer,
     kind: verifyOnly ? 'verify' : 'add',
+    ...producer,
     partitions: topics.flatMap(({ name, partitions }) => partitions.map((index) => `${name}-${index}`)),
   }))
 }
@@ -58,11 +58,11 @@ export function commandsOf(model: Needs, { server, version, body: sent }: SeenRe
   const body = sent as RequestFact<CommandApi>['body']
   if (!('transactionalId' in body)) return addCommands(version, body)
   if ('groupId' in body)
-    return [{ ...body, kind: 'add', partitions: [offsetsPartitionOf(model, server, body.groupId)] }]
+    return [{ kind: 'add', ...body, partitions: [offsetsPartitionOf(model, server, body.groupId)] }]
   const isVersion2 = version >= VERSION_2_SINCE.endTxn
-  if ('committed' in body) return [{ ...body, kind: 'end', isCommitted: body.committed, isVersion2 }]
+  if ('committed' in body) return [{ kind: 'end', ...body, isCommitted: body.committed, isVersion2 }]
   const { transactionalId, transactionTimeoutMs: timeoutMs } = body
-  return transactionalId === null ? [] : [{ ...body, kind: 'init', transactionalId, timeoutMs }]
+  return transactionalId === null ? [] : [{ kind: 'init', ...body, transactionalId, timeoutMs }]
 }
 
 /** The partition that stores a group. Until its topic exists, the node's setting gives the number of partitions. */

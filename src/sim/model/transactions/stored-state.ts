@@ -82,7 +82,10 @@ function stateOf(value: NonNullable<TransactionRecord['value']>): StoredState {
   const { producerId, producerEpoch, previousProducerId, nextProducerId } = value
   const topics = value.transactionPartitions ?? []
   return {
-    ...{ producerId, producerEpoch, previousProducerId, nextProducerId },
+    producerId,
+    producerEpoch,
+    previousProducerId,
+    nextProducerId,
     status: TRANSACTION_STATUSES[value.transactionStatus] ?? 'Dead',
     timeoutMs: value.transactionTimeoutMs,
     partitions: topics.flatMap(({ topic, partitionIds }) => partitionIds.map((index) => `${topic}-${index}`)).sort(),
