@@ -33,6 +33,6 @@ export function implicitDefault(type: FieldType, isNullable: boolean): unknown {
 }
 
 /** A structure with every field at its default. It is frozen because it is shared. */
-export function defaultsOf(fields: Fields): Readonly<Record<string, unknown>> {
+function defaultsOf(fields: Fields): Readonly<Record<string, unknown>> {
   return Object.freeze(Object.fromEntries(Object.entries(fields).map(([name, { default: value }]) => [name, value])))
 }
