@@ -5,6 +5,7 @@ import { type Machine, type Subject, topicOf } from '../motion/film/subject.ts'
 import { KEY_COLOURS } from '../motion/frame/dots.ts'
 import type { Step } from '../recording/change.ts'
 import type { Ownership } from '../recording/owners.ts'
+import { recordsOf } from '../recording/picture.ts'
 import { type Cast, replay, type Sample, stepAt } from './replay.ts'
 import type { LiveBroker, LiveClient, Snapshot } from './snapshot.ts'
 
@@ -43,10 +44,8 @@ export function colourOfKey(key: string): number {
 
 /** The picture takes a key's colour from its index, so the list has gaps. */
 function keysByColour(samples: readonly Sample[]): readonly string[] {
-  const batches = samples.flatMap(({ partitions }) =>
-    partitions.flatMap(({ logs }) => logs.flatMap((log) => log.batches)),
-  )
-  const keys = new Set(batches.flatMap(({ content }) => content?.records.flatMap(({ key }) => key ?? []) ?? []))
+  const records = samples.flatMap(({ partitions }) => partitions.flatMap(({ logs }) => logs.flatMap(recordsOf)))
+  const keys = new Set(records.flatMap(({ key }) => key ?? []))
   const placed: string[] = []
   for (const [index, key] of [...keys].entries()) placed[index * KEY_COLOURS + colourOfKey(key)] = key
   return placed
@@ -77,11 +76,15 @@ function stepsOf({ id: node, state, isController, isFenced }: LiveBroker): reado
 }
 
 function ownershipsOf(samples: readonly Sample[], cast: Cast): readonly Ownership[] {
-  return samples.flatMap(({ atUs: fromUs, consumers }, index) => {
-    const untilUs = samples[index + 1]?.atUs ?? Infinity
-    return consumers.flatMap(({ key, reads }) => {
-      const client = cast.get(key)?.name
-      return client === undefined ? [] : reads.map(({ partition }) => ({ partition, client, fromUs, untilUs }))
-    })
-  })
+  const readsIn = (sample: Sample | undefined, key: string) =>
+    sample?.consumers.find((each) => each.key === key)?.reads ?? []
+  return samples.flatMap((sample, index) =>
+    [...cast].flatMap(([key, { name: client }]) =>
+      readsIn(sample, key).flatMap(({ partition }) => {
+        const lacks = (other: Sample | undefined) => !readsIn(other, key).some((each) => each.partition === partition)
+        const untilUs = samples.slice(index).find(lacks)?.atUs ?? Infinity
+        return lacks(samples[index - 1]) ? { partition, client, fromUs: sample.atUs, untilUs } : []
+      }),
+    ),
+  )
 }

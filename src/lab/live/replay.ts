@@ -4,10 +4,11 @@
  */
 
 import { HOP_US } from '../motion/film/pace.ts'
+import { offsetsIn } from '../motion/film/partition-history.ts'
 import type { Machine } from '../motion/film/subject.ts'
 import type { Change, Step } from '../recording/change.ts'
 import type { Cargo, Message } from '../recording/message.ts'
-import { emptyPicture, type Picture, type Replica } from '../recording/picture.ts'
+import { emptyPicture, type Picture, type Replica, recordsOf } from '../recording/picture.ts'
 import { Recording } from '../recording/recording.ts'
 import type { LivePartition, Snapshot } from './snapshot.ts'
 
@@ -45,10 +46,12 @@ export function replay(name: string, samples: readonly Sample[], cast: Cast): Re
     const stages = [0, 1, 2, 3].map((hops) =>
       stepAt(now.atUs + hops * HOP_US, { kind: 'committed', leader, epoch, isr }),
     )
-    const reads = readsOf(now, sights[index - 1], cast).map(({ machine, from, until }) => {
-      const range = { baseOffset: Math.max(from, until - TRAY), endOffset: until }
-      return stepAt(now.atUs + (index === 0 ? 0 : 3 * HOP_US), { kind: 'processing', client: machine.name, ...range })
-    })
+    const reads = readsOf(now, sights[index - 1], cast).flatMap(({ machine, from, until }) =>
+      offsetsIn({ baseOffset: Math.max(from, until - TRAY), endOffset: until }).map((offset) => {
+        const atUs = index === 0 ? longAgoUs(now.partition, offset) : now.atUs + 3 * HOP_US
+        return stepAt(atUs, { kind: 'processing', client: machine.name, baseOffset: offset, endOffset: offset + 1 })
+      }),
+    )
     return [...stages, ...reads]
   })
   steps.sort((one, other) => one.atUs - other.atUs)
@@ -57,6 +60,12 @@ export function replay(name: string, samples: readonly Sample[], cast: Cast): Re
     messages,
     steps.map(({ atUs }) => pictureAt(sights, atUs)),
   )
+}
+
+/** A time before all samples. It orders what a consumer has read earlier, in any partition, by the records' timestamps. */
+function longAgoUs({ logs }: LivePartition, offset: number): number {
+  const records = logs.flatMap(recordsOf)
+  return (records.find((record) => record.offset === offset)?.timestamp ?? 0) - Number.MAX_SAFE_INTEGER
 }
 
 function pictureAt(sights: readonly Sight[], atUs: number): Picture {
@@ -104,7 +113,7 @@ function writesOf(now: Sight, before: Sight, cast: Cast): readonly Message[] {
     const [log, oldLog] = [now, before].map(({ partition }) => partition.logs.find(({ node }) => node === broker))
     // The new records are known to be this producer's only if nobody else has written.
     const isSole = log !== undefined && log.endOffset - count === oldLog?.endOffset
-    const records = isSole ? log.batches.flatMap(({ content }) => content?.records ?? []).slice(-count) : []
+    const records = isSole ? recordsOf(log).slice(-count) : []
     const request = messageOf(now, 0, { from: id, to: broker, api: 'Produce' }, { count, records })
     const hops = acks === -1 && now.partition.isr.length > 1 ? 2 : 1
     const response = messageOf(now, hops, { from: broker, to: id, api: 'Produce' }, { count, ...(error && { error }) })

@@ -172,7 +172,7 @@ export function leadingReplica({ leader, replicas }: Picture): Replica | undefin
   return replicas.size === 1 ? [...replicas.values()][0] : replicas.get(leader)
 }
 
-export function recordsOf(log: Replica | undefined): readonly StoredRecord[] {
+export function recordsOf(log: Pick<Replica, 'batches'> | undefined): readonly StoredRecord[] {
   return log?.batches.flatMap(({ content }) => content?.records ?? []) ?? []
 }
 

@@ -3,6 +3,7 @@
 import { colourOfKey } from '../../live/live-subject.ts'
 import type { LiveGroup, Snapshot } from '../../live/snapshot.ts'
 import type { StoredRecord } from '../../recording/batch-content.ts'
+import { recordsOf } from '../../recording/picture.ts'
 import { element, elementOf, redraw, write } from '../elements.ts'
 
 /** Chooses the text of the page's language. */
@@ -80,8 +81,8 @@ function groupItem({ name, members, lag }: LiveGroup, t: Translate): Node {
 
 function newestRecords({ partitions }: Snapshot) {
   const records = partitions.flatMap(({ name, leader, logs }) => {
-    const batches = (logs.find(({ node }) => node === leader) ?? logs[0])?.batches ?? []
-    return batches.flatMap(({ content }) => content?.records ?? []).map((record) => ({ ...record, partition: name }))
+    const log = logs.find(({ node }) => node === leader) ?? logs[0]
+    return recordsOf(log).map((record) => ({ ...record, partition: name }))
   })
   return records
     .sort((one, other) => other.timestamp - one.timestamp || other.offset - one.offset)
