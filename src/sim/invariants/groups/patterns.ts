@@ -7,7 +7,7 @@ import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { checkEach, protocolRule } from '../invariant.ts'
 import { inGroup } from './listeners.ts'
 
-/** A matching takes a slice for each pattern, and waits for those of other groups. */
+/** A matching takes a slice for each pattern, may take one for each topic, and waits for those of other groups. */
 const SLICES_MAX = 20
 
 /** When a heartbeat first found that the matches of a group lack `what`, and when the heartbeat arrived that had to start the matching. */
@@ -49,7 +49,8 @@ export const patternsAreMatched = protocolRule('L6 patterns are matched', {
     const interval = { sinceUs: lack.sinceUs, ms: ms + (term.nowUs - call.waitsSinceUs) / 1000 }
     const isDue = call.body.memberEpoch >= 0 && term.mustHaveExpired(interval)
     if (lack.dueUs === undefined) return void (isDue && lacks.set(group, { ...lack, dueUs: term.nowUs }))
-    const isLate = term.mustHaveExpired({ sinceUs: lack.dueUs, ms: term.slicesMs(SLICES_MAX) })
+    const slices = SLICES_MAX + term.groups.size * term.catalog.topics.length
+    const isLate = term.mustHaveExpired({ sinceUs: lack.dueUs, ms: term.slicesMs(slices) })
     return inGroup({ term, group }, isLate && `${what} is still not matched after the refresh interval of ${ms} ms`)
   },
 })

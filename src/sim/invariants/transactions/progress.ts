@@ -20,6 +20,8 @@ import { COMMIT_TIMEOUT_US, problemOf } from './availability.ts'
 const RECOVERY_US = 35_000_000
 /** More network hops than a marker needs to be sent again and replicated. */
 const HOPS = 100
+/** A request may hold only one marker, so that those of other partitions are replicated first. */
+const HOPS_PER_PARTITION = 4
 
 /** Something that a coordinator must do, and how much undisturbed time it has for that. */
 interface Duty {
@@ -44,8 +46,8 @@ export const transactionsEnd = guarantee<Waits>('L5 transactions end', {
         return checkEach(term.ids, (id) => checkId(waits, model, term, id))
       // `S16 coordinators fail for a cause` checks the cause of a failure.
       if (term?.hasFailed === true) return undefined
-      const boundUs = node.slackUs + endOffset * node.momentUs
-      return waits.measure(model, node, name) <= boundUs || { message: `${name} is not loaded`, partition: name }
+      const isLate = waits.isOverdue(model, node, name, endOffset * node.momentUs)
+      return !isLate || { message: `${name} is not loaded`, partition: name }
     })
   },
 })
@@ -101,7 +103,8 @@ function completionOf(model: Model, term: Term): Duty | undefined {
   if (brokenUs > 0 && brokenUs + RECOVERY_US > model.nowUs && involved.length > 1) return undefined
   const slackUs = Math.max(...involved.map((node) => node.slackUs))
   const epoch = `${disturbedUs}/${latest.endOffset}/${involved.map(({ id }) => Math.floor(model.clock.diskBusyUs(id) / slackUs))}`
-  return { what: 'all partitions were available', boundUs: 2 * slackUs + HOPS * model.latencyUs, epoch }
+  const boundUs = 2 * slackUs + (HOPS + HOPS_PER_PARTITION * logs.length) * model.latencyUs
+  return { what: 'all partitions were available', boundUs, epoch }
 }
 
 /** InitProducerId is left out, because it may wait for the controller. */
@@ -127,7 +130,7 @@ export const coordinatorsRespond = innerCheck('L2 transaction coordinators respo
   NodeTick: ({ waits, pending }, fact, model) =>
     checkEach(pending, ([{ body }, { name, id }]) => {
       const [node, coordinators] = [model.node(fact.node), model.transactionCoordinators]
-      const isWithin = (wait: string, us: number) => waits.measure(model, node, `${id}/${wait}`) <= us + node.slackUs
+      const isWithin = (wait: string, us: number) => !waits.isOverdue(model, node, `${id}/${wait}`, us)
       const commitUs = COMMIT_TIMEOUT_US + node.slackUs
       if (name.startsWith('EndTxn') && coordinators.mayAwaitProducerIds(node, (body as EndTxnRequest).producerEpoch))
         return isWithin('ids', ALLOCATION_TIMEOUT_US + commitUs) || `${name} still waits for producer ids`

@@ -28,6 +28,8 @@ import { type Term, TermState } from './term.ts'
 
 type Needs = Pick<Cluster, 'nowUs' | 'metadataHistory' | 'topicNames' | 'catalogs' | 'node'>
 
+const AMPLE_BLOCK_IDS = 1000
+
 export class TransactionCoordinators {
   readonly #model: Needs
   readonly #bus: FactBus
@@ -42,7 +44,7 @@ export class TransactionCoordinators {
    * local call, which can outlast the response to the producer.
    */
   readonly #asked = new Map<string, readonly string[]>()
-  /** The nodes whose current process has issued a producer id. A run never uses up the rest of that block. */
+  /** The nodes whose current process has issued a producer id. A run uses up the rest of that block only if it is small. */
   readonly #withProducerIds = new Set<number>()
 
   constructor(model: Needs, bus: FactBus) {
@@ -70,8 +72,9 @@ export class TransactionCoordinators {
   }
 
   /** Whether a node may have to ask the controller for producer ids before it can end a transaction of this epoch. */
-  mayAwaitProducerIds({ id }: Node, producerEpoch: number): boolean {
-    return producerEpoch >= EPOCH_MAX && !this.#withProducerIds.has(id)
+  mayAwaitProducerIds(node: Node, producerEpoch: number): boolean {
+    if (producerEpoch < EPOCH_MAX) return false
+    return !this.#withProducerIds.has(node.id) || node.setting('internal.producer.id.block.size') < AMPLE_BLOCK_IDS
   }
 
   /** The values of `transaction.version` that a node may be using. */
