@@ -13,6 +13,7 @@ const STYLES = [
   'styles/base',
   'styles/stage',
   'styles/exhibit',
+  'styles/bytes',
   'styles/panels',
   'styles/lesson',
   'styles/task',
@@ -20,7 +21,7 @@ const STYLES = [
   'failure/failure',
   'styles/modes',
 ]
-const LESSON_STYLES = ['styles/exhibit', 'styles/lesson', 'styles/task']
+const LESSON_STYLES = ['styles/exhibit', 'styles/bytes', 'styles/lesson', 'styles/task']
 
 const root = new URL('../', import.meta.url)
 const target = new URL('dist/lab/lab.html', root)

@@ -19,7 +19,7 @@ export const slowSample: readonly string[] = [
   ...inFolder('examples', 'bug-your-users-will-find', 'ci-validators', 'documents', 'examples', 'payments'),
   ...inFolder('compatibility', 'container', 'mixed-groups', 'platformatic', 'simulated-clients'),
   ...inFolder('compatibility', 'apache-messages', 'apache-producer', 'groups', 'key-stores', 'prometheus'),
-  ...inFolder('lab', 'every-lesson', 'failure', 'hand-in', 'lecture', 'page'),
+  ...inFolder('lab', 'bytes', 'every-lesson', 'failure', 'hand-in', 'lecture', 'page'),
   ...inFolder('chaos', 'browser', 'node-versions', 'saved-plans'),
   ...inFolder('conformance', 'tls'),
   ...inFolder('cli', 'service'),

@@ -164,7 +164,8 @@ function writeRequest<Request extends Message, Response extends Message>(
   writer.patchFrameLength(0)
 }
 
-function hasFlexibleResponseHeader<Request extends Message, Response extends Message>(
+/** Whether the header of a response ends with tagged fields. */
+export function hasFlexibleResponseHeader<Request extends Message, Response extends Message>(
   api: Api<Request, Response>,
   version: number,
 ): boolean {

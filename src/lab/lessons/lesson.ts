@@ -6,9 +6,10 @@ import type { Part } from '../motion/parts.ts'
 import type { Scene } from '../scenes/scene.ts'
 import type { Task } from '../tasks/task.ts'
 import type { Exhibit } from './exhibit.ts'
+import type { Inspector } from './inspector.ts'
 
 /** A view under the picture. `logs` is the scene's `view`, and `metadata` is the controllers' metadata log. */
-export type Detail = 'metrics' | 'logs' | 'messages' | 'metadata'
+export type Detail = 'metrics' | 'logs' | 'messages' | 'metadata' | 'bytes'
 
 /** Captioned steps and a Send button, which replace the lesson's controls. */
 export interface Guide {
@@ -39,6 +40,8 @@ export interface Lesson {
   /** Each student has their own seed. */
   readonly sceneOf: (seed: number) => Scene
   readonly exhibit?: Exhibit
+  /** What the detail `bytes` shows. The scene needs `keepsBytes`. */
+  readonly inspector?: Inspector
   readonly metrics: readonly Metric[]
   readonly tasks: readonly Task[]
   readonly guide?: Guide

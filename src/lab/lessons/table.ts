@@ -18,6 +18,9 @@ import { retention } from './chapter/retention.ts'
 import { scaling } from './chapter/scaling.ts'
 import { tradeOff } from './chapter/trade-off.ts'
 import { freePlay } from './free-play.ts'
+import { recordBatch } from './inside/record-batch.ts'
+import { segments } from './inside/segments.ts'
+import { wireRequest } from './inside/wire-request.ts'
 import type { Lesson } from './lesson.ts'
 import { mirroring } from './services/mirroring.ts'
 import { schemas } from './services/schemas.ts'
@@ -46,6 +49,9 @@ export const lessons: readonly Lesson[] = [
   leaderEpochs,
   quorum,
   transactions,
+  segments,
+  recordBatch,
+  wireRequest,
 ]
 
 /** Everything that the page offers. */

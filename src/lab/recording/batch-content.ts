@@ -6,6 +6,7 @@ import { decompressBatch } from '../../protocol/record-batch-compression.ts'
 import { decodeRecords } from '../../protocol/records.ts'
 import { decodeUtf8 } from '../../protocol/utf8.ts'
 import { simCodecs } from '../../sim/devices/sim-codecs.ts'
+import { hexOf } from '../bytes/hex.ts'
 
 export interface StoredRecord {
   readonly offset: number
@@ -50,7 +51,7 @@ export function offsetsInSegment(segment: Uint8Array): readonly number[] {
 /** A value as text. One that starts with a zero byte, as Avro from a registry's client does, is shown in hexadecimal. */
 export function valueText(bytes: Uint8Array): string {
   const text = bytes[0] === 0 ? undefined : decodeUtf8(bytes, 0, bytes.length)
-  return text ?? Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join(' ')
+  return text ?? hexOf(bytes)
 }
 
 /** The inverse of `valueText` for a value in hexadecimal. */

@@ -1,6 +1,7 @@
 /** Everything that happened in a scene. Times are scene times, so the cluster starts before 0. */
 
 import type { Scene } from '../scenes/scene.ts'
+import { bytesUntil, type RecordedBytes } from './byte-recorder.ts'
 import type { PastEvent } from './causes.ts'
 import type { Step } from './change.ts'
 import type { Message } from './message.ts'
@@ -49,6 +50,8 @@ export interface RecordedScene {
   readonly deliveries: readonly Delivery[]
   /** With the times at which they were committed. */
   readonly metadata: readonly (MetadataEntry & { readonly atUs: number })[]
+  /** Empty unless the scene has `keepsBytes`. */
+  readonly bytes: RecordedBytes
   readonly ownerships: readonly Ownership[]
   /** By name, including those that are added later. */
   readonly partitions: ReadonlyMap<string, Recording>
@@ -68,6 +71,7 @@ export function recordedUntil(run: RecordedScene, endUs: number): RecordedScene 
     sends: run.sends.filter(({ atUs }) => atUs <= endUs),
     deliveries: run.deliveries.filter(({ acknowledgedUs }) => acknowledgedUs <= endUs),
     metadata: run.metadata.filter(({ atUs }) => atUs <= endUs),
+    bytes: bytesUntil(run.bytes, endUs),
     ownerships: ownershipsIn(steps),
     partitions: new Map([...run.partitions].map(([name, recording]) => [name, cut(recording)])),
     recording: cut(run.recording),

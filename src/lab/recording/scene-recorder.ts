@@ -1,6 +1,7 @@
 /** Connects a recorder to the machines of a scene, adds what its clients report, and converts to scene time. */
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
+import type { SimDisk } from '../../sim/devices/sim-disk/sim-disk.ts'
 import type { Flow } from '../../sim/devices/sim-network/network-faults.ts'
 import { type WireListener, WireTap } from '../../sim/facts/wire-tap.ts'
 import type { EventLoop } from '../../sim/loop/event-loop.ts'
@@ -8,6 +9,7 @@ import { Arrivals } from '../../sim/run/arrivals.ts'
 import type { Moment } from '../../sim/run/onlooker.ts'
 import { clusterOf, partitionName, type Scene, topicsOf } from '../scenes/scene.ts'
 import type { Act } from '../script/act.ts'
+import { ByteRecorder, bytesUntil } from './byte-recorder.ts'
 import type { PastEvent } from './causes.ts'
 import type { Change, Step } from './change.ts'
 import { CommittedMetadata } from './committed-metadata.ts'
@@ -21,8 +23,12 @@ export class SceneRecorder {
   readonly #scene: Scene
   readonly #loop: EventLoop
   readonly #recorder: Recorder
+  readonly #bytes: ByteRecorder
   readonly #tap: WireTap
-  readonly #arrivals = new Arrivals((message) => this.#recorder.onArrived(this.#moment, message))
+  readonly #arrivals = new Arrivals((message) => {
+    this.#recorder.onArrived(this.#moment, message)
+    this.#bytes.onArrived(message)
+  })
   readonly #entries: RecordedScene['metadata'][number][] = []
   readonly #registryCalls: RegistryCalls
   /** By cluster. Only the first cluster's entries are kept. */
@@ -34,11 +40,17 @@ export class SceneRecorder {
   #act: Act | undefined
   #begunUs: number | undefined
 
-  constructor(scene: Scene, loop: EventLoop, internalTopics: readonly string[] = []) {
+  constructor(
+    scene: Scene,
+    loop: EventLoop,
+    diskOf: (node: number) => SimDisk,
+    internalTopics: readonly string[] = [],
+  ) {
     this.#scene = scene
     this.#loop = loop
     const topics = [...topicsOf(scene).map(({ name }) => name), ...internalTopics]
     this.#recorder = new Recorder({ topics, nodes: new Set(scene.nodes.map(({ id }) => id)) })
+    this.#bytes = new ByteRecorder(scene, diskOf, () => this.nowUs)
     this.#registryCalls = new RegistryCalls(this.#recorder.messages)
     this.#metadata = new Map(
       scene.nodes.map(({ cluster }) => [
@@ -49,12 +61,14 @@ export class SceneRecorder {
       ]),
     )
     const listener: WireListener = {
-      onRequest: (request, bytes) => {
-        this.#recorder.onRequest(this.#moment, request, bytes)
+      onRequest: (request, frame) => {
+        this.#recorder.onRequest(this.#moment, request, 4 + frame.end - frame.start)
+        this.#bytes.onRequest(request, frame)
         this.#arrivals.announce(request)
       },
-      onResponse: (response) => {
+      onResponse: (response, frame) => {
         this.#recorder.onResponse(this.#moment, response)
+        this.#bytes.onResponse(response, frame)
         this.#arrivals.announce(response)
       },
       onBreach: (message) => {
@@ -80,6 +94,7 @@ export class SceneRecorder {
 
   onBroker(node: number, event: BrokerEvent): void {
     this.#recorder.onBroker(this.#moment, node, event)
+    this.#bytes.onBroker(node, event)
     const metadata = this.#metadata.get(clusterOf(this.#scene, String(node)))!
     const unfenced = event.type === 'MetadataCommitted' ? metadata.unfenced : []
     const partitions = metadata.onEvent(node, event)
@@ -153,6 +168,7 @@ export class SceneRecorder {
       sends: [...this.#sends],
       metadata: this.#entries.map((entry) => ({ ...entry, atUs: entry.atUs - zeroUs })),
       deliveries: [...this.#deliveries],
+      bytes: bytesUntil(this.#bytes, endUs),
       ownerships: ownershipsIn(steps),
       partitions,
       recording: partitions.get(partitionName(0))!,

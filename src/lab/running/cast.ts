@@ -1,6 +1,7 @@
 /** The processes of a running scene, and what each act does to them. */
 
 import { offsetFileName } from '../../broker/log/files.ts'
+import type { SimDisk } from '../../sim/devices/sim-disk/sim-disk.ts'
 import type { SimulatedMachines } from '../../sim/devices/simulated-machines.ts'
 import type { SceneApp } from '../scenes/app.ts'
 import {
@@ -135,9 +136,13 @@ export class Cast {
     if (endsProcess(act)) this.#process(act.who).release()
   }
 
+  diskOf(node: number): SimDisk {
+    return this.#process(String(node)).machine.disk
+  }
+
   /** The content of a segment file as a node has it now. */
   segmentOf(node: number, partition: string, baseOffset: number): Uint8Array {
-    return this.#process(String(node)).machine.disk.peek(`${partition}/${offsetFileName(baseOffset, 'log')}`)
+    return this.diskOf(node).peek(`${partition}/${offsetFileName(baseOffset, 'log')}`)
   }
 
   #send(act: Act, records: Omit<Send, 'atMs'>): void {

@@ -57,7 +57,7 @@ export class SceneRun {
       onTrace: (node, _life, event) => event.type !== 'ClientTraced' && this.#onBroker(node, event as BrokerEvent),
     })
     const { loop, network } = this.machines
-    const recorder = new SceneRecorder(scene, loop, internalTopics)
+    const recorder = new SceneRecorder(scene, loop, (node) => this.cast.diskOf(node), internalTopics)
     this.recorder = recorder
     const around: Surroundings = {
       scene,

@@ -118,6 +118,8 @@ export interface Scene {
   readonly producers: readonly SceneProducer[]
   readonly consumers: readonly SceneConsumer[]
   readonly apps?: readonly SceneApp[]
+  /** Whether the recording has the bytes of the wire and the disk. Only for a scene with one broker and one topic. */
+  readonly keepsBytes?: boolean
   readonly view: View
   readonly switches: readonly Switch[]
   readonly knobs: readonly Knob[]

@@ -38,9 +38,8 @@ export interface SeenResponse {
 }
 
 export interface WireListener {
-  /** `bytes` is its size on the wire, with the length prefix. */
-  onRequest(request: SeenRequest, bytes: number): void
-  onResponse(response: SeenResponse): void
+  onRequest(request: SeenRequest, frame: Frame): void
+  onResponse(response: SeenResponse, frame: Frame): void
   /** The protocol was violated. */
   onBreach(message: string): void
 }
@@ -53,7 +52,7 @@ const CONNECTIONS_MAX = 256
 const NO_BYTES = new Uint8Array(0)
 
 /** A frame without its length, in bytes `[start, end)`. They are valid only during the `send`. */
-interface Frame {
+export interface Frame {
   readonly bytes: Uint8Array
   readonly start: number
   readonly end: number
@@ -150,7 +149,8 @@ export class WireTap {
     this.#connectionsMax = Math.max(CONNECTIONS_MAX, 2 * this.#connections.size)
   }
 
-  #request(flow: Flow, connection: Connection, { bytes, start, end }: Frame): void {
+  #request(flow: Flow, connection: Connection, frame: Frame): void {
+    const { bytes, start, end } = frame
     try {
       const header = decodeRequestHeader(bytes, start, end)
       const { api } = header
@@ -171,7 +171,7 @@ export class WireTap {
       }
       const isSilent = api.key === apis.produce.key && (body as ProduceRequest).acks === 0
       if (!isSilent) connection.waiting.push(request)
-      this.#listener.onRequest(request, 4 + end - start)
+      this.#listener.onRequest(request, frame)
     } catch (error) {
       this.#breach('a request', error)
     }
@@ -190,7 +190,7 @@ export class WireTap {
           `response ${correlationId} arrived before the response to ${name} ${request.correlationId}`,
         )
       }
-      this.#listener.onResponse({ request, body: this.#body(request, frame) })
+      this.#listener.onResponse({ request, body: this.#body(request, frame) }, frame)
     } catch (error) {
       this.#breach('a response', error)
     }

@@ -9,6 +9,7 @@ import type { Scene } from '../../../src/lab/scenes/scene.ts'
 import type { Interventions } from '../../../src/lab/script/act.ts'
 import { readScript } from '../../../src/lab/script/script-text.ts'
 import { seedOf } from '../../../src/lab/sharing/student.ts'
+import { insideMisses, insideSolutions } from './inside-attempts.ts'
 import { serviceMisses, serviceSolutions } from './service-attempts.ts'
 
 export const sceneOf = (lesson: string): Scene => lessonNamed(lesson)!.sceneOf(seedOf(''))
@@ -64,6 +65,7 @@ export const solutions: readonly (readonly [lesson: string, task: string, script
   ['scaling', 'keep-up', '6 start bob; 7 start cho'],
   ['in-sync', 'lost', `0 set orders unclean.leader.election.enable true; ${unclean}`],
   ['leader-epochs', 'too-much', `${diverge}; +truncate-to-watermark`],
+  ...insideSolutions,
 ]
 
 export const misses: readonly (readonly [lesson: string, task: string, script: string, reason: RegExp])[] = [
@@ -176,4 +178,5 @@ export const misses: readonly (readonly [lesson: string, task: string, script: s
   ['leader-epochs', 'too-much', diverge, /With epochs/],
   ['leader-epochs', 'too-much', '8-12 kill 3; +truncate-to-watermark', /same broker leads/],
   ['leader-epochs', 'too-much', '8-14 isolate 2; 9 kill 2; +truncate-to-watermark', /not back/],
+  ...insideMisses,
 ]

@@ -10,6 +10,7 @@ import type { Lab } from '../lab.ts'
 /** The id of each detail's element. */
 const places: ReadonlyMap<Detail, string> = new Map([
   ['metrics', 'metrics'],
+  ['bytes', 'bytes'],
   ['logs', 'rows'],
   ['messages', 'diagram'],
   ['metadata', 'metadata'],
@@ -35,6 +36,7 @@ export class Details {
       elementOf(id).hidden = !this.#open.has(detail)
       elementOf(`show-${detail}`).ariaPressed = String(this.#open.has(detail))
     }
+    elementOf('show-bytes').hidden = lesson.inspector === undefined
     // On a single node, nothing happens in the metadata log.
     elementOf('show-metadata').hidden = scene.nodes.length === 1
     write(elementOf('show-logs'), scene.view.kind === 'owners' ? t('Owners', '담당 기록') : t('Logs', '로그'))

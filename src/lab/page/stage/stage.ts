@@ -6,6 +6,7 @@ import { openMachineMenu } from '../dialogs/act-menus.ts'
 import { elementOf } from '../elements.ts'
 import type { Lab } from '../lab.ts'
 import { ClusterPicture } from '../picture/cluster-picture.ts'
+import { BytePanel } from './byte-panel.ts'
 import { Details } from './details.ts'
 import { drawExhibit } from './exhibit.ts'
 import { drawKnobs } from './knobs.ts'
@@ -20,6 +21,7 @@ export class Stage {
   readonly #lab: Lab
   readonly #picture: ClusterPicture
   readonly #diagram: SceneDiagram
+  readonly #bytes: BytePanel
   readonly #details: Details
   readonly #rows: Row[] = []
   #tiles: readonly MetricTile[] = []
@@ -30,6 +32,7 @@ export class Stage {
     this.#picture = new ClusterPicture(elementOf('picture'), (who, anchor) => openMachineMenu(lab, who, anchor))
     lab.player.pace = (atUs, elapsedUs) => this.#picture.advance(atUs, elapsedUs)
     this.#diagram = new SceneDiagram(lab)
+    this.#bytes = new BytePanel(lab)
     this.#details = new Details(lab)
   }
 
@@ -48,6 +51,7 @@ export class Stage {
     drawKnobs(moment, open.has('logs'))
     if (open.has('metrics')) for (const tile of this.#tiles) tile.draw(moment)
     this.#drawRows(contents)
+    if (open.has('bytes')) this.#bytes.draw(moment, lab.lesson.inspector!)
     if (open.has('messages')) this.#diagram.draw()
     if (open.has('metadata')) drawMetadata(moment)
     this.#picture.draw(run, moment.atUs, { language: lab.display.language, ...parts })
