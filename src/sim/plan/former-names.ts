@@ -16,7 +16,6 @@ export const formerNames: Readonly<Record<string, readonly string[]>> = {
   'S16 errors have a cause': ['S16 only members are answered as members'],
   'S16 one partition has one owner': ['S16 assigned partitions have one owner'],
   'S21 maintenance has its effect': ['S31 listed reassignments'],
-  'S24 peers are understood': ['S24 invalid peers are refused'],
   'S30 fetches': ['S30 epoch ends'],
   'S30 transactional produces': ['S30 refused markers'],
   'S31 described metadata': [

@@ -51,12 +51,8 @@ const misunderstandings: ReadonlySet<number | undefined> = new Set([
 ])
 
 export const peersAreUnderstood = protocolRule('S24 peers are understood', {
-  statement:
-    'A node never refuses a request of another node of its cluster as invalid, unsupported or foreign. A controller refuses a request that has such a flaw with the error for it.',
+  statement: 'A node never refuses a request of another node of its cluster as invalid, unsupported or foreign.',
   source: 'Kafka protocol guide; KIP-497; KIP-595; KIP-630; KIP-631; KIP-858',
-  InvalidRequestAnswered: (_, { node, api, flaw, expected, error }) =>
-    error === expected ||
-    `controller ${node} responds to ${expected === errorCode.NONE ? 'a valid' : 'an invalid'} ${api} (${flaw}) with ${errorName(error)} instead of ${errorName(expected)}`,
   Response(_, { node, request, isFromClient, body }) {
     if (isFromClient || !ownRequests.has(request.api.key)) return undefined
     const error = misunderstandingIn(body)
@@ -76,3 +72,11 @@ function misunderstandingIn(part: unknown): string | undefined {
 interface ResponsePart extends Partial<Record<'markers' | 'topics' | 'responses' | 'partitions', readonly unknown[]>> {
   readonly errorCode?: number
 }
+
+export const invalidRequestsAreRefused = protocolRule('S24 invalid peers are refused', {
+  statement: 'A controller refuses a malformed, misdirected or foreign request with the error for that flaw.',
+  source: 'KIP-497; KIP-595; KIP-630; KIP-631; KIP-858',
+  InvalidRequestAnswered: (_, { node, api, flaw, expected, error }) =>
+    error === expected ||
+    `controller ${node} responds to ${expected === errorCode.NONE ? 'a valid' : 'an invalid'} ${api} (${flaw}) with ${errorName(error)} instead of ${errorName(expected)}`,
+})

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { backups } from '../../../../src/sim/invariants/disk/faults.ts'
-import { peersAreUnderstood } from '../../../../src/sim/invariants/responses/refusals.ts'
+import { invalidRequestsAreRefused } from '../../../../src/sim/invariants/responses/refusals.ts'
 import type { OutsideFact } from '../../../../src/sim/model/facts.ts'
 import { ObservedCluster } from '../../../support/sim/observed-cluster.ts'
 
 function violationsOf(fact: OutsideFact): readonly string[] {
-  const cluster = new ObservedCluster({ invariants: [backups, peersAreUnderstood], nodes: [1, 2] })
+  const cluster = new ObservedCluster({ invariants: [backups, invalidRequestsAreRefused], nodes: [1, 2] })
   cluster.model.apply(fact)
   return cluster.violations.map((violation) => violation.replace(/^.*?: /, ''))
 }

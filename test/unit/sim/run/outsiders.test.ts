@@ -7,6 +7,7 @@ import { type InvalidRequestName, invalidRequests } from '../../../../src/sim/fa
 import { backups } from '../../../../src/sim/invariants/disk/faults.ts'
 import { restoredLogs } from '../../../../src/sim/invariants/disk/restored/restored-logs.ts'
 import { transactionIndexes } from '../../../../src/sim/invariants/disk/transaction-indexes.ts'
+import { invalidRequestsAreRefused } from '../../../../src/sim/invariants/responses/refusals.ts'
 import type { Fault, Plan } from '../../../../src/sim/plan/plan.ts'
 import { nodesIn } from '../../../../src/sim/plan/topology.ts'
 import { checkedCounter } from '../../../../src/sim/run/counters.ts'
