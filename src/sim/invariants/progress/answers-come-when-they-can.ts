@@ -1,7 +1,7 @@
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { batchBytes, LOG_OVERHEAD } from '../../../protocol/record-batch.ts'
+import { batchBaseOffset, batchBytes, LOG_OVERHEAD } from '../../../protocol/record-batch.ts'
 import type { AtNode } from '../../facts/facts.ts'
 import { DefaultMap } from '../../model/default-map.ts'
 import type { AtReplica, FactOf } from '../../model/facts.ts'
@@ -162,11 +162,23 @@ function waitOfFetch({ node, beganUs, doneUs, logs }: Held, response: FactOf<'Fe
   })
   // A read begins again if the cleaner replaces its segment.
   if (partitions.some((name) => logs.of(name).cleanedUs >= beganUs)) return undefined
+  if (response.isFromClient && skipsOffsets(response)) return undefined
   // Nothing wakes a follower's fetch when the throttled rate has fallen.
   const isThrottled = (name: string) => node.replicas.get(name)?.recentConfigs.some((one) => one.leaderThrottled !== '')
   const mayWait = !response.isFromClient && partitions[0] !== METADATA_DIRECTORY && partitions.some(isThrottled)
   const readyUs = partitions.map((name) => (mayWait ? doneUs : logs.of(name).changedUs))
   return { partitions, allowedMs, readyUs, completed }
+}
+
+/** A consumer's fetch passes over the batches that compaction has emptied, and each may take a read of its own. */
+function skipsOffsets({ request, body }: FactOf<'FetchResponse'>): boolean {
+  return body.responses.some(({ topic, topicId, partitions }) => {
+    const requested = request.body.topics.find((one) => one.topic === topic && one.topicId === topicId)?.partitions
+    return partitions.some(({ partitionIndex, records }) => {
+      const offset = requested?.find((one) => one.partition === partitionIndex)?.fetchOffset ?? Infinity
+      return records !== null && records.length >= LOG_OVERHEAD && batchBaseOffset(records, 0) > offset
+    })
+  })
 }
 
 /** Describes a fetch that completed because of its condition. Returns undefined if it may have timed out. */

@@ -36,7 +36,10 @@ const settings = { 'internal.producer.id.block.size': [2, 5], 'internal.snapshot
 /** One plan in three lowers about half of them. */
 export function withSmallSizes(choose: Chooser, plan: Plan): Plan {
   if (!choose.oneIn('are-small', 3)) return plan
-  const drawn = Object.entries(sometimes(choose, 2, choices))
+  // Fetches that wait for memory read in turn. With those of followers, that could take longer than the invariants allow.
+  const suits = (name: string) =>
+    name !== 'fetchMemoryBytes' || (plan.nodes.length === 1 && plan.services === undefined)
+  const drawn = Object.entries(sometimes(choose, 2, choices)).filter(([name]) => suits(name))
   return {
     ...plan,
     settings: { ...plan.settings, ...sometimes(choose, 2, settings) },
