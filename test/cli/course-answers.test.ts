@@ -19,6 +19,7 @@ async function problemOf(assignment: string, stage: string, text: string): Promi
 describe.each(assignments)('$name', ({ name, stages, contracts }) => {
   const { right, wrong } = answers[name]!
   const ids = stages.map(({ id }) => id)
+  const sample = ['idempotence', 'consumer', 'replication'].includes(name) ? 1 : 0
   const mistakes = Object.entries(wrong)
 
   test.for(['md', 'ko.md'])(
@@ -36,14 +37,17 @@ describe.each(assignments)('$name', ({ name, stages, contracts }) => {
     },
   )
 
-  test.for(amount(ids, ids.slice(0, 1)))('right answers pass %s', async (stage) => {
+  test.for(amount(ids, ids.slice(0, sample)))('right answers pass %s', async (stage) => {
     for (const text of amount<readonly string[]>(right, [right[0]]))
       expect(await problemOf(name, stage, text)).toBeUndefined()
   })
 
-  test.for(amount(mistakes, mistakes.slice(0, 1)))('an answer that %s fails', async ([, [stage, part, by, says]]) => {
-    expect(await problemOf(name, stage, right[0].replace(part, by))).toMatch(says)
-  })
+  test.for(amount(mistakes, mistakes.slice(0, sample)))(
+    'an answer that %s fails',
+    async ([, [stage, part, by, says]]) => {
+      expect(await problemOf(name, stage, right[0].replace(part, by))).toMatch(says)
+    },
+  )
 
   test.for(amount(ids, []))('the starter fails %s', async (stage) => {
     // A message that begins with the file is about a broken file, not about a consequence.

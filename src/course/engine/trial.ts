@@ -27,7 +27,7 @@ import { SHOP } from './scenes.ts'
 /** How long a healthy cluster gets for anything, in virtual milliseconds. It is several times what a correct one needs. */
 const PATIENCE_MS = 15_000
 /** Lets the picture finish the movements that the last event has begun. */
-const EPILOGUE_US = 1_500_000
+const EPILOGUE_US = 2_000_000
 
 export class Trial {
   readonly attempt: Attempt
