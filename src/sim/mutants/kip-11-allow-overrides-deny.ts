@@ -9,7 +9,7 @@ export const allowOverridesDeny: Mutant = {
   source: 'KIP-11',
   fault: 'no fault',
   topology: secured(1),
-  invariants: ['S41 ACLs are enforced'],
+  invariants: ['S41 ACLs are enforced', 'S32 only requests change topics'],
   replace: (rules) => ({
     ...rules,
     authorization: {

@@ -9,6 +9,6 @@ export const forwardedAsTheBroker: Mutant = {
   source: 'KIP-590',
   fault: 'no fault',
   topology: secured(2),
-  invariants: ['S41 ACLs are enforced'],
+  invariants: ['S41 ACLs are enforced', 'S32 only requests change topics'],
   replace: (rules) => ({ ...rules, authorization: { ...rules.authorization, forwardedAs: 'broker' } }),
 }
