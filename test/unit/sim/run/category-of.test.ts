@@ -44,7 +44,6 @@ test('a plan with guaranteesOnly is judged by guarantees alone', async () => {
   expect(violations[0]?.category).toBe('guarantee')
 })
 
-
 test('the invariants that the table of excuses relies on exist', () => {
   const page = readFileSync(new URL('../../../../docs/internals/excuses.md', import.meta.url), 'utf8')
   const named = Array.from(page.matchAll(/†`(.+?)`/g), ([, name]) => name!)
