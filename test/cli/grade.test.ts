@@ -59,6 +59,15 @@ test('the archive of a class, in Korean: two students of one name, and a row for
   ])
 })
 
+test('a course folder among attempts is not run, and the attempts keep their grades', async () => {
+  handIn('ada.txt', tried('Ada', fallen))
+  handIn('samsa-course.json', '{}')
+  handIn('log.js', 'export function lookUp() {}')
+  const { stdout, stderr } = await run('grade', 'class')
+  expect(stdout).toMatch(/1\/\d+ .*Ada/)
+  expect(stderr).toMatch(/^Grading only the lab's attempts.*log\.js: /s)
+})
+
 test('one submission for Gradescope, in Korean', async () => {
   const file = handIn('ada.txt', `${tried('Ada', idle)}\n`)
   const { code } = await run('grade', file, '--lessons', 'offsets', '--gradescope', 'results.json', '--lang', 'ko')

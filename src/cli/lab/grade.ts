@@ -4,8 +4,8 @@
  */
 
 import { writeFileSync } from 'node:fs'
-import { hasCourseFolder } from '../../course/grade/submissions.ts'
-import type { Language } from '../../lab/bilingual.ts'
+import { kindOfWork } from '../../course/grade/submissions.ts'
+import { inBoth, type Language } from '../../lab/bilingual.ts'
 import type { Lesson } from '../../lab/lessons/lesson.ts'
 import { lessons } from '../../lab/lessons/table.ts'
 import { csvOf, gradescopeOf } from '../../lab/node/grade/grade-files.ts'
@@ -19,16 +19,28 @@ import { ExitCode } from '../exit-codes.ts'
 import { checkWritable } from '../option-values.ts'
 import type { GradeOptions } from './grade-options.ts'
 
+const onlyAttempts = inBoth(
+  "Grading only the lab's attempts. To run and grade the course folders instead, add --assignments or --seeds.",
+  '실습 풀이만 채점합니다. 과제 폴더를 실행해 채점하려면 --assignments 또는 --seeds를 추가하세요.',
+)
+
 export async function grade(paths: readonly string[], options: GradeOptions): Promise<ExitCode> {
-  const { csv, gradescope, assignments, seeds, lang } = options
+  const { csv, gradescope } = options
   for (const file of [csv, gradescope]) if (file !== undefined) checkWritable(file)
   try {
-    const isCourse =
-      options.lessons === undefined && ((assignments ?? seeds) !== undefined || (await hasCourseFolder(paths, lang)))
-    return await (isCourse ? gradeCourse : gradeLessons)(paths, options)
+    return await ((await isCourse(paths, options)) ? gradeCourse : gradeLessons)(paths, options)
   } catch (error) {
     throw error instanceof InvalidPaths ? wrongUsage(error.message) : error
   }
+}
+
+/** One student's course folder among the lab's attempts must neither get its code run nor cost the others their grades. */
+async function isCourse(paths: readonly string[], options: GradeOptions): Promise<boolean> {
+  if (options.lessons !== undefined) return false
+  if ((options.assignments ?? options.seeds) !== undefined) return true
+  const kind = await kindOfWork(paths, options.lang)
+  if (kind === 'both') process.stderr.write(`${onlyAttempts[options.lang]}\n`)
+  return kind === 'course'
 }
 
 async function gradeLessons(paths: readonly string[], options: GradeOptions): Promise<ExitCode> {

@@ -3,6 +3,7 @@
 import { statSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { inBoth, type Language } from '../../lab/bilingual.ts'
+import { attemptLinesIn } from '../../lab/grading/hand-in-text.ts'
 import type { Ungraded } from '../../lab/node/grade/submissions.ts'
 import { submittedFiles } from '../../lab/node/grade/submitted-files.ts'
 import { assignments } from '../assignments/table.ts'
@@ -23,11 +24,19 @@ const stray = inBoth(
   '과제가 있는 폴더에 들어 있지 않아 채점하지 않았습니다',
 )
 
-/** Pipes are left out, because they can be read only once. @throws {InvalidPaths} */
-export async function hasCourseFolder(paths: readonly string[], language: Language): Promise<boolean> {
-  for await (const { path } of submittedFiles(paths.filter(isOnDisk), language))
-    if (basename(path) === MARKER) return true
-  return false
+/**
+ * Whether the files are attempts of the lab, course folders, or both. Pipes are left out, because they can be read only once.
+ * @throws {InvalidPaths}
+ */
+export async function kindOfWork(paths: readonly string[], language: Language): Promise<'lab' | 'course' | 'both'> {
+  let [hasMarker, hasAttempt] = [false, false]
+  for await (const file of submittedFiles(paths.filter(isOnDisk), language, FILES_MAX)) {
+    hasMarker ||= basename(file.path) === MARKER
+    // The handouts link to lessons, but name no task.
+    hasAttempt ||= 'text' in file && attemptLinesIn(file.text).some((line) => line.includes('&task='))
+  }
+  if (!hasMarker) return 'lab'
+  return hasAttempt ? 'both' : 'course'
 }
 
 /** @throws {InvalidPaths} */
