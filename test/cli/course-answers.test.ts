@@ -6,6 +6,7 @@ import { Checker } from '../../src/course/checker/checker.ts'
 import { lessonNamed } from '../../src/lab/lessons/table.ts'
 import { read } from '../architecture/source-tree.ts'
 import { amount } from '../support/amount.ts'
+import { fromHandouts } from '../support/course/from-handouts.ts'
 import { answers } from '../support/course/table.ts'
 
 const checker = new Checker('en')
@@ -17,10 +18,15 @@ async function problemOf(assignment: string, stage: string, text: string): Promi
 }
 
 describe.each(assignments)('$name', ({ name, stages, contracts }) => {
-  const { right, wrong } = answers[name]!
+  const sets = [answers[name]!, fromHandouts[name]!]
+  const right = sets.flatMap((set) => set.right)
   const ids = stages.map(({ id }) => id)
   const sample = ['idempotence', 'consumer', 'replication'].includes(name) ? 1 : 0
-  const mistakes = Object.entries(wrong)
+  const mistakes = sets.flatMap((set) =>
+    Object.entries(set.wrong).map(
+      ([what, [stage, part, by, says]]) => [what, stage, set.right[0].replace(part, by), says] as const,
+    ),
+  )
 
   test.for(['md', 'ko.md'])(
     'the handout (%s) has its functions, stages and points, and lessons that exist',
@@ -38,16 +44,12 @@ describe.each(assignments)('$name', ({ name, stages, contracts }) => {
   )
 
   test.for(amount(ids, ids.slice(0, sample)))('right answers pass %s', async (stage) => {
-    for (const text of amount<readonly string[]>(right, [right[0]]))
-      expect(await problemOf(name, stage, text)).toBeUndefined()
+    for (const text of amount(right, right.slice(0, 1))) expect(await problemOf(name, stage, text)).toBeUndefined()
   })
 
-  test.for(amount(mistakes, mistakes.slice(0, sample)))(
-    'an answer that %s fails',
-    async ([, [stage, part, by, says]]) => {
-      expect(await problemOf(name, stage, right[0].replace(part, by))).toMatch(says)
-    },
-  )
+  test.for(amount(mistakes, mistakes.slice(0, sample)))('an answer that %s fails', async ([, stage, text, says]) => {
+    expect(await problemOf(name, stage, text)).toMatch(says)
+  })
 
   test.for(amount(ids, []))('the starter fails %s', async (stage) => {
     // A message that begins with the file is about a broken file, not about a consequence.

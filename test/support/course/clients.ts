@@ -89,6 +89,12 @@ export const consumer: Answers = {
     'swallows errors': ['timeouts', charge, `${charge}.catch(console.error)`, /skipped|never charged/],
     'takes the offset for the key': ['timeouts', 'key: id', "key: partition + '/' + message.offset", /paid twice/],
     'chokes on bad JSON': ['poison', 'catch {}', 'finally {}', /never charged.*SyntaxError/s],
+    'rejects every record': [
+      'poison',
+      'if (!order) return await',
+      "await producer.send({ topic: 'rejected', messages: [message] }); if (!order) return await",
+      /none of the invalid/,
+    ],
     'drops bad records': ['poison', 'return await', 'return; if (false) await', /topic rejected/],
   },
 }

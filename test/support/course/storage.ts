@@ -18,7 +18,7 @@ export const log: Answers = {
       while (at + 61 <= segment.length) {
         const base = Number(view.getBigInt64(at))
         const end = at + 12 + view.getInt32(at + 8)
-        if (end < at + 61 || end > segment.length) break
+        if (end < at + 61 || end > segment.length || segment[at + 16] !== 2) break
         if (base < next) break
         if (crc32c(segment.subarray(at + 21, end)) !== view.getUint32(at + 17)) break
         next = base + view.getInt32(at + 23) + 1
@@ -36,7 +36,7 @@ export const log: Answers = {
       if (bytes.length < 61 || bytes[16] !== 2 || bytes.readBigInt64BE() <= previous) return 0
       const size = 12 + bytes.readUInt32BE(8)
       if (size > bytes.length || crc32c(bytes.subarray(21, size)) !== bytes.readUInt32BE(17)) return 0
-      return size + keep(bytes.subarray(size), crc32c, bytes.readBigInt64BE())
+      return size + keep(bytes.subarray(size), crc32c, bytes.readBigInt64BE() + BigInt(bytes.readInt32BE(23)))
     }`,
   ],
   wrong: {

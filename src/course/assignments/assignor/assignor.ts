@@ -71,8 +71,11 @@ function assignorOf(assign: Code['assign']): Assignor['assign'] {
     const nameOf = (memberId: string): string => memberId.replace(/-[\da-f-]{36}$/, '')
     const areDistinct = new Set(subscribers.map(({ memberId }) => nameOf(memberId))).size === subscribers.length
     const idOf = areDistinct ? nameOf : String
+    // In the order of joining, those that own most come first, which would make a solution sticky by accident.
+    const direction = subscribers.length % 2 === 0 ? 1 : -1
+    const members = subscribers.toSorted((a, b) => direction * (a.owned.length - b.owned.length))
     const shares = assign(
-      subscribers.map(({ memberId, owned }) => ({
+      members.map(({ memberId, owned }) => ({
         id: idOf(memberId),
         owned: owned.map(({ topic, partition }) => partitionName(partition, topic)),
       })),

@@ -47,6 +47,8 @@ export const scripts: Scripts = {
   },
   async transaction(attempt) {
     const table = await Table.start(attempt)
+    // The first transaction starts at offset 0, which is easily taken for none.
+    await table.abortChangeOf('B', 'Busan')
     await table.put(['A', 'Seoul'], ['A', 'Busan'])
     await table.abortChangeOf('A')
     await table.put(['A', 'Jeju'])
@@ -120,19 +122,28 @@ class Table {
     }
   }
 
-  /** A transaction changes a key, stays open while the cleaner runs, and aborts. */
-  async abortChangeOf(key: string): Promise<void> {
+  /** A transaction changes a key, stays open while the cleaner runs, and aborts. The shop may write a value `meanwhile`. */
+  async abortChangeOf(key: string, meanwhile?: string): Promise<void> {
     const { trial } = this
     const producer = await trial.inside(async () => {
       const opened = trial.clientOf(SHOP).transactionalProducer({ transactionalId: SHOP })
       await opened.init()
       opened.begin()
-      assert((await opened.send({ topic: TOPIC, key, value: 'Atlantis' })).kind !== 'failed', 'the transaction is open')
       return opened
     })
+    const change = async (): Promise<void> => {
+      const { kind } = await trial.inside(() => producer.send({ topic: TOPIC, key, value: 'Atlantis' }))
+      assert(kind !== 'failed', 'the transaction is open')
+    }
+    await change()
+    if (meanwhile !== undefined) {
+      await this.put([key, meanwhile])
+      await change()
+    }
     await this.roll()
-    await this.checkValues()
     await trial.inside(() => producer.abort().then(() => producer.close()))
+    await trial.wait(PAUSE_MS)
+    await this.checkValues()
   }
 
   /** Afterwards, the log must have exactly the latest record of each key. Returns the log. */

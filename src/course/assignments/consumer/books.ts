@@ -8,7 +8,7 @@ export const REJECTED = 'rejected'
 
 /** One run. It is passed into the simulation as JSON. */
 export interface Setup {
-  /** In the order in which the shop sends them. A text is not a valid order. */
+  /** In the order in which the shop sends them. A text is an invalid record: its bytes in Latin-1, or no value if it is empty. */
   readonly records: readonly (Order | string)[]
   /** The calls of the bank that time out, by their number, before or after they take effect. */
   readonly timeouts: Readonly<Record<number, 'before' | 'after'>>
@@ -27,6 +27,8 @@ export interface Books {
   readonly calls: BankCall[]
   /** The last error that kafkajs has caught from the student's handler, other than the bank's. */
   error?: Error
+  /** At the last look: a value that the topic `rejected` lacks, or else one that does not belong there. */
+  misfiled?: string | undefined
 }
 
 /** The first charge that is not the next order of its customer. If there is none, the orders that are still unpaid. */

@@ -40,8 +40,8 @@ export const consumer: Assignment = {
       title: inBoth('Records that are not orders', '주문이 아닌 레코드'),
       points: 2,
       hint: inBoth(
-        'Tell the errors that a retry can cure from those that it cannot.',
-        '재시도로 해결되는 오류와 그렇지 않은 오류를 구분하세요.',
+        'Tell the errors that a retry can cure from those that it cannot. Does a copy in rejected have the same bytes, and when is it safe?',
+        '재시도로 해결되는 오류와 그렇지 않은 오류를 구분하세요. rejected에 쓴 값은 원래 바이트와 같나요? 그 값은 언제부터 안전할까요?',
       ),
     },
     randomStage,

@@ -2,6 +2,7 @@
 
 import { writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
+import { inspect } from 'node:util'
 import { nodeHost } from '../../../campaign/node-host.ts'
 import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { subjectOfRun } from '../../../lab/motion/film/run-subject.ts'
@@ -53,7 +54,7 @@ export async function runService(attempt: Attempt, setup: Setup, faults: readonl
     .at(-1)
   const trouble = books.error ? application.code.describe(books.error) : exit && describeExit(exit, application.code)
   const note = trouble === undefined ? '' : `\n${solution.source.file}: ${trouble}`
-  const { en, ko } = consequenceOf(run.violation, order?.id)
+  const { en, ko } = consequenceOf(run.violation, order?.id, setup, books)
   const tried = order && books.calls.findLast(({ charge }) => charge.amount === order.amount)
   throw new Failure(inBoth(en + note, ko + note), tried && callOf(tried))
 }
@@ -87,14 +88,22 @@ function watchedHost({ watch, solution }: Attempt): Host {
 function consequenceOf(
   { invariant, kind, message }: NonNullable<RecordedRun['violation']>,
   unpaid: string | undefined,
+  { records }: Setup,
+  { misfiled }: Books,
 ): Bilingual {
   if (kind === 'liveness' && unpaid !== undefined)
     return inBoth(`${unpaid} is never charged.`, `${unpaid} 주문이 끝내 결제되지 않습니다.`)
-  if (invariant !== REJECTED)
+  if (invariant !== REJECTED || misfiled === undefined)
     return inBoth(`The simulation has stopped: ${message}`, `시뮬레이션이 멈췄습니다: ${message}`)
+  const value = inspect(/^[ -~]*$/.test(misfiled) ? misfiled || null : Buffer.from(misfiled, 'latin1'))
+  if (!records.includes(misfiled))
+    return inBoth(
+      `The topic ${REJECTED} has ${value}, which is none of the invalid records.`,
+      `${REJECTED} 토픽에 잘못된 레코드가 아닌 값(${value})이 들어 있습니다.`,
+    )
   return inBoth(
-    `The topic ${REJECTED} lacks an invalid record, or has something else. Nobody can find out what was refused.`,
-    `${REJECTED} 토픽에 잘못된 레코드가 빠져 있거나 다른 것이 들어 있습니다. 무엇이 거부되었는지 알 수 없습니다.`,
+    `The topic ${REJECTED} lacks the invalid value ${value}. Nobody can find out what was refused.`,
+    `${REJECTED} 토픽에 잘못된 레코드의 값(${value})이 빠져 있습니다. 무엇이 거부되었는지 알 수 없습니다.`,
   )
 }
 

@@ -1,6 +1,7 @@
 /** Tries `consumer` with plans whose faults strike just before or after a call of the bank. */
 
 import type { Order } from '../../../../course/types.d.ts'
+import { apis } from '../../../protocol/apis.ts'
 import type { Fault } from '../../../sim/plan/plan.ts'
 import type { Scripts } from '../../engine/attempt.ts'
 import { runService } from './run-service.ts'
@@ -8,6 +9,8 @@ import { runService } from './run-service.ts'
 const INVALID = [
   '{"id":"order-',
   'null',
+  '',
+  '\xff\xfe',
   '{"customer":"A","amount":500}',
   '{"id":"order-97","amount":500}',
   '{"id":"order-98","customer":"A","amount":"500"}',
@@ -49,12 +52,19 @@ export const scripts: Scripts = {
       },
       [at('before', 16, kill)],
     ),
-  poison: (attempt) =>
-    runService(attempt, {
+  async poison(attempt) {
+    await runService(attempt, {
       records: [...orders.slice(0, 4), ...INVALID, ...orders.slice(4)],
       timeouts: { 5: 'before' },
       instances: 1,
-    }),
+    })
+    // The process dies while its write is being retried. By then it must not have committed the record.
+    const { id, trigger } = at('before', 1, kill)
+    await runService(attempt, { records: [orders[4]!, INVALID[0]!], timeouts: {}, instances: 1 }, [
+      { id, trigger, strike: { kind: 'failing-requests', apis: [apis.produce.key], forMs: 1200 } },
+      { id: id + 1, after: id, trigger: { on: 'time', atMs: 1000 }, client: 'billing-1', strike: kill },
+    ])
+  },
   random(attempt) {
     const { choose } = attempt
     const side = (purpose: string) => choose.pick(purpose, ['before', 'after'])

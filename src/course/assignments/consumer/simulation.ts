@@ -38,10 +38,12 @@ export function simulationOf(setup: Setup, load: () => Promise<Service>): Simula
     always: { charges: ({ outside }) => audit(setup, outside).wrong === undefined },
     eventually: {
       payments: ({ outside }) => audit(setup, outside).unpaid.length === 0,
-      [REJECTED]: ({ records }) => {
-        const found = new Set(records(REJECTED).map(({ value }) => Buffer.from(value ?? []).toString()))
+      [REJECTED]: ({ records, outside }) => {
+        const found = new Set(records(REJECTED).map(({ value }) => Buffer.from(value ?? []).toString('latin1')))
         const invalid = setup.records.filter((each) => typeof each === 'string')
-        return found.size === invalid.length && invalid.every((text) => found.has(text))
+        outside.misfiled =
+          invalid.find((text) => !found.has(text)) ?? [...found].find((text) => !invalid.includes(text))
+        return outside.misfiled === undefined
       },
     },
     settleMs: 100_000,
@@ -53,7 +55,9 @@ async function sell({ records }: Setup, { producer }: ProcessContext<Books>): Pr
     if (index >= BACKLOG) await new Promise((resolve) => setTimeout(resolve, 250))
     await producer.send(
       TOPIC,
-      typeof each === 'string' ? { key: 'A', value: each } : { key: each.customer, value: JSON.stringify(each) },
+      typeof each === 'string'
+        ? { key: 'A', value: each === '' ? null : Buffer.from(each, 'latin1') }
+        : { key: each.customer, value: JSON.stringify(each) },
     )
   }
 }

@@ -70,8 +70,8 @@ export const log: Assignment<Code> = {
       points: 2,
       uses: ['recover'],
       hint: inBoth(
-        'The checksum does not cover the length or the base offset, and the checksum of no bytes is 0.',
-        '체크섬은 길이와 baseOffset을 보호하지 않습니다. 그리고 빈 바이트열의 체크섬은 0입니다.',
+        'The checksum does not cover the length, the base offset or the magic byte, and the checksum of no bytes is 0.',
+        '체크섬은 길이, baseOffset, magic을 보호하지 않습니다. 그리고 빈 바이트열의 체크섬은 0입니다.',
       ),
     },
     randomStage,

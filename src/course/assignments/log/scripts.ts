@@ -33,15 +33,24 @@ const filledWith = (byte: number): Damage => ({
   what: inBoth(`bytes that are all ${byte}`, `값이 모두 ${byte}인 바이트`),
   tail: () => [new Uint8Array(3 * BATCH_HEADER_BYTES).fill(byte)],
 })
-const flipped: Damage = {
+const flippedAt = (byte: number): Damage => ({
   what: inBoth('a batch with a flipped bit, and one more batch', '비트 하나가 뒤집힌 배치와 그다음 배치'),
-  tail: ([next, last]) => [next!.with(-3, next!.at(-3)! ^ 1), last!],
-}
+  tail: ([next, last]) => [next!.with(byte, next!.at(byte)! ^ 1), last!],
+})
 const stale: Damage = {
   what: inBoth('a copy of an earlier batch', '이전 배치의 복사본'),
   tail: (_lost, intact) => intact.slice(-1),
 }
-const garbage = [flipped, filledWith(0), filledWith(255), stale]
+const overlapping: Damage = {
+  what: inBoth('an old batch from a reused disk block', '재사용된 디스크 블록의 옛 배치'),
+  tail([next], intact) {
+    const old = Buffer.from(next!)
+    old.writeBigInt64BE(BigInt(batchLastOffset(intact.at(-1)!, 0)))
+    return [old]
+  },
+}
+/** The bits flip in a record, in the length and in the magic byte. */
+const garbage = [...[-3, 8, 16].map(flippedAt), filledWith(0), filledWith(255), stale, overlapping]
 
 export const scripts: Scripts = {
   async find(attempt) {
@@ -105,7 +114,7 @@ class Segment {
   async append(batches: number): Promise<void> {
     for (let index = 0; index < batches; index++) {
       await this.#requests.write(
-        this.#requests.orders(1 + (index % 3)).map(({ value }) => ({ key: 'ABC'[index % 3]!, value })),
+        this.#requests.orders(3 - (index % 3)).map(({ value }) => ({ key: 'ABC'[index % 3]!, value })),
       )
     }
   }
@@ -144,7 +153,7 @@ class Segment {
     }
   }
 
-  /** Writes three batches, of which a crash damages the last two. */
+  /** Writes three batches, of which a crash damages the last two. The first has several records. */
   async crash({ what, tail, hasGaps }: Damage): Promise<void> {
     const trial = this.#trial
     await this.append(3)

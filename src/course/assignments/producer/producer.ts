@@ -11,7 +11,9 @@ export const producer: Assignment<ProducerCode> = {
     partitionOfKey: { expects: (result, _key, partitions) => anInteger(result, partitions - 1) },
     sendAt: {
       expects: (result) =>
-        Number.isFinite(result) ? undefined : inBoth('a time in milliseconds', '밀리초 단위의 시각'),
+        typeof result === 'number' && !Number.isNaN(result)
+          ? undefined
+          : inBoth('a time in milliseconds', '밀리초 단위의 시각'),
     },
     partitionWithoutKey: { expects: (result, waiting) => anInteger(result, waiting.length - 1) },
   },

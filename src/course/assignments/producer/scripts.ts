@@ -31,6 +31,7 @@ export const scripts: Scripts = {
   async rush(attempt) {
     const shop = await Shop.start(attempt, 1, { ...usual, maxRecords: 8 })
     await shop.stream(61, 5)
+    await shop.stream(20, 0)
   },
   async sticky(attempt) {
     const shop = await Shop.start(attempt, 3, usual)
@@ -103,7 +104,7 @@ class Shop {
     }
   }
 
-  /** Sends orders without keys, with random pauses. */
+  /** Sends orders without keys, with random pauses or none. */
   async stream(count: number, pauseMsMax: number): Promise<void> {
     const trial = this.#trial
     const { steps } = trial.run.recorder
@@ -111,7 +112,7 @@ class Shop {
     const orders: Order[] = []
     for (let index = 0; index < count; index++) {
       orders.push(await this.#send(null))
-      await trial.wait(1 + trial.attempt.choose.draw('pause', index, pauseMsMax))
+      if (pauseMsMax > 0) await trial.wait(1 + trial.attempt.choose.draw('pause', index, pauseMsMax))
     }
     await this.#awaitAll(orders)
     this.#checkBatches(orders, steps.slice(before).filter(({ change }) => change.kind === 'appended').length)

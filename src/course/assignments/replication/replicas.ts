@@ -7,7 +7,8 @@ import { inBoth } from '../../../lab/bilingual.ts'
 import { asSubject } from '../../../lab/explanations/particles.ts'
 import type { StoredRecord } from '../../../lab/recording/batch-content.ts'
 import { recordsOf } from '../../../lab/recording/picture.ts'
-import type { Settings } from '../../../lab/scenes/scene.ts'
+import { type Settings, TOPIC } from '../../../lab/scenes/scene.ts'
+import { apis } from '../../../protocol/apis.ts'
 import type { Attempt } from '../../engine/attempt.ts'
 import { Failure } from '../../engine/failure.ts'
 import { type Receipt, Requests } from '../../engine/requests.ts'
@@ -74,6 +75,17 @@ export class Replicas {
       () => this.trial.picture.replicas.get(node)?.role === 'leader',
       inBoth(`Broker ${node} does not take over.`, `브로커 ${asSubject(node)} 리더를 이어받지 못합니다.`),
     )
+  }
+
+  /** Makes a member of the ISR the preferred leader and elects it, as an operator would. */
+  async handOver(node: number): Promise<void> {
+    const replicas = [node, ...this.line.filter((id) => id !== node)]
+    const order = { topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas }] }], timeoutMs: LAG_MS }
+    const election = { electionType: 0, topicPartitions: [{ topic: TOPIC, partitions: [0] }], timeoutMs: LAG_MS }
+    this.requests.call(node, apis.alterPartitionReassignments, order, () =>
+      this.requests.call(node, apis.electLeaders, election, () => undefined),
+    )
+    await this.expectLeader(node)
   }
 
   async expectOutOfSync(node: number, withinMs = 2 * LAG_MS): Promise<void> {

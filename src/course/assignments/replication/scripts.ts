@@ -11,8 +11,8 @@ export const scripts: Scripts = {
     const replicas = await Replicas.start(attempt, { 'min.insync.replicas': '1' })
     const { trial, requests } = replicas
     const [leader, ...followers] = replicas.line
-    await replicas.write()
-    for (const follower of followers) {
+    // The first cut finds an empty log.
+    for (const follower of [followers[0], ...followers]) {
       trial.cut(leader, follower)
       requests.send(leader, requests.orders(3))
       await trial.wait(300)
@@ -64,6 +64,7 @@ export const scripts: Scripts = {
     await staleWatermark(attempt)
     await unknownEpoch(attempt, 2)
     await unknownEpoch(attempt, 0)
+    await missedEpoch(attempt)
   },
   async random(attempt) {
     const replicas = await Replicas.start(attempt)
@@ -129,6 +130,19 @@ async function staleWatermark(attempt: Attempt): Promise<void> {
   trial.kill(leader)
   await replicas.expectLeader(heir)
   await replicas.write()
+  await replicas.recover()
+}
+
+/** Two brokers lead in turn and stay in the ISR, so the leader names an epoch that its follower never saw. */
+async function missedEpoch(attempt: Attempt): Promise<void> {
+  const replicas = await Replicas.start(attempt)
+  const [, second, third] = replicas.line
+  await replicas.write()
+  replicas.trial.cut(second, third)
+  for (const leader of [second, third, second]) {
+    await replicas.handOver(leader)
+    await replicas.sendUntilOn(leader, leader)
+  }
   await replicas.recover()
 }
 
