@@ -95,6 +95,9 @@ export const consumer: Answers = {
       "await producer.send({ topic: 'rejected', messages: [message] }); if (!order) return await",
       /none of the invalid/,
     ],
+    'takes any id': ['poison', "typeof order.id === 'string'", 'order.id', /nobody ordered/],
+    'takes any customer': ['poison', "typeof order.customer === 'string'", 'order.customer', /nobody ordered/],
+    'takes a negative amount': ['poison', 'amount > 0', 'amount', /nobody ordered/],
     'drops bad records': ['poison', 'return await', 'return; if (false) await', /topic rejected/],
   },
 }
