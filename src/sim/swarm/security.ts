@@ -42,6 +42,12 @@ const alternatives: Readonly<Record<string, string>> = {
   'Cluster:ClusterAction': 'Cluster:Alter',
 }
 
+/**
+ * The permission to create or delete a topic decides only for a user who may describe the topic and lacks that permission on the
+ * cluster. Random audits rarely combine these, so each of two auditors lacks one of the two and has the other.
+ */
+const fixedDenials = ['Topic:Create', 'Topic:Delete'].map((name) => [name, 'Cluster:Create', 'Cluster:Delete'])
+
 type Timed<Step> = Step & { readonly atMs: number }
 
 /** Returns the plan itself if it has services, or if its profile lets a cluster lose its ACLs. */
@@ -93,15 +99,19 @@ function drawAudits(choose: Chooser, plan: Plan, spanMs: number): readonly Timed
     ),
   }
   const order = choose.shuffled('denied', allPermissions)
-  return [0, 1, 2, 3].map((turn) => {
-    const own = choose.within(turn)
+  const thirds = [0, 1, 2].map((turn) => {
     const third = order.filter((_, index) => index % 3 === turn)
-    const others = third.flatMap((name) => (own.oneIn(name, 3) ? [] : (alternatives[name] ?? [])))
+    const others = third.flatMap((name) => (choose.within(turn).oneIn(name, 3) ? [] : (alternatives[name] ?? [])))
+    return [...new Set([...third, ...others])]
+  })
+  const half = order.filter((name) => choose.within(thirds.length).oneIn(name, 2))
+  return [...thirds, half, ...fixedDenials].map((permissions, turn) => {
+    const own = choose.within(turn)
     return {
       kind: 'audit',
       tenant: own.pick('tenant', TENANTS),
-      permissionType: turn < 3 ? 'Deny' : 'Allow',
-      permissions: turn < 3 ? [...new Set([...third, ...others])] : order.filter((name) => own.oneIn(name, 2)),
+      permissionType: permissions === half ? 'Allow' : 'Deny',
+      permissions,
       resources,
       variant: own.between('variant', 0, 999_999),
       atMs: own.between('when', 0, spanMs >> 1),

@@ -33,7 +33,7 @@ interface Attempt {
 export async function audit(machine: Machine, plan: Plan, step: AuditStep, model: ObservedModel): Promise<void> {
   const { clock } = machine.world
   const endUs = clock.monotonicUs() + AUDIT_US
-  const attempts = attemptsOf(machine, step, model)
+  const attempts = attemptsOf(machine, plan, step, model)
   const sendAll = async (role: 'broker' | 'controller', port: number): Promise<void> => {
     const nodes = nodesIn(plan, role)
     const left = attempts.filter(({ kind }) => (kind === 'of-nodes') === (role === 'controller'))
@@ -60,7 +60,12 @@ export async function audit(machine: Machine, plan: Plan, step: AuditStep, model
 }
 
 /** The forbidden changes come last, so that a wrong decision usually shows before its damage does. */
-function attemptsOf(machine: Machine, step: AuditStep, { metadata, topicNames }: ObservedModel): readonly Attempt[] {
+function attemptsOf(
+  machine: Machine,
+  plan: Plan,
+  step: AuditStep,
+  { metadata, topicNames }: ObservedModel,
+): readonly Attempt[] {
   const { Topic: topic, Group: groupId, TransactionalId: transactionalId } = step.resources
   const dice = new Dice(step.variant)
   const idOf = (wanted: string | null) => [...metadata.topics].find(([, name]) => name === wanted)?.[0]
@@ -71,6 +76,7 @@ function attemptsOf(machine: Machine, step: AuditStep, { metadata, topicNames }:
   const isListed = ({ type, operation }: Permission) => step.permissions.includes(`${type}:${operation}`)
   const [harmless, forbidden]: [Attempt[], Attempt[]] = [[], []]
   for (const [name, { api, kind, versions, request }] of Object.entries(probes)) {
+    if (name === 'DeleteTopicsByNameAndById' && (topicId === UNKNOWN_ID || mayAcceptOneEntry(plan, step))) continue
     const version = dice.oneIn(3) ? versions.max : versions.min + dice.below(versions.max - versions.min + 1)
     const add = (list: Attempt[], sent: RawRequest) =>
       list.splice(dice.below(list.length + 1), 0, { name, kind, request: sent })
@@ -90,4 +96,10 @@ function attemptsOf(machine: Machine, step: AuditStep, { metadata, topicNames }:
       add(harmless, request(kind === 'reads' ? real : absent, version))
   }
   return [...harmless, ...forbidden]
+}
+
+/** A deletion by name and by id would take effect if the topic got a new id meanwhile, or if only the name were denied. */
+function mayAcceptOneEntry({ operations }: Plan, { permissionType, permissions }: AuditStep): boolean {
+  const isHidden = permissionType === 'Deny' && permissions.includes('Topic:Describe')
+  return isHidden || operations.some(({ kind }) => kind === 'delete-topic')
 }

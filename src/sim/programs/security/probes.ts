@@ -122,6 +122,12 @@ export const probes: Readonly<Record<string, Probe>> = {
     ({ topicId, isForbidden }) => ({ topics: isForbidden ? [{ topicId, name: null }] : [], timeoutMs }),
     '6+',
   ),
+  // The controller checks the permission for each entry, and only then refuses a topic that is listed twice.
+  DeleteTopicsByNameAndById: reads(
+    apis.deleteTopics,
+    ({ topic: name, topicId }) => ({ topics: [{ name }, { topicId, name: null }], timeoutMs }),
+    '6+',
+  ),
   CreatePartitions: changes(apis.createPartitions, (at) => ({
     ...validation(at),
     topics: topicNames(at).map((name) => ({ name, count: 20, assignments: null })),

@@ -1,4 +1,4 @@
-/** Two audits of a small cluster: one user has no permission, and the other has all. */
+/** Audits of a small cluster: one user has no permission, one has all, and two may either create or delete topics. */
 
 import { beforeAll, expect, test } from 'vitest'
 import { handlersOf } from '../../../../src/broker/handlers/table.ts'
@@ -20,10 +20,14 @@ import { faultlessPlan } from '../../../support/sim/faultless-plan.ts'
 import { immediateHost } from '../../../support/worlds/immediate-host.ts'
 
 const resources = { Topic: 'orders', Group: 'readers', TransactionalId: 'writer' }
-const steps = (['Deny', 'Allow'] as const).map(
-  (permissionType, id): AuditStep => ({
+const drawn = Array.from({ length: 6 }, (_, index) => defaultPlan(1004 + 5 * index).security)
+const audits = drawn.find((each) => each?.withoutAcls)!.steps.filter((step) => step.kind === 'audit')
+const lacking = (name: string) =>
+  audits.find(({ permissions }) => permissions.join() === `${name},Cluster:Create,Cluster:Delete`)!.permissions
+const steps = [allPermissions, allPermissions, lacking('Topic:Create'), lacking('Topic:Delete')].map(
+  (permissions, id): AuditStep => ({
     ...{ id, atMs: 500, broker: 2, kind: 'audit', tenant: 'tenant-1', variant: id },
-    ...{ permissionType, permissions: allPermissions, resources },
+    ...{ permissionType: id === 1 ? 'Allow' : 'Deny', permissions, resources },
   }),
 )
 const security = { clients: 'PLAIN', brokers: 'PLAIN', controllers: 'PLAIN', withoutAcls: 'deny', steps } as const
@@ -72,6 +76,26 @@ test('every served API is sent with its permissions, unless it would change this
   ])
 })
 
+const deniedTo = (user: string, api: Api) =>
+  servedTo(user, api).flatMap(({ body }) => denialsIn(body).map(({ name }) => name))
+
+test('the permission to create a topic alone decides a Metadata request for a new one', () => {
+  expect(deniedTo('auditor-2', apis.metadata)).toContain('orders-new')
+  expect(servedTo('auditor-3', apis.metadata).map(({ body }) => body)).toContainEqual(
+    expect.objectContaining({ topics: [expect.objectContaining({ errorCode: errorCode.INVALID_TOPIC_EXCEPTION })] }),
+  )
+})
+
+test('the permission to delete a topic alone decides a request for one that exists, and the topic stays', () => {
+  expect(deniedTo('auditor-3', apis.deleteTopics)).toContain('orders')
+  expect(servedTo('auditor-2', apis.deleteTopics).map(({ body }) => body)).toContainEqual(
+    expect.objectContaining({
+      responses: [expect.objectContaining({ name: 'orders', errorCode: errorCode.INVALID_REQUEST })],
+    }),
+  )
+  expect([...model.metadata.topics.values()]).toContain('orders')
+})
+
 const ofTopic = (name: string, code: number, offset = -1) => ({
   topics: [{ name, partitions: [{ errorCode: code, offset }] }],
 })
@@ -88,8 +112,6 @@ test.each([
 })
 
 test('a default plan with an authorizer denies each permission to some auditor', () => {
-  const drawn = Array.from({ length: 6 }, (_, index) => defaultPlan(1004 + 5 * index).security)
-  const audits = drawn.find((each) => each?.withoutAcls)!.steps.filter((step) => step.kind === 'audit')
   const denied = audits.flatMap((step) => (step.permissionType === 'Deny' ? step.permissions : []))
   expect(new Set(denied)).toEqual(new Set(allPermissions))
 })
