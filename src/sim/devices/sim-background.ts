@@ -12,6 +12,7 @@ import { drawBelow, type Random } from '../../world/random.ts'
 const DECLINED_ONE_IN = 8
 /** The longest time of a task is 2 to the power of a number below this, in microseconds: about 30 ms. */
 const DURATION_BITS = 16
+export const BACKGROUND_TASK_US_MAX = 1 << (DURATION_BITS - 1)
 
 export function simBackground(clock: Clock, random: Random, codecs: Codecs): Background {
   return {

@@ -1,7 +1,15 @@
 import { METADATA_DIRECTORY } from '../../../broker/log/directory/log-directory.ts'
 import { apis } from '../../../protocol/apis.ts'
 import { errorCode } from '../../../protocol/errors.ts'
-import { batchBaseOffset, batchBytes, LOG_OVERHEAD } from '../../../protocol/record-batch.ts'
+import {
+  BATCH_HEADER_BYTES,
+  batchBaseOffset,
+  batchBytes,
+  batchCompression,
+  LOG_OVERHEAD,
+  readBatchHeader,
+} from '../../../protocol/record-batch.ts'
+import { BACKGROUND_TASK_US_MAX } from '../../devices/sim-background.ts'
 import type { AtNode } from '../../facts/facts.ts'
 import { DefaultMap } from '../../model/default-map.ts'
 import type { AtReplica, FactOf } from '../../model/facts.ts'
@@ -20,12 +28,10 @@ const ACKS_LEADER = 1
 class LogTimes {
   /** Something changed that may complete a delayed operation. */
   changedUs = 0
-  /** Its leader began to ask a coordinator about a transaction. */
-  verifyingUs = -1
+  /** By producer id, the open transactions that have got a batch since the log was last truncated or loaded. */
+  readonly open = new Map<number, { readonly producerEpoch: number; readonly sinceUs: number }>()
   /** The cleaner replaced segments. */
   cleanedUs = -1
-  /** Another thread finished decompressing a batch. */
-  decompressedUs = -1
   /** The flushes since the log was last truncated or loaded. */
   flushes: { readonly endOffset: number; readonly atUs: number }[] = []
 }
@@ -48,6 +54,7 @@ function changed({ logs }: State, fact: AtNode & { readonly partition?: string }
 
 function shortened({ logs }: State, { replica }: AtReplica, { nowUs }: Model): void {
   Object.assign(logs.of(replica.name), { changedUs: nowUs, flushes: [] })
+  logs.of(replica.name).open.clear()
 }
 
 export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when they can', {
@@ -59,21 +66,24 @@ export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when th
   ...{ HighWatermarkMoved: changed, ReplicaRoleChanged: changed, LogStartMoved: changed, IsrAdopted: changed },
   ...{ QuorumRoleChanged: changed, VotePersisted: changed, MetadataCommitted: changed, SnapshotWritten: changed },
   ...{ SnapshotLoaded: changed, LogTruncated: shortened, LogLoaded: shortened },
-  // Before the first batch of a new log, the flushes were those of a deleted topic with the same name.
-  BatchAppended: (state, fact, model) => (fact.batch.header.baseOffset > 0 ? changed : shortened)(state, fact, model),
+  LogBegunAnew: ({ logs }, { partition }) => logs.of(partition).open.clear(),
+  BatchAppended(state, fact, model) {
+    const { baseOffset, isControl, isTransactional, producerId, producerEpoch } = fact.batch.header
+    // Before the first batch of a new log, the flushes were those of a deleted topic with the same name.
+    if (baseOffset === 0) shortened(state, fact, model)
+    else changed(state, fact, model)
+    const { open } = state.logs.of(fact.partition)
+    if (isControl) open.delete(producerId)
+    else if (isTransactional && open.get(producerId)?.producerEpoch !== producerEpoch)
+      open.set(producerId, { producerEpoch, sinceUs: model.nowUs })
+  },
   LogFlushed({ logs }, { partition, endOffset }, { nowUs }) {
     const log = logs.of(partition)
     log.changedUs = nowUs
     if (log.flushes.push({ endOffset, atUs: nowUs }) > FLUSHES_MAX) log.flushes.shift()
   },
-  StateEntered({ logs }, { state, partition = '' }, { nowUs }) {
-    if (state === 'verifying-transaction') logs.of(partition).verifyingUs = nowUs
-  },
   SegmentsCleaned({ logs }, { partition }, { nowUs }) {
     logs.of(partition).cleanedUs = nowUs
-  },
-  BatchDecompressed({ logs }, { partition }, { nowUs }) {
-    logs.of(partition).decompressedUs = nowUs
   },
   ImageApplied: (state, _, { nowUs }) => void Object.assign(state, { imageUs: nowUs }),
   // A broker that stops completes what still waits.
@@ -128,28 +138,47 @@ type Held = Pick<State, 'logs'> & { readonly node: Node; readonly beganUs: numbe
 
 /** Returns how long a produce was allowed to wait and when each partition was ready, or undefined if that is unknown. */
 function waitOfProduce({ node, beganUs, logs }: Held, { request, body }: FactOf<'ProduceResponse'>, model: Model) {
-  const { acks, timeoutMs, transactionalId } = request.body
+  const { acks, timeoutMs, transactionalId, topicData } = request.body
   const results = body.responses.flatMap(({ partitionResponses }) => partitionResponses)
   const partitions = body.responses.flatMap(({ name, topicId, partitionResponses }) =>
     partitionResponses.map(({ index }) => `${name || model.topicNames.get(topicId)}-${index}`),
   )
+  const sent = topicData.flatMap(({ name, topicId, partitionData }) =>
+    partitionData.flatMap(({ index, records }) => {
+      if (records === null || records.length < BATCH_HEADER_BYTES) return []
+      return { records, log: logs.of(`${name || model.topicNames.get(topicId)}-${index}`) }
+    }),
+  )
   // No event marks the end of a verification, and a retry that has passed it appends nothing.
-  if (transactionalId !== null && partitions.some((name) => logs.of(name).verifyingUs >= beganUs)) return undefined
+  if (transactionalId !== null && sent.some(({ records, log }) => needsVerification(records, log, beganUs)))
+    return undefined
+  const compressed = sent.filter(({ records }) => batchCompression(records, 0) !== 'none')
+  const compressedBytes = compressed.reduce((sum, { records }) => sum + records.length, 0)
+  const threadUs = compressedBytes >= node.setting('internal.produce.background.bytes') ? BACKGROUND_TASK_US_MAX : 0
   const readyUs = partitions.map((name, at) => {
-    const { flushes, changedUs, decompressedUs } = logs.of(name)
+    const { flushes, changedUs } = logs.of(name)
     // With acks=1, a batch waits only for the first flush that covers it.
     const awaited = acks === ACKS_LEADER && node.replicas.get(name)?.flushesFirst ? flushes : []
     const flushedUs = awaited.find(({ endOffset }) => endOffset > results[at]!.baseOffset)?.atUs
-    return Math.max(decompressedUs, flushedUs ?? changedUs)
+    return Math.max(beganUs + threadUs, flushedUs ?? changedUs)
   })
   // The timeout begins only after the batches have been decompressed, verified and flushed.
   const isDelayed = (name: string) =>
-    logs.of(name).decompressedUs >= beganUs ||
     node.replicas.get(name)?.recentConfigs.some(({ flushMessages }) => flushMessages === 1) !== false
-  const allowedMs = transactionalId !== null || partitions.some(isDelayed) ? Infinity : timeoutMs
+  const allowedMs =
+    transactionalId !== null || partitions.some(isDelayed)
+      ? Infinity
+      : Math.max(timeoutMs, 0) + Math.ceil(threadUs / 1000)
   const isAcknowledged = results.every((one) => one.errorCode === errorCode.NONE)
   const completed = isAcknowledged ? 'a produce whose records are acknowledged' : undefined
   return { partitions, allowedMs, readyUs, completed }
+}
+
+/** A leader asks the coordinator about a transactional batch, unless its transaction is already open in the log. */
+function needsVerification(records: Uint8Array, { open }: LogTimes, beganUs: number): boolean {
+  const { isTransactional, producerId, producerEpoch } = readBatchHeader(records, 0)
+  const transaction = open.get(producerId)
+  return isTransactional && !(transaction?.producerEpoch === producerEpoch && transaction.sinceUs < beganUs)
 }
 
 /** Like `waitOfProduce`. Returns true for the usual fetch that has found nothing in its time. */
@@ -162,7 +191,7 @@ function waitOfFetch({ node, beganUs, doneUs, logs }: Held, response: FactOf<'Fe
   })
   // A read begins again if the cleaner replaces its segment.
   if (partitions.some((name) => logs.of(name).cleanedUs >= beganUs)) return undefined
-  if (response.isFromClient && skipsOffsets(response)) return undefined
+  if (response.isFromClient && skipsOffsets(response, model)) return undefined
   // Nothing wakes a follower's fetch when the throttled rate has fallen.
   const isThrottled = (name: string) => node.replicas.get(name)?.recentConfigs.some((one) => one.leaderThrottled !== '')
   const mayWait = !response.isFromClient && partitions[0] !== METADATA_DIRECTORY && partitions.some(isThrottled)
@@ -171,12 +200,16 @@ function waitOfFetch({ node, beganUs, doneUs, logs }: Held, response: FactOf<'Fe
 }
 
 /** A consumer's fetch passes over the batches that compaction has emptied, and each may take a read of its own. */
-function skipsOffsets({ request, body }: FactOf<'FetchResponse'>): boolean {
+function skipsOffsets({ node, request, body }: FactOf<'FetchResponse'>, model: Model): boolean {
   return body.responses.some(({ topic, topicId, partitions }) => {
     const requested = request.body.topics.find((one) => one.topic === topic && one.topicId === topicId)?.partitions
     return partitions.some(({ partitionIndex, records }) => {
       const offset = requested?.find((one) => one.partition === partitionIndex)?.fetchOffset ?? Infinity
-      return records !== null && records.length >= LOG_OVERHEAD && batchBaseOffset(records, 0) > offset
+      if (records === null || records.length < LOG_OVERHEAD || batchBaseOffset(records, 0) <= offset) return false
+      const replica = model.node(node).replicas.get(`${topic || model.topicNames.get(topicId)}-${partitionIndex}`)
+      // The batches may have been deleted while the response waited for its connection.
+      if (replica === undefined || offset < replica.startOffset) return true
+      return replica.batchesOnDisk(offset)[0]?.header.recordCount === 0
     })
   })
 }
