@@ -11,7 +11,7 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { AlterPartitionResponse } from '../../protocol/messages/56-alter-partition.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
-import type { Clock } from '../../world/clock.ts'
+import type { World } from '../../world/world.ts'
 import type { AskController } from './ask-controller.ts'
 
 /** A proposed ISR. The controller accepts it only if `partitionEpoch` is still current. */
@@ -38,7 +38,7 @@ export type IsrAnswer =
   | { readonly kind: 'unknown' }
 
 export interface IsrChangesOptions {
-  readonly clock: Pick<Clock, 'setTimer'>
+  readonly world: Pick<World, 'clock' | 'checksState'>
   readonly nodeId: number
   readonly brokerEpoch: () => number
   readonly askController: AskController
@@ -72,6 +72,8 @@ export class IsrChanges {
   readonly #options: IsrChangesOptions
   #waiting = new Map<string, Waiting>()
   #state: 'idle' | 'asking' | 'pausing' | 'over' = 'idle'
+  /** The last request and its response. Set only with `checksState`. */
+  #last: { readonly asked: ReadonlyMap<string, Waiting>; readonly response: AlterPartitionResponse } | undefined
 
   constructor(options: IsrChangesOptions) {
     this.#options = options
@@ -97,22 +99,38 @@ export class IsrChanges {
     assert(this.#state === 'over', 'a stopped broker proposes no ISR')
   }
 
+  /** Asserts that no queued change is one that the last response has committed or found to be outdated. */
+  #checkNotRepeated(): void {
+    for (const { topicId, partitions } of this.#last?.response.topics ?? []) {
+      for (const { partitionIndex, errorCode: code, partitionEpoch } of partitions) {
+        const key = keyOf(topicId, partitionIndex)
+        const queued = this.#waiting.get(key)?.change.partitionEpoch
+        if (queued === undefined || queued !== this.#last?.asked.get(key)?.change.partitionEpoch) continue
+        assert(code !== errorCode.NONE || partitionEpoch <= queued, 'a committed ISR change is not repeated')
+        const isOutdated = code === errorCode.FENCED_LEADER_EPOCH || code === errorCode.INVALID_UPDATE_VERSION
+        assert(!isOutdated, 'an outdated ISR change is not repeated')
+      }
+    }
+  }
+
   #askSoon(delayUs: number): void {
     if (this.#state !== 'idle' || this.#waiting.size === 0) return
     this.#state = 'pausing'
     // Batches the changes caused by one event, such as a broker failure.
-    this.#options.clock.setTimer(delayUs, () => {
+    this.#options.world.clock.setTimer(delayUs, () => {
       if (this.#state === 'pausing') this.#ask()
     })
   }
 
   #ask(): void {
-    const { nodeId, brokerEpoch, askController } = this.#options
+    const { world, nodeId, brokerEpoch, askController } = this.#options
+    if (world.checksState) this.#checkNotRepeated()
     this.#state = 'asking'
     const asked = new Map(this.#waiting)
     const body = { brokerId: nodeId, brokerEpoch: brokerEpoch(), topics: byTopic([...asked.values()]) }
     askController(apis.alterPartition, body, ASK_MS, (response, attempts) => {
       if (this.#state === 'over') return
+      if (world.checksState) this.#last = response && { asked, response }
       for (const waiting of asked.values()) waiting.attempts += attempts
       const isAnswered = response?.errorCode === errorCode.NONE
       const isDone = isAnswered && this.#answer(asked, response)

@@ -20,7 +20,7 @@ import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { Observer } from '../observe/observer.ts'
 import { takeAnswer } from './follower-answer.ts'
-import { FollowerSession, type SessionTarget } from './follower-session.ts'
+import { FollowerSession, type SessionRequest, type SessionTarget } from './follower-session.ts'
 import { askRange } from './leader-range.ts'
 import type { Partition } from './partition.ts'
 import type { FetchPosition, ReplicationRules } from './rules.ts'
@@ -72,6 +72,8 @@ export class LeaderFetcher {
   readonly #leaderId: number
   readonly #followed = new Map<string, Followed>()
   readonly #session = new FollowerSession()
+  /** The last main fetch with the session id of its response, if it succeeded in a session. Set only with `checksState`. */
+  #lastInSession: SessionRequest | undefined
   /** The partitions of each fetch in flight. */
   #underWay: ReadonlyMap<string, Asked> | undefined
   #besideUnderWay = false
@@ -177,9 +179,14 @@ export class LeaderFetcher {
     this.#underWay = asked
     const targets = new Map([...asked].map(([key, one]) => [key, this.#targetOf(one)]))
     const session = this.#session.next(targets)
+    if (this.#lastInSession !== undefined) checkContinues(this.#lastInSession, session)
     const waitMs = this.#options.settings.value('replica.fetch.wait.max.ms')
     this.#send(this.#options.peers, session, waitMs, (response) => {
       this.#underWay = undefined
+      if (this.#options.world.checksState) {
+        const isInSession = response?.errorCode === errorCode.NONE && response.sessionId !== NO_SESSION.sessionId
+        this.#lastInSession = isInSession ? { ...session, sessionId: response.sessionId } : undefined
+      }
       if (response?.errorCode === errorCode.NONE) this.#session.answered(response.sessionId)
       else this.#session.lost()
       if (response?.sessionId === NO_SESSION.sessionId) this.#rotate(response)
@@ -286,6 +293,8 @@ export class LeaderFetcher {
 
   #targetOf({ followed: { partition }, position }: Asked): SessionTarget {
     const { topic, topicId, index, log } = partition
+    if (this.#options.world.checksState && log.config.flushMessages === 1)
+      assert(position.offset <= log.flushedEnd, 'with flush.messages=1, a follower flushes before it fetches')
     return {
       topic,
       topicId,
@@ -300,7 +309,7 @@ export class LeaderFetcher {
 
   #send(
     peers: Peers,
-    { sessionId, sessionEpoch, targets, forgotten }: ReturnType<FollowerSession['next']>,
+    { sessionId, sessionEpoch, targets, forgotten }: SessionRequest,
     maxWaitMs: number,
     done: (response: FetchResponse | undefined) => void,
   ): void {
@@ -321,6 +330,17 @@ export class LeaderFetcher {
     })
     peers.request(address, apis.fetch, body, maxWaitMs + this.#timeoutMs, (_error, response) => done(response))
   }
+}
+
+/** Asserts that the session is used. Replication would work without it, so nothing else shows the waste. */
+function checkContinues(last: SessionRequest, next: SessionRequest): void {
+  assert(next.sessionId === last.sessionId, 'a follower keeps its fetch session')
+  assert(next.sessionEpoch === last.sessionEpoch + 1, 'each fetch of a session has the next epoch')
+  const isRepeated = (target: SessionTarget) =>
+    last.targets.some(
+      (sent) => sent.fetchOffset === target.fetchOffset && JSON.stringify(sent) === JSON.stringify(target),
+    )
+  assert(!next.targets.some(isRepeated), 'an incremental fetch lists only the partitions that have changed')
 }
 
 /** Groups partitions by topic, in order of first appearance. */

@@ -83,7 +83,7 @@ export class Partitions {
     const { world, observer, settings, rules, image, brokerEpoch, askController } = options
     const { nodeId, directoryId } = options.directory.meta
     this.#directoryReport = new DirectoryReport({ directoryId, ...options, clock: world.clock, nodeId })
-    this.#isrChanges = new IsrChanges({ clock: world.clock, nodeId, brokerEpoch, askController })
+    this.#isrChanges = new IsrChanges({ world, nodeId, brokerEpoch, askController })
     const throttleOf = (side: ThrottledSide) =>
       new Throttle(world.clock, side, nodeId, () => settings.value(`${side}.replication.throttled.rate`))
     this.leaderThrottle = throttleOf('leader')

@@ -2,6 +2,11 @@
 
 /** For each check, the former invariants that it covers. */
 export const formerNames: Readonly<Record<string, readonly string[]>> = {
+  'assertions of the broker hold': [
+    'S1 followers flush before they fetch',
+    'S21 committed ISR changes are not repeated',
+    'S24 followers use their fetch sessions',
+  ],
   'S19 compaction removes what is obsolete': [
     'S19 compaction keeps the right empty batches',
     'S19 the cleaner merges small segments',

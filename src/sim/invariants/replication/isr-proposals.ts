@@ -1,13 +1,10 @@
-import { errorCode } from '../../../protocol/errors.ts'
-import type { Uuid } from '../../../protocol/uuid.ts'
 import { DefaultMap } from '../../model/default-map.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { listed, sameMembers } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
 import type { FollowerFetch, Leadership } from '../../model/partitions/facts.ts'
-import { entriesIn } from '../../model/partitions/isr-proposals.ts'
-import { checkEach, eachReplica, innerCheck, protocolRule } from '../invariant.ts'
+import { checkEach, eachReplica, protocolRule } from '../invariant.ts'
 import { byReplica, isEligible, lagUsOf } from './followers.ts'
 
 /** The state holds the followers that have just qualified for the ISR of a leader. */
@@ -100,33 +97,4 @@ export const laggingFollowers = protocolRule('L1 lagging followers leave the ISR
       return `${node.name} keeps node ${id} in the ISR of ${name}, although it was last caught up ${Math.round((nowUs - caughtUpUs) / 1000)} ms ago`
     })
   }),
-})
-
-/** The proposal is based on an older state of the partition, so its leader must wait for the metadata. */
-const OUTDATED: readonly number[] = [errorCode.FENCED_LEADER_EPOCH, errorCode.INVALID_UPDATE_VERSION]
-
-/**
- * The state has the last response on each connection. A broker has one such request in flight and gives up a connection together
- * with its request, unless the controller changes. So another request on the same connection shows that it got the response.
- */
-export const isrResultsAreUsed = innerCheck('S21 committed ISR changes are not repeated', {
-  statement:
-    'A leader that has received the new partition epoch for its ISR change, or has learned that its state is outdated, does not propose that change again.',
-  source: 'KIP-497',
-  initial: () => new Map<number, FactOf<'AlterPartitionResponse'>>(),
-  AlterPartitionResponse: (responses, fact) => void responses.set(fact.request.connection, fact),
-  AlterPartitionRequest(responses, { request, body, isFromClient }, { topicNames, quorum }) {
-    const last = responses.get(request.connection)
-    if (isFromClient || last === undefined || quorum.mayHaveAbandoned(last.request)) return undefined
-    const [proposals, results] = [new Map(entriesIn(last.request.body)), new Map(entriesIn(last.body))]
-    return checkEach(entriesIn(body), ([key, { partitionIndex, partitionEpoch }]) => {
-      const result = results.get(key)
-      if (result === undefined || proposals.get(key)?.partitionEpoch !== partitionEpoch) return true
-      const isCommitted = result.errorCode === errorCode.NONE && result.partitionEpoch > partitionEpoch
-      if (!isCommitted && !OUTDATED.includes(result.errorCode)) return true
-      const partition = `${topicNames.get(key.split('/')[0] as Uuid)}-${partitionIndex}`
-      const message = `node ${body.brokerId} repeats its ISR change of ${partition} in partition epoch ${partitionEpoch}, although the controller has decided it`
-      return { message, partition }
-    })
-  },
 })

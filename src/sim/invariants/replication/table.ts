@@ -1,8 +1,8 @@
 /** The invariants of this folder. Each export watches every cluster. */
 
 export { deletionsWaitForFollowers } from './deletions-wait.ts'
-export { followersFlushFirst, followersKeepUp, followersUseSessions, noNeedlessTruncation } from './fetchers.ts'
+export { followersKeepUp, noNeedlessTruncation } from './fetchers.ts'
 export { highWatermark, highWatermarksAreKept } from './high-watermark.ts'
-export { isrResultsAreUsed, laggingFollowers, leadersProposeTheRightIsr } from './isr-proposals.ts'
+export { laggingFollowers, leadersProposeTheRightIsr } from './isr-proposals.ts'
 export { replicasFollowTheImage } from './replicas-follow-the-image.ts'
 export { leadersThrottle } from './throttles.ts'

@@ -45,7 +45,7 @@ export class IsrProposals {
 }
 
 /** The entries of an AlterPartition request or response, by `PartitionLog.key`. */
-export function entriesIn<Entry extends { readonly partitionIndex: number }>(message: {
+function entriesIn<Entry extends { readonly partitionIndex: number }>(message: {
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly Entry[] }[]
 }): readonly (readonly [key: string, entry: Entry])[] {
   return message.topics.flatMap(({ topicId, partitions }) =>

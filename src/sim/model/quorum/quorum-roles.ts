@@ -1,11 +1,10 @@
 /** Each node's role in the quorum, and the election state that it has persisted. */
 
 import type { QuorumRole } from '../../../broker/observe/events.ts'
-import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 
-type Needs = Pick<Cluster, 'nowUs' | 'voters' | 'node'>
+type Needs = Pick<Cluster, 'voters' | 'node'>
 
 export interface QuorumPart {
   readonly role: QuorumRole
@@ -27,9 +26,6 @@ interface Flushed {
   readonly epoch: number
 }
 
-/** How long a request to the controller may wait for its connection. */
-const CONNECTING_US = 5_000_000
-
 export class QuorumRoles {
   /** The highest one that any node has reached. `Model.metadata` may lag, because records are delivered in slices. */
   highWatermark = 0
@@ -39,8 +35,6 @@ export class QuorumRoles {
   readonly #votes = new Map<number, PersistedVote>()
   /** By epoch. */
   readonly #leaders = new Map<number, number>()
-  /** When each node last learned of each leader. */
-  readonly #learnedUs = new Map<number, Map<number, number>>()
   readonly #persisting = new Set<number>()
   /** What each node had flushed when its last process before a wipe ended. */
   readonly #flushedAtEnd = new Map<number, Flushed>()
@@ -66,7 +60,6 @@ export class QuorumRoles {
       ProcessReady: ({ node }) => this.wipedVoters.delete(node),
       QuorumRoleChanged: ({ node, role, epoch, leaderId }) => {
         this.#parts.set(node, { role, epoch, leaderId })
-        if (leaderId >= 0) this.#learnedUs.set(node, new Map(this.#learnedUs.get(node)).set(leaderId, model.nowUs))
         if (role === 'leader') this.#leaders.set(epoch, node)
       },
     })
@@ -100,15 +93,6 @@ export class QuorumRoles {
   /** Undefined until the node's current process has taken a role. */
   partOf(node: number): QuorumPart | undefined {
     return this.#parts.get(node)
-  }
-
-  /**
-   * Whether the sender may have given up this request to a controller. It does that when it learns of another leader, and keeps the
-   * connection.
-   */
-  mayHaveAbandoned({ client, server, atUs }: SeenRequest): boolean {
-    const learned = [...(this.#learnedUs.get(client) ?? [])]
-    return learned.some(([leaderId, learnedUs]) => leaderId !== server && learnedUs >= atUs - CONNECTING_US)
   }
 
   leads(node: number, epoch: number): boolean {

@@ -23,7 +23,7 @@ beforeEach(() => {
   const askController = ((_api: unknown, body: unknown, _timeoutMs: number, done: Request['done']) => {
     requests.push({ body: body as AlterPartitionRequest, done: (response, attempts = 1) => done(response, attempts) })
   }) as unknown as AskController
-  changes = new IsrChanges({ clock: machine.world.clock, nodeId: 1, brokerEpoch: () => 10, askController })
+  changes = new IsrChanges({ world: machine.world, nodeId: 1, brokerEpoch: () => 10, askController })
 })
 
 const change = (index: number, rest: Partial<IsrChange> = {}): IsrChange => ({
@@ -114,4 +114,13 @@ describe('changes of ISRs', () => {
     await machine.runAll()
     expect(requests).toEqual([])
   })
+})
+
+it.each([
+  ['a committed', errorCode.NONE],
+  ['an outdated', errorCode.INVALID_UPDATE_VERSION],
+])('repeating %s change fails an assertion', async (which, code) => {
+  changes.ask(change(0), () => changes.ask(change(0), () => undefined))
+  await machine.runAll()
+  await expect(answer(requests[0]!, code)).rejects.toThrow(`${which} ISR change is not repeated`)
 })

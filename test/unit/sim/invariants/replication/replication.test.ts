@@ -5,12 +5,7 @@ import type { MetadataRecordInput } from '../../../../../src/protocol/metadata-r
 import { encodeBatch } from '../../../../../src/protocol/record-batch-encode.ts'
 import type { AnyInvariant } from '../../../../../src/sim/invariants/invariant.ts'
 import { deletionsWaitForFollowers } from '../../../../../src/sim/invariants/replication/deletions-wait.ts'
-import {
-  followersFlushFirst,
-  followersKeepUp,
-  followersUseSessions,
-  noNeedlessTruncation,
-} from '../../../../../src/sim/invariants/replication/fetchers.ts'
+import { followersKeepUp, noNeedlessTruncation } from '../../../../../src/sim/invariants/replication/fetchers.ts'
 import { highWatermark, highWatermarksAreKept } from '../../../../../src/sim/invariants/replication/high-watermark.ts'
 import {
   laggingFollowers,
@@ -272,44 +267,6 @@ function fetchOnWire(cluster: Replicas, sessionEpoch: number, fetchOffset: numbe
   cluster.answered(1, apis.fetch, request, { errorCode: 0, sessionId: 7, responses }, 3)
 }
 
-function fetchTwice(cluster: Replicas, sessionEpoch: number, fetchOffset: number): void {
-  fetchOnWire(cluster, 0, 0)
-  fetchOnWire(cluster, sessionEpoch, fetchOffset)
-}
-
-/** The follower's role changes, and then its next fetches have these session epochs. */
-function fetchAfterNewRole(cluster: Replicas, ...sessionEpochs: readonly number[]): void {
-  fetchOnWire(cluster, 0, 0)
-  cluster.takeRole(3, 1)
-  for (const [index, sessionEpoch] of sessionEpochs.entries()) fetchOnWire(cluster, sessionEpoch, 1 + index)
-}
-
-describeCases(followersUseSessions, create, [
-  ['a new fetcher starts a new session', (it) => fetchAfterNewRole(it, 0, 1, 2), null],
-  ['the old fetcher may send one more request before that', (it) => fetchAfterNewRole(it, 1, 0, 1), null],
-  ['it sends no more than one', (it) => fetchAfterNewRole(it, 1, 2, 0), 'after session 7, epoch 2'],
-  ['the next fetch has the next epoch and what has changed', (it) => fetchTwice(it, 1, 2), null],
-  ['it does not start a new session', (it) => fetchTwice(it, 0, 2), 'after session 7, epoch 0'],
-  ['it does not repeat a partition', (it) => fetchTwice(it, 1, 0), 'repeats a partition'],
-  [
-    'the first request may be from an old fetcher that waited for its connection',
-    (it) => {
-      it.takeRole(3, 1)
-      for (const [offset, sessionEpoch] of [0, 0, 1].entries()) fetchOnWire(it, sessionEpoch, offset)
-    },
-    null,
-  ],
-  [
-    'a fetch may time out during a re-authentication, so a new session may follow',
-    (it) => {
-      fetchTwice(it, 1, 1)
-      it.request(1, apis.saslHandshake, { mechanism: 'PLAIN' }, { client: 3 })
-      fetchOnWire(it, 0, 2)
-    },
-    null,
-  ],
-])
-
 function sendThrottled(cluster: Replicas, firstBytes: number): void {
   cluster.dropThird()
   cluster.commitMetadata(
@@ -378,21 +335,3 @@ describeCases(deletionsWaitForFollowers, create, [
     null,
   ],
 ])
-
-/** Every record must be flushed. Node 3 has flushed its two records up to this offset, and fetches at its log end. */
-function fetchAfterFlush(cluster: Replicas, endOffset: number, lastFetchedEpoch = 0): void {
-  cluster.trace(3, { type: 'LogFlushed', partition, endOffset })
-  const topics = [{ topicId, partitions: [{ partition: 0, fetchOffset: 2, currentLeaderEpoch: 0, lastFetchedEpoch }] }]
-  cluster.request(1, apis.fetch, { sessionEpoch: -1, topics }, { client: 3 })
-}
-
-describeCases(followersFlushFirst, (invariant) => new Replicas(invariant, { 'log.flush.interval.messages': '1' }), [
-  ['a follower fetches after its flush', (it) => fetchAfterFlush(it, 2), null],
-  ['a follower fetches before its flush', (it) => fetchAfterFlush(it, 1), 'has flushed it only up to 1'],
-])
-
-test('a delayed fetch about records that were replaced needs no flush', () => {
-  const cluster = new Replicas(followersFlushFirst, { 'log.flush.interval.messages': '1' })
-  fetchAfterFlush(cluster, 1, 1)
-  expect(cluster.messages).toEqual([])
-})
