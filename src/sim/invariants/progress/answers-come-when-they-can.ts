@@ -199,7 +199,7 @@ function waitOfFetch({ node, beganUs, doneUs, logs }: Held, response: FactOf<'Fe
   return { partitions, allowedMs, readyUs, completed }
 }
 
-/** A consumer's fetch passes over the batches that compaction has emptied, and each may take a read of its own. */
+/** A consumer's fetch skips the batches that compaction has emptied, and each may take a read of its own. */
 function skipsOffsets({ node, request, body }: FactOf<'FetchResponse'>, model: Model): boolean {
   return body.responses.some(({ topic, topicId, partitions }) => {
     const requested = request.body.topics.find((one) => one.topic === topic && one.topicId === topicId)?.partitions
