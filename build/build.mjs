@@ -2,6 +2,7 @@
 
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { cpSync } from 'node:fs'
 import { beginBuild } from './last-build.mjs'
 
 /** Runs a script, and returns whether it succeeded. The script prints its own errors. */
@@ -12,6 +13,7 @@ async function run(...args) {
 }
 
 const finishBuild = beginBuild()
+cpSync('src/bench/clients/drivers/JavaDriver.java', 'dist/bench/clients/drivers/JavaDriver.java')
 // Both versions of TypeScript call their command `tsc`. Further checkers would only repeat the work of the first.
 const compiled = run('node_modules/typescript-native/bin/tsc', '-p', 'tsconfig.build.json', '--checkers', '1')
 const results = await Promise.all([

@@ -5,6 +5,7 @@
  * The other entry points are `samsa/sim`, `samsa/fast-check`, `samsa/vitest` and `samsa/jest`. Nothing else is public.
  */
 
+export type { ClientDriver, DriverProducer, ProducerSetting } from './bench/clients/client-driver.ts'
 export { type BenchmarkOptions, benchmark } from './bench/cluster/benchmark.ts'
 export type { BenchSettings, ClusterBenchmark } from './bench/cluster/cluster-benchmark.ts'
 export { writeBenchReport } from './bench/report/write-report.ts'

@@ -55,6 +55,7 @@ export const slowTests: readonly string[] = [
   ...inFolder('compatibility', 'postgres-clients', 'redis-clients'),
   ...inFolder('package', 'types'),
   ...inFolder('cli', 'service-variety'),
+  ...inFolder('cli', 'bench-clients'),
   ...inFolder('unit', 'testing/live/slow-commands'),
   ...inFolder('cli', 'course'),
   ...inFolder('lab', 'course'),

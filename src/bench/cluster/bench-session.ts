@@ -47,6 +47,8 @@ export interface SessionParts {
   readonly settings: FullSettings
   readonly targets: readonly Target[]
   readonly generator: LoadGenerator
+  /** Further processes that generate load. */
+  readonly clients?: readonly Pick<Target, 'usage'>[]
   readonly prefix: string | undefined
   /** See `BenchProgress`. */
   readonly progress: { step(label: string): boolean; readonly isMeasuring: boolean }
@@ -106,7 +108,7 @@ export class BenchSession {
   ): Promise<T | undefined> {
     const attempt = async () => {
       const ran = await this.#withNewTopic(target, topic, async (place) => {
-        const otherWork = watchOtherWork([target, this.#parts.generator])
+        const otherWork = watchOtherWork([target, this.#parts.generator, ...(this.#parts.clients ?? [])])
         const result = await measure(place)
         return { result, otherShare: this.#parts.progress.isMeasuring ? otherWork() : undefined }
       })

@@ -4,6 +4,7 @@
  */
 
 import { valuesOfBatch, valuesOfPool } from '../load/batch-pool.ts'
+import type { ClusterBenchmark } from './cluster-benchmark.ts'
 import type { FullSettings } from './settings.ts'
 
 export interface Payload {
@@ -24,6 +25,11 @@ const REPEATED_SHARE_MAX = 0.05
 /** `values` has at least one value. */
 export function payloadOf(name: string, values: readonly Uint8Array[], warnings: readonly string[] = []): Payload {
   return { name, values, meanBytes: Math.max(1, Math.round(bytesOf(values) / values.length)), warnings }
+}
+
+/** What a result says about a payload. It has none of the records. */
+export function descriptionOf({ name, values, warnings }: Payload): NonNullable<ClusterBenchmark['payload']> {
+  return { name, records: values.length, ...(warnings.length > 0 && { warnings }) }
 }
 
 /**

@@ -5,8 +5,7 @@
 
 import { join } from 'node:path'
 import { LoadGenerator } from '../load/load-generator.ts'
-import { runRounds } from '../rounds/schedule.ts'
-import { type WarmUpPlan, warmUp } from '../rounds/warm-up.ts'
+import type { WarmUpPlan } from '../rounds/warm-up.ts'
 import { codecSweep } from '../sweeps/codec-sweep.ts'
 import { batchingSweep, loadSweep } from '../sweeps/latency-sweep.ts'
 import { replicationSweep, USUAL_REPLICAS } from '../sweeps/replication-sweep.ts'
@@ -19,10 +18,10 @@ import type { Target } from '../targets/target.ts'
 import { type OpenTargets, type TargetChoice, withTargets } from '../targets/with-targets.ts'
 import { BenchProgress } from './bench-progress.ts'
 import { BenchSession, type BenchWatcher } from './bench-session.ts'
-import type { BenchConditions, ClusterBenchmark } from './cluster-benchmark.ts'
+import type { ClusterBenchmark } from './cluster-benchmark.ts'
 import { compareTargets } from './compare-targets.ts'
-import { watchOtherWork } from './machine-card.ts'
-import type { Payload } from './payload.ts'
+import { descriptionOf, type Payload } from './payload.ts'
+import { deadlineOf, runMeasurements } from './run-measurements.ts'
 import type { FullSettings } from './settings.ts'
 
 /** The targets and settings of a benchmark. */
@@ -35,21 +34,12 @@ export interface ClusterBenchmarkOptions extends TargetChoice {
   readonly watcher: BenchWatcher
 }
 
-/** The end of the budget is for the last round, for stopping the brokers and for writing the report. */
-const RESERVE_MS = 12_000
-const RESERVE_SHARE_MAX = 0.2
-const WARM_UP_SHARE = 0.2
-const UNLIMITED_WARM_UP_MS = 90_000
-
-const nowMs = (): number => performance.now()
-
 /** Runs the benchmark. Rejects if a target cannot be started. */
 export async function runClusterBenchmark(given: ClusterBenchmarkOptions): Promise<ClusterBenchmark> {
   const { payload, command, watcher } = given
   const settings = payload === undefined ? given.settings : { ...given.settings, recordBytes: [payload.meanBytes] }
   const startedMs = Date.now()
-  const measuringMs = settings.budgetMs - Math.min(RESERVE_MS, settings.budgetMs * RESERVE_SHARE_MAX)
-  const deadlineMs = settings.budgetMs === 0 ? Number.POSITIVE_INFINITY : nowMs() + measuringMs
+  const deadlineMs = deadlineOf(settings)
   return await withTargets(given, settings.replicas, async (open) => {
     const figures = await measure({ ...given, settings }, open, deadlineMs)
     return {
@@ -65,10 +55,6 @@ export async function runClusterBenchmark(given: ClusterBenchmarkOptions): Promi
       ...figures,
     }
   })
-}
-
-function descriptionOf({ name, values, warnings }: Payload): NonNullable<ClusterBenchmark['payload']> {
-  return { name, records: values.length, ...(warnings.length > 0 && { warnings }) }
 }
 
 async function measure(options: ClusterBenchmarkOptions, open: OpenTargets, deadlineMs: number) {
@@ -90,7 +76,14 @@ async function measure(options: ClusterBenchmarkOptions, open: OpenTargets, dead
   progress.begin('preparing', runsOf(Object.values(unprepared), settings) + otherRuns(settings, targets))
   const sweeps = { ...unprepared, transactions: await transactionSweep(session) }
   const further = [generator, floor, targets.some((target) => target === cluster) ? undefined : cluster]
-  const conditions = await runSweeps(Object.values(sweeps), session, progress, { deadlineMs, further })
+  const all: readonly Sweep<unknown>[] = Object.values(sweeps)
+  const conditions = await runMeasurements(session, progress, {
+    measurements: all.flatMap(({ measurements }) => measurements),
+    warmUpPlans: warmUpPlans(all, targets),
+    runs: runsOf(all, settings) + (settings.loadPercents.length > 0 ? targets.length : 0),
+    deadlineMs,
+    further,
+  })
   const throughput = sweeps.throughput.results()
   const [one, other] = targets
   return {
@@ -104,38 +97,6 @@ async function measure(options: ClusterBenchmarkOptions, open: OpenTargets, dead
     ratios: one !== undefined && other !== undefined ? compareTargets(throughput, one.name, other.name) : [],
     conditions,
     failures: [...session.topicFailures, ...session.failures],
-  }
-}
-
-/** Warms the targets, and runs the rounds. `further` are the benchmark's processes besides the session's targets. */
-async function runSweeps(
-  sweeps: readonly Sweep<unknown>[],
-  session: BenchSession,
-  progress: BenchProgress,
-  { deadlineMs, further }: { deadlineMs: number; further: readonly (Pick<Target, 'usage'> | undefined)[] },
-): Promise<BenchConditions> {
-  const { settings, targets } = session
-  const clock = { nowMs, isInterrupted: () => progress.isInterrupted }
-  const runs = runsOf(sweeps, settings) + (settings.loadPercents.length > 0 ? targets.length : 0)
-  progress.begin('warming up', runs)
-  const warmUpMs = settings.budgetMs === 0 ? UNLIMITED_WARM_UP_MS : settings.budgetMs * WARM_UP_SHARE
-  const plans = settings.rehearses ? warmUpPlans(sweeps, targets) : []
-  const warmUps = await warmUp(plans, { ...clock, deadlineMs: Math.min(deadlineMs, nowMs() + warmUpMs) })
-  progress.begin('measuring', runs)
-  const otherWork = watchOtherWork([...targets, ...further])
-  const schedule = { ...clock, deadlineMs, roundsMin: settings.repeats, margin: settings.precisionPercent / 100 }
-  const isFinished = await runRounds(
-    sweeps.flatMap(({ measurements }) => measurements),
-    schedule,
-  )
-  const keeping = session.settling.targetsWithLeftovers.filter(({ brokers }) => brokers > 0)
-  return {
-    warmUps,
-    ranOutOfTime: !isFinished,
-    otherCpuShare: otherWork(),
-    disturbedRuns: session.disturbances.repeated,
-    keepsDeletedTopics: [...new Set(keeping.map(({ name }) => name))],
-    omissions: session.omissions,
   }
 }
 

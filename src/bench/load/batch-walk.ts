@@ -12,7 +12,7 @@ import { nativeCodecs } from '../../real/codecs.ts'
 const CRC_FROM = 21
 
 /** Called for each batch. */
-export type OnBatch = (baseOffset: number, crc: number, records: number, bytes: number) => void
+export type OnBatch = (baseOffset: number, crc: number, records: number, bytes: number, at: number) => void
 
 /** Calls `onBatch` for each complete batch. If a batch is damaged, it stops and returns the reason. */
 export function walkBatches(bytes: Uint8Array, onBatch: OnBatch): string | undefined {
@@ -23,7 +23,7 @@ export function walkBatches(bytes: Uint8Array, onBatch: OnBatch): string | undef
     const crc = batchCrc(bytes, at)
     const offset = batchBaseOffset(bytes, at)
     if (nativeCodecs.crc32c(bytes, at + CRC_FROM, at + size) !== crc) return `the batch at ${offset} is damaged`
-    onBatch(offset, crc, batchRecordCount(bytes, at), size)
+    onBatch(offset, crc, batchRecordCount(bytes, at), size, at)
     at += size
   }
   return undefined

@@ -94,7 +94,7 @@ export interface CodecJob {
   readonly measureMs: number
 }
 
-export type LoadJob = ProduceJob | OfferedLoadJob | ReadJob | TransactionJob | CodecJob
+export type LoadJob = ProduceJob | OfferedLoadJob | ReadJob | AuditJob | TransactionJob | CodecJob
 
 /** A job, or the values that all later jobs send instead of generated events. */
 export type LoadMessage = LoadJob | { readonly kind: 'payload'; readonly values: readonly Uint8Array[] }
@@ -190,6 +190,22 @@ export type LoadOutcome =
   | ProduceOutcome
   | OfferedLoadOutcome
   | ReadOutcome
+  | AuditOutcome
   | TransactionOutcome
   | CodecOutcome
   | FailedOutcome
+
+/** Checks that a topic has exactly the records that another client claims to have sent. */
+export interface AuditJob extends LoadPlace {
+  readonly kind: 'audit'
+  readonly records: number
+  readonly recordBytes: number
+  readonly codec: LoadCodec
+}
+
+export interface AuditOutcome {
+  readonly kind: 'audit'
+  readonly tally: Tally
+  /** The size of the batches without compression. */
+  readonly plainBytes: number
+}

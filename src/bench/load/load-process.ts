@@ -5,6 +5,7 @@
 
 import { createRealWorld } from '../../real/world.ts'
 import { messageOf } from '../../world/message-of.ts'
+import { auditTopic } from './audit-topic.ts'
 import { batchPool, exampleValues, type LoadBatch, recordsInLinger } from './batch-pool.ts'
 import { measureCodec } from './codec-cost.ts'
 import { commitInTurn } from './commit-in-turn.ts'
@@ -41,6 +42,8 @@ async function outcomeOf(job: LoadJob): Promise<LoadOutcome> {
         return await offerLoad(world, job, poolOf(job.shape, recordsInLinger(job.recordsPerSecond, job.lingerMs)))
       case 'read':
         return await readEverything(world, job)
+      case 'audit':
+        return await auditTopic(world, job, valuesOf(job.recordBytes))
       case 'transactions':
         return await commitInTurn(world, job, valuesOf(job.recordBytes))
       case 'codec':

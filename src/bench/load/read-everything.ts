@@ -15,13 +15,16 @@ const MAX_WAIT_MS = 500
 /** After this many empty fetches in a row, acknowledged records count as missing. */
 const EMPTY_MAX = 20
 
+/** Gets each batch, and must not keep it. */
+type Inspect = (batch: Uint8Array) => void
+
 /** Runs the job. Rejects if anything fails. */
-export async function readEverything(world: World, job: ReadJob): Promise<ReadOutcome> {
+export async function readEverything(world: World, job: ReadJob, inspect?: Inspect): Promise<ReadOutcome> {
   const { failed, onFailure } = jobFailure()
   const connections = await openConnections(world, job, { inFlight: 1, queued: 1 }, onFailure)
   const readOnce = async (): Promise<Tally> => {
     const tally = new TallyKeeper(job.leaders.length)
-    const reading = connections.map((each) => readPartition(each, job.endOffsets[each.partition]!, tally))
+    const reading = connections.map((each) => readPartition(each, job.endOffsets[each.partition]!, tally, inspect))
     await Promise.race([failed, Promise.all(reading)])
     return tally.tally()
   }
@@ -37,7 +40,12 @@ export async function readEverything(world: World, job: ReadJob): Promise<ReadOu
   }
 }
 
-function readPartition(connection: LoadConnection, endOffset: number, tally: TallyKeeper): Promise<void> {
+function readPartition(
+  connection: LoadConnection,
+  endOffset: number,
+  tally: TallyKeeper,
+  inspect?: Inspect,
+): Promise<void> {
   return new Promise((resolve, reject) => {
     let next = 0
     let empty = 0
@@ -46,7 +54,8 @@ function readPartition(connection: LoadConnection, endOffset: number, tally: Tal
       if (next >= endOffset) return resolve()
       connection.fetch(next, MAX_WAIT_MS, (bytes) => {
         const before = next
-        const problem = walkBatches(bytes, (baseOffset, crc, records, size) => {
+        const problem = walkBatches(bytes, (baseOffset, crc, records, size, at) => {
+          inspect?.(bytes.subarray(at, at + size))
           tally.count(partition, baseOffset, crc, records, size)
           next = baseOffset + records
         })

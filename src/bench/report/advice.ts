@@ -14,7 +14,7 @@ import { batchesOf, codecName, networkName, sizeName } from './units.ts'
 
 const BUDGETS_MS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000] as const
 /** A setting is nearly equal to the best if it carries this share of it. */
-const NEARLY = 0.9
+export const NEARLY = 0.9
 /** A longer wait is recommended only for this gain in capacity. */
 const GAIN_MIN = 1.15
 

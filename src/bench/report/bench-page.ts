@@ -72,7 +72,7 @@ function adviceSection(benchmark: ClusterBenchmark): string {
 const WIDTHS = { full: 1_160, half: 570 } as const
 const PANEL_WIDTH_MAX = 400
 
-function section(question: Question, draw: DrawValues): string {
+export function section(question: Question, draw: DrawValues): string {
   const { title, answer, size } = question
   const chart = question.panels.length === 0 ? '' : figure(question, draw)
   return `<section class="${size}"><h2>${prose(title)}</h2><p class="answer">${prose(answer)}</p>${chart}</section>`
@@ -96,7 +96,7 @@ function prose(text: string): string {
     .replace(/(?<=\d)–(?=\d)/g, '\u2060–\u2060')
 }
 
-const STYLE = `
+export const STYLE = `
 h1 { max-width: none; text-wrap: pretty; } h1 span { display: block; font-size: .8em; font-weight: 400; margin-top: .5rem; } h1 ~ .soft { max-width: none; font-size: .875rem; }
 aside { border-left: 3px solid var(--bad); background: var(--card); padding: .5rem .9rem; margin: .8rem 0; } aside ul { margin: 0; padding: 0; list-style: none; } aside li, .trust li { max-width: none; }
 .y-label { font-weight: 600; }

@@ -19,13 +19,21 @@ const REPLICATION_DRIFT_MAX = 1.3
 
 /** The problems that a reader must know before any figure. */
 export function warningsOf(benchmark: ClusterBenchmark): readonly string[] {
-  const { wasInterrupted, failures, conditions, machine, throughput, payload } = benchmark
+  const isShort = benchmark.throughput.some((result) => written(result).confidence === 0)
+  return [...runWarnings(benchmark, isShort), ...benchmark.targets.flatMap((target) => driftOf(benchmark, target))]
+}
+
+/** Those that any benchmark with rounds can have. `isShort` means that some figure has no interval. */
+export function runWarnings(
+  benchmark: Pick<ClusterBenchmark, 'wasInterrupted' | 'failures' | 'conditions' | 'machine' | 'payload'>,
+  isShort: boolean,
+): readonly string[] {
+  const { wasInterrupted, failures, conditions, machine, payload } = benchmark
   const other = conditions?.otherCpuShare
   const isBusy = other === undefined ? machine.loadBefore >= BUSY_LOAD : other >= BUSY_SHARE
   const load =
     other === undefined ? `load average ${machine.loadBefore.toFixed(1)}` : `${percent(other)} of its CPU time`
   const unsteady = (conditions?.warmUps ?? []).flatMap(({ target, isSteady }) => (isSteady ? [] : target))
-  const isShort = throughput.some((result) => written(result).confidence === 0)
   return [
     ...(wasInterrupted ? ['Interrupted: some runs are missing.'] : []),
     ...(failures.length > 0 ? [`${counted(failures.length, 'run')} failed.`] : []),
@@ -35,7 +43,6 @@ export function warningsOf(benchmark: ClusterBenchmark): readonly string[] {
     ...(unsteady.length === 0
       ? []
       : [`The warm-up ended before the rate was steady for ${listed(unsteady)}; the figures may be too low.`]),
-    ...benchmark.targets.flatMap((target) => driftOf(benchmark, target)),
     ...(conditions?.keepsDeletedTopics ?? []).map(
       (target) =>
         `${target} keeps deleted topics on the disk, which disturbs later runs; start it with log.segment.delete.delay.ms=10.`,

@@ -6,18 +6,24 @@
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { runClientBenchmark } from '../../bench/clients/run-client-benchmark.ts'
 import type { BenchWatcher } from '../../bench/cluster/bench-session.ts'
 import type { ClusterBenchmark } from '../../bench/cluster/cluster-benchmark.ts'
 import { runClusterBenchmark } from '../../bench/cluster/run-cluster-benchmark.ts'
-import type { ImageBenchmark } from '../../bench/image/image-benchmark.ts'
 import { quickImageSettings, usualImageSettings } from '../../bench/image/image-settings.ts'
 import { runImageBenchmark } from '../../bench/image/run-image-benchmark.ts'
+import { clientLines } from '../../bench/report/clients/client-findings.ts'
 import { benchCsv } from '../../bench/report/csv.ts'
 import { benchFindings } from '../../bench/report/findings.ts'
 import { imageFindings } from '../../bench/report/image/image-findings.ts'
 import { imageTableLines } from '../../bench/report/image/image-table.ts'
 import { benchTableLines } from '../../bench/report/tables.ts'
-import { writeBenchPicture, writeBenchReport, writeImageReport } from '../../bench/report/write-report.ts'
+import {
+  writeBenchPicture,
+  writeBenchReport,
+  writeClientReport,
+  writeImageReport,
+} from '../../bench/report/write-report.ts'
 import { runWorkloadBenchmark } from '../../bench/workload/run-workload-benchmark.ts'
 import { writeJson } from '../../real/report-files.ts'
 import { printable } from '../../render/printable.ts'
@@ -26,6 +32,7 @@ import { operatingFailure, wrongUsage } from '../command-error.ts'
 import { ExitCode } from '../exit-codes.ts'
 import { checkWritable } from '../option-values.ts'
 import { Interruption } from '../process/interruption.ts'
+import { clientChoice } from './client-choice.ts'
 import { withClientConfigs } from './client-configs.ts'
 import type { BenchOptions } from './options.ts'
 import { startBenchProgress } from './progress.ts'
@@ -36,6 +43,8 @@ import { printWorkloadRuns, workloadChoice } from './workload.ts'
 export async function bench(typed: BenchOptions, command: string): Promise<ExitCode> {
   const options = withClientConfigs(typed)
   for (const path of [options.json, options.csv, options.svg]) if (path !== undefined) checkWritable(path)
+  if (options.client !== undefined) return benchClients(options, command)
+  if (options.kafkaHome !== undefined) throw wrongUsage('--kafka-home needs --client java')
   if (options.workload !== undefined) return benchWorkloads(options, command)
   if (options.rate !== undefined && options.image !== undefined) throw wrongUsage('--rate does not apply to --image')
   return options.image === undefined ? benchBroker(options, command) : benchImage(options, options.image, command)
@@ -51,6 +60,12 @@ async function benchBroker(options: BenchOptions, command: string): Promise<Exit
     process.stderr.write(`${svg} was not written: there is no chart to draw\n`)
   }
   return printResults(options, result, page, [...benchTableLines(result), '', ...benchFindings(result).map(printable)])
+}
+
+async function benchClients(options: BenchOptions, command: string): Promise<ExitCode> {
+  const choice = clientChoice(options)
+  const result = await withProgress((watcher) => runClientBenchmark({ ...options, ...choice, command, watcher }))
+  return printResults(options, result, await writeClientReport(folderOf(options, result), result), clientLines(result))
 }
 
 async function benchWorkloads(options: BenchOptions, command: string): Promise<ExitCode> {
@@ -77,7 +92,7 @@ async function benchImage(
 /** Prints the results, and writes the JSON file if one was requested. */
 function printResults(
   { json }: Pick<BenchOptions, 'json'>,
-  result: ClusterBenchmark | ImageBenchmark,
+  result: Pick<ClusterBenchmark, 'failures' | 'wasInterrupted'>,
   page: string,
   lines: readonly string[],
 ): ExitCode {

@@ -53,6 +53,7 @@ export function addBench(program: Command, argv: readonly string[], done: (code:
         .conflicts('image'),
     )
   addSweepOptions(command)
+  addClientOptions(command)
   command
     .option(
       '--image [list]',
@@ -132,6 +133,23 @@ function addSweepOptions(command: Command): void {
     .option('--no-replication', 'skip the cost of acks=all and of replicas')
     .option('--no-transactions', 'skip the transactions')
     .option('--no-floor', 'skip the baseline (the minimal path)')
+}
+
+function addClientOptions(command: Command): void {
+  const names = (text: string, earlier: readonly string[] = []) => [
+    ...new Set([...earlier, ...text.split(',').map((name) => name.trim())]),
+  ]
+  command
+    .addOption(
+      new Option(
+        '--client <list>',
+        'measure real producers instead, for up to 4 minutes each: kafkajs, confluent, platformatic, java, or driver files',
+      )
+        .argParser(names)
+        .conflicts(['against', 'againstName', 'image', 'workload', 'csv', 'svg'])
+        .conflicts(['tailBatchBytes', 'producers', 'inFlight', 'loads', 'transactionRecords']),
+    )
+    .option('--kafka-home <folder>', 'the Kafka installation for --client java (default: $KAFKA_HOME)')
 }
 
 function measures(text: string): readonly string[] {

@@ -50,6 +50,9 @@ export interface BenchOptions {
   readonly image?: readonly number[] | true
   /** Measures these workloads instead. True selects all five. */
   readonly workload?: string | true
+  /** Measures these clients instead: names, or paths of driver files. */
+  readonly client?: readonly string[]
+  readonly kafkaHome?: string
   readonly rate?: number
   readonly quick?: boolean
   readonly json?: string

@@ -9,8 +9,11 @@ import type { BenchOptions } from './options.ts'
 import { readPayload } from './payload-file.ts'
 
 /** Says how it has read the payload, before minutes are spent on it. @throws {CommandError} if the payload cannot be read, or is too small */
-export function sweepChoice(options: BenchOptions): { settings: FullSettings; payload: Payload | undefined } {
-  const settings = settingsOf(options)
+export function sweepChoice(
+  options: BenchOptions,
+  base = options.quick === true ? quickSettings : usualSettings,
+): { settings: FullSettings; payload: Payload | undefined } {
+  const settings = settingsOf(options, base)
   if (options.payload === undefined) return { settings, payload: undefined }
   const choice = fitToPayload(settings, readPayload(options.payload))
   if ('problem' in choice)
@@ -21,8 +24,7 @@ export function sweepChoice(options: BenchOptions): { settings: FullSettings; pa
   return choice
 }
 
-function settingsOf(options: BenchOptions): FullSettings {
-  const base = options.quick === true ? quickSettings : usualSettings
+function settingsOf(options: BenchOptions, base: FullSettings): FullSettings {
   const { acks, seconds, minutes, partitions, latency } = options
   const distinct = <T>(list: readonly T[] | undefined) => list && [...new Set(list)]
   const ascending = (list: readonly number[] | undefined) => distinct(list)?.sort((a, b) => a - b)

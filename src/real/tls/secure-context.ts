@@ -29,9 +29,9 @@ export function secureContextOf(options: TlsOptions, side: Side): SecureContext 
   return preparedFor(options, side).context
 }
 
-/** The options as Node's servers take them. @throws {NetworkError} `TLS_UNUSABLE` */
-export function secureContextOptions(options: TlsOptions): SecureContextOptions {
-  return preparedFor(options, 'server').given
+/** The options as Node's servers or clients take them. @throws {NetworkError} `TLS_UNUSABLE` */
+export function secureContextOptions(options: TlsOptions, side: Side = 'server'): SecureContextOptions {
+  return preparedFor(options, side).given
 }
 
 function preparedFor(options: TlsOptions, side: Side): Prepared {
