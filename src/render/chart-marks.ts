@@ -14,6 +14,8 @@ export interface ChartPoint {
   readonly high?: number
   /** Draws the point hollow. The chart's summary explains what that means. */
   readonly isHollow?: boolean
+  /** No line leads to the point, because the values before it are missing. */
+  readonly isAfterGap?: boolean
 }
 
 export interface ChartSeries {
@@ -22,6 +24,8 @@ export interface ChartSeries {
   readonly thing: number
   /** Distinguishes several series of one subject. Default 0. */
   readonly variant?: number
+  /** Marks only the points after gaps, because more marks would cover the line. */
+  readonly isDense?: boolean
   readonly points: readonly ChartPoint[]
 }
 
@@ -52,10 +56,11 @@ export function drawLines(plot: Plot, series: readonly ChartSeries[]): void {
     const at = ({ x }: ChartPoint): number => plot.x(x) + aside
     const group = plot.svg.append('g').attr('class', thingClass(one.thing))
     const path = one.points.map((point, order) => {
-      return `${order === 0 ? 'M' : 'L'}${at(point).toFixed(1)} ${plot.y(point.y).toFixed(1)}`
+      return `${order === 0 || point.isAfterGap === true ? 'M' : 'L'}${at(point).toFixed(1)} ${plot.y(point.y).toFixed(1)}`
     })
     drawStroke(group, path.join(''), one.variant)
     for (const point of one.points) {
+      if (one.isDense === true && point.isAfterGap !== true) continue
       drawWhisker(group, plot, point, at(point))
       const mark = drawMark(group, at(point), plot.y(point.y), one)
       if (point.isHollow === true) mark.attr('class', 'hollow').attr('fill', 'white')

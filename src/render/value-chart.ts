@@ -23,6 +23,8 @@ export interface ValueChart {
   readonly isLogarithmic?: boolean
   /** A horizontal reference line. */
   readonly reference?: number
+  /** A named range of a numeric horizontal axis, which is shaded. */
+  readonly span?: { readonly name: string; readonly from: number; readonly to: number }
   /** Values that the vertical axis must cover too. Charts that are given each other's values share one scale. */
   readonly covers?: readonly number[]
   /** Whether a very long whisker is cut at the edge of the plot, so that it does not flatten all values. */
@@ -72,6 +74,7 @@ function draw(node: D3Node, chart: ValueChart, width: number): string {
   label(svg, chart.xLabel, right, bottom + 40).attr('text-anchor', 'end')
   const plot = { svg, x, y, left, right, top, bottom, step, isOrdered: chart.places !== undefined }
   if (chart.reference !== undefined) drawReference(plot, chart.reference)
+  if (chart.span !== undefined) drawSpan(plot, chart.span)
   if (chart.hasBars === true) drawBars(plot, chart.series)
   else drawLines(plot, chart.series)
   drawLegend(svg, legend, LEGEND_ROW)
@@ -164,6 +167,17 @@ function label(svg: Selection, text: string, x: number, y: number): Selection {
   const element = svg.append('text').attr('x', x).attr('y', y).attr('fill', 'currentColor')
   element.text(text)
   return element
+}
+
+function drawSpan({ svg, x, top, bottom, right }: Plot, { name, from, to }: NonNullable<ValueChart['span']>): void {
+  const width = Math.max(2, Math.min(right, x(to)) - x(from))
+  const band = svg.append('rect').attr('x', x(from)).attr('width', width).attr('y', top)
+  band
+    .attr('height', bottom - top)
+    .attr('fill', 'currentColor')
+    .attr('fill-opacity', 0.18)
+  const fitsRight = x(from) + name.length * CHARACTER_WIDTH < right
+  label(svg, name, x(from) + (fitsRight ? 5 : -3), top + 12).attr('text-anchor', fitsRight ? 'start' : 'end')
 }
 
 function drawReference({ svg, y, left, right }: Plot, level: number): void {

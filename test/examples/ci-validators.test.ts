@@ -43,7 +43,11 @@ test('actionlint accepts the workflow', ({ skip }) => {
 test('the Jobs match the schemas of Kubernetes', ({ skip }) => {
   if (validators === undefined) return skip(INSTALL)
   const validate = (...paths: readonly string[]) => run(join(validators, 'kubernetes-validate'), '--strict', ...paths)
-  const { status, output } = validate(example('kubernetes-shards.yaml'), example('kubernetes-merge.yaml'))
+  const { status, output } = validate(
+    example('kubernetes-shards.yaml'),
+    example('kubernetes-merge.yaml'),
+    example('kubernetes-bench.yaml'),
+  )
   expect(output.match(/passed for resource/g), output).toHaveLength(3)
   expect(status).toBe(0)
   expect(validate(misspelt('kubernetes-merge.yaml', 'backoffLimit', 'backofLimit')).output).toContain('backofLimit')

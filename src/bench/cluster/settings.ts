@@ -24,7 +24,7 @@ export const usualSettings: FullSettings = {
   warmUpMs: 30,
   measureMs: 150,
   bytesMax: 256 * KIB * KIB,
-  loadPercents: [10, 50],
+  loadPercents: [10, 20, 30, 40, 50],
   loadMs: 400,
   lingerMs: [0, 5, 50, 250],
   recordsPerSecond: 5_000,

@@ -31,10 +31,15 @@ export class BenchTopics {
   readonly #own = new Set<string>()
   #isForbidden = false
 
-  constructor(world: World, { name, address, security = {} }: Pick<Target, 'name' | 'address' | 'security'>) {
+  /** With the addresses of `others`, it can still clean up after the target's first broker has died. */
+  constructor(
+    world: World,
+    { name, address, security = {} }: Pick<Target, 'name' | 'address' | 'security'>,
+    others: readonly Target['address'][] = [],
+  ) {
     this.#target = name
     const times = { defaultApiTimeoutMs: 10_000, retryBackoffMs: 5 }
-    this.#client = new Client(world, { bootstrap: [address], security, clientId: 'samsa-bench', ...times })
+    this.#client = new Client(world, { bootstrap: [address, ...others], security, clientId: 'samsa-bench', ...times })
     this.#consumer = this.#client.consumer()
   }
 

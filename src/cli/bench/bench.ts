@@ -5,7 +5,6 @@
  */
 
 import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { runClientBenchmark } from '../../bench/clients/run-client-benchmark.ts'
 import type { BenchWatcher } from '../../bench/cluster/bench-session.ts'
 import type { ClusterBenchmark } from '../../bench/cluster/cluster-benchmark.ts'
@@ -36,6 +35,7 @@ import { clientChoice } from './client-choice.ts'
 import { withClientConfigs } from './client-configs.ts'
 import type { BenchOptions } from './options.ts'
 import { startBenchProgress } from './progress.ts'
+import { folderOf } from './report-folder.ts'
 import { sweepChoice } from './sweep-choice.ts'
 import { printWorkloadRuns, workloadChoice } from './workload.ts'
 
@@ -123,10 +123,4 @@ async function withProgress<T>(measure: (watcher: BenchWatcher) => Promise<T>): 
     process.off('SIGTERM', end)
     interruption.dispose()
   }
-}
-
-/** The folder of the report. By default it is named after the start time. */
-function folderOf({ report }: Pick<BenchOptions, 'report'>, { startedMs }: { readonly startedMs: number }): string {
-  const name = new Date(startedMs).toISOString().slice(0, 19).replace(/:/g, '-')
-  return report ?? join('reports', 'benchmarks', name)
 }

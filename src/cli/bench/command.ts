@@ -18,6 +18,7 @@ import {
 } from '../option-values.ts'
 import { provenanceOf } from '../provenance.ts'
 import type { BenchOptions, CompareOptions } from './options.ts'
+import { addSustained } from './sustained/commands.ts'
 
 /** Options of `samsa bench` that do not apply to `--workload`. */
 const sweepOptions = [
@@ -80,6 +81,7 @@ export function addBench(program: Command, argv: readonly string[], done: (code:
       const { bench } = await import('./bench.ts')
       done(await bench(options, provenanceOf(argv).command))
     })
+  addSustained(command, argv, done)
   addCompare(command, done)
 }
 

@@ -67,8 +67,11 @@ export function addChaos(program: Command, argv: readonly string[], done: Done):
 export function addMerge(program: Command, argv: readonly string[], done: Done): void {
   program
     .command('merge')
-    .description('combine the shards of a campaign into one result')
-    .argument('<files...>', 'the --json file, or the --report folder, of each "samsa chaos --shard"')
+    .description('combine the shards of a campaign or a benchmark into one result')
+    .argument(
+      '<files...>',
+      'the --json file, or the --report folder, of each "samsa chaos --shard" or "samsa bench run --shard"',
+    )
     .option('--json <file>', 'write the result as JSON')
     .option('--junit <file>', 'write the result as JUnit XML')
     .option('--report <dir>', 'the folder of the report (default: a folder in reports/chaos)')

@@ -10,6 +10,7 @@ import { counted } from '../../render/figures.ts'
 import type { ChaosReport, Provenance } from '../../sim/report/chaos-report.ts'
 import { wrongUsage } from '../command-error.ts'
 import type { ExitCode } from '../exit-codes.ts'
+import { isFolder } from '../text-file.ts'
 import { chaosReport, replayShrunkCommand } from './chaos-report.ts'
 import {
   annotate,
@@ -22,7 +23,7 @@ import {
   titleOf,
 } from './outputs.ts'
 import { seedOptions } from './plan-options.ts'
-import { readShardFile, type ShardResult, thisBuild } from './shard-file.ts'
+import { isBenchResult, readShardFile, type ShardResult, thisBuild } from './shard-file.ts'
 import { completeShards } from './shard-set.ts'
 
 /** Runs the command and returns its exit code. Each of `given` is a shard's JSON file or its report folder. */
@@ -32,6 +33,11 @@ export async function merge(
   provenance: Provenance,
 ): Promise<ExitCode> {
   const paths = given.map((path) => (existsSync(join(path, 'result.json')) ? join(path, 'result.json') : path))
+  if (isBenchResult(paths.find((path) => !isFolder(path)) ?? paths[0]!)) {
+    refuseToReplace(paths, [options.json, options.report && join(options.report, 'result.json')])
+    const { mergeBenchShards } = await import('../bench/sustained/merge.ts')
+    return mergeBenchShards(paths, options)
+  }
   const build = thisBuild()
   const shards = completeShards(paths.map((path) => ({ path, shard: readShardFile(path, build) })))
   const report = mergedReport(shards, options, provenance)

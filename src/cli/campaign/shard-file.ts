@@ -6,7 +6,6 @@
  * versions. The checksum covers the values, not the text, so a file may be reformatted. It is not a signature.
  */
 
-import { createHash } from 'node:crypto'
 import { buildId } from '../../campaign/build-id.ts'
 import type { CampaignTotals } from '../../campaign/campaign-fold.ts'
 import type { SeedRange, Shard, ShardTotals } from '../../campaign/shards.ts'
@@ -16,6 +15,7 @@ import { printable } from '../../render/printable.ts'
 import { isObject, type Json, shown } from '../../sim/checks/checks.ts'
 import type { ShrunkFailure } from '../../sim/report/chaos-report.ts'
 import { wrongUsage } from '../command-error.ts'
+import { checksumOf, isUnchanged } from '../json-checksum.ts'
 import { parseJson } from '../json-text.ts'
 import { readTextFile } from '../text-file.ts'
 
@@ -82,25 +82,12 @@ export function readShardFile(path: string, build: string): ShardResult {
   return { ...rest, totals: { ...totals, ...counts } }
 }
 
+/** Whether the file comes from `samsa bench run`. @throws {CommandError} if it cannot be read. */
+export function isBenchResult(path: string): boolean {
+  return /"kind"\s*:\s*"sustained"/.test(readTextFile(path, ADVICE, { bytesMax: FILE_BYTES_MAX }))
+}
+
 function whatInstead(json: Json): string {
   if ('violations' in json) return 'is the result of a whole campaign or of a merge, not of a shard'
   return 'faults' in json ? 'is a plan, not the result of a shard' : 'is not the result of a shard'
-}
-
-function isUnchanged(json: Json, checksum: unknown): boolean {
-  try {
-    return checksumOf(json) === checksum
-  } catch (error) {
-    // The value is nested too deeply for `JSON.stringify`.
-    if (error instanceof RangeError) return false
-    throw error
-  }
-}
-
-/** Does not depend on the order of fields. */
-function checksumOf(json: object): string {
-  const text = JSON.stringify(json, (_name, value: unknown) =>
-    isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value,
-  )
-  return createHash('sha256').update(text).digest('hex').slice(0, 16)
 }

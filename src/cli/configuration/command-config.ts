@@ -23,7 +23,12 @@ export interface CommandConfig {
 
 /** Reads the file, and opens the stores that it names. @throws {CommandError} */
 export function readCommandConfig(path: string, variables = process.env): CommandConfig {
-  const file = ClientProperties.read(path, variables)
+  return commandConfigIn(ClientProperties.read(path, variables))
+}
+
+/** The same for settings that were already read. @throws {CommandError} */
+export function commandConfigIn(file: ClientProperties): CommandConfig {
+  const { path } = file
   const written = file.take('security.protocol')
   const protocol = PROTOCOLS.find((known) => known === (written ?? 'PLAINTEXT').toUpperCase())
   if (protocol === undefined) throw file.invalid('security.protocol', `one of ${PROTOCOLS.join(', ')}`)

@@ -34,7 +34,10 @@ export class ClientProperties {
 
   /** Only the settings that are taken are resolved, because the others are an application's. @throws {CommandError} */
   static read(path: string, variables = process.env): ClientProperties {
-    const settings = readPropertiesFile(path, 'client.properties', withLiteralBackslashes)
+    return ClientProperties.of(path, readPropertiesFile(path, 'client.properties', withLiteralBackslashes), variables)
+  }
+
+  static of(path: string, settings: GivenSettings, variables = process.env): ClientProperties {
     return new ClientProperties(path, variables, settings, (setting) => providedValue(setting, settings, variables))
   }
 
@@ -73,8 +76,12 @@ export class ClientProperties {
       .map((name) => [name.slice(prefix.length), this.take(name)!])
   }
 
+  get unused(): readonly string[] {
+    return this.names.filter((name) => !this.#taken.has(name) && !WITHOUT_EFFECT.test(name))
+  }
+
   get unusedSecurity(): readonly string[] {
-    return this.names.filter((name) => SECURITY.test(name) && !this.#taken.has(name) && !WITHOUT_EFFECT.test(name))
+    return this.unused.filter((name) => SECURITY.test(name))
   }
 
   /** Warns of security settings that were not used, and of used ones with quotes or a comment. */

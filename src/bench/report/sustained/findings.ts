@@ -1,0 +1,160 @@
+/** The sentences and tables of a sustained run or a capacity search, for the terminal and the page. */
+
+import { counted, duration, grouped } from '../../../render/figures.ts'
+import { boundsOf, kneeStep } from '../../sustained/capacity.ts'
+import { sumOf } from '../../sustained/recording.ts'
+import type { CapacityCurve, SustainedResult, SustainedRun } from '../../sustained/result.ts'
+import { DRAIN_MS_MAX, type Workload } from '../../sustained/scenario.ts'
+import { PERCENTILES, reliableMs } from '../../sustained/summary.ts'
+import { digits, percent, rate } from '../units.ts'
+
+export const LATENCY_NAMES = { endToEnd: 'end to end', publish: 'until acknowledged', delay: 'until sent' } as const
+const MORE_GENERATORS = 'Use more --jobs, or more machines.'
+
+/** One sentence for each run and each search. */
+export function headlines({ runs, curves, workload }: SustainedResult): readonly string[] {
+  const all = [...runs.map((run) => runHeadline(run, workload)), ...curves.flatMap(curveHeadline)]
+  return all.length > 0 ? all : ['Nothing was measured.']
+}
+
+function runHeadline({ target, summary, recording }: SustainedRun, { recordBytes }: Workload): string {
+  const { publishRate, keptUp, latencies, judged } = summary
+  const load = `${rate(publishRate)} records per second (${digits((publishRate * recordBytes) / 1e6)} MB/s) for ${duration(recording.measuredMs)}`
+  if (!keptUp)
+    return `${target} took ${load}; the offered ${rate((recording.counts.due * 1_000) / recording.measuredMs)} per second were not sustained.`
+  const p99 = reliableMs(latencies[judged], 99)
+  return `${target} sustained ${load}${p99 === undefined ? '' : `, 99 % within ${digits(p99)} ms ${LATENCY_NAMES[judged]}`}.`
+}
+
+function curveHeadline({ target, steps, p99Ms, stepMs }: CapacityCurve): readonly string[] {
+  const { best, above } = boundsOf(steps)
+  const limit = p99Ms === undefined ? '' : ` with p99 within ${p99Ms} ms`
+  if (best === undefined)
+    return above === undefined
+      ? []
+      : [`${target} sustained no rate${limit}, down to ${rate(above.offered)} records per second.`]
+  const isLowerBound = above === undefined || above.isGeneratorLimit
+  return [
+    `In steps of ${duration(stepMs)}, ${target} sustained ${isLowerBound ? 'at least ' : ''}${rate(best.offered)} records per second${limit}${isLowerBound ? '' : `, but not ${rate(above.offered)}`}.`,
+  ]
+}
+
+export function details({ runs, curves, workload }: SustainedResult): readonly string[] {
+  const knees = curves.flatMap(({ target, steps }) => {
+    const knee = kneeStep(steps)
+    return knee === undefined
+      ? []
+      : `${target}: the knee is at ${rate(knee.offered)} records per second, with a p99 of ${digits(knee.p99Ms)} ms.`
+  })
+  return [...ofEach(runs, (run) => [impactOf(run), backlogOf(run, workload), ...countsOf(run)]), ...knees]
+}
+
+function countsOf({ recording }: SustainedRun): readonly (string | false)[] {
+  const { due, acknowledged, received, duplicates, checked, lost } = recording.counts
+  return [
+    `${grouped(due)} records were due and ${grouped(acknowledged)} acknowledged; the subscriptions received ${grouped(received)}, and ${counted(duplicates, 'duplicate')}.`,
+    checked > 0 &&
+      checked === acknowledged &&
+      lost === 0 &&
+      `nothing was lost: all ${grouped(checked)} acknowledged records were in the log after the run.`,
+  ]
+}
+
+function impactOf({ mark, summary: { impact }, recording: { counts } }: SustainedRun): string | false {
+  if (mark === undefined || impact === undefined) return false
+  const { gapMs, recoveryMs } = impact
+  const gap =
+    counts.acknowledged < counts.sent
+      ? 'Some records were never acknowledged'
+      : `The longest gap in a partition's acknowledgements was ${duration(gapMs)}`
+  const recovered =
+    recoveryMs === 0 ? 'latency stayed normal' : `latency was normal again after ${duration(recoveryMs ?? 0)}`
+  return `${mark.name} began at ${duration(mark.fromMs)}. ${gap}, and ${recoveryMs === undefined ? 'no recovery was seen' : recovered}.`
+}
+
+function backlogOf({ recording }: SustainedRun, { recordBytes, backlogBytes }: Workload): string | false {
+  const backlogs = recording.generators.flatMap(({ backlog }) => backlog ?? [])
+  if (backlogs.length === 0) return false
+  const bytes = sumOf(backlogs, ({ records }) => records) * recordBytes
+  const drainMs = Math.max(...backlogs.map(({ builtMs, drainedMs = Number.NaN }) => drainedMs - builtMs))
+  const end = Number.isNaN(drainMs) ? 'was not drained under load' : `was drained in ${duration(drainMs)}`
+  return `the backlog reached ${digits(bytes / 2 ** 20)} MiB of the workload's ${digits(backlogBytes / 2 ** 20)} MiB, and ${end}.`
+}
+
+/** What makes the command fail. */
+export function problems({ runs, failures }: SustainedResult): readonly string[] {
+  const ofRuns = ofEach(runs, ({ mark, recording }) => {
+    const { sent, acknowledged, unread, checked, lost } = recording.counts
+    return [
+      lost > 0 && `LOST ${counted(lost, 'acknowledged record')}: not in the log after the run.`,
+      sent > acknowledged &&
+        `${counted(sent - acknowledged, 'record')} failed or got no response; the latencies omit them.`,
+      unread > 0 &&
+        `the subscriptions lacked ${counted(unread, 'acknowledged record')} after waiting up to ${duration(DRAIN_MS_MAX)}; the latencies omit them.`,
+      mark !== undefined && checked < acknowledged && 'the check for lost records was not completed.',
+      mark?.failure !== undefined && `${mark.name} failed: ${mark.failure}.`,
+    ]
+  })
+  return [...failures, ...ofRuns]
+}
+
+/** What a reader must know before trusting the figures. */
+export function cautions({ runs, curves, shard, wasInterrupted }: SustainedResult): readonly string[] {
+  const ofRuns = ofEach(runs, ({ summary, recording: { generators, errors } }) => [
+    summary.isGeneratorLimit &&
+      `the load generator was the limit: it was busy for ${percent(Math.max(...generators.map(({ busy }) => busy)))} of the time, and sent 1 % of the records ${digits(summary.latencies.delay.percentilesMs[99])} ms late or more. ${MORE_GENERATORS}`,
+    !summary.keptUp && 'under a load that is not sustained, latency grows with the length of the run.',
+    ...errors.slice(0, 5).map((error) => `a client reported: ${error}`),
+  ])
+  return [
+    ...(wasInterrupted ? ['The run was interrupted, so this report is partial.'] : []),
+    ...(shard === undefined ? [] : [`This is shard ${shard.index} of ${shard.count}; "samsa merge" combines them.`]),
+    ...ofRuns,
+    ...ofEach(curves, ({ steps }) => [
+      boundsOf(steps).above?.isGeneratorLimit === true &&
+        `the load generator was the limit of the search. ${MORE_GENERATORS}`,
+    ]),
+  ]
+}
+
+function ofEach<T extends { readonly target: string }>(
+  items: readonly T[],
+  lines: (item: T) => readonly (string | false)[],
+): readonly string[] {
+  return items.flatMap((item) => lines(item).flatMap((line) => (line === false ? [] : `${item.target}: ${line}`)))
+}
+
+interface Table {
+  readonly title: string
+  readonly titles: readonly string[]
+  readonly rows: readonly (readonly string[])[]
+}
+
+export function sustainedTables({ runs, curves }: SustainedResult): readonly Table[] {
+  const latencies = runs.map(({ target, summary }) => ({
+    title: `${target}: latency in ms, from when a record was due`,
+    titles: ['', ...PERCENTILES.map((each) => `p${each}`), 'max'],
+    rows: (['endToEnd', 'publish', 'delay'] as const).flatMap((name) => {
+      const own = summary.latencies[name]
+      const values = [...PERCENTILES.map((each) => reliableMs(own, each)), own.maxMs]
+      return own.count === 0
+        ? []
+        : [[LATENCY_NAMES[name], ...values.map((ms) => (ms === undefined ? '-' : digits(ms)))]]
+    }),
+  }))
+  const searches = curves.map(({ target, steps, stepMs }) => ({
+    title: `${target}: steps of ${duration(stepMs)}, in their order`,
+    titles: ['offered/s', 'acknowledged/s', 'p50 ms', 'p99 ms', 'outcome'],
+    rows: steps.map(({ offered, publishRate, p50Ms, p99Ms, isWithin, keptUp, isGeneratorLimit }) => {
+      const outcome = isWithin ? 'sustained' : keptUp ? 'over the limit' : 'fell behind'
+      return [
+        rate(offered),
+        rate(publishRate),
+        digits(p50Ms),
+        digits(p99Ms),
+        `${outcome}${isGeneratorLimit ? ' (limited by the generator)' : ''}`,
+      ]
+    }),
+  }))
+  return [...latencies, ...searches].filter(({ rows }) => rows.length > 0)
+}

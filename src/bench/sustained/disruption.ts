@@ -1,0 +1,68 @@
+/** What happens to a cluster during a run: a user's command, or a fault in a broker that the benchmark has started. */
+
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { endpointOf } from '../../cluster/endpoint.ts'
+import { messageOf } from '../../world/message-of.ts'
+import type { Address } from '../../world/network.ts'
+import { descendantsOf, listenerOf } from '../targets/process-usage.ts'
+
+export type BrokerFault = 'pause-broker' | 'kill-broker'
+
+/** `atMs` counts from the start of the measurement. */
+export type Disruption = { readonly atMs: number } & ({ readonly command: string } | { readonly fault: BrokerFault })
+
+/** A disruption as it happened. */
+export interface Mark {
+  readonly name: string
+  readonly fromMs: number
+  readonly toMs: number
+  readonly failure?: string | undefined
+}
+
+interface Place {
+  readonly bootstrap: Address
+  /** The leader of the first partition. */
+  readonly leader: Address
+  /** The wall time at which the measurement starts. */
+  readonly originMs: number
+}
+
+const PAUSE_MS = 1_000
+
+/** Waits for its time and disrupts. `signal` ends it early; if it had not begun by then, the result is undefined. */
+export async function disrupt(disruption: Disruption, place: Place, signal: AbortSignal): Promise<Mark | undefined> {
+  const nowMs = (): number => Date.now() - place.originMs
+  const isDue = await sleep(Math.max(0, disruption.atMs - nowMs()), true, { signal }).catch(() => false)
+  if (!isDue) return undefined
+  const name = 'fault' in disruption ? disruption.fault : 'the command'
+  const action =
+    'fault' in disruption ? inject(disruption.fault, place.leader) : runCommand(disruption.command, place, signal)
+  const fromMs = nowMs()
+  const failure = await action.catch(messageOf)
+  return { name, fromMs, toMs: nowMs(), failure }
+}
+
+async function inject(fault: BrokerFault, { port }: Address): Promise<string | undefined> {
+  const pid = listenerOf(port)
+  if (pid === undefined || !descendantsOf(process.pid).includes(pid)) return 'the process of the broker was not found'
+  if (fault === 'kill-broker') return void process.kill(pid, 'SIGKILL')
+  process.kill(pid, 'SIGSTOP')
+  await sleep(PAUSE_MS)
+  return void process.kill(pid, 'SIGCONT')
+}
+
+async function runCommand(
+  command: string,
+  { bootstrap, leader }: Place,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const env = { ...process.env, SAMSA_BOOTSTRAP: endpointOf(bootstrap), SAMSA_LEADER: endpointOf(leader) }
+  const child = spawn(command, { shell: true, env, stdio: ['ignore', 2, 2] })
+  const ended = await Promise.race([once(child, 'exit'), once(signal, 'abort').then(() => undefined)])
+  if (ended !== undefined) return ended[0] === 0 ? undefined : `it ended with ${ended[1] ?? `code ${ended[0]}`}`
+  // Killing it halfway could leave a broker stopped.
+  child.unref()
+  return `it had not ended with the run, and was left running as process ${child.pid}`
+}

@@ -1,0 +1,154 @@
+/**
+ * One generator's part of a sustained run: it joins its groups, sends each record when it is due, and waits for the last to
+ * arrive. A record that does not fit into the buffer waits as a number only, so an overload needs no memory.
+ */
+
+import { performance } from 'node:perf_hooks'
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
+import { Client } from '../../../client/client.ts'
+import type { World } from '../../../world/world.ts'
+import type { GeneratorCard, Recording } from '../recording.ts'
+import { DRAIN_MS_MAX, windowMsOf } from '../scenario.ts'
+import { Ledger } from './ledger.ts'
+import type { GeneratorJob } from './messages.ts'
+import { Publishers } from './publishers.ts'
+import { readBack } from './read-back.ts'
+import { Subscribers } from './subscribers.ts'
+
+const JOIN_MS_MAX = 120_000
+/** Overdue records are still sent for this long after the end. An interrupted run waits this long for its records. */
+const GRACE_MS = 1_000
+const WAIT_MS = 50
+/** After this many records in a row, the responses get their turn. */
+const BURST_MAX = 250
+/** A smaller lag counts as drained, as in the OpenMessaging Benchmark. */
+const DRAINED_RECORDS = 1_000
+
+export class OpenLoop {
+  readonly #job: GeneratorJob
+  readonly #isStopped: () => boolean
+  readonly #producing: Client
+  readonly #consuming: Client
+  readonly #ledger: Ledger
+  readonly #publishers: Publishers
+  readonly #subscribers: Subscribers
+  readonly #intervalMs: number
+  #originMs = Number.POSITIVE_INFINITY
+  #wasBlocked = false
+  #backlog: GeneratorCard['backlog']
+  readonly #nowMs = (): number => performance.now() - this.#originMs
+
+  constructor(world: World, job: GeneratorJob, isStopped: () => boolean) {
+    const { workload, driver, share, access } = job
+    const common = { clientId: 'samsa-bench', allowAutoCreateTopics: false, ...access }
+    this.#job = job
+    this.#isStopped = isStopped
+    this.#intervalMs = workload.measureMs / Math.max(1, share.records)
+    this.#ledger = new Ledger({
+      intervalMs: this.#intervalMs,
+      windowMs: windowMsOf(workload),
+      subscriptions: workload.subscriptionsPerTopic,
+    })
+    this.#producing = new Client(world, { ...common, ...driver.producerClient })
+    this.#consuming = new Client(world, { ...common, ...driver.consumerClient })
+    this.#publishers = new Publishers(this.#producing, job, this.#ledger, this.#nowMs)
+    this.#subscribers = new Subscribers(this.#consuming, job, this.#ledger, this.#nowMs)
+  }
+
+  /** Waits for the groups and for a first record. Rejects if a client fails, so that a wrong setting does not cost a whole run. */
+  async prepare(): Promise<void> {
+    const deadlineMs = performance.now() + JOIN_MS_MAX
+    this.#publishers.send(-1)
+    while (!this.#isStopped() && !(this.#subscribers.areStable && this.#publishers.pending === 0)) {
+      await sleep(WAIT_MS)
+      const [error] = this.#ledger.errors.values()
+      if (error !== undefined) throw new Error(error)
+      if (performance.now() > deadlineMs) throw new Error(`the clients were not ready within ${JOIN_MS_MAX / 1_000} s`)
+    }
+  }
+
+  /** The wall clock only places the start. All durations come from the monotonic clock. */
+  async measure(originWallMs: number): Promise<Recording> {
+    const { workload, share } = this.#job
+    this.#originMs = performance.now() + originWallMs - Date.now()
+    // A late generator joins the schedule where it is, because catching up would look like a stall of the brokers.
+    const first = Math.ceil(Math.max(-workload.warmUpMs, this.#nowMs()) / this.#intervalMs)
+    await this.#offer(first, 0, 0)
+    const before = performance.eventLoopUtilization()
+    this.#wasBlocked = false
+    this.#subscribers.isPaused = share.backlogRecords > 0
+    await this.#offer(Math.max(0, first), share.records, workload.measureMs + GRACE_MS)
+    const busy = performance.eventLoopUtilization(before).utilization || 0
+    const measuredMs = this.#isStopped() ? Math.max(0, Math.min(workload.measureMs, this.#nowMs())) : workload.measureMs
+    await this.#drain()
+    const counts = this.#ledger.counts()
+    const due = Math.max(
+      counts.sent,
+      Math.round((share.records * measuredMs) / workload.measureMs) - Math.max(0, first),
+    )
+    const residentBytesMax = process.resourceUsage().maxRSS * 1_024
+    return {
+      measuredMs,
+      counts: { ...counts, due, checked: 0, lost: 0 },
+      windows: this.#ledger.windows(measuredMs),
+      generators: [{ busy, wasBlocked: this.#wasBlocked, residentBytesMax, backlog: this.#backlog }],
+      errors: [...this.#ledger.errors.values()],
+    }
+  }
+
+  /** Adds the result of looking for every acknowledged record in the log. */
+  async check(recording: Recording): Promise<Recording> {
+    const found = await readBack(this.#consuming.consumer(), this.#job.share.topics, this.#isStopped)
+    if (typeof found === 'string')
+      return { ...recording, errors: [...recording.errors, `reading the log again: ${found}`] }
+    const { acknowledged } = this.#ledger
+    return {
+      ...recording,
+      counts: { ...recording.counts, checked: acknowledged.size, lost: acknowledged.countMissingFrom(found) },
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#producing.close()
+    await this.#subscribers.leave()
+    this.#consuming.close()
+  }
+
+  /** Sends the records `[first, end)`, and gives up at the deadline. */
+  async #offer(first: number, end: number, deadlineMs: number): Promise<void> {
+    for (let next = first; next < end && this.#nowMs() < deadlineMs && !this.#isStopped(); ) {
+      const dueEnd = Math.min(end, next + BURST_MAX, Math.floor(this.#nowMs() / this.#intervalMs) + 1)
+      while (next < dueEnd && this.#publishers.send(next)) next++
+      const isBlocked = next < dueEnd
+      this.#wasBlocked ||= isBlocked
+      this.#followBacklog()
+      const aheadMs = isBlocked ? 1 : this.#ledger.dueMs(next) - this.#nowMs()
+      // At a high rate the next record is always due. Spinning for it would make an idle generator look busy.
+      await (aheadMs > -1 ? sleep(Math.max(1, Math.min(WAIT_MS, aheadMs))) : nextTurn())
+    }
+  }
+
+  #followBacklog(): void {
+    const { share, workload } = this.#job
+    const [{ lag }, nowMs] = [this.#ledger, this.#nowMs()]
+    if (this.#subscribers.isPaused) {
+      if (lag < share.backlogRecords && nowMs < workload.measureMs / 2) return
+      this.#subscribers.isPaused = false
+      this.#backlog = { records: lag, builtMs: nowMs }
+    } else if (this.#backlog !== undefined && this.#backlog.drainedMs === undefined) {
+      const { records } = this.#backlog
+      const rest = Math.max(Math.min(DRAINED_RECORDS, records / 10), records * (1 - workload.backlogDrainRatio))
+      if (lag <= rest) this.#backlog = { ...this.#backlog, drainedMs: nowMs }
+    }
+  }
+
+  async #drain(): Promise<void> {
+    this.#subscribers.isPaused = false
+    const beganMs = this.#nowMs()
+    const isOver = () => this.#nowMs() - beganMs > (this.#isStopped() ? GRACE_MS : DRAIN_MS_MAX)
+    do await sleep(WAIT_MS)
+    while (!isOver() && (this.#publishers.pending > 0 || this.#ledger.counts().unread > 0))
+    // No acknowledgement may arrive after the counts are taken.
+    this.#producing.close()
+  }
+}

@@ -1,0 +1,70 @@
+/** The consumer groups of one generator. A member commits in the background, with one commit in flight at most. */
+
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Client } from '../../../client/client.ts'
+import type { GroupConsumer } from '../../../client/group/group-consumer.ts'
+import { sumOf } from '../recording.ts'
+import type { Ledger } from './ledger.ts'
+import type { GeneratorJob } from './messages.ts'
+import { numberOf } from './record-number.ts'
+
+const POLL_MS = 1_000
+const REST_MS = 50
+const LEAVE_MS_MAX = 10_000
+
+export class Subscribers {
+  isPaused = false
+  readonly #ledger: Ledger
+  readonly #nowMs: () => number
+  readonly #groups: readonly { readonly partitions: number; readonly members: readonly GroupConsumer[] }[]
+
+  constructor(client: Client, { share, driver, workload }: GeneratorJob, ledger: Ledger, nowMs: () => number) {
+    this.#ledger = ledger
+    this.#nowMs = nowMs
+    // A paused member does not poll, and must stay in its group.
+    const options = { ...driver.consumer, maxPollIntervalMs: Math.min(2 ** 30, 300_000 + workload.measureMs) }
+    this.#groups = share.topics.flatMap(({ name, partitions, groups, consumersPerGroup: length }) =>
+      groups.map((groupId, subscription) => {
+        const members = Array.from({ length }, () => client.groupConsumer({ ...options, groupId, topics: [name] }))
+        for (const member of members) void this.#consume(member, subscription, driver.commitIntervalMs)
+        return { partitions, members }
+      }),
+    )
+  }
+
+  /** Whether all members have joined, and all partitions are assigned. */
+  get areStable(): boolean {
+    return this.#groups.every(
+      ({ partitions, members }) =>
+        members.every(({ generation }) => generation > 0 && generation === members[0]!.generation) &&
+        sumOf(members, ({ assignment }) => assignment.length) === partitions,
+    )
+  }
+
+  /** Empties the groups, so that they can be deleted. */
+  async leave(): Promise<void> {
+    const left = this.#groups.flatMap(({ members }) => members.map((member) => member.leave()))
+    await Promise.race([Promise.all(left), sleep(LEAVE_MS_MAX)])
+  }
+
+  async #consume(member: GroupConsumer, subscription: number, commitIntervalMs: number): Promise<void> {
+    let commitAtMs = 0
+    while (!member.isClosed) {
+      const outcome = this.isPaused ? undefined : await member.poll(POLL_MS)
+      if (outcome?.kind === 'failed') this.#ledger.note(outcome)
+      if (outcome === undefined || outcome.kind === 'failed') await sleep(REST_MS)
+      if (outcome?.kind !== 'records' || outcome.records.length === 0) continue
+      const nowMs = this.#nowMs()
+      for (const record of outcome.records) {
+        const number = numberOf(record)
+        if (number !== undefined) this.#ledger.receive(number, subscription, nowMs)
+      }
+      if (performance.now() < commitAtMs) continue
+      commitAtMs = Number.POSITIVE_INFINITY
+      void member.commit().then((committed) => {
+        if (committed.kind === 'failed') this.#ledger.note(committed)
+        commitAtMs = performance.now() + commitIntervalMs
+      })
+    }
+  }
+}

@@ -1,0 +1,55 @@
+/** What a sustained run sends and reads. It is stored in results, so it holds no credentials and no payload. */
+
+import type { GroupConsumerOptions } from '../../client/group/group-options.ts'
+import type { ClientOptions, ProducerOptions } from '../../client/options.ts'
+
+export const KEY_DISTRIBUTORS = ['NO_KEY', 'KEY_ROUND_ROBIN', 'RANDOM_NANO'] as const
+
+export interface Workload {
+  readonly name: string
+  readonly topics: number
+  readonly partitionsPerTopic: number
+  readonly producersPerTopic: number
+  /** Each subscription is a consumer group. */
+  readonly subscriptionsPerTopic: number
+  readonly consumersPerSubscription: number
+  readonly keys: (typeof KEY_DISTRIBUTORS)[number]
+  readonly recordBytes: number
+  /** Over all topics and shards. 0 asks for the highest sustainable rate. */
+  readonly recordsPerSecond: number
+  /** The consumers pause until they are this far behind in total, but for at most half of the measurement. */
+  readonly backlogBytes: number
+  /** The share of the backlog that must be read before it counts as drained. */
+  readonly backlogDrainRatio: number
+  readonly warmUpMs: number
+  readonly measureMs: number
+}
+
+type ConnectionOptions = Omit<ClientOptions, 'bootstrap' | 'security'>
+
+export interface DriverSettings {
+  readonly name: string
+  readonly replicas: number
+  readonly topicConfigs: Readonly<Record<string, string>>
+  readonly producerClient: ConnectionOptions
+  readonly producer: ProducerOptions
+  readonly consumerClient: ConnectionOptions
+  readonly consumer: Omit<GroupConsumerOptions, 'groupId'>
+  /** The least time between a consumer's commits. */
+  readonly commitIntervalMs: number
+}
+
+export interface Scenario {
+  readonly workload: Workload
+  readonly driver: DriverSettings
+}
+
+/** After the measurement, outstanding records get this long to arrive. */
+export const DRAIN_MS_MAX = 30_000
+const WINDOWS_MAX = 120
+
+/** The resolution of the timeline. A longer run has longer windows instead of more, so that its memory is bounded. */
+export function windowMsOf({ measureMs }: Pick<Workload, 'measureMs'>): number {
+  const leastMs = measureMs / WINDOWS_MAX
+  return [250, 500, 1_000, 2_000, 5_000].find((ms) => ms >= leastMs) ?? Math.ceil(leastMs / 10_000) * 10_000
+}

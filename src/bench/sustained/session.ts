@@ -1,0 +1,129 @@
+/** Runs loads on one target. Each load gets new topics and groups, which are deleted also after a failure or an interrupt. */
+
+import { duration } from '../../render/figures.ts'
+import type { World } from '../../world/world.ts'
+import { clusterLayout } from '../targets/cluster-layout.ts'
+import { uniqueName } from '../targets/name-prefix.ts'
+import type { Target } from '../targets/target.ts'
+import { BenchTopics } from '../targets/topics.ts'
+import { type Disruption, disrupt } from './disruption.ts'
+import { Generators } from './generator/generators.ts'
+import { mergeRecordings } from './recording.ts'
+import type { SustainedRun } from './result.ts'
+import type { DriverSettings, Workload } from './scenario.ts'
+import { type BenchShard, type Share, sharesOf } from './shares.ts'
+import { summarize } from './summary.ts'
+
+export interface SessionOptions {
+  readonly driver: DriverSettings
+  readonly values: readonly Uint8Array[]
+  readonly jobs: number
+  readonly prefix?: string | undefined
+  readonly shard?: BenchShard | undefined
+  readonly startAtMs?: number | undefined
+  /** Ends the run early, with the results so far. */
+  readonly signal: AbortSignal
+  /** Says what happens next, and for how long if that is known. */
+  readonly onPhase: (label: string, ms?: number) => void
+}
+
+/** The time for the start to reach all generators. */
+const LEAD_MS = 250
+
+export class SustainedSession {
+  readonly notes: string[] = []
+  readonly failures: string[]
+  readonly #world: World
+  readonly #target: Target
+  readonly #options: SessionOptions
+  readonly #topics: BenchTopics
+  readonly #generators: Generators
+
+  /** Rejects if the target does not respond. */
+  static async open(world: World, target: Target, options: SessionOptions): Promise<SustainedSession> {
+    const { brokers } = await clusterLayout(world, target)
+    return new SustainedSession(world, target, new BenchTopics(world, target, brokers), options)
+  }
+
+  private constructor(world: World, target: Target, topics: BenchTopics, options: SessionOptions) {
+    this.#world = world
+    this.#target = target
+    this.#options = options
+    this.#topics = topics
+    this.failures = this.#topics.failures
+    this.#generators = new Generators(options.jobs)
+    options.signal.addEventListener('abort', () => this.#generators.stop())
+  }
+
+  /** Returns undefined if it was interrupted before the measurement, or if the target forbids its topics. */
+  async run(workload: Workload, disruption?: Disruption): Promise<SustainedRun | undefined> {
+    const { driver, jobs, prefix, shard = { index: 1, count: 1 }, signal, onPhase } = this.#options
+    const shares = sharesOf(workload, shard, jobs, uniqueName(prefix))
+    const groups: string[] = []
+    onPhase(`${this.#target.name}: creating topics and groups`)
+    try {
+      for (const topic of shares.flatMap(({ topics }) => topics)) {
+        const shape = { partitions: topic.partitions, replicas: driver.replicas }
+        if (signal.aborted || !(await this.#topics.create(topic.name, shape, driver.topicConfigs))) return undefined
+        groups.push(...topic.groups)
+      }
+      return await this.#measure(workload, shares, disruption)
+    } finally {
+      onPhase(`${this.#target.name}: deleting topics and groups`)
+      // It fails only if a generator has died, which must not prevent the cleanup.
+      await this.#generators.ask(() => ({ kind: 'close' })).catch(() => undefined)
+      await this.#topics.deleteTopics()
+      await Promise.all(groups.map((group) => this.#topics.deleteGroup(group)))
+    }
+  }
+
+  close(): void {
+    this.#generators.close()
+    this.#topics.close()
+  }
+
+  async #measure(
+    workload: Workload,
+    shares: readonly Share[],
+    disruption?: Disruption,
+  ): Promise<SustainedRun | undefined> {
+    const { driver, values, shard, signal, onPhase } = this.#options
+    const { name, address, security = {} } = this.#target
+    const { brokers, leaders } = await clusterLayout(this.#world, this.#target, shares[0]!.topics[0]!.name)
+    const job = { workload, driver, values, access: { bootstrap: brokers, security } }
+    await this.#generators.ask((index) => ({ kind: 'prepare', job: { ...job, share: shares[index]! } }))
+    const originMs = this.#startMs(workload) + workload.warmUpMs
+    onPhase(
+      `${name}: offering ${workload.recordsPerSecond} records per second`,
+      originMs + workload.measureMs - Date.now(),
+    )
+    const ended = new AbortController()
+    const place = { bootstrap: address, leader: leaders[0] ?? address, originMs }
+    const disrupts = disruption !== undefined && (shard?.index ?? 1) === 1
+    const marking = disrupts ? disrupt(disruption, place, AbortSignal.any([signal, ended.signal])) : undefined
+    let parts = await this.#generators.ask(() => ({ kind: 'measure', originMs })).finally(() => ended.abort())
+    const mark = await marking
+    if (disruption !== undefined && !signal.aborted) {
+      onPhase(`${name}: reading the log again`)
+      parts = await this.#generators.ask(() => ({ kind: 'check' }))
+    }
+    const recording = mergeRecordings(parts)
+    if (recording.measuredMs === 0) return undefined
+    return {
+      target: name,
+      offered: workload.recordsPerSecond,
+      mark,
+      summary: summarize(workload, recording, mark),
+      recording,
+    }
+  }
+
+  #startMs({ warmUpMs }: Workload): number {
+    const { startAtMs = Date.now() + LEAD_MS, shard } = this.#options
+    const lateMs = Date.now() - startAtMs
+    const late = `${shard === undefined ? 'the run' : `shard ${shard.index}`} started ${duration(Math.max(0, lateMs))} late`
+    if (lateMs > warmUpMs) this.failures.push(`${late}, and missed part of the measurement; choose a later --start-at`)
+    else if (lateMs > 0) this.notes.push(`${late}, during the warm-up`)
+    return startAtMs
+  }
+}

@@ -1,0 +1,70 @@
+/**
+ * Divides a workload among shards and their generators by partition. A generator reads only what it wrote, so every latency
+ * comes from one clock, and shards need no coordination. A topic that spans generators becomes one smaller topic in each.
+ */
+
+import type { Workload } from './scenario.ts'
+
+/** `index` counts from 1. */
+export interface BenchShard {
+  readonly index: number
+  readonly count: number
+}
+
+export interface TopicShare {
+  readonly name: string
+  readonly partitions: number
+  readonly producers: number
+  readonly groups: readonly string[]
+  readonly consumersPerGroup: number
+}
+
+export interface Share {
+  readonly topics: readonly TopicShare[]
+  /** The records that are due during the measurement. */
+  readonly records: number
+  readonly backlogRecords: number
+}
+
+/** Returns the share of each of a shard's generators. The workload must have a partition for every generator. */
+export function sharesOf(
+  workload: Workload,
+  { index, count }: BenchShard,
+  jobs: number,
+  prefix: string,
+): readonly Share[] {
+  const total = workload.topics * workload.partitionsPerTopic
+  const [first, end] = [cut(total, index - 1, count), cut(total, index, count)]
+  return Array.from({ length: jobs }, (_, job) => {
+    const [from, to] = [first + cut(end - first, job, jobs), first + cut(end - first, job + 1, jobs)]
+    const part = (whole: number): number => cut(whole, to, total) - cut(whole, from, total)
+    return {
+      topics: topicsOf(workload, from, to, prefix),
+      records: part(Math.round((workload.recordsPerSecond * workload.measureMs) / 1_000)),
+      backlogRecords: part(Math.ceil(workload.backlogBytes / workload.recordBytes)),
+    }
+  })
+}
+
+/** The topics for the partitions `[from, to)`, which are numbered through all topics. */
+function topicsOf(workload: Workload, from: number, to: number, prefix: string): readonly TopicShare[] {
+  const size = workload.partitionsPerTopic
+  const topics: TopicShare[] = []
+  for (let topic = Math.floor(from / size); topic * size < to; topic++) {
+    const [first, end] = [Math.max(0, from - topic * size), Math.min(size, to - topic * size)]
+    const part = (whole: number): number => Math.max(1, cut(whole, end, size) - cut(whole, first, size))
+    const name = `${prefix}-${topic}-${first}`
+    topics.push({
+      name,
+      partitions: end - first,
+      producers: part(workload.producersPerTopic),
+      groups: Array.from({ length: workload.subscriptionsPerTopic }, (_, group) => `${name}-${group}`),
+      consumersPerGroup: part(workload.consumersPerSubscription),
+    })
+  }
+  return topics
+}
+
+function cut(whole: number, part: number, parts: number): number {
+  return Math.floor((whole * part) / parts)
+}

@@ -1,0 +1,58 @@
+/** `samsa bench run` and `samsa bench capacity`. Ctrl-C and SIGTERM end the load, delete the topics, and leave a partial report. */
+
+import { runSustained } from '../../../bench/sustained/run-sustained.ts'
+import { duration } from '../../../render/figures.ts'
+import { printable } from '../../../render/printable.ts'
+import { messageOf } from '../../../world/message-of.ts'
+import { operatingFailure } from '../../command-error.ts'
+import { ExitCode } from '../../exit-codes.ts'
+import { Interruption } from '../../process/interruption.ts'
+import { sustainedChoice } from './choice.ts'
+import type { SustainedFlags } from './options.ts'
+import { preparedOutputs, publishResult } from './outputs.ts'
+
+const LINE_EVERY_MS = 10_000
+
+/** Runs the command and returns its exit code. `command` is the command line, for the report. */
+export async function benchSustained(
+  path: string | undefined,
+  flags: SustainedFlags,
+  command: string,
+): Promise<ExitCode> {
+  const choice = sustainedChoice(path, flags)
+  for (const note of choice.notes) say(`note: ${note}`)
+  if (flags.dryRun === true) {
+    process.stdout.write(`${JSON.stringify({ workload: choice.workload, driver: choice.driver }, null, 2)}\n`)
+    return ExitCode.ok
+  }
+  const outputs = preparedOutputs(flags)
+  const interruption = new Interruption('deleting the topics and writing the report', {
+    signals: ['SIGINT', 'SIGTERM'],
+    repeatMs: 500,
+  })
+  const stop = new AbortController()
+  void interruption.asked.then(() => stop.abort())
+  let timer: NodeJS.Timeout | undefined
+  const onPhase = (label: string, ms = 0): void => {
+    const endMs = Date.now() + ms
+    const show = () => say(endMs > Date.now() ? `${label}, ${duration(endMs - Date.now())} left` : label)
+    clearInterval(timer)
+    timer = setInterval(show, LINE_EVERY_MS)
+    show()
+  }
+  try {
+    const result = await runSustained({ ...choice, command, signal: stop.signal, onPhase }).catch((error) => {
+      throw operatingFailure(`the benchmark could not be run: ${messageOf(error)}`, error)
+    })
+    clearInterval(timer)
+    for (const note of result.notes.slice(choice.notes.length)) say(`note: ${note}`)
+    return await publishResult(result, outputs)
+  } finally {
+    clearInterval(timer)
+    interruption.dispose()
+  }
+}
+
+function say(line: string): void {
+  process.stderr.write(`${printable(line)}\n`)
+}

@@ -1,0 +1,138 @@
+/** Combines the files and options of a sustained run, and refuses what cannot work before anything is started. */
+
+import { STEP_RECORDS_MIN } from '../../../bench/sustained/capacity.ts'
+import type { Disruption } from '../../../bench/sustained/disruption.ts'
+import type { SustainedOptions } from '../../../bench/sustained/run-sustained.ts'
+import type { DriverSettings, Scenario, Workload } from '../../../bench/sustained/scenario.ts'
+import { counted, duration, grouped } from '../../../render/figures.ts'
+import { wrongUsage } from '../../command-error.ts'
+import { withClientConfigs } from '../client-configs.ts'
+import { readDriverFile, usualDriver } from './driver-file.ts'
+import type { SustainedFlags } from './options.ts'
+import { readWorkloadFile, usualWorkload } from './workload-file.ts'
+
+type Choice = Omit<SustainedOptions, 'command' | 'signal' | 'onPhase'>
+
+const STEP_MS = 10_000
+const DAY_MS = 86_400_000
+/** For one generator. Each client has its own connections and buffers. */
+const CLIENTS_MAX = 2_000
+const PARTITIONS_MAX = 100_000
+
+/** @throws {CommandError} */
+export function sustainedChoice(path: string | undefined, typed: SustainedFlags): Choice {
+  const flags = { ...typed, ...withClientConfigs(typed) }
+  const { bootstrap, against, jobs = 1, p99, seconds, rate } = flags
+  const needsSecurity = (bootstrap ?? against) !== undefined && flags.commandConfig === undefined
+  const load = path === undefined ? usualWorkload() : readWorkloadFile(path)
+  const client = flags.driver === undefined ? usualDriver() : readDriverFile(flags.driver, needsSecurity)
+  const notes = [...load.notes, ...client.notes]
+  const workload = p99 === undefined ? adjusted(load.workload, flags, notes) : load.workload
+  if (p99 !== undefined && path !== undefined)
+    notes.push("the search replaces the workload's rate, backlog and durations")
+  const driver = withReplicas(client.driver, flags, notes)
+  const usualStepMs = p99 === undefined ? Math.max(1_000, Math.min(STEP_MS, workload.measureMs / 5)) : STEP_MS
+  const stepMs = Math.ceil(seconds === undefined ? usualStepMs : seconds * 1_000)
+  if (p99 !== undefined && rate !== undefined && (rate * stepMs) / 1_000 < STEP_RECORDS_MIN) {
+    throw wrongUsage(`a step needs ${STEP_RECORDS_MIN} records for its p99; raise --rate or --seconds`)
+  }
+  checkStart(workload, flags)
+  checkGenerators(workload, flags, notes)
+  return {
+    ...flags,
+    ...{ workload, driver, values: load.values, jobs, notes, startAtMs: flags.startAt },
+    security: flags.security ?? client.security,
+    againstSecurity: flags.againstSecurity ?? client.security,
+    search: { p99Ms: p99, stepMs, rateMax: rate },
+    disruption: disruptionOf({ workload, driver }, flags),
+  }
+}
+
+function adjusted(given: Workload, { rate, minutes }: SustainedFlags, notes: string[]): Workload {
+  const workload = { ...given, recordsPerSecond: rate ?? given.recordsPerSecond }
+  if (rate !== undefined)
+    notes.push(`--rate replaces the workload's producerRate of ${grouped(given.recordsPerSecond)}`)
+  if (workload.backlogBytes > 0) {
+    const bytesPerSecond = workload.recordsPerSecond * workload.recordBytes * workload.subscriptionsPerTopic
+    if (bytesPerSecond === 0)
+      throw wrongUsage('a backlog needs a subscription and a fixed rate; set them in the workload')
+    // The backlog gets as long to drain as it takes to build.
+    workload.measureMs += 2_000 * Math.ceil(workload.backlogBytes / bytesPerSecond)
+    if (minutes === undefined) notes.push(`the backlog extends the run to ${duration(workload.measureMs)}`)
+  }
+  if (minutes === undefined) return workload
+  notes.push(`--minutes replaces the workload's duration of ${duration(workload.measureMs)}`)
+  const measureMs = Math.max(1, Math.round(minutes * 60_000))
+  return { ...workload, measureMs, warmUpMs: Math.min(workload.warmUpMs, measureMs / 5) }
+}
+
+function withReplicas(driver: DriverSettings, { replicas }: SustainedFlags, notes: string[]): DriverSettings {
+  if (replicas === undefined) return driver
+  const topicConfigs = { ...driver.topicConfigs }
+  if (Number(topicConfigs['min.insync.replicas']) > replicas) {
+    topicConfigs['min.insync.replicas'] = String(replicas)
+    notes.push(`--replicas lowers the driver's min.insync.replicas to ${replicas}`)
+  }
+  return { ...driver, replicas, topicConfigs }
+}
+
+function checkStart(workload: Workload, { shard, startAt, bootstrap, against }: SustainedFlags): void {
+  if (shard !== undefined && (startAt === undefined || bootstrap === undefined)) {
+    throw wrongUsage('--shard needs --bootstrap and --start-at, so that all shards load one cluster at the same time')
+  }
+  if (startAt === undefined) return
+  if (against !== undefined) throw wrongUsage('--start-at applies to one cluster; leave out --against')
+  if (workload.recordsPerSecond === 0)
+    throw wrongUsage('--start-at needs a fixed rate, but the workload has none; pass --rate')
+  if (startAt + workload.warmUpMs + workload.measureMs < Date.now() || startAt > Date.now() + DAY_MS) {
+    throw wrongUsage(
+      `--start-at is ${new Date(startAt).toISOString()}, but it is now ${new Date().toISOString()}; give a time within the next 24 hours`,
+    )
+  }
+}
+
+function checkGenerators(workload: Workload, { jobs = 1, shard, dryRun }: SustainedFlags, notes: string[]): void {
+  const { topics, producersPerTopic, subscriptionsPerTopic, consumersPerSubscription } = workload
+  const generators = jobs * (shard?.count ?? 1)
+  const partitions = topics * workload.partitionsPerTopic
+  const clients = topics * (producersPerTopic + subscriptionsPerTopic * consumersPerSubscription)
+  if (generators > partitions) {
+    throw wrongUsage(
+      `each of the ${generators} generators needs its own partition, but the workload has ${partitions}; use fewer jobs or shards`,
+    )
+  }
+  if (topics % generators !== 0 && workload.partitionsPerTopic > 1) {
+    notes.push(
+      `topics are split among the generators; each part is a topic with at least one producer, and its own groups`,
+    )
+  }
+  const needed = Math.ceil(Math.max(clients / CLIENTS_MAX, partitions / PARTITIONS_MAX))
+  if (generators >= needed) return
+  const problem = `${counted(clients, 'client')} and ${counted(partitions, 'partition')} need at least ${needed} generators; use --jobs and --shard`
+  if (dryRun !== true) throw wrongUsage(problem)
+  notes.push(problem)
+}
+
+function disruptionOf({ workload, driver }: Scenario, flags: SustainedFlags): Disruption | undefined {
+  const { during, fault, at } = flags
+  if (during === undefined && fault === undefined) {
+    if (at !== undefined) throw wrongUsage('--at needs --during or --fault')
+    return undefined
+  }
+  const atMs = at === undefined ? workload.measureMs / 3 : at * 1_000
+  if (atMs >= workload.measureMs)
+    throw wrongUsage(`--at must be within the measurement of ${duration(workload.measureMs)}`)
+  const [expiring] =
+    Object.entries(driver.topicConfigs).find(([name, value]) =>
+      /^(retention\.(ms|bytes)=\d|cleanup\.policy=.*compact)/.test(`${name}=${value}`),
+    ) ?? []
+  if (expiring !== undefined)
+    throw wrongUsage(`records that ${expiring} removes would count as lost; remove it from the driver's topicConfig`)
+  if (fault === undefined) return { atMs, command: during! }
+  if ((flags.bootstrap ?? flags.against) !== undefined || process.platform !== 'linux') {
+    throw wrongUsage('--fault works only on Linux, and on the brokers that the benchmark starts; use --during COMMAND')
+  }
+  if (fault === 'kill-broker' && driver.replicas < 3)
+    throw wrongUsage('kill-broker needs --replicas 3 or more, so that the cluster survives it')
+  return { atMs, fault }
+}

@@ -1,0 +1,86 @@
+/** Declares `samsa bench run` and `samsa bench capacity`. */
+
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import type { ExitCode } from '../../exit-codes.ts'
+import { integerIn, secondsUpTo, shardOfCount } from '../../option-values.ts'
+import { provenanceOf } from '../../provenance.ts'
+import type { SustainedFlags } from './options.ts'
+
+const INHERITED = [
+  '--bootstrap',
+  '--against-name',
+  '--command-config',
+  '--against-config',
+  '--prefix',
+  '--json',
+  '--report',
+]
+
+/** `bench` parses the options that it has too, wherever they are in the line. Here they are declared only for the help. */
+export function addSustained(bench: Command, argv: readonly string[], done: (code: ExitCode) => void): void {
+  for (const command of [addRun(bench), addCapacity(bench)]) {
+    command
+      .option('--driver <file>', 'a Kafka driver file: replicas, and the settings of topics and clients')
+      .option('--replicas <n>', "replicas of each partition (default: the driver's, or 1)")
+      .option('--jobs <n>', 'load generators, each in its own process (default: 1)', integerIn(1, 256))
+      .option('--dry-run', 'read the files and print the settings, without connecting')
+      .option('--against <host:port>', 'another cluster, measured after the first')
+    for (const { long, flags, description } of bench.options)
+      if (INHERITED.includes(long!)) command.option(flags, description)
+    command.action(async (path: string | undefined) => {
+      const typed = bench.options.filter((option) => bench.getOptionValueSource(option.attributeName()) === 'cli')
+      const misplaced = typed.find(({ long }) => !command.options.some((own) => own.long === long))
+      if (misplaced !== undefined) command.error(`error: ${misplaced.long} does not apply to bench ${command.name()}`)
+      const { benchSustained } = await import('./bench.ts')
+      done(await benchSustained(path, command.optsWithGlobals<SustainedFlags>(), provenanceOf(argv).command))
+    })
+  }
+}
+
+function addRun(bench: Command): Command {
+  return bench
+    .command('run')
+    .description('run a workload of the OpenMessaging Benchmark: rate, lag and latency over time, also under failure')
+    .argument('<workload.yaml>', 'a workload file')
+    .option(
+      '--minutes <n>',
+      "how long to measure, after a warm-up of at most a fifth of that (default: the workload's)",
+    )
+    .option('--rate <n>', "records per second, over all shards (default: the workload's)")
+    .option('--during <command>', 'run this shell command under load, and check that no record is lost')
+    .addOption(
+      new Option('--fault <name>', "instead, stop one of samsa's own brokers for 1 s, or kill it (Linux)")
+        .choices(['pause-broker', 'kill-broker'])
+        .conflicts('during'),
+    )
+    .option(
+      '--at <seconds>',
+      'when the command or fault begins (default: after a third of the measurement)',
+      secondsUpTo(600_000),
+    )
+    .option('--shard <i/n>', 'send only the i-th of n parts of the load, for "samsa merge"', shardOfCount)
+    .option('--start-at <time>', 'when the warm-up starts: ISO 8601 with a time zone, or Unix seconds', wallTime)
+}
+
+function addCapacity(bench: Command): Command {
+  return bench
+    .command('capacity')
+    .description('find the highest rate within a latency limit, and draw latency against load')
+    .argument('[workload.yaml]', 'a workload file (default: 16 partitions, records of 1000 bytes, one group)')
+    .requiredOption('--p99 <time>', 'the limit for 99 % of the records, end to end, such as 20ms', latencyMs)
+    .option('--seconds <n>', 'how long each rate is measured (default: 10)')
+    .option('--rate <n>', 'the highest rate to try, in records per second')
+}
+
+function latencyMs(text: string): number {
+  const [, amount, unit] = /^(\d{1,9}(?:\.\d+)?) ?(ms|s)$/.exec(text) ?? []
+  if (Number(amount) > 0) return Number(amount) * (unit === 's' ? 1_000 : 1)
+  throw new InvalidArgumentError('It takes a time with its unit, such as 20ms or 1.5s.')
+}
+
+function wallTime(text: string): number {
+  if (/^\d{10}$/.test(text)) return Number(text) * 1_000
+  const ms = /^\d{4}-\d\d-\d\d[T ][\d:.]+(Z|[+-]\d\d:?\d\d)$/.test(text) ? Date.parse(text) : Number.NaN
+  if (Number.isFinite(ms)) return ms
+  throw new InvalidArgumentError('It takes a time with its zone, such as 2030-01-31T12:00:00Z, or Unix seconds.')
+}

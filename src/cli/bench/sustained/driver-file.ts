@@ -1,0 +1,74 @@
+/**
+ * Reads a Kafka driver file of the OpenMessaging Benchmark. Its `bootstrap.servers` is never used, so that a copied file
+ * cannot send a heavy load to a cluster that the user did not name.
+ */
+
+import type { DriverSettings } from '../../../bench/sustained/scenario.ts'
+import type { ClientSecurity } from '../../../wire/client-security.ts'
+import { ClientProperties } from '../../configuration/client/client-properties.ts'
+import { commandConfigIn } from '../../configuration/command-config.ts'
+import { PropertiesError, parseProperties } from '../../configuration/properties.ts'
+import type { GivenSettings } from '../../configuration/source.ts'
+import { consumerSettingsIn, producerSettingsIn } from './java-settings.ts'
+import { YamlFields } from './yaml-fields.ts'
+
+interface DriverFile {
+  readonly driver: DriverSettings
+  readonly security?: ClientSecurity | undefined
+  readonly notes: readonly string[]
+}
+
+export function usualDriver(): DriverFile {
+  const none = ClientProperties.of('', {})
+  return {
+    driver: { name: 'Kafka', replicas: 1, topicConfigs: {}, ...producerSettingsIn(none), ...consumerSettingsIn(none) },
+    notes: [],
+  }
+}
+
+/** `needsSecurity` says whether its TLS and SASL settings are used. @throws {CommandError} */
+export function readDriverFile(path: string, needsSecurity: boolean): DriverFile {
+  const file = new YamlFields(path, 'Kafka driver')
+  const driverClass = file.text('driverClass') ?? 'missing'
+  if (!/(Kafka|Redpanda)BenchmarkDriver$/.test(driverClass))
+    throw file.refusal(`driverClass is ${driverClass}; give a file for the KafkaBenchmarkDriver`)
+  const { 'bootstrap.servers': servers, ...shared } = settingsIn(file, 'commonConfig')
+  const common = ClientProperties.of(path, shared)
+  const producer = ClientProperties.of(path, { ...shared, ...settingsIn(file, 'producerConfig') })
+  const consumer = ClientProperties.of(path, { ...shared, ...settingsIn(file, 'consumerConfig') })
+  const driver = {
+    name: file.text('name') ?? 'Kafka',
+    replicas: file.integer('replicationFactor', 1, 9),
+    topicConfigs: Object.fromEntries(
+      Object.entries(settingsIn(file, 'topicConfig')).map(([name, { value }]) => [name, value.trim()]),
+    ),
+    ...producerSettingsIn(producer),
+    ...consumerSettingsIn(consumer),
+  }
+  const security = needsSecurity && 'security.protocol' in shared ? commandConfigIn(common).security : undefined
+  const isIgnored = (name: string) =>
+    !(name in shared) || [common, producer, consumer].every(({ unused }) => unused.includes(name))
+  // A line that is no setting may be the rest of a password.
+  const ignored = [...producer.unused, ...consumer.unused]
+    .filter(isIgnored)
+    .map((name) => (/^(retries|[a-z]+(\.[a-z\d]+)+)$/.test(name) ? name : 'a line that is no setting'))
+  const notes = [
+    ...(servers === undefined
+      ? []
+      : [`${path}: ignoring bootstrap.servers; only --bootstrap and --against select a running cluster`]),
+    ...(ignored.length === 0 ? [] : [`${path}: ignoring ${[...new Set(ignored)].join(', ')}`]),
+    ...file.notes,
+  ]
+  return { driver, security, notes }
+}
+
+function settingsIn(file: YamlFields, field: string): GivenSettings {
+  try {
+    const properties = parseProperties(file.text(field) ?? '')
+    return Object.fromEntries(
+      properties.map(({ name, value, line }) => [name, { value, at: `${file.path}, line ${line} of ${field}` }]),
+    )
+  } catch (error) {
+    throw error instanceof PropertiesError ? file.refusal(`line ${error.line} of ${field}: ${error.message}`) : error
+  }
+}

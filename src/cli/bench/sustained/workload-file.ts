@@ -1,0 +1,98 @@
+/** Reads a workload file of the OpenMessaging Benchmark, and its payload. Source: `Workload` of openmessaging/benchmark. */
+
+import { randomFillSync } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { basename, dirname, resolve } from 'node:path'
+import { exampleValues } from '../../../bench/load/batch-pool.ts'
+import { KEY_DISTRIBUTORS, type Workload } from '../../../bench/sustained/scenario.ts'
+import { readFileStart } from '../../text-file.ts'
+import { YamlFields } from './yaml-fields.ts'
+
+interface WorkloadFile {
+  readonly workload: Workload
+  readonly values: readonly Uint8Array[]
+  readonly notes: readonly string[]
+}
+
+const MINUTE_MS = 60_000
+const MINUTES_MAX = 10_000
+const POOL_BYTES_MAX = 256 * 2 ** 20
+
+/** The workload of a capacity search without a file. */
+export function usualWorkload(): WorkloadFile {
+  const shape = {
+    topics: 1,
+    partitionsPerTopic: 16,
+    producersPerTopic: 1,
+    subscriptionsPerTopic: 1,
+    consumersPerSubscription: 1,
+  }
+  const load = {
+    recordBytes: 1_000,
+    recordsPerSecond: 0,
+    backlogBytes: 0,
+    backlogDrainRatio: 1,
+    warmUpMs: 0,
+    measureMs: MINUTE_MS,
+  }
+  return {
+    workload: { name: 'JSON events', keys: 'NO_KEY', ...shape, ...load },
+    values: exampleValues(load.recordBytes),
+    notes: [],
+  }
+}
+
+/** @throws {CommandError} */
+export function readWorkloadFile(path: string): WorkloadFile {
+  const file = new YamlFields(path, 'workload')
+  if (file.text('driverClass') !== undefined) throw file.refusal('this is a driver file; pass it with --driver')
+  const subscriptions = file.integer('subscriptionsPerTopic', 0, 1_000)
+  const consumersPerSubscription = file.integer(
+    'consumerPerSubscription',
+    0,
+    10_000,
+    subscriptions === 0 ? 0 : undefined,
+  )
+  const workload: Workload = {
+    name: file.text('name') ?? basename(path),
+    topics: file.integer('topics', 1, 1_000_000),
+    partitionsPerTopic: file.integer('partitionsPerTopic', 1, 100_000),
+    producersPerTopic: file.integer('producersPerTopic', 1, 10_000),
+    subscriptionsPerTopic: consumersPerSubscription === 0 ? 0 : subscriptions,
+    consumersPerSubscription,
+    keys: file.choice('keyDistributor', KEY_DISTRIBUTORS),
+    recordBytes: file.integer('messageSize', 1, 64 * 2 ** 20),
+    recordsPerSecond: file.integer('producerRate', 0, 2 ** 31 - 1, 0),
+    backlogBytes: file.number('consumerBacklogSizeGB', 0, 1_000_000, 0) * 2 ** 30,
+    backlogDrainRatio: file.number('backlogDrainRatio', 0, 1, 1),
+    warmUpMs: Math.round(file.number('warmupDurationMinutes', 0, MINUTES_MAX, 1) * MINUTE_MS),
+    measureMs: Math.round(file.number('testDurationMinutes', 0.001, MINUTES_MAX) * MINUTE_MS),
+  }
+  const values = valuesOf(file, workload.recordBytes)
+  const generated = values === undefined ? [`${path} names no payload, so the records are generated JSON events`] : []
+  return { workload, values: values ?? exampleValues(workload.recordBytes), notes: [...generated, ...file.notes] }
+}
+
+function valuesOf(file: YamlFields, bytes: number): readonly Uint8Array[] | undefined {
+  if (['true', 'yes'].includes(file.choice('useRandomizedPayloads', ['false', 'true', 'no', 'yes']))) {
+    const randomBytes = Math.floor(bytes * file.number('randomBytesRatio', 0, 1, 0))
+    const length = file.integer('randomizedPayloadPoolSize', 1, Math.min(1_000_000, Math.floor(POOL_BYTES_MAX / bytes)))
+    return Array.from({ length }, () => randomFillSync(new Uint8Array(bytes), 0, randomBytes))
+  }
+  const name = file.text('payloadFile')
+  if (name === undefined) return undefined
+  const advice = `${file.path} names it as payloadFile, relative to the working directory or to a folder above the workload`
+  const value = readFileStart(payloadPath(name, file.path), bytes + 1, advice)
+  if (value.length === bytes) return [value]
+  throw file.refusal(
+    `messageSize is ${bytes}, but ${name} has ${value.length > bytes ? 'more' : value.length} bytes; make them equal`,
+  )
+}
+
+/** The benchmark's own files name their payloads from the root of its repository. */
+function payloadPath(name: string, workloadPath: string): string {
+  const folders = ['.']
+  for (let folder = dirname(resolve(workloadPath)); folder !== folders.at(-1); folder = dirname(folder))
+    folders.push(folder)
+  return folders.map((folder) => resolve(folder, name)).find((path) => existsSync(path)) ?? name
+}

@@ -1,0 +1,77 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { OpenLoop } from '../../src/bench/sustained/generator/open-loop.ts'
+import type { SustainedResult } from '../../src/bench/sustained/result.ts'
+import { sharesOf } from '../../src/bench/sustained/shares.ts'
+import { usualDriver } from '../../src/cli/bench/sustained/driver-file.ts'
+import { ExitCode } from '../../src/cli/exit-codes.ts'
+import { hostAndPort } from '../../src/cli/option-values.ts'
+import { Client } from '../../src/client/client.ts'
+import { startCluster } from '../../src/cluster/start-cluster.ts'
+import { createRealWorld } from '../../src/real/world.ts'
+import { isThorough } from '../support/amount.ts'
+import { isWindows } from '../support/platform.ts'
+import { samsaInTests } from '../support/processes/samsa.ts'
+import { benchExample, workloadWith } from '../support/sustained.ts'
+
+const { start, path } = samsaInTests()
+
+async function openCluster() {
+  const cluster = await startCluster()
+  const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
+  const access = { bootstrap: cluster.bootstrap.map(hostAndPort), security: {} }
+  const client = new Client(world, access)
+  onTestFinished(async () => {
+    client.close()
+    await cluster.close()
+    await world.close()
+  })
+  return { cluster, world, access, client }
+}
+
+test('records that vanish from the log after the consumers had them count as lost', async () => {
+  const { world, access, client } = await openCluster()
+  const workload = workloadWith({ partitionsPerTopic: 1, recordsPerSecond: 200, warmUpMs: 0, measureMs: 200 })
+  const share = sharesOf(workload, { index: 1, count: 1 }, 1, 'run')[0]!
+  const topic = share.topics[0]!.name
+  await client.createTopics([{ name: topic, numPartitions: 1 }])
+  const loop = new OpenLoop(
+    world,
+    { workload, driver: usualDriver().driver, share, access, values: [new Uint8Array(5)] },
+    () => false,
+  )
+  onTestFinished(() => loop.close())
+  await loop.prepare()
+  const recording = await loop.measure(Date.now() + 200)
+  const { sent } = recording.counts
+  expect((await loop.check(recording)).counts).toMatchObject({ due: sent, received: 2 * sent, checked: sent, lost: 0 })
+  // The first record only tries the settings.
+  await client.deleteRecords({ topic, partition: 0, below: 4 })
+  expect((await loop.check(recording)).counts.lost).toBe(3)
+})
+
+// Windows cannot send Ctrl-C to one process.
+test.runIf(isThorough && !isWindows)(
+  'Ctrl-C leaves a partial report with the command marked, and no topics or groups',
+  async () => {
+    const { cluster, client } = await openCluster()
+    writeFileSync(path('load.yaml'), `${readFileSync(benchExample('workload'), 'utf8')}warmupDurationMinutes: 0\n`)
+    const samsa = start([
+      ...['bench', 'run', 'load.yaml', '--bootstrap', cluster.bootstrap[0]!, '--rate', '50', '--report', 'out'],
+      ...['--at', '1', '--during', 'echo "leader $SAMSA_LEADER"'],
+    ])
+    await vi.waitFor(() => expect(samsa.stderr).toContain(`leader ${cluster.bootstrap}`), 120_000)
+    samsa.child.kill('SIGINT')
+    const { code, stderr } = await samsa.ended
+    expect(code, stderr).toBe(ExitCode.interrupted)
+    const { runs }: SustainedResult = JSON.parse(readFileSync(path('out/result.json'), 'utf8'))
+    expect(runs[0]!.recording.counts.sent).toBeGreaterThan(0)
+    expect(readFileSync(path('out/index.html'), 'utf8')).toMatch(/this report is partial.*the command began at/s)
+    expect(JSON.parse(readFileSync(path('out/omb-1.json'), 'utf8'))).toMatchObject({
+      workload: 'Orders',
+      aggregatedPublishLatency99pct: runs[0]!.summary.latencies.service.percentilesMs[99],
+    })
+    expect((await cluster.topics()).filter(({ name }) => !name.startsWith('__'))).toEqual([])
+    expect(await client.groups()).toEqual({ kind: 'ok', value: [] })
+  },
+)

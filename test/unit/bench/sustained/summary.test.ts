@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest'
+import { mergeRecordings } from '../../../../src/bench/sustained/recording.ts'
+import { windowMsOf } from '../../../../src/bench/sustained/scenario.ts'
+import { reliableMs, summarize } from '../../../../src/bench/sustained/summary.ts'
+import { recordingOf, workloadWith } from '../../../support/sustained.ts'
+
+const lasting = (measureMs: number) => workloadWith({ measureMs, subscriptionsPerTopic: 1 })
+
+test('a stall of 1 s in 4 s delays a quarter of the records, by up to 1 s', () => {
+  const recording = recordingOf(4_000, (dueMs) => (dueMs >= 1_000 && dueMs < 2_000 ? 2_000 : dueMs + 1))
+  const { latencies, impact, keptUp } = summarize(lasting(4_000), recording, {
+    name: 'pause',
+    fromMs: 1_000,
+    toMs: 2_000,
+  })
+  expect(reliableMs(latencies.endToEnd, 90)! / 600).toBeCloseTo(1, 1.7)
+  expect(reliableMs(latencies.endToEnd, 99)! / 960).toBeCloseTo(1, 1.7)
+  expect(reliableMs(latencies.endToEnd, 99.9)).toBeUndefined()
+  expect({ impact, keptUp }).toEqual({ impact: { gapMs: 1_000, recoveryMs: 1_250 }, keptUp: true })
+})
+
+test('a broker that falls behind neither sustains the load nor recovers', () => {
+  const recording = recordingOf(1_000, (dueMs) => Math.max(dueMs + 1, 2 * dueMs - 500))
+  const summary = summarize(lasting(1_000), recording, { name: 'slow', fromMs: 500, toMs: 500 })
+  expect(summary).toMatchObject({ keptUp: false, isGeneratorLimit: false, impact: { recoveryMs: undefined } })
+})
+
+test('unequal shards merge to the counts and percentiles of their pooled records', () => {
+  const arrivalMs = (dueMs: number) => dueMs + 1 + (dueMs % 10) ** 2
+  const parts = [0, 1, 2].map((shard) => recordingOf(500, arrivalMs, (record) => Math.min(2, record % 10) === shard))
+  const [merged, whole] = [mergeRecordings(parts), recordingOf(500, arrivalMs)]
+  expect(merged.counts).toEqual(whole.counts)
+  expect(summarize(lasting(500), merged)).toEqual(summarize(lasting(500), whole))
+})
+
+test('one busy generator is named as the limit', () => {
+  const recording = recordingOf(200, (dueMs) => dueMs + 1)
+  const generators = [...recording.generators, { ...recording.generators[0]!, busy: 0.95 }]
+  expect(summarize(lasting(200), { ...recording, generators }).isGeneratorLimit).toBe(true)
+})
+
+test.for([1, 15, 240, 10_000])('a run of %i minutes has at most 120 windows', (minutes) => {
+  const measureMs = minutes * 60_000
+  expect(measureMs / windowMsOf({ measureMs })).toBeLessThanOrEqual(120)
+})

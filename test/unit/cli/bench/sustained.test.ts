@@ -1,0 +1,92 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { expect, test } from 'vitest'
+import { headlines, problems } from '../../../../src/bench/report/sustained/findings.ts'
+import { sustainedChoice } from '../../../../src/cli/bench/sustained/choice.ts'
+import { mergedShards } from '../../../../src/cli/bench/sustained/merge.ts'
+import type { SustainedFlags } from '../../../../src/cli/bench/sustained/options.ts'
+import { samsaInTests } from '../../../support/processes/samsa.ts'
+import { benchExample } from '../../../support/sustained.ts'
+
+const { path } = samsaInTests()
+const bootstrap = { host: '127.0.0.1', port: 1 }
+
+/** Reads the example files, with more lines at their ends. Nothing connects. */
+function choose(more: { workload?: string; driver?: string }, flags: Partial<SustainedFlags> = {}) {
+  for (const name of ['workload', 'driver'] as const) {
+    writeFileSync(path(`${name}.yaml`), readFileSync(benchExample(name), 'utf8') + (more[name] ?? ''))
+  }
+  return sustainedChoice(path('workload.yaml'), { driver: path('driver.yaml'), ...flags } as SustainedFlags)
+}
+
+test('the files and options become the settings of topics and clients', () => {
+  expect(choose({}, { minutes: 1, replicas: 1 })).toMatchObject({
+    workload: { recordsPerSecond: 2_000, warmUpMs: 12_000, measureMs: 60_000, keys: 'KEY_ROUND_ROBIN' },
+    driver: {
+      topicConfigs: { 'min.insync.replicas': '1' },
+      producer: { lingerMs: 2, batchBytes: 65_536, compression: 'lz4', acks: 'all', idempotent: true },
+      consumerClient: { requestTimeoutMs: 10_000 },
+      commitIntervalMs: 1_000,
+    },
+  })
+})
+
+test("what is ignored is named, and that includes the driver's brokers", () => {
+  const choice = choose({
+    workload: 'burstSize: 3',
+    driver: 'commonConfig: |\n  bootstrap.servers=127.0.0.1:1\n  send.buffer.bytes=1',
+  })
+  expect(choice.notes.join()).toMatch(/ignoring burstSize.*ignoring bootstrap.servers.*ignoring send.buffer.bytes/)
+  expect(choice.bootstrap).toBeUndefined()
+})
+
+test("a driver's password is used, but is not among what is stored", () => {
+  const lines = [
+    'security.protocol=SASL_PLAINTEXT',
+    'sasl.mechanism=PLAIN',
+    'sasl.username=a',
+    'sasl.password=top-secret',
+  ]
+  const { security, driver, notes } = choose({ driver: `commonConfig: |\n  ${lines.join('\n  ')}` }, { bootstrap })
+  expect(JSON.stringify(security)).toContain('top-secret')
+  expect(JSON.stringify(driver)).not.toContain('top-secret')
+  expect(notes).toEqual([])
+})
+
+test('a payload is found beside the workload, and must have its size', () => {
+  writeFileSync(path('value.data'), 'abc')
+  const workload = 'useRandomizedPayloads: false\npayloadFile: value.data\n'
+  expect(choose({ workload: `${workload}messageSize: 3` }).values.map((value) => [...value])).toEqual([[97, 98, 99]])
+  expect(() => choose({ workload })).toThrow('messageSize is 500, but value.data has 3 bytes')
+})
+
+test.for([
+  ['topics must be a number from 1', { workload: 'topics: many' }, {}],
+  ['is not valid YAML', { workload: 'topics: [' }, {}],
+  ['need at least 250 generators', { workload: 'topics: 100000' }, {}],
+  ['line 1 of producerConfig: acks must be one of', { driver: 'producerConfig: acks=2' }, {}],
+  ['enable.idempotence needs acks=all', { driver: 'producerConfig: |\n acks=1\n enable.idempotence=true' }, {}],
+  ['would count as lost', { driver: 'topicConfig: retention.ms=1000' }, { during: 'true' }],
+  ['needs its own partition', {}, { jobs: 13 }],
+  ['--shard needs --bootstrap and --start-at', {}, { shard: { index: 1, count: 2 } }],
+  ['within the next 24 hours', {}, { startAt: 1 }],
+  ['on the brokers that the benchmark starts', {}, { fault: 'kill-broker', bootstrap }],
+] as const)('it refuses with "%s"', ([message, more, flags]) => {
+  expect(() => choose(more, flags)).toThrow(message)
+})
+
+const stored = (index: number) => fileURLToPath(new URL(`stored-shards/shard-${index}.json`, import.meta.url))
+
+test('stored shards merge, and a missing one is named', () => {
+  const result = mergedShards([stored(2), stored(1)])
+  expect(result.runs[0]!.recording.counts).toMatchObject({ due: 30, acknowledged: 30, received: 60 })
+  expect(headlines(result)[0]).toContain('for 300 ms')
+  expect(problems(result)).toEqual([])
+  expect(problems(mergedShards([stored(2)]))).toEqual([expect.stringContaining('no measurement from shard 1 of 2')])
+})
+
+test('a repeated or changed shard is refused', () => {
+  expect(() => mergedShards([stored(1), stored(1)])).toThrow('are both shard 1')
+  writeFileSync(path('changed.json'), readFileSync(stored(1), 'utf8').replace('Orders', 'Others'))
+  expect(() => mergedShards([path('changed.json')])).toThrow('its checksum is wrong')
+})
