@@ -34,11 +34,12 @@ const jars = (await apache('install')).trim()
 const { brokers, directory } = await benchBrokers(['samsa'])
 const { address } = brokers[0]!
 const payload = join(directory, 'events.txt')
+// Both read one record from each line, and a generated value has several lines.
 writeFileSync(
   payload,
   exampleValues(RECORD_BYTES)
     .slice(0, 4_000)
-    .map((value) => `${Buffer.from(value)}\n`)
+    .map((value) => `${Buffer.from(value).toString().replaceAll('\n', ' ')}\n`)
     .join(''),
 )
 
