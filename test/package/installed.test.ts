@@ -67,7 +67,7 @@ describe('installed into an empty project', () => {
     skip(whyNot !== undefined, whyNot)
     const own = join(folder, '내 과제')
     await printed(process.execPath, [cli, 'course', 'start', own], folder)
-    writeFileSync(join(own, 'consumer.ts'), consumer.right[1])
+    writeFileSync(join(own, 'consumer.ts'), consumer.right[1]!)
     expect(await printed(process.execPath, [cli, 'course', 'check', 'consumer', '--stage', 'charge'], own)).toContain(
       '2 of 2 points',
     )
