@@ -157,6 +157,12 @@ export const fromHandouts: Readonly<Record<string, Answers>> = {
         'Math.sign(b.owned.length) - Math.sign(a.owned.length)',
         /had to give up/,
       ],
+      'finds orders-1 in orders-10': [
+        'cooperative',
+        'm.owned.includes(p)',
+        'm.owned.join().includes(p)',
+        /must return|nobody reads/,
+      ],
       'waits for a rebalance that never comes': [
         'sticky',
         'm.owned.length > quota(i))',

@@ -38,6 +38,12 @@ export const replication: Answers = {
     'joins only when ahead': ['join', 'end >= leader.high', 'end > leader.high', /never gets back/],
     'truncates to the high watermark': ['truncate', 'Math.min(own, leader.endOffset)', 'mine.highWatermark', lost],
     'drops the whole log': ['truncate', 'Math.min(own, leader.endOffset)', '0', lost],
+    'expects the very next epoch': [
+      'truncate',
+      'epoch > leader.epoch',
+      'epoch === leader.epoch + 1',
+      /never gets back/,
+    ],
     'ignores its own epochs': ['truncate', 'min(own,', 'min(mine.endOffset,', /never gets back/],
   },
 }
@@ -62,6 +68,7 @@ export const election: Answers = {
   ],
   wrong: {
     'votes twice': ['rivals', 'voter.votedFor !== null', 'false', /both lead epoch/],
+    'takes the id 0 for no vote': ['rivals', 'voter.votedFor !== null', 'voter.votedFor', /both lead epoch/],
     'wants a newer log': ['rivals', '>= 0', '> 0', /never/],
     'prefers the longer log': ['stale', isUpToDate, 'candidate.endOffset >= voter.endOffset', gone],
     'compares only epochs': ['stale', isUpToDate, 'candidate.lastEpoch >= voter.lastEpoch', gone],

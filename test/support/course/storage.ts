@@ -35,7 +35,7 @@ export const log: Answers = {
       const bytes = Buffer.from(segment)
       if (bytes.length < 61 || bytes[16] !== 2 || bytes.readBigInt64BE() <= previous) return 0
       const size = 12 + bytes.readUInt32BE(8)
-      if (size > bytes.length || crc32c(bytes.subarray(21, size)) !== bytes.readUInt32BE(17)) return 0
+      if (size < 61 || size > bytes.length || crc32c(bytes.subarray(21, size)) !== bytes.readUInt32BE(17)) return 0
       return size + keep(bytes.subarray(size), crc32c, bytes.readBigInt64BE() + BigInt(bytes.readInt32BE(23)))
     }`,
   ],
@@ -47,6 +47,10 @@ export const log: Answers = {
     'reads a length that is not there': ['torn', 'at + 61 <= segment', 'at < segment', /RangeError/],
     'reads the checksum as signed': ['torn', 'getUint32', 'getInt32', /now it is gone/],
     'trusts the length': ['garbage', 'if (crc32c', 'if (false && crc32c', /flipped bit.*damaged bytes/],
+    'reads half of the offset': ['garbage', 'getBigInt64(at)', 'getUint32(at + 4)', /flipped bit/],
+    'allows a length below the header': ['garbage', 'end < at + 61', 'end <= at + 12', /too small for a batch/],
+    'allows a length beyond the file': ['garbage', ' || end > segment.length', '', /must return an integer/],
+    'trusts the first batch': ['garbage', 'if (crc32c', 'if (at > 0 && crc32c', /0 intact/],
     'allows no gaps': ['garbage', 'base < next', 'base !== next', /now it is gone/],
     'ignores offsets': ['garbage', 'if (base < next) break', '', /copy of an earlier batch/],
   },
@@ -86,6 +90,8 @@ export const idempotence: Answers = {
     'allows gaps': ['pipeline', '=== (last', '>= (last', /overtaken/],
     'does not fence': ['epochs', 'batch.epoch < known.epoch', 'false', /epoch that is over/],
     'lets an epoch start anywhere': ['epochs', 'batch.firstSequence === 0', 'true', /overtaken/],
+    'expects the very next epoch': ['epochs', 'epoch > known.epoch', 'epoch === known.epoch + 1', /another order/],
+    'fences only the last epoch': ['epochs', 'epoch < known.epoch', 'epoch === known.epoch - 1', /another order/],
     'does not wrap': ['wrap', ' % 2 ** 31', '', /stuck/],
   },
 }
@@ -116,6 +122,7 @@ export const compaction: Answers = {
     ],
     'keeps tombstones for ever': ['tombstones', 'nowMs < record.expiresAtMs', 'true', /tombstone stays/],
     'does not note tombstones': ['tombstones', 'notes.set', 'record.value && notes.set', /has been replaced/],
+    'takes an empty key for none': ['latest', 'notes.set', 'record.key && notes.set', /has been replaced/],
     'ignores the high watermark': ['uncommitted', 'log.highWatermark, ', '', /"Busan".*gone/],
     'ignores transactions': ['transaction', 'log.openTransactionStart ?? ', '', /"Busan".*gone/],
     'takes null for an offset': ['transaction', ' ?? Infinity', '', /grows for ever/],

@@ -26,7 +26,7 @@ export const scripts: Scripts = {
   balanced: (attempt) => run(attempt, 'balanced', 2, [...[...'cab'].map(join), grow(7), leave('c')]),
   sticky: (attempt) =>
     run(attempt, 'sticky', 5, [...[...'cadb'].map(join), leave('c'), grow(7), join('e'), leave('d', 'kill')]),
-  cooperative: (attempt) => run(attempt, 'cooperative', 7, [...[...'bca'].map(join), leave('b', 'kill'), join('d')]),
+  cooperative: (attempt) => run(attempt, 'cooperative', 11, [...[...'bca'].map(join), leave('b', 'kill'), join('d')]),
   random(attempt) {
     const { choose } = attempt
     const partitions = choose.between('partitions', 2, 7)

@@ -19,14 +19,14 @@ const FILLER = 'Z'
 export const scripts: Scripts = {
   async latest(attempt) {
     const table = await Table.start(attempt)
-    await table.put(['A', 'Seoul'], ['B', 'Busan'], ['C', 'Jeju'], ['B', 'Daegu'], ['B', 'Busan'])
+    await table.put(['A', 'Seoul'], ['B', 'Busan'], ['C', 'Jeju'], ['B', 'Daegu'], ['B', 'Busan'], ['', 'Jeju'])
     await table.clean()
-    await table.put(['C', 'Ulsan'], ['D', 'Suwon'])
+    await table.put(['C', 'Ulsan'], ['D', 'Suwon'], ['', 'Seoul'])
     await table.clean()
   },
   async tombstones(attempt) {
     const table = await Table.start(attempt)
-    await table.put(['A', 'Seoul'], ['B', 'Busan'], ['C', ''])
+    await table.put(['A', 'Seoul'], ['B', 'Busan'], ['C', 'Jeju'], ['C', ''])
     await table.clean()
     await table.put(['A', null], ['B', null], ['D', 'Jeju'])
     await table.clean()
@@ -153,8 +153,8 @@ class Table {
     const old = log.find(({ key, offset }) => offset < (this.#latest.get(key!)?.offset ?? 0))
     if (old === undefined) return log
     const what = inBoth(
-      `The record of key ${old.key} at offset ${old.offset} has been replaced, but the cleaner leaves it there. This log grows for ever.`,
-      `오프셋 ${old.offset}에 있는 키 ${old.key}의 레코드는 이미 대체되었는데도 클리너가 지우지 않습니다. 로그가 끝없이 커집니다.`,
+      `The record of key ${old.key || '""'} at offset ${old.offset} has been replaced, but the cleaner leaves it there. This log grows for ever.`,
+      `오프셋 ${old.offset}에 있는 키 ${old.key || '""'}의 레코드는 이미 대체되었는데도 클리너가 지우지 않습니다. 로그가 끝없이 커집니다.`,
     )
     throw this.#failure(what, old.offset, 'timid', this.#latest.get(old.key!)!.atMs)
   }
@@ -183,8 +183,8 @@ class Table {
               `키 ${key}의 툼스톤이 너무 일찍 사라졌습니다. 몇 초 뒤처진 컨슈머는 삭제된 사실을 영영 알지 못합니다.`,
             )
           : inBoth(
-              `The last committed value of key ${key} is "${value}", at offset ${offset}. It is gone, so a new consumer builds a wrong table.`,
-              `키 ${key}의 마지막 커밋 값("${value}", 오프셋 ${offset})이 사라졌습니다. 새 컨슈머는 잘못된 테이블을 만들게 됩니다.`,
+              `The last committed value of key ${key || '""'} is "${value}", at offset ${offset}. It is gone, so a new consumer builds a wrong table.`,
+              `키 ${key || '""'}의 마지막 커밋 값("${value}", 오프셋 ${offset})이 사라졌습니다. 새 컨슈머는 잘못된 테이블을 만들게 됩니다.`,
             )
       throw this.#failure(what, offset, 'bold')
     }

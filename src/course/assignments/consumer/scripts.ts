@@ -31,15 +31,18 @@ const at = (when: 'before' | 'after', nth: number, strike: Fault['strike']): Fau
   strike,
 })
 
-/** The first two are equal but for their ids. */
+/** The first two are equal but for their ids, and their amount is below 1. */
 function ordersOf(count: number): readonly Order[] {
   return Array.from({ length: count }, (_, index) => {
     const kind = Math.max(index, 1)
-    return { id: `order-${index + 1}`, customer: 'ABCD'[kind % 4]!, amount: 1000 + 100 * kind }
+    return { id: `order-${index + 1}`, customer: 'ABCD'[kind % 4]!, amount: kind === 1 ? 0.5 : 1000 + 100 * kind }
   })
 }
 
 const orders = ordersOf(12)
+
+/** The same order in other bytes. */
+const resent = ({ id, customer, amount }: Order): Order => ({ amount, customer, id })
 
 export const scripts: Scripts = {
   charge: (attempt) => runService(attempt, { records: orders, timeouts: {}, instances: 1 }),
@@ -49,11 +52,11 @@ export const scripts: Scripts = {
     runService(
       attempt,
       {
-        records: [...orders, orders[4]!],
-        timeouts: { 3: 'after', 7: 'before', 8: 'before', 9: 'before', 10: 'before' },
+        records: [...orders, resent(orders[4]!)],
+        timeouts: { 3: 'after', 7: 'before', 8: 'before', 9: 'before', 10: 'before', 11: 'before', 12: 'before' },
         instances: 1,
       },
-      [at('before', 16, kill)],
+      [at('before', 18, kill)],
     ),
   async poison(attempt) {
     await runService(attempt, {
@@ -63,10 +66,18 @@ export const scripts: Scripts = {
     })
     // The process dies while its write is being retried. By then it must not have committed the record.
     const { id, trigger } = at('before', 1, kill)
-    await runService(attempt, { records: [orders[4]!, INVALID[0]!], timeouts: {}, instances: 1 }, [
-      { id, trigger, strike: { kind: 'failing-requests', apis: [apis.produce.key], forMs: 1200 } },
+    const setup = { records: [orders[4]!, INVALID[0]!], timeouts: {}, instances: 1 }
+    const failingWrites = (forMs: number): Fault => ({
+      id,
+      trigger,
+      strike: { kind: 'failing-requests', apis: [apis.produce.key], forMs },
+    })
+    await runService(attempt, setup, [
+      failingWrites(1200),
       { id: id + 1, after: id, trigger: { on: 'time', atMs: 1000 }, client: 'billing-1', strike: kill },
     ])
+    // This outlasts the retries of kafkajs, so `send` rejects.
+    await runService(attempt, setup, [failingWrites(20_000)])
   },
   random(attempt) {
     const { choose } = attempt

@@ -46,10 +46,7 @@ export class Quorum {
   }
 
   static async start(attempt: Attempt, size: number): Promise<Quorum> {
-    const controllers = Array.from(
-      { length: size },
-      (_, index): SceneNode => ({ id: index + 1, roles: ['controller'] }),
-    )
+    const controllers = Array.from({ length: size }, (_, index): SceneNode => ({ id: index, roles: ['controller'] }))
     const scene = sceneOf(1, { nodes: [...controllers, { id: BROKER, roles: ['broker'] }], settings, consumers: [] })
     const trial = await Trial.start(attempt, scene, topicOf(METADATA_LOG))
     await trial.inside(async () => trial.run.machines.node(BROKER).pause(scene.endMs * 1000))

@@ -18,6 +18,10 @@ export const scripts: Scripts = {
     trial.heal([trial.kill(voter)])
     // Pre-votes arrive, but the real requests only once both stand. The winner's announcement never does.
     trial.loses = ({ from, byOpener }, api) => byOpener && api === 'Vote' && (from === voter || stands(from))
+    // A delay after the first pre-vote gives the first real vote to the id 0, which is easily taken for none.
+    const asked = attempt.calls.length
+    await trial.until(() => attempt.calls.length > asked)
+    trial.delay(other, voter, 50)
     await trial.until(areRivals)
     trial.loses = (_flow, api) => api === 'BeginQuorumEpoch'
     await trial.wait(600)

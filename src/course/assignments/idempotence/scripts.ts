@@ -17,6 +17,7 @@ export const scripts: Scripts = {
     const requests = new Requests(trial)
     for (const id of [1, 2]) {
       const producer = new Producer(trial, requests, id)
+      if (id === 2) producer.beginEpoch()
       for (const batch of producer.batches(1, 3, 2)) await producer.deliver(batch, batch)
     }
   },
@@ -37,6 +38,11 @@ export const scripts: Scripts = {
     producer.beginEpoch()
     const fresh = producer.batches(2, 2, 1)
     await producer.deliver(fresh[2]!, fresh[1]!, fresh[0]!, fresh[1]!, old[2]!, old[0]!, ...fresh)
+    // No batch of the next epoch arrives in time.
+    producer.beginEpoch()
+    const skipped = producer.batches(1)
+    producer.beginEpoch()
+    await producer.deliver(...producer.batches(2), ...skipped, fresh[0]!)
   },
   async wrap(attempt) {
     const trial = await start(attempt)
@@ -44,7 +50,7 @@ export const scripts: Scripts = {
     for (const left of [3, 5]) {
       const producer = new Producer(trial, requests, left, SEQUENCES - left)
       const flight = producer.batches(2, 3, 1, 2)
-      await producer.deliver(...flight, ...flight)
+      await producer.deliver(flight[0]!, flight[2]!, ...flight, ...flight)
     }
   },
   async random(attempt) {

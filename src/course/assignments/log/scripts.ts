@@ -33,10 +33,20 @@ const filledWith = (byte: number): Damage => ({
   what: inBoth(`bytes that are all ${byte}`, `값이 모두 ${byte}인 바이트`),
   tail: () => [new Uint8Array(3 * BATCH_HEADER_BYTES).fill(byte)],
 })
-const flippedAt = (byte: number): Damage => ({
+const flippedAt = (byte: number, bit = 1): Damage => ({
   what: inBoth('a batch with a flipped bit, and one more batch', '비트 하나가 뒤집힌 배치와 그다음 배치'),
-  tail: ([next, last]) => [next!.with(byte, next!.at(byte)! ^ 1), last!],
+  tail: ([next, last]) => [next!.with(byte, next!.at(byte)! ^ bit), last!],
 })
+/** The bytes up to the end of the file still have the right checksum. */
+const tooLong: Damage = {
+  what: inBoth('a batch with a flipped bit in its length', '길이 필드의 비트 하나가 뒤집힌 배치'),
+  tail: ([next]) => [next!.with(9, 1)],
+}
+/** Its length leaves no bytes to check, and the checksum of those is 0. */
+const tooShort: Damage = {
+  what: inBoth('bytes whose length field is too small for a batch', '길이 필드가 배치라기에는 너무 작은 바이트'),
+  tail: ([next]) => [next!.with(11, 9).fill(0, 17)],
+}
 const stale: Damage = {
   what: inBoth('a copy of an earlier batch', '이전 배치의 복사본'),
   tail: (_lost, intact) => intact.slice(-1),
@@ -49,8 +59,19 @@ const overlapping: Damage = {
     return [old]
   },
 }
-/** The bits flip in a record, in the length and in the magic byte. */
-const garbage = [...[-3, 8, 16].map(flippedAt), filledWith(0), filledWith(255), stale, overlapping]
+/** The bits flip in a record, in the length, in the magic byte and in the sign of the offset. */
+const garbage = [
+  flippedAt(-3),
+  flippedAt(8),
+  flippedAt(16),
+  tooLong,
+  tooShort,
+  filledWith(0),
+  filledWith(255),
+  stale,
+  overlapping,
+  flippedAt(0, 0x80),
+]
 
 export const scripts: Scripts = {
   async find(attempt) {
@@ -68,10 +89,12 @@ export const scripts: Scripts = {
   },
   async torn(attempt) {
     const segment = await Segment.start(attempt, 200)
+    for (const damage of [none, cutAt(10)]) await segment.crash(damage, 2)
     for (const damage of [none, cutAt(-1), cutAt(30), cutAt(10)]) await segment.crash(damage)
   },
   async garbage(attempt) {
     const segment = await Segment.start(attempt, 200)
+    await segment.crash(flippedAt(-3), 2)
     for (const damage of garbage) await segment.crash(damage)
     const compacted = await Segment.start(attempt, 200, 'compact')
     await compacted.append(3)
@@ -153,15 +176,15 @@ class Segment {
     }
   }
 
-  /** Writes three batches, of which a crash damages the last two. The first has several records. */
-  async crash({ what, tail, hasGaps }: Damage): Promise<void> {
+  /** Writes batches, of which a crash damages the last two. The first has several records. */
+  async crash({ what, tail, hasGaps }: Damage, written = 3): Promise<void> {
     const trial = this.#trial
-    await this.append(3)
+    await this.append(written)
     const batches = batchesIn(trial.segmentOn(BROKER))
     const intact = batches.slice(0, -2).filter((_, index) => !hasGaps || index % 2 === 1)
     await trial.crashWith(BROKER, joined([...intact, ...tail(batches.slice(-2), intact)]))
     await this.#requests.leader()
-    const call = trial.attempt.lastCall('recover')!
+    const call = trial.attempt.lastCall('recover')
     const failure = (en: string, ko: string) =>
       new Failure(
         inBoth(
@@ -170,7 +193,7 @@ class Segment {
         ),
         call,
       )
-    const surplus = Number(call.result) - joined(intact).length
+    const surplus = Number(call?.result ?? 0) - joined(intact).length
     if (surplus > 0) {
       throw failure(
         `${surplus} damaged bytes stay in the log, where consumers would take them for orders.`,

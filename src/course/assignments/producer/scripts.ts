@@ -19,8 +19,10 @@ const usual: Limits = { budgetMs: 150, roundTripMs: 30, maxRecords: 100 }
 
 export const scripts: Scripts = {
   async keys(attempt) {
-    const shop = await Shop.start(attempt, 3, usual)
-    await shop.sendKeys([...'ABCDEFGHJKLM'])
+    for (const partitions of [3, 7]) {
+      const shop = await Shop.start(attempt, partitions, usual)
+      await shop.sendKeys([...'ABCDEFGHJKLM', ''])
+    }
   },
   async budget(attempt) {
     for (const limits of [usual, { ...usual, budgetMs: 500, roundTripMs: 200 }]) {
@@ -32,10 +34,14 @@ export const scripts: Scripts = {
     const shop = await Shop.start(attempt, 1, { ...usual, maxRecords: 8 })
     await shop.stream(61, 5)
     await shop.stream(20, 0)
+    const unbatched = await Shop.start(attempt, 1, { ...usual, maxRecords: 1 })
+    await unbatched.stream(3, 5)
   },
   async sticky(attempt) {
-    const shop = await Shop.start(attempt, 3, usual)
+    const shop = await Shop.start(attempt, 4, usual)
     await shop.stream(600, 40)
+    const single = await Shop.start(attempt, 1, usual)
+    await single.stream(20, 40)
   },
   async random(attempt) {
     const { choose } = attempt
@@ -97,8 +103,8 @@ class Shop {
       )
       if (other.kind === 'failed' || other.partition === partition) continue
       const what = inBoth(
-        `You sent the order of customer ${key} to partition ${partition}, and another client sent its cancellation to partition ${other.partition}. A consumer may see the cancellation first.`,
-        `고객 ${key}의 주문은 파티션 ${partition}에, 다른 클라이언트가 보낸 취소는 파티션 ${other.partition}에 들어갔습니다. 컨슈머가 취소를 먼저 볼 수 있습니다.`,
+        `You sent the order of customer "${key}" to partition ${partition}, and another client sent its cancellation to partition ${other.partition}. A consumer may see the cancellation first.`,
+        `고객 "${key}"의 주문은 파티션 ${partition}에, 다른 클라이언트가 보낸 취소는 파티션 ${other.partition}에 들어갔습니다. 컨슈머가 취소를 먼저 볼 수 있습니다.`,
       )
       throw new Failure(what, order.calls[0])
     }

@@ -65,6 +65,7 @@ export const scripts: Scripts = {
     await unknownEpoch(attempt, 2)
     await unknownEpoch(attempt, 0)
     await missedEpoch(attempt)
+    await emptyEpoch(attempt)
   },
   async random(attempt) {
     const replicas = await Replicas.start(attempt)
@@ -143,6 +144,19 @@ async function missedEpoch(attempt: Attempt): Promise<void> {
     await replicas.handOver(leader)
     await replicas.sendUntilOn(leader, leader)
   }
+  await replicas.recover()
+}
+
+/** A leader writes nothing, so the epoch that a follower must drop is not the next after the one that the logs share. */
+async function emptyEpoch(attempt: Attempt): Promise<void> {
+  const replicas = await Replicas.start(attempt)
+  const [first, second, third] = replicas.line
+  await replicas.write()
+  for (const peer of [first, third]) replicas.trial.cut(second, peer)
+  await replicas.sendUntilOn(first, third)
+  for (const leader of [third, second]) await replicas.handOver(leader)
+  await replicas.sendUntilOn(second, second)
+  await replicas.handOver(third)
   await replicas.recover()
 }
 
