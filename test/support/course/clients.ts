@@ -118,6 +118,18 @@ export const consumer: Answers = {
       'message.value }] }).catch(() => {})',
       /rejected lacks/,
     ],
+    'rejects null as an empty value': [
+      'poison',
+      'value: message.value',
+      "value: message.value ?? ''",
+      /lacks the invalid value null/,
+    ],
+    'rejects an empty value as null': [
+      'poison',
+      'value: message.value',
+      'value: message.value?.length ? message.value : null',
+      /lacks the invalid value ''/,
+    ],
     'takes any id': ['poison', "typeof order.id === 'string'", 'order.id', /nobody ordered/],
     'takes any customer': ['poison', "typeof order.customer === 'string'", 'order.customer', /nobody ordered/],
     'takes a negative amount': ['poison', 'amount > 0', 'amount', /nobody ordered/],
@@ -160,6 +172,12 @@ export const assignor: Answers = {
       /had to give up/,
     ],
     'revokes everything': ['sticky', 'owned.slice(0, quota(rank))', '[]', /never settles|had to give up/],
+    'expects either a join or a leave': [
+      'cooperative',
+      'owned.slice(0, quota(rank))',
+      'members.flatMap((each) => each.owned).length < partitions.length ? owned : owned.slice(0, quota(rank))',
+      /falls behind/,
+    ],
     'hands over at once': ['cooperative', 'members.flatMap(({ owned }) => owned)', 'kept.flat()', /at the same time/],
   },
 }

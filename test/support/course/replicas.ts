@@ -26,6 +26,12 @@ export const replication: Answers = {
     'waits for every replica': ['watermark', 'each.inSync', 'true', /never acknowledged/],
     'forgets a lone leader': ['watermark', 'min(leaderEnd, ', 'min(', /must return an integer/],
     'looks at the last fetch': ['leave', 'msSinceCaughtUp', 'msSinceFetch', /cannot keep up/],
+    'removes a silent follower that has everything': [
+      'leave',
+      '> maxLagMs',
+      '> maxLagMs || follower.msSinceFetch > maxLagMs',
+      /has no leader/,
+    ],
     'is impatient': ['leave', '> maxLagMs', '> 1000', /ISR shrinks/],
     'counts records': [
       'leave',

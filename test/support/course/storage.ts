@@ -108,7 +108,8 @@ export const compaction: Answers = {
     export const keep = (notes, { key, offset, value, expiresAtMs }, nowMs) =>
       !(notes.get('next ' + key) > offset + 1) && (value !== null || nowMs <= (expiresAtMs ?? nowMs))
     export function cleanableEnd({ activeSegmentStart, highWatermark, openTransactionStart }) {
-      return openTransactionStart !== null || highWatermark < activeSegmentStart ? 0 : activeSegmentStart
+      const stable = openTransactionStart ?? highWatermark
+      return stable < activeSegmentStart ? stable : activeSegmentStart
     }`,
   ],
   wrong: {
@@ -126,5 +127,17 @@ export const compaction: Answers = {
     'ignores the high watermark': ['uncommitted', 'log.highWatermark, ', '', /"Busan".*gone/],
     'ignores transactions': ['transaction', 'log.openTransactionStart ?? ', '', /"Busan".*gone/],
     'takes null for an offset': ['transaction', ' ?? Infinity', '', /grows for ever/],
+    'rests during a transaction': [
+      'transaction',
+      ' ?? Infinity',
+      ' === null ? Infinity : 0',
+      /any transaction is open/,
+    ],
+    'rests while followers are behind': [
+      'uncommitted',
+      'log.highWatermark',
+      'log.highWatermark < log.activeSegmentStart ? 0 : Infinity',
+      /a little behind/,
+    ],
   },
 }

@@ -13,6 +13,9 @@ import { Trial } from '../../engine/trial.ts'
 /** Each demand includes those before it. */
 type Demand = 'balanced' | 'sticky' | 'cooperative'
 
+/** A list happens at once. It must include a kill: the group waits for the dead member, so one rebalance sees the whole list. */
+type Step = Action | readonly Action[]
+
 const SESSION_MS = 1500
 /** A group without a rebalance for this long has settled. */
 const QUIET_MS = 1200
@@ -25,8 +28,22 @@ const grow = (count: number): Action => ({ kind: 'partitions', who: TOPIC, count
 export const scripts: Scripts = {
   balanced: (attempt) => run(attempt, 'balanced', 2, [...[...'cab'].map(join), grow(7), leave('c')]),
   sticky: (attempt) =>
-    run(attempt, 'sticky', 5, [...[...'cadb'].map(join), leave('c'), grow(7), join('e'), leave('d', 'kill')]),
-  cooperative: (attempt) => run(attempt, 'cooperative', 11, [...[...'bca'].map(join), leave('b', 'kill'), join('d')]),
+    run(attempt, 'sticky', 5, [
+      ...[...'cadb'].map(join),
+      leave('c'),
+      grow(7),
+      join('e'),
+      leave('d', 'kill'),
+      [leave('a', 'kill'), join('f')],
+      [leave('b', 'kill'), leave('e', 'kill')],
+    ]),
+  cooperative: (attempt) =>
+    run(attempt, 'cooperative', 11, [
+      ...[...'bca'].map(join),
+      leave('b', 'kill'),
+      join('d'),
+      [leave('c', 'kill'), join('e'), join('f')],
+    ]),
   random(attempt) {
     const { choose } = attempt
     const partitions = choose.between('partitions', 2, 7)
@@ -43,7 +60,7 @@ export const scripts: Scripts = {
   },
 }
 
-async function run(attempt: Attempt, demand: Demand, partitions: number, changes: readonly Action[]): Promise<void> {
+async function run(attempt: Attempt, demand: Demand, partitions: number, steps: readonly Step[]): Promise<void> {
   const settings = {
     'group.id': 'workers',
     'partition.assignment.strategy': demand === 'balanced' ? 'range' : 'cooperative-sticky',
@@ -52,11 +69,11 @@ async function run(attempt: Attempt, demand: Demand, partitions: number, changes
     'metadata.max.age.ms': '1000',
     'fetch.max.wait.ms': '1000',
   }
-  const consumers = changes.flatMap(({ kind, who }) =>
-    kind === 'start' ? { ...memberOf('workers', who), settings, isSpare: true } : [],
-  )
+  const consumers = steps
+    .flat()
+    .flatMap(({ kind, who }) => (kind === 'start' ? { ...memberOf('workers', who), settings, isSpare: true } : []))
   const group = new Group(await Trial.start(attempt, sceneOf(1, { partitions, consumers })), demand)
-  for (const change of changes) await group.undergo(change)
+  for (const step of steps) await group.undergo([step].flat())
 }
 
 class Group {
@@ -76,17 +93,19 @@ class Group {
     }
   }
 
-  async undergo(change: Action): Promise<void> {
+  async undergo(changes: readonly Action[]): Promise<void> {
     const trial = this.#trial
     const { calls } = trial.attempt
     // The old members hear of their new shares later than a newcomer does.
-    if (this.#demand === 'cooperative' && change.kind === 'start')
+    if (this.#demand === 'cooperative' && changes.some(({ kind }) => kind === 'start'))
       for (const member of this.#members) trial.delay(1, member, 50)
-    if (change.kind === 'partitions') this.#partitions = change.count
-    else if (change.kind === 'start') this.#members.add(change.who)
-    else this.#members.delete(change.who)
+    for (const change of changes) {
+      if (change.kind === 'partitions') this.#partitions = change.count
+      else if (change.kind === 'start') this.#members.add(change.who)
+      else this.#members.delete(change.who)
+    }
     const [needed, revoked, first] = [this.#movesNeeded(), this.#revocations(), calls.length]
-    trial.act(change)
+    for (const change of changes) trial.act(change)
     await trial.until(() => calls.length > first)
     for (let seen = first; seen < calls.length; await trial.until(() => calls.length > seen, QUIET_MS)) {
       seen = calls.length

@@ -79,8 +79,8 @@ export const compaction: Assignment<Code> = {
       points: 2,
       uses: ['cleanableEnd'],
       hint: inBoth(
-        'A transaction can be replicated and still abort. Math.min takes null for 0.',
-        '트랜잭션은 복제된 뒤에도 중단될 수 있습니다. Math.min은 null을 0으로 취급합니다.',
+        'A transaction can be replicated and still abort. What about the records before it? Math.min takes null for 0.',
+        '트랜잭션은 복제된 뒤에도 중단될 수 있습니다. 그 앞의 레코드는 어떨까요? Math.min은 null을 0으로 취급합니다.',
       ),
     },
     randomStage,

@@ -16,6 +16,10 @@ const PAUSE_MS = 300
 /** The key of the records that only make segments roll. */
 const FILLER = 'Z'
 
+const FOR_EVER = inBoth('for ever', '끝없이')
+const WHILE_OPEN = inBoth('as long as any transaction is open', '트랜잭션이 하나라도 열려 있는 한 계속')
+const WHILE_BEHIND = inBoth('as long as the followers are a little behind', '팔로워가 조금이라도 뒤처져 있는 한 계속')
+
 export const scripts: Scripts = {
   async latest(attempt) {
     const table = await Table.start(attempt)
@@ -44,14 +48,20 @@ export const scripts: Scripts = {
     await requests.write([{ key: 'A', value: 'Jeju' }], { acks: 1 })
     await table.roll()
     await table.checkValues()
+    await (await Table.start(attempt, 3)).cleanWithSlowFollowers()
   },
   async transaction(attempt) {
     const table = await Table.start(attempt)
     // The first transaction starts at offset 0, which is easily taken for none.
-    await table.abortChangeOf('B', 'Busan')
+    await table.abortChangeOf('B', () => table.put(['B', 'Busan']))
     await table.put(['A', 'Seoul'], ['A', 'Busan'])
     await table.abortChangeOf('A')
     await table.put(['A', 'Jeju'])
+    await table.clean()
+    await table.put(['A', 'Ulsan'])
+    // After a pause, the transaction itself closes the segment with this value, so no round sees it before it is open.
+    await table.trial.wait(PAUSE_MS)
+    await table.abortChangeOf('A', () => table.clean(WHILE_OPEN))
     await table.clean()
   },
   async random(attempt) {
@@ -122,8 +132,8 @@ class Table {
     }
   }
 
-  /** A transaction changes a key, stays open while the cleaner runs, and aborts. The shop may write a value `meanwhile`. */
-  async abortChangeOf(key: string, meanwhile?: string): Promise<void> {
+  /** A transaction changes a key, stays open while the cleaner runs, and aborts. It writes again after `meanwhile`. */
+  async abortChangeOf(key: string, meanwhile?: () => Promise<unknown>): Promise<void> {
     const { trial } = this
     const producer = await trial.inside(async () => {
       const opened = trial.clientOf(SHOP).transactionalProducer({ transactionalId: SHOP })
@@ -137,7 +147,7 @@ class Table {
     }
     await change()
     if (meanwhile !== undefined) {
-      await this.put([key, meanwhile])
+      await meanwhile()
       await change()
     }
     await this.roll()
@@ -147,16 +157,30 @@ class Table {
   }
 
   /** Afterwards, the log must have exactly the latest record of each key. Returns the log. */
-  async clean(): Promise<readonly StoredRecord[]> {
+  async clean(howLong = FOR_EVER): Promise<readonly StoredRecord[]> {
     await this.roll()
     const log = await this.checkValues()
     const old = log.find(({ key, offset }) => offset < (this.#latest.get(key!)?.offset ?? 0))
     if (old === undefined) return log
     const what = inBoth(
-      `The record of key ${old.key || '""'} at offset ${old.offset} has been replaced, but the cleaner leaves it there. This log grows for ever.`,
-      `오프셋 ${old.offset}에 있는 키 ${old.key || '""'}의 레코드는 이미 대체되었는데도 클리너가 지우지 않습니다. 로그가 끝없이 커집니다.`,
+      `The record of key ${old.key || '""'} at offset ${old.offset} has been replaced, but the cleaner leaves it there. This log grows ${howLong.en}.`,
+      `오프셋 ${old.offset}에 있는 키 ${old.key || '""'}의 레코드는 이미 대체되었는데도 클리너가 지우지 않습니다. 로그가 ${howLong.ko} 커집니다.`,
     )
     throw this.#failure(what, old.offset, 'timid', this.#latest.get(old.key!)!.atMs)
+  }
+
+  /** The high watermark passes a replaced record, but never reaches the active segment. */
+  async cleanWithSlowFollowers(): Promise<void> {
+    const { trial, requests } = this
+    const [leader, ...followers] = trial.picture.isr
+    for (const follower of followers) trial.delay(leader!, follower, 3 * PAUSE_MS)
+    this.#latest.set('A', { offset: 1, value: 'Busan', atMs: trial.nowMs })
+    requests.send(
+      leader!,
+      ['Seoul', 'Busan'].map((value) => ({ key: 'A', value })),
+    )
+    for (let count = 0; count < 2; count++) await this.roll()
+    await this.clean(WHILE_BEHIND)
   }
 
   async expire(): Promise<void> {

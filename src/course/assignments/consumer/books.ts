@@ -6,10 +6,15 @@ import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 /** The topic for records that are not orders. */
 export const REJECTED = 'rejected'
 
+/** The value of a record that is not an order: its bytes in Latin-1, or null. */
+type Invalid = string | null
+
+export const isInvalid = (record: Order | Invalid): record is Invalid => record === null || typeof record === 'string'
+
 /** One run. It is passed into the simulation as JSON. */
 export interface Setup {
-  /** In the order in which the shop sends them. A text is an invalid record: its bytes in Latin-1, or no value if it is empty. */
-  readonly records: readonly (Order | string)[]
+  /** In the order in which the shop sends them. */
+  readonly records: readonly (Order | Invalid)[]
   /** The calls of the bank that time out, by their number, before or after they take effect. */
   readonly timeouts: Readonly<Record<number, 'before' | 'after'>>
   readonly instances: number
@@ -28,7 +33,7 @@ export interface Books {
   /** The last error that kafkajs has caught from the student's handler, other than the bank's. */
   error?: Error
   /** At the last look: a value that the topic `rejected` lacks, or else one that does not belong there. */
-  misfiled?: string | undefined
+  misfiled?: Invalid | undefined
 }
 
 /** The first charge that is not the next order of its customer. If there is none, the orders that are still unpaid. */
@@ -36,9 +41,7 @@ export function audit(
   { records }: Setup,
   { calls }: Books,
 ): { readonly unpaid: readonly Order[]; readonly wrong?: { readonly what: Bilingual; readonly call: BankCall } } {
-  const orders = [
-    ...new Map(records.flatMap((each) => (typeof each === 'string' ? [] : [[each.id, each] as const]))).values(),
-  ]
+  const orders = [...new Map(records.flatMap((each) => (isInvalid(each) ? [] : [[each.id, each] as const]))).values()]
   const unpaid = [...orders]
   for (const call of calls.filter(({ isCharged }) => isCharged)) {
     const { customer, amount } = call.charge

@@ -95,7 +95,7 @@ function consequenceOf(
     return inBoth(`${unpaid} is never charged.`, `${unpaid} 주문이 끝내 결제되지 않습니다.`)
   if (invariant !== REJECTED || misfiled === undefined)
     return inBoth(`The simulation has stopped: ${message}`, `시뮬레이션이 멈췄습니다: ${message}`)
-  const value = inspect(/^[ -~]*$/.test(misfiled) ? misfiled || null : Buffer.from(misfiled, 'latin1'))
+  const value = inspect(misfiled === null || /^[ -~]*$/.test(misfiled) ? misfiled : Buffer.from(misfiled, 'latin1'))
   if (!records.includes(misfiled))
     return inBoth(
       `The topic ${REJECTED} has ${value}, which is none of the invalid records.`,

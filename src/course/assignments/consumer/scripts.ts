@@ -4,11 +4,13 @@ import type { Order } from '../../../../course/types.d.ts'
 import { apis } from '../../../protocol/apis.ts'
 import type { Fault } from '../../../sim/plan/plan.ts'
 import type { Scripts } from '../../engine/attempt.ts'
+import type { Setup } from './books.ts'
 import { runService } from './run-service.ts'
 
 const INVALID = [
   '{"id":"order-',
   'null',
+  null,
   '',
   '\xff\xfe',
   '{"customer":"A","amount":500}',
@@ -82,7 +84,7 @@ export const scripts: Scripts = {
   random(attempt) {
     const { choose } = attempt
     const side = (purpose: string) => choose.pick(purpose, ['before', 'after'])
-    const sent: readonly (Order | string)[] = ordersOf(choose.between('orders', 10, 16))
+    const sent: Setup['records'] = ordersOf(choose.between('orders', 10, 16))
     const records = [
       ...sent.toSpliced(choose.between('place', 0, 9), 0, choose.pick('invalid', INVALID)),
       choose.pick('repeated', sent),

@@ -3,7 +3,7 @@
 import type { Kafka, logCreator } from 'kafkajs'
 import type { Bank } from '../../../../course/types.d.ts'
 import type { ProcessContext, Simulation } from '../../../testing/simulated/definition.ts'
-import { audit, type Books, REJECTED, type Setup } from './books.ts'
+import { audit, type Books, isInvalid, REJECTED, type Setup } from './books.ts'
 
 export interface Service {
   start(kafka: Kafka, bank: Bank): unknown
@@ -39,10 +39,11 @@ export function simulationOf(setup: Setup, load: () => Promise<Service>): Simula
     eventually: {
       payments: ({ outside }) => audit(setup, outside).unpaid.length === 0,
       [REJECTED]: ({ records, outside }) => {
-        const found = new Set(records(REJECTED).map(({ value }) => Buffer.from(value ?? []).toString('latin1')))
-        const invalid = setup.records.filter((each) => typeof each === 'string')
-        outside.misfiled =
-          invalid.find((text) => !found.has(text)) ?? [...found].find((text) => !invalid.includes(text))
+        const found = new Set(
+          records(REJECTED).map(({ value }) => (value === null ? null : Buffer.from(value).toString('latin1'))),
+        )
+        const invalid = setup.records.filter(isInvalid)
+        outside.misfiled = [...invalid, ...found].find((value) => found.has(value) !== invalid.includes(value))
         return outside.misfiled === undefined
       },
     },
@@ -55,8 +56,8 @@ async function sell({ records }: Setup, { producer }: ProcessContext<Books>): Pr
     if (index >= BACKLOG) await new Promise((resolve) => setTimeout(resolve, 250))
     await producer.send(
       TOPIC,
-      typeof each === 'string'
-        ? { key: 'A', value: each === '' ? null : Buffer.from(each, 'latin1') }
+      isInvalid(each)
+        ? { key: 'A', value: each === null ? null : Buffer.from(each, 'latin1') }
         : { key: each.customer, value: JSON.stringify(each) },
     )
   }

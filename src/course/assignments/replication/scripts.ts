@@ -37,6 +37,7 @@ export const scripts: Scripts = {
     trial.delay(leader, first, 700)
     await load(replicas, 2 * LAG_MS + 1000, 1)
     await replicas.expectOutOfSync(first, 0)
+    await silentHeir(attempt)
   },
   async join(attempt) {
     const replicas = await Replicas.start(attempt)
@@ -112,6 +113,23 @@ async function keepsUp(replicas: Replicas, follower: number): Promise<void> {
   const what = inBoth(
     `Broker ${follower} copies every order in the time allowed, but the ISR shrinks. One more failure would stop the shop.`,
     `브로커 ${asSubject(follower)} 모든 주문을 허용된 시간 안에 복제하는데도 ISR이 줄었습니다. 장애가 하나만 더 나면 shop이 멈춥니다.`,
+  )
+  throw new Failure(what, 'bold')
+}
+
+/** A follower cannot fetch while the shop is idle, so it misses nothing. Then it is the only broker left. */
+async function silentHeir(attempt: Attempt): Promise<void> {
+  const replicas = await Replicas.start(attempt)
+  const { trial } = replicas
+  const [leader, heir, other] = replicas.line
+  await replicas.write()
+  trial.cut(leader, heir)
+  await trial.wait(3 * LAG_MS)
+  for (const node of [leader, other]) trial.kill(node)
+  if (await trial.until(() => trial.picture.leader === heir)) return
+  const what = inBoth(
+    `Broker ${heir} has every order, but was removed from the ISR. Now the others are dead, and the partition has no leader.`,
+    `브로커 ${asSubject(heir)} 모든 주문을 갖고 있는데도 ISR에서 빠졌습니다. 다른 브로커들이 죽자 파티션에 리더가 없습니다.`,
   )
   throw new Failure(what, 'bold')
 }
