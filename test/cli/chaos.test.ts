@@ -12,7 +12,9 @@ test('a small campaign says what struck, what came out and where the report is',
   expect(stdout).toContain('No invariant was violated.')
   expect(stdout).toContain('Faults injected:')
   expect(stdout).toMatch(/Never happened: /)
-  for (const gap of ['APIs never called', 'Broker settings never changed', 'Invariants never checked']) {
+  const [, called, served] = /called (\d+) of (\d+) APIs/.exec(stdout)!
+  expect(stdout.includes('\nAPIs never called: ')).toBe(called !== served)
+  for (const gap of ['Broker settings never changed', 'Invariants never checked']) {
     expect(stdout).toContain(`\n${gap}: `)
   }
   const [, page] = /^Report: (.+)$/m.exec(stdout) ?? []

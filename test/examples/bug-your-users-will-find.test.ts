@@ -18,7 +18,7 @@ const example = blocksOf(guide).find((block) => block.includes('assertUnderFault
 beforeAll(async () => {
   await unpack((await pack(folder)).file, folder)
   const { dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { dependencies: object }
-  for (const name of [...Object.keys(dependencies), 'vitest', 'fast-check', 'kafkajs']) {
+  for (const name of [...Object.keys(dependencies), 'vitest', 'fast-check']) {
     mkdirSync(join(folder, 'node_modules', name, '..'), { recursive: true })
     symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name))
   }

@@ -48,7 +48,7 @@ test('the Jobs match the schemas of Kubernetes', ({ skip }) => {
     example('kubernetes-merge.yaml'),
     example('kubernetes-bench.yaml'),
   )
-  expect(output.match(/passed for resource/g), output).toHaveLength(3)
+  expect(output.match(/passed for resource/g), output).toHaveLength(5)
   expect(status).toBe(0)
   expect(validate(misspelt('kubernetes-merge.yaml', 'backoffLimit', 'backofLimit')).output).toContain('backofLimit')
 })
