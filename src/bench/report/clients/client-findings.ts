@@ -16,7 +16,7 @@ export function megabytesPerSecond({ settings }: ClientBenchmark, result: Client
 export const cpuOf = (result: ClientResult): Interval => scaled(result.cpuSecondsPerGigabyte)
 export const p99Of = ({ latency }: ClientResult): Interval | undefined => latency && percentileOf(latency, 'p99')
 
-export function resultsOf({ results }: ClientBenchmark, { name }: ClientCard): readonly ClientResult[] {
+function resultsOf({ results }: ClientBenchmark, { name }: ClientCard): readonly ClientResult[] {
   return results.filter(({ client }) => client === name)
 }
 
