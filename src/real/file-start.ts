@@ -26,3 +26,8 @@ export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 
   if (second === 0 && first !== 0) return 'utf-16le'
   return first === 0 && second !== undefined && second !== 0 ? 'utf-16be' : 'utf-8'
 }
+
+/** Decodes UTF-8 or UTF-16, drops a byte-order mark, and replaces invalid bytes. */
+export function decodeFile(bytes: Uint8Array): string {
+  return new TextDecoder(encodingOf(bytes)).decode(bytes)
+}

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'no
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import type { Language } from '../../lab/bilingual.ts'
-import { encodingOf, readAtMost } from '../../real/file-start.ts'
+import { decodeFile, readAtMost } from '../../real/file-start.ts'
 import type { Assignment } from '../engine/assignment.ts'
 import type { Source } from '../engine/solution.ts'
 import { classroomWorkflow } from './classroom-workflow.ts'
@@ -87,5 +87,5 @@ function textOf(path: string): string {
   const bytes = readAtMost(path, SOURCE_BYTES_MAX + 1)
   if (bytes.length > SOURCE_BYTES_MAX)
     throw new InvalidFolder(`${path} is larger than 1 MB; a solution has about 100 lines`)
-  return new TextDecoder(encodingOf(bytes)).decode(bytes)
+  return decodeFile(bytes)
 }

@@ -2,7 +2,7 @@
 
 import { closeSync, fstatSync, lstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs'
 import { join, normalize, sep } from 'node:path'
-import { encodingOf, readAtMost } from '../../../real/file-start.ts'
+import { decodeFile, readAtMost } from '../../../real/file-start.ts'
 import { systemCodeOf } from '../../../real/system-errors.ts'
 import { messageOf } from '../../../world/message-of.ts'
 import type { Bilingual, Language } from '../../bilingual.ts'
@@ -133,5 +133,5 @@ async function* inEntry(path: string, entry: ZipEntry, budget: Budget, depth: nu
 /** Attempt lines are ASCII, so they survive being read as UTF-8 from any other single-byte or Korean encoding. */
 function textOf(path: string, bytes: Uint8Array): SubmittedFile {
   if (bytes.length > TEXT_BYTES_MAX) return { path, problem: problems.tooLarge(TEXT_BYTES_MAX) }
-  return { path, text: new TextDecoder(encodingOf(bytes)).decode(bytes) }
+  return { path, text: decodeFile(bytes) }
 }

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
 import { parseEnv } from 'node:util'
-import { encodingOf } from '../../../real/file-start.ts'
+import { decodeFile } from '../../../real/file-start.ts'
 
 const FOLDERS_MAX = 2000
 
@@ -31,8 +31,7 @@ function entriesOf(folder: string) {
 
 /** Reads UTF-8 or UTF-16, which PowerShell writes, and drops a byte-order mark. */
 export function readText(path: string | URL): string {
-  const bytes = readFileSync(path)
-  return new TextDecoder(encodingOf(bytes)).decode(bytes)
+  return decodeFile(readFileSync(path))
 }
 
 /** Node 20 takes a line of spaces for the start of the next name. */
