@@ -70,7 +70,7 @@ test('with the consumer protocol, two processes do not wait for the sessions of 
   })
 })
 
-describe.skipIf(python === undefined)('samsa chaos', () => {
+describe.skipIf(python === undefined)('samsa chaos (needs SAMSA_PYTHON)', () => {
   const { run, path } = samsaInTests()
   const fromHere = (file: string): string => fileURLToPath(new URL(file, import.meta.url))
   const passed = { code: 0, stdout: expect.stringContaining('PASSED') }

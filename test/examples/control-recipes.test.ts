@@ -18,6 +18,7 @@ function runRecipe(name: string, command: string, ...args: readonly string[]): P
   return output(command, args, { env: { PATH: `${path('bin')}${delimiter}${process.env['PATH']}` } })
 }
 
+// Windows skips all three, because it cannot execute the link that `runRecipe` puts on the PATH.
 test.skipIf(isWindows || python === undefined)('the pytest fixture (needs SAMSA_CONTROL_PYTHON)', async () => {
   expect(await runRecipe('python', python!, '-m', 'pytest', path('python'))).toContain('2 passed')
 })

@@ -11,7 +11,7 @@ const { start } = samsaInTests()
 const MARKUP = '<img src=x>'
 
 test.skipIf(whyNoChromium !== undefined)(
-  'the live page shows a client as text, and a click kills and starts a broker',
+  'the live page shows a client as text, and a click kills and starts a broker (needs Chromium)',
   async () => {
     const samsa = start(['up', '--ui', '--port', '0', '--topic', 'orders', '--set', 'offsets.topic.num.partitions=1'])
     const [, bootstrap, url] = await samsa.says(/^ready (\S+)\nopen (\S+)/m)
