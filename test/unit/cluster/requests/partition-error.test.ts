@@ -13,8 +13,11 @@ const both = [0, 1].map((partition) => ({ topic: 'orders', partition }))
 test.for([false, true])('an error fails one partition of a Produce request; carriedOut: %s', async (carriedOut) => {
   await using cluster = await start()
   cluster.respond('Produce', { error: 'INVALID_RECORD', ...both[1]!, carriedOut })
-  const producer = cluster.client().producer({ idempotent: false })
-  const outcomes = await Promise.all(both.map((place) => producer.send({ ...place, key: 'a', value: null })))
+  // Each batch has its own linger timer, so only a flush is sure to put both into one request.
+  const producer = cluster.client().producer({ idempotent: false, lingerMs: 60_000 })
+  const sending = both.map((place) => producer.send({ ...place, key: 'a', value: null }))
+  await producer.flush()
+  const outcomes = await Promise.all(sending)
   expect(cluster.requestCounts.Produce).toBe(1)
   expect(outcomes).toMatchObject([{ kind: 'acknowledged' }, { error: 'INVALID_RECORD' }])
   expect((await cluster.records('orders')).map(({ partition }) => partition)).toEqual(carriedOut ? [0, 1] : [0])
