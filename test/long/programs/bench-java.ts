@@ -12,7 +12,6 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { ClientBenchmark } from '../../../src/bench/clients/client-benchmark.ts'
-import { clientSettings } from '../../../src/bench/clients/client-points.ts'
 import { estimateOf, marginOf, pairedRatios } from '../../../src/bench/figures/estimate.ts'
 import { differenceOf } from '../../../src/bench/figures/statistics.ts'
 import { exampleValues } from '../../../src/bench/load/batch-pool.ts'
@@ -22,6 +21,8 @@ import { count, print, program, requireApache, skip } from './program.ts'
 
 const RECORD_BYTES = 1_000
 const MARGIN_MAX = 0.25
+/** The driver deletes its topic after each run. The tool's one long run must not fill the page cache either. */
+const SMALL_LOG = ['file.delete.delay.ms=0', 'segment.bytes=33554432', 'retention.bytes=33554432']
 
 const { rounds, quick = false } = program('bench-java', 'Compares the Java driver with kafka-producer-perf-test.')
   .option('--rounds <n>', 'the number of runs of each', count, 8)
@@ -31,7 +32,9 @@ const { rounds, quick = false } = program('bench-java', 'Compares the Java drive
 
 const apache = async (...args: string[]) => (await promisify(execFile)(requireApache(), args)).stdout
 const jars = (await apache('install')).trim()
-const { brokers, directory } = await benchBrokers(['samsa'])
+const { brokers, directory } = await benchBrokers(['samsa'], async () => ({
+  'log.retention.check.interval.ms': '200',
+}))
 const { address } = brokers[0]!
 const payload = join(directory, 'events.txt')
 // Both read one record from each line, and a generated value has several lines.
@@ -60,10 +63,9 @@ async function driverRate(): Promise<number> {
 }
 
 async function toolRate(topic: string): Promise<number> {
-  // A run of the driver ends after this many records, and its warm-up has at least four runs.
-  const records = Math.ceil(clientSettings(1, quick).bytesMax / RECORD_BYTES)
-  const warmUp = quick ? 100 : 4 * records
-  await samsa('topics', 'create', topic, '--partitions', '4', '--config', 'file.delete.delay.ms=0')
+  // On two cores, the tool's rate rises for over two million records, and dips when its warm-up ends.
+  const [warmUp, records] = quick ? [100, 30_000] : [3_000_000, 1_500_000]
+  await samsa('topics', 'create', topic, '--partitions', '4', ...SMALL_LOG.flatMap((setting) => ['--config', setting]))
   const output = await apache(
     ...['producer-perf', '--bootstrap-server', address, '--topic', topic, '--payload-file', payload],
     ...['--throughput', '-1', '--num-records', String(warmUp + records), '--warmup-records', String(warmUp)],
