@@ -36,7 +36,7 @@ test('the hash of a campaign does not depend on the number of jobs, nor on runni
 })
 
 test('a violation is reported as a story, with one command that replays it', async () => {
-  const mutant = 'redpanda-3077-only-the-last-batch-is-remembered'
+  const mutant = 'kafka-3968-directory-not-synced'
   const { code, stdout } = await run('chaos', '--mutant', mutant, '--json', 'out.json')
   expect(code).toBe(10)
   const story = stdout.slice(stdout.search(/^[A-Z ]+ VIOLATED/m)).split('\n\n')[0]!
