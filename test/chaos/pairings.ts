@@ -237,6 +237,11 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
       },
     ],
   },
+  'false-alarms/fetch-reads-many-partitions': {
+    patches: [
+      { file: 'sim/invariants/progress/answers-come-when-they-can.ts', replace: 'syncsUs + readsUs', by: 'syncsUs' },
+    ],
+  },
   'false-alarms/throttled-client-is-paused': {
     patches: [
       {

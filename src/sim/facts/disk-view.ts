@@ -9,6 +9,8 @@ import { type FileName, firstFileFrom, Listing, parseFileName } from './listing.
 
 export interface ViewedDisk {
   readonly profile?: { readonly ignoresCase?: boolean }
+  /** The sum of the latencies of all reads so far. */
+  readonly readUs?: number
   /** The sorted names of the directories. */
   directories(): readonly string[]
   /** The files in a directory, sorted by name. The array is replaced when they change. */

@@ -48,6 +48,8 @@ export class SimDisk {
   readonly profile: DiskProfile
   readonly wallMs: () => number
   readonly crash: (how: 'kill' | 'powerLoss') => void
+  /** The sum of the latencies of all reads so far. */
+  readUs = 0
   readonly counters: DiskCounters = {
     delays: 0,
     stalls: 0,
@@ -156,6 +158,7 @@ export class SimDisk {
     const isSlow = loop.nowUs < this.#slowUntilUs
     const latencyUs = least + beyond + (isSlow ? this.#slowByUs : 0)
     loop.onDisturbance?.({ node, resource: isSlow ? 'disk' : 'busy', untilUs: loop.nowUs + latencyUs })
+    if (kind === 'read') this.readUs += latencyUs
     return latencyUs
   }
 

@@ -21,6 +21,8 @@ import { innerCheck, type Outcome } from '../invariant.ts'
 const QUORUM_SYNCS = 15
 /** The number of pending requests to remember. A request whose connection broke never gets a response. */
 const PENDING_MAX = 512
+/** The disk also reads for other requests, which must not excuse a long wait. */
+const READS_US_MAX = 30_000
 const FLUSHES_MAX = 32
 const ACKS_LEADER = 1
 
@@ -36,16 +38,26 @@ class LogTimes {
   flushes: { readonly endOffset: number; readonly atUs: number }[] = []
 }
 
+interface RequestTimes {
+  readonly beganUs?: number
+  doneUs?: number
+  /** The disk's total time for reads at those two moments. */
+  readonly readBeforeUs?: number
+  readAfterUs?: number
+}
+
 class State {
   /**
    * When the broker began to handle each request and when its response was ready, by client, API and correlation id. Two
    * connections may share all three, and trace events do not say which is which, so such an entry has no start.
    */
-  readonly pending = new Map<string, { readonly beganUs?: number; doneUs?: number }>()
+  readonly pending = new Map<string, RequestTimes>()
   /** By directory. */
   readonly logs = new DefaultMap<string, LogTimes>(() => new LogTimes())
   imageUs = 0
 }
+
+const readUsOf = ({ options }: Node): number => options.disk.readUs ?? 0
 
 /** A fact of the quorum has no partition. */
 function changed({ logs }: State, fact: AtNode & { readonly partition?: string }, { nowUs }: Model): void {
@@ -92,12 +104,14 @@ export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when th
     if ((api !== apis.fetch.key && api !== apis.produce.key) || !model.node(node).isServing) return
     if (pending.size >= PENDING_MAX) pending.delete(pending.keys().next().value!)
     const key = `${clientId}/${api}/${correlationId}`
-    pending.set(key, pending.has(key) ? {} : { beganUs: model.nowUs })
+    pending.set(key, pending.has(key) ? {} : { beganUs: model.nowUs, readBeforeUs: readUsOf(model.node(node)) })
   },
-  RequestAnswered({ pending }, { api, clientId, correlationId }, { nowUs }) {
+  RequestAnswered({ pending }, { node, api, clientId, correlationId }, model) {
     if (api !== apis.fetch.key && api !== apis.produce.key) return
     const times = pending.get(`${clientId}/${api}/${correlationId}`)
-    if (times !== undefined) times.doneUs = nowUs
+    if (times === undefined) return
+    times.doneUs = model.nowUs
+    times.readAfterUs = readUsOf(model.node(node))
   },
   ProduceResponse: checkResponse,
   FetchResponse: checkResponse,
@@ -108,7 +122,7 @@ type Response = FactOf<'ProduceResponse' | 'FetchResponse'>
 function checkResponse({ pending, logs, imageUs }: State, response: Response, model: Model): Outcome {
   const { api, clientId, correlationId } = response.request
   const key = `${clientId}/${api.key}/${correlationId}`
-  const { beganUs, doneUs } = pending.get(key) ?? {}
+  const { beganUs, doneUs, readBeforeUs = 0, readAfterUs = 0 } = pending.get(key) ?? {}
   const node = model.node(response.node)
   if (beganUs === undefined) return undefined
   pending.delete(key)
@@ -120,7 +134,10 @@ function checkResponse({ pending, logs, imageUs }: State, response: Response, mo
   const { partitions, completed, readyUs } = wait
   const where = partitions[0] === undefined ? {} : { partition: partitions[0] }
   // The quorum handles one event at a time, and some of them wait for the disk.
-  const momentUs = node.momentUs + (partitions[0] === METADATA_DIRECTORY ? QUORUM_SYNCS * node.options.syncUs : 0)
+  const syncsUs = partitions[0] === METADATA_DIRECTORY ? QUORUM_SYNCS * node.options.syncUs : 0
+  // A fetch reads its session's partitions one after another, including those that the response leaves out.
+  const readsUs = response.type === 'FetchResponse' ? Math.min(readAfterUs - readBeforeUs, READS_US_MAX) : 0
+  const momentUs = node.momentUs + syncsUs + readsUs
   const lateUs = doneUs - Math.max(beganUs, imageUs, ...readyUs)
   const [heldMs, allowedMs] = [Math.round((doneUs - beganUs) / 1000), Math.max(wait.allowedMs, 0)]
   if (completed !== undefined && lateUs > momentUs) {
