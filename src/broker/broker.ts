@@ -282,6 +282,7 @@ export class Broker {
     groups.stop()
     this.#parts.transactions.stop()
     this.#parts.verifier.stop()
+    this.#parts.shareState.stop()
     partitions.stop()
     await this.#until((done) => this.#clients.close(done))
     // On a full disk the previous checkpoint stays. That is safe, because a lower high watermark soon catches up.

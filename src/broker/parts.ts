@@ -17,6 +17,9 @@ import type { NodeSasl } from './config/sasl/node-sasl.ts'
 import { Controller } from './controller/controller.ts'
 import { ProducerIds } from './controller/producer-ids.ts'
 import { Refusal } from './controller/refusal.ts'
+import { InternalTopic } from './coordinator/internal-topic.ts'
+import { internalTopics } from './coordinator/internal-topics.ts'
+import { ShareStateClient } from './coordinator/share-state-client.ts'
 import { Counters } from './counters/counters.ts'
 import { ByteBudget } from './delayed/byte-budget.ts'
 import { FetchSessions } from './fetch/fetch-sessions.ts'
@@ -152,7 +155,7 @@ export function makeParts(options: PartsOptions): Parts {
   return Object.assign(parts, coordinatorsOf(parts))
 }
 
-type Coordinators = Pick<Parts, 'groups' | 'transactions' | 'verifier'>
+type Coordinators = Pick<Parts, 'groups' | 'transactions' | 'verifier' | 'shareState'>
 
 function controllerOf(
   { world, observer, settings, place, rules, directory, beforeApply }: PartsOptions,
@@ -256,6 +259,12 @@ function coordinatorsOf(parts: Parts): Coordinators {
     hasFellowVoters: place.isController && place.voters.size > 1,
     askController: linksOf(() => parts).askController,
   }
+  const shareState = new ShareStateClient({
+    clock: world.clock,
+    nodeId: parts.nodeId,
+    topic: new InternalTopic(internalTopics.shareState, shared),
+    channel: brokerChannelOf(parts),
+  })
   const groups = new Groups(shared)
   const transactions = new Transactions({ producerIds, ...shared, channel: brokerChannelOf(parts) })
   const verifier = new TransactionVerifier({
@@ -268,7 +277,7 @@ function coordinatorsOf(parts: Parts): Coordinators {
     sizes: world.sizes,
     coordinators: transactions.topic,
   })
-  return { groups, transactions, verifier }
+  return { groups, transactions, verifier, shareState }
 }
 
 /** Creates a channel with connections of its own to the other brokers. */

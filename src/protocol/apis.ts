@@ -93,6 +93,31 @@ import {
   describeTopicPartitionsRequest,
   describeTopicPartitionsResponse,
 } from './messages/75-describe-topic-partitions.ts'
+import { shareGroupHeartbeatRequest, shareGroupHeartbeatResponse } from './messages/76-share-group-heartbeat.ts'
+import { shareGroupDescribeRequest, shareGroupDescribeResponse } from './messages/77-share-group-describe.ts'
+import {
+  initializeShareGroupStateRequest,
+  initializeShareGroupStateResponse,
+} from './messages/83-initialize-share-group-state.ts'
+import { readShareGroupStateRequest, readShareGroupStateResponse } from './messages/84-read-share-group-state.ts'
+import { writeShareGroupStateRequest, writeShareGroupStateResponse } from './messages/85-write-share-group-state.ts'
+import { deleteShareGroupStateRequest, deleteShareGroupStateResponse } from './messages/86-delete-share-group-state.ts'
+import {
+  readShareGroupStateSummaryRequest,
+  readShareGroupStateSummaryResponse,
+} from './messages/87-read-share-group-state-summary.ts'
+import {
+  describeShareGroupOffsetsRequest,
+  describeShareGroupOffsetsResponse,
+} from './messages/90-describe-share-group-offsets.ts'
+import {
+  alterShareGroupOffsetsRequest,
+  alterShareGroupOffsetsResponse,
+} from './messages/91-alter-share-group-offsets.ts'
+import {
+  deleteShareGroupOffsetsRequest,
+  deleteShareGroupOffsetsResponse,
+} from './messages/92-delete-share-group-offsets.ts'
 import { ANY_LATER, type Message } from './schema.ts'
 
 /** One API. */
@@ -227,6 +252,41 @@ export const apis = {
     'DescribeTopicPartitions',
     describeTopicPartitionsRequest,
     describeTopicPartitionsResponse,
+  ),
+  shareGroupHeartbeat: api(76, 'ShareGroupHeartbeat', shareGroupHeartbeatRequest, shareGroupHeartbeatResponse),
+  shareGroupDescribe: api(77, 'ShareGroupDescribe', shareGroupDescribeRequest, shareGroupDescribeResponse),
+  initializeShareGroupState: api(
+    83,
+    'InitializeShareGroupState',
+    initializeShareGroupStateRequest,
+    initializeShareGroupStateResponse,
+  ),
+  readShareGroupState: api(84, 'ReadShareGroupState', readShareGroupStateRequest, readShareGroupStateResponse),
+  writeShareGroupState: api(85, 'WriteShareGroupState', writeShareGroupStateRequest, writeShareGroupStateResponse),
+  deleteShareGroupState: api(86, 'DeleteShareGroupState', deleteShareGroupStateRequest, deleteShareGroupStateResponse),
+  readShareGroupStateSummary: api(
+    87,
+    'ReadShareGroupStateSummary',
+    readShareGroupStateSummaryRequest,
+    readShareGroupStateSummaryResponse,
+  ),
+  describeShareGroupOffsets: api(
+    90,
+    'DescribeShareGroupOffsets',
+    describeShareGroupOffsetsRequest,
+    describeShareGroupOffsetsResponse,
+  ),
+  alterShareGroupOffsets: api(
+    91,
+    'AlterShareGroupOffsets',
+    alterShareGroupOffsetsRequest,
+    alterShareGroupOffsetsResponse,
+  ),
+  deleteShareGroupOffsets: api(
+    92,
+    'DeleteShareGroupOffsets',
+    deleteShareGroupOffsetsRequest,
+    deleteShareGroupOffsetsResponse,
   ),
 } as const
 

@@ -16,6 +16,7 @@ import { quotaSettings } from './quota-settings.ts'
 import { replicationSettings } from './replication-settings.ts'
 import { saslSettings } from './sasl/sasl-settings.ts'
 import type { Setting } from './setting.ts'
+import { shareCoordinatorSettings } from './share-coordinator-settings.ts'
 import { tlsSettings } from './tls-settings.ts'
 import { transactionSettings } from './transaction-settings.ts'
 
@@ -228,6 +229,7 @@ export const brokerSettings = define({
   ...replicationSettings,
   ...offsetsSettings,
   ...transactionSettings,
+  ...shareCoordinatorSettings,
   ...groupSettings,
   ...internalSettings,
 })

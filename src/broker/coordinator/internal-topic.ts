@@ -84,8 +84,8 @@ export class InternalTopic {
       replicationFactor,
       assignments: [],
       configs: [
-        { name: 'cleanup.policy', value: 'compact' },
-        ...this.#configsOfKind(replicationFactor),
+        ...Object.entries(this.#kind.configs).map(([name, value]) => ({ name, value })),
+        ...this.#minIsrConfig(replicationFactor),
         {
           name: segmentBytes < SEGMENT_BYTES_MIN ? 'internal.segment.bytes' : 'segment.bytes',
           value: String(segmentBytes),
@@ -94,16 +94,12 @@ export class InternalTopic {
     }
   }
 
-  #configsOfKind(replicas: number) {
+  #minIsrConfig(replicas: number) {
     const { settings } = this.#options
     const { minIsr } = this.#kind
-    if (minIsr === undefined) return [{ name: 'compression.type', value: 'producer' }]
+    if (minIsr === undefined) return []
     const inSync = settings.isSet(minIsr) ? settings.value(minIsr) : Math.min(settings.value(minIsr), replicas)
-    return [
-      { name: 'compression.type', value: 'uncompressed' },
-      { name: 'min.insync.replicas', value: String(inSync) },
-      { name: 'unclean.leader.election.enable', value: 'false' },
-    ]
+    return [{ name: 'min.insync.replicas', value: String(inSync) }]
   }
 
   #replicationFactor(): number {

@@ -4,7 +4,7 @@ import type { BrokerSettingName } from '../config/broker-setting-table.ts'
 
 type TopicSetting<Suffix extends string> = Extract<
   BrokerSettingName,
-  `${'offsets.topic' | 'transaction.state.log'}.${Suffix}`
+  `${'offsets.topic' | 'transaction.state.log' | 'share.coordinator.state.topic'}.${Suffix}`
 >
 
 /** An internal topic, and the broker settings that configure it. */
@@ -15,8 +15,10 @@ export interface InternalTopicKind {
   readonly partitions: TopicSetting<'num.partitions'>
   readonly replicationFactor: TopicSetting<'replication.factor'>
   readonly segmentBytes: TopicSetting<'segment.bytes'>
-  /** If set, the topic has its own `min.insync.replicas` and no unclean elections, and nothing is appended below that minimum. */
+  /** If set, the topic has its own `min.insync.replicas`, and nothing is appended below that minimum. */
   readonly minIsr?: TopicSetting<'min.isr'>
+  /** The topic's other settings. */
+  readonly configs: Readonly<Record<string, string>>
   /** What happens if a partition is lost, as a clause for log lines. */
   readonly loss: string
 }
@@ -28,6 +30,7 @@ export const internalTopics = {
     partitions: 'offsets.topic.num.partitions',
     replicationFactor: 'offsets.topic.replication.factor',
     segmentBytes: 'offsets.topic.segment.bytes',
+    configs: { 'cleanup.policy': 'compact', 'compression.type': 'producer' },
     loss: 'its groups and offsets are lost',
   },
   transactions: {
@@ -37,7 +40,23 @@ export const internalTopics = {
     replicationFactor: 'transaction.state.log.replication.factor',
     segmentBytes: 'transaction.state.log.segment.bytes',
     minIsr: 'transaction.state.log.min.isr',
+    configs: {
+      'cleanup.policy': 'compact',
+      'compression.type': 'uncompressed',
+      'unclean.leader.election.enable': 'false',
+    },
     loss: 'its open transactions must be aborted with `samsa transactions abort`',
+  },
+  shareState: {
+    name: '__share_group_state',
+    stores: 'share partitions',
+    partitions: 'share.coordinator.state.topic.num.partitions',
+    replicationFactor: 'share.coordinator.state.topic.replication.factor',
+    segmentBytes: 'share.coordinator.state.topic.segment.bytes',
+    minIsr: 'share.coordinator.state.topic.min.isr',
+    // Compaction would lose updates, because those of a share partition have the same key.
+    configs: { 'cleanup.policy': 'delete', 'compression.type': 'producer', 'retention.ms': '-1' },
+    loss: 'the offsets of its share groups must be reset',
   },
 } as const satisfies Readonly<Record<string, InternalTopicKind>>
 

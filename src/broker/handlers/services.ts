@@ -12,6 +12,7 @@ import type { Authorizer } from '../authorization/authorizer.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { Controller } from '../controller/controller.ts'
 import type { ProducerIds } from '../controller/producer-ids.ts'
+import type { ShareStateClient } from '../coordinator/share-state-client.ts'
 import type { Counters } from '../counters/counters.ts'
 import type { ByteBudget } from '../delayed/byte-budget.ts'
 import type { FetchSessions } from '../fetch/fetch-sessions.ts'
@@ -54,6 +55,7 @@ export interface Services {
   readonly producerIds: ProducerIds
   readonly partitions: Partitions
   readonly groups: Groups
+  readonly shareState: ShareStateClient
   readonly transactions: Transactions
   readonly verifier: TransactionVerifier
   readonly fetchSessions: FetchSessions

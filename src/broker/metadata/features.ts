@@ -23,6 +23,8 @@ export const METADATA_VERSION = 'metadata.version'
 export const GROUP_VERSION = 'group.version'
 /** Level 1 stores flexible records, and level 2 ends every transaction with a new producer epoch. KIP-890. */
 export const TRANSACTION_VERSION = 'transaction.version'
+/** Level 1 enables share groups (KIP-932). Level 2 adds their dead-letter queues (KIP-1191). */
+export const SHARE_VERSION = 'share.version'
 /** KIP-966. */
 export const ELIGIBLE_LEADER_REPLICAS = 'eligible.leader.replicas.version'
 
@@ -31,7 +33,7 @@ export const SUPPORTED_FEATURES: readonly Feature[] = [
   { name: METADATA_VERSION, min: 25, max: 29, isServed: true },
   { name: ELIGIBLE_LEADER_REPLICAS, min: 0, max: 1, isServed: true },
   { name: GROUP_VERSION, min: 0, max: 1, isServed: true },
-  { name: 'share.version', min: 0, max: 1, isServed: false },
+  { name: SHARE_VERSION, min: 0, max: 1, isServed: false },
   { name: 'streams.version', min: 0, max: 1, isServed: false },
   { name: TRANSACTION_VERSION, min: 0, max: 2, isServed: true },
 ]

@@ -1,0 +1,50 @@
+/**
+ * InitializeShareGroupState (key 83): the group coordinator creates or resets the state of share partitions.
+ *
+ * Version 0, which is flexible (KIP-932).
+ */
+
+import { array, int16, int32, int64, message, string, uuid } from '../schema.ts'
+
+/** The request's schema. */
+export const initializeShareGroupStateRequest = message(
+  { name: 'InitializeShareGroupStateRequest', apiKey: 83, versions: '0', flexible: '0+' },
+  {
+    groupId: string({ versions: '0+' }),
+    topics: array(
+      {
+        topicId: uuid({ versions: '0+' }),
+        partitions: array(
+          {
+            partition: int32({ versions: '0+' }),
+            stateEpoch: int32({ versions: '0+' }),
+            startOffset: int64({ versions: '0+' }),
+          },
+          { versions: '0+' },
+        ),
+      },
+      { versions: '0+' },
+    ),
+  },
+)
+
+/** The response's schema. */
+export const initializeShareGroupStateResponse = message(
+  { name: 'InitializeShareGroupStateResponse', apiKey: 83, versions: '0', flexible: '0+' },
+  {
+    results: array(
+      {
+        topicId: uuid({ versions: '0+' }),
+        partitions: array(
+          {
+            partition: int32({ versions: '0+' }),
+            errorCode: int16({ versions: '0+' }),
+            errorMessage: string({ versions: '0+', nullable: '0+', default: null }),
+          },
+          { versions: '0+' },
+        ),
+      },
+      { versions: '0+' },
+    ),
+  },
+)

@@ -1,0 +1,63 @@
+/**
+ * WriteShareGroupState (key 85): a leader stores changes to the state of share partitions.
+ *
+ * Versions 0 to 1; flexible from 0.
+ * - 0: the first version (KIP-932).
+ * - 1: the number of finished records above the start offset (KIP-1226).
+ */
+
+import { array, int8, int16, int32, int64, message, string, uuid } from '../schema.ts'
+
+/** The request's schema. */
+export const writeShareGroupStateRequest = message(
+  { name: 'WriteShareGroupStateRequest', apiKey: 85, versions: '0-1', flexible: '0+' },
+  {
+    groupId: string({ versions: '0+' }),
+    topics: array(
+      {
+        topicId: uuid({ versions: '0+' }),
+        partitions: array(
+          {
+            partition: int32({ versions: '0+' }),
+            stateEpoch: int32({ versions: '0+' }),
+            leaderEpoch: int32({ versions: '0+' }),
+            startOffset: int64({ versions: '0+' }),
+            deliveryCompleteCount: int32({ versions: '1+', default: -1, ignorable: true }),
+            stateBatches: array(
+              {
+                firstOffset: int64({ versions: '0+' }),
+                lastOffset: int64({ versions: '0+' }),
+                deliveryState: int8({ versions: '0+' }),
+                deliveryCount: int16({ versions: '0+' }),
+              },
+              { versions: '0+' },
+            ),
+          },
+          { versions: '0+' },
+        ),
+      },
+      { versions: '0+' },
+    ),
+  },
+)
+
+/** The response's schema. */
+export const writeShareGroupStateResponse = message(
+  { name: 'WriteShareGroupStateResponse', apiKey: 85, versions: '0-1', flexible: '0+' },
+  {
+    results: array(
+      {
+        topicId: uuid({ versions: '0+' }),
+        partitions: array(
+          {
+            partition: int32({ versions: '0+' }),
+            errorCode: int16({ versions: '0+' }),
+            errorMessage: string({ versions: '0+', nullable: '0+', default: null }),
+          },
+          { versions: '0+' },
+        ),
+      },
+      { versions: '0+' },
+    ),
+  },
+)

@@ -1,0 +1,48 @@
+/**
+ * DeleteShareGroupState (key 86): the group coordinator deletes the state of share partitions.
+ *
+ * Version 0, which is flexible (KIP-932).
+ */
+
+import { array, int16, int32, message, string, uuid } from '../schema.ts'
+
+/** The request's schema. */
+export const deleteShareGroupStateRequest = message(
+  { name: 'DeleteShareGroupStateRequest', apiKey: 86, versions: '0', flexible: '0+' },
+  {
+    groupId: string({ versions: '0+' }),
+    topics: array(
+      {
+        topicId: uuid({ versions: '0+' }),
+        partitions: array(
+          {
+            partition: int32({ versions: '0+' }),
+          },
+          { versions: '0+' },
+        ),
+      },
+      { versions: '0+' },
+    ),
+  },
+)
+
+/** The response's schema. */
+export const deleteShareGroupStateResponse = message(
+  { name: 'DeleteShareGroupStateResponse', apiKey: 86, versions: '0', flexible: '0+' },
+  {
+    results: array(
+      {
+        topicId: uuid({ versions: '0+' }),
+        partitions: array(
+          {
+            partition: int32({ versions: '0+' }),
+            errorCode: int16({ versions: '0+' }),
+            errorMessage: string({ versions: '0+', nullable: '0+', default: null }),
+          },
+          { versions: '0+' },
+        ),
+      },
+      { versions: '0+' },
+    ),
+  },
+)

@@ -1,0 +1,53 @@
+/**
+ * AlterShareGroupOffsets (key 91): sets start offsets of an empty share group.
+ *
+ * Version 0, which is flexible (KIP-932).
+ */
+
+import { array, int16, int32, int64, message, string, uuid } from '../schema.ts'
+
+/** The request's schema. */
+export const alterShareGroupOffsetsRequest = message(
+  { name: 'AlterShareGroupOffsetsRequest', apiKey: 91, versions: '0', flexible: '0+' },
+  {
+    groupId: string({ versions: '0+' }),
+    topics: array(
+      {
+        topicName: string({ versions: '0+', mapKey: true }),
+        partitions: array(
+          {
+            partitionIndex: int32({ versions: '0+' }),
+            startOffset: int64({ versions: '0+' }),
+          },
+          { versions: '0+' },
+        ),
+      },
+      { versions: '0+' },
+    ),
+  },
+)
+
+/** The response's schema. */
+export const alterShareGroupOffsetsResponse = message(
+  { name: 'AlterShareGroupOffsetsResponse', apiKey: 91, versions: '0', flexible: '0+' },
+  {
+    throttleTimeMs: int32({ versions: '0+' }),
+    errorCode: int16({ versions: '0+' }),
+    errorMessage: string({ versions: '0+', nullable: '0+', default: null }),
+    responses: array(
+      {
+        topicName: string({ versions: '0+', mapKey: true }),
+        topicId: uuid({ versions: '0+' }),
+        partitions: array(
+          {
+            partitionIndex: int32({ versions: '0+' }),
+            errorCode: int16({ versions: '0+' }),
+            errorMessage: string({ versions: '0+', nullable: '0+', default: null }),
+          },
+          { versions: '0+' },
+        ),
+      },
+      { versions: '0+' },
+    ),
+  },
+)

@@ -1,0 +1,37 @@
+/**
+ * ShareUpdate (type 1): a change to the state of a share partition since its snapshot.
+ *
+ * The value has version 0 only.
+ */
+
+import { array, int8, int16, int32, int64, message, string, uuid } from '../schema.ts'
+
+/** The key's schema. */
+export const shareUpdateKey = message(
+  { name: 'ShareUpdateKey', apiKey: 1, versions: '0', flexible: 'none' },
+  {
+    groupId: string({ versions: '0' }),
+    topicId: uuid({ versions: '0' }),
+    partition: int32({ versions: '0' }),
+  },
+)
+
+/** The value's schema. */
+export const shareUpdateValue = message(
+  { name: 'ShareUpdateValue', apiKey: 1, versions: '0', flexible: '0+' },
+  {
+    snapshotEpoch: int32({ versions: '0+' }),
+    leaderEpoch: int32({ versions: '0+' }),
+    startOffset: int64({ versions: '0+' }),
+    deliveryCompleteCount: int32({ versions: '0+', tagged: '0+', tag: 0, default: -1 }),
+    stateBatches: array(
+      {
+        firstOffset: int64({ versions: '0+' }),
+        lastOffset: int64({ versions: '0+' }),
+        deliveryState: int8({ versions: '0+' }),
+        deliveryCount: int16({ versions: '0+' }),
+      },
+      { versions: '0+' },
+    ),
+  },
+)
