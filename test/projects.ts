@@ -76,6 +76,8 @@ export function suite({ mode, exclude = [], timeoutMs = 180_000 }: SuiteOptions)
       exclude: ['**/node_modules/**', ...exclude, ...PROJECTS.slice(0, index).flatMap(({ include }) => include)],
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
+      // A busy machine can stall a process for longer than the default of one second.
+      expect: { poll: { timeout: 30_000 } },
     },
   }))
   return { projects, sequence: { sequencer: LongFilesFirst } }

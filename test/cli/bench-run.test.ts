@@ -29,6 +29,20 @@ async function openCluster() {
   return { cluster, world, access, client }
 }
 
+/** Stops the clocks while this process stalls, because a generator skips records that are long overdue. Brokers keep the real ones. */
+async function withoutStalls<T>(work: () => Promise<T>): Promise<T> {
+  let ticks = 0
+  const timer = setInterval(() => ticks++, 1)
+  const spies = [Date, performance].map((clock: { now(): number }) => {
+    const startMs = clock.now()
+    return vi.spyOn(clock, 'now').mockImplementation(() => startMs + ticks)
+  })
+  return work().finally(() => {
+    clearInterval(timer)
+    for (const spy of spies) spy.mockRestore()
+  })
+}
+
 test('records that vanish from the log after the consumers had them count as lost', async () => {
   const { world, access, client } = await openCluster()
   const workload = workloadWith({ partitionsPerTopic: 1, recordsPerSecond: 200, warmUpMs: 0, measureMs: 200 })
@@ -42,9 +56,8 @@ test('records that vanish from the log after the consumers had them count as los
   )
   onTestFinished(() => loop.close())
   await loop.prepare()
-  const recording = await loop.measure(Date.now() + 200)
-  const { sent } = recording.counts
-  expect((await loop.check(recording)).counts).toMatchObject({ due: sent, received: 2 * sent, checked: sent, lost: 0 })
+  const recording = await withoutStalls(() => loop.measure(Date.now() + 1))
+  expect((await loop.check(recording)).counts).toMatchObject({ due: 40, sent: 40, received: 80, checked: 40, lost: 0 })
   // The first record only tries the settings.
   await client.deleteRecords({ topic, partition: 0, below: 4 })
   expect((await loop.check(recording)).counts.lost).toBe(3)

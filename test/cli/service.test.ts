@@ -12,7 +12,9 @@ const { run, start, path } = samsaInTests()
 const read = (name: string): string => readFileSync(path(name), 'utf8')
 
 test('a loss is reported in the terminal, on a page, as JSON and as JUnit', async () => {
-  const { code, stdout } = await run(...chaosOf('--output invoices --json r.json --junit r.xml', service('worker')))
+  // The worker does not wait for its output, so in the warm-up that may trail the commit by a whole stall.
+  const options = '--output invoices --settle 3s --json r.json --junit r.xml'
+  const { code, stdout } = await run(...chaosOf(options, service('worker')))
   expect(code, stdout).toBe(10)
   const { verdict, keys } = JSON.parse(read('r.json'))
   expect(verdict).toBe('lost')

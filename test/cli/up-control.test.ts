@@ -12,7 +12,8 @@ async function up(...options: readonly string[]) {
 }
 
 test('three brokers in memory fail over, start one by one after all were killed, and are reset', async () => {
-  const quick = ['--set', 'broker.session.timeout.ms=1500', '--set', 'broker.heartbeat.interval.ms=200']
+  // The session outlasts a stall, because a second failover could give the partition back to its first leader.
+  const quick = ['--set', 'broker.session.timeout.ms=4000', '--set', 'broker.heartbeat.interval.ms=200']
   const { samsa, bootstrap, call } = await up('--brokers', '3', '--topic', 'orders', ...quick)
   const done = async (line: string, body?: object) => expect(await call(line, body)).toEqual({ status: 200, body: {} })
   const leader = async () => (await call('GET /v1/topics')).body[0].partitions[0].leader
@@ -25,7 +26,7 @@ test('three brokers in memory fail over, start one by one after all were killed,
   await done('DELETE /v1/faults')
   expect(await leader()).not.toBe(first)
   for (const action of ['kill', 'start']) for (const id of [1, 2, 3]) await done(`POST /v1/brokers/${id}/${action}`)
-  await done('POST /v1/wait/records', { topic: 'orders', records: [{ key: 'a' }] })
+  await done('POST /v1/wait/records', { topic: 'orders', records: [{ key: 'a' }], withinMs: 60_000 })
   await done('POST /v1/reset')
   expect((await call('GET /v1/cluster')).body.bootstrap).toEqual(bootstrap)
   await done('POST /v1/faults', { fault: 'pause', broker: 1, forMs: 3_600_000 })

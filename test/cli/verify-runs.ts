@@ -15,7 +15,8 @@ export function verifyInTests() {
   const { start, path } = samsaInTests()
   async function clusterOf(brokers: number) {
     const settings = {
-      'broker.session.timeout.ms': '1000',
+      // Only a failover needs a short session. A stall would fence a single broker, which counts as a change of leader.
+      ...(brokers > 1 && { 'broker.session.timeout.ms': '1000' }),
       'broker.heartbeat.interval.ms': '100',
       ...fewPartitions,
     }

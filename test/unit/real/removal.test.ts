@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readlinkSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, expect, test } from 'vitest'
 import { removePath } from '../../../src/real/removal.ts'
 
 let folder = ''
@@ -29,7 +29,7 @@ test.skipIf(process.platform !== 'linux')('a large file is gone at once, and not
   writeFileSync(join(folder, 'orders-0', '0.index'), 'small')
   removePath(join(folder, 'orders-0'))
   expect(readdirSync(folder)).toEqual([])
-  await vi.waitFor(() => expect(handlesOnRemoved()).toBe(0))
+  await expect.poll(handlesOnRemoved).toBe(0)
 })
 
 test('a single file is removed, whatever its size', () => {

@@ -34,6 +34,8 @@ test('clients appear with their records, group and lag, and a dead broker keeps 
   await client.setCommittedOffsets('billing', [{ topic: 'orders', partition: 0, offset: 2 }])
   const member = client.groupConsumer({ groupId: 'billing', topics: ['orders'] })
   while ((await member.poll(1000)).kind !== 'assigned');
+  // A snapshot waits only a second for the records of a log. Later ones have them.
+  await expect.poll(() => api.ok('GET /picture')).toHaveProperty('partitions.0.logs.0.batches.0.content')
   const busy: Snapshot = await api.ok('GET /picture')
   expect(busy.groups).toEqual([{ name: 'billing', members: 1, lag: 4 }])
   expect(busy.partitions[0]!.logs[0]!.batches[0]!.content!.records[0]).toMatchObject({ key: 'a', value: '00 ff' })

@@ -62,7 +62,9 @@ test('ending the faults does not wait for their durations, even if a broker was 
   await api.ok('POST /v1/brokers/1/start')
   await api.ok('POST /v1/brokers/1/kill')
   await api.ok('DELETE /v1/faults')
-  expect((await api.ok('GET /v1/cluster')).status).toEqual([])
+  expect((await api.ok('GET /v1/cluster')).brokers).toMatchObject([{ isRunning: true, isPaused: false }])
+  // The status also reports a broker that takes more than a second to list its groups.
+  await expect.poll(() => api.ok('GET /v1/cluster')).toMatchObject({ status: [] })
   expect(await api.ok('GET /v1/faults')).toEqual([fault])
 })
 
