@@ -84,7 +84,36 @@ function described(all: readonly { errorCode: number; name: string | null; topic
     ])
 }
 
+/** An error of the group replaces the results of its topics. */
+function sharedTopics(operation: Operation, all: readonly { topicName: string }[] | null, { has }: Circumstances) {
+  const isRefused = has(...NO_COORDINATOR, errorCode.NON_EMPTY_GROUP, errorCode.GROUP_ID_NOT_FOUND)
+  return (isRefused || all === null ? [] : all).map(({ topicName }) => topic(operation, topicName))
+}
+
 type Apis = typeof apis
+
+const ofHeartbeats: Rule<Decoded<Apis['shareGroupHeartbeat']['request']>, unknown> = {
+  needs: ({ groupId, subscribedTopicNames: names }) => [
+    group('Read', groupId),
+    ...(names ?? []).map((name) => topic('Describe', name)),
+  ],
+}
+
+const ofDescriptions: Rule<
+  Decoded<Apis['shareGroupDescribe']['request']>,
+  Decoded<Apis['shareGroupDescribe']['response']>
+> = {
+  // A denial does not say which of the assigned topics is hidden.
+  needs: ({ groupIds }, { has, topicNames }) => [
+    ...groupIds.map((id) => group('Describe', id)),
+    ...(has(TOPIC_AUTHORIZATION_FAILED) ? [...topicNames.values()] : []).map((name) => topic('Describe', name)),
+  ],
+  shows: ({ groups }, given) =>
+    groups.flatMap(({ groupId, members, authorizedOperations }) => [
+      ...members.flatMap(({ assignment }) => held(topics('Describe', assignment.topicPartitions, given))),
+      ...operations('Group', authorizedOperations, groupId),
+    ]),
+}
 
 const rules: { readonly [Name in keyof Apis]: Rule<Decoded<Apis[Name]['request']>, Decoded<Apis[Name]['response']>> } =
   {
@@ -149,18 +178,16 @@ const rules: { readonly [Name in keyof Apis]: Rule<Decoded<Apis[Name]['request']
 
     findCoordinator: {
       needs: ({ key, keyType, coordinatorKeys }) =>
-        (key ? [key] : coordinatorKeys).map((id) => (keyType === 0 ? group : transaction)('Describe', id)),
+        keyType === 2
+          ? ofNodes.needs()
+          : (key ? [key] : coordinatorKeys).map((id) => (keyType === 0 ? group : transaction)('Describe', id)),
     },
     joinGroup: ofMembers,
     syncGroup: ofMembers,
     heartbeat: ofMembers,
     leaveGroup: ofMembers,
-    consumerGroupHeartbeat: {
-      needs: ({ groupId, subscribedTopicNames: names }) => [
-        group('Read', groupId),
-        ...(names ?? []).map((name) => topic('Describe', name)),
-      ],
-    },
+    consumerGroupHeartbeat: ofHeartbeats,
+    shareGroupHeartbeat: ofHeartbeats,
     offsetCommit: {
       needs: (request, given) => [...ofMembers.needs(request), ...topics('Read', request.topics, given)],
     },
@@ -194,18 +221,23 @@ const rules: { readonly [Name in keyof Apis]: Rule<Decoded<Apis[Name]['request']
       needs: ({ groups }) => groups.map((id) => group('Describe', id)),
       shows: ({ groups }) => groups.flatMap((each) => operations('Group', each.authorizedOperations, each.groupId)),
     },
-    consumerGroupDescribe: {
-      // A denial does not say which of the assigned topics is hidden.
-      needs: ({ groupIds }, { has, topicNames }) => [
-        ...groupIds.map((id) => group('Describe', id)),
-        ...(has(TOPIC_AUTHORIZATION_FAILED) ? [...topicNames.values()] : []).map((name) => topic('Describe', name)),
-      ],
-      shows: ({ groups }, given) =>
-        groups.flatMap(({ groupId, members, authorizedOperations }) => [
-          ...members.flatMap(({ assignment }) => held(topics('Describe', assignment.topicPartitions, given))),
-          ...operations('Group', authorizedOperations, groupId),
-        ]),
+    consumerGroupDescribe: ofDescriptions,
+    shareGroupDescribe: ofDescriptions,
+    describeShareGroupOffsets: {
+      needs: ({ groups }, given) =>
+        groups.flatMap((each) => [group('Describe', each.groupId), ...sharedTopics('Describe', each.topics, given)]),
     },
+    alterShareGroupOffsets: {
+      needs: (request, given) => [group('Read', request.groupId), ...sharedTopics('Read', request.topics, given)],
+    },
+    deleteShareGroupOffsets: {
+      needs: (request, given) => [group('Delete', request.groupId), ...sharedTopics('Read', request.topics, given)],
+    },
+    initializeShareGroupState: ofNodes,
+    readShareGroupState: ofNodes,
+    writeShareGroupState: ofNodes,
+    deleteShareGroupState: ofNodes,
+    readShareGroupStateSummary: ofNodes,
 
     initProducerId: {
       needs: ({ transactionalId: id }) => [
