@@ -32,6 +32,7 @@ import type { LogDirectory } from './log/directory/log-directory.ts'
 import { BrokerChannel } from './membership/broker-channel.ts'
 import { ControllerChannel } from './membership/controller-channel.ts'
 import { ControllerRegistration } from './membership/controller-registration.ts'
+import { cordonOf } from './membership/cordon.ts'
 import { BrokerLifecycle } from './membership/lifecycle.ts'
 import type { BeforeApply } from './metadata/before-apply.ts'
 import { MetadataImage } from './metadata/image.ts'
@@ -182,7 +183,8 @@ function controllerOf(
   })
 }
 
-function lifecycleOf({ world, observer, settings, place, directory, nodeId, channel, image }: Parts): BrokerLifecycle {
+function lifecycleOf(parts: Parts): BrokerLifecycle {
+  const { world, observer, settings, place, directory, nodeId, channel, image } = parts
   const { clusterId, directoryId } = directory.meta
   return new BrokerLifecycle({
     world,
@@ -194,6 +196,7 @@ function lifecycleOf({ world, observer, settings, place, directory, nodeId, chan
     channel,
     listeners: place.listeners.broker,
     previousEpoch: directory.previousBrokerEpoch,
+    cordon: cordonOf(parts),
     appliedEnd: () => image.endOffset,
   })
 }

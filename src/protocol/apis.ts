@@ -118,6 +118,7 @@ import {
   deleteShareGroupOffsetsRequest,
   deleteShareGroupOffsetsResponse,
 } from './messages/92-delete-share-group-offsets.ts'
+import { unregisterControllerRequest, unregisterControllerResponse } from './messages/94-unregister-controller.ts'
 import { ANY_LATER, type Message } from './schema.ts'
 
 /** One API. */
@@ -288,6 +289,7 @@ export const apis = {
     deleteShareGroupOffsetsRequest,
     deleteShareGroupOffsetsResponse,
   ),
+  unregisterController: api(94, 'UnregisterController', unregisterControllerRequest, unregisterControllerResponse),
 } as const
 
 const byKey: ReadonlyMap<number, Api> = new Map(Object.values(apis).map((each): [number, Api] => [each.key, each]))

@@ -1,5 +1,5 @@
 /**
- * Kafka 4.2's error codes.
+ * Kafka 4.4's error codes.
  *
  * A code is an int16 in a response, for the whole request, a topic or a partition. An error is _retriable_ if the same
  * request may succeed later. Some retriable errors also mean that the client's metadata may be stale and must be
@@ -155,12 +155,15 @@ export const errors = {
   STREAMS_INVALID_TOPOLOGY_EPOCH: error(131, 'none', "the topology's epoch is not valid"),
   STREAMS_TOPOLOGY_FENCED: error(132, 'none', "the topology's epoch is old"),
   SHARE_SESSION_LIMIT_REACHED: error(133, 'retry', 'the broker has no room for another share session'),
+  GROUP_DELETION_FAILED: error(134, 'none', 'the group could not be deleted'),
+  STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED: error(135, 'none', "the topology's description could not be updated"),
+  CONTROLLER_ID_NOT_REGISTERED: error(136, 'none', 'no controller with this id is registered'),
 } as const
 
 /** Kafka's name of an error. */
 export type ErrorName = keyof typeof errors
 
-/** An error code of Kafka 4.2. Decoded codes are plain numbers, because a newer broker may have more. */
+/** An error code of Kafka 4.4. Decoded codes are plain numbers, because a newer broker may have more. */
 export type ErrorCode = (typeof errors)[ErrorName]['code']
 
 /** Codes by name: `errorCode.NOT_LEADER_OR_FOLLOWER` is 6. */
@@ -179,7 +182,7 @@ const byCode: ReadonlyMap<number, readonly [string, ErrorEntry]> = new Map(
   Object.entries(errors).map(([name, entry]) => [entry.code, [name, entry]]),
 )
 
-/** The name of a code, or `UNKNOWN_ERROR_<code>` for one that Kafka 4.2 does not have. */
+/** The name of a code, or `UNKNOWN_ERROR_<code>` for one that Kafka 4.4 does not have. */
 export function errorName(code: number): string {
   return byCode.get(code)?.[0] ?? `UNKNOWN_ERROR_${code}`
 }

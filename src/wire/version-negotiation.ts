@@ -16,8 +16,8 @@ import { Reader } from '../protocol/reader.ts'
 import type { Message } from '../protocol/schema.ts'
 import { unsent, type WireError } from './wire-error.ts'
 
-/** The version of the first attempt. */
-export const FIRST_API_VERSIONS_VERSION = apis.apiVersions.versions.max
+/** The version of the first attempt. Version 5 adds only fields that are not sent, and would cost a round trip before Kafka 4.4. */
+export const FIRST_API_VERSIONS_VERSION = 4
 
 /** The size of the response header, which is only the correlation id at every version. */
 const RESPONSE_HEADER_BYTES = 4

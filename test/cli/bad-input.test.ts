@@ -123,7 +123,7 @@ test.each([
   [
     'a later metadata.version',
     encodeBatch({ baseOffset: 0, records: [{ timestamp: 0, key: null, value: laterVersion() }] }, world.codecs.crc32c),
-    'metadata.version is set to level 30, and levels 25 to 29 are supported: those of Kafka 4.0 to 4.2; keep running the Kafka version that set it, or use another directory',
+    'metadata.version is set to level 34, and levels 25 to 33 are supported: those of Kafka 4.0 to 4.4; keep running the Kafka version that set it, or use another directory',
   ],
 ])('a directory of a cluster with %s is refused, with which can be opened', async (_, batch, reason) => {
   await stoppedNode('data')
@@ -153,7 +153,7 @@ test('a directory that Kafka has used with dynamic voters is refused, and left a
 })
 
 function laterVersion(): Uint8Array {
-  return encodeMetadataRecord({ type: 'FeatureLevelRecord', version: 0, name: 'metadata.version', featureLevel: 30 })
+  return encodeMetadataRecord({ type: 'FeatureLevelRecord', version: 0, name: 'metadata.version', featureLevel: 34 })
 }
 
 test('a voter of another cluster is refused, votes nowhere, and the others go on without it', async () => {

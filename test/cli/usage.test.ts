@@ -44,7 +44,7 @@ const mistakes: readonly (readonly [args: readonly string[], message: RegExp])[]
   [['format', '-t', 'a b'], /random-uuid/],
   [['format', '-t', 'c', '-r', '4.3'], /unknown release 4\.3; supported are: 4\.0/],
   [['format', '-t', 'c', '-f', 'metadata.version'], /FEATURE=LEVEL/],
-  [['format', '-t', 'c', '-f', 'metadata.version=30'], /levels 25 to 29 are supported/],
+  [['format', '-t', 'c', '-f', 'metadata.version=34'], /levels 25 to 33 are supported/],
 ]
 
 /** Runs the commands one after the other in one process, in an empty folder. */

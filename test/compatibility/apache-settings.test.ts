@@ -11,12 +11,14 @@ import type { UnservedSetting } from '../../src/broker/config/setting.ts'
 import { type Setting, settingText } from '../../src/broker/config/setting.ts'
 import { settingAliases } from '../../src/broker/config/setting-aliases.ts'
 import { settingsWithoutEffect } from '../../src/broker/config/settings-without-effect.ts'
-import { apacheKafka, output } from '../support/processes/commands.ts'
+import { apacheKafka, NEWEST_KAFKA, output } from '../support/processes/commands.ts'
 
 const program = fileURLToPath(new URL('programs/BrokerConfig.java', import.meta.url))
 
 /** Served with another default than Kafka's, where a node needs none of its own to start. */
 const OTHER_DEFAULTS = ['node.id', 'process.roles', 'listeners', 'internal.metadata.log.segment.bytes']
+/** Kafka 4.2 has these, and 4.4 does not. */
+const REMOVED = ['group.share.enable', 'internal.metadata.max.fetch.size.in.bytes']
 /** Quotas are settings that Kafka's brokers have only dynamically. */
 const ONLY_DYNAMIC = /^(leader|follower)\.replication\.throttled\.rate$/
 /** Kafka's authorizer reads these itself, so its broker does not define them. */
@@ -36,7 +38,7 @@ describe.skipIf(apacheKafka === undefined)(
   'the table of settings (set SAMSA_APACHE_KAFKA to the script that runs Apache Kafka)',
   () => {
     it('has every setting of Apache Kafka’s brokers, with its type and default', async () => {
-      const printed = await output(apacheKafka!, ['run', program])
+      const printed = await output(apacheKafka!, ['run', program], { env: NEWEST_KAFKA })
       const theirs = printed
         .trim()
         .split('\n')
@@ -54,7 +56,7 @@ describe.skipIf(apacheKafka === undefined)(
         ...[...own, ...unserved].map(([name, setting]) => lineOf(name, setting)),
         ...settingAliases.map((alias) => lineOf(alias.name, alias)),
       ]
-      const isCompared = (line: string): boolean => !OTHER_DEFAULTS.includes(line.split(' ')[0]!)
+      const isCompared = (line: string): boolean => ![...OTHER_DEFAULTS, ...REMOVED].includes(line.split(' ')[0]!)
       expect(ours.filter(isCompared).sort()).toEqual(theirs.filter(isCompared).sort())
       expect(theirs.map((line) => line.split(' ')[0])).toEqual(expect.arrayContaining(OTHER_DEFAULTS))
     })

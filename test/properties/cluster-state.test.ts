@@ -42,7 +42,7 @@ const record: fc.Arbitrary<MetadataRecord> = fc.oneof(
   fc.tuple(few, few, fc.integer({ min: -1, max: 1 })).map(
     ([brokerId, brokerEpoch, fenced]): MetadataRecord => ({
       ...{ type: 'BrokerRegistrationChangeRecord', version: 0, brokerId, brokerEpoch, fenced },
-      ...{ inControlledShutdown: 0, logDirs: [] },
+      ...{ inControlledShutdown: 0, logDirs: [], cordonedLogDirs: null },
     }),
   ),
   fc.tuple(few, few, fc.option(fc.constantFrom('1', '2'))).map(
@@ -84,6 +84,7 @@ function registration(brokerId: number, brokerEpoch: number): MetadataRecord {
       features: [],
       rack: null,
       logDirs: [],
+      cordonedLogDirs: null,
     },
     ...{ fenced: true, inControlledShutdown: false },
   })

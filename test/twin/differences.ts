@@ -6,6 +6,7 @@
 import { brokerSetting } from '../../src/broker/config/broker-settings.ts'
 import { topicSetting } from '../../src/broker/config/topic-settings.ts'
 import { errorCode } from '../../src/protocol/errors.ts'
+import { extendedApis } from './common-versions.ts'
 import { ABSENT, type Difference } from './compare.ts'
 import type { ApiName } from './request.ts'
 
@@ -110,6 +111,17 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
     name: 'APIs that are not served',
     reason: 'ApiVersions tells which there are, and that is what clients go by.',
     covers: ({ api, path, samsa }) => api === 'apiVersions' && samsa === ABSENT && /apiKeys\[\d+\]$/.test(path),
+  },
+  {
+    name: 'what Kafka 4.4 added',
+    reason: 'The twin is Kafka 4.2. Clients use only the versions and settings that they know.',
+    covers: ({ path, samsa, apache }) =>
+      (apache === ABSENT && path.endsWith('configs[cordoned.log.dirs]')) ||
+      extendedApis.some(({ key }) =>
+        apache === ABSENT
+          ? path.endsWith(`apiKeys[${key}]`)
+          : path.endsWith(`apiKeys[${key}].maxVersion`) && samsa === Number(apache) + 1,
+      ),
   },
   {
     name: 'features that are not served',

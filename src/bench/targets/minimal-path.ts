@@ -16,13 +16,13 @@ import { writeInt32, writeInt64 } from '../../protocol/record-batch-patch.ts'
 import { nativeCodecs } from '../../real/codecs.ts'
 import { createRealWorld } from '../../real/world.ts'
 import { FRAME_BYTES_MAX, FrameReceiver } from '../../wire/frame-receiver.ts'
+import { FIRST_API_VERSIONS_VERSION } from '../../wire/version-negotiation.ts'
 import { BufferPool } from '../../world/buffer-pool.ts'
 import type { Connection, ConnectionOwner } from '../../world/network.ts'
 
 /** The only supported version of Produce. The generators use the newest one that is offered. */
 const VERSION = 9
 const PRODUCE_KEY = 0
-const VERSIONS_VERSION = apis.apiVersions.versions.max
 /** The file is overwritten from its start at this size, so that it does not fill the disk. */
 const FILE_BYTES_MAX = 512 * 1024 * 1024
 /** In a request header: `[api key i16][version i16][correlation id i32][client id: length i16, bytes][tagged fields u8]`. */
@@ -109,9 +109,9 @@ function produceAnswer(correlationId: number, partition: number, offset: number)
 function versionsAnswer(correlationId: number): readonly Uint8Array[] {
   const apiKeys = [
     { apiKey: apis.produce.key, minVersion: VERSION, maxVersion: VERSION },
-    { apiKey: apis.apiVersions.key, minVersion: 0, maxVersion: VERSIONS_VERSION },
+    { apiKey: apis.apiVersions.key, minVersion: 0, maxVersion: FIRST_API_VERSIONS_VERSION },
   ]
-  return encodeResponse(apis.apiVersions, VERSIONS_VERSION, correlationId, { errorCode: 0, apiKeys })
+  return encodeResponse(apis.apiVersions, FIRST_API_VERSIONS_VERSION, correlationId, { errorCode: 0, apiKeys })
 }
 
 const buffers = new BufferPool({ idleBytesMax: 32 * 1024 * 1024 })

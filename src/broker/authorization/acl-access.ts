@@ -1,5 +1,5 @@
 /**
- * What the ACLs allow one principal at one host. Every question is answered from the current ACLs; nothing is cached.
+ * What the ACLs allow one principal at one host. Every question is answered from the current ACLs; no decision is cached.
  * Source: Kafka's `StandardAuthorizerData` and `Authorizer.authorizeByResourceType`; KIP-801, KIP-679.
  */
 
@@ -22,14 +22,26 @@ export interface AclAccessOptions {
 
 export class AclAccess {
   readonly #options: AclAccessOptions
-  /** The keys under which ACLs for this principal at this host can be stored. */
-  readonly #grantees: readonly string[]
+  readonly #principal: string
+  readonly #host: string
+  #known: { readonly revision: symbol; readonly grantees: readonly string[] } | undefined
 
   constructor(options: AclAccessOptions, principal: string, host: string) {
     this.#options = options
-    this.#grantees = [principal, EVERY_PRINCIPAL].flatMap((who) =>
-      [host, WILDCARD].map((where) => granteeKey({ principal: who, host: where })),
+    this.#principal = principal
+    this.#host = host
+  }
+
+  /** The keys under which ACLs for this principal at this host can be stored. */
+  get #grantees(): readonly string[] {
+    const { subnets } = this.#options.acls()
+    if (this.#known?.revision === subnets.revision) return this.#known.grantees
+    const hosts = [this.#host, WILDCARD, ...subnets.containing(this.#host)]
+    const grantees = [this.#principal, EVERY_PRINCIPAL].flatMap((principal) =>
+      hosts.map((host) => granteeKey({ principal, host })),
     )
+    this.#known = { revision: subnets.revision, grantees }
+    return grantees
   }
 
   allows(action: Action, name: string): boolean {

@@ -12,11 +12,11 @@ import type { Shell } from '../../world/shell.ts'
 import { superUsersOf } from '../config/authorizer-settings.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { MetadataImage } from '../metadata/image.ts'
+import { aclHost } from '../metadata/ip-address.ts'
 import type { Observer } from '../observe/observer.ts'
 import { type Access, operationBits, type Permission, partsOf, unrestricted } from './access.ts'
 import { AclAccess, type AclAccessOptions, type Action } from './acl-access.ts'
 import { DenialLog } from './denial-log.ts'
-import { aclHost } from './ip-address.ts'
 import type { AuthorizationRules } from './rules.ts'
 
 export interface AuthorizerOptions {

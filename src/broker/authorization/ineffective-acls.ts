@@ -14,25 +14,33 @@ import {
 } from '../../protocol/acls.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { Acls } from '../metadata/acl-table.ts'
+import { addressBytes, addressText } from '../metadata/ip-address.ts'
+import { isSubnet } from '../metadata/subnets.ts'
 import type { Observer } from '../observe/observer.ts'
 import { checkedOperations, nouns } from './access.ts'
 import { oneLine } from './denial-log.ts'
-import { addressBytes, addressText } from './ip-address.ts'
 import { authorizationRules } from './rules.ts'
 
 /** The most ACLs that one start or one request names in the log. */
 const NAMED_MAX = 10
 
 /**
- * Why a new ACL is refused for its host, if it is. Subnets and empty hosts are refused as in Kafka 4.4 (KIP-1276). Unlike there, so
+ * Why a new ACL is refused for its host, if it is. Bad subnets and empty hosts are refused as in Kafka 4.4 (KIP-1276). Unlike there, so
  * is a Deny for any other host that no client can have, because nobody would notice that it protects nothing.
+ * `upgrade` is what the cluster needs before it can have subnets, if anything.
  */
-export function hostRefusal({ host, permissionType }: AclBinding): readonly [ErrorCode, string] | undefined {
+export function hostRefusal(
+  { host, permissionType }: AclBinding,
+  upgrade: string | undefined,
+): readonly [ErrorCode, string] | undefined {
+  if (host.includes('/') && upgrade !== undefined)
+    return [errorCode.UNSUPPORTED_VERSION, `In ACLs, subnets need ${upgrade}`]
   const problem = hostProblem(host)
   if (problem === undefined) return undefined
   const message = `An ACL for the host "${oneLine(host)}" would have no effect: ${problem}.`
-  if (host.includes('/')) return [errorCode.UNSUPPORTED_VERSION, message]
-  return host === '' || permissionType === aclPermissionType.Deny ? [errorCode.INVALID_REQUEST, message] : undefined
+  return host === '' || host.includes('/') || permissionType === aclPermissionType.Deny
+    ? [errorCode.INVALID_REQUEST, message]
+    : undefined
 }
 
 /** Logs those of the ACLs that have no effect. */
@@ -53,12 +61,11 @@ export function reviewStoredAcls(acls: Acls, hasAuthorizer: boolean, observer: O
 }
 
 function hostProblem(host: string): string | undefined {
-  if (host === WILDCARD) return undefined
-  if (host.includes('/'))
-    return 'subnets need metadata.version 4.4-IV1, which is not supported; use one ACL for each address'
+  if (host === WILDCARD || isSubnet(host)) return undefined
+  if (host.includes('/')) return 'a subnet is an address and a prefix length, such as 10.0.0.0/8 or 2001:db8::/32'
   const bytes = addressBytes(host.trim().replace(/^\[(.*)\]$/, '$1'))
   if (bytes === undefined || bytes.every((byte) => byte === 0))
-    return "the host must be one client's IP address, or * for all"
+    return "the host must be one client's IP address, a subnet, or * for all"
   const text = addressText(bytes)
   return text === host ? undefined : `addresses are compared as text; write ${text}`
 }

@@ -124,10 +124,10 @@ const DYNAMIC_LIMITS: readonly string[] = [
   'max.connections.per.ip.overrides',
 ] satisfies readonly BrokerSettingName[]
 
-/** Whether a broker setting can be changed at runtime: topic defaults, quotas, connection limits and cleaner settings. */
+/** Whether a broker setting can be changed at runtime: topic defaults, quotas, connection limits, cleaner settings and the cordon. */
 export function isDynamic(name: string): boolean {
   return (
-    [...QUOTAS, ...DYNAMIC_LIMITS, ...DYNAMIC_CLEANER_SETTINGS].includes(name) ||
+    [...QUOTAS, ...DYNAMIC_LIMITS, ...DYNAMIC_CLEANER_SETTINGS, 'cordoned.log.dirs'].includes(name) ||
     topicSettings().some(({ synonym }) => synonym === name)
   )
 }

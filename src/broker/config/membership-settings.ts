@@ -16,6 +16,11 @@ export const membershipSettings = {
     min: 1,
     doc: 'How long a broker may go without a heartbeat before the controller fences it.',
   },
+  'cordoned.log.dirs': {
+    type: 'list',
+    default: '',
+    doc: 'The absolute path of the data directory, or `*`, to give this broker no new replicas. Needs metadata.version 4.3.',
+  },
   'initial.broker.registration.timeout.ms': {
     type: 'int',
     default: 60_000,

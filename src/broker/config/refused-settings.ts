@@ -1,5 +1,5 @@
 /**
- * Kafka 4.2 broker settings that are rejected unless they have Kafka's default, grouped by the reason. An operator who
+ * Kafka 4.4 broker settings that are rejected unless they have Kafka's default, grouped by the reason. An operator who
  * sets one relies on it: ignoring it could, for example, leave a broker open that was meant to be secured.
  */
 
@@ -73,6 +73,12 @@ export const refusedSettings: readonly UnservedSettings[] = [
     because: 'only static quorums are supported',
     settings: {
       'controller.quorum.auto.join.enable': { type: 'boolean', default: false },
+    },
+  },
+  {
+    because: 'the size of a decompressed record has no limit of its own',
+    settings: {
+      'max.decompressed.message.bytes': { type: 'int', default: 2_147_483_639 },
     },
   },
   {

@@ -1,5 +1,5 @@
 /**
- * Kafka 4.2 broker settings that samsa accepts but does not need, grouped by the reason. Clients observe no difference, or
+ * Kafka 4.4 broker settings that samsa accepts but does not need, grouped by the reason. Clients observe no difference, or
  * get an error if they use the missing feature. The broker starts, and lists those that are set in one log line. Settings whose
  * loss nobody would notice, such as an access rule or a limit, are in `refused-settings.ts`.
  */
@@ -20,6 +20,8 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'group.coordinator.threads': { type: 'int', default: 4, min: 1 },
       'share.coordinator.threads': { type: 'int', default: 1, min: 1 },
       'queued.max.requests': { type: 'int', default: 500, min: 1 },
+      'group.coordinator.background.threads': { type: 'int', default: 2 },
+      'group.consumer.assignor.offload.enable': { type: 'boolean', default: true },
     },
   },
   {
@@ -115,6 +117,18 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'group.streams.min.session.timeout.ms': { type: 'int', default: 45_000, min: 1 },
       'group.streams.num.standby.replicas': { type: 'int', default: 0, min: 0 },
       'group.streams.session.timeout.ms': { type: 'int', default: 45_000, min: 1 },
+      'group.streams.acceptable.recovery.lag': { type: 'long', default: 10_000 },
+      'group.streams.assignment.interval.ms': { type: 'int', default: 1000 },
+      'group.streams.assignor.offload.enable': { type: 'boolean', default: true },
+      'group.streams.assignors': { type: 'list', default: 'sticky' },
+      'group.streams.max.assignment.interval.ms': { type: 'int', default: 15_000 },
+      'group.streams.max.warmup.replicas': { type: 'int', default: 20 },
+      'group.streams.min.assignment.interval.ms': { type: 'int', default: 0 },
+      'group.streams.min.task.offset.interval.ms': { type: 'int', default: 15_000 },
+      'group.streams.num.warmup.replicas': { type: 'int', default: 2 },
+      'group.streams.rack.aware.assignment.tags': { type: 'list', default: '' },
+      'group.streams.task.offset.interval.ms': { type: 'int', default: 60_000 },
+      'group.streams.topology.description.plugin.class': { type: 'string', default: null },
     },
   },
   {
@@ -152,6 +166,10 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'remote.log.storage.manager.impl.prefix': { type: 'string', default: 'rsm.config.' },
       'log.local.retention.bytes': { type: 'long', default: -2, min: -2 },
       'log.local.retention.ms': { type: 'long', default: -2, min: -2 },
+      'follower.fetch.last.tiered.offset.enable': { type: 'boolean', default: false },
+      'log.remote.copy.lag.bytes': { type: 'long', default: -1 },
+      'log.remote.copy.lag.ms': { type: 'long', default: 0 },
+      'remote.log.index.file.cache.ttl.ms': { type: 'long', default: 900_000 },
     },
   },
   {
@@ -193,7 +211,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'only the stable features of Kafka 4.2 are supported',
+    because: 'only the stable features of Kafka 4.4 are supported',
     settings: {
       'unstable.api.versions.enable': { type: 'boolean', default: false },
       'unstable.feature.versions.enable': { type: 'boolean', default: false },
@@ -214,6 +232,8 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'internal.metadata.delete.delay.millis': { type: 'long', default: 60_000 },
       'internal.metadata.max.batch.size.in.bytes': { type: 'int', default: 8_388_608 },
       'internal.metadata.max.fetch.size.in.bytes': { type: 'int', default: 8_388_608 },
+      'controller.quorum.fetch.max.bytes': { type: 'int', default: 1_048_576 },
+      'controller.quorum.fetch.snapshot.max.bytes': { type: 'int', default: 1_048_576 },
     },
   },
   {
@@ -259,12 +279,28 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
+    because: 'only large groups defer their assignment, by at most a second',
+    settings: {
+      'group.consumer.assignment.interval.ms': { type: 'int', default: 1000 },
+      'group.consumer.max.assignment.interval.ms': { type: 'int', default: 15_000 },
+      'group.consumer.min.assignment.interval.ms': { type: 'int', default: 0 },
+    },
+  },
+  {
+    because: 'the expected audience and issuer alone decide which tokens are accepted',
+    settings: {
+      'sasl.oauthbearer.allow.unverified.audience': { type: 'boolean', default: false },
+      'sasl.oauthbearer.allow.unverified.issuer': { type: 'boolean', default: false },
+    },
+  },
+  {
     because: 'the value is fixed',
     settings: {
       'log.initial.task.delay.ms': { type: 'long', default: 30_000, min: 0 },
       'max.request.partition.size.limit': { type: 'int', default: 2000, min: 1 },
       'producer.id.expiration.check.interval.ms': { type: 'int', default: 600_000, min: 1 },
       'server.max.startup.time.ms': { type: 'long', default: Number.MAX_SAFE_INTEGER, min: 0 },
+      'group.coordinator.cached.buffer.max.bytes': { type: 'int', default: 1_048_588 },
     },
   },
 ]

@@ -4,7 +4,7 @@
  */
 
 import { errorCode } from '../../protocol/errors.ts'
-import { isActive } from '../metadata/broker-image.ts'
+import { isActive, isCordoned } from '../metadata/broker-image.ts'
 import type { PartitionImage } from '../metadata/partition-image.ts'
 import type { ClusterState } from './cluster-state.ts'
 import type { Controller } from './controller.ts'
@@ -23,7 +23,10 @@ export function* placed(
 ): Generator<void, readonly Assignment[] | Refusal> {
   const { state, options } = controller
   const refuse = (why: string): Refusal => {
-    const text = `Unable to replicate the partition ${replicas} time(s): ${why}`
+    const cordoned = [...state.brokers()].filter(isCordoned).map(({ brokerId }) => brokerId)
+    const note =
+      cordoned.length === 0 ? '' : ` Brokers with cordoned log directories do not count: ${cordoned.join(', ')}.`
+    const text = `Unable to replicate the partition ${replicas} time(s): ${why}${note}`
     return new Refusal(errorCode.INVALID_REPLICATION_FACTOR, text)
   }
   const place = replicaPlacer(options.world.random, usableBrokers(state), replicas)
@@ -63,13 +66,17 @@ export function byHand(
   )
 }
 
-/** The problem with a manual replica list, regardless of the brokers' current state, or undefined. */
+/** The problem with a manual replica list, whether or not its brokers are fenced, or undefined. */
 export function replicasProblem(state: ClusterState, brokerIds: readonly number[]): string | undefined {
   if (brokerIds.length === 0) return 'The manual partition assignment includes an empty replica list.'
   const sorted = [...brokerIds].sort((a, b) => a - b)
   for (const [index, brokerId] of sorted.entries()) {
-    if (state.broker(brokerId) === undefined) {
+    const broker = state.broker(brokerId)
+    if (broker === undefined) {
       return `The manual partition assignment includes broker ${brokerId}, but no such broker is registered.`
+    }
+    if (isCordoned(broker)) {
+      return `The manual partition assignment includes broker ${brokerId}, but all its log directories are cordoned.`
     }
     if (brokerId === sorted[index - 1]) {
       return `The manual partition assignment includes the broker ${brokerId} more than once.`

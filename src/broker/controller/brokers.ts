@@ -1,5 +1,5 @@
 /**
- * Registers brokers and controllers, and unregisters brokers.
+ * Registers and unregisters brokers and controllers.
  *
  * The broker epoch is the offset of the registration record, so it is unique. The same process may register again, for
  * example with other features, and keeps its epoch. Another process with the same id is rejected while the old session
@@ -15,11 +15,12 @@
 import { errorCode } from '../../protocol/errors.ts'
 import type { BrokerRegistrationRequest } from '../../protocol/messages/62-broker-registration.ts'
 import type { ControllerRegistrationRequest } from '../../protocol/messages/70-controller-registration.ts'
+import { LEVEL_OF, missingUpgrade } from '../metadata/features.ts'
 import type { Controller } from './controller.ts'
 import { isReservedDirectory } from './directories.ts'
 import { leave } from './partitions/leaders.ts'
 import { registerBrokerRecord } from './records.ts'
-import { type Decided, notController, Refusal } from './refusal.ts'
+import { type Decided, invalid, notController, Refusal } from './refusal.ts'
 
 /** Registers a broker; `done` gets its epoch once the registration is committed. */
 export function registerBroker(
@@ -103,6 +104,23 @@ export function registerController(
     features,
   }
   controller.perform(() => controller.decide([record], done))
+}
+
+/** Removes a controller's registration, so that its features no longer limit upgrades. If it is running, it registers again. */
+export function unregisterController(controller: Controller, controllerId: number, done: Decided): void {
+  controller.perform(() => {
+    if (!controller.isActive) return done(notController())
+    const { state, options } = controller
+    if (controllerId === options.nodeId) return done(invalid('The active controller cannot unregister itself.'))
+    const upgrade = missingUpgrade(state, LEVEL_OF.controllerUnregistration)
+    if (upgrade !== undefined) {
+      return done(new Refusal(errorCode.UNSUPPORTED_VERSION, `Unregistering a controller needs ${upgrade}`))
+    }
+    if (![...state.controllers()].some((each) => each.controllerId === controllerId)) {
+      return done(new Refusal(errorCode.CONTROLLER_ID_NOT_REGISTERED, `Controller ${controllerId} is not registered.`))
+    }
+    controller.decide([{ type: 'UnregisterControllerRecord', version: 0, controllerId }], done)
+  })
 }
 
 /** The error for a request whose broker epoch is not the registered one, or undefined. */

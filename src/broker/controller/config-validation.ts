@@ -7,6 +7,7 @@ import { groupResourceConflict, groupResourceSettings } from '../config/group-re
 import { parseAsked, type Setting } from '../config/setting.ts'
 import { topicConflict, topicSetting } from '../config/topic-settings.ts'
 import { BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from '../metadata/config-table.ts'
+import { LEVEL_OF, missingUpgrade } from '../metadata/features.ts'
 import type { ClusterState } from './cluster-state.ts'
 import type { ConfigChange, ConfigResource } from './config-change.ts'
 import { invalid, Refusal } from './refusal.ts'
@@ -80,6 +81,19 @@ export function problemOfValue(resourceType: number, name: string, value: string
   const parsed = parseAsked(setting, value)
   if (parsed.ok) return undefined
   return resourceType === BROKER_RESOURCE ? invalid(parsed.problem) : bad(parsed.problem)
+}
+
+/** Validates a new value of `cordoned.log.dirs`. Only the broker knows its path, and warns about another one. KIP-1066. */
+export function problemOfCordon(
+  state: ClusterState,
+  { resourceName }: ConfigResource,
+  name: string,
+  value: string | null,
+): Refusal | undefined {
+  if (name !== 'cordoned.log.dirs' || value === null) return undefined
+  if (resourceName === '') return invalid(`${name} cannot be set for the whole cluster. Name a broker.`)
+  const upgrade = missingUpgrade(state, LEVEL_OF.cordonedDirectories)
+  return upgrade === undefined ? undefined : new Refusal(errorCode.INVALID_CONFIG, `${name} needs ${upgrade}`)
 }
 
 /** Checks that the resulting settings are consistent with each other. */

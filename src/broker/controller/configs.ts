@@ -15,6 +15,7 @@ import type { ConfigChange, ConfigResource } from './config-change.ts'
 import {
   problemOfAbsence,
   problemOfConflict,
+  problemOfCordon,
   problemOfName,
   problemOfNames,
   problemOfType,
@@ -141,6 +142,7 @@ function recordsOf(controller: Controller, alteration: Alteration): readonly Met
     const next = wanted.get(name)!
     const bad =
       problemOfValue(resourceType, name, next) ??
+      problemOfCordon(controller.state, alteration, name, next) ??
       problemOfMinInSync(controller.state, resourceType, resourceName, name, next)
     if (bad !== undefined) return bad
     // An unchanged broker config is written again, because the broker may have to reload the file that it names.

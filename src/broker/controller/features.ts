@@ -9,7 +9,7 @@
 import { errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import type { BrokerImage } from '../metadata/broker-image.ts'
-import { ELIGIBLE_LEADER_REPLICAS, SUPPORTED_FEATURES } from '../metadata/features.ts'
+import { ELIGIBLE_LEADER_REPLICAS, LEVEL_OF, METADATA_VERSION, SUPPORTED_FEATURES } from '../metadata/features.ts'
 import type { ClusterState } from './cluster-state.ts'
 import type { Controller } from './controller.ts'
 import { beforeTracking } from './eligible-replicas-settings.ts'
@@ -90,6 +90,9 @@ function updateProblem({ state, options }: Controller, update: FeatureUpdate): s
   if (unsupported !== undefined) return unsupported
   if (level < now && upgradeType === UPGRADE) {
     return "Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade."
+  }
+  if (feature === METADATA_VERSION && Object.values(LEVEL_OF).some((since) => level < since && since <= now)) {
+    return `A downgrade from level ${now} is not supported, because it might delete metadata.`
   }
   return level > now && upgradeType !== UPGRADE ? "Can't downgrade to a newer version." : undefined
 }

@@ -16,6 +16,7 @@
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { BrokerHeartbeatRequest } from '../../protocol/messages/63-broker-heartbeat.ts'
 import { type BrokerImage, isActive } from '../metadata/broker-image.ts'
+import { LEVEL_OF, METADATA_VERSION } from '../metadata/features.ts'
 import { staleEpoch } from './brokers.ts'
 import type { Controller } from './controller.ts'
 import {
@@ -61,6 +62,15 @@ function heartbeatNow(
   const stale = staleEpoch(controller, brokerId, brokerEpoch)
   if (stale !== undefined) return done(refused(stale))
   const registration = controller.state.broker(brokerId)!
+  if (changesCordon(controller, registration, request)) {
+    // This comes first, so that a cordoned broker is never unfenced without its cordon.
+    const record = registrationChange(registration, { cordonedLogDirs: request.cordonedLogDirs })
+    return controller.decide([record], (refusal) =>
+      refusal === undefined
+        ? heartbeat(controller, { ...request, cordonedLogDirs: null }, done)
+        : done(refused(refusal)),
+    )
+  }
   const { sessions } = controller
   const standing = standingOf(controller, registration)
   const next = nextStanding(controller, registration, standing, request)
@@ -88,6 +98,16 @@ function heartbeatNow(
     if (refusal !== undefined || request.offlineLogDirs.length === 0) return answer(refusal)
     loseDirectories(controller, request, answer)
   })
+}
+
+/** Whether the broker reports other cordoned directories than its registration has. KIP-1066. */
+function changesCordon(
+  { state }: Controller,
+  broker: BrokerImage,
+  { cordonedLogDirs }: BrokerHeartbeatRequest,
+): boolean {
+  if (cordonedLogDirs === null || state.featureLevel(METADATA_VERSION) < LEVEL_OF.cordonedDirectories) return false
+  return broker.logDirs.some((id) => cordonedLogDirs.includes(id) !== (broker.cordonedLogDirs ?? []).includes(id))
 }
 
 function moveTo(

@@ -7,6 +7,7 @@
 
 import { assert } from '../../world/assert.ts'
 import { drawBelow, type Random } from '../../world/random.ts'
+import { isCordoned } from '../metadata/broker-image.ts'
 import type { ClusterState } from './cluster-state.ts'
 
 /** A broker that may get replicas. */
@@ -16,9 +17,9 @@ export interface UsableBroker {
   readonly fenced: boolean
 }
 
-/** The brokers that may get replicas: all that are not in controlled shutdown. */
+/** The brokers that may get replicas: all that are neither cordoned nor in controlled shutdown. */
 export function usableBrokers(state: ClusterState): UsableBroker[] {
-  return [...state.brokers()].filter(({ fenced, inControlledShutdown }) => fenced || !inControlledShutdown)
+  return [...state.brokers()].filter((broker) => (broker.fenced || !broker.inControlledShutdown) && !isCordoned(broker))
 }
 
 /**

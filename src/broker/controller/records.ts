@@ -1,6 +1,6 @@
 /**
- * Builds the metadata records that the controller writes, in the versions of metadata.version 4.0-IV3 (25), the only
- * supported level. Source: Kafka's `MetadataVersion`.
+ * Builds the metadata records that the controller writes, in the versions of metadata.version 4.0-IV3 (25), the lowest
+ * supported level, unless their content needs a later one. Source: Kafka's `MetadataVersion`.
  */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
@@ -67,9 +67,15 @@ export function partitionChange(
 }
 
 export function registerBrokerRecord(
-  registration: Omit<BrokerImage, 'type' | 'version' | 'isMigratingZkBroker'>,
+  registration: Omit<BrokerImage, 'type' | 'version' | 'isMigratingZkBroker' | 'cordonedLogDirs'>,
 ): MetadataRecord {
-  return { type: 'RegisterBrokerRecord', version: REGISTER_BROKER_VERSION, isMigratingZkBroker: false, ...registration }
+  return {
+    type: 'RegisterBrokerRecord',
+    version: REGISTER_BROKER_VERSION,
+    isMigratingZkBroker: false,
+    cordonedLogDirs: null,
+    ...registration,
+  }
 }
 
 /** Values of `fenced` in a BrokerRegistrationChange record. 0 means unchanged. */
@@ -79,17 +85,20 @@ export const UNFENCE = -1
 /** A registration change, in the lowest record version that can express it. */
 export function registrationChange(
   { brokerId, brokerEpoch }: Pick<BrokerImage, 'brokerId' | 'brokerEpoch'>,
-  change: Partial<Pick<RecordOf<'BrokerRegistrationChangeRecord'>, 'fenced' | 'inControlledShutdown' | 'logDirs'>>,
+  change: Partial<
+    Pick<RecordOf<'BrokerRegistrationChangeRecord'>, 'fenced' | 'inControlledShutdown' | 'logDirs' | 'cordonedLogDirs'>
+  >,
 ): MetadataRecord {
   const version = change.logDirs !== undefined ? 2 : change.inControlledShutdown !== undefined ? 1 : 0
   return {
     type: 'BrokerRegistrationChangeRecord',
-    version,
+    version: change.cordonedLogDirs === undefined ? version : 3,
     brokerId,
     brokerEpoch,
     fenced: 0,
     inControlledShutdown: 0,
     logDirs: [],
+    cordonedLogDirs: null,
     ...change,
   }
 }

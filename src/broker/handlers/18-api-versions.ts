@@ -1,10 +1,11 @@
 /**
- * ApiVersions (key 18), versions 0 to 4: lists the supported APIs and the finalized features.
+ * ApiVersions (key 18), versions 0 to 5: lists the supported APIs and the finalized features.
  *
  * An unknown version gets a version 0 response with UNSUPPORTED_VERSION and the range of this API alone, so that the
  * client can fall back (KIP-511). From version 3, the client's software name and version are validated. Produce is
  * advertised from version 0 although 3 is the lowest accepted, because librdkafka derives features from that range
- * (KAFKA-18659).
+ * (KAFKA-18659). From version 5, a client may name the broker that it expects, and must bootstrap again if it reached
+ * another one (KIP-1242). As in Kafka, controller listeners do not check that.
  *
  * APIs without a handler are not listed. Neither are unsupported features, even if finalized, because clients would
  * rely on them. Clients before version 4 cannot parse features whose minimum level is 0 (KAFKA-17492).
@@ -13,6 +14,7 @@
 import { type Api, apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { ApiVersionsResponseInput } from '../../protocol/messages/18-api-versions.ts'
+import { controllerListenerNames } from '../config/node-listeners.ts'
 import { SERVED_FEATURES } from '../metadata/features.ts'
 import { type Handler, handler } from './services.ts'
 
@@ -20,10 +22,15 @@ const needs = { openBecause: 'clients send it before they authenticate' } as con
 
 /** Creates the handler. `servedApis` returns every API that has a handler, including this one, ordered by key. */
 export function apiVersionsHandler(servedApis: () => readonly Api[]): Handler {
-  return handler(apis.apiVersions, needs, (services, { apiVersion }, request, answer) => {
-    const { clientSoftwareName, clientSoftwareVersion } = request
-    if (apiVersion >= 3 && !(isSoftwareWord(clientSoftwareName) && isSoftwareWord(clientSoftwareVersion))) {
+  return handler(apis.apiVersions, needs, (services, { apiVersion, listener }, request, answer) => {
+    const { clientSoftwareName, clientSoftwareVersion, clusterId, nodeId } = request
+    const isNamed = apiVersion < 3 || (isSoftwareWord(clientSoftwareName) && isSoftwareWord(clientSoftwareVersion))
+    if (!isNamed || (clusterId === null) !== (nodeId === -1)) {
       return answer({ errorCode: errorCode.INVALID_REQUEST, apiKeys: [] })
+    }
+    const isMisrouted = clusterId !== null && (clusterId !== services.clusterId || nodeId !== services.nodeId)
+    if (isMisrouted && !controllerListenerNames(services.settings).includes(listener)) {
+      return answer({ errorCode: errorCode.REBOOTSTRAP_REQUIRED, apiKeys: [] })
     }
     answer({
       errorCode: errorCode.NONE,

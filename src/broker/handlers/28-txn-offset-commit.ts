@@ -1,11 +1,11 @@
 /**
- * TxnOffsetCommit (key 28), versions 0 to 5: stores a group's offsets as part of a transaction. They take effect when the
+ * TxnOffsetCommit (key 28), versions 0 to 6: stores a group's offsets as part of a transaction. They take effect when the
  * transaction commits.
  *
  * Before the first append of a transaction, the broker verifies with the transaction coordinator that the group's partition
  * belongs to it (KIP-890). Version 5 adds the partition instead, and version 4 can return TRANSACTION_ABORTABLE. Since
  * version 3 the request names the consumer and its generation, so a producer whose consumer has lost its partitions is
- * fenced (KIP-447).
+ * fenced (KIP-447). Version 6 has topic ids, and the errors of the consumer protocol (KIP-1319).
  *
  * Unlike in Kafka 4.2, the records have the topic id, so an offset is never returned for a later topic with the same name.
  */
@@ -13,7 +13,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { Decoded } from '../../protocol/schema.ts'
-import { OffsetCommit } from '../groups/offsets/offset-commit.ts'
+import { OffsetCommit, type RequestedTopic } from '../groups/offsets/offset-commit.ts'
 import type { VerificationMode, Verified } from '../transactions/verification/verifier.ts'
 import { handler, type Services } from './services.ts'
 
@@ -21,6 +21,7 @@ import { handler, type Services } from './services.ts'
 const LOADING_ERROR_SINCE = 2
 const ABORTABLE_SINCE = 4
 const ADDING_SINCE = 5
+const TOPIC_IDS_SINCE = 6
 
 type Request = Decoded<typeof apis.txnOffsetCommit.request>
 
@@ -29,19 +30,26 @@ const needs = { required: ['TransactionalId:Write', 'Group:Read'], perResource: 
 export const handleTxnOffsetCommit = handler(
   apis.txnOffsetCommit,
   needs,
-  (services, { apiVersion, access }, sent, answer) => {
-    const request = {
-      ...sent,
-      topics: sent.topics.map((topic) => ({ ...topic, isDenied: !access.allows('Topic:Read', topic.name) })),
-    }
+  (services, { apiVersion, access }, request, answer) => {
     const { image, observer } = services
-    verify(services, request, modeOf(apiVersion), ({ errorCode: error, guard }) => {
-      if (observer.watching) observer.tell({ type: 'OffsetsVerified', group: request.groupId, error, request: sent })
+    const nameOf = ({ name, topicId }: Request['topics'][number]) =>
+      apiVersion < TOPIC_IDS_SINCE ? name : image.topicById(topicId)?.name
+    const topics = request.topics.map((topic) => {
+      const name = nameOf(topic)
+      return { name, partitions: topic.partitions, isDenied: name !== undefined && !access.allows('Topic:Read', name) }
+    })
+    verify(services, { ...request, topics }, modeOf(apiVersion), ({ errorCode: error, guard }) => {
+      if (observer.watching) observer.tell({ type: 'OffsetsVerified', group: request.groupId, error, request })
       // Topics, members and the coordinator may have changed during the verification, so they are checked after it.
-      const commit = new OffsetCommit(image, request.groupId, request.topics)
+      const current = topics.map((topic, at) =>
+        nameOf(request.topics[at]!) === topic.name ? topic : { ...topic, name: undefined },
+      )
+      const commit = new OffsetCommit(image, request.groupId, current)
       const respond = (outcome: ErrorCode): void => {
         commit.complete(translated(outcome, apiVersion))
-        answer({ topics: request.topics.map(({ name }, at) => ({ name, partitions: commit.results[at]! })) })
+        answer({
+          topics: request.topics.map(({ name, topicId }, at) => ({ name, topicId, partitions: commit.results[at]! })),
+        })
       }
       if (error !== errorCode.NONE || commit.isEmpty) return respond(error)
       write(services, { request, commit, guard }, respond)
@@ -57,7 +65,7 @@ function modeOf(apiVersion: number): VerificationMode {
 /** Asks the transaction coordinator, unless the request fails anyway or has nothing to store. */
 function verify(
   services: Services,
-  request: Request,
+  request: Omit<Request, 'topics'> & { readonly topics: readonly RequestedTopic[] },
   mode: VerificationMode,
   done: (verified: Verified) => void,
 ): void {
@@ -89,7 +97,7 @@ function write(
     groupId,
     memberId,
     groupInstanceId: instanceId,
-    generationId: generation,
+    generationIdOrMemberEpoch: generation,
     producerId,
     producerEpoch,
   } = request
@@ -114,7 +122,7 @@ function translated(error: ErrorCode, apiVersion: number): ErrorCode {
   switch (error) {
     case errorCode.GROUP_ID_NOT_FOUND:
     case errorCode.STALE_MEMBER_EPOCH:
-      return errorCode.ILLEGAL_GENERATION
+      return apiVersion < TOPIC_IDS_SINCE ? errorCode.ILLEGAL_GENERATION : error
     // The producer retries without looking up the coordinator again.
     case errorCode.NETWORK_EXCEPTION:
     case errorCode.COORDINATOR_LOAD_IN_PROGRESS:

@@ -1,7 +1,8 @@
 /**
- * DescribeLogDirs (key 35), versions 1 to 4: describes this broker's log directory and the size of each replica's
+ * DescribeLogDirs (key 35), versions 1 to 5: describes this broker's log directory and the size of each replica's
  * segments. As in Kafka, the metadata log is left out. Version 4 adds the total and usable bytes of the volume
- * (KIP-827), or −1 if they are unknown. Not supported: replicas that move between directories.
+ * (KIP-827), or −1 if they are unknown. Version 5 says whether the directory is cordoned (KIP-1066).
+ * Not supported: replicas that move between directories.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -21,13 +22,15 @@ const needs = {
 export const handleDescribeLogDirs = handler(
   apis.describeLogDirs,
   needs,
-  ({ world, partitions, logDirectoryPath }, _context, { topics: asked }, answer) => {
+  ({ world, partitions, logDirectoryPath, lifecycle }, _context, { topics: asked }, answer) => {
     world.disk.measure((error, volume = UNKNOWN_VOLUME) => {
       const code = error === undefined ? errorCode.NONE : errorCode.KAFKA_STORAGE_ERROR
       const topics = error === undefined ? describedTopics(partitions, asked) : []
       answer({
         errorCode: errorCode.NONE,
-        results: [{ errorCode: code, logDir: logDirectoryPath, topics, ...volume }],
+        results: [
+          { errorCode: code, logDir: logDirectoryPath, topics, isCordoned: lifecycle?.isCordoned === true, ...volume },
+        ],
       })
     })
   },

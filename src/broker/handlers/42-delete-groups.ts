@@ -1,6 +1,6 @@
 /**
- * DeleteGroups (key 42), versions 0 to 2: deletes empty groups with their offsets. Each group gets one result, even if
- * it is named twice.
+ * DeleteGroups (key 42), versions 0 to 3: deletes empty groups with their offsets. Each group gets one result, even if
+ * it is named twice. The error message of version 3 is null, because the codes say everything.
  */
 
 import { apis } from '../../protocol/apis.ts'

@@ -1,7 +1,7 @@
 /**
- * BrokerHeartbeat (key 63), versions 0 to 1: a broker renews its session with the active controller, and learns whether
+ * BrokerHeartbeat (key 63), versions 0 to 2: a broker renews its session with the active controller, and learns whether
  * it is fenced and whether it may shut down (KIP-631). The response is sent once any resulting change is committed.
- * Version 1 adds offline log directories (KIP-858).
+ * Version 1 adds offline log directories (KIP-858), and version 2 cordoned ones (KIP-1066).
  */
 
 import { apis } from '../../protocol/apis.ts'

@@ -5,7 +5,7 @@ import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { defaultPrincipalData, type EnvelopeRequest } from '../../protocol/messages/58-envelope.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import type { Identity } from '../authorization/authorizer.ts'
-import { addressBytes, addressText } from '../authorization/ip-address.ts'
+import { addressBytes, addressText } from '../metadata/ip-address.ts'
 
 type SenderFields = Pick<EnvelopeRequest, 'requestPrincipal' | 'clientHostAddress'>
 

@@ -71,6 +71,7 @@ import { handleControllerRegistration } from './70-controller-registration.ts'
 import { handleAssignReplicasToDirs } from './73-assign-replicas-to-dirs.ts'
 import { handleListConfigResources } from './74-list-config-resources.ts'
 import { handleDescribeTopicPartitions } from './75-describe-topic-partitions.ts'
+import { handleUnregisterController } from './94-unregister-controller.ts'
 import type { Handler, HandlerTable } from './services.ts'
 import { traced } from './traced-decisions.ts'
 
@@ -95,6 +96,7 @@ const administration: ReadonlySet<Handler> = new Set([
   traced(handleDeleteAcls),
   traced(handleUpdateFeatures),
   traced(handleUnregisterBroker),
+  handleUnregisterController,
 ])
 
 const allocation = traced(handleAllocateProducerIds)

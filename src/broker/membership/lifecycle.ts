@@ -36,6 +36,8 @@ export interface LifecycleOptions {
   readonly channel: Pick<ControllerChannel, 'request'>
   /** Everything below this offset of the metadata log is applied on this node. */
   readonly appliedEnd: () => number
+  /** See `cordonOf`. */
+  readonly cordon: () => boolean | undefined
 }
 
 /** Errors that a retry cannot fix. */
@@ -176,6 +178,18 @@ export class BrokerLifecycle {
     if (FATAL_ERRORS.includes(code)) world.halt(new Error(message))
   }
 
+  /** Whether the broker asks to get no new replicas. */
+  get isCordoned(): boolean {
+    return this.#options.cordon() === true
+  }
+
+  /** Null if the cluster has no cordons, because its controller may then know only heartbeats without this field. */
+  #cordonedDirectories(): readonly Uuid[] | null {
+    const isCordoned = this.#options.cordon()
+    if (isCordoned === undefined) return null
+    return isCordoned ? [this.#options.directoryId] : []
+  }
+
   #heartbeat(): void {
     if (this.#isHeartbeatInFlight) return
     this.#isHeartbeatInFlight = true
@@ -190,6 +204,7 @@ export class BrokerLifecycle {
       wantFence: !this.#isReady,
       wantShutDown: this.#isShuttingDown,
       offlineLogDirs: [],
+      cordonedLogDirs: this.#isReady ? this.#cordonedDirectories() : null,
     }
     channel.request(apis.brokerHeartbeat, body, settings.value('broker.session.timeout.ms'), (response) => {
       this.#isHeartbeatInFlight = false

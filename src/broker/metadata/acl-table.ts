@@ -10,6 +10,7 @@ import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { UndoLog } from '../timeline/undo-log.ts'
 import type { Digest } from './digest.ts'
+import { Subnets } from './subnets.ts'
 
 export type AclRecord = Extract<MetadataRecord, { readonly type: 'AccessControlEntryRecord' }>
 
@@ -33,6 +34,7 @@ export function granteeKey({ principal, host }: Pick<AclBinding, 'principal' | '
 }
 
 export class AclTable {
+  readonly subnets = new Subnets()
   readonly #byId = new Map<Uuid, AclRecord>()
   readonly #byResourceType = new Map<number, Patterns>()
   readonly #byGrant = new Map<string, Set<AclRecord>>()
@@ -88,6 +90,7 @@ export class AclTable {
     this.#digest.addRecord(acl)
     this.#byId.set(acl.id, acl)
     this.#index(acl)
+    this.subnets.count(acl.host, 1)
   }
 
   /** Returns false if the id does not exist. */
@@ -97,6 +100,7 @@ export class AclTable {
     this.#undo?.note(() => this.set(acl))
     this.#digest.removeRecord(acl)
     this.#unindex(acl)
+    this.subnets.count(acl.host, -1)
     return this.#byId.delete(id)
   }
 

@@ -2,7 +2,7 @@
  * The features that a cluster can finalize, and the release names for the levels of `metadata.version`.
  *
  * A feature is _served_ if samsa implements it; only served features are advertised to clients. The other listed
- * features are accepted and preserved, so that a node can join a cluster that Kafka 4.2 formatted. Unlisted levels are
+ * features are accepted and preserved, so that a node can join a cluster that Kafka 4.4 formatted. Unlisted levels are
  * refused, because they may change the meaning of records. Levels 25 (4.0-IV3) to 29 (4.2-IV1) of metadata.version use
  * the same records, and differ only in the Fetch and ListOffsets versions between brokers. KIP-584, KIP-778, KIP-1022.
  */
@@ -28,9 +28,12 @@ export const SHARE_VERSION = 'share.version'
 /** KIP-966. */
 export const ELIGIBLE_LEADER_REPLICAS = 'eligible.leader.replicas.version'
 
+/** The levels of metadata.version that change what records can contain. No downgrade may undo one of them. */
+export const LEVEL_OF = { cordonedDirectories: 30, aclSubnets: 32, controllerUnregistration: 33 } as const
+
 /** The features that a node accepts and lists in its registration. */
 export const SUPPORTED_FEATURES: readonly Feature[] = [
-  { name: METADATA_VERSION, min: 25, max: 29, isServed: true },
+  { name: METADATA_VERSION, min: 25, max: 33, isServed: true },
   { name: ELIGIBLE_LEADER_REPLICAS, min: 0, max: 1, isServed: true },
   { name: GROUP_VERSION, min: 0, max: 1, isServed: true },
   { name: SHARE_VERSION, min: 0, max: 1, isServed: false },
@@ -73,7 +76,20 @@ export const RELEASES: ReadonlyMap<string, number> = new Map([
   ['4.2-IV0', 28],
   ['4.2', 29],
   ['4.2-IV1', 29],
+  ['4.3', 30],
+  ['4.3-IV0', 30],
+  ['4.4-IV0', 31],
+  ['4.4-IV1', 32],
+  ['4.4', 33],
+  ['4.4-IV2', 33],
 ])
+
+/** Says how to reach a level of metadata.version. Returns undefined if the cluster has reached it. */
+export function missingUpgrade(state: { featureLevel(name: string): number }, level: number): string | undefined {
+  if (state.featureLevel(METADATA_VERSION) >= level) return undefined
+  const [release] = [...RELEASES].findLast(([, each]) => each === level)!
+  return `${METADATA_VERSION} ${release}; run kafka-features.sh upgrade --feature ${METADATA_VERSION}=${level}`
+}
 
 /**
  * Says why `features` does not allow this level. Returns undefined if it does. An unlisted feature only allows level 0,
@@ -91,7 +107,7 @@ export function refuseUnsupported(record: MetadataRecord): void {
   if (record.type !== 'FeatureLevelRecord') return
   const problem = levelProblem(SUPPORTED_FEATURES, record.name, record.featureLevel)
   if (problem === undefined) return
-  const releases = record.name === METADATA_VERSION ? ': those of Kafka 4.0 to 4.2' : ''
+  const releases = record.name === METADATA_VERSION ? ': those of Kafka 4.0 to 4.4' : ''
   throw new MetadataError(
     `this node cannot join the cluster: ${problem}${releases}; keep running the Kafka version that set it, or use another directory`,
   )

@@ -113,6 +113,9 @@ export class MetadataState {
       case 'RegisterControllerRecord':
         this.controllers.set(record.controllerId, record)
         return listener.controllerChanged(record.controllerId)
+      case 'UnregisterControllerRecord':
+        this.controllers.delete(record.controllerId)
+        return listener.controllerChanged(record.controllerId)
       case 'RegisterBrokerRecord':
       case 'UnregisterBrokerRecord':
       case 'FenceBrokerRecord':

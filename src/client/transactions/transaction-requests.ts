@@ -33,6 +33,8 @@ interface Scope {
 
 /** Later versions of AddPartitionsToTxn are for brokers. */
 const ADD_PARTITIONS_VERSION_MAX = 3
+/** Later versions of TxnOffsetCommit need topic ids, and callers give only names. */
+const COMMIT_BY_NAME_VERSION_MAX = 5
 
 /** A coordinator may learn of a new topic later than the producer does. */
 const retriedCodes = [errorCode.UNKNOWN_TOPIC_OR_PARTITION, errorCode.REQUEST_TIMED_OUT]
@@ -130,8 +132,13 @@ export class TransactionRequests {
     if (this.#group?.id !== id) this.#group = { id, calls: new CoordinatorCalls(this.#services, id) }
     const call = {
       api: apis.txnOffsetCommit,
-      ...(scope.protocol === 'old' ? { versionMax: oldVersionsMax.txnOffsetCommit } : {}),
-      body: { ...this.#producer(scope.identity), ...member, generationId: generation, topics: offsetsByTopic(offsets) },
+      versionMax: scope.protocol === 'old' ? oldVersionsMax.txnOffsetCommit : COMMIT_BY_NAME_VERSION_MAX,
+      body: {
+        ...this.#producer(scope.identity),
+        ...member,
+        generationIdOrMemberEpoch: generation,
+        topics: offsetsByTopic(offsets),
+      },
       codesOf: partitionCodes,
       isAbandoned: () => scope.isDoomed,
     }

@@ -18,6 +18,8 @@ export const consumerGroupCurrentMemberAssignmentKey = message(
 const topicPartitions = {
   topicId: uuid({ versions: '0+' }),
   partitions: array('int32', { versions: '0+' }),
+  // The member epoch at which each partition was assigned. Without them, Kafka assumes the current epoch.
+  assignmentEpochs: array('int32', { versions: '0+', nullable: '0+', tagged: '0+', tag: 0 }),
 }
 
 /** The value's schema. `state`: see `memberStates` of the groups. */

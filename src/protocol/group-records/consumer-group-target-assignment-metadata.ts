@@ -4,7 +4,7 @@
  * The value has version 0 only.
  */
 
-import { int32, message, string } from '../schema.ts'
+import { int32, int64, message, string } from '../schema.ts'
 
 /** The key's schema. */
 export const consumerGroupTargetAssignmentMetadataKey = message(
@@ -14,10 +14,11 @@ export const consumerGroupTargetAssignmentMetadataKey = message(
   },
 )
 
-/** The value's schema. */
+/** The value's schema. `assignmentTimestamp` is 0 if the time is unknown (KIP-1263). */
 export const consumerGroupTargetAssignmentMetadataValue = message(
   { name: 'ConsumerGroupTargetAssignmentMetadataValue', apiKey: 6, versions: '0', flexible: '0+' },
   {
     assignmentEpoch: int32({ versions: '0+' }),
+    assignmentTimestamp: int64({ versions: '0+', tagged: '0+', tag: 0, default: 0, ignorable: true }),
   },
 )

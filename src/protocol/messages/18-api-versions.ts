@@ -1,29 +1,32 @@
 /**
  * ApiVersions (key 18): a broker's APIs, versions and features; the first request on a connection.
  *
- * Versions 0 to 4; flexible from 3, but the response's header never is: a client that guessed its version too high
+ * Versions 0 to 5; flexible from 3, but the response's header never is: a client that guessed its version too high
  * must be able to read the response, which is then a version 0 body with UNSUPPORTED_VERSION (KIP-511).
  * - 0: the ranges of versions (KIP-35).
  * - 1: throttle time (KIP-124).
  * - 2: throttled responses are sent before the throttling (KIP-219).
  * - 3: flexible (KIP-482); the client's software and its version (KIP-511); features (KIP-584).
  * - 4: a feature's smallest supported level may be 0; such features are left out of version 3 (KAFKA-17492).
+ * - 5: the cluster and the node that the client expects (KIP-1242).
  */
 
 import { array, bool, type Decoded, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const apiVersionsRequest = message(
-  { name: 'ApiVersionsRequest', apiKey: 18, versions: '0-4', flexible: '3+' },
+  { name: 'ApiVersionsRequest', apiKey: 18, versions: '0-5', flexible: '3+' },
   {
     clientSoftwareName: string({ versions: '3+', ignorable: true }),
     clientSoftwareVersion: string({ versions: '3+', ignorable: true }),
+    clusterId: string({ versions: '5+', nullable: '5+', default: null, ignorable: true }),
+    nodeId: int32({ versions: '5+', default: -1, ignorable: true }),
   },
 )
 
 /** The response's schema. `finalizedFeatures` are valid only if `finalizedFeaturesEpoch` is not -1. */
 export const apiVersionsResponse = message(
-  { name: 'ApiVersionsResponse', apiKey: 18, versions: '0-4', flexible: '3+' },
+  { name: 'ApiVersionsResponse', apiKey: 18, versions: '0-5', flexible: '3+' },
   {
     errorCode: int16({ versions: '0+' }),
     apiKeys: array(

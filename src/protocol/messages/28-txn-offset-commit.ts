@@ -1,31 +1,44 @@
 /**
  * TxnOffsetCommit (key 28): stores a group's offsets as part of a transaction.
  *
- * Versions 0 to 5; flexible from 3.
+ * Versions 0 to 6; flexible from 3.
  * - 0: the offsets (KIP-98).
  * - 1: throttled responses are sent before the throttling (KIP-219).
  * - 2: leader epochs (KIP-320).
  * - 3: flexible; the member and its generation (KIP-447).
  * - 4: TRANSACTION_ABORTABLE may be returned (KIP-890).
  * - 5: the group coordinator adds its partition to the transaction (KIP-890).
+ * - 6: topic ids instead of names; GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH may be returned (KIP-1319).
  */
 
-import { array, type Decoded, type Encodable, exactInt64, int16, int32, int64, message, string } from '../schema.ts'
+import {
+  array,
+  type Decoded,
+  type Encodable,
+  exactInt64,
+  int16,
+  int32,
+  int64,
+  message,
+  string,
+  uuid,
+} from '../schema.ts'
 
 /** The request's schema. */
 export const txnOffsetCommitRequest = message(
-  { name: 'TxnOffsetCommitRequest', apiKey: 28, versions: '0-5', flexible: '3+' },
+  { name: 'TxnOffsetCommitRequest', apiKey: 28, versions: '0-6', flexible: '3+' },
   {
     transactionalId: string({ versions: '0+' }),
     groupId: string({ versions: '0+' }),
     producerId: int64({ versions: '0+' }),
     producerEpoch: int16({ versions: '0+' }),
-    generationId: int32({ versions: '3+', default: -1 }),
+    generationIdOrMemberEpoch: int32({ versions: '3+', default: -1 }),
     memberId: string({ versions: '3+', default: '' }),
     groupInstanceId: string({ versions: '3+', nullable: '3+', default: null }),
     topics: array(
       {
-        name: string({ versions: '0+' }),
+        name: string({ versions: '0-5', ignorable: true }),
+        topicId: uuid({ versions: '6+', ignorable: true }),
         partitions: array(
           {
             partitionIndex: int32({ versions: '0+' }),
@@ -43,12 +56,13 @@ export const txnOffsetCommitRequest = message(
 
 /** The response's schema. */
 export const txnOffsetCommitResponse = message(
-  { name: 'TxnOffsetCommitResponse', apiKey: 28, versions: '0-5', flexible: '3+' },
+  { name: 'TxnOffsetCommitResponse', apiKey: 28, versions: '0-6', flexible: '3+' },
   {
     throttleTimeMs: int32({ versions: '0+', default: 0 }),
     topics: array(
       {
-        name: string({ versions: '0+' }),
+        name: string({ versions: '0-5', ignorable: true }),
+        topicId: uuid({ versions: '6+', ignorable: true }),
         partitions: array(
           {
             partitionIndex: int32({ versions: '0+' }),

@@ -1,18 +1,19 @@
 /**
  * DescribeLogDirs (key 35): a broker's log directories, and the sizes of their partitions.
  *
- * Versions 1 to 4; flexible from 2.
+ * Versions 1 to 5; flexible from 2.
  * - 1: throttled responses are sent before the throttling (KIP-219); before it: the directories (KIP-113).
  * - 2: flexible (KIP-482).
  * - 3: an error for the whole response (KIP-784).
  * - 4: size and free space of the volumes (KIP-827).
+ * - 5: whether a directory is cordoned (KIP-1066).
  */
 
 import { array, bool, type Decoded, type Encodable, int16, int32, int64, message, string } from '../schema.ts'
 
 /** The request's schema. `topics` null means all. */
 export const describeLogDirsRequest = message(
-  { name: 'DescribeLogDirsRequest', apiKey: 35, versions: '1-4', flexible: '2+' },
+  { name: 'DescribeLogDirsRequest', apiKey: 35, versions: '1-5', flexible: '2+' },
   {
     topics: array(
       {
@@ -29,7 +30,7 @@ export const describeLogDirsRequest = message(
  * to the high watermark or, for a future replica, to the end of the log that it will replace.
  */
 export const describeLogDirsResponse = message(
-  { name: 'DescribeLogDirsResponse', apiKey: 35, versions: '1-4', flexible: '2+' },
+  { name: 'DescribeLogDirsResponse', apiKey: 35, versions: '1-5', flexible: '2+' },
   {
     throttleTimeMs: int32({ versions: '0+', default: 0 }),
     errorCode: int16({ versions: '3+', ignorable: true }),
@@ -54,6 +55,7 @@ export const describeLogDirsResponse = message(
         ),
         totalBytes: int64({ versions: '4+', default: -1, ignorable: true }),
         usableBytes: int64({ versions: '4+', default: -1, ignorable: true }),
+        isCordoned: bool({ versions: '5+', default: false, ignorable: true }),
       },
       { versions: '0+' },
     ),

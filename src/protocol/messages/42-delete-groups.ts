@@ -1,17 +1,18 @@
 /**
  * DeleteGroups (key 42): groups without members are deleted, with their committed offsets.
  *
- * Versions 0 to 2; flexible from 2.
+ * Versions 0 to 3; flexible from 2.
  * - 0: the groups (KIP-229).
  * - 1: throttled responses are sent before the throttling (KIP-219).
  * - 2: flexible (KIP-482).
+ * - 3: an error message for each group.
  */
 
 import { array, type Decoded, type Encodable, int16, int32, message, string } from '../schema.ts'
 
 /** The request's schema. */
 export const deleteGroupsRequest = message(
-  { name: 'DeleteGroupsRequest', apiKey: 42, versions: '0-2', flexible: '2+' },
+  { name: 'DeleteGroupsRequest', apiKey: 42, versions: '0-3', flexible: '2+' },
   {
     groupsNames: array('string', { versions: '0+' }),
   },
@@ -19,13 +20,14 @@ export const deleteGroupsRequest = message(
 
 /** The response's schema. */
 export const deleteGroupsResponse = message(
-  { name: 'DeleteGroupsResponse', apiKey: 42, versions: '0-2', flexible: '2+' },
+  { name: 'DeleteGroupsResponse', apiKey: 42, versions: '0-3', flexible: '2+' },
   {
     throttleTimeMs: int32({ versions: '0+' }),
     results: array(
       {
         groupId: string({ versions: '0+', mapKey: true }),
         errorCode: int16({ versions: '0+' }),
+        errorMessage: string({ versions: '3+', nullable: '3+', default: null, ignorable: true }),
       },
       { versions: '0+' },
     ),

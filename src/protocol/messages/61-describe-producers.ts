@@ -13,7 +13,7 @@ export const describeProducersRequest = message(
   {
     topics: array(
       {
-        name: string({ versions: '0+' }),
+        name: string({ versions: '0+', mapKey: true }),
         partitionIndexes: array('int32', { versions: '0+' }),
       },
       { versions: '0+' },

@@ -1,16 +1,17 @@
 /**
  * BrokerHeartbeat (key 63): keeps a broker's session alive, and says whether it wants to be fenced or to shut down.
  *
- * Versions 0 to 1; flexible from 0. Only controllers serve it.
+ * Versions 0 to 2; flexible from 0. Only controllers serve it.
  * - 0: the heartbeat (KIP-631).
  * - 1: log directories that are offline (KIP-858).
+ * - 2: log directories that are cordoned, or null if the broker does not know yet (KIP-1066).
  */
 
 import { array, bool, type Decoded, type Encodable, int16, int32, int64, message } from '../schema.ts'
 
 /** The request's schema. `currentMetadataOffset` is the last offset of the metadata log that the broker has applied. */
 export const brokerHeartbeatRequest = message(
-  { name: 'BrokerHeartbeatRequest', apiKey: 63, versions: '0-1', flexible: '0+' },
+  { name: 'BrokerHeartbeatRequest', apiKey: 63, versions: '0-2', flexible: '0+' },
   {
     brokerId: int32({ versions: '0+' }),
     brokerEpoch: int64({ versions: '0+', default: -1 }),
@@ -18,6 +19,7 @@ export const brokerHeartbeatRequest = message(
     wantFence: bool({ versions: '0+' }),
     wantShutDown: bool({ versions: '0+' }),
     offlineLogDirs: array('uuid', { versions: '1+', tagged: '1+', tag: 0 }),
+    cordonedLogDirs: array('uuid', { versions: '2+', nullable: '2+', tagged: '2+', tag: 1, default: null }),
   },
 )
 
@@ -26,7 +28,7 @@ export const brokerHeartbeatRequest = message(
  * partitions.
  */
 export const brokerHeartbeatResponse = message(
-  { name: 'BrokerHeartbeatResponse', apiKey: 63, versions: '0-1', flexible: '0+' },
+  { name: 'BrokerHeartbeatResponse', apiKey: 63, versions: '0-2', flexible: '0+' },
   {
     throttleTimeMs: int32({ versions: '0+', default: 0 }),
     errorCode: int16({ versions: '0+' }),

@@ -4,7 +4,7 @@
  * `[frame version uvarint = 1][type uvarint][version uvarint][body]`
  *
  * In memory, a record is a flat object with its type, version and fields. An unknown type or version is an error,
- * because skipping the record would lose a metadata change. These are all the types of Kafka 4.2; the missing numbers
+ * because skipping the record would lose a metadata change. These are all the types of Kafka 4.4; the missing numbers
  * are unused. Source: KIP-631.
  */
 
@@ -37,6 +37,7 @@ import { topicRecord } from './topic.ts'
 import { unfenceBrokerRecord } from './unfence-broker.ts'
 import { UnknownMetadataRecord } from './unknown-metadata-record.ts'
 import { unregisterBrokerRecord } from './unregister-broker.ts'
+import { unregisterControllerRecord } from './unregister-controller.ts'
 import { userScramCredentialRecord } from './user-scram-credential.ts'
 import { zkMigrationStateRecord } from './zk-migration-state.ts'
 
@@ -68,6 +69,7 @@ export const metadataRecords = Object.freeze({
   RemoveDelegationTokenRecord: removeDelegationTokenRecord,
   RegisterControllerRecord: registerControllerRecord,
   ClearElrRecord: clearElrRecord,
+  UnregisterControllerRecord: unregisterControllerRecord,
 })
 
 type Schemas = typeof metadataRecords

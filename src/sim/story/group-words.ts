@@ -102,7 +102,7 @@ function addedToTransaction(
   request: RequestOf<'TxnOffsetCommit'>,
   { topics }: ResponseOf<'TxnOffsetCommit'>,
 ): readonly string[] {
-  const { groupId, generationId, transactionalId } = request
+  const { groupId, generationIdOrMemberEpoch: generationId, transactionalId } = request
   return request.topics.flatMap(({ name, partitions }, topic) =>
     partitions.map(({ partitionIndex, committedOffset }, partition) => {
       const code = topics[topic]?.partitions[partition]?.errorCode ?? errorCode.NONE

@@ -161,6 +161,7 @@ export const adminRequests: readonly RequestMaker[] = [
     }
     return { body: { timeoutMs, featureUpdates: [update] } }
   }),
+  maker(apis.unregisterController, 1, (scenario) => ({ body: { controllerId: scenario.node() } })),
   maker(apis.unregisterBroker, 1, (scenario) => ({
     body: { brokerId: scenario.dice.onceIn(30) ? scenario.node() : 7 + scenario.dice.below(2) },
   })),

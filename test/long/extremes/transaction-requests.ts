@@ -75,7 +75,9 @@ export const transactionRequests: readonly RequestMaker[] = [
     toCoordinator(scenario, scenario.transactor(), { groupId: scenario.member().groupId }),
   ),
   maker(apis.txnOffsetCommit, 4, (scenario) => {
-    const outsider = scenario.dice.onceIn(2) ? { memberId: '', generationId: -1, groupInstanceId: null } : {}
+    const outsider = scenario.dice.onceIn(2)
+      ? { memberId: '', generationIdOrMemberEpoch: -1, groupInstanceId: null }
+      : {}
     const body = { ...identityOf(scenario.transactor()), ...outsider, topics: offsetTopics(scenario) }
     return from(scenario, scenario.member(), body)
   }),

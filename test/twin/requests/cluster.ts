@@ -21,7 +21,7 @@ export const clusterRequests: Partial<Record<ApiName, fc.Arbitrary<Drawn>>> = {
     featureUpdates: some(
       oneOf(
         // Version 0 cannot only validate: another level that both support would be seen by other sequences.
-        [3, featureUpdate('metadata.version', oneOf([2, of(29)], [1, of(0, 1, -1, 6, 30, 1000)]))],
+        [3, featureUpdate('metadata.version', oneOf([2, of(29)], [1, of(0, 1, -1, 6, 34, 1000)]))],
         [1, featureUpdate('transaction.version', of(2, 2, 3, -1))],
         [1, featureUpdate('no.such.feature', of(0, 1, -1))],
         [1, featureUpdate('', of(0, 1, -1))],

@@ -107,7 +107,7 @@ function txnOffsetCommit(at: Target): fc.Arbitrary<Drawn> {
     producerId: oneOf([20, of(producerIdOf(at.transactionalId))], [1, of(producerIdOf('~y'))]),
     producerEpoch: epochOf(at.transactionalId, epochPlus, 0),
     groupId: of(at.groupId),
-    generationId: oneOf([8, of(-1)], [claims, of(0, 1, 2)]),
+    generationIdOrMemberEpoch: oneOf([8, of(-1)], [claims, of(0, 1, 2)]),
     memberId: oneOf([8, of('')], [claims, of(MEMBER_ID)]),
     groupInstanceId: oneOf([12, of(null)], [1, of('one')]),
     topics: fc.tuple(body({ name: of(at.topic), partitions })),

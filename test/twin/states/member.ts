@@ -88,7 +88,10 @@ export class Member {
     const producer = new Producer(this.broker, transactionalId)
     await producer.start()
     if (version < 5) await this.broker.until(() => producer.addOffsets(3))
-    return producer.commitOffset(version, version < 3 ? { groupId: this.groupId } : this.#sender(true))
+    return producer.commitOffset(
+      version,
+      version < 3 ? { groupId: this.groupId } : { ...this.#sender(true), generationIdOrMemberEpoch: this.epoch },
+    )
   }
 
   fetch(version: number, requireStable: boolean) {

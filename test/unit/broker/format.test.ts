@@ -96,8 +96,8 @@ describe('the levels a cluster begins with', () => {
   })
 
   it.each([
-    ['4.3', [], /unknown release 4\.3; supported are: 4\.0, 4\.0-IV3/],
-    [undefined, [['metadata.version', 30]], /metadata\.version is set to level 30, and levels 25 to 29 are supported/],
+    ['4.5', [], /unknown release 4\.5; supported are: 4\.0, 4\.0-IV3/],
+    [undefined, [['metadata.version', 34]], /metadata\.version is set to level 34, and levels 25 to 33 are supported/],
     [undefined, [['share.version', 1]], /share\.version is set to level 1, which is not supported/],
     [undefined, [['kraft.version', 1]], /kraft\.version/],
     ['4.0', [['metadata.version', 25]], /give only one/],
@@ -122,7 +122,7 @@ describe('a node that starts on a formatted directory', () => {
   })
 
   it.each([
-    ['a level that is not supported', [['metadata.version', 30]], /metadata\.version is set to level 30, and levels/],
+    ['a level that is not supported', [['metadata.version', 34]], /metadata\.version is set to level 34, and levels/],
     [
       'a feature that is not known',
       [

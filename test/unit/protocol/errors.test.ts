@@ -8,8 +8,8 @@ import {
   isRetriable,
 } from '../../../src/protocol/errors.ts'
 
-it('there is one error for each code from -1 to 133', () => {
-  expect(Object.values(errors).map(({ code }) => code)).toEqual(Array.from({ length: 135 }, (_, index) => index - 1))
+it('there is one error for each code from -1 to 136', () => {
+  expect(Object.values(errors).map(({ code }) => code)).toEqual(Array.from({ length: 138 }, (_, index) => index - 1))
 })
 
 it('codes and names lead to one another', () => {

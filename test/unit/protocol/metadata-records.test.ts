@@ -78,7 +78,7 @@ describe('the metadata log of an Apache Kafka broker', () => {
     expect(decoded).toContainEqual({ type: 'EndTransactionRecord', version: 0 })
     expect(decoded).toContainEqual({
       ...{ type: 'BrokerRegistrationChangeRecord', version: 0, brokerId: 1, brokerEpoch: 11 },
-      ...{ fenced: -1, inControlledShutdown: 0, logDirs: [] },
+      ...{ fenced: -1, inControlledShutdown: 0, logDirs: [], cordonedLogDirs: null },
     })
     expect(decoded.find(({ type }) => type === 'RegisterControllerRecord')).toMatchObject({
       ...{ version: 0, controllerId: 1, incarnationId: 'xv8nsf_5QSaZkT42B66Mtw', zkMigrationReady: false },

@@ -74,7 +74,7 @@ describe('a client that connects', () => {
     const header = decodeRequestHeader(connection.frames[0]!)
     expect(header).toMatchObject({ apiKey: 18, apiVersion: 4, correlationId: 0, clientId: 'tester' })
     const body = decodeMessage(apis.apiVersions.request, 4, connection.frames[0]!, header.bodyStart)
-    expect(body).toEqual({ clientSoftwareName: 'samsa', clientSoftwareVersion: '0.1.0' })
+    expect(body).toEqual({ clientSoftwareName: 'samsa', clusterId: null, nodeId: -1, clientSoftwareVersion: '0.1.0' })
     expect([client.isReady, client.versionFor(apis.metadata)]).toEqual([false, undefined])
     respond(apis.apiVersions, 4, 0, { errorCode: 0, apiKeys: versionRanges }, 1)
     expect([client.isReady, ready.length]).toEqual([true, 1])

@@ -37,7 +37,7 @@ export const deadGenerationsCommitNothing = guarantee('S17 dead generations comm
   GroupWritten: ofGroup(({ call }) => {
     if (call === undefined || !isCommit(call)) return undefined
     if (call.errors.length === 0) return false
-    const generation = call.api === 'OffsetCommit' ? call.body.generationIdOrMemberEpoch : call.body.generationId
+    const generation = call.body.generationIdOrMemberEpoch
     const commit = `${call.api === 'OffsetCommit' ? '' : 'transactional '}commit of ${call.clientId}`
     return `the ${commit} in generation ${generation} was accepted, but it must fail with ${errorName(call.errors[0]!)}`
   }),

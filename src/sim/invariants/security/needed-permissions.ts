@@ -288,6 +288,7 @@ const rules: { readonly [Name in keyof Apis]: Rule<Decoded<Apis[Name]['request']
     electLeaders: ofOperators,
     updateFeatures: ofOperators,
     unregisterBroker: ofOperators,
+    unregisterController: ofOperators,
 
     vote: ofNodes,
     beginQuorumEpoch: ofNodes,

@@ -92,7 +92,7 @@ export function decide(term: Term, state: GroupState, call: Call): void {
 function commit(term: Term, state: GroupState, call: Call<CommitApi>): void {
   const { memberId, groupInstanceId } = call.body
   const isPlain = call.api === 'OffsetCommit'
-  const generationId = isPlain ? call.body.generationIdOrMemberEpoch : call.body.generationId
+  const generationId = call.body.generationIdOrMemberEpoch
   const isAnonymous = !isPlain && memberId === '' && groupInstanceId === null && generationId < 0
   call.waitsFor = 'commit'
   state.usedUs = term.nowUs
@@ -103,7 +103,7 @@ function commit(term: Term, state: GroupState, call: Call<CommitApi>): void {
     // A plain commit counts as a heartbeat.
     else if (isPlain) classic.restartSession(term, state.classic.members.get(memberId))
   } else if (state.consumer === undefined) {
-    const notFound = isPlain && call.version >= 9 ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION'
+    const notFound = call.version >= (isPlain ? 9 : 6) ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION'
     refuse(call, codesIf({ UNKNOWN_MEMBER_ID: state.exists || state.mayLinger, [notFound]: !state.exists }))
   } else if (!isAnonymous || generationId !== -1) {
     const member = state.consumer.members.get(memberId)
@@ -177,7 +177,7 @@ const movedErrors = codesOf('NOT_LEADER_OR_FOLLOWER', 'KAFKA_STORAGE_ERROR')
 
 /** Replaces the errors that producers do not expect from this version of TxnOffsetCommit (KIP-890). */
 export function errorForProducer(error: number, version: number): number {
-  if (error === errorCode.STALE_MEMBER_EPOCH) return errorCode.ILLEGAL_GENERATION
+  if (error === errorCode.STALE_MEMBER_EPOCH && version < 6) return errorCode.ILLEGAL_GENERATION
   if (loadingErrors.includes(error) && version >= 2) return errorCode.COORDINATOR_LOAD_IN_PROGRESS
   if (loadingErrors.includes(error) || unavailableErrors.includes(error)) return errorCode.COORDINATOR_NOT_AVAILABLE
   return movedErrors.includes(error) ? errorCode.NOT_COORDINATOR : error

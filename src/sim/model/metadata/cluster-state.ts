@@ -176,6 +176,9 @@ export class ClusterState {
       case 'RegisterControllerRecord':
         this.controllers = [...new Set([...this.controllers, record.controllerId])]
         return
+      case 'UnregisterControllerRecord':
+        this.controllers = this.controllers.filter((id) => id !== record.controllerId)
+        return
       case 'ConfigRecord':
         return this.#setConfig(record)
       case 'FeatureLevelRecord':

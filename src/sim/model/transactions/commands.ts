@@ -98,8 +98,12 @@ export function offsetsWrite(model: Needs, { node, request, body }: RequestFact<
   const { transactionalId, producerId, producerEpoch, groupId: group } = body
   const partition = offsetsPartitionOf(model, node, group)
   const isVersion2 = request.version >= VERSION_2_SINCE.txnOffsetCommit
-  const offsets = body.topics.flatMap(({ name, partitions }) =>
-    partitions.map((one) => ({ group, key: `${name}-${one.partitionIndex}`, offset: Number(one.committedOffset) })),
+  const offsets = body.topics.flatMap(({ name, topicId, partitions }) =>
+    partitions.map((one) => ({
+      group,
+      key: `${name || model.topicNames.get(topicId)}-${one.partitionIndex}`,
+      offset: Number(one.committedOffset),
+    })),
   )
   return { transactionalId, producerId, producerEpoch, partition, isVersion2, offsets }
 }

@@ -240,6 +240,7 @@ export const probes: Readonly<Record<string, Probe>> = {
   AlterPartition: ofNodes(apis.alterPartition, stranger),
   AllocateProducerIds: ofNodes(apis.allocateProducerIds, stranger),
   AssignReplicasToDirs: ofNodes(apis.assignReplicasToDirs, stranger),
+  UnregisterController: changes(apis.unregisterController, () => ({ controllerId: UNKNOWN_NODE })),
 }
 
 /** The probes that would change something even if their target does not exist, with the topic whose existence prevents that. */
@@ -249,7 +250,11 @@ export const harmlessWith: Readonly<Record<string, string | null>> = {
   ControllerRegistration: null,
 }
 
-/** The probes that a visit can send. It knows no topic ids, and connects to a broker. */
+/** The probes that a visit can send. It knows no topic ids, and connects to a broker. Only audits unregister controllers. */
 export const visitProbes = Object.keys(probes).filter(
-  (name) => probes[name]!.kind !== 'of-nodes' && !name.endsWith('ById') && !(name in harmlessWith),
+  (name) =>
+    probes[name]!.kind !== 'of-nodes' &&
+    !name.endsWith('ById') &&
+    !(name in harmlessWith) &&
+    name !== 'UnregisterController',
 )

@@ -81,7 +81,7 @@ export function commitOffset(
   const version = sender.isVersion2 ? 5 : isZombie ? cluster.pick(3, 4) : cluster.below(5)
   const request = cluster.request({ keyType: 0, key: GROUP_ID }, apis.txnOffsetCommit, version, {
     ...sender,
-    ...(isZombie && { memberId: 'former-member', generationId: 1 }),
+    ...(isZombie && { memberId: 'former-member', generationIdOrMemberEpoch: 1 }),
     groupId: GROUP_ID,
     topics: someOffset(cluster, target),
   })

@@ -54,10 +54,10 @@ it.each([
   expect(cluster.lines).toEqual(warnings.map((text) => expect.stringContaining(text)))
 })
 
-it('a stored subnet is loaded with a warning, and can be deleted', async () => {
+it('a stored ACL for a host name is loaded with a warning, and can be deleted', async () => {
   const settings = { ...AUTHORIZER }
   const own = await BrokerCluster.start({ brokers: 1, settings, counters: true })
-  const host = '10.0.0.0/8'
+  const host = 'localhost'
   const acl = { ...deny, host, resourceType: 2, patternType: 3, operation: 4, permissionType: 2 }
   const id = uuidFromBytes(new Uint8Array(16).fill(7))
   own

@@ -135,7 +135,7 @@ export class ControllerFixture {
     const request: BrokerHeartbeatRequest = {
       ...{ brokerId, brokerEpoch: this.controller.state.broker(brokerId)?.brokerEpoch ?? -1 },
       ...{ currentMetadataOffset: this.controller.nextOffset - 1, wantFence: false, wantShutDown: false },
-      ...{ offlineLogDirs: [], ...rest },
+      ...{ offlineLogDirs: [], cordonedLogDirs: null, ...rest },
     }
     const { errorCode, ...outcome } = await this.ask<HeartbeatOutcome>((done) =>
       heartbeat(this.controller, request, done),

@@ -143,7 +143,15 @@ describe('a controller that resigns', () => {
 
 const registration = (brokerId: number): MetadataRecord => ({
   ...{ type: 'RegisterBrokerRecord', version: 3, brokerId, brokerEpoch: 0, incarnationId: uuidOf(brokerId) },
-  ...{ endPoints: [], features: [], rack: null, logDirs: [], fenced: false, inControlledShutdown: false },
+  ...{
+    endPoints: [],
+    features: [],
+    rack: null,
+    cordonedLogDirs: null,
+    logDirs: [],
+    fenced: false,
+    inControlledShutdown: false,
+  },
   isMigratingZkBroker: false,
 })
 
@@ -235,7 +243,7 @@ describe('a record that cannot be applied', () => {
     ['a topic that is not there', { type: 'RemoveTopicRecord', version: 0, topicId: uuidOf(9) }],
     [
       'a level that is not known',
-      { type: 'FeatureLevelRecord', version: 0, name: 'metadata.version', featureLevel: 30 },
+      { type: 'FeatureLevelRecord', version: 0, name: 'metadata.version', featureLevel: 34 },
     ],
     [
       'a feature that is not known',

@@ -39,7 +39,7 @@ it('nothing is raised before every voter has said what it supports', async () =>
   const cluster = await ControllerFixture.start({ otherVoters: [7] })
   const silent = 'controller 7 has not registered, and may not support this feature'
   expect(await update(cluster, 'metadata.version', 26)).toContain(silent)
-  const features = [{ name: 'metadata.version', minSupportedVersion: 25, maxSupportedVersion: 29 }]
+  const features = [{ name: 'metadata.version', minSupportedVersion: 25, maxSupportedVersion: 33 }]
   const request = { controllerId: 7, incarnationId: uuidOf(7), zkMigrationReady: false, listeners: [], features }
   await cluster.ask<Refusal | undefined>((done) => registerController(cluster.controller, request, done))
   expect(await update(cluster, 'metadata.version', 26)).toBe('NONE')
@@ -66,8 +66,8 @@ it('level 0 of kraft.version is what the quorum has: it is granted, and nothing 
 })
 
 it.each<[string, number, number, string]>([
-  ['metadata.version', 30, UPGRADE, 'This controller only supports versions 25-29'],
-  ['metadata.version', 24, SAFE, 'This controller only supports versions 25-29'],
+  ['metadata.version', 34, UPGRADE, 'This controller only supports versions 25-33'],
+  ['metadata.version', 24, SAFE, 'This controller only supports versions 25-33'],
   ['metadata.version', -1, UPGRADE, 'cannot be less than 0'],
   ['metadata.version', 25, 0, 'does not support the given upgrade type'],
   ['share.version', 1, UPGRADE, 'does not support this feature'],

@@ -174,7 +174,14 @@ it('a silent broker is fenced after the transaction that would have fenced it is
 
 it('a broker that a delayed heartbeat unfences while it is allowed to stop is fenced again', async () => {
   const { brokerEpoch } = controller.state.broker(2)!
-  const request = { brokerId: 2, brokerEpoch, currentMetadataOffset: 100, wantFence: false, offlineLogDirs: [] }
+  const request = {
+    brokerId: 2,
+    brokerEpoch,
+    currentMetadataOffset: 100,
+    wantFence: false,
+    offlineLogDirs: [],
+    cordonedLogDirs: null,
+  }
   controller.decide([{ type: 'RemoveTopicRecord', version: 0, topicId }], ignore)
   for (const wantShutDown of [true, false]) heartbeat(controller, { ...request, wantShutDown }, ignore)
   await pass(10)
@@ -185,7 +192,7 @@ it('a broker that a delayed heartbeat unfences while it is allowed to stop is fe
 
 it('a broker that is unregistered while its heartbeat waits for a commit is not told that it has caught up', async () => {
   const { brokerEpoch } = controller.state.broker(2)!
-  const wants = { wantFence: false, wantShutDown: false, offlineLogDirs: [] }
+  const wants = { wantFence: false, wantShutDown: false, offlineLogDirs: [], cordonedLogDirs: null }
   const responses: boolean[] = []
   controller.decide([{ type: 'RemoveTopicRecord', version: 0, topicId }], ignore)
   heartbeat(controller, { brokerId: 2, brokerEpoch, currentMetadataOffset: 0, ...wants }, ({ isCaughtUp }) =>
@@ -199,7 +206,7 @@ it('a broker that is unregistered while its heartbeat waits for a commit is not 
 
 it('a heartbeat is not overtaken by requests that each start when the previous one is answered', async () => {
   const { brokerEpoch } = controller.state.broker(2)!
-  const wants = { wantFence: false, wantShutDown: false, offlineLogDirs: [] }
+  const wants = { wantFence: false, wantShutDown: false, offlineLogDirs: [], cordonedLogDirs: null }
   const answered: string[] = []
   const validate = (count: number): void =>
     createTopics(controller, { topics: [newTopic('clicks', { numPartitions: 3 })], validateOnly: true }, () => {
@@ -216,7 +223,7 @@ it('a heartbeat is not overtaken by requests that each start when the previous o
 
 it('a heartbeat that had to wait takes effect before the operations behind it', async () => {
   const { brokerEpoch } = controller.state.broker(2)!
-  const wants = { wantFence: true, wantShutDown: false, offlineLogDirs: [] }
+  const wants = { wantFence: true, wantShutDown: false, offlineLogDirs: [], cordonedLogDirs: null }
   let seen: readonly number[] = []
   createTopics(controller, { topics: [newTopic('clicks', { numPartitions: 3 })], validateOnly: true }, ignore)
   heartbeat(controller, { brokerId: 2, brokerEpoch, currentMetadataOffset: 100, ...wants }, ignore)
@@ -260,7 +267,7 @@ describe('while a full disk blocks a transaction', () => {
     quorum.isFull = true
     await pass(settings.value('broker.session.timeout.ms') + 10)
     const brokerEpoch = controller.state.broker(2)!.brokerEpoch + epochShift
-    const wishes = { wantFence: false, wantShutDown: false, offlineLogDirs: [] }
+    const wishes = { wantFence: false, wantShutDown: false, offlineLogDirs: [], cordonedLogDirs: null }
     heartbeat(controller, { brokerId: 2, brokerEpoch, currentMetadataOffset: brokerEpoch, ...wishes }, ignore)
     quorum.isFull = false
     await pass(2000)

@@ -73,14 +73,14 @@ export class TransactingBroker {
   }
 
   /** Starts a TxnOffsetCommit for `a-0`. Resolves to the errors of its partitions. */
-  async beginSend(committedOffset: number, fields: CommitFields = {}, version?: number): Promise<string> {
+  async beginSend(committedOffset: number, fields: CommitFields = {}, version = 5): Promise<string> {
     const topics = [{ name: 'a', partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: null }] }]
     const body = { transactionalId: 't', groupId: 'g', ...producer, topics, ...fields }
     const response = await this.broker.begin(apis.txnOffsetCommit, body, version)
     return response.topics.flatMap(({ partitions }) => partitions.map((one) => errorName(one.errorCode))).join()
   }
 
-  send(committedOffset: number, fields: CommitFields = {}, version?: number): Promise<string> {
+  send(committedOffset: number, fields: CommitFields = {}, version = 5): Promise<string> {
     return this.run(this.beginSend(committedOffset, fields, version))
   }
 

@@ -150,8 +150,11 @@ describe('the transaction', () => {
 
 describe('fencing by the group', () => {
   it('checks the generation, member id and instance id in a classic group', async () => {
-    const member = { memberId: await aloneWithAll(scene.broker, { groupInstanceId: 'i' }), generationId: 1 }
-    expect(await scene.send(1, { ...member, generationId: 0 })).toBe('ILLEGAL_GENERATION')
+    const member = {
+      memberId: await aloneWithAll(scene.broker, { groupInstanceId: 'i' }),
+      generationIdOrMemberEpoch: 1,
+    }
+    expect(await scene.send(1, { ...member, generationIdOrMemberEpoch: 0 })).toBe('ILLEGAL_GENERATION')
     expect(await scene.send(1, { ...member, memberId: 'other' })).toBe('UNKNOWN_MEMBER_ID')
     expect(await scene.send(1, { ...member, memberId: 'other', groupInstanceId: 'i' })).toBe('FENCED_INSTANCE_ID')
     expect(await scene.fetch(true)).toBe(-1)
@@ -161,31 +164,35 @@ describe('fencing by the group', () => {
 
   it('accepts the new generation before its assignment is known', async () => {
     const { memberId, generationId } = await scene.broker.join()
-    expect([await look(scene.broker), await scene.send(1, { memberId, generationId })]).toEqual([
-      'classic CompletingRebalance',
-      'NONE',
-    ])
+    expect([
+      await look(scene.broker),
+      await scene.send(1, { memberId, generationIdOrMemberEpoch: generationId }),
+    ]).toEqual(['classic CompletingRebalance', 'NONE'])
   })
 
   it('checks the member epoch in a consumer group', async () => {
     const generationId = Number.parseInt(await beat(scene.broker, 'm', 0), 10)
-    expect(await scene.send(1, { memberId: 'm', generationId: generationId - 1 })).toBe('ILLEGAL_GENERATION')
-    expect(await scene.send(1, { memberId: 'other', generationId })).toBe('UNKNOWN_MEMBER_ID')
+    expect(await scene.send(1, { memberId: 'm', generationIdOrMemberEpoch: generationId - 1 })).toBe(
+      'ILLEGAL_GENERATION',
+    )
+    expect(await scene.send(1, { memberId: 'other', generationIdOrMemberEpoch: generationId })).toBe(
+      'UNKNOWN_MEMBER_ID',
+    )
     expect(await scene.send(1, { groupInstanceId: 'i' })).toBe('UNKNOWN_MEMBER_ID')
     expect(await scene.fetch(true)).toBe(-1)
-    expect(await scene.send(1, { memberId: 'm', generationId }, 3)).toBe('NONE')
+    expect(await scene.send(1, { memberId: 'm', generationIdOrMemberEpoch: generationId }, 3)).toBe('NONE')
     expect(await scene.send(2, {}, 2)).toBe('NONE')
   })
 
   it('refuses a member of a group that does not exist or has only offsets', async () => {
-    expect(await scene.send(1, { memberId: 'm', generationId: 1 })).toBe('ILLEGAL_GENERATION')
+    expect(await scene.send(1, { memberId: 'm', generationIdOrMemberEpoch: 1 })).toBe('ILLEGAL_GENERATION')
     scene.commit(1)
-    expect(await scene.send(1, { memberId: 'm', generationId: 1 })).toBe('UNKNOWN_MEMBER_ID')
+    expect(await scene.send(1, { memberId: 'm', generationIdOrMemberEpoch: 1 })).toBe('UNKNOWN_MEMBER_ID')
   })
 
   it('sees a rebalance that happens during the verification', async () => {
     const memberId = await scene.broker.alone()
-    const sent = scene.beginSend(1, { memberId, generationId: 1 })
+    const sent = scene.beginSend(1, { memberId, generationIdOrMemberEpoch: 1 })
     void scene.broker.begin(apis.joinGroup, joining({ memberId }))
     expect(await scene.run(sent)).toBe('ILLEGAL_GENERATION')
   })

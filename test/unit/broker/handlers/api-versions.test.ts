@@ -9,7 +9,7 @@ import type { ApiVersionsResponse } from '../../../../src/protocol/messages/18-a
 function answered(): ApiVersionsResponse {
   const answers: unknown[] = []
   const services = { image: new MetadataImage() } as Services
-  const request = { clientSoftwareName: 'a', clientSoftwareVersion: '1' }
+  const request = { clientSoftwareName: 'a', clientSoftwareVersion: '1', clusterId: null, nodeId: -1 }
   handlersOf('broker')
     .get(apis.apiVersions.key)!
     .handle(services, { apiVersion: 4 } as RequestContext, request, (answer) => answers.push(answer))

@@ -48,7 +48,7 @@ describe('a controller that starts', () => {
         controllerId: 2,
         listeners: [{ name: 'CONTROLLER', host: 'node-2', port: 9093, securityProtocol: 0 }],
         features: expect.arrayContaining([
-          { name: 'metadata.version', minSupportedVersion: 25, maxSupportedVersion: 29 },
+          { name: 'metadata.version', minSupportedVersion: 25, maxSupportedVersion: 33 },
           { name: 'group.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
         ]),
       }),

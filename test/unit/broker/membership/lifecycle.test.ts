@@ -36,6 +36,7 @@ describe('a broker that registers', () => {
       ...{ world, observer: new Observer(world.trace), settings: new BrokerSettings(), clusterId: 'c', nodeId: 1 },
       ...{ directoryId: topicIdOf(1), previousEpoch: 42, listeners: [] },
       channel: { request: (_api, body) => void asked.push(body) },
+      cordon: () => undefined,
       appliedEnd: () => 0,
     })
     lifecycle.start()

@@ -41,10 +41,10 @@ describe('an image that follows a quorum', () => {
 
   it('ends the life of a node before anything of a batch is applied that finalizes an unsupported feature level', () => {
     const { machine, image, lines, commit } = following()
-    const level = { type: 'FeatureLevelRecord' as const, version: 0, name: 'metadata.version', featureLevel: 30 }
+    const level = { type: 'FeatureLevelRecord' as const, version: 0, name: 'metadata.version', featureLevel: 34 }
     commit(topicRecord('orders', topicIdOf(1)), decoded(level))
     expect(machine.halts).toEqual([expect.any(MetadataError)])
-    expect(lines[0]).toMatch(/metadata\.version is set to level 30, and levels 25 to 29 are supported/)
+    expect(lines[0]).toMatch(/metadata\.version is set to level 34, and levels 25 to 33 are supported/)
     expect([image.endOffset, image.topic('orders')]).toEqual([0, undefined])
   })
 

@@ -84,7 +84,7 @@ test('a TxnOffsetCommit is described with its transaction and the result of each
   const request = {
     transactionalId: 'biller',
     groupId: 'billing',
-    generationId: 3,
+    generationIdOrMemberEpoch: 3,
     topics: [{ name: 'orders', partitions }],
   }
   expect(

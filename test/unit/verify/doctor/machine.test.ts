@@ -82,7 +82,7 @@ describe('a directory', () => {
         writeBootstrap(world, snapshotRules, records, (error) => done(error, undefined)),
       ),
     )
-    expect(await directoryLine('data')).toMatch(/^wrong .*metadata\.version is set to level 40, and levels 25 to 29/)
+    expect(await directoryLine('data')).toMatch(/^wrong .*metadata\.version is set to level 40, and levels 25 to 33/)
   })
 
   test('of something else is wrong, and so is a file in its place', async () => {

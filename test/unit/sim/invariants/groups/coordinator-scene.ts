@@ -175,7 +175,14 @@ export class CoordinatorScene {
   /** Starts a TxnOffsetCommit for `orders-0`. `verified` ends its verification, and returns the function that answers it. */
   sendOffset(committedOffset: number, memberId = '', generationId = -1, version = 5) {
     const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }] }]
-    const body = { transactionalId: 'biller', ...producer, groupId, memberId, generationId, topics }
+    const body = {
+      transactionalId: 'biller',
+      ...producer,
+      groupId,
+      memberId,
+      generationIdOrMemberEpoch: generationId,
+      topics,
+    }
     const answer = this.start(apis.txnOffsetCommit, 'biller', body, version)
     const request = this.#lastBody
     return {

@@ -12,13 +12,22 @@ export function addressBytes(host: string): Uint8Array | undefined {
   const [address = ''] = host.split('%')
   const mapped = /^[0:]+:ffff:([\d.]{7,})$/i.exec(address)?.[1]
   if (mapped !== undefined) return addressBytes(mapped)
-  const halves = address.split('::').map((part) => (part === '' ? [] : part.split(':')))
+  const halves = address
+    .replace(/(?<=:)\d+\.[\d.]+$/, asGroups)
+    .split('::')
+    .map((part) => (part === '' ? [] : part.split(':')))
   const [before = [], after = []] = halves
   const omitted = 8 - before.length - after.length
   const isComplete = halves.length === 1 ? omitted === 0 : halves.length === 2 && omitted > 0
   if (!isComplete || !halves.flat().every((group) => /^[\da-f]{1,4}$/i.test(group))) return undefined
   const groups = [...before, ...new Array<string>(omitted).fill('0'), ...after].map((text) => Number.parseInt(text, 16))
   return Uint8Array.from(groups.flatMap((group) => [group >> 8, group & 0xff]))
+}
+
+/** The last 32 bits of an IPv6 address may be written as an IPv4 address. */
+function asGroups(dotted: string): string {
+  const bytes = addressBytes(dotted)
+  return bytes === undefined ? dotted : [0, 2].map((at) => ((bytes[at]! << 8) | bytes[at + 1]!).toString(16)).join(':')
 }
 
 /** The text of an address, or undefined if it has neither 4 nor 16 bytes. */
