@@ -21,7 +21,7 @@ import { type Authenticator, loadTokenKeys } from './authentication/authenticato
 import { reviewStoredAcls } from './authorization/ineffective-acls.ts'
 import { startsEarly } from './config/authorizer-settings.ts'
 import { BrokerSettings } from './config/broker-settings.ts'
-import { clusterPlace } from './config/cluster-settings.ts'
+import { clusterPlace, isOnlyController } from './config/cluster-settings.ts'
 import type { NodeListener, OpenListener } from './config/node-listeners.ts'
 import { nodeSasl } from './config/sasl/node-sasl.ts'
 import { settingWarnings } from './config/setting-warnings.ts'
@@ -39,6 +39,7 @@ import { Room } from './log/room/room.ts'
 import type { BrokerChannel } from './membership/broker-channel.ts'
 import { JoinDeadline } from './membership/join-deadline.ts'
 import { checkHeartbeats } from './membership/lifecycle.ts'
+import { VoterEntry } from './membership/voter-entry.ts'
 import type { BeforeApply } from './metadata/before-apply.ts'
 import { followQuorum } from './metadata/follow-quorum.ts'
 import type { MetadataImage } from './metadata/image.ts'
@@ -183,7 +184,8 @@ export class Broker {
         if (!options.isNewNode)
           observer.info(`formatting the empty directory for node ${nodeId} of cluster ${meta.clusterId}`)
       },
-      mayFound: place.voters.size === 1 && place.isController,
+      mayFound: isOnlyController(place),
+      isKnownByDirectory: place.isController && place.voters.size === 0,
       needsAdmission:
         place.voters.size > 1 && place.isController && !options.isNewNode && rules.quorum.distrustsEmptyVoters,
       ...(clusterId === undefined ? {} : { clusterId }),
@@ -337,8 +339,9 @@ export class Broker {
     // A non-voter is never elected. Its controller only follows the log, and serves requests that any node can answer.
     quorum.listen(controller)
     quorum.listen({ elected: () => bootstrap(controller, image, records) })
-    const voters = [...place.voters.keys()]
-    if (voters.length > 1) quorum.listen(new LeaderLines({ clock: world.clock, observer, voters }))
+    quorum.listen(new LeaderLines({ clock: world.clock, observer, voters: () => quorum.voterSet.voters }))
+    const voterEntry = registration && new VoterEntry(this.#parts)
+    if (voterEntry !== undefined) quorum.listen(voterEntry)
     this.#snapshots = new SnapshotKeeper({
       world,
       observer,
@@ -362,6 +365,7 @@ export class Broker {
     reviewStoredAcls(image.acls, authorizer !== undefined, observer)
     this.#parts.counters?.followImage()
     registration?.start()
+    voterEntry?.start()
     if (place.isBroker) {
       // Listeners on port 0 must be bound now, because the registration includes their ports.
       await this.#listen(({ listen }) => listen.port === 0)

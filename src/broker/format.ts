@@ -1,11 +1,10 @@
 /**
- * Formats a log directory for one node, as Kafka's storage tool does for static voters. It writes
- * `bootstrap.checkpoint` with the initial feature levels and SCRAM credentials, and then `meta.properties`, which marks the directory as
+ * Formats a log directory for one node, as Kafka's storage tool does. It writes `bootstrap.checkpoint` with the initial feature
+ * levels and SCRAM credentials, the initial voters of a dynamic quorum, and then `meta.properties`, which marks the directory as
  * formatted. After a crash in between, the directory can be formatted again.
  *
- * A formatted directory is never changed, except that a voter which waits for admission (`quorum/admission.ts`) may then
- * vote. Dynamic voters (`--standalone`, `--initial-controllers`) are not
- * supported. KIP-631, KIP-778, KIP-900.
+ * A formatted directory is never changed, except that a static voter which waits for admission (`quorum/admission.ts`) may then
+ * vote. KIP-631, KIP-778, KIP-853, KIP-900.
  */
 
 import type { Uuid } from '../protocol/uuid.ts'
@@ -15,6 +14,7 @@ import { featureRecords } from './controller/bootstrap.ts'
 import { type ScramUser, scramUserRecords } from './controller/scram-credentials.ts'
 import { takeDirectory } from './log/directory/directory-lock.ts'
 import { isJoining, unmarkJoining } from './log/directory/joining-marker.ts'
+import { METADATA_DIRECTORY } from './log/directory/log-directory.ts'
 import {
   checkBelonging,
   DirectoryError,
@@ -34,8 +34,11 @@ import {
   RELEASES,
   SERVED_FEATURES,
 } from './metadata/features.ts'
+import { KRAFT_VERSION, KRAFT_VERSIONS } from './quorum/kraft-version.ts'
 import { BOOTSTRAP_FILE, writeBootstrap } from './quorum/snapshots/bootstrap-checkpoint.ts'
 import { snapshotRules } from './quorum/snapshots/rules.ts'
+import { hasOnlyInitialSnapshot, writeInitialVoters } from './quorum/voters/initial-voters.ts'
+import type { Voter } from './quorum/voters/voter-set.ts'
 
 export interface FormatOptions {
   readonly nodeId: number
@@ -44,9 +47,13 @@ export interface FormatOptions {
   readonly levels?: ReadonlyMap<string, number>
   /** Valid credentials that the cluster starts with. Default: none. */
   readonly scramUsers?: readonly ScramUser[]
+  /** The first voters of a dynamic quorum. If this node is one, the directory gets the id that is listed for it. Default: none. */
+  readonly initialVoters?: readonly InitialVoter[]
   /** Whether to accept an already formatted directory without changing it. Default: false. */
   readonly ignoreFormatted?: boolean
 }
+
+export type InitialVoter = Omit<Voter, 'kRaftVersionFeature'>
 
 /** The requested initial feature levels are invalid. The message lists the valid ones. */
 export class FeatureChoiceError extends Error {
@@ -60,6 +67,7 @@ export class FeatureChoiceError extends Error {
 export function chosenLevels(
   release: string | undefined,
   features: ReadonlyMap<string, number>,
+  isDynamic = false,
 ): ReadonlyMap<string, number> {
   if (release !== undefined && features.has(METADATA_VERSION)) {
     throw new FeatureChoiceError(
@@ -71,11 +79,15 @@ export function chosenLevels(
     throw new FeatureChoiceError(`unknown release ${release}; supported are: ${[...RELEASES.keys()].join(', ')}`)
   }
   const levels = new Map(metadataVersion === undefined ? INITIAL_LEVELS : levelsWith(metadataVersion))
-  // A disabled feature needs no record, so kraft.version=0 is accepted although these records cannot set it.
   for (const [name, level] of features) {
     const problem = levelProblem(SERVED_FEATURES, name, level)
     if (problem !== undefined) throw new FeatureChoiceError(`a new cluster cannot use these features: ${problem}`)
-    levels.set(name, level)
+    if (name !== KRAFT_VERSION || (level === 0 && !isDynamic)) levels.set(name, level)
+    else if (level === 0 || !isDynamic) {
+      throw new FeatureChoiceError(
+        `${name} is 1 for a dynamic quorum (--standalone, --initial-controllers or --no-initial-controllers) and 0 for a static one; remove ${name}=${level}`,
+      )
+    }
   }
   return levels
 }
@@ -89,18 +101,22 @@ export async function formatDirectory(machine: World, options: FormatOptions): P
   const world = { ...machine, disk: portableDisk(machine.disk, logRules) }
   const lock = await takeDirectory(world)
   try {
-    const { nodeId, clusterId, levels = INITIAL_LEVELS, ignoreFormatted = false } = options
+    const { nodeId, clusterId, levels = INITIAL_LEVELS, ignoreFormatted = false, initialVoters = [] } = options
+    const voters = initialVoters.map((voter) => ({ kRaftVersionFeature: KRAFT_VERSIONS, ...voter }))
+    const leftovers = voters.length > 0 && hasOnlyInitialSnapshot(world.disk) ? [METADATA_DIRECTORY] : []
     const properties = await readMetaProperties(world)
     if (properties !== undefined) {
-      if (!ignoreFormatted && !isJoining(world.disk)) throw alreadyFormatted(properties)
+      if (!ignoreFormatted && (voters.length > 0 || !isJoining(world.disk))) throw alreadyFormatted(properties)
       checkBelonging(properties, { nodeId, clusterId })
       if (ignoreFormatted) return 'was-formatted'
-    } else refuseForeignFiles(world, [BOOTSTRAP_FILE, `${BOOTSTRAP_FILE}.part`])
+    } else refuseForeignFiles(world, [BOOTSTRAP_FILE, `${BOOTSTRAP_FILE}.part`, ...leftovers])
     const records = [...featureRecords(levels), ...(await scramUserRecords(world, options.scramUsers ?? []))]
     await promised<void>(world.promises, (done) =>
       writeBootstrap(world, snapshotRules, records, (error) => done(error, undefined)),
     )
-    await writeMetaProperties(world, properties ?? { nodeId, clusterId, directoryId: newUuid(world.random) })
+    if (voters.length > 0) await writeInitialVoters(world, voters)
+    const listed = voters.find(({ voterId }) => voterId === nodeId)?.voterDirectoryId
+    await writeMetaProperties(world, properties ?? { nodeId, clusterId, directoryId: listed ?? newUuid(world.random) })
     if (isJoining(world.disk)) {
       await promised<void>(world.promises, (done) => unmarkJoining(world.disk, (error) => done(error, undefined)))
     }

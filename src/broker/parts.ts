@@ -5,12 +5,11 @@ import { errorCode } from '../protocol/errors.ts'
 import type { PoolSettings } from '../wire/connection-pool.ts'
 import { Peers } from '../wire/peers.ts'
 import { BufferPool } from '../world/buffer-pool.ts'
-import type { Address } from '../world/network.ts'
 import type { World } from '../world/world.ts'
 import { Authenticator, type KeysByUrl } from './authentication/authenticator.ts'
 import { Authorizer } from './authorization/authorizer.ts'
 import type { BrokerSettings } from './config/broker-settings.ts'
-import { type ClusterPlace, ownControllerAddress } from './config/cluster-settings.ts'
+import { type ClusterPlace, isOnlyController, ownControllerAddress } from './config/cluster-settings.ts'
 import { controllerListenerNames } from './config/node-listeners.ts'
 import type { NodeSecurity } from './config/node-security.ts'
 import type { NodeSasl } from './config/sasl/node-sasl.ts'
@@ -40,8 +39,8 @@ import { Complaints } from './observe/complaints.ts'
 import type { Observer } from './observe/observer.ts'
 import { Unserved } from './observe/unserved.ts'
 import { QuorumNode } from './quorum/quorum-node.ts'
-import { askForPiece, sendToVoter } from './quorum/raft-wire.ts'
 import { quorumTimeouts } from './quorum/timeouts.ts'
+import { VoterLinks } from './quorum/voters/voter-links.ts'
 import { ClientQuotas } from './quotas/client-quotas.ts'
 import { Partitions, type PartitionsOptions } from './replication/partitions.ts'
 import type { Rules } from './rules.ts'
@@ -82,7 +81,7 @@ const IDLE_BUFFER_BYTES_MAX = 32 * 1024 * 1024
 
 export function makeParts(options: PartsOptions): Parts {
   const { world, observer, settings, place, rules, directory, logDirectoryPath, beforeApply, intercept, sasl } = options
-  const { nodeId, voters } = place
+  const { nodeId } = place
   const { clusterId } = directory.meta
   const image = new MetadataImage()
   const counters = options.isMonitored
@@ -97,7 +96,7 @@ export function makeParts(options: PartsOptions): Parts {
   const idleBytesMax = world.sizes?.idleBufferBytes ?? IDLE_BUFFER_BYTES_MAX
   const buffers = new BufferPool({ idleBytesMax, poisons: () => observer.watching })
   const replicaPeers = { peers: new Peers({ buffers, ...about }), peersBeside: new Peers({ buffers, ...about }) }
-  const quorum = quorumOf(options, quorumPeers, counters)
+  const { quorum, voters } = quorumOf(options, quorumPeers, counters)
   const controller = controllerOf(options, quorum, counters)
   const sessionsMax = settings.value('max.incremental.fetch.session.cache.slots')
   const first: Omit<Parts, 'lifecycle' | 'registration' | keyof Coordinators> = {
@@ -140,7 +139,7 @@ export function makeParts(options: PartsOptions): Parts {
       nodeId,
       quorum,
       peers,
-      addressOf: (id) => voters.get(id),
+      addressOf: (id) => voters.addressOf(id),
       callLocally: localCalls(() => parts, controllerHandlers, controllerListenerNames(settings)[0]!),
     }),
     authorizer: authorizerOf(options, image),
@@ -163,7 +162,7 @@ function controllerOf(
   quorum: QuorumNode,
   counters: Counters | undefined,
 ): Controller {
-  const { nodeId, voters } = place
+  const { nodeId } = place
   const { clusterId } = directory.meta
   return new Controller({
     world,
@@ -174,7 +173,7 @@ function controllerOf(
     clusterId,
     nodeId,
     counters,
-    otherVoters: [...voters.keys()].filter((id) => id !== nodeId),
+    otherVoters: () => quorum.voterSet.voters.filter((id) => id !== nodeId),
     // A single node has no followers, so it needs no no-op records.
     idleIntervalMs: ownControllerAddress(place) === undefined ? 0 : settings.value('metadata.max.idle.interval.ms'),
     isDiskFull: () => directory.isFull,
@@ -205,33 +204,35 @@ function quorumOf(
   { world, observer, settings, place, rules, directory }: PartsOptions,
   quorumPeers: Peers,
   counters: Counters | undefined,
-): QuorumNode {
-  const { voters } = place
+): Pick<Parts, 'quorum' | 'voters'> {
   const { clusterId } = directory.meta
-  const requestTimeoutMs = settings.value('controller.quorum.request.timeout.ms')
-  const logDenial = oncePerNode((id) => observer.warn(deniedText(id), { cause: 'configuration' }))
-  const logForeignVoter = oncePerNode((id) =>
-    observer.error(foreignText(id, voters.get(id)!, clusterId), { cause: 'configuration' }),
-  )
-  return new QuorumNode({
+  const { clock } = world
+  const voters = new VoterLinks({
+    clock,
+    observer,
+    settings,
+    place,
+    clusterId,
+    peers: quorumPeers,
+    quorum: () => quorum,
+  })
+  const quorum: QuorumNode = new QuorumNode({
     world,
     observer,
     settings,
     rules: rules.quorum,
     directory,
-    voters: [...voters.keys()],
+    voters: [...place.voters.keys()],
+    bootstrapIds: voters.bootstrapIds,
+    isController: place.isController,
     timeouts: quorumTimeouts(settings),
     sliceRecords: settings.value('internal.metadata.slice.records'),
     snapshotRules: rules.snapshots,
     meter: counters?.quorum,
-    askForPiece: (to, asked, done) =>
-      askForPiece(quorumPeers, voters.get(to)!, clusterId, requestTimeoutMs, asked, done),
-    send: (to, request, done) => {
-      const logs = { onForeign: () => logForeignVoter(to), onDenied: () => logDenial(to) }
-      const call = { clusterId, timeoutMs: requestTimeoutMs, ...logs }
-      sendToVoter(quorumPeers, voters.get(to)!, call, request, done)
-    },
+    askForPiece: (to, asked, done) => voters.askForPiece(to, asked, done),
+    send: (to, request, done) => voters.send(to, request, done),
   })
+  return { quorum, voters }
 }
 
 function authorizerOf(
@@ -259,7 +260,7 @@ function coordinatorsOf(parts: Parts): Coordinators {
     image,
     partitions,
     counters: parts.counters,
-    hasFellowVoters: place.isController && place.voters.size > 1,
+    hasFellowVoters: place.isController && !isOnlyController(place),
     askController: linksOf(() => parts).askController,
   }
   const shareState = new ShareStateClient({
@@ -314,16 +315,6 @@ function registrationOf(parts: Parts): ControllerRegistration | undefined {
   return new ControllerRegistration({ world, observer, nodeId, listeners, channel, image })
 }
 
-/** Wraps a function so that it runs only once per node id. */
-function oncePerNode(say: (id: number) => void): (id: number) => void {
-  const said = new Set<number>()
-  return (id) => {
-    if (said.has(id)) return
-    said.add(id)
-    say(id)
-  }
-}
-
 /** The partitions' links to other components, resolved lazily because those are created later. */
 function linksOf(parts: () => Parts): Pick<PartitionsOptions, 'brokerEpoch' | 'askController'> {
   return {
@@ -334,15 +325,6 @@ function linksOf(parts: () => Parts): Pick<PartitionsOptions, 'brokerEpoch' | 'a
 
 /** The limit on the bytes that all fetches together have read but not yet handed to their connections. */
 const FETCH_BYTES_MAX = 67_108_864
-
-function foreignText(id: number, { host, port }: Address, clusterId: string): string {
-  const what = `controller ${id} at ${host}:${port} belongs to another cluster than this node (cluster ${clusterId})`
-  return `${what}; its responses are ignored. Check controller.quorum.voters, and that this node uses the right data directory`
-}
-
-function deniedText(id: number): string {
-  return `controller ${id} denies this node's requests. Add this node's principal, which that controller logs, to its super.users`
-}
 
 /** The timeout for allocating producer ids. */
 const ALLOCATE_MS = 30_000

@@ -116,9 +116,9 @@ test('a record of a version that is not known stops the node with its offset, an
 
 test.each([
   [
-    'dynamic voters',
-    encodeQuorumControlBatch([{ type: 'KRAFT_VERSION', kRaftVersion: 1 }], 0, world.codecs.crc32c),
-    'the cluster has dynamic voters (kraft.version 1), and only clusters with static voters (kraft.version 0) are supported; keep running it with Apache Kafka, or use another directory',
+    'a later kraft.version',
+    encodeQuorumControlBatch([{ type: 'KRAFT_VERSION', kRaftVersion: 2 }], 0, world.codecs.crc32c),
+    'kraft.version is set to level 2, and levels 0 to 1 are supported; keep running the Kafka version that wrote it, or use another directory',
   ],
   [
     'a later metadata.version',
@@ -136,16 +136,16 @@ test.each([
   expect([code, stdout]).toEqual([1, ''])
 })
 
-test('a directory that Kafka has used with dynamic voters is refused, and left as it is', async () => {
+test('a directory with a later format of quorum-state is refused, and left as it is', async () => {
   await stoppedNode('data')
   const [state, log] = [path(`data/${METADATA}/quorum-state`), path(`data/${METADATA}/00000000000000000000.log`)]
   const theirs =
-    '{"leaderId":1,"leaderEpoch":4,"votedId":1,"votedDirectoryId":"STEjZ9HOQ7uodPwLLyEs3g","data_version":1}'
+    '{"leaderId":1,"leaderEpoch":4,"votedId":1,"votedDirectoryId":"STEjZ9HOQ7uodPwLLyEs3g","data_version":2}'
   writeFileSync(state, theirs)
   const before = readFileSync(log)
   for (const command of [['up', '--port', '0'], ['doctor']]) {
     const { code, stdout, stderr } = await run(...command, '--dir', 'data')
-    expect(stdout + stderr).toMatch(/data: the cluster has dynamic voters .*; keep running it with Apache Kafka/)
+    expect(stdout + stderr).toMatch(/data: .* unknown data_version 2; keep running the Kafka version that wrote it/)
     expect(code).toBe(1)
   }
   expect(readFileSync(state, 'utf8')).toBe(theirs)

@@ -38,7 +38,7 @@ export const brokerSettings = define({
   'controller.quorum.voters': {
     type: 'list',
     default: '',
-    doc: 'The voters of the quorum, as ID@HOST:PORT,… If empty, this node is the only voter.',
+    doc: 'The voters of a static quorum, as ID@HOST:PORT,… Without it and without bootstrap servers, this node is the only voter.',
   },
   ...listenerSettings,
   ...authorizerSettings,

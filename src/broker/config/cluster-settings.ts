@@ -1,6 +1,7 @@
 /**
  * A node's place in its cluster: its roles, its listeners, and the voters of the quorum with their addresses. They come
- * from `process.roles` and `controller.quorum.voters` (`1@host:9093,2@host:9093,3@host:9093`).
+ * from `process.roles` and `controller.quorum.voters` (`1@host:9093,2@host:9093,3@host:9093`). A node of a dynamic quorum has
+ * `controller.quorum.bootstrap.servers` instead, and learns the voters from the metadata log.
  */
 
 import type { Address } from '../../world/network.ts'
@@ -18,12 +19,18 @@ import {
 import { type ReportProblem, SettingError, type SettingProblem } from './setting.ts'
 import { checkListenerTls, listenerTls } from './tls-options.ts'
 
+const BOOTSTRAP_SERVERS = 'controller.quorum.bootstrap.servers'
+
 export interface ClusterPlace {
   readonly nodeId: number
   readonly isController: boolean
   readonly isBroker: boolean
-  /** By node id, ascending. A single node is its own voter, and has an address only if it has a controller listener. */
+  /**
+   * The static voters by node id, ascending; none if the node must learn them. A single node is its own voter, and has an address
+   * only if it has a controller listener.
+   */
   readonly voters: ReadonlyMap<number, Address | undefined>
+  readonly bootstrapServers: readonly Address[]
   readonly listeners: NodeListeners
 }
 
@@ -60,30 +67,42 @@ function resolvePlace(
   const place = { nodeId, isController: roles.includes('controller'), isBroker: roles.includes('broker') }
   const text = settings.value('controller.quorum.voters')
   const listed = parseVoters(text, report)
-  if (listed !== undefined) checkVoters(listed, place, report)
+  const servers = settings.value(BOOTSTRAP_SERVERS)
+  // Static voters do not depend on the bootstrap servers.
+  const bootstrapServers = parseServers(servers, text === '' ? report : () => undefined)
+  if (listed !== undefined && (text !== '' || servers === '')) checkVoters(listed, place, report)
   const given = nodeListeners(settings, place, listen, report)
   if (given === undefined || listed === undefined) return undefined
-  if (listed.size === 0 && place.isController) checkBootstrapServers(settings, given, report)
-  const voters = listed.size > 0 ? listed : new Map([[nodeId, given.controller[0]?.advertised]])
-  const address = voters.get(nodeId)
+  const isAlone = listed.size === 0 && (servers === '' || isOwn(bootstrapServers, given))
+  const voters = isAlone ? new Map([[nodeId, given.controller[0]?.advertised]]) : listed
+  const address = voters.size === 0 ? controllerListen : voters.get(nodeId)
   const controller =
     given.controller.length > 0 || !place.isController
       ? given.controller
       : unlistedController(settings, given.controllerProtocol, controllerListen ?? address, address)
+  if (place.isController && voters.size === 0 && controller.length === 0) {
+    const message = `a controller with ${BOOTSTRAP_SERVERS} needs a listener; add ${controllerListenerNames(settings)[0]}://HOST:PORT to listeners`
+    report({ kind: 'conflict', setting: 'listeners', message })
+  }
   if (settings.value('authorizer.class.name') !== '') {
     const controllerNames = controllerListenerNames(settings)
     const [superUsers, earlyListeners] = [settings.value('super.users'), settings.value('early.start.listeners')]
     const listeners = [...given.broker.map(({ name }) => name), ...controllerNames]
-    const quorumListener = place.isController && voters.size > 1 ? controllerNames[0] : undefined
+    const quorumListener = place.isController && voters.size !== 1 ? controllerNames[0] : undefined
     checkAuthorizer({ superUsers, earlyListeners, listeners, quorumListener }, report)
   }
   for (const listener of [...given.broker, ...controller]) checkListenerTls(settings, listener, report)
-  return { ...place, voters, listeners: { ...given, controller } }
+  return { ...place, voters, bootstrapServers, listeners: { ...given, controller } }
 }
 
 /** The advertised address of this node's controller listener. Undefined for a single node without one. */
-export function ownControllerAddress({ nodeId, voters }: ClusterPlace): Address | undefined {
-  return voters.get(nodeId)
+export function ownControllerAddress({ nodeId, voters, listeners }: ClusterPlace): Address | undefined {
+  return voters.get(nodeId) ?? listeners.controller[0]?.advertised
+}
+
+/** Whether the settings name no controller but this node. */
+export function isOnlyController({ isController, voters }: ClusterPlace): boolean {
+  return isController && voters.size === 1
 }
 
 /** The controller listener of a node whose `listeners` does not include one. */
@@ -110,24 +129,26 @@ function checkVoters(
   const message = isController
     ? `node ${nodeId} is a controller, but ${setting} lists only ${ids}; add ${nodeId}@HOST:PORT, or remove controller from process.roles`
     : voters.size === 0
-      ? `a broker-only node needs ${setting} to find the controllers`
+      ? `a broker-only node needs ${setting} or ${BOOTSTRAP_SERVERS} to find the controllers`
       : `node ${nodeId} is in ${setting}, but is not a controller; add controller to process.roles, or use another node.id`
   report({ kind: 'conflict', setting, message })
 }
 
-/** Dynamic quorums are not supported, so the bootstrap servers may only name this node. */
-function checkBootstrapServers(settings: BrokerSettings, listeners: NodeListeners, report: ReportProblem): void {
-  const setting = 'controller.quorum.bootstrap.servers'
-  const [[controller], servers] = [listeners.controller, settings.value(setting)]
-  if (servers === '' || (controller !== undefined && isOwn(servers, controller, listeners))) return
-  const message = `${setting}=${servers} does not say which nodes vote, and dynamic quorums are not supported; set controller.quorum.voters to the ID@HOST:PORT of every controller`
-  report({ kind: 'unsupported', setting, message })
+/** The valid entries of a `HOST:PORT` list. As in Kafka, a listener's name before an entry is ignored. */
+function parseServers(text: string, report: ReportProblem): readonly Address[] {
+  return (text === '' ? [] : text.split(',')).flatMap((part) => {
+    const [, host, port] = /^\s*(?:\w+:\/\/)?\[?([^@\s\]/]+?)\]?:(\d{1,5})\s*$/.exec(part) ?? []
+    if (host !== undefined && Number(port) <= 65_535) return [{ host, port: Number(port) }]
+    const message = `${BOOTSTRAP_SERVERS}: ${part.trim() || 'an empty entry'} is not of the form HOST:PORT`
+    report({ kind: 'invalid', setting: BOOTSTRAP_SERVERS, message })
+    return []
+  })
 }
 
-/** Whether a `HOST:PORT` list has exactly one server, which the settings show to be this node's own controller. */
-function isOwn(servers: string, { listen }: NodeListener, { broker, controller }: NodeListeners): boolean {
-  const [, host, port] = /^\[?([^\s,\]]+?)\]?:(\d{1,5})$/.exec(servers) ?? []
-  if (host === undefined || Number(port) !== listen.port) return false
+/** Whether there is exactly one server, which the settings show to be this node's own controller. */
+function isOwn(servers: readonly Address[], { broker, controller }: NodeListeners): boolean {
+  if (servers.length !== 1 || servers[0]!.port !== controller[0]?.listen.port) return false
+  const { host } = servers[0]!
   const own = [...broker, ...controller].flatMap((each) => [each.listen.host, each.advertised?.host])
   return isEveryAddress(host) || /^(localhost|127\..*|::1)$/.test(host) || own.includes(host)
 }

@@ -45,6 +45,6 @@ export const listenerSettings = {
   'controller.quorum.bootstrap.servers': {
     type: 'list',
     default: '',
-    doc: 'The address of a controller, as HOST:PORT. Accepted if this node is the only voter; other nodes need controller.quorum.voters.',
+    doc: 'Controllers through which a node finds the leader of a dynamic quorum, as HOST:PORT,…',
   },
 } as const

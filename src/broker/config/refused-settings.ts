@@ -70,7 +70,7 @@ export const refusedSettings: readonly UnservedSettings[] = [
     },
   },
   {
-    because: 'only static quorums are supported',
+    because: 'a controller becomes a voter only when an operator adds it',
     settings: {
       'controller.quorum.auto.join.enable': { type: 'boolean', default: false },
     },

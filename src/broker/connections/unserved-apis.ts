@@ -4,7 +4,6 @@ const purposes: Readonly<Record<string, readonly number[]>> = {
   'delegation tokens': [38, 39, 40, 41],
   'client metrics': [71, 72],
   'share groups': [76, 77, 78, 79, 83, 84, 85, 86, 87, 90, 91, 92],
-  'dynamic voters': [80, 81, 82],
   'streams groups': [88, 89],
 }
 

@@ -13,8 +13,9 @@ import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { assert } from '../../world/assert.ts'
 import { messageOf } from '../../world/message-of.ts'
 import { inSlices } from '../delayed/slices.ts'
-import type { CommittedRecords, SnapshotReceiver } from '../quorum/quorum.ts'
+import type { AppendedRecords, AppendResult, CommittedRecords, SnapshotReceiver } from '../quorum/quorum.ts'
 import type { SnapshotId } from '../quorum/snapshots/snapshot-id.ts'
+import type { Voter } from '../quorum/voters/voter-set.ts'
 import { BrokerSessions } from './broker-sessions.ts'
 import { ClusterState } from './cluster-state.ts'
 import type { ControllerOptions, Decider } from './decider.ts'
@@ -154,6 +155,15 @@ export class Controller implements Decider {
     this.#newTransaction(term, records, done).start()
   }
 
+  /** Appends a voter set, for which `whenCommitted` then waits like for a decision. Call it inside `perform`. */
+  appendVoters(voters: readonly Voter[]): Refusal | undefined {
+    const appended = this.options.quorum.appendVoters(voters, this.epoch)
+    if (appended.kind !== 'appended') return refusalOf(appended)
+    this.#appliedEnd = appended.endOffset
+    this.options.observer.info(`the voters are now ${voters.map(({ voterId }) => voterId).join(', ')}`)
+    return undefined
+  }
+
   /** Calls `done` when all decisions so far are committed, which may be immediately. */
   whenCommitted(done: Decided): void {
     if (this.#term === undefined) done(notController())
@@ -290,10 +300,7 @@ export class Controller implements Decider {
   /** Appends and applies one batch. Unless a refusal is returned, `done` is called at the commit. */
   #append(records: readonly MetadataRecord[], done: Decided | undefined): Refusal | undefined {
     const appended = this.options.quorum.append(records, this.epoch)
-    if (appended.kind === 'not-leader') return notController()
-    if (appended.kind === 'failed') {
-      return new Refusal(errorCode.KAFKA_STORAGE_ERROR, appended.error.message, appended.error)
-    }
+    if (appended.kind !== 'appended') return refusalOf(appended)
     assert(appended.baseOffset >= this.#appliedEnd, 'records are appended after everything that is applied')
     if (done !== undefined) this.#waiting.push({ offset: appended.endOffset, done })
     this.#apply(this.state, records, (index) => appended.baseOffset + index)
@@ -353,4 +360,9 @@ export class Controller implements Decider {
       }
     }
   }
+}
+
+function refusalOf(result: Exclude<AppendResult, AppendedRecords>): Refusal {
+  if (result.kind === 'not-leader') return notController()
+  return new Refusal(errorCode.KAFKA_STORAGE_ERROR, result.error.message, result.error)
 }

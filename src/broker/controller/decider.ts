@@ -19,7 +19,7 @@ export interface ControllerOptions {
   readonly clusterId: string
   readonly nodeId: number
   /** The quorum's other voters. Default: none. */
-  readonly otherVoters?: readonly number[]
+  readonly otherVoters?: () => readonly number[]
   /** The longest time without a record while active, in ms. Default: 0, which means no limit. */
   readonly idleIntervalMs?: number
   /** Whether the disk is full, in which case no NoOp records are written. Default: never. */

@@ -2,18 +2,21 @@
  * Upgrades and downgrades finalized feature levels, atomically for each request. samsa, every registered broker and
  * every controller must support the level, and all controllers must have registered. KIP-584, KIP-1022.
  *
- * A feature that samsa does not implement can be downgraded but not upgraded. Level 0 of kraft.version is accepted
- * without writing a record, because the quorum is always at that level.
+ * A feature that samsa does not implement can be downgraded but not upgraded. kraft.version cannot be downgraded. Its
+ * upgrade is a voter set in a batch of its own, which may be committed without the rest of the request, as in Kafka.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import type { BrokerImage } from '../metadata/broker-image.ts'
 import { ELIGIBLE_LEADER_REPLICAS, LEVEL_OF, METADATA_VERSION, SUPPORTED_FEATURES } from '../metadata/features.ts'
+import { KRAFT_VERSION } from '../quorum/kraft-version.ts'
+import { kraftVersionOf, type Voter } from '../quorum/voters/voter-set.ts'
 import type { ClusterState } from './cluster-state.ts'
 import type { Controller } from './controller.ts'
 import { beforeTracking } from './eligible-replicas-settings.ts'
 import { type Decided, notController, Refusal } from './refusal.ts'
+import { upgradedVoters } from './voter-changes.ts'
 
 export interface FeatureUpdate {
   readonly feature: string
@@ -24,8 +27,6 @@ export interface FeatureUpdate {
 
 const UPGRADE = 1
 const UNSAFE_DOWNGRADE = 3
-/** At level 0 the set of voters is static. KIP-853. */
-const KRAFT_VERSION = 'kraft.version'
 
 /** Finalizes the requested levels. A refusal describes the first invalid update. */
 export function updateFeatures(
@@ -45,15 +46,17 @@ function updateNow(
 ): void {
   if (!controller.isActive) return done(notController())
   const records: MetadataRecord[] = []
+  let voters: readonly Voter[] | undefined
   // If a feature is listed twice, the last entry wins, as in Kafka.
   for (const update of new Map(updates.map((each) => [each.feature, each])).values()) {
     const problem = updateProblem(controller, update)
-    if (problem === undefined && update.feature === KRAFT_VERSION) continue
-    if (problem !== undefined) {
-      const { feature, maxVersionLevel } = update
-      const begin = 'The update failed for all features since the following feature had an error:'
-      const why = `${begin} Invalid update version ${maxVersionLevel} for feature ${feature}. ${problem}`
-      return done(new Refusal(errorCode.INVALID_UPDATE_VERSION, why))
+    if (problem !== undefined) return done(invalidUpdate(update, problem))
+    if (update.feature === KRAFT_VERSION) {
+      if (update.maxVersionLevel === kraftVersionOf(controller.options.quorum.voterSet)) continue
+      const upgraded = upgradedVoters(controller)
+      if (typeof upgraded === 'string') return done(invalidUpdate(update, upgraded))
+      voters = upgraded
+      continue
     }
     records.push({
       type: 'FeatureLevelRecord',
@@ -64,7 +67,15 @@ function updateNow(
   }
   const isTracked = records.some((record) => record.type === 'FeatureLevelRecord' && begins(record))
   const all = isTracked ? [...beforeTracking(controller), ...records] : records
+  const refusal = validateOnly || voters === undefined ? undefined : controller.appendVoters(voters)
+  if (refusal !== undefined) return done(refusal)
   controller.decide(validateOnly ? [] : all, done)
+}
+
+function invalidUpdate({ feature, maxVersionLevel }: FeatureUpdate, problem: string): Refusal {
+  const begin = 'The update failed for all features since the following feature had an error:'
+  const why = `${begin} Invalid update version ${maxVersionLevel} for feature ${feature}. ${problem}`
+  return new Refusal(errorCode.INVALID_UPDATE_VERSION, why)
 }
 
 /** Whether this record enables eligible leader replicas. */
@@ -77,16 +88,16 @@ function updateProblem({ state, options }: Controller, update: FeatureUpdate): s
   if (upgradeType < UPGRADE || upgradeType > UNSAFE_DOWNGRADE) {
     return 'The controller does not support the given upgrade type.'
   }
-  if (feature === KRAFT_VERSION && level === 0) return undefined
+  const now = feature === KRAFT_VERSION ? kraftVersionOf(options.quorum.voterSet) : state.featureLevel(feature)
+  if (feature === KRAFT_VERSION && level === 0) return now === 0 ? undefined : 'A dynamic quorum cannot become static.'
   if (level < 0) return 'A feature version cannot be less than 0.'
   const own = SUPPORTED_FEATURES.find(({ name }) => name === feature)
   if (own === undefined) return 'This controller does not support this feature.'
-  const now = state.featureLevel(feature)
   const unsupported =
     supportProblem(level, 'This controller', own.isServed ? own : { min: 0, max: now }) ??
     firstProblem(level, feature, registeredBrokers(state)) ??
     firstProblem(level, feature, registeredControllers(state)) ??
-    silentProblem(state, options.otherVoters ?? [])
+    silentProblem(state, options.otherVoters?.() ?? [])
   if (unsupported !== undefined) return unsupported
   if (level < now && upgradeType === UPGRADE) {
     return "Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade."

@@ -111,8 +111,9 @@ export class InternalTopic {
 
   #warnIfLowered(replicas: number): void {
     const { settings, observer } = this.#options
-    // A node without `controller.quorum.voters` cannot have other brokers.
-    const isStandalone = settings.value('controller.quorum.voters') === ''
+    // A controller without static voters lowers the factor only if it knows of no other node.
+    const isStandalone =
+      settings.value('controller.quorum.voters') === '' && settings.value('process.roles') !== 'broker'
     if (isStandalone || replicas === settings.value(this.#kind.replicationFactor)) return
     observer.warn(
       `${this.#kind.name} was created with replication factor ${replicas}, because no more brokers are registered and ` +

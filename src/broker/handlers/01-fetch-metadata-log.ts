@@ -33,8 +33,6 @@ export const handleFetchMetadataLog = handler(apis.fetch, needs, (services, { ap
   if ('error' in understood) return answer({ errorCode: understood.error, responses: [] })
   const waitMs = Math.max(0, Math.min(request.maxWaitMs, WAIT_MAX_MS))
   quorum.handle(understood.request, waitMs, (answered) => {
-    const address = voters.get(answered.leaderId)
-    const endpoints = address === undefined ? [] : [{ nodeId: answered.leaderId, ...address }]
-    answer(fetchResponse(answered, apiVersion >= 16 ? endpoints : undefined))
+    answer(fetchResponse(answered, apiVersion >= 16 ? voters.nodeEndpoints(answered.leaderId) : undefined))
   })
 })

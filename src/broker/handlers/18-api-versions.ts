@@ -16,7 +16,9 @@ import { errorCode } from '../../protocol/errors.ts'
 import type { ApiVersionsResponseInput } from '../../protocol/messages/18-api-versions.ts'
 import { controllerListenerNames } from '../config/node-listeners.ts'
 import { SERVED_FEATURES } from '../metadata/features.ts'
-import { type Handler, handler } from './services.ts'
+import { KRAFT_VERSION } from '../quorum/kraft-version.ts'
+import { kraftVersionOf } from '../quorum/voters/voter-set.ts'
+import { type Handler, handler, type Services } from './services.ts'
 
 const needs = { openBecause: 'clients send it before they authenticate' } as const
 
@@ -41,7 +43,7 @@ export function apiVersionsHandler(servedApis: () => readonly Api[]): Handler {
         maxVersion: max,
       })),
       finalizedFeaturesEpoch: services.image.endOffset - 1,
-      finalizedFeatures: [...services.image.features()]
+      finalizedFeatures: finalizedLevels(services)
         .filter(([name]) => SERVED_FEATURES.some((served) => served.name === name))
         .map(([name, level]) => ({ name, maxVersionLevel: level, minVersionLevel: level })),
     })
@@ -51,6 +53,11 @@ export function apiVersionsHandler(servedApis: () => readonly Api[]): Handler {
 /** The version 0 response to a request of an unknown version. */
 export function unsupportedApiVersions(): ApiVersionsResponseInput {
   return { errorCode: errorCode.UNSUPPORTED_VERSION, apiKeys: [range(apis.apiVersions)] }
+}
+
+function finalizedLevels({ image, quorum }: Services): readonly (readonly [string, number])[] {
+  const level = kraftVersionOf(quorum.voterSetBefore(image.endOffset))
+  return level === 0 ? [...image.features()] : [...image.features(), [KRAFT_VERSION, level]]
 }
 
 function range({ key, advertised }: Pick<Api, 'key' | 'advertised'>) {

@@ -1,6 +1,6 @@
 /**
  * Vote (key 52), versions 0 to 2: a voter requests a vote or a pre-vote (KIP-595, KIP-996). The response is sent once
- * the vote is durable. It omits the leader's endpoints, because the voters are static.
+ * the vote is durable.
  */
 
 import { apis } from '../../protocol/apis.ts'
@@ -11,7 +11,7 @@ import { handler } from './services.ts'
 
 const needs = { required: ['Cluster:ClusterAction'], denied: withoutTopics } as const
 
-export const handleVote = handler(apis.vote, needs, (services, _context, request, answer) => {
+export const handleVote = handler(apis.vote, needs, (services, { apiVersion }, request, answer) => {
   const understood = parseVote(request, services.clusterId)
-  askQuorum(services, understood, ({ granted }) => ({ voteGranted: granted === true }), answer)
+  askQuorum(services, { apiVersion, understood }, ({ granted }) => ({ voteGranted: granted === true }), answer)
 })

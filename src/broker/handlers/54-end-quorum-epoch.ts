@@ -8,6 +8,6 @@ import { handler } from './services.ts'
 
 const needs = { required: ['Cluster:ClusterAction'], denied: withoutTopics } as const
 
-export const handleEndQuorumEpoch = handler(apis.endQuorumEpoch, needs, (services, _context, request, answer) => {
-  askQuorum(services, parseEndEpoch(request, services.clusterId), () => ({}), answer)
+export const handleEndQuorumEpoch = handler(apis.endQuorumEpoch, needs, (services, { apiVersion }, request, answer) => {
+  askQuorum(services, { apiVersion, understood: parseEndEpoch(request, services.clusterId) }, () => ({}), answer)
 })

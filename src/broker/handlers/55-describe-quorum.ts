@@ -7,8 +7,8 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode, errorMessage } from '../../protocol/errors.ts'
 import type { DescribeQuorumRequest } from '../../protocol/messages/55-describe-quorum.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
-import { controllerListenerNames } from '../config/node-listeners.ts'
-import type { Leader, ReplicaProgress } from '../quorum/raft/raft-state.ts'
+import type { ReplicaKey, ReplicaProgress } from '../quorum/raft/raft-state.ts'
+import { observersIn, progressOf, replicaAt, voterKey } from '../quorum/raft/raft-surroundings.ts'
 import { METADATA_TOPIC } from '../quorum/raft-wire.ts'
 import type { Denial } from './needs.ts'
 import { handler, type Services } from './services.ts'
@@ -22,7 +22,7 @@ const needs = {
 } as const
 
 export const handleDescribeQuorum = handler(apis.describeQuorum, needs, (services, { apiVersion }, request, answer) => {
-  const { quorum } = services
+  const { quorum, world, nodeId } = services
   const asked = request.topics[0]
   const isOurs = asked?.topicName === METADATA_TOPIC && asked.partitions[0]?.partitionIndex === 0
   if (!isOurs || request.topics.length !== 1 || asked.partitions.length !== 1) {
@@ -40,29 +40,30 @@ export const handleDescribeQuorum = handler(apis.describeQuorum, needs, (service
     })
   }
   const { role } = state
-  // Static voters have no directory ids (kraft.version 0).
-  const describeVoter = (id: number) => ({ ...describe(services, role, id), replicaDirectoryId: ZERO_UUID })
-  const describeObserver = (id: number) => (apiVersion < 2 ? describeVoter(id) : describe(services, role, id))
+  const { voterSet } = quorum
+  const describe = ({ id, directoryId }: ReplicaKey, progress: ReplicaProgress | undefined) => ({
+    replicaId: id,
+    replicaDirectoryId: apiVersion < 2 ? ZERO_UUID : directoryId,
+    ...positionOf(services, id, progress),
+  })
+  const sinceUs = world.clock.monotonicUs() - OBSERVER_SILENT_US
+  const observers = observersIn(role.replicas, voterSet)
+    .filter(([, { lastFetchUs }]) => lastFetchUs >= sinceUs)
+    .map(([key, progress]) => describe(replicaAt(key, progress), progress))
+  if (!voterSet.voters.includes(nodeId))
+    observers.push(describe({ id: nodeId, directoryId: services.directory.meta.directoryId }, undefined))
   const partition = {
     partitionIndex: 0,
     errorCode: errorCode.NONE,
-    leaderId: services.nodeId,
+    leaderId: nodeId,
     leaderEpoch: state.election.epoch,
     highWatermark: state.highWatermark,
-    currentVoters: quorum.voters.map(describeVoter),
-    observers: observersOf(services, role).map(describeObserver),
+    currentVoters: voterSet.voters.map((id) => describe(voterKey(voterSet, id), progressOf(role, voterSet, id))),
+    observers,
   }
   const nodes = apiVersion < 2 ? [] : voterNodes(services)
   answer({ errorCode: errorCode.NONE, topics: [{ topicName: METADATA_TOPIC, partitions: [partition] }], nodes })
 })
-
-/** The observers that have fetched recently. */
-function observersOf({ quorum, world }: Services, { replicas }: Leader): readonly number[] {
-  const since = world.clock.monotonicUs() - OBSERVER_SILENT_US
-  return [...replicas].flatMap(([id, { lastFetchUs }]) =>
-    quorum.voters.includes(id) || lastFetchUs < since ? [] : [id],
-  )
-}
 
 /** The error for each partition of a request that lists anything other than the metadata partition. */
 function unknownTopic({ topicName, partitions }: DescribeQuorumRequest['topics'][number]) {
@@ -79,28 +80,24 @@ function unknownTopic({ topicName, partitions }: DescribeQuorumRequest['topics']
   }
 }
 
-function describe(services: Services, { replicas }: Leader, id: number) {
-  const { quorum, world, nodeId } = services
+function positionOf({ quorum, world, nodeId }: Services, id: number, progress: ReplicaProgress | undefined) {
   const nowMs = world.clock.wallMs()
-  if (id === nodeId) {
-    const times = { lastFetchTimestamp: nowMs, lastCaughtUpTimestamp: nowMs }
-    return { replicaId: id, replicaDirectoryId: ZERO_UUID, logEndOffset: quorum.logEndOffset, ...times }
-  }
-  const progress: ReplicaProgress | undefined = replicas.get(id)
+  if (id === nodeId)
+    return { logEndOffset: quorum.logEndOffset, lastFetchTimestamp: nowMs, lastCaughtUpTimestamp: nowMs }
   const at = (us: number | undefined): number =>
     us === undefined || us < 0 ? -1 : nowMs - Math.floor((world.clock.monotonicUs() - us) / 1000)
   return {
-    replicaId: id,
-    replicaDirectoryId: progress?.directoryId ?? ZERO_UUID,
     logEndOffset: progress?.endOffset ?? -1,
     lastFetchTimestamp: at(progress?.lastFetchUs),
     lastCaughtUpTimestamp: at(progress?.lastCaughtUpUs),
   }
 }
 
-function voterNodes({ voters, settings }: Services) {
-  const name = controllerListenerNames(settings)[0]!
-  return [...voters].flatMap(([nodeId, address]) =>
-    address === undefined ? [] : [{ nodeId, listeners: [{ name, ...address }] }],
-  )
+function voterNodes({ voters, quorum: { voterSet } }: Services) {
+  if (voterSet.members.length > 0)
+    return voterSet.members.map(({ voterId, endpoints }) => ({ nodeId: voterId, listeners: endpoints }))
+  return voterSet.voters.flatMap((nodeId) => {
+    const address = voters.addressOf(nodeId)
+    return address === undefined ? [] : [{ nodeId, listeners: [{ name: voters.listenerName, ...address }] }]
+  })
 }

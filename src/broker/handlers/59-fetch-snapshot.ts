@@ -38,7 +38,8 @@ export const handleFetchSnapshot = handler(apis.fetchSnapshot, needs, (services,
   }
   const elsewhere = leadershipProblem(services, partition.currentLeaderEpoch)
   if (elsewhere !== undefined) return reply(elsewhere)
-  if (!quorum.leaseSnapshot(snapshotId, request.replicaId)) return reply(errorCode.SNAPSHOT_NOT_FOUND)
+  const replica = { id: request.replicaId, directoryId: partition.replicaDirectoryId }
+  if (!quorum.leaseSnapshot(snapshotId, replica)) return reply(errorCode.SNAPSHOT_NOT_FOUND)
   const maxBytes = Math.max(0, Math.min(request.maxBytes, services.settings.value('internal.snapshot.piece.bytes')))
   readPiece(world, METADATA_DIRECTORY, snapshotId, { position, maxBytes }, (outcome) => {
     if (outcome === 'out-of-range') return reply(errorCode.POSITION_OUT_OF_RANGE)

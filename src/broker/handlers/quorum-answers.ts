@@ -5,6 +5,7 @@
  */
 
 import { errorCode } from '../../protocol/errors.ts'
+import type { VoteResponse } from '../../protocol/messages/52-vote.ts'
 import type { PeerAnswer } from '../quorum/raft/raft-events.ts'
 import { METADATA_TOPIC, type ParsedRequest } from '../quorum/raft-wire.ts'
 import type { Services } from './services.ts'
@@ -18,8 +19,8 @@ const EPOCH_JUMP_MAX = 1000
 
 /** Passes the request to the quorum. `rest` returns the partition fields that are specific to the API. */
 export function askQuorum<Rest extends object>(
-  { quorum }: Services,
-  understood: ParsedRequest,
+  { quorum, voters }: Services,
+  { apiVersion, understood }: { readonly apiVersion: number; readonly understood: ParsedRequest },
   rest: (answered: PeerAnswer) => Rest,
   answer: (response: QuorumResponse<Rest>) => void,
 ): void {
@@ -30,12 +31,19 @@ export function askQuorum<Rest extends object>(
   quorum.handle(understood.request, 0, (answered) => {
     const { error, leaderId, epoch } = answered
     const partition = { partitionIndex: 0, errorCode: error, leaderId, leaderEpoch: epoch, ...rest(answered) }
-    answer({ errorCode: errorCode.NONE, topics: [{ topicName: METADATA_TOPIC, partitions: [partition] }] })
+    const isDynamic = quorum.voterSet.directories !== undefined
+    const nodeEndpoints = isDynamic && apiVersion >= 1 ? voters.nodeEndpoints(leaderId) : []
+    answer({
+      errorCode: errorCode.NONE,
+      nodeEndpoints,
+      topics: [{ topicName: METADATA_TOPIC, partitions: [partition] }],
+    })
   })
 }
 
 interface QuorumResponse<Rest> {
   readonly errorCode: number
+  readonly nodeEndpoints?: VoteResponse['nodeEndpoints']
   readonly topics: readonly { readonly topicName: string; readonly partitions: readonly (QuorumPartition & Rest)[] }[]
 }
 

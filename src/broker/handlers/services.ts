@@ -4,7 +4,6 @@ import type { Api } from '../../protocol/apis.ts'
 import { errorAnswer } from '../../protocol/error-answer.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import type { BufferPool } from '../../world/buffer-pool.ts'
-import type { Address } from '../../world/network.ts'
 import type { World } from '../../world/world.ts'
 import type { Authenticator } from '../authentication/authenticator.ts'
 import { type Access, type Permission, unrestricted } from '../authorization/access.ts'
@@ -24,6 +23,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Unserved } from '../observe/unserved.ts'
 import type { QuorumNode } from '../quorum/quorum-node.ts'
+import type { VoterLinks } from '../quorum/voters/voter-links.ts'
 import type { ClientQuotas } from '../quotas/client-quotas.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import type { Transactions } from '../transactions/transactions.ts'
@@ -42,8 +42,7 @@ export interface Services {
   readonly authenticator: Authenticator
   readonly clusterId: string
   readonly nodeId: number
-  /** The voters of the quorum and their controller addresses. A standalone node has no such address. */
-  readonly voters: ReadonlyMap<number, Address | undefined>
+  readonly voters: VoterLinks
   readonly quorum: QuorumNode
   readonly directory: LogDirectory
   /** The path of the log directory that is reported to clients. */

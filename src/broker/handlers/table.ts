@@ -71,6 +71,9 @@ import { handleControllerRegistration } from './70-controller-registration.ts'
 import { handleAssignReplicasToDirs } from './73-assign-replicas-to-dirs.ts'
 import { handleListConfigResources } from './74-list-config-resources.ts'
 import { handleDescribeTopicPartitions } from './75-describe-topic-partitions.ts'
+import { handleAddRaftVoter } from './80-add-raft-voter.ts'
+import { handleRemoveRaftVoter } from './81-remove-raft-voter.ts'
+import { handleUpdateRaftVoter } from './82-update-raft-voter.ts'
 import { handleUnregisterController } from './94-unregister-controller.ts'
 import type { Handler, HandlerTable } from './services.ts'
 import { traced } from './traced-decisions.ts'
@@ -92,6 +95,8 @@ const administration: ReadonlySet<Handler> = new Set([
   traced(handleAlterClientQuotas),
   traced(handleAlterUserScramCredentials, { hasSecrets: true }),
   handleDescribeQuorum,
+  traced(handleAddRaftVoter),
+  traced(handleRemoveRaftVoter),
   traced(handleCreateAcls),
   traced(handleDeleteAcls),
   traced(handleUpdateFeatures),
@@ -161,6 +166,7 @@ export const controllerHandlers: HandlerTable = tableOf([
   handleFetchSnapshot,
   handleBeginQuorumEpoch,
   handleEndQuorumEpoch,
+  handleUpdateRaftVoter,
   envelopeHandler(tableOf([...alterations, ...administration, allocation])),
   traced(handleBrokerRegistration),
   traced(handleBrokerHeartbeat),

@@ -11,6 +11,7 @@ import type { BrokerSettings } from '../config/broker-settings.ts'
 import type { ClusterPlace } from '../config/cluster-settings.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { QuorumNode } from '../quorum/quorum-node.ts'
+import type { VoterLinks } from '../quorum/voters/voter-links.ts'
 import type { BrokerLifecycle } from './lifecycle.ts'
 
 export interface JoinDeadlineOptions {
@@ -18,7 +19,8 @@ export interface JoinDeadlineOptions {
   readonly observer: Observer
   readonly settings: BrokerSettings
   readonly place: ClusterPlace
-  readonly quorum: Pick<QuorumNode, 'leader' | 'obstacle'>
+  readonly quorum: Pick<QuorumNode, 'leader' | 'obstacle' | 'voterSet'>
+  readonly voters: VoterLinks
   readonly lifecycle: Pick<BrokerLifecycle, 'refusal'>
 }
 
@@ -52,21 +54,26 @@ export class JoinDeadline {
 
   /** Describes what the node is waiting for and what to check. */
   #reason(): string {
-    const { place, quorum, lifecycle } = this.#options
+    const { place, quorum, lifecycle, voters } = this.#options
     if (lifecycle.refusal !== undefined) return lifecycle.refusal
     if (quorum.obstacle !== undefined) return quorum.obstacle
     const { leaderId } = quorum.leader
-    const { nodeId, voters } = place
+    const { nodeId, bootstrapServers } = place
     if (leaderId >= 0 && leaderId !== nodeId) {
       return `controller ${voterText(leaderId, voters)} is the last known leader but has not responded; check that it is running and reachable from this node`
     }
-    const names = [...voters.keys()].map((id) => voterText(id, voters)).join(', ')
-    const majority = Math.floor(voters.size / 2) + 1
+    const ids = quorum.voterSet.voters
+    if (ids.length === 0) {
+      const servers = bootstrapServers.map(({ host, port }) => `${host}:${port}`).join(', ')
+      return `no active controller was found through ${servers}; a majority of the voters must run. The first controllers of a new cluster need samsa format with --standalone or --initial-controllers`
+    }
+    const names = ids.map((id) => voterText(id, voters)).join(', ')
+    const majority = Math.floor(ids.length / 2) + 1
     return `no active controller was found; ${majority} of the controllers ${names} must run, and reach one another and this node`
   }
 }
 
-function voterText(id: number, voters: ClusterPlace['voters']): string {
-  const address = voters.get(id)
+function voterText(id: number, voters: VoterLinks): string {
+  const address = voters.addressOf(id)
   return address === undefined ? String(id) : `${id}@${address.host}:${address.port}`
 }

@@ -8,6 +8,7 @@
  */
 
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
+import { KRAFT_VERSION, KRAFT_VERSIONS } from '../quorum/kraft-version.ts'
 import { MetadataError } from './metadata-error.ts'
 
 export interface Feature {
@@ -36,6 +37,7 @@ export const SUPPORTED_FEATURES: readonly Feature[] = [
   { name: METADATA_VERSION, min: 25, max: 33, isServed: true },
   { name: ELIGIBLE_LEADER_REPLICAS, min: 0, max: 1, isServed: true },
   { name: GROUP_VERSION, min: 0, max: 1, isServed: true },
+  { name: KRAFT_VERSION, min: 0, max: KRAFT_VERSIONS.maxSupportedVersion, isServed: true },
   { name: SHARE_VERSION, min: 0, max: 1, isServed: false },
   { name: 'streams.version', min: 0, max: 1, isServed: false },
   { name: TRANSACTION_VERSION, min: 0, max: 2, isServed: true },

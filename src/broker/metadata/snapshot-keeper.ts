@@ -141,7 +141,8 @@ export class SnapshotKeeper {
     this.#lastUs = world.clock.monotonicUs()
     const options = { world, observer, rules, directory: METADATA_DIRECTORY, lastContainedTimestamp: this.#timestamp }
     const batchRecords = this.#options.settings.value('internal.snapshot.batch.records')
-    const id = takeSnapshot({ ...options, batchRecords }, image, (error) => {
+    const voters = quorum.voterSetBefore(image.endOffset).members
+    const id = takeSnapshot({ ...options, batchRecords, voters }, image, (error) => {
       this.#isWriting = false
       if (this.#whenStopped !== undefined) {
         if (error !== undefined) directory.haltUnlessFull(error)

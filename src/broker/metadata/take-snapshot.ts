@@ -10,6 +10,7 @@ import type { Observer } from '../observe/observer.ts'
 import type { SnapshotRules } from '../quorum/snapshots/rules.ts'
 import { type SnapshotId, snapshotFileName } from '../quorum/snapshots/snapshot-id.ts'
 import { writeSnapshot } from '../quorum/snapshots/snapshot-writer.ts'
+import { firstVoterRecords, type Voter } from '../quorum/voters/voter-set.ts'
 import type { MetadataImage } from './image.ts'
 
 export interface SnapshotOptions {
@@ -22,6 +23,8 @@ export interface SnapshotOptions {
   readonly lastContainedTimestamp: number
   /** See `SnapshotContent`. */
   readonly batchRecords?: number
+  /** The voters of a dynamic quorum at the image's offset. Default: none. */
+  readonly voters?: readonly Voter[]
 }
 
 /**
@@ -29,7 +32,7 @@ export interface SnapshotOptions {
  * the older snapshots remain. Only one snapshot may be written at a time.
  */
 export function takeSnapshot(
-  { world, observer, rules, directory, lastContainedTimestamp, batchRecords }: SnapshotOptions,
+  { world, observer, rules, directory, lastContainedTimestamp, batchRecords, voters = [] }: SnapshotOptions,
   image: MetadataImage,
   done: (error: DiskError | undefined) => void,
 ): SnapshotId {
@@ -37,7 +40,8 @@ export function takeSnapshot(
   assert(frozen.endOffset > 0, 'a snapshot covers at least one record')
   const id = rules.idOf({ offset: frozen.endOffset - 1, epoch: frozen.epoch })
   const place = { world, rules, directory, name: snapshotFileName(id) }
-  const content = { epoch: id.epoch, lastContainedTimestamp, records: frozen.records(), batchRecords }
+  const quorum = firstVoterRecords(voters)
+  const content = { quorum, epoch: id.epoch, lastContainedTimestamp, records: frozen.records(), batchRecords }
   writeSnapshot(place, content, (error) => {
     if (error === undefined && observer.watching) observer.tell({ type: 'SnapshotWritten', ...id })
     done(error)

@@ -1,5 +1,5 @@
 /**
- * Admits a voter that has started without a metadata log. It cannot tell whether it is new or has lost its disk, and with it
+ * Admits a static voter that has started without a metadata log. It cannot tell whether it is new or has lost its disk, and with it
  * what it has promised. So it first asks the other voters for their epochs, and takes no part in the quorum meanwhile.
  *
  *     asking ─▶ voting              A majority, and everybody who responds, has seen no election: the cluster is new.
@@ -9,20 +9,9 @@
  * after it has heard from a member of every majority to which it may have belonged. See docs/internals/decisions/0028-empty-voters.md.
  */
 
-import { ZERO_UUID } from '../../protocol/uuid.ts'
 import { isJoining, unmarkJoining } from '../log/directory/joining-marker.ts'
 import type { QuorumNodeOptions } from './quorum-node-options.ts'
-import { NOBODY, named, type PeerRequest } from './raft/raft-events.ts'
-
-/** Every voter refuses this with its epoch, and changes nothing. */
-const PROBE: PeerRequest = {
-  kind: 'fetch',
-  replica: named(NOBODY, ZERO_UUID),
-  epoch: 0,
-  offset: 0,
-  lastEpoch: 0,
-  highWatermark: 0,
-}
+import { PROBE } from './raft/raft-events.ts'
 
 /** The pause between two rounds of questions doubles up to this. */
 const PAUSE_MAX_US = 200_000

@@ -7,7 +7,7 @@ import { batchBytes, readBatchHeader } from '../../protocol/record-batch.ts'
 import { decodeRecords } from '../../protocol/records.ts'
 import { METADATA_DIRECTORY } from '../log/directory/log-directory.ts'
 import { DirectoryError } from '../log/directory/meta-properties.ts'
-import { dynamicVotersAdvice, kraftVersionProblem } from './kraft-version.ts'
+import { kraftVersionProblem, laterQuorumAdvice } from './kraft-version.ts'
 import type { CommittedBatch } from './quorum.ts'
 
 /**
@@ -38,5 +38,5 @@ export function committedIn(bytes: Uint8Array, at: number): CommittedBatch {
 
 function refuseKraftVersion(key: Uint8Array | null, value: Uint8Array | null): void {
   const problem = kraftVersionProblem(decodeQuorumControlRecord(key, value))
-  if (problem !== undefined) throw new DirectoryError(dynamicVotersAdvice(problem))
+  if (problem !== undefined) throw new DirectoryError(laterQuorumAdvice(problem))
 }

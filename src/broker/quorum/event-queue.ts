@@ -12,6 +12,7 @@ import type { RaftEvent } from './raft/raft-events.ts'
 export class EventQueue {
   readonly #events: RaftEvent[] = []
   readonly #take: (event: RaftEvent) => void
+  #preceding: RaftEvent | undefined
   #isHeld = true
   #isClosed = false
   #whenIdle: () => void = () => undefined
@@ -44,6 +45,11 @@ export class EventQueue {
   /** Adds a completion to the front of the queue, ahead of the events that arrived in the meantime. */
   followAtOnce(event: RaftEvent): void {
     this.#events.unshift(event)
+  }
+
+  /** Has an event handled just before the next one, without starting the queue. */
+  precedeNext(event: RaftEvent): void {
+    this.#preceding = event
   }
 
   hold(): void {
@@ -82,7 +88,9 @@ export class EventQueue {
   #run(): void {
     while (!this.#isHeld && this.#events.length > 0) {
       this.#isHeld = true
-      this.#take(this.#events.shift()!)
+      const event = this.#preceding ?? this.#events.shift()!
+      this.#preceding = undefined
+      this.#take(event)
     }
   }
 }

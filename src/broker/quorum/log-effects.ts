@@ -26,7 +26,6 @@ export interface LogEffectsOptions {
   readonly observer: Observer
   readonly directory: LogDirectory
   readonly log: MetadataLog
-  readonly voters: readonly number[]
   readonly meter?: QuorumMeter | undefined
 }
 
@@ -41,8 +40,8 @@ export class LogEffects {
   }
 
   persist(election: ElectionState, then: () => void): void {
-    const { world, directory, voters, observer } = this.#options
-    writeQuorumState(world, directory.meta.clusterId, voters, election, (error) => {
+    const { world, directory, log, observer } = this.#options
+    writeQuorumState(world, directory.meta.clusterId, log.voters.latest, election, (error) => {
       if (error?.code === 'FULL') {
         directory.haltUnlessFull(error)
         world.clock.setTimer(RETRY_US, () => this.persist(election, then))
@@ -64,9 +63,9 @@ export class LogEffects {
 
   /** Appends the leader-change record that starts this leader's epoch. */
   openEpoch(epoch: number, granted: readonly number[]): RaftEvent {
-    const { log, directory, voters, observer } = this.#options
+    const { log, directory, observer } = this.#options
     observer.enter('epoch-uncommitted')
-    const result = log.appendLeaderChange(directory.meta.nodeId, epoch, voters, granted)
+    const result = log.appendLeaderChange(directory.meta.nodeId, epoch, granted)
     if (result.kind === 'appended') return { type: 'log-moved' }
     directory.haltUnlessFull(result.error)
     return { type: 'resign', epoch }

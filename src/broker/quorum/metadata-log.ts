@@ -6,7 +6,7 @@
  */
 
 import { encodeMetadataRecord, type MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
-import { encodeQuorumControlBatch } from '../../protocol/quorum-control-records.ts'
+import { encodeQuorumControlBatch, type QuorumControlRecordInput } from '../../protocol/quorum-control-records.ts'
 import { batchBytes } from '../../protocol/record-batch.ts'
 import { encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { METADATA_TOPIC_ID, ZERO_UUID } from '../../protocol/uuid.ts'
@@ -30,6 +30,9 @@ import { type SnapshotFacts, snapshotFacts } from './snapshots/snapshot-facts.ts
 import { listSnapshots, removeSnapshot, removeSnapshotLeftovers, snapshotPath } from './snapshots/snapshot-files.ts'
 import { compareSnapshots, type SnapshotId } from './snapshots/snapshot-id.ts'
 import { SnapshotLeases } from './snapshots/snapshot-leases.ts'
+import { hasInitialSnapshot, readInitialVoters } from './voters/initial-voters.ts'
+import { VoterHistory } from './voters/voter-history.ts'
+import { firstVoterRecords, type Voter } from './voters/voter-set.ts'
 
 /** The maximum size of one read or one append; Kafka's `MAX_BATCH_SIZE_BYTES` and `MAX_FETCH_SIZE_BYTES`. */
 export const METADATA_READ_BYTES = 8 * 1024 * 1024
@@ -53,6 +56,8 @@ export interface MetadataLogOptions {
 }
 
 export class MetadataLog implements LogView {
+  /** Follows every change of the log. The caller that loads a snapshot adds that snapshot's voters. */
+  readonly voters: VoterHistory
   readonly #world: World
   readonly #rules: QuorumRules
   readonly #log: PartitionLog
@@ -68,7 +73,13 @@ export class MetadataLog implements LogView {
   readonly #facts = new Map<SnapshotId, SnapshotFacts>()
   readonly #leases: SnapshotLeases
 
-  private constructor({ world, rules, settings }: MetadataLogOptions, log: PartitionLog, snapshots: SnapshotId[]) {
+  private constructor(
+    { world, rules, settings }: MetadataLogOptions,
+    log: PartitionLog,
+    snapshots: SnapshotId[],
+    voters: VoterHistory,
+  ) {
+    this.voters = voters
     this.#world = world
     this.#rules = rules
     this.#log = log
@@ -81,7 +92,7 @@ export class MetadataLog implements LogView {
    * Loads or creates the log. If it does not continue the newest snapshot, a crash interrupted the installation of that
    * snapshot, and the log is reset to the snapshot's end. @throws {DiskError | DirectoryError}
    */
-  static async open(options: MetadataLogOptions): Promise<MetadataLog> {
+  static async open(options: MetadataLogOptions, voters = new VoterHistory([])): Promise<MetadataLog> {
     const { world, observer, directory } = options
     const config = metadataLogConfig(options.settings)
     const exists = world.disk.list('').some(({ name }) => name === METADATA_DIRECTORY)
@@ -89,17 +100,22 @@ export class MetadataLog implements LogView {
       const log = directory.create(METADATA_DIRECTORY, METADATA_TOPIC_ID, config)
       // The directory's entry must be durable, or a power loss could remove it along with a persisted vote.
       await syncDirectory(world, '')
-      return new MetadataLog(options, log, [])
+      return new MetadataLog(options, log, [], voters)
     }
     await syncDirectory(world, '')
     removeSnapshotLeftovers(world.disk, METADATA_DIRECTORY)
     // The bootstrap snapshot covers no records of the log.
     const snapshots = listSnapshots(world.disk, METADATA_DIRECTORY).filter(({ endOffset }) => endOffset > 0)
     const start = await metadataLogStart(world, observer, snapshots)
-    const log = await directory.load(METADATA_DIRECTORY, config, start)
+    const log = await directory.load(METADATA_DIRECTORY, config, start, (bytes, at) => voters.appended(bytes, at))
     const latest = snapshots.at(-1)
     if (latest !== undefined && !continuesSnapshot(log, latest)) await log.beginAt(latest.endOffset)
-    return new MetadataLog(options, log, snapshots)
+    voters.truncate(log.endOffset)
+    // A log that began without a voter set belongs to a static quorum, however its directory was formatted.
+    const mayBeDynamic = log.endOffset === 0 || voters.latest.offset >= 0
+    if (latest === undefined && mayBeDynamic && hasInitialSnapshot(world.disk))
+      voters.startAt(0, await readInitialVoters(world))
+    return new MetadataLog(options, log, snapshots, voters)
   }
 
   get latestSnapshot(): SnapshotId | undefined {
@@ -156,6 +172,7 @@ export class MetadataLog implements LogView {
   /** Resets the log to the end of a snapshot downloaded from the leader. @throws {DiskError} */
   async beginAt(id: SnapshotId): Promise<void> {
     this.addSnapshot(id)
+    this.voters.truncate(id.endOffset)
     this.#cache = []
     this.#cacheBytes = 0
     this.#isResetting = true
@@ -206,17 +223,19 @@ export class MetadataLog implements LogView {
     return this.#append(encodeBatch({ baseOffset: 0, records: values }, codecs.crc32c), epoch)
   }
 
-  /** Appends the control record that starts a leader's epoch. */
-  appendLeaderChange(
-    leaderId: number,
-    epoch: number,
-    voters: readonly number[],
-    granted: readonly number[],
-  ): AppendOutcome {
-    const { codecs, clock } = this.#world
+  /** Appends the control record that starts a leader's epoch. The first leader adds the voters that it was formatted with. */
+  appendLeaderChange(leaderId: number, epoch: number, granted: readonly number[]): AppendOutcome {
+    const { voters, members, offset } = this.voters.latest
     const named = (ids: readonly number[]) => ids.map((voterId) => ({ voterId, voterDirectoryId: ZERO_UUID }))
     const change = { type: 'LEADER_CHANGE', leaderId, voters: named(voters), grantingVoters: named(granted) } as const
-    return this.#append(encodeQuorumControlBatch([change], clock.wallMs(), codecs.crc32c), epoch)
+    return this.#appendControl([change, ...firstVoterRecords(offset < 0 ? members : [])], epoch)
+  }
+
+  /** Appends a voter set, as the leader of `epoch`. The first one makes the quorum dynamic. */
+  appendVoters(voters: readonly Voter[], epoch: number): AppendOutcome {
+    assert(voters.length > 0, 'a quorum has a voter')
+    const isFirst = this.voters.latest.offset < 0
+    return this.#appendControl(isFirst ? firstVoterRecords(voters) : [{ type: 'KRAFT_VOTERS', voters }], epoch)
   }
 
   /** Appends batches fetched from the leader of `epoch`. Stops at the first problem and returns it. */
@@ -227,6 +246,7 @@ export class MetadataLog implements LogView {
     for (const batch of batches) {
       const result = this.#log.appendReplicated(batch)
       if (result.kind === 'failed') return result.error
+      this.voters.appended(batch, 0)
       this.#addToCache(batch, result.endOffset)
     }
     return undefined
@@ -238,6 +258,7 @@ export class MetadataLog implements LogView {
       this.#cacheBytes -= this.#cache.pop()!.batch.length
     }
     await this.#log.truncate(endOffset)
+    this.voters.truncate(this.endOffset)
   }
 
   /** Reads at least one whole batch from `[offset, upTo)`. */
@@ -280,10 +301,16 @@ export class MetadataLog implements LogView {
     return (bytesMax >= 0 && bytes > bytesMax) || (ageMaxMs >= 0 && this.#world.clock.wallMs() - timestamp > ageMaxMs)
   }
 
+  #appendControl(records: readonly QuorumControlRecordInput[], epoch: number): AppendOutcome {
+    const { codecs, clock } = this.#world
+    return this.#append(encodeQuorumControlBatch(records, clock.wallMs(), codecs.crc32c), epoch)
+  }
+
   #append(batch: Uint8Array, epoch: number): AppendOutcome {
     const result = this.#log.append(batch, epoch)
     if (result.kind === 'failed') return { kind: 'failed', error: result.error }
     assert(result.kind === 'appended', 'metadata batches have no producer id, so they cannot be duplicates')
+    this.voters.appended(batch, 0)
     this.#addToCache(batch, result.endOffset)
     return { kind: 'appended', baseOffset: result.baseOffset, endOffset: result.endOffset }
   }

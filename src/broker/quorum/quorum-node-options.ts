@@ -18,8 +18,12 @@ export interface QuorumNodeOptions {
   readonly rules: QuorumRules
   readonly directory: LogDirectory
   readonly snapshotRules: SnapshotRules
-  /** Ids of the voters, ascending. */
+  /** Ids of the static voters, ascending. A voter set in the log replaces them. */
   readonly voters: readonly number[]
+  /** The ids under which `send` reaches the bootstrap servers. Default: none. */
+  readonly bootstrapIds?: readonly number[]
+  /** A node without that role never votes, whatever the voter set says. Default: true. */
+  readonly isController?: boolean
   readonly timeouts: QuorumTimeouts
   /** How many committed records are delivered in one event. Default: all. */
   readonly sliceRecords?: number

@@ -17,10 +17,16 @@ import type { AppendResult, Quorum, QuorumLeader, QuorumListener } from './quoru
 import type { QuorumNodeOptions } from './quorum-node-options.ts'
 import { readQuorumState } from './quorum-state.ts'
 import type { PeerAnswer, PeerRequest } from './raft/raft-events.ts'
-import type { RaftState } from './raft/raft-state.ts'
+import type { RaftState, ReplicaKey } from './raft/raft-state.ts'
+import { replicaAt } from './raft/raft-surroundings.ts'
 import { RequestDesk } from './request-desk.ts'
 import type { SnapshotId } from './snapshots/snapshot-id.ts'
 import { StepRunner } from './step-runner.ts'
+import { VoterHistory } from './voters/voter-history.ts'
+import type { Voter, VoterSet } from './voters/voter-set.ts'
+
+/** A replica counts as caught up for this long after it has fetched at the log end. */
+const CAUGHT_UP_US = 10_000_000
 
 export class QuorumNode implements Quorum {
   readonly #options: QuorumNodeOptions
@@ -29,6 +35,7 @@ export class QuorumNode implements Quorum {
   readonly #desk: RequestDesk
   readonly #leadership: Leadership
   readonly #admission: Admission
+  readonly #voters: VoterHistory
   #log: MetadataLog | undefined
   #runner: StepRunner | undefined
   #isWakeUpScheduled = false
@@ -39,6 +46,7 @@ export class QuorumNode implements Quorum {
     this.#desk = new RequestDesk(options.world.clock, (event) => this.#queue.post(event))
     this.#leadership = new Leadership(options.observer, this.#listeners)
     this.#admission = new Admission(options)
+    this.#voters = new VoterHistory(options.voters)
   }
 
   get leader(): QuorumLeader {
@@ -58,8 +66,33 @@ export class QuorumNode implements Quorum {
     return this.#log?.endOffset ?? 0
   }
 
-  get voters(): readonly number[] {
-    return this.#options.voters
+  get voterSet(): VoterSet {
+    return this.#voters.latest
+  }
+
+  /** The voters after the records below `endOffset`, which must not be below the newest snapshot. */
+  voterSetBefore(endOffset: number): VoterSet {
+    return this.#voters.before(endOffset)
+  }
+
+  get mayChangeVoters(): boolean {
+    const { rules, directory } = this.#options
+    const { offset, voters } = this.voterSet
+    return voters.includes(directory.meta.nodeId) && rules.mayChangeVoters(offset, this.highWatermark)
+  }
+
+  get caughtUpReplicas(): readonly ReplicaKey[] {
+    const { world, directory } = this.#options
+    const role = this.state?.role
+    if (role?.kind !== 'leader') return []
+    const sinceUs = Math.max(0, world.clock.monotonicUs() - CAUGHT_UP_US)
+    const others = [...role.replicas].filter(
+      ([, { lastCaughtUpUs, endOffset }]) => lastCaughtUpUs >= sinceUs || endOffset >= this.highWatermark,
+    )
+    return [
+      { id: directory.meta.nodeId, directoryId: directory.meta.directoryId },
+      ...others.map((entry) => replicaAt(...entry)),
+    ]
   }
 
   /** See `Admission.obstacle`. */
@@ -79,7 +112,7 @@ export class QuorumNode implements Quorum {
   /** Loads the log and takes the first role, or begins the admission. @throws {DirectoryError | DiskError | SnapshotError} */
   async start(): Promise<void> {
     const { world, observer } = this.#options
-    const log = await MetadataLog.open(this.#options)
+    const log = await MetadataLog.open(this.#options, this.#voters)
     this.#log = log
     log.onFlushed(() => this.#queue.post({ type: 'log-moved' }))
     this.#runner = new StepRunner({
@@ -108,13 +141,26 @@ export class QuorumNode implements Quorum {
   }
 
   append(records: readonly MetadataRecordInput[], epoch: number): AppendResult {
+    return this.#appendIn(epoch, (current) => this.#log!.append(records, current))
+  }
+
+  appendVoters(voters: readonly Voter[], epoch: number): AppendResult {
+    const result = this.#appendIn(epoch, (current) => this.#log!.appendVoters(voters, current))
+    if (result.kind !== 'appended') return result
+    // The step may commit records, so it must not run before the caller has finished.
+    this.#queue.precedeNext({ type: 'voters-changed' })
+    this.#options.world.clock.setTimer(0, () => this.#queue.post({ type: 'log-moved' }))
+    return result
+  }
+
+  #appendIn(epoch: number, append: (currentEpoch: number) => AppendResult): AppendResult {
     const { rules } = this.#options
     const { state } = this
     const isLeader = state?.role.kind === 'leader' && this.#leadership.leadsIn(state.election.epoch)
     if (state === undefined || !rules.mayAppend(epoch, { epoch: state.election.epoch, isLeader })) {
       return { kind: 'not-leader' }
     }
-    const result = this.#log!.append(records, state.election.epoch)
+    const result = append(state.election.epoch)
     this.#options.meter?.appended(result)
     if (result.kind === 'appended') this.#wakeFollowers(result.endOffset)
     return result
@@ -123,6 +169,7 @@ export class QuorumNode implements Quorum {
   /** Registers a complete, durable snapshot of delivered records. */
   snapshotTaken(id: SnapshotId): void {
     this.#log!.addSnapshot(id)
+    this.#voters.trim(id.endOffset)
   }
 
   /** Deletes old snapshots and records beyond the limits, if a newer snapshot covers them. */
@@ -131,8 +178,8 @@ export class QuorumNode implements Quorum {
   }
 
   /** Keeps the snapshot for a download, and returns whether it exists. The request counts as contact from that replica. */
-  leaseSnapshot(id: SnapshotId, replicaId: number): boolean {
-    this.#queue.post({ type: 'asked-for-snapshot', replicaId })
+  leaseSnapshot(id: SnapshotId, replica: ReplicaKey): boolean {
+    this.#queue.post({ type: 'asked-for-snapshot', replica })
     return this.#log?.leaseSnapshot(id) === true
   }
 

@@ -1,7 +1,7 @@
 /**
  * The file `quorum-state`: this node's epoch, vote and known leader, which must survive any crash. It is one line of
- * JSON in the format for static voters (data_version 0). It is replaced atomically and durably before the node acts on
- * the new state. Raft §5.2, KIP-595, KIP-853.
+ * JSON, with data_version 0 for static voters and 1 for dynamic ones. It is replaced atomically and durably before the node
+ * acts on the new state. Raft §5.2, KIP-595, KIP-853.
  */
 
 import { encodeUtf8 } from '../../protocol/utf8.ts'
@@ -13,21 +13,24 @@ import { decodeText } from '../log/checkpoint-text.ts'
 import { METADATA_DIRECTORY } from '../log/directory/log-directory.ts'
 import { DirectoryError } from '../log/directory/meta-properties.ts'
 import { joinPath, readWhole, replaceFile } from '../log/files.ts'
-import { dynamicVotersAdvice } from './kraft-version.ts'
+import { laterQuorumAdvice } from './kraft-version.ts'
 import type { ElectionState } from './raft/raft-state.ts'
+import type { Electorate } from './raft/raft-surroundings.ts'
 
 const FILE = 'quorum-state'
 
 /**
  * Reads the state. Returns undefined if this node has never joined a quorum.
- * @throws {DirectoryError} if the file is unreadable or belongs to a cluster with dynamic voters (data_version 1). With
- * static voters from its settings, such a node could form a second quorum whose log diverges permanently.
+ * @throws {DirectoryError} if the file is unreadable or has a later format.
  */
 export async function readQuorumState(world: World): Promise<ElectionState | undefined> {
   const bytes = await readWhole(world, joinPath(METADATA_DIRECTORY, FILE))
   if (bytes === undefined) return undefined
   const fields = parse(decodeText(bytes) ?? '')
-  if (fields?.['data_version'] === 1) throw new DirectoryError(dynamicVotersAdvice())
+  const version = fields?.['data_version']
+  if (isId(version, 2)) {
+    throw new DirectoryError(laterQuorumAdvice(`${METADATA_DIRECTORY}/${FILE} has the unknown data_version ${version}`))
+  }
   const [epoch, leaderId, votedId] = [fields?.['leaderEpoch'], fields?.['leaderId'], fields?.['votedId']]
   if (!isId(epoch, 0) || !isId(leaderId, -1) || !isId(votedId ?? -1, -1)) {
     throw new DirectoryError(
@@ -44,19 +47,16 @@ export async function readQuorumState(world: World): Promise<ElectionState | und
 export function writeQuorumState(
   world: World,
   clusterId: string,
-  voters: readonly number[],
+  { voters, directories }: Electorate,
   { epoch, leaderId, votedFor }: ElectionState,
   done: (error: DiskError | undefined) => void,
 ): void {
-  const state = {
-    clusterId,
-    leaderId,
-    leaderEpoch: epoch,
-    votedId: votedFor?.id ?? -1,
-    appliedOffset: 0,
-    currentVoters: voters.map((voterId) => ({ voterId })),
-    data_version: 0,
-  }
+  const election = { leaderId, leaderEpoch: epoch, votedId: votedFor?.id ?? -1 }
+  const currentVoters = voters.map((voterId) => ({ voterId }))
+  const state =
+    directories === undefined
+      ? { clusterId, ...election, appliedOffset: 0, currentVoters, data_version: 0 }
+      : { ...election, votedDirectoryId: votedFor?.directoryId ?? ZERO_UUID, data_version: 1 }
   replaceFile(world.disk, METADATA_DIRECTORY, FILE, encodeUtf8(JSON.stringify(state)), done)
 }
 

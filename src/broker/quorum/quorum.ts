@@ -9,7 +9,9 @@
 
 import type { MetadataRecord, MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
 import type { DiskError } from '../../world/disk.ts'
+import type { ReplicaKey } from './raft/raft-state.ts'
 import type { SnapshotId } from './snapshots/snapshot-id.ts'
+import type { Voter, VoterSet } from './voters/voter-set.ts'
 
 export interface Quorum {
   /** The current leader, as far as this node knows. */
@@ -21,6 +23,14 @@ export interface Quorum {
    * `elected`; nothing is appended in any other. If the disk is full, nothing is appended and the error is returned.
    */
   append(records: readonly MetadataRecordInput[], epoch: number): AppendResult
+  /** The voters that are in effect, which may not be committed yet. */
+  readonly voterSet: VoterSet
+  /** Whether the last change of the voters is complete, so that the next may begin. */
+  readonly mayChangeVoters: boolean
+  /** The replicas that have recently had this leader's whole log, itself included. */
+  readonly caughtUpReplicas: readonly ReplicaKey[]
+  /** Like `append`, for a voter set that differs from the last by at most one voter. */
+  appendVoters(voters: readonly Voter[], epoch: number): AppendResult
   /** Gives up the leadership of `epoch`, if the caller can no longer act as leader. */
   resign(epoch: number): void
   /** Adds a listener; call it before `start`. Listeners are called in the order in which they were added. */

@@ -16,12 +16,13 @@ import type {
 import type { VoteRequest as VoteMessage, VoteResponse } from '../../protocol/messages/52-vote.ts'
 import type { BeginQuorumEpochRequest } from '../../protocol/messages/53-begin-quorum-epoch.ts'
 import type { EndQuorumEpochRequest } from '../../protocol/messages/54-end-quorum-epoch.ts'
-import { METADATA_TOPIC_ID, ZERO_UUID } from '../../protocol/uuid.ts'
+import { METADATA_TOPIC_ID } from '../../protocol/uuid.ts'
 import type { Peers } from '../../wire/peers.ts'
 import type { WireError } from '../../wire/wire-error.ts'
 import type { Address } from '../../world/network.ts'
 import { METADATA_READ_BYTES } from './metadata-log.ts'
 import type { PeerAnswer, PeerRequest } from './raft/raft-events.ts'
+import { type Electorate, voterKey } from './raft/raft-surroundings.ts'
 import type { SnapshotPiece } from './snapshot-download.ts'
 import type { PieceRequest } from './snapshot-replacement.ts'
 
@@ -38,6 +39,9 @@ export type ParsedRequest = { readonly request: PeerRequest } | { readonly error
 export interface VoterCall {
   readonly clusterId: string
   readonly timeoutMs: number
+  readonly electorate: Electorate
+  /** This node's own, which it announces as a leader. */
+  readonly leaderEndpoints: BeginQuorumEpochRequest['leaderEndpoints']
   /** Called each time the voter responds with INCONSISTENT_CLUSTER_ID. */
   readonly onForeign: () => void
   /** Called each time the voter responds with CLUSTER_AUTHORIZATION_FAILED. */
@@ -53,7 +57,7 @@ interface Partitioned<P> {
 export function sendToVoter(
   peers: Peers,
   address: Address,
-  { clusterId, timeoutMs, onForeign, onDenied }: VoterCall,
+  { clusterId, timeoutMs, electorate, leaderEndpoints, onForeign, onDenied }: VoterCall,
   request: PeerRequest,
   done: (answer: PeerAnswer | undefined) => void,
 ): void {
@@ -83,12 +87,15 @@ export function sendToVoter(
     case 'begin-epoch': {
       const { epoch: leaderEpoch, leaderId, voter } = request
       const partition = { partitionIndex: 0, voterDirectoryId: voter.directoryId, leaderId, leaderEpoch }
-      const body = { clusterId, voterId: voter.id, topics: topics(partition), leaderEndpoints: [] }
+      const body = { clusterId, voterId: voter.id, topics: topics(partition), leaderEndpoints }
       return ask(address, apis.beginQuorumEpoch, () => body, timeoutMs, answered(done))
     }
     case 'end-epoch': {
       const { epoch: leaderEpoch, leaderId, successors } = request
-      const preferredCandidates = successors.map((candidateId) => ({ candidateId, candidateDirectoryId: ZERO_UUID }))
+      const preferredCandidates = successors.map((candidateId) => ({
+        candidateId,
+        candidateDirectoryId: voterKey(electorate, candidateId).directoryId,
+      }))
       const partition = {
         partitionIndex: 0,
         leaderId,
@@ -96,7 +103,7 @@ export function sendToVoter(
         preferredSuccessors: [...successors],
         preferredCandidates,
       }
-      const body = { clusterId, topics: topics(partition), leaderEndpoints: [] }
+      const body = { clusterId, topics: topics(partition), leaderEndpoints }
       return ask(address, apis.endQuorumEpoch, () => body, timeoutMs, answered(done))
     }
     case 'fetch': {
@@ -211,6 +218,7 @@ function fetchMessage(request: Extract<PeerRequest, { kind: 'fetch' }>, clusterI
 
 /** The fields that the responses of Vote, BeginQuorumEpoch and EndQuorumEpoch share. */
 interface Epochs {
+  readonly nodeEndpoints: VoteResponse['nodeEndpoints']
   readonly errorCode: number
   readonly topics: readonly {
     readonly partitions: readonly {
@@ -228,7 +236,7 @@ function answered(done: (answer: PeerAnswer | undefined) => void) {
     if (error !== undefined || partition === undefined) return done(undefined)
     const { errorCode: code, leaderId, leaderEpoch: epoch } = partition
     const granted = 'voteGranted' in partition && partition.voteGranted === true
-    done({ error: code as ErrorCode, leaderId, epoch, granted })
+    done({ error: code as ErrorCode, leaderId, epoch, leaderAddress: addressIn(response!, leaderId), granted })
   }
 }
 
@@ -238,7 +246,8 @@ function fetchAnswer(error: WireError | undefined, response: FetchResponse | und
   const { currentLeader, divergingEpoch, snapshotId, highWatermark, logStartOffset, records } = partition
   const { leaderId, leaderEpoch: epoch } = currentLeader
   const code = partition.errorCode as ErrorCode
-  if (code !== errorCode.NONE) return { error: code, leaderId, epoch }
+  const leaderAddress = addressIn(response!, leaderId)
+  if (code !== errorCode.NONE) return { error: code, leaderId, epoch, leaderAddress }
   const elsewhere =
     snapshotId.endOffset >= 0
       ? { snapshot: snapshotId }
@@ -249,8 +258,14 @@ function fetchAnswer(error: WireError | undefined, response: FetchResponse | und
     error: code,
     leaderId,
     epoch,
+    leaderAddress,
     fetched: { highWatermark, logStartOffset, records: records ?? NO_RECORDS, ...elsewhere },
   }
+}
+
+function addressIn({ nodeEndpoints }: Pick<Epochs, 'nodeEndpoints'>, id: number): Address | undefined {
+  const found = nodeEndpoints.find(({ nodeId }) => nodeId === id)
+  return found && { host: found.host, port: found.port }
 }
 
 function hasError(response: object | undefined, code: ErrorCode): boolean {

@@ -1,5 +1,6 @@
 /** The quorum's safety rules. `quorumRules` has the correct ones; a mutant replaces one of them. */
 
+import type { Uuid } from '../../protocol/uuid.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { LogEnd } from './raft/raft-events.ts'
 
@@ -46,6 +47,15 @@ export interface QuorumRules {
    * before its disk was wiped, and would elect a leader that lacks them. Raft §5.4.1.
    */
   readonly distrustsEmptyVoters: boolean
+  /** Whether a node with a voter's id is that voter. With another directory, it lacks what the voter has promised. KIP-853. */
+  isSameDirectory(ofVoter: Uuid, ofNode: Uuid): boolean
+  /**
+   * Whether a leader may append a voter set, if the last one is at `offset`. That one must be committed, because only sets that
+   * differ by one voter have no disjoint majorities. Raft thesis §4.1.
+   */
+  mayChangeVoters(offset: number, highWatermark: number): boolean
+  /** The nodes of which a majority commits. A leader that has removed itself is not one of them. Raft thesis §4.2.2. */
+  committers(voters: readonly number[], leaderId: number): readonly number[]
   /** Overrides the vote of a voter that knows no leader. In a pre-vote, `votedFor` is undefined. */
   grantsVote?(candidateId: number, candidate: LogEnd, mine: LogEnd, votedFor: number | undefined): boolean
   /** Overrides how far a leader commits, given how much each voter has flushed. A lower offset than before is ignored. */
@@ -67,4 +77,7 @@ export const quorumRules: QuorumRules = {
   isDeposed: (epoch, current) => epoch < current,
   trimmedStart: (snapshotEnd) => snapshotEnd,
   distrustsEmptyVoters: true,
+  isSameDirectory: (ofVoter, ofNode) => ofVoter === ofNode,
+  mayChangeVoters: (offset, highWatermark) => offset < highWatermark,
+  committers: (voters) => voters,
 }

@@ -20,7 +20,7 @@ import type { QuorumListener } from './quorum.ts'
 import type { QuorumNodeOptions } from './quorum-node-options.ts'
 import { type Effect, NOBODY, type RaftEvent } from './raft/raft-events.ts'
 import type { ElectionState, RaftState, ReplicaKey } from './raft/raft-state.ts'
-import type { Surroundings } from './raft/raft-surroundings.ts'
+import { isSoleVoter, type Surroundings } from './raft/raft-surroundings.ts'
 import { checkFirstState } from './raft/state-check.ts'
 import { begin, step } from './raft/step.ts'
 import { checkStep } from './raft/step-check.ts'
@@ -30,6 +30,7 @@ import { RoleDeadline } from './role-deadline.ts'
 import { SnapshotReplacement } from './snapshot-replacement.ts'
 import type { SnapshotId } from './snapshots/snapshot-id.ts'
 import { loadSnapshotInto } from './snapshots/snapshot-loading.ts'
+import type { Voter } from './voters/voter-set.ts'
 
 type DurableEffect = Extract<Effect, { type: 'persist' | 'truncate' }>
 
@@ -65,9 +66,9 @@ export class StepRunner {
   constructor(options: StepRunnerOptions) {
     this.#options = options
     const { node, log, queue } = options
-    const { world, observer, directory, voters, send } = node
+    const { world, observer, directory, send } = node
     this.#self = { id: directory.meta.nodeId, directoryId: directory.meta.directoryId }
-    this.#effects = new LogEffects({ world, observer, directory, log, voters, meter: node.meter })
+    this.#effects = new LogEffects({ world, observer, directory, log, meter: node.meter })
     const delivery = new Delivery({
       clock: world.clock,
       log,
@@ -132,10 +133,10 @@ export class StepRunner {
    * may still vote, but it starts no election, because it would have to resign again at once.
    */
   stop(done: () => void): void {
-    const { node, queue } = this.#options
+    const { queue } = this.#options
     this.#deadline.end()
     const state = this.#state
-    if (state?.role.kind !== 'leader' || node.voters.length === 1) return this.#close(done)
+    if (state?.role.kind !== 'leader' || isSoleVoter(this.#surroundings())) return this.#close(done)
     // The time counts from the resignation, which may be queued behind a slow write of the election state.
     this.#whenNotLeader = () => this.#outbox.whenAcknowledged(RESIGN_WAIT_US, () => this.#close(done))
     queue.post({ type: 'resign', epoch: state.election.epoch })
@@ -277,11 +278,18 @@ export class StepRunner {
     if (this.#state === undefined) return
     this.#options.leadership.delivered(this.#state, this.#delivered)
     this.checkCaughtUp()
+    const { role, election } = this.#state
+    const { voters, offset } = this.#options.log.voters.latest
+    // A leader that has removed itself leads until that is committed. Raft thesis §4.2.2.
+    if (role.kind === 'leader' && offset < this.deliveredEnd && !voters.includes(this.#self.id))
+      this.#options.queue.post({ type: 'resign', epoch: election.epoch })
   }
 
   /** Delivers a snapshot to the listeners. @throws {DiskError | SnapshotError} */
   async #deliverSnapshot(id: SnapshotId): Promise<void> {
-    await loadSnapshotInto(this.#delivery.beginSnapshot(id), this.#options.node.world, METADATA_DIRECTORY, id)
+    const { node, log } = this.#options
+    const voters = (members: readonly Voter[]): void => log.voters.startAt(id.endOffset, members)
+    await loadSnapshotInto({ voters, ...this.#delivery.beginSnapshot(id) }, node.world, METADATA_DIRECTORY, id)
   }
 
   #fail(error: Error): void {
@@ -313,14 +321,19 @@ export class StepRunner {
   }
 
   #surroundings(): Surroundings {
-    const { world, rules, timeouts, voters } = this.#options.node
+    const { world, rules, timeouts, bootstrapIds, isController = true } = this.#options.node
+    const { log } = this.#options
+    const { voters, directories } = log.voters.latest
     return {
       self: this.#self,
       voters,
-      abstains: this.#options.admission.state !== 'voting',
+      directories,
+      bootstrapIds: directories && bootstrapIds,
+      isLeaving: log.voters.isLeaving(this.#self, this.#state?.highWatermark ?? this.deliveredEnd),
+      abstains: !isController || this.#options.admission.state !== 'voting',
       timeouts,
       rules,
-      log: this.#options.log,
+      log,
       nowUs: world.clock.monotonicUs(),
       draw: (below) => drawBelow(world.random, below),
     }

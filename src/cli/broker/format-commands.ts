@@ -3,7 +3,7 @@
  * `kafka-storage.sh`, so a script only needs to change the name of the program.
  */
 
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import type { ExitCode } from '../exit-codes.ts'
 import { clusterId, featureLevel, integerIn, UP_DEFAULTS } from '../option-values.ts'
 import { typedOnly } from '../typed-options.ts'
@@ -17,7 +17,14 @@ export function addFormatCommands(program: Command, done: (code: ExitCode) => vo
     .option('-c, --config <file>', 'the server.properties that names the node and its directory')
     .option('--dir <dir>', 'the data directory; created if missing', UP_DEFAULTS.dir)
     .option('--node-id <id>', 'the id of the node', integerIn(0, 999_999_999), 1)
-    .option('-s, --standalone', 'check that the node is the only controller')
+    .addOption(
+      new Option('-s, --standalone', 'start a quorum with this node as its only voter').conflicts('initialControllers'),
+    )
+    .option(
+      '-I, --initial-controllers <voters>',
+      'start a dynamic quorum with these voters: ID@HOST:PORT:DIRECTORY_ID,…',
+    )
+    .option('-N, --no-initial-controllers', 'join a dynamic quorum as an observer')
     .option('-r, --release-version <release>', 'start the cluster at the metadata.version of this release, such as 4.0')
     .option(
       '-f, --feature <feature=level>',

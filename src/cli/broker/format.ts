@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { BrokerSettings } from '../../broker/config/broker-settings.ts'
-import { type ClusterPlace, clusterPlace } from '../../broker/config/cluster-settings.ts'
+import { clusterPlace } from '../../broker/config/cluster-settings.ts'
 import {
   chosenLevels,
   directoryInfo,
@@ -17,12 +17,14 @@ import {
   randomUuid,
 } from '../../broker/format.ts'
 import { DirectoryError } from '../../broker/log/directory/meta-properties.ts'
+import type { Uuid } from '../../protocol/uuid.ts'
 import { createRealWorld, type RealWorld } from '../../real/world.ts'
 import { DiskError } from '../../world/disk.ts'
 import { messageOf } from '../../world/message-of.ts'
 import { operatingFailure, wrongUsage } from '../command-error.ts'
 import { configured } from '../configuration/configured.ts'
 import { ExitCode } from '../exit-codes.ts'
+import { initialVotersOf, type QuorumFlags } from './quorum-options.ts'
 import { scramUsers } from './scram-option.ts'
 
 /** The options that identify a node. They override the file, as in `samsa up`. */
@@ -33,10 +35,8 @@ export interface NodeFlags {
   readonly nodeId?: number
 }
 
-export interface FormatFlags extends NodeFlags {
+export interface FormatFlags extends NodeFlags, QuorumFlags {
   readonly clusterId: string
-  /** Whether the node must be the only controller of its cluster. */
-  readonly standalone?: boolean
   /** A Kafka release, such as 4.0, that stands for its metadata.version. */
   readonly releaseVersion?: string
   readonly feature: ReadonlyMap<string, number>
@@ -47,23 +47,25 @@ export interface FormatFlags extends NodeFlags {
 
 /** Formats a directory, and prints the outcome. */
 export async function format(flags: FormatFlags): Promise<ExitCode> {
-  const { clusterId, standalone, releaseVersion, feature, ignoreFormatted } = flags
-  const { dir, place } = nodeOf(flags)
-  if (standalone === true) checkStandalone(place)
+  const { clusterId, ignoreFormatted } = flags
+  const { dir, settings, place } = nodeOf(flags)
+  const initialVoters = initialVotersOf(flags, settings, place, newId)
   const { nodeId } = place
-  const levels = levelsOf(releaseVersion, feature)
+  const levels = levelsOf(flags, initialVoters !== undefined)
   const formatting: Formatting = {
     clusterId,
     nodeId,
     levels,
+    initialVoters: initialVoters ?? [],
     ignoreFormatted,
     scramUsers: scramUsers(flags.addScram ?? []),
   }
   const outcome = await within(dir, (world) => formatDirectory(world, formatting))
   const names = [...levels].map(([name, level]) => `${name}=${level}`).join(', ')
+  const quorum = initialVoters === undefined ? '' : ', for a dynamic quorum'
   process.stdout.write(
     outcome === 'formatted'
-      ? `Formatted ${resolve(dir)} for node ${nodeId} of cluster ${clusterId} with ${names}.\n`
+      ? `Formatted ${resolve(dir)} for node ${nodeId} of cluster ${clusterId} with ${names}${quorum}.\n`
       : 'All of the log directories are already formatted.\n',
   )
   return ExitCode.ok
@@ -87,34 +89,31 @@ export async function info(flags: NodeFlags): Promise<ExitCode> {
 }
 
 /** The node that `samsa up` would start with the same options. @throws {CommandError} if the settings are invalid. */
-function nodeOf({ config, dir, nodeId }: NodeFlags): { readonly dir: string; readonly place: ClusterPlace } {
+function nodeOf({ config, dir, nodeId }: NodeFlags) {
   const typed = { config, dir, nodeId }
   const given = Object.fromEntries(Object.entries(typed).filter(([, value]) => value !== undefined))
   // The JAAS file may be given only when the node starts.
   const options = configured({ ...given, set: {} }, process.env, { checksSasl: false })
-  return { dir: options.dir, place: clusterPlace(new BrokerSettings(options.set)) }
+  const settings = new BrokerSettings(options.set)
+  return { dir: options.dir, settings, place: clusterPlace(settings) }
 }
 
-/** The voters are static: those in `controller.quorum.voters`, or only this node if that is not set. */
-function checkStandalone({ nodeId, isController, voters }: ClusterPlace): void {
-  if (isController && voters.size === 1) return
-  const ids = [...voters.keys()].join(', ')
-  throw wrongUsage(
-    `--standalone is for a node that is the only controller, but controller.quorum.voters of node ${nodeId} lists ${ids}; remove --standalone`,
-  )
-}
-
-/** Prints an id for a new cluster. */
+/** Prints an id for a new cluster or directory. */
 export function printRandomUuid(): ExitCode {
-  const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
-  process.stdout.write(`${randomUuid(world)}\n`)
-  world.close()
+  process.stdout.write(`${newId()}\n`)
   return ExitCode.ok
 }
 
-function levelsOf(release: string | undefined, features: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
+function newId(): Uuid {
+  const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
+  const id = randomUuid(world)
+  world.close()
+  return id
+}
+
+function levelsOf({ releaseVersion, feature }: FormatFlags, isDynamic: boolean): ReadonlyMap<string, number> {
   try {
-    return chosenLevels(release, features)
+    return chosenLevels(releaseVersion, feature, isDynamic)
   } catch (error) {
     if (error instanceof FeatureChoiceError) throw wrongUsage(error.message)
     throw error

@@ -3,7 +3,7 @@
 import { setTimeout } from 'node:timers/promises'
 import type { Broker } from '../../broker/broker.ts'
 import type { BrokerSettings } from '../../broker/config/broker-settings.ts'
-import type { ClusterPlace } from '../../broker/config/cluster-settings.ts'
+import { type ClusterPlace, isOnlyController } from '../../broker/config/cluster-settings.ts'
 import { isEveryAddress } from '../../broker/config/node-listeners.ts'
 import { nodeSasl } from '../../broker/config/sasl/node-sasl.ts'
 import type { Client } from '../../client/client.ts'
@@ -94,7 +94,7 @@ export function reachedHere(
 export function ownSecurity(settings: BrokerSettings, place: ClusterPlace): ClientSecurity {
   const { tls } = place.listeners.security.toBrokers
   const sasl = nodeSasl(settings, place).toBrokers
-  const verifiesCertificate = place.voters.size > 1 || !place.isController
+  const verifiesCertificate = !isOnlyController(place)
   return { ...(tls && { tls: { ...tls, verifiesHostName: false, verifiesCertificate } }), ...(sasl && { sasl }) }
 }
 

@@ -8,7 +8,7 @@
 import { resolve } from 'node:path'
 import { Broker } from '../../broker/broker.ts'
 import { BrokerSettings } from '../../broker/config/broker-settings.ts'
-import { clusterPlace } from '../../broker/config/cluster-settings.ts'
+import { clusterPlace, isOnlyController } from '../../broker/config/cluster-settings.ts'
 import { SettingError } from '../../broker/config/setting.ts'
 import { DirectoryError } from '../../broker/log/directory/meta-properties.ts'
 import { MetadataError } from '../../broker/metadata/metadata-error.ts'
@@ -154,12 +154,12 @@ function openWorld({ dir }: UpOptions, onHalt: (reason: Error) => void): RealWor
 async function serveUntilStopped(broker: Broker, supervision: Supervision, options: UpOptions): Promise<ExitCode> {
   const settings = new BrokerSettings(options.set)
   const place = clusterPlace(settings)
-  const { voters, isController, listeners } = place
+  const { listeners } = place
   try {
     const by = await createStartingTopics({
       topics: options.topic ?? {},
       ...reachedHere(broker, { interBroker: listeners.interBroker, security: ownSecurity(settings, place) }),
-      areBrokersToCome: voters.size > 1 || !isController,
+      areBrokersToCome: !isOnlyController(place),
       asked: supervision.asked,
     })
     if (by === undefined) supervision.ready(endpointOfNode(broker))

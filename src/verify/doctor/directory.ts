@@ -62,7 +62,7 @@ async function ownerOf(world: RealWorld, path: string): Promise<Finding> {
     const message = `${path} is in use by another process, as node ${found.nodeId} of cluster ${found.clusterId}`
     return { check, result: 'wrong', message, next: `stop that process, or ${another}` }
   }
-  // Throws for a dynamic quorum, which samsa cannot open.
+  // Throws if the file is damaged or has a later format.
   await readQuorumState(world)
   return formattedFor(found, metadataVersionOf(path), path)
 }

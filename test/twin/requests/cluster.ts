@@ -25,7 +25,7 @@ export const clusterRequests: Partial<Record<ApiName, fc.Arbitrary<Drawn>>> = {
         [1, featureUpdate('transaction.version', of(2, 2, 3, -1))],
         [1, featureUpdate('no.such.feature', of(0, 1, -1))],
         [1, featureUpdate('', of(0, 1, -1))],
-        // Level 1 is what samsa does not serve: voters that are found out while the quorum runs.
+        // Level 1 cannot be undone, so it would affect all later sequences.
         [1, featureUpdate('kraft.version', of(0, 0, -1, 6, 1000))],
       ),
       2,

@@ -3,7 +3,7 @@
 import type { ClientSasl } from '../../../wire/sasl/client-sasl.ts'
 import { credentialsOf, saslMechanismOf, unsupportedMechanism } from '../../../wire/sasl/login-modules.ts'
 import type { BrokerSettings } from '../broker-settings.ts'
-import type { ClusterPlace } from '../cluster-settings.ts'
+import { type ClusterPlace, isOnlyController } from '../cluster-settings.ts'
 import type { SecurityProtocol } from '../listener-parsing.ts'
 import { controllerListenerNames } from '../node-listeners.ts'
 import { type ReportProblem, SettingError, type SettingProblem } from '../setting.ts'
@@ -31,7 +31,7 @@ export function nodeSasl(settings: BrokerSettings, place: ClusterPlace, report?:
   const secured = [...broker, ...controller].filter(({ protocol }) => usesSasl(protocol))
   const listeners = new Map(secured.map(({ name }) => [name, listenerSasl(settings, name, add)]))
   // The only node of a cluster connects to no other, so it may lack credentials.
-  const isAlone = place.isController && place.voters.size === 1
+  const isAlone = isOnlyController(place)
   const credentials = (listener: string, setting: MechanismSetting): ClientSasl | undefined => {
     const found = credentialsFor(settings, listener, setting, listeners.has(listener))
     if ('mechanism' in found) return found

@@ -21,7 +21,7 @@ import { asDiskError, STRAY_ADVICE, syncDirectory } from '../files.ts'
 import { LeaderEpochs } from '../leader-epochs.ts'
 import { PartitionLog } from '../partition-log.ts'
 import { ProducerState } from '../producers/producer-state.ts'
-import { loadLog } from '../recovery/log-loader.ts'
+import { type LoadOptions, loadLog } from '../recovery/log-loader.ts'
 import type { Room } from '../room/room.ts'
 import type { LogRules } from '../rules.ts'
 import { Segment } from '../segments/segment.ts'
@@ -30,7 +30,7 @@ import { takeDirectory } from './directory-lock.ts'
 import { CLEANED_OFFSETS, RECOVERY_POINTS, START_OFFSETS, withSuffix } from './file-names.ts'
 import { markJoining } from './joining-marker.ts'
 import { LogRemoval, type LogRemovalOptions } from './log-removal.ts'
-import { type Belonging, type MetaProperties, openMetaProperties } from './meta-properties.ts'
+import { type Belonging, type MetaProperties, openMetaProperties, renewDirectoryId } from './meta-properties.ts'
 import { OffsetCheckpoint } from './offset-checkpoint.ts'
 import { readTopicId, writeTopicId } from './partition-metadata.ts'
 import { ignoresCase } from './portable-disk.ts'
@@ -43,6 +43,8 @@ export interface LogDirectoryOptions extends Belonging {
   readonly room?: Room
   /** Whether the node must be admitted to the quorum if it has no metadata log, unless the user has formatted it. Default: false. */
   readonly needsAdmission?: boolean
+  /** Whether the node may be a voter of a dynamic quorum. If it has lost its metadata log, it gets a new directory id. Default: false. */
+  readonly isKnownByDirectory?: boolean
   /** Called before an empty directory is formatted. */
   readonly onFormat?: (properties: MetaProperties) => void
 }
@@ -115,11 +117,12 @@ export class LogDirectory {
   static async open(options: LogDirectoryOptions): Promise<LogDirectory> {
     const { world, needsAdmission = false } = options
     await takeDirectory(world)
-    const meta = await openMetaProperties(world, options, async (properties) => {
+    let meta = await openMetaProperties(world, options, async (properties) => {
       options.onFormat?.(properties)
       if (needsAdmission) await markJoining(world)
     })
     if (needsAdmission && hasLostMetadataLog(world.disk)) await markJoining(world)
+    if (options.isKnownByDirectory && hasLostMetadataLog(world.disk)) meta = await renewDirectoryId(world, meta)
     return new LogDirectory(options, meta, await readMarker(world))
   }
 
@@ -182,7 +185,12 @@ export class LogDirectory {
   }
 
   /** Loads the log in an existing directory. `metadataStart` is the start offset of the metadata log. */
-  async load(directory: string, config: LogConfig, metadataStart = 0): Promise<PartitionLog> {
+  async load(
+    directory: string,
+    config: LogConfig,
+    metadataStart = 0,
+    onBatch?: LoadOptions['onBatch'],
+  ): Promise<PartitionLog> {
     const { world, observer, rules } = this.#options
     const isMetadata = directory === METADATA_DIRECTORY
     const recoveryPoint = this.#knownRecoveryPoints.get(directory) ?? (this.#hasCheckpoint ? 0 : undefined)
@@ -198,6 +206,7 @@ export class LogDirectory {
       startOffset: isMetadata ? metadataStart : (this.#knownStartOffsets.get(directory) ?? 0),
       cleanedTo: this.#knownCleaned.get(directory) ?? 0,
       isClean: this.#isClean && !isMetadata,
+      onBatch,
     })
     for (const known of this.#known) known.delete(directory)
     this.#hold(log)

@@ -49,9 +49,7 @@ export async function openMetaProperties(
     checkBelonging(found, belonging)
     if (found.directoryId !== ZERO_UUID) return found
     // A broker cannot register without a directory id. Kafka also adds one to a directory that has none (KIP-858).
-    const completed = { ...found, directoryId: newUuid(world.random) }
-    await writeMetaProperties(world, completed)
-    return completed
+    return renewDirectoryId(world, found)
   }
   refuseForeignFiles(world)
   if (clusterId === undefined && !mayFound) {
@@ -61,6 +59,13 @@ export async function openMetaProperties(
   await beforeFormat?.(properties)
   await writeMetaProperties(world, properties)
   return properties
+}
+
+/** Gives the directory a new id, durably. @throws {DiskError} */
+export async function renewDirectoryId(world: World, properties: MetaProperties): Promise<MetaProperties> {
+  const renewed = { ...properties, directoryId: newUuid(world.random) }
+  await writeMetaProperties(world, renewed)
+  return renewed
 }
 
 /**

@@ -55,6 +55,8 @@ export interface LoadOptions
   readonly cleanedTo: number
   /** Whether the last shutdown was clean. */
   readonly isClean: boolean
+  /** Sees each batch that is recovered, at `at` in the borrowed bytes. */
+  readonly onBatch?: ((bytes: Uint8Array, at: number) => void) | undefined
 }
 
 /** @throws {DiskError} if a file cannot be read or synced. */
@@ -316,7 +318,8 @@ class LogLoader {
     this.#recoveredFrom = Math.min(this.#recoveredFrom, segment.baseOffset)
     segment.transactions.clear()
     let gapFrom = this.#segments.at(-2)?.endOffset ?? segment.baseOffset
-    const onBatch = (header: BatchHeader, marker: EndTxnMarker | undefined): void => {
+    const onBatch = (header: BatchHeader, marker: EndTxnMarker | undefined, bytes: Uint8Array, at: number): void => {
+      this.#options.onBatch?.(bytes, at)
       this.#foundProducers.remember(header, marker)
       if (marker?.isAborted === true) this.#unindexed.add(segment)
       if (rules.isEpoch(header.leaderEpoch) && (this.#foundEpochs.at(-1)?.epoch ?? -1) < header.leaderEpoch) {

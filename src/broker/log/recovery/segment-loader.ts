@@ -8,6 +8,7 @@
  * truncates the segment at the first invalid batch and rebuilds the indexes.
  */
 
+import type { EndTxnMarker } from '../../../protocol/control-records.ts'
 import {
   BATCH_HEADER_BYTES,
   type BatchHeader,
@@ -19,7 +20,7 @@ import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
 import { asDiskError, readFile } from '../files.ts'
 import type { LogRules } from '../rules.ts'
-import { type BatchVisit, markerIn } from '../segments/log-walk.ts'
+import { markerIn } from '../segments/log-walk.ts'
 import { type IndexColumns, parseOffsetIndex, parseTimeIndex } from '../segments/offset-index.ts'
 import { isInReach } from '../segments/roll.ts'
 import { scanBatches } from '../segments/scan.ts'
@@ -33,7 +34,7 @@ export interface SegmentLoad {
 
 export interface SegmentRecovery extends SegmentLoad {
   /** Called for every valid batch, in order. */
-  readonly onBatch: BatchVisit<void>
+  readonly onBatch: (header: BatchHeader, marker: EndTxnMarker | undefined, bytes: Uint8Array, at: number) => void
   /** Whether a gap before this offset is acceptable. */
   readonly isGapTrue: (offset: number) => boolean
 }
@@ -56,7 +57,7 @@ export async function recoverSegment(load: SegmentRecovery): Promise<number> {
         : position + header.sizeBytes <= intactBytes
     if (!isWhole) return false
     segment.account(header, position)
-    load.onBatch(header, markerIn(bytes, at, header))
+    load.onBatch(header, markerIn(bytes, at, header), bytes, at)
     return true
   })
   segment.finishRebuild()

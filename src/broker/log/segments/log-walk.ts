@@ -8,7 +8,7 @@ import { scanBatches } from './scan.ts'
 import type { Segment } from './segment.ts'
 
 /** Visits one batch. `marker` is set if the batch ends a transaction. */
-export type BatchVisit<Result> = (header: BatchHeader, marker: EndTxnMarker | undefined) => Result
+type BatchVisit<Result> = (header: BatchHeader, marker: EndTxnMarker | undefined) => Result
 
 /** Visits every batch that holds or follows `offset`, in order. @throws {DiskError} on a read error. */
 export async function walkBatches(

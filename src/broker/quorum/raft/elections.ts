@@ -9,7 +9,14 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import { type Effect, NOBODY, type PeerAnswer, type VoteRequest } from './raft-events.ts'
 import type { RaftState, ReplicaKey } from './raft-state.ts'
-import { electionDeadline, isMajority, otherVoters, type Surroundings } from './raft-surroundings.ts'
+import {
+  electionDeadline,
+  isAmongVoters,
+  isMajority,
+  isVoter,
+  otherVoters,
+  type Surroundings,
+} from './raft-surroundings.ts'
 import {
   andThen,
   becomeFollower,
@@ -77,7 +84,7 @@ export function onVoteUnanswered(state: RaftState, around: Surroundings, by: num
  * least one gets its pre-vote.
  */
 function askBack(state: RaftState, around: Surroundings, { candidate }: VoteRequest): Step {
-  if (state.role.kind !== 'prospective') return unchanged(state)
+  if (state.role.kind !== 'prospective' || !isAmongVoters(around, candidate)) return unchanged(state)
   return { state, effects: [sendTo(state, candidate.id, voteRequest(state, around, candidate.id))] }
 }
 
@@ -105,14 +112,23 @@ function voteProblem(state: RaftState, around: Surroundings, request: VoteReques
   }
   if (epoch < state.election.epoch) return errorCode.FENCED_LEADER_EPOCH
   if (!isAddressedToSelf(around, voter)) return errorCode.INVALID_VOTER_KEY
-  const isAmongVoters = around.voters.includes(around.self.id) && otherVoters(around).includes(candidate.id)
-  return isAmongVoters ? undefined : errorCode.INCONSISTENT_VOTER_SET
+  const isAsVoter = voter.directoryId !== ZERO_UUID || isAmongVoters(around, around.self)
+  return isAsVoter && isFromVoter(around, candidate.id, voter) ? undefined : errorCode.INCONSISTENT_VOTER_SET
+}
+
+/**
+ * Whether to take the sender of a request to this node for another voter. If it names this node's directory, it has that from a
+ * voter set, which may be newer than any in this node's log. Raft thesis §4.1.
+ */
+export function isFromVoter(around: Surroundings, senderId: number, to: ReplicaKey): boolean {
+  if (to.directoryId === ZERO_UUID) return otherVoters(around).includes(senderId)
+  return senderId >= 0 && senderId !== around.self.id
 }
 
 /** Whether a request for `voter` is addressed to this node. */
-export function isAddressedToSelf({ self }: Surroundings, voter: ReplicaKey): boolean {
+export function isAddressedToSelf({ self, rules }: Surroundings, voter: ReplicaKey): boolean {
   if (voter.id !== NOBODY && voter.id !== self.id) return false
-  return voter.directoryId === ZERO_UUID || voter.directoryId === self.directoryId
+  return voter.directoryId === ZERO_UUID || rules.isSameDirectory(voter.directoryId, self.directoryId)
 }
 
 function mayGrant(state: RaftState, { rules, log, abstains }: Surroundings, request: VoteRequest): boolean {
@@ -139,7 +155,7 @@ function isSame(one: ReplicaKey, other: ReplicaKey): boolean {
 function grant(state: RaftState, around: Surroundings, token: number, request: VoteRequest): Step {
   const election = { ...state.election, votedFor: request.candidate }
   // After voting, give the candidate a full election timeout.
-  const role = { kind: 'unattached' as const, deadlineUs: electionDeadline(around) }
+  const role = { kind: 'unattached' as const, deadlineUs: isVoter(around) ? electionDeadline(around) : around.nowUs }
   const next: RaftState = { ...state, election, role, turn: state.turn + 1 }
   const steps: Record<'persist-vote' | 'answer-vote', Effect> = {
     'persist-vote': { type: 'persist', election },

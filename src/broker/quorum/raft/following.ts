@@ -7,7 +7,7 @@
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
-import { answerOf, isAddressedToSelf } from './elections.ts'
+import { answerOf, isAddressedToSelf, isFromVoter } from './elections.ts'
 import {
   type BeginEpochRequest,
   type EndEpochRequest,
@@ -38,7 +38,7 @@ export function onBeginEpoch(state: RaftState, around: Surroundings, token: numb
   })
   if (around.rules.isDeposed(epoch, election.epoch)) return answer(state, errorCode.FENCED_LEADER_EPOCH)
   if (!isAddressedToSelf(around, request.voter)) return answer(state, errorCode.INVALID_VOTER_KEY)
-  if (!otherVoters(around).includes(leaderId)) return answer(state, errorCode.INCONSISTENT_VOTER_SET)
+  if (!isFromVoter(around, leaderId, request.voter)) return answer(state, errorCode.INCONSISTENT_VOTER_SET)
   if (epoch === election.epoch && election.leaderId !== NOBODY) {
     return answer(state, election.leaderId === leaderId ? errorCode.NONE : errorCode.INVALID_REQUEST)
   }
@@ -54,7 +54,9 @@ export function onEndEpoch(state: RaftState, around: Surroundings, token: number
     effects: [{ type: 'answer', token, request, answer: answerOf(next, error) }],
   })
   if (around.rules.isDeposed(epoch, election.epoch)) return reply(state, errorCode.FENCED_LEADER_EPOCH)
-  if (!otherVoters(around).includes(leaderId)) return reply(state, errorCode.INCONSISTENT_VOTER_SET)
+  // A leader resigns after its removal from the voters.
+  const isFollowed = state.role.kind === 'follower' && epoch === election.epoch && leaderId === election.leaderId
+  if (!isFollowed && !otherVoters(around).includes(leaderId)) return reply(state, errorCode.INCONSISTENT_VOTER_SET)
   const isNews = epoch > election.epoch || election.leaderId === NOBODY
   if (!isNews && election.leaderId !== leaderId) return reply(state, errorCode.INVALID_REQUEST)
   const step = isNews ? becomeFollower(state, around, epoch, leaderId) : unchanged(state)
@@ -70,21 +72,21 @@ export function onEndEpoch(state: RaftState, around: Surroundings, token: number
   })
 }
 
-/** Handles a silent leader: a voter starts a pre-vote, and an observer searches for the leader. */
-export function onFetchTimeout(state: RaftState, around: Surroundings): Step {
+/** Handles a silent leader, or a resignation without a successor: a voter starts a pre-vote, and an observer searches for the leader. */
+export function onLeaderLost(state: RaftState, around: Surroundings): Step {
   if (!isVoter(around)) return becomeUnattached(state, around, state.election.epoch)
   return becomeProspective(state, around)
 }
 
-/** An observer without a leader fetches from a random voter to find it. */
+/** An observer without a leader fetches from a random voter or bootstrap server to find it. */
 export function seekLeader(state: RaftState, around: Surroundings): Step {
   const deadlineUs = around.nowUs + around.timeouts.fetchUs
   return sendFetch({ ...state, role: { kind: 'unattached', deadlineUs } }, around, 0, anyVoter(around))
 }
 
 function anyVoter(around: Surroundings): number {
-  const voters = otherVoters(around)
-  return voters[around.draw(voters.length)]!
+  const ids = [...otherVoters(around), ...(around.bootstrapIds ?? [])]
+  return ids.length === 0 ? NOBODY : ids[around.draw(ids.length)]!
 }
 
 /** Handles the leader's response to a fetch. */

@@ -1,15 +1,26 @@
 /**
  * The leader role: serving fetches, tracking replicas, advancing the high watermark, and resigning without a majority.
  *
- * The high watermark is the largest offset that a majority of voters has flushed, counting the leader. It advances only
- * past a record of the leader's own epoch (Raft §5.4.2, KAFKA-12619). Source: KIP-595; check-quorum: KAFKA-15489.
+ * The high watermark is the largest offset that a majority of voters has flushed, counting the leader unless it is
+ * leaving. It advances only past a record of the leader's own epoch (Raft §5.4.2, KAFKA-12619).
+ * Source: KIP-595; check-quorum: KAFKA-15489.
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
 import { answerOf } from './elections.ts'
 import type { FetchRequest, LogEnd, PeerAnswer } from './raft-events.ts'
-import { type Leader, OBSERVERS_MAX, type RaftState, type ReplicaProgress } from './raft-state.ts'
-import { isMajority, otherVoters, type Surroundings } from './raft-surroundings.ts'
+import { type Leader, OBSERVERS_MAX, type RaftState, type ReplicaKey, type ReplicaProgress } from './raft-state.ts'
+import {
+  isAmongVoters,
+  isMajority,
+  isUnheard,
+  observersIn,
+  ownVote,
+  progressKey,
+  progressOf,
+  replicaAt,
+  type Surroundings,
+} from './raft-surroundings.ts'
 import { andThen, beginEpoch, checkQuorumDeadline, resign, type Step, sendTo, unchanged } from './transitions.ts'
 
 /** Handles a replica's fetch. `isLast` means that its maximum wait is over. */
@@ -31,11 +42,11 @@ export function onFetch(
   if (snapshot !== undefined || diverging !== undefined) {
     const elsewhere = snapshot !== undefined ? { snapshot } : { diverging: diverging! }
     const answer = { ...answerOf(state), fetched: { ...fetched, ...elsewhere } }
-    return answerFetch({ ...state, role: heardFrom(role, around, request.replica.id) }, token, request, answer)
+    return answerFetch({ ...state, role: heardFrom(role, around, request.replica) }, token, request, answer)
   }
   const progressed: RaftState = {
     ...state,
-    role: withProgress(heardFrom(role, around, request.replica.id), around, request),
+    role: withProgress(heardFrom(role, around, request.replica), around, request),
   }
   return andThen(advance(progressed, around), (next) => {
     const isNews =
@@ -52,9 +63,9 @@ export function onFetch(
 export function advance(state: RaftState, around: Surroundings): Step {
   const { role } = state
   if (role.kind !== 'leader') return unchanged(state)
-  const held = around.voters.map((id) =>
-    id === around.self.id ? around.log.heldEnd : (role.replicas.get(id)?.endOffset ?? 0),
-  )
+  const held = around.rules
+    .committers(around.voters, around.self.id)
+    .map((id) => (id === around.self.id ? around.log.heldEnd : (progressOf(role, around, id)?.endOffset ?? 0)))
   const agreed =
     around.rules.committedEnd?.(held, role.epochStart, state.highWatermark) ?? committable(held, role, around)
   if (agreed <= state.highWatermark) return unchanged(state)
@@ -65,6 +76,17 @@ export function advance(state: RaftState, around: Surroundings): Step {
 function committable(held: number[], { epochStart }: Leader, { rules }: Surroundings): number {
   const agreed = held.sort((a, b) => b - a)[Math.floor(held.length / 2)]!
   return rules.mayCommit(agreed, epochStart) ? agreed : 0
+}
+
+/** Starts check-quorum again with the new voters, whose majority may have more of the log. */
+export function onVotersChanged(state: RaftState, around: Surroundings): Step {
+  const { role } = state
+  if (role.kind !== 'leader') return unchanged(state)
+  const replicas = new Map<number | string, ReplicaProgress>()
+  // The keys change when a static quorum becomes dynamic.
+  for (const [key, progress] of role.replicas) replicas.set(progressKey(around, replicaAt(key, progress)), progress)
+  dropExcessObserver(replicas, around)
+  return advance({ ...state, role: { ...role, replicas, heard: [], deadlineUs: checkQuorumDeadline(around) } }, around)
 }
 
 /** Resigns because a majority of voters has not fetched in time. */
@@ -79,8 +101,8 @@ export function onCheckQuorum(state: RaftState, around: Surroundings): Step {
 
 /** Resends BeginQuorumEpoch to a voter that has neither responded nor fetched. */
 export function onBeginEpochUnanswered(state: RaftState, around: Surroundings, by: number): Step {
-  if (state.role.kind !== 'leader' || state.role.replicas.has(by)) return unchanged(state)
-  const request = beginEpoch(state.election.epoch, around.self.id, by)
+  if (state.role.kind !== 'leader' || !isUnheard(state.role, around, by)) return unchanged(state)
+  const request = beginEpoch(state.election.epoch, around, by)
   return { state, effects: [sendTo(state, by, request, around.timeouts.retryBackoffUs)] }
 }
 
@@ -96,9 +118,9 @@ function fetchProblem(state: RaftState, around: Surroundings, request: FetchRequ
 }
 
 /** A FetchSnapshot request counts as contact for check-quorum. */
-export function onAskedForSnapshot(state: RaftState, around: Surroundings, replicaId: number): Step {
+export function onAskedForSnapshot(state: RaftState, around: Surroundings, replica: ReplicaKey): Step {
   const { role } = state
-  return unchanged(role.kind === 'leader' ? { ...state, role: heardFrom(role, around, replicaId) } : state)
+  return unchanged(role.kind === 'leader' ? { ...state, role: heardFrom(role, around, replica) } : state)
 }
 
 /** Returns the snapshot that a replica needs if its log cannot be compared with the leader's remaining log. */
@@ -118,18 +140,20 @@ function divergence({ log }: Surroundings, { offset, lastEpoch }: FetchRequest):
   return end.epoch < lastEpoch || end.endOffset < offset ? end : undefined
 }
 
-function heardFrom(role: Leader, around: Surroundings, id: number): Leader {
-  if (!otherVoters(around).includes(id) || role.heard.includes(id)) return role
+function heardFrom(role: Leader, around: Surroundings, replica: ReplicaKey): Leader {
+  const { id } = replica
+  if (id === around.self.id || !isAmongVoters(around, replica) || role.heard.includes(id)) return role
   const heard = [...role.heard, id]
-  if (!isMajority(around, heard.length + 1)) return { ...role, heard }
+  if (!isMajority(around, heard.length + ownVote(around).length)) return { ...role, heard }
   return { ...role, heard: [], deadlineUs: checkQuorumDeadline(around) }
 }
 
 /** Records a replica's position. A fetch with a negative id comes from a client that is no replica. */
 function withProgress(role: Leader, around: Surroundings, { replica, offset }: FetchRequest): Leader {
   if (replica.id < 0) return role
-  const { log, nowUs, voters } = around
-  const known = role.replicas.get(replica.id)
+  const { log, nowUs } = around
+  const key = progressKey(around, replica)
+  const known = role.replicas.get(key)
   const isCaughtUp = offset >= log.endOffset
   const progress = {
     directoryId: replica.directoryId,
@@ -137,17 +161,17 @@ function withProgress(role: Leader, around: Surroundings, { replica, offset }: F
     lastFetchUs: nowUs,
     lastCaughtUpUs: isCaughtUp ? nowUs : (known?.lastCaughtUpUs ?? -1),
   }
-  const replicas = new Map(role.replicas).set(replica.id, progress)
-  if (known === undefined) dropExcessObserver(replicas, voters)
+  const replicas = new Map(role.replicas).set(key, progress)
+  if (known === undefined) dropExcessObserver(replicas, around)
   return { ...role, replicas }
 }
 
 /** If there are too many observers, forgets the one that has been silent for the longest time. */
-function dropExcessObserver(replicas: Map<number, ReplicaProgress>, voters: readonly number[]): void {
-  const observers = [...replicas].filter(([id]) => !voters.includes(id))
+function dropExcessObserver(replicas: Map<number | string, ReplicaProgress>, around: Surroundings): void {
+  const observers = observersIn(replicas, around)
   if (observers.length <= OBSERVERS_MAX) return
-  const [id] = observers.reduce((oldest, each) => (each[1].lastFetchUs < oldest[1].lastFetchUs ? each : oldest))
-  replicas.delete(id)
+  const [key] = observers.reduce((oldest, each) => (each[1].lastFetchUs < oldest[1].lastFetchUs ? each : oldest))
+  replicas.delete(key)
 }
 
 function answerFetch(state: RaftState, token: number, request: FetchRequest, answer: PeerAnswer): Step {

@@ -7,7 +7,8 @@
  */
 
 import type { ErrorCode } from '../../../protocol/errors.ts'
-import type { Uuid } from '../../../protocol/uuid.ts'
+import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
+import type { Address } from '../../../world/network.ts'
 import type { ElectionState, ReplicaKey } from './raft-state.ts'
 
 /** The end of a log. The log with the higher epoch, or else the higher offset, is more up to date. */
@@ -60,6 +61,8 @@ export interface PeerAnswer {
   readonly error: ErrorCode
   readonly leaderId: number
   readonly epoch: number
+  /** Set if the response says where that leader listens. */
+  readonly leaderAddress?: Address | undefined
   /** Set for a vote. */
   readonly granted?: boolean
   /** Set for a successful fetch. */
@@ -102,7 +105,9 @@ export type RaftEvent =
   /** A snapshot could not be loaded. */
   | { readonly type: 'snapshot-given-up'; readonly turn: number }
   /** A replica asked this leader for a piece of a snapshot. */
-  | { readonly type: 'asked-for-snapshot'; readonly replicaId: number }
+  | { readonly type: 'asked-for-snapshot'; readonly replica: ReplicaKey }
+  /** This leader has appended a voter set. No other event may come between the append and this one. */
+  | { readonly type: 'voters-changed' }
   /** This node must give up its leadership of the epoch. */
   | { readonly type: 'resign'; readonly epoch: number }
 
@@ -134,4 +139,14 @@ export const NOBODY = -1
 /** Builds the key that identifies a voter in a request. */
 export function named(id: number, directoryId: Uuid): ReplicaKey {
   return { id, directoryId }
+}
+
+/** Every node refuses this with its epoch and its leader, and changes nothing. */
+export const PROBE: PeerRequest = {
+  kind: 'fetch',
+  replica: named(NOBODY, ZERO_UUID),
+  epoch: 0,
+  offset: 0,
+  lastEpoch: 0,
+  highWatermark: 0,
 }

@@ -9,7 +9,8 @@
  *          └──▶ follower ─▶ prospective
  *
  * Any role becomes unattached or follower when the node sees a higher epoch. Observers are only ever unattached or
- * follower. The log, the disk and the network are reached through the effects in `raft-events.ts`.
+ * follower, except for a leader that has just been removed from the voters.
+ * The log, the disk and the network are reached through the effects in `raft-events.ts`.
  */
 
 import type { Uuid } from '../../../protocol/uuid.ts'
@@ -59,8 +60,8 @@ export interface Leader {
   readonly deadlineUs: number
   /** The offset of this epoch's first record. The high watermark does not advance until that record is committed. */
   readonly epochStart: number
-  /** The progress of each voter and observer that has fetched in this epoch, by node id. */
-  readonly replicas: ReadonlyMap<number, ReplicaProgress>
+  /** The progress of each voter and observer that has fetched in this epoch, by `progressKey`. */
+  readonly replicas: ReadonlyMap<number | string, ReplicaProgress>
   /** Voters that have fetched since the check began. */
   readonly heard: readonly number[]
 }

@@ -3,7 +3,7 @@
 import { assert } from '../../../world/assert.ts'
 import { NOBODY } from './raft-events.ts'
 import { type Electing, type ElectionState, type Leader, OBSERVERS_MAX, type RaftState } from './raft-state.ts'
-import { isMajority, isVoter, otherVoters, type Surroundings } from './raft-surroundings.ts'
+import { isMajority, isSoleVoter, isVoter, otherVoters, ownVote, type Surroundings } from './raft-surroundings.ts'
 
 /** @throws {AssertionFailed} if the state is inconsistent. */
 export function checkState(state: RaftState, around: Surroundings): void {
@@ -11,12 +11,16 @@ export function checkState(state: RaftState, around: Surroundings): void {
   const { self, log, nowUs, timeouts } = around
   assert(highWatermark <= log.endOffset, 'the committed metadata lies within the log')
   assert(election.epoch >= log.lastEpoch, 'the metadata log has no records of a later epoch than the node')
-  assert(isVoter(around) || role.kind === 'unattached' || role.kind === 'follower', 'an observer starts no election')
+  const wasRemoved = around.directories !== undefined && (role.kind === 'leader' || role.kind === 'resigned')
+  assert(
+    isVoter(around) || wasRemoved || role.kind === 'unattached' || role.kind === 'follower',
+    'an observer starts no election',
+  )
   switch (role.kind) {
     case 'leader':
       return checkLeader(state, role, around)
     case 'follower':
-      assert(otherVoters(around).includes(election.leaderId), 'a follower follows another voter')
+      assert(election.leaderId >= 0 && election.leaderId !== self.id, 'a follower follows another node')
       assert(role.deadlineUs <= nowUs + timeouts.fetchUs, 'a follower waits for at most the fetch timeout')
       return
     case 'prospective':
@@ -37,7 +41,10 @@ export function checkState(state: RaftState, around: Surroundings): void {
 function checkElection({ election }: RaftState, role: Electing, around: Surroundings): void {
   const { self, voters, nowUs, timeouts } = around
   const { granted, refused } = role
-  assert(isSubset(granted, voters) && granted.includes(self.id), 'votes come from distinct voters, the node included')
+  assert(
+    isSubset(granted, voters) && isSubset(ownVote(around), granted),
+    'votes come from distinct voters, the node included',
+  )
   assert(isSubset(refused, otherVoters(around)), 'refusals come from distinct other voters')
   assert(!isMajority(around, granted.length), 'an election ends when a majority has granted its vote')
   assert(isMajority(around, voters.length - refused.length), 'an election ends when it can no longer be won')
@@ -48,17 +55,23 @@ function checkElection({ election }: RaftState, role: Electing, around: Surround
 }
 
 function checkLeader({ election }: RaftState, role: Leader, around: Surroundings): void {
-  const { self, voters, log, nowUs, timeouts } = around
+  const { self, log, nowUs, timeouts } = around
   assert(election.leaderId === self.id && election.votedFor?.id === self.id, 'a leader has voted for itself')
   assert(role.epochStart <= log.endOffset, 'the epoch of a leader starts within its log')
   assert(isSubset(role.heard, otherVoters(around)), 'only fetches of other voters count for check-quorum')
-  assert(role.replicas.size < voters.length + OBSERVERS_MAX, 'a leader tracks a bounded number of observers')
+  assert(
+    role.replicas.size <= otherVoters(around).length + OBSERVERS_MAX,
+    'a leader tracks a bounded number of observers',
+  )
   for (const [id, { endOffset, lastFetchUs, lastCaughtUpUs }] of role.replicas) {
     assert(id !== self.id && endOffset <= log.endOffset, "a replica's log ends within the leader's")
     assert(lastCaughtUpUs <= lastFetchUs && lastFetchUs <= nowUs, 'a replica is caught up only by a fetch')
   }
-  if (voters.length === 1) return assert(role.deadlineUs === Number.MAX_SAFE_INTEGER, 'a sole voter never times out')
-  assert(!isMajority(around, role.heard.length + 1), 'check-quorum starts again when a majority has fetched')
+  if (isSoleVoter(around)) return assert(role.deadlineUs === Number.MAX_SAFE_INTEGER, 'a sole voter never times out')
+  assert(
+    !isMajority(around, role.heard.length + ownVote(around).length),
+    'check-quorum starts again when a majority has fetched',
+  )
   assert(role.deadlineUs <= nowUs + 1.5 * timeouts.fetchUs, 'check-quorum waits for at most 1.5 fetch timeouts')
 }
 
@@ -80,6 +93,6 @@ export function checkFirstState(saved: ElectionState | undefined, state: RaftSta
     assert((role.kind === 'follower') === knowsLeader, 'a node follows the leader that it had before the restart')
   }
   if (!isVoter(around) || (role.kind !== 'unattached' && role.kind !== 'resigned')) return
-  if (isMajority(around, 1)) assert(role.deadlineUs <= nowUs, 'a sole voter elects itself at once')
+  if (isSoleVoter(around)) assert(role.deadlineUs <= nowUs, 'a sole voter elects itself at once')
   else assert(role.deadlineUs >= nowUs + timeouts.electionUs, 'a voter that starts waits to hear from a leader')
 }

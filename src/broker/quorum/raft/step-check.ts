@@ -9,7 +9,17 @@ import { errorCode } from '../../../protocol/errors.ts'
 import { assert } from '../../../world/assert.ts'
 import { type Effect, NOBODY, type PeerRequest, type RaftEvent } from './raft-events.ts'
 import type { Follower, Leader, RaftState } from './raft-state.ts'
-import { isMajority, isVoter, otherVoters, type Surroundings } from './raft-surroundings.ts'
+import {
+  isAmongVoters,
+  isMajority,
+  isSoleVoter,
+  isUnheard,
+  isVoter,
+  otherVoters,
+  ownVote,
+  progressOf,
+  type Surroundings,
+} from './raft-surroundings.ts'
 import { checkState } from './state-check.ts'
 import type { Step } from './transitions.ts'
 
@@ -100,7 +110,7 @@ function checkRetries({ before, event, after, effects, around }: Transition): vo
   const isRetried = sent(effects, request.kind).some(({ to, delayUs }) => to === by && delayUs > 0)
   if (request.kind === 'begin-epoch' && role.kind === 'leader') {
     assert(
-      isRetried === (answer === undefined && !role.replicas.has(by)),
+      isRetried === (answer === undefined && isUnheard(role, around, by)),
       'a leader announces its epoch until it is known',
     )
   }
@@ -125,14 +135,14 @@ function checkNewRole(transition: Transition): void {
       assert(reachesAll('vote'), 'a node asks every other voter for its vote')
       return assert(role.deadlineUs >= nowUs + timeouts.electionUs, 'an election lasts for an election timeout')
     case 'leader':
-      assert(isMajority(around, 1) || winsMajority(transition), 'a leader has the votes of a majority')
+      assert(isSoleVoter(around) || winsMajority(transition), 'a leader has the votes of a majority')
       assert(role.epochStart === log.endOffset, 'an epoch starts at the log end')
       assert(has(effects, 'append-leader-change') && reachesAll('begin-epoch'), 'a leader announces its epoch')
       return assert(role.deadlineUs > nowUs + timeouts.fetchUs, 'a new leader waits for its followers')
     case 'resigned':
       assert(before.role.kind === 'leader', 'only a leader resigns')
       assert(event.type === 'deadline' || event.type === 'resign', 'a leader resigns on request or after a timeout')
-      assert(hasBestSuccessorFirst(before.role, effects), 'a leader prefers the successor with the longest log')
+      assert(hasBestSuccessorFirst(before.role, transition), 'a leader prefers the successor with the longest log')
       return assert(reachesAll('end-epoch'), 'a leader announces its resignation')
     case 'follower':
       assert(isLaterEpoch || before.role.kind !== 'follower', 'a follower keeps its role within an epoch')
@@ -148,9 +158,10 @@ function checkNewRole(transition: Transition): void {
   }
 }
 
-function hasBestSuccessorFirst({ replicas }: Leader, effects: readonly Effect[]): boolean {
+function hasBestSuccessorFirst(role: Leader, { effects, around }: Transition): boolean {
   const [request] = sent(effects, 'end-epoch').map((effect) => effect.request)
-  const ends = request?.kind === 'end-epoch' ? request.successors.map((id) => replicas.get(id)?.endOffset ?? -1) : []
+  const ends =
+    request?.kind === 'end-epoch' ? request.successors.map((id) => progressOf(role, around, id)?.endOffset ?? -1) : []
   return ends.every((end) => end <= ends[0]!)
 }
 
@@ -166,17 +177,20 @@ function checkLeading({ event, after, effects, around }: Transition, old: Leader
   const { self, log, voters, rules, nowUs, timeouts } = around
   const isRefused = effects.some((effect) => effect.type === 'answer' && effect.answer.error !== errorCode.NONE)
   const fetch = event.type === 'request' && event.request.kind === 'fetch' && !isRefused ? event.request : undefined
-  const contact = event.type === 'asked-for-snapshot' ? event.replicaId : fetch?.replica.id
-  if (contact !== undefined && otherVoters(around).includes(contact)) {
+  const contact = event.type === 'asked-for-snapshot' ? event.replica : fetch?.replica
+  if (contact !== undefined && contact.id !== self.id && isAmongVoters(around, contact)) {
     const isRenewed = next.deadlineUs > nowUs + timeouts.fetchUs && next.heard.length === 0
-    const isEnough = isMajority(around, new Set([self.id, contact, ...old.heard]).size)
-    assert(isEnough ? isRenewed : next.heard.includes(contact), "a voter's fetch counts for check-quorum")
+    const isEnough = isMajority(around, new Set([...ownVote(around), contact.id, ...old.heard]).size)
+    assert(isEnough ? isRenewed : next.heard.includes(contact.id), "a voter's fetch counts for check-quorum")
     assert(isEnough || next.deadlineUs === old.deadlineUs, 'only a majority renews check-quorum')
-  } else if (event.type !== 'deadline') assert(next.deadlineUs === old.deadlineUs, 'only voters renew check-quorum')
+  } else if (event.type !== 'deadline' && event.type !== 'voters-changed')
+    assert(next.deadlineUs === old.deadlineUs, 'only voters renew check-quorum')
   if (event.type !== 'log-moved' && next.replicas === old.replicas) return
-  const ends = voters.map((id) => (id === self.id ? log.heldEnd : (next.replicas.get(id)?.endOffset ?? 0)))
+  const ends = rules
+    .committers(voters, self.id)
+    .map((id) => (id === self.id ? log.heldEnd : (progressOf(next, around, id)?.endOffset ?? 0)))
   for (const end of ends) {
-    const isOnMajority = isMajority(around, ends.filter((other) => other >= end).length)
+    const isOnMajority = ends.filter((other) => other >= end).length > ends.length / 2
     const isCommittable = isOnMajority && rules.mayCommit(end, next.epochStart)
     assert(!isCommittable || end <= after.highWatermark, 'a leader commits all that a majority has flushed')
   }

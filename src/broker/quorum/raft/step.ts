@@ -13,15 +13,22 @@ import {
   onBeginEpoch,
   onEndEpoch,
   onFetched,
-  onFetchTimeout,
+  onLeaderLost,
   onSnapshotLoaded,
   onSnapshotProgress,
   seekLeader,
 } from './following.ts'
-import { advance, onAskedForSnapshot, onBeginEpochUnanswered, onCheckQuorum, onFetch } from './leading.ts'
+import {
+  advance,
+  onAskedForSnapshot,
+  onBeginEpochUnanswered,
+  onCheckQuorum,
+  onFetch,
+  onVotersChanged,
+} from './leading.ts'
 import { NOBODY, type PeerAnswer, type RaftEvent } from './raft-events.ts'
 import type { ElectionState, RaftState } from './raft-state.ts'
-import { isVoter, otherVoters, type Surroundings } from './raft-surroundings.ts'
+import { isVoter, type Surroundings } from './raft-surroundings.ts'
 import { becomeFollower, becomeUnattached, firstRole, resign, type Step, unchanged } from './transitions.ts'
 
 /** The first step after startup. `saved` is the contents of `quorum-state`, if that file exists. */
@@ -52,7 +59,9 @@ export function step(state: RaftState, event: RaftEvent, around: Surroundings): 
     case 'snapshot-given-up':
       return event.turn === state.turn ? fetchAgainLater(state, around) : unchanged(state)
     case 'asked-for-snapshot':
-      return onAskedForSnapshot(state, around, event.replicaId)
+      return onAskedForSnapshot(state, around, event.replica)
+    case 'voters-changed':
+      return onVotersChanged(state, around)
     case 'append-refused':
       return state.role.kind === 'follower' && !state.role.isFetching
         ? fetchAgainLater(state, around)
@@ -71,12 +80,11 @@ function onDeadline(state: RaftState, around: Surroundings): Step {
     case 'unattached':
       return isVoter(around) ? onElectionTimeout(state, around) : seekLeader(state, around)
     case 'resigned':
-      return onElectionTimeout(state, around)
+    case 'follower':
+      return onLeaderLost(state, around)
     case 'prospective':
     case 'candidate':
       return onElectionOver(state, around)
-    case 'follower':
-      return onFetchTimeout(state, around)
     case 'leader':
       return onCheckQuorum(state, around)
   }
@@ -119,9 +127,15 @@ function onAnswered(state: RaftState, event: Extract<RaftEvent, { type: 'answere
 }
 
 /** Returns the transition if a response reveals a later epoch, or the leader of the current one. */
-function newsOf(state: RaftState, around: Surroundings, { epoch, leaderId }: PeerAnswer): Step | undefined {
+function newsOf(
+  state: RaftState,
+  around: Surroundings,
+  { epoch, leaderId, leaderAddress }: PeerAnswer,
+): Step | undefined {
   const { election } = state
-  const isLeaderNews = leaderId !== NOBODY && leaderId !== around.self.id && otherVoters(around).includes(leaderId)
+  // The leader may have become a voter in a part of the log that this node lacks.
+  const isReachable = leaderAddress !== undefined || around.voters.includes(leaderId)
+  const isLeaderNews = leaderId >= 0 && leaderId !== around.self.id && isReachable
   if (epoch > election.epoch) {
     return isLeaderNews ? becomeFollower(state, around, epoch, leaderId) : becomeUnattached(state, around, epoch)
   }

@@ -5,11 +5,19 @@
  * when to take one. Source: KIP-595, KIP-996.
  */
 
-import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import { assert } from '../../../world/assert.ts'
-import { type Effect, NOBODY, named, type PeerRequest } from './raft-events.ts'
+import { type Effect, NOBODY, type PeerRequest, PROBE } from './raft-events.ts'
 import type { ElectionState, RaftState, Role } from './raft-state.ts'
-import { electionDeadline, isMajority, isVoter, otherVoters, type Surroundings } from './raft-surroundings.ts'
+import {
+  electionDeadline,
+  isSoleVoter,
+  isVoter,
+  otherVoters,
+  ownVote,
+  progressOf,
+  type Surroundings,
+  voterKey,
+} from './raft-surroundings.ts'
 
 export interface Step {
   readonly state: RaftState
@@ -60,7 +68,7 @@ export function becomeFollower(state: RaftState, around: Surroundings, epoch: nu
 
 /** Starts a pre-vote without changing the epoch. A sole voter becomes a candidate at once. KIP-996. */
 export function becomeProspective(state: RaftState, around: Surroundings): Step {
-  if (!around.rules.asksBeforeStanding || isMajority(around, 1)) return becomeCandidate(state, around)
+  if (!around.rules.asksBeforeStanding || isSoleVoter(around)) return becomeCandidate(state, around)
   return stand(state, around, 'prospective', state.election)
 }
 
@@ -85,7 +93,7 @@ function becomeLeader(state: RaftState, around: Surroundings, granted: readonly 
       heard: [],
     },
   )
-  const begins = otherVoters(around).map((id) => sendTo(step.state, id, beginEpoch(epoch, self.id, id)))
+  const begins = otherVoters(around).map((id) => sendTo(step.state, id, beginEpoch(epoch, around, id)))
   return { state: step.state, effects: [...step.effects, { type: 'append-leader-change', epoch, granted }, ...begins] }
 }
 
@@ -103,19 +111,19 @@ export function resign(state: RaftState, around: Surroundings): Step {
 export function firstRole(state: RaftState, around: Surroundings): Step {
   const { election } = state
   const { self, nowUs, rules } = around
-  const isSoleVoter = isVoter(around) && isMajority(around, 1)
+  const isAlone = isVoter(around) && isSoleVoter(around)
   // The log can have a later epoch than `quorum-state`, because fetched records carry their epochs.
   const epoch = Math.max(election.epoch, around.log.lastEpoch)
   if (epoch === election.epoch && election.leaderId === self.id && isVoter(around)) {
     if (rules.leadsAgainAfterRestart) return becomeLeader(state, around, [self.id])
     const step = resign(state, around)
-    return isSoleVoter ? withDeadline(step, nowUs) : step
+    return isAlone ? withDeadline(step, nowUs) : step
   }
   if (epoch === election.epoch && otherVoters(around).includes(election.leaderId)) {
     return becomeFollower(state, around, epoch, election.leaderId)
   }
   const step = becomeUnattached(state, around, epoch)
-  return isSoleVoter ? withDeadline(step, nowUs) : step
+  return isAlone ? withDeadline(step, nowUs) : step
 }
 
 /** Sends a fetch to the leader, or to the voter `to`. */
@@ -123,7 +131,12 @@ export function sendFetch(state: RaftState, around: Surroundings, delayUs: numbe
   const { role, election } = state
   const { self, log } = around
   // A fetch acknowledges all earlier records, so it must wait for the flush.
-  if (role.kind === 'follower' && log.heldEnd < log.endOffset) return unchanged(state)
+  if (log.heldEnd < log.endOffset) {
+    if (role.kind === 'follower') return unchanged(state)
+    // The leader may count a node that acts as an observer.
+    const mayCount = around.directories !== undefined || around.voters.includes(self.id)
+    if (mayCount) return { state, effects: [sendTo(state, to, PROBE, delayUs)] }
+  }
   const request: PeerRequest = {
     kind: 'fetch',
     replica: self,
@@ -140,13 +153,13 @@ export function sendTo(state: RaftState, to: number, request: PeerRequest, delay
   return { type: 'send', to, turn: state.turn, delayUs, request }
 }
 
-export function beginEpoch(epoch: number, leaderId: number, voterId: number): PeerRequest {
-  return { kind: 'begin-epoch', epoch, leaderId, voter: named(voterId, ZERO_UUID) }
+export function beginEpoch(epoch: number, around: Surroundings, voterId: number): PeerRequest {
+  return { kind: 'begin-epoch', epoch, leaderId: around.self.id, voter: voterKey(around, voterId) }
 }
 
 /** The check-quorum deadline: one and a half fetch timeouts, as in Kafka. A sole voter has none. */
 export function checkQuorumDeadline(around: Surroundings): number {
-  if (isMajority(around, 1)) return Number.MAX_SAFE_INTEGER
+  if (isSoleVoter(around)) return Number.MAX_SAFE_INTEGER
   return around.nowUs + Math.floor((around.timeouts.fetchUs * 3) / 2)
 }
 
@@ -156,20 +169,26 @@ function stand(
   kind: 'prospective' | 'candidate',
   election: ElectionState,
 ): Step {
-  const role = { kind, deadlineUs: electionDeadline(around), granted: [around.self.id], refused: [] }
+  const role = { kind, deadlineUs: electionDeadline(around), granted: ownVote(around), refused: [] }
   const step = take(state, election, role)
-  if (isMajority(around, 1)) return andThen(step, (next) => elected(next, around, role.granted))
+  if (isSoleVoter(around)) return andThen(step, (next) => elected(next, around, role.granted))
   const requests = otherVoters(around).map((id) => sendTo(step.state, id, voteRequest(step.state, around, id)))
+  // All voters that this node knows may have been replaced while it was away.
+  const { bootstrapIds = [] } = around
+  if (kind === 'prospective' && bootstrapIds.length > 0) {
+    requests.push(sendTo(step.state, bootstrapIds[around.draw(bootstrapIds.length)]!, PROBE))
+  }
   return { state: step.state, effects: [...step.effects, ...requests] }
 }
 
 /** Builds the vote or pre-vote request for one voter. */
-export function voteRequest({ election, role }: RaftState, { self, log }: Surroundings, voterId: number): PeerRequest {
+export function voteRequest({ election, role }: RaftState, around: Surroundings, voterId: number): PeerRequest {
+  const { self, log } = around
   return {
     kind: 'vote',
     epoch: election.epoch,
     candidate: self,
-    voter: named(voterId, ZERO_UUID),
+    voter: voterKey(around, voterId),
     lastEpoch: log.lastEpoch,
     lastOffset: log.endOffset,
     isPreVote: role.kind === 'prospective',
@@ -184,7 +203,7 @@ export function elected(state: RaftState, around: Surroundings, granted: readonl
 /** The other voters, ordered by descending log end offset. */
 function successorsOf(state: RaftState, around: Surroundings): readonly number[] {
   const { role } = state
-  const endOf = (id: number): number => (role.kind === 'leader' ? (role.replicas.get(id)?.endOffset ?? -1) : -1)
+  const endOf = (id: number): number => (role.kind === 'leader' ? (progressOf(role, around, id)?.endOffset ?? -1) : -1)
   return [...otherVoters(around)].sort((a, b) => endOf(b) - endOf(a) || a - b)
 }
 

@@ -5,23 +5,25 @@ import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
 import { kraftVersionProblem } from '../kraft-version.ts'
 import type { SnapshotReceiver } from '../quorum.ts'
+import type { Voter } from '../voters/voter-set.ts'
 import { SnapshotError } from './snapshot-error.ts'
 import { snapshotPath } from './snapshot-files.ts'
 import type { SnapshotId } from './snapshot-id.ts'
 import { readSnapshot, type SnapshotReadDone } from './snapshot-reader.ts'
 
 /**
- * Passes all records of a snapshot to the receiver, and calls its `complete` before the promise resolves.
+ * Passes all records of a snapshot to the receiver, and calls its `voters` and `complete` before the promise resolves.
  * @throws {SnapshotError | DiskError} if the snapshot is unreadable or incomplete.
  */
 export async function loadSnapshotInto(
-  receiver: SnapshotReceiver,
+  receiver: SnapshotReceiver & { voters?(voters: readonly Voter[]): void },
   world: World,
   directory: string,
   id: SnapshotId,
 ): Promise<void> {
   const path = snapshotPath(directory, id)
   let timestamp = -1
+  let voters: readonly Voter[] = []
   await promised<void>(world.promises, (done) =>
     readSnapshot(
       world,
@@ -31,11 +33,13 @@ export async function loadSnapshotInto(
         control: (record) => {
           refuseUnserved(path, record)
           if (record.type === 'SNAPSHOT_HEADER') timestamp = record.lastContainedLogTimestamp
+          if (record.type === 'KRAFT_VOTERS') voters = record.voters
         },
       },
       (error) => done(error, undefined),
     ),
   )
+  receiver.voters?.(voters)
   receiver.complete(timestamp)
 }
 

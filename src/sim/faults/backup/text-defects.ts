@@ -34,9 +34,9 @@ export const textDefects = {
     UNREADABLE_STATE,
   ),
   'dynamic-quorum-state': quorumState(
-    'is that of dynamic voters',
-    [state({ data_version: 1 })],
-    ['DirectoryError', 'dynamic voters'],
+    'has a later format',
+    [state({ data_version: 2 })],
+    ['DirectoryError', 'data_version 2'],
   ),
   'early-quorum-state': quorumState('is older than its log', [{}, { votedId: undefined }].map(state)),
 } satisfies Readonly<Record<string, Defect>>

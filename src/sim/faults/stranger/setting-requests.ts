@@ -72,7 +72,7 @@ export const settingRequests = {
   'group-session-too-long': change(INVALID_CONFIG, GROUP, 'stranger', ['consumer.session.timeout.ms', '2000000000']),
   'valid-static-quorum': featureUpdate(NONE, 'kraft.version', 0),
   'valid-unsafe-downgrade': featureUpdate(NONE, 'kraft.version', 0, UNSAFE_DOWNGRADE),
-  'dynamic-quorum': featureUpdate(INVALID_UPDATE_VERSION, 'kraft.version', 1),
+  'dynamic-quorum': featureUpdate(INVALID_UPDATE_VERSION, 'kraft.version', 2),
   'unknown-feature': featureUpdate(INVALID_UPDATE_VERSION, 'no.such.feature', 1),
   'negative-feature-level': featureUpdate(INVALID_UPDATE_VERSION, 'group.version', -1, SAFE_DOWNGRADE),
   'later-feature-level': featureUpdate(INVALID_UPDATE_VERSION, 'group.version', 2),

@@ -201,6 +201,8 @@ export const probes: Readonly<Record<string, Probe>> = {
     topics: topicsOf(at, { replicas: [1] }),
   })),
   ElectLeaders: changes(apis.electLeaders, (at) => ({ timeoutMs, topicPartitions: indexesOf(at) })),
+  AddRaftVoter: reads(apis.addRaftVoter, stranger),
+  RemoveRaftVoter: reads(apis.removeRaftVoter, stranger),
   UpdateFeatures: reads(apis.updateFeatures, () => ({
     timeoutMs,
     featureUpdates: [{ feature: 'none', maxVersionLevel: 1 }],
@@ -231,6 +233,7 @@ export const probes: Readonly<Record<string, Probe>> = {
   FetchMetadata: ofNodes(apis.fetch, stranger, '12+'),
   Envelope: ofNodes(apis.envelope),
   ControllerRegistration: ofNodes(apis.controllerRegistration, () => ({ controllerId: UNKNOWN_NODE })),
+  UpdateRaftVoter: ofNodes(apis.updateRaftVoter, stranger),
   Vote: ofNodes(apis.vote, stranger),
   BeginQuorumEpoch: ofNodes(apis.beginQuorumEpoch, stranger),
   EndQuorumEpoch: ofNodes(apis.endQuorumEpoch, stranger),

@@ -81,10 +81,14 @@ describe('a node without controller.quorum.voters', () => {
     expect([...voters.keys()]).toEqual([1])
   })
 
-  it.each(['other:9093', 'localhost:9999', 'localhost:9093,other:9093'])('finds no other by %s', (servers) => {
-    expect(() => place({ listeners, 'controller.quorum.bootstrap.servers': servers })).toThrow(
-      /does not say which nodes vote.*set controller\.quorum\.voters/,
-    )
+  it.each(['other:9093', 'localhost:9999', 'localhost:9093,other:9093'])('learns the voters through %s', (servers) => {
+    const { voters, bootstrapServers } = place({ listeners, 'controller.quorum.bootstrap.servers': servers })
+    expect(voters.size).toBe(0)
+    expect(bootstrapServers.map(({ host, port }) => `${host}:${port}`).join()).toBe(servers)
+  })
+
+  it.each(['other', '1@other:9093', 'other:70000'])('refuses the bootstrap servers %s', (servers) => {
+    expect(() => place({ listeners, 'controller.quorum.bootstrap.servers': servers })).toThrow(/form HOST:PORT/)
   })
 })
 

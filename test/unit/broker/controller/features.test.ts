@@ -36,7 +36,7 @@ it('a feature that is not served yet can be lowered where a cluster has it, and 
 })
 
 it('nothing is raised before every voter has said what it supports', async () => {
-  const cluster = await ControllerFixture.start({ otherVoters: [7] })
+  const cluster = await ControllerFixture.start({ otherVoters: () => [7] })
   const silent = 'controller 7 has not registered, and may not support this feature'
   expect(await update(cluster, 'metadata.version', 26)).toContain(silent)
   const features = [{ name: 'metadata.version', minSupportedVersion: 25, maxSupportedVersion: 33 }]

@@ -12,6 +12,10 @@ import { decodeMetadataRecord, encodeMetadataRecord } from '../../../../src/prot
 import { DiskError } from '../../../../src/world/disk.ts'
 
 export class ScriptedQuorum implements Quorum {
+  readonly voterSet = { voters: [1], offset: -1, members: [] }
+  readonly mayChangeVoters = false
+  readonly caughtUpReplicas = []
+  readonly appendVoters = () => ({ kind: 'not-leader' }) as const
   leader: QuorumLeader = { leaderId: -1, epoch: 0 }
   highWatermark = 0
   /** Nothing can be appended. */

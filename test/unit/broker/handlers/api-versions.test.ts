@@ -8,7 +8,10 @@ import type { ApiVersionsResponse } from '../../../../src/protocol/messages/18-a
 
 function answered(): ApiVersionsResponse {
   const answers: unknown[] = []
-  const services = { image: new MetadataImage() } as Services
+  const services = {
+    quorum: { voterSetBefore: () => ({ members: [] }) },
+    image: new MetadataImage(),
+  } as unknown as Services
   const request = { clientSoftwareName: 'a', clientSoftwareVersion: '1', clusterId: null, nodeId: -1 }
   handlersOf('broker')
     .get(apis.apiVersions.key)!

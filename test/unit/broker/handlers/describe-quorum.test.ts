@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest'
-import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import type { Services } from '../../../../src/broker/handlers/services.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { topicIdOf } from '../../../support/broker/metadata-records.ts'
@@ -18,9 +17,13 @@ it('observers that were silent for five minutes are gone, voters stay', async ()
   ])
   const role = { kind: 'leader', replicas }
   const services = {
-    quorum: { state: { role, election: { epoch: 3 }, highWatermark: 7 }, voters: [1, 2], logEndOffset: 7 },
+    quorum: {
+      state: { role, election: { epoch: 3 }, highWatermark: 7 },
+      voterSet: { voters: [1, 2], members: [] },
+      logEndOffset: 7,
+    },
     world: { clock: { monotonicUs: () => 10 * MINUTE_US, wallMs: () => 1_000_000_000 } },
-    ...{ nodeId: 1, voters: new Map(), settings: new BrokerSettings() },
+    ...{ nodeId: 1, voters: { addressOf: () => undefined } },
   } as unknown as Services
   const run = (start: (done: (answer: unknown) => void) => void) => new Promise(start)
   const asked = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]

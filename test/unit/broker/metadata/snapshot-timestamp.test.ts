@@ -20,7 +20,12 @@ it('a snapshot taken during a transaction has the timestamp of the last record b
   world.disk.makeDirectory(METADATA_DIRECTORY)
   const image = new MetadataImage()
   const listeners: Listener[] = []
-  const quorum = { listen: (listener: Listener) => listeners.push(listener), snapshotTaken: vi.fn(), retain: vi.fn() }
+  const quorum = {
+    listen: (listener: Listener) => listeners.push(listener),
+    snapshotTaken: vi.fn(),
+    retain: vi.fn(),
+    voterSetBefore: () => ({ members: [] }),
+  }
   const settings = new BrokerSettings({ 'metadata.log.max.snapshot.interval.ms': '1000' })
   const options = { world, observer: new Observer(world.trace), settings, rules: snapshotRules, quorum, image }
   new SnapshotKeeper(options as unknown as SnapshotKeeperOptions)

@@ -32,18 +32,18 @@ async function snapshotWith(kRaftVersion: number) {
   return completed
 }
 
-describe('a set of voters that records change, which is not served', () => {
+describe('a later kraft.version', () => {
   const { crc32c } = new SimulatedMachine().world.codecs
 
-  it('is refused in the log, and a fixed set is not', () => {
+  it('is refused in the log, and level 1 is not', () => {
     const batch = (level: number) => encodeQuorumControlBatch([version(level)], 0, crc32c)
-    expect(committedIn(batch(0), 0).records).toEqual([])
-    expect(() => committedIn(batch(1), 0)).toThrow(DirectoryError)
-    expect(() => committedIn(batch(1), 0)).toThrow(/dynamic voters \(kraft\.version 1\)/)
+    expect(committedIn(batch(1), 0).records).toEqual([])
+    expect(() => committedIn(batch(2), 0)).toThrow(DirectoryError)
+    expect(() => committedIn(batch(2), 0)).toThrow(/kraft\.version is set to level 2/)
   })
 
-  it('is refused in a snapshot, and a fixed set is not', async () => {
-    expect(await snapshotWith(0)).toEqual([9])
-    await expect(snapshotWith(1)).rejects.toMatchObject({ code: 'UNSUPPORTED' })
+  it('is refused in a snapshot, and level 1 is not', async () => {
+    expect(await snapshotWith(1)).toEqual([9])
+    await expect(snapshotWith(2)).rejects.toMatchObject({ code: 'UNSUPPORTED' })
   })
 })

@@ -8,7 +8,7 @@ it('says who leads once an election is over, and that nobody does where it is no
   const lines: string[] = []
   const clock = new TestClock()
   const observer = new Observer(silentTrace, (level, line) => lines.push(`${level} ${line}`))
-  const leader = new LeaderLines({ clock, observer, voters: [1, 2, 3] })
+  const leader = new LeaderLines({ clock, observer, voters: () => [1, 2, 3] })
   const elected = (...ids: readonly number[]): void => {
     for (const [epoch, leaderId] of ids.entries()) leader.leaderChanged({ leaderId, epoch })
     clock.advanceMs(3000)

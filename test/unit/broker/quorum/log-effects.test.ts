@@ -32,7 +32,7 @@ beforeEach(async () => {
   log = await machine.run(
     MetadataLog.open({ world, observer, settings: new BrokerSettings(), rules: quorumRules, directory }),
   )
-  effects = new LogEffects({ world, observer, directory, log, voters: [1, 2, 3] })
+  effects = new LogEffects({ world, observer, directory, log })
 })
 
 /** From now on the disk answers such operations with this verdict. */

@@ -18,7 +18,7 @@ it('quorum-state is one line of JSON, durable when it is written', async () => {
   const election = { epoch: 41, leaderId: -1, votedFor: { id: 3, directoryId: ZERO_UUID } }
   await machine.run(
     promised<void>(world.promises, (done) =>
-      writeQuorumState(world, CLUSTER, [1, 2, 3], election, (error) => done(error, undefined)),
+      writeQuorumState(world, CLUSTER, { voters: [1, 2, 3] }, election, (error) => done(error, undefined)),
     ),
   )
   machine.crash('powerLoss')
@@ -48,16 +48,22 @@ it('the state of another broker is read: with fields of its own, in any order, w
   expect(await machine.run(readQuorumState(machine.world))).toEqual(unvoted)
 })
 
-it('a node of a cluster with dynamic voters is refused before it takes part', async () => {
+it('the state of a dynamic quorum is read and written as Kafka does', async () => {
   const machine = new SimulatedMachine()
   // As Kafka 4.2 writes it.
   const content =
     '{"leaderId":1,"leaderEpoch":4,"votedId":1,"votedDirectoryId":"STEjZ9HOQ7uodPwLLyEs3g","data_version":1}'
   await machine.place(FILE, bytesOf(content))
-  const refusal = expect(machine.run(readQuorumState(machine.world))).rejects
-  await refusal.toThrow(
-    /dynamic voters \(kraft\.version 1\), .*; keep running it with Apache Kafka, or use another directory$/,
+  const { world } = machine
+  const election = (await machine.run(readQuorumState(world)))!
+  const voters = { voters: [1], directories: new Map() }
+  await machine.place(FILE, bytesOf(''))
+  await machine.run(
+    promised<void>(world.promises, (done) =>
+      writeQuorumState(world, CLUSTER, voters, election, (error) => done(error, undefined)),
+    ),
   )
+  expect(text(machine.peek(FILE))).toBe(content)
 })
 
 it.each([

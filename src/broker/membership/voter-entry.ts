@@ -1,0 +1,73 @@
+/**
+ * Keeps this controller's entry in the voter set of a dynamic quorum up to date, so that a voter can move to another address.
+ * It does nothing in a static quorum. KIP-853.
+ */
+
+import { apis } from '../../protocol/apis.ts'
+import type { World } from '../../world/world.ts'
+import type { ClusterPlace } from '../config/cluster-settings.ts'
+import type { LogDirectory } from '../log/directory/log-directory.ts'
+import type { Observer } from '../observe/observer.ts'
+import { KRAFT_VERSIONS } from '../quorum/kraft-version.ts'
+import type { Quorum, QuorumListener } from '../quorum/quorum.ts'
+import { endpointsOf, isUnchanged, type VoterSet } from '../quorum/voters/voter-set.ts'
+import type { ControllerChannel } from './controller-channel.ts'
+
+export interface VoterEntryOptions {
+  readonly world: World
+  readonly observer: Observer
+  readonly place: ClusterPlace
+  readonly directory: LogDirectory
+  readonly quorum: Pick<Quorum, 'leader' | 'voterSet'>
+  readonly channel: Pick<ControllerChannel, 'request'>
+}
+
+/** The timeout of a request, and the time from its end to the next one, in ms. */
+const REQUEST_MS = 1000
+
+export class VoterEntry implements QuorumListener {
+  readonly #options: VoterEntryOptions
+  /** The last set that needed no update. */
+  #checked: VoterSet | undefined
+  #nextRequestUs = Infinity
+
+  constructor(options: VoterEntryOptions) {
+    this.#options = options
+  }
+
+  /** Call it once the node has caught up and opened its controller listeners. */
+  start(): void {
+    const { quorum, directory, observer } = this.#options
+    const { nodeId, directoryId } = directory.meta
+    const { directories } = quorum.voterSet
+    const listed = directories?.get(nodeId)
+    if (directories !== undefined && listed !== directoryId) {
+      const first = listed === undefined ? '' : `remove the voter ${nodeId} with its former directory ${listed}, and `
+      observer.info(`this controller is not a voter; to make it one, ${first}add it with kafka-metadata-quorum`)
+    }
+    this.#nextRequestUs = 0
+    this.committed()
+  }
+
+  committed(): void {
+    const { world, place, directory, quorum, channel } = this.#options
+    const { voterSet, leader } = quorum
+    if (voterSet === this.#checked || world.clock.monotonicUs() < this.#nextRequestUs) return
+    const { clusterId, nodeId: voterId, directoryId: voterDirectoryId } = directory.meta
+    const endpoints = endpointsOf(place.listeners.controller)
+    const own = { voterId, voterDirectoryId, endpoints, kRaftVersionFeature: KRAFT_VERSIONS }
+    const stored = voterSet.members.find((voter) => voter.voterId === voterId)
+    if (stored?.voterDirectoryId !== voterDirectoryId || isUnchanged(stored, own)) {
+      this.#checked = voterSet
+      return
+    }
+    this.#nextRequestUs = Infinity
+    const body = { clusterId, currentLeaderEpoch: leader.epoch, listeners: endpoints, ...own }
+    // The leader may be this node, which is in the middle of a delivery.
+    world.clock.setTimer(0, () =>
+      channel.request(apis.updateRaftVoter, body, REQUEST_MS, () => {
+        this.#nextRequestUs = world.clock.monotonicUs() + REQUEST_MS * 1000
+      }),
+    )
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * UpdateRaftVoter (key 82): a voter sends the leader its listeners and the levels of `kraft.version` that it supports.
+ *
+ * Version 0; flexible (KIP-853). Only controllers use it.
+ */
+
+import { array, int16, int32, message, string, struct, uint16, uuid } from '../schema.ts'
+
+/** The request's schema. */
+export const updateRaftVoterRequest = message(
+  { name: 'UpdateRaftVoterRequest', apiKey: 82, versions: '0', flexible: '0+' },
+  {
+    clusterId: string({ versions: '0+', nullable: '0+' }),
+    currentLeaderEpoch: int32({ versions: '0+' }),
+    voterId: int32({ versions: '0+' }),
+    voterDirectoryId: uuid({ versions: '0+' }),
+    listeners: array(
+      {
+        name: string({ versions: '0+', mapKey: true }),
+        host: string({ versions: '0+' }),
+        port: uint16({ versions: '0+' }),
+      },
+      { versions: '0+' },
+    ),
+    kRaftVersionFeature: struct(
+      { minSupportedVersion: int16({ versions: '0+' }), maxSupportedVersion: int16({ versions: '0+' }) },
+      { versions: '0+' },
+    ),
+  },
+)
+
+/** The response's schema. */
+export const updateRaftVoterResponse = message(
+  { name: 'UpdateRaftVoterResponse', apiKey: 82, versions: '0', flexible: '0+' },
+  {
+    throttleTimeMs: int32({ versions: '0+', default: 0 }),
+    errorCode: int16({ versions: '0+' }),
+    currentLeader: struct(
+      {
+        leaderId: int32({ versions: '0+', default: -1 }),
+        leaderEpoch: int32({ versions: '0+', default: -1 }),
+        host: string({ versions: '0+' }),
+        port: int32({ versions: '0+' }),
+      },
+      { versions: '0+', tagged: '0+', tag: 0 },
+    ),
+  },
+)

@@ -1,0 +1,139 @@
+import { expect, it } from 'vitest'
+import { formatDirectory } from '../../../../src/broker/format.ts'
+import { METADATA_DIRECTORY } from '../../../../src/broker/log/directory/log-directory.ts'
+import { apis } from '../../../../src/protocol/apis.ts'
+import { errorName } from '../../../../src/protocol/errors.ts'
+import { type Uuid, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
+import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
+import { topicIdOf } from '../../../support/broker/metadata-records.ts'
+
+const clusterId = 'c2ltdWxhdGVkLWNsdXN0ZQ'
+const listenersOf = (id: number, port = 9093) => [{ name: 'CONTROLLER', host: `node-${id}`, port }]
+
+/** Three nodes, which take snapshots often. */
+class Quorum extends BrokerCluster {
+  static async of(voters: readonly number[], settingsOf = (_id: number) => ({})): Promise<Quorum> {
+    const settings = {
+      'controller.quorum.voters': '',
+      'controller.quorum.bootstrap.servers': 'node-1:9093,node-2:9093,node-3:9093',
+      'metadata.log.max.record.bytes.between.snapshots': '500',
+    }
+    const quorum = new Quorum({ settings, settingsOf })
+    const initialVoters = voters.map((id) => ({
+      voterId: id,
+      voterDirectoryId: topicIdOf(id),
+      endpoints: listenersOf(id),
+    }))
+    for (const nodeId of voters) {
+      const world = quorum.machines.node(nodeId).startProcess()
+      quorum.machines.loop.mark()
+      await quorum.run(formatDirectory(world, { nodeId, clusterId, initialVoters }))
+      quorum.end(nodeId, 'powerLoss')
+    }
+    await quorum.restart(1, 2, 3)
+    return quorum
+  }
+
+  async describe(via = 1) {
+    const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
+    const response = await this.ask(via, apis.describeQuorum, { topics })
+    const { leaderId, currentVoters, observers } = response.topics[0]!.partitions[0]!
+    const byId = (all: typeof observers) => new Map(all.map((one) => [one.replicaId, one.replicaDirectoryId]))
+    return { leaderId, voters: byId(currentVoters), observers: byId(observers), nodes: response.nodes }
+  }
+
+  async add(voterId: number, voterDirectoryId: Uuid, more = {}): Promise<string> {
+    const body = { clusterId, timeoutMs: 1000, voterId, voterDirectoryId, listeners: listenersOf(voterId), ...more }
+    return errorName((await this.ask(2, apis.addRaftVoter, body)).errorCode)
+  }
+
+  async remove(voterId: number, voterDirectoryId: Uuid): Promise<string> {
+    return errorName((await this.ask(2, apis.removeRaftVoter, { clusterId, voterId, voterDirectoryId })).errorCode)
+  }
+}
+
+it('a standalone controller hands the quorum to two others, which keep it after a crash', async () => {
+  const quorum = await Quorum.of([1])
+  for (const observer of (await quorum.describe()).observers) expect(await quorum.add(...observer)).toBe('NONE')
+  expect(await quorum.remove(1, topicIdOf(1))).toBe('NONE')
+  await quorum.create('orders', 2)
+  expect((await quorum.describe()).leaderId).not.toBe(1)
+  for (const id of quorum.ids) quorum.end(id, 'kill')
+  await quorum.restart(2, 3)
+  expect([...(await quorum.describe(2)).voters.keys()]).toEqual([2, 3])
+})
+
+it('invalid changes are refused with the codes of Kafka', async () => {
+  const quorum = await Quorum.of([1])
+  const second = (await quorum.describe()).observers.get(2)!
+  expect(await quorum.add(1, second)).toBe('DUPLICATE_VOTER')
+  expect(await quorum.add(2, topicIdOf(9))).toBe('REQUEST_TIMED_OUT')
+  expect(await quorum.add(2, second, { listeners: listenersOf(2, 9999) })).toBe('REQUEST_TIMED_OUT')
+  expect(await quorum.add(2, second, { listeners: [] })).toBe('INVALID_REQUEST')
+  expect(await quorum.add(2, ZERO_UUID)).toBe('INVALID_REQUEST')
+  expect(await quorum.add(2, second, { clusterId: 'other' })).toBe('INCONSISTENT_CLUSTER_ID')
+  expect(await quorum.remove(2, second)).toBe('VOTER_NOT_FOUND')
+  expect(await quorum.remove(1, topicIdOf(1))).toBe('VOTER_NOT_FOUND')
+  expect([...(await quorum.describe()).voters.keys()]).toEqual([1])
+})
+
+it.each(['disk', 'metadata log'])('a voter that has lost its %s is an observer until it is replaced', async (lost) => {
+  const quorum = await Quorum.of([1, 2, 3])
+  await quorum.run(quorum.broker(3).stop())
+  quorum.end(3, 'kill')
+  const machine = quorum.machines.node(3)
+  if (lost === 'disk') machine.disk.wipe()
+  else {
+    const { disk } = machine.startProcess()
+    for (const { name } of disk.list(METADATA_DIRECTORY)) disk.remove(`${METADATA_DIRECTORY}/${name}`)
+    machine.kill()
+  }
+  await quorum.restart(3)
+  const { voters, observers } = await quorum.describe()
+  expect(voters.get(3)).toBe(topicIdOf(3))
+  expect(await quorum.remove(3, topicIdOf(3))).toBe('NONE')
+  expect(await quorum.add(3, observers.get(3)!)).toBe('NONE')
+  quorum.end(1, 'kill')
+  await quorum.pass(3000)
+  expect((await quorum.describe(2)).voters.get(3)).toBe(observers.get(3))
+})
+
+it('a leader that crashes with its own uncommitted removal is elected once more, to commit it', async () => {
+  const quorum = await Quorum.of([1])
+  await quorum.add(3, (await quorum.describe()).observers.get(3)!)
+  quorum.end(3, 'kill')
+  expect(await quorum.remove(1, topicIdOf(1))).toBe('NOT_LEADER_OR_FOLLOWER')
+  quorum.end(1, 'kill')
+  await quorum.restart(1, 3)
+  const { leaderId, voters } = await quorum.describe()
+  expect([leaderId, ...voters.keys()]).toEqual([3, 3])
+})
+
+it('a voter that moves to another port updates its entry', async () => {
+  let port = 9093
+  const quorum = await Quorum.of([1, 2, 3], (id) => ({
+    listeners: `PLAINTEXT://node-${id}:9092,CONTROLLER://node-${id}:${port}`,
+  }))
+  quorum.end(3, 'kill')
+  port = 9094
+  await quorum.restart(3)
+  await quorum.pass(2000)
+  expect((await quorum.describe()).nodes[2]).toEqual({ nodeId: 3, listeners: listenersOf(3, 9094) })
+})
+
+it('a static quorum becomes dynamic with kraft.version 1, and never static again', async () => {
+  const quorum = new Quorum({})
+  await quorum.restart(1, 2, 3)
+  const update = async (maxVersionLevel: number, upgradeType: number, validateOnly = false) => {
+    const featureUpdates = [{ feature: 'kraft.version', maxVersionLevel, upgradeType }]
+    return errorName((await quorum.ask(2, apis.updateFeatures, { featureUpdates, validateOnly })).errorCode)
+  }
+  expect(await update(1, 1, true)).toBe('NONE')
+  expect(await quorum.remove(3, topicIdOf(3))).toBe('UNSUPPORTED_VERSION')
+  expect(await update(1, 1)).toBe('NONE')
+  expect(await update(0, 3)).toBe('INVALID_UPDATE_VERSION')
+  expect(await quorum.remove(3, (await quorum.describe()).voters.get(3)!)).toBe('NONE')
+  for (const id of quorum.ids) quorum.end(id, 'kill')
+  await quorum.restart(1, 2, 3)
+  expect([...(await quorum.describe()).voters.keys()]).toEqual([1, 2])
+})
