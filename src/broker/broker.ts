@@ -121,7 +121,7 @@ export interface BrokerLoad {
 /** The parts of a node that monitoring reads. It must not modify them. */
 export interface MonitoredNode
   extends Pick<Parts, 'world' | 'nodeId' | 'clusterId' | 'place' | 'directory' | 'image' | 'quorum' | 'controller'>,
-    Pick<Parts, 'partitions' | 'groups' | 'quotas' | 'fetchSessions' | 'authenticator'>,
+    Pick<Parts, 'partitions' | 'groups' | 'quotas' | 'fetchSessions' | 'queues' | 'authenticator'>,
     Pick<Parts, 'settings' | 'lifecycle' | 'transactions'> {
   readonly counters: Counters
   /** For asking other brokers what this one does not know. */
@@ -257,9 +257,10 @@ export class Broker {
 
   /**
    * Runs every periodic task that depends on wall time, for a caller that has moved the clock: the timeouts of
-   * transactions, the expiry of transactional ids, committed offsets, groups and producer ids, log retention, and compaction.
+   * transactions and record locks, the expiry of transactional ids, committed offsets, groups and producer ids, log retention, and compaction.
    */
   async retainNow(): Promise<void> {
+    this.#parts.queues.expireNow()
     await this.#until((done) => this.#parts.transactions.expireNow(done))
     await this.#until((done) => this.#parts.groups.expireNow(done))
     await this.#until((done) => this.#parts.partitions.retainNow(done))
@@ -281,6 +282,7 @@ export class Broker {
       this.#parts
     await this.leave()
     observer.tell({ type: 'ComponentsStopping' })
+    this.#parts.queues.stop()
     groups.stop()
     this.#parts.transactions.stop()
     this.#parts.verifier.stop()

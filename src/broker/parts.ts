@@ -38,6 +38,7 @@ import { MetadataImage } from './metadata/image.ts'
 import { Complaints } from './observe/complaints.ts'
 import type { Observer } from './observe/observer.ts'
 import { Unserved } from './observe/unserved.ts'
+import { Queues } from './queues/queues.ts'
 import { QuorumNode } from './quorum/quorum-node.ts'
 import { quorumTimeouts } from './quorum/timeouts.ts'
 import { VoterLinks } from './quorum/voters/voter-links.ts'
@@ -155,7 +156,7 @@ export function makeParts(options: PartsOptions): Parts {
   return Object.assign(parts, coordinatorsOf(parts))
 }
 
-type Coordinators = Pick<Parts, 'groups' | 'transactions' | 'verifier' | 'shareState'>
+type Coordinators = Pick<Parts, 'groups' | 'transactions' | 'verifier' | 'shareState' | 'queues'>
 
 function controllerOf(
   { world, observer, settings, place, rules, directory, beforeApply }: PartsOptions,
@@ -180,6 +181,13 @@ function controllerOf(
     ignoresCase: directory.ignoresCase,
     beforeApply: (type) => beforeApply('controller', type),
   })
+}
+
+function queuesOf(
+  { world, observer, settings, rules, image, partitions, buffers }: Parts,
+  client: ShareStateClient,
+): Queues {
+  return new Queues({ clock: world.clock, rules: rules.queues, observer, settings, image, partitions, buffers, client })
 }
 
 function lifecycleOf(parts: Parts): BrokerLifecycle {
@@ -281,7 +289,7 @@ function coordinatorsOf(parts: Parts): Coordinators {
     sizes: world.sizes,
     coordinators: transactions.topic,
   })
-  return { groups, transactions, verifier, shareState }
+  return { groups, transactions, verifier, shareState, queues: queuesOf(parts, shareState) }
 }
 
 /** Creates a channel with connections of its own to the other brokers. */

@@ -13,6 +13,7 @@ import { type OffsetsRules, offsetsRules } from './groups/offsets/rules.ts'
 import { type GroupRules, groupRules } from './groups/rules.ts'
 import { type LogRules, logRules } from './log/rules.ts'
 import { type MetadataRules, metadataRules } from './metadata/rules.ts'
+import { type QueueRules, queueRules } from './queues/rules.ts'
 import { type QuorumRules, quorumRules } from './quorum/rules.ts'
 import { type SnapshotRules, snapshotRules } from './quorum/snapshots/rules.ts'
 import { type QuotaRules, quotaRules } from './quotas/rules.ts'
@@ -28,6 +29,7 @@ export interface Rules {
   readonly groups: GroupRules
   readonly log: LogRules
   readonly offsets: OffsetsRules
+  readonly queues: QueueRules
   readonly quorum: QuorumRules
   readonly quotas: QuotaRules
   readonly snapshots: SnapshotRules
@@ -46,6 +48,7 @@ export const correctRules: Rules = {
   groups: groupRules,
   log: logRules,
   offsets: offsetsRules,
+  queues: queueRules,
   quorum: quorumRules,
   quotas: quotaRules,
   snapshots: snapshotRules,

@@ -95,6 +95,8 @@ import {
 } from './messages/75-describe-topic-partitions.ts'
 import { shareGroupHeartbeatRequest, shareGroupHeartbeatResponse } from './messages/76-share-group-heartbeat.ts'
 import { shareGroupDescribeRequest, shareGroupDescribeResponse } from './messages/77-share-group-describe.ts'
+import { shareFetchRequest, shareFetchResponse } from './messages/78-share-fetch.ts'
+import { shareAcknowledgeRequest, shareAcknowledgeResponse } from './messages/79-share-acknowledge.ts'
 import { addRaftVoterRequest, addRaftVoterResponse } from './messages/80-add-raft-voter.ts'
 import { removeRaftVoterRequest, removeRaftVoterResponse } from './messages/81-remove-raft-voter.ts'
 import { updateRaftVoterRequest, updateRaftVoterResponse } from './messages/82-update-raft-voter.ts'
@@ -259,6 +261,8 @@ export const apis = {
   ),
   shareGroupHeartbeat: api(76, 'ShareGroupHeartbeat', shareGroupHeartbeatRequest, shareGroupHeartbeatResponse),
   shareGroupDescribe: api(77, 'ShareGroupDescribe', shareGroupDescribeRequest, shareGroupDescribeResponse),
+  shareFetch: api(78, 'ShareFetch', shareFetchRequest, shareFetchResponse),
+  shareAcknowledge: api(79, 'ShareAcknowledge', shareAcknowledgeRequest, shareAcknowledgeResponse),
   addRaftVoter: api(80, 'AddRaftVoter', addRaftVoterRequest, addRaftVoterResponse),
   removeRaftVoter: api(81, 'RemoveRaftVoter', removeRaftVoterRequest, removeRaftVoterResponse),
   updateRaftVoter: api(82, 'UpdateRaftVoter', updateRaftVoterRequest, updateRaftVoterResponse),

@@ -17,6 +17,7 @@ import { replicationSettings } from './replication-settings.ts'
 import { saslSettings } from './sasl/sasl-settings.ts'
 import type { Setting } from './setting.ts'
 import { shareCoordinatorSettings } from './share-coordinator-settings.ts'
+import { sharePartitionSettings } from './share-partition-settings.ts'
 import { tlsSettings } from './tls-settings.ts'
 import { transactionSettings } from './transaction-settings.ts'
 
@@ -231,6 +232,7 @@ export const brokerSettings = define({
   ...transactionSettings,
   ...shareCoordinatorSettings,
   ...groupSettings,
+  ...sharePartitionSettings,
   ...internalSettings,
 })
 

@@ -6,7 +6,7 @@
 import { type BrokerSettingName, brokerSettings } from './broker-setting-table.ts'
 import { type BrokerSettings, brokerSetting } from './broker-settings.ts'
 import { DYNAMIC_CLEANER_SETTINGS } from './cleaner-settings.ts'
-import { groupResourceSettings, groupResourceValue } from './group-resource-settings.ts'
+import { groupResourceSettings, groupSettingValue } from './group-resource-settings.ts'
 import { parseSetting, type Setting, type SettingType, settingText } from './setting.ts'
 import { topicSettings } from './topic-settings.ts'
 import { topicSettingsWithoutEffect } from './topic-settings-without-effect.ts'
@@ -80,7 +80,7 @@ export function describeGroupResource(
 ): readonly DescribedSetting[] {
   return groupResourceSettings().map((setting) => {
     const { name } = setting
-    const value = String(groupResourceValue(broker, own, name))
+    const value = String(groupSettingValue(broker, own, name))
     const counting = { name, value, source: own.has(name) ? (8 as const) : (5 as const) }
     return described(setting, counting, [counting], false)
   })

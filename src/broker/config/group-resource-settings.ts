@@ -1,22 +1,29 @@
 /**
- * The settings of a single group (the config resource GROUP, KIP-848). Broker settings give each its default and its
- * bounds. Settings of share groups and streams groups are not supported.
+ * The settings of a single group (the config resource GROUP, KIP-848). Broker settings give each number its default and its
+ * bounds. Settings of streams groups are not supported.
  */
 
 import type { BrokerSettingName } from './broker-setting-table.ts'
 import type { BrokerSettings } from './broker-settings.ts'
-import { parseSetting, type Setting } from './setting.ts'
+import { parseSetting, type Setting, type SettingValue } from './setting.ts'
+import { sharePartitionOverrides } from './share-partition-settings.ts'
 
 /** The broker settings that serve as defaults and bounds. All are numbers. */
-type Bound = Extract<BrokerSettingName, `group.consumer.${string}.ms`>
+type Bound = Extract<
+  BrokerSettingName,
+  `group.consumer.${string}.ms` | `group.share.${string}.${'ms' | 'limit' | 'locks'}`
+>
 
-export type GroupResourceSettingName = 'consumer.session.timeout.ms' | 'consumer.heartbeat.interval.ms'
+export type GroupResourceSettingName =
+  | keyof typeof sharePartitionOverrides
+  | 'consumer.session.timeout.ms'
+  | 'consumer.heartbeat.interval.ms'
 
 export interface GroupResourceSetting extends Setting {
   readonly name: GroupResourceSettingName
-  readonly synonym: Bound
-  readonly atLeast: Bound
-  readonly atMost: Bound
+  readonly synonym?: Bound
+  readonly atLeast?: Bound
+  readonly atMost?: Bound
 }
 
 const table = {
@@ -40,6 +47,7 @@ const table = {
     atMost: 'group.consumer.max.heartbeat.interval.ms',
     doc: 'How often members of this group send heartbeats.',
   },
+  ...sharePartitionOverrides,
 } as const satisfies Readonly<Record<GroupResourceSettingName, GroupResourceSetting>>
 
 /** Every setting that a group can have. */
@@ -48,20 +56,27 @@ export function groupResourceSettings(): readonly GroupResourceSetting[] {
 }
 
 /** The effective value for a group. `own` holds the group's overrides. */
-export function groupResourceValue(
+export function groupSettingValue(
   broker: BrokerSettings,
   own: ReadonlyMap<string, string>,
   name: GroupResourceSettingName,
-): number {
+): SettingValue {
+  const setting: GroupResourceSetting = table[name]
   const text = own.get(name)
-  const parsed = text === undefined ? undefined : parseSetting(table[name], text)
-  return parsed?.ok ? Number(parsed.value) : broker.value(table[name].synonym)
+  const parsed = text === undefined ? undefined : parseSetting(setting, text)
+  if (parsed?.ok) return parsed.value
+  return setting.synonym === undefined ? setting.default : broker.value(setting.synonym)
+}
+
+/** As `groupSettingValue`, for a setting that is a number. */
+export function groupResourceValue(...asked: Parameters<typeof groupSettingValue>): number {
+  return Number(groupSettingValue(...asked))
 }
 
 /** Returns a message if an override is outside the bounds that the broker settings give. */
 export function groupResourceConflict(broker: BrokerSettings, own: ReadonlyMap<string, string>): string | undefined {
   for (const { name, atLeast, atMost } of groupResourceSettings()) {
-    if (!own.has(name)) continue
+    if (!own.has(name) || atLeast === undefined || atMost === undefined) continue
     const value = groupResourceValue(broker, own, name)
     if (value < broker.value(atLeast)) return `${name} must be greater than or equal to ${atLeast}`
     if (value > broker.value(atMost)) return `${name} must be less than or equal to ${atMost}`

@@ -87,18 +87,12 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     because: 'share groups are not supported',
     settings: {
       'group.share.assignors': { type: 'list', default: 'simple' },
-      'group.share.delivery.count.limit': { type: 'int', default: 5, min: 2, max: 10 },
       'group.share.enable': { type: 'boolean', default: false },
       'group.share.initialize.retry.interval.ms': { type: 'int', default: 30_000, min: 1 },
-      'group.share.max.record.lock.duration.ms': { type: 'int', default: 60_000, min: 30000, max: 3600000 },
-      'group.share.max.share.sessions': { type: 'int', default: 2000, min: 1 },
-      'group.share.min.record.lock.duration.ms': { type: 'int', default: 15_000, min: 1000, max: 30000 },
-      'group.share.partition.max.record.locks': { type: 'int', default: 2000, min: 100, max: 10000 },
       'group.share.persister.class.name': {
         type: 'string',
         default: 'org.apache.kafka.server.share.persister.DefaultStatePersister',
       },
-      'group.share.record.lock.duration.ms': { type: 'int', default: 30_000, min: 1000, max: 3600000 },
       'share.coordinator.append.linger.ms': { type: 'int', default: -1, min: -1 },
       'share.coordinator.load.buffer.size': { type: 'int', default: 5_242_880, min: 1 },
       'share.coordinator.state.topic.compression.codec': { type: 'int', default: 0 },

@@ -146,6 +146,7 @@ export class Connections {
           }
           throttling?.closed()
           gate?.closed()
+          this.#services.queues.sessions.disconnected(server)
           counters?.connectionClosed(queues!)
           this.#forget(server)
         },

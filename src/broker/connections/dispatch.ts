@@ -90,6 +90,7 @@ export function dispatch(services: Services, origin: Origin, request: ServerRequ
     remote: connection.remote,
     whenGone: (abandon) => request.whenAbandoned(abandon),
     pipeline: request,
+    connection,
     fetchBytesMax: charged?.fetchBytesMax,
   }
   const { observer } = services

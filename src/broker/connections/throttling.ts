@@ -80,7 +80,7 @@ export class Throttling {
       return undefined
     const applicable = this.#quotasOf(session, clientId ?? '')
     const isProduce = apiKey === apis.produce.key
-    const byteKey = isProduce ? 'producer_byte_rate' : apiKey === apis.fetch.key ? 'consumer_byte_rate' : undefined
+    const byteKey = isProduce ? 'producer_byte_rate' : isFetch(apiKey) ? 'consumer_byte_rate' : undefined
     const bytes = byteKey && applicable.get(byteKey)
     // As in Kafka, request time does not limit a producer that gets no responses.
     const time =
@@ -177,7 +177,7 @@ export class ChargedRequest {
     if (api.key === apis.produce.key) quotas.charge(bytes, request.bytes.length)
     this.#throttleMs = quotas.throttle(bytes)
     throttling.mute(this.#throttleMs)
-    if (api.key !== apis.fetch.key) return
+    if (!isFetch(api.key)) return
     this.fetchBytesMax = this.#throttleMs > 0 ? 0 : Math.max(quotas.allowance(bytes), 1)
     if (this.#throttleMs === 0) this.#fetchedBytes = 0
   }
@@ -220,6 +220,11 @@ export class ChargedRequest {
     if (bytes === undefined || this.#fetchedBytes === undefined) return
     quotas.charge(bytes, Math.max(frameBytes - this.#fetchedBytes, 0))
   }
+}
+
+/** A ShareFetch is charged like a Fetch. Their responses have the records in the same place. */
+function isFetch(apiKey: number): boolean {
+  return apiKey === apis.fetch.key || apiKey === apis.shareFetch.key
 }
 
 function recordBytesOf({ responses }: FetchResponseInput): number {

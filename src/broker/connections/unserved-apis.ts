@@ -3,7 +3,7 @@
 const purposes: Readonly<Record<string, readonly number[]>> = {
   'delegation tokens': [38, 39, 40, 41],
   'client metrics': [71, 72],
-  'share groups': [76, 77, 78, 79, 83, 84, 85, 86, 87, 90, 91, 92],
+  'share groups': [76, 77, 83, 84, 85, 86, 87, 90, 91, 92],
   'streams groups': [88, 89],
 }
 

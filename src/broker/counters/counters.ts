@@ -144,6 +144,8 @@ export class Counters {
     if (response !== undefined) counts.addErrors(response)
     if (api.key === apis.produce.key) {
       this.traffic.produced(body as ProduceRequest, response as ProduceResponseInput | undefined)
+    } else if (api.key === apis.shareFetch.key) {
+      if (response !== undefined) this.traffic.fetched(response as FetchResponseInput, false)
     } else if (api.key === apis.fetch.key) {
       const { replicaId, replicaState } = body as FetchRequest
       const isFollower = replicaId >= 0 || replicaState.replicaId >= 0

@@ -37,6 +37,8 @@ export interface RequestContext {
   readonly whenGone?: ((abandon: () => void) => void) | undefined
   /** Absent for a node's requests to itself. */
   readonly pipeline?: Pipeline | undefined
-  /** For a Fetch under a quota, the most bytes of records that it may return. 0 means none, and without waiting. */
+  /** Identifies the connection. Absent for a node's requests to itself. */
+  readonly connection?: object | undefined
+  /** For a Fetch or ShareFetch under a quota, the most bytes of records that it may return. 0 means none, and without waiting. */
   readonly fetchBytesMax?: number | undefined
 }

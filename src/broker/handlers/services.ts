@@ -22,6 +22,7 @@ import type { BrokerLifecycle } from '../membership/lifecycle.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Unserved } from '../observe/unserved.ts'
+import type { Queues } from '../queues/queues.ts'
 import type { QuorumNode } from '../quorum/quorum-node.ts'
 import type { VoterLinks } from '../quorum/voters/voter-links.ts'
 import type { ClientQuotas } from '../quotas/client-quotas.ts'
@@ -58,6 +59,7 @@ export interface Services {
   readonly transactions: Transactions
   readonly verifier: TransactionVerifier
   readonly fetchSessions: FetchSessions
+  readonly queues: Queues
   readonly quotas: ClientQuotas
   /** Undefined unless the node is monitored. */
   readonly counters: Counters | undefined
@@ -132,7 +134,18 @@ export function handler<Request extends Message, Response extends Message, Asked
 
 /** Names every field, because a spread that adds one takes several microseconds on Node 20. */
 function withAccess(context: RequestContext, access: Access): AuthorizedContext<Permission> {
-  const { apiVersion, clientId, session, listener, remote, whenGone, pipeline, fetchBytesMax } = context
-  const fields = { apiVersion, clientId, session, listener, remote, whenGone, pipeline, fetchBytesMax, access }
+  const { apiVersion, clientId, session, listener, remote, whenGone, pipeline, fetchBytesMax, connection } = context
+  const fields = {
+    apiVersion,
+    clientId,
+    session,
+    listener,
+    remote,
+    whenGone,
+    pipeline,
+    fetchBytesMax,
+    connection,
+    access,
+  }
   return fields satisfies Record<keyof RequestContext, unknown>
 }

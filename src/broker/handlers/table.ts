@@ -71,6 +71,8 @@ import { handleControllerRegistration } from './70-controller-registration.ts'
 import { handleAssignReplicasToDirs } from './73-assign-replicas-to-dirs.ts'
 import { handleListConfigResources } from './74-list-config-resources.ts'
 import { handleDescribeTopicPartitions } from './75-describe-topic-partitions.ts'
+import { handleShareFetch } from './78-share-fetch.ts'
+import { handleShareAcknowledge } from './79-share-acknowledge.ts'
 import { handleAddRaftVoter } from './80-add-raft-voter.ts'
 import { handleRemoveRaftVoter } from './81-remove-raft-voter.ts'
 import { handleUpdateRaftVoter } from './82-update-raft-voter.ts'
@@ -109,6 +111,8 @@ const allocation = traced(handleAllocateProducerIds)
 const brokerHandlers: HandlerTable = tableOf([
   handleProduce,
   handleFetch,
+  handleShareFetch,
+  handleShareAcknowledge,
   handleListOffsets,
   handleMetadata,
   handleOffsetCommit,

@@ -8,6 +8,7 @@
 import { apis } from '../../protocol/apis.ts'
 import type { FetchRequest } from '../../protocol/messages/01-fetch.ts'
 import type { OffsetFetchRequest } from '../../protocol/messages/09-offset-fetch.ts'
+import type { ShareFetchRequest } from '../../protocol/messages/78-share-fetch.ts'
 import type { Decoded, Message } from '../../protocol/schema.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { Services } from './services.ts'
@@ -57,7 +58,12 @@ function entriesOf(services: Services, apiKey: number, body: Decoded<Message>): 
     (each) => (Array.isArray(each) ? (each as readonly (Named | string)[]) : []),
   )
   const fetched = apiKey === apis.fetch.key ? services.fetchSessions.targets((body as FetchRequest).sessionId) : []
-  return [...named, ...fetched]
+  const shared = apiKey === apis.shareFetch.key ? shareTargets(services, body as ShareFetchRequest) : []
+  return [...named, ...fetched, ...shared]
+}
+
+function shareTargets({ queues }: Services, { groupId, memberId }: ShareFetchRequest): Iterable<Named> {
+  return queues.sessions.get(groupId ?? '', memberId ?? '')?.targets.values() ?? []
 }
 
 function nameOf({ image }: Services, named: Named | string): readonly string[] {

@@ -74,6 +74,7 @@ export class Partitions {
   readonly #leadershipLines: LeadershipLines
   #lagTimer: Timer | undefined
   readonly #watchers = new Map<string, (partition: Partition) => void>()
+  #watcherOfAll: ((partition: Partition) => void) | undefined
 
   constructor(options: PartitionsOptions) {
     this.#options = options
@@ -172,6 +173,11 @@ export class Partitions {
     this.#watchers.set(topic, changed)
   }
 
+  /** As `watch`, for one watcher of all topics. */
+  watchAll(changed: (partition: Partition) => void): void {
+    this.#watcherOfAll = changed
+  }
+
   /** Ends a step by checking the delayed operations of the partitions that changed in it. */
   completeWaiting(): void {
     for (const partition of this.#changed) {
@@ -180,6 +186,7 @@ export class Partitions {
       this.fetches.check(partition)
       this.deletions.check(partition)
       this.#watchers.get(partition.topic)?.(partition)
+      this.#watcherOfAll?.(partition)
       if (this.#options.world.checksState) this.#check(partition)
     }
   }

@@ -56,6 +56,8 @@ const APIS_WITH_GROUPS: readonly ApiName[] = [
   'SyncGroup',
   'Heartbeat',
   'LeaveGroup',
+  'ShareFetch',
+  'ShareAcknowledge',
   'ConsumerGroupHeartbeat',
   'OffsetCommit',
   'OffsetFetch',

@@ -4,7 +4,7 @@ import { apis } from '../../../src/protocol/apis.ts'
 import { errorCode } from '../../../src/protocol/errors.ts'
 import { metadataFetch } from './controller-requests.ts'
 import { recordBatch } from './record-batches.ts'
-import { maker, type RequestMaker } from './scenario.ts'
+import { maker, type RequestMaker, type Scenario } from './scenario.ts'
 
 export const dataRequests: readonly RequestMaker[] = [
   maker(apis.produce, 16, (scenario, { values }) => {
@@ -54,6 +54,8 @@ export const dataRequests: readonly RequestMaker[] = [
       },
     }
   }),
+  maker(apis.shareFetch, 4, shareRequest),
+  maker(apis.shareAcknowledge, 2, shareRequest),
   maker(apis.listOffsets, 3, (scenario) => {
     const { name, index, leader, epoch } = scenario.partition()
     const timestamp = scenario.dice.oneOf([-1, -2, -3, -4, -5, -6, 0, scenario.wallMs - 1000])
@@ -86,3 +88,19 @@ export const dataRequests: readonly RequestMaker[] = [
   }),
   maker(apis.apiVersions, 1, () => ({ body: { clientSoftwareName: 'extremes', clientSoftwareVersion: '1.0' } })),
 ]
+
+function shareRequest(scenario: Scenario) {
+  const { dice, shareEpochs } = scenario
+  const { topicId, index, leader, offset } = scenario.partition()
+  const shareSessionEpoch = shareEpochs.get(leader) ?? 0
+  const batch = { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [dice.below(4)] }
+  const acknowledgementBatches = shareSessionEpoch > 0 && dice.onceIn(2) ? [batch] : []
+  const body = {
+    ...{ groupId: 'share', memberId: 'member', shareSessionEpoch, forgottenTopicsData: [] },
+    ...{ maxWaitMs: 5, minBytes: 1, maxBytes: 10_000, maxRecords: 5, batchSize: 2, shareAcquireMode: dice.below(2) },
+    topics: dice.onceIn(4) ? [] : [{ topicId, partitions: [{ partitionIndex: index, acknowledgementBatches }] }],
+  }
+  const learn = (response: { readonly errorCode: number }) =>
+    shareEpochs.set(leader, response.errorCode === errorCode.NONE ? shareSessionEpoch + 1 : 0)
+  return { to: leader, body, learn }
+}

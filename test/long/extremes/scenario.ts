@@ -76,6 +76,8 @@ export class Scenario {
   readonly #transactors: readonly Transactor[]
   readonly producers = [{ producerId: -1, producerEpoch: -1, sequences: new Map<string, number>() }]
   readonly fetchSession = { node: 1, id: 0, epoch: 0 }
+  /** The next epoch of the share session, by node. */
+  readonly shareEpochs = new Map<number, number>()
   readonly quorum = { leader: 1, epoch: 1 }
   /** The step that a member takes next in its protocol. Left to chance, a rebalance would rarely complete. */
   followUp: { readonly api: Api; readonly member: Member } | undefined

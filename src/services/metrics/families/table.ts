@@ -7,6 +7,7 @@ import { controllerFamilies } from './controller.ts'
 import { groupFamilies } from './groups.ts'
 import { partitionFamilies, replicationFamilies } from './partitions.ts'
 import { processFamilies } from './process.ts'
+import { queueFamilies } from './queues.ts'
 import { quorumFamilies } from './quorum.ts'
 import { requestFamilies } from './requests.ts'
 import { trafficFamilies } from './traffic.ts'
@@ -20,6 +21,7 @@ export const sections: Readonly<Record<string, readonly Family<Reading>[]>> = {
   controller: controllerFamilies,
   quorum: quorumFamilies,
   groups: groupFamilies,
+  queues: queueFamilies,
   transactions: transactionFamilies,
   clients: clientFamilies,
   process: processFamilies,

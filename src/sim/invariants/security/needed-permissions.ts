@@ -66,6 +66,12 @@ const onConfigs = (operation: Operation) => ({
 const onCluster = (operation: Operation) => ({ needs: () => [cluster(operation)] })
 const forwarded = <Given>(rule: Given) => ({ ...rule, isForwarded: true })
 const ofMembers = { needs: ({ groupId }: { readonly groupId: string }) => [group('Read', groupId)] }
+const ofShareSessions = {
+  needs: (request: { readonly groupId: string | null; readonly topics: readonly Named[] }, given: Circumstances) => [
+    group('Read', request.groupId),
+    ...topics('Read', request.topics, given),
+  ],
+}
 const [ofNodes, ofOperators] = [onCluster('ClusterAction'), forwarded(onCluster('Alter'))]
 const held = (needs: readonly Need[]) => needs.map((need) => [need, true] as const)
 
@@ -182,6 +188,8 @@ const rules: { readonly [Name in keyof Apis]: Rule<Decoded<Apis[Name]['request']
           ? ofNodes.needs()
           : (key ? [key] : coordinatorKeys).map((id) => (keyType === 0 ? group : transaction)('Describe', id)),
     },
+    shareFetch: ofShareSessions,
+    shareAcknowledge: ofShareSessions,
     joinGroup: ofMembers,
     syncGroup: ofMembers,
     heartbeat: ofMembers,

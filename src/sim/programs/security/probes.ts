@@ -93,6 +93,8 @@ export const probes: Readonly<Record<string, Probe>> = {
   FetchById: reads(apis.fetch, byId(consume), '13+'),
   FetchAsFollower: changes(apis.fetch, follow, '4-12'),
   FetchAsFollowerById: changes(apis.fetch, byId(follow), '13+'),
+  ShareFetch: reads(apis.shareFetch, (at) => ({ ...member(at), shareSessionEpoch: 1 })),
+  ShareAcknowledge: reads(apis.shareAcknowledge, member),
   ListOffsets: reads(apis.listOffsets, (at) => ({ replicaId: -1, topics: topicsOf(at, { timestamp: -1 }) })),
   DeleteRecords: changes(apis.deleteRecords, (at) => ({ topics: topicsOf(at, { offset: -1 }), timeoutMs })),
   OffsetForLeaderEpoch: reads(apis.offsetForLeaderEpoch, offsets),

@@ -200,13 +200,15 @@ describe('an administrator', () => {
     const broker = await start()
     const setting = { resourceType: 32, resourceName: 'g', name: 'consumer.session.timeout.ms', value: '60000' }
     broker.topic.commit(decoded({ type: 'ConfigRecord', version: 0, ...setting }))
-    const resources = ['g', ''].map((resourceName) => ({ resourceType: 32, resourceName, configurationKeys: null }))
+    const configurationKeys = ['consumer.session.timeout.ms', 'consumer.heartbeat.interval.ms', 'share.isolation.level']
+    const resources = ['g', ''].map((resourceName) => ({ resourceType: 32, resourceName, configurationKeys }))
     const { results } = await broker.ask(apis.describeConfigs, { resources })
     expect(results).toMatchObject([
       {
         configs: [
           { name: 'consumer.session.timeout.ms', value: '60000', configSource: 8 },
           { name: 'consumer.heartbeat.interval.ms', value: '5000', configSource: 5 },
+          { name: 'share.isolation.level', value: 'read_uncommitted', configSource: 5 },
         ],
       },
       { errorCode: 42, configs: [] },

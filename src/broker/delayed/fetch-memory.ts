@@ -6,7 +6,7 @@
  * that a few large fetches cannot hold up many others.
  */
 
-import type { ByteBudget } from '../delayed/byte-budget.ts'
+import type { ByteBudget } from './byte-budget.ts'
 
 /** The most that a fetch reads at once if it had to wait, or while clients are not reading their responses. */
 const SHARE_BYTES = 1_048_576

@@ -1,0 +1,138 @@
+/**
+ * One share fetch in progress. It waits until its share partitions have enough bytes or its time is up, and then acquires
+ * from one after another. If it gets nothing, because the records were aborted for example, it waits again.
+ *
+ * What it reads counts against the memory budget of all fetches. Source: Kafka's `DelayedShareFetch`.
+ */
+
+import { errorCode } from '../../protocol/errors.ts'
+import type { Clock, Timer } from '../../world/clock.ts'
+import type { FetchMemory } from '../delayed/fetch-memory.ts'
+import type { Acquisition } from './deliveries.ts'
+import { sizeOf } from './in-flight.ts'
+import type { Outcome } from './outcome.ts'
+import type { Demand } from './selection.ts'
+import type { Fetcher, SharePartition } from './share-partition.ts'
+import type { ShareSession } from './share-sessions.ts'
+
+export interface ShareFetchOptions extends Omit<Demand, 'member'> {
+  readonly clock: Clock
+  readonly memory: FetchMemory
+  readonly session: ShareSession
+  readonly shares: readonly SharePartition[]
+  readonly maxWaitMs: number
+  readonly minBytes: number
+  readonly maxBytes: number
+  /** Receives the share partitions that have records or an error. */
+  readonly done: (results: ReadonlyMap<SharePartition, Acquisition | Outcome>) => void
+}
+
+export class ShareFetch implements Fetcher {
+  readonly #options: ShareFetchOptions
+  readonly #results = new Map<SharePartition, Acquisition | Outcome>()
+  #deadline: Timer | undefined
+  #isWaiting = false
+  #isTimeUp: boolean
+  #isAbandoned = false
+  /** The share partitions that the current pass has yet to visit, the next one last. */
+  #ahead: SharePartition[] = []
+  #records = 0
+  #bytes = 0
+
+  constructor(options: ShareFetchOptions) {
+    this.#options = options
+    this.#isTimeUp = options.maxWaitMs <= 0 || options.maxRecords <= 0 || options.shares.length === 0
+  }
+
+  get isGone(): boolean {
+    return this.#isAbandoned || this.#options.session.isClosed
+  }
+
+  start(): void {
+    const { clock, maxWaitMs } = this.#options
+    if (!this.#isTimeUp) this.#deadline = clock.setTimer(maxWaitMs * 1000, () => this.#expire())
+    this.#gatherOrWait()
+  }
+
+  /** Ends the fetch early because its client has disconnected. */
+  abandon(): void {
+    this.#isAbandoned = true
+    this.#expire()
+  }
+
+  wake(share: SharePartition): void {
+    if (this.#isDue()) this.#gather(this.#options.shares.indexOf(share))
+  }
+
+  #expire(): void {
+    this.#isTimeUp = true
+    if (this.#isWaiting) this.#gatherOrWait()
+  }
+
+  #isDue(): boolean {
+    let bytes = 0
+    for (const share of this.#options.shares) {
+      bytes += share.readyBytes
+      if (share.closedWith !== undefined || bytes >= Math.max(this.#options.minBytes, 1)) return true
+    }
+    return false
+  }
+
+  #gatherOrWait(): void {
+    const { shares, session } = this.#options
+    // Each fetch of a session begins at another partition, so that a busy one does not starve the rest.
+    if (this.#isTimeUp || this.#isDue()) return this.#gather(session.fetches % Math.max(shares.length, 1))
+    this.#isWaiting = true
+    for (const { waiting } of shares) waiting.add(this)
+  }
+
+  #gather(firstIndex: number): void {
+    const { shares } = this.#options
+    if (this.#isWaiting) for (const { waiting } of shares) waiting.delete(this)
+    this.#isWaiting = false
+    this.#ahead = [...shares.slice(firstIndex), ...shares.slice(0, firstIndex)].reverse()
+    this.#readOn()
+  }
+
+  #readOn(): void {
+    const { memory, maxRecords, maxBytes, done } = this.#options
+    for (let share = this.#ahead.pop(); share !== undefined; share = this.#ahead.pop()) {
+      if (share.closedWith !== undefined) this.#results.set(share, share.closedWith)
+      const isFull = this.#records >= maxRecords || (this.#bytes > 0 && this.#bytes >= maxBytes)
+      if (isFull || this.isGone || share.readyBytes === 0) continue
+      const wanted = Math.max(Math.min(share.reader.bytesFor(maxRecords - this.#records), maxBytes - this.#bytes), 1)
+      const granted = memory.take(wanted)
+      if (granted !== undefined) return this.#read(share, granted)
+      if (this.#bytes === 0) return this.#waitForMemory(share, wanted)
+    }
+    // Not kept until the response, which may wait for a write whose replication needs this memory.
+    memory.giveBack()
+    if (this.#results.size === 0 && !this.#isTimeUp && !this.isGone) return this.#gatherOrWait()
+    this.#deadline?.cancel()
+    done(this.#results)
+  }
+
+  #waitForMemory(share: SharePartition, bytes: number): void {
+    const { memory, clock } = this.#options
+    this.#ahead.push(share)
+    memory.giveBack()
+    // Deferred, because the turn comes within the call of the fetch that released the memory.
+    memory.wait(bytes, () => clock.setTimer(0, () => this.#readOn()))
+  }
+
+  #read(share: SharePartition, maxBytes: number): void {
+    const { session, batchSize, isStrict, memory } = this.#options
+    const maxRecords = this.#options.maxRecords - this.#records
+    const demand = { member: session.member, maxRecords, batchSize, isStrict, maxBytes, atLeastOne: this.#bytes === 0 }
+    share.fetch(this, demand, (result) => {
+      const hasRecords = 'records' in result
+      memory.hasRead(maxBytes, hasRecords ? result.records.buffer.byteLength : 0)
+      if (hasRecords || result.errorCode !== errorCode.NONE) this.#results.set(share, result)
+      if (hasRecords) {
+        this.#bytes += result.records.length
+        for (const range of result.acquiredRecords) this.#records += sizeOf(range)
+      }
+      this.#readOn()
+    })
+  }
+}

@@ -1,0 +1,183 @@
+/**
+ * One group's view of a partition that this broker leads: its deliveries, its stored state and its waiting fetches.
+ *
+ * - loading → active: the share coordinator has returned the state, and has thereby fenced earlier leaders.
+ * - loading or active → closed: loading failed, the leadership ended, a write was fenced, or the group's last session on
+ *   this broker ended. The next fetch creates a new share partition.
+ *
+ * One fetch reads at a time. The others wait in FIFO order and are woken one by one, so an append costs the same however
+ * many members wait.
+ */
+
+import { errorCode } from '../../protocol/errors.ts'
+import { assert } from '../../world/assert.ts'
+import type { BufferPool } from '../../world/buffer-pool.ts'
+import type { Clock } from '../../world/clock.ts'
+import type { QueueSettings } from '../config/queue-settings.ts'
+import type { QueueChange, QueueEvent } from '../observe/queue-events.ts'
+import type { Partition } from '../replication/partition.ts'
+import { type Acquisition, Deliveries, type DeliveriesHost } from './deliveries.ts'
+import { findFirstOffset } from './first-offset.ts'
+import { type Outcome, outcomeOf, SUCCESS } from './outcome.ts'
+import type { QueueRules } from './rules.ts'
+import type { Demand } from './selection.ts'
+import { type ByteLimit, ShareReader } from './share-reader.ts'
+import { type LoadedState, type StateClient, StoredState } from './stored-state.ts'
+
+export interface SharePartitionHost {
+  readonly clock: Clock
+  readonly rules: QueueRules
+  readonly buffers: BufferPool
+  readonly client: StateClient
+  settingsOf(group: string): QueueSettings
+  report(change: QueueChange, subject: Omit<QueueEvent, 'type'>): void
+  /** Called when all of its changes are stored. */
+  drained(share: SharePartition): void
+  closed(share: SharePartition): void
+}
+
+/** A fetch, as a share partition sees it. */
+export interface Fetcher {
+  /** Whether its member can no longer receive records. */
+  readonly isGone: boolean
+  /** Called while it waits, if the share partition has records or is closed. */
+  wake(share: SharePartition): void
+}
+
+export class SharePartition {
+  readonly group: string
+  readonly partition: Partition
+  readonly reader: ShareReader
+  readonly waiting = new Set<Fetcher>()
+  readonly #host: SharePartitionHost
+  readonly #subject: Omit<QueueEvent, 'type'>
+  readonly #ledSince: number
+  readonly #stored: StoredState
+  #deliveries: Deliveries | undefined
+  #closedWith: Outcome | undefined
+  #isReading = false
+  #isWaking = false
+
+  constructor(host: SharePartitionHost, group: string, partition: Partition) {
+    const { topic, topicId, index, leaderEpoch } = partition
+    this.group = group
+    this.partition = partition
+    this.reader = new ShareReader(partition, host.buffers, () => host.settingsOf(group))
+    this.#host = host
+    this.#subject = { group, partition: `${topic}-${index}`, topicId, leaderEpoch }
+    this.#ledSince = partition.ledSince
+    this.#stored = new StoredState({
+      client: host.client,
+      key: { groupId: group, topicId, partition: index },
+      leaderEpoch,
+      fenced: (outcome) => this.close(outcome),
+      drained: () => host.drained(this),
+    })
+  }
+
+  /** Undefined unless it is active. */
+  get deliveries(): Deliveries | undefined {
+    return this.#deliveries
+  }
+
+  /** The error for its requests, once it is closed. */
+  get closedWith(): Outcome | undefined {
+    return this.#closedWith
+  }
+
+  get isWriting(): boolean {
+    return this.#stored.isWriting
+  }
+
+  /** An estimate of the bytes that a fetch could read now. */
+  get readyBytes(): number {
+    if (this.#deliveries === undefined || this.#isReading || !this.#isLed) return 0
+    this.#deliveries.moveStart()
+    return this.reader.bytesFrom(this.#deliveries.fetchOffset)
+  }
+
+  load(): void {
+    this.#stored.read((state) => {
+      if ('errorCode' in state) return this.close(state)
+      if (state.startOffset >= 0) return this.#activate(state)
+      const { reset } = this.#host.settingsOf(this.group)
+      findFirstOffset(this.partition, reset, this.#host.clock.wallMs(), (found) =>
+        typeof found === 'number' ? this.#begin({ ...state, startOffset: found }) : this.close(found),
+      )
+    })
+  }
+
+  /** Reads and acquires records. If it acquires none, the result is the error or `SUCCESS`. */
+  fetch(fetcher: Fetcher, demand: Demand & ByteLimit, done: (result: Acquisition | Outcome) => void): void {
+    assert(this.#deliveries !== undefined && !this.#isReading, 'one fetch at a time reads an active share partition')
+    this.#isReading = true
+    this.reader.read(this.#deliveries.fetchOffset, demand, (read) => {
+      const hasRead = typeof read !== 'number'
+      const result = hasRead && !fetcher.isGone ? this.#deliveries?.acquire(demand, read) : undefined
+      const hasAcquired = result !== undefined && result.acquiredRecords.length > 0
+      if (hasRead && !hasAcquired) this.#host.buffers.give(read.batches)
+      this.#isReading = false
+      // Those that wait go first, because the response may start this member's next fetch.
+      this.#wakeFetches()
+      done(hasAcquired ? result : (this.#closedWith ?? (hasRead ? SUCCESS : outcomeOf(read))))
+    })
+  }
+
+  /** Reacts to a change of the partition's leader, high watermark or start offset. */
+  followPartition(): void {
+    if (this.#isLed) this.#wakeFetches()
+    else this.close(outcomeOf(this.partition.removalError ?? errorCode.NOT_LEADER_OR_FOLLOWER))
+  }
+
+  #wakeFetches(): void {
+    if (this.#isWaking) return
+    this.#isWaking = true
+    for (const fetcher of this.waiting) {
+      if (this.readyBytes === 0) break
+      fetcher.wake(this)
+    }
+    this.#isWaking = false
+  }
+
+  /** Drops all locks, and fails the pending acknowledgements and fetches. */
+  close(outcome: Outcome): void {
+    if (this.#closedWith !== undefined) return
+    this.#closedWith = outcome
+    if (this.#deliveries !== undefined)
+      this.#host.report({ type: 'SharePartitionUnloaded', error: outcome.errorCode }, this.#subject)
+    this.#deliveries?.close()
+    this.#deliveries = undefined
+    this.#host.closed(this)
+    this.#stored.close(outcome)
+    for (const fetcher of this.waiting) fetcher.wake(this)
+  }
+
+  get #isLed(): boolean {
+    return !this.partition.isRemoved && this.partition.ledSince === this.#ledSince
+  }
+
+  #begin(state: LoadedState): void {
+    if (!this.#host.rules.storesFirstStart) return this.#activate(state)
+    this.#stored.write({ startOffset: state.startOffset, completeCount: 0 }, [], (outcome) =>
+      outcome.errorCode === errorCode.NONE ? this.#activate(state) : this.close(outcome),
+    )
+  }
+
+  #activate(state: LoadedState): void {
+    if (this.#closedWith !== undefined) return
+    const host: DeliveriesHost = {
+      clock: this.#host.clock,
+      rules: this.#host.rules,
+      log: this.partition.log,
+      settings: () => this.#host.settingsOf(this.group),
+      store: (ranges, done) => this.#stored.write(deliveries.inFlight, ranges, done),
+      report: (change) => this.#host.report(change, this.#subject),
+      freed: () => this.#wakeFetches(),
+    }
+    const deliveries = new Deliveries(host, state.startOffset, state.ranges)
+    this.#deliveries = deliveries
+    host.report({ type: 'SharePartitionLoaded', ...state })
+    deliveries.moveStart()
+    this.#wakeFetches()
+  }
+}

@@ -1,0 +1,131 @@
+/**
+ * Reads and writes the state of one share partition at its share coordinator.
+ *
+ * One write is in flight at a time, and the changes that arrive meanwhile share the next one. As in Kafka, a write has the
+ * start offset from before its acknowledgements, because they may yet fail. Source: KIP-932.
+ */
+
+import { type ErrorCode, errorCode, errorName } from '../../protocol/errors.ts'
+import type { SharePartitionKey, ShareStateClient } from '../coordinator/share-state-client.ts'
+import type { RecordState, StateRange } from '../observe/queue-events.ts'
+import type { InFlight } from './in-flight.ts'
+import { type Outcome, outcomeOf, SUCCESS } from './outcome.ts'
+
+export type StateClient = Pick<ShareStateClient, 'call'>
+
+export interface LoadedState {
+  readonly stateEpoch: number
+  /** −1 if the group has never read the partition. */
+  readonly startOffset: number
+  readonly ranges: readonly StateRange[]
+}
+
+export interface StoredStateOptions {
+  readonly client: StateClient
+  readonly key: SharePartitionKey
+  readonly leaderEpoch: number
+  /** Called if the state was altered or deleted, or has another leader. It must call `close`. */
+  readonly fenced: (outcome: Outcome) => void
+  /** Called when the last pending write has ended. */
+  readonly drained: () => void
+}
+
+interface Change {
+  /** Read when the write is sent. */
+  readonly progress: Pick<InFlight, 'startOffset' | 'completeCount'>
+  readonly ranges: readonly StateRange[]
+  readonly done: ((outcome: Outcome) => void) | undefined
+}
+
+const STATE_IDS: Readonly<Record<RecordState, number>> = { available: 0, acquired: 1, acknowledged: 2, archived: 4 }
+/** By id. No lock survives loading, and 3 is a record on its way to Kafka's dead-letter queue. */
+const LOADED_STATES: readonly RecordState[] = ['available', 'available', 'acknowledged', 'archived', 'archived']
+
+/** The errors that members get for the coordinator's. Any other becomes UNKNOWN_SERVER_ERROR. */
+const REPORTED_ERRORS: ReadonlyMap<ErrorCode, ErrorCode> = new Map<ErrorCode, ErrorCode>([
+  [errorCode.NOT_COORDINATOR, errorCode.COORDINATOR_NOT_AVAILABLE],
+  [errorCode.COORDINATOR_NOT_AVAILABLE, errorCode.COORDINATOR_NOT_AVAILABLE],
+  [errorCode.COORDINATOR_LOAD_IN_PROGRESS, errorCode.COORDINATOR_NOT_AVAILABLE],
+  [errorCode.GROUP_ID_NOT_FOUND, errorCode.GROUP_ID_NOT_FOUND],
+  [errorCode.UNKNOWN_TOPIC_OR_PARTITION, errorCode.UNKNOWN_TOPIC_OR_PARTITION],
+  [errorCode.FENCED_LEADER_EPOCH, errorCode.NOT_LEADER_OR_FOLLOWER],
+  [errorCode.FENCED_STATE_EPOCH, errorCode.NOT_LEADER_OR_FOLLOWER],
+])
+
+export class StoredState {
+  readonly #options: StoredStateOptions
+  #stateEpoch = -1
+  /** Bounded by the records in flight, and by the time for which the client retries the write before them. */
+  readonly #queued: Change[] = []
+  #sent: Change[] | undefined
+  #closedWith: Outcome | undefined
+
+  constructor(options: StoredStateOptions) {
+    this.#options = options
+  }
+
+  get isWriting(): boolean {
+    return this.#sent !== undefined
+  }
+
+  /** Does not call `done` after `close`. */
+  read(done: (state: LoadedState | Outcome) => void): void {
+    const { client, key, leaderEpoch } = this.#options
+    client.call('read', key, { leaderEpoch }, (error, result) => {
+      if (this.#closedWith !== undefined) return
+      if (result === undefined) return done(failureOf(error))
+      const { stateEpoch, startOffset, stateBatches } = result
+      this.#stateEpoch = stateEpoch
+      const ranges = stateBatches
+        .filter(({ firstOffset, lastOffset }) => firstOffset <= lastOffset)
+        .map(({ deliveryState, ...range }) => ({ ...range, state: LOADED_STATES[deliveryState] ?? 'available' }))
+      done({ stateEpoch, startOffset, ranges })
+    })
+  }
+
+  /** After a failure, the change may or may not be stored. */
+  write(progress: Change['progress'], ranges: Change['ranges'], done: Change['done']): void {
+    if (this.#closedWith !== undefined) return done?.(this.#closedWith)
+    this.#queued.push({ progress, ranges, done })
+    if (this.#sent === undefined) this.#send()
+  }
+
+  /** Fails the pending and all later writes. */
+  close(outcome: Outcome): void {
+    this.#closedWith = outcome
+    for (const { done } of [...(this.#sent?.splice(0) ?? []), ...this.#queued.splice(0)]) done?.(outcome)
+  }
+
+  #send(): void {
+    const { client, key, leaderEpoch } = this.#options
+    this.#sent = this.#queued.splice(0)
+    const { startOffset, completeCount } = this.#sent.at(-1)!.progress
+    const stateBatches = this.#sent
+      .flatMap(({ ranges }) => ranges)
+      .map(({ firstOffset, lastOffset, deliveryCount, state }) => ({
+        firstOffset,
+        lastOffset,
+        deliveryCount,
+        deliveryState: STATE_IDS[state],
+      }))
+    // A gap in a compacted log can exceed the field's 32 bits.
+    const deliveryCompleteCount = Math.min(completeCount, 0x7fff_ffff)
+    const fields = { stateEpoch: this.#stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches }
+    client.call('write', key, fields, (error) => this.#written(error === errorCode.NONE ? SUCCESS : failureOf(error)))
+  }
+
+  #written(outcome: Outcome): void {
+    if (this.#closedWith !== undefined) return
+    if (outcome !== SUCCESS && outcome.errorCode !== errorCode.COORDINATOR_NOT_AVAILABLE)
+      return this.#options.fenced(outcome)
+    for (const { done } of this.#sent!.splice(0)) done?.(outcome)
+    this.#sent = undefined
+    if (this.#queued.length > 0) this.#send()
+    else this.#options.drained()
+  }
+}
+
+function failureOf(error: ErrorCode): Outcome {
+  const code = REPORTED_ERRORS.get(error) ?? errorCode.UNKNOWN_SERVER_ERROR
+  return outcomeOf(code, `The request to the share coordinator failed with ${errorName(error)}.`)
+}
