@@ -33,7 +33,7 @@ export const brokerLayers = [
   ['counters'],
   ['controller', 'replication', 'membership', 'authentication', 'authorization', 'quotas'],
   ['coordinator'],
-  ['groups', 'transactions', 'fetch', 'produce', 'queues'],
+  ['groups', 'transactions', 'share-state', 'fetch', 'produce', 'queues'],
   ['handlers'],
   ['connections'],
   ['rules'],

@@ -287,6 +287,8 @@ export class Broker {
     this.#parts.transactions.stop()
     this.#parts.verifier.stop()
     this.#parts.shareState.stop()
+    this.#parts.shareProgress.stop()
+    this.#parts.shareCoordinator.stop()
     partitions.stop()
     await this.#until((done) => this.#clients.close(done))
     // On a full disk the previous checkpoint stays. That is safe, because a lower high watermark soon catches up.
@@ -315,12 +317,14 @@ export class Broker {
     const { quorum, controller, partitions, groups, transactions, verifier, producerIds, fetchSessions } = this.#parts
     for (const part of [quorum, controller, partitions, groups, transactions, verifier, producerIds, fetchSessions])
       part.checkBetweenEvents()
+    this.#parts.shareCoordinator.checkBetweenEvents()
   }
 
   /** Asserts that no component still runs or has a request without a response. */
   #checkStopped(): void {
     const { quorum, controller, partitions, groups, transactions, verifier } = this.#parts
     for (const part of [quorum, controller, partitions, groups, transactions, verifier]) part.checkStopped()
+    this.#parts.shareCoordinator.checkStopped()
   }
 
   async #controlledShutdown(): Promise<void> {

@@ -16,8 +16,6 @@ import type { NodeSasl } from './config/sasl/node-sasl.ts'
 import { Controller } from './controller/controller.ts'
 import { ProducerIds } from './controller/producer-ids.ts'
 import { Refusal } from './controller/refusal.ts'
-import { InternalTopic } from './coordinator/internal-topic.ts'
-import { internalTopics } from './coordinator/internal-topics.ts'
 import { ShareStateClient } from './coordinator/share-state-client.ts'
 import { Counters } from './counters/counters.ts'
 import { ByteBudget } from './delayed/byte-budget.ts'
@@ -45,6 +43,8 @@ import { VoterLinks } from './quorum/voters/voter-links.ts'
 import { ClientQuotas } from './quotas/client-quotas.ts'
 import { Partitions, type PartitionsOptions } from './replication/partitions.ts'
 import type { Rules } from './rules.ts'
+import { ShareCoordinator } from './share-state/share-coordinator.ts'
+import { ShareProgress } from './share-state/share-progress.ts'
 import { Transactions } from './transactions/transactions.ts'
 import { TransactionVerifier } from './transactions/verification/verifier.ts'
 
@@ -156,7 +156,10 @@ export function makeParts(options: PartsOptions): Parts {
   return Object.assign(parts, coordinatorsOf(parts))
 }
 
-type Coordinators = Pick<Parts, 'groups' | 'transactions' | 'verifier' | 'shareState' | 'queues'>
+type Coordinators = Pick<
+  Parts,
+  'groups' | 'transactions' | 'verifier' | 'shareState' | 'shareCoordinator' | 'shareProgress' | 'queues'
+>
 
 function controllerOf(
   { world, observer, settings, place, rules, directory, beforeApply }: PartsOptions,
@@ -271,13 +274,15 @@ function coordinatorsOf(parts: Parts): Coordinators {
     hasFellowVoters: place.isController && !isOnlyController(place),
     askController: linksOf(() => parts).askController,
   }
+  const shareCoordinator = new ShareCoordinator(shared)
   const shareState = new ShareStateClient({
     clock: world.clock,
     nodeId: parts.nodeId,
-    topic: new InternalTopic(internalTopics.shareState, shared),
+    topic: shareCoordinator.topic,
     channel: brokerChannelOf(parts),
   })
-  const groups = new Groups(shared)
+  const shareProgress = new ShareProgress(image, shareState, brokerChannelOf(parts))
+  const groups = new Groups({ shareState, ...shared })
   const transactions = new Transactions({ producerIds, ...shared, channel: brokerChannelOf(parts) })
   const verifier = new TransactionVerifier({
     clock: world.clock,
@@ -289,7 +294,15 @@ function coordinatorsOf(parts: Parts): Coordinators {
     sizes: world.sizes,
     coordinators: transactions.topic,
   })
-  return { groups, transactions, verifier, shareState, queues: queuesOf(parts, shareState) }
+  return {
+    groups,
+    transactions,
+    verifier,
+    shareCoordinator,
+    shareProgress,
+    shareState,
+    queues: queuesOf(parts, shareState),
+  }
 }
 
 /** Creates a channel with connections of its own to the other brokers. */

@@ -11,6 +11,7 @@ import { type ControllerRules, controllerRules } from './controller/rules.ts'
 import { type CoordinatorRules, coordinatorRules } from './coordinator/rules.ts'
 import { type OffsetsRules, offsetsRules } from './groups/offsets/rules.ts'
 import { type GroupRules, groupRules } from './groups/rules.ts'
+import { type ShareGroupRules, shareGroupRules } from './groups/share/rules.ts'
 import { type LogRules, logRules } from './log/rules.ts'
 import { type MetadataRules, metadataRules } from './metadata/rules.ts'
 import { type QueueRules, queueRules } from './queues/rules.ts'
@@ -18,6 +19,7 @@ import { type QuorumRules, quorumRules } from './quorum/rules.ts'
 import { type SnapshotRules, snapshotRules } from './quorum/snapshots/rules.ts'
 import { type QuotaRules, quotaRules } from './quotas/rules.ts'
 import { type ReplicationRules, replicationRules } from './replication/rules.ts'
+import { type ShareStateRules, shareStateRules } from './share-state/rules.ts'
 import { type TransactionRules, transactionRules } from './transactions/rules.ts'
 import { type VerificationRules, verificationRules } from './transactions/verification/rules.ts'
 
@@ -35,6 +37,8 @@ export interface Rules {
   readonly snapshots: SnapshotRules
   readonly metadata: MetadataRules
   readonly replication: ReplicationRules
+  readonly shareGroups: ShareGroupRules
+  readonly shareState: ShareStateRules
   readonly transactions: TransactionRules
   readonly verification: VerificationRules
 }
@@ -54,6 +58,8 @@ export const correctRules: Rules = {
   snapshots: snapshotRules,
   metadata: metadataRules,
   replication: replicationRules,
+  shareGroups: shareGroupRules,
+  shareState: shareStateRules,
   transactions: transactionRules,
   verification: verificationRules,
 }

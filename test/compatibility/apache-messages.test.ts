@@ -16,6 +16,7 @@ import { defaultPrincipalData } from '../../src/protocol/messages/58-envelope.ts
 import { metadataRecords } from '../../src/protocol/metadata-records/table.ts'
 import { quorumControlRecords } from '../../src/protocol/quorum-control-records.ts'
 import { hasVersion, type Message } from '../../src/protocol/schema.ts'
+import { shareRecords } from '../../src/protocol/share-records/table.ts'
 import { transactionLogKey, transactionLogValue } from '../../src/protocol/transaction-records.ts'
 import { apacheKafka, NEWEST_KAFKA, output } from '../support/processes/commands.ts'
 import { arbitraryMessage } from '../support/protocol/arbitrary-message.ts'
@@ -37,6 +38,9 @@ const messages: readonly (readonly [string, Message])[] = [
   ...Object.values(groupRecords)
     .flatMap(({ key, value }): readonly Message[] => [key, value])
     .map((schema) => [`coordinator.group.generated.${schema.name}`, schema] as const),
+  ...Object.values(shareRecords)
+    .flatMap(({ key, value }): readonly Message[] => [key, value])
+    .map((schema) => [`coordinator.share.generated.${schema.name}`, schema] as const),
   ['coordinator.transaction.generated.TransactionLogKey', transactionLogKey],
   ['coordinator.transaction.generated.TransactionLogValue', transactionLogValue],
 ]

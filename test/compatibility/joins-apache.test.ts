@@ -35,7 +35,7 @@ describe.skipIf(apacheKafka === undefined)(
         },
         onLogLine: (_level, message) => lines.push(message),
       })
-      expect(lines).toContainEqual(expect.stringMatching(/does not implement.*: .*transaction\.version=2/))
+      expect(lines).toContainEqual(expect.stringMatching(/does not implement.*: .*streams\.version=1/))
 
       await apache.tool('topics', '--create', '--topic', 'orders', '--replica-assignment', String(ID))
       const client = new Client(life, { bootstrap: [{ host: '127.0.0.1', port: apache.port }], clientId: 'joins' })

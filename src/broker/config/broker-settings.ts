@@ -87,9 +87,13 @@ export class BrokerSettings {
     if (isValid(longest) && this.value(queued) > 0 && this.value(queued) < this.value(longest)) {
       messages.push(`${shown(queued)} is less than ${shown(longest)}, so the largest request would not fit`)
     }
-    const [interval, session] = ['group.consumer.heartbeat.interval.ms', 'group.consumer.session.timeout.ms'] as const
-    if (isValid(interval) && isValid(session) && this.value(interval) >= this.value(session)) {
-      messages.push(`${shown(interval)} must be less than ${shown(session)}, or members expire between two heartbeats`)
+    for (const type of ['consumer', 'share'] as const) {
+      const [interval, session] = [`group.${type}.heartbeat.interval.ms`, `group.${type}.session.timeout.ms`] as const
+      if (isValid(interval) && isValid(session) && this.value(interval) >= this.value(session)) {
+        messages.push(
+          `${shown(interval)} must be less than ${shown(session)}, or members expire between two heartbeats`,
+        )
+      }
     }
     const protocols = 'group.coordinator.rebalance.protocols'
     if (!this.value(protocols).includes('classic')) messages.push(`${shown(protocols)} must include classic`)

@@ -16,8 +16,7 @@ type Bound = Extract<
 
 export type GroupResourceSettingName =
   | keyof typeof sharePartitionOverrides
-  | 'consumer.session.timeout.ms'
-  | 'consumer.heartbeat.interval.ms'
+  | `${'consumer' | 'share'}.${'session.timeout' | 'heartbeat.interval'}.ms`
 
 export interface GroupResourceSetting extends Setting {
   readonly name: GroupResourceSettingName
@@ -46,6 +45,26 @@ const table = {
     atLeast: 'group.consumer.min.heartbeat.interval.ms',
     atMost: 'group.consumer.max.heartbeat.interval.ms',
     doc: 'How often members of this group send heartbeats.',
+  },
+  'share.session.timeout.ms': {
+    name: 'share.session.timeout.ms',
+    type: 'int',
+    default: 45_000,
+    min: 1,
+    synonym: 'group.share.session.timeout.ms',
+    atLeast: 'group.share.min.session.timeout.ms',
+    atMost: 'group.share.max.session.timeout.ms',
+    doc: 'How long a member of this share group may go without a heartbeat before it is removed.',
+  },
+  'share.heartbeat.interval.ms': {
+    name: 'share.heartbeat.interval.ms',
+    type: 'int',
+    default: 5000,
+    min: 1,
+    synonym: 'group.share.heartbeat.interval.ms',
+    atLeast: 'group.share.min.heartbeat.interval.ms',
+    atMost: 'group.share.max.heartbeat.interval.ms',
+    doc: 'How often members of this share group send heartbeats.',
   },
   ...sharePartitionOverrides,
 } as const satisfies Readonly<Record<GroupResourceSettingName, GroupResourceSetting>>

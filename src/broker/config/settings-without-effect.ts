@@ -22,6 +22,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'queued.max.requests': { type: 'int', default: 500, min: 1 },
       'group.coordinator.background.threads': { type: 'int', default: 2 },
       'group.consumer.assignor.offload.enable': { type: 'boolean', default: true },
+      'group.share.assignor.offload.enable': { type: 'boolean', default: true },
     },
   },
   {
@@ -80,21 +81,36 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
   {
     because: 'internal.coordinator.load.bytes sets the size of reads for all coordinators',
     settings: {
+      'share.coordinator.load.buffer.size': { type: 'int', default: 5_242_880, min: 1 },
       'transaction.state.log.load.buffer.size': { type: 'int', default: 5_242_880, min: 1 },
     },
   },
   {
-    because: 'share groups are not supported',
+    because: 'the feature share.version enables share groups',
+    settings: {
+      'group.share.enable': { type: 'boolean', default: false },
+    },
+  },
+  {
+    because: 'share groups always use the simple assignor and the share coordinator',
     settings: {
       'group.share.assignors': { type: 'list', default: 'simple' },
-      'group.share.enable': { type: 'boolean', default: false },
-      'group.share.initialize.retry.interval.ms': { type: 'int', default: 30_000, min: 1 },
       'group.share.persister.class.name': {
         type: 'string',
         default: 'org.apache.kafka.server.share.persister.DefaultStatePersister',
       },
+    },
+  },
+  {
+    because: 'the next heartbeat retries an initialization that has failed',
+    settings: {
+      'group.share.initialize.retry.interval.ms': { type: 'int', default: 30_000, min: 1 },
+    },
+  },
+  {
+    because: 'the share coordinator appends each change at once, without compression',
+    settings: {
       'share.coordinator.append.linger.ms': { type: 'int', default: -1, min: -1 },
-      'share.coordinator.load.buffer.size': { type: 'int', default: 5_242_880, min: 1 },
       'share.coordinator.state.topic.compression.codec': { type: 'int', default: 0 },
     },
   },
@@ -276,8 +292,11 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     because: 'only large groups defer their assignment, by at most a second',
     settings: {
       'group.consumer.assignment.interval.ms': { type: 'int', default: 1000 },
+      'group.share.assignment.interval.ms': { type: 'int', default: 1000 },
       'group.consumer.max.assignment.interval.ms': { type: 'int', default: 15_000 },
+      'group.share.max.assignment.interval.ms': { type: 'int', default: 15_000 },
       'group.consumer.min.assignment.interval.ms': { type: 'int', default: 0 },
+      'group.share.min.assignment.interval.ms': { type: 'int', default: 0 },
     },
   },
   {
@@ -295,6 +314,7 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
       'producer.id.expiration.check.interval.ms': { type: 'int', default: 600_000, min: 1 },
       'server.max.startup.time.ms': { type: 'long', default: Number.MAX_SAFE_INTEGER, min: 0 },
       'group.coordinator.cached.buffer.max.bytes': { type: 'int', default: 1_048_588 },
+      'share.coordinator.cached.buffer.max.bytes': { type: 'int', default: 1_048_588 },
     },
   },
 ]

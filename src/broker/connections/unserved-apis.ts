@@ -3,11 +3,10 @@
 const purposes: Readonly<Record<string, readonly number[]>> = {
   'delegation tokens': [38, 39, 40, 41],
   'client metrics': [71, 72],
-  'share groups': [76, 77, 83, 84, 85, 86, 87, 90, 91, 92],
   'streams groups': [88, 89],
 }
 
-/** Returns a text such as `share groups (API 76)`, or only the number for an unknown key. */
+/** Returns a text such as `streams groups (API 88)`, or only the number for an unknown key. */
 export function purposeOfApi(apiKey: number): string {
   const purpose = Object.entries(purposes).find(([, keys]) => keys.includes(apiKey))?.[0]
   return purpose === undefined ? `API ${apiKey}` : `${purpose} (API ${apiKey})`

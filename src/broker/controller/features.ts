@@ -2,7 +2,7 @@
  * Upgrades and downgrades finalized feature levels, atomically for each request. samsa, every registered broker and
  * every controller must support the level, and all controllers must have registered. KIP-584, KIP-1022.
  *
- * A feature that samsa does not implement can be downgraded but not upgraded. kraft.version cannot be downgraded. Its
+ * A level that samsa does not implement can be left but not entered. kraft.version cannot be downgraded. Its
  * upgrade is a voter set in a batch of its own, which may be committed without the rest of the request, as in Kafka.
  */
 
@@ -94,7 +94,7 @@ function updateProblem({ state, options }: Controller, update: FeatureUpdate): s
   const own = SUPPORTED_FEATURES.find(({ name }) => name === feature)
   if (own === undefined) return 'This controller does not support this feature.'
   const unsupported =
-    supportProblem(level, 'This controller', own.isServed ? own : { min: 0, max: now }) ??
+    supportProblem(level, 'This controller', { min: own.min, max: Math.max(own.servedMax ?? own.max, now) }) ??
     firstProblem(level, feature, registeredBrokers(state)) ??
     firstProblem(level, feature, registeredControllers(state)) ??
     silentProblem(state, options.otherVoters?.() ?? [])

@@ -33,7 +33,7 @@ export interface CoordinatorOptions<S extends Shard> {
   /** How long a write may wait to be committed before it fails with COORDINATOR_NOT_AVAILABLE. */
   readonly commitTimeoutMs: () => number
   /** Creates an empty shard. It may use `log` once `started` has been called. */
-  readonly newShard: (log: ShardLog) => S
+  readonly newShard: (log: ShardLog, partition: Partition) => S
   /** Gets the duration of each load, if the node is monitored. */
   readonly loadMs?: Recent | undefined
 }

@@ -62,3 +62,4 @@ export const internalTopics = {
 
 export const OFFSETS_TOPIC = internalTopics.offsets.name
 export const TRANSACTIONS_TOPIC = internalTopics.transactions.name
+export const SHARE_STATE_TOPIC = internalTopics.shareState.name

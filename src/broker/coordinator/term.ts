@@ -31,7 +31,7 @@ export interface TermOptions<S extends Shard> {
   readonly settings: BrokerSettings
   readonly rules: CoordinatorRules
   readonly topic: InternalTopicKind
-  readonly newShard: (log: ShardLog) => S
+  readonly newShard: (log: ShardLog, partition: Partition) => S
   /** How long a write may wait to be committed before it fails. */
   readonly commitTimeoutMs: () => number
   /** Completes the delayed operations that an append may have unblocked, such as fetches of followers. */
@@ -71,7 +71,7 @@ export class Term<S extends Shard> implements ShardLog {
     this.#partition = partition
     this.#since = partition.ledSince
     this.name = `${partition.topic}-${partition.index}`
-    this.shard = options.newShard(this)
+    this.shard = options.newShard(this, partition)
   }
 
   /** Whether this broker has led the partition since the term started. */

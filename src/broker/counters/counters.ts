@@ -56,6 +56,7 @@ export class Counters {
   /** How long the coordinators took to load a partition. */
   readonly groupLoadMs: Recent
   readonly transactionLoadMs: Recent
+  readonly shareStateLoadMs: Recent
   readonly transactionTimeouts: Recent
   /** From the decision to commit a transaction until all its markers are written. */
   readonly transactionCommitMs: Recent
@@ -64,6 +65,8 @@ export class Counters {
   isrExpansions = 0
   /** The unclean elections that were committed while this node was the active controller. */
   uncleanElections = 0
+  shareRebalances = 0
+  shareStateWrites = 0
   readonly #options: CountersOptions
   readonly #connections = new Map<string, ConnectionCounts>()
 
@@ -73,6 +76,7 @@ export class Counters {
     this.quorum = new QuorumCounts(options.clock)
     this.groupLoadMs = new Recent(options.clock)
     this.transactionLoadMs = new Recent(options.clock)
+    this.shareStateLoadMs = new Recent(options.clock)
     this.transactionTimeouts = new Recent(options.clock)
     this.transactionCommitMs = new Recent(options.clock)
   }

@@ -16,3 +16,18 @@ export function whenAll<T>(
   for (const item of items) start(item, finished)
   finished()
 }
+
+/** As `whenAll`, for operations that have a result. `done` receives the results in the order of the items. */
+export function collectAll<T, R>(
+  items: readonly T[],
+  start: (item: T, finished: (result: R) => void) => void,
+  done: (results: readonly R[]) => void,
+): void {
+  const results = new Array<R>(items.length)
+  const startAt = (index: number, finished: () => void): void =>
+    start(items[index]!, (result) => {
+      results[index] = result
+      finished()
+    })
+  whenAll([...items.keys()], startAt, () => done(results))
+}

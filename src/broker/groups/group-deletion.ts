@@ -12,6 +12,7 @@ import { encoded } from './records/encoded.ts'
  * deleted.
  */
 export function deleteGroup(shard: GroupShard, groupId: string, done: Written): void {
+  if (shard.shares.has(groupId)) return shard.shares.states.deleteGroup(groupId, done)
   // Clients do not retry these errors, so they must not follow from records that a failover can still remove.
   const refuse = (code: ErrorCode): void =>
     shard.log.whenCommitted((error) => done(error === errorCode.NONE ? code : error))

@@ -1,5 +1,5 @@
 /**
- * A kind of group: classic, consumer (KIP-848), or simple (only offsets). Each shard has a table with one object of each kind,
+ * A kind of group: classic, consumer (KIP-848), share, or simple (only offsets). Each shard has a table with one object of each kind,
  * which holds the shard's groups of that kind. Offsets, listing and deletion work through this interface.
  */
 

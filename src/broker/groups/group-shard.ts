@@ -2,7 +2,7 @@
  * The state of one partition of `__consumer_offsets`: its groups with their members and offsets.
  *
  * Each group belongs to one kind of the table `#kinds`. A consumer group (KIP-848) can have members of both protocols. Records of
- * share groups and streams groups are ignored and stay in the log.
+ * streams groups are ignored and stay in the log.
  */
 
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
@@ -22,6 +22,8 @@ import { OffsetUpkeep } from './offsets/offset-upkeep.ts'
 import { ReplicatedOffsets } from './offsets/replicated-offsets.ts'
 import type { OffsetsRules } from './offsets/rules.ts'
 import { UnreadableRecords } from './records/unreadable-records.ts'
+import { isShareGroupRecord } from './share/share-group.ts'
+import type { ShareGroups } from './share-groups.ts'
 import { SimpleGroups } from './simple-groups.ts'
 
 export interface GroupShardOptions {
@@ -32,6 +34,7 @@ export interface GroupShardOptions {
   readonly image: MetadataImage
   readonly newClassic: (log: ShardLog, hasOffsets: (groupId: string) => boolean) => ClassicGroups
   readonly newConsumers: (log: ShardLog, becameClassic: ConsumerGroupsOptions['becameClassic']) => ConsumerGroups
+  readonly newShares: (log: ShardLog, isTaken: (groupId: string) => boolean) => ShareGroups
 }
 
 export class GroupShard implements Shard {
@@ -40,6 +43,7 @@ export class GroupShard implements Shard {
   readonly replicatedOffsets: ReplicatedOffsets
   readonly classic: ClassicGroups
   readonly consumers: ConsumerGroups
+  readonly shares: ShareGroups
   readonly upkeep: OffsetUpkeep
   readonly #rules: OffsetsRules
   readonly #simple: SimpleGroups
@@ -61,7 +65,8 @@ export class GroupShard implements Shard {
     this.#simple = new SimpleGroups(this.offsets)
     this.classic = options.newClassic(log, (group) => this.#simple.has(group))
     this.consumers = options.newConsumers(log, (groupId, group) => this.classic.takeOver(groupId, group))
-    this.#kinds = [this.consumers, this.classic, this.#simple]
+    this.shares = options.newShares(log, (group) => !this.shares.has(group) && this.has(group))
+    this.#kinds = [this.shares, this.consumers, this.classic, this.#simple]
     this.upkeep = new OffsetUpkeep({
       kindOf: (group) => this.kindOf(group),
       ...options,
@@ -81,6 +86,7 @@ export class GroupShard implements Shard {
       return this.classic.apply(group, record.value)
     }
     if (isConsumerGroupRecord(record)) return this.#applyToConsumers(record)
+    if (isShareGroupRecord(record)) return this.shares.apply(record)
     const { offset: recordOffset, producerId } = logged
     const value = record.value === null ? undefined : offsetFrom(record.value, recordOffset)
     const isPending = producerId >= 0 && value !== undefined
@@ -121,6 +127,7 @@ export class GroupShard implements Shard {
   checkBetweenEvents(): void {
     this.classic.checkBetweenEvents()
     this.consumers.checkBetweenEvents()
+    this.shares.checkBetweenEvents()
   }
 
   checkStopped(): void {

@@ -21,6 +21,8 @@ import { GroupShard, type GroupShardOptions } from './group-shard.ts'
 import { GroupReporter } from './members/group-reporter.ts'
 import type { OffsetsRules } from './offsets/rules.ts'
 import type { GroupRules } from './rules.ts'
+import type { ShareGroupRules } from './share/rules.ts'
+import { ShareGroups, type ShareGroupsOptions } from './share-groups.ts'
 
 export interface GroupsOptions {
   readonly world: World
@@ -30,12 +32,14 @@ export interface GroupsOptions {
     readonly coordinator: CoordinatorRules
     readonly offsets: OffsetsRules
     readonly groups: GroupRules
+    readonly shareGroups: ShareGroupRules
   }
   readonly image: MetadataImage
   readonly partitions: Partitions
   /** Whether this node is one of several voters of the quorum. */
   readonly hasFellowVoters: boolean
   readonly askController: AskController
+  readonly shareState: ShareGroupsOptions['shareState']
   readonly counters?: Counters | undefined
 }
 
@@ -61,6 +65,7 @@ export class Groups {
       rules: rules.offsets,
       newClassic: (log, hasOffsets) => new ClassicGroups({ log, ...ofMembers, hasOffsets }),
       newConsumers: (log, becameClassic) => new ConsumerGroups({ log, ...ofMembers, becameClassic }),
+      newShares: (log, isTaken) => new ShareGroups({ log, ...ofMembers, rules: rules.shareGroups, isTaken }),
     }
     this.#coordinator = new Coordinator({
       topic: internalTopics.offsets,
@@ -74,7 +79,10 @@ export class Groups {
       if (removedTopics.length > 0) this.#topicsRemoved(new Set(removedTopics.map(({ name }) => name)))
       const hasGrown = changedPartitions.some(({ before }) => before === undefined)
       if (!hasGrown && createdTopics.length + removedTopics.length === 0) return
-      for (const { consumers } of this.#coordinator.shards()) consumers.topicsChanged(createdTopics.length > 0)
+      for (const { consumers, shares } of this.#coordinator.shards()) {
+        consumers.topicsChanged(createdTopics.length > 0)
+        shares.topicsChanged()
+      }
     })
   }
 

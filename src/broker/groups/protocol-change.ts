@@ -1,7 +1,7 @@
 /**
  * Routes the requests of members by the type of their group. The first member that uses the consumer protocol upgrades
  * a classic group, and the group is downgraded when the last such member leaves (see `mixed/`). An empty group takes
- * the protocol of the next member that joins. Committed offsets are kept in all cases.
+ * the protocol of the next member that joins. Committed offsets are kept in all cases. A share group refuses both protocols.
  */
 
 import { errorCode } from '../../protocol/errors.ts'
@@ -21,14 +21,14 @@ import type { GroupShard } from './group-shard.ts'
 
 /** Handles ConsumerGroupHeartbeat. */
 export function takeHeartbeat(
-  { classic, consumers }: GroupShard,
+  { classic, consumers, shares }: GroupShard,
   groupId: string,
   heartbeat: Heartbeat,
   answered: (answer: HeartbeatAnswer) => void,
 ): void {
   const group = consumers.has(groupId) ? undefined : classic.get(groupId)
-  if (group === undefined) return consumers.heartbeat(groupId, heartbeat, answered)
-  if (heartbeat.memberEpoch !== 0) {
+  if (group === undefined && !shares.has(groupId)) return consumers.heartbeat(groupId, heartbeat, answered)
+  if (group === undefined || heartbeat.memberEpoch !== 0) {
     return answered(refused(errorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a consumer group.`).answer)
   }
   consumers.takeOver(groupId, group, heartbeat, answered)
@@ -36,11 +36,12 @@ export function takeHeartbeat(
 }
 
 export function takeJoin(
-  { classic, consumers }: GroupShard,
+  { classic, consumers, shares }: GroupShard,
   groupId: string,
   request: JoinRequest,
   answered: (answer: JoinAnswer) => void,
 ): void {
+  if (shares.has(groupId)) return answered(failedJoin(errorCode.INCONSISTENT_GROUP_PROTOCOL))
   const group = consumers.get(groupId)
   if (group !== undefined && group.members.size > 0) return consumers.join(groupId, request, answered)
   // A new member replaces the empty consumer group. A member that already has an id gets UNKNOWN_MEMBER_ID.

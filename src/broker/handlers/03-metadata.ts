@@ -16,7 +16,7 @@ import type { MetadataRequest, MetadataResponseInput } from '../../protocol/mess
 import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
 import { clusterOperations } from '../authorization/access.ts'
 import { isInternalTopic, topicNameProblem } from '../controller/topic-name.ts'
-import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../coordinator/internal-topics.ts'
+import { OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../coordinator/internal-topics.ts'
 import { endpointAt } from '../metadata/broker-image.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
 import { forwardBody } from './forwarding.ts'
@@ -170,12 +170,11 @@ function liveBrokers({ image }: Services, listener: string): MetadataResponseInp
 
 /** Creates topics with the controller's defaults, without waiting. The client retries until they exist. */
 function autoCreate(services: Services, context: RequestContext, names: readonly string[]): void {
-  const { channel, groups, transactions, authorizer } = services
+  const { channel, groups, transactions, shareCoordinator, authorizer } = services
   if (names.includes(OFFSETS_TOPIC)) groups.topic.create()
   if (names.includes(TRANSACTIONS_TOPIC)) transactions.topic.create()
-  const creatable = names.filter(
-    (name) => topicNameProblem(name) === undefined && name !== OFFSETS_TOPIC && name !== TRANSACTIONS_TOPIC,
-  )
+  if (names.includes(SHARE_STATE_TOPIC)) shareCoordinator.topic.create()
+  const creatable = names.filter((name) => topicNameProblem(name) === undefined && !isInternalTopic(name))
   if (creatable.length === 0 || channel.pending >= AUTO_CREATIONS_MAX) return
   const topics = creatable.map((name) => ({
     name,

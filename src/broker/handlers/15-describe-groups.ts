@@ -44,7 +44,7 @@ function describe(
   if (typeof shard === 'number') return { ...unknown, errorCode: shard }
   const group = shard.classic.get(groupId)
   if (group !== undefined) return { groupId, errorCode: errorCode.NONE, ...describeGroup(group) }
-  const isNew = shard.consumers.has(groupId)
+  const isNew = shard.consumers.has(groupId) || shard.shares.has(groupId)
   if (shard.has(groupId) && !isNew) return { ...unknown, errorCode: errorCode.NONE, groupState: 'Empty' }
   const hasNotFound = apiVersion >= NOT_FOUND_SINCE
   const errorMessage = `Group ${shortened(groupId)} ${isNew ? 'is not a classic group.' : 'not found.'}`

@@ -11,7 +11,7 @@
 import { apis } from '../../protocol/apis.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { WriteTxnMarkersRequest } from '../../protocol/messages/27-write-txn-markers.ts'
-import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../coordinator/internal-topics.ts'
+import { OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../coordinator/internal-topics.ts'
 import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
 import { REQUEST_TIMEOUT_MS } from '../membership/broker-channel.ts'
 import { type Appended, ProduceOperation } from '../produce/produce-operation.ts'
@@ -84,7 +84,7 @@ function writesOf({ markers }: WriteTxnMarkersRequest): readonly Write[] {
 function writeProblem({ partitions }: Services, { marker, topic, index }: Write): ErrorCode | undefined {
   if (partitions.get(topic, index) === undefined) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
   if (marker.producerId < 0 || marker.producerEpoch < 0) return errorCode.INVALID_REQUEST
-  return topic === TRANSACTIONS_TOPIC ? errorCode.INVALID_TOPIC_EXCEPTION : undefined
+  return topic === TRANSACTIONS_TOPIC || topic === SHARE_STATE_TOPIC ? errorCode.INVALID_TOPIC_EXCEPTION : undefined
 }
 
 function append({ partitions }: Services, { marker, topic, index }: Write): Appended | Write['outcome'] {

@@ -10,34 +10,21 @@ import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { ConsumerGroupHeartbeatRequest } from '../../protocol/messages/68-consumer-group-heartbeat.ts'
 import { uuidFromBytes } from '../../protocol/uuid.ts'
 import { drawBytes } from '../../world/random.ts'
-import { listed } from '../groups/consumer/assignment.ts'
 import { servedAssignors } from '../groups/consumer/assignors/table.ts'
 import { shortened } from '../groups/members/shortened.ts'
 import { takeHeartbeat } from '../groups/protocol-change.ts'
 import { isConsumerProtocolEnabled } from './consumer-protocol.ts'
-import type { Denial } from './needs.ts'
+import { heartbeatNeeds, heartbeatRefusal, heartbeatResponse, isBlank } from './group-heartbeats.ts'
 import { handler } from './services.ts'
 
 /** The first version in which members generate their own ids. KIP-1082. */
 const OWN_IDS_SINCE = 1
 
-const needs = {
-  required: ['Group:Read'],
-  perResource: ['Topic:Describe'],
-  denied: ({ errorCode: code }: Denial) => ({
-    throttleTimeMs: 0,
-    errorCode: code,
-    memberEpoch: 0,
-    heartbeatIntervalMs: 0,
-  }),
-} as const
-
 export const handleConsumerGroupHeartbeat = handler(
   apis.consumerGroupHeartbeat,
-  needs,
+  heartbeatNeeds,
   ({ image, groups, settings, world }, { apiVersion, clientId, remote, access }, request, answer) => {
-    const refuse = (code: ErrorCode, errorMessage: string | null = null): void =>
-      answer({ throttleTimeMs: 0, errorCode: code, errorMessage, memberEpoch: 0, heartbeatIntervalMs: 0 })
+    const refuse = (code: ErrorCode, message?: string): void => answer(heartbeatRefusal(code, message))
     if (!isConsumerProtocolEnabled({ image, settings })) return refuse(errorCode.UNSUPPORTED_VERSION)
     if (request.subscribedTopicNames?.some((topic) => !access.allows('Topic:Describe', topic)))
       return refuse(errorCode.TOPIC_AUTHORIZATION_FAILED)
@@ -61,15 +48,7 @@ export const handleConsumerGroupHeartbeat = handler(
       owned: request.topicPartitions,
       mayDescribe: (topic: string) => access.allowsQuietly('Topic:Describe', topic),
     }
-    takeHeartbeat(shard, groupId, heartbeat, ({ error, message, assignment, ...told }) => {
-      answer({
-        throttleTimeMs: 0,
-        ...told,
-        errorCode: error,
-        errorMessage: message === null ? null : shortened(message),
-        assignment: assignment === undefined ? null : { topicPartitions: listed(assignment) },
-      })
-    })
+    takeHeartbeat(shard, groupId, heartbeat, (result) => answer(heartbeatResponse(result)))
   },
 )
 
@@ -101,8 +80,4 @@ function validationError(request: ConsumerGroupHeartbeatRequest, apiVersion: num
   if (topicPartitions?.length !== 0) return 'TopicPartitions must be empty when (re-)joining.'
   if (request.subscribedTopicNames !== null || request.subscribedTopicRegex !== null) return undefined
   return 'Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.'
-}
-
-function isBlank(text: string | null): boolean {
-  return text?.trim() === ''
 }

@@ -8,10 +8,10 @@ import { NO_AUTHORIZED_OPERATIONS } from '../../protocol/authorized-operations.t
 import { errorCode } from '../../protocol/errors.ts'
 import type { ConsumerGroupDescribeResponseInput } from '../../protocol/messages/69-consumer-group-describe.ts'
 import type { Access } from '../authorization/access.ts'
-import { type Assignment, listed } from '../groups/consumer/assignment.ts'
+import type { Assignment } from '../groups/consumer/assignment.ts'
 import { servedAssignors } from '../groups/consumer/assignors/table.ts'
 import type { ConsumerGroup, ConsumerMember } from '../groups/consumer/consumer-group.ts'
-import { stateOf } from '../groups/consumer/group-description.ts'
+import { named, stateOf } from '../groups/consumer/group-description.ts'
 import { assignorOf } from '../groups/consumer/target.ts'
 import { shortened } from '../groups/members/shortened.ts'
 import type { MetadataImage } from '../metadata/image.ts'
@@ -93,16 +93,7 @@ function describeMember(member: ConsumerMember, target: Assignment, image: Metad
     memberType: member.classic === null ? memberType.consumer : memberType.classic,
     subscribedTopicNames: member.topics,
     subscribedTopicRegex: member.pattern,
-    assignment: named(member.assigned, image),
-    targetAssignment: named(target, image),
+    assignment: { topicPartitions: named(member.assigned, image) },
+    targetAssignment: { topicPartitions: named(target, image) },
   }
-}
-
-/** Deleted topics are omitted, because they have no name. */
-function named(assignment: Assignment, image: MetadataImage) {
-  const topicPartitions = listed(assignment).flatMap(({ topicId, partitions }) => {
-    const topic = image.topicById(topicId)
-    return topic === undefined ? [] : [{ topicId, topicName: topic.name, partitions }]
-  })
-  return { topicPartitions }
 }

@@ -27,6 +27,8 @@ import type { QuorumNode } from '../quorum/quorum-node.ts'
 import type { VoterLinks } from '../quorum/voters/voter-links.ts'
 import type { ClientQuotas } from '../quotas/client-quotas.ts'
 import type { Partitions } from '../replication/partitions.ts'
+import type { ShareCoordinator } from '../share-state/share-coordinator.ts'
+import type { ShareProgress } from '../share-state/share-progress.ts'
 import type { Transactions } from '../transactions/transactions.ts'
 import type { TransactionVerifier } from '../transactions/verification/verifier.ts'
 import type { Interceptor } from './interceptor.ts'
@@ -55,6 +57,8 @@ export interface Services {
   readonly producerIds: ProducerIds
   readonly partitions: Partitions
   readonly groups: Groups
+  readonly shareCoordinator: ShareCoordinator
+  readonly shareProgress: ShareProgress
   readonly shareState: ShareStateClient
   readonly transactions: Transactions
   readonly verifier: TransactionVerifier

@@ -71,11 +71,17 @@ import { handleControllerRegistration } from './70-controller-registration.ts'
 import { handleAssignReplicasToDirs } from './73-assign-replicas-to-dirs.ts'
 import { handleListConfigResources } from './74-list-config-resources.ts'
 import { handleDescribeTopicPartitions } from './75-describe-topic-partitions.ts'
+import { handleShareGroupHeartbeat } from './76-share-group-heartbeat.ts'
+import { handleShareGroupDescribe } from './77-share-group-describe.ts'
 import { handleShareFetch } from './78-share-fetch.ts'
 import { handleShareAcknowledge } from './79-share-acknowledge.ts'
 import { handleAddRaftVoter } from './80-add-raft-voter.ts'
 import { handleRemoveRaftVoter } from './81-remove-raft-voter.ts'
 import { handleUpdateRaftVoter } from './82-update-raft-voter.ts'
+import { shareStateHandlers } from './83-share-group-state.ts'
+import { handleDescribeShareGroupOffsets } from './90-describe-share-group-offsets.ts'
+import { handleAlterShareGroupOffsets } from './91-alter-share-group-offsets.ts'
+import { handleDeleteShareGroupOffsets } from './92-delete-share-group-offsets.ts'
 import { handleUnregisterController } from './94-unregister-controller.ts'
 import type { Handler, HandlerTable } from './services.ts'
 import { traced } from './traced-decisions.ts'
@@ -128,6 +134,12 @@ const brokerHandlers: HandlerTable = tableOf([
   handleDeleteGroups,
   handleConsumerGroupHeartbeat,
   handleConsumerGroupDescribe,
+  handleShareGroupHeartbeat,
+  handleShareGroupDescribe,
+  ...shareStateHandlers,
+  handleDescribeShareGroupOffsets,
+  handleAlterShareGroupOffsets,
+  handleDeleteShareGroupOffsets,
   apiVersionsHandler(() => apisOf(brokerHandlers)),
   ...saslHandlers,
   handleDescribeUserScramCredentials,

@@ -1,8 +1,8 @@
 /**
  * The features that a cluster can finalize, and the release names for the levels of `metadata.version`.
  *
- * A feature is _served_ if samsa implements it; only served features are advertised to clients. The other listed
- * features are accepted and preserved, so that a node can join a cluster that Kafka 4.4 formatted. Unlisted levels are
+ * A level is _served_ if samsa implements it; only served levels are advertised to clients. The other listed
+ * levels are accepted and preserved, so that a node can join a cluster that Kafka 4.4 formatted. Unlisted levels are
  * refused, because they may change the meaning of records. Levels 25 (4.0-IV3) to 29 (4.2-IV1) of metadata.version use
  * the same records, and differ only in the Fetch and ListOffsets versions between brokers. KIP-584, KIP-778, KIP-1022.
  */
@@ -16,7 +16,8 @@ export interface Feature {
   /** 0 means that the feature can be disabled. */
   readonly min: number
   readonly max: number
-  readonly isServed: boolean
+  /** The highest level that samsa implements, if that is below `max`. */
+  readonly servedMax?: number
 }
 
 export const METADATA_VERSION = 'metadata.version'
@@ -34,13 +35,13 @@ export const LEVEL_OF = { cordonedDirectories: 30, aclSubnets: 32, controllerUnr
 
 /** The features that a node accepts and lists in its registration. */
 export const SUPPORTED_FEATURES: readonly Feature[] = [
-  { name: METADATA_VERSION, min: 25, max: 33, isServed: true },
-  { name: ELIGIBLE_LEADER_REPLICAS, min: 0, max: 1, isServed: true },
-  { name: GROUP_VERSION, min: 0, max: 1, isServed: true },
-  { name: KRAFT_VERSION, min: 0, max: KRAFT_VERSIONS.maxSupportedVersion, isServed: true },
-  { name: SHARE_VERSION, min: 0, max: 1, isServed: false },
-  { name: 'streams.version', min: 0, max: 1, isServed: false },
-  { name: TRANSACTION_VERSION, min: 0, max: 2, isServed: true },
+  { name: METADATA_VERSION, min: 25, max: 33 },
+  { name: ELIGIBLE_LEADER_REPLICAS, min: 0, max: 1 },
+  { name: GROUP_VERSION, min: 0, max: 1 },
+  { name: KRAFT_VERSION, min: 0, max: KRAFT_VERSIONS.maxSupportedVersion },
+  { name: SHARE_VERSION, min: 0, max: 2, servedMax: 1 },
+  { name: 'streams.version', min: 0, max: 1, servedMax: 0 },
+  { name: TRANSACTION_VERSION, min: 0, max: 2 },
 ]
 
 /** `SUPPORTED_FEATURES` in the format of broker and controller registrations. */
@@ -51,7 +52,11 @@ export const REGISTERED_FEATURES = SUPPORTED_FEATURES.map(({ name, min, max }) =
 }))
 
 /** The features that are advertised to clients, and that clients can finalize. */
-export const SERVED_FEATURES: readonly Feature[] = SUPPORTED_FEATURES.filter(({ isServed }) => isServed)
+export const SERVED_FEATURES: readonly Feature[] = SUPPORTED_FEATURES.map(({ name, min, max, servedMax = max }) => ({
+  name,
+  min,
+  max: servedMax,
+})).filter(({ max }) => max > 0)
 
 /** The default levels of a new cluster: those of Kafka 4.2, for the served features. */
 export const INITIAL_LEVELS: ReadonlyMap<string, number> = levelsWith(29)
@@ -65,6 +70,8 @@ export function levelsWith(metadataVersion: number): ReadonlyMap<string, number>
   ])
   // From 4.1-IV0 on.
   if (metadataVersion >= 26) levels.set(ELIGIBLE_LEADER_REPLICAS, 1)
+  // From 4.2-IV0 on.
+  if (metadataVersion >= 28) levels.set(SHARE_VERSION, 1)
   return levels
 }
 

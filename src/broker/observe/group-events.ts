@@ -26,6 +26,21 @@ export type CoordinatorEvent = { readonly partition: string } & (
   | { readonly type: 'CoordinatorSettled'; readonly highWatermark: number }
   /** The retention check, or the deletion of a topic, deletes this number of committed offsets. */
   | { readonly type: 'OffsetsExpired'; readonly offsets: number }
+  /**
+   * The share coordinator decided a request for the share partition `id` (`group:topic id:partition`), and responds once that is
+   * committed. The numbers are those of the state afterwards, or −1 if there is none.
+   */
+  | {
+      readonly type: 'ShareStateDecided'
+      readonly id: string
+      readonly operation: 'initialize' | 'read' | 'write' | 'delete' | 'summarize'
+      readonly error: ErrorCode
+      readonly stateEpoch: number
+      readonly leaderEpoch: number
+      readonly startOffset: number
+    }
+  /** The share coordinator starts to delete the records below `offset`. */
+  | { readonly type: 'ShareStatePruned'; readonly offset: number }
 )
 
 /**
@@ -41,7 +56,7 @@ export interface OffsetsVerified {
 
 export type GroupEvent = GroupChange & { readonly group: string }
 
-export type GroupType = 'classic' | 'consumer'
+export type GroupType = 'classic' | 'consumer' | 'share'
 
 export interface MemberIdentity {
   readonly memberId: string
@@ -56,7 +71,7 @@ export type MemberTimeout = 'session' | 'join' | 'sync' | 'rebalance'
 /** `first-rebalance`: a new member waited too long for its first generation. `replacement`: KIP-345. */
 export type RemovalCause = MemberTimeout | 'first-rebalance' | 'leave' | 'size' | 'replacement' | 'write-failure'
 
-/** A decision about one group. In a consumer group, `generation` is the group epoch. */
+/** A decision about one group. In a consumer group or share group, `generation` is the group epoch. */
 export type GroupChange =
   /** A client of a classic group must join again with this id (KIP-394). */
   | { readonly type: 'MemberIdIssued'; readonly memberId: string; readonly clientId: string }

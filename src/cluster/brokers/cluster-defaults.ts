@@ -20,6 +20,8 @@ export function clusterDefaults(brokers: number): Readonly<Record<string, string
     'offsets.topic.replication.factor': String(replicas),
     'transaction.state.log.replication.factor': String(replicas),
     'transaction.state.log.min.isr': String(replicas - 1),
+    'share.coordinator.state.topic.replication.factor': String(replicas),
+    'share.coordinator.state.topic.min.isr': String(replicas - 1),
     // With two brokers, requiring both would tolerate no failure.
     ...(replicas === REPLICAS_MAX ? { 'min.insync.replicas': '2' } : {}),
   }

@@ -5,6 +5,7 @@
  * nothing, and can always continue on the remaining brokers.
  */
 
+import { isInternalTopic } from '../../broker/controller/topic-name.ts'
 import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
 import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
 import type { Client } from '../../client/client.ts'
@@ -134,9 +135,7 @@ export class LeaderFaults {
   /** The partition with the most records is the one that the application is likeliest to use again. */
   async #fullestPartition(topic: string | undefined): Promise<Partition | undefined> {
     const partitions = (await this.#cluster.topics())
-      .filter(({ name }) =>
-        topic === undefined ? name !== OFFSETS_TOPIC && name !== TRANSACTIONS_TOPIC : name === topic,
-      )
+      .filter(({ name }) => (topic === undefined ? !isInternalTopic(name) : name === topic))
       .flatMap(({ name, partitions }) => partitions.map((partition) => ({ topic: name, ...partition })))
     if (partitions.length <= 1) return partitions[0]
     const ends = await this.#admin.offsets(partitions, 'latest')

@@ -64,6 +64,8 @@ const APIS_WITH_GROUPS: readonly ApiName[] = [
   'OffsetDelete',
   'DescribeGroups',
   'ConsumerGroupDescribe',
+  'ShareGroupHeartbeat',
+  'ShareGroupDescribe',
   'DeleteGroups',
   'AddOffsetsToTxn',
   'TxnOffsetCommit',

@@ -2,6 +2,7 @@
 
 import type { MonitoredNode } from '../../broker/broker.ts'
 import type { GroupShard } from '../../broker/groups/group-shard.ts'
+import { count } from '../../broker/groups/members/topic-lists.ts'
 import { labelText } from './family.ts'
 import { HighWatermarks } from './high-watermarks.ts'
 import type { Pace } from './pace.ts'
@@ -17,6 +18,8 @@ export interface OffsetReading {
 export interface GroupsReading {
   /** The number of groups by state, including those that are left out. */
   readonly states: ReadonlyMap<string, number>
+  /** The same for share groups, which are in no other field. */
+  readonly shareStates: ReadonlyMap<string, number>
   readonly groups: readonly { readonly labels: string; readonly members: number }[]
   readonly partitions: readonly OffsetReading[]
   readonly topics: readonly OffsetReading[]
@@ -39,14 +42,16 @@ export async function readGroups(node: MonitoredNode, pace: Pace): Promise<Group
   const shards = node.groups.shards()
   const highWatermarks = new HighWatermarks(node)
   const states = new Map<string, number>()
+  const shareStates = new Map<string, number>()
   const groups = new Map<string, Group>()
   let [entries, omitted] = [0, 0]
   for (const shard of typeof shards === 'number' ? [] : shards) {
     for (const id of shard.ids()) {
       if (pace.isDue) await pace.pause()
       if (!shard.has(id) || groups.has(id)) continue
-      const { groupState } = shard.kindOf(id).summaryOf(id)
-      states.set(groupState, (states.get(groupState) ?? 0) + 1)
+      const { groupState, groupType } = shard.kindOf(id).summaryOf(id)
+      count(groupType === 'share' ? shareStates : states, [groupState], 1)
+      if (groupType === 'share') continue
       if (entries >= ENTRIES_MAX) omitted++
       else {
         const group = await readGroup(shard, id, highWatermarks, pace)
@@ -56,7 +61,7 @@ export async function readGroups(node: MonitoredNode, pace: Pace): Promise<Group
     }
   }
   await highWatermarks.askLeaders()
-  return { states, omitted, ...(await withLag(groups.values(), highWatermarks, pace)) }
+  return { states, shareStates, omitted, ...(await withLag(groups.values(), highWatermarks, pace)) }
 }
 
 async function readGroup(shard: GroupShard, id: string, highWatermarks: HighWatermarks, pace: Pace): Promise<Group> {

@@ -94,6 +94,8 @@ const events: Readonly<Record<BrokerEvent['type'], true>> = {
   CoordinatorWrote: true,
   CoordinatorSettled: true,
   OffsetsExpired: true,
+  ShareStateDecided: true,
+  ShareStatePruned: true,
   OffsetsVerified: true,
   MemberIdIssued: true,
   MemberIdDropped: true,

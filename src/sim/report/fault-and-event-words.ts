@@ -79,6 +79,8 @@ export const eventWords: Readonly<Record<BrokerEvent['type'], string>> = {
   CoordinatorWrote: 'a coordinator wrote records or waited for a commit',
   CoordinatorSettled: 'a coordinator acted on committed records',
   OffsetsExpired: 'committed offsets expired',
+  ShareStateDecided: 'a share coordinator decided a request',
+  ShareStatePruned: 'a share coordinator pruned its log',
   OffsetsVerified: 'the transaction of an offset commit was verified',
   MemberIdIssued: 'a member id was issued',
   MemberIdDropped: 'an unused member id was dropped',

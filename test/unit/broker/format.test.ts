@@ -84,6 +84,7 @@ describe('the levels a cluster begins with', () => {
       ['group.version', 1],
       ['transaction.version', 2],
       ['eligible.leader.replicas.version', 1],
+      ['share.version', 1],
     ])
     const without = new Map([['eligible.leader.replicas.version', 0]])
     expect(chosenLevels(undefined, without).get('eligible.leader.replicas.version')).toBe(0)
@@ -98,7 +99,8 @@ describe('the levels a cluster begins with', () => {
   it.each([
     ['4.5', [], /unknown release 4\.5; supported are: 4\.0, 4\.0-IV3/],
     [undefined, [['metadata.version', 34]], /metadata\.version is set to level 34, and levels 25 to 33 are supported/],
-    [undefined, [['share.version', 1]], /share\.version is set to level 1, which is not supported/],
+    [undefined, [['share.version', 2]], /share\.version is set to level 2, and levels 0 to 1 are supported/],
+    [undefined, [['streams.version', 1]], /streams\.version is set to level 1, which is not supported/],
     [undefined, [['kraft.version', 1]], /kraft\.version/],
     ['4.0', [['metadata.version', 25]], /give only one/],
   ] as const)('are refused where this program cannot serve them: %s %j', (release, features, message) => {

@@ -58,7 +58,7 @@ describe('a record of __consumer_offsets', () => {
   })
 
   it('of a type of another protocol is not decoded', () => {
-    expect(decodeGroupRecord(hex('000a000167'), hex('00000000000100'))).toBeUndefined()
+    expect(decodeGroupRecord(hex('0011000167'), hex('00000000000100'))).toBeUndefined()
   })
 
   it('of a newer version, cut short or with bytes left over is a typed error', () => {

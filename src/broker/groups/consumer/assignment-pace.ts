@@ -13,7 +13,11 @@ const MEMBERS_PER_CHANGE = 10
 
 /** Groups of up to `smallSize` members get a new target with every change. */
 export function defersAssignment(
-  { members, epoch, targetEpoch }: ConsumerGroup,
+  {
+    members,
+    epoch,
+    targetEpoch,
+  }: Pick<ConsumerGroup, 'epoch' | 'targetEpoch'> & { readonly members: { readonly size: number } },
   msSinceAssignment: number,
   smallSize: number,
 ): boolean {

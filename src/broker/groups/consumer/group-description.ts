@@ -1,9 +1,11 @@
-/** The state name of a consumer group, and the validation of offset commits and fetches. */
+/** The state name and assignments of a consumer group as clients see them, and the validation of offset commits and fetches. */
 
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import type { Committer } from '../group-kind.ts'
 import type { GroupRules } from '../rules.ts'
+import { type Assignment, listed } from './assignment.ts'
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
+import type { TopicsOfCluster } from './group-step.ts'
 import { isReconciled } from './reconciling.ts'
 
 /** Kafka's state names. Assigning: a new target is due. Reconciling: some members have not reached their target. */
@@ -44,4 +46,12 @@ export function fetchProblem(
 ): ErrorCode | undefined {
   if (memberId === null && epoch < 0) return undefined
   return epochProblem(group.members.get(memberId ?? ''), epoch, rules)
+}
+
+/** Lists partitions with the names of their topics. Deleted topics are omitted, because they have no name. */
+export function named(assignment: Assignment, topics: TopicsOfCluster) {
+  return listed(assignment).flatMap(({ topicId, partitions }) => {
+    const topic = topics.topicById(topicId)
+    return topic === undefined ? [] : [{ topicId, topicName: topic.name, partitions }]
+  })
 }

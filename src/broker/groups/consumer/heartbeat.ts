@@ -7,7 +7,6 @@
  */
 
 import { errorCode } from '../../../protocol/errors.ts'
-import type { Uuid } from '../../../protocol/uuid.ts'
 import type { GroupChange } from '../../observe/group-events.ts'
 import { areSameProtocols } from '../classic/group-protocols.ts'
 import { identityOf, memberLabel, memberReplaced } from '../members/group-reporter.ts'
@@ -27,7 +26,14 @@ import {
 import { type Identified, identify } from './membership.ts'
 import { patternProblem } from './patterns.ts'
 import { isReconciled, reconciled, reconciliationOf } from './reconciling.ts'
-import { isSameList, type Resubscription, resubscription, subscriptionAfter, topicsReadBy } from './subscriptions.ts'
+import {
+  idsOf,
+  isSameList,
+  type Resubscription,
+  resubscription,
+  subscriptionAfter,
+  topicsReadBy,
+} from './subscriptions.ts'
 import { epochToReach, hashOf, newTarget } from './target.ts'
 
 /** `hasNewTopics`: the cluster's topics may have changed since the group last checked them. */
@@ -206,10 +212,6 @@ function epochWith(
 function replacement(group: ConsumerGroup, { member, replacedId }: Identified): readonly ConsumerGroupRecordInput[] {
   if (replacedId === undefined) return []
   return [...memberTombstones(group.id, replacedId), targetRecord(group.id, member.id, group.targetOf(replacedId))]
-}
-
-function idsOf(names: Iterable<string>, topics: TopicsOfCluster): ReadonlySet<Uuid> {
-  return new Set(Array.from(names).flatMap((name) => topics.topic(name)?.id ?? []))
 }
 
 function isSameSubscriber(one: ConsumerMember, other: ConsumerMember): boolean {

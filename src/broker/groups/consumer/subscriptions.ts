@@ -1,8 +1,10 @@
 /** The subscriptions of members: the topics that they name, and those that their patterns match. */
 
+import type { Uuid } from '../../../protocol/uuid.ts'
 import { count } from '../members/topic-lists.ts'
 import type { ConsumerGroup, ConsumerGroupRecordInput, Subscriber } from './consumer-group.ts'
 import { patternTombstone } from './group-records.ts'
+import type { TopicsOfCluster } from './group-step.ts'
 
 type Matches = ConsumerGroup['matches']
 
@@ -63,4 +65,9 @@ export function subscriptionAfter(
 
 export function isSameList(one: readonly string[], other: readonly string[]): boolean {
   return one === other || (one.length === other.length && one.every((each, place) => each === other[place]))
+}
+
+/** The ids of those topics that exist. */
+export function idsOf(names: Iterable<string>, topics: TopicsOfCluster): ReadonlySet<Uuid> {
+  return new Set(Array.from(names).flatMap((name) => topics.topic(name)?.id ?? []))
 }

@@ -1,8 +1,8 @@
 /** Reports the decisions about groups: as trace events and named states, and as log lines with the reason. */
 
-import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
+import { type ErrorCode, errorCode, errorName } from '../../../protocol/errors.ts'
 import type { Clock } from '../../../world/clock.ts'
-import { OFFSETS_TOPIC } from '../../coordinator/internal-topics.ts'
+import { OFFSETS_TOPIC, SHARE_STATE_TOPIC } from '../../coordinator/internal-topics.ts'
 import { Complaints } from '../../observe/complaints.ts'
 import type { GroupChange, MemberIdentity, MemberTimeout, RemovalCause } from '../../observe/group-events.ts'
 import type { Observer } from '../../observe/observer.ts'
@@ -29,6 +29,14 @@ export class GroupReporter {
 
   enter(group: string, state: StateName): void {
     this.#observer.enter(state, { group })
+  }
+
+  /** Warns that a share group is waiting for a share coordinator. Its members only see that partitions are missing. */
+  notInitialized(groupId: string, error: ErrorCode): void {
+    this.#complaints.warn(
+      `group ${shortened(groupId)}: some partitions are not assigned yet, because their state could not be created in ` +
+        `${SHARE_STATE_TOPIC} (${errorName(error)}); the next heartbeat tries again`,
+    )
   }
 
   /** Warns if a write failed because of its size. Clients only see UNKNOWN_SERVER_ERROR, and retrying does not help. */

@@ -1,6 +1,6 @@
 /** The groups that this broker coordinates. Offsets and lag have the names of kafka_exporter. */
 
-import { type Family, single } from '../family.ts'
+import { type Family, labelText, single } from '../family.ts'
 import type { Reading } from '../reading.ts'
 import { latencies } from './statistics.ts'
 
@@ -51,6 +51,31 @@ export const groupFamilies: readonly Family<Reading>[] = [
     'kafka_server_group_coordinator_metrics_partition_load_time',
     'for loading a partition of groups',
     ({ node }) => (node.place.isBroker ? node.counters.groupLoadMs : undefined),
+  ),
+  {
+    name: 'kafka_server_group_coordinator_metrics_share_group_count',
+    type: 'untyped',
+    help: 'Share groups in the state.',
+    labels: ['state'],
+    samples: ({ groups }) =>
+      ['Stable', 'Empty'].map((state) => [labelText({ state }), groups.shareStates.get(state) ?? 0]),
+  },
+  single(
+    'untyped',
+    'kafka_server_group_coordinator_metrics_share_group_rebalance_count',
+    'Rebalances of share groups.',
+    ({ node }) => node.counters.shareRebalances,
+  ),
+  single(
+    'counter',
+    'kafka_server_share_coordinator_metrics_write_total',
+    'Changes to the stored state of share partitions.',
+    ({ node }) => node.counters.shareStateWrites,
+  ),
+  ...latencies(
+    'kafka_server_share_coordinator_metrics_partition_load_time',
+    'for loading a partition of share state',
+    ({ node }) => (node.place.isBroker ? node.counters.shareStateLoadMs : undefined),
   ),
   single(
     'gauge',

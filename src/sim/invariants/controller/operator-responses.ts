@@ -138,11 +138,11 @@ function featureProblem(fact: Responded<'UpdateFeatures'>, voters: readonly numb
   })
 }
 
-/** Returns undefined for the features that a broker knows but does not serve. */
+/** Returns undefined for the levels that a broker knows but does not serve. */
 function isValidUpdate({ features }: PastState, update: FeatureUpdate): boolean | undefined {
   const { feature, maxVersionLevel: level, upgradeType, allowDowngrade } = update
   const supported = SUPPORTED_FEATURES.find(({ name }) => name === feature)
-  if (feature === 'kraft.version' || supported?.isServed === false) return undefined
+  if (feature === 'kraft.version' || level > (supported?.servedMax ?? level)) return undefined
   if (supported === undefined || level < supported.min || level > supported.max) return false
   if (upgradeType < UPGRADE || upgradeType > UNSAFE_DOWNGRADE) return false
   const current = features.get(feature) ?? 0

@@ -40,13 +40,13 @@ export interface LoggedRecord {
   readonly producerId: number
 }
 
-/** The records of a batch by group. Those that cannot be decoded are skipped, as a coordinator skips them. */
+/** The records of a batch by group. Those that cannot be decoded are skipped, as a coordinator skips them, and so are those of share groups. */
 export function recordsByGroup({ header, bytes }: Batch): ReadonlyMap<string, readonly LoggedRecord[]> {
   const groups = new Map<string, LoggedRecord[]>()
   const producerId = header.isTransactional ? header.producerId : -1
   for (const { offset, key, value } of header.isControl ? [] : decodeRecords(bytes, 0)) {
     const record = key === null ? undefined : unlessMalformed(() => decodeGroupRecord(key, value))
-    if (record === undefined) continue
+    if (record === undefined || record.type.startsWith('ShareGroup')) continue
     const id = 'groupId' in record.key ? record.key.groupId : record.key.group
     groups.set(id, [...(groups.get(id) ?? []), { record, recordOffset: offset, producerId }])
   }

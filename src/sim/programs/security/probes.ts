@@ -25,6 +25,11 @@ export const anyAcl = {
 const topicNames = (at: Target) => [...at.others, at.topic]
 const groupIds = (at: Target) => [...at.others, at.groupId]
 const transactionalIds = (at: Target) => [...at.others, at.transactionalId]
+const shareOffsets = ({ groupId, topic }: Target) => ({
+  groupId,
+  topics: [{ topicName: topic, partitions: [UNKNOWN_PARTITION] }],
+})
+const shareState = ({ groupId }: Target) => ({ groupId, topics: [{ partitions: [{ partition: UNKNOWN_PARTITION }] }] })
 const member = ({ groupId }: Target) => ({ groupId, generationId: 1, memberId: 'nobody' })
 const producer = ({ groupId, transactionalId }: Target) => ({ groupId, transactionalId, ...unknownProducer })
 const validation = (at: Target) => ({ timeoutMs, validateOnly: !at.isForbidden })
@@ -168,6 +173,20 @@ export const probes: Readonly<Record<string, Probe>> = {
   ListGroups: reads(apis.listGroups),
   DescribeGroups: reads(apis.describeGroups, (at) => ({ ...operations, groups: groupIds(at) })),
   ConsumerGroupDescribe: reads(apis.consumerGroupDescribe, (at) => ({ ...operations, groupIds: groupIds(at) })),
+  ShareGroupHeartbeat: reads(apis.shareGroupHeartbeat, (at) => ({
+    ...member(at),
+    memberEpoch: 1,
+    subscribedTopicNames: topicNames(at),
+  })),
+  ShareGroupDescribe: reads(apis.shareGroupDescribe, (at) => ({ ...operations, groupIds: groupIds(at) })),
+  DescribeShareGroupOffsets: reads(apis.describeShareGroupOffsets, (at) => ({ groups: [shareOffsets(at)] })),
+  AlterShareGroupOffsets: reads(apis.alterShareGroupOffsets, ({ groupId }) => ({ groupId })),
+  DeleteShareGroupOffsets: reads(apis.deleteShareGroupOffsets, shareOffsets),
+  InitializeShareGroupState: reads(apis.initializeShareGroupState, shareState),
+  ReadShareGroupState: reads(apis.readShareGroupState, shareState),
+  WriteShareGroupState: reads(apis.writeShareGroupState, shareState),
+  DeleteShareGroupState: reads(apis.deleteShareGroupState, shareState),
+  ReadShareGroupStateSummary: reads(apis.readShareGroupStateSummary, shareState),
 
   InitProducerId: changes(apis.initProducerId, (at) => ({
     transactionalId: at.transactionalId,

@@ -18,7 +18,11 @@ const FETCH_WAIT_MS_MAX = 100
 const REBALANCE_TIMEOUT_MS_MAX = 4000
 
 /** Creating Kafka's 50 partitions would take most of a run. */
-const always = { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' }
+const always = {
+  'offsets.topic.num.partitions': '1',
+  'transaction.state.log.num.partitions': '1',
+  'share.coordinator.state.topic.num.partitions': '1',
+}
 
 /** Kafka's default session of 9 s is too long for a test. */
 const ofSeveralBrokers = { 'broker.session.timeout.ms': '1000', 'broker.heartbeat.interval.ms': '200' }
@@ -35,7 +39,12 @@ const ofFailovers = {
 }
 
 /** With the consumer protocol the broker sets the heartbeat interval, and each step of a rebalance waits for a heartbeat. */
-const ofProcesses = { 'group.consumer.heartbeat.interval.ms': '200', 'group.consumer.min.heartbeat.interval.ms': '200' }
+const ofProcesses = {
+  'group.consumer.heartbeat.interval.ms': '200',
+  'group.consumer.min.heartbeat.interval.ms': '200',
+  'group.share.heartbeat.interval.ms': '200',
+  'group.share.min.heartbeat.interval.ms': '200',
+}
 
 /** Settings that describe one particular broker. */
 const OF_ONE_BROKER = /listener|^(node|broker)\.id$|^process\.roles$|^controller\.quorum\.voters$/

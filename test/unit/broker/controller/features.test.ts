@@ -29,10 +29,10 @@ it('metadata.version goes up and down between the levels that every broker suppo
 
 it('a feature that is not served yet can be lowered where a cluster has it, and not raised', async () => {
   const cluster = await ControllerFixture.start()
-  await cluster.decide([{ type: 'FeatureLevelRecord', version: 0, name: 'share.version', featureLevel: 1 }])
-  expect(await update(cluster, 'share.version', 2)).toContain('This controller only supports versions 0-1')
-  expect(await update(cluster, 'share.version', 0, SAFE)).toBe('NONE')
-  expect(await update(cluster, 'share.version', 1)).toContain('This controller does not support this feature')
+  await cluster.decide([{ type: 'FeatureLevelRecord', version: 0, name: 'streams.version', featureLevel: 1 }])
+  expect(await update(cluster, 'streams.version', 2)).toContain('This controller only supports versions 0-1')
+  expect(await update(cluster, 'streams.version', 0, SAFE)).toBe('NONE')
+  expect(await update(cluster, 'streams.version', 1)).toContain('This controller does not support this feature')
 })
 
 it('nothing is raised before every voter has said what it supports', async () => {
@@ -70,7 +70,7 @@ it.each<[string, number, number, string]>([
   ['metadata.version', 24, SAFE, 'This controller only supports versions 25-33'],
   ['metadata.version', -1, UPGRADE, 'cannot be less than 0'],
   ['metadata.version', 25, 0, 'does not support the given upgrade type'],
-  ['share.version', 1, UPGRADE, 'does not support this feature'],
+  ['streams.version', 1, UPGRADE, 'does not support this feature'],
 ])('%s to %i by %i is refused, and nothing is written: %s', async (feature, level, upgradeType, why) => {
   const cluster = await ControllerFixture.start()
   const answer = await update(cluster, feature, level, upgradeType)

@@ -34,6 +34,7 @@ export class GroupBroker {
         },
         ...{ image: topic.image, partitions: topic.partitions, hasFellowVoters: false },
         askController: () => undefined,
+        shareState: { call: () => undefined },
       })
     })
     return broker

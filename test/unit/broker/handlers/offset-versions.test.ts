@@ -19,7 +19,13 @@ let groups: Groups
 beforeEach(async () => {
   broker = await InternalTopic.start({}, ({ machine, observer, settings, image, partitions }) => {
     const about = { world: machine.world, observer, settings, image, partitions }
-    groups = new Groups({ ...about, rules: correctRules, hasFellowVoters: false, askController: () => undefined })
+    groups = new Groups({
+      ...about,
+      rules: correctRules,
+      hasFellowVoters: false,
+      askController: () => undefined,
+      shareState: { call: () => undefined },
+    })
   })
   broker.commit(topicRecord('orders', topicIdOf(2)), partitionRecord(topicIdOf(2), 0))
 })
@@ -118,7 +124,13 @@ it('versions 2 to 4 say how long an offset is kept', async () => {
 it('a fetch that cannot be answered in time names the wrong coordinator: older consumers try again after that only', async () => {
   broker = await InternalTopic.start({ replicas: [1, 2] }, ({ machine, observer, settings, image, partitions }) => {
     const about = { world: machine.world, observer, settings, image, partitions }
-    groups = new Groups({ ...about, rules: correctRules, hasFellowVoters: false, askController: () => undefined })
+    groups = new Groups({
+      ...about,
+      rules: correctRules,
+      hasFellowVoters: false,
+      askController: () => undefined,
+      shareState: { call: () => undefined },
+    })
   })
   broker.commit(topicRecord('orders', topicIdOf(2)), partitionRecord(topicIdOf(2), 0))
   expect(await commit(8, 5)).toBe('COORDINATOR_NOT_AVAILABLE')

@@ -1,0 +1,63 @@
+/**
+ * The APIs of the share coordinator (KIP-932), which brokers send to each other: InitializeShareGroupState (key 83),
+ * ReadShareGroupState (84), WriteShareGroupState (85), DeleteShareGroupState (86) and ReadShareGroupStateSummary (87).
+ *
+ * Version 1 of the write and the summary adds the number of finished records (KIP-1226). As in Kafka, a request without a group, or
+ * with a topic without partitions, gets an empty response.
+ */
+
+import { errorCode } from '../../protocol/errors.ts'
+import { type ShareStateOperation, shareStateApis } from '../coordinator/share-state-client.ts'
+import { collectAll } from '../delayed/when-all.ts'
+import type { Outcome } from '../share-state/share-shard.ts'
+import { type Handler, handler } from './services.ts'
+import { errorFields } from './share-protocol.ts'
+
+const NO_STATE = { stateEpoch: 0, leaderEpoch: 0, startOffset: -1, deliveryCompleteCount: -1, stateBatches: [] }
+const FAILED = { ...NO_STATE, startOffset: 0 }
+
+export const shareStateHandlers: readonly Handler[] = (Object.keys(shareStateApis) as ShareStateOperation[]).map(
+  handlerOf,
+)
+
+function handlerOf(operation: ShareStateOperation): Handler {
+  // The messages of the other APIs have all fields of this one.
+  const api = shareStateApis[operation] as unknown as typeof shareStateApis.delete
+  return handler(
+    api,
+    { required: ['Cluster:ClusterAction'] },
+    ({ shareCoordinator }, _, { groupId, topics }, answer) => {
+      if (groupId === '' || topics.some(({ partitions }) => partitions.length === 0)) return answer({ results: [] })
+      const asked = topics.flatMap(({ topicId, partitions }) => partitions.map((fields) => ({ topicId, fields })))
+      const perform = ({ topicId, fields }: (typeof asked)[number], done: (outcome: Outcome) => void): void => {
+        const key = { groupId, topicId, partition: fields.partition }
+        const shard = shareCoordinator.shardOf(key)
+        if (typeof shard === 'number') done({ error: shard })
+        else shard.perform(operation, key, fields, done)
+      }
+      collectAll(asked, perform, (outcomes) => {
+        let at = 0
+        const results = topics.map(({ topicId, partitions }) => ({
+          topicId,
+          partitions: partitions.map(({ partition }) => resultOf(partition, outcomes[at++]!)),
+        }))
+        answer({ results })
+      })
+    },
+  )
+}
+
+/** Has the fields of all five responses. Each schema encodes its own. */
+function resultOf(partition: number, { error, message, state }: Outcome) {
+  const { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches } =
+    error === errorCode.NONE ? (state ?? NO_STATE) : FAILED
+  return {
+    partition,
+    stateEpoch,
+    leaderEpoch,
+    startOffset,
+    deliveryCompleteCount,
+    stateBatches,
+    ...errorFields(error, message),
+  }
+}

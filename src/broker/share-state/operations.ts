@@ -1,0 +1,120 @@
+/**
+ * Decides the requests to the share coordinator, each for one share partition. A decision changes nothing: it names the record to
+ * write. The errors and their order are those of Kafka's `ShareCoordinatorShard`.
+ */
+
+import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import type { ShareRecord } from '../../protocol/share-records/table.ts'
+import type { SharePartitionKey, ShareStateFields, ShareStateOperation } from '../coordinator/share-state-client.ts'
+import type { ShareStateRules } from './rules.ts'
+import { combined } from './state-batches.ts'
+import { nextSnapshot, type StoredState, stateTombstone, type Update, updated } from './stored-state.ts'
+
+export interface Situation {
+  readonly rules: ShareStateRules
+  readonly key: SharePartitionKey
+  readonly stored: StoredState | undefined
+  /** Whether the metadata has the partition. */
+  readonly exists: boolean
+  readonly updatesPerSnapshot: number
+  readonly nowMs: number
+}
+
+export interface Decision {
+  readonly error: ErrorCode
+  readonly message?: string
+  readonly record?: ShareRecord
+}
+
+const UNCHANGED: Decision = { error: errorCode.NONE }
+const UNKNOWN: Decision = { error: errorCode.UNKNOWN_TOPIC_OR_PARTITION }
+
+const operations: { readonly [O in ShareStateOperation]: (at: Situation, fields: ShareStateFields<O>) => Decision } = {
+  initialize,
+  read,
+  write,
+  delete({ key, stored, exists }) {
+    if (!exists) return UNKNOWN
+    return stored === undefined ? UNCHANGED : { error: errorCode.NONE, record: stateTombstone(key) }
+  },
+  summarize: ({ exists }) => (exists ? UNCHANGED : UNKNOWN),
+}
+
+export function decide<O extends ShareStateOperation>(
+  operation: O,
+  at: Situation,
+  fields: ShareStateFields<O>,
+): Decision {
+  return at.key.partition < 0 ? negative('partition id') : operations[operation](at, fields)
+}
+
+function initialize(
+  { rules, key, stored, exists, nowMs }: Situation,
+  { stateEpoch, startOffset }: ShareStateFields<'initialize'>,
+): Decision {
+  if (stateEpoch < 0) return negative('state epoch')
+  if (stored && rules.isStateFenced(stateEpoch, stored.value.stateEpoch)) return { error: errorCode.FENCED_STATE_EPOCH }
+  if (!exists) return UNKNOWN
+  if (stored && rules.isRepeated(stateEpoch, stored.value.stateEpoch, stored.isUsed)) return UNCHANGED
+  const value = {
+    version: 0,
+    snapshotEpoch: stored?.value.snapshotEpoch ?? -1,
+    stateEpoch,
+    leaderEpoch: stored?.value.leaderEpoch ?? 0,
+    startOffset,
+    deliveryCompleteCount: startOffset === -1 ? -1 : 0,
+    createTimestamp: nowMs,
+    writeTimestamp: nowMs,
+    stateBatches: [],
+  }
+  return { error: errorCode.NONE, record: nextSnapshot(key, value, nowMs) }
+}
+
+function read(at: Situation, { leaderEpoch }: ShareStateFields<'read'>): Decision {
+  const { rules, stored } = at
+  if (leaderEpoch < 0) return negative('leader epoch')
+  if (stored === undefined) return uninitialized('Read')
+  if (rules.isLeaderFenced(leaderEpoch, stored.value.leaderEpoch)) return { error: errorCode.FENCED_LEADER_EPOCH }
+  if (!at.exists) return UNKNOWN
+  if (leaderEpoch === stored.value.leaderEpoch) return UNCHANGED
+  return change(at, stored, { ...stored.value, leaderEpoch, stateBatches: [] })
+}
+
+function write(at: Situation, fields: ShareStateFields<'write'>): Decision {
+  const { rules, stored } = at
+  if (fields.leaderEpoch < 0) return negative('leader epoch')
+  if (fields.stateEpoch < 0) return negative('state epoch')
+  if (stored === undefined) return uninitialized('Write')
+  const { value } = stored
+  if (rules.isLeaderFenced(fields.leaderEpoch, value.leaderEpoch)) return { error: errorCode.FENCED_LEADER_EPOCH }
+  if (rules.isStateFenced(fields.stateEpoch, value.stateEpoch)) return { error: errorCode.FENCED_STATE_EPOCH }
+  if (!at.exists) return UNKNOWN
+  const startOffset = rules.startOffsetAfter(fields.startOffset, value.startOffset)
+  // A count is valid only with the start offset that it was counted from.
+  const deliveryCompleteCount = Math.max(
+    fields.startOffset === startOffset ? (fields.deliveryCompleteCount ?? -1) : -1,
+    value.startOffset === startOffset ? value.deliveryCompleteCount : -1,
+  )
+  const stateBatches = combined([], fields.stateBatches, startOffset, rules)
+  return change(at, stored, { ...value, startOffset, deliveryCompleteCount, stateBatches })
+}
+
+function change({ key, rules, updatesPerSnapshot, nowMs }: Situation, stored: StoredState, update: Update): Decision {
+  // The first change is always an update, so that the next coordinator also sees that the state is in use.
+  if (!stored.isUsed || stored.updates < updatesPerSnapshot) {
+    return { error: errorCode.NONE, record: { type: 'ShareUpdate', key, value: update } }
+  }
+  const value = { ...updated(stored.value, update, rules), createTimestamp: nowMs }
+  return { error: errorCode.NONE, record: nextSnapshot(key, value, nowMs) }
+}
+
+function negative(what: string): Decision {
+  return { error: errorCode.INVALID_REQUEST, message: `The ${what} cannot be a negative number.` }
+}
+
+function uninitialized(operation: string): Decision {
+  return {
+    error: errorCode.INVALID_REQUEST,
+    message: `${operation} operation on uninitialized share partition not allowed.`,
+  }
+}

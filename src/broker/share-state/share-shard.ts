@@ -1,0 +1,187 @@
+/**
+ * The share partitions that one partition of `__share_group_state` stores. It performs their operations, deletes those of deleted
+ * topics, and prunes the log. A record that cannot be decoded fails the load, because later updates depend on it.
+ */
+
+import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
+import { decodeShareRecord, encodeShareRecord, type ShareRecord } from '../../protocol/share-records/table.ts'
+import { assert } from '../../world/assert.ts'
+import type { Timer } from '../../world/clock.ts'
+import type { World } from '../../world/world.ts'
+import type { BrokerSettings } from '../config/broker-settings.ts'
+import type { LoggedRecord, Shard, ShardLog } from '../coordinator/shard.ts'
+import {
+  type SharePartitionKey,
+  type ShareStateFields,
+  type ShareStateOperation,
+  shareStateId,
+} from '../coordinator/share-state-client.ts'
+import { writeInBatches } from '../coordinator/write-in-batches.ts'
+import type { Counters } from '../counters/counters.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import type { Observer } from '../observe/observer.ts'
+import type { Partition } from '../replication/partition.ts'
+import type { Partitions } from '../replication/partitions.ts'
+import { decide } from './operations.ts'
+import type { ShareStateRules } from './rules.ts'
+import { nextSnapshot, type StoredState, stateAfter, stateTombstone } from './stored-state.ts'
+
+export interface ShareShardOptions {
+  readonly world: World
+  readonly observer: Observer
+  readonly settings: BrokerSettings
+  readonly rules: ShareStateRules
+  readonly image: MetadataImage
+  readonly partitions: Partitions
+  readonly counters?: Counters | undefined
+}
+
+export interface Outcome {
+  readonly error: ErrorCode
+  readonly message?: string | undefined
+  /** The state after the operation, if there is one. */
+  readonly state?: StoredState['value'] | undefined
+}
+
+export class ShareShard implements Shard {
+  readonly #options: ShareShardOptions
+  readonly #log: ShardLog
+  readonly #partition: Partition
+  readonly #states = new Map<string, StoredState>()
+  /** Set from `started` until `stopped`. */
+  #upkeep: Timer | undefined
+
+  constructor(options: ShareShardOptions, log: ShardLog, partition: Partition) {
+    this.#options = options
+    this.#log = log
+    this.#partition = partition
+  }
+
+  /** Calls `done` when everything that the outcome depends on is committed. */
+  perform<O extends ShareStateOperation>(
+    operation: O,
+    key: SharePartitionKey,
+    fields: ShareStateFields<O>,
+    done: (outcome: Outcome) => void,
+  ): void {
+    const { world, observer, settings, rules, image, counters } = this.#options
+    const id = shareStateId(key)
+    const situation = {
+      rules,
+      key,
+      stored: this.#states.get(id),
+      exists: image.topicById(key.topicId)?.partitions[key.partition] !== undefined,
+      updatesPerSnapshot: settings.value('share.coordinator.snapshot.update.records.per.snapshot'),
+      nowMs: world.clock.wallMs(),
+    }
+    const { error, message, record } = decide(operation, situation, fields)
+    const isApplied = this.#log.write(record === undefined ? [] : [encodeShareRecord(record)], (failure) =>
+      done(failure === errorCode.NONE ? { error, message, state } : { error: failure }),
+    )
+    const state = this.#states.get(id)?.value
+    if (!isApplied) return
+    if (counters !== undefined && record !== undefined) counters.shareStateWrites++
+    if (!observer.watching) return
+    const { stateEpoch = -1, leaderEpoch = -1, startOffset = -1 } = state ?? {}
+    observer.tell({
+      type: 'ShareStateDecided',
+      partition: this.#log.name,
+      id,
+      operation,
+      error,
+      stateEpoch,
+      leaderEpoch,
+      startOffset,
+    })
+  }
+
+  apply({ key, value, offset }: LoggedRecord): void {
+    const record = decodeShareRecord(key, value)
+    if (record === undefined) return
+    const id = shareStateId(record.key)
+    const state = stateAfter(this.#states.get(id), record, offset, this.#options.rules)
+    if (state === undefined) this.#states.delete(id)
+    else this.#states.set(id, state)
+  }
+
+  transactionEnded(): void {
+    // No record of this topic belongs to a transaction.
+  }
+
+  started(): void {
+    this.#scheduleUpkeep()
+  }
+
+  stopped(): void {
+    this.#upkeep?.cancel()
+    this.#upkeep = undefined
+  }
+
+  check(): void {
+    for (const { value } of this.#states.values()) {
+      let next = value.startOffset
+      for (const { firstOffset, lastOffset } of value.stateBatches) {
+        assert(next <= firstOffset && firstOffset <= lastOffset, 'state batches ascend from the start offset')
+        next = lastOffset + 1
+      }
+    }
+  }
+
+  /** Deletes the states whose topic no longer exists. */
+  dropDeletedTopics(): void {
+    const gone = [...this.#states.values()].filter(
+      ({ key }) => this.#options.image.topicById(key.topicId) === undefined,
+    )
+    this.#writeAll(gone.map(({ key }) => stateTombstone(key)))
+  }
+
+  /** Each round repeats what has failed in the one before. */
+  #scheduleUpkeep(): void {
+    const { world, settings } = this.#options
+    this.#upkeep = world.clock.setTimer(
+      settings.value('share.coordinator.state.topic.prune.interval.ms') * 1000,
+      () => {
+        this.#scheduleUpkeep()
+        this.dropDeletedTopics()
+        this.#prune()
+        this.#renewColdSnapshots()
+      },
+    )
+  }
+
+  #renewColdSnapshots(): void {
+    const { world, settings } = this.#options
+    const hasOnlySnapshots = this.#partition.log.endOffset - this.#neededFrom() <= this.#states.size
+    if (hasOnlySnapshots) return
+    const nowMs = world.clock.wallMs()
+    const coldMs = nowMs - settings.value('share.coordinator.cold.partition.snapshot.interval.ms')
+    const cold = [...this.#states.values()].filter(({ value }) => value.writeTimestamp <= coldMs)
+    this.#writeAll(cold.map(({ key, value }) => nextSnapshot(key, value, nowMs)))
+  }
+
+  /** The snapshots that replace the deleted records must first be safe from a failover and from a power loss. */
+  #prune(): void {
+    const { log } = this.#partition
+    const offset = this.#neededFrom()
+    if (offset <= log.startOffset) return
+    this.#log.whenCommitted((error) => {
+      if (error === errorCode.NONE) log.flush(() => this.#deleteBelow(offset))
+    })
+  }
+
+  #deleteBelow(offset: number): void {
+    const { observer, partitions } = this.#options
+    if (this.#upkeep === undefined || offset > this.#partition.highWatermark) return
+    observer.tell({ type: 'ShareStatePruned', partition: this.#log.name, offset })
+    partitions.deleteRecords(this.#partition, offset, () => undefined)
+  }
+
+  #neededFrom(): number {
+    const offsets = Array.from(this.#states.values(), ({ snapshotOffset }) => snapshotOffset)
+    return this.#options.rules.neededFrom(offsets, this.#partition.log.endOffset)
+  }
+
+  #writeAll(records: readonly ShareRecord[]): void {
+    if (records.length > 0) writeInBatches(this.#log, records.map(encodeShareRecord), () => undefined)
+  }
+}
