@@ -67,7 +67,7 @@ export const slowTests: readonly string[] = [
   ...inFolder('compatibility', 'apache-properties', 'apache-reassignment', 'apache-registry', 'apache-settings'),
   ...inFolder('compatibility', 'apache-snapshots', 'apache-transactions', 'apache-uses', 'joins-apache'),
   ...inFolder('compatibility', 'apache-transaction-coordinator'),
-  ...inFolder('compatibility', 'apache-acls'),
+  ...inFolder('compatibility', 'apache-acls', 'apache-share-consumer'),
   ...inFolder('examples', 'control-recipes'),
   ...inFolder('twin', 'authorization/authorization', 'states/apache'),
   ...inFolder('compatibility', 'apache-quotas', 'throttled-kafkajs'),

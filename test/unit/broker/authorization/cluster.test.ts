@@ -14,6 +14,7 @@ import { LOGIN_MODULES } from '../../../../src/wire/sasl/login-modules.ts'
 import type { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 import { credentials, passwordOf, RawConnection, startSaslCluster } from '../../../support/broker/sasl.ts'
 import { sampleRequest, versionsOf } from '../../../support/protocol/sample-request.ts'
+import { requestsOf, textOf } from '../queues/share-requests.ts'
 
 const AUTHORIZER = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'super.users': 'User:node' }
 const { NONE, TOPIC_AUTHORIZATION_FAILED } = errorCode
@@ -86,6 +87,16 @@ describe('a user without ACLs', () => {
 })
 
 describe('a user with some ACLs', () => {
+  it('can neither acquire nor acknowledge records with a permission on the share group alone', async () => {
+    const { cluster, admin, change, idOf } = await start(1)
+    await change(admin.createAcls([allow('Read', 'Group', 'work')]))
+    const next = requestsOf('ann', idOf('payroll'))
+    expect(textOf(await cluster.ask(1, apis.shareFetch, next()))).toBe('TOPIC_AUTHORIZATION_FAILED')
+    expect(textOf(await cluster.ask(1, apis.shareAcknowledge, next([[0, 0, 'accept']])))).toBe(
+      'TOPIC_AUTHORIZATION_FAILED',
+    )
+  })
+
   it('learns neither the names nor the existence of other topics', async () => {
     const { cluster, admin, change, idOf } = await start(1)
     await change(admin.createAcls([allow('Describe', 'Topic', 'orders')]))
