@@ -34,7 +34,11 @@ export class GroupBroker {
         },
         ...{ image: topic.image, partitions: topic.partitions, hasFellowVoters: false },
         askController: () => undefined,
-        shareState: { call: () => undefined },
+        // This broker has no share coordinator.
+        shareState: {
+          call: (_operation, _key, _fields, done) =>
+            void topic.machine.world.clock.setTimer(0, () => done(errorCode.COORDINATOR_NOT_AVAILABLE, undefined)),
+        },
       })
     })
     return broker
