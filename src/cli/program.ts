@@ -136,7 +136,8 @@ async function runUp(flags: UpFlags): Promise<ExitCode> {
     return upControlled(flags)
   }
   const { configured } = await import('./configuration/configured.ts')
-  const options = configured(flags, process.env)
+  const set = flags.member ? await (await import('./local-cluster/member-supervision.ts')).memberSettings() : flags.set
+  const options = configured({ ...flags, set }, process.env)
   if (brokers === undefined) {
     logAs(log, Number(options.set['node.id'] ?? 1))
     const { up } = await import('./broker/up.ts')

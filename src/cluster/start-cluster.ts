@@ -15,7 +15,7 @@ import { clusterDefaults } from './brokers/cluster-defaults.ts'
 import { clusterDirectories } from './brokers/cluster-directories.ts'
 import { NetworkCuts } from './brokers/network-cuts.ts'
 import { prepareQuorum } from './brokers/prepare-quorum.ts'
-import { listenerSettings, OUTSIDE, type TwoListeners } from './brokers/two-listeners.ts'
+import { listenerSettings, OUTSIDE, type OutsideListener } from './brokers/two-listeners.ts'
 import { checkFields, checkTexts, type FieldKinds } from './checked-fields.ts'
 import { Cluster, type ClusterParts } from './cluster.ts'
 import { ClusterError } from './cluster-error.ts'
@@ -88,7 +88,7 @@ export type Tap = (request: InterceptedRequest, broker: number) => Interception 
 export interface BrokerPlace {
   readonly port: number
   readonly controllerPort: number
-  readonly outside: TwoListeners['outside'] | undefined
+  readonly outside: OutsideListener | undefined
 }
 
 /** What a command fixes about its cluster, beyond the options of a test. */
@@ -266,7 +266,7 @@ function outsideOf({ advertise, settings = {} }: ClusterOptions): Address | unde
 }
 
 /** The outside listener of the broker with this index. The brokers take consecutive ports, or free ones. */
-function portsFrom({ host, port: first }: Address, index: number): TwoListeners['outside'] {
+function portsFrom({ host, port: first }: Address, index: number): OutsideListener {
   const port = first === 0 ? 0 : first + index
   return { listen: { host: '', port }, advertised: { host, port } }
 }

@@ -16,6 +16,7 @@ import type { Address } from '../../world/network.ts'
 import { checkMetricsOptions } from '../broker/metrics-port.ts'
 import type { UpOptions } from '../broker/up.ts'
 import { wrongUsage } from '../command-error.ts'
+import { INTER_NODE_SETTINGS, LISTENER_SETTINGS, securedListeners } from '../local-cluster/secured-listeners.ts'
 import { UP_DEFAULTS } from '../option-values.ts'
 import { type LogFormat, say, sayLogLine } from '../process/log-lines.ts'
 import { isProviderSetting, providedValue } from './config-providers.ts'
@@ -64,15 +65,13 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv, { check
   // `samsa format` needs no secrets, and may run where they are not available.
   const isNeeded = (name: string) => checksSasl || !isSecret(name)
   const given = provided(withoutUnknown(stored), resolve, (name) => isNeeded(name) && !Object.hasOwn(options, name))
-  const clusterOption = clusterOptionOf(flags)
-  const isSingleNode = clusterOption === undefined
+  const isSingleNode = clusterOptionOf(flags) === undefined
   const completed =
     'advertised.listeners' in image.settings ? withImpliedListeners(given, typed.host ?? UP_DEFAULTS.host) : given
-  const inherited = isSingleNode
-    ? withAdvertised(withTypedAddress(completed, typed), typed.advertise)
-    : withoutPlace(given, clusterOption)
-  const merged = withJaasFile(overlaid(inherited, provided(options, resolve, isNeeded)), variables)
-  const all = isSingleNode ? merged : withoutSecrets(merged, clusterOption)
+  const overrides = provided(options, resolve, isNeeded)
+  const all = isSingleNode
+    ? withJaasFile(overlaid(withAddresses(completed, flags), overrides), variables)
+    : clusterSettings(completed, overrides, flags, variables)
   if (isSingleNode) problems.push(...checkZooKeeper(all))
   const dir = named ?? dataDirectory(all, report)
   const set = valuesOf(without(all, DIRECTORY_SETTINGS))
@@ -161,17 +160,36 @@ function withoutUnknown(given: GivenSettings): GivenSettings {
   return without(given, [...foreign, ...misspelt])
 }
 
-/** `--brokers` assigns the ids, roles and addresses itself. */
-function withoutPlace(given: GivenSettings, option: string): GivenSettings {
-  const places = PLACE_SETTINGS.filter((name) => given[name] !== undefined)
+function withAddresses(given: GivenSettings, flags: UpFlags): GivenSettings {
+  return withAdvertised(withTypedAddress(given, flags), flags.advertise)
+}
+
+/** A cluster assigns the ids, roles and addresses itself. `--brokers` keeps the listeners for clients if one has TLS or SASL. */
+function clusterSettings(
+  stored: GivenSettings,
+  overrides: GivenSettings,
+  flags: UpFlags,
+  variables: NodeJS.ProcessEnv,
+): GivenSettings {
+  const option = clusterOptionOf(flags)!
+  const isSecured = option === '--brokers' && securedListeners(valuesOf(overlaid(stored, overrides))) !== undefined
+  const assigned = PLACE_SETTINGS.filter((name) => !isSecured || !LISTENER_SETTINGS.includes(name))
+  const merged = withJaasFile(overlaid(withoutAssigned(stored, assigned, option), overrides), variables)
+  return isSecured
+    ? withAddresses(withoutAssigned(merged, INTER_NODE_SETTINGS, option), flags)
+    : withoutSecrets(merged, option)
+}
+
+function withoutAssigned(given: GivenSettings, assigned: readonly string[], option: string): GivenSettings {
+  const places = assigned.filter((name) => given[name] !== undefined)
   if (places.length > 0) say(`ignoring settings that ${option} assigns itself: ${places.join(', ')}`)
   return without(given, places)
 }
 
-/** The listeners of `--brokers` need no secrets, and its brokers get their settings on command lines, which other users can read. */
 function withoutSecrets(given: GivenSettings, option: string): GivenSettings {
   const secrets = Object.keys(given).filter(isSecret)
-  if (secrets.length > 0) say(`ignoring secrets, because ${option} has only PLAINTEXT listeners: ${secrets.join(', ')}`)
+  if (secrets.length > 0)
+    say(`ignoring secrets, because this cluster of ${option} has only PLAINTEXT listeners: ${secrets.join(', ')}`)
   return without(given, secrets)
 }
 

@@ -15,6 +15,8 @@ export interface BrokerProcessOptions {
   readonly id: number
   /** The options of `samsa up`. */
   readonly args: readonly string[]
+  /** They are passed as JSON on standard input, because they may have secrets and other users can read command lines. */
+  readonly settings: Readonly<Record<string, string>>
   /** Called when the state or the process changes. */
   readonly onChange: () => void
   /** Called with each line of the broker's standard error. */
@@ -75,7 +77,9 @@ export class BrokerProcess {
   async start(): Promise<boolean> {
     if (this.#incarnation !== undefined) return true
     const args = [command, 'up', '--member', ...this.#options.args]
-    const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe', 'ipc'], windowsHide: true })
+    const child = spawn(process.execPath, args, { stdio: ['pipe', 'ignore', 'pipe', 'ipc'], windowsHide: true })
+    // Writing fails if the process has died. Its close event handles that.
+    child.stdin?.on('error', () => undefined).end(JSON.stringify(this.#options.settings))
     const incarnation = this.#follow(child)
     this.#incarnation = incarnation
     this.#isEndWanted = false

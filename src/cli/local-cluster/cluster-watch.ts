@@ -38,7 +38,12 @@ export class ClusterWatch {
   constructor(brokers: readonly LocalBroker[]) {
     this.#brokers = brokers
     this.#world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
-    this.#peers = new Peers({ world: this.#world, clientId: 'samsa-up', setupTimeoutMs: RESPONSE_MS_MAX })
+    this.#peers = new Peers({
+      world: this.#world,
+      clientId: 'samsa-up',
+      security: brokers[0]?.security,
+      setupTimeoutMs: RESPONSE_MS_MAX,
+    })
   }
 
   /** Returns a current snapshot. If no broker responds, it has the partitions of the previous one. */

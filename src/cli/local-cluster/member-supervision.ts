@@ -14,17 +14,20 @@ import type { FromMember, ToMember } from './member-messages.ts'
 /** A terminal sends these to all of its processes. */
 const PARENT_SIGNALS = ['SIGINT', 'SIGHUP', ...CONSOLE_SIGNALS] as const
 
+/** Reads the settings that the parent passes. @throws {CommandError} if there is no parent with an IPC channel. */
+export async function memberSettings(): Promise<Readonly<Record<string, string>>> {
+  if (process.send === undefined) throw wrongUsage('--member is for brokers that samsa up --brokers starts')
+  const { json } = await import('node:stream/consumers')
+  return (await json(process.stdin)) as Record<string, string>
+}
+
 export class MemberSupervision implements Supervision {
   readonly asked: Promise<string>
   readonly #mayStop: Promise<void>
   #isOver = false
 
-  /**
-   * The listeners stay for the lifetime of the process. @throws {CommandError} if there is no parent with an IPC
-   * channel.
-   */
+  /** The listeners stay for the lifetime of the process. */
   constructor() {
-    if (process.send === undefined) throw wrongUsage('--member is for brokers that samsa up --brokers starts')
     let [ask, letStop] = [(_by: string): void => undefined, (): void => undefined]
     this.asked = new Promise((resolve) => {
       ask = resolve

@@ -8,11 +8,18 @@
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { BrokerSettings } from '../../broker/config/broker-settings.ts'
+import { clusterPlace } from '../../broker/config/cluster-settings.ts'
+import { problemList } from '../../broker/config/setting.ts'
+import { settingProblems } from '../../broker/config/setting-problems.ts'
 import { sayWithoutEffect } from '../../broker/config/unserved-settings.ts'
 import { DirectoryError } from '../../broker/log/directory/meta-properties.ts'
+import type { NamedListener } from '../../cluster/brokers/two-listeners.ts'
 import { ClusterError } from '../../cluster/cluster-error.ts'
+import { endpointOf } from '../../cluster/endpoint.ts'
+import { printable } from '../../render/printable.ts'
 import { DiskError } from '../../world/disk.ts'
 import type { Address } from '../../world/network.ts'
+import { checkStores } from '../broker/listener-checks.ts'
 import { createStartingTopics } from '../broker/starting-topics.ts'
 import { checkSettings, type UpOptions } from '../broker/up.ts'
 import { operatingFailure, wrongUsage } from '../command-error.ts'
@@ -20,8 +27,10 @@ import { ExitCode } from '../exit-codes.ts'
 import { say } from '../process/log-lines.ts'
 import { StopRequests } from '../process/stop-requests.ts'
 import { type Audience, lineAudience } from './audience.ts'
-import { LocalCluster, portsOfEach } from './local-cluster.ts'
+import { portRange } from './cluster-layout.ts'
+import { LocalCluster } from './local-cluster.ts'
 import { Observation } from './observation.ts'
+import { NodeUser, securedListeners } from './secured-listeners.ts'
 import { TerminalAudience } from './terminal-audience.ts'
 
 export interface UpClusterOptions extends UpOptions {
@@ -82,9 +91,16 @@ class ClusterCommand {
   /** Resolves with undefined when the topics exist, or with the source of a stop request that came first. */
   async #createTopics(cluster: LocalCluster): Promise<string | undefined> {
     const bootstrap = cluster.brokers.map(({ address }) => address)
+    const { security } = cluster.brokers[0]!
     const { topic: topics = {} } = this.#options
     try {
-      return await createStartingTopics({ topics, bootstrap, areBrokersToCome: false, asked: this.#ends.asked })
+      return await createStartingTopics({
+        topics,
+        bootstrap,
+        security,
+        areBrokersToCome: false,
+        asked: this.#ends.asked,
+      })
     } catch (error) {
       await cluster.stop()
       throw error
@@ -120,6 +136,7 @@ class ClusterCommand {
 
   /** Prints `ready` and starts the display. */
   #show(cluster: LocalCluster): void {
+    sayOtherListeners(cluster)
     process.stdout.write(`ready ${cluster.bootstrap}\n`)
     if (isInteractive()) this.#audience = new TerminalAudience(cluster, () => this.#ends.ask('a key'))
     this.#observation = new Observation(cluster.brokers, this.#audience)
@@ -162,7 +179,7 @@ function ignoreOutputErrors(): void {
 
 /** Rejects options that conflict with `--brokers`. */
 function checkOptions(options: UpClusterOptions): void {
-  const { brokers, host, port, advertise, nodeId, controllers, role, set } = options
+  const { brokers, nodeId, controllers, role, set } = options
   const refuse = (name: string, value: string | number): never => {
     const instead = `remove ${name}, or start each node separately without --brokers`
     throw wrongUsage(`${name} ${value} applies to a single node, but --brokers ${brokers} starts several: ${instead}`)
@@ -170,14 +187,34 @@ function checkOptions(options: UpClusterOptions): void {
   if (nodeId !== undefined) refuse('--node-id', nodeId)
   if (controllers !== undefined) refuse('--controllers', controllers)
   if (role !== undefined) refuse('--role', role)
-  for (const name of ['node.id', 'controller.quorum.voters', 'process.roles', 'listeners', 'advertised.listeners']) {
+  const secured = securedListeners(set)
+  const ofListeners = secured === undefined ? ['listeners', 'advertised.listeners'] : []
+  for (const name of ['node.id', 'controller.quorum.voters', 'process.roles', ...ofListeners]) {
     if (set[name] !== undefined) refuse(`--set ${name}`, set[name])
   }
-  const ports = brokers * portsOfEach({ host, advertise })
+  const { first: port, count: ports } = portRange(options)
   if (port + ports - 1 > PORT_MAX) {
     throw wrongUsage(`${brokers} brokers need ${ports} ports starting at ${port}; choose a lower one with --port`)
   }
-  checkSettings(set)
+  if (secured === undefined) checkSettings(set)
+  else checkSecured(set, secured)
+}
+
+/** Checks the SASL settings and the stores once, before any directory or process exists. */
+function checkSecured(set: UpOptions['set'], listeners: readonly NamedListener[]): void {
+  const anyPort = { host: '127.0.0.1', port: 0 }
+  const ofNode = { ...set, ...new NodeUser().settings(set, listeners, anyPort, anyPort) }
+  const problems = settingProblems(ofNode, { checksPlace: true })
+  if (problems.length > 0) throw wrongUsage(problemList(problems.map(({ message }) => printable(message))))
+  checkStores(clusterPlace(new BrokerSettings(ofNode)).listeners)
+}
+
+/** The `ready` line has only the first listener. */
+function sayOtherListeners({ brokers }: LocalCluster): void {
+  for (const [at, { name }] of brokers[0]!.listeners.entries()) {
+    if (at > 0)
+      say(`listener ${name} at ${brokers.map(({ listeners }) => endpointOf(listeners[at]!.advertised)).join(',')}`)
+  }
 }
 
 /** Logs the settings without effect once and removes them, so that each broker does not log them again. */

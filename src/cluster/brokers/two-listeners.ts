@@ -7,25 +7,14 @@ import type { SecurityProtocol } from '../../broker/config/listener-parsing.ts'
 import type { Address } from '../../world/network.ts'
 import { endpointOf } from '../endpoint.ts'
 
-export interface TwoListeners {
-  /** The listener for this machine. */
-  readonly inside: Address
-  /** The listener for remote clients, and its advertised address. Port 0 stands for the port that is bound. */
-  readonly outside: { readonly listen: Address; readonly advertised: Address }
-  /** Where the node's controller listens. Default: nowhere, which is enough for a single node. */
-  readonly controller?: Address | undefined
-}
+/** The listener for remote clients, and its advertised address. Port 0 stands for the port that is bound. */
+export type OutsideListener = Pick<NamedListener, 'listen' | 'advertised'>
 
 /** Brokers reach one another through this listener, as by default in Kafka. */
 const INSIDE = 'PLAINTEXT'
 const CONTROLLER = 'CONTROLLER'
 /** The name of the listener for remote clients. */
 export const OUTSIDE = 'OUTSIDE'
-
-/** Returns `listeners` and the related settings, by Kafka's names. */
-export function twoListeners({ inside, outside, controller }: TwoListeners): Readonly<Record<string, string>> {
-  return listenerSettings(inside, [{ name: OUTSIDE, ...outside }], controller)
-}
 
 export interface NamedListener {
   readonly name: string
@@ -35,7 +24,7 @@ export interface NamedListener {
   readonly protocol?: SecurityProtocol
 }
 
-/** The same for any number of further listeners. */
+/** Returns `listeners` and the related settings, by Kafka's names. `inside` is for this machine. A single node needs no `controller`. */
 export function listenerSettings(
   inside: Address,
   further: readonly NamedListener[],

@@ -26,7 +26,7 @@ describe('the JAAS file', () => {
     expect(configured({ set: { ...set, 'java.security.auth.login.config': path } }, {}).set).toEqual(expected)
   })
 
-  it('does not reach the command lines of a local cluster, and neither do other secrets', () => {
+  it('does not reach a local cluster with only PLAINTEXT listeners, and neither do other secrets', () => {
     writeFileSync(path, text)
     const secrets = { 'listener.name.a.plain.sasl.jaas.config': 'secret', 'ssl.key.password': 'secret' }
     expect(configured({ set: secrets, env: true, brokers: 3 }, inVariable).set).toEqual({})
