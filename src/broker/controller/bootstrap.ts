@@ -1,5 +1,5 @@
 /**
- * The first metadata records of a new cluster. They come from `bootstrap.checkpoint` if the tool that formatted the
+ * The first metadata records of a new cluster. They come from a bootstrap checkpoint if the tool that formatted the
  * directory wrote one, and from samsa's default feature levels otherwise.
  *
  * Every controller reads and validates the file at startup, before anything is written. An unsupported record or
@@ -14,7 +14,7 @@ import { DirectoryError } from '../log/directory/meta-properties.ts'
 import { ELIGIBLE_LEADER_REPLICAS, INITIAL_LEVELS, METADATA_VERSION } from '../metadata/features.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { MetadataError } from '../metadata/metadata-error.ts'
-import { BOOTSTRAP_FILE, readBootstrap } from '../quorum/snapshots/bootstrap-checkpoint.ts'
+import { BOOTSTRAP_FILE, BOOTSTRAP_SNAPSHOT, readBootstrap } from '../quorum/snapshots/bootstrap-checkpoint.ts'
 import { SnapshotError } from '../quorum/snapshots/snapshot-error.ts'
 import { ClusterState } from './cluster-state.ts'
 import type { Controller } from './controller.ts'
@@ -31,14 +31,21 @@ export function featureRecords(levels: ReadonlyMap<string, number>): readonly Me
 
 /** Reads and validates the bootstrap records. @throws {DirectoryError | DiskError} if they are unusable. */
 export async function firstRecords(world: World): Promise<readonly MetadataRecord[]> {
-  const found = await promised<readonly MetadataRecord[] | undefined>(world.promises, (done) =>
-    readBootstrap(world, (error, records) =>
-      done(error instanceof SnapshotError ? unusable(error.problem, error) : error, records),
-    ),
-  )
-  if (found === undefined) return featureRecords(INITIAL_LEVELS)
-  judge(found)
-  return found
+  for (const path of [BOOTSTRAP_FILE, BOOTSTRAP_SNAPSHOT]) {
+    const found = await promised<readonly MetadataRecord[] | undefined>(world.promises, (done) =>
+      readBootstrap(
+        world,
+        (error, records) =>
+          done(error instanceof SnapshotError ? unusable(path, error.problem, error) : error, records),
+        path,
+      ),
+    )
+    // The snapshot may have only the first voters.
+    if (found === undefined || (path === BOOTSTRAP_SNAPSHOT && found.length === 0)) continue
+    judge(path, found)
+    return found
+  }
+  return featureRecords(INITIAL_LEVELS)
 }
 
 /**
@@ -57,18 +64,18 @@ export function bootstrap(controller: Controller, image: MetadataImage, records:
 }
 
 /** Validates the records by applying them to a temporary state. @throws {DirectoryError} */
-function judge(records: readonly MetadataRecord[]): void {
+function judge(path: string, records: readonly MetadataRecord[]): void {
   const state = new ClusterState()
   try {
     for (const [offset, record] of records.entries()) state.apply(record, offset)
   } catch (error) {
-    if (error instanceof MetadataError) throw unusable(error.message, error)
+    if (error instanceof MetadataError) throw unusable(path, error.message, error)
     throw error
   }
-  if (state.featureLevel(METADATA_VERSION) === 0) throw unusable(`it does not set ${METADATA_VERSION}`)
+  if (state.featureLevel(METADATA_VERSION) === 0) throw unusable(path, `it does not set ${METADATA_VERSION}`)
 }
 
-function unusable(problem: string, cause?: unknown): DirectoryError {
+function unusable(path: string, problem: string, cause?: unknown): DirectoryError {
   const advice = 'format an empty directory with feature levels that samsa supports, or restore the file'
-  return new DirectoryError(`${BOOTSTRAP_FILE} cannot be used: ${problem}; ${advice}`, { cause })
+  return new DirectoryError(`${path} cannot be used: ${problem}; ${advice}`, { cause })
 }

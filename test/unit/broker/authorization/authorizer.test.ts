@@ -211,3 +211,36 @@ describe('an IP address', () => {
     expect(addressText(addressBytes(host)!)).toBe(text)
   })
 })
+
+describe('an ACL for a subnet', () => {
+  it.each([
+    ['10.0.0.0/8', '10.255.255.255', true],
+    ['10.0.0.0/8', '11.0.0.0', false],
+    ['10.0.0.77/25', '10.0.0.0', true],
+    ['10.0.0.77/25', '10.0.0.128', false],
+    ['10.0.0.1/32', '::ffff:10.0.0.1', true],
+    ['10.0.0.1/33', '10.0.0.1', false],
+    ['0.0.0.0/0', '10.0.0.1', true],
+    ['0.0.0.0/0', '::1', false],
+    ['::/0', '10.0.0.1', false],
+    ['2001:DB8::/33', '2001:db8:7fff::1', true],
+    ['2001:DB8::/33', '2001:db8:8000::', false],
+    ['::1/128', '::1', true],
+    ['64:ff9b::10.0.0.0/104', '64:ff9b::a01:1', true],
+  ])('%s applies to %s: %s', (host, clientHost, applies) => {
+    const allows = (...acls: Partial<Acl>[]) =>
+      authorizerWith(acls)
+        .accessOf({ ...alice, clientHost })
+        .allows('Topic:Read', 'orders')
+    expect([allows({ host }), allows({}, { host, ...deny })]).toEqual([applies, !applies])
+  })
+
+  it('applies to an open connection until it is deleted, whatever happens to other ACLs for that subnet', () => {
+    const { accessOf, acls } = authorizerWith([{}])
+    const allows = () => accessOf().allows('Topic:Read', 'orders')
+    const denials = [1, 2].map((index) => recordOf({ host: '10.0.0.0/8', ...deny }, index))
+    expect(allows()).toBe(true)
+    for (const denial of denials) acls.set(denial)
+    expect(denials.map(({ id }) => acls.delete(id) && allows())).toEqual([false, true])
+  })
+})

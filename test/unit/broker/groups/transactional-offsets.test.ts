@@ -3,6 +3,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
+import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 import { joining } from './group-broker.ts'
 import { aloneWithAll, beat, look } from './mixed-broker.ts'
 import { type CommitFields, TransactingBroker } from './transacting-broker.ts'
@@ -284,5 +285,28 @@ describe('bad input', () => {
     })
     const errors = await scene.send(0, { topics: [{ name: 'a', partitions }] })
     expect([new Set(errors.split(',')), logEnd()]).toEqual([new Set(['UNKNOWN_SERVER_ERROR']), 0])
+  })
+})
+
+describe('version 6 of TxnOffsetCommit', () => {
+  const partitions = [{ partitionIndex: 0, committedOffset: 5, committedMetadata: null }]
+  const topics = [{ topicId: topicIdOf(2), partitions }]
+
+  it('has the errors of the consumer protocol', async () => {
+    const own = await TransactingBroker.start()
+    const send = (epoch: number) => own.send(5, { topics, memberId: 'm', generationIdOrMemberEpoch: epoch }, 6)
+    expect(await send(1)).toBe('GROUP_ID_NOT_FOUND')
+    const epoch = Number.parseInt(await beat(own.broker, 'm', 0), 10)
+    expect([await send(epoch - 1), await send(epoch)]).toEqual(['STALE_MEMBER_EPOCH', 'NONE'])
+    await own.mark(true)
+    expect(await own.fetch(true)).toBe(5)
+  })
+
+  it('stores nothing for a topic that is replaced during the verification', async () => {
+    const own = await TransactingBroker.start()
+    const sent = own.beginSend(5, { topics }, 6)
+    own.deleteTopic(2)
+    own.createTopic(3)
+    expect(await own.run(sent)).toBe('UNKNOWN_TOPIC_ID')
   })
 })
