@@ -36,7 +36,7 @@ export class AclAccess {
   get #grantees(): readonly string[] {
     const { subnets } = this.#options.acls()
     if (this.#known?.revision === subnets.revision) return this.#known.grantees
-    const hosts = [this.#host, WILDCARD, ...subnets.containing(this.#host)]
+    const hosts = [this.#host, WILDCARD, ...(this.#options.rules.matchesSubnets ? subnets.containing(this.#host) : [])]
     const grantees = [this.#principal, EVERY_PRINCIPAL].flatMap((principal) =>
       hosts.map((host) => granteeKey({ principal, host })),
     )

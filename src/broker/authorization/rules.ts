@@ -18,6 +18,8 @@ export interface AuthorizationRules {
    * all, and not those that merely have none for this principal.
    */
   permits(findings: Findings, allowsEveryone: boolean): boolean
+  /** Whether an ACL for a subnet applies to the addresses in it. Otherwise a Deny would protect nothing. KIP-1276. */
+  readonly matchesSubnets: boolean
   /** What a node does with the requests of others than super users, while its ACLs may be incomplete. KIP-801. */
   readonly beforeAclsAreLoaded: 'refuse' | 'serve'
   /** Whose permissions count for a forwarded request. The broker may do far more than its client. KIP-590. */
@@ -38,6 +40,7 @@ export const authorizationRules: AuthorizationRules = {
     return operation === DescribeConfigs && own === AlterConfigs
   },
   permits: ({ hasAcls, isAllowed, isDenied }, allowsEveryone) => (hasAcls ? isAllowed && !isDenied : allowsEveryone),
+  matchesSubnets: true,
   beforeAclsAreLoaded: 'refuse',
   forwardedAs: 'client',
   checksFetchSession: 'on-every-fetch',

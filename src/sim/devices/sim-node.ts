@@ -42,6 +42,8 @@ export interface SimNodeOptions {
   readonly id: number
   /** The unique name that other nodes connect to. */
   readonly hostName: string
+  /** The host that its peers see when it connects. Default: `hostName`. */
+  readonly address?: string | undefined
   readonly clock?: ClockProfile | undefined
   readonly disk?: Partial<DiskProfile> | undefined
   /** See `World.checksState`. Default: yes. */
@@ -95,7 +97,7 @@ export class SimNode {
     this.#sizes = environment.sizes
     this.#listeners = listeners
     this.#checksState = options.checksState ?? true
-    this.#host = network.addHost(options.id, options.hostName)
+    this.#host = network.addHost(options.id, options.hostName, options.address)
     this.clock = new MachineClock(options.clock)
     const crash = (how: 'kill' | 'powerLoss'): void => (how === 'kill' ? this.kill() : this.powerLoss())
     const wallMs = (): number => this.clock.wallMs(loop.nowUs)

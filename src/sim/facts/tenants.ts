@@ -1,6 +1,22 @@
 /** The clients that probe the security of a cluster (`plan/security.ts`). Each is the name of a machine, and its client id. */
 export const TENANTS: readonly string[] = ['tenant-1', 'tenant-2']
 
+/** Only tenants have IP addresses. Brokers see other clients under their host names. */
+export const TENANT_ADDRESSES: ReadonlyMap<string, string> = new Map([
+  ['tenant-1', '10.1.2.3'],
+  ['tenant-2', '2001:db8::7'],
+])
+
+/** The subnets that a plan's ACLs can have, with the tenants in them. They are listed, so the model shares no arithmetic with the broker. */
+export const TENANTS_BY_SUBNET: ReadonlyMap<string, readonly string[]> = new Map([
+  ['0.0.0.0/0', ['tenant-1']],
+  ['10.1.3.9/23', ['tenant-1']],
+  ['10.1.2.0/31', []],
+  ['::/0', ['tenant-2']],
+  ['2001:DB8::4/126', ['tenant-2']],
+  ['2001:db8::/126', []],
+])
+
 /** The requests of tenants change nothing, so only the invariants about security see them. */
 export function isTenant(clientId: string | null | undefined): boolean {
   return clientId?.startsWith('tenant-') === true && TENANTS.includes(clientId)

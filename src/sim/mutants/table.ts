@@ -96,6 +96,7 @@ import { shrunkWithAnOldMinimum } from './kip-966-shrunk-with-an-old-minimum.ts'
 import { theLastReplicaStanding } from './kip-966-the-last-replica-standing.ts'
 import { epochsWithoutEnd } from './kip-996-epochs-without-end.ts'
 import { lateMarkerEndsNextTransaction } from './kip-1228-late-marker-ends-next-transaction.ts'
+import { subnetComparedAsText } from './kip-1276-subnet-compared-as-text.ts'
 import { aReplicaMissesTheTombstone } from './log-replica-misses-the-tombstone.ts'
 import { swappedInNoOrder } from './log-swapped-in-no-order.ts'
 import { truncatedMarkerStillCounts } from './log-truncated-marker-still-counts.ts'
@@ -220,6 +221,7 @@ export const mutants: readonly Mutant[] = [
   impliedOperationsIgnored,
   forwardedAsTheBroker,
   fetchSessionOutlivesItsAcl,
+  subnetComparedAsText,
   consumerFetchesAsAFollower,
   servedWithoutAHandshake,
   sessionNeverExpires,

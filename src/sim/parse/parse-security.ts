@@ -19,7 +19,7 @@ import {
   wrong,
 } from '../checks/checks.ts'
 import { planLimits } from '../checks/limits.ts'
-import { TENANTS } from '../facts/tenants.ts'
+import { TENANTS, TENANTS_BY_SUBNET } from '../facts/tenants.ts'
 import { allPermissions } from '../model/security/permissions.ts'
 import type { Plan } from '../plan/plan.ts'
 import {
@@ -55,7 +55,10 @@ const acl = object({
   resourceName: text,
   patternType: oneOf(...Object.keys(aclPatternType)),
   principal: oneOf(...TENANT_USERS.map((name) => `User:${name}`), EVERY_PRINCIPAL),
-  host: must('* or an IPv4 address', (value) => typeof value === 'string' && /^(\*|\d+(\.\d+){3})$/.test(value)),
+  host: must(
+    `* or an IPv4 address, or one of ${[...TENANTS_BY_SUBNET.keys()].join(', ')}`,
+    (value) => typeof value === 'string' && (/^(\*|\d+(\.\d+){3})$/.test(value) || TENANTS_BY_SUBNET.has(value)),
+  ),
   operation: oneOf(...Object.keys(aclOperation)),
   permissionType: oneOf(...Object.keys(aclPermissionType)),
 })

@@ -4,6 +4,7 @@ import { Client } from '../../client/client.ts'
 import type { Operation } from '../../workloads/history/operation.ts'
 import { sleep } from '../../world/sleep.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
+import { TENANT_ADDRESSES } from '../facts/tenants.ts'
 import type { ServiceProcess } from '../faults/target.ts'
 import type { AnyInvariant } from '../invariants/invariant.ts'
 import { EventKind } from '../loop/event-kinds.ts'
@@ -248,7 +249,7 @@ export class RunningPrograms {
       }
       const supervisor: Supervisor = new Supervisor({
         loop: machines.loop,
-        node: machines.addNode({ id, hostName: name }),
+        node: machines.addNode({ id, hostName: name, address: TENANT_ADDRESSES.get(name) }),
         restart,
         main: async (incarnation) => {
           if (incarnation.world.incarnation > 1) timeline?.add(name, 'restarts')

@@ -3,7 +3,7 @@
 import { CLUSTER_NAME, EVERY_PRINCIPAL, WILDCARD } from '../../protocol/acls.ts'
 import { SASL_MECHANISMS } from '../../wire/sasl/client-sasl.ts'
 import type { Chooser } from '../draws/chooser.ts'
-import { TENANTS } from '../facts/tenants.ts'
+import { TENANTS, TENANTS_BY_SUBNET } from '../facts/tenants.ts'
 import { allPermissions } from '../model/security/permissions.ts'
 import type { Plan } from '../plan/plan.ts'
 import {
@@ -121,8 +121,12 @@ function drawAudits(choose: Chooser, plan: Plan, spanMs: number): readonly Timed
 
 /** Half of the ACLs exist from the start. Each is then created and deleted in turn. Most denials are exceptions to a grant. */
 function drawAclChanges(choose: Chooser, spanMs: number): readonly Timed<Change>[] {
+  const hasSubnets = choose.oneIn('has-subnets', 3)
   const changes = choose.several('acls', 8, 12, (each) => {
-    const acl = drawAcl(each)
+    const acl = {
+      ...drawAcl(each),
+      ...(hasSubnets && { host: each.pick('subnet', [WILDCARD, ...TENANTS_BY_SUBNET.keys()]) }),
+    }
     // Every change costs a login and a commit, and audits cover these types.
     if (acl.resourceType !== 'Topic' && !each.oneIn('is-kept', 4)) return []
     const laterMs = each.several('changes', 1, 3, (change) => change.between('when', 1, spanMs))

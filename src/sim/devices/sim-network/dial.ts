@@ -107,7 +107,7 @@ export class Dial {
   #accept(target: Host, listener: OpenListener): void {
     const { loop } = this.#wire
     const { opener } = this.#options
-    const accepted = new Endpoint(this.#wire, listener.incarnation, { host: opener.name, port: opener.freePort() })
+    const accepted = new Endpoint(this.#wire, listener.incarnation, { host: opener.address, port: opener.freePort() })
     joinSender(accepted, this.endpoint.out.opposite)
     this.endpoint.out.receiver = accepted
     accepted.out.receiver = this.endpoint

@@ -19,6 +19,8 @@ export interface OpenListener {
 export class Host {
   readonly node: number
   readonly name: string
+  /** The source of its connections. */
+  readonly address: string
   /** False while the machine has no power. It then responds to nothing. */
   up = true
   readonly listeners = new Map<number, OpenListener>()
@@ -26,9 +28,10 @@ export class Host {
   readonly endpoints = new Set<Endpoint>()
   #portsTaken = 0
 
-  constructor(node: number, name: string) {
+  constructor(node: number, name: string, address: string) {
     this.node = node
     this.name = name
+    this.address = address
   }
 
   /** True if a process on this host can bind to `name`. */

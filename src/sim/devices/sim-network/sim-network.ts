@@ -63,10 +63,10 @@ export class SimNetwork implements EndpointWire {
   }
 
   /** Adds a machine with a unique id and name. */
-  addHost(node: number, name: string): Host {
+  addHost(node: number, name: string, address = name): Host {
     assert(node >= 0 && node < NODES_MAX && !this.#hosts.has(node), 'a node id is unique and below 65536')
     assert(!this.#hostsByName.has(name) && !isOwnName(name), 'a host name is unique')
-    const host = new Host(node, name)
+    const host = new Host(node, name, address)
     this.#hosts.set(node, host)
     this.#hostsByName.set(name, host)
     return host

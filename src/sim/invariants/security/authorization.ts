@@ -48,10 +48,9 @@ export const aclsAreEnforced = guarantee<FetchSessions>('S41 ACLs are enforced',
     const has = (...codes: readonly number[]) => hasCode(body, ...codes)
     if (asked === undefined || has(...UNCHECKED) || (rule.isForwarded && hasCode(body, ...UNDECIDED))) return undefined
     const states = rule.isForwarded ? [...fact.states, ...fact.statesOfControllers()] : fact.states
+    const sender = { user: session.user, tenant: request.clientId! }
     const mayBe = (need: Need, isHeld: boolean) =>
-      states.some(
-        (state) => need.some((each) => isAllowed(state, node.options.settings, session.user, each)) === isHeld,
-      )
+      states.some((state) => need.some((each) => isAllowed(state, node.options.settings, sender, each)) === isHeld)
     const createsTopics = node.isEnabled('auto.create.topics.enable')
     const given = { version: request.version, has, topicNames: model.topicNames, createsTopics }
     const needs = rule.needs?.(asked as never, given) ?? []

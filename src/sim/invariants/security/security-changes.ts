@@ -79,6 +79,8 @@ function verdictOf(result: { readonly errorCode: number } | undefined, isApplied
 const checks: ReadonlyMap<number, Check> = new Map([
   change(apis.createAcls, ({ creations }, { results }, state) => {
     const acl = creations[0]!
+    // The upgrade that subnets need may have failed.
+    if (acl.host.includes('/') && results[0]?.errorCode === errorCode.UNSUPPORTED_VERSION) return undefined
     return verdictOf(results[0], aclsIn(state).includes(aclText({ ...acl, patternType: acl.resourcePatternType })))
   }),
   change(apis.deleteAcls, ({ filters }, { filterResults }, state) => {

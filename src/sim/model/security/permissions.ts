@@ -1,6 +1,6 @@
 /**
  * What ACLs allow. This is written from the specification, and shares nothing with the broker's authorizer.
- * Source: KIP-11; KIP-290; KIP-801.
+ * Source: KIP-11; KIP-290; KIP-801; KIP-1276.
  */
 
 import {
@@ -10,6 +10,7 @@ import {
   aclPermissionType,
   aclResourceType,
 } from '../../../protocol/acls.ts'
+import { TENANT_ADDRESSES, TENANTS_BY_SUBNET } from '../../facts/tenants.ts'
 import type { SecurityState } from './security-state.ts'
 
 type Operation = keyof typeof aclOperation
@@ -41,18 +42,19 @@ const impliedBy: Readonly<Partial<Record<Operation, readonly Operation[]>>> = {
   DescribeConfigs: ['AlterConfigs'],
 }
 
-/** `settings` are those of the node. Simulated clients have no IP address, so only ACLs for all hosts concern them. */
+/** `settings` are those of the node. The sender is a user on the machine of a tenant. */
 export function isAllowed(
   state: SecurityState,
   settings: Readonly<Record<string, string>>,
-  user: string,
+  sender: { readonly user: string; readonly tenant: string },
   { operation, type, name }: Permission,
 ): boolean {
+  const { user, tenant } = sender
   if (settings['authorizer.class.name'] === undefined) return true
   if (settings['super.users']?.split(';').includes(`User:${user}`)) return true
   if (name === null) {
     const names = [...state.acls.values()].flatMap(({ resourceName }) => [resourceName, `${resourceName}~`])
-    return ['', ...new Set(names)].some((each) => isAllowed(state, settings, user, { operation, type, name: each }))
+    return ['', ...new Set(names)].some((each) => isAllowed(state, settings, sender, { operation, type, name: each }))
   }
   const ofResource = [...state.acls.values()].filter(
     (acl) => acl.resourceType === aclResourceType[type] && covers(acl, name),
@@ -62,7 +64,7 @@ export function isAllowed(
     ofResource.some(
       (acl) =>
         acl.permissionType === permissionType &&
-        acl.host === '*' &&
+        (['*', TENANT_ADDRESSES.get(tenant)].includes(acl.host) || TENANTS_BY_SUBNET.get(acl.host)?.includes(tenant)) &&
         [`User:${user}`, 'User:*'].includes(acl.principal) &&
         operations.some((each) => aclOperation[each] === acl.operation),
     )

@@ -1,5 +1,6 @@
 /** The super user who admits the workload to a secured cluster, and who changes ACLs, quotas and passwords during the run. */
 
+import { LEVEL_OF, METADATA_VERSION } from '../../../broker/metadata/features.ts'
 import {
   aclOperation,
   aclPatternType,
@@ -128,8 +129,11 @@ function send(machine: Machine, plan: Plan, broker: number, requests: readonly R
 
 async function requestsOf(machine: Machine, step: SecurityStep & Change): Promise<readonly RawRequest[]> {
   switch (step.kind) {
-    case 'create-acl':
-      return [rawRequest(apis.createAcls, { creations: [creationOf(step.acl)] })]
+    case 'create-acl': {
+      const featureUpdates = [{ feature: METADATA_VERSION, maxVersionLevel: LEVEL_OF.aclSubnets }]
+      const upgrade = step.acl.host.includes('/') ? [rawRequest(apis.updateFeatures, { featureUpdates })] : []
+      return [...upgrade, rawRequest(apis.createAcls, { creations: [creationOf(step.acl)] })]
+    }
     case 'delete-acl': {
       const { resourceType, resourceName, resourcePatternType, principal, host, ...rest } = creationOf(step.acl)
       const resource = {
