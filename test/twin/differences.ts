@@ -28,6 +28,10 @@ export interface AcceptedDifference {
   readonly endsSequence?: true
 }
 
+/** The settings of brokers and groups that samsa applies and Kafka 4.2 does not have. */
+const NEW_SETTINGS =
+  /configs\[(cordoned\.log\.dirs|share\.renew\.acknowledge\.enable|(group\.share\.(min|max)|share)\.(delivery\.count\.limit|partition\.max\.record\.locks))\]$/
+
 export const acceptedDifferences: readonly AcceptedDifference[] = [
   {
     name: 'the sequence number after a batch that was not appended',
@@ -116,7 +120,7 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
     name: 'what Kafka 4.4 added',
     reason: 'The twin is Kafka 4.2. Clients use only the versions and settings that they know.',
     covers: ({ path, samsa, apache }) =>
-      (apache === ABSENT && path.endsWith('configs[cordoned.log.dirs]')) ||
+      (apache === ABSENT && NEW_SETTINGS.test(path)) ||
       extendedApis.some(({ key }) =>
         apache === ABSENT
           ? path.endsWith(`apiKeys[${key}]`)

@@ -115,6 +115,17 @@ export const settingsWithoutEffect: readonly UnservedSettings[] = [
     },
   },
   {
+    because: 'dead-letter queues of share groups are not supported',
+    settings: {
+      'errors.deadletterqueue.auto.create.topics.enable': { type: 'boolean', default: false },
+      'errors.deadletterqueue.topic.name.prefix': { type: 'string', default: 'dlq.' },
+      'group.share.dlq.manager.class.name': {
+        type: 'string',
+        default: 'org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager',
+      },
+    },
+  },
+  {
     because: 'streams groups are not supported',
     settings: {
       'group.streams.heartbeat.interval.ms': { type: 'int', default: 5000, min: 1 },
