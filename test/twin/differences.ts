@@ -6,8 +6,8 @@
 import { brokerSetting } from '../../src/broker/config/broker-settings.ts'
 import { topicSetting } from '../../src/broker/config/topic-settings.ts'
 import { errorCode } from '../../src/protocol/errors.ts'
-import { extendedApis } from './common-versions.ts'
 import { ABSENT, type Difference } from './compare.ts'
+import { extendedApis } from './compared-versions.ts'
 import type { ApiName } from './request.ts'
 
 /** What a difference was found in; `state` is what is read after a sequence. */

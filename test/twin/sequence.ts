@@ -2,7 +2,7 @@
 
 import fc from 'fast-check'
 import { apis } from '../../src/protocol/apis.ts'
-import { commonVersions } from './common-versions.ts'
+import { comparedVersions } from './compared-versions.ts'
 import type { ApiName, Damage, Drawn, DrawnRequest } from './request.ts'
 import { administrationRequests } from './requests/administration.ts'
 import { clusterRequests } from './requests/cluster.ts'
@@ -63,7 +63,7 @@ function seldom<Value>(value: fc.Arbitrary<Value>): fc.Arbitrary<Value | undefin
 }
 
 function requestOf(api: ApiName): fc.Arbitrary<DrawnRequest> {
-  const versions = commonVersions(apis[api])
+  const versions = comparedVersions(apis[api])
   return fc
     .integer(versions)
     .chain((version) =>

@@ -5,7 +5,7 @@
 
 import fc from 'fast-check'
 import { apis } from '../../src/protocol/apis.ts'
-import { commonVersions } from './common-versions.ts'
+import { comparedVersions } from './compared-versions.ts'
 import type { DrawnRequest } from './request.ts'
 import { type Target, target, transactionRequests } from './requests/transactions.ts'
 
@@ -62,6 +62,6 @@ function step(calls: readonly Call[]): Step {
   return target.chain((at) => fc.tuple(...calls.map((call) => requestOf(call, at))))
 }
 
-function requestOf([api, versions = commonVersions(apis[api])]: Call, at: Target): fc.Arbitrary<DrawnRequest> {
+function requestOf([api, versions = comparedVersions(apis[api])]: Call, at: Target): fc.Arbitrary<DrawnRequest> {
   return fc.record({ api: fc.constant(api), version: fc.integer(versions), body: transactionRequests[api](at) })
 }

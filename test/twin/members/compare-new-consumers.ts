@@ -10,7 +10,7 @@ import { decodeResponse, encodeRequest } from '../../../src/protocol/headers.ts'
 import type { Decoded, Encodable, Message } from '../../../src/protocol/schema.ts'
 import { TwinConnection } from '../../support/protocol/connection.ts'
 import type { RunningBroker } from '../broker.ts'
-import { commonVersions } from '../common-versions.ts'
+import { comparedVersions } from '../compared-versions.ts'
 import type { MembersOptions } from './compare-members.ts'
 import { NewConsumer } from './new-consumer.ts'
 import { actsOfNewGroup, NEW_CONSUMERS, type NewConsumerAct } from './new-consumer-act.ts'
@@ -100,7 +100,7 @@ class NewGroupArm {
   }
 
   async #ask<Q extends Message, R extends Message>(api: Api<Q, R>, body: Encodable<Q>): Promise<Decoded<R>> {
-    const version = commonVersions(api).max
+    const version = comparedVersions(api).max
     const reply = await this.#connection.ask(encodeRequest(api, version, 0, 'twin', body))
     if (typeof reply === 'string') throw new Error(`${api.name} is not answered: ${reply}`)
     return decodeResponse(api, version, reply).body as Decoded<R>

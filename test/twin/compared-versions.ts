@@ -13,7 +13,7 @@ export const extendedApis: readonly Api[] = [
 ]
 
 /** The range is empty for an API that Kafka 4.2 does not have. */
-export function commonVersions(api: Api): Api['versions'] {
+export function comparedVersions(api: Api): Api['versions'] {
   const { min, max } = api.versions
   return { min, max: extendedApis.includes(api) ? max - 1 : max }
 }
