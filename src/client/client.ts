@@ -57,12 +57,14 @@ import { deleteRecords, type RecordsToDelete } from './record-deletion.ts'
 import { type ClientRules, clientRules } from './rules.ts'
 import { securityProblem } from './security-fields.ts'
 import { openServices, type Services } from './services.ts'
+import { ShareConsumer } from './share/share-consumer.ts'
+import { type ShareConsumerOptions, shareSettings } from './share/share-options.ts'
 import {
   type ChangeOutcome,
   createPartitions,
   deleteTopics,
   describeTopicConfigs,
-  setTopicConfigs,
+  setConfigs,
   type TopicConfigs,
 } from './topic-changes.ts'
 import type { EndOffset, TopicPartition } from './topic-partition.ts'
@@ -84,7 +86,7 @@ import type { TransactionalProducerOptions } from './transactions/transaction-op
 import { TransactionalProducer } from './transactions/transactional-producer.ts'
 
 /** Something that a client has created, and closes with itself. */
-type Part = Producer | TransactionalProducer | Consumer | GroupConsumer
+type Part = Producer | TransactionalProducer | Consumer | GroupConsumer | ShareConsumer
 
 export class Client {
   readonly #world: World
@@ -143,6 +145,14 @@ export class Client {
     const options = checkedOptions(given, 'the options object of a group consumer', groupConsumerFields)
     const consumer = new Consumer(openServices(this.#world, this.#settings, this.#rules), options)
     const member = new GroupConsumer(openServices(this.#world, this.#settings, this.#rules), consumer, options)
+    this.#keep(member)
+    return member
+  }
+
+  /** Creates a member of a share group, which acknowledges records one by one. It has its own connections. */
+  shareConsumer(options: ShareConsumerOptions): ShareConsumer {
+    const settings = shareSettings(options)
+    const member = new ShareConsumer(Client.openServices(this), Client.openServices(this), settings)
     this.#keep(member)
     return member
   }
@@ -230,7 +240,12 @@ export class Client {
 
   /** Atomically changes a topic's configuration, with Kafka's names. A null value restores the default. */
   setTopicConfigs(name: string, configs: Readonly<Record<string, string | null>>): Promise<ChangeOutcome> {
-    return setTopicConfigs(this.#services, name, configs)
+    return setConfigs(this.#services, 'topic', name, configs)
+  }
+
+  /** The same for a group, which need not exist yet. Brokers may learn of the change slightly later. */
+  setGroupConfigs(groupId: string, configs: Readonly<Record<string, string | null>>): Promise<ChangeOutcome> {
+    return setConfigs(this.#services, 'group', groupId, configs)
   }
 
   /** The configuration of each topic, from one broker's metadata. Fails if a topic is unknown. */

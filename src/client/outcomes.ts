@@ -43,10 +43,11 @@ export type Outcome<T> = { readonly kind: 'ok'; readonly value: T } | Failure
  * - `UNKNOWN_TOPIC_OR_PARTITION`: the topic does not exist and will not be auto-created. Brokers return this error too.
  * - `LOG_TRUNCATED`: records before this consumer's position were truncated from the log (KIP-320).
  * - `NOT_A_MEMBER`: a consumer committed offsets while it was not, or not yet, a member of its group.
+ * - `SHARE_SESSION_NOT_FOUND`: the share session that acquired the record has ended. Brokers return this error too.
  * - `EARLIER_RECORD_FAILED`: with `failsInOrder`, an earlier record for the same partition failed.
  * - `TRANSACTION_ABORTED`: a record or a request was given up, because its transaction has failed or was aborted.
  * - `COMMIT_UNKNOWN`: `abort` has ended a transaction that an earlier `commit` may have committed.
- * - `INVALID_STATE`: a transactional producer cannot make this call now, or a filter names an unknown transaction state.
+ * - `INVALID_STATE`: a producer or a share consumer cannot make this call now, or a filter names an unknown transaction state.
  * - `INVALID_OFFSETS`: the arguments of `sendOffsets` are malformed.
  * - `NO_SUCH_TRANSACTION`: no open transaction starts at the offset that `abortTransaction` was given.
  * - `AUTHENTICATION_FAILED`: a broker refused the client's credentials, or the TLS handshake failed. It is not retried.
@@ -63,6 +64,7 @@ export type ClientErrorName =
   | 'UNKNOWN_TOPIC_OR_PARTITION'
   | 'LOG_TRUNCATED'
   | 'NOT_A_MEMBER'
+  | 'SHARE_SESSION_NOT_FOUND'
   | 'EARLIER_RECORD_FAILED'
   | 'TRANSACTION_ABORTED'
   | 'COMMIT_UNKNOWN'

@@ -27,8 +27,9 @@ export interface TopicConfigs {
   readonly own: readonly string[]
 }
 
-/** Kafka's resource type for topics, and its operation codes for setting a value and restoring the default. */
+/** Kafka's resource types, and its operation codes for setting a value and restoring the default. */
 const TOPIC = 2
+const GROUP = 32
 const SET = 0
 const DELETE = 1
 /** Kafka's config source for a topic-level override. */
@@ -47,7 +48,7 @@ export function deleteTopics(services: Services, names: readonly string[]): Prom
       const answers = new Map(response?.responses.map((each) => [each.name, each]))
       done(
         undefined,
-        names.map((name) => outcomeOf(name, 'deleting', answers.get(name), failure, isUnknown)),
+        names.map((name) => outcomeOf(name, 'deleting topic', answers.get(name), failure, isUnknown)),
       )
     }),
   )
@@ -65,14 +66,15 @@ export function createPartitions(services: Services, name: string, count: number
   }
   return promised(world.promises, (done) =>
     callApi(services, call, (failure, response, isUnknown) =>
-      done(undefined, outcomeOf(name, 'adding partitions to', response?.results[0], failure, isUnknown)),
+      done(undefined, outcomeOf(name, 'adding partitions to topic', response?.results[0], failure, isUnknown)),
     ),
   )
 }
 
-/** See `Client.setTopicConfigs`. */
-export function setTopicConfigs(
+/** See `Client.setTopicConfigs` and `Client.setGroupConfigs`. */
+export function setConfigs(
   services: Services,
+  resource: 'topic' | 'group',
   name: string,
   configs: Readonly<Record<string, string | null>>,
 ): Promise<ChangeOutcome> {
@@ -83,7 +85,7 @@ export function setTopicConfigs(
     value,
   }))
   const body = {
-    resources: [{ resourceType: TOPIC, resourceName: name, configs: changes }],
+    resources: [{ resourceType: resource === 'topic' ? TOPIC : GROUP, resourceName: name, configs: changes }],
     validateOnly: false,
   }
   const isFinal = ({ responses }: IncrementalAlterConfigsResponse): boolean => areFinal(responses)
@@ -91,7 +93,7 @@ export function setTopicConfigs(
   const call = { api: apis.incrementalAlterConfigs, body, pickNode: () => connections.pickNode(), isFinal, timeoutMs }
   return promised(world.promises, (done) =>
     callApi(services, call, (failure, response, isUnknown) =>
-      done(undefined, outcomeOf(name, 'configuring', response?.responses[0], failure, isUnknown)),
+      done(undefined, outcomeOf(name, `configuring ${resource}`, response?.responses[0], failure, isUnknown)),
     ),
   )
 }
@@ -139,7 +141,7 @@ function outcomeOf(
   failure: Failure | undefined,
   isUnknown: boolean,
 ): ChangeOutcome {
-  const context = `${what} topic ${name}`
+  const context = `${what} ${name}`
   if (answer === undefined) {
     const missing = failureOfCode(errorCode.UNKNOWN_SERVER_ERROR, context, 'the response omits it')
     return { ...(failure ?? missing), name }
