@@ -36,13 +36,13 @@ async function apiVersions(version: number, name = 'a-b.1', software = '1'): Pro
 }
 
 describe('ApiVersions', () => {
-  it.each([0, 1, 2, 3, 4])('names exactly the served versions of Kafka 4.2 (version %i)', async (version) => {
+  it.each([0, 1, 2, 3, 4])('names exactly the served versions of Kafka 4.4 (version %i)', async (version) => {
     const { errorCode, apiKeys } = await apiVersions(version)
     const ranges = new Map(apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, [minVersion, maxVersion]]))
     expect(errorCode).toBe(0)
     expect(Object.fromEntries(ranges)).toMatchObject({
-      ...{ 0: [0, 13], 1: [4, 18], 2: [1, 11], 3: [0, 13], 18: [0, 4], 19: [2, 7], 20: [1, 6], 21: [0, 2], 22: [0, 5] },
-      ...{ 23: [2, 4], 32: [1, 4], 33: [0, 2], 34: [1, 2], 35: [1, 4], 37: [0, 3], 43: [0, 2], 44: [0, 1], 45: [0, 1] },
+      ...{ 0: [0, 13], 1: [4, 18], 2: [1, 11], 3: [0, 13], 18: [0, 5], 19: [2, 7], 20: [1, 6], 21: [0, 2], 22: [0, 5] },
+      ...{ 23: [2, 4], 32: [1, 4], 33: [0, 2], 34: [1, 2], 35: [1, 5], 37: [0, 3], 43: [0, 2], 44: [0, 1], 45: [0, 1] },
       ...{ 46: [0, 0], 55: [0, 2], 57: [0, 2], 60: [0, 2], 61: [0, 0], 64: [0, 0], 74: [0, 1], 75: [0, 0] },
     })
     // Removed, or of the controller alone.
@@ -54,7 +54,7 @@ describe('ApiVersions', () => {
     expect([...reply.subarray(0, 4)]).toEqual([0, 0, 0, 7])
     const { errorCode, apiKeys } = decodeMessage(apis.apiVersions.response, 0, reply, 4)
     expect(errorName(errorCode)).toBe('UNSUPPORTED_VERSION')
-    expect(apiKeys).toMatchObject([{ apiKey: 18, minVersion: 0, maxVersion: 4 }])
+    expect(apiKeys).toMatchObject([{ apiKey: 18, minVersion: 0, maxVersion: 5 }])
   })
 
   it('has a header without tagged fields, though its body has them', async () => {
