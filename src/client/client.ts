@@ -30,6 +30,7 @@ import {
 } from './group/group-admin.ts'
 import { GroupConsumer } from './group/group-consumer.ts'
 import type { GroupConsumerOptions } from './group/group-options.ts'
+import { type ShareGroupOffset, setShareGroupOffsets, shareGroupOffsets } from './group/share-offsets.ts'
 import { lookUpOffsets, type OffsetTarget } from './offset-query.ts'
 import {
   clientFields,
@@ -170,7 +171,7 @@ export class Client {
     return lookUpOffsets(this.#services, partitions, at, isolationLevel)
   }
 
-  /** All consumer groups, sorted by name. Fails if any broker does not respond. */
+  /** All consumer groups and share groups, sorted by name. Fails if any broker does not respond. */
   groups(): Promise<Outcome<readonly GroupListing[]>> {
     return listGroups(this.#services)
   }
@@ -200,6 +201,16 @@ export class Client {
     offsets: readonly CommittedOffset[],
   ): Promise<Outcome<readonly CommittedOffset[]>> {
     return setCommittedOffsets(this.#services, groupId, offsets)
+  }
+
+  /** The start offset and the lag of a share group, for each partition that it has begun to read. */
+  shareGroupOffsets(groupId: string): Promise<Outcome<readonly ShareGroupOffset[]>> {
+    return shareGroupOffsets(this.#services, groupId)
+  }
+
+  /** Sets start offsets of a share group that has no members, or does not exist yet. */
+  setShareGroupOffsets(groupId: string, offsets: readonly EndOffset[]): Promise<Outcome<undefined>> {
+    return setShareGroupOffsets(this.#services, groupId, offsets)
   }
 
   /** Deletes a group that has no members, and its committed offsets. */

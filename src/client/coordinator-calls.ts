@@ -24,7 +24,7 @@ const passing: ReadonlySet<number> = new Set([
 type Found = (problem: string | Failure | undefined) => void
 
 /** The key types of FindCoordinator. */
-const keyTypes = { group: 0, transaction: 1 } as const
+const keyTypes = { group: 0, transaction: 1, share: 2 } as const
 
 /** A request to a coordinator. */
 export type CoordinatorCall<Request extends Message, Response extends Message> = Omit<

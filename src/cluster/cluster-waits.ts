@@ -14,6 +14,7 @@ import {
   type AssignmentOptions,
   assignmentOf,
   checkAssignmentWait,
+  missingStart,
 } from './groups/group-assignment.ts'
 import { groupLag } from './groups/group-lag.ts'
 import type { ClientRequests } from './requests/client-requests.ts'
@@ -105,7 +106,8 @@ export class ClusterWaits {
       const assignment = assignmentOf(described.value, found, this.#options.requests, options)
       if (typeof assignment === 'string') return assignment
       members = assignment
-      return undefined
+      const needsStart = described.value.type === 'share' && options.fetching !== false
+      return needsStart ? missingStart(this.#options.client(), group, found) : undefined
     })
     if (problem === undefined) return members
     const headline = `the group ${group} was not assigned the topic ${topic} within ${withinMs} ms: ${problem}`

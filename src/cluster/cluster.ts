@@ -233,6 +233,7 @@ export class Cluster {
   /**
    * Waits until a consumer group has committed every record of a topic, which means that its application has processed
    * them. It waits for open transactions in the topic, and ignores aborted records. `withinMs` defaults to 10 000.
+   * In a share group, every record must be accepted, rejected or at its delivery limit.
    * @throws {ClusterError} on a timeout, with the group's lag, state and members
    */
   async waitForGroup(group: string, topic: string, options: { readonly withinMs?: number } = {}): Promise<void> {
@@ -279,7 +280,7 @@ export class Cluster {
     }
   }
 
-  /** All consumer groups, sorted by name. @throws {ClusterError} if a coordinator cannot be reached */
+  /** All consumer groups and share groups, sorted by name. @throws {ClusterError} if a coordinator cannot be reached */
   async groups(): Promise<readonly ClusterGroup[]> {
     this.#assertUsable()
     await waitForMarkers(this, this.#ownClient)
@@ -330,7 +331,8 @@ export class Cluster {
   /**
    * Moves the brokers' wall clock forward. When this resolves, retention and compaction have run, and idle producer
    * ids, unused offsets and empty groups have expired. Transactions that are past their timeout are aborted, and unused
-   * transactional ids have expired. Sessions and other timeouts are durations, and are not moved.
+   * transactional ids and the record locks of share groups have expired.
+   * Sessions and other timeouts are durations, and are not moved.
    *
    * Your own clients still stamp records with the machine's time; `client` and `produce` use the cluster's. @throws
    * {ClusterError} if the duration is invalid

@@ -5,7 +5,7 @@ import type { Failure } from '../client/outcomes.ts'
 import { checkFields } from './checked-fields.ts'
 import { ClusterError, known } from './cluster-error.ts'
 import type { ClusterView } from './cluster-view.ts'
-import { removeMembers } from './groups/remove-members.ts'
+import { removeMembers, removeShareMember } from './groups/remove-members.ts'
 import { hasTransactions, waitForMarkers } from './topics/pending-markers.ts'
 
 /** Only what is named expires. If nothing is named, all members and all open transactions do. */
@@ -32,7 +32,7 @@ export async function expire(cluster: ClusterView, client: Client, options: Expi
   const prefix = options.transactionalIdPrefix
   // Transactions come first, because the next owner of a partition waits for their offsets.
   const transactionalIds = prefix === undefined && namesMembers ? [] : await abortOpen(cluster, client, prefix ?? '')
-  const members = prefix === undefined || namesMembers ? await expireMembers(client, options) : []
+  const members = prefix === undefined || namesMembers ? await expireMembers(cluster, client, options) : []
   return { members, transactionalIds }
 }
 
@@ -45,15 +45,23 @@ async function abortOpen(cluster: ClusterView, client: Client, prefix: string): 
   return ids
 }
 
-async function expireMembers(client: Client, options: ExpireOptions): Promise<Expired['members']> {
+async function expireMembers(
+  cluster: ClusterView,
+  client: Client,
+  options: ExpireOptions,
+): Promise<Expired['members']> {
   const expired: Expired['members'][number][] = []
-  for (const { groupId: group } of known(await client.groups())) {
+  for (const { groupId: group, type } of known(await client.groups())) {
     if (group !== (options.group ?? group)) continue
     const all = known(await client.describeGroup(group)).members
     const members = all.filter(({ clientId }) => clientId === (options.clientId ?? clientId))
     if (members.length === 0) continue
     const services = Client.openServices(client)
-    const failure = await new Promise<Failure | undefined>((done) => removeMembers(services, group, members, done))
+    const removals =
+      type === 'share'
+        ? members.map(({ memberId }) => removeShareMember(cluster, services, group, memberId))
+        : [new Promise<Failure | undefined>((done) => removeMembers(services, group, members, done))]
+    const failure = (await Promise.all(removals)).find((each) => each !== undefined)
     services.connections.close()
     if (failure !== undefined) throw new ClusterError(failure.message)
     expired.push(...members.map(({ clientId, memberId }) => ({ group, clientId, memberId })))

@@ -249,7 +249,7 @@ function tapped(id: number, tapOf: (listener: string) => Tap | undefined, next: 
   return (request) => {
     const first = tapOf(request.context.listener)?.(request, id)
     if (first === undefined) return next(request)
-    return first.carriedOut ? { ...first, ...next(request) } : first
+    return first.carriedOut ? { ...first, ...next({ ...request, body: first.body ?? request.body }) } : first
   }
 }
 

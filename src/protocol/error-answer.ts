@@ -27,8 +27,8 @@ interface Failure {
 
 /** The field names that Kafka uses for a partition number. */
 const PARTITION_NUMBERS: readonly string[] = ['partitionIndex', 'partition', 'index', 'partitionId']
-/** The field names of error codes. AddPartitionsToTxn has the second. */
-const ERROR_CODES: readonly string[] = ['errorCode', 'partitionErrorCode']
+/** The field names of error codes. AddPartitionsToTxn has the second, and ShareFetch also has the third. */
+const ERROR_CODES: readonly string[] = ['errorCode', 'partitionErrorCode', 'acknowledgeErrorCode']
 /** Fields that use -1 for "unknown", although their schemas have no default. */
 const UNKNOWN_IS_NEGATIVE: readonly string[] = ['leaderId', 'nodeId', 'producerEpoch', 'generationId']
 

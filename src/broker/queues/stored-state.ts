@@ -39,7 +39,7 @@ interface Change {
 
 const STATE_IDS: Readonly<Record<RecordState, number>> = { available: 0, acquired: 1, acknowledged: 2, archived: 4 }
 /** By id. No lock survives loading, and 3 is a record on its way to Kafka's dead-letter queue. */
-const LOADED_STATES: readonly RecordState[] = ['available', 'available', 'acknowledged', 'archived', 'archived']
+export const LOADED_STATES: readonly RecordState[] = ['available', 'available', 'acknowledged', 'archived', 'archived']
 
 /** The errors that members get for the coordinator's. Any other becomes UNKNOWN_SERVER_ERROR. */
 const REPORTED_ERRORS: ReadonlyMap<ErrorCode, ErrorCode> = new Map<ErrorCode, ErrorCode>([

@@ -177,6 +177,7 @@ function addGroups(groups: Command, done: Done): void {
     .addArgument(nameArgument('<group>'))
     .requiredOption('--topic <topic>', 'the topic to reset', checkedName)
     .requiredOption('--to <place>', PLACES, place)
+    .option('--share', 'if the group does not exist, create it as a share group')
     .action(async (group: string, options: ResetGroupOptions) =>
       done(await (await import('./groups.ts')).resetGroup(group, options)),
     )

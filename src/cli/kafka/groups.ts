@@ -1,7 +1,7 @@
 /** `samsa groups`: lists groups with their lag and members, resets their offsets, and deletes them. */
 
 import type { Client } from '../../client/client.ts'
-import type { GroupDescription } from '../../client/group/group-admin.ts'
+import type { GroupDescription, GroupMember } from '../../client/group/group-admin.ts'
 import type { Outcome } from '../../client/outcomes.ts'
 import type { EndOffset, TopicPartition } from '../../client/topic-partition.ts'
 import { counted } from '../../render/figures.ts'
@@ -18,10 +18,15 @@ export interface GroupsOptions extends BootstrapOptions, FormatOptions {}
 export interface ResetGroupOptions extends GroupsOptions {
   readonly topic: string
   readonly to: Place
+  /** Whether a group that does not exist becomes a share group. */
+  readonly share?: boolean
 }
 
+/** Only a share group reports its `lag`, because it may have finished records above its offset. */
+type Position = EndOffset & { readonly lag?: number | null }
+
 interface Group extends GroupDescription {
-  readonly committed: readonly EndOffset[]
+  readonly committed: readonly Position[]
 }
 
 /** How many groups are described concurrently. */
@@ -41,12 +46,20 @@ export function listGroups(options: GroupsOptions): Promise<ExitCode> {
       client,
       groups.flatMap((group) => group?.committed ?? []),
     )
-    const rows = listed.map(({ groupId, state }, index) => {
+    const rows = listed.map(({ groupId, state, type = 'consumer' }, index) => {
       const group = groups[index]
       const behind = group === undefined ? null : totalLag(group.committed, ends)
-      return { group: groupId, state: state || group?.state || null, members: group?.members.length ?? null, behind }
+      return {
+        group: groupId,
+        state: state || group?.state || null,
+        members: group?.members.length ?? null,
+        behind,
+        type,
+      }
     })
-    printRows(options, { group: 'GROUP', state: 'STATE', members: 'MEMBERS', behind: 'BEHIND' }, rows)
+    const headings = { group: 'GROUP', state: 'STATE', members: 'MEMBERS', behind: 'BEHIND' }
+    if (listed.some(({ type }) => type !== undefined)) printRows(options, { ...headings, type: 'TYPE' }, rows)
+    else printRows(options, headings, rows)
     const failure = outcomes.find((outcome) => outcome.kind === 'failed')
     if (failure !== undefined) throw failed(failure)
     return ExitCode.ok
@@ -59,16 +72,24 @@ export function showGroup(groupId: string, options: GroupsOptions): Promise<Exit
     if (state === 'Dead' && committed.length === 0) {
       throw operatingFailure(`there is no group ${printable(groupId)}; see samsa groups`)
     }
-    const owners = new Map(members.flatMap((member) => member.partitions.map((each) => [keyOf(each), member])))
-    const offsets = new Map(committed.map((each) => [keyOf(each), each.offset]))
-    const uncommitted = members.flatMap(({ partitions }) => partitions).filter((each) => !offsets.has(keyOf(each)))
-    const all = [...committed, ...uncommitted].sort(byPartition)
+    const owners = new Map<string, GroupMember[]>()
+    for (const member of members)
+      for (const key of member.partitions.map(keyOf)) owners.set(key, [...(owners.get(key) ?? []), member])
+    const offsets = new Map(committed.map((each) => [keyOf(each), each]))
+    const named = [...committed, ...members.flatMap(({ partitions }) => partitions)]
+    const all = [...new Map(named.map((each) => [keyOf(each), each])).values()].sort(byPartition)
     const ends = await endsOf(client, all)
-    const rows = all.map(({ topic, partition }) => {
+    const rows = all.flatMap(({ topic, partition }) => {
       const key = keyOf({ topic, partition })
-      const [offset, end, owner] = [offsets.get(key), ends.get(key), owners.get(key)]
-      const place = { committed: offset ?? null, end: end ?? null, behind: lag(offset, end) }
-      return { topic, partition, ...place, client: owner?.clientId ?? null, host: owner?.clientHost ?? null }
+      const [at, end] = [offsets.get(key), ends.get(key)]
+      const place = { committed: at?.offset ?? null, end: end ?? null, behind: lag(at, end) }
+      return (owners.get(key) ?? [undefined]).map((owner) => ({
+        topic,
+        partition,
+        ...place,
+        client: owner?.clientId ?? null,
+        host: owner?.clientHost ?? null,
+      }))
     })
     const headings = { topic: 'TOPIC', partition: 'PARTITION', committed: 'COMMITTED', end: 'END', behind: 'BEHIND' }
     printRows(options, { ...headings, client: 'CLIENT', host: 'HOST' }, rows)
@@ -78,11 +99,12 @@ export function showGroup(groupId: string, options: GroupsOptions): Promise<Exit
 
 export function resetGroup(groupId: string, { topic, to, ...options }: ResetGroupOptions): Promise<ExitCode> {
   return withClient(options, async (client) => {
-    await refuseWithMembers(client, groupId)
+    const { type } = await refuseWithMembers(client, groupId)
     const [found] = resultOf(await client.describeTopics([topic]))
     const partitions = found!.partitions.map(({ partition }) => ({ topic, partition }))
     const offsets = await offsetsAt(client, partitions, to)
-    resultOf(await client.setCommittedOffsets(groupId, offsets))
+    if (type === 'share' || options.share) resultOf(await client.setShareGroupOffsets(groupId, offsets))
+    else resultOf(await client.setCommittedOffsets(groupId, offsets))
     const rows = offsets.map(({ partition, offset }) => ({ topic, partition, committed: offset }))
     printRows(options, { topic: 'TOPIC', partition: 'PARTITION', committed: 'COMMITTED' }, rows)
     return ExitCode.ok
@@ -98,9 +120,10 @@ export function deleteGroup(groupId: string, options: BootstrapOptions): Promise
 }
 
 /** The coordinator refuses too, but a reset with UNKNOWN_MEMBER_ID, which does not say what to do. */
-async function refuseWithMembers(client: Client, groupId: string): Promise<void> {
-  const { members } = resultOf(await client.describeGroup(groupId))
-  if (members.length === 0) return
+async function refuseWithMembers(client: Client, groupId: string): Promise<GroupDescription> {
+  const group = resultOf(await client.describeGroup(groupId))
+  const { members } = group
+  if (members.length === 0) return group
   throw operatingFailure(
     `the group ${printable(groupId)} has ${counted(members.length, 'member')}, so nothing was changed. Stop its consumers first ` +
       '(samsa groups show lists them); a crashed consumer stays a member until its session times out',
@@ -108,11 +131,11 @@ async function refuseWithMembers(client: Client, groupId: string): Promise<void>
 }
 
 async function groupOf(client: Client, groupId: string): Promise<Outcome<Group>> {
-  const [described, committed] = await Promise.all([
-    client.describeGroup(groupId),
-    client.committedOffsets(groupId, { requireStable: false }),
-  ])
+  const described = await client.describeGroup(groupId)
   if (described.kind === 'failed') return described
+  const committed = await (described.value.type === 'share'
+    ? client.shareGroupOffsets(groupId)
+    : client.committedOffsets(groupId, { requireStable: false }))
   if (committed.kind === 'failed') return committed
   return { kind: 'ok', value: { ...described.value, committed: committed.value } }
 }
@@ -123,18 +146,19 @@ async function endsOf(client: Client, partitions: readonly TopicPartition[]): Pr
 }
 
 /** Returns null if the lag of any partition is unknown, because a partial sum would understate it. */
-function totalLag(committed: readonly EndOffset[], ends: ReadonlyMap<string, number>): number | null {
+function totalLag(committed: readonly Position[], ends: ReadonlyMap<string, number>): number | null {
   let sum = 0
   for (const each of committed) {
-    const behind = lag(each.offset, ends.get(keyOf(each)))
+    const behind = lag(each, ends.get(keyOf(each)))
     if (behind === null) return null
     sum += behind
   }
   return sum
 }
 
-function lag(offset: number | undefined, end: number | undefined): number | null {
-  return offset === undefined || end === undefined ? null : Math.max(0, end - offset)
+function lag(at: Position | undefined, end: number | undefined): number | null {
+  if (at?.lag !== undefined) return at.lag
+  return at === undefined || end === undefined ? null : Math.max(0, end - at.offset)
 }
 
 function byPartition(one: TopicPartition, other: TopicPartition): number {

@@ -1,10 +1,10 @@
 /** Admin calls for consumer groups: listing, describing and deleting them, and reading and setting their offsets. */
 
-import { apis } from '../../protocol/apis.ts'
+import { type Api, apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { DescribeGroupsResponse } from '../../protocol/messages/15-describe-groups.ts'
 import type { ListGroupsResponse } from '../../protocol/messages/16-list-groups.ts'
-import type { ConsumerGroupDescribeResponse } from '../../protocol/messages/69-consumer-group-describe.ts'
+import type { Decoded } from '../../protocol/schema.ts'
 import { promised } from '../../world/promises.ts'
 import { callApi } from '../api-call.ts'
 import { CoordinatorCalls } from '../coordinator-calls.ts'
@@ -17,11 +17,15 @@ import { partitionsIn } from './member-metadata.ts'
 /** The state of a group that does not exist. */
 const DEAD = 'Dead'
 
+type NewApi = (typeof apis)['consumerGroupDescribe' | 'shareGroupDescribe']
+
 /** A group as ListGroups returns it. */
 export interface GroupListing {
   readonly groupId: string
   /** `Stable`, `Empty`, … An empty string if the broker does not report it. */
   readonly state: string
+  /** Absent for a consumer group. */
+  readonly type?: 'share'
 }
 
 export interface GroupDescription extends GroupListing {
@@ -53,7 +57,8 @@ export function listGroups(services: Services): Promise<Outcome<readonly GroupLi
         if (response !== undefined && response.errorCode !== errorCode.NONE) {
           failed ??= failureOfCode(response.errorCode, 'listing the groups', null)
         }
-        for (const { groupId, groupState } of response?.groups ?? []) found.set(groupId, { groupId, state: groupState })
+        for (const { groupId, groupState: state, groupType: type } of response?.groups ?? [])
+          found.set(groupId, type === 'share' ? { groupId, state, type } : { groupId, state })
         if (--waiting > 0) return
         const groups = [...found.values()].sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
         done(undefined, failed ?? { kind: 'ok', value: groups })
@@ -94,41 +99,46 @@ export function describeGroup(services: Services, groupId: string): Promise<Outc
         partitions: partitionsIn(member.memberAssignment) ?? [],
       }))
       const value = { groupId, state, assignor, members }
-      // DescribeGroups reports a consumer group (KIP-848) as dead.
+      // DescribeGroups reports the newer types of group as dead.
       if (state !== DEAD) return done(undefined, { kind: 'ok', value })
-      describeNewGroup(services, groupId, (found) => done(undefined, found ?? { kind: 'ok', value }))
+      describeNewGroup(services, groupId, 'consumer', (found) => done(undefined, found ?? { kind: 'ok', value }))
     })
   })
 }
 
-/** Describes a consumer group (KIP-848). Gives undefined if there is none, or the broker does not support them. */
+/** Describes a consumer group (KIP-848), or else a share group. Gives undefined if there is none, or the broker does not support them. */
 function describeNewGroup(
   services: Services,
   groupId: string,
+  type: 'consumer' | 'share',
   done: (group: Outcome<GroupDescription> | undefined) => void,
 ): void {
   const call = {
-    api: apis.consumerGroupDescribe,
+    api: (type === 'share' ? apis.shareGroupDescribe : apis.consumerGroupDescribe) as Api<
+      NewApi['request'],
+      NewApi['response']
+    >,
     body: { groupIds: [groupId], includeAuthorizedOperations: false },
     timeoutMs: services.settings.defaultApiTimeoutMs,
-    codesOf: ({ groups }: ConsumerGroupDescribeResponse) => groups.map((group) => group.errorCode),
+    codesOf: ({ groups }: Decoded<NewApi['response']>) => groups.map((group) => group.errorCode),
   }
   new CoordinatorCalls(services, groupId).call(call, (failure, response) => {
     // A missing response does not mean that the group does not exist.
     if (failure !== undefined && failure.error !== 'UNSUPPORTED_VERSION') return done(failure)
     const group = response?.groups[0]
-    if (group?.errorCode !== errorCode.NONE) return done(undefined)
+    if (group?.errorCode !== errorCode.NONE)
+      return type === 'share' ? done(undefined) : describeNewGroup(services, groupId, 'share', done)
     const { groupState: state, assignorName: assignor } = group
-    const members = group.members.map(({ memberId, instanceId, clientId, clientHost, assignment }) => ({
+    const members = group.members.map(({ memberId, clientId, clientHost, assignment, ...others }) => ({
       memberId,
-      instanceId,
+      instanceId: 'instanceId' in others ? others.instanceId : null,
       clientId,
       clientHost,
       partitions: assignment.topicPartitions.flatMap(({ topicName: topic, partitions }) =>
         partitions.map((partition) => ({ topic, partition })),
       ),
     }))
-    done({ kind: 'ok', value: { groupId, state, assignor, members } })
+    done({ kind: 'ok', value: { groupId, state, assignor, members, ...(type === 'share' && { type }) } })
   })
 }
 

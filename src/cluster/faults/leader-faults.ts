@@ -6,8 +6,9 @@
  */
 
 import { isInternalTopic } from '../../broker/controller/topic-name.ts'
-import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
+import { OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
 import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
+import { shareStateId } from '../../broker/coordinator/share-state-client.ts'
 import type { Client } from '../../client/client.ts'
 import type { FaultIn, KindAt } from '../../faults/catalogue.ts'
 import { FAILOVER_BROKERS } from '../../faults/entries/leader.ts'
@@ -115,9 +116,13 @@ export class LeaderFaults {
     return this.#cluster.brokers.find(({ id }) => id === partition.leader)
   }
 
-  async #partitionOfCoordinator(kind: true | 'transactions'): Promise<Partition | undefined> {
-    const topic = kind === true ? OFFSETS_TOPIC : TRANSACTIONS_TOPIC
-    const id = await (kind === true ? this.#firstGroupId() : this.#firstTransactionalId())
+  async #partitionOfCoordinator(kind: true | 'transactions' | 'shares'): Promise<Partition | undefined> {
+    const [topic, id] =
+      kind === true
+        ? [OFFSETS_TOPIC, await this.#firstGroupId()]
+        : kind === 'shares'
+          ? [SHARE_STATE_TOPIC, await this.#firstShareStateId()]
+          : [TRANSACTIONS_TOPIC, await this.#firstTransactionalId()]
     const partitions = (await this.#cluster.topics()).find(({ name }) => name === topic)?.partitions
     return id === undefined ? undefined : partitions?.[partitionOfId(id, partitions.length)]
   }
@@ -125,6 +130,14 @@ export class LeaderFaults {
   async #firstGroupId(): Promise<string | undefined> {
     const listed = await this.#admin.groups()
     return listed.kind === 'ok' ? listed.value[0]?.groupId : undefined
+  }
+
+  async #firstShareStateId(): Promise<string | undefined> {
+    const listed = await this.#admin.groups()
+    const groupId = listed.kind === 'ok' ? listed.value.find(({ type }) => type === 'share')?.groupId : undefined
+    if (groupId === undefined) return undefined
+    const starts = await this.#admin.shareGroupOffsets(groupId)
+    return starts.kind === 'ok' ? starts.value.map((start) => shareStateId({ groupId, ...start }))[0] : undefined
   }
 
   async #firstTransactionalId(): Promise<string | undefined> {

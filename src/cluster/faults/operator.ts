@@ -7,22 +7,27 @@ import { apis } from '../../protocol/apis.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { ElectLeadersResponse } from '../../protocol/messages/43-elect-leaders.ts'
 import type { Cluster } from '../cluster.ts'
-import { removeMembers } from '../groups/remove-members.ts'
+import { removeMembers, removeShareMember } from '../groups/remove-members.ts'
 import { OWN_CLIENT_ID } from '../requests/client-requests.ts'
 
 const TIMEOUT_MS = 5000
 
-/** A member of a consumer group, of either protocol. */
+/** A member of a group of any type. */
 export interface Membership {
   readonly groupId: string
   readonly memberId: string
   /** The instance id of a static member. */
   readonly instanceId: string | null
+  readonly isOfShareGroup: boolean
 }
 
 /** Removes a member from its group, which then rebalances as if the member's session had expired. */
 export function removeMember(cluster: Cluster, member: Membership): Promise<void> {
-  return withServices(cluster, (services, done) => removeMembers(services, member.groupId, [member], () => done()))
+  const { groupId, memberId, isOfShareGroup } = member
+  return withServices(cluster, (services, done) => {
+    if (isOfShareGroup) void removeShareMember(cluster, services, groupId, memberId).then(() => done())
+    else removeMembers(services, groupId, [member], () => done())
+  })
 }
 
 /** Aborts the transaction of this id if it is open, as its timeout would. */

@@ -1,18 +1,21 @@
-/** Lists the consumer groups of a cluster with their offsets. */
+/** Lists the groups of a cluster with their offsets. */
 
 import type { Client } from '../../client/client.ts'
 import { known } from '../cluster-error.ts'
+import { groupOffsets } from './group-offsets.ts'
 
-/** A consumer group and its committed offsets. */
+/** A consumer group or share group, and its committed offsets. */
 export interface ClusterGroup {
   readonly name: string
+  /** Absent for a consumer group. */
+  readonly type?: 'share'
   /** `Stable`, `PreparingRebalance`, `Empty`, … */
   readonly state: string
   /** Client ids of its members. */
   readonly members: readonly string[]
   /**
    * The offset of the next record to process, for each partition that has a committed offset. Offsets of open and aborted
-   * transactions do not count.
+   * transactions do not count. For a share group, it is the first record that is neither acknowledged nor archived.
    */
   readonly committed: readonly { readonly topic: string; readonly partition: number; readonly offset: number }[]
 }
@@ -20,10 +23,11 @@ export interface ClusterGroup {
 /** Returns the groups sorted by name. @throws {ClusterError} if a coordinator cannot be reached */
 export async function clusterGroups(client: Client): Promise<readonly ClusterGroup[]> {
   return Promise.all(
-    known(await client.groups()).map(async ({ groupId: name }) => {
+    known(await client.groups()).map(async (group) => {
+      const { groupId: name, type } = group
       const { state, members } = known(await client.describeGroup(name))
-      const committed = known(await client.committedOffsets(name, { requireStable: false }))
-      return { name, state, members: members.map(({ clientId }) => clientId), committed }
+      const committed = known(await groupOffsets(client, group))
+      return { name, state, members: members.map(({ clientId }) => clientId), committed, ...(type && { type }) }
     }),
   )
 }

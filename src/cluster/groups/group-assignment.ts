@@ -1,5 +1,6 @@
 /** Decides whether the members of a consumer group are ready to read a topic. */
 
+import type { Client } from '../../client/client.ts'
 import type { GroupDescription } from '../../client/group/group-admin.ts'
 import { checkFields, checkWait } from '../checked-fields.ts'
 import { ClusterError } from '../cluster-error.ts'
@@ -65,4 +66,13 @@ export function assignmentOf(
       return `${clientId} has not fetched from partition ${idle}; { fetching: false } does not wait for that`
   }
   return members
+}
+
+/** A share group's start offset is chosen during its first fetch. Says which partition has none yet, if any. */
+export async function missingStart(client: Client, group: string, topic: ClusterTopic): Promise<string | undefined> {
+  const starts = await client.shareGroupOffsets(group)
+  if (starts.kind === 'failed') return starts.message
+  const started = new Set(starts.value.flatMap((each) => (each.topic === topic.name ? each.partition : [])))
+  const missing = topic.partitions.find(({ partition }) => !started.has(partition))
+  return missing && `it has no start offset in partition ${missing.partition}`
 }

@@ -1,7 +1,8 @@
-/** Finds the records of a topic that a consumer group has not committed yet. */
+/** Finds the records of a topic that a group has not committed yet. */
 
 import type { Client } from '../../client/client.ts'
 import { openTransactionsIn, readTopic } from '../topics/read-topic.ts'
+import { groupOffsets } from './group-offsets.ts'
 
 /**
  * Describes the lag. Returns undefined if the group has committed every record that is in the topic now, except for
@@ -13,7 +14,8 @@ export async function groupLag(client: Client, group: string, topic: string): Pr
   const lastOffsets = new Map<number, number>()
   for (const { partition, offset } of await readTopic(client, topic, 'read_committed'))
     lastOffsets.set(partition, offset)
-  const committed = await client.committedOffsets(group, { requireStable: false })
+  const described = await client.describeGroup(group)
+  const committed = described.kind === 'failed' ? described : await groupOffsets(client, described.value)
   // The broker that coordinates the group may be down for a while.
   if (committed.kind === 'failed') return committed.message
   const behind = [...lastOffsets].flatMap(([partition, last]) => {

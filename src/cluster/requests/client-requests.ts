@@ -4,6 +4,7 @@ import type { InterceptedRequest } from '../../broker/handlers/interceptor.ts'
 import { type ApiName, apis } from '../../protocol/apis.ts'
 import type { FetchRequest } from '../../protocol/messages/01-fetch.ts'
 import type { JoinGroupRequest } from '../../protocol/messages/11-join-group.ts'
+import { isFetch, isGroupHeartbeat } from './consumer-requests.ts'
 
 /** The client id of the cluster's own requests. */
 export const OWN_CLIENT_ID = 'samsa-cluster'
@@ -67,9 +68,9 @@ export class ClientRequests {
 
   #noteFetches({ api, body, context, partitions }: InterceptedRequest): void {
     const clientId = context.clientId ?? ''
-    const isFirstHeartbeat = api.key === apis.consumerGroupHeartbeat.key && body['memberEpoch'] === 0
+    const isFirstHeartbeat = isGroupHeartbeat(api.name) && body['memberEpoch'] === 0
     if (api.key === apis.joinGroup.key || isFirstHeartbeat) this.#fetched.delete(clientId)
-    if (api.key !== apis.fetch.key) return
+    if (!isFetch(api.name)) return
     const fetched = this.#fetched.get(clientId) ?? new Set()
     for (const { topic, partition } of partitions()) fetched.add(`${topic}-${partition}`)
     this.#fetched.set(clientId, fetched)

@@ -11,6 +11,8 @@ import {
 } from '../../protocol/error-answer.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
+import { isOfShareSession } from './consumer-requests.ts'
+import { failedShareRequest } from './share-errors.ts'
 
 type Elements = readonly Readonly<Record<string, unknown>>[]
 
@@ -28,7 +30,7 @@ const READS: readonly ApiName[] = ['Fetch', 'ListOffsets', 'OffsetFetch', 'Offse
 
 /** The other APIs have no error code for a partition, or are forwarded to the controller as they are. */
 export function failsByPartition({ api }: InterceptedRequest): boolean {
-  return [...WRITES, ...READS, 'AddPartitionsToTxn'].includes(api.name)
+  return [...WRITES, ...READS, 'AddPartitionsToTxn'].includes(api.name) || isOfShareSession(api.name)
 }
 
 /** What to do with a request that `failsByPartition`, and that names the partition. */
@@ -44,6 +46,8 @@ export function partitionError(
   if (name === 'AddPartitionsToTxn' && !carriedOut) {
     return { carriedOut, answer: amend(errorAnswer(api, version, body, errorCode.OPERATION_NOT_ATTEMPTED)) }
   }
+  if (isOfShareSession(name))
+    return { carriedOut: true, answer: undefined, amend, body: failedShareRequest(body, { code, carriedOut, target }) }
   // A fetch with an error does not wait for records.
   if (name === 'Fetch') return { carriedOut: true, answer: undefined, amend, body: { ...body, maxWaitMs: 0 } }
   const rest = carriedOut || !WRITES.includes(name) ? body : withoutPartition(name, body, target)

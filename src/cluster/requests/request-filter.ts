@@ -23,7 +23,7 @@ export interface RequestFilter {
 
 /** The fields in which requests name consumer groups. */
 interface GroupNames {
-  readonly groupId?: string
+  readonly groupId?: string | null
   readonly groups?: readonly (string | { readonly groupId: string })[]
   readonly groupIds?: readonly string[]
   readonly groupsNames?: readonly string[]
@@ -66,6 +66,9 @@ const APIS_WITH_GROUPS: readonly ApiName[] = [
   'ConsumerGroupDescribe',
   'ShareGroupHeartbeat',
   'ShareGroupDescribe',
+  'DescribeShareGroupOffsets',
+  'AlterShareGroupOffsets',
+  'DeleteShareGroupOffsets',
   'DeleteGroups',
   'AddOffsetsToTxn',
   'TxnOffsetCommit',
@@ -74,6 +77,8 @@ const APIS_WITH_GROUPS: readonly ApiName[] = [
 const APIS_WITH_PARTITIONS: readonly ApiName[] = [
   'Produce',
   'Fetch',
+  'ShareFetch',
+  'ShareAcknowledge',
   'ListOffsets',
   'OffsetCommit',
   'OffsetFetch',
@@ -139,8 +144,8 @@ export function describeRequest(request: InterceptedRequest, receiver: number): 
 
 function groupsOf(request: InterceptedRequest): readonly string[] {
   if (!APIS_WITH_GROUPS.includes(request.api.name as ApiName)) return []
-  const { groupId = '', groups = [], groupIds = [], groupsNames = [] } = request.body as GroupNames
-  return [groupId, ...groups, ...groupIds, ...groupsNames, ...coordinatorKeysOf(request, KeyType.group)]
+  const { groupId, groups = [], groupIds = [], groupsNames = [] } = request.body as GroupNames
+  return [groupId ?? '', ...groups, ...groupIds, ...groupsNames, ...coordinatorKeysOf(request, KeyType.group)]
     .map((group) => (typeof group === 'string' ? group : group.groupId))
     .filter((name) => name !== '')
 }

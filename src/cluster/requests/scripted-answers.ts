@@ -18,9 +18,11 @@ import type { Encodable, Message } from '../../protocol/schema.ts'
 import { checkFields, type FieldKinds } from '../checked-fields.ts'
 import { ClusterError } from '../cluster-error.ts'
 import { type ClientRequests, OWN_CLIENT_ID } from './client-requests.ts'
+import { isOfShareSession } from './consumer-requests.ts'
 import { failsByPartition, partitionError } from './partition-error.ts'
 import { filterProblem } from './request-filter.ts'
 import { type Script, type ScriptedAnswer, WrittenScript } from './script.ts'
+import { failedShareRequest } from './share-errors.ts'
 
 /** The parts of a Metadata response that describe the cluster instead of its topics. */
 export type ClusterFacts = Pick<MetadataResponseInput, 'brokers' | 'clusterId' | 'controllerId'>
@@ -75,7 +77,13 @@ export class ScriptedAnswers {
     if (topic !== undefined && partition !== undefined && failsByPartition(request)) {
       return partitionError(request, { topic, partition, carriedOut, code: errorCode[error], message: MESSAGE })
     }
-    return { carriedOut, answer: this.#answerWith(error, request) }
+    const response = this.#answerWith(error, request)
+    if (!isOfShareSession(request.api.name)) return { carriedOut, answer: response }
+    return {
+      carriedOut: true,
+      answer: response,
+      body: failedShareRequest(request.body, { code: errorCode[error], carriedOut }),
+    }
   }
 
   #answerWith(error: ErrorName, { api, context, body }: InterceptedRequest): Encodable<Message> | 'close' {

@@ -4,6 +4,7 @@ import type { InterceptedRequest, Interception } from '../../broker/handlers/int
 import { apis } from '../../protocol/apis.ts'
 import type { FetchRequest } from '../../protocol/messages/01-fetch.ts'
 import type { JoinGroupRequest } from '../../protocol/messages/11-join-group.ts'
+import { isFetch } from './consumer-requests.ts'
 
 export interface WaitLimits {
   /**
@@ -29,7 +30,7 @@ export function withWaitLimits(
   const { api } = request
   const body = scripted?.body ?? request.body
   const changed = (fields: object): Interception => ({ ...(scripted ?? UNCHANGED), body: { ...body, ...fields } })
-  if (api.key === apis.fetch.key && (body as FetchRequest).maxWaitMs > fetchWaitMsMax) {
+  if (isFetch(api.name) && (body as FetchRequest).maxWaitMs > fetchWaitMsMax) {
     return changed({ maxWaitMs: Math.floor(fetchWaitMsMax) })
   }
   if (api.key === apis.joinGroup.key && (body as JoinGroupRequest).rebalanceTimeoutMs > rebalanceTimeoutMsMax) {

@@ -6,7 +6,7 @@ import { oneOf, optional, text } from '../field.ts'
 /** The fewest brokers of which a majority survives the loss of one. */
 export const FAILOVER_BROKERS = 3
 
-const atLeader = { topic: optional(text), coordinator: optional(oneOf(true, false, 'transactions')) } as const
+const atLeader = { topic: optional(text), coordinator: optional(oneOf(true, false, 'transactions', 'shares')) } as const
 
 export const leaderEntries = {
   failover: {

@@ -43,6 +43,7 @@ export class Checkpoints {
   /** The latest checkpoints, by group and partition of the target. */
   readonly #written = new Map<string, Map<string, Checkpoint>>()
   #rounds = 0
+  #hasSeenShareGroup = false
 
   /** `reverse` belongs to the mirror in the other direction, if there is one. */
   constructor(context: MirrorContext, syncs: OffsetSyncs, reverse: OffsetSyncs) {
@@ -66,7 +67,13 @@ export class Checkpoints {
   /** Writes checkpoints for all groups. @throws {MirrorError} with the first failure, after it has tried every group */
   async emit(survey: Survey): Promise<void> {
     const { source, settings } = this.#context
-    const groups = new Set((await resultOf(source.groups())).map(({ groupId }) => groupId).filter(this.#isSelected))
+    const selected = (await resultOf(source.groups())).filter(({ groupId }) => this.#isSelected(groupId))
+    const groups = selected.flatMap(({ groupId, type }) => (type === 'share' ? [] : groupId))
+    const shared = selected.find(({ type }) => type === 'share')?.groupId
+    if (shared !== undefined && !this.#hasSeenShareGroup) {
+      this.#hasSeenShareGroup = true
+      this.#context.log('info', `the offsets of share groups, such as ${shared}, are not mirrored`)
+    }
     const routes = new Map(survey.routes.map((route) => [partitionName(route), route]))
     const counterpartOf = (at: CommittedOffset): Counterpart | undefined => {
       const route = routes.get(partitionName(at))

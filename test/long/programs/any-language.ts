@@ -1,5 +1,5 @@
 /**
- * `samsa chaos -- COMMAND` finds four common bugs on five clients within a minute, and passes the correct versions.
+ * `samsa chaos -- COMMAND` finds four common bugs on six clients within a minute, and passes the correct versions.
  *
  * The services are in `../services`. samsa runs with its defaults.
  */
@@ -17,11 +17,11 @@ import { count, print, program, skip } from './program.ts'
 const FOUND_WITHIN_S = 60
 const samsa = fileURLToPath(new URL('../../../bin/samsa.js', import.meta.url))
 const plain = ['python', 'go', 'java'] as const
-const all = [...plain, 'spring', 'streams'] as const
+const all = [...plain, 'spring', 'streams', 'share'] as const
 const table: readonly (readonly [version: string, expect: string, Verdict, readonly ClientName[]])[] = [
-  ['commit-first', 'at-least-once', 'lost', plain],
+  ['commit-first', 'at-least-once', 'lost', [...plain, 'share']],
   ['worker', 'at-least-once', 'lost', plain],
-  ['no-flush', 'at-least-once', 'lost', [...plain, 'spring']],
+  ['no-flush', 'at-least-once', 'lost', [...plain, 'spring', 'share']],
   ['correct', 'exactly-once', 'duplicated', all],
   ['correct', 'at-least-once', 'passed', all],
   ['transactional', 'exactly-once', 'passed', ['python', 'java', 'streams']],

@@ -6,12 +6,17 @@ import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'no
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-export type ClientName = 'python' | 'go' | 'java' | 'spring' | 'streams'
+export type ClientName = 'python' | 'go' | 'java' | 'spring' | 'streams' | 'share'
 
 const here = fileURLToPath(new URL('.', import.meta.url))
 /** These make the many starts of a JVM cheap. */
 const JVM = ['java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx256m']
-const MAIN_CLASSES = { java: 'billing.Plain', spring: 'billing.Spring', streams: 'billing.Streams' }
+const MAIN_CLASSES = {
+  java: 'billing.Plain',
+  spring: 'billing.Spring',
+  streams: 'billing.Streams',
+  share: 'billing.Share',
+}
 
 /** `exercise` runs a command under samsa for a moment, which shows the classes that it loads. */
 export async function commandOf(

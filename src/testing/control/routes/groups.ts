@@ -1,4 +1,4 @@
-/** The routes of consumer groups. */
+/** The routes of consumer groups and share groups. */
 
 import { checkAssignmentWait } from '../../../cluster/groups/group-assignment.ts'
 import { checking } from '../refusal.ts'
@@ -16,7 +16,13 @@ export const groupRoutes: readonly Route[] = [
       id: 'groups',
       summary: 'Lists the groups, with the client ids of their members and their offsets.',
       result: list(
-        titled('Group', object({ name: text, state: text, members: list(text), committed: list(committed) })),
+        titled(
+          'Group',
+          object(
+            { name: text, state: text, members: list(text), committed: list(committed) },
+            { type: described(text, 'It is share for a share group, and absent otherwise.') },
+          ),
+        ),
       ),
     },
     async ({ cluster }) =>

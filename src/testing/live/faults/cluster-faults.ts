@@ -175,6 +175,7 @@ export function coordinatorsOf(apis: readonly ApiName[]): readonly Pick<LeaderFa
   return [
     ...(apis.includes('FindCoordinator') ? [{ coordinator: true }] : []),
     ...(apis.includes('EndTxn') ? [{ coordinator: 'transactions' as const }] : []),
+    ...(apis.includes('ShareFetch') ? [{ coordinator: 'shares' as const }] : []),
   ]
 }
 

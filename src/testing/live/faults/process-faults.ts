@@ -3,6 +3,7 @@
 import fc from 'fast-check'
 import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { checkedFault, kindNamed } from '../../../cluster/faults/check-fault.ts'
+import { isFetch } from '../../../cluster/requests/consumer-requests.ts'
 import { catalogue, kindsIn } from '../../../faults/catalogue.ts'
 import { type GivenFault, nameOf, type ProcessFault } from '../../../faults/spellings.ts'
 import type { ApiName } from '../../../protocol/apis.ts'
@@ -21,12 +22,25 @@ export interface ProcessScope {
 
 export const processKinds = kindsIn('command')
 /** The requests between which an application does its work. */
-export const momentApis: readonly ApiName[] = ['OffsetCommit', 'EndTxn', 'TxnOffsetCommit', 'Produce', 'Fetch']
+const momentApis: readonly ApiName[] = [
+  'OffsetCommit',
+  'ShareAcknowledge',
+  'EndTxn',
+  'TxnOffsetCommit',
+  'Produce',
+  'Fetch',
+  'ShareFetch',
+]
 
 /** How long generated faults last, in ms. */
 const LASTING_MS = 500
 /** Another member takes over from a paused one within this many ms. It learns of the rebalance by a heartbeat, every 3 s. */
 const TAKEOVER_MS = 4000
+
+/** The moments of an application that uses these APIs. A ShareFetch can carry the acknowledgements. */
+export function momentsAmong(used: readonly ApiName[]): readonly ApiName[] {
+  return momentApis.filter((api) => used.includes(api === 'ShareAcknowledge' ? 'ShareFetch' : api))
+}
 
 /** `count` is 0 if the test has no command. @throws {ClusterError} if a hand-written fault is invalid */
 export function checkProcessFault(
@@ -51,7 +65,8 @@ export function singleProcessFaults({
   count,
   holdMs,
 }: ProcessScope): readonly (readonly ProcessFault[])[] {
-  const writes = apis.filter((api) => api !== 'Fetch')
+  const writes = apis.filter((api) => !isFetch(api))
+  const fetch = apis.find(isFetch)
   const [first] = writes
   const moment = first === undefined ? {} : { after: first }
   // A process that is paused in the middle of its work continues after another one has taken over.
@@ -68,16 +83,15 @@ export function singleProcessFaults({
     { fault: 'clean-restart', ...moment },
     { ...frozen, forMs: count > 1 ? TAKEOVER_MS : LASTING_MS },
     // A consumer sends its next fetch when it has received records.
-    { fault: 'process-kill', ...(apis.includes('Fetch') ? { before: 'Fetch' } : {}) },
+    { fault: 'process-kill', ...(fetch && { before: fetch }) },
     { fault: 'second-instance', forMs: LASTING_MS },
     { fault: 'reset-connections' },
     { fault: 'broker-cut', broker: 1, forMs: LASTING_MS },
   ]
   const takeover: readonly ProcessFault[] = [{ fault: 'second-instance', forMs: 2 * TAKEOVER_MS }, frozen]
-  const entries = [...alone.map((fault) => [fault]), ...(count === 1 && apis.includes('Fetch') ? [takeover] : [])]
+  const entries = [...alone.map((fault) => [fault]), ...(count === 1 && fetch !== undefined ? [takeover] : [])]
   // A background worker is ahead of the next auto-commit, unless its output is held.
-  if (apis.includes('Produce') && apis.includes('Fetch'))
-    entries.splice(1, 0, [{ fault: 'hold-output', forMs: holdMs }])
+  if (apis.includes('Produce') && fetch !== undefined) entries.splice(1, 0, [{ fault: 'hold-output', forMs: holdMs }])
   return entries.filter((faults) => faults.every(({ fault }) => kinds.includes(fault)))
 }
 

@@ -11,6 +11,7 @@ import { ClusterError } from '../../../cluster/cluster-error.ts'
 import { checkedFault } from '../../../cluster/faults/check-fault.ts'
 import { createOffsetsTopic } from '../../../cluster/faults/operator.ts'
 import { becomesTrue } from '../../../cluster/polling.ts'
+import { finishesRecords, isWrite } from '../../../cluster/requests/consumer-requests.ts'
 import type { Tap } from '../../../cluster/start-cluster.ts'
 import type { FaultIn } from '../../../faults/catalogue.ts'
 import type { GivenFault } from '../../../faults/spellings.ts'
@@ -35,6 +36,8 @@ export interface Watcher {
 }
 
 type ProcessFault = FaultIn<'command'>
+
+type ApiNames = readonly (string | undefined)[]
 
 /** A fault that waits for a request. */
 interface Armed {
@@ -188,31 +191,35 @@ export class Processes<App> {
     if (!instance.traffic.hasSent) instance.survey()
     const dropped = instance.traffic.see(request, broker)
     if (dropped !== undefined) return dropped
-    const api = request.api.name
-    if (api === 'Produce' || api === 'OffsetCommit' || api === 'EndTxn') this.#lastWriteMs = nativeMonotonicMs()
+    if (isWrite(request)) this.#lastWriteMs = nativeMonotonicMs()
     for (const hold of this.#holds) {
       const held = hold.see(instance, request)
       if (held !== undefined) return held
     }
     if (this.#armed.length === 0 || !instance.isExposed) return undefined
-    const fired = this.#trigger(instance, 'before', api)
+    const names = namesOf(request)
+    const fired = this.#trigger(instance, 'before', names)
     // A request that has not left a killed process is lost with it.
     if (fired?.kind === 'process-kill') return DROPPED
-    const isAwaited = this.#armed.some(({ fault }) => fault.after === api)
+    const isAwaited = this.#armed.some(({ fault }) => names.includes(fault.after))
     if (!isAwaited) return undefined
-    return { carriedOut: true, answer: undefined, delayUs: 0, onAnswer: () => this.#trigger(instance, 'after', api) }
+    const onAnswer = () => this.#trigger(instance, 'after', names)
+    // While a ShareFetch waits for records, the process could finish the work that it has acknowledged too early.
+    const hurried = finishesRecords(request) && { body: { ...request.body, maxWaitMs: 0 } }
+    return { carriedOut: true, answer: undefined, delayUs: 0, onAnswer, ...hurried }
   }
 
   /** Counts a request for the faults that wait for it. Injects and returns the oldest one whose request has come. */
-  #trigger(instance: Instance<App>, moment: 'before' | 'after', api: string): SignalFault | undefined {
+  #trigger(instance: Instance<App>, moment: 'before' | 'after', names: ApiNames): SignalFault | undefined {
     if (!instance.isExposed) return undefined
     const waiting = this.#armed.filter(
-      ({ fault }) => fault[moment] === api && (fault.process ?? instance.number) === instance.number,
+      ({ fault }) => names.includes(fault[moment]) && (fault.process ?? instance.number) === instance.number,
     )
     for (const armed of waiting) armed.remaining--
     const due = waiting.find(({ remaining }) => remaining <= 0)
     if (due === undefined) return undefined
     this.#armed = this.#armed.filter((armed) => armed !== due)
+    const [api] = names
     const when =
       moment === 'before'
         ? `before the broker executed its ${api} request`
@@ -243,4 +250,11 @@ export class Processes<App> {
     const settlings = this.#settlings
     return async () => ms === 0 || becomesTrue(ms, () => this.#settlings !== settlings)
   }
+}
+
+/** The names by which a fault can wait for a request, its own first. `ShareAcknowledge` means any that accepts or rejects records. */
+function namesOf(request: InterceptedRequest): ApiNames {
+  const { name } = request.api
+  if (finishesRecords(request)) return [name, 'ShareAcknowledge']
+  return name === 'ShareAcknowledge' ? [] : [name]
 }

@@ -96,7 +96,9 @@ export class Traffic {
     if (this.#reset.delete(connection)) return DROPPED
     if (this.#connections.size < REMEMBERED_MAX) this.#connections.add(connection)
     this.#noteProgress(api.name, nowMs)
-    this.#noteIdentity(body as MemberFields)
+    // A share group has no start offset before its first fetch has ended.
+    if (api.name === 'ShareFetch' && Number(body['shareSessionEpoch']) > 0) this.#hasWorked = true
+    this.#noteIdentity(api.name, body as MemberFields)
     return undefined
   }
 
@@ -110,13 +112,19 @@ export class Traffic {
     this.#apis.add(api)
   }
 
-  #noteIdentity({ groupId, memberId, groupInstanceId, instanceId, transactionalId }: MemberFields): void {
+  #noteIdentity(api: string, { groupId, memberId, groupInstanceId, instanceId, transactionalId }: MemberFields): void {
     if (transactionalId && this.transactionalIds.size < REMEMBERED_MAX) this.transactionalIds.add(transactionalId)
     if (!groupId || !memberId || this.#members.size >= REMEMBERED_MAX) return
     const key = `${groupId} ${memberId}`
     // The consumer protocol leaves out fields that have not changed.
     const known = groupInstanceId ?? instanceId ?? this.#members.get(key)?.instanceId ?? null
     const isReplaceable = known !== null && !this.#apis.has('ConsumerGroupHeartbeat')
-    this.#members.set(key, { groupId, memberId, instanceId: known, isReplaceable })
+    this.#members.set(key, {
+      groupId,
+      memberId,
+      instanceId: known,
+      isReplaceable,
+      isOfShareGroup: api.startsWith('Share'),
+    })
   }
 }

@@ -1,8 +1,16 @@
 /** What the processes of a service do, as their requests and their output show. It writes their part of the timeline. */
 
 import type { InterceptedRequest } from '../../../broker/handlers/interceptor.ts'
+import {
+  finishesRecords,
+  isFetch,
+  isGroupHeartbeat,
+  isOfShareSession,
+  isWrite,
+} from '../../../cluster/requests/consumer-requests.ts'
 import type { ProduceRequest } from '../../../protocol/messages/00-produce.ts'
 import type { OffsetCommitRequest } from '../../../protocol/messages/08-offset-commit.ts'
+import { ACKNOWLEDGE_TYPE, type ShareAcknowledgeRequest } from '../../../protocol/messages/79-share-acknowledge.ts'
 import { abridged } from '../../../render/figures.ts'
 import type { ProcessEvent } from '../processes/instance.ts'
 import type { Watcher } from '../processes/processes.ts'
@@ -39,6 +47,8 @@ export class Activity implements Watcher {
   committedAtMs = 0
   /** Whether a process has kept fetching after its restart. */
   hasSurvivor = false
+  /** The share groups in which it has fetched the input. */
+  readonly shareGroups = new Set<string>()
   readonly #input: string
   readonly #ledger: Ledger
   readonly #timeline: Timeline
@@ -55,7 +65,8 @@ export class Activity implements Watcher {
   }
 
   /** The request that makes offsets take effect. */
-  get commitApi(): 'EndTxn' | 'OffsetCommit' {
+  get commitApi(): 'EndTxn' | 'OffsetCommit' | 'ShareAcknowledge' {
+    if (this.shareGroups.size > 0) return 'ShareAcknowledge'
     return this.apis.has('TxnOffsetCommit') ? 'EndTxn' : 'OffsetCommit'
   }
 
@@ -92,7 +103,7 @@ export class Activity implements Watcher {
     const connection = this.#connections.get(request.context.session) ?? { life, lateFetches: 0 }
     this.#connections.set(request.context.session, connection)
     if (connection.life !== life) {
-      if (request.api.name === 'Fetch' && ++connection.lateFetches >= FETCHES_OF_SURVIVOR) this.hasSurvivor = true
+      if (isFetch(request.api.name) && ++connection.lateFetches >= FETCHES_OF_SURVIVOR) this.hasSurvivor = true
       return true
     }
     for (const identity of identitiesOf(request.body as MemberFields)) {
@@ -112,17 +123,33 @@ export class Activity implements Watcher {
   }
 
   #note(actor: string, life: Life, request: InterceptedRequest): void {
-    const { name: api } = request.api
-    this.apis.add(api)
+    const { name } = request.api
+    const api = isFetch(name) ? 'Fetch' : name
+    this.apis.add(name)
     if (api === 'Metadata' || api === 'Fetch' || api === 'Produce')
       for (const topic of request.topics()) remember(this.#topics[api], topic)
-    if (api === 'Produce' || api === 'OffsetCommit' || api === 'EndTxn') this.wroteAtMs = this.#timeline.nowMs
+    if (isWrite(request)) this.wroteAtMs = this.#timeline.nowMs
     if (api === 'Produce') this.acks.add((request.body as ProduceRequest).acks)
-    if (api === 'SyncGroup' || (api === 'ConsumerGroupHeartbeat' && Number(request.body['memberEpoch']) > 0))
-      life.isMember = true
+    if (api === 'SyncGroup' || (isGroupHeartbeat(api) && Number(request.body['memberEpoch']) > 0)) life.isMember = true
     if (api === 'OffsetCommit' || api === 'TxnOffsetCommit') this.#noteCommit(actor, request)
+    if (isOfShareSession(name)) this.#noteAcknowledgements(actor, request)
     if (api !== 'Fetch') return
     for (const { topic, partition } of request.partitions()) if (topic === this.#input) life.fetched.add(partition)
+  }
+
+  #noteAcknowledgements(actor: string, request: InterceptedRequest): void {
+    const { groupId, topics } = request.body as ShareAcknowledgeRequest
+    const ofInput = topics.find(({ topicId }) => topicId === request.topicIdOf(this.#input))
+    if (ofInput === undefined || groupId === null) return
+    remember(this.shareGroups, groupId)
+    if (finishesRecords(request)) this.committedAtMs = this.#timeline.nowMs
+    const texts = ofInput.partitions.flatMap(({ partitionIndex, acknowledgementBatches }) =>
+      acknowledgementBatches.map(({ firstOffset: first, lastOffset: last, acknowledgeTypes: used }) => {
+        const types = Object.entries(ACKNOWLEDGE_TYPE).flatMap(([type, id]) => (used.includes(id) ? type : []))
+        return `${first}${last > first ? ` to ${last}` : ''} of ${this.#input}-${partitionIndex} (${types.join(', ')})`
+      }),
+    )
+    if (texts.length > 0) this.#timeline.add(actor, `acknowledges offset ${abridged(texts, NAMES_SHOWN)}`)
   }
 
   #noteCommit(actor: string, request: InterceptedRequest): void {

@@ -60,10 +60,12 @@ async function awaitCommits(service: Service, inputs: readonly Input[], needsCom
 
 function refuseLoss(service: Service, lost: readonly Input[]): void {
   if (lost.length === 0) return
-  const { acks } = service.activity
+  const { acks, commitApi } = service.activity
   service.timeline.add('samsa', `still finds no output of ${namesOf(lost)}, although later inputs are committed`)
   throw miscount(service, 'lost', lost, [
-    'An offset may be committed only after the outputs of its records are acknowledged.',
+    commitApi === 'ShareAcknowledge'
+      ? 'A record may be accepted only after its outputs are acknowledged. By default, the next poll accepts it.'
+      : 'An offset may be committed only after the outputs of its records are acknowledged.',
     ...(acks.has(0) ? ['The service writes with acks=0, so nothing is ever acknowledged.'] : []),
     ...(acks.has(1) ? ['The service writes with acks=1, so a failover can lose acknowledged records.'] : []),
   ])
@@ -73,7 +75,10 @@ function refuseDuplicates(service: Service): void {
   const { test, ledger, activity } = service
   const repeated = test.expect === 'exactly-once' ? ledger.inputs.filter(ledger.isRepeated) : []
   if (repeated.length === 0) return
-  const advice = 'The service does not commit its offsets in the transaction of its outputs.'
+  const advice =
+    activity.commitApi === 'ShareAcknowledge'
+      ? 'A share group delivers at least once, because its acknowledgements cannot be part of a transaction.'
+      : 'The service does not commit its offsets in the transaction of its outputs.'
   throw miscount(service, 'duplicated', repeated, activity.commitApi === 'EndTxn' ? [] : [advice])
 }
 

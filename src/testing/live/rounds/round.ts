@@ -1,6 +1,7 @@
 /** What each round does to the service: which faults of the catalogue it injects, and when it feeds. `judge.ts` follows it. */
 
 import { pause } from '../../../cluster/polling.ts'
+import { isGroupHeartbeat } from '../../../cluster/requests/consumer-requests.ts'
 import type { LiveFault } from '../../../faults/spellings.ts'
 import { awaitedApi } from '../faults/fault-targets.ts'
 import { holdMsFor } from '../processes/output-hold.ts'
@@ -38,7 +39,7 @@ export function obstacleOf(name: RoundName, { test, activity }: Service): string
   if (!hasSignals && name === 'pause') return 'Windows has no SIGSTOP'
   if (test.port !== undefined && (name === 'second-instance' || name.endsWith('failover'))) return FIXED_PORT
   const needsGroup = name === 'second-instance' || name === 'pause'
-  const hasGroup = activity.apis.has('SyncGroup') || activity.apis.has('ConsumerGroupHeartbeat')
+  const hasGroup = activity.apis.has('SyncGroup') || [...activity.apis].some(isGroupHeartbeat)
   return needsGroup && !hasGroup ? 'the service assigns its partitions itself' : undefined
 }
 
@@ -83,6 +84,8 @@ export class Round {
       case 'failover':
         return this.#failOver({ kind: 'failover', topic }, `a leader of ${topic}`)
       case 'coordinator-failover':
+        if (commit === 'ShareAcknowledge')
+          return this.#failOver({ kind: 'failover', coordinator: 'shares' }, 'the share coordinator')
         return commit === 'EndTxn'
           ? this.#failOver({ kind: 'failover', coordinator: 'transactions' }, 'the transaction coordinator')
           : this.#failOver({ kind: 'failover', coordinator: true }, 'the group coordinator')

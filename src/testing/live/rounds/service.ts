@@ -104,6 +104,12 @@ export class Service {
 
   readonly isCommitted = (input: Input): boolean => this.#reader.isCommitted(input)
 
+  /** In how many partitions a new input would reach the service. A share group skips what precedes its start offset. */
+  get partitionsRead(): number {
+    const started = [...this.activity.shareGroups].map((group) => this.#reader.partitionCountOf(group))
+    return Math.min(this.activity.lifeOf(1).fetched.size, ...started)
+  }
+
   /** Resolves when the command fetches the input. @throws {CommandFailed} */
   async start(): Promise<void> {
     if (this.test.hasRegistry) {

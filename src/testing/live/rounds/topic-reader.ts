@@ -40,6 +40,12 @@ export class TopicReader {
     return active.length > 0 ? active.every(hasPassed) : this.#groups.some(hasPassed)
   }
 
+  /** In how many partitions of the input the group has an offset. */
+  partitionCountOf(group: string): number {
+    const offsets = this.#groups.find(({ name }) => name === group)?.committed ?? []
+    return offsets.filter(({ topic }) => topic === this.#test.input).length
+  }
+
   /**
    * Reads the commits and then the outputs, so that no output is missed that came before its commit. Returns false if the view is
    * incomplete, as during a failover.

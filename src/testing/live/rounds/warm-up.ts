@@ -43,7 +43,7 @@ export async function warmUp(service: Service, warn: (warning: string) => void):
   const inputs = await service.send(batch)
   const uncommitted = () => (life.problem === undefined ? inputs.filter((one) => !service.isCommitted(one)).length : 0)
   if (!(await service.drive(uncommitted))) {
-    const advice = 'samsa needs the commits of a group.id to know when an input is done.'
+    const advice = 'samsa needs the commits or acknowledgements of a group.id to know when an input is done.'
     throw await refusal(service, `did not commit its input within ${duration(test.patienceMs)} (--patience)`, advice)
   }
   const commitMs = timeline.nowMs - fedMs
@@ -66,10 +66,12 @@ async function start(service: Service): Promise<void> {
     if (problem !== undefined) throw await refusal(service, `${problem}, and never fetched ${test.input}`)
     throw await refusal(service, `did not fetch ${test.input} ${inTime}`, startAdvice(service))
   }
-  const { fetched } = activity.lifeOf(1)
   const count = await service.feeder.partitionCount()
-  if (await service.until(test.patienceMs, () => fetched.size >= count)) return
-  throw await refusal(service, `fetched only ${fetched.size} of the ${count} partitions of ${test.input} ${inTime}`)
+  if (await service.until(test.patienceMs, () => service.partitionsRead >= count)) return
+  throw await refusal(
+    service,
+    `fetched only ${service.partitionsRead} of the ${count} partitions of ${test.input} ${inTime}`,
+  )
 }
 
 /** For a service that runs, but does not fetch its input. */

@@ -11,7 +11,7 @@ import type { FaultReport } from '../fault-report.ts'
 import type { FaultTest } from '../fault-test.ts'
 import { type FaultOptions, faults, faultsIfAny } from '../faults/cluster-faults.ts'
 import { leaderKinds } from '../faults/fault-targets.ts'
-import { momentApis, processFaults, processKinds, singleProcessFaults } from '../faults/process-faults.ts'
+import { momentsAmong, processFaults, processKinds, singleProcessFaults } from '../faults/process-faults.ts'
 import { commandSettings } from '../processes/command.ts'
 import { holdMsFor } from '../processes/output-hold.ts'
 import { isSizeOpen } from '../run/run-cluster.ts'
@@ -69,7 +69,7 @@ export class SearchPlan<App, Act> {
     const apis = options.apis ?? [...used.all, ...used.steadily, ...used.steadily]
     const scope = {
       kinds: test.command === undefined ? [] : (options.kinds ?? processKinds),
-      apis: options.apis ?? momentApis.filter((api) => used.whileActing.includes(api)),
+      apis: options.apis ?? momentsAmong(used.whileActing),
       count: test.command === undefined ? 0 : commandSettings(test.command).count,
       brokers: options.brokers!,
       holdMs: holdMsFor(calm.slowestMs.act),

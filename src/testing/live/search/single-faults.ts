@@ -26,7 +26,7 @@ export interface UsedApis {
 }
 
 /** A retry of these requests can duplicate or lose something. */
-const WRITES: readonly ApiName[] = ['Produce', 'OffsetCommit', 'EndTxn']
+const WRITES: readonly ApiName[] = ['Produce', 'OffsetCommit', 'EndTxn', 'ShareAcknowledge', 'ShareFetch']
 /** How long all brokers are down in the outage, in ms, unless `downMsMax` is given. */
 const OUTAGE_MS = 500
 
