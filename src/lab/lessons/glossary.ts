@@ -229,6 +229,24 @@ const rows: readonly (readonly [string, string, string, string])[] = [
     '트랜잭션',
     '여러 파티션에 대한 쓰기를 묶어 한꺼번에 커밋하거나 중단하는 단위입니다.',
   ],
+  [
+    'share group',
+    'Consumers that read a topic as a queue. Each record is locked, acknowledged and retried on its own.',
+    '공유 그룹',
+    '토픽을 큐처럼 읽는 컨슈머들입니다. 레코드마다 따로 잠그고, 결과를 알리고, 재시도합니다.',
+  ],
+  [
+    'poison record',
+    'A record on which the application fails every time.',
+    '포이즌 레코드',
+    '애플리케이션이 처리할 때마다 실패하는 레코드입니다.',
+  ],
+  [
+    'delivery limit',
+    'How often a share group gets a record before the broker gives up on it. The default is 5.',
+    '전달 한도',
+    '브로커가 공유 그룹에 한 레코드를 전달하는 최대 횟수입니다. 기본값은 5입니다.',
+  ],
 ]
 
 export const glossary: readonly Term[] = rows.map(([en, meaning, ko, koreanMeaning]) => ({

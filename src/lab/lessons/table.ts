@@ -24,6 +24,7 @@ import { wireRequest } from './inside/wire-request.ts'
 import type { Lesson } from './lesson.ts'
 import { mirroring } from './services/mirroring.ts'
 import { schemas } from './services/schemas.ts'
+import { shareGroups } from './services/share-groups.ts'
 import { transactions } from './services/transactions.ts'
 import { uses } from './services/uses.ts'
 
@@ -52,6 +53,7 @@ export const lessons: readonly Lesson[] = [
   segments,
   recordBatch,
   wireRequest,
+  shareGroups,
 ]
 
 /** Everything that the page offers. */

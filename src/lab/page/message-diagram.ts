@@ -220,7 +220,7 @@ function ticksOf({ atUs, windowUs }: DiagramMoment, countMax: number): readonly 
 
 function kindOf({ api, from, to, isOfMetadata }: Message, lanes: readonly Lane[]): string {
   if (api === 'Produce') return 'produce'
-  if (api !== 'Fetch' || isOfMetadata) return 'other'
+  if (!api.endsWith('Fetch') || isOfMetadata) return 'other'
   return lanes.some(({ machine, isClient }) => isClient && (machine === from || machine === to)) ? 'read' : 'copy'
 }
 

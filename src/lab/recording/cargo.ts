@@ -1,8 +1,9 @@
-/** Reads which records a Produce or Fetch message carries or acknowledges. */
+/** Reads which records a Produce, Fetch or ShareFetch message carries or acknowledges. */
 
 import { errorName } from '../../protocol/errors.ts'
 import type { ProduceRequest, ProduceResponse } from '../../protocol/messages/00-produce.ts'
 import type { FetchResponse } from '../../protocol/messages/01-fetch.ts'
+import type { ShareFetchResponse } from '../../protocol/messages/78-share-fetch.ts'
 import {
   BATCH_HEADER_BYTES,
   batchBaseOffset,
@@ -55,6 +56,21 @@ export function cargoOfFetch({ responses }: FetchResponse, nameOf: PartitionName
       if (records === null || endOffset <= 0) return []
       const baseOffset = batchBaseOffset(records, 0)
       return { partition: nameOf(topic, topicId, partitionIndex), count: endOffset - baseOffset, baseOffset }
+    }),
+  )
+}
+
+/** The offsets from the first to the last acquired record of each partition. */
+export function cargoOfShareFetch({ responses }: ShareFetchResponse, nameOf: PartitionNamer): readonly Cargo[] {
+  return responses.flatMap(({ topicId, partitions }) =>
+    partitions.flatMap(({ partitionIndex, acquiredRecords: ranges }) => {
+      const baseOffset = ranges[0]?.firstOffset
+      if (baseOffset === undefined) return []
+      return {
+        partition: nameOf('', topicId, partitionIndex),
+        count: ranges.at(-1)!.lastOffset + 1 - baseOffset,
+        baseOffset,
+      }
     }),
   )
 }

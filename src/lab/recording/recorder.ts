@@ -4,6 +4,7 @@ import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { apis } from '../../protocol/apis.ts'
 import type { ProduceRequest, ProduceResponse } from '../../protocol/messages/00-produce.ts'
 import type { FetchRequest, FetchResponse } from '../../protocol/messages/01-fetch.ts'
+import type { ShareFetchResponse } from '../../protocol/messages/78-share-fetch.ts'
 import { batchLeaderEpoch } from '../../protocol/record-batch.ts'
 import { METADATA_TOPIC_ID, type Uuid } from '../../protocol/uuid.ts'
 import type { ProcessEnd } from '../../sim/facts/facts.ts'
@@ -13,7 +14,13 @@ import type { SeenMessage } from '../../sim/run/arrivals.ts'
 import type { Moment, Onlooker } from '../../sim/run/onlooker.ts'
 import type { NamedPartition } from '../../sim/story/changed-partitions.ts'
 import { contentOf } from './batch-content.ts'
-import { cargoOfAcknowledgement, cargoOfFetch, cargoOfProduce, type PartitionNamer } from './cargo.ts'
+import {
+  cargoOfAcknowledgement,
+  cargoOfFetch,
+  cargoOfProduce,
+  cargoOfShareFetch,
+  type PartitionNamer,
+} from './cargo.ts'
 import type { Change, Step } from './change.ts'
 import type { Cargo, Message } from './message.ts'
 
@@ -116,6 +123,7 @@ export class Recorder implements Onlooker {
   #cargoOf({ request, body }: SeenResponse): readonly Cargo[] {
     if (request.api === apis.fetch)
       return isOfMetadata(request) ? [] : cargoOfFetch(body as FetchResponse, this.#nameOf)
+    if (request.api === apis.shareFetch) return cargoOfShareFetch(body as ShareFetchResponse, this.#nameOf)
     if (request.api !== apis.produce) return []
     const sent = cargoOfProduce(request.body as ProduceRequest, this.#nameOf, false)
     return cargoOfAcknowledgement(body as ProduceResponse, this.#nameOf, sent)
@@ -152,7 +160,7 @@ function isOfMetadata({ api, body }: SeenRequest): boolean {
 /** What a client learns about a partition when a response arrives. */
 function newsIn({ api, from: node }: Message, { baseOffset = 0, count, error }: Cargo): Change {
   if (error !== undefined) return { kind: 'refused', node, error }
-  return { kind: api === apis.fetch.name ? 'consumed' : 'acknowledged', node, endOffset: baseOffset + count }
+  return { kind: api === apis.produce.name ? 'acknowledged' : 'consumed', node, endOffset: baseOffset + count }
 }
 
 function partitionOf(event: BrokerEvent): string | undefined {

@@ -7,7 +7,7 @@ import { Producer } from '../../client/producer.ts'
 import { deleteRecords } from '../../client/record-deletion.ts'
 import { clientRules } from '../../client/rules.ts'
 import { openServices, type Services } from '../../client/services.ts'
-import { createPartitions } from '../../client/topic-changes.ts'
+import { createPartitions, setConfigs } from '../../client/topic-changes.ts'
 import { apis } from '../../protocol/apis.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import type { IncrementalAlterConfigsResponse } from '../../protocol/messages/44-incremental-alter-configs.ts'
@@ -46,6 +46,12 @@ export class Admin {
     const producer = new Producer(this.#services, {})
     await Promise.all(Array.from({ length: count }, () => producer.send({ ...place, value: '' })))
     const outcome = await deleteRecords(this.#services, { ...place, below: count })
+    if (outcome.kind === 'failed') throw new Error(outcome.message)
+  }
+
+  /** A share group would otherwise miss the records that are sent while it starts. */
+  async startAtEarliest(group: string): Promise<void> {
+    const outcome = await setConfigs(this.#services, 'group', group, { 'share.auto.offset.reset': 'earliest' })
     if (outcome.kind === 'failed') throw new Error(outcome.message)
   }
 

@@ -12,6 +12,7 @@ import {
   machinesOf,
   nodesIn,
   type Send,
+  shareGroupsOf,
   sparesOf,
   topicsOf,
 } from '../scenes/scene.ts'
@@ -71,6 +72,7 @@ export class Cast {
     const { scene } = this.#around
     await Promise.all(scene.nodes.map(({ id }) => this.#process(String(id)).restart()))
     await this.#admin.createTopics(topicsOf(scene).filter(({ cluster }) => cluster === undefined))
+    for (const group of shareGroupsOf(scene)) await this.#admin.startAtEarliest(group)
     if (scene.firstOffset !== undefined) await this.#admin.skipOffsets(scene.firstOffset)
     for (const name of this.#appsIn('registry', 'mirror')) await this.#process(name).restart()
   }

@@ -16,8 +16,8 @@ import { partitionName, type SceneConsumer, TOPIC } from '../scenes/scene.ts'
 import type { Program } from './process.ts'
 import { clientOptionsOf, type Surroundings } from './surroundings.ts'
 
-const POLL_MS = 500
-const RETRY_MS = 200
+export const POLL_MS = 500
+export const RETRY_MS = 200
 /** Kafka's default for `auto.commit.interval.ms`. */
 const AUTO_COMMIT_US = 5_000_000
 
@@ -33,8 +33,8 @@ interface Member {
   isStopping: boolean
 }
 
-/** An application's own work on a record. */
-type Handler = (world: World, record: ConsumedRecord) => Promise<void>
+/** An application's own work on a record. After `retry`, the poll's records are processed again, until the member stops. */
+type Handler = (world: World, record: ConsumedRecord) => Promise<'retry' | undefined>
 
 export class ConsumerProgram implements Program {
   readonly #planned: SceneConsumer
@@ -121,7 +121,11 @@ export class ConsumerProgram implements Program {
         name,
       )
     }
-    if (this.#handle !== undefined) for (const record of records) await this.#handle(member.world, record)
+    for (const record of records) {
+      if (this.#handle === undefined || (await this.#handle(member.world, record)) !== 'retry') continue
+      this.#finish(member, true)
+      return member.isStopping ? undefined : this.#process(member, records)
+    }
     await sleep(member.world, workMs)
     this.#finish(member, true)
     if (commits === 'after') await this.#commit(member)

@@ -33,6 +33,8 @@ export const appSettings: Readonly<Record<AppProgram, readonly Setting[]>> = {
     },
   ],
   revenue: consumerSettings.filter(({ name }) => name === 'session.timeout.ms'),
+  worker: consumerSettings.filter(({ name }) => name === 'session.timeout.ms'),
+  'share-worker': consumerSettings.filter(({ name }) => name === 'request.timeout.ms'),
   checkout: [
     {
       name: TRANSACTION_TIMEOUT,

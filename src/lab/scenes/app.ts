@@ -2,7 +2,18 @@
 
 import type { Bilingual } from '../bilingual.ts'
 
-export type AppProgram = 'registry' | 'avro-producer' | 'avro-consumer' | 'mirror' | 'revenue' | 'checkout'
+export type AppProgram =
+  | 'registry'
+  | 'avro-producer'
+  | 'avro-consumer'
+  | 'mirror'
+  | 'revenue'
+  | 'checkout'
+  | 'worker'
+  | 'share-worker'
+
+/** Workers fail on every order with this key. */
+export const POISON_KEY = 'X'
 
 /** Something that a script can ask an app to do. */
 export interface Command {
@@ -21,8 +32,10 @@ export interface SceneApp {
   readonly label: Bilingual
   /** The names of the topics that it writes to. */
   readonly writes: readonly string[]
-  /** The consumer group that it joins. */
+  /** The group that it joins. */
   readonly group?: string
+  /** How long a worker needs for an order, and whether it gives up on one that fails. */
+  readonly work?: { readonly ms: number; readonly givesUp: boolean }
   /** Default: the first cluster. */
   readonly cluster?: string
   /** It is off until a `start` act. */

@@ -152,6 +152,10 @@ export function clientsOf({ producers, consumers, apps = [] }: Scene): readonly 
   return [...producers, ...consumers, ...apps].map(({ name }) => name)
 }
 
+export function shareGroupsOf({ apps = [] }: Scene): readonly string[] {
+  return [...new Set(apps.flatMap(({ program, group }) => (program === 'share-worker' ? group! : [])))]
+}
+
 /** The names of the machines that are off until a `start` act. */
 export function sparesOf({ nodes, consumers, apps = [] }: Scene): readonly string[] {
   return [...nodes, ...consumers, ...apps]

@@ -86,3 +86,6 @@ export const shareFetchResponse = message(
 
 /** A ShareFetch request as decoded. */
 export type ShareFetchRequest = Decoded<typeof shareFetchRequest>
+
+/** A ShareFetch response as decoded. */
+export type ShareFetchResponse = Decoded<typeof shareFetchResponse>

@@ -15,6 +15,9 @@ export const serviceSolutions: readonly (readonly [lesson: string, task: string,
   ['transactions', 'dirty-read', '4.5 do shop abort'],
   ['transactions', 'block', '4 kill shop'],
   ['transactions', 'fence', '3.5 start shop2'],
+  ['share-groups', 'catch-up', '8 stop ann; +give-up'],
+  ['share-groups', 'twice', '0 set cluster group.share.record.lock.duration.ms 1000'],
+  ['share-groups', 'twice', '14-20 pause cho'],
 ]
 
 export const serviceMisses: readonly (readonly [lesson: string, task: string, script: string, reason: RegExp])[] = [
@@ -54,4 +57,10 @@ export const serviceMisses: readonly (readonly [lesson: string, task: string, sc
   ['transactions', 'fence', '4-6 kill shop', /Start shop2/],
   ['transactions', 'fence', '4 kill shop; 5 start shop2', /needs no fence/],
   ['transactions', 'fence', '4 pause shop; 5 start shop2', /its next request/],
+  ['share-groups', 'catch-up', '8 stop ann', /stuck on X/],
+  ['share-groups', 'catch-up', '+give-up', /too slow/],
+  ['share-groups', 'catch-up', '8 kill shop; +give-up', /Not all orders/],
+  ['share-groups', 'twice', '14 kill cho', /alive/],
+  ['share-groups', 'twice', '14-20 pause ann', /in the consumer group/],
+  ['share-groups', 'twice', '14-15 pause cho', /than its lock/],
 ]

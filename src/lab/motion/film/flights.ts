@@ -29,7 +29,7 @@ export function flightsOf({ messages, machines, partitions }: Subject): readonly
     if (receiver === undefined || !byId.has(message.from)) return []
     if (api === REGISTRY_API) return [{ key: `flight-${index}`, kind: 'call', message }]
     const ofFetch = isNode(receiver) ? 'copy' : 'fetch'
-    const kind = api === 'Fetch' ? ofFetch : isResponse ? 'acknowledge' : 'produce'
+    const kind = api.endsWith('Fetch') ? ofFetch : isResponse ? 'acknowledge' : 'produce'
     return cargo
       .filter(({ partition }) => partitions.has(partition))
       .map((each) => ({ key: `flight-${index}-${each.partition}`, kind, message, cargo: each }))

@@ -1,7 +1,7 @@
 /** A lesson's recorded scene, as the subject of the picture. */
 
 import type { RecordedScene } from '../../recording/recorded-scene.ts'
-import { CLUSTER, clusterOf, machinesOf, type Scene, TOPIC, topicsOf } from '../../scenes/scene.ts'
+import { CLUSTER, clusterOf, machinesOf, type Scene, shareGroupsOf, TOPIC, topicsOf } from '../../scenes/scene.ts'
 import type { Act } from '../../script/act.ts'
 import { settingsAfter, valueAfter } from '../../script/settings.ts'
 import { keysOf } from '../keys.ts'
@@ -28,6 +28,7 @@ export function subjectOfScene(run: RecordedScene): Subject {
     troubles: acts.flatMap(troubleOf),
     keys: isByProducer ? [] : keysOf(run),
     hasContent: true,
+    shareGroups: shareGroupsOf(scene),
     removesRecords: Object.keys(scene.topicSettings).some((name) => /^(retention|cleanup)\./.test(name)),
     groupOf: (client, atUs) =>
       settingsAfter(scene, actsUntil(atUs), client.name)['group.id'] ?? appOf(client)?.group ?? '',

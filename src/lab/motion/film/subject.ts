@@ -52,6 +52,8 @@ export interface Subject {
   readonly repeatsValues?: boolean
   /** Whether the run is about retention or compaction, which work at the old end of a log. */
   readonly removesRecords: boolean
+  /** Any other group is a consumer group. */
+  readonly shareGroups?: readonly string[]
   /** Returns an empty string if the client is in no group. */
   groupOf(client: Machine, atUs: number): string
   /** How long a broker or group member may be silent. Returns undefined if that is unknown. */

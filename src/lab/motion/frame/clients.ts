@@ -43,7 +43,11 @@ export function groupShapes(shot: Shot): readonly Shape[] {
   const { layout, t, shows } = shot
   return (shows('groups') ? layout.groups : []).flatMap(({ name, cluster, box, hasTwoLines }) => {
     const shown = cluster === '' ? name : t(`${name} in ${cluster}`, `${name}(${cluster})`)
-    const titles = [t(`consumer group ${shown}`, `컨슈머 그룹 ${shown}`), t(`group ${shown}`, `그룹 ${shown}`), shown]
+    const type = shot.film.shareGroups?.includes(name)
+      ? t('share group', '공유 그룹')
+      : t('consumer group', '컨슈머 그룹')
+    const shorter = shot.film.shareGroups?.length ? type : t(`group ${shown}`, `그룹 ${shown}`)
+    const titles = [`${type} ${shown}`, shorter, shown]
     const key = `group ${name} ${cluster}`.trim()
     const hasCaret =
       shows('offsets') &&
@@ -54,7 +58,7 @@ export function groupShapes(shot: Shot): readonly Shape[] {
         `${key} title`,
         'quiet',
         { x: box.x + 14, y: box.y + 15 },
-        hasTwoLines ? t('consumer group', '컨슈머 그룹') : fitting(titles, box.width - 36),
+        hasTwoLines ? type : fitting(titles, box.width - 36),
       ),
       ...(hasTwoLines
         ? [text(`${key} name`, 'name', { x: box.x + 14, y: box.y + 32 }, fitting([shown], box.width - 28, true))]

@@ -28,7 +28,13 @@ export function readGroups(nodes: readonly MonitoredNode[], image: MetadataImage
     const own = groups.shards()
     return typeof own === 'number' ? [] : [...own]
   })
-  const all = [...new Map(shards.flatMap((shard) => [...shard.ids()].map((id) => [id, shard] as const)))]
+  const all = [
+    ...new Map(
+      shards.flatMap((shard) =>
+        [...shard.ids()].filter((id) => shard.shares.get(id) === undefined).map((id) => [id, shard] as const),
+      ),
+    ),
+  ]
   const isEmpty = ([id, shard]: (typeof all)[number]) =>
     Number(!(shard.consumers.get(id) ?? shard.classic.get(id))?.members.size)
   const groups = all

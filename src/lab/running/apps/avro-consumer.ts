@@ -36,7 +36,7 @@ export function avroConsumer({ name: client, settings }: SceneApp, around: Surro
     return cache.get(id)!
   }
 
-  async function read(world: World, { value }: ConsumedRecord): Promise<void> {
+  async function read(world: World, { value }: ConsumedRecord): Promise<undefined> {
     const datum = decodeAvro(value!, await fieldsOf(world, schemaIdOf(value!)))
     const field = unresolvedField(firstFields, datum)?.name
     if (field === undefined) return

@@ -9,6 +9,7 @@ import { Checkout } from './checkout.ts'
 import { mirrorApp } from './mirror.ts'
 import { registryApp } from './registry.ts'
 import { revenueApp } from './revenue.ts'
+import { shareWorker, worker } from './workers.ts'
 
 export const appPrograms: Readonly<Record<AppProgram, (app: SceneApp, around: Surroundings) => App>> = {
   registry: registryApp,
@@ -16,5 +17,7 @@ export const appPrograms: Readonly<Record<AppProgram, (app: SceneApp, around: Su
   'avro-consumer': avroConsumer,
   mirror: mirrorApp,
   revenue: revenueApp,
+  worker,
+  'share-worker': shareWorker,
   checkout: (app, around) => new Checkout(app, around),
 }
