@@ -222,6 +222,19 @@ describe('groups', () => {
     },
   )
 
+  test('can be share groups, which accept only what is printed and can be set back', async () => {
+    await cluster.produce(
+      topic,
+      ['1', '2', '3'].map((value) => ({ value, partition: 0 })),
+    )
+    const asMember = ['consume', topic, '--group', topic, '--protocol', 'share', ...at]
+    expect(await run(...asMember, '--count', '2')).toEqual({ code: 0, stdout: '1\n2\n', stderr: '' })
+    expect((await run('groups', ...at)).stdout).toMatch(new RegExp(`${topic} +Empty +0 +1 +share`))
+    expect((await run('groups', 'reset', topic, '--topic', topic, '--to', '1', ...at)).code).toBe(0)
+    expect(await run(...asMember, '--until-end')).toEqual({ code: 0, stdout: '2\n3\n', stderr: '' })
+    expect((await run('groups', 'delete', topic, ...at)).code).toBe(0)
+  })
+
   test('let a member without partitions end once the others have read everything', async () => {
     const one = `${topic}-one`
     await cluster.createTopics({ [one]: { partitions: 1 } })

@@ -1,6 +1,7 @@
 /** `samsa chaos -- COMMAND` on services of many kinds. */
 
 import { writeFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
 import { beforeEach, expect, test } from 'vitest'
 import { withoutPosixShell } from '../support/platform.ts'
 import { freePort } from '../support/processes/free-port.ts'
@@ -84,4 +85,13 @@ test('a service with a fixed address is reached with --port', async () => {
     10,
     /LOST/,
   )
+})
+
+test.for<[string, string, number, RegExp]>([
+  ['early', '--only hold-output', 10, /LOST.*acknowledges offset/s],
+  ['late', '--only kill-before-commit --expect exactly-once', 10, /DUPLICATED.*at least once/s],
+  ['late', '--only coordinator-failover', 0, /PASSED/],
+])('a share consumer that accepts %s, with %s, exits with %i', ([when, options, code, said]) => {
+  const program = fileURLToPath(new URL('../unit/testing/live/programs/share-service.mjs', import.meta.url))
+  return expectRun(`--output invoices ${options}`, [process.execPath, program, when], code, said)
 })

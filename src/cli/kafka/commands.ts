@@ -145,8 +145,8 @@ function addConsume(program: Command, done: Done): void {
     .addOption(
       new Option(
         '--protocol <protocol>',
-        'the group protocol: the members assign partitions, or the broker does',
-      ).choices(['classic', 'consumer']),
+        'the group protocol: the members assign partitions, the broker does, or they are shared as a queue',
+      ).choices(['classic', 'consumer', 'share']),
     )
     .option('--partition <n>', 'read only this partition', partition)
     .option('--count <n>', 'stop after this many records', count)

@@ -21,6 +21,7 @@ import { keyOf, offsetsAt, type Place } from '../places.ts'
 import { loneReader, MemberReader, type Reader } from './readers.ts'
 import { RecordOutput } from './record-output.ts'
 import { checkLineForm, type LineForm, linesOf } from './record-text.ts'
+import { ShareReader, startShareGroup } from './share-reader.ts'
 
 export interface ConsumeOptions extends StopOptions, BootstrapOptions, LineForm {
   /** With a group, this applies only to partitions without a committed offset. */
@@ -29,7 +30,7 @@ export interface ConsumeOptions extends StopOptions, BootstrapOptions, LineForm 
   /** A pattern to subscribe to instead of a topic. It also matches topics that are created later. */
   readonly include?: string
   /** Default: `classic`. */
-  readonly protocol?: GroupProtocol
+  readonly protocol?: GroupProtocol | 'share'
   /** Default: all. */
   readonly partition?: number
   /** Stops after this many records. Default: no limit. */
@@ -44,6 +45,8 @@ interface Bounds {
   readonly count: number
   /** Only records of these partitions, below these offsets, are printed. Undefined means no bound. */
   readonly ends: readonly EndOffset[] | undefined
+  /** Whether records beyond the ends are printed anyway. In a share group they would otherwise use up their deliveries. */
+  readonly printsLater: boolean
 }
 
 /** Once reading has begun, wait long enough to survive a failover. */
@@ -53,11 +56,14 @@ export async function consume(topic: string | undefined, options: ConsumeOptions
   checkLineForm(options)
   const isRead = topicFilter(topic, options)
   const membership = membershipOf(topic, options)
+  const shareGroup = options.protocol === 'share' ? options.group : undefined
+  const count = options.count ?? Number.POSITIVE_INFINITY
   const { starts, ends } = await withClient(options, async (client) => {
     const found = resultOf(await client.describeTopics(topic === undefined ? undefined : [topic])).filter(isRead)
     const read = selectedPartitions(found, options)
+    if (shareGroup !== undefined) await startShareGroup(client, shareGroup, read, options.from)
     return {
-      starts: membership === undefined ? await startsAt(client, read, options.from) : [],
+      starts: options.group === undefined ? await startsAt(client, read, options.from) : [],
       ends: options.untilEnd === true ? await endsOf(client, read, options) : undefined,
     }
   })
@@ -65,11 +71,13 @@ export async function consume(topic: string | undefined, options: ConsumeOptions
   const output = new RecordOutput(options)
   const read = async (client: Client): Promise<void> => {
     const reader =
-      membership === undefined
-        ? loneReader(client, starts, options.isolationLevel)
-        : new MemberReader(client, membership)
+      shareGroup !== undefined
+        ? new ShareReader(client, shareGroup, topic!, count)
+        : membership === undefined
+          ? loneReader(client, starts, options.isolationLevel)
+          : new MemberReader(client, membership)
     try {
-      await print(reader, output, { count: options.count ?? Number.POSITIVE_INFINITY, ends }, options)
+      await print(reader, output, { count, ends, printsLater: shareGroup !== undefined }, options)
     } finally {
       await reader.end()
     }
@@ -79,10 +87,15 @@ export async function consume(topic: string | undefined, options: ConsumeOptions
   return ExitCode.ok
 }
 
-async function print(reader: Reader, output: RecordOutput, { count, ends }: Bounds, form: LineForm): Promise<void> {
+async function print(
+  reader: Reader,
+  output: RecordOutput,
+  { count, ends, printsLater }: Bounds,
+  form: LineForm,
+): Promise<void> {
   const endOffsets = ends && new Map(ends.map((end) => [keyOf(end), end.offset]))
   const isBelowEnd = (record: ConsumedRecord): boolean =>
-    endOffsets === undefined || record.offset < (endOffsets.get(keyOf(record)) ?? 0)
+    printsLater || endOffsets === undefined || record.offset < (endOffsets.get(keyOf(record)) ?? 0)
   let left = count
   while (left > 0 && !output.isStopped && !(ends !== undefined && (await reader.hasReached(ends)))) {
     const wanted: ConsumedRecord[] = []
@@ -155,7 +168,7 @@ function selectedPartitions(
   return one
 }
 
-/** The options for joining the group, or undefined without `--group`. @throws {CommandError} if the options conflict. */
+/** The options for joining a consumer group, if there is one. @throws {CommandError} if the options conflict. */
 function membershipOf(topic: string | undefined, options: ConsumeOptions): GroupConsumerOptions | undefined {
   const { group: groupId, from, partition, protocol, isolationLevel } = options
   if (groupId === undefined) {
@@ -166,6 +179,15 @@ function membershipOf(topic: string | undefined, options: ConsumeOptions): Group
     throw wrongUsage('--partition cannot be used with --group, because the group assigns the partitions')
   if (from !== 'beginning' && from !== 'end') {
     throw wrongUsage('with --group, --from must be beginning or end; samsa groups reset sets the offsets of a group')
+  }
+  if (protocol === 'share') {
+    if (topic === undefined)
+      throw wrongUsage('a share group cannot subscribe to a pattern; name a topic instead of --include')
+    if (isolationLevel === 'read_committed')
+      throw wrongUsage(
+        'a share group has one isolation level; set its share.isolation.level instead of --isolation-level',
+      )
+    return undefined
   }
   const startAt = from === 'end' ? 'latest' : 'earliest'
   const what = topic === undefined ? { pattern: options.include! } : { topics: [topic] }

@@ -24,7 +24,7 @@ export interface Reader {
   end(): Promise<void>
 }
 
-const POLL_MS = 500
+export const POLL_MS = 500
 
 /** Reads these partitions, and commits nothing. */
 export function loneReader(client: Client, starts: readonly Assignment[], isolationLevel: IsolationLevel): Reader {
