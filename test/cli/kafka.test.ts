@@ -232,6 +232,7 @@ describe('groups', () => {
     expect((await run('groups', ...at)).stdout).toMatch(new RegExp(`${topic} +Empty +0 +1 +share`))
     expect((await run('groups', 'reset', topic, '--topic', topic, '--to', '1', ...at)).code).toBe(0)
     expect(await run(...asMember, '--until-end')).toEqual({ code: 0, stdout: '2\n3\n', stderr: '' })
+    expect((await run('consume', topic, '--group', topic, ...at)).stderr).toContain('join it with --protocol share')
     expect((await run('groups', 'delete', topic, ...at)).code).toBe(0)
   })
 

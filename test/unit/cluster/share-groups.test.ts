@@ -35,6 +35,7 @@ beforeEach(async () => {
   await cluster.waitForAssignment('work', 'jobs')
   await cluster.produce('jobs', [{ value: 'a' }, { value: 'b' }])
   held = await polling
+  if (held.length < 2) held = [...held, ...(await next(first))]
 })
 afterEach(() => cluster.close())
 

@@ -9,6 +9,7 @@ import type { IsolationLevel } from '../../../client/options.ts'
 import type { Failure } from '../../../client/outcomes.ts'
 import type { EndOffset } from '../../../client/topic-partition.ts'
 import { printable } from '../../../render/printable.ts'
+import { operatingFailure } from '../../command-error.ts'
 import { sayFailure } from '../../process/log-lines.ts'
 import { failed, resultOf } from '../connection.ts'
 import { keyOf, offsetsAt } from '../places.ts'
@@ -65,7 +66,7 @@ export class MemberReader implements Reader {
 
   async poll(): Promise<readonly ConsumedRecord[]> {
     const outcome = await this.#member.poll(POLL_MS)
-    if (outcome.kind === 'failed') throw failed(outcome)
+    if (outcome.kind === 'failed') throw await this.#errorOf(outcome)
     this.#wasIdle = outcome.kind === 'records' && outcome.records.length === 0
     if (outcome.kind === 'records') return outcome.records
     if (outcome.kind === 'assigned') {
@@ -107,6 +108,14 @@ export class MemberReader implements Reader {
     await this.#member.leave()
     if (this.#refusal === undefined) return
     sayFailure(`the group may read the last records again: ${printable(this.#refusal.message)}`)
+  }
+
+  async #errorOf(failure: Failure): Promise<Error> {
+    if (failure.error !== 'INCONSISTENT_GROUP_PROTOCOL' && failure.error !== 'GROUP_ID_NOT_FOUND')
+      return failed(failure)
+    const group = await this.#client.describeGroup(this.#groupId)
+    if (group.kind === 'failed' || group.value.type !== 'share') return failed(failure)
+    return operatingFailure(`${printable(this.#groupId)} is a share group; join it with --protocol share`)
   }
 
   async #hasGroupReached(ends: readonly EndOffset[]): Promise<boolean> {
