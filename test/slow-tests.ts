@@ -52,7 +52,7 @@ export const slowTests: readonly string[] = [
   ...slowSample,
   ...inFolder('cli', 'bench', 'bench-workload', 'demo', 'merge', 'readme', 'verify-outages'),
   ...inFolder('examples', 'invoices', 'order-service'),
-  ...inFolder('compatibility', 'postgres-clients', 'redis-clients'),
+  ...inFolder('compatibility', 'apache-voters', 'postgres-clients', 'redis-clients'),
   ...inFolder('package', 'types'),
   ...inFolder('cli', 'service-variety'),
   ...inFolder('cli', 'bench-clients'),

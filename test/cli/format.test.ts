@@ -87,6 +87,31 @@ test('--standalone is refused of one controller among several, and a file that i
   expect(existsSync(path('samsa-data'))).toBe(false)
 })
 
+test('a dynamic quorum starts with its initial controllers, whose directory ids are given', async () => {
+  const lines = [
+    'node.id=1',
+    'process.roles=controller',
+    'listeners=CONTROLLER://localhost:9093',
+    'controller.quorum.bootstrap.servers=localhost:9093,localhost:9094',
+  ]
+  writeFileSync(path('server.properties'), lines.join('\n'))
+  const format = (...args: readonly string[]) =>
+    run('format', '-t', cluster, '-c', 'server.properties', '--dir', 'data', ...args)
+  const [first, second] = ['1@localhost:9093:STEjZ9HOQ7uodPwLLyEs3g', '2@[::1]:9094:TTEjZ9HOQ7uodPwLLyEs3g']
+  for (const [problem, ...args] of [
+    ['needs --standalone or --initial-controllers'],
+    ['ID@HOST:PORT:DIRECTORY_ID', '-I', '1@localhost:9093'],
+    ['does not list node 1', '-I', second],
+    ['cannot be used with', '-s', '-N'],
+    ['remove kraft.version=0', '-s', '-f', 'kraft.version=0'],
+  ]) {
+    expect(await format(...args)).toMatchObject({ code: 64, stderr: expect.stringContaining(problem!) })
+  }
+  expect(await format('--initial-controllers', `${first},${second}`)).toMatchObject({ code: 0 })
+  expect(readFileSync(path('data/meta.properties'), 'utf8')).toContain('directory.id=STEjZ9HOQ7uodPwLLyEs3g')
+  expect(existsSync(path('data/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint'))).toBe(true)
+})
+
 test('a huge meta.properties is reported as damaged, and is not read', async () => {
   mkdirSync(path('data'))
   writeFileSync(path('data/meta.properties'), '')

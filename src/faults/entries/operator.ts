@@ -57,6 +57,20 @@ export const operatorEntries = {
     fields: {},
     modes: simulated,
   },
+  'voter-removal': {
+    summary: 'a controller is removed from the voters',
+    details: 'It needs a plan with `initialVoters`. Declined if lost disks could leave the others without a majority.',
+    targets: ['node'],
+    fields: {},
+    modes: simulated,
+  },
+  'voter-addition': {
+    summary: 'a controller is added to the voters',
+    details: 'It needs a plan with `initialVoters`. If its former disk is a voter, that is removed first (KIP-853).',
+    targets: ['node'],
+    fields: {},
+    modes: simulated,
+  },
   'elr-switch': {
     summary: 'eligible leader replicas are enabled or disabled',
     details: 'Declined if the workload has records.',

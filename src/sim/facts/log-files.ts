@@ -63,7 +63,10 @@ function readSegment(baseOffset: number, bytes: Uint8Array): DiskSegment {
 
 /** The exclusive end offsets of the complete metadata snapshots. */
 export function snapshotEndsOn(disk: DiskView): number[] {
-  return snapshotNames(disk).map((name) => Number(name.slice(0, name.indexOf('-'))))
+  // The snapshot with the initial voters covers no records.
+  return snapshotNames(disk)
+    .map((name) => Number(name.slice(0, name.indexOf('-'))))
+    .filter((end) => end > 0)
 }
 
 function snapshotNames(disk: DiskView): readonly string[] {

@@ -1,8 +1,10 @@
 /**
  * What faults may destroy without leaving the durability contract. A fault that would exceed the budget is declined.
  *
- * A quorum of static voters survives the permanent loss of a minority of them (Raft §5). Whether a partition survives a
+ * A quorum survives the permanent loss of a minority of its voters (Raft §5). Whether a partition survives a
  * loss depends on its current ISR, so the run answers that with `mayLose`.
+ *
+ * Once a controller has lost a disk, a majority of all controllers must remain voters. They are then a majority of every voter set.
  */
 
 /** What a node loses: its unflushed data, its whole disk, or only its process. */
@@ -14,18 +16,20 @@ export interface LossBudgetOptions {
   readonly plan: {
     readonly profile: 'default' | 'beyond-the-promise'
     readonly nodes: readonly { readonly id: number; readonly roles: readonly Role[] }[]
+    readonly initialVoters?: number
   }
   /** Whether the plan's clients rely on the records in partitions. */
   readonly reliesOnRecords: boolean
   /** Whether every partition survives this loss on these nodes. */
   readonly mayLose: (nodes: readonly number[], cause: LossCause) => boolean
-  /** The voters that have returned with an empty disk and may not vote yet. Default: none. */
-  readonly wipedVoters?: () => Iterable<number>
+  /** The controllers that may be unable to vote, because of an empty disk or a change of the voters. Default: none. */
+  readonly nonVoters?: () => Iterable<number>
 }
 
 export class LossBudget {
   readonly #options: LossBudgetOptions
   readonly #lost = new Set<number>()
+  #hasLostController = false
 
   constructor(options: LossBudgetOptions) {
     this.#options = options
@@ -46,6 +50,18 @@ export class LossBudget {
     return this.#nodesIn('broker').length > 1
   }
 
+  get hasDynamicQuorum(): boolean {
+    return this.#options.plan.initialVoters !== undefined && this.#options.plan.nodes.length > 1
+  }
+
+  allowsVoterAddition(node: number): boolean {
+    return this.hasDynamicQuorum && this.#nodesIn('controller').includes(node)
+  }
+
+  allowsVoterRemoval(node: number): boolean {
+    return this.allowsVoterAddition(node) && (!this.#hasLostController || this.#canLoseAnother('controller'))
+  }
+
   /** Whether the node's process may end without a clean shutdown. */
   allowsCrash(node: number): boolean {
     return this.allowsDamage || this.#options.mayLose([node], 'process')
@@ -58,8 +74,10 @@ export class LossBudget {
 
   /** Whether the node may return with an empty disk. A voter counts as lost until it has caught up. */
   allowsEmptyDisk(node: number): boolean {
-    const isQuorumKept = !this.#nodesIn('controller').includes(node) || this.#canLoseAnother('controller')
-    return isQuorumKept && this.#options.mayLose([node], 'disk')
+    const isController = this.#nodesIn('controller').includes(node)
+    const isAllowed = (!isController || this.#canLoseAnother('controller')) && this.#options.mayLose([node], 'disk')
+    this.#hasLostController ||= isAllowed && isController
+    return isAllowed
   }
 
   /** Whether the node may be lost permanently, in addition to those lost before. If so, it is counted as lost. */
@@ -68,14 +86,15 @@ export class LossBudget {
     if (planned === undefined || this.#lost.has(node)) return false
     const isAllowed = planned.roles.every((role) => this.#canLoseAnother(role))
     if (isAllowed) this.#lost.add(node)
+    this.#hasLostController ||= isAllowed && planned.roles.includes('controller')
     return isAllowed
   }
 
   #canLoseAnother(role: Role): boolean {
     const all = this.#nodesIn(role)
     const lost = all.filter((id) => this.#lost.has(id)).length + 1
-    const wiped = [...(this.#options.wipedVoters?.() ?? [])].length
-    if (role === 'controller') return lost + wiped <= (all.length - 1) >> 1
+    const others = [...(this.#options.nonVoters?.() ?? [])].length
+    if (role === 'controller') return lost + others <= (all.length - 1) >> 1
     return !this.#options.reliesOnRecords && lost < all.length
   }
 

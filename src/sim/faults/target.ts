@@ -12,6 +12,8 @@ export interface FaultEnvironment {
   readonly victims: ReadonlyMap<number, Victim>
   readonly services?: ServiceVictims
   readonly operator?: OperatorActions
+  /** Changes the voters of a dynamic quorum. */
+  readonly quorumOperator?: { add(node: number): void; remove(node: number): void }
   readonly metadataRestorer?: MetadataRestorer
   readonly logRestorer?: LogRestorer
   readonly stranger?: Stranger

@@ -50,6 +50,7 @@ import { LossWindows } from './partitions/loss-windows.ts'
 import { Partitions } from './partitions/partitions.ts'
 import { Releases } from './partitions/releases.ts'
 import { QuorumRoles } from './quorum/quorum-roles.ts'
+import { VoterSets } from './quorum/voter-sets.ts'
 import { Sessions } from './security/sessions.ts'
 import { TransactionCoordinators } from './transactions/coordinators.ts'
 import { LateRequests } from './transactions/late-requests.ts'
@@ -66,6 +67,8 @@ export interface ModelOptions {
   readonly isStrictAboutTransactions?: boolean
   /** Whether all listeners use SASL. Default: no. */
   readonly isSecured?: boolean
+  /** The directories of the first voters. Default: the quorum is static. */
+  readonly initialVoters?: ReadonlyMap<number, Uuid> | undefined
   /** Whether to follow groups, controllers, leaders and files, which only the broker's invariants and stories need. Default: yes. */
   readonly isDetailed?: boolean
   readonly nowUs: () => number
@@ -93,7 +96,9 @@ export class ModelState implements Cluster {
   readonly clock: View<UndisturbedClock>
   readonly nodes: readonly Node[]
   /** The ids of the controllers. */
+  /** All controllers. In a dynamic quorum, `voterSets` says which of them vote. */
   readonly voters: readonly number[]
+  readonly voterSets: VoterSets
   /** The names of all topics that ever existed, by id. */
   readonly topicNames = new Map<Uuid, string>()
   readonly quorum: QuorumRoles
@@ -155,6 +160,7 @@ export class ModelState implements Cluster {
     // Transactions read the catalogs of the groups' part.
     if (details !== bus) bus.addPart({ MetadataBatchCommitted: (fact) => details.emit(fact) })
     bus.addPart(this.#wirePart())
+    this.voterSets = new VoterSets(this, bus, options.initialVoters)
     this.quorum = new QuorumRoles(this, bus)
     this.controllers = new Controllers(this, details)
     this.leaderships = new Leaderships(this, details)

@@ -86,6 +86,7 @@ import { aNameTakenFromWhoIsThere } from './kip-848-a-name-taken-from-who-is-the
 import { givenBeforeItIsGivenBack } from './kip-848-given-before-it-is-given-back.ts'
 import { nobodyInherits } from './kip-848-nobody-inherits.ts'
 import { silenceTakenForConsent } from './kip-848-silence-taken-for-consent.ts'
+import { voterKnownById } from './kip-853-voter-known-by-id.ts'
 import { goesOnInATransactionOfAnother } from './kip-868-goes-on-in-a-transaction-of-another.ts'
 import { emptyAbortIsFenced } from './kip-890-empty-abort-is-fenced.ts'
 import { markerOvertakesVerification } from './kip-890-marker-overtakes-verification.ts'
@@ -102,6 +103,8 @@ import { swappedInNoOrder } from './log-swapped-in-no-order.ts'
 import { truncatedMarkerStillCounts } from './log-truncated-marker-still-counts.ts'
 import type { Mutant } from './mutant.ts'
 import { answersBeforeItPersists } from './raft-answers-before-it-persists.ts'
+import { overlappingVoterChanges } from './raft-overlapping-voter-changes.ts'
+import { removedLeaderCountsItself } from './raft-removed-leader-counts-itself.ts'
 import { takesAnswersToAnEarlierRole } from './raft-takes-answers-to-an-earlier-role.ts'
 import { votesForALogThatLacksRecords } from './raft-votes-for-a-log-that-lacks-records.ts'
 import { nobodyNoticedTheRestart } from './redpanda-2023-nobody-noticed-the-restart.ts'
@@ -246,6 +249,9 @@ export const mutants: readonly Mutant[] = [
   onlyLatestVersionCompared,
   searchSkipsAMergedSegment,
   wipedVoterVotes,
+  removedLeaderCountsItself,
+  overlappingVoterChanges,
+  voterKnownById,
   windowsForgetsARename,
   busyFileStopsTheBroker,
   twoLogsShareADirectory,

@@ -110,6 +110,7 @@ const shapeOf = ({ workloads }: Catalog): Check =>
     sizes: optional(sizes),
     eligibleLeaders: optional(trueOrFalse),
     unformatted: optional(trueOrFalse),
+    initialVoters: optional(integer(1, NODE_ID_MAX)),
     guaranteesOnly: optional(trueOrFalse),
     strictTransactions: optional(trueOrFalse),
     security: optional(securityShape),

@@ -76,6 +76,8 @@ export interface Plan extends PlanNotes {
   readonly eligibleLeaders?: boolean
   /** Whether the voters must find out by themselves that the cluster is new, as those of `samsa up` do. Default: false. */
   readonly unformatted?: boolean
+  /** Makes a cluster's quorum dynamic (KIP-853), with this many of its first controllers as voters. Default: it is static. */
+  readonly initialVoters?: number
   /** Whether it is a violation if a late request tears a transaction of the old protocol (KAFKA-17754). Default: false. */
   readonly strictTransactions?: boolean
   /** Whether only guarantees are checked. A broker that throws or loops forever still ends the run. Default: false. */

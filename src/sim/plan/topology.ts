@@ -1,5 +1,6 @@
 /** What follows from the nodes of a plan: their names, the voters, and each node's settings. */
 
+import { type Uuid, uuidFromBytes } from '../../protocol/uuid.ts'
 import type { Address } from '../../world/network.ts'
 import { BROKER_PORT, CONTROLLER_PORT } from '../devices/ports.ts'
 import type { NodeRole, Plan, PlannedNode } from './plan.ts'
@@ -17,6 +18,8 @@ export interface Topology {
   readonly services?: readonly string[]
   /** Whether the plans have SASL, ACL changes and quotas. It does not apply with services. Default: false. */
   readonly isSecured?: boolean
+  /** Whether several controllers form a dynamic quorum whose voters change. It does not apply with services. Default: false. */
+  readonly changesVoters?: boolean
 }
 
 /** Nodes are numbered from 1 to this. The machines of clients follow. */
@@ -47,12 +50,23 @@ export function hostNameOf(plan: Plan, node: number): string {
   return isCluster(plan) ? `node-${node}` : 'broker'
 }
 
+export function controllerEndpointOf(plan: Plan, node: number): Address & { readonly name: string } {
+  return { name: 'CONTROLLER', host: hostNameOf(plan, node), port: CONTROLLER_PORT }
+}
+
 /** The bootstrap addresses of clients. */
 export function bootstrapOf(plan: Plan): readonly Address[] {
   return nodesIn(plan, 'broker').map((id) => ({ host: hostNameOf(plan, id), port: BROKER_PORT }))
 }
 
-/** The smallest majority of the voters. */
+/** The directory of each first voter of a dynamic quorum. Undefined if the quorum is static. */
+export function initialVotersOf(plan: Plan): ReadonlyMap<number, Uuid> | undefined {
+  if (plan.initialVoters === undefined || !isCluster(plan)) return undefined
+  const voters = nodesIn(plan, 'controller').slice(0, plan.initialVoters)
+  return new Map(voters.map((id) => [id, uuidFromBytes(new Uint8Array(16).fill(id))]))
+}
+
+/** The smallest majority of the controllers. */
 export function majorityOf(plan: Plan): number {
   return (nodesIn(plan, 'controller').length >> 1) + 1
 }
@@ -73,12 +87,15 @@ export function settingsOf(plan: Plan, { id, roles, rack }: PlannedNode): Readon
     ...(plan.security && securitySettings(plan.security)),
   }
   if (!isCluster(plan)) return settings
-  const voters = nodesIn(plan, 'controller').map((voter) => `${voter}@${hostNameOf(plan, voter)}:${CONTROLLER_PORT}`)
+  const isStatic = plan.initialVoters === undefined
+  const controllers = nodesIn(plan, 'controller').map(
+    (each) => `${isStatic ? `${each}@` : ''}${hostNameOf(plan, each)}:${CONTROLLER_PORT}`,
+  )
   return {
     ...settings,
     'node.id': String(id),
     'process.roles': roles.join(','),
-    'controller.quorum.voters': voters.join(','),
+    [isStatic ? 'controller.quorum.voters' : 'controller.quorum.bootstrap.servers']: controllers.join(','),
     ...(rack === undefined ? {} : { 'broker.rack': rack }),
   }
 }

@@ -5,6 +5,7 @@
  */
 
 import { Broker, type BrokerLoad } from '../../broker/broker.ts'
+import { formatDirectory } from '../../broker/format.ts'
 import { MetadataError } from '../../broker/metadata/metadata-error.ts'
 import type { Partitions } from '../../broker/replication/partitions.ts'
 import { correctRules, type Rules } from '../../broker/rules.ts'
@@ -18,7 +19,7 @@ import { EventKind } from '../loop/event-kinds.ts'
 import { nobody } from '../loop/event-queue.ts'
 import type { Plan, PlannedNode } from '../plan/plan.ts'
 import { firstScramUsers } from '../plan/security.ts'
-import { isCluster, SECOND_CLUSTER_BASE, settingsOf } from '../plan/topology.ts'
+import { controllerEndpointOf, initialVotersOf, isCluster, SECOND_CLUSTER_BASE, settingsOf } from '../plan/topology.ts'
 import { type Crash, type Process, Supervisor } from '../programs/supervisor.ts'
 
 const CLUSTER_ID = 'c2ltdWxhdGVkLWNsdXN0ZQ'
@@ -53,6 +54,7 @@ export class BrokerProcess implements Victim {
   #broker: Broker | undefined
   #events = 0
   #wasWiped = false
+  #hasStarted = false
   #hasSyncFailed = false
   #hasFailedToApply = false
   /** The metadata record that will fail to apply: where, and of which type. */
@@ -196,6 +198,8 @@ export class BrokerProcess implements Victim {
   async #main({ world, serve }: Process): Promise<void> {
     const { rules = correctRules, onReady, onLogLine } = this.#options
     this.#hasSyncFailed = this.#hasFailedToApply = false
+    if (!this.#hasStarted && initialVotersOf(this.#options.plan)?.has(this.node)) await this.#format(world)
+    this.#hasStarted = true
     const broker = await Broker.start(world, {
       ...this.#placement(),
       rules,
@@ -210,6 +214,21 @@ export class BrokerProcess implements Victim {
     await broker.stop()
   }
 
+  /** The first start has no faults. */
+  #format(world: Process['world']): Promise<unknown> {
+    const { plan } = this.#options
+    const initialVoters = [...initialVotersOf(plan)!].map(([voterId, voterDirectoryId]) => ({
+      voterId,
+      voterDirectoryId,
+      endpoints: [controllerEndpointOf(plan, voterId)],
+    }))
+    return formatDirectory(world, { nodeId: this.node, clusterId: this.#clusterId, initialVoters })
+  }
+
+  get #clusterId(): string {
+    return this.node > SECOND_CLUSTER_BASE ? SECOND_CLUSTER_ID : CLUSTER_ID
+  }
+
   /** The broker's listeners, settings and cluster id. */
   #placement() {
     const { node, plan, planned } = this.#options
@@ -220,7 +239,7 @@ export class BrokerProcess implements Victim {
       ...(plan.security && { scramUsers: firstScramUsers }),
     }
     if (!isCluster(plan)) return placement
-    const clusterId = planned.id > SECOND_CLUSTER_BASE ? SECOND_CLUSTER_ID : CLUSTER_ID
+    const clusterId = this.#clusterId
     const isNewNode = !plan.unformatted && !this.#wasWiped
     return { ...placement, controllerListen: { host, port: CONTROLLER_PORT }, clusterId, isNewNode }
   }

@@ -32,6 +32,7 @@ import { Counters, requestCounter } from './counters.ts'
 import type { Moment, Onlooker } from './onlooker.ts'
 import { OPERATOR, Operator } from './operator.ts'
 import { outsidersOf } from './outsiders.ts'
+import { QUORUM_OPERATOR, QuorumOperator } from './quorum-operator.ts'
 import type { Server } from './server.ts'
 import { type RunContext, Site, type Where } from './site.ts'
 import type { Violation, ViolationKind } from './verdict.ts'
@@ -50,6 +51,7 @@ export class Run implements RunContext {
   /** Whether a program relies on the records in partitions, so that no broker may be lost permanently. */
   readonly reliesOnRecords: boolean
   readonly operator: Operator
+  readonly quorumOperator: QuorumOperator
   readonly clock = new UndisturbedClock(() => this.machines.loop.nowUs)
   readonly faults: FaultEngine
   readonly struck = new Map<string, number>()
@@ -105,17 +107,19 @@ export class Run implements RunContext {
     }
     this.programs.observe(site.model)
     this.operator = new Operator(this.machines, plan)
+    this.quorumOperator = new QuorumOperator(this.machines, plan, site.model)
     this.faults = new FaultEngine({
       plan,
       machines: this.machines,
       services: this.programs,
       reliesOnRecords: this.reliesOnRecords,
       operator: this.operator,
+      quorumOperator: this.quorumOperator,
       ...outsidersOf(this.machines, plan, rules, (node) => this.#byNode.get(node)!.site),
       victims: new Map(this.servers.map((server) => [server.id, server.process])),
       leader: () => site.model.quorum.lastLeader ?? plan.nodes[0]!.id,
       mayLose: (nodes, cause) => this.sites.every(({ model }) => model.lossWindows.allows(nodes, cause)),
-      wipedVoters: () => site.model.quorum.wipedVoters.keys(),
+      nonVoters: () => this.quorumOperator.nonVoters,
       onStruck: (fault, isDeclined, node) => this.#onFault(fault, isDeclined, node),
     })
     const tap = this.#newTap()
@@ -192,6 +196,7 @@ export class Run implements RunContext {
 
   clientNameOf(node: number): string | undefined {
     if (node === OPERATOR.id) return OPERATOR.hostName
+    if (node === QUORUM_OPERATOR.id) return QUORUM_OPERATOR.hostName
     return this.programs.nameOf(node)
   }
 

@@ -14,7 +14,7 @@ import type { UndisturbedClock } from '../model/clock.ts'
 import { ModelState } from '../model/model.ts'
 import type { Rules } from '../mutants/rules.ts'
 import type { Plan } from '../plan/plan.ts'
-import { isCluster } from '../plan/topology.ts'
+import { initialVotersOf, isCluster } from '../plan/topology.ts'
 import { changedPartitions } from '../story/changed-partitions.ts'
 import type { MemberNames } from '../story/member-names.ts'
 import type { Timeline } from '../story/timeline.ts'
@@ -55,6 +55,7 @@ export class Site {
     const model = new ModelState({
       nodes: plan.nodes.map((planned) => addMachine(machines, plan, planned)),
       isCluster: isCluster(plan),
+      initialVoters: initialVotersOf(plan),
       isBeyondContract: plan.profile !== 'default',
       isStrictAboutTransactions: plan.strictTransactions ?? false,
       isSecured: plan.security !== undefined,

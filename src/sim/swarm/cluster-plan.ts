@@ -23,7 +23,7 @@ export function generateClusterPlan(seed: number, topology: Topology, options: G
   const nodes = drawNodes(choose.within('nodes'), { ...themed, ...definedIn(topology) }, theme?.isAboutReplicas)
   const brokers = nodesIn({ nodes }, 'broker').length
   const workload = drawWorkload(seed, brokers, topology.workloads ?? themed.workloads)
-  const plan = generateWorkloadPlan(choose, head, { nodes, workload, theme })
+  const plan = generateWorkloadPlan(choose, head, { nodes, workload, theme, changesVoters: topology.changesVoters })
   const lacksEligibleLeaders = replicationFactorOf(plan) > 1 && choose.oneIn('eligible-leaders', 8)
   return {
     ...(topology.isSecured === true ? withSecurity(plan) : plan),

@@ -19,6 +19,8 @@ const rotation = [
 
 /** One seed in this many is secured. It shares no factor with the length of the rotation, so all kinds of plans are. */
 const SECURED_EVERY = 5
+/** The same for a dynamic quorum, in the plans with several controllers and without damage. */
+const DYNAMIC_EVERY = 4
 
 /** `seed` is a safe integer ≥ 0. A mutant that names no topology is one of a single broker. */
 export function defaultPlan(seed: number, options: GenerateOptions = {}): Plan {
@@ -37,9 +39,10 @@ export function drawnPlan(seed: number, options: GenerateOptions = {}): Plan {
 function openPlan(seed: number, options: GenerateOptions): Plan {
   const turn = rotation[seed % rotation.length]
   if (turn === 'single') return generatePlan(seed, options)
+  const changesVoters = seed % DYNAMIC_EVERY === 0 && options.profile !== 'beyond-the-promise'
   return generateClusterPlan(
     seed,
-    turn === 'services' ? { services: serviceKinds.map(({ name }) => name) } : {},
+    turn === 'services' ? { services: serviceKinds.map(({ name }) => name) } : { changesVoters },
     options,
   )
 }

@@ -15,9 +15,11 @@ import { type Draft, membersOf, type PlanHead } from './draft.ts'
 import { drawEnding } from './ending.ts'
 import { type Chain, delayedBy, numberChains } from './faults/chain.ts'
 import { drawChains } from './faults/draw-chains.ts'
+import { faultScopeOf } from './faults/scope.ts'
 import { drawInspections } from './inspections.ts'
 import { drawProducers, withSmallBatches } from './producers.ts'
 import { overtakenReads } from './scenarios/disks.ts'
+import { voterChanges } from './scenarios/voter-changes.ts'
 import { withSmallSizes } from './settings/sizes.ts'
 import { withSettings } from './settings/table.ts'
 import type { Theme } from './themes.ts'
@@ -37,9 +39,15 @@ export interface Outline {
   readonly workload: Workload
   /** Default: none. */
   readonly theme?: Theme | undefined
+  /** See `Topology`. */
+  readonly changesVoters?: boolean | undefined
 }
 
-export function generateWorkloadPlan(choose: Chooser, head: PlanHead, { nodes, workload, theme }: Outline): Plan {
+export function generateWorkloadPlan(
+  choose: Chooser,
+  head: PlanHead,
+  { nodes, workload, theme, changesVoters }: Outline,
+): Plan {
   const producers = drawProducers(choose.within('producers'))
   const hasBrokers = nodesIn({ nodes }, 'broker').length > 0
   const size = drawSize(choose, { nodes, workload, theme })
@@ -63,6 +71,8 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, { nodes, w
   const hasProducers = workload.writesRecords && workload !== transactionProtocol
   const inspections = drawInspections(choose.within('inspections'), draft)
   const chains = drawFaults(choose.within('faults'), draft, theme)
+  const others = chains.length > 1 ? [...chains, ...overtakenReads(choose.within('reads'), inspections)] : chains
+  const { faults, ...quorum } = drawQuorum(choose, draft, others, changesVoters)
   return withSmallSizes(choose.within('sizes'), {
     version: PLAN_VERSION,
     ...head,
@@ -74,17 +84,40 @@ export function generateWorkloadPlan(choose: Chooser, head: PlanHead, { nodes, w
         : network,
     disk,
     clock,
-    ...(nodesIn({ nodes }, 'controller').length > 1 && choose.oneIn('unformatted', 2) && { unformatted: true }),
+    ...quorum,
     workload: workload.name,
     ...(Object.keys(producers).length === 0 ? {} : { producers }),
     ...drawClients(choose.within('clients'), draft),
     topics,
     operations: [...operations, ...inspections],
-    faults: numberChains(
-      chains.length > 1 ? [...chains, ...overtakenReads(choose.within('reads'), inspections)] : chains,
-    ),
+    faults,
     ...drawEnding(choose.within('ending'), draft),
   })
+}
+
+/** Draws how the quorum starts, and adds the changes of its voters to the other faults. */
+function drawQuorum(
+  choose: Chooser,
+  draft: Draft,
+  others: readonly Chain[],
+  changesVoters = false,
+): Pick<Plan, 'unformatted' | 'initialVoters' | 'faults'> {
+  const controllers = nodesIn(draft, 'controller').length
+  if (controllers === 1 || !changesVoters) {
+    return {
+      faults: numberChains(others),
+      ...(controllers > 1 && choose.oneIn('unformatted', 2) && { unformatted: true }),
+    }
+  }
+  const initialVoters = choose.pick('initial-voters', [1, controllers - 1, controllers, controllers])
+  const scope = faultScopeOf(choose.within('faults'), draft)
+  // Without brokers all faults hit the quorum, which would rarely have a leader for long enough to change its voters.
+  const keptEvery = scope.brokers.length > 0 ? 1 : choose.pick('kept-faults', [2, 4, 16])
+  const kept = others.filter((_, index) => (index + 1) % keptEvery === 0)
+  return {
+    initialVoters,
+    faults: numberChains([...kept, ...voterChanges(choose.within('voters'), scope, initialVoters)]),
+  }
 }
 
 function drawSize(choose: Chooser, { nodes, workload, theme }: Outline): number {

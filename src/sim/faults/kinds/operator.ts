@@ -88,6 +88,18 @@ export const operatorInjectors: Injectors<typeof operatorEntries> = {
     inject: (_strike, { operator, node }) => operator?.unregister(node),
     describe: (_strike, { name }) => `an operator unregisters ${name}`,
   },
+  'voter-removal': {
+    needs: 'several-nodes',
+    isAllowed: (_strike, budget, node) => budget.allowsVoterRemoval(node),
+    inject: (_strike, { quorumOperator, node }) => quorumOperator?.remove(node),
+    describe: (_strike, { name }) => `an operator removes ${name} from the voters`,
+  },
+  'voter-addition': {
+    needs: 'several-nodes',
+    isAllowed: (_strike, budget, node) => budget.allowsVoterAddition(node),
+    inject: (_strike, { quorumOperator, node }) => quorumOperator?.add(node),
+    describe: (_strike, { name }) => `an operator adds ${name} to the voters`,
+  },
   'elr-switch': {
     needs: 'several-nodes',
     draw: (choose) => ({ isEnabled: choose.oneIn('enabled', 2) }),
@@ -102,6 +114,8 @@ export const operatorInjectors: Injectors<typeof operatorEntries> = {
     describe: ({ level }) => `an operator sets transaction.version to ${level}`,
   },
   'restored-backup': {
+    // The spare machine is in no stored voter set, so it would wait for a leader.
+    isAllowed: (_strike, budget) => !budget.hasDynamicQuorum,
     draw: (choose) => ({ defect: choose.pick('defect', Object.keys(defects)), at: choose.between('at', 0, 4095) }),
     inject: ({ defect, at }, target) =>
       target.metadataRestorer?.restore(

@@ -114,6 +114,8 @@ export const controllerRefusals = protocolRule('S21 the controller refuses only 
     }
     if (code === errorCode.KAFKA_STORAGE_ERROR) return term.node.hasDiskFailed || `${refuses}, although its disk works`
     if (code === errorCode.REQUEST_TIMED_OUT) {
+      // KIP-853 uses this code for a change that is not possible yet.
+      if (request.api === apis.addRaftVoter.key || request.api === apis.removeRaftVoter.key) return undefined
       const { timeoutMs = Infinity } = request.body as { readonly timeoutMs?: number }
       const isDue = term.node.mayHaveWaited(request.arrivedUs, timeoutMs * 1000)
       return isDue || `${refuses} before its timeout of ${timeoutMs} ms`

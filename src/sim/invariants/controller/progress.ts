@@ -96,7 +96,9 @@ export const controllerResponds = innerCheck('L2 the controller responds', {
       request.idle ??= { sinceUs: model.nowUs, endOffset, arrived }
       // NoOp records and heartbeats are handled only between operations, so they show that no long one is in progress.
       if (isActive && endOffset === request.idle.endOffset && lastHeartbeat <= request.idle.arrived) return undefined
-      if (!node.isOverdue(request.idle.sinceUs, SLICES_MAX * node.momentUs)) return undefined
+      // The controller first waits for a response from a new voter.
+      const probeMs = request.api === apis.addRaftVoter.key ? node.setting('controller.quorum.request.timeout.ms') : 0
+      if (!node.isOverdue(request.idle.sinceUs, SLICES_MAX * node.momentUs + probeMs * 1000)) return undefined
       const although = isActive ? 'all its decisions are committed' : 'it is not active'
       return `the controller has not responded to ${apiByKey(request.api)?.name}, although ${although}`
     })

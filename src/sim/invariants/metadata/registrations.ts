@@ -109,7 +109,7 @@ export const membership = protocolRule<Map<number, Membership>>('S21 nodes join 
   },
   LogsClosing: (nodes, { node: id }, model) => {
     const [own, node, registered] = [nodes.get(id), model.node(id), model.metadata.brokers.get(id)]
-    if (model.voters.length > 1 && model.quorum.partOf(id)?.role === 'leader')
+    if (model.voterSets.at(id).ids.length > 1 && model.quorum.partOf(id)?.role === 'leader')
       return `node ${id} stops without resigning from the quorum`
     if (own === undefined || registered?.brokerEpoch !== own.epoch || own.mayStop) return undefined
     // One heartbeat may have been sent before, and a disturbance may make the broker repeat it.

@@ -8,19 +8,29 @@ import { atOffset, hasBatch, isAsRecent, isMajorityOf, logEndOf, reportsCommitte
 export const committedByMajority = protocolRule('S1 committed by a majority', {
   statement: 'Metadata is committed only after a majority of the voters has flushed it.',
   source: 'Raft §5.3; KIP-595; KAFKA-10533',
-  MetadataBatchCommitted: (_, { node, batch }, model) => {
-    const { baseOffset, lastOffset, leaderEpoch } = batch.header
-    const holders = model.voters.filter((voter) => {
-      if (lastOffset < (model.quorum.lostBy(voter)?.flushedEnd ?? 0)) return true
-      const log = model.node(voter).metadataLog
-      return log.flushedEnd > lastOffset && hasBatch(log, batch)
-    })
-    if (isMajorityOf(model, holders)) return true
-    const what = `metadata offsets ${baseOffset} to ${lastOffset} of epoch ${leaderEpoch}`
-    const few = `only ${holders.length} of ${model.voters.length} voters have flushed them (${listed(holders)})`
-    return atOffset(baseOffset, `node ${node} reports ${what} as committed, but ${few}`)
+  MetadataBatchCommitted: (_, { node, batch }, model) =>
+    model.voterSets.isDynamic ? undefined : checkHolders(model, node, batch),
+  // The voters may change between a commit and its delivery.
+  QuorumHighWatermarkMoved: (_, { node, highWatermark }, model) => {
+    if (!model.voterSets.isDynamic || model.quorum.partOf(node)?.role !== 'leader') return undefined
+    return checkHolders(model, node, model.node(node).metadataLog.batchAt(highWatermark - 1)!)
   },
 })
+
+function checkHolders(model: Model, node: number, batch: Batch) {
+  const { baseOffset, lastOffset, leaderEpoch } = batch.header
+  const voters = model.voterSets.at(node)
+  const present = model.voterSets.presentIn(voters)
+  const holders = voters.ids.filter((voter) => {
+    if (lastOffset < (model.quorum.lostBy(voter)?.flushedEnd ?? 0)) return true
+    const log = model.node(voter).metadataLog
+    return present.includes(voter) && log.flushedEnd > lastOffset && hasBatch(log, batch)
+  })
+  if (isMajorityOf(voters, holders)) return true
+  const what = `metadata offsets ${baseOffset} to ${lastOffset} of epoch ${leaderEpoch}`
+  const few = `only ${holders.length} of ${voters.ids.length} voters have flushed them (${listed(holders)})`
+  return atOffset(baseOffset, `node ${node} reports ${what} as committed, but ${few}`)
+}
 
 /**
  * A leader is compared with what was committed in earlier epochs only, because its votes may arrive after a later epoch has begun. The
@@ -44,7 +54,7 @@ export const leaderCompleteness = protocolRule<Map<number, Batch>>('S3 leader co
   QuorumHighWatermarkMoved: (_, { node, highWatermark }, model) => {
     const part = model.quorum.partOf(node)
     if (part?.role !== 'leader' || model.quorum.isChangingRole(node)) return undefined
-    const problem = ownEpochProblem(model, part.epoch)
+    const problem = ownEpochProblem(model, node, part.epoch)
     const what = `node ${node} raises the high watermark of the metadata log to ${highWatermark}`
     return problem === undefined || atOffset(highWatermark - 1, `${what}, but ${problem}`)
   },
@@ -53,17 +63,19 @@ export const leaderCompleteness = protocolRule<Map<number, Batch>>('S3 leader co
     committed.set(part?.epoch ?? 0, batch)
     // A new leader may still be delivering what its predecessor has committed.
     const isItsOwnCommit = part?.role === 'leader' && batch.header.lastOffset >= model.quorum.highWatermark
-    const problem = (isItsOwnCommit ? ownEpochProblem(model, part.epoch) : undefined) ?? rivalProblem(model, batch)
+    const problem =
+      (isItsOwnCommit ? ownEpochProblem(model, node, part.epoch) : undefined) ?? rivalProblem(model, batch)
     const { baseOffset, leaderEpoch } = batch.header
     if (problem === undefined) return true
     return atOffset(baseOffset, `${reportsCommitted(node, baseOffset, leaderEpoch)}, but ${problem}`)
   },
 })
 
-function ownEpochProblem(model: Model, epoch: number): string | undefined {
-  const holders = model.voters.filter((voter) => model.quorum.flushedEpochOf(voter) >= epoch)
-  if (isMajorityOf(model, holders)) return undefined
-  const few = `only ${holders.length} of ${model.voters.length} voters have flushed a record of its own epoch ${epoch}`
+function ownEpochProblem(model: Model, leader: number, epoch: number): string | undefined {
+  const voters = model.voterSets.at(leader)
+  const holders = voters.ids.filter((voter) => model.quorum.flushedEpochOf(voter) >= epoch)
+  if (isMajorityOf(voters, holders)) return undefined
+  const few = `only ${holders.length} of ${voters.ids.length} voters have flushed a record of its own epoch ${epoch}`
   return `${few}, so a node without that offset can still be elected`
 }
 
@@ -71,8 +83,11 @@ function rivalProblem(model: Model, batch: Batch): string | undefined {
   const voting = model.voters.filter((voter) => !model.quorum.wipedVoters.has(voter))
   for (const rival of voting) {
     if (covers(model.node(rival).metadataLog, batch)) continue
-    const voters = voting.filter((voter) => isAsRecent(logEndOf(model, rival), logEndOf(model, voter)))
-    if (isMajorityOf(model, voters))
+    const set = model.voterSets.at(rival)
+    const voters = model.voterSets
+      .presentIn(set)
+      .filter((voter) => voting.includes(voter) && isAsRecent(logEndOf(model, rival), logEndOf(model, voter)))
+    if (isMajorityOf(set, voters))
       return `node ${rival}, which does not have it, can be elected by nodes ${listed(voters)}`
   }
   return undefined

@@ -89,15 +89,17 @@ export const votes = protocolRule('S6 votes follow the rules', {
     const isBound = isPreVote
       ? part.role === 'leader' || part.role === 'resigned' || part.role === 'follower'
       : part.leaderId >= 0 || (votedFor >= 0 && votedFor !== candidateId)
-    if (!model.voters.includes(candidateId) || lostEnd !== undefined) return true
+    if (!model.voters.includes(candidateId) || lostEnd !== undefined || model.quorum.lostBy(node)) return true
     if (!isFit || (isBound && epoch === part.epoch)) return true
     return `node ${node}, which is ${part.role} in epoch ${part.epoch}, denies ${vote} in epoch ${epoch} without a reason: ${logs}`
   },
   VotePersisted(preVotes, { node, epoch, votedFor }, model) {
-    if (votedFor !== node) return undefined
-    const voters = [node, ...preVotes.of(`${node}/${epoch - 1}`)]
-    const few = `only ${voters.length} of ${model.voters.length} voters have granted it a pre-vote`
-    return isMajorityOf(model, voters) || `node ${node} starts an election in epoch ${epoch}, but ${few}`
+    // A restart reports the vote again, and the voters may have changed since.
+    if (votedFor !== node || model.quorum.voteOf(node)?.epoch === epoch) return undefined
+    const set = model.voterSets.at(node)
+    const voters = [node, ...preVotes.of(`${node}/${epoch - 1}`)].filter((id) => set.ids.includes(id))
+    const few = `only ${voters.length} of ${set.ids.length} voters have granted it a pre-vote`
+    return isMajorityOf(set, voters) || `node ${node} starts an election in epoch ${epoch}, but ${few}`
   },
 })
 

@@ -26,11 +26,12 @@ export const quorumHasLeader = guarantee('L3 the quorum has a leader and keeps i
 })
 
 /** Undefined if one of these nodes leads and the others follow it. A run waits for that, or until its time is up. */
-export function leaderProblem({ quorum }: Model, core: readonly number[]): string | undefined {
+export function leaderProblem({ quorum, voterSets }: Model, core: readonly number[]): string | undefined {
   const leaders = core.filter((node) => quorum.partOf(node)?.role === 'leader')
   const [leader] = leaders
   if (leader === undefined) return `none of the nodes ${listed(core)} leads the quorum`
   if (leaders.length > 1) return `nodes ${leaders.join(' and ')} both act as the leader`
+  if (!voterSets.at(leader).ids.includes(leader)) return `node ${leader} still leads after its removal from the voters`
   const { epoch } = quorum.partOf(leader)!
   const others = core.filter((node) => quorum.partOf(node)?.epoch !== epoch || quorum.partOf(node)?.leaderId !== leader)
   if (others.length === 0) return undefined
@@ -57,6 +58,7 @@ export const noNeedlessFailover = innerCheck('L3 no failover without a disturban
     const timeoutUs = node.setting('controller.quorum.fetch.timeout.ms') * 1000
     const requestUs = node.setting('controller.quorum.request.timeout.ms') * 1000
     if (!model.quorum.leads(before.leaderId, before.epoch)) return true
+    if (!model.voterSets.at(before.leaderId).ids.includes(before.leaderId)) return true
     if (Math.min(timeoutUs, requestUs) < FETCH_WAIT_US + roundTripsUs(model)) return undefined
     const what = role === 'resigned' ? 'resigns' : `gives up on its leader, node ${before.leaderId},`
     if (!isCalmFor(model, 3 * timeoutUs + requestUs)) return true
@@ -87,7 +89,7 @@ function isCalmFor({ nodes }: Model, durationUs: number): boolean {
   return nodes.every((node) => node.isServing && node.hasWaited(node.quietSinceUs([...LOCAL, 'network']), durationUs))
 }
 
-/** The state holds when the node last changed its role, and when each replica last fetched from it. */
+/** The state holds when the node last changed its role or its voters, and when each replica last fetched from it. */
 export const isolatedLeadersResign = protocolRule('L3 isolated leaders resign', {
   statement: 'A quorum leader resigns if a majority of the voters has not fetched from it for 1.5 fetch timeouts.',
   source: 'KIP-595; KAFKA-15489',
@@ -96,15 +98,20 @@ export const isolatedLeadersResign = protocolRule('L3 isolated leaders resign', 
   QuorumRoleChanged(state, _, { nowUs }) {
     state.sinceUs = nowUs
   },
+  BatchAppended(state, { replica, batch }, { voterSets, nowUs }) {
+    if (replica.isMetadata && voterSets.in(batch)) state.sinceUs = nowUs
+  },
   RequestStarted({ fetchedUs }, fact, { nowUs }) {
     const replica = fetcherOf(fact)
     if (replica !== undefined) fetchedUs.set(replica, nowUs)
   },
   NodeTick({ sinceUs, fetchedUs }, { node: id }, model) {
-    const { voters, quorum } = model
-    if (voters.length < 2 || quorum.partOf(id)?.role !== 'leader' || quorum.isChangingRole(id)) return undefined
+    const { voterSets, quorum } = model
+    if (quorum.partOf(id)?.role !== 'leader' || quorum.isChangingRole(id)) return undefined
     const node = model.node(id)
-    const needed = voters.length >> 1
+    const voters = voterSets.at(id).ids
+    const needed = (voters.length >> 1) + Number(!voters.includes(id))
+    if (needed === 0) return undefined
     const times = voters.flatMap((voter) => (voter === id ? [] : (fetchedUs.get(voter) ?? 0))).sort((a, b) => b - a)
     const heardUs = Math.max(sinceUs, times[needed - 1]!)
     // If several followers are needed, the fetch of one may count for a whole period before that of another arrives.

@@ -6,6 +6,7 @@ import { METADATA_TOPIC_ID } from '../../../protocol/uuid.ts'
 import { type Batch, batchAt, sameBytes } from '../../facts/batch.ts'
 import type { Model } from '../../model/model.ts'
 import type { Replica } from '../../model/nodes/node.ts'
+import type { VoterSet } from '../../model/quorum/voter-sets.ts'
 
 /** A violation at an offset of the metadata log. */
 export function atOffset(offset: number, message: string) {
@@ -48,6 +49,6 @@ export function isAsRecent(log: LogEnd, other: LogEnd): boolean {
   return log.epoch === other.epoch ? log.endOffset >= other.endOffset : log.epoch > other.epoch
 }
 
-export function isMajorityOf({ voters }: Model, nodes: readonly number[]): boolean {
-  return 2 * nodes.length > voters.length
+export function isMajorityOf({ ids }: VoterSet, nodes: readonly number[]): boolean {
+  return 2 * nodes.length > ids.length
 }

@@ -147,7 +147,11 @@ function checkFeatures({ request: { version }, body }: FactOf<'ApiVersionsRespon
     return level < range.minVersion || level > range.maxVersion
   })
   if (unsupported !== undefined) return `ApiVersions does not support its own level of ${unsupported.name}`
-  const levels = body.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]).sort()
+  // No metadata record finalizes kraft.version.
+  const levels = body.finalizedFeatures
+    .filter(({ name }) => name !== 'kraft.version')
+    .map(({ name, maxVersionLevel }) => [name, maxVersionLevel])
+    .sort()
   const expected = states.map(({ features }) => [...features].filter(([, level]) => level > 0).sort())
   return checkEquals('ApiVersions, as feature levels,', levels, expected)
 }
@@ -155,20 +159,25 @@ function checkFeatures({ request: { version }, body }: FactOf<'ApiVersionsRespon
 export const describedQuorum = protocolRule('S31 described quorum', {
   statement: 'DescribeQuorum names the leader of its epoch, all voters, and a high watermark that is committed.',
   source: 'KIP-595; KIP-836',
-  DescribeQuorumResponse(_, { request, body, isFromClient }, { quorum, voters }) {
+  DescribeQuorumResponse(_, { request, body, isFromClient }, { quorum, voterSets }) {
     const partition = body.topics[0]?.partitions[0]
     if (!isFromClient || partition === undefined || partition.errorCode === errorCode.NOT_LEADER_OR_FOLLOWER) return
     const { errorCode: code, leaderId, leaderEpoch: epoch, highWatermark, currentVoters, observers } = partition
     const isOther = request.body.topics[0]?.topicName !== '__cluster_metadata'
     if (isOther || code !== errorCode.NONE)
       return checkCode('DescribeQuorum', code, codesIf({ UNKNOWN_TOPIC_OR_PARTITION: isOther }))
-    const leaderEnd = currentVoters.find(({ replicaId }) => replicaId === leaderId)?.logEndOffset ?? -1
-    const furthest = Math.max(...[...currentVoters, ...observers].map(({ logEndOffset }) => logEndOffset))
+    const replicas = [...currentVoters, ...observers]
+    const leaderEnd = replicas.find(({ replicaId }) => replicaId === leaderId)?.logEndOffset ?? -1
+    const furthest = Math.max(...replicas.map(({ logEndOffset }) => logEndOffset))
     const committedEnd = Math.min(leaderEnd, quorum.highWatermark)
     const ids = currentVoters.map(({ replicaId }) => replicaId)
     return firstViolation(
       checkEquals(`DescribeQuorum, as the leader of epoch ${epoch},`, leaderId, [quorum.leaderOf(epoch)]),
-      checkEquals('DescribeQuorum, as voters,', ids.sort(), [voters.toSorted()]),
+      checkEquals(
+        'DescribeQuorum, as voters,',
+        ids.sort(),
+        voterSets.around(highWatermark).map((set) => set.ids.toSorted()),
+      ),
       checkBetween('DescribeQuorum returned the high watermark', highWatermark, -1, committedEnd),
       checkBetween('DescribeQuorum returned a replica with the log end', furthest, 0, leaderEnd),
     )

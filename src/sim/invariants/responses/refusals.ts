@@ -53,10 +53,14 @@ const misunderstandings: ReadonlySet<number | undefined> = new Set([
 export const peersAreUnderstood = protocolRule('S24 peers are understood', {
   statement: 'A node never refuses a request of another node of its cluster as invalid, unsupported or foreign.',
   source: 'Kafka protocol guide; KIP-497; KIP-595; KIP-630; KIP-631; KIP-858',
-  Response(_, { node, request, isFromClient, body }) {
+  Response(_, { node, request, isFromClient, body }, { voterSets, quorum }) {
     if (isFromClient || !ownRequests.has(request.api.key)) return undefined
     const error = misunderstandingIn(body)
     if (error === undefined) return true
+    // The request may be for the node's former directory, or from a resigning leader that is not in the node's voter set.
+    if (voterSets.isDynamic && error === 'INVALID_VOTER_KEY' && quorum.lostBy(node)) return true
+    const isResignation = request.api.key === apis.endQuorumEpoch.key
+    if (voterSets.isDynamic && error === 'INCONSISTENT_VOTER_SET' && isResignation) return true
     return `node ${node} refuses the ${request.api.name} of node ${request.client} with ${error}`
   },
 })
@@ -76,7 +80,10 @@ interface ResponsePart extends Partial<Record<'markers' | 'topics' | 'responses'
 export const invalidRequestsAreRefused = protocolRule('S24 invalid peers are refused', {
   statement: 'A controller refuses a malformed, misdirected or foreign request with the error for that flaw.',
   source: 'KIP-497; KIP-595; KIP-630; KIP-631; KIP-858',
-  InvalidRequestAnswered: (_, { node, api, flaw, expected, error }) =>
-    error === expected ||
-    `controller ${node} responds to ${expected === errorCode.NONE ? 'a valid' : 'an invalid'} ${api} (${flaw}) with ${errorName(error)} instead of ${errorName(expected)}`,
+  InvalidRequestAnswered(_, { node, api, flaw, expected: ifStatic, error }, { voterSets }) {
+    const isDowngrade = voterSets.isDynamic && ['valid-static-quorum', 'valid-unsafe-downgrade'].includes(flaw)
+    const expected = isDowngrade ? errorCode.INVALID_UPDATE_VERSION : ifStatic
+    if (error === expected) return true
+    return `controller ${node} responds to ${expected === errorCode.NONE ? 'a valid' : 'an invalid'} ${api} (${flaw}) with ${errorName(error)} instead of ${errorName(expected)}`
+  },
 })

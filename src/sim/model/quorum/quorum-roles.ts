@@ -3,8 +3,9 @@
 import type { QuorumRole } from '../../../broker/observe/events.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
+import type { VoterSets } from './voter-sets.ts'
 
-type Needs = Pick<Cluster, 'voters' | 'node'>
+type Needs = Pick<Cluster, 'voters' | 'node'> & { readonly voterSets: VoterSets }
 
 export interface QuorumPart {
   readonly role: QuorumRole
@@ -38,6 +39,8 @@ export class QuorumRoles {
   readonly #persisting = new Set<number>()
   /** What each node had flushed when its last process before a wipe ended. */
   readonly #flushedAtEnd = new Map<number, Flushed>()
+  /** The same, as of its last wipe. */
+  readonly #lost = new Map<number, Flushed | undefined>()
   readonly #model: Needs
 
   constructor(model: Needs, bus: FactBus) {
@@ -54,6 +57,7 @@ export class QuorumRoles {
       },
       DiskReplaced: ({ node }) => {
         this.#votes.delete(node)
+        this.#lost.set(node, this.#flushedAtEnd.get(node))
         if (model.voters.includes(node) && model.voters.length > 1) this.wipedVoters.set(node, this.highWatermark)
       },
       ProcessEnded: ({ node }) => this.wipedVoters.has(node) || this.#flushedAtEnd.set(node, this.#flushedBy(node)),
@@ -65,9 +69,9 @@ export class QuorumRoles {
     })
   }
 
-  /** What a wiped voter had acknowledged before. The leader may count that until the voter fetches again. */
+  /** What a wiped voter had acknowledged before. The leader may count that until a static voter fetches again, or a dynamic one is removed. */
   lostBy(voter: number): Flushed | undefined {
-    return this.wipedVoters.has(voter) ? this.#flushedAtEnd.get(voter) : undefined
+    return this.wipedVoters.has(voter) || this.#model.voterSets.isDynamic ? this.#lost.get(voter) : undefined
   }
 
   /** The latest epoch of which a voter may have acknowledged a record. */

@@ -17,6 +17,7 @@ export function healCore(run: Run): readonly Server[] {
   timeline?.add('fault', `${isCluster(plan) ? 'the cluster' : 'everything'} is healed; no more faults are injected`)
   faults.disarm()
   run.operator.close()
+  run.quorumOperator.close()
   for (const { process } of run.servers) process.forgetFailure()
   machines.network.heal({})
   for (const { id } of machines.nodes) if (run.clientNameOf(id) !== undefined) machines.loop.resumeNode(id)
@@ -45,13 +46,16 @@ function correctClock(loop: EventLoop, { id, clock }: Server['node']): void {
   loop.onDisturbance?.({ node: id, resource: 'clock', untilUs: loop.nowUs })
 }
 
-function canProgress({ sites: [{ plan, servers, model }], reliesOnRecords }: Run, left: readonly Server[]): boolean {
+function canProgress(
+  { sites: [{ plan, servers }], quorumOperator, reliesOnRecords }: Run,
+  left: readonly Server[],
+): boolean {
   const core = servers.filter((server) => left.includes(server))
   const inRole = (of: readonly Server[], role: 'controller' | 'broker') =>
     of.filter(({ planned }) => planned.roles.includes(role)).length
   const brokers = inRole(servers, 'broker')
   const brokersNeeded = reliesOnRecords ? brokers : Math.min(brokers, 1)
-  const voting = core.filter(({ id }) => !model.quorum.wipedVoters.has(id))
+  const voting = core.filter(({ id }) => !quorumOperator.nonVoters.includes(id))
   return inRole(voting, 'controller') >= majorityOf(plan) && inRole(core, 'broker') >= brokersNeeded
 }
 

@@ -14,7 +14,7 @@ import { crashes, drawQuickRestart, drawStrike, type FaultScope, restarts, separ
 const withVoters = (weight: number) => (scope: FaultScope) => (scope.controllers.length > 1 ? weight : 0)
 
 /** The leader has appended a record that no follower has yet. */
-const leaderAppends: Trigger = {
+export const leaderAppends: Trigger = {
   on: 'event',
   type: 'BatchAppended',
   nth: 1,
@@ -30,7 +30,7 @@ const firstSteps: readonly Trigger[] = [
   { on: 'event', type: 'MetadataCommitted', nth: 1, node: 'leader' },
 ]
 
-const failures: readonly StrikeKind[] = ['power-loss', 'process-kill', 'mute', 'deaf', 'pause', 'network-split']
+export const failures: readonly StrikeKind[] = ['power-loss', 'process-kill', 'mute', 'deaf', 'pause', 'network-split']
 
 /** Leaders fail one after the other during their first steps, so that different minorities hold their records. */
 export const failingLeaders: Scenario = {

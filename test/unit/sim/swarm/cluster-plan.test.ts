@@ -126,6 +126,13 @@ describe('the plan of a cluster', () => {
     expect(defaultPlan(5, { mutant })).toEqual(generatePlan(5, { mutant }))
   })
 
+  test('changes the voters of a dynamic quorum in some default plans', () => {
+    const dynamic = defaults.filter(({ initialVoters }) => initialVoters !== undefined)
+    const kinds = dynamic.flatMap(({ faults }) => faults.map(({ strike }) => strike.kind))
+    expect(kinds).toEqual(expect.arrayContaining(['voter-addition', 'voter-removal', 'replaced-disk']))
+    for (const plan of dynamic) expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual({ plan })
+  })
+
   test('has every workload of the mix within 60 consecutive plans, in a sample of such ranges', () => {
     const names = defaults.map(({ workload }) => workload)
     for (let from = 0; from + 60 <= names.length; from += 19) {

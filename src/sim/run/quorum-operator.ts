@@ -1,0 +1,102 @@
+/**
+ * The operator who changes the voters of a dynamic quorum. Its requests go in turn to the last leader and through a broker, and
+ * several changes may be pending at once. It reads the voters and the directory ids from the model. KIP-853.
+ */
+
+import { apis } from '../../protocol/apis.ts'
+import type { Uuid } from '../../protocol/uuid.ts'
+import { Peers } from '../../wire/peers.ts'
+import type { World } from '../../world/world.ts'
+import type { SimulatedMachines } from '../devices/simulated-machines.ts'
+import type { Model } from '../model/model.ts'
+import type { Plan } from '../plan/plan.ts'
+import { credentialsOf, NODE_USER } from '../plan/security.ts'
+import { bootstrapOf, controllerEndpointOf } from '../plan/topology.ts'
+
+export const QUORUM_OPERATOR = { id: 995, hostName: 'quorum-operator' } as const
+
+const TIMEOUT_MS = 2000
+const RETRY_US = 200_000
+const ATTEMPTS_MAX = 40
+
+export class QuorumOperator {
+  readonly #machines: SimulatedMachines
+  readonly #plan: Plan
+  readonly #model: Model
+  /** The pending change of each node, with connections of its own. */
+  readonly #changes = new Map<number, Peers>()
+  /** The directories whose removal was ever requested. A delayed request may still remove them. */
+  readonly #doubtful = new Set<Uuid | undefined>()
+  #world: World | undefined
+  #requests = 0
+
+  constructor(machines: SimulatedMachines, plan: Plan, model: Model) {
+    this.#machines = machines
+    this.#plan = plan
+    this.#model = model
+  }
+
+  /** The controllers on whose votes the quorum cannot rely. */
+  get nonVoters(): readonly number[] {
+    const { voters, voterSets, quorum } = this.#model
+    const present = voterSets.presentIn(voterSets.committed)
+    return voters.filter(
+      (id) => quorum.wipedVoters.has(id) || !present.includes(id) || this.#doubtful.has(voterSets.directoryOf(id)),
+    )
+  }
+
+  add(node: number): void {
+    this.#change(node, true)
+  }
+
+  remove(node: number): void {
+    this.#change(node, false)
+  }
+
+  /** Abandons the pending changes. */
+  close(): void {
+    for (const node of [...this.#changes.keys()]) this.#end(node)
+  }
+
+  #change(node: number, isAddition: boolean): void {
+    const { security } = this.#plan
+    const { voterSets } = this.#model
+    this.#end(node)
+    this.#world ??= this.#machines.addNode(QUORUM_OPERATOR).startProcess()
+    const world = this.#world
+    const peers = new Peers({
+      world,
+      clientId: QUORUM_OPERATOR.hostName,
+      setupTimeoutMs: TIMEOUT_MS,
+      security: security === undefined ? {} : { sasl: credentialsOf(NODE_USER, security.controllers) },
+    })
+    this.#changes.set(node, peers)
+    const attempt = (left: number): void => {
+      if (this.#changes.get(node) !== peers) return
+      const [listed, own] = [voterSets.committed.directories.get(node), voterSets.directoryOf(node)]
+      const isDone = isAddition ? own !== undefined && listed === own : listed === undefined
+      if (isDone || left === 0) return this.#end(node)
+      const retry = (): void => void world.clock.setTimer(RETRY_US, () => attempt(left - 1))
+      const voterDirectoryId = listed ?? own
+      if (voterDirectoryId === undefined) return retry()
+      const listeners = [controllerEndpointOf(this.#plan, node)]
+      const body = () => ({ clusterId: null, timeoutMs: TIMEOUT_MS, voterId: node, voterDirectoryId, listeners })
+      if (listed === undefined) return peers.request(this.#nextAddress(), apis.addRaftVoter, body, TIMEOUT_MS, retry)
+      this.#doubtful.add(listed)
+      peers.request(this.#nextAddress(), apis.removeRaftVoter, body, TIMEOUT_MS, retry)
+    }
+    attempt(ATTEMPTS_MAX)
+  }
+
+  #nextAddress() {
+    const brokers = bootstrapOf(this.#plan)
+    const turn = this.#requests++
+    if (turn % 2 === 1 && brokers.length > 0) return brokers[(turn >> 1) % brokers.length]!
+    return controllerEndpointOf(this.#plan, this.#model.quorum.lastLeader!)
+  }
+
+  #end(node: number): void {
+    this.#changes.get(node)?.close()
+    this.#changes.delete(node)
+  }
+}
