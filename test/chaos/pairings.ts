@@ -119,6 +119,9 @@ export const pairings: Readonly<Record<string, { readonly mutant?: string; reado
   'regressions/rewind-counts-as-polling': {
     patches: [{ file: 'client/group/group-consumer.ts', replace: 'rewound !== undefined', by: 'false' }],
   },
+  'regressions/removed-leader-commits': { mutant: 'raft-removed-leader-counts-itself' },
+  'regressions/two-voters-join-at-once': { mutant: 'raft-overlapping-voter-changes' },
+  'regressions/wiped-dynamic-voter': { mutant: 'kip-853-voter-known-by-id' },
   'regressions/skipped-leader-epoch': { mutant: 'kip-101-progress-of-a-skipped-epoch' },
   'regressions/slow-sync-outlives-the-healing': {
     patches: [

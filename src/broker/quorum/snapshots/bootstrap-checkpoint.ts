@@ -11,7 +11,7 @@ import type { World } from '../../../world/world.ts'
 import { METADATA_DIRECTORY } from '../../log/directory/log-directory.ts'
 import type { SnapshotRules } from './rules.ts'
 import type { SnapshotError } from './snapshot-error.ts'
-import { snapshotFileName } from './snapshot-id.ts'
+import { INITIAL_SNAPSHOT, snapshotFileName } from './snapshot-id.ts'
 import { readSnapshot } from './snapshot-reader.ts'
 import { writeSnapshot } from './snapshot-writer.ts'
 
@@ -19,7 +19,7 @@ import { writeSnapshot } from './snapshot-writer.ts'
 export const BOOTSTRAP_FILE = 'bootstrap.checkpoint'
 
 /** Where Kafka 4.4 has the records. */
-export const BOOTSTRAP_SNAPSHOT = `${METADATA_DIRECTORY}/${snapshotFileName({ endOffset: 0, epoch: 0 })}`
+export const BOOTSTRAP_SNAPSHOT = `${METADATA_DIRECTORY}/${snapshotFileName(INITIAL_SNAPSHOT)}`
 
 /** Passes the records to `done`, or undefined if the file does not exist. */
 export function readBootstrap(

@@ -13,6 +13,9 @@ export interface SnapshotId {
   readonly epoch: number
 }
 
+/** The snapshot that formatting may write. It covers no records of the log. */
+export const INITIAL_SNAPSHOT: SnapshotId = { endOffset: 0, epoch: 0 }
+
 const PART = '.part'
 const DELETED = '.deleted'
 

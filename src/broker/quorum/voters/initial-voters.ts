@@ -9,13 +9,12 @@ import type { World } from '../../../world/world.ts'
 import { METADATA_DIRECTORY } from '../../log/directory/log-directory.ts'
 import { syncDirectory } from '../../log/files.ts'
 import { snapshotRules } from '../snapshots/rules.ts'
-import { snapshotFileName } from '../snapshots/snapshot-id.ts'
+import { INITIAL_SNAPSHOT, snapshotFileName } from '../snapshots/snapshot-id.ts'
 import { loadSnapshotInto } from '../snapshots/snapshot-loading.ts'
 import { writeSnapshot } from '../snapshots/snapshot-writer.ts'
 import { firstVoterRecords, type Voter } from './voter-set.ts'
 
-const ID = { endOffset: 0, epoch: 0 }
-const NAME = snapshotFileName(ID)
+const NAME = snapshotFileName(INITIAL_SNAPSHOT)
 
 /** The directory of the metadata log must exist. */
 export function hasInitialSnapshot(disk: Disk): boolean {
@@ -34,7 +33,12 @@ export async function readInitialVoters(world: World): Promise<readonly Voter[]>
   const voters = (members: readonly Voter[]): void => {
     found = members
   }
-  await loadSnapshotInto({ voters, records: () => undefined, complete: () => undefined }, world, METADATA_DIRECTORY, ID)
+  await loadSnapshotInto(
+    { voters, records: () => undefined, complete: () => undefined },
+    world,
+    METADATA_DIRECTORY,
+    INITIAL_SNAPSHOT,
+  )
   return found
 }
 

@@ -10,15 +10,15 @@ import { topicIdOf } from '../../../support/broker/metadata-records.ts'
 const clusterId = 'c2ltdWxhdGVkLWNsdXN0ZQ'
 const listenersOf = (id: number, port = 9093) => [{ name: 'CONTROLLER', host: `node-${id}`, port }]
 
-/** Three nodes, which take snapshots often. */
+/** Three nodes, whose snapshots are taken after `snapshotBytes`. */
 class Quorum extends BrokerCluster {
-  static async of(voters: readonly number[], settingsOf = (_id: number) => ({})): Promise<Quorum> {
+  static async of(voters: readonly number[], settingsOf = (_id: number) => ({}), snapshotBytes = 500): Promise<Quorum> {
     const settings = {
       'controller.quorum.voters': '',
       'controller.quorum.bootstrap.servers': 'node-1:9093,node-2:9093,node-3:9093',
-      'metadata.log.max.record.bytes.between.snapshots': '500',
+      'metadata.log.max.record.bytes.between.snapshots': String(snapshotBytes),
     }
-    const quorum = new Quorum({ settings, settingsOf })
+    const quorum = new Quorum({ settings, settingsOf, counters: true })
     const initialVoters = voters.map((id) => ({
       voterId: id,
       voterDirectoryId: topicIdOf(id),
@@ -107,6 +107,24 @@ it('a leader that crashes with its own uncommitted removal is elected once more,
   await quorum.restart(1, 3)
   const { leaderId, voters } = await quorum.describe()
   expect([leaderId, ...voters.keys()]).toEqual([3, 3])
+})
+
+it('an uncommitted voter set is in effect until it is truncated', async () => {
+  const quorum = await Quorum.of([1, 2, 3], undefined, 1_000_000)
+  const { leaderId } = await quorum.describe()
+  const followers = quorum.ids.filter((id) => id !== leaderId)
+  const votersAtLeader = () => quorum.broker(leaderId).monitored!.quorum.voterSet.voters
+  for (const id of followers) quorum.end(id, 'kill')
+  await quorum.ask(leaderId, apis.removeRaftVoter, {
+    clusterId,
+    voterId: leaderId,
+    voterDirectoryId: topicIdOf(leaderId),
+  })
+  expect(votersAtLeader()).toEqual(followers)
+  quorum.end(leaderId, 'kill')
+  await quorum.restart(...followers)
+  await quorum.restart(leaderId)
+  expect(votersAtLeader()).toEqual([1, 2, 3])
 })
 
 it('a voter that moves to another port updates its entry', async () => {
