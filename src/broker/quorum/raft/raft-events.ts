@@ -7,7 +7,7 @@
  */
 
 import type { ErrorCode } from '../../../protocol/errors.ts'
-import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
+import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import type { Address } from '../../../world/network.ts'
 import type { ElectionState, ReplicaKey } from './raft-state.ts'
 
@@ -136,15 +136,10 @@ export type Effect =
 /** The node id that means "none". */
 export const NOBODY = -1
 
-/** Builds the key that identifies a voter in a request. */
-export function named(id: number, directoryId: Uuid): ReplicaKey {
-  return { id, directoryId }
-}
-
 /** Every node refuses this with its epoch and its leader, and changes nothing. */
 export const PROBE: PeerRequest = {
   kind: 'fetch',
-  replica: named(NOBODY, ZERO_UUID),
+  replica: { id: NOBODY, directoryId: ZERO_UUID },
   epoch: 0,
   offset: 0,
   lastEpoch: 0,
