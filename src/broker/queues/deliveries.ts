@@ -80,8 +80,9 @@ export class Deliveries {
       return done(outcomeOf(errorCode.INVALID_RECORD_STATE, 'The group has share.renew.acknowledge.enable=false.'))
     const renewed: Run[] = []
     const runs: Run[] = []
-    for (const { firstOffset, lastOffset, type } of ranges) {
-      for (const run of this.inFlight.cut(firstOffset, lastOffset)) {
+    const parts = this.inFlight.cutEach(ranges)
+    for (const [index, { type }] of ranges.entries()) {
+      for (const run of parts[index]!) {
         if (type === ACKNOWLEDGE_TYPE.renew) renewed.push(run)
         else {
           this.inFlight.set(run, 'acquired', this.#stateAfter(type, run))

@@ -22,8 +22,10 @@ export interface Run {
   nextState: RecordState | undefined
 }
 
+type Range = Pick<Run, 'firstOffset' | 'lastOffset'>
+
 /** The number of offsets in an inclusive range. */
-export function sizeOf({ firstOffset, lastOffset }: Pick<Run, 'firstOffset' | 'lastOffset'>): number {
+export function sizeOf({ firstOffset, lastOffset }: Range): number {
   return lastOffset - firstOffset + 1
 }
 
@@ -89,6 +91,17 @@ export class InFlight {
     return this.overlapping(firstOffset, lastOffset)
   }
 
+  /** As `cut` for each of some ascending ranges. The later runs are set aside meanwhile, so that they move only once. */
+  cutEach(ranges: readonly Range[]): readonly (readonly Run[])[] {
+    const later = ranges.length > 1 ? this.#runs.splice(this.#indexOf(ranges[0]!.firstOffset) + 1).reverse() : []
+    const parts = ranges.map(({ firstOffset, lastOffset }) => {
+      while (this.#runs.at(-1)!.lastOffset <= lastOffset) this.#runs.push(later.pop()!)
+      return this.cut(firstOffset, lastOffset)
+    })
+    while (later.length > 0) this.#runs.push(later.pop()!)
+    return parts
+  }
+
   set(run: Run, state: RecordState, nextState?: RecordState): void {
     assert(run.firstOffset >= this.startOffset && run.lastOffset < Infinity, 'only a run in flight changes its state')
     this.#count(run, -1)
@@ -121,7 +134,8 @@ export class InFlight {
     const run = this.#runs[index]!
     if (offset <= run.firstOffset) return
     assert(run.nextState === undefined, 'a run is not split while it is being stored')
-    const upper = { ...run, firstOffset: offset }
+    const { lastOffset, state, deliveryCount, firstDeliverySize, lock, nextState } = run
+    const upper = { firstOffset: offset, lastOffset, state, deliveryCount, firstDeliverySize, lock, nextState }
     run.lastOffset = offset - 1
     this.#runs.splice(index + 1, 0, upper)
     run.lock?.runs.add(upper)

@@ -20,17 +20,12 @@ export function combined(
   startOffset: number,
   rules: Rules,
 ): readonly StateBatch[] {
-  if (written.length <= 1) {
-    return merged(
-      stored,
-      written.filter(({ firstOffset, lastOffset }) => firstOffset <= lastOffset),
-      startOffset,
-      rules,
-    )
-  }
-  const half = written.length >> 1
-  const first = combined([], written.slice(0, half), startOffset, rules)
-  const second = combined([], written.slice(half), startOffset, rules)
+  const valid = written.filter(({ firstOffset, lastOffset }) => firstOffset <= lastOffset)
+  const isSorted = valid.every(({ firstOffset }, index) => index === 0 || valid[index - 1]!.lastOffset < firstOffset)
+  if (isSorted) return merged(stored, valid, startOffset, rules)
+  const half = valid.length >> 1
+  const first = combined([], valid.slice(0, half), startOffset, rules)
+  const second = combined([], valid.slice(half), startOffset, rules)
   return merged(stored, merged(first, second, startOffset, rules), startOffset, rules)
 }
 
