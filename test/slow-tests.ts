@@ -69,7 +69,7 @@ export const slowTests: readonly string[] = [
   ...inFolder('compatibility', 'apache-transaction-coordinator'),
   ...inFolder('compatibility', 'apache-acls', 'apache-newest', 'apache-share-consumer'),
   ...inFolder('examples', 'control-recipes'),
-  ...inFolder('twin', 'authorization/authorization', 'states/apache'),
+  ...inFolder('twin', 'authorization/authorization', 'states/apache', 'shares/apache'),
   ...inFolder('compatibility', 'apache-quotas', 'throttled-kafkajs'),
   ...inFolder('compatibility', 'new-groups', 'other-machines', 'python-service', 'test-cluster'),
 ]

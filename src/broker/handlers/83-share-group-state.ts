@@ -7,6 +7,7 @@
  */
 
 import { errorCode } from '../../protocol/errors.ts'
+import type { Decoded } from '../../protocol/schema.ts'
 import { type ShareStateOperation, shareStateApis } from '../coordinator/share-state-client.ts'
 import { collectAll } from '../delayed/when-all.ts'
 import type { Outcome } from '../share-state/share-shard.ts'
@@ -25,7 +26,11 @@ function handlerOf(operation: ShareStateOperation): Handler {
   const api = shareStateApis[operation] as unknown as typeof shareStateApis.delete
   return handler(
     api,
-    { required: ['Cluster:ClusterAction'] },
+    {
+      required: ['Cluster:ClusterAction'],
+      denied: (denial, request) =>
+        responseTo(request.topics, () => ({ error: denial.errorCode, message: denial.errorMessage })),
+    },
     ({ shareCoordinator }, _, { groupId, topics }, answer) => {
       if (groupId === '' || topics.some(({ partitions }) => partitions.length === 0)) return answer({ results: [] })
       const asked = topics.flatMap(({ topicId, partitions }) => partitions.map((fields) => ({ topicId, fields })))
@@ -37,14 +42,18 @@ function handlerOf(operation: ShareStateOperation): Handler {
       }
       collectAll(asked, perform, (outcomes) => {
         let at = 0
-        const results = topics.map(({ topicId, partitions }) => ({
-          topicId,
-          partitions: partitions.map(({ partition }) => resultOf(partition, outcomes[at++]!)),
-        }))
-        answer({ results })
+        answer(responseTo(topics, () => outcomes[at++]!))
       })
     },
   )
+}
+
+function responseTo(topics: Decoded<typeof shareStateApis.delete.request>['topics'], nextOutcome: () => Outcome) {
+  const results = topics.map(({ topicId, partitions }) => ({
+    topicId,
+    partitions: partitions.map(({ partition }) => resultOf(partition, nextOutcome())),
+  }))
+  return { results }
 }
 
 /** Has the fields of all five responses. Each schema encodes its own. */

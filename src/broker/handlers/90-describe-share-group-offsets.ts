@@ -37,7 +37,7 @@ export const handleDescribeShareGroupOffsets = handler(api, needs, (services, { 
 function describe(services: Services, access: Allowed, asked: Asked, done: (group: Described) => void): void {
   const { groupId } = asked
   const wanted = topicsOf(services, access, asked)
-  if (typeof wanted === 'number') return done({ groupId, topics: [], ...errorFields(wanted) })
+  if (typeof wanted === 'number') return done({ groupId, topics: [], errorCode: wanted })
   const read = (
     { topicName, partitions }: AskedTopic,
     finished: (topic: Described['topics'][number]) => void,

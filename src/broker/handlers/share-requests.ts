@@ -55,7 +55,10 @@ export function ledPartition({ services, context }: ShareCall, target: ShareTarg
   return services.partitions.led(topic, target.partitionIndex)
 }
 
-/** Applies the acknowledgements of a request. If it lists a partition twice, the last entry counts. */
+/**
+ * Applies the acknowledgements of a request. If it lists a partition twice, the last entry counts. A partition without
+ * acknowledgements has a result only if that is an error.
+ */
 export function acknowledgeAll(
   call: ShareCall,
   { topics, isRenewAck }: ShareAcknowledgeRequest,
@@ -88,7 +91,12 @@ export function acknowledgeAll(
       if (ranges.length === 0) return end(SUCCESS)
       call.services.queues.acknowledge(call.session, partition, ranges, end)
     },
-    () => done(entries.map(({ result }) => result)),
+    () =>
+      done(
+        entries.flatMap(({ result, batches }) =>
+          batches.length > 0 || result.errorCode !== errorCode.NONE ? result : [],
+        ),
+      ),
   )
 }
 

@@ -14,7 +14,7 @@ import { LOGIN_MODULES } from '../../../../src/wire/sasl/login-modules.ts'
 import type { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
 import { credentials, passwordOf, RawConnection, startSaslCluster } from '../../../support/broker/sasl.ts'
 import { sampleRequest, versionsOf } from '../../../support/protocol/sample-request.ts'
-import { requestsOf, textOf } from '../queues/share-requests.ts'
+import { requestsOf, textOf } from '../../../support/protocol/share-requests.ts'
 
 const AUTHORIZER = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'super.users': 'User:node' }
 const { NONE, TOPIC_AUTHORIZATION_FAILED } = errorCode

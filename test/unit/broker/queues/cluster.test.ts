@@ -5,7 +5,7 @@ import { apis } from '../../../../src/protocol/apis.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { Peers } from '../../../../src/wire/peers.ts'
 import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
-import { requestsOf, textOf } from './share-requests.ts'
+import { requestsOf, textOf } from '../../../support/protocol/share-requests.ts'
 
 const WAIT = { maxWaitMs: 20_000 }
 

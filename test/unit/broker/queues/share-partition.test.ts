@@ -11,9 +11,9 @@ import { type ErrorCode, errorCode } from '../../../../src/protocol/errors.ts'
 import type { ShareFetchRequest } from '../../../../src/protocol/messages/78-share-fetch.ts'
 import { BufferPool } from '../../../../src/world/buffer-pool.ts'
 import { decoded } from '../../../support/broker/metadata-records.ts'
+import { type Ack, requestsOf, textOf } from '../../../support/protocol/share-requests.ts'
 import { type Asked, askHandler } from '../handlers/ask-handler.ts'
 import { PartitionFixture } from '../handlers/partition-fixture.ts'
-import { type Ack, requestsOf, textOf } from './share-requests.ts'
 
 let broker: PartitionFixture
 let asked: Asked

@@ -1,11 +1,11 @@
 /** Requests of a member of the share group `work` for one partition, and their responses as short texts. */
 
-import type { apis } from '../../../../src/protocol/apis.ts'
-import { errorName } from '../../../../src/protocol/errors.ts'
-import type { ShareFetchRequest } from '../../../../src/protocol/messages/78-share-fetch.ts'
-import { ACKNOWLEDGE_TYPE } from '../../../../src/protocol/messages/79-share-acknowledge.ts'
-import type { Decoded } from '../../../../src/protocol/schema.ts'
-import type { Uuid } from '../../../../src/protocol/uuid.ts'
+import type { apis } from '../../../src/protocol/apis.ts'
+import { errorName } from '../../../src/protocol/errors.ts'
+import type { ShareFetchRequest } from '../../../src/protocol/messages/78-share-fetch.ts'
+import { ACKNOWLEDGE_TYPE } from '../../../src/protocol/messages/79-share-acknowledge.ts'
+import type { Decoded } from '../../../src/protocol/schema.ts'
+import type { Uuid } from '../../../src/protocol/uuid.ts'
 
 /** The first offset, the last offset, and the types. */
 export type Ack = readonly [number, number, ...(keyof typeof ACKNOWLEDGE_TYPE)[]]

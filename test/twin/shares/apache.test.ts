@@ -1,0 +1,22 @@
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { startApache } from '../../compatibility/apache-broker.ts'
+import { inTests } from '../../compatibility/real-broker.ts'
+import { apacheKafka, NEWEST_KAFKA } from '../../support/processes/commands.ts'
+import { Requester } from '../states/requester.ts'
+import { RECORDING, SHARE_SETTINGS, scenarioNames, transcriptOf } from './scenarios.ts'
+
+const { folder, world, afterwards } = inTests()
+
+it.skipIf(apacheKafka === undefined)(
+  'the share groups of Apache Kafka respond as recorded (SAMSA_APACHE_KAFKA)',
+  async () => {
+    vi.stubEnv('KAFKA_VERSION', NEWEST_KAFKA.KAFKA_VERSION)
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const { port } = await startApache(folder(), afterwards, SHARE_SETTINGS)
+    const broker = new Requester(world(folder()), { host: '127.0.0.1', port })
+    const paragraphs: string[] = []
+    for (const name of scenarioNames)
+      paragraphs.push([`# ${name}`, ...(await transcriptOf(broker, name)), ''].join('\n'))
+    await expect(paragraphs.join('\n')).toMatchFileSnapshot(RECORDING)
+  },
+)

@@ -1,0 +1,33 @@
+/** Where samsa responds differently from Apache Kafka 4.4 on purpose. */
+
+/** The start of a line of a transcript, and samsa's response. */
+const responses: Readonly<Record<string, string>> = {
+  // The member has missed the response with its assignment. Kafka relies on it to send its subscription again.
+  'ShareGroupHeartbeat, the previous epoch':
+    'memberId=ann memberEpoch=2 heartbeatIntervalMs=5000 assignment=topicPartitions=(topicId=ID partitions=(0))',
+  // Kafka erases the progress, so a delayed retry would deliver accepted records again.
+  'ReadShareGroupState, initialized twice': 'results=(topicId=ID partitions=(stateEpoch=3 startOffset=40))',
+  // Kafka keeps the state epoch, so the old session writes over the new offsets.
+  'ShareAcknowledge, of the old state':
+    'acquisitionLockTimeoutMs=30000 responses=(topicId=ID partitions=(errorCode=NOT_LEADER_OR_FOLLOWER currentLeader=leaderId=1)) nodeEndpoints=(nodeId=1)',
+  // samsa always lists a partition that is new in the session. Kafka does so only if it could read; both mean no records.
+  'ShareFetch, at the limit': 'acquisitionLockTimeoutMs=30000 responses=(topicId=ID partitions=())',
+
+  // Kafka's code throws.
+  'ShareFetch, an unknown mode': 'errorCode=INVALID_REQUEST',
+  'DescribeShareGroupOffsets, no group id':
+    'groups=(topics=(topicName=NAME topicId=ID partitions=(startOffset=-1 lag=-1)))',
+  'DescribeShareGroupOffsets, negative partition':
+    'groups=(groupId=NAME topics=(topicName=NAME topicId=ID partitions=(partitionIndex=-1 startOffset=-1 lag=-1)))',
+  'AlterShareGroupOffsets, negative partition':
+    'responses=(topicName=NAME topicId=ID partitions=(partitionIndex=-1 errorCode=UNKNOWN_TOPIC_OR_PARTITION))',
+  'DeleteGroups, negative partition': 'results=(groupId=NAME)',
+}
+
+/** The line that samsa must have for a line of Kafka's transcript. */
+export function expectedFor(line: string): string {
+  const request = line.slice(0, line.lastIndexOf(': '))
+  if (request in responses) return `${request}: ${responses[request]}`
+  // samsa gives the first member the epoch 1, as Kafka 4.2 does. Kafka 4.4 gives it 2.
+  return line.replace(/(?<=(member|group|assignment)Epoch=)\d+/g, (epoch) => String(Math.max(Number(epoch) - 1, 1)))
+}
