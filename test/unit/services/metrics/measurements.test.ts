@@ -8,6 +8,8 @@ import { ProcessWatch } from '../../../../src/services/metrics/process-watch.ts'
 import { takeReading } from '../../../../src/services/metrics/reading.ts'
 import { Peers } from '../../../../src/wire/peers.ts'
 import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
+import { startShareCluster } from '../../../support/broker/share-group-cluster.ts'
+import { requestsOf } from '../../../support/protocol/share-requests.ts'
 import { parseMetrics } from '../../../support/scrape.ts'
 
 const RAFT = 'kafka_server_raftmetrics'
@@ -169,4 +171,69 @@ it('counting does not change what a cluster does', async () => {
     return [cluster.machines.loop.nowUs, ...cluster.events.map(({ node, event }) => `${node} ${event.type}`)]
   }
   expect(await history(true)).toEqual(await history(false))
+})
+
+it('follows a share group through its acknowledgements, an expiry and a restart', async () => {
+  const { cluster, topicId, ask, alter, heartbeat } = await startShareCluster({ counters: true })
+  const shares = async () => {
+    const all = Object.entries(await read(cluster)).filter(
+      ([name, value]) => name.includes('share') && !name.includes('topic=') && value > 0,
+    )
+    return Object.fromEntries(all.map(([name, value]) => [name.replace(/^.*(metrics|cache)_/, ''), value]))
+  }
+  expect(await shares()).toEqual({})
+  const producer = cluster.client.producer()
+  for (let count = 0; count < 12; count++) await cluster.run(producer.send({ topic: 'orders', value: 'x' }))
+  await alter(0)
+  await heartbeat('ann', 0)
+  const next = requestsOf('ann', topicId)
+  const fields = { groupId: 'g', isRenewAck: true }
+  await ask(apis.shareFetch, next([], { groupId: 'g', maxWaitMs: 5000 }))
+  await ask(
+    apis.shareAcknowledge,
+    next(
+      [
+        [0, 0, 'accept'],
+        [1, 2, 'release'],
+        [3, 5, 'reject'],
+        [6, 9, 'renew'],
+      ],
+      fields,
+    ),
+  )
+  // This one is refused, and does not count.
+  await ask(apis.shareAcknowledge, next([[3, 3, 'accept']], fields))
+  const acknowledged = {
+    'recordacknowledgements_total{acktype="Accept"}': 1,
+    'recordacknowledgements_total{acktype="Release"}': 2,
+    'recordacknowledgements_total{acktype="Reject"}': 3,
+    'recordacknowledgements_total{acktype="Renew"}': 4,
+  }
+  expect(await shares()).toEqual({
+    ...acknowledged,
+    'share_group_count{state="Stable"}': 1,
+    share_group_rebalance_count: 1,
+    sharesessionscount: 1,
+    sharepartitionscount: 1,
+    inflightmessagecount: 11,
+    write_total: 2,
+  })
+  await cluster.pass(31_000)
+  await ask(apis.shareAcknowledge, next([], { ...fields, shareSessionEpoch: -1 }))
+  await heartbeat('ann', -1)
+  expect(await shares()).toEqual({
+    ...acknowledged,
+    'share_group_count{state="Empty"}': 1,
+    share_group_rebalance_count: 1,
+    acquisitionlocktimeout_total: 6,
+    write_total: 4,
+  })
+  cluster.end(1, 'kill')
+  cluster.machines.node(1).disk.injector = ({ kind, path }) =>
+    kind === 'read' && path.includes('__share_group_state') ? { kind: 'delay', us: 100_000 } : undefined
+  await cluster.restart(1)
+  await cluster.pass(2000)
+  const loaded = await shares()
+  expect(loaded['partition_load_time_max']).toBeGreaterThanOrEqual(100)
+  expect(loaded['partition_load_time_avg']).toBe(loaded['partition_load_time_max'])
 })
