@@ -5,6 +5,7 @@ import { changingTables } from './changing-tables/changing-tables.ts'
 import { changingTopics } from './changing-topics/changing-topics.ts'
 import { expiringEvents } from './expiring-events/expiring-events.ts'
 import { groupMembership } from './group-membership/group-membership.ts'
+import { jobQueue } from './job-queue/job-queue.ts'
 import { messaging } from './messaging/messaging.ts'
 import { metricsAndLogs } from './metrics-and-logs/metrics-and-logs.ts'
 import { orderProcessing } from './order-processing/order-processing.ts'
@@ -32,6 +33,7 @@ export const workloads: readonly Workload[] = [
   bankTransfers,
   producerFencing,
   transactionProtocol,
+  jobQueue,
 ]
 
 /** Returns undefined if no workload has this name. */

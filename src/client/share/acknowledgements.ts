@@ -1,4 +1,4 @@
-/** The acknowledgements of one ShareAcknowledge request, and what its errors prove. */
+/** The acknowledgements of one request, and what its errors prove. */
 
 import { errorCode } from '../../protocol/errors.ts'
 import { ACKNOWLEDGE_TYPE } from '../../protocol/messages/79-share-acknowledge.ts'
@@ -47,9 +47,10 @@ export function acknowledgementOutcome(
 }
 
 /** Builds the topics of a request. It can name an offset only once, so further acknowledgements of that offset are `postponed`. */
-export function packAcknowledgements(queued: readonly Acknowledgement[]) {
+export function packAcknowledgements(queued: readonly Acknowledgement[], fetched: Iterable<ShareTarget> = []) {
   type Batch = { firstOffset: number; lastOffset: number; acknowledgeTypes: [number] }
   const byTarget = new Map<string, ShareTarget & { batches: Batch[] }>()
+  for (const target of fetched) byTarget.set(targetKey(target.topicId, target.partition), { batches: [], ...target })
   const sent: Acknowledgement[] = []
   const postponed: Acknowledgement[] = []
   for (const each of queued.toSorted((a, b) => a.firstOffset - b.firstOffset)) {

@@ -1,5 +1,5 @@
 /**
- * A member's share session with one broker (KIP-932). It has one request in flight, and acknowledgements go before fetches.
+ * A member's share session with one broker (KIP-932). It has one request in flight.
  *
  * The first fetch opens it. It ends when it is closed or a request fails as a whole, and the broker then releases its records.
  * An acknowledgement is therefore never retried, and the consumer starts a new session.
@@ -10,6 +10,8 @@ import { errorCode, isRetriable } from '../../protocol/errors.ts'
 import { ACQUIRE_MODE } from '../../protocol/messages/78-share-fetch.ts'
 import { SHARE_SESSION_EPOCH } from '../../protocol/messages/79-share-acknowledge.ts'
 import type { Decoded } from '../../protocol/schema.ts'
+import type { Uuid } from '../../protocol/uuid.ts'
+import type { WireError } from '../../wire/wire-error.ts'
 import { authenticationFailure, clientFailure, type Failure, failureOfCode, failureOfWire } from '../outcomes.ts'
 import type { Services } from '../services.ts'
 import {
@@ -56,10 +58,17 @@ export class ShareSession {
     return this.#state === 'ended'
   }
 
-  /** Fetches these partitions, which are listed by `targetKey`, unless it has other work. */
+  /** Fetches these partitions, which are listed by `targetKey`, unless it is busy. Pending acknowledgements go along if they can. */
   fetch(targets: ReadonlyMap<string, ShareTarget>): void {
-    if (this.#state !== 'idle' || this.#queued.length > 0 || this.fetched.length > 0) return
+    if (this.#state !== 'idle' || this.fetched.length > 0) return
     const { services, settings } = this.#owner
+    const canGoAlong = ({ type, target }: Acknowledgement) =>
+      type !== 'renew' &&
+      targets.has(targetKey(target.topicId, target.partition)) &&
+      services.connections.isOpen(this.#broker)
+    if (!this.#queued.every(canGoAlong)) return
+    const { topics, sent, postponed } = packAcknowledgements(this.#queued, targets.values())
+    this.#queued = postponed
     const forgotten = [...this.#targets].flatMap(([key, target]) => (targets.has(key) ? [] : [target]))
     this.#targets = targets
     const body = {
@@ -68,7 +77,7 @@ export class ShareSession {
       ...{ maxRecords: settings.maxPollRecords, batchSize: settings.maxPollRecords },
       shareAcquireMode:
         settings.acquireMode === 'record_limit' ? ACQUIRE_MODE.recordLimit : ACQUIRE_MODE.batchOptimized,
-      topics: byTopic(targets.values(), ({ partition }) => ({ partitionIndex: partition, acknowledgementBatches: [] })),
+      topics,
       forgottenTopicsData: byTopic(forgotten, ({ partition }) => partition),
     }
     const timeoutMs = services.settings.requestTimeoutMs + settings.fetchMaxWaitMs
@@ -79,6 +88,7 @@ export class ShareSession {
       () => body,
       limits,
       (error, response) => {
+        report(sent, error, response)
         if (response === undefined) this.#owner.fetchFailed(this.#broker, authenticationFailure(error))
         else this.#receive(response)
         this.#finish(response?.errorCode === errorCode.NONE)
@@ -126,7 +136,7 @@ export class ShareSession {
     }
   }
 
-  #check({ errorCode: code, errorMessage }: { errorCode: number; errorMessage: string | null }, what: string): void {
+  #check({ errorCode: code, errorMessage }: Result, what: string): void {
     if (code === errorCode.NONE) return
     const isTransient = isRetriable(code) && code !== errorCode.CORRUPT_MESSAGE
     this.#owner.fetchFailed(this.#broker, isTransient ? undefined : failureOfCode(code, what, errorMessage))
@@ -144,8 +154,7 @@ export class ShareSession {
     const renews = sent.some(({ type }) => type === 'renew')
     const body = (version: number) => ({ topics, isRenewAck: renews && version >= 2, ...header })
     connections.request(this.#broker, apis.shareAcknowledge, body, {}, (error, response) => {
-      if (response !== undefined) report(sent, response)
-      else for (const { done } of sent) done?.(failureOfWire(error!, 'acknowledging records'))
+      report(sent, error, response)
       this.#finish(response?.errorCode === errorCode.NONE && !isLast)
     })
   }
@@ -164,7 +173,26 @@ export class ShareSession {
   }
 }
 
-function report(sent: readonly Acknowledgement[], response: Decoded<typeof apis.shareAcknowledge.response>): void {
+interface Result {
+  readonly errorCode: number
+  readonly errorMessage: string | null
+  /** In a fetch, the other fields are about fetching. */
+  readonly acknowledgeErrorCode?: number
+  readonly acknowledgeErrorMessage?: string | null
+}
+
+interface Response extends Result {
+  readonly responses: readonly {
+    readonly topicId: Uuid
+    readonly partitions: readonly (Result & { readonly partitionIndex: number })[]
+  }[]
+}
+
+function report(sent: readonly Acknowledgement[], error: WireError | undefined, response: Response | undefined): void {
+  if (response === undefined) {
+    for (const { done } of sent) done?.(failureOfWire(error!, 'acknowledging records'))
+    return
+  }
   const results = new Map(
     response.responses.flatMap(({ topicId, partitions }) =>
       partitions.map((result) => [targetKey(topicId, result.partitionIndex), result]),
@@ -172,7 +200,9 @@ function report(sent: readonly Acknowledgement[], response: Decoded<typeof apis.
   )
   const ofAll = { errorCode: response.errorCode || errorCode.UNKNOWN_SERVER_ERROR, errorMessage: response.errorMessage }
   for (const each of sent) {
-    const result = results.get(targetKey(each.target.topicId, each.target.partition)) ?? ofAll
-    each.done?.(acknowledgementOutcome(each, result.errorCode, result.errorMessage))
+    const result: Result = results.get(targetKey(each.target.topicId, each.target.partition)) ?? ofAll
+    const { acknowledgeErrorCode: code = result.errorCode, acknowledgeErrorMessage: detail = result.errorMessage } =
+      result
+    each.done?.(acknowledgementOutcome(each, code, detail))
   }
 }

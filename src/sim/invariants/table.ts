@@ -8,6 +8,7 @@ import * as groups from './groups/table.ts'
 import type { AnyInvariant } from './invariant.ts'
 import * as metadata from './metadata/table.ts'
 import * as progress from './progress/table.ts'
+import * as queues from './queues/table.ts'
 import * as quorum from './quorum/table.ts'
 import * as records from './records/table.ts'
 import * as replicas from './replicas/table.ts'
@@ -26,6 +27,7 @@ export const invariantsByArea: Readonly<Record<string, readonly AnyInvariant[]>>
   Metadata: listOf(metadata),
   Controller: listOf(controller),
   'Consumer groups': listOf(groups),
+  'Share groups': listOf(queues),
   Transactions: listOf(transactions),
   Responses: listOf(responses),
   Security: listOf(security),

@@ -20,6 +20,7 @@ import type { GroupFact } from './groups/facts.ts'
 import type { CommittedPartition } from './metadata/cluster-state.ts'
 import type { PartitionLog, Replica } from './nodes/node.ts'
 import type { LeaderFact } from './partitions/facts.ts'
+import type { QueueFact } from './queues/facts.ts'
 import type { SecurityFact, TenantWaited } from './security/facts.ts'
 import type { TransactionFact } from './transactions/facts.ts'
 
@@ -116,6 +117,7 @@ export type Fact =
   | DerivedFact
   | RecoveryFact
   | GroupFact
+  | QueueFact
   | TransactionFact
   | ControllerFact
   | LeaderFact

@@ -49,6 +49,7 @@ import { Leaderships } from './partitions/leaderships.ts'
 import { LossWindows } from './partitions/loss-windows.ts'
 import { Partitions } from './partitions/partitions.ts'
 import { Releases } from './partitions/releases.ts'
+import { Queues } from './queues/queues.ts'
 import { QuorumRoles } from './quorum/quorum-roles.ts'
 import { VoterSets } from './quorum/voter-sets.ts'
 import { Sessions } from './security/sessions.ts'
@@ -161,6 +162,7 @@ export class ModelState implements Cluster {
     if (details !== bus) bus.addPart({ MetadataBatchCommitted: (fact) => details.emit(fact) })
     bus.addPart(this.#wirePart())
     this.voterSets = new VoterSets(this, bus, options.initialVoters)
+    new Queues(this, details)
     this.quorum = new QuorumRoles(this, bus)
     this.controllers = new Controllers(this, details)
     this.leaderships = new Leaderships(this, details)

@@ -93,6 +93,15 @@ import { markerOvertakesVerification } from './kip-890-marker-overtakes-verifica
 import { nextProducerIdIsUnknown } from './kip-890-next-producer-id-is-unknown.ts'
 import { transactionStartsAtAnySequence } from './kip-890-transaction-starts-at-any-sequence.ts'
 import { inSyncByAnEarlierLife } from './kip-903-in-sync-by-an-earlier-life.ts'
+import { abortedRecordDelivered } from './kip-932-aborted-record-delivered.ts'
+import { acceptedBeforeStored } from './kip-932-accepted-before-stored.ts'
+import { firstWriteWins } from './kip-932-first-write-wins.ts'
+import { formerHolderAcknowledges } from './kip-932-former-holder-acknowledges.ts'
+import { lockedRecordAcquired } from './kip-932-locked-record-acquired.ts'
+import { neededSnapshotPruned } from './kip-932-needed-snapshot-pruned.ts'
+import { onlyTheStartRestored } from './kip-932-only-the-start-restored.ts'
+import { poisonReturnsForever } from './kip-932-poison-returns-forever.ts'
+import { startPassesALock } from './kip-932-start-passes-a-lock.ts'
 import { shrunkWithAnOldMinimum } from './kip-966-shrunk-with-an-old-minimum.ts'
 import { theLastReplicaStanding } from './kip-966-the-last-replica-standing.ts'
 import { epochsWithoutEnd } from './kip-996-epochs-without-end.ts'
@@ -219,6 +228,15 @@ export const mutants: readonly Mutant[] = [
   abortedOffsetsTakeEffect,
   markerRevivesAnOlderOffset,
   repeatedMarkerRefused,
+  lockedRecordAcquired,
+  formerHolderAcknowledges,
+  acceptedBeforeStored,
+  onlyTheStartRestored,
+  startPassesALock,
+  poisonReturnsForever,
+  abortedRecordDelivered,
+  firstWriteWins,
+  neededSnapshotPruned,
   aclsOfOthersIgnored,
   allowOverridesDeny,
   impliedOperationsIgnored,

@@ -12,6 +12,11 @@ export function withTransactions(brokers: number): Topology {
   return { controllers: 1, brokers, workloads: ['consume-transform-produce', 'bank-transfers', 'producer-fencing'] }
 }
 
+/** A cluster with share groups. */
+export function withQueues(brokers: number): Topology {
+  return { controllers: 1, brokers, workloads: ['job-queue'] }
+}
+
 /** A cluster with SASL, ACL changes and quotas. */
 export function secured(brokers: number): Topology {
   return { controllers: 1, brokers, isSecured: true }

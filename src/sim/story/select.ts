@@ -191,6 +191,9 @@ function scopeOf(entry: TimelineEntry, concern: Concern): keyof typeof SCORE.sco
   if (client !== undefined) return clients.has(client) && groups.size === 0 && partitions.size === 0 ? 'same' : 'other'
   if (transactionalId !== undefined && transactionalIds.size > 0)
     return transactionalIds.has(transactionalId) ? 'same' : 'other'
+  // Each record of a share group has a story of its own.
+  if (group !== undefined && /^(Share|Acknowledgement)/.test(type ?? '') && !hasRecord(entry, concern.violation))
+    return 'other'
   if (group !== undefined) return groups.has(group) ? 'same' : 'other'
   if (partition === undefined) {
     // The lines of programs have no fields, but may name a partition.
@@ -203,6 +206,11 @@ function scopeOf(entry: TimelineEntry, concern: Concern): keyof typeof SCORE.sco
   if (partitions.has(partition)) return groups.size === 0 || type?.startsWith('Coordinator') ? 'same' : 'related'
   const isOnlyOfMetadata = concern.isOfMetadata && partitions.size === 0 && clients.size === 0
   return isOnlyOfMetadata && partition === METADATA_DIRECTORY ? 'related' : 'other'
+}
+
+function hasRecord({ partition, offsets: [start, end] = [0, Infinity] }: TimelineEntry, violation: Violation): boolean {
+  const { offset } = violation
+  return offset === undefined || (partition === violation.partition && start <= offset && offset < end)
 }
 
 /** A step of the controller that is not about one partition. */

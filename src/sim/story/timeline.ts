@@ -23,6 +23,7 @@ import { metadataLines } from './metadata-lines.ts'
 import { type Narration, offsetRange } from './narration.ts'
 import { operationLine } from './operation-line.ts'
 import { powerLossLines } from './power-loss-lines.ts'
+import { queueLines } from './queue-lines.ts'
 import { quorumLines } from './quorum-lines.ts'
 import { replicationLines } from './replication-lines.ts'
 import { responseLines } from './response-lines.ts'
@@ -42,6 +43,7 @@ const narrations: readonly Narration[] = [
   quorumLines,
   controllerLines,
   groupLines,
+  queueLines,
   transactionLines,
   securityLines,
   spareLines,

@@ -1,6 +1,7 @@
 /** Draws how the clients of some actors differ: older versions of the APIs, and racks from whose followers they read. */
 
 import { changingTopics } from '../../workloads/changing-topics/changing-topics.ts'
+import { jobQueue } from '../../workloads/job-queue/job-queue.ts'
 import { transactionProtocol } from '../../workloads/transactions/transaction-protocol/transaction-protocol.ts'
 import type { PlannedOperation } from '../../workloads/workload.ts'
 import type { Chooser } from '../draws/chooser.ts'
@@ -12,8 +13,8 @@ export function drawClients(choose: Chooser, { operations, nodes, settings, work
   // The log start of a follower lags, so it may serve records that the leader has reported as deleted.
   const readsFollowers = 'replica.selector.class' in settings && workload.keepsEverything
   const racks = readsFollowers ? nodes.flatMap(({ rack }) => rack ?? []) : []
-  // The oracle of recreated topics needs topic ids, and the actors of the transaction protocol choose their own versions.
-  const hasOlder = workload !== changingTopics && workload !== transactionProtocol && choose.oneIn('has-older', 2)
+  // The oracle of recreated topics and share groups need topic ids, and the actors of the transaction protocol choose their own versions.
+  const hasOlder = ![changingTopics, jobQueue, transactionProtocol].includes(workload) && choose.oneIn('has-older', 2)
   const newer = new Set(operations.filter(needsNewClient).map(({ actor }) => actor))
   const clients: PlannedClient[] = []
   for (const actor of new Set(operations.map((operation) => operation.actor))) {

@@ -1,5 +1,6 @@
 /** The plan of a seed if no topology is given. The first seeds take the plans of the corpus, and all others draw their own. */
 
+import { jobQueue } from '../../workloads/job-queue/job-queue.ts'
 import type { Plan } from '../plan/plan.ts'
 import { serviceKinds } from '../programs/table.ts'
 import { generateClusterPlan } from './cluster-plan.ts'
@@ -22,6 +23,9 @@ const SECURED_EVERY = 5
 /** The same for a dynamic quorum, in the plans with several controllers and without damage. */
 const DYNAMIC_EVERY = 4
 
+/** Likewise, these seeds run share groups instead of a workload of the mix, unless they have services. */
+const QUEUES = { every: 11, first: 4 }
+
 /** `seed` is a safe integer ≥ 0. A mutant that names no topology is one of a single broker. */
 export function defaultPlan(seed: number, options: GenerateOptions = {}): Plan {
   if (typeof options.mutant === 'string') return generatePlan(seed, options)
@@ -38,6 +42,10 @@ export function drawnPlan(seed: number, options: GenerateOptions = {}): Plan {
 
 function openPlan(seed: number, options: GenerateOptions): Plan {
   const turn = rotation[seed % rotation.length]
+  if (turn !== 'services' && seed % QUEUES.every === QUEUES.first) {
+    const nodes = turn === 'single' ? { controllers: 1, brokers: 1 } : {}
+    return generateClusterPlan(seed, { ...nodes, workloads: [jobQueue.name] }, options)
+  }
   if (turn === 'single') return generatePlan(seed, options)
   const changesVoters = seed % DYNAMIC_EVERY === 0 && options.profile !== 'beyond-the-promise'
   return generateClusterPlan(

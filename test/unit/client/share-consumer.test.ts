@@ -49,6 +49,16 @@ it('only a released record returns, and the group moves past a marker', async ()
   expect(await offsets()).toMatchObject([{ lag: 0 }])
 })
 
+it('acknowledgements that go with a fetch get their own outcome', async () => {
+  const { join, cluster } = await start()
+  const { consumer, poll } = join()
+  const [a] = await poll()
+  await cluster.pass(a!.lockMs + 1000)
+  const late = consumer.acknowledge(a!)
+  expect(shown(await poll())).toBe('0#2 1#2 2#2')
+  expect(await late).toMatchObject({ certainty: 'definite', error: 'INVALID_RECORD_STATE' })
+})
+
 it('a renewed lock outlasts the others', async () => {
   const { join, cluster } = await start()
   const { poll, acknowledge } = join()

@@ -18,6 +18,7 @@ const expectedRefusals: Readonly<Record<string, readonly unknown[]>> = {
   'consume-transform-produce': fenced,
   'bank-transfers': fenced,
   'producer-fencing': fenced,
+  'job-queue': fenced,
 }
 
 const seeds = amount([1, 2, 3], [1])

@@ -69,7 +69,8 @@ const ofMembers = { needs: ({ groupId }: { readonly groupId: string }) => [group
 const ofShareSessions = {
   needs: (request: { readonly groupId: string | null; readonly topics: readonly Named[] }, given: Circumstances) => [
     group('Read', request.groupId),
-    ...topics('Read', request.topics, given),
+    // Probes name an unknown partition. It has no result if the session is missing or the fetch is throttled.
+    ...topics('Read', given.has(TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION) ? request.topics : [], given),
   ],
 }
 const [ofNodes, ofOperators] = [onCluster('ClusterAction'), forwarded(onCluster('Alter'))]

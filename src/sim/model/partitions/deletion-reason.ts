@@ -8,6 +8,7 @@ import { DefaultMap } from '../default-map.ts'
 import type { FactBus } from '../fact-bus.ts'
 import { hasPolicy } from '../metadata/settings.ts'
 import type { Replica } from '../nodes/node.ts'
+import { isShareStatePartition, oldestSnapshotIn } from '../queues/state-log.ts'
 
 export class DeletionReasons {
   /** The offsets in DeleteRecords requests without a successful response, by node and directory. They may still arrive. */
@@ -33,6 +34,8 @@ export class DeletionReasons {
   of(replica: Replica, startOffset: number): Deletion['reason'] | undefined {
     const requested = this.#requested.get(`${replica.node.id}/${replica.name}`)?.values() ?? []
     if (startOffset <= Math.max(-1, ...requested)) return 'delete-records'
+    const { log, name } = replica
+    if (log && isShareStatePartition(name) && startOffset <= oldestSnapshotIn(log)) return 'delete-records'
     return replica.recentConfigs.some((config) => isExpired(replica, startOffset, config)) ? 'retention' : undefined
   }
 }

@@ -95,7 +95,9 @@ function attemptsOf(
     if (!(name in harmlessWith) || idOf(harmlessWith[name]!))
       add(harmless, request(kind === 'reads' ? real : absent, version))
   }
-  return [...harmless, ...forbidden]
+  // An acknowledgement reaches its topics only in the session that a fetch has opened.
+  const isLate = ({ name }: Attempt) => Number(name === 'ShareAcknowledgeById')
+  return [...harmless.sort((one, other) => isLate(one) - isLate(other)), ...forbidden]
 }
 
 /** A deletion by name and by id would take effect if the topic got a new id meanwhile, or if only the name were denied. */

@@ -5,6 +5,7 @@
 
 import { ANY, aclOperation, aclPermissionType, aclResourceType } from '../../../protocol/acls.ts'
 import { apis } from '../../../protocol/apis.ts'
+import { SHARE_SESSION_EPOCH } from '../../../protocol/messages/79-share-acknowledge.ts'
 import { OTHER_CLUSTER, UNKNOWN_NODE, UNKNOWN_PARTITION } from '../../faults/stranger/invalid-request.ts'
 import { RESOURCE_BROKER, RESOURCE_TOPIC } from '../../model/metadata/cluster-state.ts'
 import { APP_USER } from '../../plan/security.ts'
@@ -31,6 +32,11 @@ const shareOffsets = ({ groupId, topic }: Target) => ({
 })
 const shareState = ({ groupId }: Target) => ({ groupId, topics: [{ partitions: [{ partition: UNKNOWN_PARTITION }] }] })
 const member = ({ groupId }: Target) => ({ groupId, generationId: 1, memberId: 'nobody' })
+const inShareSession = (at: Target, shareSessionEpoch: number) => ({
+  ...member(at),
+  shareSessionEpoch,
+  topics: [{ topicId: at.topicId, partitions: [{ partitionIndex: UNKNOWN_PARTITION }] }],
+})
 const producer = ({ groupId, transactionalId }: Target) => ({ groupId, transactionalId, ...unknownProducer })
 const validation = (at: Target) => ({ timeoutMs, validateOnly: !at.isForbidden })
 const stranger = () => ({ clusterId: OTHER_CLUSTER, brokerId: UNKNOWN_NODE })
@@ -100,6 +106,8 @@ export const probes: Readonly<Record<string, Probe>> = {
   FetchAsFollowerById: changes(apis.fetch, byId(follow), '13+'),
   ShareFetch: reads(apis.shareFetch, (at) => ({ ...member(at), shareSessionEpoch: 1 })),
   ShareAcknowledge: reads(apis.shareAcknowledge, member),
+  ShareFetchById: reads(apis.shareFetch, (at) => inShareSession(at, SHARE_SESSION_EPOCH.open)),
+  ShareAcknowledgeById: reads(apis.shareAcknowledge, (at) => inShareSession(at, SHARE_SESSION_EPOCH.close)),
   ListOffsets: reads(apis.listOffsets, (at) => ({ replicaId: -1, topics: topicsOf(at, { timestamp: -1 }) })),
   DeleteRecords: changes(apis.deleteRecords, (at) => ({ topics: topicsOf(at, { offset: -1 }), timeoutMs })),
   OffsetForLeaderEpoch: reads(apis.offsetForLeaderEpoch, offsets),

@@ -14,6 +14,7 @@ import { type Draft, rotatingChooserOf } from '../draft.ts'
 import { scannedFiles } from '../scenarios/disks.ts'
 import { faultsInStates } from '../scenarios/named-states.ts'
 import { operatorRoutine } from '../scenarios/operator-routine.ts'
+import { interruptedDeliveries } from '../scenarios/queues.ts'
 import { randomFaults } from '../scenarios/random-faults.ts'
 import { rarePaths } from '../scenarios/rare-paths.ts'
 import { repeatedRecoveries } from '../scenarios/recoveries.ts'
@@ -56,6 +57,7 @@ export function drawChains(choose: Chooser, draft: Draft, { serviceApis, tour = 
     ...repeatedRecoveries(choose.within('recoveries'), scope),
     ...lateVerifications(choose.within('verifications'), scope),
     ...transactionVersions(choose.within('versions'), scope),
+    ...interruptedDeliveries(choose.within('deliveries'), scope),
     ...scannedFiles(choose.within('scanner'), scope),
   ]
 }

@@ -3,10 +3,12 @@
 import type { GroupProtocol } from '../../../client/group/group-options.ts'
 import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
+import { jobQueue } from '../../../workloads/job-queue/job-queue.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { DrawScope } from '../../faults/fault-kind.ts'
 import { type AnyFaultKind, drawOfKind, kindOf, type Strike, type StrikeKind } from '../../faults/kinds/table.ts'
+import { SHARE_STATE_TOPIC } from '../../model/queues/state-log.ts'
 import { fetchTimeoutMs, nodesIn } from '../../plan/topology.ts'
 import { type Draft, type Member, membersOf, replicationFactorOf, type Transacting, transactionsOf } from '../draft.ts'
 
@@ -15,7 +17,7 @@ export interface FaultScope extends DrawScope {
   /** About when the round that is being drawn starts, in milliseconds. */
   readonly startMs: number
   readonly controllers: readonly number[]
-  /** The plan's topics, `__consumer_offsets` if it has groups, and `__transaction_state` if it has transactions. */
+  /** The plan's topics, and the internal topics of the coordinators that it uses. */
   readonly topics: readonly PlannedTopic[]
   readonly members: readonly Member[]
   readonly transactions: readonly Transacting[]
@@ -59,6 +61,7 @@ export function faultScopeOf(choose: Chooser, draft: Draft, serviceApis: readonl
     partitions: Number(settings['transaction.state.log.num.partitions']),
     settings: {},
   }
+  const shareStates = Number(settings['share.coordinator.state.topic.num.partitions'] ?? 0)
   const protocols = new Set(members.map(({ profile }) => profile.protocol ?? 'classic'))
   const scope = {
     draft,
@@ -70,6 +73,7 @@ export function faultScopeOf(choose: Chooser, draft: Draft, serviceApis: readonl
       ...draft.topics,
       ...(offsetPartitions === undefined ? [] : [offsets]),
       ...(transactions.length === 0 ? [] : [states]),
+      ...(shareStates === 0 ? [] : [{ name: SHARE_STATE_TOPIC, partitions: shareStates, settings: {} }]),
     ],
     replicationFactor: replicationFactorOf(draft),
     members,
@@ -210,5 +214,9 @@ function workloadApis({ workload }: Draft): readonly Api[] {
     ? [apis.produce, apis.produce, apis.produce]
     : [apis.createTopics, apis.createTopics]
   const deletes = workload.keepsEverything ? [] : [apis.deleteRecords, apis.deleteRecords, apis.deleteRecords]
-  return [...writes, ...deletes, apis.initProducerId, apis.fetch, apis.listOffsets, apis.metadata]
+  const shares =
+    workload === jobQueue
+      ? [apis.shareFetch, apis.shareAcknowledge, apis.shareGroupHeartbeat, apis.writeShareGroupState]
+      : []
+  return [...writes, ...deletes, ...shares, ...shares, apis.initProducerId, apis.fetch, apis.listOffsets, apis.metadata]
 }

@@ -4,6 +4,7 @@ import type { Chooser } from '../../draws/chooser.ts'
 import type { Draft, Settings } from '../draft.ts'
 import { drawGroupSettings } from './groups.ts'
 import { drawLogSettings } from './logs.ts'
+import { drawQueueSettings } from './queues.ts'
 import { drawQuorumSettings } from './quorum.ts'
 import { drawReplicationSettings } from './replication.ts'
 import { drawTopicSettings } from './topics.ts'
@@ -16,6 +17,7 @@ const table: Readonly<Record<string, (choose: Chooser, draft: Draft) => Settings
   replication: drawReplicationSettings,
   groups: drawGroupSettings,
   transactions: drawTransactionSettings,
+  queues: drawQueueSettings,
   topics: drawTopicSettings,
 }
 

@@ -133,10 +133,10 @@ describe('the plan of a cluster', () => {
     for (const plan of dynamic) expect(parsePlan(JSON.parse(JSON.stringify(plan)))).toEqual({ plan })
   })
 
-  test('has every workload of the mix within 60 consecutive plans, in a sample of such ranges', () => {
+  test('has every workload of the mix, and share groups, within 60 consecutive plans, in a sample of such ranges', () => {
     const names = defaults.map(({ workload }) => workload)
     for (let from = 0; from + 60 <= names.length; from += 19) {
-      expect(new Set(names.slice(from, from + 60)).size).toBe(workloadMix.length)
+      expect(new Set(names.slice(from, from + 60)).size).toBe(workloadMix.length + 1)
     }
   })
 

@@ -1,0 +1,3 @@
+/** The invariants of this folder. Each export watches every cluster. */
+
+export { acceptsAreFinal, committedDeliveries, deliveryCounts, exclusiveLocks, nothingIsSkipped } from './deliveries.ts'

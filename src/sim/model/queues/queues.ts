@@ -1,0 +1,230 @@
+/**
+ * Follows the deliveries and acknowledgements of share groups on the wire.
+ *
+ * The wire does not show an acquisition whose response was never sent. A leader's report of one counts only against an
+ * unanswered fetch of that member, and only once for each.
+ */
+
+import { errorCode } from '../../../protocol/errors.ts'
+import { ACKNOWLEDGE_TYPE } from '../../../protocol/messages/79-share-acknowledge.ts'
+import type { Uuid } from '../../../protocol/uuid.ts'
+import type { SeenRequest } from '../../facts/wire-tap.ts'
+import type { Cluster } from '../cluster.ts'
+import { DefaultMap } from '../default-map.ts'
+import type { FactBus } from '../fact-bus.ts'
+import type { FactOf } from '../facts.ts'
+import { isOffsetsPartition } from '../groups/stored-group.ts'
+import type { PartitionLog } from '../nodes/node.ts'
+import { type Acknowledgement, Queue } from './queue.ts'
+import { isShareStatePartition } from './state-log.ts'
+
+const RESOURCE_GROUP = 32
+const TYPE_NAMES = Object.keys(ACKNOWLEDGE_TYPE) as readonly Acknowledgement['type'][]
+/** The least real time of a lock's millisecond, because a clock drifts by less than a tenth. */
+const LOCK_US_PER_MS = 900
+const REFUSALS: readonly number[] = [errorCode.INVALID_RECORD_STATE, errorCode.INVALID_REQUEST]
+
+/** A request of a member, with what its leader knew when it was sent. */
+interface Pending {
+  readonly member: string
+  readonly readsCommitted: boolean
+  readonly leaderEpochs: Map<Queue, number>
+  readonly acknowledged: { readonly queue: Queue; readonly offset: number; readonly acknowledgement: Acknowledgement }[]
+}
+
+export class Queues {
+  readonly #model: Cluster
+  readonly #bus: FactBus
+  readonly #resets = new DefaultMap<string, Map<SeenRequest, number>>(() => new Map())
+  readonly #queues = new DefaultMap(
+    (log: PartitionLog) => new DefaultMap((group: string) => new Queue(group, log, this.#resets.of(group))),
+  )
+  readonly #pending = new Map<SeenRequest, Pending>()
+  /** For a request for lags, the lowest high watermark among each partition's leaders when it was sent. */
+  readonly #ends = new WeakMap<SeenRequest, ReadonlyMap<PartitionLog, number>>()
+  readonly #passedEnds = new Map<Queue, number>()
+
+  constructor(model: Cluster, bus: FactBus) {
+    this.#model = model
+    this.#bus = bus
+    bus.addPart({
+      ShareFetchRequest: (fact) => this.#request(fact),
+      ShareAcknowledgeRequest: (fact) => this.#request(fact),
+      ShareFetchResponse: (fact) => this.#respond(fact),
+      ShareAcknowledgeResponse: (fact) => this.#respond(fact),
+      ShareRecordsAcquired: (fact) => this.#acquire(fact),
+      ShareStartMoved: (fact) => this.#pass(fact.node, this.#queueIn(fact), fact.startOffset),
+      DescribeShareGroupOffsetsRequest: ({ request }) =>
+        this.#ends.set(request, new Map([...this.#queues.keys()].map((log) => [log, servedEnd(log)]))),
+      DescribeShareGroupOffsetsResponse: (fact) => this.#describe(fact),
+      AlterShareGroupOffsetsRequest: ({ request, body }) => this.#resets.of(body.groupId).set(request, Infinity),
+      DeleteShareGroupOffsetsRequest: ({ request, body }) => this.#resets.of(body.groupId).set(request, Infinity),
+      AlterShareGroupOffsetsResponse: (fact) =>
+        this.#reset(
+          fact,
+          fact.body.responses.flatMap(({ partitions }) => partitions),
+        ),
+      DeleteShareGroupOffsetsResponse: (fact) => this.#reset(fact, fact.body.responses),
+      ReplicaRoleChanged: ({ node, replica: { log } }) => {
+        for (const queue of (log && this.#queues.get(log)?.values()) ?? []) queue.roleChangedUs.set(node, model.nowUs)
+      },
+    })
+  }
+
+  /** Returns undefined if the partition is unknown, or if its records or the state of groups may have been lost. */
+  #queueOf(group: string | null, topicId: Uuid, index: number): Queue | undefined {
+    const { logs, isDamaged } = this.#model
+    const log = logs.get(`${topicId}/${index}`)
+    if (log === undefined || group === null || isDamaged || log.cuts > 0) return undefined
+    for (const { cuts, name } of logs.values())
+      if (cuts > 0 && (isShareStatePartition(name) || isOffsetsPartition(name))) return undefined
+    return this.#queues.of(log).of(group)
+  }
+
+  #queueIn({ group, topicId, partition }: FactOf<'ShareStartMoved' | 'ShareRecordsAcquired'>): Queue | undefined {
+    return this.#queueOf(group, topicId, Number(partition.split('-').at(-1)))
+  }
+
+  #request({ node, request, body }: FactOf<'ShareFetchRequest' | 'ShareAcknowledgeRequest'>): void {
+    const leader = this.#model.node(node)
+    const settings = this.#model.metadataHistory.at(leader.imageEnd).configsOf(body.groupId ?? '', RESOURCE_GROUP)
+    const pending: Pending = {
+      member: body.memberId ?? '',
+      readsCommitted: readsCommitted(settings),
+      leaderEpochs: new Map(),
+      acknowledged: [],
+    }
+    this.#pending.set(request, pending)
+    for (const { topicId, partitionIndex, acknowledgementBatches } of partitionsIn(body.topics)) {
+      const queue = this.#queueOf(body.groupId, topicId, partitionIndex)
+      if (queue === undefined) continue
+      pending.leaderEpochs.set(queue, queue.log.replicaAt(node)?.leaderEpoch ?? -1)
+      for (const each of [settings, this.#model.metadata.configsOf(queue.group, RESOURCE_GROUP)])
+        queue.limits.add(
+          Number(each.get('share.delivery.count.limit') ?? leader.setting('group.share.delivery.count.limit')),
+        )
+      const mayStartNow = !queue.hasDelivered || queue.resets.size > 0
+      if (mayStartNow && settings.get('share.auto.offset.reset') !== 'earliest') queue.dueFrom = Infinity
+      for (const [offset, { firstOffset, acknowledgeTypes: types }] of offsetsIn(acknowledgementBatches)) {
+        const { deliveries, acknowledgements } = queue.records.of(offset)
+        const delivery = deliveries.findLast((each) => each.member === pending.member && each.request.server === node)
+        if (delivery === undefined) continue
+        const acknowledgement = { request, delivery, type: TYPE_NAMES[types[offset - firstOffset] ?? types[0]!]! }
+        if (acknowledgement.type !== 'renew') delivery.lockedUntilUs = Math.min(delivery.lockedUntilUs, request.atUs)
+        acknowledgements.push(acknowledgement)
+        pending.acknowledged.push({ queue, offset, acknowledgement })
+      }
+    }
+  }
+
+  #respond(fact: FactOf<'ShareFetchResponse' | 'ShareAcknowledgeResponse'>): void {
+    const { node, request, body } = fact
+    const pending = this.#pending.get(request)!
+    this.#pending.delete(request)
+    const lockedUntilUs = request.atUs + body.acquisitionLockTimeoutMs * LOCK_US_PER_MS
+    const results = partitionsIn<{ partitionIndex: number; errorCode: number; acknowledgeErrorCode?: number }>(
+      body.responses,
+    )
+    const byQueue = new Map(
+      results.map((each) => [this.#queueOf(request.body.groupId, each.topicId, each.partitionIndex), each]),
+    )
+    for (const { queue, offset, acknowledgement } of pending.acknowledged) {
+      const result = byQueue.get(queue)
+      const code = result?.acknowledgeErrorCode ?? result?.errorCode
+      const { type, delivery } = acknowledgement
+      if (code === undefined || REFUSALS.includes(code)) acknowledgement.outcome = 'refused'
+      else if (code === errorCode.NONE)
+        acknowledgement.outcome = {
+          atUs: this.#model.nowUs,
+          leaderEpoch: queue.log.replicaAt(node)?.leaderEpoch ?? Infinity,
+        }
+      if (code !== undefined && delivery.request.connection === request.connection)
+        this.#bus.emit({ type: 'AcknowledgementAnswered', node, queue, offset, acknowledgement })
+      // A renewal also succeeds if another member has finished the record.
+      if (code === errorCode.NONE && type === 'renew' && !queue.mayBeFinished(offset))
+        delivery.lockedUntilUs = lockedUntilUs
+    }
+    if (fact.type === 'ShareFetchResponse') this.#deliver(fact, pending, lockedUntilUs)
+  }
+
+  #deliver({ node, request, body }: FactOf<'ShareFetchResponse'>, pending: Pending, lockedUntilUs: number): void {
+    const { member, readsCommitted } = pending
+    for (const { topicId, partitionIndex, acquiredRecords } of partitionsIn(body.responses)) {
+      const queue = this.#queueOf(request.body.groupId, topicId, partitionIndex)
+      if (queue === undefined) continue
+      const leaderEpoch = pending.leaderEpochs.get(queue) ?? -1
+      for (const [offset, { deliveryCount: count }] of offsetsIn(acquiredRecords)) {
+        const delivery = { request, member, atUs: this.#model.nowUs, count, leaderEpoch, lockedUntilUs }
+        this.#bus.emit({ type: 'RecordDelivered', node, queue, offset, delivery, readsCommitted })
+        queue.records.of(offset).deliveries.push(delivery)
+        if (!queue.hasDelivered) queue.dueFrom = Math.min(queue.dueFrom, offset)
+        queue.hasDelivered = true
+      }
+    }
+  }
+
+  #acquire(fact: FactOf<'ShareRecordsAcquired'>): void {
+    const queue = this.#queueIn(fact)
+    if (queue === undefined) return
+    const unanswered = [...this.#pending].filter(
+      ([{ server }, { member }]) => server === fact.node && member === fact.member,
+    )
+    for (const [offset] of offsetsIn(fact.ranges)) {
+      const { fetches } = queue.records.of(offset)
+      const [request] = unanswered.findLast(([each]) => !fetches.has(each)) ?? []
+      if (request !== undefined) fetches.add(request)
+    }
+  }
+
+  #describe({ node, request, body }: FactOf<'DescribeShareGroupOffsetsResponse'>): void {
+    for (const { groupId, topics } of body.groups) {
+      for (const { topicId, partitionIndex, startOffset, lag, errorCode: code } of partitionsIn(topics)) {
+        const queue = this.#queueOf(groupId, topicId, partitionIndex)
+        const endOffset = (lag === 0 && queue && this.#ends.get(request)?.get(queue.log)) || 0
+        if (code === errorCode.NONE) this.#pass(node, queue, Math.max(startOffset, endOffset))
+      }
+    }
+  }
+
+  #pass(node: number, queue: Queue | undefined, endOffset: number): void {
+    if (queue === undefined) return
+    const settings = this.#model.metadata.configsOf(queue.group, RESOURCE_GROUP)
+    for (let offset = Math.max(queue.dueFrom, this.#passedEnds.get(queue) ?? 0); offset < endOffset; offset++) {
+      this.#bus.emit({ type: 'RecordPassed', node, queue, offset, readsCommitted: readsCommitted(settings) })
+      this.#passedEnds.set(queue, offset + 1)
+    }
+  }
+
+  /** After most errors, a coordinator may still complete the reset. */
+  #reset(
+    { request, body }: FactOf<'AlterShareGroupOffsetsResponse' | 'DeleteShareGroupOffsetsResponse'>,
+    results: readonly { readonly errorCode: number }[],
+  ): void {
+    const resets = this.#resets.of(request.body.groupId)
+    if (body.errorCode === errorCode.NON_EMPTY_GROUP) resets.delete(request)
+    else if ([body, ...results].every((each) => each.errorCode === errorCode.NONE))
+      resets.set(request, this.#model.nowUs)
+  }
+}
+
+function readsCommitted(settings: ReadonlyMap<string, string>): boolean {
+  return settings.get('share.isolation.level') === 'read_committed'
+}
+
+function servedEnd({ replicas }: PartitionLog): number {
+  const ends = replicas.filter(({ role }) => role === 'leader').map(({ highWatermark }) => highWatermark)
+  return ends.length === 0 ? 0 : Math.min(...ends)
+}
+
+function partitionsIn<Partition>(
+  topics: readonly { readonly topicId: Uuid; readonly partitions: readonly Partition[] }[],
+) {
+  return topics.flatMap(({ topicId, partitions }) => partitions.map((partition) => ({ topicId, ...partition })))
+}
+
+function* offsetsIn<Range extends { readonly firstOffset: number; readonly lastOffset: number }>(
+  ranges: readonly Range[],
+) {
+  for (const range of ranges)
+    for (let offset = range.firstOffset; offset <= range.lastOffset; offset++) yield [offset, range] as const
+}

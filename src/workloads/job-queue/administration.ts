@@ -1,0 +1,47 @@
+/** Reads and resets the offsets of a share group. Nothing is retried. */
+
+import { type Api, apis } from '../../protocol/apis.ts'
+import { errorCode } from '../../protocol/errors.ts'
+import type { Encodable, Message } from '../../protocol/schema.ts'
+import { Requester } from '../actor/requester.ts'
+import type { ActorSession } from '../workload.ts'
+
+const TIMEOUT_MS = 5000
+
+/** The number of unfinished offsets in each partition that the group has, or −1 if it is unknown. Undefined if the request fails. */
+export async function describeLags(session: ActorSession, groupId: string): Promise<readonly number[] | undefined> {
+  const response = await ask(session, groupId, apis.describeShareGroupOffsets, { groups: [{ groupId, topics: null }] })
+  const group = response?.groups[0]
+  if (group?.errorCode !== errorCode.NONE) return undefined
+  return group.topics.flatMap(({ partitions }) => partitions.map(({ lag }) => lag))
+}
+
+/** Moves the group back to offset 0. */
+export function rewind(session: ActorSession, groupId: string): Promise<unknown> {
+  const topics = session.topics.map(({ name, partitions: length }) => ({
+    topicName: name,
+    partitions: Array.from({ length }, (_, partitionIndex) => ({ partitionIndex, startOffset: 0 })),
+  }))
+  return ask(session, groupId, apis.alterShareGroupOffsets, { groupId, topics })
+}
+
+/** Deletes the group's offsets. */
+export function forget(session: ActorSession, groupId: string): Promise<unknown> {
+  const topics = session.topics.map(({ name }) => ({ topicName: name }))
+  return ask(session, groupId, apis.deleteShareGroupOffsets, { groupId, topics })
+}
+
+async function ask<Request extends Message, Response extends Message>(
+  { client }: ActorSession,
+  groupId: string,
+  api: Api<Request, Response>,
+  body: Encodable<Request>,
+) {
+  const requester = new Requester(client, TIMEOUT_MS)
+  await requester.describeCluster()
+  const found = await requester.send(apis.findCoordinator, { keyType: 0, coordinatorKeys: [groupId] })
+  const node = found?.coordinators[0]?.nodeId ?? -1
+  const response = node < 0 ? undefined : await requester.send(api, body, { node })
+  requester.close()
+  return response
+}

@@ -1,0 +1,81 @@
+/**
+ * The workload *job queue*. Members of share groups accept, release and reject jobs, some of which come in transactions.
+ *
+ * The history has the sends and the final read. The simulator's invariants judge the deliveries (`sim/invariants/queues`),
+ * because a client cannot see which leader made them. At the end, every group must work off its lag.
+ */
+
+import { sleep } from '../../world/sleep.ts'
+import { readCommitted } from '../actor/read-all.ts'
+import { partitionsOf } from '../choices/topic-choices.ts'
+import { positionsLost } from '../oracles/positions-lost.ts'
+import { TransactionalActor, transactionalWorkload } from '../transactions/transactional-actor.ts'
+import type { ActorSession, Workload } from '../workload.ts'
+import { WorkloadStuck } from '../workload-errors.ts'
+import { describeLags, forget, rewind } from './administration.ts'
+import { groupOf, shareGroups } from './groups.ts'
+import { planJobQueue } from './plan.ts'
+import { LOCK_MS_MAX, Worker } from './worker.ts'
+
+const name = 'job-queue'
+const ofWriters = transactionalWorkload([])
+const groupKinds = ['work', 'stall', 'renew', 'crash', 'leave', 'describe', 'rewind', 'forget']
+/** How long a group may go without progress once all faults are healed, in milliseconds. */
+const STANDSTILL_MS_MAX = 120_000
+const RETRY_MS = 200
+
+export const jobQueue: Workload = {
+  name,
+  summary: 'Members of share groups accept, release and reject jobs, while some are slow or crash.',
+  ...ofWriters,
+  operationKinds: [...ofWriters.operationKinds, ...groupKinds],
+  operationProblem(operation) {
+    if (!groupKinds.includes(operation.kind) || shareGroups.has(groupOf(operation.actor)))
+      return ofWriters.operationProblem(operation)
+    return { field: 'actor', expected: `a group (${[...shareGroups.keys()].join(', ')}), a hyphen and a name` }
+  },
+  idleMs: (operations) =>
+    ofWriters.idleMs(operations) +
+    2 * LOCK_MS_MAX * operations.filter(({ kind }) => kind === 'stall' || kind === 'renew').length,
+  generate: planJobQueue,
+  async act(session, operations) {
+    const group = groupOf(operations[0]?.actor ?? '')
+    const worker = new Worker(session, group)
+    await new TransactionalActor(session).perform(name, operations, {
+      work: (operation) => worker.work(operation),
+      stall: (operation) => worker.hold(operation, false),
+      renew: (operation) => worker.hold(operation, true),
+      crash: (operation) => worker.crash(operation),
+      leave: () => worker.leave(),
+      describe: () => describeLags(session, group),
+      rewind: () => rewind(session, group),
+      forget: () => forget(session, group),
+    })
+    await worker.leave()
+  },
+  async readAll(session) {
+    await readCommitted(session)
+    await Promise.all([...shareGroups.keys()].map((group) => drain(session, group)))
+  },
+  judge: positionsLost,
+}
+
+/** A group without offsets has nothing to finish. */
+async function drain(session: ActorSession, group: string): Promise<void> {
+  const { world, topics } = session
+  const worker = new Worker(session, group)
+  let [lowest, progressUs] = [Infinity, world.clock.monotonicUs()]
+  for (;;) {
+    const lags = await describeLags(session, group)
+    if (lags?.every((lag) => lag === 0)) return worker.leave()
+    const total = lags?.reduce((sum, lag) => sum + (lag < 0 ? Infinity : lag), 0) ?? Infinity
+    if (total < lowest) [lowest, progressUs] = [total, world.clock.monotonicUs()]
+    if (world.clock.monotonicUs() - progressUs > STANDSTILL_MS_MAX * 1000) {
+      const shown = lags?.join(', ') ?? 'unknown'
+      throw new WorkloadStuck(
+        `The share group ${group} makes no progress (lags: ${shown}), although all faults are healed.`,
+      )
+    }
+    await (lags === undefined ? sleep(world, RETRY_MS) : worker.work({ id: 0, count: 2 + partitionsOf(topics).length }))
+  }
+}

@@ -1,0 +1,72 @@
+/**
+ * Generates the plan of the workload *job queue*.
+ *
+ * Actors: `writer`, `clerk` (sends in transactions), and for one or two groups, their members and an administrator.
+ */
+
+import { type Draft, numbered } from '../choices/operation-order.ts'
+import { choosePartition, chooseTopics } from '../choices/topic-choices.ts'
+import { choosePlainSends, chooseProducer, chooseTransaction } from '../transactions/transaction-choices.ts'
+import type { Choose, Workload } from '../workload.ts'
+
+const groupSets = [['builders'], ['billers'], ['billers'], ['builders', 'billers'], ['builders', 'watchers']]
+const memberKinds = ['work', 'work', 'work', 'work', 'work', 'stall', 'stall', 'renew', 'crash', 'leave']
+/** More than the lowest limit on records in flight. */
+const BURST_RECORDS = 120
+/** How long the members stay away for a reset, in milliseconds. */
+const BREAK_MS = 3500
+
+const step = (atMs: number, actor: string, kind: string, count = 1): Draft => ({
+  atMs,
+  actor,
+  kind,
+  topic: '',
+  partition: 0,
+  count,
+})
+
+/** Generates the topics and about `size` operations. */
+export function planJobQueue(choose: Choose, size: number): ReturnType<Workload['generate']> {
+  const topics = chooseTopics(choose, ['jobs', 'chores'].slice(0, 1 + choose('topics', 0, 2)), 2)
+  const spanMs = 8000 + choose('span', 0, 8001)
+  const groups = groupSets[choose('groups', 0, groupSets.length)]!
+  const sends = choosePlainSends(choose, Math.ceil(size / 3), spanMs, topics).map((send, ordinal) =>
+    choose('burst', ordinal, 50) === 0 ? { ...send, count: BURST_RECORDS } : send,
+  )
+  const transactions = Array.from({ length: groups.includes('billers') ? size >> 2 : 0 }, (_, ordinal) => ({
+    ...step(choose('clerk-when', ordinal, spanMs), 'clerk', 'send', 1 + choose('clerk-count', ordinal, 4)),
+    ...choosePartition(topics, (below) => choose('clerk-where', ordinal, below)),
+    transaction: chooseTransaction(choose, ordinal, chooseProducer(choose, 0, 'clerk')),
+  }))
+  const work = groups.flatMap((group) =>
+    planGroup(
+      (purpose, ...rest) => choose(`${group}-${purpose}`, ...rest),
+      group,
+      Math.ceil(size / 2 / groups.length),
+      spanMs,
+    ),
+  )
+  return { topics, operations: numbered([...sends, ...transactions, ...work]) }
+}
+
+function planGroup(choose: Choose, group: string, size: number, spanMs: number): readonly Draft[] {
+  const members = Array.from({ length: 2 + choose('members', 0, 3) }, (_, index) => `${group}-${index}`)
+  const steps = Array.from({ length: size }, (_, ordinal) => {
+    const kind = memberKinds[choose('kind', ordinal, memberKinds.length)]!
+    return step(
+      choose('when', ordinal, spanMs),
+      members[ordinal % members.length]!,
+      kind,
+      (kind === 'work' ? 2 : 5) + choose('polls', ordinal, 5),
+    )
+  })
+  const admin = `${group}-admin`
+  steps.push(step(choose('describe-when', 0, spanMs), admin, 'describe'))
+  if (choose('resets', 0, 4) > 0) return steps
+  const breakMs = spanMs >> 1
+  return [
+    ...steps.map((each) => (each.atMs < breakMs ? each : { ...each, atMs: each.atMs + BREAK_MS })),
+    ...members.map((member) => step(breakMs, member, 'leave')),
+    step(breakMs + BREAK_MS - 300, admin, choose('reset', 0, 2) === 0 ? 'rewind' : 'forget'),
+  ]
+}
