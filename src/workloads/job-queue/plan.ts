@@ -27,7 +27,8 @@ const step = (atMs: number, actor: string, kind: string, count = 1): Draft => ({
 
 /** Generates the topics and about `size` operations. */
 export function planJobQueue(choose: Choose, size: number): ReturnType<Workload['generate']> {
-  const topics = chooseTopics(choose, ['jobs', 'chores'].slice(0, 1 + choose('topics', 0, 2)), 2)
+  // Members compete for records only if they outnumber the partitions.
+  const topics = chooseTopics(choose, choose('topics', 0, 4) === 0 ? ['jobs', 'chores'] : ['jobs'], 2)
   const spanMs = 8000 + choose('span', 0, 8001)
   const groups = groupSets[choose('groups', 0, groupSets.length)]!
   const sends = choosePlainSends(choose, Math.ceil(size / 3), spanMs, topics).map((send, ordinal) =>
@@ -50,7 +51,7 @@ export function planJobQueue(choose: Choose, size: number): ReturnType<Workload[
 }
 
 function planGroup(choose: Choose, group: string, size: number, spanMs: number): readonly Draft[] {
-  const members = Array.from({ length: 2 + choose('members', 0, 3) }, (_, index) => `${group}-${index}`)
+  const members = Array.from({ length: 3 + choose('members', 0, 2) }, (_, index) => `${group}-${index}`)
   const steps = Array.from({ length: size }, (_, ordinal) => {
     const kind = memberKinds[choose('kind', ordinal, memberKinds.length)]!
     return step(

@@ -8,6 +8,7 @@ import type { ActorSession, PlannedOperation } from '../workload.ts'
 import { shareGroups } from './groups.ts'
 
 const POLL_MS = 400
+const SLOW_MS = 500
 /** A worker does not wait for longer locks to expire. */
 export const LOCK_MS_MAX = 2000
 
@@ -25,18 +26,21 @@ export class Worker {
     this.#groupId = groupId
   }
 
-  /** In every other operation it polls again at once, so that its acknowledgements travel with the fetch. */
+  /** In one operation of three it polls again at once, so that its acknowledgements travel with the fetch. In another it is slow. */
   async work({ id, count }: Step): Promise<void> {
     for (let polls = 0; polls < count; polls++) {
-      const acknowledged = this.#acknowledge(await this.#take({ id, count: 1 }))
-      if (id % 2 === 0) await acknowledged
+      const records = await this.#take({ id, count: 1 })
+      if (id % 3 === 2 && records.length > 0) await sleep(this.#session.world, SLOW_MS)
+      const acknowledged = this.#acknowledge(records)
+      if (id % 3 !== 1) await acknowledged
     }
   }
 
-  /** Finishes the later half of its records, and keeps the others for longer than a lock lasts. */
+  /** Finishes the earlier or the later half of its records, and keeps the others for longer than a lock lasts. */
   async hold(step: Step, renews: boolean): Promise<void> {
     const records = [...(await this.#take(step))]
     if (records.length === 0) return
+    if (step.id % 2 === 0) records.reverse()
     await this.#acknowledge(records.splice((records.length + 1) >> 1))
     for (let round = 0; round < 2; round++) {
       await sleep(this.#session.world, Math.ceil(0.6 * Math.min(records[0]!.lockMs, LOCK_MS_MAX)))

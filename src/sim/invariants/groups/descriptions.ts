@@ -20,7 +20,7 @@ export const groupsAreDescribedAsTheyAre = protocolRule('S16 groups are describe
   GroupsListed: (_, fact, model) => {
     const terms = [...model.groups.termsAt(fact.node).values()]
     if (terms.some(({ state }) => state === 'damaged')) return undefined
-    const problem = problemOfList(fact, terms)
+    const problem = problemOfList(fact, terms, model.groups.shareIds)
     return !problem || `in the ListGroups response of ${model.node(fact.node).name}, ${problem}`
   },
 })
@@ -77,12 +77,15 @@ function problemOfConsumer(call: AnsweredCall<'ConsumerGroupDescribe'>): Finding
 function problemOfList(
   { request: { body, version }, response }: FactOf<'GroupsListed'>,
   terms: readonly Term[],
+  shareIds: ReadonlySet<string>,
 ): Finding {
   const isLoading = terms.some(({ state }) => state === 'loading')
   const problem = differenceOf({ errorCode: firstCode({ COORDINATOR_LOAD_IN_PROGRESS: isLoading }) }, response)
   if (isLoading || problem) return problem
   const groups = terms.flatMap((term) => [...term.groups.values()]).filter((one) => one.exists || one.mayLinger)
-  const unknown = response.groups.find(({ groupId }) => !groups.some(({ id }) => id === groupId))
+  const unknown = response.groups.find(
+    ({ groupId }) => !shareIds.has(groupId) && !groups.some(({ id }) => id === groupId),
+  )
   if (unknown !== undefined) return `there is the group ${unknown.groupId}, which does not exist there`
   const passes = (filter: readonly string[], value: string) =>
     filter.length === 0 || filter.some((one) => one.trim().toLowerCase() === value.toLowerCase())

@@ -43,7 +43,7 @@ export class Coordinators {
   /** Groups that were just downgraded. The reports before `GroupConverted` are about the consumer group that they were. */
   readonly #converted = new Set<GroupState>()
   /** The ids that clients use for share groups, whose members report the same changes as classic ones. */
-  readonly #shareIds = new Set<string>()
+  readonly shareIds = new Set<string>()
 
   constructor(model: Needs, bus: FactBus) {
     this.#model = model
@@ -98,7 +98,7 @@ export class Coordinators {
       RequestAnswered: (fact) => this.#answer(fact),
       ...{ MemberIdIssued: change, MemberIdDropped: change, MemberJoined: change, MemberRemoved: change },
       ...{ RebalanceBegun: change, GenerationBegun: change, GenerationCompleted: change, GroupEmptied: change },
-      ShareGroupHeartbeatRequest: ({ body }) => this.#shareIds.add(body.groupId),
+      ShareGroupHeartbeatRequest: ({ body }) => this.shareIds.add(body.groupId),
       GroupConverted: () => this.#converted.clear(),
       NodeTick: ({ node }) => {
         for (const term of this.#at(node).terms.values()) {
@@ -171,7 +171,7 @@ export class Coordinators {
     const group = term.group(change.group)
     if (group.stored.consumer !== undefined || this.#converted.has(group)) return
     const call = this.#at(node).current.find((one) => one.group === group)
-    if (call === undefined && group.classic === undefined && this.#shareIds.has(group.id)) return
+    if (call === undefined && group.classic === undefined && this.shareIds.has(group.id)) return
     group.classic ??= new ClassicGroup()
     const { classic } = group
     this.#bus.emit({ type: 'ClassicGroupChanged', node, term, group, classic, change, call })

@@ -24,7 +24,8 @@ const drawn = Array.from({ length: 6 }, (_, index) => defaultPlan(1004 + 5 * ind
 const audits = drawn.find((each) => each?.withoutAcls)!.steps.filter((step) => step.kind === 'audit')
 const lacking = (name: string) =>
   audits.find(({ permissions }) => permissions.join() === `${name},Cluster:Create,Cluster:Delete`)!.permissions
-const steps = [allPermissions, allPermissions, lacking('Topic:Create'), lacking('Topic:Delete')].map(
+const topicRead = allPermissions.filter((name) => name === 'Topic:Read')
+const steps = [allPermissions, allPermissions, lacking('Topic:Create'), lacking('Topic:Delete'), topicRead].map(
   (permissions, id): AuditStep => ({
     ...{ id, atMs: 500, broker: 2, kind: 'audit', tenant: 'tenant-1', variant: id },
     ...{ permissionType: id === 1 ? 'Allow' : 'Deny', permissions, resources },
@@ -74,6 +75,10 @@ test('every served API is sent with its permissions, unless it would change this
     'FindCoordinator',
     'ControllerRegistration',
   ])
+})
+
+test.each([apis.shareFetch, apis.shareAcknowledge])('$name is denied for its topic alone', (api) => {
+  expect(servedTo('auditor-4', api).flatMap(({ body }) => denialsIn(body).map(({ type }) => type))).toEqual(['Topic'])
 })
 
 const deniedTo = (user: string, api: Api) =>
