@@ -82,7 +82,9 @@ export class ClientState {
     else if (type === 'CallStarted') {
       const others = this.callsOf(event.call.api)
       for (const other of others) other.attempts = undefined
-      this.calls.set(event.call, { startedUs: this.nowUs, ...event.call, attempts: others[0] ? undefined : [] })
+      // The refresh of the metadata sends the same requests without a call.
+      const isAmbiguous = others.length > 0 || event.call.api === apis.metadata
+      this.calls.set(event.call, { startedUs: this.nowUs, ...event.call, attempts: isAmbiguous ? undefined : [] })
     } else if (type === 'CallEnded') this.calls.delete(event.call)
     else if (type === 'ConnectionAwaited') this.#connectionWaits++
     else if (type === 'ConnectionWaitEnded') {
