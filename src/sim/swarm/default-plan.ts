@@ -42,12 +42,12 @@ export function drawnPlan(seed: number, options: GenerateOptions = {}): Plan {
 
 function openPlan(seed: number, options: GenerateOptions): Plan {
   const turn = rotation[seed % rotation.length]
+  const changesVoters = seed % DYNAMIC_EVERY === 0 && options.profile !== 'beyond-the-promise'
   if (turn !== 'services' && seed % QUEUES.every === QUEUES.first) {
-    const nodes = turn === 'single' ? { controllers: 1, brokers: 1 } : {}
+    const nodes = turn === 'single' ? { controllers: 1, brokers: 1 } : { changesVoters }
     return generateClusterPlan(seed, { ...nodes, workloads: [jobQueue.name] }, options)
   }
   if (turn === 'single') return generatePlan(seed, options)
-  const changesVoters = seed % DYNAMIC_EVERY === 0 && options.profile !== 'beyond-the-promise'
   return generateClusterPlan(
     seed,
     turn === 'services' ? { services: serviceKinds.map(({ name }) => name) } : { changesVoters },

@@ -70,14 +70,19 @@ export const mutingEnds = guarantee<Map<string | null, number>>('L9 muting ends'
   },
 })
 
-/** Requests between nodes are exempt. */
-function isLimited({ isFromClient, request: { api, clientId }, session, states }: Served): boolean {
+/** Requests between nodes are exempt, except that a coordinator asks for the end offsets of a share group as a consumer does. */
+function isLimited({ isFromClient, request: { api, clientId, body }, session, states }: Served): boolean {
+  const isAsConsumer = api === apis.listOffsets && (body as { readonly replicaId: number }).replicaId === -1
   const [produced, fetched, time] = QUOTA_KEYS
-  const keys = [time, ...(api === apis.produce ? [produced] : []), ...(api === apis.fetch ? [fetched] : [])]
+  const keys = [
+    time,
+    ...(api === apis.produce ? [produced] : []),
+    ...(api === apis.fetch || api === apis.shareFetch ? [fetched] : []),
+  ]
   const values = states.flatMap((state) =>
     keys.map((key) => quotaOf(state, key, session?.user ?? '', clientId ?? '')?.value),
   )
-  return isFromClient && values.some((value) => value !== undefined && value < UNREACHABLE_QUOTA)
+  return (isFromClient || isAsConsumer) && values.some((value) => value !== undefined && value < UNREACHABLE_QUOTA)
 }
 
 /** The least that a request has used of each quota. Only producing and consuming are counted. */

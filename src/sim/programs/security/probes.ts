@@ -33,7 +33,8 @@ const shareOffsets = ({ groupId, topic }: Target) => ({
 const shareState = ({ groupId }: Target) => ({ groupId, topics: [{ partitions: [{ partition: UNKNOWN_PARTITION }] }] })
 const member = ({ groupId }: Target) => ({ groupId, generationId: 1, memberId: 'nobody' })
 const inShareSession = (at: Target, shareSessionEpoch: number) => ({
-  ...member(at),
+  groupId: at.groupId,
+  memberId: 'auditor',
   shareSessionEpoch,
   topics: [{ topicId: at.topicId, partitions: [{ partitionIndex: UNKNOWN_PARTITION }] }],
 })
