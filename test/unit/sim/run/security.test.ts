@@ -37,7 +37,7 @@ const timed: readonly (readonly [number, Change | Visit])[] = [
   [0, create({})],
   [0, create({ operation: 'Write' })],
   [0, create({ operation: 'Write', permissionType: 'Deny', resourceName: 'private-a', patternType: 'Literal' })],
-  [0, create({ ...cluster, principal: 'User:bob', operation: 'All' })],
+  [0, create({ ...cluster, principal: 'User:bob', operation: 'All', host: '10.1.3.9/23' })],
   [0, { kind: 'set-quota', user: null, key: 'producer_byte_rate', value: 1000 }],
   [0, { kind: 'set-quota', user: 'bob', key: 'producer_byte_rate', value: 1_000_000 }],
   [0, { kind: 'set-quota', clientId: null, key: 'consumer_byte_rate', value: 2000 }],
