@@ -196,7 +196,8 @@ export class Term<S extends Shard> implements ShardLog {
     const { world, observer } = this.#options
     const baseOffset = this.#appliedEnd
     const refusal = this.refusal ?? append()
-    if (observer.watching) {
+    // An ended term refuses the rest of its work. A report of that would seem to come from its successor.
+    if (observer.watching && this.#state !== 'over') {
       const written = { baseOffset, endOffset: this.#appliedEnd, error: refusal ?? errorCode.NONE }
       observer.tell({
         type: 'CoordinatorWrote',
