@@ -1,5 +1,6 @@
 /** Describes the terms of all coordinators, and the decisions about groups. `group-words.ts` describes the responses that members receive. */
 
+import { isShareStatePartition } from '../model/queues/state-log.ts'
 import { isStatePartition } from '../model/transactions/stored-state.ts'
 import type { Line } from './entry.ts'
 import type { Narration } from './narration.ts'
@@ -14,7 +15,7 @@ const MEMBER_STATES = {
 const decision = (what: string, group: string): Line => ({ what, kind: 'decision', group })
 
 const contentOf = (partition: string): string =>
-  `the ${isStatePartition(partition) ? 'transactions' : 'groups'} of ${partition}`
+  `the ${isStatePartition(partition) ? 'transactions' : isShareStatePartition(partition) ? 'share states' : 'groups'} of ${partition}`
 
 export const groupLines: Narration = {
   CoordinatorLoading: ({ partition }) => ({ what: `starts to load ${contentOf(partition)}`, partition }),
