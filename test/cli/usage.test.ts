@@ -42,7 +42,7 @@ const mistakes: readonly (readonly [args: readonly string[], message: RegExp])[]
   [['verify', '--command-config', 'missing.properties'], /cannot read missing.properties/],
   [['format'], /required option.*--cluster-id/],
   [['format', '-t', 'a b'], /random-uuid/],
-  [['format', '-t', 'c', '-r', '4.3'], /unknown release 4\.3; supported are: 4\.0/],
+  [['format', '-t', 'c', '-r', '9.9'], /unknown release 9\.9; supported are: 4\.0/],
   [['format', '-t', 'c', '-f', 'metadata.version'], /FEATURE=LEVEL/],
   [['format', '-t', 'c', '-f', 'metadata.version=34'], /levels 25 to 33 are supported/],
 ]
