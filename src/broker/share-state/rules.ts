@@ -22,12 +22,17 @@ export interface ShareStateRules {
   neededFrom(snapshotOffsets: readonly number[], endOffset: number): number
 }
 
+/** A reloaded leader counts deliveries from the stored state, so a late release can have a higher count than a later accept. */
+const finality = ({ deliveryState }: Delivery): number => (deliveryState >= 2 ? 1 : 0)
+
 export const shareStateRules: ShareStateRules = {
   isLeaderFenced: (asked, stored) => asked < stored,
   isStateFenced: (asked, stored) => asked < stored,
   isRepeated: (askedEpoch, storedEpoch, isUsed) => askedEpoch === storedEpoch && isUsed,
   supersedes: (written, stored) =>
-    (written.deliveryCount - stored.deliveryCount || written.deliveryState - stored.deliveryState) > 0,
+    (finality(written) - finality(stored) ||
+      written.deliveryCount - stored.deliveryCount ||
+      written.deliveryState - stored.deliveryState) > 0,
   startOffsetAfter: (written, stored) => Math.max(written, stored),
   neededFrom: (snapshotOffsets, endOffset) => snapshotOffsets.reduce((a, b) => Math.min(a, b), endOffset),
 }

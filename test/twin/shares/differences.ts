@@ -1,5 +1,8 @@
 /** Where samsa responds differently from Apache Kafka 4.4 on purpose. */
 
+const state = (startOffset: number, batches: string) =>
+  `results=(topicId=ID partitions=(stateEpoch=3 startOffset=${startOffset} stateBatches=${batches}))`
+
 /** The start of a line of a transcript, and samsa's response. */
 const responses: Readonly<Record<string, string>> = {
   // The member has missed the response with its assignment. Kafka relies on it to send its subscription again.
@@ -12,6 +15,13 @@ const responses: Readonly<Record<string, string>> = {
     'acquisitionLockTimeoutMs=30000 responses=(topicId=ID partitions=(errorCode=NOT_LEADER_OR_FOLLOWER currentLeader=leaderId=1)) nodeEndpoints=(nodeId=1)',
   // samsa always lists a partition that is new in the session. Kafka does so only if it could read; both mean no records.
   'ShareFetch, at the limit': 'acquisitionLockTimeoutMs=30000 responses=(topicId=ID partitions=())',
+
+  // In Kafka, a release with a higher delivery count makes the finished offsets 14, 16 and 17 available again.
+  'ReadShareGroupState, 10,14,22,0,2': state(10, '(10 11 0 1)(12 14 2 1)(15 22 0 2)'),
+  'ReadShareGroupState, 10,16,17,4,1': state(10, '(10 11 0 1)(12 14 2 1)(15 15 0 2)(16 17 4 1)(18 22 0 2)'),
+  'ReadShareGroupState, 13,23,25,0,2': state(13, '(13 14 2 1)(15 15 0 2)(16 17 4 1)(18 25 0 2)'),
+  'ReadShareGroupState, 11,5,13,4,3': state(13, '(13 13 4 3)(14 14 2 1)(15 15 0 2)(16 17 4 1)(18 25 0 2)'),
+  'ReadShareGroupState, -1,30,31,2,1': state(13, '(13 13 4 3)(14 14 2 1)(15 15 0 2)(16 17 4 1)(18 25 0 2)(30 31 2 1)'),
 
   // Kafka's code throws.
   'ShareFetch, an unknown mode': 'errorCode=INVALID_REQUEST',

@@ -13,7 +13,7 @@ const accepted = (firstOffset: number, lastOffset = firstOffset) => ({
   deliveryCount: 1,
 })
 
-it('each offset keeps its most advanced delivery, in whatever order the batches are written', () => {
+it('each offset stays finished, and otherwise keeps its latest delivery, in whatever order the batches are written', () => {
   const batches = fc.array(
     fc.record({
       firstOffset: fc.nat(15),
@@ -25,7 +25,7 @@ it('each offset keeps its most advanced delivery, in whatever order the batches 
   const ranks = (all: readonly StateBatch[], offset: number) =>
     all
       .filter((each) => each.firstOffset <= offset && offset <= each.lastOffset)
-      .map((each) => each.deliveryCount * 10 + each.deliveryState)
+      .map((each) => (each.deliveryState === 0 ? 0 : 100) + each.deliveryCount * 10 + each.deliveryState)
   fc.assert(
     fc.property(batches, batches, fc.nat(8), (first, second, start) => {
       const result = combined(combined([], first, 0, shareStateRules), second, start, shareStateRules)
