@@ -23,8 +23,12 @@ const SECURED_EVERY = 5
 /** The same for a dynamic quorum, in the plans with several controllers and without damage. */
 const DYNAMIC_EVERY = 4
 
-/** Likewise, these seeds run share groups instead of a workload of the mix, unless they have services. */
-const QUEUES = { every: 11, first: 4 }
+/** Likewise, these seeds run share groups unless they have services. They replace only frequent workloads. */
+const QUEUES = {
+  every: 11,
+  first: 4,
+  insteadOf: ['messaging', 'changing-tables', 'group-membership', 'topic-administration', 'transaction-protocol'],
+}
 
 /** `seed` is a safe integer ≥ 0. A mutant that names no topology is one of a single broker. */
 export function defaultPlan(seed: number, options: GenerateOptions = {}): Plan {
@@ -43,14 +47,9 @@ export function drawnPlan(seed: number, options: GenerateOptions = {}): Plan {
 function openPlan(seed: number, options: GenerateOptions): Plan {
   const turn = rotation[seed % rotation.length]
   const changesVoters = seed % DYNAMIC_EVERY === 0 && options.profile !== 'beyond-the-promise'
-  if (turn !== 'services' && seed % QUEUES.every === QUEUES.first) {
-    const nodes = turn === 'single' ? { controllers: 1, brokers: 1 } : { changesVoters }
-    return generateClusterPlan(seed, { ...nodes, workloads: [jobQueue.name] }, options)
-  }
-  if (turn === 'single') return generatePlan(seed, options)
-  return generateClusterPlan(
-    seed,
-    turn === 'services' ? { services: serviceKinds.map(({ name }) => name) } : { changesVoters },
-    options,
-  )
+  if (turn === 'services') return generateClusterPlan(seed, { services: serviceKinds.map(({ name }) => name) }, options)
+  const plan = turn === 'single' ? generatePlan(seed, options) : generateClusterPlan(seed, { changesVoters }, options)
+  if (seed % QUEUES.every !== QUEUES.first || !QUEUES.insteadOf.includes(plan.workload)) return plan
+  const nodes = turn === 'single' ? { controllers: 1, brokers: 1 } : { changesVoters }
+  return generateClusterPlan(seed, { ...nodes, workloads: [jobQueue.name] }, options)
 }
