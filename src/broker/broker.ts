@@ -305,7 +305,7 @@ export class Broker {
     quorumPeers.close()
     for (const connections of [peers, ...replicaPeers]) connections.close()
     await this.#directory.stop(lifecycle.epoch)
-    if (world.checksState) this.#checkStopped()
+    if (world.checksState) for (const part of this.#runningParts()) part.checkStopped()
     observer.tell({ type: 'BrokerStopped' })
   }
 
@@ -314,17 +314,14 @@ export class Broker {
    * of `start` to the end of `stop`. @throws {AssertionFailed}
    */
   checkBetweenEvents(): void {
-    const { quorum, controller, partitions, groups, transactions, verifier, producerIds, fetchSessions } = this.#parts
-    for (const part of [quorum, controller, partitions, groups, transactions, verifier, producerIds, fetchSessions])
-      part.checkBetweenEvents()
-    this.#parts.shareCoordinator.checkBetweenEvents()
+    const { producerIds, fetchSessions } = this.#parts
+    for (const part of [...this.#runningParts(), producerIds, fetchSessions]) part.checkBetweenEvents()
   }
 
-  /** Asserts that no component still runs or has a request without a response. */
-  #checkStopped(): void {
-    const { quorum, controller, partitions, groups, transactions, verifier } = this.#parts
-    for (const part of [quorum, controller, partitions, groups, transactions, verifier]) part.checkStopped()
-    this.#parts.shareCoordinator.checkStopped()
+  /** The components that have work of their own, which must end when the broker stops. */
+  #runningParts() {
+    const { quorum, controller, partitions, groups, transactions, verifier, shareCoordinator } = this.#parts
+    return [quorum, controller, partitions, groups, transactions, verifier, shareCoordinator]
   }
 
   async #controlledShutdown(): Promise<void> {

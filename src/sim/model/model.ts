@@ -96,7 +96,6 @@ export class ModelState implements Cluster {
   readonly latencyUs: number
   readonly clock: View<UndisturbedClock>
   readonly nodes: readonly Node[]
-  /** The ids of the controllers. */
   /** All controllers. In a dynamic quorum, `voterSets` says which of them vote. */
   readonly voters: readonly number[]
   readonly voterSets: VoterSets
