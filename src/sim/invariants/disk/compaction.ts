@@ -109,12 +109,22 @@ function noteCleaning(known: Cleanings, replica: Replica, endOffset: number): vo
   const atMs = replica.node.wallMs
   if (!known.reached.some((one) => one.endOffset >= endOffset && one.atMs <= atMs))
     known.reached.push({ endOffset, atMs })
-  if (replica.transactions.length > 0)
-    for (const offset of abortedBatches(replica.batches)) if (offset < endOffset) known.aborted.add(offset)
+  if (replica.transactions.length > 0) noteAborted(known, replica, endOffset)
   known.endOffset = Math.max(known.endOffset, endOffset)
   known.latestMs = Math.max(known.latestMs, atMs)
   for (const one of replica.recentConfigs)
     known.deleteRetentionMs = Math.min(known.deleteRetentionMs, one.deleteRetentionMs)
+}
+
+/**
+ * A power loss may end a cleaning before it has flushed a marker. The batches that it has not removed then take the outcome of
+ * their producer's next marker (docs/reference/durability.md).
+ */
+function noteAborted(known: Cleanings, replica: Replica, endOffset: number): void {
+  const aborted = abortedBatches(replica.batches)
+  const hasRecords = (offset: number) => (batchAt(replica.batchesOnDisk(), offset)?.header.recordCount ?? 0) > 0
+  for (const offset of known.aborted) if (!aborted.has(offset) && hasRecords(offset)) known.aborted.delete(offset)
+  for (const offset of aborted) if (offset < endOffset) known.aborted.add(offset)
 }
 
 /** `left` has the batches on the disk. */
