@@ -8,6 +8,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { tuneEngineForRuns } from '../../../src/campaign/engine-flags.ts'
 import { corpus } from '../../../src/sim/swarm/corpus.ts'
 import { drawnPlan } from '../../../src/sim/swarm/default-plan.ts'
 import { themeOf } from '../../../src/sim/swarm/themes.ts'
@@ -34,6 +35,7 @@ const { candidates: candidateCount = options.write ? 2000 : 200 } = options
 if (candidateCount < corpus.length)
   command.error(`--candidates must be at least ${corpus.length}, the size of the corpus.`)
 endWhenInterrupted()
+tuneEngineForRuns()
 
 const folder = resolve(options.out, 'build')
 if (!options.resume) writeProbedBuild(folder)
