@@ -4,7 +4,7 @@ const inFolder = (folder: string, ...names: readonly string[]) => names.map((nam
 
 /** These run on every push, by `npm run test:long thorough -- --sample`. */
 export const slowSample: readonly string[] = [
-  ...inFolder('cli', 'chaos', 'kafka', 'leader-blows', 'pictures', 'replay', 'up-cluster'),
+  ...inFolder('cli', 'kafka', 'leader-blows', 'pictures', 'up-cluster'),
   ...inFolder('cli', 'full-disk', 'grade', 'hostile-frames', 'lab', 'transactions'),
   ...inFolder(
     'compatibility',
@@ -16,10 +16,10 @@ export const slowSample: readonly string[] = [
     'broker-kills',
   ),
   ...inFolder('compatibility', 'compression', 'doctor', 'serializers', 'protobuf-serializers'),
-  ...inFolder('examples', 'bug-your-users-will-find', 'ci-validators', 'documents', 'examples', 'payments'),
+  ...inFolder('examples', 'ci-validators', 'documents', 'examples'),
   ...inFolder('compatibility', 'container', 'mixed-groups', 'platformatic', 'simulated-clients'),
   ...inFolder('compatibility', 'apache-messages', 'apache-producer', 'groups', 'key-stores', 'prometheus'),
-  ...inFolder('lab', 'bytes', 'every-lesson', 'failure', 'hand-in', 'lecture', 'page'),
+  ...inFolder('lab', 'bytes', 'failure', 'hand-in', 'lecture', 'page'),
   ...inFolder('chaos', 'browser', 'node-versions', 'saved-plans'),
   ...inFolder('conformance', 'tls'),
   ...inFolder('cli', 'service'),
@@ -50,6 +50,8 @@ export const slowSample: readonly string[] = [
 /** All of them run by `npm run test:long thorough`. */
 export const slowTests: readonly string[] = [
   ...slowSample,
+  ...inFolder('cli', 'chaos', 'replay'),
+  ...inFolder('examples', 'bug-your-users-will-find', 'payments'),
   ...inFolder('cli', 'bench', 'bench-workload', 'demo', 'merge', 'readme', 'verify-outages'),
   ...inFolder('examples', 'invoices', 'order-service'),
   ...inFolder('compatibility', 'apache-voters', 'postgres-clients', 'redis-clients'),
@@ -58,7 +60,7 @@ export const slowTests: readonly string[] = [
   ...inFolder('cli', 'bench-clients'),
   ...inFolder('unit', 'testing/live/slow-commands'),
   ...inFolder('cli', 'course'),
-  ...inFolder('lab', 'course'),
+  ...inFolder('lab', 'course', 'every-lesson'),
   ...inFolder('compatibility', 'cluster', 'committed-reads'),
   ...inFolder('compatibility', 'apache-sasl', 'secured-clients'),
   ...inFolder('compatibility', 'apache-administration', 'apache-broker-joins', 'apache-cleaned-logs'),
