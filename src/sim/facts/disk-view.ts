@@ -9,7 +9,7 @@ import { type FileName, firstFileFrom, Listing, parseFileName } from './listing.
 
 export interface ViewedDisk {
   readonly profile?: { readonly ignoresCase?: boolean }
-  /** The sum of the latencies of all reads so far. */
+  /** The total time for which a read was in progress. Reads that overlap count once. */
   readonly readUs?: number
   /** The sorted names of the directories. */
   directories(): readonly string[]

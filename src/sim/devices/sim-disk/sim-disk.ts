@@ -48,8 +48,9 @@ export class SimDisk {
   readonly profile: DiskProfile
   readonly wallMs: () => number
   readonly crash: (how: 'kill' | 'powerLoss') => void
-  /** The sum of the latencies of all reads so far. */
+  /** The total time for which a read was in progress. Reads that overlap count once. */
   readUs = 0
+  #readingUntilUs = 0
   readonly counters: DiskCounters = {
     delays: 0,
     stalls: 0,
@@ -157,8 +158,12 @@ export class SimDisk {
     const { loop, node } = this
     const isSlow = loop.nowUs < this.#slowUntilUs
     const latencyUs = least + beyond + (isSlow ? this.#slowByUs : 0)
-    loop.onDisturbance?.({ node, resource: isSlow ? 'disk' : 'busy', untilUs: loop.nowUs + latencyUs })
-    if (kind === 'read') this.readUs += latencyUs
+    const untilUs = loop.nowUs + latencyUs
+    loop.onDisturbance?.({ node, resource: isSlow ? 'disk' : 'busy', untilUs })
+    if (kind === 'read' && untilUs > this.#readingUntilUs) {
+      this.readUs += untilUs - Math.max(loop.nowUs, this.#readingUntilUs)
+      this.#readingUntilUs = untilUs
+    }
     return latencyUs
   }
 

@@ -21,8 +21,6 @@ import { innerCheck, type Outcome } from '../invariant.ts'
 const QUORUM_SYNCS = 15
 /** The number of pending requests to remember. A request whose connection broke never gets a response. */
 const PENDING_MAX = 512
-/** The disk also reads for other requests, which must not excuse a long wait. */
-const READS_US_MAX = 30_000
 const FLUSHES_MAX = 32
 const ACKS_LEADER = 1
 
@@ -136,7 +134,7 @@ function checkResponse({ pending, logs, imageUs }: State, response: Response, mo
   // The quorum handles one event at a time, and some of them wait for the disk.
   const syncsUs = partitions[0] === METADATA_DIRECTORY ? QUORUM_SYNCS * node.options.syncUs : 0
   // A fetch reads its session's partitions one after another, including those that the response leaves out.
-  const readsUs = response.type === 'FetchResponse' ? Math.min(readAfterUs - readBeforeUs, READS_US_MAX) : 0
+  const readsUs = response.type === 'FetchResponse' ? readAfterUs - readBeforeUs : 0
   const momentUs = node.momentUs + syncsUs + readsUs
   const lateUs = doneUs - Math.max(beganUs, imageUs, ...readyUs)
   const [heldMs, allowedMs] = [Math.round((doneUs - beganUs) / 1000), Math.max(wait.allowedMs, 0)]

@@ -70,6 +70,20 @@ describe('L2: a fetch that waits', () => {
     expect(broker.violations).toEqual([])
   })
 
+  test.each([
+    [100_000, 0],
+    [50_000, 1],
+  ])('that takes 100 ms while its disk reads for %i µs has %i violations', (readUs, violations) => {
+    const broker = new TimedBroker()
+    broker.append({ at: 0 })
+    broker.pass(1000)
+    const reply = broker.asked(apis.fetch, request)
+    broker.pass(100)
+    Object.assign(broker.model.node(1).options.disk, { readUs })
+    reply(answer({ records: batch({ at: 0 }) }))
+    expect(broker.violations).toHaveLength(violations)
+  })
+
   test('may be answered late by a broker that was held up', () => {
     const broker = new TimedBroker()
     const reply = broker.asked(apis.fetch, request)
