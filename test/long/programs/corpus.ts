@@ -67,7 +67,9 @@ function writeCorpus(runs: readonly ProbedRun[]): void {
 const candidates = await Promise.all(Array.from({ length: candidateCount }, (_, at) => runSeed(FIRST_CANDIDATE + at)))
 const chosen = options.write ? selected(candidates, corpus.length, kindOf) : await Promise.all(corpus.map(runSeed))
 await build.close()
-if (options.write) writeCorpus(chosen)
+// A run that fails ends early, so it would look cheaper than it is.
+if (options.write && process.exitCode) print('The corpus is unchanged. Fix the failures, and choose it again.')
+else if (options.write) writeCorpus(chosen)
 
 const reached = reachedBy([...chosen, ...candidates])
 const unreached = join(options.out, 'unreached.txt')
