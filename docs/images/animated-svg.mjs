@@ -69,7 +69,8 @@ function visibilityOf({ first, shapes }, count, seconds) {
     [first + shapes.length, 'none'],
   ].filter(([at], index) => at < count && (index > 0 || first > 0))
   if (turns.length === 1) return ''
-  const [times, values] = [turns.map(([at]) => short(at / count, 4)), turns.map(([, value]) => value)]
+  const times = turns.map(([at]) => short(at / count, 4))
+  const values = turns.map(([, value]) => value)
   return `<animate attributeName="display" calcMode="discrete" dur="${seconds}" repeatCount="indefinite" keyTimes="${times.join(';')}" values="${values.join(';')}"/>`
 }
 

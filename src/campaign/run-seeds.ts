@@ -85,7 +85,8 @@ function runToCompare(plan: Plan, simulator: Simulator): Promise<RunResult> {
 /** Describes the first pair that differs. Both lists end with the verdict, so neither is a prefix of the other. */
 function differentValues(first: readonly Observation[], second: readonly Observation[]): string | undefined {
   const at = first.findIndex(({ name, value }, index) => name !== second[index]?.name || value !== second[index].value)
-  const [left, right] = [first[at], second[at]]
+  const left = first[at]
+  const right = second[at]
   if (left === undefined || right === undefined) return undefined
   let equal = 0
   while (equal < left.value.length && left.value[equal] === right.value[equal]) equal++

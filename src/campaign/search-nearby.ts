@@ -74,7 +74,8 @@ function variantOf(plan: Plan, attempt: number): Plan {
 /** Moves each fault in turn by +1, then by -1, +2, -2, … */
 function withOneFaultMoved(plan: Plan, round: number): Plan {
   const { faults } = plan
-  const [index, step] = [round % faults.length, Math.floor(round / faults.length)]
+  const index = round % faults.length
+  const step = Math.floor(round / faults.length)
   const by = (Math.floor(step / 2) + 1) * (step % 2 === 0 ? 1 : -1)
   return { ...plan, faults: faults.with(index, moved(faults[index]!, by, by)) }
 }
@@ -84,7 +85,8 @@ function withAllFaultsMoved(plan: Plan, draws: KeyedDraws, attempt: number): Pla
   const faults = plan.faults.map((fault) => {
     const draw = draws.of('search.shift', fault.id, attempt)
     const bits = draw.between(0, SHIFT_BITS, 0)
-    const [ms, occurrences] = [2 ** bits, bits >> 1]
+    const ms = 2 ** bits
+    const occurrences = bits >> 1
     return moved(fault, draw.between(-ms, ms, 1), draw.between(-occurrences, occurrences, 2))
   })
   return { ...plan, faults }

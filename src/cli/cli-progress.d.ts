@@ -8,6 +8,8 @@ declare module 'cli-progress' {
     readonly clearOnComplete?: boolean
     readonly stopOnComplete?: boolean
     readonly fps?: number
+    readonly noTTYOutput?: boolean
+    readonly notTTYSchedule?: number
   }
   export class SingleBar {
     constructor(options: SingleBarOptions)

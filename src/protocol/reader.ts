@@ -87,7 +87,8 @@ export class Reader {
   /** Any int64: a number if it is a safe integer, otherwise a bigint. */
   exactInt64(): number | bigint {
     const at = this.take(8)
-    const [upper, lower] = [this.word(at), this.word(at + 4) >>> 0]
+    const upper = this.word(at)
+    const lower = this.word(at + 4) >>> 0
     const value = upper * UPPER + lower
     return Number.isSafeInteger(value) ? value : (BigInt(upper) << 32n) + BigInt(lower)
   }

@@ -145,7 +145,8 @@ function drawWhisker(
   x: number,
 ): void {
   if (low === high) return
-  const [isCutAbove, isCutBelow] = [y(high) < top - 1, !(y(low) <= bottom + 1)]
+  const isCutAbove = y(high) < top - 1
+  const isCutBelow = !(y(low) <= bottom + 1)
   const [from, to] = [isCutBelow ? bottom : y(low), isCutAbove ? top : y(high)].map((at) => at.toFixed(1))
   const start = `M${x.toFixed(1)} ${from}`
   const path = `${isCutBelow ? `${start}m-3 -5l3 5l3 -5` : ''}${start}V${to}${isCutAbove ? 'm-3 5l3 -5l3 5' : ''}`
@@ -154,7 +155,8 @@ function drawWhisker(
 
 /** A circle, a square or a triangle, because not every reader can distinguish the colours. */
 function drawMark(group: Selection, x: number, y: number, { thing }: ChartSeries): Selection {
-  const [across, down] = [x.toFixed(1), y.toFixed(1)]
+  const across = x.toFixed(1)
+  const down = y.toFixed(1)
   const shapes = ['m-4 0a4 4 0 1 0 8 0a4 4 0 1 0 -8 0', 'm-4 -4h8v8h-8z', 'm0 -5l5 9h-10z']
   const mark = group.append('path').attr('d', `M${across} ${down}${shapes[thing % shapes.length]}`)
   return mark.attr('fill', 'currentColor').attr('stroke', 'currentColor').attr('stroke-width', 1.5)

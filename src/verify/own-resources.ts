@@ -140,7 +140,8 @@ export class OwnResources {
       const outcome = await this.#client.describeTopicConfigs([name])
       if (outcome.kind === 'failed' && ABSENT.has(outcome.error) && !isOverdue()) continue
       const configs = outcome.kind === 'ok' ? outcome.value[0]?.configs : undefined
-      const [minIsr, unclean] = [configs?.get(MIN_ISR), configs?.get('unclean.leader.election.enable')]
+      const minIsr = configs?.get(MIN_ISR)
+      const unclean = configs?.get('unclean.leader.election.enable')
       return {
         minInsyncReplicas: typeof minIsr === 'string' ? Number(minIsr) : null,
         uncleanLeaderElection: typeof unclean === 'string' ? unclean.toLowerCase() === 'true' : null,

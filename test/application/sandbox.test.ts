@@ -62,7 +62,9 @@ test('random numbers depend on the seed and the instance, and on nothing else', 
       "import { getRandomValues, randomBytes, randomInt } from 'node:crypto'; import { promisify } from 'node:util'"
     return (await runMain(body, { seed, head, process: 'count: 2,' })).logs
   }
-  const [first, other, again] = [await draw(1), await draw(2), await draw(1)]
+  const first = await draw(1)
+  const other = await draw(2)
+  const again = await draw(1)
   expect(again).toEqual(first)
   const values = [...first, ...other].flatMap((line) => line.split(' '))
   expect(new Set(values).size).toBe(4 * 7)

@@ -47,10 +47,18 @@ async function campaign(simulator: Simulator, count: number, events: readonly st
   const totals = fold.totals()
   return {
     ...totals,
-    ...{ from, mutant: null, twice: false, wasInterrupted: false, shrunk: undefined },
-    ...{ wallMs: performance.now() - startedMs, provenance: { command: '', node: '', machine: '' } },
+    from,
+    mutant: null,
+    twice: false,
+    wasInterrupted: false,
+    shrunk: undefined,
+    wallMs: performance.now() - startedMs,
+    provenance: { command: '', node: '', machine: '' },
     broken: totals.failures.map(({ seed, violations }) => ({
-      ...{ seed, mutant: null, violation: violations[0]!, plan: null },
+      seed,
+      mutant: null,
+      violation: violations[0]!,
+      plan: null,
     })),
   }
 }

@@ -138,7 +138,8 @@ test.each([
 
 test('a directory with a later format of quorum-state is refused, and left as it is', async () => {
   await stoppedNode('data')
-  const [state, log] = [path(`data/${METADATA}/quorum-state`), path(`data/${METADATA}/00000000000000000000.log`)]
+  const state = path(`data/${METADATA}/quorum-state`)
+  const log = path(`data/${METADATA}/00000000000000000000.log`)
   const theirs =
     '{"leaderId":1,"leaderEpoch":4,"votedId":1,"votedDirectoryId":"STEjZ9HOQ7uodPwLLyEs3g","data_version":2}'
   writeFileSync(state, theirs)
@@ -181,8 +182,14 @@ test('requests of a stale epoch are answered with that, and change nothing', asy
   await node.says(ready)
   const topics = <P>(partition: P) => [{ topicName: '__cluster_metadata', partitions: [partition] }]
   const vote = {
-    ...{ partitionIndex: 0, replicaEpoch: 0, replicaId: 2, replicaDirectoryId: ZERO_UUID },
-    ...{ voterDirectoryId: ZERO_UUID, lastOffsetEpoch: 0, lastOffset: 0, preVote: true },
+    partitionIndex: 0,
+    replicaEpoch: 0,
+    replicaId: 2,
+    replicaDirectoryId: ZERO_UUID,
+    voterDirectoryId: ZERO_UUID,
+    lastOffsetEpoch: 0,
+    lastOffset: 0,
+    preVote: true,
   }
   const voted = await ask(port, apis.vote, { clusterId: null, voterId: 1, topics: topics(vote) })
   const fenced = { errorCode: errorCode.FENCED_LEADER_EPOCH, leaderId: 1, leaderEpoch: 1 }

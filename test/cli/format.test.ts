@@ -10,7 +10,8 @@ const cluster = 'MkU3OEVBNTcwNTJENDM2Qg'
 test('a directory is formatted once, and says for whom', async () => {
   const args = ['format', '--dir', 'data', '--cluster-id', cluster, '--node-id', '3', '--release-version', '4.0']
   expect(await run(...args)).toMatchObject({
-    ...{ code: 0, stderr: '' },
+    code: 0,
+    stderr: '',
     stdout: expect.stringMatching(
       /^Formatted .*data for node 3 of cluster \S+ with metadata\.version=25, group\.version=1, transaction\.version=2\.\n$/,
     ),
@@ -40,7 +41,8 @@ test.each(['info', 'up'])('a file in the place of the directory is said to be on
 })
 
 test('an id of a cluster is another one each time, and a cluster can be made of it', async () => {
-  const [one, other] = [await run('random-uuid'), await run('random-uuid')]
+  const one = await run('random-uuid')
+  const other = await run('random-uuid')
   expect(one.stdout).toMatch(/^[\w][\w-]{21}\n$/)
   expect(other.stdout).not.toBe(one.stdout)
   expect(await run('format', '--dir', 'data', '-t', one.stdout.trim())).toMatchObject({ code: 0 })
@@ -66,7 +68,8 @@ test('a script for kafka-storage works: the file names the node and its director
   const formatted = await run('format', '--standalone', '-t', cluster, '-c', 'server.properties')
   expect(formatted).toMatchObject({ code: 0, stdout: expect.stringContaining(`${path('data')} for node 4 of cluster`) })
   expect(await run('format', '-t', cluster, '-c', 'server.properties', '--ignore-formatted')).toMatchObject({
-    ...{ code: 0, stdout: expect.stringContaining('already formatted') },
+    code: 0,
+    stdout: expect.stringContaining('already formatted'),
   })
   const info = await run('info', '-c', 'server.properties')
   expect(info).toMatchObject({ code: 0, stdout: expect.stringContaining(`cluster.id=${cluster}`) })
@@ -97,7 +100,8 @@ test('a dynamic quorum starts with its initial controllers, whose directory ids 
   writeFileSync(path('server.properties'), lines.join('\n'))
   const format = (...args: readonly string[]) =>
     run('format', '-t', cluster, '-c', 'server.properties', '--dir', 'data', ...args)
-  const [first, second] = ['1@localhost:9093:STEjZ9HOQ7uodPwLLyEs3g', '2@[::1]:9094:TTEjZ9HOQ7uodPwLLyEs3g']
+  const first = '1@localhost:9093:STEjZ9HOQ7uodPwLLyEs3g'
+  const second = '2@[::1]:9094:TTEjZ9HOQ7uodPwLLyEs3g'
   for (const [problem, ...args] of [
     ['needs --standalone or --initial-controllers'],
     ['ID@HOST:PORT:DIRECTORY_ID', '-I', '1@localhost:9093'],

@@ -25,7 +25,8 @@ afterEach(() => {
 
 /** Mounts a new file system; what is missing for that, where it cannot be done. */
 function mountImage(): string | undefined {
-  const [image, folder] = [path('disk.img'), path('disk')]
+  const image = path('disk.img')
+  const folder = path('disk')
   mkdirSync(folder)
   try {
     execFileSync('truncate', ['--size', String(IMAGE_BYTES), image])

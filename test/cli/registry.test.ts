@@ -36,7 +36,8 @@ test('samsa registry answers over HTTP until a signal ends it', async () => {
   expect(await ask('GET', '/subjects/shop%2Forders%20%C3%A9/versions/1')).toMatchObject({ body: { id: 1 } })
   expect(await ask('GET', '/subjects/%zz')).toMatchObject({ status: 400, body: { error_code: 400 } })
   expect(await ask('POST', '/subjects/a/versions', '{"sch')).toMatchObject({
-    ...{ status: 400, body: { message: expect.stringContaining('the body is not valid JSON') } },
+    status: 400,
+    body: { message: expect.stringContaining('the body is not valid JSON') },
   })
   expect(await ask('GET', '/schemas/ids/7')).toMatchObject({ status: 404, body: { error_code: 40403 } })
   expect(await ask('GET', '/schemas/ids/1/schema')).toMatchObject({ body: 'string' })

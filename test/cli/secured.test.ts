@@ -132,7 +132,8 @@ const authority = new CertificateAuthority('test')
 
 function stores(): readonly string[] {
   const { key, cert } = authority.issue({ commonName: 'node', hosts: ['127.0.0.1'] })
-  const [own, trusted] = [file('node.pem', key + cert), file('ca.pem', authority.certificate)]
+  const own = file('node.pem', key + cert)
+  const trusted = file('ca.pem', authority.certificate)
   return [`ssl.keystore.location=${own}`, `ssl.truststore.location=${trusted}`]
 }
 

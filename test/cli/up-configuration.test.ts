@@ -28,7 +28,8 @@ test('a broker takes its settings from a file and from variables, and has its to
 })
 
 test('the configuration that Apache Kafka comes with starts a broker on an empty directory', async () => {
-  const [port, controllerPort] = [await freePort(), await freePort()]
+  const port = await freePort()
+  const controllerPort = await freePort()
   const own = [
     ['9092', String(port)],
     ['9093', String(controllerPort)],
@@ -83,7 +84,8 @@ test('a node of a cluster waits for the brokers that its topics need, and ends a
       ...['up', '--node-id', String(id), '--dir', `data-${id}`, '--port', '0', '--controllers', controllers],
       ...['--cluster-id', 'MkU3OEVBNTcwNTJENDM2Qg', '--topic', 'orders:2:3'],
     ])
-  const [first, second] = [node(1), node(2)]
+  const first = node(1)
+  const second = node(2)
   for (const each of [first, second]) await saysOnError(each, /waiting for more brokers/)
   const { code, stdout } = await second.stop()
   expect([code, stdout]).toEqual([0, ''])

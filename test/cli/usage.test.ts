@@ -53,7 +53,8 @@ async function runAll(commands: readonly (readonly string[])[]): Promise<readonl
   const cwd = mkdtempSync(join(tmpdir(), 'samsa-cli-'))
   try {
     const output = await promisify(execFile)(process.execPath, [program, JSON.stringify(commands)], { cwd })
-    const [stdouts, stderrs] = [output.stdout.split('\f'), output.stderr.split('\f')]
+    const stdouts = output.stdout.split('\f')
+    const stderrs = output.stderr.split('\f')
     return commands.map((_, index) => {
       const [stdout, code] = stdouts[index]!.split('\v')
       return { code: Number(code), stdout: stdout!, stderr: stderrs[index]! }

@@ -30,8 +30,10 @@ async function startGuarded() {
       listeners: 'PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0',
       'sasl.enabled.mechanisms': 'PLAIN',
       'listener.name.sasl_plaintext.plain.sasl.jaas.config': `${LOGIN_MODULES.PLAIN} required user_admin="secret";`,
-      ...{ 'authorizer.class.name': STANDARD_AUTHORIZER, 'super.users': 'User:admin' },
-      ...{ 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' },
+      'authorizer.class.name': STANDARD_AUTHORIZER,
+      'super.users': 'User:admin',
+      'offsets.topic.num.partitions': '1',
+      'transaction.state.log.num.partitions': '1',
       'group.initial.rebalance.delay.ms': '0',
     },
   })

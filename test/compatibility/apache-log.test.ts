@@ -96,7 +96,8 @@ describe.skipIf(apacheKafka === undefined)(
         const home = folder()
         // The smallest segments that Apache's broker makes.
         const apache = await startApache(home, tests.afterwards, {
-          ...{ 'log.segment.bytes': '1048576', 'log.index.interval.bytes': '2000' },
+          'log.segment.bytes': '1048576',
+          'log.index.interval.bytes': '2000',
           'log.flush.offset.checkpoint.interval.ms': '100',
         })
 
@@ -138,7 +139,8 @@ async function write({ client }: Running): Promise<void> {
   await client.createTopics([
     { name: 'orders', numPartitions: 2, configs: { 'internal.segment.bytes': '8192', 'index.interval.bytes': '500' } },
     {
-      ...{ name: 'stamped', numPartitions: 1 },
+      name: 'stamped',
+      numPartitions: 1,
       configs: {
         'internal.segment.bytes': '8192',
         'index.interval.bytes': '0',

@@ -20,7 +20,8 @@ export interface ApacheBroker {
 export function apacheBrokersInTests(): (id: number, voters: string) => Promise<ApacheBroker> {
   const { folder, afterwards } = inTests()
   return async (id, voters) => {
-    const [port, other] = [await freePort(), await freePort()]
+    const port = await freePort()
+    const other = await freePort()
     const properties = writeProperties(folder(), id, { port, other }, voters)
     await output(apacheKafka!, ['storage', 'format', '-c', properties, '-t', CLUSTER_ID])
     const env = { ...process.env, KAFKA_LOG: 'INFO' }

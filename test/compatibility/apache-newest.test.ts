@@ -85,7 +85,8 @@ async function rawResponses(port: number): Promise<readonly unknown[]> {
 
 describe.skipIf(apacheKafka === undefined)('with Apache Kafka 4.4 (set SAMSA_APACHE_KAFKA)', () => {
   it('a directory with share state and dynamic voters moves to samsa and back through a snapshot and a compaction', async () => {
-    const [home, client] = [folder(), world(folder())]
+    const home = folder()
+    const client = world(folder())
     await format(dataIn(home), 'bootstrap.servers=127.0.0.1:19093', '--standalone')
     const apache = await startApache(home, afterwards, withDynamicVoters)
     expect(await shareRound(client, apache.port, 0)).toBe('m0; lag 6; 50000 ms; 0-5#1')

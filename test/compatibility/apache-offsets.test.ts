@@ -38,7 +38,9 @@ describe.skipIf(apacheKafka === undefined)(
         const { topicId } = await topicOf(first)
         const partitions = [{ partitionIndex: 1, committedOffset: 7, committedMetadata: 'a note' }]
         const committed = await ask(first, apis.offsetCommit, {
-          ...{ groupId: 'billing', memberId: '', topics: [{ topicId, partitions }] },
+          groupId: 'billing',
+          memberId: '',
+          topics: [{ topicId, partitions }],
         })
         expect(committed.topics[0]!.partitions[0]!.errorCode).toBe(0)
         await first.stop()

@@ -17,7 +17,8 @@ import { inTests } from './real-broker.ts'
 const { folder, world, start, afterwards } = inTests()
 const part = (entityType: string, entityName: string | null) => ({ entityType, entityName })
 const set = (key: string, value: number) => ({ key, value, remove: false })
-const [alice, app] = [part('user', 'alice'), part('client-id', 'app')]
+const alice = part('user', 'alice')
+const app = part('client-id', 'app')
 
 const entities = [
   ...[[], [alice], [app], [alice, app], [part('user', null), app], [part('client-id', null), alice]],

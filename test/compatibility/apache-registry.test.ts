@@ -14,7 +14,8 @@ test('Apache Kafka elects a registry’s writer and rejects a replaced one', asy
   const apache = await startApache(tests.folder(), tests.afterwards)
   const brokers = { bootstrap: [apache.address] }
   await expectLateWriteToBeRejected(brokers)
-  const [writer, other] = [await startInstance(brokers), await startInstance(brokers)]
+  const writer = await startInstance(brokers)
+  const other = await startInstance(brokers)
   expect(await other.ask('POST', 'subjects/c/versions', registration('long'))).toEqual({ id: 3 })
   await writer.registry.close()
   expect(await other.ask('POST', 'subjects/d/versions', registration('bytes'))).toEqual({ id: 4 })

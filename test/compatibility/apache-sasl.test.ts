@@ -136,7 +136,9 @@ describe.skipIf(apacheKafka === undefined)('with Apache Kafka (set SAMSA_APACHE_
       'SCRAM-SHA-512=[name=bob,password=other,salt="c2FsdA==",iterations=8192]',
       `SCRAM-SHA-256=[name=carol,saltedpassword=${'A'.repeat(43)}=,salt=c2FsdA==]`,
     ].flatMap((user) => ['--add-scram', user])
-    const [ours, theirs, file] = [folder(), folder(), join(folder(), 'server.properties')]
+    const ours = folder()
+    const theirs = folder()
+    const file = join(folder(), 'server.properties')
     const node = 'process.roles=controller\nnode.id=1\ncontroller.quorum.voters=1@127.0.0.1:9093\n'
     writeFileSync(
       file,

@@ -163,7 +163,8 @@ function foldedAt(directory: string): Map<number, string> {
   for (const name of logs.sort()) {
     const bytes = new Uint8Array(readFileSync(join(directory, METADATA, name)))
     for (let at = 0; at < bytes.length && batchBytes(bytes, at) > 12; at += batchBytes(bytes, at)) {
-      const [baseOffset, endOffset] = [batchBaseOffset(bytes, at), batchLastOffset(bytes, at) + 1]
+      const baseOffset = batchBaseOffset(bytes, at)
+      const endOffset = batchLastOffset(bytes, at) + 1
       const isControl = isControlBatch(bytes, at)
       const records = isControl ? [] : decodeRecords(bytes, at).map(({ value }) => decodeMetadataRecord(value!))
       image.apply({ baseOffset, endOffset, epoch: batchLeaderEpoch(bytes, at), records })
@@ -193,32 +194,70 @@ function everyKind(): readonly MetadataRecord[] {
   return [
     decoded({ type: 'FeatureLevelRecord', version: 0, name: 'metadata.version', featureLevel: 25 }),
     decoded({
-      ...{ type: 'RegisterBrokerRecord', version: 3, brokerId: 1, brokerEpoch: 7, incarnationId: topicIdOf(2) },
-      ...{ endPoints, features, rack: 'a', fenced: false, logDirs: [directoryOf(1)] },
+      type: 'RegisterBrokerRecord',
+      version: 3,
+      brokerId: 1,
+      brokerEpoch: 7,
+      incarnationId: topicIdOf(2),
+      endPoints,
+      features,
+      rack: 'a',
+      fenced: false,
+      logDirs: [directoryOf(1)],
     }),
     decoded({
-      ...{ type: 'RegisterControllerRecord', version: 0, controllerId: 1, incarnationId: topicIdOf(3) },
-      ...{ zkMigrationReady: false, endPoints, features },
+      type: 'RegisterControllerRecord',
+      version: 0,
+      controllerId: 1,
+      incarnationId: topicIdOf(3),
+      zkMigrationReady: false,
+      endPoints,
+      features,
     }),
     topicRecord('orders', id),
     partitionRecord(id, 0, [1, 2]),
     ...configRecords('orders', { 'retention.ms': '1' }),
     decoded({ type: 'ProducerIdsRecord', version: 0, brokerId: 1, brokerEpoch: 7, nextProducerId: 1000 }),
     decoded({
-      ...{ type: 'AccessControlEntryRecord', version: 0, id: topicIdOf(4), resourceType: 2, resourceName: 'orders' },
-      ...{ patternType: 3, principal: 'User:alice', host: '*', operation: 3, permissionType: 3 },
+      type: 'AccessControlEntryRecord',
+      version: 0,
+      id: topicIdOf(4),
+      resourceType: 2,
+      resourceName: 'orders',
+      patternType: 3,
+      principal: 'User:alice',
+      host: '*',
+      operation: 3,
+      permissionType: 3,
     }),
     decoded({
-      ...{ type: 'UserScramCredentialRecord', version: 0, name: 'alice', mechanism: 1, salt, storedKey: salt },
-      ...{ serverKey: salt, iterations: 4096 },
+      type: 'UserScramCredentialRecord',
+      version: 0,
+      name: 'alice',
+      mechanism: 1,
+      salt,
+      storedKey: salt,
+      serverKey: salt,
+      iterations: 4096,
     }),
     decoded({
-      ...{ type: 'ClientQuotaRecord', version: 0, entity: [{ entityType: 'user', entityName: null }] },
-      ...{ key: 'producer_byte_rate', value: 1.5, remove: false },
+      type: 'ClientQuotaRecord',
+      version: 0,
+      entity: [{ entityType: 'user', entityName: null }],
+      key: 'producer_byte_rate',
+      value: 1.5,
+      remove: false,
     }),
     decoded({
-      ...{ type: 'DelegationTokenRecord', version: 0, owner: 'User:alice', requester: 'User:alice', renewers: [] },
-      ...{ issueTimestamp: 1, maxTimestamp: 2, expirationTimestamp: 2, tokenId: 'token' },
+      type: 'DelegationTokenRecord',
+      version: 0,
+      owner: 'User:alice',
+      requester: 'User:alice',
+      renewers: [],
+      issueTimestamp: 1,
+      maxTimestamp: 2,
+      expirationTimestamp: 2,
+      tokenId: 'token',
     }),
   ]
 }

@@ -73,7 +73,8 @@ async function strike(broker: KilledBroker, loads: readonly Load[], options: Kil
 
 /** Waits until a client has more records acknowledged. @throws if that takes too long. */
 async function progress({ acknowledged }: Load): Promise<void> {
-  const [before, until] = [acknowledged.size, Date.now() + PROGRESS_TIMEOUT_MS]
+  const before = acknowledged.size
+  const until = Date.now() + PROGRESS_TIMEOUT_MS
   while (acknowledged.size < before + BETWEEN_KILLS) {
     if (Date.now() > until) throw new Error(`${acknowledged.size - before} records within a minute`)
     await pause(5)

@@ -80,7 +80,11 @@ export async function strikeCluster(options: ClusterKillsOptions): Promise<Clust
     'broker.heartbeat.interval.ms': String(sessionMs! / 5),
   }
   const cluster = await LocalCluster.prepare({
-    ...{ brokers, dir: join(folder, 'data'), host: '127.0.0.1', port: 0, set: sessionMs === undefined ? {} : session },
+    brokers,
+    dir: join(folder, 'data'),
+    host: '127.0.0.1',
+    port: 0,
+    set: sessionMs === undefined ? {} : session,
     onChange: () => undefined,
     onLine: (broker, line) => tellLog(`${broker}: ${line}`),
   })

@@ -55,8 +55,13 @@ const CATCH_UP_MS = 180_000
 export async function killGroups(options: GroupKillsOptions): Promise<GroupKillsReport> {
   const { folder, members, count = 3, partitions, blows, everyMs, tell = () => undefined } = options
   const cluster = await LocalCluster.prepare({
-    ...{ brokers: 3, dir: join(folder, 'data'), host: '127.0.0.1', port: 0, set: SETTINGS },
-    ...{ onChange: () => undefined, onLine: () => undefined },
+    brokers: 3,
+    dir: join(folder, 'data'),
+    host: '127.0.0.1',
+    port: 0,
+    set: SETTINGS,
+    onChange: () => undefined,
+    onLine: () => undefined,
   })
   const groups = members.map((name) => new Group(name, cluster.bootstrap))
   const killAll = (): void => {

@@ -70,7 +70,9 @@ describe.skipIf(kafkaJs === undefined)(`with kafkajs (${INSTALL})`, () => {
       const directory = folder()
       const running = await start(directory)
       await running.client.createTopics([{ name: 'orders', numPartitions: PARTITIONS }])
-      const [first, second, third]: [string[], string[], string[]] = [[], [], []]
+      const first: string[] = []
+      const second: string[] = []
+      const third: string[] = []
       const one = await member(running, first)
       const other = await member(running, second)
       await expect.poll(() => group(running), PATIENCE).toBe('Stable 2')

@@ -30,7 +30,8 @@ describe.skipIf(apacheKafka === undefined)(
       const broker = await Broker.start(life, {
         listen: { host: '127.0.0.1', port: 0 },
         settings: {
-          ...{ 'process.roles': 'broker', 'node.id': String(ID) },
+          'process.roles': 'broker',
+          'node.id': String(ID),
           'controller.quorum.voters': `1@127.0.0.1:${apache.port + 1000}`,
         },
         onLogLine: (_level, message) => lines.push(message),

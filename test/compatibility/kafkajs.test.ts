@@ -136,7 +136,8 @@ describe.skipIf(kafkaJs === undefined)(`with kafkajs (${INSTALL})`, () => {
       })
       expect(await admin.fetchTopicOffsets('orders')).toContainEqual({ partition: 1, offset: '3', high: '3', low: '0' })
       expect(await admin.fetchTopicOffsetsByTimestamp('orders', nowMs - 2500)).toContainEqual({
-        ...{ partition: 1, offset: '1' },
+        partition: 1,
+        offset: '1',
       })
       await admin.alterConfigs({
         validateOnly: false,
@@ -149,7 +150,9 @@ describe.skipIf(kafkaJs === undefined)(`with kafkajs (${INSTALL})`, () => {
       }
       await expect.poll(retention).toBe('3600000')
       expect(await admin.describeCluster()).toMatchObject({
-        ...{ clusterId: broker.clusterId, controller: 1, brokers: [{ nodeId: 1 }] },
+        clusterId: broker.clusterId,
+        controller: 1,
+        brokers: [{ nodeId: 1 }],
       })
       await admin.deleteTopics({ topics: ['orders'] })
       await expect.poll(() => admin.listTopics()).toEqual([])

@@ -144,8 +144,13 @@ async function startLibrdkafka({ bootstrap, topic, partitions, requestTimeoutMs 
   const producer = new rdKafka!.Producer(
     {
       ...(requestTimeoutMs === undefined ? {} : { 'socket.timeout.ms': requestTimeoutMs }),
-      ...{ 'metadata.broker.list': bootstrap, 'client.id': 'librdkafka', 'enable.idempotence': true, dr_cb: true },
-      ...{ 'linger.ms': 5, 'reconnect.backoff.ms': 20, 'reconnect.backoff.max.ms': 100 },
+      'metadata.broker.list': bootstrap,
+      'client.id': 'librdkafka',
+      'enable.idempotence': true,
+      dr_cb: true,
+      'linger.ms': 5,
+      'reconnect.backoff.ms': 20,
+      'reconnect.backoff.max.ms': 100,
     },
     {
       ...(requestTimeoutMs === undefined ? {} : { 'request.timeout.ms': requestTimeoutMs }),

@@ -43,7 +43,10 @@ async function producing(
 async function consuming<T>(address: string, act: (consumer: RdConsumer) => Promise<T>): Promise<T> {
   const consumer = new rdKafka!.KafkaConsumer(
     {
-      ...{ 'metadata.broker.list': address, 'group.id': 'none', 'enable.auto.commit': false, 'check.crcs': true },
+      'metadata.broker.list': address,
+      'group.id': 'none',
+      'enable.auto.commit': false,
+      'check.crcs': true,
       'enable.auto.offset.store': false,
     },
     {},

@@ -74,7 +74,8 @@ describe.skipIf(kafkaJs === undefined)(`with kafkajs (${INSTALL})`, () => {
     'a member of the new protocol joins its group, shares the topic, and leaves everything to it again',
     async () => {
       const running = await start(folder())
-      const [first, second]: [string[], string[]] = [[], []]
+      const first: string[] = []
+      const second: string[] = []
       const classic = await classicMember(running, first)
       await expect.poll(() => group(running), PATIENCE).toBe('Stable 4')
       const leave = newMember(running, second)

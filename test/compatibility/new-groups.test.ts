@@ -77,7 +77,9 @@ describe.skipIf(apacheKafka === undefined)(
         await running.client.createTopics([{ name: 'orders', numPartitions: PARTITIONS }])
         const tool = (...args: string[]): Promise<string> =>
           output(apacheKafka!, ['consumer-groups', '--bootstrap-server', running.address, ...args])
-        const [first, second, third]: [string[], string[], string[]] = [[], [], []]
+        const first: string[] = []
+        const second: string[] = []
+        const third: string[] = []
         const one = member(running.address, first)
         const other = member(running.address, second)
         const state = async () => (await tool('--describe', '--group', 'shop', '--state')).match(/uniform +(\w+) +(\d)/)

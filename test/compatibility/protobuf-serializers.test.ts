@@ -29,7 +29,9 @@ function file(name: string, source: string, content: object) {
 }
 
 const field = (name: string, number: number, type: string, more: object = {}) => ({
-  ...{ name, number, label: 'LABEL_OPTIONAL' },
+  name,
+  number,
+  label: 'LABEL_OPTIONAL',
   ...(type.startsWith('.') ? { type: 'TYPE_MESSAGE', typeName: type } : { type: `TYPE_${type}` }),
   ...more,
 })

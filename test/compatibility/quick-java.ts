@@ -49,7 +49,8 @@ async function makeArchive(): Promise<void> {
   try {
     mkdirSync(cache, { recursive: true })
     const made = `${archive}.${process.pid}`
-    const [port, controllerPort] = [await freePort(), await freePort()]
+    const port = await freePort()
+    const controllerPort = await freePort()
     const properties = writeProperties(home, port, controllerPort)
     const env = { _JAVA_OPTIONS: `${QUICK} -XX:ArchiveClassesAtExit=${made}` }
     await output(apacheKafka!, ['run', program, properties, `127.0.0.1:${port}`, CLUSTER_ID], { env })

@@ -66,7 +66,8 @@ test.for([
   await using cluster = await startCluster()
   const startRegistry = async (): Promise<string> =>
     (await start(['registry', '--port', '0', '--bootstrap', cluster.bootstrap.join()]).says(/ready (\S+)/))[1]!
-  const [writer, forwarder] = [await startRegistry(), await startRegistry()]
+  const writer = await startRegistry()
+  const forwarder = await startRegistry()
   const options = { input: JSON.stringify(steps), env: { no_proxy: '127.0.0.1' }, timeoutMs: 240_000 }
   const printed = await output(interpreter, [path(`programs/${program}`), forwarder, writer], options)
   expect(JSON.parse(printed)).toEqual(

@@ -20,9 +20,15 @@ describe.each(worlds)('a broker $name', ({ serve }) => {
     return peer
   }
   const fetch = (topic: string, wait: { readonly maxWaitMs: number; readonly minBytes: number }) => ({
-    ...{ replicaId: -1, maxBytes: 50_000_000, isolationLevel: 0, sessionId: 0, sessionEpoch: -1, ...wait },
+    replicaId: -1,
+    maxBytes: 50_000_000,
+    isolationLevel: 0,
+    sessionId: 0,
+    sessionEpoch: -1,
+    ...wait,
     topics: [{ topic, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 50_000_000 }] }],
-    ...{ forgottenTopicsData: [], rackId: '' },
+    forgottenTopicsData: [],
+    rackId: '',
   })
   const createTopic = async (): Promise<RawPeer> => {
     const peer = served.connect()
@@ -37,7 +43,9 @@ describe.each(worlds)('a broker $name', ({ serve }) => {
     const before = peer.answers
     for (let sent = 0; sent < count; sent++) {
       peer.ask(apis.produce, 7, {
-        ...{ transactionalId: null, acks: 1, timeoutMs: 1000 },
+        transactionalId: null,
+        acks: 1,
+        timeoutMs: 1000,
         topicData: [{ name: 't', partitionData: [{ index: 0, records }] }],
       })
     }
@@ -46,7 +54,8 @@ describe.each(worlds)('a broker $name', ({ serve }) => {
 
   it('serves max.connections; the next waits until one of them leaves, and those beyond the backlog are reset', async () => {
     served = await serve({ 'max.connections': '2', 'socket.listen.backlog.size': '1' })
-    const [first, second] = [greeting(), greeting()]
+    const first = greeting()
+    const second = greeting()
     await answered(first, second)
     const waiting = greeting()
     await served.settle()
@@ -71,7 +80,8 @@ describe.each(worlds)('a broker $name', ({ serve }) => {
 
   it('reads no request while those that are held fill queued.max.request.bytes, and then goes on', async () => {
     served = await serve({ 'queued.max.request.bytes': '1000000', 'socket.request.max.bytes': '1000000' })
-    const [healthy, glutton] = [greeting(), served.connect()]
+    const healthy = greeting()
+    const glutton = served.connect()
     await answered(healthy)
     const long = new Uint8Array(600_000)
     new DataView(long.buffer).setInt32(0, 990_000)
@@ -129,7 +139,8 @@ describe.each(worlds)('a broker $name', ({ serve }) => {
 
   it('resets a connection on which no request came for connections.max.idle.ms', async () => {
     served = await serve({ 'connections.max.idle.ms': '300' })
-    const [silent, greeted] = [served.connect(), greeting()]
+    const silent = served.connect()
+    const greeted = greeting()
     await served.until('an end', () => silent.isOver && greeted.isOver)
     expect(greeted.answers).toBe(1)
   })

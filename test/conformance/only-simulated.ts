@@ -261,7 +261,8 @@ export const onlySimulated: readonly OnlySimulated[] = [
     reason: 'setting the clock of the machine that runs the tests would disturb others',
     show: async (arm) => {
       const world = arm.world()
-      const [wallMs, monotonicUs] = [world.clock.wallMs(), world.clock.monotonicUs()]
+      const wallMs = world.clock.wallMs()
+      const monotonicUs = world.clock.monotonicUs()
       let firedUs = 0
       world.clock.setTimer(5000, () => {
         firedUs = world.clock.monotonicUs()

@@ -28,7 +28,8 @@ export function randomSuite(kind: ArmKind): void {
     })
 
     it('two machines, and two lives of one, draw different numbers', () => {
-      const [a, b] = [arm.world('a'), arm.world('b')]
+      const a = arm.world('a')
+      const b = arm.world('b')
       const drawn = [drawBytes(a.random, 16), drawBytes(b.random, 16)]
       arm.kill(a)
       drawn.push(drawBytes(arm.world('a').random, 16))

@@ -39,7 +39,8 @@ async function serveReally(settings: Settings): Promise<ServedBroker> {
   const onLogLine = (_level: unknown, line: string): void => void lines.push(line)
   const broker = await Broker.start(world, { listen: { host: '127.0.0.1', port: 0 }, settings, onLogLine })
   return {
-    ...{ broker, lines },
+    broker,
+    lines,
     connect: () => new RawPeer(world, broker.address),
     until: async (what, condition) => {
       const from = performance.now()
@@ -65,7 +66,8 @@ async function serveSimulated(settings: Settings): Promise<ServedBroker> {
   const broker = await machine.run(Broker.start(machine.world, options))
   const other = machine.machines.addNode({ id: 2, hostName: 'node-2' }).startProcess()
   return {
-    ...{ broker, lines },
+    broker,
+    lines,
     connect: () => new RawPeer(other, broker.address),
     until: async (what, condition) => {
       const endUs = loop.nowUs + 60_000_000

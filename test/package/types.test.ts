@@ -33,8 +33,14 @@ test.for([
   ['esnext', 'bundler', ['uses-matchers.ts'], ['node'], true],
 ] as const)('modules %s, resolution %s: %s compile', async ([module, moduleResolution, files, types, skipLibCheck]) => {
   const compilerOptions = {
-    ...{ module, moduleResolution, skipLibCheck, noEmit: true, strict: true, target: 'es2022' },
-    ...{ lib: ['es2023', 'esnext.disposable'], types },
+    module,
+    moduleResolution,
+    skipLibCheck,
+    noEmit: true,
+    strict: true,
+    target: 'es2022',
+    lib: ['es2023', 'esnext.disposable'],
+    types,
     ...(moduleResolution === 'node10' ? { ignoreDeprecations: '6.0' } : {}),
   }
   const config = join(folder, `tsconfig.${moduleResolution}.${files[0]}.json`)

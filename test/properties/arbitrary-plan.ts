@@ -50,8 +50,10 @@ function neighbours(plan: Plan): fc.Arbitrary<Plan> {
         }),
       })
       .map(({ network, disk, ...changes }) => ({
-        ...{ ...plan, ...changes },
-        ...{ network: { ...plan.network, ...network }, disk: { ...plan.disk, ...disk } },
+        ...plan,
+        ...changes,
+        network: { ...plan.network, ...network },
+        disk: { ...plan.disk, ...disk },
       }))
   return fc.noShrink(fc.constantFrom(2, 4, 30)).chain(neighbour)
 }

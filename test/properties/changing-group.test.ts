@@ -22,7 +22,8 @@ const optionsOf = (isNew: boolean, isCooperative: boolean): Options =>
   isNew
     ? { protocol: 'consumer' }
     : {
-        ...{ heartbeatIntervalMs: 200, sessionTimeoutMs: 6000 },
+        heartbeatIntervalMs: 200,
+        sessionTimeoutMs: 6000,
         assignors: [isCooperative ? 'cooperative-sticky' : 'range'],
       }
 

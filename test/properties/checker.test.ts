@@ -38,7 +38,10 @@ class Model {
   readonly #flushed = new Map<Key, number>(keys.map((key) => [key, 0]))
   readonly #late: Token<'send'>[] = []
   readonly #clients: Client[] = [0, 1, 2, 3].map((process) => ({
-    ...{ process, idempotent: process % 2 === 0, send: undefined, poll: undefined },
+    process,
+    idempotent: process % 2 === 0,
+    send: undefined,
+    poll: undefined,
     positions: new Map<Key, number>(keys.map((key) => [key, 0])),
   }))
   #values = 0
@@ -366,7 +369,8 @@ describe('one lie in a history of a correct log', () => {
     )
     lie(
       (history, [left, right]) => {
-        const [a, b] = [left as PolledRecord, right as PolledRecord]
+        const a = left as PolledRecord
+        const b = right as PolledRecord
         return exchange(history, { ...a, offset: b.offset }, { ...b, offset: a.offset })
       },
       (findings) => expect(anomaliesOf(findings)).toContain('inconsistent-offsets'),

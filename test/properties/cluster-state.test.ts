@@ -36,23 +36,41 @@ const record: fc.Arbitrary<MetadataRecord> = fc.oneof(
   fc.tuple(few, few).map(([brokerId, epoch]): MetadataRecord => registration(brokerId, epoch)),
   fc.tuple(few, few).map(
     ([brokerId, brokerEpoch]): MetadataRecord => ({
-      ...{ type: 'UnregisterBrokerRecord', version: 0, brokerId, brokerEpoch },
+      type: 'UnregisterBrokerRecord',
+      version: 0,
+      brokerId,
+      brokerEpoch,
     }),
   ),
   fc.tuple(few, few, fc.integer({ min: -1, max: 1 })).map(
     ([brokerId, brokerEpoch, fenced]): MetadataRecord => ({
-      ...{ type: 'BrokerRegistrationChangeRecord', version: 0, brokerId, brokerEpoch, fenced },
-      ...{ inControlledShutdown: 0, logDirs: [], cordonedLogDirs: null },
+      type: 'BrokerRegistrationChangeRecord',
+      version: 0,
+      brokerId,
+      brokerEpoch,
+      fenced,
+      inControlledShutdown: 0,
+      logDirs: [],
+      cordonedLogDirs: null,
     }),
   ),
   fc.tuple(few, few, fc.option(fc.constantFrom('1', '2'))).map(
     ([name, key, value]): MetadataRecord => ({
-      ...{ type: 'ConfigRecord', version: 0, resourceType: 2, resourceName: `t${name}`, name: `k${key}`, value },
+      type: 'ConfigRecord',
+      version: 0,
+      resourceType: 2,
+      resourceName: `t${name}`,
+      name: `k${key}`,
+      value,
     }),
   ),
   fc.nat(9).map(
     (next): MetadataRecord => ({
-      ...{ type: 'ProducerIdsRecord', version: 0, brokerId: 0, brokerEpoch: 0, nextProducerId: next * 1000 },
+      type: 'ProducerIdsRecord',
+      version: 0,
+      brokerId: 0,
+      brokerEpoch: 0,
+      nextProducerId: next * 1000,
     }),
   ),
   fc.constantFrom<MetadataRecord>(
@@ -76,17 +94,15 @@ function topic(id: number, name: string): MetadataRecord {
 
 function registration(brokerId: number, brokerEpoch: number): MetadataRecord {
   return registerBrokerRecord({
-    ...{
-      brokerId,
-      brokerEpoch,
-      incarnationId: uuidOf(brokerEpoch),
-      endPoints: [],
-      features: [],
-      rack: null,
-      logDirs: [],
-      cordonedLogDirs: null,
-    },
-    ...{ fenced: true, inControlledShutdown: false },
+    brokerId,
+    brokerEpoch,
+    incarnationId: uuidOf(brokerEpoch),
+    endPoints: [],
+    features: [],
+    rack: null,
+    logDirs: [],
+    fenced: true,
+    inControlledShutdown: false,
   })
 }
 

@@ -127,7 +127,8 @@ class CompactionRun {
     const isTransactional = producer >= FIRST_TRANSACTIONAL
     const of = producer === 0 ? {} : { producerId: producer, producerEpoch: 0, baseSequence, isTransactional }
     const inputs = records.map(({ key, value, timestamp }) => ({
-      ...{ timestamp, key: Uint8Array.of(0, 0, 0, key) },
+      timestamp,
+      key: Uint8Array.of(0, 0, 0, key),
       value: value === null ? null : new Uint8Array(value).fill(value),
     }))
     const batch = encodeBatch({ baseOffset: 0, records: inputs, ...of }, simCodecs.crc32c)

@@ -259,8 +259,17 @@ export class ConsumerGroupModel {
 
   #named({ id, instanceId }: ModelConsumer, memberEpoch: number): Heartbeat {
     return {
-      ...{ memberId: id, memberEpoch, instanceId, rackId: null, clientId: 'c', clientHost: '/h' },
-      ...{ rebalanceTimeoutMs: -1, topics: null, pattern: null, assignor: null, owned: null },
+      memberId: id,
+      memberEpoch,
+      instanceId,
+      rackId: null,
+      clientId: 'c',
+      clientHost: '/h',
+      rebalanceTimeoutMs: -1,
+      topics: null,
+      pattern: null,
+      assignor: null,
+      owned: null,
     }
   }
 

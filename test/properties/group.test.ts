@@ -5,8 +5,18 @@ import { BrokenGroupLaw } from './group-laws.ts'
 import { type GroupAct, type GroupActKind, GroupModel, type GroupModelOptions } from './group-model.ts'
 
 const WEIGHTS: Readonly<Record<GroupActKind, number>> = {
-  ...{ goOn: 40, loseAnswer: 2, restart: 2, leave: 1, commit: 6, commitAsBefore: 4, wake: 2, goOnAsBefore: 20 },
-  ...{ commitRecord: 12, giveUpRecord: 1, failOver: 1, passTime: 12 },
+  goOn: 40,
+  loseAnswer: 2,
+  restart: 2,
+  leave: 1,
+  commit: 6,
+  commitAsBefore: 4,
+  wake: 2,
+  goOnAsBefore: 20,
+  commitRecord: 12,
+  giveUpRecord: 1,
+  failOver: 1,
+  passTime: 12,
 }
 const KINDS = Object.entries(WEIGHTS).flatMap(([kind, weight]) =>
   Array<GroupActKind>(weight).fill(kind as GroupActKind),

@@ -227,7 +227,8 @@ function verifyIndexes(segment: Segment, batches: readonly ModelBatch[], interva
   const offsets: { keys: number[]; values: number[] } = { keys: [], values: [] }
   const due: number[] = []
   const maxima = new Map<number, number>()
-  let [position, max] = [0, -1]
+  let position = 0
+  let max = -1
   for (const { bytes, header } of batches) {
     if (header.maxTimestamp > max) maxima.set(header.maxTimestamp, header.lastOffset)
     max = Math.max(max, header.maxTimestamp)

@@ -97,9 +97,15 @@ function partitionChange(topic: LiveTopic, value: number): MetadataRecord {
 
 function registration(brokerId: number, brokerEpoch: number, value: number): MetadataRecord {
   return decoded({
-    ...{ type: 'RegisterBrokerRecord', version: 3, brokerId, brokerEpoch, incarnationId: topicIdOf(value) },
+    type: 'RegisterBrokerRecord',
+    version: 3,
+    brokerId,
+    brokerEpoch,
+    incarnationId: topicIdOf(value),
     endPoints: [{ name: 'PLAINTEXT', host: `host-${value}`, port: value, securityProtocol: 0 }],
-    ...{ features: [], rack: value % 2 === 0 ? null : 'rack', logDirs: [directoryOf(brokerId)] },
+    features: [],
+    rack: value % 2 === 0 ? null : 'rack',
+    logDirs: [directoryOf(brokerId)],
   })
 }
 

@@ -9,8 +9,10 @@ const broker = fc.constantFrom(...BROKERS)
 const replicas = fc.uniqueArray(broker, { minLength: 1, maxLength: 3 })
 
 const setup: fc.Arbitrary<Setup> = fc.record({
-  ...{ replicas, minInSync: fc.integer({ min: 1, max: 3 }) },
-  ...{ tracksEligible: fc.boolean(), mayBeUnclean: fc.boolean() },
+  replicas,
+  minInSync: fc.integer({ min: 1, max: 3 }),
+  tracksEligible: fc.boolean(),
+  mayBeUnclean: fc.boolean(),
 })
 
 const ofBroker = fc.tuple(
@@ -103,7 +105,8 @@ describe('a partition, whatever becomes of its brokers', () => {
     ['every process is taken to have stopped cleanly', { wasStoppedCleanly: () => true }],
   ])('would lose some where %s', (_what, broken) => {
     const found = fc.check(fc.property(setup, steps, losesNothing({ ...controllerRules, ...broken })), {
-      ...{ numRuns: 20_000, seed: 1 },
+      numRuns: 20_000,
+      seed: 1,
     })
     expect(found.failed).toBe(true)
   })

@@ -156,7 +156,10 @@ export class PartitionModel {
     const { tracksEligible, mayBeUnclean } = this.#setup
     const before = this.partition
     const around = {
-      ...{ rules: this.#rules, minInSync: this.#minInSync, tracksEligible, directoryOf },
+      rules: this.#rules,
+      minInSync: this.#minInSync,
+      tracksEligible,
+      directoryOf,
       mayLead: (id: number) => this.#serving.has(id),
     }
     const change = changeTowards(before, { election: mayBeUnclean ? 'unclean' : 'online', ...goal }, around)

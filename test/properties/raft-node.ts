@@ -185,7 +185,9 @@ export class ModelNode {
 
   #run(): void {
     while (this.#pending === undefined && this.#events.length > 0) {
-      const [state, event, around] = [this.state!, this.#events.shift()!, this.#surroundings()]
+      const state = this.state!
+      const event = this.#events.shift()!
+      const around = this.#surroundings()
       const next = step(state, event, around)
       checkStep(state, event, next, around)
       this.#take(next)

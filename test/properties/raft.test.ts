@@ -7,8 +7,22 @@ import { type Act, type ActKind, type ModelOptions, RaftModel } from './raft-mod
 import type { ModelNode } from './raft-node.ts'
 
 const WEIGHTS: Readonly<Record<ActKind, number>> = {
-  ...{ deliver: 20, settle: 10, write: 6, flush: 4, append: 6, timeout: 8, pause: 3 },
-  ...{ lose: 2, repeat: 1, crash: 2, reboot: 2, start: 5, coup: 4, partition: 2, heal: 2, resign: 1 },
+  deliver: 20,
+  settle: 10,
+  write: 6,
+  flush: 4,
+  append: 6,
+  timeout: 8,
+  pause: 3,
+  lose: 2,
+  repeat: 1,
+  crash: 2,
+  reboot: 2,
+  start: 5,
+  coup: 4,
+  partition: 2,
+  heal: 2,
+  resign: 1,
 }
 const KINDS = Object.entries(WEIGHTS).flatMap(([kind, weight]) => Array<ActKind>(weight).fill(kind as ActKind))
 const LIMIT_US = 60_000

@@ -16,11 +16,19 @@ export function throughputOf(
 ): ThroughputResult {
   const batchBytes = shape.batchBytes ?? baseShape.batchBytes
   return {
-    ...{ target, shape: { ...baseShape, ...shape }, acks: 'all', partitions: 4, producers: 4 },
-    ...{ recordsPerBatch: Math.max(1, batchBytes >> 10), compressionRatio: 1, residentBytes: undefined },
+    target,
+    shape: { ...baseShape, ...shape },
+    acks: 'all',
+    partitions: 4,
+    producers: 4,
+    recordsPerBatch: Math.max(1, batchBytes >> 10),
+    compressionRatio: 1,
+    residentBytes: undefined,
     produceRecords: summaryOf(megabytes.map((each) => each * 1_000)),
     produceBytes: summaryOf(megabytes.map((each) => each * 1e6)),
-    ...{ consumeRecords: undefined, consumeBytes: undefined, consumeCpuSecondsPerGigabyte: undefined },
+    consumeRecords: undefined,
+    consumeBytes: undefined,
+    consumeCpuSecondsPerGigabyte: undefined,
     cpuSecondsPerGigabyte: summaryOf(megabytes.map(() => 2)),
     cpuMicrosecondsPerBatch: summaryOf(megabytes.map(() => (target === 'minimal path' ? 20 : 50))),
     ...others,
@@ -35,29 +43,40 @@ export function openLoopOf(
 ): OpenLoopResult {
   const figures = { samples: 50, meanUs: 900, maxUs: 9_000, percentiles }
   return {
-    ...{ target: 'samsa', shape: baseShape, acks: 'all', offeredPerSecond, keptUp },
+    target: 'samsa',
+    shape: baseShape,
+    acks: 'all',
+    offeredPerSecond,
+    keptUp,
     answeredPerSecond: summaryOf([offeredPerSecond]),
-    ...{ publish: figures, endToEnd: figures, delay: figures },
+    publish: figures,
+    endToEnd: figures,
+    delay: figures,
   }
 }
 
 export function benchmarkOf(parts: Partial<ClusterBenchmark> = {}): ClusterBenchmark {
   return {
-    ...{
-      version: 1,
-      command: 'npx --no-install samsa bench --quick',
-      startedMs: 0,
-      tookMs: 9_000,
-      wasInterrupted: false,
-    },
+    version: 1,
+    command: 'npx --no-install samsa bench --quick',
+    startedMs: 0,
+    tookMs: 9_000,
+    wasInterrupted: false,
     machine: {
-      ...{ machine: 'Abacus <9000>, 2 cores', memoryBytes: 2 ** 34, node: 'v20.20.2', loadBefore: 9.5, loadAfter: 8 },
+      machine: 'Abacus <9000>, 2 cores',
+      memoryBytes: 2 ** 34,
+      node: 'v20.20.2',
+      loadBefore: 9.5,
+      loadAfter: 8,
       disk: { syncs: 50, medianUs: 220, p95Us: 1_200 },
     },
     settings: usualSettings,
     targets: ['samsa'],
     throughput: [throughputOf('samsa', [300, 310, 290]), throughputOf('minimal path', [900, 900, 900])],
-    ...{ tail: [], latency: [], ratios: [], failures: [] },
+    tail: [],
+    latency: [],
+    ratios: [],
+    failures: [],
     ...parts,
   }
 }

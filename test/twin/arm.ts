@@ -64,7 +64,9 @@ export class Arm {
     this.#broker = broker
     this.#connection = connection
     this.#user = new UserConnection(usersPort(broker.port), `${names.prefix}u`)
-    const [topicIds, producerIds, sessionIds] = [this.#topicIds, this.#producerIds, this.#sessionIds]
+    const topicIds = this.#topicIds
+    const producerIds = this.#producerIds
+    const sessionIds = this.#sessionIds
     const { logDirectory } = broker
     const transactionalProducers = new TransactionalProducers()
     this.known = { ...names, topicIds, producerIds, sessionIds, logDirectory, transactionalProducers }

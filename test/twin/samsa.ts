@@ -26,7 +26,10 @@ export async function startSamsa(more?: MoreSettings): Promise<RunningBroker> {
   const settings = { ...SETTINGS, ...listenersAt(port), ...more?.(port) }
   const logDirectory = '/logs'
   const broker = await Broker.start(world, {
-    ...{ listen: { host: '127.0.0.1', port }, clusterId: CLUSTER_ID, settings, logDirectoryPath: logDirectory },
+    listen: { host: '127.0.0.1', port },
+    clusterId: CLUSTER_ID,
+    settings,
+    logDirectoryPath: logDirectory,
   })
   const stop = async (): Promise<void> => {
     await broker.stop()

@@ -77,7 +77,8 @@ const anyRequest = (only: readonly ApiName[]): fc.Arbitrary<DrawnRequest> =>
   fc.oneof(...only.map((api) => ({ weight: WEIGHTS[api] ?? 1, arbitrary: requestOf(api) })))
 
 const firstTopic: fc.Arbitrary<DrawnRequest> = plainTopic.map((topic) => ({
-  ...{ api: 'createTopics', version: apis.createTopics.versions.max },
+  api: 'createTopics',
+  version: apis.createTopics.versions.max,
   body: { topics: [topic], timeoutMs: 5_000, validateOnly: false },
 }))
 

@@ -18,17 +18,21 @@ export async function stateOf(arm: Arm): Promise<unknown> {
     resources: names.map((resourceName) => ({ resourceType: TOPIC, resourceName, configurationKeys: null })),
     includeSynonyms: true,
   })
-  const [earliest, latest] = [await offsets(arm, topics, EARLIEST), await offsets(arm, topics, LATEST)]
+  const earliest = await offsets(arm, topics, EARLIEST)
+  const latest = await offsets(arm, topics, LATEST)
   const start = (topic: string, partition: number): number => {
     const found = earliest.find(({ name }) => name === topic)?.partitions
     return found?.find(({ partitionIndex }) => partitionIndex === partition)?.offset ?? 0
   }
   const fetch = {
-    ...{ maxWaitMs: 0, minBytes: 0 },
+    maxWaitMs: 0,
+    minBytes: 0,
     topics: topics.map(({ name, partitions }) => ({
       topic: name!,
       partitions: partitions.map(({ partitionIndex: partition }) => ({
-        ...{ partition, fetchOffset: start(name!, partition), partitionMaxBytes: 1_048_576 },
+        partition,
+        fetchOffset: start(name!, partition),
+        partitionMaxBytes: 1_048_576,
       })),
     })),
   }

@@ -34,7 +34,8 @@ const NEW_PROTOCOL: Protocol = {
 
 const OPENING: readonly DrawnRequest[] = [
   {
-    ...{ api: 'createTopics', version: apis.createTopics.versions.max },
+    api: 'createTopics',
+    version: apis.createTopics.versions.max,
     body: { topics: [{ name: '~a', numPartitions: 2, replicationFactor: 1 }], timeoutMs: 30_000 },
   },
   { api: 'initProducerId', version: 0, body: { transactionalId: '~x', transactionTimeoutMs: 120_000 } },

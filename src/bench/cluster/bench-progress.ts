@@ -36,7 +36,8 @@ export class BenchProgress {
   /** Reports the start of a run. Returns false if the benchmark was interrupted. */
   step(label: string): boolean {
     if (this.isInterrupted) return false
-    const [nowMs, done] = [performance.now(), this.#done++]
+    const nowMs = performance.now()
+    const done = this.#done++
     if (this.#phase === 'warming up') this.#planned++
     const fitting = this.#endMs === undefined ? 0 : (done * (this.#endMs - this.#beganMs)) / (nowMs - this.#beganMs)
     const total = fitting > 0 ? Math.round(fitting) : this.#planned

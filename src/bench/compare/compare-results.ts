@@ -61,7 +61,8 @@ export function compareResults(
   thresholdPercent: number,
 ): Comparison {
   const intervals = new RatioIntervals()
-  const [beforeByKey, afterByKey] = [byKey(before), byKey(after)]
+  const beforeByKey = byKey(before)
+  const afterByKey = byKey(after)
   const isCompared = (figure: Figure): boolean => figure.isExpected || afterByKey.has(keyOf(figure))
   const pairs = [...beforeByKey.values()]
     .filter(isCompared)
@@ -119,7 +120,8 @@ function pooledRatioOf(before: PooledValue, after: PooledValue): Interval {
   if (before.bounds === undefined || after.bounds === undefined) {
     return { median, low: median / before.noiseFactor, high: median * before.noiseFactor, confidence: 0 }
   }
-  const [low, high] = [divide(after.bounds[0], before.bounds[1]), divide(after.bounds[1], before.bounds[0])]
+  const low = divide(after.bounds[0], before.bounds[1])
+  const high = divide(after.bounds[1], before.bounds[0])
   return { median, low, high, confidence: 0.95 }
 }
 

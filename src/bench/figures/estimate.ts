@@ -26,7 +26,8 @@ const CORRELATION_MAX = 0.7
 /** `runs` are in the order of their rounds. If there are too few, or one is zero, the confidence is 0 and the ends are the range. */
 export function estimateOf(runs: readonly number[]): Interval {
   assert(runs.length > 0, 'an estimate needs at least one run')
-  const [least, most] = [Math.min(...runs), Math.max(...runs)]
+  const least = Math.min(...runs)
+  const most = Math.max(...runs)
   if (least <= 0) return { median: meanOf(runs), low: least, high: most, confidence: 0 }
   const logs = runs.map(Math.log)
   const cut = Math.floor(logs.length / TRIMMED_ONE_IN)

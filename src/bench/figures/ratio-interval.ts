@@ -29,7 +29,8 @@ export class RatioIntervals {
     const cut = this.#cuts.get(sizes)
     if (cut === undefined) return undefined
     const ratios = after.flatMap((value) => before.map((base) => value / base)).sort((a, b) => a - b)
-    const [low, high] = [ratios[cut.count]!, ratios.at(-1 - cut.count)!]
+    const low = ratios[cut.count]!
+    const high = ratios.at(-1 - cut.count)!
     return { median: medianOf(ratios), low, high, confidence: cut.confidence }
   }
 }
@@ -37,7 +38,8 @@ export class RatioIntervals {
 function cutFor(m: number, n: number): Cut | undefined {
   const ways = orderings(m, n)
   const all = ways.reduce((sum, each) => sum + each)
-  let [count, outside] = [-1, 0n]
+  let count = -1
+  let outside = 0n
   while ((outside + ways[count + 1]!) * TAIL_ONE_IN <= all) outside += ways[++count]!
   return count < 0 ? undefined : { count, confidence: 1 - (2 * Number(outside)) / Number(all) }
 }

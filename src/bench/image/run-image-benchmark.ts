@@ -131,7 +131,8 @@ function figuresOf(runs: readonly ImageRun[], step: ImageStep): StepFigures {
 
 /** The growth from the smallest size to the largest, between runs of the same round. */
 function growthOf(points: readonly Point[]): readonly Growth[] {
-  const [first, last] = [points[0], points.at(-1)]
+  const first = points[0]
+  const last = points.at(-1)
   if (first === undefined || last === undefined || first === last) return []
   const rounds = Math.min(first.runs.length, last.runs.length)
   if (rounds === 0) return []

@@ -24,7 +24,8 @@ const SAVING_MIN = 0.1
 /** The client has taken `values` in order, starting again after the last. Rejects if the topic has anything else. */
 export async function auditTopic(world: World, job: AuditJob, values: readonly Uint8Array[]): Promise<AuditOutcome> {
   const endOffsets = await endsOf(world, job)
-  let [digest, plainBytes] = [0, 0]
+  let digest = 0
+  let plainBytes = 0
   let problem: string | undefined
   const { tally } = await readEverything(world, { ...job, kind: 'read', endOffsets, measureMs: 0 }, (batch) => {
     try {

@@ -42,7 +42,8 @@ export async function commitInTurn(
   }
   try {
     await Promise.all(producers.map((producer, partition) => commitFor(job.warmUpMs, producer, partition)))
-    const [before, stopwatch] = [sent, new Stopwatch(world.clock)]
+    const before = sent
+    const stopwatch = new Stopwatch(world.clock)
     await Promise.all(producers.map((producer, partition) => commitFor(job.measureMs, producer, partition)))
     const elapsed = stopwatch.stop()
     await readCommitted(client, job, sent)

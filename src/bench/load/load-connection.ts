@@ -146,7 +146,8 @@ export function dealtPartitions(leaders: readonly Address[], producers: number):
   const groups = [...byLeader.values()]
   return Array.from({ length: Math.max(producers, groups.length) }, (_, producer) => {
     const own = groups[producer % groups.length]!
-    const [place, siblings] = [Math.floor(producer / groups.length), Math.ceil(producers / groups.length)]
+    const place = Math.floor(producer / groups.length)
+    const siblings = Math.ceil(producers / groups.length)
     const dealt = own.filter((_partition, at) => at % siblings === place)
     return dealt.length > 0 ? dealt : [own[place % own.length]!]
   })

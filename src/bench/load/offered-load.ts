@@ -125,7 +125,8 @@ class OpenLoop {
     const { clock } = this.#world
     const { recordsPerSecond, lingerMs, warmUpMs } = this.#job
     while (this.#nextRecord < this.#endRecord) {
-      const [batch, first] = [this.#pool[this.#nextBatch % this.#pool.length]!, this.#nextRecord]
+      const batch = this.#pool[this.#nextBatch % this.#pool.length]!
+      const first = this.#nextRecord
       const lastUs = this.#dueUs(first + batch.records - 1)
       const isFull = batch.records < recordsInLinger(recordsPerSecond, lingerMs)
       const sendUs = isFull ? lastUs : Math.max(lastUs, this.#dueUs(first) + Math.round(lingerMs * 1_000))

@@ -51,7 +51,8 @@ export function recommendations(benchmark: ClusterBenchmark): readonly Recommend
 /** The advice as one sentence: the tightest budget and the most generous one. */
 export function adviceSentence(benchmark: ClusterBenchmark): string | undefined {
   const all = recommendations(benchmark)
-  const [first, last] = [all[0], all.at(-1)]
+  const first = all[0]
+  const last = all.at(-1)
   if (first === undefined || last === undefined) return undefined
   const choice = ({ result: { shape } }: Setting, size = batchesOf) =>
     `${size(shape.batchBytes)} with ${codecName(shape.codec)}`

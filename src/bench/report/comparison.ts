@@ -49,7 +49,8 @@ export function comparisonLines(
 ): readonly string[] {
   const figures = measures.flatMap((measure) => measure.figures)
   const count = (wanted: Change): number => figures.filter(({ change }) => change === wanted).length
-  const [regressions, open] = [figures.filter(isRegression).length, figures.filter(isUndecided)]
+  const regressions = figures.filter(isRegression).length
+  const open = figures.filter(isUndecided)
   const headline = regressions === 0 ? 'No proven regression' : counted(regressions, 'regression')
   const lines = [
     ...aligned([TITLES, ...measures.flatMap(({ name, figures }) => figures.map((figure) => cellsOf(name, figure)))]),

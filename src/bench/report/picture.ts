@@ -18,7 +18,8 @@ export function benchPicture(benchmark: ClusterBenchmark, draw: DrawValues): str
   if (question === undefined) return undefined
   const { panels, unit, answer } = question
   const panelWidth = Math.max(PANEL_WIDTH_MIN, Math.floor(WIDTH_MIN / panels.length))
-  const [width, height] = [panelWidth * panels.length, HEAD_HEIGHT + PANEL_HEIGHT]
+  const width = panelWidth * panels.length
+  const height = HEAD_HEIGHT + PANEL_HEIGHT
   const legend = legendOf(question).map((series, index) => {
     const mark = `<tspan class="${thingClass(series.thing)}" dx="${index === 0 ? 0 : 18}" fill="currentColor">${series.mark}</tspan>`
     return `${mark} ${escapeHtml(series.name)}`

@@ -37,7 +37,8 @@ export function runSustained(options: SustainedOptions): Promise<SustainedResult
       )
     }
     const collected: Collected = { runs: [], curves: [] }
-    const [notes, failures] = [[...options.notes], [] as string[]]
+    const notes = [...options.notes]
+    const failures = [] as string[]
     for (const target of targets) {
       if (signal.aborted) break
       const fail = (error: unknown) => void failures.push(`${target.name}: ${messageOf(error)}`)

@@ -34,9 +34,11 @@ export function sharesOf(
   prefix: string,
 ): readonly Share[] {
   const total = workload.topics * workload.partitionsPerTopic
-  const [first, end] = [cut(total, index - 1, count), cut(total, index, count)]
+  const first = cut(total, index - 1, count)
+  const end = cut(total, index, count)
   return Array.from({ length: jobs }, (_, job) => {
-    const [from, to] = [first + cut(end - first, job, jobs), first + cut(end - first, job + 1, jobs)]
+    const from = first + cut(end - first, job, jobs)
+    const to = first + cut(end - first, job + 1, jobs)
     const part = (whole: number): number => cut(whole, to, total) - cut(whole, from, total)
     return {
       topics: topicsOf(workload, from, to, prefix),
@@ -51,7 +53,8 @@ function topicsOf(workload: Workload, from: number, to: number, prefix: string):
   const size = workload.partitionsPerTopic
   const topics: TopicShare[] = []
   for (let topic = Math.floor(from / size); topic * size < to; topic++) {
-    const [first, end] = [Math.max(0, from - topic * size), Math.min(size, to - topic * size)]
+    const first = Math.max(0, from - topic * size)
+    const end = Math.min(size, to - topic * size)
     const part = (whole: number): number => Math.max(1, cut(whole, end, size) - cut(whole, first, size))
     const name = `${prefix}-${topic}-${first}`
     topics.push({

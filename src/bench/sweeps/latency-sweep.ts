@@ -60,7 +60,8 @@ export function batchingSweep(session: BenchSession): Sweep<BatchingResult> {
   const cells = settings.lingerMs.flatMap((lingerMs) =>
     settings.batchBytes.map((batchBytes) => {
       const offer = { ...pointWith(session, batchBytes), recordsPerSecond: settings.recordsPerSecond, lingerMs }
-      const [fitting, due] = [recordsPerBatch(offer.shape), recordsInLinger(offer.recordsPerSecond, lingerMs)]
+      const fitting = recordsPerBatch(offer.shape)
+      const due = recordsInLinger(offer.recordsPerSecond, lingerMs)
       const isFull = fitting < due
       const key = lingerMs === 0 || fitting === 1 ? 'one record' : isFull ? `${fitting} records` : `${lingerMs} ms`
       const run = (target: Target) => runOffer(session, target, offer, `latency, batches of ${key}`)

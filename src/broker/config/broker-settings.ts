@@ -83,12 +83,14 @@ export class BrokerSettings {
   #conflicts(isValid: (name: BrokerSettingName) => boolean): readonly SettingProblem[] {
     const messages: string[] = []
     const shown = (name: BrokerSettingName): string => `${name}=${this.value(name)}`
-    const [queued, longest] = ['queued.max.request.bytes', 'socket.request.max.bytes'] as const
+    const queued = 'queued.max.request.bytes'
+    const longest = 'socket.request.max.bytes'
     if (isValid(longest) && this.value(queued) > 0 && this.value(queued) < this.value(longest)) {
       messages.push(`${shown(queued)} is less than ${shown(longest)}, so the largest request would not fit`)
     }
     for (const type of ['consumer', 'share'] as const) {
-      const [interval, session] = [`group.${type}.heartbeat.interval.ms`, `group.${type}.session.timeout.ms`] as const
+      const interval = `group.${type}.heartbeat.interval.ms` as const
+      const session = `group.${type}.session.timeout.ms` as const
       if (isValid(interval) && isValid(session) && this.value(interval) >= this.value(session)) {
         messages.push(
           `${shown(interval)} must be less than ${shown(session)}, or members expire between two heartbeats`,

@@ -88,7 +88,8 @@ function resolvePlace(
   }
   if (settings.value('authorizer.class.name') !== '') {
     const controllerNames = controllerListenerNames(settings)
-    const [superUsers, earlyListeners] = [settings.value('super.users'), settings.value('early.start.listeners')]
+    const superUsers = settings.value('super.users')
+    const earlyListeners = settings.value('early.start.listeners')
     const listeners = [...given.broker.map(({ name }) => name), ...controllerNames]
     const quorumListener = place.isController && voters.size !== 1 ? controllerNames[0] : undefined
     checkAuthorizer({ superUsers, earlyListeners, listeners, quorumListener }, report)

@@ -63,7 +63,8 @@ export function protocolsOf(
   const messages: string[] = []
   for (const part of settings.value(setting).replace(/,$/, '').split(',')) {
     const colon = part.lastIndexOf(':')
-    const [name, written] = [part.slice(0, colon).trim(), part.slice(colon + 1).trim()]
+    const name = part.slice(0, colon).trim()
+    const written = part.slice(colon + 1).trim()
     const protocol = PROTOCOLS.find((known) => known === written.toUpperCase())
     if (colon < 1) messages.push(`${part || 'an empty entry'} is not of the form NAME:PROTOCOL`)
     else if (protocol === undefined) messages.push(`there is no protocol ${written}; use ${PROTOCOLS.join(', ')}`)

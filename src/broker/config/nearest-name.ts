@@ -8,14 +8,18 @@ export function nearestName(name: string, names: Iterable<string>): string | und
   for (const candidate of names) {
     if (Math.abs(candidate.length - name.length) >= least) continue
     const edits = editDistance(name, candidate)
-    if (edits < least) [least, nearest] = [edits, candidate]
+    if (edits < least) {
+      least = edits
+      nearest = candidate
+    }
   }
   return nearest
 }
 
 /** The optimal string alignment distance: insertions, deletions, substitutions, and swaps of adjacent letters. */
 function editDistance(a: string, b: string): number {
-  let [before, row] = [[] as number[], Array.from({ length: b.length + 1 }, (_, index) => index)]
+  let before = [] as number[]
+  let row = Array.from({ length: b.length + 1 }, (_, index) => index)
   for (let i = 1; i <= a.length; i++) {
     const next = [i]
     for (let j = 1; j <= b.length; j++) {
@@ -24,7 +28,8 @@ function editDistance(a: string, b: string): number {
       const edits = Math.min(row[j - 1]! + (isSame ? 0 : 1), row[j]! + 1, next[j - 1]! + 1)
       next.push(isSwapped ? Math.min(edits, before[j - 2]! + 1) : edits)
     }
-    ;[before, row] = [row, next]
+    before = row
+    row = next
   }
   return row[b.length]!
 }

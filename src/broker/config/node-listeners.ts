@@ -66,7 +66,8 @@ export function nodeListeners(
   report: ReportProblem,
 ): NodeListeners | undefined {
   const controllerNames = controllerListenerNames(settings)
-  const [isGiven, isAdvertised] = [settings.isSet('listeners'), settings.isSet('advertised.listeners')]
+  const isGiven = settings.isSet('listeners')
+  const isAdvertised = settings.isSet('advertised.listeners')
   const endpoints = isGiven ? endpointsIn(settings, 'listeners', report) : roles.isBroker ? [listenerAt(listen)] : []
   const listed = isAdvertised ? endpointsIn(settings, 'advertised.listeners', report) : []
   const protocols = protocolsOf(settings, controllerNames, endpoints ?? [], report)

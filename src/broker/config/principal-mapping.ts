@@ -35,7 +35,8 @@ function ruleOf(pattern: string, replacement: string, letterCase: string): Princ
   if (javaOnly !== undefined) return `${javaOnly} in the pattern ${pattern} is not supported`
   const source = pattern.replace(/^(\^?)\(\?i\)/, '$1')
   const flags = source === pattern ? '' : 'i'
-  let [everywhere, whole] = [/$^/, /$^/]
+  let everywhere = /$^/
+  let whole = /$^/
   try {
     everywhere = new RegExp(source, `g${flags}`)
     whole = new RegExp(`^(?:${source})$`, flags)

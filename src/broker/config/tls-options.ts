@@ -19,7 +19,8 @@ export function tlsOptionsOf(read: (name: TlsSettingName) => string): TlsOptions
   const given = (name: TlsSettingName): string | undefined => read(name) || undefined
   const list = (name: TlsSettingName) => given(name)?.split(/\s*,\s*/)
   const store = (kind: 'keystore' | 'truststore'): TlsStore | undefined => {
-    const [location, password] = [given(`ssl.${kind}.location`), given(`ssl.${kind}.password`)]
+    const location = given(`ssl.${kind}.location`)
+    const password = given(`ssl.${kind}.password`)
     return location === undefined ? undefined : { location, ...(password === undefined ? {} : { password }) }
   }
   const options = {

@@ -187,7 +187,8 @@ export class ClusterState {
   /** Asserts that the indexes agree with the metadata. `isCommitted` says whether all applied records are committed. */
   check(isCommitted: boolean): void {
     assert(!isCommitted || this.isInTransaction || this.#undo.isEmpty, 'a committed change keeps no undo action')
-    const [brokers, topics] = [[...this.brokers()], [...this.topics()]]
+    const brokers = [...this.brokers()]
+    const topics = [...this.topics()]
     const registrations = [...this.#registrationOffsets.values()].length
     assert(registrations === brokers.length, 'exactly the registered brokers have the offset of a registration')
     const alike = [...this.#collisions.values()]

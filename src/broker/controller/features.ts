@@ -128,7 +128,8 @@ function silentProblem(state: ClusterState, voters: readonly number[]): string |
 function firstProblem(level: number, feature: string, supporters: readonly Supporter[]): string | undefined {
   for (const [who, features] of supporters) {
     const range = features.find(({ name }) => name === feature)
-    const [min, max] = [range?.minSupportedVersion ?? 0, range?.maxSupportedVersion ?? 0]
+    const min = range?.minSupportedVersion ?? 0
+    const max = range?.maxSupportedVersion ?? 0
     const problem = supportProblem(level, who, { min, max })
     if (problem !== undefined) return problem
   }

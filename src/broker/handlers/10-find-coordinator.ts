@@ -67,7 +67,8 @@ function coordinatorOf(
 /** The key is `group:topic id:partition`, and the group may contain colons. */
 function shareCoordinatorOf({ image, shareCoordinator }: Services, listener: string, key: string): Coordinator {
   const [, groupId = '', topic = '', index] = /^(.*):([^:]{22}):([+-]?\d{1,10})$/s.exec(key) ?? []
-  const [topicId, partition] = [parseUuid(topic), Number(index)]
+  const topicId = parseUuid(topic)
+  const partition = Number(index)
   if (groupId.trim() === '' || topicId === undefined || partition !== (partition | 0))
     return nobody(errorCode.INVALID_REQUEST)
   return located(image, listener, shareCoordinator.topic.leaderOf(shareStateId({ groupId, topicId, partition })))

@@ -58,7 +58,8 @@ function noProtocol(apiVersion: number): '' | null {
 }
 
 function isSessionAllowed({ settings }: Services, timeoutMs: number): boolean {
-  const [min, max] = [settings.value('group.min.session.timeout.ms'), settings.value('group.max.session.timeout.ms')]
+  const min = settings.value('group.min.session.timeout.ms')
+  const max = settings.value('group.max.session.timeout.ms')
   return timeoutMs >= min && timeoutMs <= max
 }
 

@@ -51,7 +51,8 @@ export function parseEpochCheckpoint(bytes: Uint8Array): EpochEntry[] | undefine
   if (entries === undefined) return undefined
   const epochs: EpochEntry[] = []
   for (const words of entries) {
-    const [epoch, startOffset] = [countOf(words[0]), countOf(words[1])]
+    const epoch = countOf(words[0])
+    const startOffset = countOf(words[1])
     if (epoch === undefined || startOffset === undefined) return undefined
     const before = epochs.at(-1)
     if (before !== undefined && (before.epoch >= epoch || before.startOffset > startOffset)) return undefined

@@ -168,7 +168,8 @@ export class MetadataImage {
   /** Returns a view that later updates do not change. Costs one reference per topic, broker and resource. */
   freeze(): FrozenImage {
     const state = this.#state.freeze()
-    const [endOffset, epoch] = [this.#endOffset, this.#epoch]
+    const endOffset = this.#endOffset
+    const epoch = this.#epoch
     return { endOffset, epoch, hash: state.hash, records: () => recordsOfState(state) }
   }
 

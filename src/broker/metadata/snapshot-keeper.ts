@@ -133,7 +133,9 @@ export class SnapshotKeeper {
 
   #take(): void {
     const { world, observer, rules, directory, quorum, image } = this.#options
-    const [bytes, records, lastUs] = [this.#bytesSince, this.#recordsSince, this.#lastUs]
+    const bytes = this.#bytesSince
+    const records = this.#recordsSince
+    const lastUs = this.#lastUs
     assert(!this.#isWriting, 'one snapshot is written at a time')
     observer.enter('writing-snapshot')
     this.#isWriting = true

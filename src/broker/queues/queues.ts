@@ -134,7 +134,8 @@ export class Queues {
   }
 
   #forget(share: SharePartition): void {
-    const [ofGroup, ofPartition] = [this.#byGroup.get(share.group)!, this.#byPartition.get(share.partition)!]
+    const ofGroup = this.#byGroup.get(share.group)!
+    const ofPartition = this.#byPartition.get(share.partition)!
     ofGroup.delete(share.partition)
     ofPartition.delete(share)
     if (ofGroup.size === 0) this.#byGroup.delete(share.group)

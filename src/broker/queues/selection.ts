@@ -67,9 +67,11 @@ export class Selection {
   choose({ offset, batches, aborted }: ReadBatches): Uint8Array {
     const isAborted = abortedTest(this.#rules.skipsAborted ? aborted : [])
     let next = Math.max(offset, this.#inFlight.startOffset)
-    let [from, to] = [0, 0]
+    let from = 0
+    let to = 0
     for (let at = 0; at < batches.length; at += batchBytes(batches, at)) {
-      const [first, last] = [Math.max(batchBaseOffset(batches, at), next), batchLastOffset(batches, at)]
+      const first = Math.max(batchBaseOffset(batches, at), next)
+      const last = batchLastOffset(batches, at)
       if (last < first) continue
       if (first > next) this.#skip(next, first - 1)
       if (first >= this.#offsetLimit || this.#count >= Math.min(this.#countMax, this.#demand.maxRecords)) break

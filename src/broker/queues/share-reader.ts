@@ -76,7 +76,8 @@ export class ShareReader {
 
   /** Updates the estimates, and returns the offset after the batches. */
   #measure(batches: Uint8Array): number {
-    let [offsets, endOffset] = [0, 0]
+    let offsets = 0
+    let endOffset = 0
     this.#batchBytesMax = 0
     for (let at = 0; at < batches.length; at += batchBytes(batches, at)) {
       endOffset = batchLastOffset(batches, at) + 1

@@ -31,7 +31,9 @@ export async function readQuorumState(world: World): Promise<ElectionState | und
   if (isId(version, 2)) {
     throw new DirectoryError(laterQuorumAdvice(`${METADATA_DIRECTORY}/${FILE} has the unknown data_version ${version}`))
   }
-  const [epoch, leaderId, votedId] = [fields?.['leaderEpoch'], fields?.['leaderId'], fields?.['votedId']]
+  const epoch = fields?.['leaderEpoch']
+  const leaderId = fields?.['leaderId']
+  const votedId = fields?.['votedId']
   if (!isId(epoch, 0) || !isId(leaderId, -1) || !isId(votedId ?? -1, -1)) {
     throw new DirectoryError(
       `${METADATA_DIRECTORY}/${FILE} cannot be read; without it this voter could vote twice in one epoch: restore it or rebuild the node`,

@@ -121,7 +121,8 @@ export class StepRunner {
 
   /** Runs the step for an event. The queue must be held. */
   step(event: RaftEvent): void {
-    const [state, around] = [this.#state!, this.#surroundings()]
+    const state = this.#state!
+    const around = this.#surroundings()
     if (event.type === 'snapshot-loaded' || event.type === 'snapshot-given-up') this.#downloadTurn = undefined
     const next = step(state, event, around)
     if (this.#options.node.world.checksState) checkStep(state, event, next, around)

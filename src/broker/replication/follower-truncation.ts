@@ -46,7 +46,8 @@ export class FollowerTruncation {
   /** Starts the truncation, and calls `done` in a later event with what has waited for it. */
   start(truncation: Truncation, done: (postponed: Readonly<Postponed>) => void): void {
     assert(!this.isInProgress, 'only one truncation runs at a time')
-    const [log, { clock, promises, observer }] = [this.#log, this.#services]
+    const log = this.#log
+    const { clock, promises, observer } = this.#services
     const postponed: Postponed = {}
     this.#postponed = postponed
     observer.enter('truncating', { partition: log.directory })

@@ -51,7 +51,8 @@ export class PartitionLeader {
 
   /** Applies metadata that names this broker as the leader. */
   lead(assignment: Assignment): void {
-    const [state, { nodeId, clock, rules }] = [this.#state, this.#around]
+    const state = this.#state
+    const { nodeId, clock, rules } = this.#around
     const { role } = state
     const term = () => ({ nodeId, epochStart: this.#log.endOffset, nowUs: clock.monotonicUs() })
     if (role.kind === 'follower') {
@@ -195,7 +196,9 @@ export class PartitionLeader {
 
   /** Called when a leader has adopted an ISR. */
   #isrChanged(): void {
-    const [role, partition, { observer }] = [this.#state.role, this.#log.directory, this.#around]
+    const role = this.#state.role
+    const partition = this.#log.directory
+    const { observer } = this.#around
     assert(role.kind === 'leader', 'only a leader has an ISR')
     if (observer.watching) {
       observer.tell({

@@ -161,7 +161,8 @@ export class Partition {
 
   /** Asserts what must hold between the fields at the end of a step. */
   check(): void {
-    const [{ role, highWatermark }, { startOffset, endOffset }] = [this.#state, this.log]
+    const { role, highWatermark } = this.#state
+    const { startOffset, endOffset } = this.log
     if (this.asFollower.isTruncating) return assert(role.kind === 'follower', 'a leader does not truncate its log')
     assert(startOffset <= highWatermark && highWatermark <= endOffset, 'the high watermark is in the log')
     if (role.kind !== 'leader') return assert(role.leaderId !== this.#around.nodeId, 'a replica does not follow itself')

@@ -45,7 +45,9 @@ function merged(
   rules: Rules,
 ): StateBatch[] {
   const result: StateBatch[] = []
-  let [olderAt, newerAt, offset] = [0, 0, startOffset]
+  let olderAt = 0
+  let newerAt = 0
+  let offset = startOffset
   for (;;) {
     olderAt = indexReaching(older, olderAt, offset)
     newerAt = indexReaching(newer, newerAt, offset)

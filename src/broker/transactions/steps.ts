@@ -76,7 +76,10 @@ export function initProducer(state: TransactionState | undefined, request: InitR
       lastProducerEpoch,
       timeoutMs,
       partitions: new Map(),
-      ...{ startMs: NONE, updatedMs: context.nowMs, protocol: state?.protocol ?? 0, nextProducerId: NONE },
+      startMs: NONE,
+      updatedMs: context.nowMs,
+      protocol: state?.protocol ?? 0,
+      nextProducerId: NONE,
       previousProducerId: state === undefined ? NONE : previousIdOf(state, producerId, producerEpoch),
     }
     return { next, reply: success(next) }
@@ -112,7 +115,10 @@ export function addPartitions(
   if (isOpen && containsAll(state.partitions, request.partitions)) return { reply }
   const next: TransactionState = {
     ...state,
-    ...{ status: 'Ongoing', previousProducerId: NONE, updatedMs: nowMs, protocol: request.protocol },
+    status: 'Ongoing',
+    previousProducerId: NONE,
+    updatedMs: nowMs,
+    protocol: request.protocol,
     partitions: mergedPartitions([...state.partitions, ...request.partitions]),
     startMs: isOpen ? state.startMs : nowMs,
   }

@@ -20,7 +20,8 @@ import { type SavedResult, savedResult } from './result-file.ts'
 
 /** @throws {CommandError} if nothing can be compared, so that such a comparison never passes. */
 export function compare(beforePath: string, afterPath: string, options: CompareOptions): ExitCode {
-  const [before, after] = [savedResult(beforePath, options.target), savedResult(afterPath, options.target)]
+  const before = savedResult(beforePath, options.target)
+  const after = savedResult(afterPath, options.target)
   const comparison = compareResults(figuresOf(before, after), figuresOf(after, before), options.threshold)
   const failures = newFailures(before, after)
   const figures = comparison.measures.flatMap((measure) => measure.figures)
@@ -108,7 +109,8 @@ function doubtsOf({ measures, thresholdPercent }: Comparison, required: readonly
 
 function warnings(before: SavedResult, after: SavedResult): readonly string[] {
   const differing = (what: string, textOf: (benchmark: SavedResult['benchmark']) => string) => {
-    const [first, second] = [textOf(before.benchmark), textOf(after.benchmark)]
+    const first = textOf(before.benchmark)
+    const second = textOf(after.benchmark)
     return first === second ? [] : [`${what}: ${first}; ${second}`]
   }
   const others = before.benchmark.targets.filter(

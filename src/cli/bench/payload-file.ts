@@ -37,7 +37,8 @@ const BINARY_SHARE_MAX = 0.005
 export function readPayload(path: string): Payload {
   if (isFolder(path)) return readPayloadFolder(path)
   const bytes = readFileStart(path, POOL_BYTES, ADVICE)
-  const [text, isCut] = [textOf(path, bytes), bytes.length === POOL_BYTES]
+  const text = textOf(path, bytes)
+  const isCut = bytes.length === POOL_BYTES
   const records = documentRecords(path, text, isCut) ?? lineRecords(path, text, isCut)
   if (records.length === 0) throw wrongUsage(`${path} has no records; ${ADVICE}`)
   const values = records.map((record) => Buffer.from(record, 'latin1'))

@@ -42,7 +42,8 @@ function fields(checks: Readonly<Record<string, Check>>): Check {
 
 const amount = must('a number, 0 or more', (value) => Number.isFinite(value) && (value as number) >= 0)
 const summary = fields({ runs: listOf(amount, ROUNDS_MAX) })
-const [codec, acks] = [oneOf(...COMPRESSIONS), oneOf('1', 'all')]
+const codec = oneOf(...COMPRESSIONS)
+const acks = oneOf('1', 'all')
 const shape = fields({ codec, batchBytes: integer(0), recordBytes: integer(0) })
 const rowsOf = (checks: Readonly<Record<string, Check>>) => listOf(fields(checks), ROWS_MAX)
 const values = (check: Check) => listOf(check, SETTING_VALUES_MAX)

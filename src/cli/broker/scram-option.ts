@@ -31,7 +31,8 @@ function parseUser(value: string): ScramUser | string {
   if (matches.map(([whole]) => whole).join('') !== list || [...fields.keys()].some((key) => !KEYS.includes(key))) {
     return `the keys are ${KEYS.join(', ')}, and a value with a comma needs double quotes`
   }
-  const [password, iterations] = [fields.get('password'), fields.get('iterations')]
+  const password = fields.get('password')
+  const iterations = fields.get('iterations')
   const [salt, saltedPassword] = ['salt', 'saltedpassword'].map((key) => fromBase64(fields.get(key) ?? ''))
   if (salt === undefined || saltedPassword === undefined) return 'salt and saltedpassword must be base64'
   return {

@@ -61,7 +61,8 @@ export function configured(flags: UpFlags, variables: NodeJS.ProcessEnv, { check
   const image = readImageVariables(env === true ? variables : {}, report)
   if (image.withoutEffect.length > 0)
     say(`variables without effect here: ${image.withoutEffect.join(', ')} (they configure Java)`)
-  const [stored, options] = [overlaid(file, image.settings), typedSettings(typed)]
+  const stored = overlaid(file, image.settings)
+  const options = typedSettings(typed)
   const resolve = (setting: GivenSetting) => providedValue(setting, { ...stored, ...options }, variables)
   // `samsa format` needs no secrets, and may run where they are not available.
   const isNeeded = (name: string) => checksSasl || !isSecret(name)

@@ -63,7 +63,8 @@ function stagesOf({ assignment }: Work, { stage }: CheckOptions): readonly Stage
 async function passes(work: Work, check: Check): Promise<boolean> {
   const { assignment, source } = work
   const { lang, seeds, checker } = check
-  let [points, possible] = [0, 0]
+  let points = 0
+  let possible = 0
   say(`${source.file}: ${assignment.title[lang]}`)
   for (const stage of stagesOf(work, check)) {
     const heading = `${stage.id}: ${stage.title[lang]}`

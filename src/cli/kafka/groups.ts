@@ -81,7 +81,8 @@ export function showGroup(groupId: string, options: GroupsOptions): Promise<Exit
     const ends = await endsOf(client, all)
     const rows = all.flatMap(({ topic, partition }) => {
       const key = keyOf({ topic, partition })
-      const [at, end] = [offsets.get(key), ends.get(key)]
+      const at = offsets.get(key)
+      const end = ends.get(key)
       const place = { committed: at?.offset ?? null, end: end ?? null, behind: lag(at, end) }
       return (owners.get(key) ?? [undefined]).map((owner) => ({
         topic,

@@ -19,7 +19,8 @@ export function brokerNews(before: ClusterView, after: ClusterView): readonly st
 
 /** Changes of each broker's leader and ISR counts, and of the number of partitions without a leader. */
 export function partitionNews(before: ClusterView, after: ClusterView): readonly string[] {
-  const [earlier, later] = [sumsByBroker(before.picture), sumsByBroker(after.picture)]
+  const earlier = sumsByBroker(before.picture)
+  const later = sumsByBroker(after.picture)
   const changed = after.brokers.filter(({ id }) => sumsText(earlier.get(id)) !== sumsText(later.get(id)))
   const leaderless = ({ picture }: ClusterView): number => picture.partitions.filter(({ leader }) => leader < 0).length
   const count = leaderless(after)

@@ -43,13 +43,11 @@ export function screenLines(shown: Shown, { columns, rows }: ScreenSize): readon
 function brokerLines(shown: Shown, columns: number): ScreenLine[] {
   const { brokers, chosen } = shown
   const table = brokerTable(shown)
-  const [whole, narrow] = [
-    aligned(table, 4),
-    aligned(
-      table.map(([id, _endpoint, ...cells]) => [id!, ...cells]),
-      3,
-    ),
-  ]
+  const whole = aligned(table, 4)
+  const narrow = aligned(
+    table.map(([id, _endpoint, ...cells]) => [id!, ...cells]),
+    3,
+  )
   const [head, ...rows] = whole[0]!.length + 2 <= columns ? whole : narrow
   return [
     { text: `samsa: ${counted(brokers.length, 'broker')}, ${partitionsText(shown)}`, style: 'bold' },
@@ -86,7 +84,8 @@ function isHealthy(partition: PartitionPicture, absences: Absences): boolean {
 }
 
 function partitionsText(view: ClusterView): string {
-  const [{ partitions }, absences] = [view.picture, absencesOf(view)]
+  const { partitions } = view.picture
+  const absences = absencesOf(view)
   const led = partitions.filter(({ leader }) => leader >= 0 && !absences.has(leader)).length
   const whole = partitions.filter((partition) => isHealthy(partition, absences)).length
   const total = partitions.length

@@ -28,7 +28,8 @@ export class MemberSupervision implements Supervision {
 
   /** The listeners stay for the lifetime of the process. */
   constructor() {
-    let [ask, letStop] = [(_by: string): void => undefined, (): void => undefined]
+    let ask = (_by: string): void => undefined
+    let letStop = (): void => undefined
     this.asked = new Promise((resolve) => {
       ask = resolve
     })

@@ -83,7 +83,9 @@ export class NodeUser {
 
   /** The settings that a node needs on top of the user's settings `set`. */
   settings(set: Settings, listeners: readonly NamedListener[], internal: Address, controller: Address): Settings {
-    const [username, password, protocol] = [this.#username, this.#password, 'SASL_PLAINTEXT'] as const
+    const username = this.#username
+    const password = this.#password
+    const protocol = 'SASL_PLAINTEXT' as const
     const module = `${LOGIN_MODULES.PLAIN} required username="${username}" password="${password}" user_${username}="${password}";`
     const sasl = [INTERNAL, CONTROLLER].flatMap((name) => [
       [perListenerName(name, 'sasl.enabled.mechanisms'), 'PLAIN'],

@@ -45,7 +45,8 @@ function assignRanges(members: readonly Subscriber[], countOf: PartitionCount): 
   const assigned = new Map<string, TopicPartition[]>(ordered.map(({ memberId }) => [memberId, []]))
   for (const [topic, readers] of subscribersByTopic(ordered)) {
     const count = countOf(topic)
-    const [share, left] = [Math.floor(count / readers.length), count % readers.length]
+    const share = Math.floor(count / readers.length)
+    const left = count % readers.length
     let next = 0
     for (const [index, memberId] of readers.entries()) {
       const end = next + share + (index < left ? 1 : 0)

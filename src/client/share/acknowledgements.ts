@@ -58,7 +58,8 @@ export function packAcknowledgements(queued: readonly Acknowledgement[], fetched
     const key = targetKey(target.topicId, target.partition)
     if (!byTarget.has(key)) byTarget.set(key, { batches: [], ...target })
     const { batches } = byTarget.get(key)!
-    const [last, type] = [batches.at(-1), ACKNOWLEDGE_TYPE[each.type]]
+    const last = batches.at(-1)
+    const type = ACKNOWLEDGE_TYPE[each.type]
     if (last !== undefined && last.lastOffset >= firstOffset) {
       postponed.push(each)
       continue

@@ -104,7 +104,10 @@ export class ShareMembership {
         api: apis.shareGroupHeartbeat,
         // A retry that is due after the member has left must not join again.
         body: () => ({
-          ...{ groupId, memberId: this.memberId, rackId, subscribedTopicNames },
+          groupId,
+          memberId: this.memberId,
+          rackId,
+          subscribedTopicNames,
           memberEpoch: this.#state === 'stopped' ? LEAVING : memberEpoch,
         }),
         codesOf: (response) => [response.errorCode],

@@ -73,8 +73,11 @@ export class ShareSession {
     this.#targets = targets
     const body = {
       ...this.#begin(),
-      ...{ maxWaitMs: settings.fetchMaxWaitMs, minBytes: 1, maxBytes: settings.fetchMaxBytes },
-      ...{ maxRecords: settings.maxPollRecords, batchSize: settings.maxPollRecords },
+      maxWaitMs: settings.fetchMaxWaitMs,
+      minBytes: 1,
+      maxBytes: settings.fetchMaxBytes,
+      maxRecords: settings.maxPollRecords,
+      batchSize: settings.maxPollRecords,
       shareAcquireMode:
         settings.acquireMode === 'record_limit' ? ACQUIRE_MODE.recordLimit : ACQUIRE_MODE.batchOptimized,
       topics,

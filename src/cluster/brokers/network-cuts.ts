@@ -54,7 +54,8 @@ export class NetworkCuts {
 
   /** Cuts every link between the groups, in addition to earlier cuts. @throws {ClusterError} */
   cut(one: BrokerGroup, other: BrokerGroup): void {
-    const [a, b] = [this.#group(one), this.#group(other)]
+    const a = this.#group(one)
+    const b = this.#group(other)
     const both = a.filter((id) => b.includes(id))
     if (both.length > 0) {
       throw new ClusterError(

@@ -63,8 +63,11 @@ export function clientConfigOf(brokers: string[], security: Credentials): Client
   })
   const librdkafka = defined({
     ...common,
-    ...{ 'sasl.username': sasl?.username, 'sasl.password': sasl?.password },
-    ...{ 'ssl.ca.pem': tls?.ca, 'ssl.certificate.pem': tls?.cert, 'ssl.key.pem': tls?.key },
+    'sasl.username': sasl?.username,
+    'sasl.password': sasl?.password,
+    'ssl.ca.pem': tls?.ca,
+    'ssl.certificate.pem': tls?.cert,
+    'ssl.key.pem': tls?.key,
   })
   const login = sasl && { sasl: { ...sasl, mechanism: sasl.mechanism.toLowerCase() as 'plain' } }
   const kafkajs = { brokers, ...(tls && { ssl: tls }), ...login }

@@ -117,8 +117,11 @@ export class ClusterSecurity {
   #tlsSettings(): Settings {
     const { key, cert, ca } = this.server
     return {
-      ...{ 'ssl.keystore.type': 'PEM', 'ssl.keystore.key': key, 'ssl.keystore.certificate.chain': cert },
-      ...{ 'ssl.truststore.type': 'PEM', 'ssl.truststore.certificates': ca },
+      'ssl.keystore.type': 'PEM',
+      'ssl.keystore.key': key,
+      'ssl.keystore.certificate.chain': cert,
+      'ssl.truststore.type': 'PEM',
+      'ssl.truststore.certificates': ca,
       'ssl.principal.mapping.rules': 'RULE:^CN=(.+)$/$1/,DEFAULT',
     }
   }

@@ -42,7 +42,8 @@ export function equalsDeeply(actual: unknown, expected: unknown): boolean {
   if (typeof actual !== 'object' || typeof expected !== 'object' || actual === null || expected === null) {
     return isDeepStrictEqual(actual, expected)
   }
-  const [names, others] = [Object.keys(actual), Object.keys(expected)]
+  const names = Object.keys(actual)
+  const others = Object.keys(expected)
   return (
     Array.isArray(actual) === Array.isArray(expected) &&
     names.length === others.length &&

@@ -40,7 +40,8 @@ export class Checker {
     )
     if (answer !== undefined) return answer[0]
     this.#running = undefined
-    const [{ file }, reason] = [task.source, this.#causeOfDeath(child)]
+    const { file } = task.source
+    const reason = this.#causeOfDeath(child)
     return { problem: reason.startsWith(file) ? reason : `${file}: ${reason}` }
   }
 

@@ -19,7 +19,9 @@ const BLOCKED_POLLS = 600
 const POLL_SECONDS_MAX = 0.0005
 const NAME_BYTES_MAX = 64
 /** The shared counters. A stage of 0 has no limit, and a name of length 0 means that samsa's own code runs. */
-const [CALLS, STAGES, NAME_LENGTH] = [0, 1, 2]
+const CALLS = 0
+const STAGES = 1
+const NAME_LENGTH = 2
 
 interface Watched {
   readonly counters: Int32Array

@@ -136,7 +136,8 @@ function predicateOf(act: Act): readonly [en: string, ko: string] {
 }
 
 export function linkName(scene: Scene, from: string | number, to: string | number, arrow = '→'): Bilingual {
-  const [one, other] = [machineName(scene, from), machineName(scene, to)]
+  const one = machineName(scene, from)
+  const other = machineName(scene, to)
   return inBoth(`${one.en} ${arrow} ${other.en}`, `${one.ko} ${arrow} ${other.ko}`)
 }
 

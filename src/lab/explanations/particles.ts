@@ -2,7 +2,9 @@
 
 /** Endings of numbers and English names that are read with a final consonant, such as 3 (삼) and shop (숍). */
 const READ_WITH_CONSONANT = /([013678lmn]|ng|ck|[aeiou]p?[bkpt])$/i
-const [FIRST_SYLLABLE, SYLLABLES, FINALS] = [0xac00, 11_172, 28]
+const FIRST_SYLLABLE = 0xac00
+const SYLLABLES = 11_172
+const FINALS = 28
 
 function endsInConsonant(word: string): boolean {
   const syllable = word.charCodeAt(word.length - 1) - FIRST_SYLLABLE

@@ -149,7 +149,8 @@ function fetchesOf(now: Sight, before: Sight, cast: Cast): readonly Message[] {
 function readsOf(now: Sight, before: Sight | undefined, cast: Cast) {
   const isHere = ({ partition }: { readonly partition: string }): boolean => partition === now.partition.name
   return now.consumers.flatMap(({ key, clientId, group, reads }) => {
-    const [machine, read] = [cast.get(key), reads.find(isHere)]
+    const machine = cast.get(key)
+    const read = reads.find(isHere)
     if (machine === undefined || read === undefined) return []
     const namesakes = before?.consumers.filter((each) => each.clientId === clientId && each.group === group)
     const from = Math.max(read.from, namesakes?.flatMap((each) => each.reads).find(isHere)?.until ?? 0)

@@ -38,7 +38,11 @@ export class Guide {
 
   draw(): void {
     const { lesson, display, branches, player, say, t } = this.#lab
-    if (lesson.guide !== this.#plan) [this.#step, this.#hasSentInStep, this.#isWaiting] = [0, false, false]
+    if (lesson.guide !== this.#plan) {
+      this.#step = 0
+      this.#hasSentInStep = false
+      this.#isWaiting = false
+    }
     this.#plan = lesson.guide
     document.body.classList.toggle('guided', this.#plan !== undefined)
     elementOf('guide').hidden = this.#plan === undefined

@@ -74,7 +74,8 @@ export class MessageDiagram {
     const left = em + Math.max(...lanes.map(({ name }) => context.measureText(name).width))
     const x = (us: number): number => left + (1 + (us - atUs) / windowUs) * (width - left - 4)
     // The first lane has room for labels above it, and the last for labels and the time axis below it.
-    const [top, bottom] = [em, height - 2.3 * em]
+    const top = em
+    const bottom = height - 2.3 * em
     const gap = (bottom - top) / Math.max(1, lanes.length - 1)
     const ys = new Map(lanes.map(({ machine }, index) => [machine, top + index * gap]))
     for (const { machine, name } of lanes) context.fillText(name, 0, ys.get(machine)!)
@@ -95,7 +96,8 @@ export class MessageDiagram {
     this.#line([x(atUs), 0], [x(atUs), height - 1.2 * em], style.color, 1)
     this.#drawn = messagesInView(moment).map((message): Drawn => {
       const { sentUs, arrivedUs } = message
-      const [from, to] = [ys.get(message.from)!, ys.get(message.to)!]
+      const from = ys.get(message.from)!
+      const to = ys.get(message.to)!
       const share = arrivedUs === undefined ? 0.4 : Math.min(1, (atUs - sentUs) / Math.max(1, arrivedUs - sentUs))
       return {
         message,
@@ -126,7 +128,8 @@ export class MessageDiagram {
       this.#line(from, to, colour, em / (kind === 'other' ? 14 : 8), message.isResponse ? [5, 3] : [])
       if (!isLost) this.#arrowhead(from, to, colour, em / 2)
       if (!isLost) continue
-      const [[x, y], arm] = [to, em / 4]
+      const [x, y] = to
+      const arm = em / 4
       for (const side of [-arm, arm]) this.#line([x - arm, y - side], [x + arm, y + side], faultColour, 2)
     }
     this.#context.globalAlpha = 1
@@ -147,7 +150,9 @@ export class MessageDiagram {
     for (const { message, from, to } of this.#drawn.toReversed()) {
       if (message.isResponse || message.api === 'ApiVersions' || highlighted?.has(message) === false) continue
       const half = context.measureText(message.api).width / 2
-      const [x, end, y] = [from[0] - half, from[0] + half, from[1] + (to[1] > from[1] ? -0.6 : 0.7) * em]
+      const x = from[0] - half
+      const end = from[0] + half
+      const y = from[1] + (to[1] > from[1] ? -0.6 : 0.7) * em
       if (
         x < left ||
         end > right ||
@@ -225,7 +230,8 @@ function kindOf({ api, from, to, isOfMetadata }: Message, lanes: readonly Lane[]
 }
 
 function distanceTo([x, y]: Point, { from, to }: Drawn): number {
-  const [dx, dy] = [to[0] - from[0], to[1] - from[1]]
+  const dx = to[0] - from[0]
+  const dy = to[1] - from[1]
   const along = Math.min(1, Math.max(0, ((x - from[0]) * dx + (y - from[1]) * dy) / (dx * dx + dy * dy || 1)))
   return Math.hypot(x - from[0] - along * dx, y - from[1] - along * dy)
 }

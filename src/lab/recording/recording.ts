@@ -47,7 +47,8 @@ export class Recording {
 
 /** Counts the leading items that pass, by binary search. All items that pass must come before all that fail. */
 export function countUntil<T>(items: readonly T[], passes: (item: T) => boolean): number {
-  let [low, high] = [0, items.length]
+  let low = 0
+  let high = items.length
   while (low < high) {
     const middle = (low + high) >>> 1
     if (passes(items[middle]!)) low = middle + 1

@@ -19,7 +19,9 @@ import { clientOptionsOf, type Surroundings } from './surroundings.ts'
 
 const TIMEOUT_MS = 10_000
 /** Kafka's codes for the two resource types and for the SET operation. */
-const [TOPIC_RESOURCE, BROKER_RESOURCE, SET] = [2, 4, 0]
+const TOPIC_RESOURCE = 2
+const BROKER_RESOURCE = 4
+const SET = 0
 
 export class Admin {
   readonly #services: Services

@@ -82,7 +82,8 @@ export class Cast {
     const running = this.#appsIn('registry', 'mirror')
     for (const name of clientsOf(scene)) if (!running.includes(name)) void this.#process(name).restart()
     for (const name of this.#appsIn('mirror')) {
-      const [mirror, source] = [this.#numbers.get(name)!, scene.nodes[0]!.id]
+      const mirror = this.#numbers.get(name)!
+      const source = scene.nodes[0]!.id
       this.links.delay({ from: mirror, to: source }, DISTANCE_US, Number.POSITIVE_INFINITY)
       this.links.delay({ from: source, to: mirror }, DISTANCE_US, Number.POSITIVE_INFINITY)
     }

@@ -37,7 +37,8 @@ export interface Traffic {
 export function sendsOf(seed: number, traffic: Traffic): readonly Send[] {
   const { everyMs, counts: [min, max] = [1, 1], keys, untilMs = END_MS } = traffic
   const draws = new KeyedDraws(seed)
-  const [counts, choices] = [draws.of('lab.records', 0, everyMs), draws.of('lab.keys', 0, everyMs)]
+  const counts = draws.of('lab.records', 0, everyMs)
+  const choices = draws.of('lab.keys', 0, everyMs)
   return Array.from({ length: Math.ceil(untilMs / everyMs) }, (_, index) => ({
     atMs: index * everyMs,
     count: counts.between(min, max, index),

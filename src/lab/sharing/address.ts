@@ -85,7 +85,8 @@ export function addressOfText(text: string): (Address & { readonly ignored: numb
   const written = fields.filter(([kind]) => isActKind(kind))
   const acts = written.slice(0, ACTS_MAX).flatMap(([kind, value]) => actOf(kind, value, scene) ?? [])
   const on = fields.flatMap(([key, value]) => (key === 'with' ? value : []))
-  const [at, answer] = [first('at', WHOLE), first('answer', WHOLE)]
+  const at = first('at', WHOLE)
+  const answer = first('answer', WHOLE)
   return {
     lesson,
     student,

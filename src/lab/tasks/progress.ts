@@ -35,7 +35,10 @@ export class ChallengeProgress {
    * only if it also holds for the whole run.
    */
   at(atUs: number): Progress {
-    const [task, run, done, { final, solvedUs }] = [this.#task, this.#run, this.#done, this]
+    const task = this.#task
+    const run = this.#run
+    const done = this.#done
+    const { final, solvedUs } = this
     if (atUs >= run.endUs || ruleViolation(task, done) !== undefined) {
       return { state: final.isSolved ? 'solved' : 'missed', verdict: final }
     }

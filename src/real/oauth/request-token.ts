@@ -47,7 +47,8 @@ export async function requestToken(
     if (url.protocol === 'file:')
       return { token: (await textOf(createReadStream(url, { signal }))).trim(), lifetimeMs: 0 }
     const response = await post(url, endpoint, signal)
-    const [status, fields] = [response.statusCode!, fieldsOf(await textOf(response))]
+    const status = response.statusCode!
+    const fields = fieldsOf(await textOf(response))
     if (status >= 300) return refusalOf(status, fields, endpoint)
     const token = fields.access_token ?? fields.id_token
     if (typeof token === 'string')

@@ -20,8 +20,11 @@ export const Alert = {
   unknownCa: 48,
 } as const
 
-const [ALERT, APPLICATION_DATA, FATAL] = [21, 23, 2]
-const [IV_BYTES, TAG_BYTES] = [12, 16]
+const ALERT = 21
+const APPLICATION_DATA = 23
+const FATAL = 2
+const IV_BYTES = 12
+const TAG_BYTES = 16
 
 const SUITES: Readonly<Record<string, { readonly cipher: string; readonly keyBytes: number; readonly hash: string }>> =
   {
@@ -46,7 +49,8 @@ export function encryptedAlert(description: number, suite: string, secret: Buffe
   }
   const content = Buffer.from([FATAL, description, ALERT])
   const header = Buffer.from([APPLICATION_DATA, 3, 3, 0, content.length + TAG_BYTES])
-  const [key, iv] = [expanded('key', keyBytes), expanded('iv', IV_BYTES)]
+  const key = expanded('key', keyBytes)
+  const iv = expanded('iv', IV_BYTES)
   const cipher = createCipheriv(algorithm as CipherGCMTypes, key, iv, { authTagLength: TAG_BYTES }).setAAD(header)
   return Buffer.concat([header, cipher.update(content), cipher.final(), cipher.getAuthTag()])
 }

@@ -23,7 +23,8 @@ export interface CertificateRequest {
 }
 
 const ECDSA_WITH_SHA256 = '1.2.840.10045.4.3.2'
-const [NOT_BEFORE, NEVER] = ['19700101000000Z', '99991231235959Z']
+const NOT_BEFORE = '19700101000000Z'
+const NEVER = '99991231235959Z'
 const TRUE = Buffer.from([Tag.boolean, 1, 0xff])
 
 export class CertificateAuthority {

@@ -77,7 +77,9 @@ function verifyClient(socket: TLSSocket, attempt: Attempt, clientAuth: TlsListen
 export function clientHandshake(secureContext: SecureContext, options: TlsOptions, host: string): Handshake {
   const { verifiesCertificate = true, verifiesHostName = true } = options
   const settings = {
-    ...{ secureContext, host, highWaterMark: unsentBytesMax },
+    secureContext,
+    host,
+    highWaterMark: unsentBytesMax,
     ...(isIP(host) === 0 ? { servername: host } : {}),
     ...(verifiesHostName ? {} : { checkServerIdentity: () => undefined }),
     // The result is checked below, where the refusal can be explained to both sides.

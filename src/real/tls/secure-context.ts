@@ -47,7 +47,8 @@ function preparedFor(options: TlsOptions, side: Side): Prepared {
 }
 
 function load(options: TlsOptions): Readonly<Record<Side, Prepared>> {
-  const [entries, trusted] = [loadKeys(options), loadTrusted(options)]
+  const entries = loadKeys(options)
+  const trusted = loadTrusted(options)
   const prepare = (entry: KeyEntry | undefined): Prepared => {
     const given = {
       ...(entry && { key: entry.key.export({ type: 'pkcs8', format: 'pem' }), cert: entry.chain.join('') }),

@@ -37,8 +37,10 @@ export function subjectName(certificate: Buffer): string {
 }
 
 function attributeText(attribute: DerValue): string {
-  const [oid, value] = [attribute.at(0).oid(), attribute.at(1)]
-  const [name, encoding] = [ATTRIBUTE_NAMES[oid], TEXT_TAGS[value.tag]]
+  const oid = attribute.at(0).oid()
+  const value = attribute.at(1)
+  const name = ATTRIBUTE_NAMES[oid]
+  const encoding = TEXT_TAGS[value.tag]
   if (name === undefined || encoding === undefined) return `${name ?? oid}=#${value.encoded.toString('hex')}`
   const text =
     encoding === 'utf16be' ? new TextDecoder('utf-16be').decode(value.content) : value.content.toString(encoding)

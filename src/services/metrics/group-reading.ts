@@ -44,7 +44,8 @@ export async function readGroups(node: MonitoredNode, pace: Pace): Promise<Group
   const states = new Map<string, number>()
   const shareStates = new Map<string, number>()
   const groups = new Map<string, Group>()
-  let [entries, omitted] = [0, 0]
+  let entries = 0
+  let omitted = 0
   for (const shard of typeof shards === 'number' ? [] : shards) {
     for (const id of shard.ids()) {
       if (pace.isDue) await pace.pause()
@@ -80,7 +81,8 @@ async function readGroup(shard: GroupShard, id: string, highWatermarks: HighWate
 
 async function withLag(read: Iterable<Group>, highWatermarks: HighWatermarks, pace: Pace) {
   const groups: GroupsReading['groups'][number][] = []
-  const [partitions, topics]: [OffsetReading[], OffsetReading[]] = [[], []]
+  const partitions: OffsetReading[] = []
+  const topics: OffsetReading[] = []
   for (const { id: consumergroup, members, offsets } of read) {
     if (pace.isDue) await pace.pause()
     groups.push({ labels: labelText({ consumergroup }), members })

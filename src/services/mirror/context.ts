@@ -18,7 +18,8 @@ export interface MirrorContext {
 
 /** Whether a name matches the first pattern and not the second. */
 export function nameFilter({ patterns }: World, include: string, exclude: string): (name: string) => boolean {
-  const [included, excluded] = [patterns.compile(include), patterns.compile(exclude)]
+  const included = patterns.compile(include)
+  const excluded = patterns.compile(exclude)
   assert(typeof included !== 'string' && typeof excluded !== 'string', 'the patterns of a mirror are valid')
   return (name) => included.matches(name) && !excluded.matches(name)
 }

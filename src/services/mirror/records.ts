@@ -83,10 +83,12 @@ export function encodeOffsetSync(sync: OffsetSync): RecordContent {
 
 /** Returns undefined if the record is not an offset sync. One that MirrorMaker wrote is a run of one record. */
 export function decodeOffsetSync(record: RecordContent): OffsetSync | undefined {
-  const [key, last] = [decoded(syncKey, record.key), decoded(syncValue, record.value)]
+  const key = decoded(syncKey, record.key)
+  const last = decoded(syncValue, record.value)
   if (key === undefined || last === undefined) return undefined
   const run = headerOf(runHeader, record) ?? { count: 1, sourceId: ZERO_UUID, targetId: ZERO_UUID }
-  const [upstream, downstream] = [last.upstream - run.count + 1, last.downstream - run.count + 1]
+  const upstream = last.upstream - run.count + 1
+  const downstream = last.downstream - run.count + 1
   return run.count < 1 || upstream < 0 || downstream < 0 ? undefined : { ...key, ...run, upstream, downstream }
 }
 
@@ -101,7 +103,8 @@ export function encodeCheckpoint(checkpoint: Checkpoint): RecordContent {
 
 /** Returns undefined if the record is not a checkpoint. */
 export function decodeCheckpoint(record: RecordContent): Checkpoint | undefined {
-  const [key, value] = [decoded(checkpointKey, record.key), decoded(checkpointValue, record.value)]
+  const key = decoded(checkpointKey, record.key)
+  const value = decoded(checkpointValue, record.value)
   if (key === undefined || value?.version !== 0) return undefined
   const { upstream, downstream, metadata } = value
   return { ...key, upstream, downstream, metadata, targetId: headerOf(topicHeader, record)?.targetId ?? ZERO_UUID }

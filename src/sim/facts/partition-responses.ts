@@ -97,7 +97,8 @@ export function offsetsListed({ request, body }: ResponseFact<'ListOffsets'>): r
   return body.topics.flatMap(({ name: topic, partitions }) =>
     partitions.map(({ partitionIndex: index, ...found }): OffsetListed => {
       const requested = lastNamed(request.body.topics, topic, index)
-      const [requestedEpoch, requestedTimestamp] = [requested?.currentLeaderEpoch ?? -1, requested?.timestamp ?? -1]
+      const requestedEpoch = requested?.currentLeaderEpoch ?? -1
+      const requestedTimestamp = requested?.timestamp ?? -1
       return { type: 'OffsetListed', topic, index, requestedEpoch, requestedTimestamp, ...found }
     }),
   )

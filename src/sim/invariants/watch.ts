@@ -57,7 +57,8 @@ type Found = { readonly fact: Fact; readonly node: number | undefined; readonly 
 function report(model: Model, invariant: AnyInvariant, outcomes: Outcomes, { fact, node, problem }: Found): void {
   const { scope = 'cluster', survivesDamage = false, kind } = invariant
   const { partition = 'replica' in fact ? fact.replica.name : 'log' in fact ? fact.log.name : undefined } = problem
-  const [isLocal, isLiveness] = [scope !== 'cluster' && node !== undefined, kind === 'liveness']
+  const isLocal = scope !== 'cluster' && node !== undefined
+  const isLiveness = kind === 'liveness'
   if (!survivesDamage && isExcused(model, { partition, node, isLocal, isLiveness })) return outcomes.excused()
   const message = (isLocal && model.isCluster ? `node ${node}: ` : '') + problem.message
   outcomes.violated({ ...(partition !== undefined && { partition }), ...problem, message }, fact)

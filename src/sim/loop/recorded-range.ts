@@ -48,7 +48,8 @@ export function firstDifferentEvent(
   right: readonly RecordedEvent[],
 ): { readonly left: RecordedEvent | undefined; readonly right: RecordedEvent | undefined } | undefined {
   for (let at = 0; at < Math.max(left.length, right.length); at++) {
-    const [one, other] = [left[at], right[at]]
+    const one = left[at]
+    const other = right[at]
     const same = one?.state[0] === other?.state[0] && one?.state[1] === other?.state[1]
     if (!same) return { left: one, right: other }
   }

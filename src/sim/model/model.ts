@@ -261,7 +261,8 @@ export class ModelState implements Cluster {
 
   #emitMessage(general: string, specific: string, request: SeenRequest, body: unknown): void {
     if (this.#sessions !== undefined && isTenant(request.clientId)) return
-    const [node, isFromClient] = [request.server, !this.#nodes.has(request.client)]
+    const node = request.server
+    const isFromClient = !this.#nodes.has(request.client)
     this.#bus.emit({ type: general, node, request, isFromClient, body } as Fact)
     this.#bus.emit({ type: specific, node, request, isFromClient, body } as Fact)
   }
@@ -320,7 +321,8 @@ export class ModelState implements Cluster {
 
   #commitMetadata({ node, endOffset }: FactOf<'MetadataCommitted'>): void {
     const { batches } = this.node(node).metadataLog
-    const [from, to] = [firstBatchFrom(batches, this.metadata.endOffset), firstBatchFrom(batches, endOffset)]
+    const from = firstBatchFrom(batches, this.metadata.endOffset)
+    const to = firstBatchFrom(batches, endOffset)
     for (const batch of batches.slice(from, to)) {
       this.metadataBatches.push(batch)
       const records = this.metadataHistory.apply(batch)

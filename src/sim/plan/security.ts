@@ -96,7 +96,9 @@ export const ADMINISTRATOR = 'security-administrator'
 export const TENANT_USERS: readonly string[] = ['alice', 'bob']
 /** No workload has a topic, group or transactional id with one of these names. */
 export const TENANT_RESOURCES: readonly string[] = ['private-a', 'private-ab', 'shared']
-export const [NODE_USER, ADMIN_USER, APP_USER] = ['node', 'admin', 'app'] as const
+export const NODE_USER = 'node'
+export const ADMIN_USER = 'admin'
+export const APP_USER = 'app'
 /** Every user starts with this password. */
 export const FIRST_PASSWORD = 'first'
 

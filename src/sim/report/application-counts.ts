@@ -58,7 +58,9 @@ export function warningLines(report: Pick<ChaosReport, 'coverage' | 'seeds'>): r
 export function applicationLines(report: ChaosReport): readonly string[] {
   const listed = (what: ApplicationCount) =>
     [...countsOf(report, what)].map(([name, count]) => `${name} ${grouped(count)}`)
-  const [steps, crashes, missing] = [listed('step'), listed('crash'), missingFaults(report)]
+  const steps = listed('step')
+  const crashes = listed('crash')
+  const missing = missingFaults(report)
   const sometimes = [...sometimesCounts(report)].map(([name, runs]) =>
     runs === 0 ? `NEVER HELD: "${name}".` : `"${name}" held in ${grouped(runs)} of ${counted(report.seeds, 'run')}.`,
   )

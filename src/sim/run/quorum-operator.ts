@@ -82,7 +82,8 @@ export class QuorumOperator {
     this.#changes.set(node, peers)
     const attempt = (left: number): void => {
       if (this.#changes.get(node) !== peers) return
-      const [listed, own] = [voterSets.committed.directories.get(node), voterSets.directoryOf(node)]
+      const listed = voterSets.committed.directories.get(node)
+      const own = voterSets.directoryOf(node)
       const isEmpty = quorum.wipedVoters.has(node)
       const isDone = isAddition ? own !== undefined && listed === own && !isEmpty : listed === undefined
       if (isDone || left === 0) return this.#end(node)

@@ -104,7 +104,8 @@ export class Search {
       await this.#halveCounts()
       await this.#weakenFaults()
     })
-    const [plan, runs] = [this.#plan, this.#runs]
+    const plan = this.#plan
+    const runs = this.#runs
     return { plan, runs, before: planSize(this.#original), after: planSize(plan), isMinimal: !this.#isExhausted }
   }
 

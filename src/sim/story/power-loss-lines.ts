@@ -20,7 +20,8 @@ export function powerLossLines(before: FileContents, after: FileContents): reado
 }
 
 function changeOf(path: string, before: FileContents, after: FileContents): string | undefined {
-  const [old, now] = [before.get(path), after.get(path)]
+  const old = before.get(path)
+  const now = after.get(path)
   if (old === undefined) return `has ${path} again, because its removal was not synced`
   if (now === undefined) return `loses ${path} (${old.bytes.length} bytes), because its directory entry was not synced`
   if (now.inode !== old.inode) return `has an older ${path} again, because its replacement was not synced`

@@ -72,7 +72,8 @@ export function inputOf(found: Route, path: string, search: string, body: unknow
     return [name, type === 'integer' && /^-?\d+$/.test(part) ? Number(part) : part]
   })
   const pairs = [...new URLSearchParams(search)]
-  const [named, query] = [Object.fromEntries(variables), Object.fromEntries(pairs)]
+  const named = Object.fromEntries(variables)
+  const query = Object.fromEntries(pairs)
   const problem =
     problemOf(object(found.path ?? {}), named, 'path') ??
     problemOf(object({}, found.query), query, 'query') ??

@@ -79,7 +79,8 @@ export function judgeLedger(
     .filter((finding) => !isLoss(finding))
     .filter(({ anomaly, values }) => anomaly !== 'duplicate' || !isDuplicated.has(values[0] as number))
     .map(({ anomaly, values, offsets }): Affected => {
-      const [number, offset] = [values[0] as number, offsets[0]!]
+      const number = values[0] as number
+      const offset = offsets[0]!
       if (anomaly === 'int-nonmonotonic-send') return { kind: 'reordered', number, offset, count: 1 }
       return ofEachRecord.has(anomaly) ? affected(anomaly, number, offset) : { kind: anomaly, number, offset, count: 1 }
     })

@@ -124,7 +124,8 @@ export class Verification {
     const nowMs = this.session.nowMs()
     const sum = (count: (state: PartitionState) => number) => partitions.reduce((all, each) => all + count(each), 0)
     const inGap = (side: 'writes' | 'reads') => partitions.filter((each) => this.#isLoaded && each[side].isInGap(nowMs))
-    const [unwritable, unreadable] = [inGap('writes'), inGap('reads')]
+    const unwritable = inGap('writes')
+    const unreadable = inGap('reads')
     const load = this.#transactions
     const isInGap = this.#isLoaded && load?.writer.availability.isInGap(nowMs) === true
     const errors = [

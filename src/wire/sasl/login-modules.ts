@@ -36,7 +36,8 @@ export function credentialsOf(mechanism: SaslMechanism, { className, options }: 
     return `${mechanism} needs the login module ${LOGIN_MODULES[mechanism]}`
   }
   if (options.get('tokenauth')?.toLowerCase() === 'true') return 'delegation tokens (tokenauth) are not supported'
-  const [username, password] = [options.get('username'), options.get('password')]
+  const username = options.get('username')
+  const password = options.get('password')
   if (!username || !password) return `${mechanism} needs the options username="…" and password="…"`
   return { mechanism, username, password }
 }

@@ -84,7 +84,8 @@ function chooseTrackers(choose: Choose): readonly Tracker[] {
 /** The reader's first operation is half-way and its last is at the end. Those in between continue reading. */
 function reading(choose: Choose, ordinal: number, readings: number, spanMs: number): Draft {
   const middleMs = spanMs >> 1
-  const [isFirst, isLast] = [ordinal === 0, ordinal === readings - 1]
+  const isFirst = ordinal === 0
+  const isLast = ordinal === readings - 1
   return {
     atMs: isFirst ? middleMs : isLast ? spanMs : middleMs + choose('reading-when', ordinal, spanMs - middleMs),
     actor: 'reader',

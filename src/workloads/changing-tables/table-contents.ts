@@ -27,7 +27,8 @@ export function tableContents(
   const final = finalReadingOf(operations)
   if (final === undefined) return []
   const timeOf = (index: number | undefined) => operations.find((operation) => operation.index === index)?.timeUs ?? 0
-  const [beganUs, endedUs] = [timeOf(final.beganIndex), timeOf(final.polls.at(-1))]
+  const beganUs = timeOf(final.beganIndex)
+  const endedUs = timeOf(final.polls.at(-1))
   return gatherEvidence(operations, losses).flatMap((evidence) => {
     const found = lastOfRows(final.offsetsOf.get(evidence.key) ?? new Map())
     const read = { key: evidence.key, beganUs, endedUs }

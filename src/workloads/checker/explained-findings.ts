@@ -39,7 +39,8 @@ export function isExplainedBy(releases: readonly Release[], finding: AnyFinding)
  * not deleted it.
  */
 function isResetToEarlierStart({ anomaly, offsets, timesUs = [] }: AnyFinding, deletion: Deletion): boolean {
-  const [[last = -1, next], [firstPollUs, secondPollUs]] = [offsets, timesUs]
+  const [last = -1, next] = offsets
+  const [firstPollUs, secondPollUs] = timesUs
   if (anomaly !== 'nonmonotonic-poll' || firstPollUs === undefined || secondPollUs === undefined) return false
   const isDeleted = deletion.fromOffset <= last + 1 && last + 1 < deletion.endOffset
   return (

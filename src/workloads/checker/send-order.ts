@@ -59,7 +59,8 @@ function canBeInOrder(evidence: KeyEvidence, earlier: readonly Copy[], later: re
 
 function wentBack(evidence: KeyEvidence, anomaly: Anomaly, last: Sent, sent: Sent): Finding {
   const { key } = evidence
-  const [earlier, later] = [last.copies[0] as Copy, sent.copies[0] as Copy]
+  const earlier = last.copies[0] as Copy
+  const later = sent.copies[0] as Copy
   const process: Operation['process'] = sent.operation.process
   return {
     anomaly,

@@ -19,7 +19,8 @@ export interface Rush {
 
 /** The rush of the send with this ordinal. Half of all sends start a new one. */
 export function rushOf(choose: Choose, ordinal: number): Rush {
-  let [lead, afterMs] = [ordinal, 0]
+  let lead = ordinal
+  let afterMs = 0
   while (lead > 0 && choose('rush', lead, 2) === 0) {
     afterMs += choose('rush-when', lead, soonMs)
     lead--

@@ -45,11 +45,9 @@ export class ConsumerMember extends Member {
       rebalanceTimeoutMs: this.profile.pollMs,
       subscribedTopicNames: this.topics,
       serverAssignor: this.#assignor,
-      ...{
-        rackId: 'west',
-        topicPartitions: this.owned,
-        subscribedTopicRegex: style.versions.consumer === 0 ? null : this.#pattern,
-      },
+      rackId: 'west',
+      topicPartitions: this.owned,
+      subscribedTopicRegex: style.versions.consumer === 0 ? null : this.#pattern,
     }
     const texts = Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, JSON.stringify(value)]))
     const isSent = ([name]: readonly [string, unknown]) => style.repeatsFields || texts[name] !== this.#confirmed[name]

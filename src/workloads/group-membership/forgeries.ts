@@ -53,12 +53,10 @@ const join: Forgery = (channel, { groupId, memberId, instanceId }, member) => {
     groupId,
     memberId,
     groupInstanceId: version >= 5 ? instanceId : null,
-    ...{
-      sessionTimeoutMs: sessionMs,
-      rebalanceTimeoutMs: pollMs,
-      protocolType: usual.protocolType,
-      protocols: usual.protocols,
-    },
+    sessionTimeoutMs: sessionMs,
+    rebalanceTimeoutMs: pollMs,
+    protocolType: usual.protocolType,
+    protocols: usual.protocols,
     ...channel.pick<object>(
       ...[
         {},

@@ -28,7 +28,9 @@ export const groupMembership: Workload = {
   writesRecords: false,
   generate: planMembership,
   act: async (session, operations) => {
-    const [actor, member, administrator] = [new Actor(session), new MemberActor(session), new Administrator(session)]
+    const actor = new Actor(session)
+    const member = new MemberActor(session)
+    const administrator = new Administrator(session)
     for (const operation of operations) {
       await actor.until(operation.atMs)
       await (operation.member === undefined ? administrator : member).perform(operation)

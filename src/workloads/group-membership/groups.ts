@@ -41,7 +41,8 @@ export function chooseMembers(ofPlan: Choose, ordinal: number, spanMs: number): 
   const pick = <T>(purpose: string, at: number, items: readonly T[]): T => items[choose(purpose, at, items.length)]!
   const group = namesWithMembers[ordinal]!
   const kind = kinds[(ofPlan('first-kind', 0, kinds.length) + ordinal) % kinds.length]!
-  const [staticOneIn, readsAll] = [pick('static', 0, [1, 2, 2, 100]), pick('reads-all', 0, [true, false])]
+  const staticOneIn = pick('static', 0, [1, 2, 2, 100])
+  const readsAll = pick('reads-all', 0, [true, false])
   const usesRanges = choose('assignor', 0, 2) === 0
   // A group waits as long as its most patient member, so in a busy group only short rebalance timeouts ever expire.
   const pollsMs = pick('polls', 0, [[200], [300, 400], [400, 900, 2000]])

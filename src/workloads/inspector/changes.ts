@@ -17,7 +17,10 @@ import {
 
 const TOPIC = 2
 const BROKER = 4
-const [SET, DELETE, APPEND, SUBTRACT] = [0, 1, 2, 3]
+const SET = 0
+const DELETE = 1
+const APPEND = 2
+const SUBTRACT = 3
 
 type Config = readonly [name: string, value: string | null]
 

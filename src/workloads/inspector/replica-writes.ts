@@ -46,7 +46,8 @@ async function produceSequences(at: Inspection): Promise<void> {
   const target = at.target(at.scratchTopics)
   const producerId = FIRST_PRODUCER_ID + dice.below(2 ** 30)
   const sent = new Map<string, Uint8Array>()
-  let [epoch, sequence] = [1, 0]
+  let epoch = 1
+  let sequence = 0
   for (let count = 2 + dice.below(8); count > 0; count--) {
     const [producerEpoch, baseSequence] = dice.mostly(
       [epoch, sequence],
@@ -65,8 +66,10 @@ async function produceSequences(at: Inspection): Promise<void> {
     const code = (await produce(at, target, -1, batch))?.responses[0]?.partitionResponses[0]?.errorCode
     // After an unknown outcome, a later batch could overtake this one.
     if (code === undefined) return
-    if (code === 0 && (producerEpoch > epoch || baseSequence >= sequence))
-      [epoch, sequence] = [producerEpoch, baseSequence + 1]
+    if (code === 0 && (producerEpoch > epoch || baseSequence >= sequence)) {
+      epoch = producerEpoch
+      sequence = baseSequence + 1
+    }
   }
 }
 

@@ -29,7 +29,8 @@ export async function exerciseScratchLog(at: Inspection): Promise<void> {
   if (target === undefined) return
   for (const { bytes } of batches) if ((await produce(at, target, -1, bytes)) === undefined) return
   const timestamps = batches.flatMap((batch) => batch.timestamps)
-  for (let [round, startOffset] = [0, 0]; round < 3; round++) {
+  let startOffset = 0
+  for (let round = 0; round < 3; round++) {
     await lookUp(at, target, MAX_TIMESTAMP)
     for (const offsetMs of [0, dice.pick([-1, 0, 1])])
       await lookUp(at, target, Math.max(0, dice.pick(timestamps) + offsetMs))

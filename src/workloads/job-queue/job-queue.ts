@@ -83,12 +83,16 @@ export const jobQueue: Workload = {
 async function drain(session: ActorSession, group: string): Promise<void> {
   const { world, topics } = session
   const worker = new Worker(session, group)
-  let [lowest, progressUs] = [Infinity, world.clock.monotonicUs()]
+  let lowest = Infinity
+  let progressUs = world.clock.monotonicUs()
   for (;;) {
     const lags = await describeLags(session, group)
     if (lags?.every((lag) => lag === 0)) return worker.leave()
     const total = lags?.reduce((sum, lag) => sum + (lag < 0 ? Infinity : lag), 0) ?? Infinity
-    if (total < lowest) [lowest, progressUs] = [total, world.clock.monotonicUs()]
+    if (total < lowest) {
+      lowest = total
+      progressUs = world.clock.monotonicUs()
+    }
     if (world.clock.monotonicUs() - progressUs > STANDSTILL_MS_MAX * 1000) {
       const shown = lags?.join(', ') ?? 'unknown'
       throw new WorkloadStuck(

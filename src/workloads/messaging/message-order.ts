@@ -104,7 +104,8 @@ class Stream {
  * or one idempotent send has both.
  */
 function precedes(earlier: Copy, later: Copy): boolean {
-  const [first, second] = [earlier.attempt, later.attempt]
+  const first = earlier.attempt
+  const second = later.attempt
   if (first === undefined || second === undefined) return false
   if (first === second) return true
   if (first.invocation === second.invocation) return first.invocation.idempotent

@@ -13,7 +13,8 @@ const INCIDENT_MS = 300
 /** Generates the topics and about `size` operations. */
 export const planMetricsAndLogs: Workload['generate'] = (choose, size) => {
   const topics = chooseTopics(choose, ['metrics', 'logs'], 2)
-  const [metrics, logs] = [topics[0]!, topics[1]!]
+  const metrics = topics[0]!
+  const logs = topics[1]!
   const spanMs = 2000 + choose('span', 0, 10_001)
   const hosts = 2 + choose('hosts', 0, 3)
   const place = ({ name, partitions }: PlannedTopic, index: number) => ({ topic: name, partition: index % partitions })

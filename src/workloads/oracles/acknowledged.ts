@@ -68,7 +68,8 @@ export function acknowledgedCopy(evidence: KeyEvidence, attempt: Attempt): Copy 
   if (outcome === 'fail' || offset === undefined || completion === undefined) return undefined
   const known = evidence.copiesAt.get(offset)?.find((copy) => copy.value === value)
   if (known !== undefined) return known
-  const [presentFromUs, seenByUs] = [invocation.timeUs, completion.timeUs]
+  const presentFromUs = invocation.timeUs
+  const seenByUs = completion.timeUs
   return { offset, value, attempt, presentFromUs, seenByUs, operations: [completion.index] }
 }
 

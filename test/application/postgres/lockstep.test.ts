@@ -15,7 +15,8 @@ test('times, random values and ids are the same in every run of a seed', async (
     await a('BEGIN'); await sleep(1000)
     log(await a('SELECT pg_sleep(2), extract(epoch FROM clock_timestamp() - now())::int'))
     log(await (await connect())('SELECT * FROM t'))`
-  const [first, second] = [await runWithPostgres(body), await runWithPostgres(body)]
+  const first = await runWithPostgres(body)
+  const second = await runWithPostgres(body)
   expect(first.logs).toEqual([
     '2026-01-01',
     expect.stringMatching(/^(\w{8}-\w{4}-[41]\w{3}-8\w{3}-\w{12},){3}\\x\w{40},0\.\d+,\$2a\$04\$.{53},1001,/),

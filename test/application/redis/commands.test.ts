@@ -49,7 +49,8 @@ test('blocked clients are served oldest first, unless they have gone or their ti
 
 test('the ids and idle times of streams are virtual', async () => {
   const { call, calls, advance, connect } = await startRedis()
-  const [reader, member] = [connect(), connect()]
+  const reader = connect()
+  const member = connect()
   calls('XADD s * n 0; XGROUP CREATE s g $')
   reader.call('XREAD BLOCK 0 STREAMS s $')
   member.call('XREADGROUP GROUP g old BLOCK 0 STREAMS s >')

@@ -115,9 +115,19 @@ function fitting(type: Schema, choose: Choose): unknown {
   if (Array.isArray(type)) return type.length === 0 ? undefined : fitting(choose(type as readonly Schema[]), choose)
   const kind = typeof type === 'string' ? type : (type as { readonly type: string }).type
   const values: Readonly<Record<string, readonly unknown[]>> = {
-    ...{ null: [null], boolean: [true], int: [0, -7, 2_147_483_647], long: [0, 5_000_000_000], string: ['', 'é "x"'] },
-    ...{ float: [0, 1.5, 1e-5], double: [0.1, 1e20, 3], bytes: ['\u00ff'], enum: ['RED'], fixed: ['abcd'] },
-    ...{ array: [[]], map: [{}], record: [{}, undefined, undefined, undefined] },
+    null: [null],
+    boolean: [true],
+    int: [0, -7, 2_147_483_647],
+    long: [0, 5_000_000_000],
+    string: ['', 'é "x"'],
+    float: [0, 1.5, 1e-5],
+    double: [0.1, 1e20, 3],
+    bytes: ['\u00ff'],
+    enum: ['RED'],
+    fixed: ['abcd'],
+    array: [[]],
+    map: [{}],
+    record: [{}, undefined, undefined, undefined],
   }
   return choose(values[kind] ?? [undefined])
 }

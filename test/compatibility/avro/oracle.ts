@@ -29,7 +29,8 @@ async function answersOfAvro(pairs: readonly SchemaPair[]): Promise<readonly str
 /** The same of our own. */
 function ownAnswer([readerText, writerText]: SchemaPair): string {
   try {
-    const [reader, writer] = [parseAvro(readerText).type, parseAvro(writerText).type]
+    const reader = parseAvro(readerText).type
+    const writer = parseAvro(writerText).type
     return `${readingProblems(reader, writer).length === 0 ? 'yes' : 'no'}\t${avroText(reader)}`
   } catch (error) {
     if (error instanceof SchemaError) return 'refused'

@@ -14,8 +14,13 @@ const { resolve } = createRequire(new URL('../clients/package.json', import.meta
 const { Consumer, stringDeserializers } = await import(pathToFileURL(resolve('@platformatic/kafka')).href)
 const times = groupProtocol === 'classic' ? { sessionTimeout: 6000, heartbeatInterval: 1000 } : {}
 const consumer = new Consumer({
-  ...{ clientId: 'platformatic', bootstrapBrokers: bootstrap.split(',') },
-  ...{ groupId, groupProtocol, deserializers: stringDeserializers, autocommit: false, ...times },
+  clientId: 'platformatic',
+  bootstrapBrokers: bootstrap.split(','),
+  groupId,
+  groupProtocol,
+  deserializers: stringDeserializers,
+  autocommit: false,
+  ...times,
 })
 const stream = await consumer.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' })
 /** By partition: the last message that was printed. */

@@ -15,8 +15,11 @@ const key = Buffer.from(name)
 const initialised = await producer.init()
 if (initialised.kind === 'failed') throw new Error(initialised.message)
 const member = client.groupConsumer({
-  ...{ groupId: name, topics: ['numbers'], isolationLevel: 'read_committed' },
-  ...{ sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000 },
+  groupId: name,
+  topics: ['numbers'],
+  isolationLevel: 'read_committed',
+  sessionTimeoutMs: 6000,
+  heartbeatIntervalMs: 1000,
 })
 for (;;) {
   const polled = await member.poll(1000)

@@ -51,7 +51,8 @@ export function sitesIn({ path, text }: Source): readonly Site[] {
   const visit = (node: ts.Node, scope: string | undefined): void => {
     if (ts.isTypeNode(node) || isDiagnostic(node)) return
     for (const { kind, node: target, replacement, plant } of scope === undefined ? [] : candidatesAt(node)) {
-      const [start, end] = [target.getStart(), target.end]
+      const start = target.getStart()
+      const end = target.end
       const prefix = text.slice(text.lastIndexOf('\n', start) + 1, start)
       const suffix = text.slice(end).split('\n', 1)[0]
       const key = [path.split('/').at(-1), scope, kind, target.getText().replace(/\s+/g, '')].join(' ')

@@ -30,7 +30,11 @@ export interface SeedRun {
 
 /** `samsa chaos` reports an event that does not end after 20 s. Its number of events is unknown, so it is charged in full. */
 const endlessLoop: SeedRun = {
-  ...{ hash: '', events: Infinity, seconds: 20, reached: [], counters: [] },
+  hash: '',
+  events: Infinity,
+  seconds: 20,
+  reached: [],
+  counters: [],
   violation: 'time goes on: one event does not end',
 }
 

@@ -11,7 +11,8 @@ export const dataRequests: readonly RequestMaker[] = [
     const { dice, wallMs: timestamp } = scenario
     const { name, topicId, index, leader } = scenario.partition()
     const { producerId, producerEpoch, sequences } = dice.oneOf(scenario.producers.slice(-3))
-    const [key, count] = [`${topicId}-${index}`, 1 + dice.below(3)]
+    const key = `${topicId}-${index}`
+    const count = 1 + dice.below(3)
     const baseSequence = producerId < 0 ? -1 : (sequences.get(key) ?? 0)
     const records = recordBatch(values, { count, timestamp, producerId, producerEpoch, baseSequence })
     const topicData = [{ name, topicId, partitionData: [{ index, records }] }]
@@ -39,8 +40,13 @@ export const dataRequests: readonly RequestMaker[] = [
     const replicaEpoch = scenario.image.broker(replicaId)?.brokerEpoch ?? -1
     const isIncremental = session.node === leader && session.id !== 0 && dice.onceIn(2)
     const body = {
-      ...{ replicaId, replicaState: { replicaId, replicaEpoch }, isolationLevel: dice.below(2), rackId: 'rack' },
-      ...{ maxWaitMs: dice.oneOf([0, 5, 500]), minBytes: 1, maxBytes: 10_000 },
+      replicaId,
+      replicaState: { replicaId, replicaEpoch },
+      isolationLevel: dice.below(2),
+      rackId: 'rack',
+      maxWaitMs: dice.oneOf([0, 5, 500]),
+      minBytes: 1,
+      maxBytes: 10_000,
       sessionId: isIncremental ? session.id : 0,
       sessionEpoch: isIncremental ? ++session.epoch : dice.oneOf([-1, -1, 0]),
       topics: [{ topic, topicId, partitions: [{ ...position, lastFetchedEpoch: dice.oneOf([-1, epoch]) }] }],
@@ -96,8 +102,16 @@ function shareRequest(scenario: Scenario) {
   const batch = { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [dice.below(4)] }
   const acknowledgementBatches = shareSessionEpoch > 0 && dice.onceIn(2) ? [batch] : []
   const body = {
-    ...{ groupId: 'share', memberId: 'member', shareSessionEpoch, forgottenTopicsData: [] },
-    ...{ maxWaitMs: 5, minBytes: 1, maxBytes: 10_000, maxRecords: 5, batchSize: 2, shareAcquireMode: dice.below(2) },
+    groupId: 'share',
+    memberId: 'member',
+    shareSessionEpoch,
+    forgottenTopicsData: [],
+    maxWaitMs: 5,
+    minBytes: 1,
+    maxBytes: 10_000,
+    maxRecords: 5,
+    batchSize: 2,
+    shareAcquireMode: dice.below(2),
     topics: dice.onceIn(4) ? [] : [{ topicId, partitions: [{ partitionIndex: index, acknowledgementBatches }] }],
   }
   const learn = (response: { readonly errorCode: number }) =>

@@ -94,7 +94,10 @@ export class Scenario {
     })
     this.#transactors = ['payments', 'payouts', dice.onceIn(25) ? LONGEST_STRING : 'refunds'].map(
       (transactionalId) => ({
-        ...{ transactionalId, producerId: -1, producerEpoch: -1, sequences: new Map() },
+        transactionalId,
+        producerId: -1,
+        producerEpoch: -1,
+        sequences: new Map(),
       }),
     )
   }
@@ -146,10 +149,12 @@ export class Scenario {
     )
     const topic = topics.length === 0 ? undefined : dice.oneOf(topics)
     const state = topic && dice.oneOf(topic.partitions)
-    const [name, index] = [topic?.name ?? this.topicName(), state?.index ?? 0]
+    const name = topic?.name ?? this.topicName()
+    const index = state?.index ?? 0
     const leader = state !== undefined && cluster.ids.includes(state.leader) ? state.leader : this.node()
     const log = cluster.broker(leader).partitions.get(name, index)?.log
-    const [start, end] = [log?.startOffset ?? 0, log?.endOffset ?? 0]
+    const start = log?.startOffset ?? 0
+    const end = log?.endOffset ?? 0
     const offset = start + dice.below(end - start + 1)
     return { name, topicId: topic?.id ?? this.uuid(), index, leader, epoch: state?.leaderEpoch ?? 0, offset, state }
   }

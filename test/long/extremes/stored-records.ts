@@ -68,11 +68,14 @@ export function storeTransactionRecords(scenario: Scenario): number {
   if (mayBeInvalid) cluster.expectError(/^__transaction_state-\d+ cannot be loaded/)
   const time = (): number => dice.oneOf([wallMs, wallMs, -1, 0, Number.MAX_SAFE_INTEGER])
   const fields = (): Body => ({
-    ...{ transactionalId, producerId: dice.onceIn(8) ? Number.MAX_SAFE_INTEGER : Math.max(0, producerId) },
+    transactionalId,
+    producerId: dice.onceIn(8) ? Number.MAX_SAFE_INTEGER : Math.max(0, producerId),
     producerEpoch: dice.oneOf([Math.max(0, producerEpoch), 32_765, 32_766, 32_767]),
-    ...{ transactionTimeoutMs: dice.oneOf([2000, 1, 2 ** 31 - 1]), clientTransactionVersion: dice.below(3) },
+    transactionTimeoutMs: dice.oneOf([2000, 1, 2 ** 31 - 1]),
+    clientTransactionVersion: dice.below(3),
     transactionStatus: dice.below(mayBeInvalid ? 8 : 6),
-    ...{ transactionLastUpdateTimestampMs: time(), transactionStartTimestampMs: time() },
+    transactionLastUpdateTimestampMs: time(),
+    transactionStartTimestampMs: time(),
     transactionPartitions: dice.onceIn(6)
       ? null
       : [{ topic, partitionIds: [dice.oneOf([index, index, -1, 2 ** 31 - 1])] }],
@@ -121,23 +124,44 @@ function plausibleFields(
   const now = scenario.wallMs
   const partitions = [{ topicId, partitions: [partition] }]
   const classicMember = {
-    ...{ memberId, groupInstanceId: instanceId, rebalanceTimeout: 300, sessionTimeout: 6000 },
-    ...{ subscription: embedded(values, 'subscription', topic), assignment: embedded(values, 'assignment', topic) },
+    memberId,
+    groupInstanceId: instanceId,
+    rebalanceTimeout: 300,
+    sessionTimeout: 6000,
+    subscription: embedded(values, 'subscription', topic),
+    assignment: embedded(values, 'assignment', topic),
   }
   const supportedProtocols = [{ name: 'range', metadata: classicMember.subscription }]
   return {
-    ...{ group: groupId, groupId, memberId, instanceId, topic, topicId, partition, offset },
-    ...{ commitTimestamp: now, expireTimestamp: now, currentStateTimestamp: now, timestamp: now },
-    ...{ protocolType: 'consumer', protocol: 'range', generation: epoch, leader: memberId, members: [classicMember] },
-    ...{
-      epoch,
-      assignmentEpoch: epoch,
-      memberEpoch: epoch,
-      previousMemberEpoch: epoch - 1,
-      state: scenario.dice.below(3),
-    },
-    ...{ subscribedTopicNames: [topic], regularExpression: 'or.*', rebalanceTimeoutMs: 300, topics: [] },
-    ...{ topicPartitions: partitions, assignedPartitions: partitions, partitionsPendingRevocation: [] },
+    group: groupId,
+    groupId,
+    memberId,
+    instanceId,
+    topic,
+    topicId,
+    partition,
+    offset,
+    commitTimestamp: now,
+    expireTimestamp: now,
+    currentStateTimestamp: now,
+    timestamp: now,
+    protocolType: 'consumer',
+    protocol: 'range',
+    generation: epoch,
+    leader: memberId,
+    members: [classicMember],
+    epoch,
+    assignmentEpoch: epoch,
+    memberEpoch: epoch,
+    previousMemberEpoch: epoch - 1,
+    state: scenario.dice.below(3),
+    subscribedTopicNames: [topic],
+    regularExpression: 'or.*',
+    rebalanceTimeoutMs: 300,
+    topics: [],
+    topicPartitions: partitions,
+    assignedPartitions: partitions,
+    partitionsPendingRevocation: [],
     classicMemberMetadata: scenario.dice.onceIn(3) ? { sessionTimeoutMs: 6000, supportedProtocols } : null,
   }
 }

@@ -58,7 +58,8 @@ export const transactionRequests: readonly RequestMaker[] = [
   maker(apis.produce, 8, (scenario, { values }) => {
     const transactor = scenario.transactor()
     const { name, topicId, index, leader } = transactor.added ?? scenario.partition()
-    const [key, count] = [`${topicId}-${index}`, 1 + scenario.dice.below(3)]
+    const key = `${topicId}-${index}`
+    const count = 1 + scenario.dice.below(3)
     const baseSequence = transactor.sequences.get(key) ?? 0
     const batch = { ...identityOf(transactor), count, baseSequence, timestamp: scenario.wallMs, isTransactional: true }
     const topicData = [{ name, topicId, partitionData: [{ index, records: recordBatch(values, batch) }] }]
@@ -109,8 +110,10 @@ export const transactionRequests: readonly RequestMaker[] = [
   }),
   maker(apis.listTransactions, 1, (scenario) => {
     const filters = {
-      ...{ stateFilters: ['Ongoing', 'Empty'], producerIdFilters: [scenario.transactor().producerId] },
-      ...{ durationFilter: 10, transactionalIdPattern: 'pay.*' },
+      stateFilters: ['Ongoing', 'Empty'],
+      producerIdFilters: [scenario.transactor().producerId],
+      durationFilter: 10,
+      transactionalIdPattern: 'pay.*',
     }
     return { body: scenario.dice.onceIn(2) ? {} : filters }
   }),

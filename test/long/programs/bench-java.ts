@@ -77,7 +77,8 @@ async function toolRate(topic: string): Promise<number> {
   return Number(steady[1])
 }
 
-const [driver, tool]: [number[], number[]] = [[], []]
+const driver: number[] = []
+const tool: number[] = []
 for (let round = 1; round <= rounds; round++) {
   if (round % 2 === 1) driver.push(await driverRate())
   tool.push(await toolRate(`perf-${round}`))

@@ -35,7 +35,8 @@ await measure('slowed')
 slowing.abort()
 print(`The broker was stopped for ${((await stoppedShare) * 100).toFixed(1)} % of the time.`)
 await measure('unchanged')
-const [slowed, unchanged] = [await compare('slowed'), await compare('unchanged')]
+const slowed = await compare('slowed')
+const unchanged = await compare('unchanged')
 print(`Exit codes: ${slowed} for the slowed broker, ${unchanged} for the unchanged one.`)
 process.exit(slowed === ExitCode.promiseBroken && unchanged === ExitCode.ok ? 0 : 1)
 

@@ -31,7 +31,8 @@ export async function benchBrokers(
   })
   endWhenInterrupted()
   for (const kind of kinds) {
-    const [port, data] = [await freePort(), join(directory, `broker-${brokers.length}`)]
+    const port = await freePort()
+    const data = join(directory, `broker-${brokers.length}`)
     const settings = { ...(kind === 'apache' && PROMPT_DELETION), ...(await settingsOf(kind, port)) }
     const sets = Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`])
     const command: readonly [string, ...string[]] =

@@ -85,7 +85,12 @@ async function strikeSeveral(): Promise<readonly string[]> {
   const { kills = 20, partitions = 12, every, pause } = options
   const blow: Blow = pause === true ? 'pause' : 'kill'
   const { gaps, acknowledged, found, wrong } = await strikeCluster({
-    ...{ folder, brokers, clients, partitions, blows: Array<Blow>(kills).fill(blow), tell: print },
+    folder,
+    brokers,
+    clients,
+    partitions,
+    blows: Array<Blow>(kills).fill(blow),
+    tell: print,
     ...(every === undefined ? {} : { everyMs: every * 1000 }),
     // A paused broker closes no connection: clients learn of it by waiting.
     ...(blow === 'pause' ? { requestTimeoutMs: 3_000 } : {}),

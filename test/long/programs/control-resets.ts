@@ -34,7 +34,8 @@ for (let reset = 1; reset <= resets; reset++) {
   if (reset % Math.ceil(resets / 5) === 0) usages.push(await usage(reset))
 }
 print(`a reset takes ${median(times).toFixed(1)} ms in the median, and at most ${Math.max(...times).toFixed(1)} ms`)
-const [first, last] = [usages[0]!, usages.at(-1)!]
+const first = usages[0]!
+const last = usages.at(-1)!
 const leaks = last.bytes - first.bytes > GROWTH_BYTES_MAX || last.handles > 2 * first.handles
 process.exitCode = leaks || (brokers === 1 && median(times) >= RESET_MS_MAX) ? 1 : 0
 

@@ -78,7 +78,8 @@ print(`All seeds together hit ${reached.size} of ${build.counters.length} counte
 for (const length of PREFIXES) {
   const first = chosen.slice(0, length)
   const others = withinBudget(candidates, totalCostOf(first))
-  const [missed, missedByOthers] = [reached.size - reachedBy(first).size, reached.size - reachedBy(others).size]
+  const missed = reached.size - reachedBy(first).size
+  const missedByOthers = reached.size - reachedBy(others).size
   print(
     `Seeds 1 to ${length} miss ${missed} of them; ${others.length} other seeds of the same cost miss ${missedByOthers}.`,
   )

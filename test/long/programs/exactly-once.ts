@@ -58,7 +58,11 @@ const commands = options.clients.flatMap((name) => {
 
 const problems: string[] = []
 const cluster = await LocalCluster.prepare({
-  ...{ brokers: 3, dir: join(directory, 'data'), host: '127.0.0.1', port: 0, set: SETTINGS },
+  brokers: 3,
+  dir: join(directory, 'data'),
+  host: '127.0.0.1',
+  port: 0,
+  set: SETTINGS,
   onChange: () => undefined,
   onLine: (broker, line) => options.keep && print(`broker ${broker}: ${line}`),
 })

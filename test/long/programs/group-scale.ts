@@ -98,7 +98,8 @@ async function costOf({ isPeriodic, broker, run }: Operation): Promise<Cost> {
 
 /** Measures the smaller of CPU time, which includes background threads, and elapsed time, which includes other processes. */
 function stopwatch(): () => number {
-  const [cpu, startMs] = [process.cpuUsage(), performance.now()]
+  const cpu = process.cpuUsage()
+  const startMs = performance.now()
   return () => {
     const { user, system } = process.cpuUsage(cpu)
     return Math.min((user + system) / 1000, performance.now() - startMs)

@@ -34,12 +34,24 @@ const { frames } = options
 endWhenInterrupted()
 const bar = new SingleBar({
   format: '{bar} {value}/{total} frames  {tally}',
-  ...{ stream: process.stderr, barsize: 30, hideCursor: true, noTTYOutput: true, notTTYSchedule: 15_000, fps: 4 },
+  stream: process.stderr,
+  barsize: 30,
+  hideCursor: true,
+  noTTYOutput: true,
+  notTTYSchedule: 15_000,
+  fps: 4,
 })
 bar.start(frames, 0, { tally: '' })
 const report = await besiege({
-  ...{ seed: options.seed, frames, minutesMax: options.minutes, idle: options.idle },
-  ...{ halfOpen: 300, slowReaders: 100, plentyBytes: 60 * MB, residentBytesMax: 700 * MB, latencyMsMax: 5000 },
+  seed: options.seed,
+  frames,
+  minutesMax: options.minutes,
+  idle: options.idle,
+  halfOpen: 300,
+  slowReaders: 100,
+  plentyBytes: 60 * MB,
+  residentBytesMax: 700 * MB,
+  latencyMsMax: 5000,
   onProgress: (tally, residentBytes) =>
     bar.update(tally.frames, { tally: `${Math.round(residentBytes / MB)} MB, ${counts(tally)}` }),
 })

@@ -64,7 +64,8 @@ process.on('exit', () => rmSync(root, { recursive: true, force: true }))
 
 const tenth = Math.ceil(logs / 10)
 await measure('warm-up', tenth)
-const [few, many] = [await measure('few', tenth), await measure('many', logs)]
+const few = await measure('few', tenth)
+const many = await measure('many', logs)
 const ratio = many[0]!.msPerLog / few[0]!.msPerLog
 const blockedMs = Math.max(...[...few, ...many].map((phase) => phase.blockedMs))
 print(
@@ -158,8 +159,11 @@ async function appendToEach(
 }
 
 async function phase(name: string, size: number, run: () => Promise<void>): Promise<Phase> {
-  const [startMs, startCpu] = [performance.now(), process.cpuUsage()]
-  let [tick, blockedMs, busyMs] = [threadTimes(), 0, 0]
+  const startMs = performance.now()
+  const startCpu = process.cpuUsage()
+  let tick = threadTimes()
+  let blockedMs = 0
+  let busyMs = 0
   const ticks = setInterval(() => {
     const now = threadTimes()
     blockedMs = Math.max(blockedMs, now.elapsedMs - tick.elapsedMs)

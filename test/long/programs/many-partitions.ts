@@ -121,7 +121,8 @@ async function createAll(client: Client, size: number): Promise<void> {
 
 function topicsOf(size: number): readonly { readonly name: string; readonly partitions: number }[] {
   return Array.from({ length: Math.ceil(size / TOPIC_PARTITIONS_MAX) }, (_, index) => ({
-    ...{ name: `many-${index}`, partitions: Math.min(TOPIC_PARTITIONS_MAX, size - index * TOPIC_PARTITIONS_MAX) },
+    name: `many-${index}`,
+    partitions: Math.min(TOPIC_PARTITIONS_MAX, size - index * TOPIC_PARTITIONS_MAX),
   }))
 }
 

@@ -42,7 +42,8 @@ for (let round = 0; round < rounds; round++) {
     ['mirror', byMirror],
     ['plain', byPlainClients],
   ] as const) {
-    const [source, target] = [clientOf(0), clientOf(1)]
+    const source = clientOf(0)
+    const target = clientOf(1)
     const startMs = performance.now()
     await copy(source, target, `${name}${round}`)
     rates[name].push((records * recordBytes) / 1000 / (performance.now() - startMs))
@@ -83,7 +84,8 @@ async function byMirror(source: Client, target: Client, sourceAlias: string): Pr
 async function byPlainClients(source: Client, target: Client, prefix: string): Promise<void> {
   const topic = `${prefix}.orders`
   await target.createTopics([{ name: topic, numPartitions: PARTITIONS }])
-  const [consumer, producer] = [source.consumer({ maxPollRecords: 10_000 }), target.producer({ batchBytes })]
+  const consumer = source.consumer({ maxPollRecords: 10_000 })
+  const producer = target.producer({ batchBytes })
   consumer.assign(Array.from({ length: PARTITIONS }, (_, partition) => ({ topic: 'orders', partition, from: 0 })))
   for (let copied = 0; copied < records; ) {
     const polled = await consumer.poll(500)

@@ -56,10 +56,8 @@ print(`CPU time until the first catch, with ${options.plans} plans from seed 1, 
 print(`${''.padEnd(width)}  ${options.against.padEnd(26)}  this commit`)
 const rows = []
 for (const name of names) {
-  const [earlier, now] = [
-    search(earlierRoot, name) ?? search(earlierRoot, mutantNamed(name)!.alias ?? name),
-    search(root, name)!,
-  ]
+  const earlier = search(earlierRoot, name) ?? search(earlierRoot, mutantNamed(name)!.alias ?? name)
+  const now = search(root, name)!
   print(`${name.padEnd(width)}  ${cell(earlier)}  ${cell(now)}  ${now.invariant ?? ''}`)
   rows.push({ name, earlier, now })
   // Lets the signal handlers run.
@@ -67,7 +65,8 @@ for (const name of names) {
 }
 
 const common = rows.flatMap(({ earlier, now }) => (earlier === null ? [] : [{ earlier, now }]))
-const [before, after] = [total(common.map(({ earlier }) => earlier)), total(common.map(({ now }) => now))]
+const before = total(common.map(({ earlier }) => earlier))
+const after = total(common.map(({ now }) => now))
 print(`\nOf the ${common.length} mutants that both commits have:`)
 print(`  ${options.against}: ${before.text}`)
 print(`  this commit: ${after.text}`)

@@ -51,7 +51,8 @@ function withValue(plan: Plan, path: JsonPath, value: number): Plan {
 function limitOf(plan: Plan, path: JsonPath, beyond: number): number {
   const isAccepted = (value: number) => 'plan' in parsePlan(withValue(plan, path, value))
   if (isAccepted(beyond)) return beyond
-  let [good, bad] = [valueAt(plan, path) as number, beyond]
+  let good = valueAt(plan, path) as number
+  let bad = beyond
   while (Math.abs(bad - good) > 1) {
     const middle = Math.trunc(good / 2 + bad / 2)
     if (isAccepted(middle)) good = middle

@@ -32,7 +32,8 @@ const jobs = [
 ]
 let failures = 0
 for (const { unit, size, run } of jobs) {
-  const [small, large] = [await measure(run, size), await measure(run, SCALE * size)]
+  const small = await measure(run, size)
+  const large = await measure(run, SCALE * size)
   const costs = (['seconds', 'CPU seconds', 'MB of memory'] as const).map((cost) => {
     const ratio = large[cost] / small[cost]
     if (ratio > SCALE) failures++
@@ -45,9 +46,11 @@ process.exit(failures === 0 ? 0 : 1)
 
 async function measure(run: (address: Address, size: number) => Promise<void>, size: number) {
   const broker = (await benchBrokers(['samsa'])).brokers[0]!
-  const [fromMs, before] = [performance.now(), processUsage(broker.pid)!]
+  const fromMs = performance.now()
+  const before = processUsage(broker.pid)!
   await run({ host: '127.0.0.1', port: broker.port }, size)
-  const [untilMs, after] = [performance.now(), processUsage(broker.pid)!]
+  const untilMs = performance.now()
+  const after = processUsage(broker.pid)!
   await broker.end('SIGKILL')
   return {
     seconds: (untilMs - fromMs) / 1000,

@@ -35,7 +35,11 @@ const set = {
   'leader.imbalance.check.interval.seconds': '5',
 }
 const cluster = await LocalCluster.prepare({
-  ...{ brokers: 3, dir: join(folder, 'data'), host: '127.0.0.1', port: 0, set },
+  brokers: 3,
+  dir: join(folder, 'data'),
+  host: '127.0.0.1',
+  port: 0,
+  set,
   onChange: () => undefined,
   onLine: () => undefined,
 })

@@ -72,7 +72,8 @@ async function testStreams(): Promise<string[]> {
 
 async function testConnect(): Promise<string[]> {
   print('Kafka Connect')
-  const [file, properties] = [join(directory, 'lines.txt'), join(directory, 'worker.properties')]
+  const file = join(directory, 'lines.txt')
+  const properties = join(directory, 'worker.properties')
   const url = `http://127.0.0.1:${await freePort()}`
   writeFileSync(file, '')
   writeFileSync(properties, workerSettings(url))
@@ -138,8 +139,12 @@ function workerSettings(url: string): string {
 /** Returns false if the worker is not ready yet. */
 async function createConnector(url: string, file: string): Promise<boolean> {
   const body = JSON.stringify({
-    ...{ 'connector.class': 'FileStreamSource', file, topic: 'lines', 'exactly.once.support': 'required' },
-    ...{ 'transaction.boundary': 'interval', 'transaction.boundary.interval.ms': '3000' },
+    'connector.class': 'FileStreamSource',
+    file,
+    topic: 'lines',
+    'exactly.once.support': 'required',
+    'transaction.boundary': 'interval',
+    'transaction.boundary.interval.ms': '3000',
   })
   const request = { method: 'PUT', headers: { 'content-type': 'application/json' }, body }
   return fetch(`${url}/connectors/lines/config`, request).then(

@@ -84,7 +84,12 @@ async function campaign(sequences: number): Promise<CampaignReport> {
   const progress = process.stderr.isTTY ? bar(sequences) : lines(sequences)
   try {
     return await runCampaign({
-      ...{ samsa, apache, sequences, seed: asked.seed, lanes: asked.lanes, shrinks: asked.shrink },
+      samsa,
+      apache,
+      sequences,
+      seed: asked.seed,
+      lanes: asked.lanes,
+      shrinks: asked.shrink,
       ...(asked.only !== undefined && { only: asked.only }),
       ...(asked.transactions && { only: 'transactions' as const }),
       hasAcls: asked.acls === true,

@@ -31,7 +31,8 @@ await mustPass('a producer that looks for new leaders', smallProducerTest({ refr
 
 async function mustFail<App>(name: string, test: FaultTest<App, number>, expected: RegExp): Promise<void> {
   const steps = new Set<string>()
-  let [found, slowestMs] = [0, 0]
+  let found = 0
+  let slowestMs = 0
   for (let attempt = 0; attempt < tries; attempt++) {
     const startMs = performance.now()
     const { text } = await search(test)

@@ -30,7 +30,8 @@ export async function commandOf(
     'target',
   )
   const java = [...JVM, '-cp', [join(target, 'billing-1.jar'), join(target, 'dependency', '*')].join(delimiter)]
-  const [list, archive] = [join(target, `${client}.classes`), join(target, `${client}.jsa`)]
+  const list = join(target, `${client}.classes`)
+  const archive = join(target, `${client}.jsa`)
   if (!existsSync(archive)) {
     await exercise([...java, `-XX:DumpLoadedClassList=${list}`, MAIN_CLASSES[client], 'correct'])
     const dump = ['-Xshare:dump', `-XX:SharedClassListFile=${list}`, `-XX:SharedArchiveFile=${archive}`]

@@ -189,12 +189,11 @@ export class BrokerCluster {
     const settings = { 'node.id': String(id), 'controller.quorum.voters': voters, ...QUICK, ...this.#options.settings }
     Object.assign(settings, this.#options.settingsOf?.(id))
     const broker = await Broker.start(world, {
-      ...{ listen: { host: hostOf(id), port: 9092 }, controllerListen: { host: hostOf(id), port: 9093 } },
-      ...{
-        clusterId: this.#options.clusterId ?? 'c2ltdWxhdGVkLWNsdXN0ZQ',
-        settings,
-        rules: this.#options.rules ?? correctRules,
-      },
+      listen: { host: hostOf(id), port: 9092 },
+      controllerListen: { host: hostOf(id), port: 9093 },
+      clusterId: this.#options.clusterId ?? 'c2ltdWxhdGVkLWNsdXN0ZQ',
+      settings,
+      rules: this.#options.rules ?? correctRules,
       isNewNode,
       scramUsers: this.#options.scramUsers ?? [],
       counters: this.#options.counters ?? false,

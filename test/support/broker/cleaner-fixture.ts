@@ -52,9 +52,15 @@ export function beginCleaning(
   const found = dirtiness(machine, log, cleaning)
   if (found.segments.length === 0) return undefined
   const round = new CleaningRound({
-    ...{ world: machine.world, rules: logRules, log, dirtiness: found },
-    ...{ mapBytesMax: 24_000, mapLoadFactor: 0.9, bufferBytes: 1000 },
-    ...{ pauseAfter: () => 0, isStopped: () => false },
+    world: machine.world,
+    rules: logRules,
+    log,
+    dirtiness: found,
+    mapBytesMax: 24_000,
+    mapLoadFactor: 0.9,
+    bufferBytes: 1000,
+    pauseAfter: () => 0,
+    isStopped: () => false,
     ...cleaning,
   })
   return round.clean()

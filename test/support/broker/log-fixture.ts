@@ -62,7 +62,10 @@ type OnLine = (message: string) => void
 function partsOf(machine: SimulatedMachine, settings: Readonly<Record<string, string>>, onLine?: OnLine) {
   const { world } = machine
   return {
-    ...{ world, rules: logRules, directory: DIRECTORY, config: configOf(settings) },
+    world,
+    rules: logRules,
+    directory: DIRECTORY,
+    config: configOf(settings),
     observer: new Observer(world.trace, (_level, message) => onLine?.(message)),
     onFailed: (error: DiskError) => world.halt(error),
     checkpoint: (done: (error: DiskError | undefined) => void) => done(undefined),

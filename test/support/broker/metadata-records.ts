@@ -20,8 +20,17 @@ export function topicRecord(name: string, topicId: Uuid): MetadataRecord {
 /** A partition led by its first replica, all of them in sync. Default: one replica, on broker 1. */
 export function partitionRecord(topicId: Uuid, partitionId: number, replicas: readonly number[] = [1]): MetadataRecord {
   return decoded({
-    ...{ type: 'PartitionRecord', version: 2, partitionId, topicId, replicas, isr: replicas },
-    ...{ removingReplicas: [], addingReplicas: [], leader: replicas[0]!, leaderEpoch: 0, partitionEpoch: 0 },
+    type: 'PartitionRecord',
+    version: 2,
+    partitionId,
+    topicId,
+    replicas,
+    isr: replicas,
+    removingReplicas: [],
+    addingReplicas: [],
+    leader: replicas[0]!,
+    leaderEpoch: 0,
+    partitionEpoch: 0,
     directories: replicas.map((id) => directoryOf(id)),
   })
 }

@@ -27,7 +27,10 @@ const TIMEOUTS = { electionUs: 1000, fetchUs: 2000, electionBackoffMaxUs: 500, r
 /** A log as its epochs, one for each entry; `held` of them are durable, all where it is not said. */
 export function logOf(epochs: readonly number[], held = epochs.length): LogView {
   return {
-    ...{ startOffset: 0, endOffset: epochs.length, heldEnd: held, lastEpoch: epochs.at(-1) ?? 0 },
+    startOffset: 0,
+    endOffset: epochs.length,
+    heldEnd: held,
+    lastEpoch: epochs.at(-1) ?? 0,
     endOf(epoch) {
       const last = epochs.findLastIndex((at) => at <= epoch)
       return last < 0 ? undefined : { epoch: epochs[last]!, endOffset: last + 1 }
@@ -39,8 +42,13 @@ export function logOf(epochs: readonly number[], held = epochs.length): LogView 
 export function surroundings(changes: Partial<Surroundings> & { readonly id?: number } = {}): Surroundings {
   const { id = 1, ...others } = changes
   return {
-    ...{ self: { id, directoryId: uuidOf(id) }, voters: [1, 2, 3], timeouts: TIMEOUTS, rules: quorumRules },
-    ...{ log: logOf([]), nowUs: 0, draw: () => 0 },
+    self: { id, directoryId: uuidOf(id) },
+    voters: [1, 2, 3],
+    timeouts: TIMEOUTS,
+    rules: quorumRules,
+    log: logOf([]),
+    nowUs: 0,
+    draw: () => 0,
     ...others,
   }
 }
@@ -101,8 +109,13 @@ export function asks(state: RaftState, around: Surroundings, request: PeerReques
 /** Of node 2, up to date with an empty log. */
 export function voteRequest(changes: Partial<VoteRequest> = {}): VoteRequest {
   return {
-    ...{ kind: 'vote', epoch: 5, candidate: { id: 2, directoryId: uuidOf(2) } },
-    ...{ voter: { id: NOBODY, directoryId: ZERO_UUID }, lastEpoch: 0, lastOffset: 0, isPreVote: false },
+    kind: 'vote',
+    epoch: 5,
+    candidate: { id: 2, directoryId: uuidOf(2) },
+    voter: { id: NOBODY, directoryId: ZERO_UUID },
+    lastEpoch: 0,
+    lastOffset: 0,
+    isPreVote: false,
     ...changes,
   }
 }
@@ -111,7 +124,7 @@ export function voteRequest(changes: Partial<VoteRequest> = {}): VoteRequest {
 export function fetchRequest(changes: Partial<FetchRequest> & { readonly by?: number } = {}): FetchRequest {
   const { by = 2, ...others } = changes
   const replica = { id: by, directoryId: uuidOf(by) }
-  return { ...{ kind: 'fetch', replica, epoch: 5, offset: 0, lastEpoch: 0, highWatermark: 0 }, ...others }
+  return { kind: 'fetch', replica, epoch: 5, offset: 0, lastEpoch: 0, highWatermark: 0, ...others }
 }
 
 export function effectsOf<T extends Effect['type']>({ effects }: Step, type: T): Extract<Effect, { type: T }>[] {

@@ -63,7 +63,10 @@ export class RawConnection {
     this.#connection = cluster.clientWorld.network.connect(
       { host: 'node-1', port },
       {
-        ...{ connected: () => undefined, writable: () => undefined, ended: end, closed: end },
+        connected: () => undefined,
+        writable: () => undefined,
+        ended: end,
+        closed: end,
         receiveBuffer: () => receiver.receiveBuffer(),
         received: (count) => void receiver.received(count),
       },

@@ -26,7 +26,8 @@ export async function startShareCluster(options: BrokerClusterOptions = {}) {
     (topic: string) =>
     <Q extends Message, R extends Message>(api: Api<Q, R>, body: Encodable<Q>) =>
       cluster.ask(leaderOf(topic), api, body)
-  const [ask, askState] = [at('__consumer_offsets'), at(STATE_TOPIC)]
+  const ask = at('__consumer_offsets')
+  const askState = at(STATE_TOPIC)
   const about = <T>(fields: T) => ({ groupId, topics: [{ topicId, partitions: [{ partition: 0, ...fields }] }] })
   return {
     cluster,

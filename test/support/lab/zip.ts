@@ -27,15 +27,19 @@ export function zipOf(files: readonly File[], { isZip64 = false, flags = 0, decl
   const short = (value: number): number => (isZip64 ? 0xffffffff : value)
   let body = Buffer.alloc(0)
   const headers = files.map(([path, text]) => {
-    const [name, content, position] = [Buffer.from(path), Buffer.from(text), body.length]
-    const [data, size] = [deflateRawSync(content), declaredSize ?? content.length]
+    const name = Buffer.from(path)
+    const content = Buffer.from(text)
+    const position = body.length
+    const data = deflateRawSync(content)
+    const size = declaredSize ?? content.length
     const extra = isZip64 ? fields('22888', 1, 24, size, data.length, position) : Buffer.alloc(0)
     const common = fields('22244442', 45, flags, 8, 0, crc32(content), short(data.length), short(size), name.length)
     body = Buffer.concat([body, fields('4', 0x04034b50), common, fields('2', 0), name, data])
     const rest = fields('222244', extra.length, 0, 0, 0, 0, short(position))
     return Buffer.concat([fields('42', 0x02014b50, 45), common, rest, name, extra])
   })
-  const [directory, count] = [Buffer.concat(headers), files.length]
+  const directory = Buffer.concat(headers)
+  const count = files.length
   const end64 = [
     fields('4822448888', 0x06064b50, 44, 45, 45, 0, 0, count, count, directory.length, body.length),
     fields('4484', 0x07064b50, 0, body.length + directory.length, 1),

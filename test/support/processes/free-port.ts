@@ -6,7 +6,8 @@
 import { randomInt } from 'node:crypto'
 import { createServer } from 'node:net'
 
-const [FIRST, END] = [20_000, 30_000]
+const FIRST = 20_000
+const END = 30_000
 const CONTROLLER_ABOVE = 1000
 const TRIES_MAX = 100
 

@@ -64,11 +64,14 @@ export function batchOf(
     {
       baseOffset: 0,
       ...(producer !== null && {
-        ...{ producerId: producerIdOf(producer.of), producerEpoch: producer.epoch, baseSequence: producer.sequence },
+        producerId: producerIdOf(producer.of),
+        producerEpoch: producer.epoch,
+        baseSequence: producer.sequence,
       }),
       records: records.map(({ key, value, plusMs, headers = [] }) => ({
         timestamp: plusMs === null ? -1 : baseMs + plusMs,
-        ...{ key: encoded(key), value: encoded(value) },
+        key: encoded(key),
+        value: encoded(value),
         headers: headers.map((header) => ({ key: header, value: encoded(header) })),
       })),
     },

@@ -16,9 +16,19 @@ export interface SampleNames {
 
 /** Values that make a request valid and harmless, by field name. */
 const COMMON: Values = {
-  ...{ timeoutMs: 5000, transactionTimeoutMs: 60_000, sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000 },
-  ...{ validateOnly: true, allowAutoTopicCreation: false, clusterId: 'of another cluster' },
-  ...{ brokerId: 7, controllerId: 7, replicaId: -1, resourceType: 2, memberEpoch: 1, maxBytes: 1000 },
+  timeoutMs: 5000,
+  transactionTimeoutMs: 60_000,
+  sessionTimeoutMs: 10_000,
+  rebalanceTimeoutMs: 10_000,
+  validateOnly: true,
+  allowAutoTopicCreation: false,
+  clusterId: 'of another cluster',
+  brokerId: 7,
+  controllerId: 7,
+  replicaId: -1,
+  resourceType: 2,
+  memberEpoch: 1,
+  maxBytes: 1000,
 }
 
 /** The same, by API. Undefined leaves a field at its default. */

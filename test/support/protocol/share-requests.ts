@@ -20,8 +20,14 @@ export function requestsOf(memberId: string, topicId: Uuid) {
       acknowledgeTypes: types.map((type) => ACKNOWLEDGE_TYPE[type]),
     }))
     return {
-      ...{ groupId: 'work', memberId, shareSessionEpoch: fields.shareSessionEpoch ?? epoch++ },
-      ...{ maxWaitMs: 40, minBytes: 1, maxRecords: 500, batchSize: 500, forgottenTopicsData: [] },
+      groupId: 'work',
+      memberId,
+      shareSessionEpoch: fields.shareSessionEpoch ?? epoch++,
+      maxWaitMs: 40,
+      minBytes: 1,
+      maxRecords: 500,
+      batchSize: 500,
+      forgottenTopicsData: [],
       topics: [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches }] }],
       ...fields,
     }

@@ -20,7 +20,9 @@ export async function runReal(world: World, address: Address, workload: Workload
   }
   const last = session('last', actors.length)
   const topics = plan.topics.map(({ name, partitions, settings }) => ({
-    ...{ name, numPartitions: partitions, configs: settings },
+    name,
+    numPartitions: partitions,
+    configs: settings,
   }))
   await last.client.createTopics(topics)
   await Promise.all(

@@ -87,7 +87,9 @@ export async function simulate(
   }
   const admin = session('last', actors.length)
   const topics = plan.topics.map(({ name, partitions, settings }) => ({
-    ...{ name, numPartitions: partitions, configs: settings },
+    name,
+    numPartitions: partitions,
+    configs: settings,
   }))
   const created = await settled(admin.client.createTopics(topics))
   expect(created.map(({ kind }) => kind)).toEqual(topics.map(() => 'created'))

@@ -14,7 +14,8 @@ type Sequence = readonly DrawnRequest[]
 
 const { Topic, Group, Cluster, TransactionalId } = aclResourceType
 const { Literal, Prefixed } = aclPatternType
-const [DENY, ALLOW] = [2, 3]
+const DENY = 2
+const ALLOW = 3
 const USER = 'User:~u'
 
 const operation = oneOf([2, of(aclOperation.All)], [4, of(3, 4, 8)], [4, of(...Object.values(aclOperation))])
@@ -41,8 +42,13 @@ function acl(permissionType: fc.Arbitrary<Drawn>): fc.Arbitrary<Drawn> {
 /** Allows everything on some types of resources. */
 const broad = fc.subarray([Topic, Group, Cluster, TransactionalId], { minLength: 2 }).map((types) =>
   types.map((resourceType) => ({
-    ...{ resourceType, resourceName: resourceType === Cluster ? CLUSTER_NAME : '*', resourcePatternType: Literal },
-    ...{ principal: USER, host: '*', operation: aclOperation.All, permissionType: ALLOW },
+    resourceType,
+    resourceName: resourceType === Cluster ? CLUSTER_NAME : '*',
+    resourcePatternType: Literal,
+    principal: USER,
+    host: '*',
+    operation: aclOperation.All,
+    permissionType: ALLOW,
   })),
 )
 

@@ -87,8 +87,12 @@ class Side {
     const side = new Side(broker)
     const { Topic, Group, Cluster, TransactionalId } = aclResourceType
     const creations = [Topic, Group, Cluster, TransactionalId].map((resourceType) => ({
-      ...{ resourceType, resourceName: resourceType === Cluster ? CLUSTER_NAME : '*' },
-      ...{ principal: 'User:allowed', host: '*', operation: aclOperation.All, permissionType: 3 },
+      resourceType,
+      resourceName: resourceType === Cluster ? CLUSTER_NAME : '*',
+      principal: 'User:allowed',
+      host: '*',
+      operation: aclOperation.All,
+      permissionType: 3,
     }))
     await side.#arm.send({ api: 'createAcls', version: 3, body: { creations } })
     const topics = [{ name: '~a', numPartitions: 1, replicationFactor: 1 }]

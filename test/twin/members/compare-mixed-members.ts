@@ -42,7 +42,8 @@ async function partingOf(samsa: MixedArm, apache: MixedArm, acts: readonly Mixed
     story.push(samsa.start(act))
     apache.start(act)
     const looks = await settled(samsa, apache)
-    const [ours, theirs] = [samsa.answers, apache.answers]
+    const ours = samsa.answers
+    const theirs = apache.answers
     if (leadersOf(ours) !== leadersOf(theirs)) return undefined
     if (ours === theirs && isStaleJoinOfEmptyGroup(story.at(-1)!, ours, before)) return undefined
     story.push(`   ${ours}`)

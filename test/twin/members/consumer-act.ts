@@ -22,7 +22,13 @@ export interface ConsumerAct {
 }
 
 const WEIGHTS: Readonly<Record<ActKind, number>> = {
-  ...{ next: 30, join: 2, news: 1, restart: 2, leave: 2, commit: 3, 'as-before': 3 },
+  next: 30,
+  join: 2,
+  news: 1,
+  restart: 2,
+  leave: 2,
+  commit: 3,
+  'as-before': 3,
 }
 
 export const actsOfGroup: fc.Arbitrary<readonly ConsumerAct[]> = fc.array(

@@ -42,8 +42,11 @@ export class MixedArm {
 
   async createTopics(): Promise<void> {
     const topics = Object.entries(PARTITIONS).map(([letter, numPartitions]) => ({
-      ...{ name: `${this.#group}-${letter}`, numPartitions, replicationFactor: 1 },
-      ...{ assignments: [], configs: [] },
+      name: `${this.#group}-${letter}`,
+      numPartitions,
+      replicationFactor: 1,
+      assignments: [],
+      configs: [],
     }))
     const answer = await this.#ask(apis.createTopics, { topics, timeoutMs: 10_000, validateOnly: false })
     for (const { topicId, name } of answer.topics) this.#names.set(topicId, name.slice(-1))

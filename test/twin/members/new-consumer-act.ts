@@ -20,7 +20,12 @@ export interface NewConsumerAct {
 }
 
 const WEIGHTS: Readonly<Record<NewConsumerActKind, number>> = {
-  ...{ next: 20, everything: 2, subscribe: 2, leave: 1, restart: 1, 'as-before': 2 },
+  next: 20,
+  everything: 2,
+  subscribe: 2,
+  leave: 1,
+  restart: 1,
+  'as-before': 2,
 }
 
 export const actsOfNewGroup: fc.Arbitrary<readonly NewConsumerAct[]> = fc.array(

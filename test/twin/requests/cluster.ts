@@ -6,7 +6,9 @@ import { body, of, oneOf, some, timeoutMs } from './pools.ts'
 
 function featureUpdate(feature: string, maxVersionLevel: fc.Arbitrary<Drawn>): fc.Arbitrary<Drawn> {
   return body({
-    ...{ feature: of(feature), maxVersionLevel, allowDowngrade: of(true, false) },
+    feature: of(feature),
+    maxVersionLevel,
+    allowDowngrade: of(true, false),
     upgradeType: oneOf([3, of(1, 2, 3)], [1, of(0, 4, -1)]),
   })
 }

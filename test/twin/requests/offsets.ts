@@ -34,7 +34,9 @@ export const offsetRequests: Partial<Record<ApiName, fc.Arbitrary<Drawn>>> = {
     coordinatorKeys: some(groupAskedFor),
   }),
   offsetCommit: body({
-    ...{ groupId: group, generationIdOrMemberEpoch: generation, ...member },
+    groupId: group,
+    generationIdOrMemberEpoch: generation,
+    ...member,
     retentionTimeMs: oneOf([4, of(-1)], [1, of(3_600_000)]),
     topics: topicsWith(
       'partitions',
@@ -47,10 +49,14 @@ export const offsetRequests: Partial<Record<ApiName, fc.Arbitrary<Drawn>>> = {
     ),
   }),
   offsetFetch: body({
-    ...{ groupId: groupAskedFor, topics: asked, requireStable: flag },
+    groupId: groupAskedFor,
+    topics: asked,
+    requireStable: flag,
     groups: some(
       body({
-        ...{ groupId: groupAskedFor, topics: asked, memberId: oneOf([4, of(null)], [1, of('somebody')]) },
+        groupId: groupAskedFor,
+        topics: asked,
+        memberId: oneOf([4, of(null)], [1, of('somebody')]),
         memberEpoch: oneOf([4, of(-1)], [1, of(0, 1)]),
       }),
       3,

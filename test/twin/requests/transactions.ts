@@ -82,14 +82,18 @@ function produce(at: Target): fc.Arbitrary<Drawn> {
   const partitionData = kind.chain((shared) =>
     eachPartition(at, (index) =>
       body({
-        ...{ $: of('transactional batch'), of: of(at.transactionalId), to: of(`${at.topic}/${index}`) },
-        ...{ count: of(1, 1, 2), sequencePlus: oneOf([12, of(0)], [1, of(-1, 1)]) },
+        $: of('transactional batch'),
+        of: of(at.transactionalId),
+        to: of(`${at.topic}/${index}`),
+        count: of(1, 1, 2),
+        sequencePlus: oneOf([12, of(0)], [1, of(-1, 1)]),
       }).map((batch) => ({ index, records: { ...(batch as object), ...(shared as object) } as Drawn })),
     ),
   )
   return body({
     transactionalId: oneOf([30, of(at.transactionalId)], [1, of(null, '~never')]),
-    ...{ acks: oneOf([8, of(-1)], [1, of(1)]), timeoutMs: of(30_000) },
+    acks: oneOf([8, of(-1)], [1, of(1)]),
+    timeoutMs: of(30_000),
     topicData: fc.tuple(body({ name: of(at.topic), topicId: of(topicIdOf(at.topic)), partitionData })),
   })
 }
@@ -97,7 +101,9 @@ function produce(at: Target): fc.Arbitrary<Drawn> {
 function txnOffsetCommit(at: Target): fc.Arbitrary<Drawn> {
   const partitions = eachPartition(at, (index) =>
     body({
-      ...{ partitionIndex: of(index), committedOffset: of(0, 1, 2, 5, -1), committedLeaderEpoch: leaderEpoch },
+      partitionIndex: of(index),
+      committedOffset: of(0, 1, 2, 5, -1),
+      committedLeaderEpoch: leaderEpoch,
       committedMetadata: oneOf([12, of('', 'a note', null)], [1, of('n'.repeat(4097))]),
     }),
   )
@@ -120,15 +126,20 @@ function txnOffsetCommit(at: Target): fc.Arbitrary<Drawn> {
  */
 function writeTxnMarkers(at: Target): fc.Arbitrary<Drawn> {
   const shared = {
-    ...{ transactionResult: flag, transactionVersion: of(0, 1, 2) },
+    transactionResult: flag,
+    transactionVersion: of(0, 1, 2),
     topics: of([{ name: at.topic, partitionIndexes: at.partitions }]),
   }
   const coordinated = body({
-    ...{ ...shared, producerId: of(producerIdOf('~x')), producerEpoch: epochOf('~x', of(0, 0, -1), 0) },
+    ...shared,
+    producerId: of(producerIdOf('~x')),
+    producerEpoch: epochOf('~x', of(0, 0, -1), 0),
     coordinatorEpoch: of(0, 0, -1),
   })
   const foreign = body({
-    ...{ ...shared, producerId: of({ $: 'producer id', of: 99 }), producerEpoch: of(0, 1, 2, 32_767) },
+    ...shared,
+    producerId: of({ $: 'producer id', of: 99 }),
+    producerEpoch: of(0, 1, 2, 32_767),
     coordinatorEpoch: of(0, 1, 2),
   })
   return body({
@@ -150,7 +161,9 @@ function fetch(at: Target): fc.Arbitrary<Drawn> {
     }),
   )
   return body({
-    ...{ maxWaitMs: of(0), minBytes: of(1), isolationLevel: of(1, 1, 1, 0) },
+    maxWaitMs: of(0),
+    minBytes: of(1),
+    isolationLevel: of(1, 1, 1, 0),
     topics: fc.tuple(body({ topic: of(at.topic), topicId: of(topicIdOf(at.topic)), partitions })),
   })
 }
@@ -159,7 +172,9 @@ function listOffsets(at: Target): fc.Arbitrary<Drawn> {
   const timestamp = of(-1, -1, -2, { $: 'time', plusMs: 0 })
   const partitions = eachPartition(at, (index) => body({ partitionIndex: of(index), timestamp }))
   return body({
-    ...{ replicaId: of(-1), isolationLevel: of(1, 1, 0), timeoutMs: of(30_000) },
+    replicaId: of(-1),
+    isolationLevel: of(1, 1, 0),
+    timeoutMs: of(30_000),
     topics: fc.tuple(body({ name: of(at.topic), partitions })),
   })
 }
@@ -189,7 +204,13 @@ export const transactionRequests = {
   addPartitionsToTxn,
   addOffsetsToTxn: (at) => body({ ...identityOf(at), groupId: of(at.groupId) }),
   endTxn: (at) => body({ ...identityOf(at), committed: flag }),
-  ...{ produce, txnOffsetCommit, writeTxnMarkers, fetch, listOffsets, offsetFetch, offsetCommit },
+  produce,
+  txnOffsetCommit,
+  writeTxnMarkers,
+  fetch,
+  listOffsets,
+  offsetFetch,
+  offsetCommit,
   describeTransactions: () => body({ transactionalIds: some(anyId) }),
   listTransactions: () => listTransactions,
   describeProducers: ({ topic, partitions }) => of({ topics: [{ name: topic, partitionIndexes: partitions }] }),
@@ -197,7 +218,11 @@ export const transactionRequests = {
   // A member, so that TxnOffsetCommit meets a member epoch.
   consumerGroupHeartbeat: () =>
     of({
-      ...{ groupId: '~h', memberId: MEMBER_ID, memberEpoch: 0, rebalanceTimeoutMs: 300_000 },
-      ...{ subscribedTopicNames: ['~never'], topicPartitions: [] },
+      groupId: '~h',
+      memberId: MEMBER_ID,
+      memberEpoch: 0,
+      rebalanceTimeoutMs: 300_000,
+      subscribedTopicNames: ['~never'],
+      topicPartitions: [],
     }),
 } satisfies Partial<Record<ApiName, (at: Target) => fc.Arbitrary<Drawn>>>

@@ -71,7 +71,10 @@ export class HeldCluster {
       [TRANSACTIONS_TOPIC]: [[1, 2, 3]],
     }
     const topics = Object.entries(replicas).map(([name, partitions]) => ({
-      ...{ name, numPartitions: -1, replicationFactor: -1, configs: [] },
+      name,
+      numPartitions: -1,
+      replicationFactor: -1,
+      configs: [],
       assignments: partitions.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })),
     }))
     await broker.until(() => broker.ask(apis.createTopics, 7, { topics }))
@@ -105,7 +108,9 @@ export class HeldCluster {
   /** Two replicas are in sync. */
   async setMinIsr(topic: InternalTopic, count: number): Promise<void> {
     const { broker } = this
-    const [resource, name, value] = [{ resourceType: 2, resourceName: topic }, 'min.insync.replicas', String(count)]
+    const resource = { resourceType: 2, resourceName: topic }
+    const name = 'min.insync.replicas'
+    const value = String(count)
     const resources = [{ ...resource, configs: [{ name, configOperation: 0, value }] }]
     await broker.ask(apis.incrementalAlterConfigs, 1, { resources, validateOnly: false })
     await broker.until(
@@ -175,7 +180,11 @@ export class HeldCluster {
     const { clusterId } = await this.broker.ask(apis.metadata, 9, { topics: [] })
     const id = uuidFromBytes(new Uint8Array(16).fill(brokerId))
     const registration = {
-      ...{ brokerId, clusterId: clusterId!, incarnationId: id, logDirs: [id], rack: null },
+      brokerId,
+      clusterId: clusterId!,
+      incarnationId: id,
+      logDirs: [id],
+      rack: null,
       listeners: [{ name: 'PLAINTEXT', ...this.#options.broker, securityProtocol: 0 }],
       features: (await this.#features()).supportedFeatures.map(({ name, minVersion, maxVersion }) => ({
         name,

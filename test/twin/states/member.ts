@@ -36,7 +36,10 @@ export class Member {
   join(version: number, memberId = this.memberId) {
     return this.broker.ask(apis.joinGroup, version, {
       ...this.#sender(version >= 5),
-      ...{ memberId, sessionTimeoutMs: LONG_MS, rebalanceTimeoutMs: LONG_MS, protocolType: 'consumer' },
+      memberId,
+      sessionTimeoutMs: LONG_MS,
+      rebalanceTimeoutMs: LONG_MS,
+      protocolType: 'consumer',
       protocols: [{ name: 'range', metadata: subscription }],
     })
   }

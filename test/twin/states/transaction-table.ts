@@ -38,15 +38,16 @@ const ended =
 /** After `empty`, the producer has the last epoch of its id. */
 function nearlyExhausted(id: string, ordinal: number) {
   const state = {
-    ...{ producerId: 1_000_000 + ordinal, producerEpoch: EPOCH_MAX - 4, timeoutMs: LONG_MS, partitions: new Map() },
-    ...{
-      previousProducerId: -1,
-      nextProducerId: -1,
-      lastProducerEpoch: -1,
-      startMs: -1,
-      updatedMs: Date.now(),
-      protocol: 0,
-    },
+    producerId: 1_000_000 + ordinal,
+    producerEpoch: EPOCH_MAX - 4,
+    timeoutMs: LONG_MS,
+    partitions: new Map(),
+    previousProducerId: -1,
+    nextProducerId: -1,
+    lastProducerEpoch: -1,
+    startMs: -1,
+    updatedMs: Date.now(),
+    protocol: 0,
   }
   return recordOf(id, { ...state, status: 'Empty' }, 2)
 }

@@ -3,7 +3,8 @@ import { Receipts } from '../../../src/bench/workload/receipts.ts'
 import { nativeCodecs } from '../../../src/real/codecs.ts'
 
 test('missing, reordered, repeated and changed records fail a run', () => {
-  const [sent, received] = [new Receipts(nativeCodecs.crc32c), new Receipts(nativeCodecs.crc32c)]
+  const sent = new Receipts(nativeCodecs.crc32c)
+  const received = new Receipts(nativeCodecs.crc32c)
   sent.add('a', null)
   expect(() => received.mustEqual(sent)).toThrow('0 of 1')
   expect(() => received.receive('a', null, 2, true)).toThrow('instead of record 1')

@@ -12,14 +12,12 @@ import type { World } from '../../../src/world/world.ts'
 
 export function soleVoter(world: World, observer: Observer, directory: LogDirectory): QuorumNode {
   return new QuorumNode({
-    ...{
-      world,
-      observer,
-      settings: new BrokerSettings(),
-      rules: quorumRules,
-      directory,
-      voters: [directory.meta.nodeId],
-    },
+    world,
+    observer,
+    settings: new BrokerSettings(),
+    rules: quorumRules,
+    directory,
+    voters: [directory.meta.nodeId],
     timeouts: quorumTimeouts(new BrokerSettings()),
     sliceRecords: new BrokerSettings().value('internal.metadata.slice.records'),
     snapshotRules,

@@ -26,7 +26,11 @@ function disorderlyPool(jobs: number, simulator: Simulator): WorkPool {
 const campaign = (options: Partial<CampaignOptions>) => {
   let clock = 0
   return runCampaign({
-    ...{ from: 1, seeds: 120, mutant: null, twice: false, nowMs: () => (clock += 20) },
+    from: 1,
+    seeds: 120,
+    mutant: null,
+    twice: false,
+    nowMs: () => (clock += 20),
     pool: poolInThisThread(brokenEvery50),
     ...options,
   })

@@ -8,16 +8,30 @@ import type { RunResult, Violation } from '../../../src/sim/run/verdict.ts'
 
 export function madeUpPlan(seed: number, mutant: string | null = null): Plan {
   const fault = (id: number): Fault => ({
-    ...{ id, trigger: { on: 'time', atMs: id } },
+    id,
+    trigger: { on: 'time', atMs: id },
     strike: id % 2 === 0 ? { kind: 'power-loss', downMs: 5 } : { kind: 'reset-connections' },
   })
   return {
-    ...{ version: 2, profile: 'default', seed, mutant, settings: {}, network: {}, disk: {}, clock: {} },
+    version: 2,
+    profile: 'default',
+    seed,
+    mutant,
+    settings: {},
+    network: {},
+    disk: {},
+    clock: {},
     nodes: [{ id: 1, roles: ['controller', 'broker'] }],
     workload: 'messaging',
     topics: [{ name: 'orders', partitions: 1, settings: {} }],
     operations: [1, 2, 3, 4, 5].map((id) => ({
-      ...{ id, atMs: id, actor: 'producer-1', kind: 'send', topic: 'orders', partition: 0, count: 4 },
+      id,
+      atMs: id,
+      actor: 'producer-1',
+      kind: 'send',
+      topic: 'orders',
+      partition: 0,
+      count: 4,
     })),
     faults: [1, 2, 3, 4].map(fault),
   }
@@ -25,15 +39,23 @@ export function madeUpPlan(seed: number, mutant: string | null = null): Plan {
 
 export const lostRecord: Violation = {
   category: 'guarantee',
-  ...{ kind: 'safety', invariant: 'S1 acknowledged records survive', message: 'offset 7 of orders-0 is gone' },
-  ...{ atUs: 4_200_000, event: 321, partition: 'orders-0', offset: 7 },
+  kind: 'safety',
+  invariant: 'S1 acknowledged records survive',
+  message: 'offset 7 of orders-0 is gone',
+  atUs: 4_200_000,
+  event: 321,
+  partition: 'orders-0',
+  offset: 7,
 }
 
 export function madeUpResult(plan: Plan, violations: readonly Violation[] = []): RunResult {
   const digest = (plan.seed * 7919 + plan.faults.length).toString(16).padStart(16, '0')
   const strikes = plan.faults.map(({ strike }) => strike.kind)
   return {
-    ...{ violations, hash: digest, events: 100 + plan.seed, virtualUs: 1_000_000 + plan.seed },
+    violations,
+    hash: digest,
+    events: 100 + plan.seed,
+    virtualUs: 1_000_000 + plan.seed,
     chain: { events: 100 + plan.seed, digest, interval: 256, checkpoints: [] },
     struck: new Map(strikes.toSorted().map((kind) => [kind, strikes.filter((other) => other === kind).length])),
     reached: { faults: plan.faults.map(({ id }) => id), atMs: 1000 },
@@ -42,7 +64,8 @@ export function madeUpResult(plan: Plan, violations: readonly Violation[] = []):
       { atUs: 0, event: 0, who: 'producer-1', what: 'sends record 1 to orders-0' },
       { atUs: 1_000, event: 9, who: 'fault', what: 'the power fails', fault: 'power-loss' },
     ],
-    ...{ recordedEvents: [], history: [] },
+    recordedEvents: [],
+    history: [],
   }
 }
 
@@ -61,7 +84,11 @@ export function madeUpSimulator(isBroken: (plan: Plan) => boolean = () => false)
 export async function fakeCampaign(range: SeedRange, simulator: Simulator): Promise<ShardTotals> {
   const runHashes: string[] = []
   const totals = await runCampaign({
-    ...{ ...range, mutant: null, twice: false, nowMs: () => 0, pool: poolInThisThread(simulator) },
+    ...range,
+    mutant: null,
+    twice: false,
+    nowMs: () => 0,
+    pool: poolInThisThread(simulator),
     onRunHash: (hash) => runHashes.push(hash),
   })
   return { totals, runHashes }

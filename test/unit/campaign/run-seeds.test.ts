@@ -29,7 +29,11 @@ test('two runs of a seed that agree leave no difference', async () => {
 test('two runs of a seed that differ name the first event that does', async () => {
   let runs = 0
   const event = (index: number, word: number): RecordedEvent => ({
-    ...{ index, timeUs: index * 10, kind: 'timer', node: 0, state: [word, word] },
+    index,
+    timeUs: index * 10,
+    kind: 'timer',
+    node: 0,
+    state: [word, word],
   })
   const simulator: Simulator = {
     plan: madeUpPlan,

@@ -9,13 +9,18 @@ const settings = {
   'authorizer.class.name': STANDARD_AUTHORIZER,
   'allow.everyone.if.no.acl.found': 'true',
   'group.initial.rebalance.delay.ms': '0',
-  ...{ 'offsets.topic.num.partitions': '1', 'offsets.topic.replication.factor': '1' },
-  ...{ 'transaction.state.log.num.partitions': '1', 'transaction.state.log.replication.factor': '1' },
+  'offsets.topic.num.partitions': '1',
+  'offsets.topic.replication.factor': '1',
+  'transaction.state.log.num.partitions': '1',
+  'transaction.state.log.replication.factor': '1',
   'transaction.state.log.min.isr': '1',
 }
 
 const on = (resourceType: Acl['resourceType'], resourceName: string, operation: Acl['operation']): Acl => ({
-  ...{ principal: 'User:ANONYMOUS', resourceType, resourceName, operation },
+  principal: 'User:ANONYMOUS',
+  resourceType,
+  resourceName,
+  operation,
 })
 /** An ACL for somebody else closes the resource. */
 const closed = (resourceType: Acl['resourceType'], name: string): Acl => ({
@@ -52,7 +57,9 @@ describe('the admin client', () => {
     expect(() => cluster.client.createAcls([{ ...acl, operation: 'READ' as 'Read' }])).toThrow(/one of 'All', 'Read'/)
     expect(() => cluster.client.createAcls([{ principal: 'User:a' } as Acl])).toThrow('needs the field operation')
     expect(await cluster.run(cluster.client.createAcls([{ ...acl, principal: 'alice' }]))).toMatchObject({
-      ...{ error: 'INVALID_REQUEST', certainty: 'definite', message: expect.stringContaining('as in User:alice') },
+      error: 'INVALID_REQUEST',
+      certainty: 'definite',
+      message: expect.stringContaining('as in User:alice'),
     })
   })
 })

@@ -36,7 +36,8 @@ test('the first batch for a recreated topic is sent alone, even if the old topic
   const queue = queueOf([1, 1, 1, 1, 1])
   queue.useTopicId(oldId!)
   queue.acknowledged(queue.take(identity), oldId)
-  const [second, third] = [queue.take(identity), queue.take(identity)]
+  const second = queue.take(identity)
+  const third = queue.take(identity)
   queue.useTopicId(newId!)
   queue.acknowledged(second, oldId)
   expect(queue.readiness(identity, 5)).toBe('blocked')
@@ -90,7 +91,8 @@ test('without idempotence the first has company at once', () => {
 
 test('batches that come back keep their numbers and go out oldest first, one at a time', () => {
   const queue = queueOf([1, 1, 1])
-  const [first, second] = [queue.take(identity), queue.take(identity)]
+  const first = queue.take(identity)
+  const second = queue.take(identity)
   queue.retry(second)
   queue.retry(first)
   expect(queue.take(identity)).toBe(first)
@@ -111,7 +113,8 @@ test('a batch that comes back may overtake younger ones in flight', () => {
 
 test('behind a batch of unknown fate nothing is sent until all others are settled and the epoch is new', () => {
   const queue = queueOf([1, 1, 1])
-  const [lost, younger] = [queue.take(identity), queue.take(identity)]
+  const lost = queue.take(identity)
+  const younger = queue.take(identity)
   lost.isUnknown = true
   queue.failed(lost)
   expect(queue.readiness(identity, 5)).toBe('blocked')
@@ -125,7 +128,9 @@ test('behind a batch of unknown fate nothing is sent until all others are settle
 
 test('a batch that still holds numbers is settled before one that was renumbered', () => {
   const queue = queueOf([1, 1, 1])
-  const [lost, second, third] = [queue.take(identity), queue.take(identity), queue.take(identity)]
+  const lost = queue.take(identity)
+  const second = queue.take(identity)
+  const third = queue.take(identity)
   lost.isUnknown = true
   third.isUnknown = true
   queue.failed(lost)
@@ -148,7 +153,8 @@ test('an epoch that another partition brought about begins once nothing of the o
 
 test('a batch that may still be appended never gets new sequence numbers', () => {
   const queue = queueOf([1, 1])
-  const [lost, younger] = [queue.take(identity), queue.take(identity)]
+  const lost = queue.take(identity)
+  const younger = queue.take(identity)
   lost.isUnknown = true
   younger.isUnknown = true
   queue.failed(lost)

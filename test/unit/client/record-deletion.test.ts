@@ -36,7 +36,9 @@ describe('deleting records', () => {
     cluster.addTopic('orders', 1)
     cluster.deleteScripts.push(errorCode.OFFSET_OUT_OF_RANGE)
     expect(await cluster.until(cluster.client().deleteRecords({ ...orders, below: 5 }))).toMatchObject({
-      ...{ kind: 'failed', certainty: 'definite', error: 'OFFSET_OUT_OF_RANGE' },
+      kind: 'failed',
+      certainty: 'definite',
+      error: 'OFFSET_OUT_OF_RANGE',
     })
   })
 
@@ -48,7 +50,9 @@ describe('deleting records', () => {
     expect(await cluster.until(client.deleteRecords({ ...orders, below: 5 }))).toEqual({ kind: 'ok', value: 5 })
     cluster.deleteScripts.push('lose', errorCode.OFFSET_OUT_OF_RANGE)
     expect(await cluster.until(client.deleteRecords({ ...orders, below: 9 }))).toMatchObject({
-      ...{ kind: 'failed', certainty: 'indefinite', error: 'OFFSET_OUT_OF_RANGE' },
+      kind: 'failed',
+      certainty: 'indefinite',
+      error: 'OFFSET_OUT_OF_RANGE',
     })
   })
 
@@ -56,7 +60,9 @@ describe('deleting records', () => {
     const cluster = new ScriptedCluster()
     const client = cluster.client({ defaultApiTimeoutMs: 2000 })
     expect(await cluster.until(client.deleteRecords(orders))).toMatchObject({
-      ...{ kind: 'failed', certainty: 'definite', error: 'API_TIMED_OUT' },
+      kind: 'failed',
+      certainty: 'definite',
+      error: 'API_TIMED_OUT',
     })
   })
 })

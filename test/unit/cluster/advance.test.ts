@@ -45,7 +45,8 @@ describe("moving the brokers' wall clock", () => {
     await using cluster = await startCluster({ topics: ['orders'], settings: { 'log.retention.ms': '-1' } })
     // Every attempt is carried out and answered with an error, so that the producer repeats itself.
     const script = cluster.respond('Produce', {
-      ...{ error: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND', carriedOut: true },
+      error: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
+      carriedOut: true,
       times: Number.POSITIVE_INFINITY,
     })
     const sent = cluster.client().producer({ lingerMs: 0 }).send({ topic: 'orders', value })

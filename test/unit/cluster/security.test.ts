@@ -57,7 +57,8 @@ describe('a secured cluster', () => {
   it('closes a connection whose certificate matches no mapping rule', async () => {
     const lines: string[] = []
     await using cluster = await startCluster({
-      ...{ tls: { clientAuth: 'required' }, settings: { 'ssl.principal.mapping.rules': 'RULE:^CN=a(.*)$/$1/' } },
+      tls: { clientAuth: 'required' },
+      settings: { 'ssl.principal.mapping.rules': 'RULE:^CN=a(.*)$/$1/' },
       onLogLine: (_, line) => void lines.push(line),
     })
     const client = cluster.client({

@@ -10,7 +10,10 @@ import { start } from '../real/child.ts'
 
 const texts = async (cluster: Cluster, topic: string) =>
   (await cluster.records(topic)).map(({ partition, offset, key, value, headers }) => ({
-    ...{ partition, offset, key: text(key), value: text(value) },
+    partition,
+    offset,
+    key: text(key),
+    value: text(value),
     headers: Object.fromEntries(headers.map((header) => [header.key, text(header.value)])),
   }))
 const text = (bytes: Uint8Array | null) => (bytes === null ? null : new TextDecoder().decode(bytes))

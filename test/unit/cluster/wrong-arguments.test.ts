@@ -77,7 +77,9 @@ test('a producer takes text, and refuses what it cannot send', async () => {
   const producer = cluster.client().producer()
   const headers = [{ key: 'h', value: 'ü' }]
   expect(await producer.send({ topic: 'texts', value: 'no such topic', key: any(7) })).toMatchObject({
-    ...{ kind: 'failed', certainty: 'definite', error: 'INVALID_RECORD' },
+    kind: 'failed',
+    certainty: 'definite',
+    error: 'INVALID_RECORD',
     message: 'a record for texts was not sent: its key is number; text, bytes, null and objects can be sent',
   })
   expect(await producer.send({ topic: 'texts', value: 'x', headers: any({ a: 'b' }) })).toMatchObject({

@@ -45,7 +45,8 @@ const line = fc.oneof(
 const interventions = fc.array(line, { minLength: 4, maxLength: 14 }).map((lines) => scripted(scene, lines.join('; ')))
 
 test('a script reads back as it was written, as lines and as an address', () => {
-  const [names, numbers] = [fc.string({ unit: 'grapheme', maxLength: 10 }), fc.stringMatching(/^[0-9A-Z]{0,12}$/)]
+  const names = fc.string({ unit: 'grapheme', maxLength: 10 })
+  const numbers = fc.stringMatching(/^[0-9A-Z]{0,12}$/)
   fc.assert(
     fc.property(interventions, names, numbers, (done, student, number) => {
       expect(readScript(done.acts.map(lineOf).join('\n'), scene)).toEqual({ acts: done.acts })

@@ -142,7 +142,8 @@ test.for(Object.keys(claims))(
   '%s: any script runs to the end, and can be shown and graded',
   { timeout: 600_000 },
   async (id) => {
-    const [lesson, scene] = [lessonNamed(id)!, sceneOf(id)]
+    const lesson = lessonNamed(id)!
+    const scene = sceneOf(id)
     const property = fc.asyncProperty(scriptsFor(scene), async (script) => {
       const done = scripted(scene, script)
       const run = await recordScene(scene, done, nodeHost())
@@ -166,7 +167,8 @@ test.for(students)('the solutions also work in the scenes of %s', { timeout: 120
   for (const [id, taskId, script] of serviceSolutions) {
     const { sceneOf: sceneFor, tasks } = lessonNamed(id)!
     const scene = sceneFor(seedOf(student))
-    const [task, done] = [tasks.find((each) => each.id === taskId) as Challenge, scripted(scene, script)]
+    const task = tasks.find((each) => each.id === taskId) as Challenge
+    const done = scripted(scene, script)
     const { isSolved, says } = judgeAttempt({ task, done, run: await recordScene(scene, done, nodeHost()) })
     expect(isSolved, `${id} ${taskId}: ${says.en}`).toBe(true)
   }

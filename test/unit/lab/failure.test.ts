@@ -16,17 +16,15 @@ const violation: Violation = { kind: 'safety', invariant: 'S2', message: '', atU
 const partitions = ['__cluster_metadata-0', 'orders-1', 'orders-0']
 
 const replica = (node: number, ...epochs: readonly number[]): Replica => ({
-  ...{
-    node,
-    role: 'follower',
-    epoch: 0,
-    startOffset: 0,
-    endOffset: epochs.length,
-    flushedEnd: 0,
-    cleanedEnd: 0,
-    segments: [0],
-    highWatermark: 0,
-  },
+  node,
+  role: 'follower',
+  epoch: 0,
+  startOffset: 0,
+  endOffset: epochs.length,
+  flushedEnd: 0,
+  cleanedEnd: 0,
+  segments: [0],
+  highWatermark: 0,
   batches: epochs.map((epoch, offset) => ({ baseOffset: offset, endOffset: offset + 1, epoch })),
 })
 

@@ -3,7 +3,12 @@ import type { Message } from '../../../src/lab/recording/message.ts'
 import { messagesInfluencing } from '../../../src/lab/recording/plans/influence.ts'
 
 const message = (from: number, to: number, sentUs: number, arrivedUs: number | undefined): Message => ({
-  ...{ from, to, sentUs, arrivedUs, api: 'Fetch', isResponse: false },
+  from,
+  to,
+  sentUs,
+  arrivedUs,
+  api: 'Fetch',
+  isResponse: false,
 })
 
 const early = message(1, 2, 10, 20)

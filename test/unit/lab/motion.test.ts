@@ -34,14 +34,17 @@ const secondsIn = (words: string | undefined) => Number(/[\d.]+/.exec(words ?? '
 
 describe('a leader that is killed', () => {
   let film: Film & { run: RecordedScene }
-  let [oldLeader, newLeader, movedUs] = [0, 0, 0]
+  let oldLeader = 0
+  let newLeader = 0
+  let movedUs = 0
 
   beforeAll(async () => {
     const scene = threeBrokers(1)
     oldLeader = (await filmed(scene, '', 0)).run.recording.pictureAt(0).leader
     film = await filmed(scene, `2.3 kill ${oldLeader}`, 8)
     const move = film.histories.get('orders-0')!.leaders.at(-1)!
-    ;[newLeader, movedUs] = [move.value, move.atUs]
+    newLeader = move.value
+    movedUs = move.atUs
   })
 
   test('every travelling dot belongs to a message that is on the network, and every such message has its dots', () => {
@@ -131,7 +134,8 @@ describe('a leader that is killed', () => {
         const { shapes, width, height, isNarrow } = frameOf(film, atUs, options)
         expect(isNarrow).toBe(options === phone)
         const outside = shapes.filter(({ tag, attributes: { x, y, cx, cy } }) => {
-          const [left, top] = [Number(x ?? cx), Number(y ?? cy)]
+          const left = Number(x ?? cx)
+          const top = Number(y ?? cy)
           return tag !== 'path' && !(left >= 0 && left <= width && top >= 0 && top <= height)
         })
         expect(outside).toEqual([])

@@ -4,7 +4,9 @@ import { changed, emptyPicture } from '../../../src/lab/recording/picture.ts'
 import { Recording } from '../../../src/lab/recording/recording.ts'
 
 const appended = (baseOffset: number, endOffset: number, epoch = 0): Change => ({
-  ...{ kind: 'appended', node: 1, batch: { baseOffset, endOffset, epoch } },
+  kind: 'appended',
+  node: 1,
+  batch: { baseOffset, endOffset, epoch },
 })
 
 it('a log that is cut loses the batches behind the cut, and its high watermark does not stay behind it', () => {
@@ -47,7 +49,10 @@ it('any moment of a recording has its picture', () => {
 
 it('a record that a member fell over is begun, and not finished', () => {
   const work = (baseOffset: number): Change => ({
-    ...{ kind: 'processing', client: 'billing', baseOffset, endOffset: baseOffset + 2 },
+    kind: 'processing',
+    client: 'billing',
+    baseOffset,
+    endOffset: baseOffset + 2,
   })
   const ends = (isWhole: boolean): Change => ({ kind: 'processed', client: 'billing', isWhole })
   const { begun, finished, members } = [work(0), ends(true), work(2), ends(false), work(2)].reduce(

@@ -43,12 +43,15 @@ describe('the selection', () => {
   })
 
   test('takes the cheaper of two runs that hit the same', () => {
-    const [costly, cheap] = [run(20, 1, 1), run(10, 1, 1)]
+    const costly = run(20, 1, 1)
+    const cheap = run(10, 1, 1)
     expect(selected([costly, cheap], 1)).toEqual([cheap])
   })
 
   test('takes a run with one new counter before one that repeats two', () => {
-    const [first, again, rare] = [run(10, 4, 4, 0), run(11, 4, 4, 0), run(11, 0, 0, 1)]
+    const first = run(10, 4, 4, 0)
+    const again = run(11, 4, 4, 0)
+    const rare = run(11, 0, 0, 1)
     expect(selected([again, rare, first], 5)).toEqual([first, rare, again])
   })
 

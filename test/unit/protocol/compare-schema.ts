@@ -55,7 +55,8 @@ export function compareSchema(
 ): readonly string[] {
   const differences: string[] = []
   const expect = (what: string, mine: unknown, theirs: unknown) => {
-    const [left, right] = [JSON.stringify(mine), JSON.stringify(theirs)]
+    const left = JSON.stringify(mine)
+    const right = JSON.stringify(theirs)
     if (left !== right) differences.push(`${what} is ${left}, in Kafka ${right}`)
   }
   expect('name', ours.name, official.name)

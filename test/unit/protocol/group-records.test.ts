@@ -123,7 +123,9 @@ describe('what consumers of a group tell each other', () => {
     const bytes = encodeConsumerProtocol(consumerProtocolSubscription, 3, { topics: ['orders'], rackId: 'a' })
     const newer = Uint8Array.of(0, 9, ...bytes.subarray(2), 1, 2, 3)
     expect(decodeConsumerProtocol(consumerProtocolSubscription, newer)).toMatchObject({
-      ...{ topics: ['orders'], rackId: 'a', ownedPartitions: [] },
+      topics: ['orders'],
+      rackId: 'a',
+      ownedPartitions: [],
     })
   })
 

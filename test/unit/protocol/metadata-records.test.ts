@@ -59,32 +59,66 @@ describe('the metadata log of an Apache Kafka broker', () => {
       featureLevel: 29,
     })
     expect(decoded).toContainEqual({
-      ...{ type: 'ConfigRecord', version: 0, resourceType: 2, resourceName: 'copied' },
-      ...{ name: 'retention.ms', value: '60000' },
+      type: 'ConfigRecord',
+      version: 0,
+      resourceType: 2,
+      resourceName: 'copied',
+      name: 'retention.ms',
+      value: '60000',
     })
     expect(decoded).toContainEqual({
-      ...{ type: 'TopicRecord', version: 0, name: 'captured', topicId: 'CtOkw38NQ4OFVxaeU9IvLA' },
+      type: 'TopicRecord',
+      version: 0,
+      name: 'captured',
+      topicId: 'CtOkw38NQ4OFVxaeU9IvLA',
     })
     expect(decoded).toContainEqual({
-      ...{ type: 'PartitionRecord', version: 2, partitionId: 0, topicId: 'CtOkw38NQ4OFVxaeU9IvLA' },
-      ...{ replicas: [1], isr: [1], removingReplicas: [], addingReplicas: [] },
-      ...{ leader: 1, leaderRecoveryState: 0, leaderEpoch: 0, partitionEpoch: 0 },
-      ...{ directories: ['8YJJLkDXi45lzMCRDImAXw'], eligibleLeaderReplicas: null, lastKnownElr: null },
+      type: 'PartitionRecord',
+      version: 2,
+      partitionId: 0,
+      topicId: 'CtOkw38NQ4OFVxaeU9IvLA',
+      replicas: [1],
+      isr: [1],
+      removingReplicas: [],
+      addingReplicas: [],
+      leader: 1,
+      leaderRecoveryState: 0,
+      leaderEpoch: 0,
+      partitionEpoch: 0,
+      directories: ['8YJJLkDXi45lzMCRDImAXw'],
+      eligibleLeaderReplicas: null,
+      lastKnownElr: null,
     })
     expect(decoded).toContainEqual({
-      ...{ type: 'ProducerIdsRecord', version: 0, brokerId: 1, brokerEpoch: 11, nextProducerId: 1000 },
+      type: 'ProducerIdsRecord',
+      version: 0,
+      brokerId: 1,
+      brokerEpoch: 11,
+      nextProducerId: 1000,
     })
     expect(decoded[0]).toEqual({ type: 'BeginTransactionRecord', version: 0, name: 'Bootstrap records' })
     expect(decoded).toContainEqual({ type: 'EndTransactionRecord', version: 0 })
     expect(decoded).toContainEqual({
-      ...{ type: 'BrokerRegistrationChangeRecord', version: 0, brokerId: 1, brokerEpoch: 11 },
-      ...{ fenced: -1, inControlledShutdown: 0, logDirs: [], cordonedLogDirs: null },
+      type: 'BrokerRegistrationChangeRecord',
+      version: 0,
+      brokerId: 1,
+      brokerEpoch: 11,
+      fenced: -1,
+      inControlledShutdown: 0,
+      logDirs: [],
+      cordonedLogDirs: null,
     })
     expect(decoded.find(({ type }) => type === 'RegisterControllerRecord')).toMatchObject({
-      ...{ version: 0, controllerId: 1, incarnationId: 'xv8nsf_5QSaZkT42B66Mtw', zkMigrationReady: false },
+      version: 0,
+      controllerId: 1,
+      incarnationId: 'xv8nsf_5QSaZkT42B66Mtw',
+      zkMigrationReady: false,
     })
     expect(decoded.find(({ type }) => type === 'RegisterBrokerRecord')).toMatchObject({
-      ...{ version: 3, brokerId: 1, incarnationId: 'mE3mtBglTQyhibFRgupqkg', brokerEpoch: 11 },
+      version: 3,
+      brokerId: 1,
+      incarnationId: 'mE3mtBglTQyhibFRgupqkg',
+      brokerEpoch: 11,
       endPoints: [{ name: 'PLAINTEXT', host: '127.0.0.1', port: 23392, securityProtocol: 0 }],
     })
   })
@@ -159,7 +193,10 @@ describe('a metadata record', () => {
     expect(unchanged.length).toBe(3 + 4 + 16 + 1)
     expect(decodeMetadataRecord(unchanged)).toMatchObject({ isr: null, leader: -2, leaderRecoveryState: -1 })
     expect(decodeMetadataRecord(encodeMetadataRecord({ ...change, isr: [], leader: -1 }))).toMatchObject({
-      ...{ isr: [], leader: -1, directories: null, eligibleLeaderReplicas: null },
+      isr: [],
+      leader: -1,
+      directories: null,
+      eligibleLeaderReplicas: null,
     })
   })
 

@@ -26,7 +26,8 @@ const voters: QuorumControlRecordInput = {
   type: 'KRAFT_VOTERS',
   voters: [
     {
-      ...{ voterId: 1, voterDirectoryId: directory },
+      voterId: 1,
+      voterDirectoryId: directory,
       endpoints: [{ name: 'CONTROLLER', host: '127.0.0.1', port: 9093 }],
       kRaftVersionFeature: { minSupportedVersion: 0, maxSupportedVersion: 1 },
     },

@@ -27,7 +27,8 @@ function batchOf(tombstones: readonly number[] = [], more: Partial<BatchInput> =
 
 const keeping = (indexes: readonly number[], isMarkerToGo = false) => ({
   keeps: ({ index }: { readonly index: number }) => indexes.includes(index),
-  ...{ deleteHorizon: HORIZON, isMarkerToGo },
+  deleteHorizon: HORIZON,
+  isMarkerToGo,
 })
 
 function recordsOf(batch: Uint8Array) {
@@ -92,8 +93,17 @@ describe('a batch without some of its records', () => {
     const emptied = emptiedBatch(Uint8Array.of(0, ...batch), 1, simCodecs.crc32c)
     expect(checkBatchFrame(emptied, 0, emptied.length, simCodecs.crc32c)).toBeUndefined()
     expect(readBatchHeader(emptied, 0)).toMatchObject({
-      ...{ baseOffset: 100, lastOffset: 104, leaderEpoch: 9, producerId: 7, producerEpoch: 3, baseSequence: 40 },
-      ...{ recordCount: 0, sizeBytes: 61, baseTimestamp: -1, maxTimestamp: 1_700_000_000_020, attributes: 0x10 },
+      baseOffset: 100,
+      lastOffset: 104,
+      leaderEpoch: 9,
+      producerId: 7,
+      producerEpoch: 3,
+      baseSequence: 40,
+      recordCount: 0,
+      sizeBytes: 61,
+      baseTimestamp: -1,
+      maxTimestamp: 1_700_000_000_020,
+      attributes: 0x10,
     })
     expect(decodeRecords(emptied, 0)).toEqual([])
   })

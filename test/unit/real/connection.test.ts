@@ -32,7 +32,10 @@ async function answeredClient(): Promise<{ client: Socket; writes: () => number 
   }
   const nothing = () => undefined
   const owner: ConnectionOwner = {
-    ...{ connected: nothing, writable: nothing, ended: nothing, closed: nothing },
+    connected: nothing,
+    writable: nothing,
+    ended: nothing,
+    closed: nothing,
     receiveBuffer: () => new Uint8Array(REQUEST_BYTES),
     received: () => connection.send([Uint8Array.of(7)]),
   }

@@ -63,7 +63,8 @@ describe('running decompression threads', () => {
 
   it('deliver no outputs to a world that was paused, and nothing to one that has ended', async () => {
     await whenRunning(threads)
-    const [paused, ended] = [new Life(), new Life()]
+    const paused = new Life()
+    const ended = new Life()
     const done = vi.fn()
     const late = textsOf(realBackground(paused, threads), one)
     expect(realBackground(ended, threads).decompress(one, done)).toBe(true)

@@ -28,7 +28,8 @@ const fails = (problem: string, isFinal = true) => ({ problem: expect.stringCont
 
 describe('a login', () => {
   it('shares its token with those that have the same credentials, and with no others', async () => {
-    const [logIn, { endpoint, forms }] = [newClient(), await identityProvider()]
+    const logIn = newClient()
+    const { endpoint, forms } = await identityProvider()
     const scoped = () => ({ ...endpoint, parameters: { scope: 'a b&c' } })
     expect(await Promise.all([logIn(scoped()), logIn(scoped())])).toMatchObject([sends(), sends()])
     expect(forms).toEqual(['grant_type=client_credentials&scope=a+b%26c'])
@@ -53,7 +54,8 @@ describe('a login', () => {
   it('sends its secret only to an HTTPS endpoint with a trusted certificate for that host', async () => {
     const authority = new CertificateAuthority('provider')
     const { endpoint, forms } = await identityProvider({ tls: authority.issue({ commonName: 'elsewhere' }) })
-    const [logIn, ca] = [newClient(), authority.certificate]
+    const logIn = newClient()
+    const ca = authority.certificate
     expect(await logIn(endpoint)).toMatchObject(fails('is not trusted'))
     expect(await logIn({ ...endpoint, tls: { ca } })).toMatchObject(fails('does not match'))
     expect(forms).toEqual([])
@@ -63,7 +65,8 @@ describe('a login', () => {
   it('reads a token file each time', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'samsa-token-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
-    const [logIn, url] = [newClient(), pathToFileURL(join(folder, 'token'))]
+    const logIn = newClient()
+    const url = pathToFileURL(join(folder, 'token'))
     for (const token of ['first', 'second']) {
       writeFileSync(url, `${token}\r\n`)
       expect(await logIn({ url: url.href })).toMatchObject(sends(token))

@@ -25,7 +25,9 @@ class EchoBroker implements ServerConnectionHandler {
     const { apiKey, apiVersion, correlationId } = request.header
     if (apiKey === apiVersions.key) {
       const apiKeys = [apiVersions, produce].map(({ key, versions }) => ({
-        ...{ apiKey: key, minVersion: versions.min, maxVersion: versions.max },
+        apiKey: key,
+        minVersion: versions.min,
+        maxVersion: versions.max,
       }))
       request.reply(encodeResponse(apiVersions, apiVersion, correlationId, { errorCode: 0, apiKeys }))
       return
@@ -68,7 +70,8 @@ for (const kind of kinds) {
     afterEach(() => arm.end())
 
     async function begin() {
-      const [here, there] = [arm.world('a'), arm.world('b')]
+      const here = arm.world('a')
+      const there = arm.world('b')
       const broker = new EchoBroker()
       let bound: Address | undefined
       there.network.listen(

@@ -111,7 +111,9 @@ describe("a connection's pooled buffers", () => {
     const buffers = pool()
     const connection = new TestConnection()
     const sent = new SentBuffers(connection, buffers)
-    const [first, foreign, second] = [buffers.take(1_000), new Uint8Array(500), buffers.take(2_000)]
+    const first = buffers.take(1_000)
+    const foreign = new Uint8Array(500)
+    const second = buffers.take(2_000)
     sent.add([first, foreign, second])
     const lent = (): readonly boolean[] => [buffers.isLent(first), buffers.isLent(second)]
     connection.unsentBytes = 2_501

@@ -131,7 +131,8 @@ const broken = new DiskError('IO', 'log', 'log: the disk is broken')
 
 describe('an answer of which a part is stored', () => {
   it('is sent whole and in order, in pieces', () => {
-    const [first, second] = [new Stored(2500, 2), new Stored(700, 4)]
+    const first = new Stored(2500, 2)
+    const second = new Stored(700, 4)
     requests[0]!.reply([bytes(10, 1), first, bytes(20, 3), second, bytes(5, 5)])
     while (first.isBeingRead || second.isBeingRead) {
       first.bringAll()

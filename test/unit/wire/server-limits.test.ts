@@ -33,8 +33,10 @@ const answer = [framed(new Uint8Array(4))]
 describe('memory', () => {
   it('for requests is reported from their arrival to their answer', () => {
     const { connection, started, held } = serve()
-    const [one, two] = [metadata(1), metadata(2)]
-    const [oneBytes, twoBytes] = [one.length - 4, two.length - 4]
+    const one = metadata(1)
+    const two = metadata(2)
+    const oneBytes = one.length - 4
+    const twoBytes = two.length - 4
     connection.deliver(Uint8Array.from([...one, ...two]))
     expect(held.at(-1)).toEqual([oneBytes + twoBytes, 0])
     started[0]!.reply(answer)

@@ -31,7 +31,8 @@ it.each(workloads)('the workload $name finds nothing wrong with a broker on real
       },
     }),
   )
-  const [brokerWorld, world] = [worlds[0]!, worlds[1]!]
+  const brokerWorld = worlds[0]!
+  const world = worlds[1]!
   try {
     const broker = await Broker.start(brokerWorld, { listen: { host: '127.0.0.1', port: 0 }, settings: quickSettings })
     const plan = workload.generate(chooseBy(3), 16)

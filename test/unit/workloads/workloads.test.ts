@@ -113,7 +113,8 @@ describe.each(everyNth(4, withHistory))('a run of the workload $name', (workload
 
   it('writes the same history whenever it is run from the same plan and seed', async () => {
     const plan = workload.generate(chooseBy(9), 20)
-    const [first, second] = [await simulate(workload, plan, 9), await simulate(workload, plan, 9)]
+    const first = await simulate(workload, plan, 9)
+    const second = await simulate(workload, plan, 9)
     expect(second).toEqual(first)
   })
 

@@ -22,7 +22,8 @@ test('two who take buffers never share one, though it was given back twice', () 
 })
 
 test('what was not taken from a pool is not taken into it', () => {
-  const [pool, other] = [new BufferPool({ idleBytesMax }), new BufferPool({ idleBytesMax })]
+  const pool = new BufferPool({ idleBytesMax })
+  const other = new BufferPool({ idleBytesMax })
   pool.give(new Uint8Array(8_192))
   pool.give(other.take(8_192))
   pool.give(new Uint8Array(0))

@@ -71,7 +71,8 @@ function setupOf({ target, settings, payload }: ClientBenchmark): string {
 
 function questionsOf(benchmark: ClientBenchmark): readonly Question[] {
   const { settings, clients } = benchmark
-  const [baseMs, firstCodec] = [baseLingerMs(settings), settings.codecs[0]!]
+  const baseMs = baseLingerMs(settings)
+  const firstCodec = settings.codecs[0]!
   const rateOf: FigureOf = (result) => megabytesPerSecond(benchmark, result)
   const ratesByLinger = onOneScale(byLinger(benchmark, rateOf))
   const logarithmic = (panels: readonly Panel[]) =>

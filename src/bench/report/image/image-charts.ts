@@ -91,6 +91,7 @@ function pointOf({ partitions }: ImageResult, { median, low, high }: Summary, fa
 }
 
 function rangeSentence({ name, points }: ChartSeries, unit: string): string {
-  const [first, last] = [points[0]!, points.at(-1)!]
+  const first = points[0]!
+  const last = points.at(-1)!
   return `${name}: ${digits(first.y)} ${unit} at ${grouped(Number(first.x))} partitions, ${digits(last.y)} at ${grouped(Number(last.x))}.`
 }

@@ -18,9 +18,11 @@ export function codecQuestion(benchmark: ClusterBenchmark): Question | undefined
   }
   const brokerCpu = ({ cpuSecondsPerGigabyte: cpu }: ThroughputResult) => cpu && scaled(cpu)
   const costOf = (result: ThroughputResult) => (producerCpu(result)?.median ?? 0) + (brokerCpu(result)?.median ?? 0)
-  const [smallest, cheapest] = [highest(own, savedBy)!, highest(own, (result) => -costOf(result))!]
+  const smallest = highest(own, savedBy)!
+  const cheapest = highest(own, (result) => -costOf(result))!
   const clauses = [...new Set([cheapest, smallest])].map((result, index) => {
-    const [producer, broker] = [producerCpu(result), brokerCpu(result)]
+    const producer = producerCpu(result)
+    const broker = brokerCpu(result)
     const saves =
       savedBy(result) > 0 ? `saves ${percent(savedBy(result))}${index === 0 ? ' of the bytes' : ''}` : 'saves nothing'
     if (producer === undefined) return `${result.shape.codec} ${saves}`

@@ -13,7 +13,9 @@ export function replicationQuestion(benchmark: ClusterBenchmark): Question | und
   const own = replication.filter(({ target }) => target === targets[0])
   const replicas = Math.max(...own.map((each) => each.replicas))
   const find = (count: number, acks: string) => own.find((each) => each.replicas === count && each.acks === acks)
-  const [single, leaderOnly, all] = [find(1, 'all'), find(replicas, '1'), find(replicas, 'all')]
+  const single = find(1, 'all')
+  const leaderOnly = find(replicas, '1')
+  const all = find(replicas, 'all')
   if (single === undefined || leaderOnly === undefined || all === undefined) return undefined
   const acks = `acks=all ${shareText(all, leaderOnly)} acks=1`
   const placeOf = (each: ReplicationResult) => (each.replicas < replicas ? '1 replica' : `acks=${each.acks}`)

@@ -43,7 +43,8 @@ function throughputAnswer(benchmark: ClusterBenchmark): string | undefined {
   const [first = ''] = benchmark.targets
   const [plainCodec = 'none', ...others] = benchmark.settings.codecs
   const plain = sweepOf(benchmark, first, plainCodec)
-  const [smallest, best] = [plain[0], highest(plain, (result) => written(result).median)]
+  const smallest = plain[0]
+  const best = highest(plain, (result) => written(result).median)
   if (smallest === undefined || best === undefined) return undefined
   const at = (result: ThroughputResult, size = batchesOf) =>
     `${rough(written(result).median)} MB/s in ${size(result.shape.batchBytes)}`

@@ -12,7 +12,8 @@ export function transactionQuestion(benchmark: ClusterBenchmark): Question | und
     targets: [first, second],
   } = benchmark
   const own = transactions.filter(({ target }) => target === first)
-  const [smallest, largest] = [own[0], own.at(-1)]
+  const smallest = own[0]
+  const largest = own.at(-1)
   if (smallest === undefined || largest === undefined) return undefined
   const theirs = transactions.find(
     ({ target, recordsEach }) => target === second && recordsEach === smallest.recordsEach,

@@ -9,7 +9,8 @@ export class NumberSet {
 
   /** Returns false if the set already has the number. */
   add(number: number): boolean {
-    const [index, at] = [Math.floor(number / BLOCK), number % BLOCK]
+    const index = Math.floor(number / BLOCK)
+    const at = number % BLOCK
     const block = this.#blocks.get(index) ?? { bits: new Uint8Array(BLOCK / 8), size: 0 }
     if (isSet(block.bits, at)) return false
     if (block.size === 0) this.#blocks.set(index, block)

@@ -137,7 +137,8 @@ export class OpenLoop {
 
   #followBacklog(): void {
     const { share, workload } = this.#job
-    const [{ lag }, nowMs] = [this.#ledger, this.#nowMs()]
+    const { lag } = this.#ledger
+    const nowMs = this.#nowMs()
     if (this.#subscribers.isPaused) {
       if (lag < share.backlogRecords && nowMs < workload.measureMs / 2) return
       this.#subscribers.isPaused = false

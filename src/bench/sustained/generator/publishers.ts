@@ -53,7 +53,8 @@ export class Publishers {
     const own = topic.producers[topic.sent % topic.producers.length]!
     if (this.pending >= this.#pendingMax || own.pending >= this.#pendingOfProducerMax) return false
     const { values } = this.#job
-    const [key, value] = [this.#keyOf(topic.sent++), values[Math.floor(Math.random() * values.length)]!]
+    const key = this.#keyOf(topic.sent++)
+    const value = values[Math.floor(Math.random() * values.length)]!
     const sentMs = this.#nowMs()
     this.#sent++
     this.pending++

@@ -120,7 +120,8 @@ function completed(assignment: Assignment): Assignment {
   const { replicas, addingReplicas, removingReplicas, isr } = assignment
   if (addingReplicas.length + removingReplicas.length === 0) return assignment
   const stay = (id: number): boolean => !removingReplicas.includes(id)
-  const [staying, inSync] = [replicas.filter(stay), isr.filter(stay)]
+  const staying = replicas.filter(stay)
+  const inSync = isr.filter(stay)
   if (staying.length === 0 || !staying.every((id) => inSync.includes(id))) return assignment
   return { replicas: staying, addingReplicas: [], removingReplicas: [], isr: inSync }
 }

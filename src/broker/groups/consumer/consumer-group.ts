@@ -222,7 +222,8 @@ export class ConsumerGroup {
   /** Asserts that the indexes agree with the members. Whether the records make sense is not checked, because they are input. */
   check(): void {
     const members = [...this.#members.values()]
-    const [patterns, supporters] = [new Map<string, number>(), new Map<string, number>()]
+    const patterns = new Map<string, number>()
+    const supporters = new Map<string, number>()
     for (const { pattern, classic } of members) {
       if (pattern !== '') count(patterns, [pattern], 1)
       count(supporters, protocolNames(classic?.protocols ?? []), 1)

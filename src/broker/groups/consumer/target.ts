@@ -73,10 +73,14 @@ export function membersWith(
 
 /** The available assignor that most members prefer, or the first if none has a preference. */
 export function assignorOf(members: readonly ConsumerMember[], served: readonly string[]): string {
-  let [chosen, most] = [served[0]!, 0]
+  let chosen = served[0]!
+  let most = 0
   for (const name of served) {
     const votes = members.filter(({ assignor }) => assignor === name).length
-    if (votes > most) [chosen, most] = [name, votes]
+    if (votes > most) {
+      chosen = name
+      most = votes
+    }
   }
   return chosen
 }

@@ -53,7 +53,8 @@ export function dirtinessOf(
   })
   const segments = log.segments.filter((_, index) => (log.segments[index + 1]?.baseOffset ?? Infinity) <= end)
   const dirty = segments.filter((segment) => isDirty(segment, fromOffset))
-  const [dirtyBytes, bytes] = [bytesOf(dirty), bytesOf(segments)]
+  const dirtyBytes = bytesOf(dirty)
+  const bytes = bytesOf(segments)
   if (dirtyBytes === 0) return { fromOffset, segments: [], ratio: 0, isWorthIt: false, removesTombstones: false }
   const ratio = dirtyBytes / bytes
   const isOverdue = dirty.some(

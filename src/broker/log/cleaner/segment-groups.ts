@@ -14,7 +14,9 @@ export function groupSegments(
   { segmentBytes, segmentIndexBytes }: Pick<LogConfig, 'segmentBytes' | 'segmentIndexBytes'>,
 ): readonly (readonly Segment[])[] {
   const groups: Segment[][] = []
-  let [bytes, offsetBytes, timeBytes] = [0, 0, 0]
+  let bytes = 0
+  let offsetBytes = 0
+  let timeBytes = 0
   for (const segment of segments) {
     bytes += segment.bytes
     offsetBytes += segment.offsets.bytes

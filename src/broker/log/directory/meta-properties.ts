@@ -106,7 +106,9 @@ export function parseMetaProperties(bytes: Uint8Array): MetaProperties | string 
   }
   if (values.get('version') !== '1')
     return `has version ${values.get('version') ?? '(none)'}, but only version 1 is supported`
-  const [clusterId, nodeId, directoryId] = [values.get('cluster.id'), values.get('node.id'), values.get('directory.id')]
+  const clusterId = values.get('cluster.id')
+  const nodeId = values.get('node.id')
+  const directoryId = values.get('directory.id')
   if (!clusterId) return 'has no cluster.id'
   if (nodeId === undefined || !/^\d{1,9}$/.test(nodeId)) return 'has no valid node.id'
   return { clusterId, nodeId: Number(nodeId), directoryId: parseUuid(directoryId ?? '') ?? ZERO_UUID }

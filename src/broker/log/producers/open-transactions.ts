@@ -79,7 +79,8 @@ export class OpenTransactions {
       assert(firstOffset > previous && firstOffset < endOffset, 'open transactions ascend within the log')
       previous = firstOffset
     }
-    const [before, last] = [this.#decided.at(-2), this.#decided.at(-1)]
+    const before = this.#decided.at(-2)
+    const last = this.#decided.at(-1)
     if (last === undefined) return
     assert(
       last.firstOffset < last.markerOffset && last.markerOffset < endOffset,

@@ -129,7 +129,8 @@ class LogLoader {
     this.#rebuild.finish()
     this.#removeStraySnapshots(newestSnapshot)
     if (observer.watching) {
-      const [recovered, truncatedBytes] = [!isClean, this.#truncatedBytes]
+      const recovered = !isClean
+      const truncatedBytes = this.#truncatedBytes
       observer.tell({ type: 'LogLoaded', partition: directory, startOffset, endOffset, recovered, truncatedBytes })
     }
     if (this.#truncatedBytes > 0) {

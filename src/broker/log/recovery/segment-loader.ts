@@ -164,7 +164,8 @@ async function readIndexes(load: SegmentLoad): Promise<boolean> {
   const { offsets, times } = await parsedIndexes(world, segment)
   if (offsets === undefined || times === undefined) return false
   const first = await readHeader(load, 0)
-  const [lastOffset, lastPosition] = [offsets.keys.at(-1), offsets.values.at(-1)]
+  const lastOffset = offsets.keys.at(-1)
+  const lastPosition = offsets.values.at(-1)
   if (lastPosition !== undefined) {
     const indexed = await readHeader(load, lastPosition)
     if (indexed === undefined || indexed.lastOffset !== lastOffset) return false

@@ -133,7 +133,9 @@ export class SparseIndex {
 
   /** Asserts that memory and file agree. Only the last two entries are compared, because entries are only added at the end. */
   check(): void {
-    const [keys, values, last] = [this.#keys, this.#values, this.#keys.length - 1]
+    const keys = this.#keys
+    const values = this.#values
+    const last = this.#keys.length - 1
     assert(this.#inFile === undefined, 'an index is not in use during its rebuild')
     assert(keys.length === values.length, 'each key of an index has a value')
     assert(this.bytes === keys.length * this.#entryBytes, 'an index file has exactly the entries in memory')
@@ -190,13 +192,16 @@ export function parseOffsetIndex(bytes: Uint8Array, baseOffset: number, logBytes
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   const keys: number[] = []
   const values: number[] = []
-  let [lastOffset, lastPosition] = [-1, 0]
+  let lastOffset = -1
+  let lastPosition = 0
   for (let at = 0; at < bytes.length; at += OFFSET_ENTRY_BYTES) {
-    const [offset, position] = [view.getInt32(at), view.getInt32(at + 4)]
+    const offset = view.getInt32(at)
+    const position = view.getInt32(at + 4)
     if (offset <= lastOffset || position <= lastPosition || position >= logBytes) return undefined
     keys.push(baseOffset + offset)
     values.push(position)
-    ;[lastOffset, lastPosition] = [offset, position]
+    lastOffset = offset
+    lastPosition = position
   }
   return { keys, values }
 }
@@ -207,7 +212,8 @@ export function parseTimeIndex(bytes: Uint8Array, baseOffset: number, endOffset:
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   const keys: number[] = []
   const values: number[] = []
-  let [lastTimestamp, lastOffset] = [-1, -1]
+  let lastTimestamp = -1
+  let lastOffset = -1
   for (let at = 0; at < bytes.length; at += TIME_ENTRY_BYTES) {
     const timestamp = nearestSafeInteger(view.getBigInt64(at))
     const offset = view.getInt32(at + 8)
@@ -215,7 +221,8 @@ export function parseTimeIndex(bytes: Uint8Array, baseOffset: number, endOffset:
     if (!ordered || baseOffset + offset >= endOffset) return undefined
     keys.push(timestamp)
     values.push(baseOffset + offset)
-    ;[lastTimestamp, lastOffset] = [timestamp, offset]
+    lastTimestamp = timestamp
+    lastOffset = offset
   }
   return { keys, values }
 }

@@ -50,7 +50,8 @@ export function checkStep(before: RaftState, event: RaftEvent, step: Step, aroun
 }
 
 function checkDurableState({ before, event, after, effects }: Transition): void {
-  const [old, next] = [before.election, after.election]
+  const old = before.election
+  const next = after.election
   assert(next.epoch >= old.epoch, 'the epoch of a node never decreases')
   if (next.epoch === old.epoch) {
     assert(old.votedFor === undefined || old.votedFor.id === next.votedFor?.id, 'a vote lasts for its epoch')

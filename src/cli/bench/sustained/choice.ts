@@ -55,7 +55,12 @@ export function sustainedChoice(path: string | undefined, typed: SustainedFlags)
   return {
     ...flags,
     deviations,
-    ...{ workload, driver, values: load.values, jobs, notes, startAtMs: flags.startAt },
+    workload,
+    driver,
+    values: load.values,
+    jobs,
+    notes,
+    startAtMs: flags.startAt,
     security: flags.security ?? client.security,
     againstSecurity: flags.againstSecurity ?? client.security,
     search: { p99Ms: p99, stepMs, rateMax: rate },

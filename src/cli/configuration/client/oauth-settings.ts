@@ -105,11 +105,9 @@ function urlIn(file: ClientProperties, module: ClientProperties): string {
 export function unsecuredOptionsIn(file: ClientProperties): Readonly<Record<string, string>> {
   const name = 'sasl.oauthbearer.config'
   const config = file.part(name, pairsIn(file, name, / +/))
-  const [claim, principal, scope] = [
-    config.take('principalClaimName') || 'sub',
-    config.take('principal'),
-    config.take('scope'),
-  ]
+  const claim = config.take('principalClaimName') || 'sub'
+  const principal = config.take('principal')
+  const scope = config.take('scope')
   if (!principal) throw config.refusal('an unsecured token needs principal=NAME')
   return {
     unsecuredLoginPrincipalClaimName: claim,

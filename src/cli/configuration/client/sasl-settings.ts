@@ -64,7 +64,8 @@ function librdkafkaLogin(file: ClientProperties, mechanism: SaslMechanism): Logi
     if (file.takeFlag('enable.sasl.oauthbearer.unsecure.jwt') !== true) return undefined
     return login('sasl.oauthbearer.config', unsecuredOptionsIn(file))
   }
-  const [username, password] = [file.take('sasl.username'), file.take('sasl.password')]
+  const username = file.take('sasl.username')
+  const password = file.take('sasl.password')
   if (username && password) return login('sasl.username', { username, password })
   // The JAAS file must not log in as another user.
   if (username || password)

@@ -28,7 +28,8 @@ export async function* inputLines(input: Readable, bytesMax: number): AsyncGener
   let rest: Buffer = Buffer.alloc(0)
   const line = (bytes: Buffer): InputLine => {
     number++
-    const [start, end] = [number === 1 && startsWith(bytes, UTF8_MARK) ? 3 : 0, bytes.at(-1) === CR ? -1 : bytes.length]
+    const start = number === 1 && startsWith(bytes, UTF8_MARK) ? 3 : 0
+    const end = bytes.at(-1) === CR ? -1 : bytes.length
     const content = bytes.subarray(start, end)
     if (content.length > bytesMax) throw tooLong(number, bytesMax)
     return { number, bytes: content }

@@ -9,7 +9,9 @@ export interface JsonMember {
 /** Splits an object into its members, in their order. `text` must be valid JSON. */
 export function jsonMembers(text: string): readonly JsonMember[] {
   const members: JsonMember[] = []
-  let [depth, nameAt, colonAt] = [0, 0, -1]
+  let depth = 0
+  let nameAt = 0
+  let colonAt = -1
   for (let at = 0; at < text.length; at++) {
     const character = text[at]
     if (character === '"') at = closingQuote(text, at)

@@ -69,7 +69,10 @@ export function recordInJson(line: Uint8Array, form = FORM): LineRecord | string
   if (typeof headers === 'string') return headers
   const { topic, partition, offset, timestamp } = json
   return {
-    ...{ key, value, headers, isCopy: typeof offset === 'number' },
+    key,
+    value,
+    headers,
+    isCopy: typeof offset === 'number',
     ...(typeof topic === 'string' ? { topic } : {}),
     ...(typeof partition === 'number' ? { partition } : {}),
     ...(typeof timestamp === 'number' && timestamp !== NO_TIMESTAMP ? { timestampMs: timestamp } : {}),

@@ -43,7 +43,8 @@ export const scripts: Scripts = {
   },
   async random(attempt) {
     const { choose } = attempt
-    const [roundTripMs, waitMs] = [2 * choose.between('latency', 8, 40), choose.between('wait', 100, 300)]
+    const roundTripMs = 2 * choose.between('latency', 8, 40)
+    const waitMs = choose.between('wait', 100, 300)
     const limits = { budgetMs: roundTripMs + waitMs, roundTripMs, maxRecords: choose.between('records', 5, 9) }
     const shop = await Shop.start(attempt, choose.between('partitions', 2, 4), limits)
     await shop.sendKeys(choose.several('keys', 4, 4, (each) => `C${each.between('key', 1, 99)}`))
@@ -135,7 +136,8 @@ export class Shop {
     const trial = this.#trial
     const { attempt } = trial
     return trial.inside(async () => {
-      const [value, before] = [`order-${++this.#count}`, attempt.calls.length]
+      const value = `order-${++this.#count}`
+      const before = attempt.calls.length
       const settle = trial.run.recorder.noteSend({ client: SHOP, key: key ?? undefined, value })
       const isTaken = this.#batcher.add(key, value, (outcome) => {
         settle()

@@ -124,7 +124,8 @@ export class Replicas {
 
   #isBack(node: number): boolean {
     const { isr, leader, nodes } = this.trial.picture
-    const [own, leading] = [this.#logOf(node), this.#logOf(leader)]
+    const own = this.#logOf(node)
+    const leading = this.#logOf(leader)
     if (!isr.includes(node) || nodes.get(node) !== 'ready' || own.length !== leading.length) return false
     return own.every(({ value }, offset) => value === leading[offset]!.value)
   }

@@ -13,12 +13,18 @@ const STALL_US = 2_000_000
 
 /** The longest time for which the first leader ran with records above a high watermark that did not move. */
 function longestStallUs(recording: Recording): number {
-  let [longestUs, sinceUs, offset, isWaiting] = [0, 0, -1, false]
+  let longestUs = 0
+  let sinceUs = 0
+  let offset = -1
+  let isWaiting = false
   for (const [index, { atUs }] of recording.steps.entries()) {
     if (isWaiting) longestUs = Math.max(longestUs, atUs - sinceUs)
     const picture = recording.pictureAfter(index + 1)
     const log = leadingReplica(picture)
-    if (!isWaiting || log?.highWatermark !== offset) [sinceUs, offset] = [atUs, log?.highWatermark ?? -1]
+    if (!isWaiting || log?.highWatermark !== offset) {
+      sinceUs = atUs
+      offset = log?.highWatermark ?? -1
+    }
     isWaiting = log?.role === 'leader' && picture.leaderEpoch === 0 && log.endOffset > offset
   }
   return longestUs

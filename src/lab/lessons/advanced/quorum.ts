@@ -16,7 +16,8 @@ const ORPHANED_US = 10_000_000
 function wasOrphaned(run: RecordedScene): boolean {
   return changesIn(run, 'node').some(({ atUs, node, state }) => {
     if (state !== 'down' || atUs + ORPHANED_US > run.endUs) return false
-    const [then, later] = [run.recording.pictureAt(atUs), run.recording.pictureAt(atUs + ORPHANED_US)]
+    const then = run.recording.pictureAt(atUs)
+    const later = run.recording.pictureAt(atUs + ORPHANED_US)
     const isUp = (each: number): boolean => later.nodes.get(each) === 'ready'
     return (
       then.leader === node && later.leaderEpoch === then.leaderEpoch && !isUp(node) && followersIn(later).every(isUp)

@@ -12,7 +12,8 @@ import { type Challenge, missed, mistake, type Prediction, solved } from '../../
 import type { Lesson } from '../lesson.ts'
 
 /** The customers who order once, at the start. */
-const [STAYS, LEAVES] = ['E', 'F']
+const STAYS = 'E'
+const LEAVES = 'F'
 const RECORDS_MAX = 12
 /** Under the usual traffic, `retention.bytes` keeps a record for 6 s or more. */
 const SHORT_LIFE_US = 4_000_000

@@ -35,7 +35,8 @@ const resumes: Prediction = {
   ask: async (run) => {
     const acts: readonly Act[] = [{ kind: 'kill', who: 'billing', atMs: KILLED_MS, untilMs: KILLED_MS + 1000 }]
     const killed = await run(acts)
-    const [work, next] = [workAfter(killed, 9_000_000), workAfter(killed, KILLED_MS * 1000)]
+    const work = workAfter(killed, 9_000_000)
+    const next = workAfter(killed, KILLED_MS * 1000)
     const range = `${work.baseOffset}–${work.endOffset - 1}`
     return {
       text: inBoth(

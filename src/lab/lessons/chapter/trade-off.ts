@@ -11,7 +11,9 @@ import type { Lesson } from '../lesson.ts'
 const LINGER_MS = 2000
 /** None of these divides a value of the knob, so no record arrives just as its batch is sent. */
 const INTERVALS_MS = [450, 550, 600, 700]
-const [REQUESTS_MAX, LONGEST_WAIT_MS, MEAN_WAIT_MS] = [4, 6000, 900]
+const REQUESTS_MAX = 4
+const LONGEST_WAIT_MS = 6000
+const MEAN_WAIT_MS = 900
 
 /** What each producer sends. With `LINGER_MS` the last batch is as full as the others. */
 function trafficOf(seed: number) {

@@ -45,7 +45,8 @@ function viewsOf(stored: StoredBatch): readonly ByteView[] {
   }
   if (compression === 'none') return [onDisk]
   const records = recordsOf(stored)
-  const [before, after] = [records.bytes.length, bytes.length - BATCH_HEADER_BYTES]
+  const before = records.bytes.length
+  const after = bytes.length - BATCH_HEADER_BYTES
   const caption = inBoth(
     `With ${compression}, these ${before} bytes of records take ${after} on disk.`,
     `${compression} 압축으로 레코드 ${before}바이트가 디스크에서는 ${after}바이트가 됩니다.`,

@@ -65,7 +65,8 @@ const firstByte: Prediction = {
     const frame = frames.find((each) => isProduce(each) && !each.isResponse && each.atUs > ASKED_AFTER_US)!
     const { start, end, value } = frameFields(frame).find(({ path }) => pathText(path).endsWith(ASKED_FIELD))!
     const length = Number(value)
-    const [high, low] = [(length + 1) >> 7, (length + 1) % 128]
+    const high = (length + 1) >> 7
+    const low = (length + 1) % 128
     const sum = `${length} + 1 = ${high} × 128 + ${low}`
     const hex = hexOf(frame.bytes.subarray(start, end))
     return {

@@ -117,10 +117,12 @@ const size: Prediction = {
   id: 'size',
   ask: async (run) => {
     const acts: readonly Act[] = [{ kind: 'do', who: 'shop', command: addCoupon.id, atMs: 5000 }]
-    const [plain, changed] = [await run([]), await run(acts)]
+    const plain = await run([])
+    const changed = await run(acts)
     const offset = 3 + (plain.scene.seed % 5)
     const [before, after] = [plain, changed].map((each) => orderIn(each, recordsAt(each, TOPIC, each.endUs)[offset]!))
-    const [{ avroBytes: was, jsonBytes: jsonWas }, { avroBytes, jsonBytes, datum }] = [before!, after!]
+    const { avroBytes: was, jsonBytes: jsonWas } = before!
+    const { avroBytes, jsonBytes, datum } = after!
     const coupon = String(datum['coupon'])
     return {
       text: inBoth(

@@ -13,7 +13,8 @@ import { type ProcessedRecord, processedBy, recordsAt } from './findings.ts'
 
 const ORDERS = 20
 const ORDER_MS = 1000
-const [SLOW_MS, FAST_MS] = [2000, 400]
+const SLOW_MS = 2000
+const FAST_MS = 400
 const LOCK = 'group.share.record.lock.duration.ms'
 const LIMIT = 'group.share.delivery.count.limit'
 /** The first member of each group is slow. */

@@ -47,7 +47,9 @@ const receipts: Prediction = {
   kind: 'prediction',
   id: 'receipts',
   ask: async (run) => {
-    const [fromMs, untilMs, askedUs] = [4000, 10_000, 13_000_000]
+    const fromMs = 4000
+    const untilMs = 10_000
+    const askedUs = 13_000_000
     const acts: readonly Act[] = [{ kind: 'stop', who: 'mailer', atMs: fromMs, untilMs }]
     const away = await run(acts)
     const [before, back, all] = [fromMs * 1000, untilMs * 1000, askedUs].map(

@@ -66,7 +66,8 @@ export function filmOf(subject: Subject): Film {
 
 function historyOf({ id, name }: Machine, { steps, messages }: Subject, flights: readonly Flight[]): MachineHistory {
   const requests = messages.filter(({ from, isResponse }) => from === id && !isResponse)
-  const [writes, reads] = [new Map<string, number>(), new Map<string, number>()]
+  const writes = new Map<string, number>()
+  const reads = new Map<string, number>()
   for (const { kind, message, cargo } of flights.toReversed()) {
     if (kind === 'produce' && message.from === id) writes.set(topicOf(cargo.partition), message.sentUs)
     if (kind === 'fetch' && message.to === id) reads.set(cargo.partition, message.sentUs)

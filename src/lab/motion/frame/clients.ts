@@ -78,7 +78,8 @@ export function cardShapes(shot: Shot, card: Card, condition: Condition): readon
   const statuses = session ? sessionWords(shot, session) : problem ? [problem] : usualStatusOf(shot, machine)
   const look = shot.focus(machine.role === 'producer' ? 'producers' : 'consumers')
   const isOneLine = box.height < 40
-  const [x, nameY] = [box.x + 10, isOneLine ? centreOf(box).y : box.y + 15]
+  const x = box.x + 10
+  const nameY = isOneLine ? centreOf(box).y : box.y + 15
   const name = fitting([machine.name], box.width - 18, true)
   const tray = trayOf(card)
   const shapes = [

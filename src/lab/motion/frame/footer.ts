@@ -33,9 +33,11 @@ export function footerShapes(shot: Shot, lost: readonly Located[], drawn: readon
   } = shot
   if (!shot.shows('legend')) return []
   const y = footer.y + footer.height / 2
-  let [x, end] = [footer.x, footer.x + footer.width]
+  let x = footer.x
+  let end = footer.x + footer.width
   const place = ({ key, words, isBad, slots, draw }: Entry): readonly Shape[] => {
-    const [left, wordsX] = [x, x + slots * PITCH + (isBad ? 9 : 3)]
+    const left = x
+    const wordsX = x + slots * PITCH + (isBad ? 9 : 3)
     const right = wordsX + widthOf(words, isBad)
     if (right > end) return []
     x = right + SPACING

@@ -115,7 +115,8 @@ function wideLayout(film: Film, place: Place, left: readonly Bunch[], right: rea
     scaleFor(heightMin),
     Math.max(1, scaleFor(columnHeightOf(film, DETAILED_ROW_HEIGHT))),
   )
-  const [width, height] = [place.width / scale, Math.max(1, place.height) / scale]
+  const width = place.width / scale
+  const height = Math.max(1, place.height) / scale
   const room = { y: MARGIN, height: height - edges }
   const extraGap = Math.min(60, (width - widthMin) / 6)
   const columnX = MARGIN + leftWidth + extraGap

@@ -85,7 +85,8 @@ export function positionShapes(shot: Shot, row: Row, { positions }: Picture): re
   })
   return carets.flatMap(({ group, x, y }, index) => {
     const shift = 10 * carets.slice(0, index).filter((other) => other.x === x && other.y === y).length
-    const [key, look] = [`${row.partition} position ${group}`, caretLook(shot, group)]
+    const key = `${row.partition} position ${group}`
+    const look = caretLook(shot, group)
     const bar = rect(`${key} bar`, look, { x: x - 2, y, width: 4, height: 2 * row.radius + 5 }, 2)
     return [...(shift === 0 ? [bar] : []), glyph(key, look, { x: x + shift, y }, CARET)]
   })
@@ -136,7 +137,8 @@ function bandShapes({ partition, node, radius }: Row, slots: readonly Slot[]): r
   }
   const reach = radius + 2
   return runs.flatMap((run) => {
-    const [{ at: from }, { at: to, offset }] = [run[0]!, run.at(-1)!]
+    const { at: from } = run[0]!
+    const { at: to, offset } = run.at(-1)!
     const box = { x: from.x - reach, y: from.y - reach, width: to.x - from.x + 2 * reach, height: 2 * reach }
     return run.length > 1 ? rect(`${partition}@${node} batch ${offset}`, 'band', box, reach) : []
   })

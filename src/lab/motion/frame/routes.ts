@@ -68,7 +68,8 @@ export function registryRouteOf({ layout }: Shot, { box, side }: Card, registry:
 /** A cubic Bézier curve, as points. */
 export function curve(from: Point, first: Point, second: Point, to: Point, count = CURVE_POINTS): Route {
   return Array.from({ length: count + 1 }, (_, index) => {
-    const [t, u] = [index / count, 1 - index / count]
+    const t = index / count
+    const u = 1 - index / count
     const along = (axis: 'x' | 'y'): number =>
       u * u * u * from[axis] + 3 * u * t * (u * first[axis] + t * second[axis]) + t * t * t * to[axis]
     return { x: along('x'), y: along('y') }
@@ -85,7 +86,8 @@ export function pointOn(route: Route, share: number): Point {
   const lengths = route.slice(1).map(({ x, y }, index) => Math.hypot(x - route[index]!.x, y - route[index]!.y))
   let left = share * lengths.reduce((sum, length) => sum + length, 0)
   for (const [index, length] of lengths.entries()) {
-    const [from, to] = [route[index]!, route[index + 1]!]
+    const from = route[index]!
+    const to = route[index + 1]!
     if (left < length)
       return { x: from.x + ((to.x - from.x) * left) / length, y: from.y + ((to.y - from.y) * left) / length }
     left -= length

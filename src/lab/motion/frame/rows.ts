@@ -52,7 +52,9 @@ function labelShapes(shot: Shot, row: Row, picture: Picture, isDown: boolean): r
   const names = isNamedByTopic(film)
     ? [isAlone ? topicOf(partition) : partition]
     : [t(`partition ${index}`, `파티션 ${index}`), `P${index}`]
-  const [x, y, dark] = [box.x + 10, box.y + box.height / 2, isDown ? ' dark' : '']
+  const x = box.x + 10
+  const y = box.y + box.height / 2
+  const dark = isDown ? ' dark' : ''
   const indent = hasTwoLines || !isReplicated ? 0 : 17
   const room = row.slotsX - x - 2
   const [status, isBad] = statusOf(shot, picture, picture.replicas.get(node)!)

@@ -41,7 +41,8 @@ export function trafficShapes(shot: Shot): readonly Shape[] {
 }
 
 function callShapes(shot: Shot, { key, message }: Flight, placeOn: (route: Route) => Point): readonly Shape[] {
-  const [from, to] = [shot.cardOf(message.from), shot.cardOf(message.to)]
+  const from = shot.cardOf(message.from)
+  const to = shot.cardOf(message.to)
   if (from === undefined || to === undefined) return []
   const at = placeOn(
     message.isResponse ? registryRouteOf(shot, to, from).toReversed() : registryRouteOf(shot, from, to),
@@ -85,7 +86,8 @@ function wayOf(shot: Shot, { kind, message, cargo }: Carrying, row: Row): Route 
   if (card === undefined || (kind === 'acknowledge' && !shot.shows('acks'))) return undefined
   const route = routeOf(shot, card, row, kind === 'fetch' ? 'read' : 'write')
   if (kind === 'acknowledge') return route.toReversed()
-  const [tray, slot] = [centreOf(trayOf(card)), placeIn(row)]
+  const tray = centreOf(trayOf(card))
+  const slot = placeIn(row)
   if (kind === 'fetch') return [tray, ...route, slot].toReversed()
   // New records jump over the log to its end.
   const edge = route.at(-1)!

@@ -78,7 +78,8 @@ function isStillOwned(
 export function leaderMoveShapes(shot: Shot): readonly Shape[] {
   return [...shot.film.histories].flatMap(([partition, { leaders }]) => {
     const [now, before] = turnsUntil(leaders, shot.atUs, 2)
-    const [from, to] = [shot.rowOf(partition, before?.value), shot.rowOf(partition, now?.value)]
+    const from = shot.rowOf(partition, before?.value)
+    const to = shot.rowOf(partition, now?.value)
     if (now === undefined || now.atUs <= 0 || from === undefined || to === undefined) return []
     const key = `${partition} leadership`
     const by = shot.layout.isNarrow ? -44 : -70

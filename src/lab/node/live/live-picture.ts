@@ -38,7 +38,8 @@ export class LivePicture {
     const [image] = nodes.map((node) => node.image).sort((one, other) => other.endOffset - one.endOffset)
     const { topics, shown, omitted } = this.#choose(image, chosen)
     const { groups, hasAll, omitted: omittedGroups } = readGroups(nodes, image)
-    const [producers, consumers] = [producersOf(this.#traffic, shown), consumersOf(this.#traffic, shown, groups)]
+    const producers = producersOf(this.#traffic, shown)
+    const consumers = consumersOf(this.#traffic, shown, groups)
     const clients = [producers, consumers].reduce(
       (sum, { length }) => sum + Math.max(0, length - CLIENTS_PER_SIDE_MAX),
       0,

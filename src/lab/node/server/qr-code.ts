@@ -5,7 +5,8 @@ import { encode } from 'uqr'
 /** The quiet zone that scanners need, in modules. */
 const BORDER = 4
 /** Black on white, whatever the colours of the terminal are. */
-const [PAPER, END] = ['\u001b[38;5;16;48;5;231m', '\u001b[0m']
+const PAPER = '\u001b[38;5;16;48;5;231m'
+const END = '\u001b[0m'
 
 /** Each line of text shows two rows of the code. */
 export function qrCodeOf(link: string): string {

@@ -108,7 +108,8 @@ export function openSettingForm(lab: Lab, firstTarget: string): void {
     new Option(t('For the whole run', '처음부터 끝까지'), '0'),
     new Option(t(`From ${lab.seconds(lab.player.atUs)} on`, `${lab.seconds(lab.player.atUs)}부터`), String(lab.atMs)),
   )
-  const [meaning, effect] = [element('p', { lang: 'en' }), element('p', { role: 'status' })]
+  const meaning = element('p', { lang: 'en' })
+  const effect = element('p', { role: 'status' })
   const describe = (): string | undefined => {
     const setting = settingsFor(scene, target.value).find((each) => each.name === name.value.trim())
     write(meaning, [setting?.doc, setting?.oneOf?.join(' | ')].join(' ').trim())

@@ -11,7 +11,8 @@ import { openDialog, table } from './dialog.ts'
 export function openBatch(lab: Lab, batches: readonly Batch[], index: number): void {
   const { t } = lab
   const { header, records } = batches[index]!.content!
-  const [broker, producer] = [t('set by the leader', '리더가 부여'), t('set by the producer', '프로듀서가 부여')]
+  const broker = t('set by the leader', '리더가 부여')
+  const producer = t('set by the producer', '프로듀서가 부여')
   const fields = table([
     ['baseOffset', header.baseOffset, broker],
     ['partitionLeaderEpoch', header.leaderEpoch, broker],

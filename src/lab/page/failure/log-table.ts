@@ -49,7 +49,9 @@ const OFFSETS_MAX = 40
 const HEAD = 22
 const LINE = { few: 40, many: 27 } as const
 /** The widths of the columns around the log: the name and the role before it, and the offsets after it. */
-const [NAME_WIDTH, ROLE_WIDTH, NUMBERS_WIDTH] = [90, 146, 160] as const
+const NAME_WIDTH = 90
+const ROLE_WIDTH = 146
+const NUMBERS_WIDTH = 160
 
 function lineHeightOf(lines: readonly TableLine[]): number {
   return lines.length > 5 ? LINE.many : LINE.few
@@ -128,7 +130,8 @@ function ofReplica(key: string, node: number, picture: Picture, place: Place, wi
   const { batches, highWatermark, endOffset } = replica
   for (const { baseOffset, endOffset: behind, epoch } of batches) {
     if (behind <= range[0] || baseOffset >= range[1]) continue
-    const [from, to] = [x(baseOffset), x(behind)]
+    const from = x(baseOffset)
+    const to = x(behind)
     const look = `batch colour-${Math.max(0, epoch) % 4}${behind <= highWatermark ? '' : ' uncommitted'}`
     const box = { x: from + 1, y: top + 4, width: Math.max(1, to - from - 2), height: height - 8, rx: 3 }
     shapes.push({ key: `${key} ${baseOffset}`, tag: 'rect', attributes: { ...box, class: look } })
@@ -145,7 +148,8 @@ function ofReplica(key: string, node: number, picture: Picture, place: Place, wi
 }
 
 function ofCut(key: string, endOffset: number, formerEnd: number, { top, height, x }: Place): readonly Shape[] {
-  const [from, to] = [x(endOffset), x(formerEnd)]
+  const from = x(endOffset)
+  const to = x(formerEnd)
   if (to <= from) return []
   const box = { x: from + 1, y: top + 4, width: Math.max(1, to - from - 2), height: height - 8, rx: 3 }
   const words = `${counted(formerEnd - endOffset, 'record')} gone`

@@ -26,7 +26,8 @@ export function drawOwners(place: HTMLElement, run: RecordedRun, shown: string |
   const colourOf = (member: string): string => `var(--key-${members.indexOf(member) % COLOURS})`
   const barOf = ({ client, partition, fromUs, untilUs }: Ownership): HTMLElement => {
     const title = `${client} owns ${partition} from ${seconds(fromUs)} to ${seconds(Math.min(untilUs, endUs))}`
-    const [left, right] = [shareOf(run, fromUs), shareOf(run, untilUs)]
+    const left = shareOf(run, fromUs)
+    const right = shareOf(run, untilUs)
     const bar = element('i', { title, role: 'img' }, right - left > client.length * SHARE_PER_LETTER ? client : '')
     Object.assign(bar.style, {
       left: `${100 * left}%`,

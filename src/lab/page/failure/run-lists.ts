@@ -13,7 +13,8 @@ export interface ListedMoment {
 }
 
 /** How many entries are shown before and after the cursor. */
-const [BEFORE, AFTER] = [7, 3]
+const BEFORE = 7
+const AFTER = 3
 
 /** Draws the entries around the cursor, and marks the last one that has happened. */
 export function drawSteps(list: HTMLElement, { entries, atUs, ...rest }: ListedMoment): void {

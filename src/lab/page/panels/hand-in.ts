@@ -110,7 +110,8 @@ export class HandIn {
 
   async #handIn(): Promise<void> {
     const { work } = this.#lab
-    const [state, text] = [this.#state, handInText(labelOf(work.user), work.lines())]
+    const state = this.#state
+    const text = handInText(labelOf(work.user), work.lines())
     const label = labelOf(work.user).replace(/[^\p{L}\p{M}\p{N}]+/gu, '-')
     const file = `samsa-lab-${label.replace(/^-|-$/g, '')}.txt`
     download(file, text)

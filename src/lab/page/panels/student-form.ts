@@ -8,7 +8,8 @@ import type { Lab } from '../lab.ts'
 export function studentForm(lab: Lab): HTMLFormElement {
   const { work, t } = lab
   const field = (name: string, value: string) => element('input', { name, value, maxLength: NAME_LENGTH_MAX })
-  const [name, number] = [field('name', work.user.name), field('number', work.user.number)]
+  const name = field('name', work.user.name)
+  const number = field('number', work.user.number)
   const alert = element('p', { role: 'alert' })
   const practise = (): void => {
     closeDialog()

@@ -73,7 +73,8 @@ export class Strip {
   /** `offset` names the batch that a click on the box opens. */
   box([from, to]: readonly [number, number], look: string, text = '', offset?: number): void {
     if (to <= this.#first || from >= this.#end) return
-    const [x, width] = [this.#x(from) + 1, Math.max(1, this.#x(to) - this.#x(from) - 2)]
+    const x = this.#x(from) + 1
+    const width = Math.max(1, this.#x(to) - this.#x(from) - 2)
     this.#add('rect', { x, y: this.#top, width, height: this.#bar, rx: 4, class: look, 'data-offset': offset ?? '' })
     if (text === '' || this.#ruler.measureText(text).width > width - 1) return
     this.#add('text', { x: x + width / 2, y: this.#top + this.#bar / 2 + 5, class: 'count' }, text)

@@ -26,7 +26,9 @@ export async function sendAndReport(
   record: KeyedRecord,
   { nowUs, noteSend, noteDelivery }: Surroundings,
 ): Promise<SendOutcome> {
-  const [sentUs, key, value] = [nowUs(), record.key, valueText(record.value)]
+  const sentUs = nowUs()
+  const key = record.key
+  const value = valueText(record.value)
   const settled = noteSend({ client, key, value })
   const outcome = await producer.send(record)
   settled()

@@ -32,7 +32,8 @@ export function revenueApp({ name: client, writes }: SceneApp, around: Surroundi
 
   function onEvent(event: ProcessorEvent): void {
     if (event.kind === 'restarting') return around.note({ kind: 'member', client, state: 'joining', group: client })
-    const [partition, { offset }] = [partitionName(event.partition), event]
+    const partition = partitionName(event.partition)
+    const { offset } = event
     const baseOffset = reported.get(partition)!
     reported.set(partition, offset)
     if (event.kind === 'restored') {

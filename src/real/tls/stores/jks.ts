@@ -12,7 +12,9 @@ import { DerError } from '../der.ts'
 import { digestOf, utf16Of } from './password-ciphers.ts'
 import { type StoreContents, type StoredKey, StoreError } from './store-contents.ts'
 
-const [PRIVATE_KEY, TRUSTED_CERTIFICATE, SECRET_KEY] = [1, 2, 3]
+const PRIVATE_KEY = 1
+const TRUSTED_CERTIFICATE = 2
+const SECRET_KEY = 3
 const PHRASE = Buffer.from('Mighty Aphrodite')
 
 /** Whether the bytes begin with the magic number of JKS or JCEKS. */

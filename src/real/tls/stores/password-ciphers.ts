@@ -63,8 +63,10 @@ const PBES2_CIPHERS = {
 }
 
 function pbes2(algorithm: DerValue, encrypted: Buffer, password: string): Buffer | undefined {
-  const [derivation, encryption] = [algorithm.at(1, 0), algorithm.at(1, 1)]
-  const [derive, cipher] = [supported(DERIVATIONS, derivation), supported(PBES2_CIPHERS, encryption)]
+  const derivation = algorithm.at(1, 0)
+  const encryption = algorithm.at(1, 1)
+  const derive = supported(DERIVATIONS, derivation)
+  const cipher = supported(PBES2_CIPHERS, encryption)
   const { salt, iterations } = stretchingOf(derivation)
   const hmac = derivation
     .at(1)
@@ -83,8 +85,10 @@ function pbes1(digest: string): Scheme {
   }
 }
 
-const [SHA1_BYTES, SHA1_BLOCK_BYTES] = [20, 64]
-const [FOR_KEY, FOR_IV] = [1, 2]
+const SHA1_BYTES = 20
+const SHA1_BLOCK_BYTES = 64
+const FOR_KEY = 1
+const FOR_IV = 2
 
 function pkcs12(keyBytes: number, cipher: Cipher): Scheme {
   return (algorithm, encrypted, password) => {
@@ -144,7 +148,8 @@ interface Stretching {
 const ITERATIONS_MAX = 5_000_000
 
 function stretchingOf(algorithm: DerValue): Stretching {
-  const [salt, iterations] = [algorithm.at(1, 0).content, algorithm.at(1, 1).integer()]
+  const salt = algorithm.at(1, 0).content
+  const iterations = algorithm.at(1, 1).integer()
   if (iterations < 1 || iterations > ITERATIONS_MAX) throw new DerError('the number of iterations is invalid')
   return { salt, iterations }
 }

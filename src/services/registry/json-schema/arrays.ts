@@ -25,7 +25,8 @@ export function arrayProblems(writer: Case, reader: Schema, path: string, compar
 }
 
 function guaranteesContains(writer: Schema, reader: Schema, compare: Compare): boolean {
-  const [written, read] = [child(writer, 'contains'), child(reader, 'contains')]
+  const written = child(writer, 'contains')
+  const read = child(reader, 'contains')
   if (read === undefined) return true
   if (written === undefined || compare([written], read, '').length > 0) return false
   const { minContains = 1, maxContains } = reader.assertions

@@ -66,7 +66,8 @@ export function namedChildren(schema: Schema, keyword: Applicator): readonly (re
 
 /** Whether a sorted list has the value. */
 export function hasValue(sorted: readonly string[], value: string): boolean {
-  let [low, high] = [0, sorted.length]
+  let low = 0
+  let high = sorted.length
   while (low < high) {
     const middle = (low + high) >>> 1
     if (sorted[middle]! < value) low = middle + 1

@@ -34,7 +34,9 @@ function decode(bytes: Buffer, declared: string | undefined): string {
 }
 
 function checkLimits(text: string): void {
-  let [depth, values, isInString] = [0, 0, false]
+  let depth = 0
+  let values = 0
+  let isInString = false
   for (let at = 0; at < text.length; at++) {
     const character = text[at]
     if (character === '"') isInString = !isInString

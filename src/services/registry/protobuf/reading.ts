@@ -57,7 +57,8 @@ class Comparison {
   }
 
   problems(): readonly string[] {
-    const [read, written] = [this.#reader.file, this.#writer.file]
+    const read = this.#reader.file
+    const written = this.#writer.file
     if (scopeOf(read) !== scopeOf(written))
       return [`the writer's package is "${written.package ?? ''}", but the reader's is "${read.package ?? ''}"`]
     this.#matchMessages(written.messageType, scopeOf(read), scopeOf(written))
@@ -85,16 +86,19 @@ class Comparison {
   }
 
   #compareFields(reader: Located, writer: Located): void {
-    const [read, written] = [byNumber(reader.message), byNumber(writer.message)]
+    const read = byNumber(reader.message)
+    const written = byNumber(writer.message)
     for (const field of reader.message.field) {
       const before = written.get(field.number)
       if (before === undefined) {
         if (isRequired(field)) this.#report(reader, field, 'the reader requires it, but the writer lacks it')
       } else if (!this.#canRead(field, before)) {
-        const [was, is] = [described(this.#writer, before), described(this.#reader, field)]
+        const was = described(this.#writer, before)
+        const is = described(this.#reader, field)
         this.#report(reader, field, `the writer's type is ${was}, but the reader's is ${is}`)
       } else {
-        const [was, is] = [labelText(before, writer.file.syntax), labelText(field, reader.file.syntax)]
+        const was = labelText(before, writer.file.syntax)
+        const is = labelText(field, reader.file.syntax)
         if (isNumeric(field) && was !== is && was !== '' && is !== '')
           this.#report(reader, field, `it is ${was} for the writer, but ${is} for the reader`)
       }
@@ -116,7 +120,8 @@ class Comparison {
   }
 
   #compareOneofs(reader: Located, writer: Located): void {
-    const [read, written] = [byNumber(reader.message), byNumber(writer.message)]
+    const read = byNumber(reader.message)
+    const written = byNumber(writer.message)
     // A oneof may disappear, but only together with all its fields.
     const names = new Set(reader.message.oneofDecl.map(({ name }) => name))
     const surviving = new Set(writer.message.field.filter(({ number }) => read.has(number)).map((f) => f.oneofIndex))

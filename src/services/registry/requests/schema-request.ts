@@ -43,7 +43,8 @@ export function givenSchema(state: RegistryState, request: Parameters, subject: 
   const fields: Fields = { ...body, ...latestIfOmitted(state, subject, body['schema'], contract) }
   const schema = checkedText(fields['schema'])
   refuseOtherFields(body, FIELDS, DESCRIPTIVE_FIELDS)
-  const [id, version] = [numberOf(body, 'id'), numberOf(body, 'version')]
+  const id = numberOf(body, 'id')
+  const version = numberOf(body, 'version')
   const type = typeOf(fields['schemaType'])
   const listed = parseReferences(fields['references'])?.map((reference) => pinned(state, reference))
   if (listed === undefined) {

@@ -37,7 +37,8 @@ export function showVersion(state: RegistryState, request: Parameters): Answer {
 /** GET /subjects/:subject/metadata?key=K&value=V: the latest version whose metadata has all these properties. */
 export function showVersionWithMetadata(state: RegistryState, request: Parameters): Answer {
   const valuesOf = (name: string) => request.queryPairs.filter(([key]) => key === name).map(([, value]) => value)
-  const [keys, values] = [valuesOf('key'), valuesOf('value')]
+  const keys = valuesOf('key')
+  const values = valuesOf('value')
   if (keys.length !== values.length)
     throw new Refusal('badRequest', 'each "key" parameter needs a "value" parameter, as in ?key=owner&value=billing')
   const subject = subjectOf(request)

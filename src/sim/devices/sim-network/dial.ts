@@ -43,12 +43,14 @@ export class Dial {
     this.#wire = wire
     this.#options = options
     const { opener, target, address, connection, pairOrdinal } = options
-    const [from, to] = [opener.node, target?.node ?? NO_NODE]
+    const from = opener.node
+    const to = target?.node ?? NO_NODE
     this.#identity = { from, to, connection, pairOrdinal, byOpener: true, port: address.port }
     // The SYN's latencies have their own key, so that retransmissions do not shift the connection's draws.
     this.#draws = new PipeDraws(wire, { ...this.#identity, pairOrdinal: -1 - pairOrdinal })
     this.endpoint = new Endpoint(wire, options.incarnation, address, owner)
-    const [out, back] = [new Pipe(wire, this.#identity), new Pipe(wire, oppositeOf(this.#identity))]
+    const out = new Pipe(wire, this.#identity)
+    const back = new Pipe(wire, oppositeOf(this.#identity))
     out.opposite = back
     back.opposite = out
     joinSender(this.endpoint, out)

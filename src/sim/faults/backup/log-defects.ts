@@ -28,7 +28,8 @@ const repeated: Change = (bytes) => joined(bytes, bytes)
 /** Adds to the big-endian number that ends `distance` bytes before the end of the file. */
 function raised(distance: number, amount: number): Change {
   return (bytes) => {
-    const [view, at] = [new DataView(bytes.buffer), bytes.length - distance - 4]
+    const view = new DataView(bytes.buffer)
+    const at = bytes.length - distance - 4
     view.setInt32(at, view.getInt32(at) + amount)
     return bytes
   }

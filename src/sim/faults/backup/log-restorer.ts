@@ -174,10 +174,8 @@ function trialOf({ backup: { name, files }, original, at: seed }: Source, defect
   const choose = new Chooser((purpose, ordinal, below) =>
     draws.of(`${purpose} ${defect.summary}`, 0, 0).below(below, ordinal),
   )
-  const [at, compacts] = [
-    choose.between('variant', 0, 65_535),
-    choose.oneIn('compacts', 2) && !defect.excludesCompaction,
-  ]
+  const at = choose.between('variant', 0, 65_535)
+  const compacts = choose.oneIn('compacts', 2) && !defect.excludesCompaction
   const backup = new LogBackup(name, new Map(files))
   if (choose.oneIn('has-crashed', 2)) backup.markCrashed(choose.pick('recovery-point', [0, original.endOffset]))
   if (compacts) backup.remove([CLEANED_OFFSETS])

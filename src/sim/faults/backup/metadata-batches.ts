@@ -53,7 +53,8 @@ export function joined(...parts: readonly Uint8Array[]): Uint8Array {
 /** Joins the batches, and gives them consecutive offsets. */
 export function fileOf(batches: readonly Uint8Array[], epoch = 0, baseOffset = 0): Uint8Array {
   const file = joined(...batches)
-  let [at, offset] = [0, baseOffset]
+  let at = 0
+  let offset = baseOffset
   for (const batch of batches) {
     assignOffsets(file, at, offset, epoch)
     offset = batchLastOffset(file, at) + 1

@@ -105,7 +105,8 @@ function inLog(what: string, batch: () => Uint8Array, refusal?: readonly string[
     summary: `whose log has ${what}`,
     apply: (backup) => {
       const path = newestSnapshot(backup)
-      const [offset, epoch] = [offsetOf(path), Number.parseInt(path.slice(path.lastIndexOf('-') + 1), 10)]
+      const offset = offsetOf(path)
+      const epoch = Number.parseInt(path.slice(path.lastIndexOf('-') + 1), 10)
       for (const each of pathsOf(backup, '')) if (each !== path) backup.delete(each)
       backup.set(segmentPath(offset), fileOf([batch()], epoch, offset))
     },

@@ -94,7 +94,8 @@ export class SpareLog {
     const { startOffset, endOffset, cleanedTo, epochs, producers, segments } = log
     const stableEnd = log.lastStableOffset(endOffset)
     const ends = [this.#at >> 1, 7 * this.#at].map((at) => Math.min(this.offsetAt(at), stableEnd))
-    const [from, to] = [Math.min(...ends), Math.max(...ends)]
+    const from = Math.min(...ends)
+    const to = Math.max(...ends)
     const found = await promised<readonly TransactionEntry[]>(this.#world.promises, (done) =>
       log.abortedTransactions(from, to, done),
     )

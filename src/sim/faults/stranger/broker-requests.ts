@@ -32,9 +32,14 @@ function registration(expected: ErrorCode, flaw: object) {
     errorOf,
     NOT_ACTIVE,
   )(expected, ({ clusterId }) => ({
-    ...{ brokerId: UNKNOWN_NODE, clusterId, incarnationId: UNKNOWN_ID, rack: null, logDirs: [UNKNOWN_ID] },
+    brokerId: UNKNOWN_NODE,
+    clusterId,
+    incarnationId: UNKNOWN_ID,
+    rack: null,
+    logDirs: [UNKNOWN_ID],
     listeners: [{ name: 'PLAINTEXT', host: 'stranger', port: 9092, securityProtocol: 0 }],
-    ...{ features: REGISTERED_FEATURES, ...flaw },
+    features: REGISTERED_FEATURES,
+    ...flaw,
   }))
 }
 
@@ -96,7 +101,10 @@ export const brokerRequests = {
     errorOf,
     NOT_ACTIVE,
   )(STALE_BROKER_EPOCH, () => ({
-    ...{ ...unregistered, currentMetadataOffset: 0, wantFence: false, wantShutDown: false },
+    ...unregistered,
+    currentMetadataOffset: 0,
+    wantFence: false,
+    wantShutDown: false,
   })),
   'producer-ids-for-unregistered': requestsOf(
     apis.allocateProducerIds,
@@ -108,7 +116,8 @@ export const brokerRequests = {
     errorOf,
     NOT_ACTIVE,
   )(STALE_BROKER_EPOCH, () => ({
-    ...{ ...unregistered, directories: [] },
+    ...unregistered,
+    directories: [],
   })),
   'directory-of-unknown-topic': directoryAssignment(UNKNOWN_TOPIC_ID, { topicId: UNKNOWN_ID }),
   'directory-of-unknown-partition': directoryAssignment(UNKNOWN_TOPIC_OR_PARTITION, {}),

@@ -31,15 +31,23 @@ function topicsWith<Topic, Partition>(topic: Topic, partition: Partition, flaw: 
 
 function vote(expected: ErrorCode, flaw: Flaw) {
   const partition = {
-    ...{ partitionIndex: 0, replicaEpoch: LATE_EPOCH, replicaId: UNKNOWN_NODE, lastOffsetEpoch: 0, lastOffset: 0 },
-    ...{ replicaDirectoryId: UNKNOWN_ID, voterDirectoryId: ZERO_UUID, preVote: false },
+    partitionIndex: 0,
+    replicaEpoch: LATE_EPOCH,
+    replicaId: UNKNOWN_NODE,
+    lastOffsetEpoch: 0,
+    lastOffset: 0,
+    replicaDirectoryId: UNKNOWN_ID,
+    voterDirectoryId: ZERO_UUID,
+    preVote: false,
   }
   return requestsOf(
     apis.vote,
     firstError,
     STOPPING,
   )(expected, ({ clusterId, node }) => ({
-    ...{ clusterId, voterId: node, ...flaw.top },
+    clusterId,
+    voterId: node,
+    ...flaw.top,
     topics: topicsWith({ topicName: TOPIC }, partition, flaw),
   }))
 }
@@ -52,7 +60,10 @@ function beginEpoch(expected: ErrorCode, flaw: Flaw) {
     firstError,
     STOPPING,
   )(expected, ({ clusterId, node }) => ({
-    ...{ clusterId, voterId: node, leaderEndpoints: [], ...flaw.top },
+    clusterId,
+    voterId: node,
+    leaderEndpoints: [],
+    ...flaw.top,
     topics: topicsWith({ topicName: TOPIC }, { ...unknownLeader, voterDirectoryId: ZERO_UUID }, flaw),
   }))
 }
@@ -64,7 +75,9 @@ function endEpoch(expected: ErrorCode, flaw: Flaw) {
     firstError,
     STOPPING,
   )(expected, ({ clusterId }) => ({
-    ...{ clusterId, leaderEndpoints: [], ...flaw.top },
+    clusterId,
+    leaderEndpoints: [],
+    ...flaw.top,
     topics: topicsWith({ topicName: TOPIC }, partition, flaw),
   }))
 }
@@ -73,7 +86,10 @@ function fetch(expected: ErrorCode, flaw: Flaw) {
   const partition = { partition: 0, currentLeaderEpoch: LATE_EPOCH, fetchOffset: 0, lastFetchedEpoch: 0 }
   const define = requestsOf(apis.fetch, firstError, STOPPING)
   return define(expected, ({ clusterId }) => ({
-    ...{ clusterId, maxWaitMs: 0, minBytes: 0, ...flaw.top },
+    clusterId,
+    maxWaitMs: 0,
+    minBytes: 0,
+    ...flaw.top,
     topics: topicsWith({ topic: TOPIC, topicId: METADATA_TOPIC_ID }, { ...partition, partitionMaxBytes: 1 }, flaw),
   }))
 }
@@ -83,14 +99,20 @@ const LEADER_HAS_CHANGED = [NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN
 
 function fetchSnapshot(expected: ErrorCode, flaw: Flaw, inconclusive: readonly number[] = []) {
   const partition = ({ epoch, snapshot = { endOffset: 0, epoch: LATE_EPOCH } }: ClusterView) => ({
-    ...{ partition: 0, currentLeaderEpoch: epoch, snapshotId: snapshot, position: 0, replicaDirectoryId: UNKNOWN_ID },
+    partition: 0,
+    currentLeaderEpoch: epoch,
+    snapshotId: snapshot,
+    position: 0,
+    replicaDirectoryId: UNKNOWN_ID,
   })
   return requestsOf(
     apis.fetchSnapshot,
     firstError,
     inconclusive,
   )(expected, (view) => ({
-    ...{ clusterId: view.clusterId, replicaId: UNKNOWN_NODE, ...flaw.top },
+    clusterId: view.clusterId,
+    replicaId: UNKNOWN_NODE,
+    ...flaw.top,
     topics: topicsWith({ name: TOPIC }, partition(view), flaw),
   }))
 }

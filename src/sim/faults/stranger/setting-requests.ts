@@ -7,9 +7,16 @@ import { UNKNOWN_NODE } from './invalid-request.ts'
 
 const { INVALID_CONFIG, INVALID_REQUEST, INVALID_UPDATE_VERSION, NONE } = errorCode
 
-const [TOPIC, BROKER, GROUP] = [2, 4, 32]
-const [SET, DELETE, APPEND, SUBTRACT] = [0, 1, 2, 3]
-const [UPGRADE, SAFE_DOWNGRADE, UNSAFE_DOWNGRADE] = [1, 2, 3]
+const TOPIC = 2
+const BROKER = 4
+const GROUP = 32
+const SET = 0
+const DELETE = 1
+const APPEND = 2
+const SUBTRACT = 3
+const UPGRADE = 1
+const SAFE_DOWNGRADE = 2
+const UNSAFE_DOWNGRADE = 3
 
 type Change = readonly [name: string, value: string | null, operation?: number]
 

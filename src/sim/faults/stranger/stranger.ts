@@ -61,7 +61,8 @@ export class Stranger {
   /** Sends the requests on one connection, without retries. Does nothing if the node has no controller listener. */
   send(node: number, names: readonly InvalidRequestName[]): void {
     const { machines, security, addressOf, onResponse } = this.#options
-    const [address, view] = [addressOf(node), this.#viewOf(node)]
+    const address = addressOf(node)
+    const view = this.#viewOf(node)
     if (address === undefined || view === undefined) return
     this.#world ??= machines.addNode(STRANGER).startProcess()
     const peers = new Peers({ world: this.#world, clientId: STRANGER.hostName, security, setupTimeoutMs: TIMEOUT_MS })

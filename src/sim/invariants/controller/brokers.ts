@@ -43,7 +43,8 @@ function causeProblem(decision: Decision, record: MetadataRecord & { readonly br
 
 function registrationProblem({ term, before, offset }: Decision, record: RecordOf<'RegisterBrokerRecord'>): Finding {
   const { brokerId: id, incarnationId, brokerEpoch, fenced, inControlledShutdown } = record
-  const [registers, old] = [`registers broker ${id}`, before.brokers.get(id)]
+  const registers = `registers broker ${id}`
+  const old = before.brokers.get(id)
   const requests = term.pending(apis.brokerRegistration)
   const request = requests.find(({ body }) => body.brokerId === id && body.incarnationId === incarnationId)
   if (request === undefined || request.body.rack !== record.rack) return `${registers} without such a request`
@@ -54,7 +55,8 @@ function registrationProblem({ term, before, offset }: Decision, record: RecordO
   }
   if (brokerEpoch !== offset) return `${registers} at offset ${offset} with epoch ${brokerEpoch}`
   if (!fenced || inControlledShutdown) return `${registers}, which does not start fenced`
-  const [then, now] = [request.sessions.get(id), term.sessions.get(id)]
+  const then = request.sessions.get(id)
+  const now = term.sessions.get(id)
   const isAlive = now !== undefined && then?.brokerEpoch === now.brokerEpoch && then.metadataOffset >= 0
   if (!isAlive || term.node.mayHaveWaited(then.contactUs, term.sessionUs)) return undefined
   return `${registers} for a new process, although the session of the old one has not expired`
@@ -146,7 +148,8 @@ function shutdownProblem({ term, request, response, states }: Responded<'BrokerH
 
 /** When the heartbeat that unfenced a broker gets its response, the broker must lead the partitions that waited for it. */
 function vacancyProblem({ term, states, request }: Responded<'BrokerHeartbeat'>): Finding {
-  const [state, id] = [states.at(-1)!, request.body.brokerId]
+  const state = states.at(-1)!
+  const id = request.body.brokerId
   if (states[0]!.isActive(id) || term.heartbeats(state, id).length > 0) return false
   const vacant = [...state.partitions.values()].filter(({ leader }) => leader < 0)
   const due = vacant.find((each) => candidatesOf(each).includes(id) && isReady(term, state, each, id))

@@ -14,7 +14,8 @@ import { byController, candidatesOf, described, electionTypes, ofResponses } fro
 
 type FeatureUpdate = FactOf<'UpdateFeaturesRequest'>['body']['featureUpdates'][number]
 
-const [UPGRADE, UNSAFE_DOWNGRADE] = [1, 3]
+const UPGRADE = 1
+const UNSAFE_DOWNGRADE = 3
 
 export const operatorResponses = protocolRule('S21 maintenance has its effect', {
   statement:
@@ -36,7 +37,8 @@ export const operatorResponses = protocolRule('S21 maintenance has its effect', 
 
 function electionProblem({ term, request, response, states, committed }: Responded<'ElectLeaders'>): Finding {
   const { topicPartitions, electionType } = request.body
-  const [first, isPreferred] = [states[0]!, electionType === electionTypes.preferred]
+  const first = states[0]!
+  const isPreferred = electionType === electionTypes.preferred
   if (response.errorCode !== errorCode.NONE || request.version < 1) return undefined
   if (allowsNoTime(request.body) && topicPartitions?.length !== 0) return 'holds an election after its timeout'
   return findProblem(first.partitions.values(), (partition) => {
@@ -90,7 +92,8 @@ function reassignmentProblem(fact: Responded<'AlterPartitionReassignments'>): Fi
 type Move = { readonly name: string; readonly partitionIndex: number; readonly replicas: readonly number[] | null }
 
 function reassignmentCode({ term, request }: Responded<'AlterPartitionReassignments'>, state: PastState, move: Move) {
-  const [partition, target] = [state.partition(state.topicId(move.name), move.partitionIndex), move.replicas]
+  const partition = state.partition(state.topicId(move.name), move.partitionIndex)
+  const target = move.replicas
   if (partition === undefined) return errorCode.UNKNOWN_TOPIC_OR_PARTITION
   const { topicId, replicas, adding, removing, isr, elr, lastKnownElr } = partition
   if (target === null) {

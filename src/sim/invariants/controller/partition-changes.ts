@@ -123,7 +123,8 @@ export const isrChanges = protocolRule('S21 ISRs change for a reason', {
   ControllerDecided: eachChange((change, decision) => {
     const { from, to } = change
     const { term, before } = decision
-    const [left, joined] = [without(from.isr, to.isr), without(to.isr, from.isr)]
+    const left = without(from.isr, to.isr)
+    const joined = without(to.isr, from.isr)
     if (isUnclean(decision, change) || (joined.length === 1 && from.elr.includes(to.leader))) return undefined
     const inactive = joined.find((id) => !before.isActive(id))
     if (inactive !== undefined) return `broker ${inactive} is fenced or shutting down`
@@ -174,7 +175,8 @@ function startsElrOver(record: MetadataRecord): boolean {
 }
 
 function checkCleared({ node, records, before, after }: Decision) {
-  const [changes, clears] = [records.filter(startsElrOver), records.some(({ type }) => type === 'ClearElrRecord')]
+  const changes = records.filter(startsElrOver)
+  const clears = records.some(({ type }) => type === 'ClearElrRecord')
   // Most ELRs are empty most of the time, so their contents would rarely show a clearing without a cause.
   const although = `controller ${node} clears eligible leaders, although`
   if (clears && !before.tracksEligibleLeaders && !after.tracksEligibleLeaders)
@@ -254,7 +256,8 @@ function requestedMoves({ term, before }: Decision, { topicId, index }: Committe
 function directoryProblem({ from, to }: PartitionChange, { term, before }: Decision): Finding {
   const reporting = term.pending(apis.assignReplicasToDirs).map(({ body }) => body.brokerId)
   const moved = to.replicas.find((id, at) => {
-    const [known, registered] = [from.directories[from.replicas.indexOf(id)], before.brokers.get(id)?.directories[0]]
+    const known = from.directories[from.replicas.indexOf(id)]
+    const registered = before.brokers.get(id)?.directories[0]
     return to.directories[at] !== (known ?? registered) && !reporting.includes(id)
   })
   return moved !== undefined && `puts the replica of broker ${moved} into a directory that the broker has not named`

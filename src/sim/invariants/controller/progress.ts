@@ -16,7 +16,8 @@ export const timelyDecisions = protocolRule('L4 the controller acts in time', {
   NodeTick: (dueSince, { node }, model) => {
     const term = model.controllers.termAt(node)
     if (term === undefined) return undefined
-    const [before, due] = [dueSince.get(term), new Map<string, number>()]
+    const before = dueSince.get(term)
+    const due = new Map<string, number>()
     dueSince.set(term, due)
     return checkEach(term.history.current.isInTransaction ? [] : dutiesOf(term), ([subject, withinMs, lack]) => {
       const dueUs = before?.get(subject) ?? model.nowUs

@@ -93,7 +93,8 @@ function checkRatio({ name, node, config, startOffset }: Replica, { cleanedTo }:
   if (config.maxCompactionLagMs < node.wallMs || node.hadFullDisk) return undefined
   const disk = node.disk()
   const segments = disk.numbered(name, 'log')
-  let [dirtyBytes, bytes] = [0, 0]
+  let dirtyBytes = 0
+  let bytes = 0
   for (const [index, { offset, name: file }] of segments.entries()) {
     const next = segments[index + 1]?.offset ?? Infinity
     const size = offset < endOffset && next > startOffset ? (disk.read(name, file)?.length ?? 0) : 0

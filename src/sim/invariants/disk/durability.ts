@@ -188,7 +188,8 @@ export const checkpointsAreTrue = innerCheck('S20 checkpoints are true', {
   BrokerStopped: eachReplica((_, replica) => {
     const { name, node, role, startOffset, endOffset } = replica
     if (role === 'none' || !node.hasCleanMarker) return undefined
-    const [start, end] = [checkpointOf(replica, START_OFFSETS), checkpointOf(replica, RECOVERY_POINTS)]
+    const start = checkpointOf(replica, START_OFFSETS)
+    const end = checkpointOf(replica, RECOVERY_POINTS)
     if (start === startOffset && end === endOffset) return checkSynced(replica, node.disk(), Infinity)
     return `${name} holds [${startOffset}, ${endOffset}), but a clean shutdown has checkpointed [${start}, ${end})`
   }),

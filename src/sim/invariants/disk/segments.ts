@@ -114,14 +114,18 @@ export const indexesAreComplete = innerCheck('S20 indexes are complete', {
 function spacingProblem(disk: DiskView, name: string, { baseOffset, batches }: DiskSegment, intervals: number[]) {
   const index = indexFile(disk, name, baseOffset, 'index')
   if (index === undefined) return `segment ${baseOffset} has no offset index`
-  let [at, indexedPosition] = [0, 0]
+  let at = 0
+  let indexedPosition = 0
   for (const { position, header } of batches) {
     const isIndexed = at + 8 <= index.byteLength && index.getInt32(at + 4) === position
     const distance = position - indexedPosition
     if (intervals.every((interval) => distance > interval !== isIndexed)) {
       return `offset ${header.lastOffset} is ${isIndexed ? '' : 'not '}indexed, ${distance} bytes after the previous entry; index.interval.bytes is ${intervals.at(-1)}`
     }
-    if (isIndexed) [at, indexedPosition] = [at + 8, position]
+    if (isIndexed) {
+      at += 8
+      indexedPosition = position
+    }
   }
   return undefined
 }
@@ -147,7 +151,10 @@ export const segmentsRollWhenFull = innerCheck<Map<Replica, Segment>>('S20 segme
   source: 'Kafka’s LogSegment.shouldRoll',
   scope: 'node',
   initial: () => new Map(),
-  ...{ LogLoaded: forget, LogMissing: forget, LogTruncated: forget, LogBegunAnew: forget },
+  LogLoaded: forget,
+  LogMissing: forget,
+  LogTruncated: forget,
+  LogBegunAnew: forget,
   SegmentRolled(active, { replica, baseOffset }, { eventNumber }) {
     const before = active.get(replica)
     const from = before && { baseOffset: before.baseOffset, bytes: before.bytes, firstMs: before.firstMs }

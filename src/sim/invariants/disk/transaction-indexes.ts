@@ -66,7 +66,8 @@ function entryProblem(entry: TransactionEntry, { producers, isWhole }: StoredTra
   const aborted = transactions.find(({ markerOffset }) => markerOffset === lastOffset)
   if (markerAt < 0 || aborted?.isAborted === false || (isWhole && aborted === undefined))
     return 'no transaction is aborted there'
-  const [earliest, latest] = [(markers[markerAt - 1]?.header.baseOffset ?? -1) + 1, aborted?.firstOffset ?? lastOffset]
+  const earliest = (markers[markerAt - 1]?.header.baseOffset ?? -1) + 1
+  const latest = aborted?.firstOffset ?? lastOffset
   if (firstOffset > latest || firstOffset < (isWhole ? latest : earliest)) return `its first record is at ${latest}`
   const isOpenThere = (other: LoggedTransaction) => other.firstOffset < lastOffset && other.markerOffset > lastOffset
   const stableEnd = producers.transactions.find(isOpenThere)?.firstOffset ?? lastOffset + 1

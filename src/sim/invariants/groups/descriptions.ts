@@ -42,8 +42,11 @@ function problemOfClassic({ group, response, version }: AnsweredCall<'DescribeGr
   }
   const isStable = classic.phase === 'Stable'
   const members = classic.all.map((member) => ({
-    ...{ memberId: member.id, groupInstanceId: version >= 4 ? member.instanceId : null, clientId: member.clientId },
-    ...{ memberAssignment: member.assignment, memberMetadata: isStable ? classic.metadataOf(member) : NO_BYTES },
+    memberId: member.id,
+    groupInstanceId: version >= 4 ? member.instanceId : null,
+    clientId: member.clientId,
+    memberAssignment: member.assignment,
+    memberMetadata: isStable ? classic.metadataOf(member) : NO_BYTES,
   }))
   const { phase: groupState, protocolType } = classic
   return differenceOf({ groupState, protocolType, protocolData: isStable ? classic.protocol : '', members }, described)

@@ -29,7 +29,8 @@ export function ofGroup<Fact extends AtGroup>(check: (fact: Fact, model: Model) 
 /** Checks the writes that create or change a consumer group. */
 export function ofConsumerGroup(check: (fact: Written, after: ConsumerGroup, before?: ConsumerGroup) => Finding) {
   return (_: unknown, fact: Written): Outcome => {
-    const [before, after] = [fact.before.consumer, fact.after.consumer]
+    const before = fact.before.consumer
+    const after = fact.after.consumer
     return after === undefined || after === before ? undefined : inGroup(fact, check(fact, after, before))
   }
 }
@@ -40,7 +41,8 @@ type CallChecks = { readonly [Name in GroupApi]?: (call: AnsweredCall<Name>) => 
 export function ofSuccess(where: 'after' | 'in the response to', checks: CallChecks) {
   return (_: unknown, { call }: FactOf<'GroupCallAnswered'>): Outcome => {
     if (call.error !== errorCode.NONE || call.errors.length > 0 || call.term === undefined) return undefined
-    const [finding, partition] = [checks[call.api]?.(call as never), call.term.replica.name]
+    const finding = checks[call.api]?.(call as never)
+    const partition = call.term.replica.name
     return outcomeOf(finding, (problem) => ({ message: `${where} ${nameOf(call)}, ${problem}`, partition }))
   }
 }

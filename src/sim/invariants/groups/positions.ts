@@ -85,7 +85,8 @@ function differenceOfOffsets(call: AnsweredCall<'OffsetFetch'>, offsets: readonl
   const missing = (asked ?? valid).find((one) => !fetched.some((other) => isSamePartition(one, other)))
   if (missing !== undefined) return `${missing.topic}-${missing.partition} is missing`
   return findProblem(fetched, (one) => {
-    const [name, own] = [`${one.topic}-${one.partition}`, offsets.filter((other) => isSamePartition(one, other))]
+    const name = `${one.topic}-${one.partition}`
+    const own = offsets.filter((other) => isSamePartition(one, other))
     const isUnstable = body.requireStable && own.some(({ producerId }) => producerId >= 0)
     const code = firstCode({ UNKNOWN_TOPIC_ID: one.topic === '', UNSTABLE_OFFSET_COMMIT: isUnstable })
     if (isUnstable && one.errorCode === errorCode.NONE)

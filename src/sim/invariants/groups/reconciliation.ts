@@ -34,12 +34,14 @@ function problemOfResponse(call: AnsweredCall<'ConsumerGroupHeartbeat' | 'JoinGr
   if (member === undefined) return 'the member is not stored'
   if (api === 'ConsumerGroupHeartbeat') return problemOfHeartbeat(call, member)
   if (api === 'JoinGroup') {
-    const [generationId, protocolName] = [member.epoch, body.protocols[0]?.name]
+    const generationId = member.epoch
+    const protocolName = body.protocols[0]?.name
     return differenceOf({ generationId, protocolName, leader: '', skipAssignment: false, members: [] }, response)
   }
   // A client can decode its assignment only up to the version of its own subscription.
   const [own] = member.subscriber.classicMemberMetadata?.supportedProtocols ?? []
-  const [version, given] = [Math.min(own?.metadata[1] ?? 0, ASSIGNMENT_VERSION_MAX), response.assignment[1]]
+  const version = Math.min(own?.metadata[1] ?? 0, ASSIGNMENT_VERSION_MAX)
+  const given = response.assignment[1]
   if (given !== version) return `the assignment has version ${given} instead of ${version}`
   return otherThan(catalog, catalog.assignedKeys(response.assignment), catalog.existing(member.assigned))
 }

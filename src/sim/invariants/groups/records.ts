@@ -35,7 +35,9 @@ export const groupsAreStoredAsTheyAre = innerCheck('S16 groups are stored as the
 function recordOf(group: ClassicGroup): object {
   const { generation, protocolType, protocol, leaderId: leader, phase } = group
   const members = group.all.map((member) => ({
-    ...{ memberId: member.id, groupInstanceId: member.instanceId, clientId: member.clientId },
+    memberId: member.id,
+    groupInstanceId: member.instanceId,
+    clientId: member.clientId,
     rebalanceTimeout: member.rebalanceMs,
     sessionTimeout: member.sessionMs,
     subscription: group.metadataOf(member),
@@ -57,7 +59,8 @@ function problemOfMember(call: AnsweredCall<'JoinGroup' | 'ConsumerGroupHeartbea
 
 function requestedBy(call: Call<'JoinGroup' | 'ConsumerGroupHeartbeat'>): object {
   if (call.api === 'JoinGroup') {
-    const [instanceId, rackId] = [call.body.groupInstanceId, subscriptionIn(call.body.protocols[0]!.metadata)?.rackId]
+    const instanceId = call.body.groupInstanceId
+    const rackId = subscriptionIn(call.body.protocols[0]!.metadata)?.rackId
     return { ...asSubscriber(fieldsOfJoin(call)), instanceId, rackId, subscribedTopicRegex: '' }
   }
   const { instanceId, rackId, subscribedTopicRegex, serverAssignor } = call.body
@@ -126,7 +129,8 @@ function problemOfUpgrade({ term: { catalog }, call }: Written, classic: Classic
     const lost = without(without(held, upgraded.assigned), group.heldByOthers(upgraded))
     if (lost.some((key) => claims.indexOf(key) === claims.lastIndexOf(key)))
       return `${catalog.namesOf(lost)} was taken from ${clientId}, which has not confirmed its revocation`
-    const [subscriber, assigned] = [asSubscriber(member), upgraded.assigned.filter((key) => held.includes(key))]
+    const subscriber = asSubscriber(member)
+    const assigned = upgraded.assigned.filter((key) => held.includes(key))
     return differenceOf({ epoch: classic.generation, instanceId, clientId, subscriber, assigned }, upgraded, clientId)
   })
 }
@@ -172,7 +176,8 @@ function problemOfDowngrade({ term, call }: Written, before: ConsumerGroup, reco
     const { instanceId: groupInstanceId, clientId, rebalanceTimeoutMs: rebalanceTimeout } = member.subscriber
     const { sessionTimeoutMs: sessionTimeout, supportedProtocols } = member.subscriber.classicMemberMetadata!
     const subscription = supportedProtocols.find(({ name }) => name === record.protocol)?.metadata ?? null
-    const [actual, assignment] = [stored.get(member.id)!, term.catalog.existing(before.targetOf(member))]
+    const actual = stored.get(member.id)!
+    const assignment = term.catalog.existing(before.targetOf(member))
     const expected = { groupInstanceId, clientId, rebalanceTimeout, sessionTimeout, subscription, assignment }
     return differenceOf(expected, { ...actual, assignment: term.catalog.assignedKeys(actual.assignment) }, clientId)
   })

@@ -15,7 +15,8 @@ export const eligibleLeaders = protocolRule('S21 ISRs and ELRs are well-formed',
       const { leader, isr, elr, replicas } = each
       const problem = isrProblem(before, metadata, each) ?? (elr.length > 0 ? elrProblem(metadata, each) : undefined)
       if (problem === undefined) return true
-      const [partition, eligible] = [metadata.nameOf(each), elr.length > 0 ? `, ELR ${listed(elr)}` : '']
+      const partition = metadata.nameOf(each)
+      const eligible = elr.length > 0 ? `, ELR ${listed(elr)}` : ''
       const roles = `leader ${leader}, ISR ${listed(isr)}${eligible} and replicas ${listed(replicas)}`
       return { message: `partition ${partition} with ${roles}: ${problem}`, partition }
     })
@@ -81,7 +82,8 @@ export const isrsGrowAsAsked = protocolRule('S21 ISRs grow as asked', {
 function joinProblem(named: readonly Request[], before: CommittedPartition, registered: number | undefined) {
   const current = named.filter(({ partitionEpoch }) => partitionEpoch === before.partitionEpoch)
   if (current.some(({ brokerEpoch }) => brokerEpoch === registered || brokerEpoch === -1)) return undefined
-  const [stale, last] = [current.at(-1), named.at(-1)]
+  const stale = current.at(-1)
+  const last = named.at(-1)
   if (stale !== undefined) {
     return `the leader's request had its broker epoch ${stale.brokerEpoch}, but it has registered again with ${registered}`
   }

@@ -41,7 +41,8 @@ function creationProblem({ request, body }: FactOf<'CreateTopicsResponse'>, mode
     if (code !== errorCode.NONE || asked === undefined || request.body.validateOnly) continue
     const created = model.metadataHistory.since(0).find(({ topics }) => topics.has(topicId))
     if (created === undefined) continue
-    const [count, wanted] = [created.partitionsOf(topicId).length, asked.assignments.length || asked.numPartitions]
+    const count = created.partitionsOf(topicId).length
+    const wanted = asked.assignments.length || asked.numPartitions
     if (wanted > 0 && count !== wanted) return `topic ${name} was created with ${count} partitions, not ${wanted}`
     const settings = described(created.configsOf(name))
     const wantedSettings = described(new Map(asked.configs.map((config) => [config.name, config.value])))
@@ -110,7 +111,8 @@ export const openTransactions = protocolRule('S7 transactions end with their con
   initial: (): { epoch: number | undefined } => ({ epoch: undefined }),
   MetadataBatchCommitted: (open, { batch: { header, bytes } }, { metadata }) => {
     if (header.isControl) return undefined
-    const [began, epoch] = [open.epoch, header.leaderEpoch]
+    const began = open.epoch
+    const epoch = header.leaderEpoch
     open.epoch = metadata.isInTransaction ? (began ?? epoch) : undefined
     if (began === undefined || began === epoch) return undefined
     const { type } = decodeMetadataRecord(decodeRecords(bytes, 0)[0]!.value!)

@@ -70,7 +70,8 @@ export const shownAsCommitted = protocolRule('S7 shown as committed', {
     images.set(request, { incarnation, imageEnd })
   },
   MetadataResponse(images, fact, model) {
-    const [first, { id, incarnation, imageEnd }] = [images.get(fact.request), model.node(fact.node)]
+    const first = images.get(fact.request)
+    const { id, incarnation, imageEnd } = model.node(fact.node)
     if (first?.incarnation !== incarnation) return undefined
     const states = model.metadataHistory.since(first.imageEnd).filter(({ endOffset }) => endOffset <= imageEnd)
     if (states.some((state) => wrongTopics(state, fact) === undefined)) return true

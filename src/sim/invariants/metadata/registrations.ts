@@ -108,7 +108,9 @@ export const membership = protocolRule<Map<number, Membership>>('S21 nodes join 
     own.mayStop ||= own.wasRefused || answer?.shouldShutDown === true
   },
   LogsClosing: (nodes, { node: id }, model) => {
-    const [own, node, registered] = [nodes.get(id), model.node(id), model.metadata.brokers.get(id)]
+    const own = nodes.get(id)
+    const node = model.node(id)
+    const registered = model.metadata.brokers.get(id)
     if (model.voterSets.at(id).ids.length > 1 && model.quorum.partOf(id)?.role === 'leader')
       return `node ${id} stops without resigning from the quorum`
     if (own === undefined || registered?.brokerEpoch !== own.epoch || own.mayStop) return undefined

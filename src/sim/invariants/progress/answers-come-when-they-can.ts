@@ -73,9 +73,17 @@ export const answersComeWhenTheyCan = innerCheck<State>('L2 answers come when th
   source: 'Kafka’s DelayedOperationPurgatory',
   scope: 'process',
   initial: () => new State(),
-  ...{ HighWatermarkMoved: changed, ReplicaRoleChanged: changed, LogStartMoved: changed, IsrAdopted: changed },
-  ...{ QuorumRoleChanged: changed, VotePersisted: changed, MetadataCommitted: changed, SnapshotWritten: changed },
-  ...{ SnapshotLoaded: changed, LogTruncated: shortened, LogLoaded: shortened },
+  HighWatermarkMoved: changed,
+  ReplicaRoleChanged: changed,
+  LogStartMoved: changed,
+  IsrAdopted: changed,
+  QuorumRoleChanged: changed,
+  VotePersisted: changed,
+  MetadataCommitted: changed,
+  SnapshotWritten: changed,
+  SnapshotLoaded: changed,
+  LogTruncated: shortened,
+  LogLoaded: shortened,
   LogBegunAnew: ({ logs }, { partition }) => logs.of(partition).open.clear(),
   BatchAppended(state, fact, model) {
     const { baseOffset, isControl, isTransactional, producerId, producerEpoch } = fact.batch.header
@@ -137,7 +145,8 @@ function checkResponse({ pending, logs, imageUs }: State, response: Response, mo
   const readsUs = response.type === 'FetchResponse' ? readAfterUs - readBeforeUs : 0
   const momentUs = node.momentUs + syncsUs + readsUs
   const lateUs = doneUs - Math.max(beganUs, imageUs, ...readyUs)
-  const [heldMs, allowedMs] = [Math.round((doneUs - beganUs) / 1000), Math.max(wait.allowedMs, 0)]
+  const heldMs = Math.round((doneUs - beganUs) / 1000)
+  const allowedMs = Math.max(wait.allowedMs, 0)
   if (completed !== undefined && lateUs > momentUs) {
     const message = `${completed} completed after ${heldMs} ms, but could have completed ${Math.round(lateUs / 1000)} ms earlier, at the last change to ${partitions.join(', ')}`
     return { message, ...where }
@@ -198,7 +207,8 @@ function needsVerification(records: Uint8Array, { open }: LogTimes, beganUs: num
 
 /** Like `waitOfProduce`. Returns true for the usual fetch that has found nothing in its time. */
 function waitOfFetch({ node, beganUs, doneUs, logs }: Held, response: FactOf<'FetchResponse'>, model: Model) {
-  const [completed, allowedMs] = [completedByCondition(response, node), response.request.body.maxWaitMs]
+  const completed = completedByCondition(response, node)
+  const allowedMs = response.request.body.maxWaitMs
   if (completed === undefined && doneUs - beganUs <= allowedMs * 1000 + node.momentUs) return true
   const partitions = response.body.responses.flatMap(({ topic, topicId, partitions: results }) => {
     const name = topic || (model.topicNames.get(topicId) ?? METADATA_DIRECTORY.slice(0, -2))

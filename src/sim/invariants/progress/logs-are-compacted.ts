@@ -64,7 +64,9 @@ function cleanableEnd(replica: Replica, disk: DiskView, cleanedTo: number): numb
   const stableEnd = segments.findLast(({ offset }) => offset <= stable)?.offset ?? 0
   if (stableEnd <= cleanEnd) return undefined
   const youngMs = replica.node.wallMs - minCompactionLagMs
-  let [dirtyBytes, bytes, end] = [0, 0, 0]
+  let dirtyBytes = 0
+  let bytes = 0
+  let end = 0
   let isOverdue = false
   for (let index = 0; segments[index]!.offset < stableEnd; index++) {
     const { offset, name: file } = segments[index]!

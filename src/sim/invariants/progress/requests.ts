@@ -109,7 +109,9 @@ export const nodesDoNotSpin = innerCheck<Counts>('L8 nodes do not spin', {
     'A node does not repeat a request to another node without a pause while no log changes. Nor does a client repeat a lookup.',
   source: 'Kafka documentation, replica.fetch.backoff.ms and retry.backoff.ms',
   initial: () => new Map(),
-  ...{ Tick: restart, BatchAppended: restart, LogTruncated: restart },
+  Tick: restart,
+  BatchAppended: restart,
+  LogTruncated: restart,
   Request(counts, { request, isFromClient }) {
     const { client, server, api, connection } = request
     // A snapshot may be fetched in many small pieces.

@@ -54,7 +54,8 @@ export const monotoneQuorumEpochs = protocolRule('S8 monotone epochs of the quor
     "A node's quorum epoch never decreases, even across restarts, and its persisted vote in an epoch never changes.",
   source: 'Raft §5.1; KIP-595',
   QuorumRoleChanged: (_, { node, epoch }, { quorum }) => {
-    const [current = 0, persisted = 0] = [quorum.partOf(node)?.epoch, quorum.voteOf(node)?.epoch]
+    const current = quorum.partOf(node)?.epoch ?? 0
+    const persisted = quorum.voteOf(node)?.epoch ?? 0
     if (epoch < current) return `node ${node} went back from epoch ${current} to ${epoch}`
     return epoch >= persisted || `node ${node} is in epoch ${epoch}, but has persisted epoch ${persisted}`
   },
@@ -76,7 +77,9 @@ export const votes = protocolRule('S6 votes follow the rules', {
   initial: () => new DefaultMap<string, Set<number>>(() => new Set()),
   VoteAnswered(preVotes, { node, epoch, candidateId, candidateLog, isPreVote, isGranted }, model) {
     if (isPreVote && isGranted) preVotes.of(`${candidateId}/${epoch}`).add(node)
-    const [part, own, lostEnd] = [model.quorum.partOf(node), logEndOf(model, node), model.quorum.wipedVoters.get(node)]
+    const part = model.quorum.partOf(node)
+    const own = logEndOf(model, node)
+    const lostEnd = model.quorum.wipedVoters.get(node)
     const vote = `node ${candidateId} its ${isPreVote ? 'pre-vote' : 'vote'}`
     if (isGranted && own.endOffset < (lostEnd ?? 0))
       return `node ${node} gives ${vote}, although its log ends at ${own.endOffset}, and ${lostEnd} records were committed before it lost its disk`

@@ -51,7 +51,8 @@ export const noNeedlessFailover = innerCheck('L3 no failover without a disturban
   statement: 'While nothing disturbs the cluster, no quorum leader is given up and no running broker is fenced.',
   source: 'KIP-595; KIP-631',
   QuorumRoleChanged: (_, { node: id, role }, model) => {
-    const [node, before] = [model.node(id), model.quorum.partOf(id)]
+    const node = model.node(id)
+    const before = model.quorum.partOf(id)
     const timesOut =
       before?.role === 'leader' ? role === 'resigned' : before?.role === 'follower' && role === 'prospective'
     if (before === undefined || !timesOut) return undefined

@@ -25,7 +25,8 @@ export const logMatching = guarantee<Map<string, FirstCopy>>('S2 log matching', 
     const first = copies.get(placeOf(batch))
     if (first === undefined) return void copies.set(placeOf(batch), copy)
     const { leaderEpoch, baseOffset } = batch.header
-    const [nodes, place] = [`nodes ${first.node} and ${node}`, `of epoch ${leaderEpoch} at offset ${baseOffset}`]
+    const nodes = `nodes ${first.node} and ${node}`
+    const place = `of epoch ${leaderEpoch} at offset ${baseOffset}`
     if (!sameBytes(first.batch.bytes, batch.bytes)) {
       return atOffset(baseOffset, `${nodes} have different records ${place} of the metadata log`)
     }

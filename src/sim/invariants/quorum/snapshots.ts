@@ -101,7 +101,8 @@ export const snapshotsAreDue = innerCheck<Map<number, Count>>('S22 snapshots are
     void counts.set(node, { sinceUs: 0, ...counts.get(node), offset: endOffset }),
   SnapshotWritten: (counts, { node }) => void counts.set(node, counts.get(node)?.next ?? { offset: 0, sinceUs: 0 }),
   StateEntered: (counts, { node: id, state }, model) => {
-    const [count, node] = [counts.get(id), model.node(id)]
+    const count = counts.get(id)
+    const node = model.node(id)
     if (state !== 'writing-snapshot' || count === undefined) return undefined
     counts.set(id, { ...count, next: { offset: node.imageEnd, sinceUs: model.nowUs } })
     const isNew = ({ header }: Batch) => header.baseOffset >= count.offset && header.lastOffset < node.imageEnd
@@ -146,7 +147,8 @@ export const metadataRetention = innerCheck<Unchecked>('S22 metadata is retained
     if (state === 'writing-snapshot' || state === 'fetching-snapshot') unchecked.writtenUs = undefined
   },
   NodeTick(unchecked, fact, model) {
-    const [node, { writtenUs, trimmedTo, downloadedUs = -Infinity }] = [model.node(fact.node), unchecked]
+    const node = model.node(fact.node)
+    const { writtenUs, trimmedTo, downloadedUs = -Infinity } = unchecked
     unchecked.trimmedTo = undefined
     const [first, second] = trimmedTo === undefined ? [] : node.disk().numbered(METADATA_DIRECTORY, 'log')
     if (second !== undefined && second.offset <= trimmedTo! && !node.hasDiskFailed)
@@ -172,6 +174,7 @@ function isExceeded({ metadataBatches }: Model, node: Node, extensions: readonly
   // The clocks of successive leaders may differ, so the last record need not be the newest.
   const times = metadataBatches.flatMap(({ header }) => (header.lastOffset < oldestEnd ? header.maxTimestamp : []))
   const ageMs = wallMs - times.reduce((newest, time) => Math.max(newest, time), -1)
-  const [bytesMax, ageMaxMs] = [node.setting('metadata.max.retention.bytes'), node.setting('metadata.max.retention.ms')]
+  const bytesMax = node.setting('metadata.max.retention.bytes')
+  const ageMaxMs = node.setting('metadata.max.retention.ms')
   return (bytesMax >= 0 && bytes > bytesMax) || (ageMaxMs >= 0 && ageMs > ageMaxMs)
 }

@@ -59,7 +59,8 @@ function checkCovered(compared: Map<Replica, number>, fact: AtReplica & { readon
   const { replica, highWatermark } = fact
   const { log, node, batches } = replica
   if (log === undefined) return undefined
-  const [from, to] = [compared.get(replica) ?? 0, Math.min(highWatermark, log.endOffset)]
+  const from = compared.get(replica) ?? 0
+  const to = Math.min(highWatermark, log.endOffset)
   compared.set(replica, Math.max(from, to))
   return checkEach(batches.slice(firstBatchFrom(batches, from), firstBatchFrom(batches, to)), (batch) => {
     const { baseOffset: offset, leaderEpoch } = batch.header
@@ -149,7 +150,8 @@ export const shownIsCommitted = guarantee('S9 shown is committed', {
     if (log === undefined) return
     if (highWatermark > log.endOffset) return uncommitted(node, log, `reported ${highWatermark} as its high watermark`)
     for (let at = 0; at < records.length; at += batchBytes(records, at)) {
-      const [offset, lastOffset] = [batchBaseOffset(records, at), batchLastOffset(records, at)]
+      const offset = batchBaseOffset(records, at)
+      const lastOffset = batchLastOffset(records, at)
       if (lastOffset >= log.endOffset) return uncommitted(node, log, `showed a consumer the record at ${lastOffset}`)
       const committed = log.batchAt(offset)
       // S5 has compared the served bytes with the replica's batch.

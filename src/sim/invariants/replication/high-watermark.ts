@@ -87,7 +87,9 @@ export const highWatermarksAreKept = innerCheck('S9 high watermarks are checkpoi
     if (how === 'clean' && model.node(node).quietSinceUs(['disk', 'space']) <= state.sampledUs) state.confirmSample()
     state.sample.clear()
   },
-  ...{ LogTruncated: forget, LogBegunAnew: forget, LogMissing: forget },
+  LogTruncated: forget,
+  LogBegunAnew: forget,
+  LogMissing: forget,
   // A crash may have taken records below the checkpoint, and later records at their offsets do not inherit it.
   LogLoaded: ({ durable }, { replica, endOffset }) =>
     void durable.set(replica, Math.min(durable.get(replica) ?? 0, endOffset)),

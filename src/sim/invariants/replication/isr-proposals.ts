@@ -85,7 +85,8 @@ export const laggingFollowers = protocolRule('L1 lagging followers leave the ISR
   NodeTick: eachReplica((behindSince, replica, { leaderships, nowUs }) => {
     const leadership = leaderships.of(replica)
     if (leadership === undefined || leadership.proposed !== undefined) return undefined
-    const [{ node, name, endOffset }, behind] = [replica, behindSince.of(leadership)]
+    const { node, name, endOffset } = replica
+    const behind = behindSince.of(leadership)
     return checkEach(leadership.isr, (id) => {
       if (id === node.id) return undefined
       if (leadership.fetches.get(id)?.offset === endOffset) behind.delete(id)

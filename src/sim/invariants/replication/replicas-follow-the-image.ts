@@ -62,7 +62,8 @@ function checkSettings(replica: Replica, reported: Reported | undefined) {
 function firstMismatch(model: Model, node: Node, state: PastState) {
   for (const [key, assigned] of state.partitions) {
     if (!assigned.replicas.includes(node.id)) continue
-    const [partition, replica] = [state.nameOf(assigned), model.logs.get(key)?.replicaAt(node.id)]
+    const partition = state.nameOf(assigned)
+    const replica = model.logs.get(key)?.replicaAt(node.id)
     if (replica === undefined || replica.role === 'none')
       return { partition, message: `has no replica of ${partition}` }
     const role = assigned.leader === node.id ? 'leader' : 'follower'

@@ -13,7 +13,8 @@ import { Intervals, ofImages } from './intervals.ts'
 
 type Metadata = FactOf<'MetadataResponse'>
 
-const [BROKERS, CONTROLLERS] = [1, 2]
+const BROKERS = 1
+const CONTROLLERS = 2
 /** Earlier versions of Metadata must not name a topic by its id. */
 const BY_ID_SINCE = 12
 const SEVERAL_KEYS_SINCE = 4

@@ -11,10 +11,14 @@ import { stableOffsets, storedBatches } from './log-queries.ts'
 type Listed = FactOf<'ListOffsetsResponse'>['body']['topics'][number]['partitions'][number]
 type Lookup = Served<'ListOffsets', { readonly timestamp: number }>
 
-const [LATEST, EARLIEST, MAX_TIMESTAMP, EARLIEST_LOCAL] = [-1, -2, -3, -4]
+const LATEST = -1
+const EARLIEST = -2
+const MAX_TIMESTAMP = -3
+const EARLIEST_LOCAL = -4
 /** The first version that has the special timestamps −1 to −6. */
 const SINCE_VERSION = [1, 1, 7, 8, 9, 11]
-const [CONSUMER, DEBUGGING_REPLICA] = [-1, -2]
+const CONSUMER = -1
+const DEBUGGING_REPLICA = -2
 
 export const listedOffsets = guarantee<Intervals>('S5 offsets for times', {
   statement:

@@ -23,7 +23,8 @@ import { Intervals, ofImages } from './intervals.ts'
 type Response = FactOf<'DescribeConfigsResponse'>
 
 /** Kafka's other resource types. */
-const [LOGGER, CLIENT_METRICS] = [8, 16]
+const LOGGER = 8
+const CLIENT_METRICS = 16
 const resourceTypes: readonly number[] = [RESOURCE_TOPIC, RESOURCE_BROKER, LOGGER, CLIENT_METRICS, RESOURCE_GROUP]
 
 /** Kafka's `ConfigSource` counts the topic, the broker and the cluster from 1. Static values and defaults have 4 or more. */
@@ -103,7 +104,10 @@ interface Alteration extends Omit<FactOf<'AlterConfigsRequest'>['body']['resourc
   readonly replacesAll: boolean
 }
 
-const [SET, DELETE, APPEND, SUBTRACT] = [0, 1, 2, 3]
+const SET = 0
+const DELETE = 1
+const APPEND = 2
+const SUBTRACT = 3
 
 export const settingChanges = protocolRule('S32 setting changes', {
   statement:

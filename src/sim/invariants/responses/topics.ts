@@ -118,7 +118,8 @@ function checkGrown(fact: Responded<'CreatePartitions'>): Outcome {
 function additionErrors(state: PastState, { name, count, assignments }: NewPartitions): readonly number[] {
   const partitions = state.partitionsOf(state.topicId(name))
   if (partitions.length === 0) return [errorCode.UNKNOWN_TOPIC_OR_PARTITION]
-  const [added, factor] = [count - partitions.length, partitions[0]!.replicas.length]
+  const added = count - partitions.length
+  const factor = partitions[0]!.replicas.length
   return codesIf({
     INVALID_PARTITIONS: added <= 0,
     POLICY_VIOLATION: added > PARTITIONS_MAX,

@@ -94,7 +94,8 @@ function contentsOf(value: unknown, field = ''): readonly (readonly [field: stri
 
 /** The request that names the partitions which a fetch reads. Undefined if the broker did not get as far as the partitions. */
 function checkedFetch(fetchSessions: FetchSessions, fact: FactOf<'Served'>): FetchRequest | undefined {
-  const [request, response] = [fact.request.body as FetchRequest, fact.body as FetchResponse]
+  const request = fact.request.body as FetchRequest
+  const response = fact.body as FetchResponse
   if (request.clusterId !== null) return request
   if (request.sessionEpoch === 0) fetchSessions.set(fact.request.connection, request)
   if (response.errorCode !== errorCode.NONE || (response.throttleTimeMs > 0 && response.responses.length === 0))

@@ -38,7 +38,10 @@ type Configs = { readonly resources: readonly { readonly resourceType: number; r
 const on =
   (type: Permission['type']) =>
   (operation: Operation, name: string | null = CLUSTER_NAME): Need => [{ operation, type, name }]
-const [topic, group, cluster, transaction] = [on('Topic'), on('Group'), on('Cluster'), on('TransactionalId')]
+const topic = on('Topic')
+const group = on('Group')
+const cluster = on('Cluster')
+const transaction = on('TransactionalId')
 /** By `ConfigResource.Type`. All other configs belong to the cluster. */
 const configTypes: Readonly<Record<number, typeof topic>> = { 2: topic, 32: group }
 const { NONE, TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION } = errorCode
@@ -73,7 +76,8 @@ const ofShareSessions = {
     ...topics('Read', given.has(TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION) ? request.topics : [], given),
   ],
 }
-const [ofNodes, ofOperators] = [onCluster('ClusterAction'), forwarded(onCluster('Alter'))]
+const ofNodes = onCluster('ClusterAction')
+const ofOperators = forwarded(onCluster('Alter'))
 const held = (needs: readonly Need[]) => needs.map((need) => [need, true] as const)
 
 /** The bits are negative if they were not requested, and 0 if the sender may not describe the resource. */
@@ -171,7 +175,8 @@ const rules: { readonly [Name in keyof Apis]: Rule<Decoded<Apis[Name]['request']
       // Whoever may describe a topic learns that it does not exist.
       needs(request, given) {
         const asked = [...request.topics, ...request.topicNames.map((name) => ({ name }))]
-        const [named, existing] = [asked.filter(({ name }) => name), given.has(UNKNOWN_TOPIC_OR_PARTITION) ? [] : asked]
+        const named = asked.filter(({ name }) => name)
+        const existing = given.has(UNKNOWN_TOPIC_OR_PARTITION) ? [] : asked
         return [
           ...topics('Describe', named, given, cluster('Delete')),
           ...topics('Delete', existing, given, cluster('Delete')),

@@ -112,7 +112,8 @@ function checkUse(
   const group = quotas[0]?.group
   if (group === undefined || quotas.some((quota) => quota?.group !== group)) return undefined
   const node = model.node(id)
-  const [samples, sampleSeconds] = [node.setting('quota.window.num'), node.setting('quota.window.size.seconds')]
+  const samples = node.setting('quota.window.num')
+  const sampleSeconds = node.setting('quota.window.size.seconds')
   const use = { sentUs: request.atUs, respondedUs: model.nowUs, amount }
   const isRemembered = ({ sentUs }: Use) => !node.mayHaveWaited(sentUs, samples * sampleSeconds * 1_000_000 - 1000)
   const recent = [...(uses.get(group) ?? []), use].filter(isRemembered)

@@ -88,7 +88,8 @@ export const coordinatorResponses = protocolRule('S12 responses agree with the t
       const refusal = exists.includes(true) ? errorCode.OPERATION_NOT_ATTEMPTED : errorCode.UNKNOWN_TOPIC_OR_PARTITION
       if (partition.isRefused || !exists.includes(true)) return checkCode(`${what} and ${topic}`, code, [refusal])
     }
-    const [isInit, maxMs] = [command.kind === 'init', node.setting('transaction.max.timeout.ms')]
+    const isInit = command.kind === 'init'
+    const maxMs = node.setting('transaction.max.timeout.ms')
     const isHalfKnown = (command.producerId === -1) !== (command.producerEpoch === -1)
     const invalid = codesIf({
       INVALID_REQUEST: command.transactionalId === '' || (isInit && isHalfKnown),

@@ -53,7 +53,8 @@ function checkGrant(state: State, fact: FactOf<'InitProducerIdResponse' | 'EndTx
     return `producer id ${body.producerId} was given to both ${owner ?? 'an idempotent producer'} and ${id ?? 'an idempotent producer'}`
   }
   if (id === null || !model.transactions.isConsistent(id)) return undefined
-  const [granted, predecessor] = [producerOf(body), sentId < 0 ? undefined : producerOf(request.body)]
+  const granted = producerOf(body)
+  const predecessor = sentId < 0 ? undefined : producerOf(request.body)
   const isShared = predecessors.has(granted) && (predecessor === undefined || predecessors.get(granted) !== predecessor)
   predecessors.set(granted, predecessor)
   if (!isShared) return true

@@ -99,7 +99,8 @@ function completionOf(model: Model, term: Term): Duty | undefined {
   const parties = [...new Set([term.node.id, ...logs.flatMap((log) => log.partition!.isr), ...proposed])]
   const involved = model.nodes.filter(({ id }) => parties.includes(id))
   const { latest } = model.metadataHistory
-  const [disturbedUs, cutUs] = [model.clock.allQuietSinceUs(parties), model.clock.allQuietSinceUs(parties, [])]
+  const disturbedUs = model.clock.allQuietSinceUs(parties)
+  const cutUs = model.clock.allQuietSinceUs(parties, [])
   const isUpToDate = involved.every(({ imageEnd }) => imageEnd >= latest.endOffset)
   if (!isUpToDate || disturbedUs > model.nowUs || model.isDamaged) return undefined
   // A cut link or a power loss leaves connections that are dead but not closed.
@@ -133,7 +134,8 @@ export const coordinatorsRespond = innerCheck('L2 transaction coordinators respo
   RequestAnswered: ({ pending }, { request }) => (request !== undefined && pending.delete(request)) || undefined,
   NodeTick: ({ waits, pending }, fact, model) =>
     checkEach(pending, ([{ body }, { name, id }]) => {
-      const [node, coordinators] = [model.node(fact.node), model.transactionCoordinators]
+      const node = model.node(fact.node)
+      const coordinators = model.transactionCoordinators
       const isWithin = (wait: string, us: number) => !waits.isOverdue(model, node, `${id}/${wait}`, us)
       const commitUs = COMMIT_TIMEOUT_US + node.slackUs
       if (name.startsWith('EndTxn') && coordinators.mayAwaitProducerIds(node, (body as EndTxnRequest).producerEpoch))

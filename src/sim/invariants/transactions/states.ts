@@ -40,7 +40,8 @@ function expiryProblem({ term: { node }, before }: Written): Finding {
   if (before?.state === undefined || !isIdle(before.state)) return 'only an id without a transaction may expire'
   // A check works in slices, and the clock may have jumped back since it began.
   if (node.quietSinceUs(['clock']) > 0) return undefined
-  const [idleMs, expirationMs] = [node.wallMs - before.state.updatedMs, node.setting('transactional.id.expiration.ms')]
+  const idleMs = node.wallMs - before.state.updatedMs
+  const expirationMs = node.setting('transactional.id.expiration.ms')
   return idleMs >= expirationMs ? undefined : `it was used ${idleMs} ms ago, and expires after ${expirationMs} ms`
 }
 
@@ -142,7 +143,9 @@ function checkListed(model: Model, fact: Listing, id: string): Outcome {
 /** Whether a state matches the filters. Returns both answers if that depends on the exact time or on RE2. */
 function mayMatch(model: Model, { node: nodeId, request }: Listing, id: string, state: StoredState): boolean[] {
   const { stateFilters, producerIdFilters, durationFilter, transactionalIdPattern } = request.body
-  const [node, pattern, durationMs] = [model.node(nodeId), transactionalIdPattern ?? '', Number(durationFilter)]
+  const node = model.node(nodeId)
+  const pattern = transactionalIdPattern ?? ''
+  const durationMs = Number(durationFilter)
   if (stateFilters.length > 0 && !stateFilters.includes(state.status)) return [false]
   if (producerIdFilters.length > 0 && !producerIdFilters.includes(state.producerId)) return [false]
   if (!PLAIN_PATTERN.test(pattern)) return [false, true]

@@ -66,7 +66,8 @@ export class Controllers {
   #append(node: number, batch: Batch): void {
     const term = this.#terms.get(node)
     if (term?.epoch !== batch.header.leaderEpoch) return
-    const [before, offset] = [term.history.latest, term.history.current.effectiveEnd]
+    const before = term.history.latest
+    const offset = term.history.current.effectiveEnd
     const records = term.history.apply(batch)
     const after = term.history.latest
     if (records[0]?.type === 'NoOpRecord') this.#bus.emit({ type: 'ControllerIdled', node, term })

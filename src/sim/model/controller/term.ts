@@ -165,7 +165,8 @@ export class TermState {
   applyDecision({ records, after }: { readonly records: readonly MetadataRecord[]; readonly after: PastState }): void {
     for (const record of records) {
       if (!('brokerId' in record)) continue
-      const [session, broker] = [this.sessions.get(record.brokerId), after.brokers.get(record.brokerId)]
+      const session = this.sessions.get(record.brokerId)
+      const broker = after.brokers.get(record.brokerId)
       if (session === undefined) continue
       if (session.brokerEpoch !== broker?.brokerEpoch) this.sessions.delete(record.brokerId)
       else if (broker.isFenced) this.sessions.set(record.brokerId, { ...session, hadGap: false, fencingUs: undefined })

@@ -96,8 +96,14 @@ export class Coordinators {
       CoordinatorWrote: (fact) => this.#write(fact),
       RequestStarted: (fact) => this.#start(fact),
       RequestAnswered: (fact) => this.#answer(fact),
-      ...{ MemberIdIssued: change, MemberIdDropped: change, MemberJoined: change, MemberRemoved: change },
-      ...{ RebalanceBegun: change, GenerationBegun: change, GenerationCompleted: change, GroupEmptied: change },
+      MemberIdIssued: change,
+      MemberIdDropped: change,
+      MemberJoined: change,
+      MemberRemoved: change,
+      RebalanceBegun: change,
+      GenerationBegun: change,
+      GenerationCompleted: change,
+      GroupEmptied: change,
       ShareGroupHeartbeatRequest: ({ body }) => this.shareIds.add(body.groupId),
       GroupConverted: () => this.#converted.clear(),
       NodeTick: ({ node }) => {
@@ -211,7 +217,8 @@ export class Coordinators {
       // The invariants of share groups check their deletion.
       if (request.api === 'DeleteGroups' && this.shareIds.has(groupId) && group?.exists === false && !group.mayLinger)
         return []
-      const [before, catalog] = [group?.stored ?? { offsets: [] }, this.catalogs.at(node.imageEnd)]
+      const before = group?.stored ?? { offsets: [] }
+      const catalog = this.catalogs.at(node.imageEnd)
       const call: RoutedCall = {
         groupId,
         isAlone: ids.length === 1,

@@ -122,7 +122,8 @@ function fetch({ stored }: GroupState, call: Call<'OffsetFetch'>): void {
 
 function deleteOffsets(state: GroupState, call: Call<'OffsetDelete'>): void {
   const topics = call.body.topics.map(({ name, partitions }) => {
-    const [topic, isUsed] = [call.catalog.topicNamed(name), isSubscribed(state, name)]
+    const topic = call.catalog.topicNamed(name)
+    const isUsed = isSubscribed(state, name)
     const results = partitions.map(({ partitionIndex: index }) => {
       const code = firstCode({
         UNKNOWN_TOPIC_OR_PARTITION: !topic?.keys[index],

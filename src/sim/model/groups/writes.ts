@@ -71,7 +71,8 @@ function startDeadlines(term: Term, group: GroupState, before?: ConsumerGroup, c
   const { deadlines, consumer } = group
   for (const id of deadlines.keys()) if (consumer?.members.has(id) !== true) deadlines.delete(id)
   for (const member of membersOf(consumer)) {
-    const [earlier, timeouts] = [before?.members.get(member.id), group.timeoutsOf(member.id)]
+    const earlier = before?.members.get(member.id)
+    const timeouts = group.timeoutsOf(member.id)
     if (earlier === undefined && call?.api === 'JoinGroup') startAfterJoin(term, timeouts, call)
     else if (earlier === undefined) timeouts.session = sessionOf(term, group, member)
     if (member.revoking !== earlier?.revoking && member.revoking.length > 0 && !member.isClassic)

@@ -261,6 +261,7 @@ function changedPartition(before: CommittedPartition, change: RecordOf<'Partitio
     partitionEpoch: before.partitionEpoch + 1,
   }
   if (change.leader === SAME_LEADER) return changed
-  const [leader, leaderEpoch] = [change.leader, before.leaderEpoch + 1]
+  const leader = change.leader
+  const leaderEpoch = before.leaderEpoch + 1
   return { ...changed, leader, leaderEpoch, leaders: new Map(before.leaders).set(leaderEpoch, leader) }
 }

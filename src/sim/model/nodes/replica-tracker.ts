@@ -61,7 +61,8 @@ export class ReplicaTracker {
     const topic = topicId === undefined ? response.topic : this.#model.topicNames.get(topicId)
     if (topic === undefined) return
     const name = `${topic}-${response.index}`
-    const [current, removed] = [node.replicas.get(name), node.removed.get(name)]
+    const current = node.replicas.get(name)
+    const removed = node.removed.get(name)
     const known = [current, removed].filter((one) => one !== undefined && (topicId ?? one.topicId) === one.topicId)
     if (known.length === 2 && current!.createdUs >= request.atUs) return
     const replica = known[0] ?? new ReplicaState<Node>(node, name, 0)

@@ -182,7 +182,10 @@ export class ReplicaState<Node extends Host> {
     if (!this.isMetadata) this.highWatermark = offset
     for (const { header } of this.#batches) this.epochsLost.add(header.leaderEpoch)
     const discarded = this.#batches.splice(0)
-    if (discarded.length > 0) [this.#discarded, this.#discardedFor] = [discarded, offset]
+    if (discarded.length > 0) {
+      this.#discarded = discarded
+      this.#discardedFor = offset
+    }
     this.startOffset = this.flushedEnd = this.activeBase = this.restartOffset = offset
     this.checkpointedStart = this.#startAtLastFlush = 0
     this.isTruncated = true

@@ -57,7 +57,8 @@ export class Leaderships {
   }
 
   #adopt({ replica, isr, partitionEpoch }: FactOf<'IsrAdopted'>): void {
-    const [leadership, { nowUs }] = [this.#byReplica.get(replica), this.#model]
+    const leadership = this.#byReplica.get(replica)
+    const { nowUs } = this.#model
     if (leadership === undefined) return
     if (leadership.partitionEpoch < 0) for (const id of isr) leadership.caughtUpUs.set(id, nowUs)
     Object.assign(leadership, { isr, partitionEpoch, proposed: undefined, adoptedUs: nowUs })
@@ -66,7 +67,8 @@ export class Leaderships {
   }
 
   #fetch({ replica, follower, offset, logStartOffset, brokerEpoch }: FactOf<'FollowerFetched'>): void {
-    const [leadership, { nowUs }] = [this.#byReplica.get(replica), this.#model]
+    const leadership = this.#byReplica.get(replica)
+    const { nowUs } = this.#model
     if (leadership === undefined) return
     const previous = leadership.fetches.get(follower)
     if (offset >= replica.endOffset) leadership.caughtUpUs.set(follower, nowUs)

@@ -145,7 +145,8 @@ export class PartitionLogState<Replica extends Copy> {
 
   /** Commits what the leader has below its high watermark. */
   applyCommit({ batches, leaderEpoch: epoch, highWatermark }: Copy): void {
-    const [from, to] = [firstBatchFrom(batches, this.endOffset), firstBatchFrom(batches, highWatermark)]
+    const from = firstBatchFrom(batches, this.endOffset)
+    const to = firstBatchFrom(batches, highWatermark)
     for (let at = from; at < to; at++) this.#batches.push(batches[at]!)
     this.endOffset = highWatermark
     const latest = this.#epochEnds.at(-1)

@@ -100,7 +100,8 @@ export class Sessions {
     connection.login = login
     if (isAccepted && !isComplete(login)) return
     const node = this.#model.node(at.node)
-    const [{ mechanism }, user] = [login, userOf(login)]
+    const { mechanism } = login
+    const user = userOf(login)
     const verdicts = this.#statesOf(at.node, login.imageEnd).map((state) => isValid(login, node, state))
     this.#bus.emit({ type: 'LoginEnded', ...at, mechanism, user, isAccepted, verdicts, previous: connection.session })
     connection.login = undefined

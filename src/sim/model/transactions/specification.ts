@@ -45,8 +45,18 @@ const INVALID: Decision = { code: errorCode.INVALID_TXN_STATE }
 const UNMAPPED: Decision = { code: errorCode.INVALID_PRODUCER_ID_MAPPING }
 
 const UNUSED: KnownState = {
-  ...{ producerId: NEW_ID, producerEpoch: -1, lastEpoch: -1, previousProducerId: -1, nextProducerId: -1 },
-  ...{ status: 'Empty', timeoutMs: 0, partitions: [], startMs: -1, updatedMs: -1, format: 0, transactionVersion: 0 },
+  producerId: NEW_ID,
+  producerEpoch: -1,
+  lastEpoch: -1,
+  previousProducerId: -1,
+  nextProducerId: -1,
+  status: 'Empty',
+  timeoutMs: 0,
+  partitions: [],
+  startMs: -1,
+  updatedMs: -1,
+  format: 0,
+  transactionVersion: 0,
 }
 
 /** `level` is the cluster's `transaction.version`, and `firstEpoch` the epoch that a new transactional id gets. */

@@ -64,12 +64,16 @@ export class MirrorCheck {
 
   #pairsOf(clusters: readonly ClusterContent[]): readonly Pair[] {
     return this.#mirrors.flatMap((settings, index) => {
-      const [source, target, topic] = [clusters[index]!, clusters[1 - index]!, TOPICS[index]!]
+      const source = clusters[index]!
+      const target = clusters[1 - index]!
+      const topic = TOPICS[index]!
       const remote = remoteTopic(settings, topic)
       const hasSameSettings = source.settings.get(topic) === target.settings.get(remote)
       return Array.from({ length: source.topics.get(topic) ?? 0 }, (_, partition) => {
-        const [name, copyName] = [`${topic}-${partition}`, `${remote}-${partition}`]
-        const [original = [], copy = []] = [source.logs.get(name), target.logs.get(copyName)]
+        const name = `${topic}-${partition}`
+        const copyName = `${remote}-${partition}`
+        const original = source.logs.get(name) ?? []
+        const copy = target.logs.get(copyName) ?? []
         return { source, target, name, copyName, original, copy, hasSameSettings }
       })
     })

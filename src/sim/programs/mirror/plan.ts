@@ -65,7 +65,8 @@ export function generateMirror(draw: PlanDraw): Omit<PlannedService, 'kind'> {
   const sends = oneOf(draw, 'send-mix', SEND_MIXES)
   const compression = oneOf(draw, 'user-codec', COMPRESSIONS)
   const operations = Array.from({ length: 25 + draw('size', 0, 20) }, (_, id): PlannedOperation => {
-    const [kind, atMs] = [oneOf(draw, 'kind', kinds, id), draw('time', id, LAST_MS)]
+    const kind = oneOf(draw, 'kind', kinds, id)
+    const atMs = draw('time', id, LAST_MS)
     const isInWest =
       kind === 'intrude' ||
       (kind === 'process' && atMs >= failoverMs && atMs < failbackMs) ||

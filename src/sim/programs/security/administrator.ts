@@ -173,7 +173,8 @@ async function passwordRequest(
   const { algorithm, type } = SCRAM[mechanism]
   const credential = { name, mechanism: type }
   if (password === null) return rawRequest(apis.alterUserScramCredentials, { deletions: [credential], upsertions: [] })
-  const [salt, iterations] = [encodeUtf8(`salt ${id}`), ITERATIONS_MIN + (id % 2)]
+  const salt = encodeUtf8(`salt ${id}`)
+  const iterations = ITERATIONS_MIN + (id % 2)
   const saltedPassword = await promised<Uint8Array>(world.promises, (done) =>
     world.cryptography.deriveKey({ algorithm, password: encodeUtf8(password), salt, iterations }, (key) =>
       done(undefined, key),
@@ -186,7 +187,9 @@ async function passwordRequest(
 function creationOf({ resourceName, principal, host, ...named }: PlannedAcl) {
   const numberOf = (table: Readonly<Record<string, number>>, name: string) => table[name]!
   return {
-    ...{ resourceName, principal, host },
+    resourceName,
+    principal,
+    host,
     resourceType: numberOf(aclResourceType, named.resourceType),
     resourcePatternType: numberOf(aclPatternType, named.patternType),
     operation: numberOf(aclOperation, named.operation),

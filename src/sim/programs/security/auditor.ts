@@ -74,7 +74,8 @@ function attemptsOf(
   const names = { topic: `${topic}-absent`, groupId: `${groupId}-absent`, transactionalId: `${transactionalId}-absent` }
   const absent = { ...real, ...names, partition: UNKNOWN_PARTITION }
   const isListed = ({ type, operation }: Permission) => step.permissions.includes(`${type}:${operation}`)
-  const [harmless, forbidden]: [Attempt[], Attempt[]] = [[], []]
+  const harmless: Attempt[] = []
+  const forbidden: Attempt[] = []
   for (const [name, { api, kind, versions, request }] of Object.entries(probes)) {
     if (name === 'DeleteTopicsByNameAndById' && (topicId === UNKNOWN_ID || mayAcceptOneEntry(plan, step))) continue
     const version = dice.oneIn(3) ? versions.max : versions.min + dice.below(versions.max - versions.min + 1)

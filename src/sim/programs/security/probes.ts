@@ -11,7 +11,9 @@ import { RESOURCE_BROKER, RESOURCE_TOPIC } from '../../model/metadata/cluster-st
 import { APP_USER } from '../../plan/security.ts'
 import { type Probe, probesThat, type Target } from './probe.ts'
 
-const [reads, changes, ofNodes] = [probesThat('reads'), probesThat('changes'), probesThat('of-nodes')]
+const reads = probesThat('reads')
+const changes = probesThat('changes')
+const ofNodes = probesThat('of-nodes')
 
 const FETCHED_BYTES = 1000
 const RESOURCE_GROUP = 32
@@ -19,8 +21,13 @@ const timeoutMs = 1000
 export const unknownProducer = { producerId: 1_000_000, producerEpoch: 0 }
 
 export const anyAcl = {
-  ...{ resourceTypeFilter: ANY, resourceNameFilter: null, patternTypeFilter: ANY },
-  ...{ principalFilter: null, hostFilter: null, operation: ANY, permissionType: ANY },
+  resourceTypeFilter: ANY,
+  resourceNameFilter: null,
+  patternTypeFilter: ANY,
+  principalFilter: null,
+  hostFilter: null,
+  operation: ANY,
+  permissionType: ANY,
 }
 
 const topicNames = (at: Target) => [...at.others, at.topic]

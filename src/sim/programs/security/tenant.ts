@@ -38,7 +38,9 @@ export async function visit({ login, requests, resource, pauseMs }: Visit, aroun
   const { machine, connection, readable } = around
   const target = absentTarget(machine, resource)
   let session = { sessionId: 0, sessionEpoch: 0 }
-  let [throttleMs, throttledMs, sentUs] = [0, 0, 0]
+  let throttleMs = 0
+  let throttledMs = 0
+  let sentUs = 0
   // It sends its requests even if the login fails.
   if (login !== undefined) await logIn(around, login)
   for (const name of requests) {

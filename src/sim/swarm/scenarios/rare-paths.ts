@@ -85,7 +85,8 @@ export function rarePaths(choose: Chooser, scope: FaultScope): readonly Chain[] 
     return [{ trigger, node, strike: drawStrike(each, scope, ['invalid-requests']) }]
   })
   const diskFailures = failures.flatMap((failure, index) => {
-    const [each, oneIn] = [choose.within('failures').within(index), failure.oneIn(scope)]
+    const each = choose.within('failures').within(index)
+    const oneIn = failure.oneIn(scope)
     return oneIn > 0 && each.oneIn('is-drawn', oneIn) ? [drawFailure(each, scope, failure)] : []
   })
   const stops = stopsDuringWork(choose.within('stops'), scope)

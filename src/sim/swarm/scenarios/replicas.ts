@@ -113,7 +113,8 @@ export const handoversWithoutReplication: Scenario = {
       },
       { trigger: afterMs(REORDER_MS), strike: { kind: 'preferred-election' } },
     ]
-    const [first, second] = [replicas[0]!, replicas[1]!]
+    const first = replicas[0]!
+    const second = replicas[1]!
     const forMs = choose.pick('for', [800, 1500, 3000])
     return [
       ...handOver(afterMs(0), first),

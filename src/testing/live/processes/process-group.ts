@@ -92,11 +92,15 @@ export class ProcessGroup {
 
 function readLines(stream: Readable, linesPerSecondMax: number, onLine: (line: string) => void): void {
   let partial = ''
-  let [sinceMs, count] = [0, 0]
+  let sinceMs = 0
+  let count = 0
   const emit = (line: string): void => onLine(stripVTControlCharacters(line.slice(0, LINE_LENGTH_MAX)).trimEnd())
   stream.setEncoding('utf8')
   stream.on('data', (text: string) => {
-    if (nativeMonotonicMs() > sinceMs + 1000) [sinceMs, count] = [nativeMonotonicMs(), 0]
+    if (nativeMonotonicMs() > sinceMs + 1000) {
+      sinceMs = nativeMonotonicMs()
+      count = 0
+    }
     const isFlood = count > linesPerSecondMax
     const lines = isFlood ? text.slice(-FLOOD_TAIL_LENGTH).split('\n').slice(-2) : (partial + text).split('\n')
     count += lines.length

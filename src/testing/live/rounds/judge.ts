@@ -67,7 +67,8 @@ async function awaitCommits(service: Service, inputs: readonly Input[], needsCom
   const uncommitted = () => inputs.filter((input) => !service.isCommitted(input))
   const remaining = (): number => {
     refuseDuplicates(service)
-    const [open, missing] = [uncommitted().length, inputs.filter(service.ledger.lacksOutput).length]
+    const open = uncommitted().length
+    const missing = inputs.filter(service.ledger.lacksOutput).length
     return open === 0 || (missing === 0 && !needsCommit) ? 0 : open + missing
   }
   if (!(await service.drive(remaining))) throw await stuck(service, `did not commit ${namesOf(uncommitted())}`)

@@ -87,7 +87,8 @@ export class Ledger {
     const expected = []
     for (const line of new Set(inputs.map((input) => input.line))) {
       const ofLine = inputs.filter((input) => input.line === line).sort((a, b) => a.outputs - b.outputs)
-      const [fewest, most] = [ofLine[0]!, ofLine.at(-1)!]
+      const fewest = ofLine[0]!
+      const most = ofLine.at(-1)!
       const varies = fewest.outputs < most.outputs
       if (varies && (isExact || fewest.outputs === 0)) return [fewest, most]
       const contents = Math.min(...ofLine.map((input) => input.contents.size))

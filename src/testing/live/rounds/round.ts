@@ -134,7 +134,8 @@ export class Round {
   async #injectInBurst(fault: LiveFault): Promise<void> {
     const service = this.#service
     const { timeline, feeder, testbed, ledger } = service
-    const [first, second] = [await this.#nextCommitMs(), await this.#nextCommitMs()]
+    const first = await this.#nextCommitMs()
+    const second = await this.#nextCommitMs()
     // Auto-commit follows real time.
     const dueMs = second + (second - first) - BURST.leadMs
     await service.until(dueMs - timeline.nowMs, () => timeline.nowMs >= dueMs)

@@ -49,7 +49,8 @@ type Variables = Record<string, string>
 
 /** Starts the cluster, but not yet the command. @throws {ClusterError} */
 export async function openService(test: ServiceTest): Promise<Service> {
-  const [ledger, timeline] = [new Ledger(), new Timeline()]
+  const ledger = new Ledger()
+  const timeline = new Timeline()
   const activity = new Activity(test.input, ledger, timeline)
   const clock = new FairClock()
   const command = commandSettings<Variables>({
@@ -162,11 +163,14 @@ export class Service {
   /** Waits until nothing remains. Returns false if the count has not fallen within `--patience`, even with more input. */
   async drive(remaining: () => number): Promise<boolean> {
     const { patienceMs } = this.test
-    let [lowest, idleMs] = [Infinity, 0]
+    let lowest = Infinity
+    let idleMs = 0
     while (lowest > 0) {
       const waitMs = Math.min(NUDGE_MS, patienceMs / 2)
-      if (await this.until(waitMs, () => remaining() < lowest)) [lowest, idleMs] = [remaining(), 0]
-      else {
+      if (await this.until(waitMs, () => remaining() < lowest)) {
+        lowest = remaining()
+        idleMs = 0
+      } else {
         idleMs += waitMs
         if (idleMs >= patienceMs) return false
         await this.feed(NUDGE_INPUTS)

@@ -37,7 +37,8 @@ export async function minimize<App, Act>(
   }
   await shrink(effectiveOf(items, failed), attempt, () => hasTimeFor(2))
   const steps = effectiveOf(smallest.steps, smallest)
-  let [repeats, failures] = [0, 0]
+  let repeats = 0
+  let failures = 0
   for (; repeats < REPEATS && hasTimeFor(1); repeats++) {
     const { isAbandoned, failure } = await runner.runSteps(steps, deadlineMs)
     if (isAbandoned) break

@@ -9,7 +9,8 @@ const FOLDERS_MAX = 2000
 
 /** Leaves out packages, compiled output and hidden folders. */
 export function projectFiles(root: string): readonly string[] {
-  const [folders, files] = [[root], [] as string[]]
+  const folders = [root]
+  const files = [] as string[]
   for (const folder of folders) {
     for (const entry of entriesOf(folder)) {
       const isSkipped = /^(\.|node_modules$|dist$)/.test(entry.name) || folders.length === FOLDERS_MAX

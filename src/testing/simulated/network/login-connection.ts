@@ -42,7 +42,8 @@ export class LoginConnection extends ForwardingConnection {
     parts.push(...more)
     const bytes = Buffer.concat(parts)
     if (bytes.length < HEAD_BYTES) return true
-    const [size, key] = [4 + bytes.readUInt32BE(0), bytes.readInt16BE(4)]
+    const size = 4 + bytes.readUInt32BE(0)
+    const key = bytes.readInt16BE(4)
     const isOpening = (key === apiVersions.key || loginKeys.includes(key)) && size <= REQUEST_BYTES_MAX
     if (isOpening && bytes.length < size) return true
     this.#parts = isOpening && bytes.length === size ? [] : undefined

@@ -53,7 +53,8 @@ export function protocolOfBytes(bytes: Buffer): Protocol | undefined {
   if (/\b(isMaster|ismaster|hello)\0/.test(text) && bytes.readUInt32LE(0) === bytes.length) return 'MongoDB'
   if (bytes.length < TELLING_BYTES || bytes[0] !== 0) return undefined
   // After the length, PostgreSQL has its version or the number 1234, and Kafka has the key and the version of an API.
-  const [first, second] = [bytes.readUInt16BE(4), bytes.readUInt16BE(6)]
+  const first = bytes.readUInt16BE(4)
+  const second = bytes.readUInt16BE(6)
   if (first === 1234 || (first === 3 && text.includes('user\0'))) return 'postgres'
   return first < 100 && second < 30 ? 'kafka' : undefined
 }

@@ -23,7 +23,8 @@ const OF_PROCESS = { is: 'is', has: 'has' }
 
 export function processLines(model: ObservedModel, records: CommittedRecords, add: AddLine): Listeners {
   const described = (name: string, from: number, end: number): string => {
-    const [topic, partition] = [name.slice(0, name.lastIndexOf('-')), Number(name.slice(name.lastIndexOf('-') + 1))]
+    const topic = name.slice(0, name.lastIndexOf('-'))
+    const partition = Number(name.slice(name.lastIndexOf('-') + 1))
     const keys = records
       .peek(topic, 'read_uncommitted')
       .filter((record) => record.partition === partition && record.offset >= from && record.offset < end)

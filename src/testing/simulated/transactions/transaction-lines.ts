@@ -25,7 +25,8 @@ export function transactionLines(add: (fact: Pick<OnWire, 'request'>, line: stri
     EndTxnResponse: (fact) => {
       const { transactionalId, committed } = fact.request.body
       const { errorCode: code } = fact.body
-      const [verb, what] = [committed ? 'commit' : 'abort', `the transaction of ${transactionalId}`]
+      const verb = committed ? 'commit' : 'abort'
+      const what = `the transaction of ${transactionalId}`
       add(fact, code === errorCode.NONE ? `${verb}s ${what}` : failure(`the ${verb} of ${what}`, code))
     },
   }

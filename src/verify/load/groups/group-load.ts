@@ -83,7 +83,8 @@ export class GroupLoad {
   /** Waits until every partition has an owner that has read and committed once more. Then the members leave. */
   async finish(isOverdue: IsOverdue): Promise<GroupResult> {
     const { session, settings, ledger } = this.#context
-    const [stoppedMs, offset] = [session.nowMs(), ledger.nextOffset]
+    const stoppedMs = session.nowMs()
+    const offset = ledger.nextOffset
     if (ledger.counts.acknowledged > 0 && this.#phase === 'running') {
       this.#phase = 'settling'
       const isLate = () => isOverdue(stoppedMs) && session.nowMs() - stoppedMs > SETTLING_MS_MIN
@@ -136,7 +137,8 @@ export class GroupLoad {
   /** Waits for at least `msMin`, until every partition has an owner that commits. Returns false if the load ends first. */
   async #settles(msMin: number): Promise<boolean> {
     const { session, ledger } = this.#context
-    const [fromMs, offset] = [session.nowMs() + msMin, ledger.nextOffset]
+    const fromMs = session.nowMs() + msMin
+    const offset = ledger.nextOffset
     const isSettled = () => session.nowMs() >= fromMs && ledger.unprovenSince(offset).length === 0
     await session.until(() => this.#phase !== 'running' || isSettled())
     return this.#phase === 'running'

@@ -139,7 +139,9 @@ export class GroupMember {
       fetchOffsets(this.#calls, settings.groupId, all, this.#services.settings.requestTimeoutMs, done),
     )
     if (read.kind === 'failed') return this.#fail(read)
-    const [broker, readMs, identity] = [this.#calls.node!, session.nowMs(), identityNow()]
+    const broker = this.#calls.node!
+    const readMs = session.nowMs()
+    const identity = identityNow()
     const isAcknowledged = identity !== undefined && (await this.#commit(tenures, identity, broker))
     const offsets = new Map(read.value.map(({ partition, offset }) => [partition, offset]))
     ledger.judgeRead(offsets, floors, broker, isAcknowledged && session.nowMs() - readMs < SAME_TERM_MS)

@@ -111,7 +111,8 @@ export class TransactionLedger {
     const records = (1 << this.partitionsOf(0).length) - 1
     for (let number = 0; number < this.length; number++) {
       const state = this.#stateOf(number)
-      const [delivered, stored] = [this.#bits('delivered', number), this.#bits('stored', number)]
+      const delivered = this.#bits('delivered', number)
+      const stored = this.#bits('stored', number)
       const read = delivered | stored
       if (state === 'aborted' || state === 'failed') {
         if (read !== 0) this.#report('G1a', number, read)

@@ -76,7 +76,8 @@ export class TransactionWriter {
 
   async #transact(number: number): Promise<TransactionEnd> {
     const { world, settings } = this.#session
-    const [producer, topic] = [this.#producer, this.#topic]
+    const producer = this.#producer
+    const topic = this.#topic
     const sends = this.#ledger.partitionsOf(number).map((partition) => {
       const value = recordValue(number, partition)
       const timestampMs = world.clock.wallMs()

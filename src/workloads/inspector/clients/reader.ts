@@ -10,7 +10,8 @@ const POLLS = 14
 export async function readRecords({ world, client, dice, partitions }: ScratchTopic): Promise<void> {
   const consumer = client.consumer(drawConsumerOptions(dice))
   const points: readonly StartingPoint[] = ['latest', 0, 2, 999, { timestampMs: world.clock.wallMs() + 100 }]
-  for (let [polls, mustAssign] = [0, true]; polls < POLLS; polls++) {
+  let mustAssign = true
+  for (let polls = 0; polls < POLLS; polls++) {
     if (mustAssign)
       consumer.assign(
         partitions.slice(dice.below(2)).map((one) => ({ ...one, from: dice.mostly('earliest', points, 2) })),

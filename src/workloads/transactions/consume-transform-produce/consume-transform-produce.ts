@@ -76,7 +76,8 @@ async function workOff({ producerOptions: _, ...session }: ActorSession, joined:
     pauseMs: 0,
     end: 'commit',
   } as const
-  let [leastLeft, deadlineUs] = [Infinity, clock.monotonicUs() + IDLE_MS_MAX * 1000]
+  let leastLeft = Infinity
+  let deadlineUs = clock.monotonicUs() + IDLE_MS_MAX * 1000
   let ends = await session.client.offsets(transformer.inputs, 'latest')
   while (leastLeft > 0) {
     if (clock.monotonicUs() > deadlineUs) {
@@ -85,7 +86,10 @@ async function workOff({ producerOptions: _, ...session }: ActorSession, joined:
     if (ends.kind === 'failed') ends = await session.client.offsets(transformer.inputs, 'latest')
     await transformer.work(member, transaction, 1)
     const left = ends.kind === 'ok' ? transformer.offsetsLeft(ends.value) : Infinity
-    if (left < leastLeft) [leastLeft, deadlineUs] = [left, clock.monotonicUs() + IDLE_MS_MAX * 1000]
+    if (left < leastLeft) {
+      leastLeft = left
+      deadlineUs = clock.monotonicUs() + IDLE_MS_MAX * 1000
+    }
   }
   await transformer.leave()
   return actor.process

@@ -173,7 +173,8 @@ async function repeatMarkers(step: Step): Promise<void> {
 async function commitOffsets(step: Step): Promise<void> {
   const { producer, targets } = step
   const { cluster, sender } = producer
-  const [{ topic, partition }, group] = [targets[0], { keyType: 0, key: GROUP_ID } as const]
+  const { topic, partition } = targets[0]
+  const group = { keyType: 0, key: GROUP_ID } as const
   const fetchOffset = () =>
     cluster.request(group, apis.offsetFetch, 7, {
       groupId: GROUP_ID,

@@ -41,7 +41,8 @@ export function planTransactionProtocol(choose: Choose, size: number): ReturnTyp
     Array<string>(pick('weight', ordinal, [1, 1, 2])).fill(kind),
   )
   const drafts = Array.from({ length: 2 * size }, (_, ordinal): Draft => {
-    const [atMs, owner] = [choose('when', ordinal, spanMs), choose('owner', ordinal, OWNERS)]
+    const atMs = choose('when', ordinal, spanMs)
+    const owner = choose('owner', ordinal, OWNERS)
     const latest = Math.floor((atMs * IDS_PER_OWNER) / spanMs)
     const generation = choose('returns', ordinal, STRAYS_ONE_IN) === 0 ? choose('id', ordinal, latest + 1) : latest
     const id = generation * OWNERS + owner

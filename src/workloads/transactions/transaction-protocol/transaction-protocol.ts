@@ -28,7 +28,8 @@ export const transactionProtocol: Workload = {
 }
 
 async function act(session: ActorSession, operations: readonly PlannedOperation[]): Promise<void> {
-  const [actor, cluster] = [new Actor(session), new ClusterView(session)]
+  const actor = new Actor(session)
+  const cluster = new ClusterView(session)
   const producers = new Map<string, RawProducer>()
   for (const { atMs, kind, topic, partition, count, transaction } of operations) {
     await actor.until(atMs)

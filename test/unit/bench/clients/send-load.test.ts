@@ -19,7 +19,8 @@ test.for([
   'a client gets whole batches in order, $size records in each of $concurrent calls',
   async ({ hasLinger, size, concurrent }) => {
     const calls: number[][] = []
-    let [open, most] = [0, 0]
+    let open = 0
+    let most = 0
     const send = async (given: Uint8Array[]) => {
       calls.push(given.map((value) => value[0]!))
       most = Math.max(most, ++open)

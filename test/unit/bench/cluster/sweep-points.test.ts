@@ -5,7 +5,11 @@ import { sweepPoints, variationOf } from '../../../../src/bench/cluster/sweep-po
 
 const plain: BenchSettings = {
   ...usualSettings,
-  ...{ acks: ['all'], codecs: ['none'], recordBytes: [1_000], partitions: [4], producers: [4] },
+  acks: ['all'],
+  codecs: ['none'],
+  recordBytes: [1_000],
+  partitions: [4],
+  producers: [4],
 }
 
 test('a size whose batch would be that of another size is not measured twice', () => {

@@ -56,7 +56,8 @@ test('the mean of all points shows a slowdown that the noise of each point hides
 
 test('points with failed runs stay out of the mean, and points of one result are listed', () => {
   const common = [series('produce', 1, steady), series('produce', 2, steady)]
-  const [lost, added] = [series('produce', 4, steady), series('tail read', 4, steady)]
+  const lost = series('produce', 4, steady)
+  const added = series('tail read', 4, steady)
   const before = [...common, series('produce', 3, steady), lost]
   const { measures, unmatched } = compareResults(before, [...common, series('produce', 3, [1, 1]), added], 10)
   expect(measures[0]!.figures.map(({ change }) => change)).toEqual([

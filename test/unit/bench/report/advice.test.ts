@@ -6,7 +6,8 @@ import { adviceSentence, recommendations } from '../../../../src/bench/report/ad
 import { benchFindings } from '../../../../src/bench/report/findings.ts'
 import { baseShape, benchmarkOf, openLoopOf, throughputOf } from '../../../support/bench-results.ts'
 
-const [SMALL, LARGE] = [1_024, 131_072]
+const SMALL = 1_024
+const LARGE = 131_072
 
 function waited(batchBytes: number, lingerMs: number, highMs: number, isFull = true): BatchingResult {
   const p99 = { name: 'p99', us: highMs * 500, lowUs: 0, highUs: highMs * 1_000 } as const

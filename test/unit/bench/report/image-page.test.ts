@@ -9,29 +9,36 @@ import { imageTableLines } from '../../../../src/bench/report/image/image-table.
 import { loadValueCharts } from '../../../../src/render/value-chart.ts'
 
 const step = (ms: number, cpuMs: readonly number[]): StepFigures => ({
-  ...{ ms: summaryOf([ms]), longestMs: summaryOf([90]), longestCpuMs: summaryOf(cpuMs) },
+  ms: summaryOf([ms]),
+  longestMs: summaryOf([90]),
+  longestCpuMs: summaryOf(cpuMs),
 })
 
 const result = (partitions: number, cpuMs: readonly number[] = [4, 12, 5]): ImageResult => ({
-  ...{ setup: imageSetups[0]!.name, partitions },
+  setup: imageSetups[0]!.name,
+  partitions,
   steps: {
-    ...{ create: step(partitions / 10, cpuMs), snapshot: step(200, [2]) },
-    ...{ load: step(300, [6]), delete: step(100, [3]) },
+    create: step(partitions / 10, cpuMs),
+    snapshot: step(200, [2]),
+    load: step(300, [6]),
+    delete: step(100, [3]),
   },
   memory: { image: summaryOf([420, 410, 430]), node: summaryOf([1300]) },
   snapshotBytesEach: summaryOf([127]),
 })
 
 const benchmark = (parts: Partial<ImageBenchmark> = {}): ImageBenchmark => ({
-  ...{
-    version: 1,
-    command: 'npx --no-install samsa bench --image',
-    startedMs: 0,
-    tookMs: 9_000,
-    wasInterrupted: false,
-  },
+  version: 1,
+  command: 'npx --no-install samsa bench --image',
+  startedMs: 0,
+  tookMs: 9_000,
+  wasInterrupted: false,
   machine: {
-    ...{ machine: 'Abacus <9000>, 2 cores', memoryBytes: 2 ** 34, node: 'v20.20.2', loadBefore: 0.5, loadAfter: 1 },
+    machine: 'Abacus <9000>, 2 cores',
+    memoryBytes: 2 ** 34,
+    node: 'v20.20.2',
+    loadBefore: 0.5,
+    loadAfter: 1,
     disk: { syncs: 50, medianUs: 220, p95Us: 1_200 },
   },
   settings: usualImageSettings,

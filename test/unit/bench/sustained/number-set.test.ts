@@ -2,7 +2,8 @@ import { expect, test } from 'vitest'
 import { NumberSet } from '../../../../src/bench/sustained/generator/number-set.ts'
 
 test('it finds holes and duplicates in full, partial and absent blocks', () => {
-  const [sent, read] = [new NumberSet(), new NumberSet()]
+  const sent = new NumberSet()
+  const read = new NumberSet()
   for (let number = 0; number < 140_000; number++) {
     sent.add(number)
     if (number !== 70_000) read.add(number)

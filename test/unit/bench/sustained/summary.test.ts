@@ -28,7 +28,8 @@ test('a broker that falls behind neither sustains the load nor recovers', () => 
 test('unequal shards merge to the counts and percentiles of their pooled records', () => {
   const arrivalMs = (dueMs: number) => dueMs + 1 + (dueMs % 10) ** 2
   const parts = [0, 1, 2].map((shard) => recordingOf(500, arrivalMs, (record) => Math.min(2, record % 10) === shard))
-  const [merged, whole] = [mergeRecordings(parts), recordingOf(500, arrivalMs)]
+  const merged = mergeRecordings(parts)
+  const whole = recordingOf(500, arrivalMs)
   expect(merged.counts).toEqual(whole.counts)
   expect(summarize(lasting(500), merged)).toEqual(summarize(lasting(500), whole))
 })

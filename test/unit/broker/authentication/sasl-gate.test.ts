@@ -74,7 +74,8 @@ describe('before authentication', () => {
   })
 
   it('a large frame is refused by its length, but accepted after authentication', async () => {
-    const [early, late] = [new RawConnection(cluster), new RawConnection(cluster)]
+    const early = new RawConnection(cluster)
+    const late = new RawConnection(cluster)
     const startMs = nowMs()
     early.send(int32(20_001))
     expect(await early.receive()).toBe('closed')

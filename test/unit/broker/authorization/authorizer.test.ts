@@ -30,7 +30,9 @@ function recordOf(fields: Partial<Acl>, index: number): AclRecord {
   } as const
   const acl = completeAcl({ ...usual, ...fields })
   return {
-    ...{ type: 'AccessControlEntryRecord', version: 0, ...acl },
+    type: 'AccessControlEntryRecord',
+    version: 0,
+    ...acl,
     id: uuidFromBytes(new Uint8Array(Uint32Array.of(index, 1, 2, 3).buffer)),
     operation: aclOperation[acl.operation],
     resourceType: aclResourceType[acl.resourceType],
@@ -129,8 +131,10 @@ describe('the authorizer', () => {
   it('agrees with a scan of all ACLs, also after deletions and rollbacks', () => {
     const name = fc.constantFrom('a', 'ab', 'abc', 'b', '*')
     const acl = fc.record({
-      ...{ resourceName: name, principal: fc.constantFrom('User:alice', 'User:bob', 'User:*') },
-      ...{ host: fc.constantFrom('*', '10.0.0.1', '10.0.0.2'), patternType: fc.constantFrom('Literal', 'Prefixed') },
+      resourceName: name,
+      principal: fc.constantFrom('User:alice', 'User:bob', 'User:*'),
+      host: fc.constantFrom('*', '10.0.0.1', '10.0.0.2'),
+      patternType: fc.constantFrom('Literal', 'Prefixed'),
       permissionType: fc.constantFrom('Allow', 'Allow', 'Deny'),
     })
     const property = fc.property(fc.array(acl), fc.nat(5), name, (all, deleted, asked) => {

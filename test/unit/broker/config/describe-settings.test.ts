@@ -25,7 +25,10 @@ describe('dynamic settings', () => {
     settings.changeDynamic(new Map([['log.retention.ms', '2']]), new Map([['log.retention.ms', '3']]))
     expect([settings.value('log.retention.ms'), settings.value('log.segment.bytes')]).toEqual([3, 100])
     expect(named(describeBroker(settings), 'log.retention.ms')).toMatchObject({
-      ...{ value: '3', source: 2, type: 5, isReadOnly: false },
+      value: '3',
+      source: 2,
+      type: 5,
+      isReadOnly: false,
       synonyms: [
         { name: 'log.retention.ms', value: '3', source: 2 },
         { name: 'log.retention.ms', value: '2', source: 3 },
@@ -51,13 +54,16 @@ it('a default that stands under another name in Kafka is not told, and counts al
 })
 
 it('a replication quota is described only if it is set, without its default, and as read-only', () => {
-  const [leaders, followers] = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'] as const
+  const leaders = 'leader.replication.throttled.rate'
+  const followers = 'follower.replication.throttled.rate'
   const settings = new BrokerSettings()
   expect(named(describeBroker(settings), leaders)).toBeUndefined()
   settings.changeDynamic(new Map([[followers, '2000']]), new Map([[leaders, '1000']]))
   const described = describeBroker(settings)
   expect(named(described, leaders)).toMatchObject({
-    ...{ value: '1000', source: 2, isReadOnly: true },
+    value: '1000',
+    source: 2,
+    isReadOnly: true,
     synonyms: [{ name: leaders, value: '1000', source: 2 }],
   })
   expect(named(described, followers)).toMatchObject({ value: '2000', source: 3, isReadOnly: true })

@@ -21,11 +21,15 @@ describe('the TLS settings', () => {
   it("with a listener's prefix override the general ones", () => {
     expect(listenerTls(settings, 'OUTER', 'SSL')).toEqual({
       keyStore: { location: 'all.p12', password: 'first secret' },
-      ...{ protocols: ['TLSv1.2', 'TLSv1.3'], verifiesHostName: true, clientAuth: 'required' },
+      protocols: ['TLSv1.2', 'TLSv1.3'],
+      verifiesHostName: true,
+      clientAuth: 'required',
     })
     expect(listenerTls(settings, 'INNER', 'SSL')).toMatchObject({
       keyStore: { location: 'inner.p12', password: 'first secret' },
-      ...{ keyPassword: 'second secret', verifiesHostName: false, clientAuth: 'requested' },
+      keyPassword: 'second secret',
+      verifiesHostName: false,
+      clientAuth: 'requested',
     })
     expect(listenerTls(settings, 'OUTER', 'SASL_PLAINTEXT')).toBeUndefined()
   })

@@ -19,8 +19,11 @@ describe('a setting of Kafka’s', () => {
 
   it('that changes nothing is named, with the reason, in one line for all', () => {
     const { withoutEffect } = started({
-      ...{ 'num.io.threads': '8', 'num.network.threads': '3', 'socket.send.buffer.bytes': '102400' },
-      ...{ 'num.partitions': '3', 'zookeeper.connect': 'localhost:2181' },
+      'num.io.threads': '8',
+      'num.network.threads': '3',
+      'socket.send.buffer.bytes': '102400',
+      'num.partitions': '3',
+      'zookeeper.connect': 'localhost:2181',
     })
     expect(sayWithoutEffect(withoutEffect)).toBe(
       'settings without effect here: num.io.threads, num.network.threads (one thread does all the work); ' +

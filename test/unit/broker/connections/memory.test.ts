@@ -7,7 +7,9 @@ function holder(): Holder {
   return { hold: () => undefined, release: () => undefined, reset: () => undefined }
 }
 
-const [a, b, c] = [holder(), holder(), holder()]
+const a = holder()
+const b = holder()
+const c = holder()
 
 function memory(settings: Record<string, string> = {}, unsentBytesMax = 100) {
   return new ConnectionMemory(new BrokerSettings(settings), unsentBytesMax)

@@ -11,7 +11,9 @@ beforeEach(async () => {
 })
 
 const feature = (name: string, min: number, max: number) => ({
-  ...{ name, minSupportedVersion: min, maxSupportedVersion: max },
+  name,
+  minSupportedVersion: min,
+  maxSupportedVersion: max,
 })
 
 describe('a broker that registers', () => {
@@ -164,7 +166,9 @@ it('a controller that registers is known with where it listens', async () => {
     registerController(
       cluster.controller,
       {
-        ...{ controllerId: 7, incarnationId: uuidOf(70), zkMigrationReady: false },
+        controllerId: 7,
+        incarnationId: uuidOf(70),
+        zkMigrationReady: false,
         listeners: [{ name: 'CONTROLLER', host: 'seven', port: 9093, securityProtocol: 0 }],
         features: [feature('metadata.version', 25, 25)],
       },

@@ -9,7 +9,10 @@ const begin: MetadataRecord = { type: 'BeginTransactionRecord', version: 0, name
 const end: MetadataRecord = { type: 'EndTransactionRecord', version: 0 }
 const abort: MetadataRecord = { type: 'AbortTransactionRecord', version: 0, reason: null }
 const topic = (number: number): MetadataRecord => ({
-  ...{ type: 'TopicRecord', version: 0, name: `t${number}`, topicId: uuidOf(number) },
+  type: 'TopicRecord',
+  version: 0,
+  name: `t${number}`,
+  topicId: uuidOf(number),
 })
 
 function stateOf(...records: readonly MetadataRecord[]): ClusterState {
@@ -64,20 +67,45 @@ it('what nothing is served of yet is kept, as in the image: access rules, creden
   const bytes = Uint8Array.of(1, 2, 3)
   const records: readonly MetadataRecord[] = [
     decoded({
-      ...{ type: 'AccessControlEntryRecord', version: 0, id: uuidOf(4), resourceType: 2, resourceName: 'orders' },
-      ...{ patternType: 3, principal: 'User:alice', host: '*', operation: 3, permissionType: 3 },
+      type: 'AccessControlEntryRecord',
+      version: 0,
+      id: uuidOf(4),
+      resourceType: 2,
+      resourceName: 'orders',
+      patternType: 3,
+      principal: 'User:alice',
+      host: '*',
+      operation: 3,
+      permissionType: 3,
     }),
     decoded({
-      ...{ type: 'UserScramCredentialRecord', version: 0, name: 'alice', mechanism: 1, salt: bytes, storedKey: bytes },
-      ...{ serverKey: bytes, iterations: 4096 },
+      type: 'UserScramCredentialRecord',
+      version: 0,
+      name: 'alice',
+      mechanism: 1,
+      salt: bytes,
+      storedKey: bytes,
+      serverKey: bytes,
+      iterations: 4096,
     }),
     decoded({
-      ...{ type: 'ClientQuotaRecord', version: 0, entity: [{ entityType: 'user', entityName: null }] },
-      ...{ key: 'producer_byte_rate', value: 1.5, remove: false },
+      type: 'ClientQuotaRecord',
+      version: 0,
+      entity: [{ entityType: 'user', entityName: null }],
+      key: 'producer_byte_rate',
+      value: 1.5,
+      remove: false,
     }),
     decoded({
-      ...{ type: 'DelegationTokenRecord', version: 0, owner: 'User:alice', requester: 'User:alice', renewers: [] },
-      ...{ issueTimestamp: 1, maxTimestamp: 2, expirationTimestamp: 2, tokenId: 'token' },
+      type: 'DelegationTokenRecord',
+      version: 0,
+      owner: 'User:alice',
+      requester: 'User:alice',
+      renewers: [],
+      issueTimestamp: 1,
+      maxTimestamp: 2,
+      expirationTimestamp: 2,
+      tokenId: 'token',
     }),
   ]
   expect(stateOf(...records).hash).toBe(imageOf(records).hash)
@@ -87,8 +115,12 @@ it('what nothing is served of yet is kept, as in the image: access rules, creden
 it('ELRs that are cleared are a change of their partitions, at the controller as in the image', () => {
   const id = uuidOf(1)
   const shrunk: MetadataRecord = decoded({
-    ...{ type: 'PartitionChangeRecord', version: 2, topicId: id, partitionId: 0 },
-    ...{ isr: [1], eligibleLeaderReplicas: [2] },
+    type: 'PartitionChangeRecord',
+    version: 2,
+    topicId: id,
+    partitionId: 0,
+    isr: [1],
+    eligibleLeaderReplicas: [2],
   })
   const records = [
     topic(1),
@@ -103,7 +135,12 @@ it('ELRs that are cleared are a change of their partitions, at the controller as
 
 it('a topic has all its settings in one batch before its partitions, and loses them with itself', () => {
   const setting: MetadataRecord = {
-    ...{ type: 'ConfigRecord', version: 0, resourceType: 2, resourceName: 't1', name: 'retention.ms', value: '1' },
+    type: 'ConfigRecord',
+    version: 0,
+    resourceType: 2,
+    resourceName: 't1',
+    name: 'retention.ms',
+    value: '1',
   }
   const state = stateOf(topic(1), setting)
   expect(state.configs(2, 't1')).toEqual(new Map([['retention.ms', '1']]))

@@ -5,8 +5,13 @@ import { errorName } from '../../../../src/protocol/errors.ts'
 import { ControllerFixture, newTopic } from './controller-fixture.ts'
 
 let cluster: ControllerFixture
-const [TOPIC, BROKER, GROUP] = [2, 4, 32]
-const [SET, DELETE, APPEND, SUBTRACT] = [0, 1, 2, 3]
+const TOPIC = 2
+const BROKER = 4
+const GROUP = 32
+const SET = 0
+const DELETE = 1
+const APPEND = 2
+const SUBTRACT = 3
 
 beforeEach(async () => {
   cluster = await ControllerFixture.start()
@@ -16,10 +21,14 @@ beforeEach(async () => {
 })
 
 const change = (name: string, operation: number, value: string | null = null): ConfigChange => ({
-  ...{ name, operation, value },
+  name,
+  operation,
+  value,
 })
 const resource = (resourceType: number, resourceName: string, ...changes: readonly ConfigChange[]) => ({
-  ...{ resourceType, resourceName, changes },
+  resourceType,
+  resourceName,
+  changes,
 })
 const errorsOf = (outcomes: readonly ConfigOutcome[]) => outcomes.map(({ errorCode }) => errorName(errorCode))
 

@@ -68,7 +68,13 @@ export class ControllerFixture {
     const { clusterId } = directory.meta
     const settings = new BrokerSettings({ 'num.partitions': '3' })
     const controller = new Controller({
-      ...{ world, observer, settings, rules: controllerRules, quorum, clusterId, nodeId: 1 },
+      world,
+      observer,
+      settings,
+      rules: controllerRules,
+      quorum,
+      clusterId,
+      nodeId: 1,
       ...options,
     })
     const fixture = new ControllerFixture(machine, controller)
@@ -111,13 +117,17 @@ export class ControllerFixture {
   async register(registration: Registration): Promise<Registered> {
     const { brokerId } = registration
     const request: BrokerRegistrationRequest = {
-      ...{ clusterId: this.clusterId, incarnationId: uuidOf(brokerId), rack: null, isMigratingZkBroker: false },
+      clusterId: this.clusterId,
+      incarnationId: uuidOf(brokerId),
+      rack: null,
+      isMigratingZkBroker: false,
       listeners: [{ name: 'PLAINTEXT', host: `broker-${brokerId}`, port: 9092, securityProtocol: 0 }],
       features: [
         { name: 'metadata.version', minSupportedVersion: 7, maxSupportedVersion: 25 },
         { name: 'eligible.leader.replicas.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
       ],
-      ...{ logDirs: [uuidOf(1000 + brokerId)], previousBrokerEpoch: -1 },
+      logDirs: [uuidOf(1000 + brokerId)],
+      previousBrokerEpoch: -1,
       ...registration,
     }
     return this.ask<Registered>((done) =>
@@ -133,9 +143,14 @@ export class ControllerFixture {
     rest: Partial<BrokerHeartbeatRequest> = {},
   ): Promise<Omit<HeartbeatOutcome, 'errorCode'> & { readonly error: string }> {
     const request: BrokerHeartbeatRequest = {
-      ...{ brokerId, brokerEpoch: this.controller.state.broker(brokerId)?.brokerEpoch ?? -1 },
-      ...{ currentMetadataOffset: this.controller.nextOffset - 1, wantFence: false, wantShutDown: false },
-      ...{ offlineLogDirs: [], cordonedLogDirs: null, ...rest },
+      brokerId,
+      brokerEpoch: this.controller.state.broker(brokerId)?.brokerEpoch ?? -1,
+      currentMetadataOffset: this.controller.nextOffset - 1,
+      wantFence: false,
+      wantShutDown: false,
+      offlineLogDirs: [],
+      cordonedLogDirs: null,
+      ...rest,
     }
     const { errorCode, ...outcome } = await this.ask<HeartbeatOutcome>((done) =>
       heartbeat(this.controller, request, done),

@@ -19,7 +19,11 @@ let answers: string[]
 
 function newController(rules = controllerRules, failAt = -1): Controller {
   const made = new Controller({
-    ...{ world: machine.world, observer: new Observer(silentTrace), settings: new BrokerSettings(), rules, quorum },
+    world: machine.world,
+    observer: new Observer(silentTrace),
+    settings: new BrokerSettings(),
+    rules,
+    quorum,
     clusterId: 'cluster',
     nodeId: 1,
     beforeApply: (_type, offset) => {
@@ -44,7 +48,10 @@ const runOn = (): Promise<void> => {
 }
 
 const topic = (name: string, number: number): MetadataRecord => ({
-  ...{ type: 'TopicRecord', version: 0, name, topicId: uuidOf(number) },
+  type: 'TopicRecord',
+  version: 0,
+  name,
+  topicId: uuidOf(number),
 })
 const decide = (...records: readonly MetadataRecord[]): void =>
   controller.decide(records, (refusal) => answers.push(errorName(refusal?.errorCode ?? 0)))
@@ -142,16 +149,18 @@ describe('a controller that resigns', () => {
 })
 
 const registration = (brokerId: number): MetadataRecord => ({
-  ...{ type: 'RegisterBrokerRecord', version: 3, brokerId, brokerEpoch: 0, incarnationId: uuidOf(brokerId) },
-  ...{
-    endPoints: [],
-    features: [],
-    rack: null,
-    cordonedLogDirs: null,
-    logDirs: [],
-    fenced: false,
-    inControlledShutdown: false,
-  },
+  type: 'RegisterBrokerRecord',
+  version: 3,
+  brokerId,
+  brokerEpoch: 0,
+  incarnationId: uuidOf(brokerId),
+  endPoints: [],
+  features: [],
+  rack: null,
+  cordonedLogDirs: null,
+  logDirs: [],
+  fenced: false,
+  inControlledShutdown: false,
   isMigratingZkBroker: false,
 })
 

@@ -6,7 +6,8 @@ import { Refusal } from '../../../../src/broker/controller/refusal.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import { ControllerFixture, uuidOf } from './controller-fixture.ts'
 
-const [UPGRADE, SAFE] = [1, 2]
+const UPGRADE = 1
+const SAFE = 2
 
 async function update(cluster: ControllerFixture, feature: string, level: number, upgradeType = UPGRADE) {
   const refusal = await cluster.ask<Refusal | undefined>((done) =>
@@ -50,7 +51,9 @@ it('of a feature that is named twice what is said last counts', async () => {
   const asked = (...levels: readonly number[]) =>
     cluster.ask<Refusal | undefined>((done) => {
       const updates = levels.map((level) => ({
-        ...{ feature: 'metadata.version', maxVersionLevel: level, upgradeType: UPGRADE },
+        feature: 'metadata.version',
+        maxVersionLevel: level,
+        upgradeType: UPGRADE,
       }))
       updateFeatures(cluster.controller, updates, false, done)
     })

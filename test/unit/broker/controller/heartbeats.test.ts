@@ -15,15 +15,25 @@ describe('a heartbeat', () => {
   it('unfences a broker once it has applied its registration', async () => {
     const { brokerEpoch } = await cluster.register({ brokerId: 2 })
     expect(await cluster.heartbeat(2, { currentMetadataOffset: brokerEpoch - 1 })).toEqual({
-      ...{ error: 'NONE', isCaughtUp: false, isFenced: true, shouldShutDown: false },
+      error: 'NONE',
+      isCaughtUp: false,
+      isFenced: true,
+      shouldShutDown: false,
     })
     expect(broker(2)!.fenced).toBe(true)
     expect(await cluster.heartbeat(2, { currentMetadataOffset: brokerEpoch })).toEqual({
-      ...{ error: 'NONE', isCaughtUp: true, isFenced: false, shouldShutDown: false },
+      error: 'NONE',
+      isCaughtUp: true,
+      isFenced: false,
+      shouldShutDown: false,
     })
     expect(broker(2)!.fenced).toBe(false)
     expect(cluster.takeCommitted().at(-1)).toMatchObject({
-      ...{ type: 'BrokerRegistrationChangeRecord', version: 0, brokerId: 2, brokerEpoch, fenced: -1 },
+      type: 'BrokerRegistrationChangeRecord',
+      version: 0,
+      brokerId: 2,
+      brokerEpoch,
+      fenced: -1,
     })
   })
 
@@ -54,13 +64,17 @@ describe('a heartbeat', () => {
     await cluster.join(2)
     cluster.takeCommitted()
     expect(await cluster.heartbeat(brokerId, { brokerEpoch })).toEqual({
-      ...{ error: 'STALE_BROKER_EPOCH', isCaughtUp: false, isFenced: true, shouldShutDown: false },
+      error: 'STALE_BROKER_EPOCH',
+      isCaughtUp: false,
+      isFenced: true,
+      shouldShutDown: false,
     })
     expect(cluster.takeCommitted()).toEqual([])
   })
 
   it('that tells of a lost directory takes its replicas out of the ISRs', async () => {
-    const [kept, lost] = [uuidOf(51), uuidOf(52)]
+    const kept = uuidOf(51)
+    const lost = uuidOf(52)
     await cluster.register({ brokerId: 2, logDirs: [kept, lost] })
     await cluster.heartbeat(2)
     await cluster.join(3)
@@ -72,9 +86,19 @@ describe('a heartbeat', () => {
       const { topicId, index: partitionId, directories } = cluster.partition(topic)
       await cluster.decide([
         {
-          ...{ type: 'PartitionChangeRecord', version: 2, topicId, partitionId, leader: -2, isr: null, replicas: null },
-          ...{ removingReplicas: null, addingReplicas: null, leaderRecoveryState: -1 },
-          ...{ eligibleLeaderReplicas: null, lastKnownElr: null, directories: [directory, directories[1]!] },
+          type: 'PartitionChangeRecord',
+          version: 2,
+          topicId,
+          partitionId,
+          leader: -2,
+          isr: null,
+          replicas: null,
+          removingReplicas: null,
+          addingReplicas: null,
+          leaderRecoveryState: -1,
+          eligibleLeaderReplicas: null,
+          lastKnownElr: null,
+          directories: [directory, directories[1]!],
         },
       ])
     }

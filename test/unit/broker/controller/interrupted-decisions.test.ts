@@ -33,7 +33,9 @@ const feature = (name: string, featureLevel: number) =>
 
 /** Broker 2 is unfenced and leads three partitions. The controller changes one partition at a time. */
 beforeEach(() => {
-  ;[machine, quorum, epochs] = [new SimulatedMachine(), new ScriptedQuorum(), []]
+  machine = new SimulatedMachine()
+  quorum = new ScriptedQuorum()
+  epochs = []
   const settings = new BrokerSettings({ 'internal.controller.slice.partitions': '1' })
   const options = {
     world: machine.world,
@@ -60,8 +62,15 @@ beforeEach(() => {
 
 function register(incarnation: number): void {
   const request = {
-    ...{ brokerId: 2, clusterId: 'cluster', incarnationId: uuidOf(incarnation), rack: null, listeners: [] },
-    ...{ features: REGISTERED_FEATURES, isMigratingZkBroker: false, logDirs: [uuidOf(1002)], previousBrokerEpoch: -1 },
+    brokerId: 2,
+    clusterId: 'cluster',
+    incarnationId: uuidOf(incarnation),
+    rack: null,
+    listeners: [],
+    features: REGISTERED_FEATURES,
+    isMigratingZkBroker: false,
+    logDirs: [uuidOf(1002)],
+    previousBrokerEpoch: -1,
   }
   registerBroker(controller, request, (refusal, epoch) => refusal ?? epochs.push(epoch))
 }

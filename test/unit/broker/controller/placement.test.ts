@@ -4,7 +4,9 @@ import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const { random } = new SimulatedMachine(7).world
 const broker = (brokerId: number, rack: string | null = null, fenced = false): UsableBroker => ({
-  ...{ brokerId, rack, fenced },
+  brokerId,
+  rack,
+  fenced,
 })
 
 function place(brokers: readonly UsableBroker[], partitions: number, replicas: number): readonly (readonly number[])[] {

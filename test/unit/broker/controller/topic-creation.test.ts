@@ -15,7 +15,8 @@ beforeEach(async () => {
 const topic = newTopic
 
 const byHand = (...assignments: [number, number[]][]): Partial<NewTopic> => ({
-  ...{ numPartitions: -1, replicationFactor: -1 },
+  numPartitions: -1,
+  replicationFactor: -1,
   assignments: assignments.map(([partitionIndex, brokerIds]) => ({ partitionIndex, brokerIds })),
 })
 

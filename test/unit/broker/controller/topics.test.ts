@@ -163,7 +163,9 @@ describe('more partitions', () => {
     return outcomes.map(({ name, errorCode }) => [name, errorName(errorCode)])
   }
   const more = (name: string, count: number, ...brokers: readonly (readonly number[])[]): NewPartitions => ({
-    ...{ name, count, assignments: brokers.length === 0 ? null : brokers.map((brokerIds) => ({ brokerIds })) },
+    name,
+    count,
+    assignments: brokers.length === 0 ? null : brokers.map((brokerIds) => ({ brokerIds })),
   })
 
   it('are placed with as many replicas as the others', async () => {

@@ -54,15 +54,13 @@ let coordinator: Coordinator<Words>
 function start(options: InternalTopicOptions = {}): Promise<InternalTopic> {
   return InternalTopic.start(options, ({ machine, observer, settings, image, partitions }) => {
     coordinator = new Coordinator({
-      ...{
-        world: machine.world,
-        observer,
-        settings,
-        rules: coordinatorRules,
-        image,
-        partitions,
-        topic: { ...internalTopics.offsets, name: TOPIC },
-      },
+      world: machine.world,
+      observer,
+      settings,
+      rules: coordinatorRules,
+      image,
+      partitions,
+      topic: { ...internalTopics.offsets, name: TOPIC },
       commitTimeoutMs: () => COMMIT_MS,
       newShard: (log) => new Words(log),
     })
@@ -79,7 +77,8 @@ function shard(id = 'group'): Words {
 function write(words: Readonly<Record<string, string | null>>, to = shard()): number[] {
   const answers: number[] = []
   const records = Object.entries(words).map(([key, value]) => ({
-    ...{ key: bytesOf(key), value: value === null ? null : bytesOf(value) },
+    key: bytesOf(key),
+    value: value === null ? null : bytesOf(value),
   }))
   to.log.write(records, (error) => answers.push(error))
   return answers

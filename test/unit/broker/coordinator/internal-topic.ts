@@ -64,7 +64,12 @@ export class InternalTopic {
     this.observer = observer
     const directory = await machine.run(LogDirectory.open({ world, observer, rules: logRules, nodeId: 1 }))
     this.partitions = new Partitions({
-      ...{ world, observer, rules: replicationRules, directory, image, settings },
+      world,
+      observer,
+      rules: replicationRules,
+      directory,
+      image,
+      settings,
       ...alone(world),
     })
     this.#start(this)

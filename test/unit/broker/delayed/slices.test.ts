@@ -29,7 +29,9 @@ it('work that fits in one slice is done at once', () => {
 })
 
 it('longer work goes on in events of its own, so many steps each', () => {
-  const [hand, taken, ended] = [handClock(), [] as number[], [] as string[]]
+  const hand = handClock()
+  const taken = [] as number[]
+  const ended = [] as string[]
   inSlices({ clock: hand, stepsMax: 4 }, counted(9, taken), (result) => ended.push(result))
   expect([taken.length, ended]).toEqual([4, []])
   hand.fires.shift()!()
@@ -39,7 +41,9 @@ it('longer work goes on in events of its own, so many steps each', () => {
 })
 
 it('work that is not wanted any more is left undone', () => {
-  const [hand, taken, ended] = [handClock(), [] as number[], [] as string[]]
+  const hand = handClock()
+  const taken = [] as number[]
+  const ended = [] as string[]
   let isWanted = true
   inSlices({ clock: hand, stepsMax: 4, goesOn: () => isWanted }, counted(9, taken), (result) => ended.push(result))
   isWanted = false

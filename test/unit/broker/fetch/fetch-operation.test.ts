@@ -38,7 +38,9 @@ function fetch(
   reader: Reader = 'uncommitted',
 ): FetchOperation {
   const log = {
-    ...{ startOffset: 0, endOffset: 10, config: { compressionType: 'producer' } },
+    startOffset: 0,
+    endOffset: 10,
+    config: { compressionType: 'producer' },
     // Less than what would be read while it is sent.
     segments: [{ baseOffset: 0, endOffset: 10, bytes: 1000, positionOf: () => ({ from: 0, until: 1000 }) }],
     read: (read: LogRead, done: ReadDone) => reads.push({ read, done }),
@@ -133,7 +135,8 @@ describe('a fetch that finds too few bytes left', () => {
 
   it('takes no turn when whoever asked has gone, and lets the next one read', async () => {
     const answers: number[][] = []
-    const [gone, first] = [fetch(1, answers), fetch(1, answers)]
+    const gone = fetch(1, answers)
+    const first = fetch(1, answers)
     fetch(1, answers)
     first.abandon()
     finishRead(600)

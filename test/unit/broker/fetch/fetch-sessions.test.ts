@@ -31,11 +31,16 @@ interface Fetch {
 function plan({ sessionId = 0, sessionEpoch, asked = {}, forgotten = [], topicId }: Fetch): SessionPlan {
   const topic = topicId === undefined ? { topic: 'orders', topicId: ZERO_UUID } : { topic: '', topicId }
   const partitions = Object.entries(asked).map(([partition, fetchOffset]) => ({
-    ...{ partition: Number(partition), fetchOffset, currentLeaderEpoch: -1, lastFetchedEpoch: -1 },
-    ...{ logStartOffset: -1, partitionMaxBytes: 1000 },
+    partition: Number(partition),
+    fetchOffset,
+    currentLeaderEpoch: -1,
+    lastFetchedEpoch: -1,
+    logStartOffset: -1,
+    partitionMaxBytes: 1000,
   }))
   const request = {
-    ...{ sessionId, sessionEpoch },
+    sessionId,
+    sessionEpoch,
     topics: partitions.length === 0 ? [] : [{ ...topic, partitions }],
     forgottenTopicsData: forgotten.length === 0 ? [] : [{ ...topic, partitions: forgotten }],
   }

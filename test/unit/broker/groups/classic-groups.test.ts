@@ -21,7 +21,11 @@ describe('a consumer that joins a group', () => {
     const { memberId } = await broker.join()
     let isAnswered = false
     const synced = broker.begin(apis.syncGroup, {
-      ...{ groupId: 'g', memberId, generationId: 1, protocolType: 'consumer', protocolName: 'range' },
+      groupId: 'g',
+      memberId,
+      generationId: 1,
+      protocolType: 'consumer',
+      protocolName: 'range',
       assignments: [{ memberId, assignment: Uint8Array.of(7) }],
     })
     synced.then(() => {
@@ -37,7 +41,11 @@ describe('a consumer that joins a group', () => {
     const broker = await GroupBroker.start([1, 2])
     const beginSync = (memberId: string) =>
       broker.begin(apis.syncGroup, {
-        ...{ groupId: 'g', memberId, generationId: 1, protocolType: 'consumer', protocolName: 'range' },
+        groupId: 'g',
+        memberId,
+        generationId: 1,
+        protocolType: 'consumer',
+        protocolName: 'range',
         assignments: [{ memberId, assignment: Uint8Array.of(7) }],
       })
     const join = () => broker.ask(apis.joinGroup, joining(), 3)
@@ -197,7 +205,10 @@ describe('an administrator', () => {
     const { groups } = await broker.ask(apis.describeGroups, { groups: ['g'], includeAuthorizedOperations: true })
     expect(groups).toMatchObject([
       {
-        ...{ errorCode: 0, groupState: 'Stable', protocolType: 'consumer', protocolData: 'range' },
+        errorCode: 0,
+        groupState: 'Stable',
+        protocolType: 'consumer',
+        protocolData: 'range',
         members: [{ memberId, clientId: 'client', clientHost: '/127.0.0.1', memberAssignment: Uint8Array.of(7) }],
         authorizedOperations: 3400,
       },

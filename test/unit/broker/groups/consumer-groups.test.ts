@@ -24,8 +24,12 @@ async function start(level = 1, replicas: readonly number[] = [1]): Promise<Grou
 type Heartbeat = Partial<Encodable<typeof apis.consumerGroupHeartbeat.request>>
 
 const joining = (about: Heartbeat = {}) => ({
-  ...{ groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 60_000 },
-  ...{ subscribedTopicNames: ['a'], topicPartitions: [] },
+  groupId: 'g',
+  memberId: 'm',
+  memberEpoch: 0,
+  rebalanceTimeoutMs: 60_000,
+  subscribedTopicNames: ['a'],
+  topicPartitions: [],
   ...about,
 })
 
@@ -178,7 +182,11 @@ describe('an administrator', () => {
     const all = [{ topicId, topicName: 'a', partitions: [0, 1] }]
     expect(await describeGroups(broker, 'g', 'none', '')).toMatchObject([
       {
-        ...{ errorCode: 0, groupState: 'Reconciling', groupEpoch: 2, assignmentEpoch: 2, assignorName: 'uniform' },
+        errorCode: 0,
+        groupState: 'Reconciling',
+        groupEpoch: 2,
+        assignmentEpoch: 2,
+        assignorName: 'uniform',
         members: [
           { memberId: 'm', memberEpoch: 1, assignment: { topicPartitions: all }, memberType: 1 },
           { memberId: 'n', memberEpoch: 2, targetAssignment: { topicPartitions: [{ partitions: [1] }] } },

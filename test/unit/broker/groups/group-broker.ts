@@ -26,13 +26,13 @@ export class GroupBroker {
     const broker = new GroupBroker()
     broker.topic = await InternalTopic.start({ replicas, settings }, (topic) => {
       broker.groups = new Groups({
-        ...{
-          world: { ...topic.machine.world, checksState },
-          observer: topic.observer,
-          settings: topic.settings,
-          rules: correctRules,
-        },
-        ...{ image: topic.image, partitions: topic.partitions, hasFellowVoters: false },
+        world: { ...topic.machine.world, checksState },
+        observer: topic.observer,
+        settings: topic.settings,
+        rules: correctRules,
+        image: topic.image,
+        partitions: topic.partitions,
+        hasFellowVoters: false,
         askController: () => undefined,
         // This broker has no share coordinator.
         shareState: {
@@ -81,7 +81,11 @@ export class GroupBroker {
 
   sync(memberId: string, generationId: number, assignments: Readonly<Record<string, number>> = {}) {
     return this.ask(apis.syncGroup, {
-      ...{ groupId: 'g', memberId, generationId, protocolType: 'consumer', protocolName: 'range' },
+      groupId: 'g',
+      memberId,
+      generationId,
+      protocolType: 'consumer',
+      protocolName: 'range',
       assignments: Object.entries(assignments).map(([id, part]) => ({ memberId: id, assignment: Uint8Array.of(part) })),
     })
   }
@@ -100,8 +104,12 @@ export class GroupBroker {
 
 export function joining(about: Partial<Encodable<typeof apis.joinGroup.request>> = {}) {
   return {
-    ...{ groupId: 'g', sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: 60_000, memberId: '' },
-    ...{ protocolType: 'consumer', protocols: [{ name: 'range', metadata: Uint8Array.of(1) }] },
+    groupId: 'g',
+    sessionTimeoutMs: SESSION_MS,
+    rebalanceTimeoutMs: 60_000,
+    memberId: '',
+    protocolType: 'consumer',
+    protocols: [{ name: 'range', metadata: Uint8Array.of(1) }],
     ...about,
   }
 }

@@ -121,7 +121,9 @@ class LargeGroup {
   async offsetOperations(memberId: string, generationIdOrMemberEpoch: number): Promise<void> {
     const { broker } = this
     const partitions = Array.from({ length: this.size.partitionsPerTopic }, (_, partitionIndex) => ({
-      ...{ partitionIndex, committedOffset: 1, committedMetadata: '' },
+      partitionIndex,
+      committedOffset: 1,
+      committedMetadata: '',
     }))
     const topics = this.topics.map((name) => ({ name, partitions }))
     const commit = { groupId, memberId, generationIdOrMemberEpoch, topics }

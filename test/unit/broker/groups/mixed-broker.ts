@@ -40,8 +40,12 @@ export async function aloneWithAll(broker: GroupBroker, about: Parameters<typeof
   const { memberId, generationId } = await broker.join({ protocols: says(), ...about })
   const all = { assignedPartitions: [{ topic: 'a', partitions: [0, 1] }] }
   await broker.ask(apis.syncGroup, {
-    ...{ groupId: 'g', memberId, generationId, protocolType: 'consumer', protocolName: 'range' },
-    ...{ groupInstanceId: about.groupInstanceId ?? null },
+    groupId: 'g',
+    memberId,
+    generationId,
+    protocolType: 'consumer',
+    protocolName: 'range',
+    groupInstanceId: about.groupInstanceId ?? null,
     assignments: [{ memberId, assignment: encodeConsumerProtocol(consumerProtocolAssignment, 1, all) }],
   })
   return memberId

@@ -41,8 +41,13 @@ describe('a classic group that a member of the new protocol joins', () => {
   it('has whoever waits in it join again', async () => {
     const broker = await startMixed()
     const first = broker.begin(apis.joinGroup, {
-      ...{ groupId: 'g', sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: 60_000, memberId: '' },
-      ...{ protocolType: 'consumer', protocols: says(), groupInstanceId: 'i' },
+      groupId: 'g',
+      sessionTimeoutMs: SESSION_MS,
+      rebalanceTimeoutMs: 60_000,
+      memberId: '',
+      protocolType: 'consumer',
+      protocols: says(),
+      groupInstanceId: 'i',
     })
     expect(await beat(broker, 'n', 0)).toBe('1 [1]')
     expect(errorName((await broker.topic.machine.run(first)).errorCode)).toBe('REBALANCE_IN_PROGRESS')
@@ -73,8 +78,12 @@ describe('a classic group that a member of the new protocol joins', () => {
     const broker = await startMixed({ 'group.consumer.migration.policy': 'downgrade' })
     const classic = await aloneWithAll(broker)
     const answer = await broker.ask(apis.consumerGroupHeartbeat, {
-      ...{ groupId: 'g', memberId: 'n', memberEpoch: 0, rebalanceTimeoutMs: 60_000 },
-      ...{ subscribedTopicNames: ['a'], topicPartitions: [] },
+      groupId: 'g',
+      memberId: 'n',
+      memberEpoch: 0,
+      rebalanceTimeoutMs: 60_000,
+      subscribedTopicNames: ['a'],
+      topicPartitions: [],
     })
     const errorMessage = `Cannot upgrade classic group g to consumer group because online upgrade is disabled.`
     expect(answer).toMatchObject({ errorCode: 69, errorMessage })
@@ -225,8 +234,13 @@ describe('a static member that changes its protocol', () => {
     const broker = await startMixed()
     await beat(broker, 'n', 0, { instanceId: groupInstanceId })
     const again = await broker.ask(apis.joinGroup, {
-      ...{ groupId: 'g', sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: 60_000, memberId: 'n' },
-      ...{ protocolType: 'consumer', protocols: says([0, 1]), groupInstanceId },
+      groupId: 'g',
+      sessionTimeoutMs: SESSION_MS,
+      rebalanceTimeoutMs: 60_000,
+      memberId: 'n',
+      protocolType: 'consumer',
+      protocols: says([0, 1]),
+      groupInstanceId,
     })
     expect([errorName(again.errorCode), again.memberId, await look(broker)]).toEqual(['NONE', 'n', 'classic Stable'])
   })

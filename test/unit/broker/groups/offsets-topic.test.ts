@@ -12,7 +12,9 @@ const GROUP = 0
 async function find(cluster: BrokerCluster, keys: readonly string[] = ['group'], keyType = GROUP, broker = 1) {
   const { coordinators } = await cluster.ask(broker, apis.findCoordinator, { keyType, coordinatorKeys: keys })
   return coordinators.map(({ key, errorCode, nodeId, host, port }) => ({
-    ...{ key, error: errorName(errorCode), at: `${nodeId} ${host}:${port}` },
+    key,
+    error: errorName(errorCode),
+    at: `${nodeId} ${host}:${port}`,
   }))
 }
 
@@ -88,7 +90,9 @@ describe('the offsets topic', () => {
     expect(topicIn(cluster)!.partitions[0]!.replicas).toEqual([1])
     const settings = Object.fromEntries(cluster.broker(1).image.topicSettings(TOPIC))
     expect(settings).toEqual({
-      ...{ 'cleanup.policy': 'compact', 'compression.type': 'producer', 'internal.segment.bytes': '1000' },
+      'cleanup.policy': 'compact',
+      'compression.type': 'producer',
+      'internal.segment.bytes': '1000',
     })
     expect((await find(cluster))[0]!.at).toBe('1 node-1:9092')
   })

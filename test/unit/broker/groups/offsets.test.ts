@@ -62,7 +62,9 @@ async function commit(offset: number | bigint, about: Commit = {}): Promise<stri
   const topicId = cluster.broker(coordinator).image.topic(topic)!.id
   const partitions = [{ partitionIndex: partition, committedOffset: offset, committedMetadata: metadata }]
   const { topics } = await cluster.ask(coordinator, apis.offsetCommit, {
-    ...{ groupId: group, memberId, generationIdOrMemberEpoch: generation },
+    groupId: group,
+    memberId,
+    generationIdOrMemberEpoch: generation,
     topics: [{ topicId, partitions }],
   })
   return errorName(topics[0]!.partitions[0]!.errorCode)

@@ -288,14 +288,21 @@ describe('a broker', () => {
   it('registers, is heard, gets producer ids, and is removed', async () => {
     const listeners = [{ name: 'PLAINTEXT', host: 'nine', port: 9092, securityProtocol: 0 }]
     const { brokerEpoch, errorCode } = await ask(apis.brokerRegistration, 4, {
-      ...{ brokerId: 9, clusterId: cluster.clusterId, incarnationId: uuidOf(9), listeners, features, rack: null },
+      brokerId: 9,
+      clusterId: cluster.clusterId,
+      incarnationId: uuidOf(9),
+      listeners,
+      features,
+      rack: null,
       logDirs: [uuidOf(90)],
     })
     expect([errorCode, brokerEpoch]).toEqual([0, services.controller.state.broker(9)!.brokerEpoch])
     const beat = { brokerId: 9, brokerEpoch, currentMetadataOffset: brokerEpoch, wantFence: false, wantShutDown: false }
     expect(await ask(apis.brokerHeartbeat, 1, beat)).toMatchObject({ errorCode: 0, isCaughtUp: true, isFenced: false })
     expect(await ask(apis.allocateProducerIds, 0, { brokerId: 9, brokerEpoch })).toMatchObject({
-      ...{ errorCode: 0, producerIdStart: 0, producerIdLen: 1000 },
+      errorCode: 0,
+      producerIdStart: 0,
+      producerIdLen: 1000,
     })
     expect(await ask(apis.unregisterBroker, 0, { brokerId: 9 })).toMatchObject({ errorCode: 0, errorMessage: null })
     expect(errorName((await ask(apis.brokerHeartbeat, 1, beat)).errorCode)).toBe('STALE_BROKER_EPOCH')

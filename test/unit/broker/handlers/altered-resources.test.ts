@@ -8,7 +8,8 @@ import { errorName } from '../../../../src/protocol/errors.ts'
 import { TwinConnection } from '../../../support/protocol/connection.ts'
 import { Arm } from '../../../twin/arm.ts'
 
-const [TOPIC, BROKER] = [2, 4]
+const TOPIC = 2
+const BROKER = 4
 let cluster: Cluster
 
 beforeAll(async () => {

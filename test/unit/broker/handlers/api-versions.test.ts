@@ -38,7 +38,9 @@ describe('ApiVersions', () => {
   it('names the APIs that are served and no other that the program can read, in the order of their keys', () => {
     const served = Object.values(apis).filter(({ key }) => handlersOf('broker').has(key))
     const expected = served.map(({ key, advertised }) => ({
-      ...{ apiKey: key, minVersion: advertised.min, maxVersion: advertised.max },
+      apiKey: key,
+      minVersion: advertised.min,
+      maxVersion: advertised.max,
     }))
     expect(answered().apiKeys).toEqual(expected)
   })

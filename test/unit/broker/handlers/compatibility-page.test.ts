@@ -5,7 +5,8 @@ import { handlersOf } from '../../../../src/broker/handlers/table.ts'
 import { expectParts, markdownTable } from '../../../support/page-parts.ts'
 
 function apis(): string {
-  const [clients, controllers] = [handlersOf('broker'), handlersOf('controller')]
+  const clients = handlersOf('broker')
+  const controllers = handlersOf('controller')
   const all = new Map([...clients, ...controllers])
   const rows = [...all]
     .sort(([a], [b]) => a - b)

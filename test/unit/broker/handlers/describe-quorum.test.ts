@@ -8,7 +8,10 @@ const MINUTE_US = 60_000_000
 
 it('observers that were silent for five minutes are gone, voters stay', async () => {
   const heardOf = (lastFetchUs: number) => ({
-    ...{ directoryId: topicIdOf(1), endOffset: 7, lastFetchUs, lastCaughtUpUs: lastFetchUs },
+    directoryId: topicIdOf(1),
+    endOffset: 7,
+    lastFetchUs,
+    lastCaughtUpUs: lastFetchUs,
   })
   const replicas = new Map([
     [2, heardOf(0)],
@@ -23,7 +26,8 @@ it('observers that were silent for five minutes are gone, voters stay', async ()
       logEndOffset: 7,
     },
     world: { clock: { monotonicUs: () => 10 * MINUTE_US, wallMs: () => 1_000_000_000 } },
-    ...{ nodeId: 1, voters: { addressOf: () => undefined } },
+    nodeId: 1,
+    voters: { addressOf: () => undefined },
   } as unknown as Services
   const run = (start: (done: (answer: unknown) => void) => void) => new Promise(start)
   const asked = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]

@@ -244,7 +244,7 @@ describe('a fetch', () => {
       topic,
       partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes }],
     }))
-    const request = { ...{ maxWaitMs: 60_000, minBytes, maxBytes, isolationLevel: 1 }, topics }
+    const request = { maxWaitMs: 60_000, minBytes, maxBytes, isolationLevel: 1, topics }
     const { responses } = await ask(apis.fetch, 12, request)
     return responses.map(({ partitions: [each] }) => [each!.records!.length > 0, each!.abortedTransactions])
   }

@@ -73,7 +73,7 @@ describe('an election', () => {
   it('brings back the preferred leader, once it is in sync and alive', async () => {
     await cluster.create(assigned('a', [1, 2]))
     const { topicId, index } = cluster.partition('a')
-    const change = { ...{ type: 'PartitionChangeRecord' as const, version: 2, topicId, partitionId: index } }
+    const change = { type: 'PartitionChangeRecord' as const, version: 2, topicId, partitionId: index }
     const whole = { isr: null, replicas: null, removingReplicas: null, addingReplicas: null, directories: null }
     const rest = { leaderRecoveryState: -1, eligibleLeaderReplicas: null, lastKnownElr: null }
     await cluster.decide([{ ...change, ...whole, ...rest, leader: 2 }])
@@ -142,7 +142,11 @@ describe('a reassignment', () => {
     const { directories } = cluster.partition('a')
     expect(await alter('a', 0, [2, 1])).toBe('NONE')
     expect(cluster.partition('a')).toMatchObject({
-      ...{ replicas: [2, 1], directories: [...directories].reverse(), leader: 1, leaderEpoch: 0, partitionEpoch: 1 },
+      replicas: [2, 1],
+      directories: [...directories].reverse(),
+      leader: 1,
+      leaderEpoch: 0,
+      partitionEpoch: 1,
     })
     expect(await elect(2, PREFERRED, [{ topic: 'a', partitions: [0] }])).toEqual(['NONE', ['a', '0 NONE']])
     expect(cluster.partition('a').leader).toBe(2)
@@ -154,7 +158,7 @@ describe('a reassignment', () => {
       (await ask(apis.listPartitionReassignments, 0, { timeoutMs: 1, topics })).topics
     expect(await list(null)).toEqual([])
     const { topicId } = cluster.partition('a')
-    const change = { ...{ type: 'PartitionChangeRecord' as const, version: 2, topicId, partitionId: 0 }, leader: -2 }
+    const change = { type: 'PartitionChangeRecord' as const, version: 2, topicId, partitionId: 0, leader: -2 }
     const rest = { leaderRecoveryState: -1, eligibleLeaderReplicas: null, lastKnownElr: null, isr: null }
     const directories = cluster.partition('a').directories.concat(cluster.partition('a', 1).directories[1]!)
     const moves = { replicas: [1, 2, 3], directories, addingReplicas: [3], removingReplicas: [1] }

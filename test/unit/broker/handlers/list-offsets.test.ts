@@ -19,7 +19,8 @@ interface Rest {
 async function list(timestamp: number, { version = 11, replicaId = -1, epoch = -1 }: Rest = {}): Promise<unknown> {
   const partition = { partitionIndex: 0, timestamp, ...(version < 4 ? {} : { currentLeaderEpoch: epoch }) }
   const { topics } = await broker.ask(apis.listOffsets, version, {
-    ...{ replicaId, topics: [{ name: 'orders', partitions: [partition] }] },
+    replicaId,
+    topics: [{ name: 'orders', partitions: [partition] }],
     ...(version < 10 ? {} : { timeoutMs: 1000 }),
   })
   const listed = topics[0]!.partitions[0]!

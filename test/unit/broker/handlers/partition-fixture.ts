@@ -71,7 +71,12 @@ export class PartitionFixture {
     this.directory = await machine.run(LogDirectory.open({ world, observer, rules: logRules, nodeId: 1 }))
     const { directory } = this
     this.partitions = new Partitions({
-      ...{ world, observer, rules: replicationRules, directory, image, settings },
+      world,
+      observer,
+      rules: replicationRules,
+      directory,
+      image,
+      settings,
       ...alone(world),
     })
     await machine.run(directory.start(() => this.partitions.load()))
@@ -132,9 +137,17 @@ export class PartitionFixture {
     const { world } = machine
     const fetchSessions = new FetchSessions(world.clock, world.random, 100)
     const services: Partial<Services> = {
-      ...{ fetchSessions, observer: new Observer(world.trace), fetchBytes: new ByteBudget(2 ** 26) },
+      fetchSessions,
+      observer: new Observer(world.trace),
+      fetchBytes: new ByteBudget(2 ** 26),
       buffers: new BufferPool({ idleBytesMax: 0 }),
-      ...{ world, image, settings, partitions, directory, nodeId: 1, logDirectoryPath: '/data' },
+      world,
+      image,
+      settings,
+      partitions,
+      directory,
+      nodeId: 1,
+      logDirectoryPath: '/data',
       ...this.services,
     }
     const run = (start: (done: (answer: unknown) => void) => void): Promise<unknown> =>

@@ -113,7 +113,11 @@ describe('the log directory', () => {
     const orders = { partitionIndex: 0, partitionSize, offsetLag: 0, isFutureKey: false }
     expect(results).toEqual([
       {
-        ...{ errorCode: 0, logDir: '/data', isCordoned: false, totalBytes: -1, usableBytes: -1 },
+        errorCode: 0,
+        logDir: '/data',
+        isCordoned: false,
+        totalBytes: -1,
+        usableBytes: -1,
         topics: [{ name: 'orders', partitions: [orders] }],
       },
     ])

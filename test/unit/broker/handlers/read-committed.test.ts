@@ -12,7 +12,10 @@ const COMMITTED = 1
 let broker: PartitionFixture
 
 const inTransaction = (producerId: number, baseSequence = 0): Sent => ({
-  ...{ producerId, producerEpoch: 0, baseSequence, isTransactional: true },
+  producerId,
+  producerEpoch: 0,
+  baseSequence,
+  isTransactional: true,
 })
 
 function end(type: 'ABORT' | 'COMMIT', producerId: number): void {
@@ -32,7 +35,9 @@ beforeEach(async () => {
 async function fetch(isolationLevel: number, fetchOffset = 0) {
   const partition = { partition: 0, fetchOffset, partitionMaxBytes: 1_000_000 }
   const { responses } = await broker.ask(apis.fetch, 12, {
-    ...{ maxWaitMs: 0, minBytes: 1, isolationLevel },
+    maxWaitMs: 0,
+    minBytes: 1,
+    isolationLevel,
     topics: [{ topic: 'orders', partitions: [partition] }],
   })
   const { records, lastStableOffset, highWatermark, abortedTransactions } = responses[0]!.partitions[0]!
@@ -51,7 +56,9 @@ async function latest(isolationLevel: number): Promise<number> {
 describe('a consumer of committed records', () => {
   it('reads up to the first open transaction, and learns which were aborted', async () => {
     expect(await fetch(COMMITTED)).toEqual({
-      ...{ offsets: [0, 1, 2, 3, 4], lastStableOffset: 5, highWatermark: 7 },
+      offsets: [0, 1, 2, 3, 4],
+      lastStableOffset: 5,
+      highWatermark: 7,
       abortedTransactions: [{ producerId: 7, firstOffset: 0 }],
     })
     expect(await latest(COMMITTED)).toBe(5)

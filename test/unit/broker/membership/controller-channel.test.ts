@@ -33,7 +33,10 @@ beforeEach(() => {
     asked.push({ host, answer: answered })
   }
   channel = new ControllerChannel({
-    ...{ world: machine.world, nodeId: 9, quorum, peers: { request } as unknown as Peers },
+    world: machine.world,
+    nodeId: 9,
+    quorum,
+    peers: { request } as unknown as Peers,
     addressOf: (id) => (id < 0 ? undefined : { host: `node-${id}`, port: 9093 }),
     callLocally: () => undefined,
   })

@@ -25,13 +25,22 @@ function registering() {
   const address = { host: 'node-2', port: 9093 }
   const listeners = [{ name: 'CONTROLLER', protocol: 'PLAINTEXT' as const, listen: address, advertised: address }]
   const registration = new ControllerRegistration({
-    ...{ world, observer: new Observer(world.trace), nodeId: 2, listeners, image },
+    world,
+    observer: new Observer(world.trace),
+    nodeId: 2,
+    listeners,
+    image,
     channel: { request: (api, body, _timeoutMs, done) => ask(api, body, (response) => done(response, 1)) },
   })
   const commit = (incarnationId: Uuid): void => {
     const record = decoded({
-      ...{ type: 'RegisterControllerRecord', version: 0, controllerId: 2, incarnationId },
-      ...{ zkMigrationReady: false, endPoints: [], features: [] },
+      type: 'RegisterControllerRecord',
+      version: 0,
+      controllerId: 2,
+      incarnationId,
+      zkMigrationReady: false,
+      endPoints: [],
+      features: [],
     })
     const baseOffset = image.endOffset
     image.apply({ baseOffset, endOffset: baseOffset + 1, epoch: 1, records: [record] })

@@ -10,7 +10,9 @@ async function startAlone(roles: string, settings: Readonly<Record<string, strin
   const onLogLine: LogLine = (level, message) => void lines.push(`${level}: ${message}`)
   const voters = [1, 2, 3].map((id) => `${id}@node-${id}:9093`).join(',')
   void Broker.start(machine.world, {
-    ...{ listen: { host: 'node-1', port: 9092 }, clusterId: 'MkU3OEVBNTcwNTJENDM2Qg', onLogLine },
+    listen: { host: 'node-1', port: 9092 },
+    clusterId: 'MkU3OEVBNTcwNTJENDM2Qg',
+    onLogLine,
     settings: { 'process.roles': roles, 'controller.quorum.voters': voters, ...settings },
   })
   const { clock, promises } = machine.machines.addNode({ id: 9, hostName: 'observer' }).startProcess()

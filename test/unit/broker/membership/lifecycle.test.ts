@@ -33,8 +33,14 @@ describe('a broker that registers', () => {
     const { world } = new SimulatedMachine()
     const asked: unknown[] = []
     const lifecycle = new BrokerLifecycle({
-      ...{ world, observer: new Observer(world.trace), settings: new BrokerSettings(), clusterId: 'c', nodeId: 1 },
-      ...{ directoryId: topicIdOf(1), previousEpoch: 42, listeners: [] },
+      world,
+      observer: new Observer(world.trace),
+      settings: new BrokerSettings(),
+      clusterId: 'c',
+      nodeId: 1,
+      directoryId: topicIdOf(1),
+      previousEpoch: 42,
+      listeners: [],
       channel: { request: (_api, body) => void asked.push(body) },
       cordon: () => undefined,
       appliedEnd: () => 0,

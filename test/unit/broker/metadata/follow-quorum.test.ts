@@ -13,7 +13,8 @@ function following(rules: MetadataRules = metadataRules) {
   const { world } = machine
   const lines: string[] = []
   const observer = new Observer(world.trace, (level, message) => lines.push(`${level}: ${message}`))
-  const [image, quorum] = [new MetadataImage(), new ScriptedQuorum()]
+  const image = new MetadataImage()
+  const quorum = new ScriptedQuorum()
   followQuorum(image, quorum, { world, observer, rules })
   quorum.elect()
   const commit = (...records: Parameters<ScriptedQuorum['replicate']>[0]): void => {

@@ -47,9 +47,15 @@ function partitionChange(
 
 function registration(brokerId: number, brokerEpoch: number, version = 3): MetadataRecord {
   return decoded({
-    ...{ type: 'RegisterBrokerRecord', version, brokerId, brokerEpoch, incarnationId: topicIdOf(brokerId) },
+    type: 'RegisterBrokerRecord',
+    version,
+    brokerId,
+    brokerEpoch,
+    incarnationId: topicIdOf(brokerId),
     endPoints: [{ name: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 0 }],
-    ...{ features: [], rack: null, ...(version >= 3 ? { logDirs: [directoryOf(brokerId)] } : {}) },
+    features: [],
+    rack: null,
+    ...(version >= 3 ? { logDirs: [directoryOf(brokerId)] } : {}),
   })
 }
 
@@ -140,7 +146,8 @@ describe('a metadata image', () => {
   })
 
   it('has the same hash for a registration of an old version as for the same one of a new version', () => {
-    const [old, young] = [new Followed(), new Followed()]
+    const old = new Followed()
+    const young = new Followed()
     old.apply(registration(1, 7, 1))
     young.apply({ ...registration(1, 7, 1), version: 3 } as MetadataRecord)
     expect(old.image.hash).toBe(young.image.hash)
@@ -148,13 +155,27 @@ describe('a metadata image', () => {
 
   it('keeps what nothing is served of yet', () => {
     const rule = decoded({
-      ...{ type: 'AccessControlEntryRecord', version: 0, id: orders, resourceType: 2, resourceName: 'orders' },
-      ...{ patternType: 3, principal: 'User:alice', host: '*', operation: 3, permissionType: 3 },
+      type: 'AccessControlEntryRecord',
+      version: 0,
+      id: orders,
+      resourceType: 2,
+      resourceName: 'orders',
+      patternType: 3,
+      principal: 'User:alice',
+      host: '*',
+      operation: 3,
+      permissionType: 3,
     })
     const salt = Uint8Array.of(1, 2, 3)
     const secret = decoded({
-      ...{ type: 'UserScramCredentialRecord', version: 0, name: 'alice', mechanism: 1, salt, storedKey: salt },
-      ...{ serverKey: salt, iterations: 4096 },
+      type: 'UserScramCredentialRecord',
+      version: 0,
+      name: 'alice',
+      mechanism: 1,
+      salt,
+      storedKey: salt,
+      serverKey: salt,
+      iterations: 4096,
     }) as Extract<MetadataRecord, { type: 'UserScramCredentialRecord' }>
     const followed = new Followed()
     followed.apply(rule, secret)

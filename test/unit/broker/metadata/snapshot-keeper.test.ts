@@ -49,7 +49,9 @@ describe('a broker that is killed again and again', () => {
   it('takes a snapshot after a start that applied very many metadata records, and the next one begins there', async () => {
     const first = await killAndStart()
     expect(first).toMatchObject({ snapshots: 0 })
-    const [second, third, fourth] = [await killAndStart(), await killAndStart(), await killAndStart()]
+    const second = await killAndStart()
+    const third = await killAndStart()
+    const fourth = await killAndStart()
     // Each start lets 200 partitions be led by nobody, and led again.
     expect(second.replayed - first.replayed).toBeGreaterThanOrEqual(400)
     expect([second.snapshots, third.snapshots, fourth.snapshots]).toEqual([1, 1, 1])

@@ -31,7 +31,8 @@ it('with leaders killed in turn, accepted records are not delivered again and th
   const { cluster, topicId, leaderOf } = await start()
   const delivered: string[] = []
   for (const offset of [1, 4, 0]) {
-    const [next, leader] = [requestsOf('ann', topicId), leaderOf()]
+    const next = requestsOf('ann', topicId)
+    const leader = leaderOf()
     delivered.push(textOf(await cluster.ask(leader, apis.shareFetch, next([], WAIT))))
     const acks = next([
       [offset, offset, 'accept'],

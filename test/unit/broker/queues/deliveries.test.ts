@@ -31,8 +31,12 @@ it('every record is delivered until it is accepted, rejected or at its limit, an
     const counts = new Map(offsets.map((offset) => [offset, 0]))
     const finished = new Set<number>()
     const host: DeliveriesHost = {
-      ...{ clock, rules: queueRules, log: { startOffset: 0 }, settings: () => settings },
-      ...{ report: () => undefined, freed: () => undefined },
+      clock,
+      rules: queueRules,
+      log: { startOffset: 0 },
+      settings: () => settings,
+      report: () => undefined,
+      freed: () => undefined,
       store: (_ranges, done) => writes.push(done),
     }
     const deliveries = new Deliveries(host, 0, [])

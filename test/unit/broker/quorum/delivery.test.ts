@@ -11,7 +11,8 @@ const BATCHES = 6
 const BATCH_RECORDS = 300
 
 const noOps: readonly MetadataRecord[] = Array.from({ length: BATCH_RECORDS }, () => ({
-  ...{ type: 'NoOpRecord', version: 0 },
+  type: 'NoOpRecord',
+  version: 0,
 }))
 
 interface Delivered {

@@ -9,10 +9,18 @@ const SELF = 1
 const deadlineUs = 1_000_000
 
 const leader = (epochStart: number): Role => ({
-  ...{ kind: 'leader', deadlineUs, epochStart, replicas: new Map(), heard: [] },
+  kind: 'leader',
+  deadlineUs,
+  epochStart,
+  replicas: new Map(),
+  heard: [],
 })
 const follower = (leaderHighWatermark = 0): Role => ({
-  ...{ kind: 'follower', deadlineUs, isFetching: false, hasFetched: true, leaderHighWatermark },
+  kind: 'follower',
+  deadlineUs,
+  isFetching: false,
+  hasFetched: true,
+  leaderHighWatermark,
 })
 
 const state = (role: Role, epoch: number, leaderId = role.kind === 'leader' || role.kind === 'resigned' ? SELF : -1) =>

@@ -139,10 +139,18 @@ describe('a truncation', () => {
 
 describe('the answer to a fetch', () => {
   const request = (offset: number): PeerRequest => ({
-    ...{ kind: 'fetch', replica: { id: 3, directoryId: ZERO_UUID }, epoch: 4, offset, lastEpoch: 3, highWatermark: -1 },
+    kind: 'fetch',
+    replica: { id: 3, directoryId: ZERO_UUID },
+    epoch: 4,
+    offset,
+    lastEpoch: 3,
+    highWatermark: -1,
   })
   const answer = (more: Partial<Fetched> = {}): PeerAnswer => ({
-    ...{ error: 0, leaderId: 1, epoch: 4, fetched: { highWatermark: 0, logStartOffset: 0, ...more } },
+    error: 0,
+    leaderId: 1,
+    epoch: 4,
+    fetched: { highWatermark: 0, logStartOffset: 0, ...more },
   })
   const filled = async (asked: PeerRequest, from: PeerAnswer): Promise<PeerAnswer | undefined> => {
     let whole: PeerAnswer | undefined

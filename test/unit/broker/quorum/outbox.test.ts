@@ -15,7 +15,9 @@ describe('Requests to voters', () => {
   let turn = 1
   const newOutbox = (): Outbox =>
     new Outbox({
-      ...{ clock, isTurn: (asked) => asked === turn, post: (event) => events.push(event) },
+      clock,
+      isTurn: (asked) => asked === turn,
+      post: (event) => events.push(event),
       send: (to, _request, done) => sent.push({ to, done }),
     })
   const passUs = async (us: number): Promise<void> => {

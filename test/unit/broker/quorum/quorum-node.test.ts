@@ -37,7 +37,8 @@ class ThreeNodes {
   readonly deaf = new Set<number>()
   readonly settings: BrokerSettings
   readonly machines = createSimulatedMachines({
-    ...{ seed: 1, eventsPerInstantMax: 100_000 },
+    seed: 1,
+    eventsPerInstantMax: 100_000,
     onHalt: (node, reason) => this.halts.push(`${node}: ${reason.message}`),
   })
 
@@ -52,7 +53,12 @@ class ThreeNodes {
     const options = { world, observer, rules: logRules, nodeId: id, clusterId: CLUSTER }
     const directory = await this.until(LogDirectory.open(options))
     const quorum = new QuorumNode({
-      ...{ world, observer, settings: this.settings, rules: quorumRules, directory, voters: this.ids },
+      world,
+      observer,
+      settings: this.settings,
+      rules: quorumRules,
+      directory,
+      voters: this.ids,
       timeouts: quorumTimeouts(this.settings),
       snapshotRules,
       askForPiece: (_to, _asked, done) => world.clock.setTimer(0, () => done(undefined)),

@@ -23,8 +23,13 @@ it('quorum-state is one line of JSON, durable when it is written', async () => {
   )
   machine.crash('powerLoss')
   expect(JSON.parse(text(machine.peek(FILE)))).toEqual({
-    ...{ clusterId: CLUSTER, leaderId: -1, leaderEpoch: 41, votedId: 3, appliedOffset: 0 },
-    ...{ currentVoters: [{ voterId: 1 }, { voterId: 2 }, { voterId: 3 }], data_version: 0 },
+    clusterId: CLUSTER,
+    leaderId: -1,
+    leaderEpoch: 41,
+    votedId: 3,
+    appliedOffset: 0,
+    currentVoters: [{ voterId: 1 }, { voterId: 2 }, { voterId: 3 }],
+    data_version: 0,
   })
   machine.startProcess()
   expect(await machine.run(readQuorumState(machine.world))).toEqual(election)

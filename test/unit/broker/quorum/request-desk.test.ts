@@ -21,7 +21,8 @@ beforeEach(() => {
 const open = (maxWaitMs: number) => desk.open(maxWaitMs, (given) => answers.push(given))
 
 it('each request is answered once, whatever comes after', () => {
-  const [one, other] = [open(0), open(0)]
+  const one = open(0)
+  const other = open(0)
   expect(desk.size).toBe(2)
   desk.answer(one, answer)
   desk.answer(one, answer)

@@ -28,7 +28,10 @@ const LEADER = 2
 const PIECE_BYTES = 100
 
 const topic = (index: number): MetadataRecordInput => ({
-  ...{ type: 'TopicRecord', version: 0, name: `topic-${index}`, topicId: METADATA_TOPIC_ID },
+  type: 'TopicRecord',
+  version: 0,
+  name: `topic-${index}`,
+  topicId: METADATA_TOPIC_ID,
 })
 
 /** The bytes of the snapshot as the leader has them, made on a machine of its own. */
@@ -64,7 +67,12 @@ class Follower {
       LogDirectory.open({ world, observer, rules: logRules, nodeId: 1, mayFound: true }),
     )
     this.quorum = new QuorumNode({
-      ...{ world, observer, settings: new BrokerSettings(), rules: quorumRules, directory, voters: [LEADER] },
+      world,
+      observer,
+      settings: new BrokerSettings(),
+      rules: quorumRules,
+      directory,
+      voters: [LEADER],
       timeouts: quorumTimeouts(new BrokerSettings()),
       snapshotRules,
       askForPiece: (_to, { position }, done) => world.clock.setTimer(1000, () => done(this.#piece(position))),
@@ -180,7 +188,10 @@ describe('a snapshot that a follower fetches', () => {
     const ends: unknown[] = []
     let answer: (piece: SnapshotPiece) => void = () => undefined
     downloadSnapshot({
-      ...{ id, place: { ...place, isDownloaded: true }, isWanted: () => true, onPiece: () => undefined },
+      id,
+      place: { ...place, isDownloaded: true },
+      isWanted: () => true,
+      onPiece: () => undefined,
       ask: (_id, position, done) => {
         if (position > 0) answer = done
         else world.clock.setTimer(1, () => done({ bytes: whole.slice(0, 90), position, size: whole.length }))
@@ -207,7 +218,8 @@ describe('a snapshot that a follower fetches', () => {
     const ends: unknown[] = []
     let isWanted = true
     downloadSnapshot({
-      ...{ id, place: { world, rules: snapshotRules, directory: METADATA_DIRECTORY, name, isDownloaded: true } },
+      id,
+      place: { world, rules: snapshotRules, directory: METADATA_DIRECTORY, name, isDownloaded: true },
       ask: (_id, position, done) =>
         world.clock.setTimer(1, () => done({ bytes: whole.slice(position), position, size: whole.length })),
       isWanted: () => isWanted,
@@ -251,12 +263,18 @@ describe('a downloaded snapshot that waits for a delivery', () => {
     const observer = new Observer(world.trace)
     const directory = await machine.run(LogDirectory.open({ world, observer, rules: logRules, nodeId: 1 }))
     world.disk.makeDirectory(METADATA_DIRECTORY)
-    const [installed, registered]: [SnapshotId[], SnapshotId[]] = [[], []]
+    const installed: SnapshotId[] = []
+    const registered: SnapshotId[] = []
     const node = { turn: 1, startOffset: 0, end: 0, isUnderWay: true, election: { epoch: 1 } }
     const queue: EventQueue = new EventQueue(() => queue.release())
     queue.release()
     new SnapshotReplacement({
-      ...{ world, observer, directory, queue, rules: snapshotRules, self: { id: 1, directoryId: ZERO_UUID } },
+      world,
+      observer,
+      directory,
+      queue,
+      rules: snapshotRules,
+      self: { id: 1, directoryId: ZERO_UUID },
       askForPiece: (_to, _asked, done) =>
         world.clock.setTimer(1, () => done({ bytes: whole, position: 0, size: whole.length })),
       state: () => node as unknown as RaftState,

@@ -17,16 +17,23 @@ beforeEach(() => {
   machine = new SimulatedMachine()
   const { world } = machine
   partition = new Partition({
-    ...{
-      nodeId: 1,
-      clock: world.clock,
-      promises: world.promises,
-      rules: replicationRules,
-      observer: new Observer(world.trace),
-    },
-    ...{ lagMaxUs: () => 1_000_000, brokerEpoch: () => 10, broker: () => undefined, askForIsr: () => undefined },
-    ...{ changed: () => undefined, stepEnded: () => undefined, followingChanged: () => undefined },
-    ...{ topic: 'orders', topicId: topicIdOf(1), index: 0, log: createLog(machine), highWatermark: 0 },
+    nodeId: 1,
+    clock: world.clock,
+    promises: world.promises,
+    rules: replicationRules,
+    observer: new Observer(world.trace),
+    lagMaxUs: () => 1_000_000,
+    brokerEpoch: () => 10,
+    broker: () => undefined,
+    askForIsr: () => undefined,
+    changed: () => undefined,
+    stepEnded: () => undefined,
+    followingChanged: () => undefined,
+    topic: 'orders',
+    topicId: topicIdOf(1),
+    index: 0,
+    log: createLog(machine),
+    highWatermark: 0,
     assignment: { leader: 2, leaderEpoch: 4, partitionEpoch: 0, replicas: [1, 2], isr: [1, 2] },
   })
 })
@@ -123,7 +130,8 @@ describe('a follower', () => {
         { baseOffset: 1, leaderEpoch: 3 },
       ]),
     })
-    const [asked, parted] = [partition.asFollower.fetchPosition!, { divergingEpoch: { epoch: 3, endOffset: 1 } }]
+    const asked = partition.asFollower.fetchPosition!
+    const parted = { divergingEpoch: { epoch: 3, endOffset: 1 } }
     take(parted, asked)
     await machine.runAll()
     take({ records: joined([{ baseOffset: 1, leaderEpoch: 4 }]) })

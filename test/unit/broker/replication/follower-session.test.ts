@@ -9,8 +9,14 @@ beforeEach(() => {
 })
 
 const target = (partition: number, fetchOffset = 0): SessionTarget => ({
-  ...{ topic: 'orders', topicId: topicIdOf(1), partition, currentLeaderEpoch: 0, fetchOffset, lastFetchedEpoch: -1 },
-  ...{ logStartOffset: 0, partitionMaxBytes: 1000 },
+  topic: 'orders',
+  topicId: topicIdOf(1),
+  partition,
+  currentLeaderEpoch: 0,
+  fetchOffset,
+  lastFetchedEpoch: -1,
+  logStartOffset: 0,
+  partitionMaxBytes: 1000,
 })
 
 /** What is asked of these partitions, each from its offset: session and epoch, who is named, who is forgotten. */

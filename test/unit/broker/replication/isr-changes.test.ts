@@ -27,7 +27,11 @@ beforeEach(() => {
 })
 
 const change = (index: number, rest: Partial<IsrChange> = {}): IsrChange => ({
-  ...{ topicId: topicIdOf(1), index, leaderEpoch: 3, partitionEpoch: 7, isr: [{ brokerId: 1, brokerEpoch: 10 }] },
+  topicId: topicIdOf(1),
+  index,
+  leaderEpoch: 3,
+  partitionEpoch: 7,
+  isr: [{ brokerId: 1, brokerEpoch: 10 }],
   ...rest,
 })
 
@@ -37,7 +41,12 @@ const indexesOf = ({ body }: Request): number[] =>
 /** Answers a request with a code for each of its partitions. */
 async function answer(request: Request, ...codes: readonly number[]): Promise<void> {
   const partitions = indexesOf(request).map((partitionIndex, at) => ({
-    ...{ partitionIndex, errorCode: codes[at] ?? 0, leaderId: 1, leaderEpoch: 3, partitionEpoch: 8, isr: [1] },
+    partitionIndex,
+    errorCode: codes[at] ?? 0,
+    leaderId: 1,
+    leaderEpoch: 3,
+    partitionEpoch: 8,
+    isr: [1],
   }))
   request.done({ errorCode: errorCode.NONE, topics: [{ topicId: topicIdOf(1), partitions }] })
   await machine.runAll()

@@ -26,7 +26,10 @@ async function requests(followed: readonly string[], busy: readonly string[]) {
     const responses = topics.map(({ topic, topicId, partitions }) => ({
       topicId,
       partitions: partitions.map(({ partition, fetchOffset }) => ({
-        ...{ partitionIndex: partition, errorCode: 0, highWatermark: 0, logStartOffset: 0 },
+        partitionIndex: partition,
+        errorCode: 0,
+        highWatermark: 0,
+        logStartOffset: 0,
         divergingEpoch: { epoch: -1, endOffset: -1 },
         records: `${topic}-${partition}` === served ? batchOf({ baseOffset: fetchOffset, leaderEpoch: 0 }) : null,
       })),
@@ -40,18 +43,35 @@ async function requests(followed: readonly string[], busy: readonly string[]) {
   const broker = { nodeId: 1, rules: replicationRules, observer: new Observer(world.trace), brokerEpoch: () => 1 }
   const fetcher = new LeaderFetcher(
     {
-      ...{ ...broker, world, settings: new BrokerSettings(), peers, peersBeside: peers, settled: () => undefined },
+      ...broker,
+      world,
+      settings: new BrokerSettings(),
+      peers,
+      peersBeside: peers,
+      settled: () => undefined,
       addressOf: () => ({ host: 'node-2', port: 9092 }),
       throttle: new Throttle(clock, 'follower', 1, () => 0),
     },
     2,
   )
   for (const name of followed) {
-    const [topic, index] = [name[0]!, Number(name[2])]
+    const topic = name[0]!
+    const index = Number(name[2])
     const partition = new Partition({
-      ...{ ...broker, clock, promises, lagMaxUs: () => 1_000_000, broker: () => undefined, askForIsr: () => undefined },
-      ...{ changed: () => undefined, stepEnded: () => undefined, followingChanged: () => undefined, highWatermark: 0 },
-      ...{ topic, topicId: topicIdOf(1 + TOPICS.indexOf(topic)), index, log: createLogIn(name, machine, {}) },
+      ...broker,
+      clock,
+      promises,
+      lagMaxUs: () => 1_000_000,
+      broker: () => undefined,
+      askForIsr: () => undefined,
+      changed: () => undefined,
+      stepEnded: () => undefined,
+      followingChanged: () => undefined,
+      highWatermark: 0,
+      topic,
+      topicId: topicIdOf(1 + TOPICS.indexOf(topic)),
+      index,
+      log: createLogIn(name, machine, {}),
       assignment: { leader: 2, leaderEpoch: 0, partitionEpoch: 0, replicas: [1, 2], isr: [1, 2] },
     })
     fetcher.follow(partition)

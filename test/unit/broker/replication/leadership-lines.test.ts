@@ -20,7 +20,8 @@ beforeEach(() => {
 
 function newLines(): LeadershipLines {
   return new LeadershipLines({
-    ...{ clock, observer: new Observer(silentTrace, (level, line) => lines.push(`${level} ${line}`)) },
+    clock,
+    observer: new Observer(silentTrace, (level, line) => lines.push(`${level} ${line}`)),
     partitions: () => leads.map((isLeader, index) => ({ isLeader, log: { directory: `t-${index}` } }) as Partition),
     brokers: () => Array(brokers),
   })

@@ -40,14 +40,13 @@ function start(settings: Readonly<Record<string, string>> = {}, changes: Partial
   assignment = { leader: 1, leaderEpoch: 0, partitionEpoch: 0, replicas: [1, 2, 3], isr: [1, 2, 3], ...changes }
   const { world } = machine
   partition = new Partition({
-    ...{
-      nodeId: 1,
-      clock: world.clock,
-      promises: world.promises,
-      rules: replicationRules,
-      observer: new Observer(world.trace),
-    },
-    ...{ lagMaxUs: () => LAG_MS * 1000, brokerEpoch: () => 10 },
+    nodeId: 1,
+    clock: world.clock,
+    promises: world.promises,
+    rules: replicationRules,
+    observer: new Observer(world.trace),
+    lagMaxUs: () => LAG_MS * 1000,
+    brokerEpoch: () => 10,
     broker: (id) => {
       const brokerEpoch = brokerEpochs.get(id)
       if (brokerEpoch === undefined) return undefined
@@ -55,15 +54,15 @@ function start(settings: Readonly<Record<string, string>> = {}, changes: Partial
       return { brokerEpoch, rack, fenced: fenced.includes(id), inControlledShutdown: false } as BrokerImage
     },
     askForIsr: (change, done) => void asked.push({ change, done }),
-    ...{ changed: () => undefined, stepEnded: () => undefined, followingChanged: () => void followed++ },
-    ...{
-      topic: 'orders',
-      topicId: topicIdOf(1),
-      index: 0,
-      log: createLog(machine, settings),
-      highWatermark: 0,
-      assignment,
-    },
+    changed: () => undefined,
+    stepEnded: () => undefined,
+    followingChanged: () => void followed++,
+    topic: 'orders',
+    topicId: topicIdOf(1),
+    index: 0,
+    log: createLog(machine, settings),
+    highWatermark: 0,
+    assignment,
   })
 }
 
@@ -286,7 +285,10 @@ describe('a follower joins the ISR', () => {
     fetch(3, 2)
     expect(asked.map(({ change }) => change)).toEqual([
       {
-        ...{ topicId: topicIdOf(1), index: 0, leaderEpoch: 0, partitionEpoch: 0 },
+        topicId: topicIdOf(1),
+        index: 0,
+        leaderEpoch: 0,
+        partitionEpoch: 0,
         isr: [1, 2, 3].map((brokerId) => ({ brokerId, brokerEpoch: 10 * brokerId })),
       },
     ])

@@ -121,7 +121,12 @@ describe('the partitions of a broker', () => {
     commit(topicRecord('orders', first), partitionRecord(first, 0, [1]))
     const setting = (resourceName: string, value: string | null): MetadataRecord =>
       decoded({
-        ...{ type: 'ConfigRecord', version: 0, resourceType: 4, resourceName, name: 'log.retention.ms', value },
+        type: 'ConfigRecord',
+        version: 0,
+        resourceType: 4,
+        resourceName,
+        name: 'log.retention.ms',
+        value,
       })
     const retentionMs = (): number => partitions.get('orders', 0)!.log.config.retentionMs
     commit(setting('', '7'), setting('2', '9'))

@@ -42,7 +42,11 @@ async function partitionsWith(
   const { world } = machine
   const image = new MetadataImage()
   const partitions = new Partitions({
-    ...{ world, observer: new Observer(world.trace, onLine), rules: replicationRules, directory, image },
+    world,
+    observer: new Observer(world.trace, onLine),
+    rules: replicationRules,
+    directory,
+    image,
     ...alone(world),
     settings: new BrokerSettings({ 'log.retention.check.interval.ms': String(intervalMs) }),
   })

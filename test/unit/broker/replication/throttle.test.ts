@@ -27,13 +27,15 @@ describe('the copies of a partition', () => {
     ['1:1', false],
     ['', false],
   ])('are held back where %s is named and the rate is exceeded: %s', (named, expected) => {
-    const [one, partition] = [throttle(), partitionOf(named)]
+    const one = throttle()
+    const partition = partitionOf(named)
     one.copied(partition, 1_000_000)
     expect(one.holdsBack(partition)).toBe(expected)
   })
 
   it('go on once the rate of the last eleven seconds is low enough', () => {
-    const [one, partition] = [throttle(), partitionOf('*')]
+    const one = throttle()
+    const partition = partitionOf('*')
     one.copied(partition, 1101)
     expect(one.holdsBack(partition)).toBe(true)
     nowUs += 10_000_000
@@ -43,7 +45,8 @@ describe('the copies of a partition', () => {
   })
 
   it('of a slow stream are never held back', () => {
-    const [one, partition] = [throttle(), partitionOf('*')]
+    const one = throttle()
+    const partition = partitionOf('*')
     for (let second = 0; second < 100; second++) {
       one.copied(partition, 100)
       expect(one.holdsBack(partition)).toBe(false)

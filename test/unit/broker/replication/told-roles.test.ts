@@ -48,7 +48,11 @@ it('a broker tells of its part in a partition when it gets, leads, follows or lo
   expect(roles(ledBy(1))).toEqual([['leader', 3]])
   expect(roles(decoded({ type: 'RemoveTopicRecord', version: 0, topicId }))).toEqual([['none', 3]])
   expect(machine.events).toContainEqual({
-    ...{ type: 'ReplicaRoleChanged', partition: 'orders-0', topicId, role: 'leader' },
-    ...{ leaderEpoch: 0, highWatermark: 0 },
+    type: 'ReplicaRoleChanged',
+    partition: 'orders-0',
+    topicId,
+    role: 'leader',
+    leaderEpoch: 0,
+    highWatermark: 0,
   })
 })

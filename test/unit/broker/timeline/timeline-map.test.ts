@@ -98,7 +98,8 @@ describe('a timeline map', () => {
       fc.property(fc.array(change, { maxLength: 200, size: 'max' }), fc.nat(300), (changes, back) => {
         const recorded = new Recorded()
         const states: Map<string, number>[] = []
-        let [offset, committed] = [0, -1]
+        let offset = 0
+        let committed = -1
         let now = new Map<string, number>()
         for (const { key, value, step, commitBack } of changes) {
           for (let skipped = 0; skipped < step; skipped++) states[offset++] = new Map(now)

@@ -26,8 +26,17 @@ const context: StepContext = { rules, nowMs: 1000, level: 2, freshProducerId: 8 
 function state(status: TransactionState['status'], producerEpoch = 5): TransactionState {
   const isUnfinished = status === 'Ongoing' || status.startsWith('Prepare')
   return {
-    ...{ status, producerId: 7, producerEpoch, previousProducerId: -1, nextProducerId: -1, lastProducerEpoch: -1 },
-    ...{ timeoutMs: 100, partitions: isUnfinished ? partitions : new Map(), startMs: 1, updatedMs: 2, protocol: 0 },
+    status,
+    producerId: 7,
+    producerEpoch,
+    previousProducerId: -1,
+    nextProducerId: -1,
+    lastProducerEpoch: -1,
+    timeoutMs: 100,
+    partitions: isUnfinished ? partitions : new Map(),
+    startMs: 1,
+    updatedMs: 2,
+    protocol: 0,
   }
 }
 
@@ -50,7 +59,9 @@ const init = (from: TransactionState | undefined, producerEpoch?: number, level 
 }
 
 describe('EndTxn', () => {
-  const [fenced, invalid, busy] = ['PRODUCER_FENCED', 'INVALID_TXN_STATE', 'CONCURRENT_TRANSACTIONS']
+  const fenced = 'PRODUCER_FENCED'
+  const invalid = 'INVALID_TXN_STATE'
+  const busy = 'CONCURRENT_TRANSACTIONS'
 
   test.each([
     ['Empty', [fenced, 'NONE PrepareAbort 6', fenced, invalid]],

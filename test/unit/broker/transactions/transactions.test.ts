@@ -56,8 +56,14 @@ async function start(replicas = [1]): Promise<void> {
         sent.push({ ...body, to, respond })
       }
       transactions = new Transactions({
-        ...{ world: machine.world, observer, settings, image, partitions, rules: correctRules },
-        ...{ hasFellowVoters: false, askController: () => undefined },
+        world: machine.world,
+        observer,
+        settings,
+        image,
+        partitions,
+        rules: correctRules,
+        hasFellowVoters: false,
+        askController: () => undefined,
         producerIds: { next: (done) => done(undefined, 70) === undefined },
         channel: { request, close: () => undefined } as TransactionsOptions['channel'],
       })

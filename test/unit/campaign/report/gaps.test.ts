@@ -13,7 +13,8 @@ const stored: Plan = JSON.parse(
 
 test('the gaps of a real run are what its plan leaves out', async () => {
   const run = await realSimulator().run({
-    ...{ ...stored, mutant: null },
+    ...stored,
+    mutant: null,
     faults: [{ id: 1, trigger: { on: 'event', type: 'BatchAppended', nth: 1 }, strike: { kind: 'pause', forMs: 5 } }],
     settings: { ...stored.settings, 'num.partitions': '2', 'log.cleaner.backoff.ms': '15000' },
     topics: stored.topics.map((topic) => ({

@@ -22,8 +22,14 @@ export const longTimeline: readonly RunEntry[] = [
 
 export function shrunkFailure(changes: Partial<ShrunkFailure> = {}): ShrunkFailure {
   return {
-    ...{ seed: 17, violation: lostRecord, plan: { ...madeUpPlan(17, 'marker-left-behind'), operations: [] } },
-    ...{ timeline: shortTimeline, hash: '00112233aabbccdd', runs: 61, isMinimal: true, reproduced: 2 },
+    seed: 17,
+    violation: lostRecord,
+    plan: { ...madeUpPlan(17, 'marker-left-behind'), operations: [] },
+    timeline: shortTimeline,
+    hash: '00112233aabbccdd',
+    runs: 61,
+    isMinimal: true,
+    reproduced: 2,
     before: { faults: 34, operations: 50, steps: 200, settings: 9 },
     after: { faults: 1, operations: 1, steps: 1, settings: 0 },
     command: 'npx --no-install samsa replay reports/chaos/x/plan.json',
@@ -38,8 +44,15 @@ export function chaosReport(changes: Partial<ChaosReport> = {}): ChaosReport {
       node: 'v20.20.2',
       machine: 'Abacus <9000>, 2 cores, linux 6',
     },
-    ...{ mutant: null, from: 1, seeds: 20, twice: false, wasInterrupted: false },
-    ...{ events: 30_000, virtualUs: 90_000_000, wallMs: 200, hash: 'ffeeddccbbaa9988' },
+    mutant: null,
+    from: 1,
+    seeds: 20,
+    twice: false,
+    wasInterrupted: false,
+    events: 30_000,
+    virtualUs: 90_000_000,
+    wallMs: 200,
+    hash: 'ffeeddccbbaa9988',
     struck: new Map([
       ['pause', 2],
       ['power-loss', 12],
@@ -49,7 +62,9 @@ export function chaosReport(changes: Partial<ChaosReport> = {}): ChaosReport {
       { from: 1_024, to: 1_218, count: 12 },
       { from: 1_218, to: 1_449, count: 8 },
     ],
-    ...{ broken: [], differences: [], shrunk: undefined },
+    broken: [],
+    differences: [],
+    shrunk: undefined,
     ...changes,
   }
 }
@@ -57,12 +72,10 @@ export function chaosReport(changes: Partial<ChaosReport> = {}): ChaosReport {
 export function brokenReport(): ChaosReport {
   const shrunk = shrunkFailure()
   const broken = [17, 19].map((seed) => ({
-    ...{
-      seed,
-      mutant: 'marker-left-behind',
-      violation: lostRecord,
-      plan: seed === 17 ? shrunk.plan : madeUpPlan(seed),
-    },
+    seed,
+    mutant: 'marker-left-behind',
+    violation: lostRecord,
+    plan: seed === 17 ? shrunk.plan : madeUpPlan(seed),
   }))
   return chaosReport({ mutant: 'marker-left-behind', shrunk, broken })
 }

@@ -3,7 +3,12 @@ import { existsSync, readlinkSync } from 'node:fs'
 import { threadId } from 'node:worker_threads'
 
 const outcome = (seed) => ({
-  ...{ seed, hash: '0'.repeat(16), events: 1, virtualUs: 1, struck: new Map(), coverage: new Map() },
+  seed,
+  hash: '0'.repeat(16),
+  events: 1,
+  virtualUs: 1,
+  struck: new Map(),
+  coverage: new Map(),
 })
 
 export async function runSeeds({ from, count, mutant, pulse }) {

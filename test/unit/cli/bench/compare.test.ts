@@ -12,7 +12,8 @@ const folder = mkdtempSync(join(tmpdir(), 'samsa-compare-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 const read = (report: string): Required<ClusterBenchmark> => JSON.parse(readFileSync(`${report}/result.json`, 'utf8'))
-const [sample, released] = [read('reports/samples/benchmark'), read('test/released/benchmark')]
+const sample = read('reports/samples/benchmark')
+const released = read('test/released/benchmark')
 const LISTS = ['throughput', 'tail', 'latency', 'batching', 'codecs', 'replication', 'transactions'] as const
 
 function compared(after: object, before: object = sample, options = {}) {

@@ -75,7 +75,8 @@ test.for([
 })
 
 test('each file of a folder is one record, except for those that only accompany records', () => {
-  const [second, tenth] = [Buffer.of(0, 0, 0, 0, 1, 13, 10), Buffer.of(0xff, 0xfe, 10)]
+  const second = Buffer.of(0, 0, 0, 0, 1, 13, 10)
+  const tenth = Buffer.of(0xff, 0xfe, 10)
   const others = { '.DS_Store': 'x', '._2.bin': 'x', 'Thumbs.db': 'x', 'order.avsc': '{}', 'old/1.bin': 'x', empty: '' }
   expect(readPayload(folderOf('avro', { '10.bin': tenth, '2.bin': second, ...others }))).toMatchObject({
     values: [second, tenth],

@@ -26,7 +26,9 @@ async function shard(index: number, count = 3, campaign = whole): Promise<ShardR
   return { ...ran, index, count, campaign, wallMs: 100, wasInterrupted: false, shrunk: undefined }
 }
 
-const [first, second, third] = [await shard(1), await shard(2), await shard(3)]
+const first = await shard(1)
+const second = await shard(2)
+const third = await shard(3)
 const withTotals = (changes: Partial<ShardResult['totals']>) => ({
   ...second,
   totals: { ...second.totals, ...changes },

@@ -163,7 +163,8 @@ describe('KAFKA_OPTS', () => {
 
 describe('OAUTHBEARER', () => {
   const bearer = ['security.protocol=SASL_PLAINTEXT', 'sasl.mechanism=OAUTHBEARER']
-  const [url, location] = ['https://127.0.0.1/token', withSlashes(trustStore.location)]
+  const url = 'https://127.0.0.1/token'
+  const location = withSlashes(trustStore.location)
   const own = (...lines: readonly string[]) => lines.map((line) => `sasl.oauthbearer.${line}`)
   const jaas = (...options: readonly string[]) =>
     `sasl.jaas.config=${LOGIN_MODULES.OAUTHBEARER} required ${options.join(' ')};`

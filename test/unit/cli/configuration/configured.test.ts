@@ -23,7 +23,10 @@ describe('settings of a broker', () => {
     const variables = { KAFKA_NUM_PARTITIONS: '2', KAFKA_LOG_RETENTION_HOURS: '2', KAFKA_NODE_ID: '2' }
     const { set } = gathered({ config, env: true, nodeId: 3, set: { 'num.partitions': '3' } }, variables)
     expect(set).toEqual({
-      ...{ 'num.partitions': '3', 'log.retention.hours': '2', 'min.insync.replicas': '1', 'node.id': '3' },
+      'num.partitions': '3',
+      'log.retention.hours': '2',
+      'min.insync.replicas': '1',
+      'node.id': '3',
     })
   })
 
@@ -136,8 +139,10 @@ describe('problems of the settings', () => {
 
 describe('the variables of a broker under ZooKeeper', () => {
   const variables = {
-    ...{ KAFKA_BROKER_ID: '2', KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181' },
-    ...{ KAFKA_LISTENERS: 'PLAINTEXT://:9092', KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT' },
+    KAFKA_BROKER_ID: '2',
+    KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+    KAFKA_LISTENERS: 'PLAINTEXT://:9092',
+    KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'PLAINTEXT:PLAINTEXT',
   }
   const replicated = { ...variables, KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3' }
 
@@ -186,8 +191,12 @@ describe('the directory', () => {
 describe('variables of container images', () => {
   it('are settings by the rules of the images', () => {
     const variables = {
-      ...{ KAFKA_NUM_PARTITIONS: '3', KAFKA_CFG_MIN_INSYNC_REPLICAS: '1', KAFKA_MY___PLUGIN__KEY: '1' },
-      ...{ PATH: '/bin', KAFKA: 'x', kafka_num_partitions: '9' },
+      KAFKA_NUM_PARTITIONS: '3',
+      KAFKA_CFG_MIN_INSYNC_REPLICAS: '1',
+      KAFKA_MY___PLUGIN__KEY: '1',
+      PATH: '/bin',
+      KAFKA: 'x',
+      kafka_num_partitions: '9',
     }
     expect(gathered({ env: true }, variables).set).toEqual({ 'num.partitions': '3', 'min.insync.replicas': '1' })
   })
@@ -223,8 +232,13 @@ describe('variables of container images', () => {
 
   it('that are for the image are no settings', () => {
     const variables = {
-      ...{ KAFKA_HEAP_OPTS: '-Xmx1g', KAFKA_OPTS: '-Dx=y', KAFKA_LOG4J_ROOT_LOGLEVEL: 'WARN', KAFKA_JMX_PORT: '9101' },
-      ...{ KAFKA_PORT: 'tcp://10.0.0.1:9092', KAFKA_PORT_9092_TCP_ADDR: '10.0.0.1', KAFKA_SERVICE_HOST: '10.0.0.1' },
+      KAFKA_HEAP_OPTS: '-Xmx1g',
+      KAFKA_OPTS: '-Dx=y',
+      KAFKA_LOG4J_ROOT_LOGLEVEL: 'WARN',
+      KAFKA_JMX_PORT: '9101',
+      KAFKA_PORT: 'tcp://10.0.0.1:9092',
+      KAFKA_PORT_9092_TCP_ADDR: '10.0.0.1',
+      KAFKA_SERVICE_HOST: '10.0.0.1',
       CLUSTER_ID: 'MkU3OEVBNTcwNTJENDM2Qg',
     }
     expect(gathered({ env: true }, variables)).toMatchObject({ clusterId: 'MkU3OEVBNTcwNTJENDM2Qg', set: {} })

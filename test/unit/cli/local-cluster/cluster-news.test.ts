@@ -3,7 +3,10 @@ import { brokerNews, partitionNews } from '../../../../src/cli/local-cluster/clu
 import type { ClusterView, ShownBroker } from '../../../../src/cli/local-cluster/cluster-view.ts'
 
 const broker = (id: number, state: ShownBroker['state'], failure?: string): ShownBroker => ({
-  ...{ id, endpoint: `127.0.0.1:${9091 + id}`, state, failure },
+  id,
+  endpoint: `127.0.0.1:${9091 + id}`,
+  state,
+  failure,
 })
 
 /** One partition on both brokers. */
@@ -13,7 +16,9 @@ const view = (second: ShownBroker, controller: number | undefined, leader: numbe
     controller,
     partitions: [
       {
-        ...{ topic: 'orders', partition: 0, leader },
+        topic: 'orders',
+        partition: 0,
+        leader,
         replicas: [1, 2].map((id) => ({ broker: id, isInSync: inSync.includes(id), behind: 0 })),
       },
     ],
@@ -35,7 +40,8 @@ it('what changes in a cluster is reported once, by broker', () => {
 })
 
 it('partitions that nobody leads are counted', () => {
-  const [led, leaderless] = [view(broker(2, 'running'), 1, 1, [1]), view(broker(2, 'running'), 1, -1, [1])]
+  const led = view(broker(2, 'running'), 1, 1, [1])
+  const leaderless = view(broker(2, 'running'), 1, -1, [1])
   expect(partitionNews(led, leaderless)).toContain('1 partition without a leader')
   expect(partitionNews(leaderless, led)).toContain('every partition has a leader')
 })

@@ -6,20 +6,22 @@ const broker = (id: number) =>
   ({ id, endpoint: `127.0.0.1:${9091 + id}`, state: 'running', failure: undefined }) as const
 
 const partition = (topic: string, number: number, outOfSync?: number): PartitionPicture => ({
-  ...{ topic, partition: number, leader: 1 },
+  topic,
+  partition: number,
+  leader: 1,
   replicas: [1, 2, 3].map((id) => ({
-    ...{ broker: id, isInSync: id !== outOfSync, behind: id === outOfSync ? 1234 : 0 },
+    broker: id,
+    isInSync: id !== outOfSync,
+    behind: id === outOfSync ? 1234 : 0,
   })),
 })
 
 const shown = (partitions: readonly PartitionPicture[], more: Partial<Shown> = {}): Shown => ({
-  ...{
-    brokers: [1, 2, 3].map(broker),
-    picture: { controller: 2, partitions },
-    chosen: 1,
-    happened: [],
-    isEnding: false,
-  },
+  brokers: [1, 2, 3].map(broker),
+  picture: { controller: 2, partitions },
+  chosen: 1,
+  happened: [],
+  isEnding: false,
   ...more,
 })
 

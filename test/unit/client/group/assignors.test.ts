@@ -7,7 +7,12 @@ const keyOf = ({ topic, partition }: TopicPartition) => `${topic}-${partition}`
 const keysOf = (assigned: Assignments) =>
   Object.fromEntries([...assigned].map(([member, partitions]) => [member, partitions.map(keyOf)]))
 const member = (memberId: string, topics: readonly string[], more: Partial<Subscriber> = {}): Subscriber => ({
-  ...{ memberId, topics, instanceId: null, owned: [], generation: -1, ...more },
+  memberId,
+  topics,
+  instanceId: null,
+  owned: [],
+  generation: -1,
+  ...more,
 })
 const owning = (...keys: readonly string[]) =>
   keys.map((key) => ({ topic: key.slice(0, -2), partition: Number(key.at(-1)) }))

@@ -33,7 +33,8 @@ describe('a member of a group', () => {
   })
 
   test('gives everything up before others join, and shares it with them', async () => {
-    const [first, second] = [group.join(), group.join()]
+    const first = group.join()
+    const second = group.join()
     await group.pollUntil(() => isShared(first), first)
     await group.pollUntil(() => isShared(first, second), first, second)
     expect(first.told.slice(0, 2)).toEqual(['assigned 0 1 2 3', 'revoking 0 1 2 3'])
@@ -63,7 +64,8 @@ describe('a member of a group', () => {
 
   test('that shares cooperatively gives up only what moves, and reads the rest on', async () => {
     const cooperative = { assignors: ['cooperative-sticky'] } as const
-    const [first, second] = [group.join(cooperative), group.join(cooperative)]
+    const first = group.join(cooperative)
+    const second = group.join(cooperative)
     await group.pollUntil(() => first.read.length === 20, first)
     await group.pollUntil(() => isShared(first, second), first, second)
     const moved = second.partitions.join(' ')
@@ -76,7 +78,8 @@ describe('a member of a group', () => {
 
   test('stays in its group though a commit of the last generation is refused while it joins the next', async () => {
     const cooperative = { assignors: ['cooperative-sticky'] } as const
-    const [first, second] = [group.join(cooperative), group.join(cooperative)]
+    const first = group.join(cooperative)
+    const second = group.join(cooperative)
     await group.pollUntil(() => first.read.length === 20, first)
     const refused: string[] = []
     const commitOn = async (): Promise<void> => {
@@ -102,7 +105,8 @@ describe('a member of a group', () => {
   })
 
   test('with a name of its own has the same partitions when it comes back in time', async () => {
-    const [first, second] = [group.join({ groupInstanceId: 'a' }), group.join({ groupInstanceId: 'b' })]
+    const first = group.join({ groupInstanceId: 'a' })
+    const second = group.join({ groupInstanceId: 'b' })
     await group.pollUntil(() => isShared(first, second), first, second)
     const { partitions } = second
     second.consumer.close()
@@ -126,7 +130,8 @@ describe('a member of a group', () => {
     await group.pollUntil(() => isShared(only), only)
     await group.cluster.ask(1, apis.createPartitions, {
       topics: [{ name: 'events', count: 6, assignments: null }],
-      ...{ timeoutMs: 1000, validateOnly: false },
+      timeoutMs: 1000,
+      validateOnly: false,
     })
     // It asks for metadata every five minutes.
     for (let polls = 0; polls < 20; polls++) await group.cluster.run(only.poll(30_000))

@@ -13,7 +13,8 @@ test.each([
   { heartbeatIntervalMs: 200, assignors: ['cooperative-sticky'] },
 ] as const)('a member that polls while it leaves does not join again: %j', async (options) => {
   const group = await GroupOnCluster.start(settings, options)
-  const [stays, leaves] = [group.join(), group.join()]
+  const stays = group.join()
+  const leaves = group.join()
   await group.pollUntil(() => isShared(stays, leaves) && stays.read.length + leaves.read.length >= 20, stays, leaves)
 
   await group.cluster.run(Promise.all([leaves.consumer.leave(), leaves.poll().then(() => leaves.poll())]))
@@ -23,7 +24,8 @@ test.each([
 
 test('a member that leaves while its JoinGroup waits does not join again', async () => {
   const group = await GroupOnCluster.start(settings, { heartbeatIntervalMs: 200 })
-  const [stays, leaves] = [group.join(), group.join()]
+  const stays = group.join()
+  const leaves = group.join()
   await group.pollUntil(() => isShared(stays), stays)
   await group.cluster.run(leaves.poll())
   const { generation } = stays.consumer

@@ -17,7 +17,11 @@ test('what a member says and is given comes back, topic by topic', () => {
   const sorted = [partitions[0], partitions[2], partitions[1]]
   expect(partitionsIn(assignmentOf(partitions))).toEqual(sorted)
   expect(subscriberOf({ ...member, metadata: subscriptionOf(['a', 'b'], partitions, 7) })).toEqual({
-    ...{ memberId: 'm', instanceId: null, topics: ['a', 'b'], owned: sorted, generation: 7 },
+    memberId: 'm',
+    instanceId: null,
+    topics: ['a', 'b'],
+    owned: sorted,
+    generation: 7,
   })
 })
 

@@ -33,7 +33,8 @@ describe('a member of a group whose coordinator assigns', () => {
   })
 
   test('gives up only what moves, and may commit it before', async () => {
-    const [first, second] = [group.join(), group.join()]
+    const first = group.join()
+    const second = group.join()
     await group.pollUntil(() => first.read.length === 20, first)
     await group.pollUntil(() => first.told.length === 2, first, second)
     expect(first.told[1]).toMatch(/^revoking \d \d$/)
@@ -46,7 +47,8 @@ describe('a member of a group whose coordinator assigns', () => {
   })
 
   test('gives up at once what it was to have and has never begun with', async () => {
-    const [first, second] = [group.join(), group.join()]
+    const first = group.join()
+    const second = group.join()
     await group.pollUntil(() => isShared(first, second), first, second)
     await group.cluster.run(second.consumer.leave())
     // It hears that everything is its own, and does not poll.
@@ -59,7 +61,8 @@ describe('a member of a group whose coordinator assigns', () => {
   })
 
   test('takes nothing that has moved on before it was notified of it', async () => {
-    const [first, second] = [group.join(), group.join()]
+    const first = group.join()
+    const second = group.join()
     await group.cluster.run(first.poll(0))
     await group.cluster.pass(100)
     await group.cluster.run(second.poll())
@@ -69,7 +72,8 @@ describe('a member of a group whose coordinator assigns', () => {
   })
 
   test('gets what another has left at once', async () => {
-    const [first, second] = [group.join(), group.join()]
+    const first = group.join()
+    const second = group.join()
     await group.pollUntil(() => isShared(first, second), first, second)
     await group.cluster.run(second.consumer.leave())
     await group.pollUntil(() => isShared(first), first)
@@ -110,7 +114,8 @@ describe('a member of a group whose coordinator assigns', () => {
   })
 
   test('with a name of its own has the same partitions when it comes back in time', async () => {
-    const [first, second] = [group.join({ groupInstanceId: 'a' }), group.join({ groupInstanceId: 'b' })]
+    const first = group.join({ groupInstanceId: 'a' })
+    const second = group.join({ groupInstanceId: 'b' })
     await group.pollUntil(() => isShared(first, second), first, second)
     const { partitions } = second
     await group.cluster.run(second.consumer.leave())
@@ -136,7 +141,8 @@ describe('a member of a group whose coordinator assigns', () => {
     await group.pollUntil(() => isShared(only), only)
     await group.cluster.ask(1, apis.createPartitions, {
       topics: [{ name: 'events', count: 6, assignments: null }],
-      ...{ timeoutMs: 1000, validateOnly: false },
+      timeoutMs: 1000,
+      validateOnly: false,
     })
     await group.pollUntil(() => only.partitions.length === 6, only)
   })

@@ -14,8 +14,10 @@ test('a new member uses its id at once, however long it waits after failures', a
     const script = cluster.respond('JoinGroup', { error: 'UNKNOWN_MEMBER_ID', times: 1 })
     const client = cluster.client({ retryBackoffMs: 1500, retryBackoffMaxMs: 1500 })
     const member = client.groupConsumer({
-      ...{ ...group, groupId: 'billing' },
-      ...{ sessionTimeoutMs: 500, heartbeatIntervalMs: 100 },
+      ...group,
+      groupId: 'billing',
+      sessionTimeoutMs: 500,
+      heartbeatIntervalMs: 100,
     })
     const polled = await member.poll(8000)
     expect(script.answered).toBe(1)

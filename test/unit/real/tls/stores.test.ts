@@ -17,7 +17,8 @@ function file(name: string, content: string | Buffer): string {
   return join(folder, name)
 }
 
-const [ours, theirs] = [new CertificateAuthority('ours'), new CertificateAuthority('theirs')]
+const ours = new CertificateAuthority('ours')
+const theirs = new CertificateAuthority('theirs')
 const trustedAt = (location: string) => loadTrusted({ trustStore: { location } })!.map(({ subject }) => subject)
 
 it('a directory is trusted with its certificate files, or only with its hashed ones if it has any', () => {
@@ -40,7 +41,8 @@ it('of several keys, the first valid one is used, and a client prefers an issuer
     ours.issue({ commonName: 'bob' }),
   ]
   const location = file('keys.pem', identities.map(({ key, cert }) => key + cert).join(''))
-  const [entries, trusted] = [loadKeys({ keyStore: { location } }), loadTrusted({ ca: ours.certificate })!]
+  const entries = loadKeys({ keyStore: { location } })
+  const trusted = loadTrusted({ ca: ours.certificate })!
   expect(bestEntry(entries, 'server', trusted)?.chain[0].subject).toBe('CN=foreign')
   expect(bestEntry(entries, 'client', trusted)?.chain[0].subject).toBe('CN=alice')
 })

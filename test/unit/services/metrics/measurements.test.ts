@@ -61,7 +61,8 @@ it('the leader of the quorum reports appends and commits, and a follower fetches
   const cluster = await start(3)
   const { leaderId } = cluster.broker(1).monitored!.quorum.leader
   const followerId = (leaderId % 3) + 1
-  const [leader, follower] = [await read(cluster, leaderId), await read(cluster, followerId)]
+  const leader = await read(cluster, leaderId)
+  const follower = await read(cluster, followerId)
   const lag = 'kafka_controller_kafkacontroller_lastappliedrecordlagms'
   // The record that opens the epoch is not a metadata record.
   expect(leader[`${RAFT}_append_records_rate`]).toBeCloseTo((leader[`${RAFT}_log_end_offset`]! - 1) / 60)

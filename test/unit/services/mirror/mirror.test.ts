@@ -40,7 +40,8 @@ async function clusters(targetBrokers = 1): Promise<[Cluster, Cluster]> {
 async function start(from: Cluster, to: Cluster, given: Partial<MirrorSettings> = {}) {
   const world = createRealWorld({ directory: 'memory', onHalt: () => undefined })
   const options = { allowAutoCreateTopics: false }
-  const [source, target] = [from.client(options), to.client(options)]
+  const source = from.client(options)
+  const target = to.client(options)
   const quick = { refreshIntervalMs: 100, checkpointIntervalMs: 50, heartbeatIntervalMs: 0, syncGroups: true }
   const lines: string[] = []
   const settings = { ...mirrorDefaults, ...quick, ...given }
@@ -70,7 +71,8 @@ test('keys, tombstones, headers and timestamps arrive as they are', async () => 
 
 test('new partitions and changed settings follow, but not the settings of brokers, and the own settings of the copy stay', async () => {
   const [a, b] = await clusters()
-  const [source, target] = [a.client(), b.client()]
+  const source = a.client()
+  const target = b.client()
   const own = async () => (await resultOf(target.describeTopicConfigs(['source.orders'])))[0]!.own.toSorted()
   await source.setTopicConfigs('orders', { 'retention.ms': '-1', 'min.insync.replicas': '1', 'flush.ms': '9' })
   await put(a, 'a')

@@ -21,7 +21,8 @@ test('with gaps in either log a translation skips nothing in either direction, a
       fc.nat(10),
       (gaps, lagMax) => {
         const map = new OffsetMap(lagMax)
-        let [up, down] = [-1, -1]
+        let up = -1
+        let down = -1
         const records = gaps.map(([inSource, inTarget]) => {
           up += 1 + inSource
           down += 1 + inTarget

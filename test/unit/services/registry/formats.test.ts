@@ -59,7 +59,8 @@ test.each([
 test('a schema cannot reference itself, and a cycle of references in the topic does no harm', () => {
   const registry = new InMemoryRegistry()
   const referring = (subject: string) => ({
-    ...{ schemaType: 'JSON', schema: JSON.stringify({ items: { $ref: subject } }) },
+    schemaType: 'JSON',
+    schema: JSON.stringify({ items: { $ref: subject } }),
     references: [{ name: subject, subject, version: 1 }],
   })
   expect(registry.refused('POST /subjects/a/versions', referring('a'))).toMatch(/^42201 .*version 1 of a/)

@@ -75,7 +75,8 @@ export class InMemoryRegistry {
 /** A record of that name with these fields, each an int, and those with a default after them. */
 export function order(fields: readonly string[], withDefault: readonly string[] = []): object {
   return {
-    ...{ type: 'record', name: 'Order' },
+    type: 'record',
+    name: 'Order',
     fields: [
       ...fields.map((name) => ({ name, type: 'int' })),
       ...withDefault.map((name) => ({ name, type: 'int', default: 0 })),

@@ -13,7 +13,9 @@ const closed = (properties: object, ...required: string[]) => ({
   required,
   additionalProperties: false,
 })
-const [string, integer, number] = [{ type: 'string' }, { type: 'integer' }, { type: 'number' }]
+const string = { type: 'string' }
+const integer = { type: 'integer' }
+const number = { type: 'number' }
 const tree = (value: object) => closed({ value, children: { type: 'array', items: { $ref: '#' } } })
 const events = (count: number) => ({
   oneOf: Array.from({ length: count }, (_, index) => ({

@@ -23,7 +23,10 @@ test('the registry takes over a topic of Confluent’s', () => {
   expect(registry.ok('GET /config')).toEqual({ compatibilityLevel: 'FULL' })
   expect(registry.ok('GET /mode/orders')).toEqual({ mode: 'READONLY' })
   expect(registry.ok('GET /subjects/orders/versions/1')).toEqual({
-    ...{ subject: 'orders', version: 1, id: 7, schema: '"string"' },
+    subject: 'orders',
+    version: 1,
+    id: 7,
+    schema: '"string"',
   })
   expect(registry.ok('GET /schemas/ids/8')).toEqual({ schema: '{}', schemaType: 'JSON' })
   expect(registry.register('others', 'int')).toEqual({ id: 9 })

@@ -86,7 +86,8 @@ function runOut(machines: SimulatedMachines): SimulatedMachines {
 describe('a simulation', () => {
   test('is the same, event by event, for the same seed, faults and all', () => {
     for (const seed of [0, 1, 2 ** 32, Number.MAX_SAFE_INTEGER]) {
-      const [one, other] = [runOut(build({ seed })), runOut(build({ seed }))]
+      const one = runOut(build({ seed }))
+      const other = runOut(build({ seed }))
       expect(one.loop.events).toBeGreaterThan(1000)
       expect(firstDifference(one.hash.chain(), other.hash.chain())).toBeUndefined()
       for (const id of NODES) expect(one.node(id).disk.peek('heard')).toEqual(other.node(id).disk.peek('heard'))
@@ -100,7 +101,8 @@ describe('a simulation', () => {
 
   test('shares nothing with another one that runs between its events', () => {
     const alone = runOut(build({ seed: 5 })).hash.digest
-    const [one, other] = [build({ seed: 5 }), build({ seed: 6 })]
+    const one = build({ seed: 5 })
+    const other = build({ seed: 6 })
     while (one.loop.nowUs < END_US && one.loop.step()) other.loop.step()
     expect(one.hash.digest).toBe(alone)
   })

@@ -27,8 +27,13 @@ function newTap() {
 }
 
 const flow = (byOpener: boolean, connection = 1): Flow => ({
-  ...{ from: byOpener ? 10 : 1, to: byOpener ? 1 : 10, connection, byOpener },
-  ...{ port: 9092, sentBytes: 0, deliveredBytes: 0 },
+  from: byOpener ? 10 : 1,
+  to: byOpener ? 1 : 10,
+  connection,
+  byOpener,
+  port: 9092,
+  sentBytes: 0,
+  deliveredBytes: 0,
 })
 const toBroker = flow(true)
 const toClient = flow(false)
@@ -84,7 +89,8 @@ describe('the tap on the wire', () => {
 
   test('keeps connections apart', () => {
     const { tap, told } = newTap()
-    const [first, second] = [metadataRequest(1), produceRequest(1, 1)]
+    const first = metadataRequest(1)
+    const second = produceRequest(1, 1)
     tap.onSend(flow(true, 1), [first.subarray(0, 9)])
     tap.onSend(flow(true, 2), [second])
     tap.onSend(flow(true, 1), [first.subarray(9)])

@@ -49,13 +49,21 @@ function newEngine(faults: readonly Fault[], profile: PlanProfile = 'default', u
   }
   const victims = new Map([victim, second].map((each): [number, Victim] => [each.node, each]))
   const engine = new FaultEngine({
-    ...{ plan, reliesOnRecords: true, machines, victims, leader: () => 1 },
+    plan,
+    reliesOnRecords: true,
+    machines,
+    victims,
+    leader: () => 1,
     mayLose: (_nodes, cause) => !untouchable.includes(cause),
     onStruck: ({ id }, isDeclined) => struck.push(`${isDeclined ? 'declined ' : ''}${id} at ${loop.nowUs / 1000}`),
   })
   loop.afterEvent = () => engine.afterEvent()
   return {
-    ...{ engine, machines, node, asked, struck },
+    engine,
+    machines,
+    node,
+    asked,
+    struck,
     /** Does something at a time. */
     at: (ms: number, act: () => void) => loop.scheduleAt(ms * 1000, EventKind.harness, nobody, act),
     /** Until nothing is left to happen. */

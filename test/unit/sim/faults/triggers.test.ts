@@ -9,7 +9,11 @@ const fault = (id: number, trigger: Trigger): Fault => ({ id, trigger, strike: {
 const rolled = (partition: string): BrokerEvent => ({ type: 'SegmentRolled', partition, baseOffset: 7 })
 const started = (api: number): BrokerEvent => ({ type: 'RequestStarted', api, clientId: null, correlationId: 1 })
 const operation = (kind: DiskOperationKind, path: string): DiskOperation => ({
-  ...{ node: 1, kind, path, bytes: 0, ordinal: 1 },
+  node: 1,
+  kind,
+  path,
+  bytes: 0,
+  ordinal: 1,
 })
 
 /** The ids of the faults that each occurrence sets off. */

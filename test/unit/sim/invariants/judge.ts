@@ -44,7 +44,9 @@ export function batch(of: BatchOfTest): Uint8Array {
   const producerFields = producer < 0 ? {} : { producerId: producer, producerEpoch, baseSequence: sequence }
   return encodeBatch(
     {
-      ...{ baseOffset: at, leaderEpoch: of.leaderEpoch ?? 0, ...producerFields },
+      baseOffset: at,
+      leaderEpoch: of.leaderEpoch ?? 0,
+      ...producerFields,
       records: values.map((bytes) => ({ timestamp, key: null, value: bytes })),
     },
     crc32c,

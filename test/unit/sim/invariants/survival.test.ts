@@ -141,7 +141,12 @@ describe('S1: a log that is loaded again', () => {
   test('may be gone when its topic was deleted, or is another broker’s now', () => {
     const role = (judge: Judge, event: { readonly role: 'leader' | 'none'; readonly topicId?: Uuid }) =>
       judge.event({
-        ...{ type: 'ReplicaRoleChanged', partition: orders, topicId: uuid, leaderEpoch: 0, highWatermark: 0, ...event },
+        type: 'ReplicaRoleChanged',
+        partition: orders,
+        topicId: uuid,
+        leaderEpoch: 0,
+        highWatermark: 0,
+        ...event,
       })
     const judge = new Judge()
     role(judge, { role: 'leader' })
@@ -209,7 +214,10 @@ describe('S1: an acknowledgement', () => {
 
 describe('S1: what was answered of the metadata', () => {
   const producerIds = (nextProducerId: number): MetadataRecordInput => ({
-    ...{ type: 'ProducerIdsRecord', version: 0, brokerId: 1, nextProducerId },
+    type: 'ProducerIdsRecord',
+    version: 0,
+    brokerId: 1,
+    nextProducerId,
   })
 
   /** A broker that has committed this record. */

@@ -10,7 +10,8 @@ import type { Fact } from '../../../../src/sim/model/facts.ts'
 const CLIENT = 10
 /** Nodes 1 and 2 are controllers, node 2 is a broker too; nodes 2 to 4 are brokers. */
 function noting() {
-  const [bus, model] = [new FactBus(), { voters: [1, 2], nowUs: 0 }]
+  const bus = new FactBus()
+  const model = { voters: [1, 2], nowUs: 0 }
   const emit = (fact: object, nowUs = 0): void => {
     model.nowUs = nowUs
     bus.emit(fact as Fact)

@@ -105,7 +105,8 @@ describe('the model of a replica', () => {
   test('does not count a young batch that the cleaner has removed against retention', () => {
     const judge = new Judge()
     judge.retention = { retentionMs: 1000, retentionBytes: -1 }
-    const [young, old] = [batch({ at: 0, timestamp: judge.nowMs }), batch({ at: 1, timestamp: 0 })]
+    const young = batch({ at: 0, timestamp: judge.nowMs })
+    const old = batch({ at: 1, timestamp: 0 })
     for (const one of [young, old]) judge.append(one)
     expect(judge.model.deletionReasons.of(judge.replica(), 2)).toBeUndefined()
     judge.files.set(logName(orders, 0), old.slice())

@@ -46,7 +46,8 @@ test.each([
   ],
 ])('a processor writes: %s', (writes, violations) => {
   const cluster = new ObservedCluster({ invariants: [checkpointsFollowOutput] })
-  const [output, changelog] = ['stream-output-0', 'processors-stream-input-changelog-0']
+  const output = 'stream-output-0'
+  const changelog = 'processors-stream-input-changelog-0'
   for (const partition of [output, changelog]) lead(cluster, partition)
   const headers = [{ key: 'samsa.source', value: utf8('stream-input:0:4:0') }]
   const records = [{ timestamp: 1, key: utf8('["checkpoint",0,5]'), value: utf8('[]'), headers }]

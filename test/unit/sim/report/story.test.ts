@@ -36,7 +36,10 @@ describe('the story of a failure', () => {
     )
     const vote = entry(30, 'node-3', 'leads the quorum in epoch 7')
     const violation: Violation = {
-      ...{ kind: 'liveness', invariant: 'L3 the quorum has a leader and keeps it', atUs: 99, event: 99 },
+      kind: 'liveness',
+      invariant: 'L3 the quorum has a leader and keeps it',
+      atUs: 99,
+      event: 99,
       message: 'node 3 leads in epoch 7, and nobody follows it',
     }
     const timeline = [...restarts.slice(0, 10), vote, ...restarts.slice(10)]
@@ -47,7 +50,11 @@ describe('the story of a failure', () => {
 
   test('prefers the decision about the offset of the violation to later ones, and to those about other partitions', () => {
     const move = (event: number, partition: string, from: number): RunEntry => ({
-      ...{ atUs: event, event, who: 'node-1', type: 'HighWatermarkMoved', partition },
+      atUs: event,
+      event,
+      who: 'node-1',
+      type: 'HighWatermarkMoved',
+      partition,
       kind: 'decision',
       what: `moves the high watermark of ${partition} from ${from}`,
       offsets: [from, from + 1],
@@ -60,7 +67,11 @@ describe('the story of a failure', () => {
 
   test('shows the logins of the client that the violation names, and the response that it is about', () => {
     const login = (event: number, client: string): RunEntry => ({
-      ...{ atUs: event, event, who: 'node-1', type: 'LoginEnded', client },
+      atUs: event,
+      event,
+      who: 'node-1',
+      type: 'LoginEnded',
+      client,
       kind: 'decision',
       what: `accepts the login of ${client}`,
     })

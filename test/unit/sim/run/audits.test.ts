@@ -27,8 +27,15 @@ const lacking = (name: string) =>
 const topicRead = allPermissions.filter((name) => name === 'Topic:Read')
 const steps = [allPermissions, allPermissions, lacking('Topic:Create'), lacking('Topic:Delete'), topicRead].map(
   (permissions, id): AuditStep => ({
-    ...{ id, atMs: 500, broker: 2, kind: 'audit', tenant: 'tenant-1', variant: id },
-    ...{ permissionType: id === 1 ? 'Allow' : 'Deny', permissions, resources },
+    id,
+    atMs: 500,
+    broker: 2,
+    kind: 'audit',
+    tenant: 'tenant-1',
+    variant: id,
+    permissionType: id === 1 ? 'Allow' : 'Deny',
+    permissions,
+    resources,
   }),
 )
 const security = { clients: 'PLAIN', brokers: 'PLAIN', controllers: 'PLAIN', withoutAcls: 'deny', steps } as const

@@ -5,11 +5,24 @@ import { simulate } from '../../../../src/sim/run/simulate.ts'
 import type { PlannedOperation } from '../../../../src/workloads/workload.ts'
 
 const create = (id: number, atMs: number): PlannedOperation => ({
-  ...{ id, atMs, actor: `admin-${id % 2}`, kind: 'create-topic', topic: `topic-${id}`, partition: 0, count: 1 },
+  id,
+  atMs,
+  actor: `admin-${id % 2}`,
+  kind: 'create-topic',
+  topic: `topic-${id}`,
+  partition: 0,
+  count: 1,
 })
 
 const quiet: Plan = {
-  ...{ version: 2, profile: 'default', seed: 1, mutant: null, settings: {}, network: {}, disk: {}, clock: {} },
+  version: 2,
+  profile: 'default',
+  seed: 1,
+  mutant: null,
+  settings: {},
+  network: {},
+  disk: {},
+  clock: {},
   nodes: [
     { id: 1, roles: ['controller'] },
     { id: 2, roles: ['controller'], clock: { skewMs: 5000 } },
@@ -51,7 +64,8 @@ describe('a cluster of three controllers', () => {
     const faults: readonly Fault[] = [
       { id: 1, trigger: atMs(500), strike: { kind: 'process-kill', downMs: 50 }, node: 'leader' },
     ]
-    const [once, again] = [await run({ faults }), await run({ faults }, true)]
+    const once = await run({ faults })
+    const again = await run({ faults }, true)
     expect([again.hash, again.events]).toEqual([once.hash, once.events])
     const lines = again.timeline.map(({ who, what }) => `${who}: ${what}`)
     expect(lines).toContainEqual(expect.stringMatching(/^fault: node-\d is killed$/))
@@ -72,7 +86,10 @@ describe('a cluster of three controllers', () => {
     const result = await run({ faults })
     expect(result.violations).toEqual([])
     expect(Object.fromEntries(result.struck)).toEqual({
-      ...{ deaf: 1, 'power-outage': 1, 'network-split': 1, 'held-messages': 1 },
+      deaf: 1,
+      'power-outage': 1,
+      'network-split': 1,
+      'held-messages': 1,
     })
     expect(created(result)).toBe(4)
   })
@@ -158,7 +175,9 @@ describe('a cluster of three controllers', () => {
     })
     expect(result.violations).toEqual([])
     expect(Object.fromEntries(result.struck)).toEqual({
-      ...{ 'declined left down': 1, 'left deaf': 1, 'declined left cut-off': 1 },
+      'declined left down': 1,
+      'left deaf': 1,
+      'declined left cut-off': 1,
     })
   })
 })

@@ -15,7 +15,13 @@ import { simulate } from '../../../../src/sim/run/simulate.ts'
 import { generateClusterPlan } from '../../../../src/sim/swarm/cluster-plan.ts'
 
 const plan: Plan = {
-  ...{ version: 2, profile: 'default', seed: 1, mutant: null, network: {}, disk: {}, clock: {} },
+  version: 2,
+  profile: 'default',
+  seed: 1,
+  mutant: null,
+  network: {},
+  disk: {},
+  clock: {},
   settings: { 'metadata.log.max.record.bytes.between.snapshots': '300', 'internal.metadata.log.segment.bytes': '200' },
   nodes: [
     { id: 1, roles: ['controller'] },
@@ -24,13 +30,22 @@ const plan: Plan = {
   workload: 'topic-administration',
   topics: [],
   operations: [10, 100, 200, 5000].map((atMs, id) => ({
-    ...{ id, atMs, actor: 'admin', kind: 'create-topic', topic: `topic-${id}`, partition: 0, count: 1 },
+    id,
+    atMs,
+    actor: 'admin',
+    kind: 'create-topic',
+    topic: `topic-${id}`,
+    partition: 0,
+    count: 1,
   })),
   faults: [],
 }
 
 const at = (id: number, atMs: number, strike: Fault['strike']): Fault => ({
-  ...{ id, trigger: { on: 'time', atMs }, node: 1, strike },
+  id,
+  trigger: { on: 'time', atMs },
+  node: 1,
+  strike,
 })
 
 test.each([

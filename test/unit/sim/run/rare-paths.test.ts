@@ -24,7 +24,11 @@ test.each([{ readAheadBytes: 3 }, { readAhead: 100 }])('the sizes %j are refused
 
 test('an unreliable network exposes a bug in the retries of a client without any fault', async () => {
   const calls = [1, 2, 3].map((variant) => ({
-    ...{ ...send, actor: 'client-inspector', kind: 'request', topic: '', count: 1 },
+    ...send,
+    actor: 'client-inspector',
+    kind: 'request',
+    topic: '',
+    count: 1,
     request: { api: 'scratch-records-unreliable', variant },
   }))
   const unreliable = faultlessPlan(calls, { topics, finalRestarts: [] })

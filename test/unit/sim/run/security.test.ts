@@ -22,12 +22,23 @@ import { immediateHost } from '../../../support/worlds/immediate-host.ts'
 const security = invariantsByArea['Security']!
 const login = { user: 'alice', mechanism: 'SCRAM-SHA-256', password: 'first' } as const
 const visit = (requests: readonly string[], more: Partial<Visit> = {}): Visit => ({
-  ...{ kind: 'visit', tenant: 'tenant-1', login, resource: 'private-a', pauseMs: 0, requests },
+  kind: 'visit',
+  tenant: 'tenant-1',
+  login,
+  resource: 'private-a',
+  pauseMs: 0,
+  requests,
   ...more,
 })
 const acl = (more: Partial<PlannedAcl>): PlannedAcl => ({
-  ...{ resourceType: 'Topic', resourceName: 'private-', patternType: 'Prefixed', principal: 'User:alice', host: '*' },
-  ...{ operation: 'Read', permissionType: 'Allow', ...more },
+  resourceType: 'Topic',
+  resourceName: 'private-',
+  patternType: 'Prefixed',
+  principal: 'User:alice',
+  host: '*',
+  operation: 'Read',
+  permissionType: 'Allow',
+  ...more,
 })
 const create = (more: Partial<PlannedAcl>): Change => ({ kind: 'create-acl', acl: acl(more) })
 const orders = { resourceName: 'orders', patternType: 'Literal' }
@@ -57,7 +68,11 @@ const timed: readonly (readonly [number, Change | Visit])[] = [
 ]
 
 const secured: PlannedSecurity = {
-  ...{ clients: 'SCRAM-SHA-512', brokers: 'OAUTHBEARER', controllers: 'PLAIN', sessionMs: 1500, withoutAcls: 'allow' },
+  clients: 'SCRAM-SHA-512',
+  brokers: 'OAUTHBEARER',
+  controllers: 'PLAIN',
+  sessionMs: 1500,
+  withoutAcls: 'allow',
   steps: timed.map(([atMs, step], id) => ({ id, atMs, broker: 2, ...step })),
 }
 const send = { atMs: 700, actor: 'writer', kind: 'send-all', topic: 'orders', partition: 0, count: 12 }
@@ -98,7 +113,8 @@ beforeAll(async () => {
   const invariants = [
     deceived('S40 logins are verified', 'LoginEnded', (fact) => ({ ...fact, verdicts: [false] })),
     deceived('S43 security changes take effect', 'Served', (fact) => ({
-      ...{ ...fact, states: [noSecurity] },
+      ...fact,
+      states: [noSecurity],
       committedStates: () =>
         fact.request.api.name === 'DeleteAcls' ? fact.committedStates().slice(0, 1) : [noSecurity],
     })),

@@ -7,11 +7,24 @@ import type { PlannedOperation } from '../../../../src/workloads/workload.ts'
 import { amount } from '../../../support/amount.ts'
 
 const send = (id: number, atMs: number): PlannedOperation => ({
-  ...{ id, atMs, actor: 'writer-0', kind: 'send', topic: 'orders', partition: 0, count: 3 },
+  id,
+  atMs,
+  actor: 'writer-0',
+  kind: 'send',
+  topic: 'orders',
+  partition: 0,
+  count: 3,
 })
 
 const quiet: Plan = {
-  ...{ version: 2, profile: 'default', seed: 1, mutant: null, settings: {}, network: {}, disk: {}, clock: {} },
+  version: 2,
+  profile: 'default',
+  seed: 1,
+  mutant: null,
+  settings: {},
+  network: {},
+  disk: {},
+  clock: {},
   nodes: [{ id: 1, roles: ['controller', 'broker'] }],
   workload: 'messaging',
   topics: [{ name: 'orders', partitions: 1, settings: {} }],
@@ -34,7 +47,8 @@ describe('a run', () => {
 
   test('keeps a timeline only when asked to', async () => {
     const plan = withFault({ trigger: { on: 'time', atMs: 1000 }, strike: { kind: 'process-kill', downMs: 100 } })
-    const [silent, recorded] = [await simulate(plan, nodeHost()), await simulate(plan, nodeHost(), { record: true })]
+    const silent = await simulate(plan, nodeHost())
+    const recorded = await simulate(plan, nodeHost(), { record: true })
     expect(silent.timeline).toEqual([])
     const lines = recorded.timeline.map(({ who, what }) => `${who}: ${what}`)
     expect(lines).toContain('fault: the broker is killed')
@@ -57,7 +71,10 @@ describe('a run', () => {
     const { violations, struck, coverage } = await simulate({ ...quiet, faults }, nodeHost())
     expect(violations).toEqual([])
     expect(Object.fromEntries(struck)).toEqual({
-      ...{ 'power-loss': 1, 'clean-restart': 1, 'disk-error': 1, 'declined rot': 1 },
+      'power-loss': 1,
+      'clean-restart': 1,
+      'disk-error': 1,
+      'declined rot': 1,
     })
     // The disk fails the stop that the second fault asks for: one end of the two.
     expect(coverage.get('BrokerStarting')).toBe(5)
@@ -156,7 +173,9 @@ describe('beyond the promise', () => {
 function cluster(faults: readonly Fault[]): Plan {
   const controllers = [1, 2, 3].map((id) => ({ id, roles: ['controller' as const] }))
   return {
-    ...{ ...quiet, profile: 'beyond-the-promise', faults },
+    ...quiet,
+    profile: 'beyond-the-promise',
+    faults,
     nodes: [...controllers, { id: 4, roles: ['broker'] }],
   }
 }

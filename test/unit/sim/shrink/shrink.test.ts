@@ -14,15 +14,13 @@ const fault = (id: number): Fault => ({
 })
 
 const operation = (id: number, count = 8): PlannedOperation => ({
-  ...{
-    id,
-    count,
-    atMs: id,
-    actor: `p${id % 3}`,
-    kind: 'send',
-    topic: id % 2 === 0 ? 'orders' : 'clicks',
-    partition: 0,
-  },
+  id,
+  count,
+  atMs: id,
+  actor: `p${id % 3}`,
+  kind: 'send',
+  topic: id % 2 === 0 ? 'orders' : 'clicks',
+  partition: 0,
 })
 
 const count = (total: number): number[] => Array.from({ length: total }, (_, index) => index)

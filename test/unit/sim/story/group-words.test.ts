@@ -13,7 +13,9 @@ function told(api: SeenRequest['api'], request: object, body: object): readonly 
 }
 
 test('the responses of a coordinator become facts about the members, assignments and state of a group', () => {
-  const [groupId, memberId, generationId] = ['billing', 'm-1', 3]
+  const groupId = 'billing'
+  const memberId = 'm-1'
+  const generationId = 3
   const ok = { errorCode: 0 }
   expect(told(apis.joinGroup, { groupId }, { ...ok, generationId, memberId, leader: 'm-1' })).toEqual([
     'you lead generation 3 of billing as m-1',
@@ -41,10 +43,8 @@ test('the responses of a coordinator become facts about the members, assignments
 })
 
 test('a member whose coordinator assigns receives its assignment, and says what it reads', () => {
-  const [quiet, asking] = [
-    { groupId: 'billing', memberEpoch: 3, topicPartitions: null },
-    { groupId: 'billing', memberEpoch: 3, topicPartitions: [{ topicId, partitions: [1] }] },
-  ]
+  const quiet = { groupId: 'billing', memberEpoch: 3, topicPartitions: null }
+  const asking = { groupId: 'billing', memberEpoch: 3, topicPartitions: [{ topicId, partitions: [1] }] }
   const ok = { errorCode: 0, memberEpoch: 4 }
   const assignment = { topicPartitions: [{ topicId, partitions: [0, 2] }] }
   expect(told(apis.consumerGroupHeartbeat, quiet, { ...ok, assignment: null })).toEqual([])

@@ -43,7 +43,8 @@ test('committed metadata is described as who leads, who is in sync, and who else
 test('members have the names of their clients', () => {
   const { cluster, lines } = recorded()
   const member = { group: 'billing', instanceId: null, clientId: 'worker-1', clientHost: '/worker-1' }
-  const [first, second] = ['Zmlyc3QtbWVtYmVyLWlkAA', 'c2Vjb25kLW1lbWJlci1pZA']
+  const first = 'Zmlyc3QtbWVtYmVyLWlkAA'
+  const second = 'c2Vjb25kLW1lbWJlci1pZA'
   cluster.trace(2, { type: 'MemberJoined', ...member, memberId: first })
   cluster.trace(2, { type: 'MemberJoined', ...member, memberId: second, replacedId: first })
   expect(lines(({ group }) => group === 'billing')).toEqual([

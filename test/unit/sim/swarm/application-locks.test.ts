@@ -6,8 +6,15 @@ import type { ApplicationProfile } from '../../../../src/sim/swarm/application/p
 function longestPauseMs(lifetimeMs: number): number {
   const step = { step: 'effect', process: 'app', count: 5, canBeLost: true, access: 'write' } as const
   const profile: ApplicationProfile = {
-    ...{ file: 'a.sim.ts', busyMs: 1000, quietMs: 5000, sessionMs: 30_000, brokers: 1, settings: {} },
-    ...{ hasClusterFaults: false, topics: [], workloads: [] },
+    file: 'a.sim.ts',
+    busyMs: 1000,
+    quietMs: 5000,
+    sessionMs: 30_000,
+    brokers: 1,
+    settings: {},
+    hasClusterFaults: false,
+    topics: [],
+    workloads: [],
     processes: [{ name: 'app', instances: ['app-1'], faults: ['pause'] }],
     steps: [
       { ...step, name: 'cache SET lock', lifetimeMs },

@@ -10,7 +10,12 @@ const ofTransactions = ['AddPartitionsToTxn', 'AddOffsetsToTxn', 'TxnOffsetCommi
 /** The APIs and steps that trigger faults in the plans of an application with these steps. */
 function triggersOf(steps: readonly StepKind[]): readonly (string | undefined)[] {
   const profile: ApplicationProfile = {
-    ...{ file: 'a.sim.ts', busyMs: 1000, quietMs: 5000, sessionMs: 30_000, brokers: undefined, settings: {} },
+    file: 'a.sim.ts',
+    busyMs: 1000,
+    quietMs: 5000,
+    sessionMs: 30_000,
+    brokers: undefined,
+    settings: {},
     hasClusterFaults: true,
     topics: [{ name: 'orders', partitions: 2, settings: {} }],
     processes: [{ name: 'app', instances: ['app-1'], faults: processFaults }],

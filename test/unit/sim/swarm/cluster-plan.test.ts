@@ -178,7 +178,9 @@ describe('the plan of a cluster', () => {
     const settings = { ...plan.settings, 'internal.disk.reserve.bytes': '16384' }
     expect(settingsOf(plan, second)).toEqual({
       ...settings,
-      ...{ 'node.id': '2', 'process.roles': second.roles.join(','), 'controller.quorum.voters': voters },
+      'node.id': '2',
+      'process.roles': second.roles.join(','),
+      'controller.quorum.voters': voters,
     })
     const alone: Plan = { ...plan, nodes: [{ id: 1, roles: ['controller', 'broker'] }] }
     expect(settingsOf(alone, alone.nodes[0]!)).toEqual(settings)

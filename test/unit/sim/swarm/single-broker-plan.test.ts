@@ -141,7 +141,8 @@ describe('an item that is taken out of a plan', () => {
         ...quiet.faults,
       ],
     }
-    const [alone, besideAnother] = [await simulate(quiet, nodeHost()), await simulate(idle, nodeHost())]
+    const alone = await simulate(quiet, nodeHost())
+    const besideAnother = await simulate(idle, nodeHost())
     expect(besideAnother.hash).toBe(alone.hash)
     expect(alone.struck).toEqual(new Map([['power-loss', 1]]))
   })

@@ -138,7 +138,12 @@ describe('a port that is not one for plaintext clients', () => {
 
 describe('a cluster that is not well', () => {
   const partition = (partitionIndex: number, leaderId: number, isrNodes: readonly number[]) => ({
-    ...{ errorCode: 0, partitionIndex, leaderId, replicaNodes: [1, 2], isrNodes, offlineReplicas: [] },
+    errorCode: 0,
+    partitionIndex,
+    leaderId,
+    replicaNodes: [1, 2],
+    isrNodes,
+    offlineReplicas: [],
   })
 
   test('has partitions without a leader, and others with too few replicas in sync', async () => {

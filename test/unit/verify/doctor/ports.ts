@@ -128,7 +128,8 @@ class Connection {
     if (apiKey === apis.describeQuorum.key) {
       if (quorum === 'silence') return
       return answer(apis.describeQuorum, {
-        ...{ errorCode: 0, topics: [{ topicName: '__cluster_metadata', partitions: [quorum] }] },
+        errorCode: 0,
+        topics: [{ topicName: '__cluster_metadata', partitions: [quorum] }],
       })
     }
     const configs = [
@@ -136,7 +137,11 @@ class Connection {
     ]
     const topics = cluster(this.#port()).topics ?? []
     const results = topics.map(({ name }) => ({
-      ...{ errorCode: 0, errorMessage: null, resourceType: 2, resourceName: name ?? '', configs },
+      errorCode: 0,
+      errorMessage: null,
+      resourceType: 2,
+      resourceName: name ?? '',
+      configs,
     }))
     answer(apis.describeConfigs, { results })
   }
@@ -144,7 +149,9 @@ class Connection {
   #versions() {
     const usual = [apis.apiVersions, apis.metadata, apis.describeConfigs, apis.describeQuorum]
     const apiKeys = (this.#told.apis ?? usual).map(({ key, advertised }) => ({
-      ...{ apiKey: key, minVersion: advertised.min, maxVersion: advertised.max },
+      apiKey: key,
+      minVersion: advertised.min,
+      maxVersion: advertised.max,
     }))
     return { errorCode: 0, apiKeys }
   }
@@ -160,7 +167,11 @@ export function leaderSince(lastFetchTimestamp: number): Partition {
     lastCaughtUpTimestamp: lastFetchTimestamp,
   }
   return {
-    ...{ partitionIndex: 0, errorCode: 0, leaderId: 1, leaderEpoch: 1, highWatermark: 1 },
+    partitionIndex: 0,
+    errorCode: 0,
+    leaderId: 1,
+    leaderEpoch: 1,
+    highWatermark: 1,
     currentVoters: [voter],
     observers: [],
   }

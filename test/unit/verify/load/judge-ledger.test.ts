@@ -143,8 +143,10 @@ test('the checker finds the same in the condensed history as in the complete one
     fc.boolean(),
     (drawn, acks, isEnd) => {
       const all = { acknowledged: [] as Stretch[], failed: [] as Stretch[], unknown: [] as Stretch[] }
-      const [delivered, stored]: [Stretch[], Stretch[]] = [[], []]
-      let [number, offset] = [0, 0]
+      const delivered: Stretch[] = []
+      const stored: Stretch[] = []
+      let number = 0
+      let offset = 0
       const append = (first: number, count: number) => {
         for (const log of [delivered, stored]) log.push([first, count, offset])
         offset += count

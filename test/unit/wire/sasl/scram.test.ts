@@ -54,7 +54,9 @@ it("a credential verifies the RFC's proof and gives its signature", async () => 
 })
 
 it('a recorded exchange cannot be replayed', async () => {
-  const [first, second, messages] = [await server(), await server(), [] as string[]]
+  const first = await server()
+  const second = await server()
+  const messages = [] as string[]
   const record = (message: string) => first(messages[messages.push(message) - 1]!)
   expect(await client(record, record)).toEqual({ kind: 'complete' })
   await second(messages[0]!)

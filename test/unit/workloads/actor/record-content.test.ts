@@ -70,7 +70,10 @@ describe('a value', () => {
   it('tells its operation, index, attempt and time', () => {
     expect(partsOf(recordValue(12, 3))).toEqual({ operationId: 12, index: 3, attempt: 0, timestampMs: undefined })
     expect(partsOf(recordValue(12, 3, { attempt: 2, timestampMs }))).toEqual({
-      ...{ operationId: 12, index: 3, attempt: 2, timestampMs },
+      operationId: 12,
+      index: 3,
+      attempt: 2,
+      timestampMs,
     })
   })
 

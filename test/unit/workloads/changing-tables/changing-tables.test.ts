@@ -6,7 +6,9 @@ import { judgeHistory } from '../../../../src/workloads/judge-history.ts'
 import { Scenario } from '../checker/scenario.ts'
 
 const key = 'accounts-0'
-const [writer, reader, transactor] = [0, 1, 2]
+const writer = 0
+const reader = 1
+const transactor = 2
 
 /** The first values that do such things to one row, in the order in which they can be sent. */
 function changes(...areDeletions: readonly boolean[]): readonly string[] {

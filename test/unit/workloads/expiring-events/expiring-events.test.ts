@@ -11,7 +11,9 @@ import { simulate } from '../../../support/workloads/simulated-run.ts'
 import { deletion, type Placed, Scenario } from '../checker/scenario.ts'
 
 const key = 'readings-0'
-const [writer, surveyor, reader] = [0, 1, 2]
+const writer = 0
+const surveyor = 1
+const reader = 2
 
 let scenario: Scenario
 
@@ -197,7 +199,12 @@ describe('a run in which topics expire', () => {
   const settings = { 'internal.segment.bytes': '600', 'retention.bytes': '700', 'retention.ms': '-1' }
   const topics = [{ name: 'readings', partitions: 1, settings }]
   const at = (atMs: number, actor: string, kind: string, count: number) => ({
-    ...{ atMs, actor, kind, count, topic: 'readings', partition: 0 },
+    atMs,
+    actor,
+    kind,
+    count,
+    topic: 'readings',
+    partition: 0,
   })
   const run = (operations: readonly Omit<PlannedOperation, 'id'>[]) =>
     simulate(expiringEvents, { topics, operations: operations.map((operation, id) => ({ id, ...operation })) }, 1)

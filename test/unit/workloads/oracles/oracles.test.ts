@@ -7,7 +7,10 @@ import type { Workload } from '../../../../src/workloads/workload.ts'
 import { type Placed, Scenario } from '../checker/scenario.ts'
 
 const key = 'orders-0'
-const [writer, tailer, reader, auditor] = [0, 1, 2, 3]
+const writer = 0
+const tailer = 1
+const reader = 2
+const auditor = 3
 
 let scenario: Scenario
 
@@ -188,10 +191,8 @@ describe('the order of messages', () => {
   })
 
   it('says nothing of messages that were sent at the same time by two writers', () => {
-    const [first, second] = [
-      scenario.beginSend(writer, key, [[1, '4.0']]),
-      scenario.beginSend(auditor, key, [[0, '5.0']]),
-    ]
+    const first = scenario.beginSend(writer, key, [[1, '4.0']])
+    const second = scenario.beginSend(auditor, key, [[0, '5.0']])
     scenario.end(first, key, [[1, '4.0']])
     scenario.end(second, key, [[0, '5.0']])
     scenario.assign(tailer, [key], 'beginning')

@@ -7,7 +7,10 @@ import { orderProcessing } from '../../../../src/workloads/order-processing/orde
 import { Scenario } from '../checker/scenario.ts'
 
 const key = 'orders-0'
-const [shop, first, second, reader] = [0, 1, 2, 3]
+const shop = 0
+const first = 1
+const second = 2
+const reader = 3
 const records = [
   [0, '4.0'],
   [1, '4.1'],

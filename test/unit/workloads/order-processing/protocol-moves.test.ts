@@ -6,8 +6,12 @@ import type { PlannedOperation } from '../../../../src/workloads/workload.ts'
 import { simulate } from '../../../support/workloads/simulated-run.ts'
 
 const settled: MemberProfile = {
-  ...{ group: 'billing', commits: 'after', protocol: 'consumer', assignor: 'uniform' },
-  ...{ sessionMs: 1000, pollMs: 2000 },
+  group: 'billing',
+  commits: 'after',
+  protocol: 'consumer',
+  assignor: 'uniform',
+  sessionMs: 1000,
+  pollMs: 2000,
 }
 
 it('who changes the protocol and back is who it was', () => {
@@ -32,7 +36,12 @@ it.each([undefined, 'desk'])('a group that moves member by member forgets no ord
     ]
   })
   const orders = Array.from({ length: 20 }, (_, index) => ({
-    ...{ atMs: 500 * index, actor: 'shop', kind: 'send', topic: 'orders', partition: index % 3, count: 3 },
+    atMs: 500 * index,
+    actor: 'shop',
+    kind: 'send',
+    topic: 'orders',
+    partition: index % 3,
+    count: 3,
   }))
   const operations = [...shifts, ...orders]
     .sort((one, other) => one.atMs - other.atMs)

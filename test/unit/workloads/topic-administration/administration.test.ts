@@ -192,7 +192,12 @@ describe('what was answered, where somebody saw what was sent', () => {
   /** When the step of that number is taken, counted from 1. */
   const at = (step: number) => 7 + step * second
   const copyOf = (change: RequestCopy['change'], times: Partial<RequestCopy> = {}): RequestCopy => ({
-    ...{ change, topic: 'a', sentUs: at(1), doneUs: at(1), decides: 'once', ...times },
+    change,
+    topic: 'a',
+    sentUs: at(1),
+    doneUs: at(1),
+    decides: 'once',
+    ...times,
   })
   /** A history in which each step takes a second, from second 1 on. */
   const judgedWith = (copies: readonly RequestCopy[], ...steps: readonly ((history: Written) => void)[]) => {

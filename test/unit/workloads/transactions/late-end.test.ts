@@ -11,11 +11,24 @@ import { immediateHost } from '../../../support/worlds/immediate-host.ts'
 
 function run(producer: Pick<PlannedTransaction, 'protocol'>, strictTransactions: boolean) {
   const transfer = (id: number, ending: Pick<PlannedTransaction, 'end' | 'pauseMs'>) => ({
-    ...{ id, atMs: 0, actor: 'teller', kind: 'transfer', topic: '', partition: 0, count: 1 },
+    id,
+    atMs: 0,
+    actor: 'teller',
+    kind: 'transfer',
+    topic: '',
+    partition: 0,
+    count: 1,
     transaction: { transactionalId: 'teller', timeoutMs: 10_000, ...producer, ...ending },
   })
   const plan: Plan = {
-    ...{ version: 2, profile: 'default', seed: 1, mutant: null, settings: {}, network: {}, disk: {}, clock: {} },
+    version: 2,
+    profile: 'default',
+    seed: 1,
+    mutant: null,
+    settings: {},
+    network: {},
+    disk: {},
+    clock: {},
     nodes: [{ id: 1, roles: ['controller', 'broker'] }],
     workload: bankTransfers.name,
     strictTransactions,

@@ -30,7 +30,8 @@ function tear(value: Value, more: Partial<TornTransaction> = {}): TornTransactio
 }
 
 describe('a bank transfer', () => {
-  const [debit, credit] = [`1.${FIRST_ENTRY_INDEX}`, `1.${FIRST_ENTRY_INDEX + 1}`]
+  const debit = `1.${FIRST_ENTRY_INDEX}`
+  const credit = `1.${FIRST_ENTRY_INDEX + 1}`
 
   function balance(debits: readonly Value[], credits: readonly Value[], torn?: readonly TornTransaction[]) {
     const story = new Scenario()
@@ -123,7 +124,8 @@ describe('a producer that has been replaced', () => {
 
   it('is not known if both started at the same time', () => {
     const story = new Scenario()
-    const [first, second] = [init(story, 0, 'first'), init(story, 1, 'second')]
+    const first = init(story, 0, 'first')
+    const second = init(story, 1, 'second')
     story.history.ok(first)
     story.history.ok(second)
     write(story)

@@ -11,7 +11,8 @@ export function checkQueries(log: Omit<QueriedLog, 'disk'>, segments: readonly D
   const { queries, startOffset, hasReadFailed } = log
   return checkEach(queries, (query) => {
     if (query.kind === 'time') {
-      const [actual, expected] = [query.found, recordAt(segments, startOffset, query.timestamp)]
+      const actual = query.found
+      const expected = recordAt(segments, startOffset, query.timestamp)
       const isSame = actual?.offset === expected?.offset && actual?.timestamp === expected?.timestamp
       if (isSame) return true
       return `a search from ${startOffset} for the time ${query.timestamp} finds ${actual?.offset}, not ${expected?.offset}`

@@ -47,7 +47,8 @@ function add(term: Term, group: ClassicGroup, { memberId: id }: MemberIdentity, 
   noteJoin(term, group)
   group.pendingIds.delete(id)
   const session = term.deadline(term.node.setting('internal.group.new.member.timeout.ms'))
-  const [instanceId, clientId] = [call.body.groupInstanceId, call.clientId]
+  const instanceId = call.body.groupInstanceId
+  const clientId = call.clientId
   group.members.set(id, { id, instanceId, clientId, assignment: NO_BYTES, isNew: true, session, ...fieldsOfJoin(call) })
   group.leaderId ??= id
   group.needsRebalance(`${call.clientId} joined`)

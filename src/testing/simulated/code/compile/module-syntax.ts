@@ -201,7 +201,8 @@ function nameOf(node: Identifier | Literal): string {
 
 /** The line ends of what is replaced are kept. */
 function edited(code: string, edits: readonly Edit[]): string {
-  let [result, at] = ['', 0]
+  let result = ''
+  let at = 0
   for (const [start, end, text] of edits.toSorted((a, b) => a[0] - b[0] || a[1] - b[1])) {
     result += code.slice(at, start) + text + code.slice(start, end).replace(/[^\n]+/g, '')
     at = end

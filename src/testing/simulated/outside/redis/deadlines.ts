@@ -45,7 +45,8 @@ export class Deadlines {
     // Subscribers must get the event `expired` instead of `del`.
     const commands: Words[] = [['CONFIG', 'SET', EVENTS, '']]
     for (const { items } of due!.items) {
-      const [db, key] = [items[0]!.text, items[1]!.text]
+      const db = items[0]!.text
+      const key = items[1]!.text
       commands.push(['SELECT', db], ['DEL', key])
       if (isWanted('K')) commands.push(['PUBLISH', `__keyspace@${db}__:${key}`, 'expired'])
       if (isWanted('E')) commands.push(['PUBLISH', `__keyevent@${db}__:expired`, key])

@@ -26,7 +26,10 @@ function become({ down = [], minInSync = 2, tracksEligible = true, ...state }: G
   const record = partitionRecord(topicIdOf(1), 0, [1, 2, 3]) as Extract<MetadataRecord, { type: 'PartitionRecord' }>
   const partition: PartitionImage = { ...partitionOf(record), ...state }
   const around: PartitionSurroundings = {
-    ...{ rules: controllerRules, minInSync, tracksEligible, directoryOf },
+    rules: controllerRules,
+    minInSync,
+    tracksEligible,
+    directoryOf,
     mayLead: (id) => !down.includes(id),
   }
   const change = changeTowards(partition, goal, around)
@@ -73,7 +76,10 @@ describe('a partition that loses its leader', () => {
   it('does not count on a replica that may have lost records', () => {
     const goal = { isr: [], unsafeReplicas: [1] }
     expect(become({ isr: [1], eligibleLeaderReplicas: [2], down: [1, 2] }, goal)).toMatchObject({
-      ...{ leader: -1, isr: [], eligibleLeaderReplicas: [2], lastKnownElr: [1] },
+      leader: -1,
+      isr: [],
+      eligibleLeaderReplicas: [2],
+      lastKnownElr: [1],
     })
   })
 })
@@ -83,7 +89,11 @@ describe('an election', () => {
 
   it('of the last known leader is held where nobody has everything for sure, and it recovers', () => {
     expect(become({ ...orphan, lastKnownElr: [2] }, {})).toMatchObject({
-      ...{ leader: 2, isr: [2], leaderRecoveryState: 1, lastKnownElr: [], leaderEpoch: 6 },
+      leader: 2,
+      isr: [2],
+      leaderRecoveryState: 1,
+      lastKnownElr: [],
+      leaderEpoch: 6,
     })
     expect(become({ ...orphan, lastKnownElr: [2], down: [2] }, {})).toBeUndefined()
     expect(become({ ...orphan, lastKnownElr: [2], eligibleLeaderReplicas: [3], down: [3] }, {})).toBeUndefined()
@@ -93,7 +103,10 @@ describe('an election', () => {
     const goal: PartitionGoal = { election: 'unclean' }
     const lost = { leader: -1, isr: [1], eligibleLeaderReplicas: [2], down: [1, 2] }
     expect(become(lost, goal)).toMatchObject({
-      ...{ leader: 3, isr: [3], leaderRecoveryState: 1, eligibleLeaderReplicas: [] },
+      leader: 3,
+      isr: [3],
+      leaderRecoveryState: 1,
+      eligibleLeaderReplicas: [],
     })
     expect(become(lost, {})).toBeUndefined()
     expect(become({ ...lost, down: [2] }, goal)).toMatchObject({ leader: 1, isr: [1], leaderRecoveryState: 0 })
@@ -118,7 +131,12 @@ describe('a move of replicas', () => {
 
   it('ends with the ISR that completes it: who was to go is gone, and its fetches are of an old epoch', () => {
     expect(become(moving, { isr: [1, 2, 3, 4] })).toMatchObject({
-      ...{ replicas: [4, 2], addingReplicas: [], removingReplicas: [], isr: [2, 4], leader: 4, leaderEpoch: 1 },
+      replicas: [4, 2],
+      addingReplicas: [],
+      removingReplicas: [],
+      isr: [2, 4],
+      leader: 4,
+      leaderEpoch: 1,
       directories: [4, 2].map(directoryOf),
     })
     const led = { ...moving, leader: 2 }

@@ -49,7 +49,11 @@ describe('a move to other brokers', () => {
     expect(await move([3, 4])).toBe('NONE')
     const { leaderEpoch } = cluster.partition('t')
     expect(cluster.partition('t')).toMatchObject({
-      ...{ replicas: [3, 4, 1, 2], addingReplicas: [3, 4], removingReplicas: [1, 2], isr: [1, 2], leader: 1 },
+      replicas: [3, 4, 1, 2],
+      addingReplicas: [3, 4],
+      removingReplicas: [1, 2],
+      isr: [1, 2],
+      leader: 1,
       directories: [3, 4, 1, 2].map((id) => uuidOf(1000 + id)),
     })
     expect(await sync(1, 2, 3)).toBe('NONE')

@@ -3,7 +3,8 @@ import { assignDirectories } from '../../../../../src/broker/controller/partitio
 import { errorCode } from '../../../../../src/protocol/errors.ts'
 import { assigned, ControllerFixture, uuidOf } from '../controller-fixture.ts'
 
-const [REGISTERED, LOST] = [uuidOf(1001), uuidOf(5000)]
+const REGISTERED = uuidOf(1001)
+const LOST = uuidOf(5000)
 let cluster: ControllerFixture
 
 beforeEach(async () => {

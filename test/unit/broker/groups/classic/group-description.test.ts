@@ -10,11 +10,17 @@ function subscribedTo(...topics: readonly string[]) {
 describe('a group that is described', () => {
   it('shows what its members say and have once it is stable', () => {
     expect(describeGroup(GroupScene.stable(1).group!)).toEqual({
-      ...{ groupState: 'Stable', protocolType: 'consumer', protocolData: 'range' },
+      groupState: 'Stable',
+      protocolType: 'consumer',
+      protocolData: 'range',
       members: [
         {
-          ...{ memberId: 'id1', groupInstanceId: null, clientId: 'client', clientHost: '/127.0.0.1' },
-          ...{ memberMetadata: Uint8Array.of(5), memberAssignment: Uint8Array.of(1) },
+          memberId: 'id1',
+          groupInstanceId: null,
+          clientId: 'client',
+          clientHost: '/127.0.0.1',
+          memberMetadata: Uint8Array.of(5),
+          memberAssignment: Uint8Array.of(1),
         },
       ],
     })

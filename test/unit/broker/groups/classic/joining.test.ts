@@ -34,7 +34,11 @@ describe('the first member of a group', () => {
     const token = scene.join()
     scene.timeOut('rebalance')
     expect(scene.answer(token, 'join')).toMatchObject({
-      ...{ generation: 1, memberId: 'id1', leaderId: 'id1', protocolType: 'consumer', protocol: 'range' },
+      generation: 1,
+      memberId: 'id1',
+      leaderId: 'id1',
+      protocolType: 'consumer',
+      protocol: 'range',
       members: [{ memberId: 'id1', instanceId: null, metadata: Uint8Array.of(5) }],
     })
     expect(scene.state).toBe('completing 1')
@@ -114,7 +118,8 @@ describe('a member that joins again', () => {
 
   it('while it still waits is answered once, and its earlier request told to try again', () => {
     const scene = GroupScene.stable(2)
-    const [lost, last] = [scene.join({ memberId: 'id1' }), scene.join({ memberId: 'id1' })]
+    const lost = scene.join({ memberId: 'id1' })
+    const last = scene.join({ memberId: 'id1' })
     expect(scene.errorOf(lost)).toBe('REBALANCE_IN_PROGRESS')
     scene.join({ memberId: 'id2' })
     expect(scene.errorOf(last)).toBe('NONE')

@@ -42,8 +42,13 @@ describe('a rebalance', () => {
     expect(scene.leave(name('id1'))).toEqual(['NONE'])
     expect(scene.state).toBe('empty 2')
     expect(scene.writes.at(-1)?.metadata).toEqual({
-      ...{ version: 3, protocolType: 'consumer', generation: 2, protocol: null, leader: null },
-      ...{ currentStateTimestamp: 1000, members: [] },
+      version: 3,
+      protocolType: 'consumer',
+      generation: 2,
+      protocol: null,
+      leader: null,
+      currentStateTimestamp: 1000,
+      members: [],
     })
   })
 })
@@ -58,7 +63,9 @@ describe('an assignment', () => {
     const first = scene.sync('id1', { parts: { id1: 7, id2: 8 } })
     expect([scene.errorOf(first), scene.errorOf(second)]).toEqual(['waits', 'waits'])
     expect(scene.writes.at(-1)?.metadata).toMatchObject({
-      ...{ generation: 1, protocol: 'range', leader: 'id1' },
+      generation: 1,
+      protocol: 'range',
+      leader: 'id1',
       members: [
         { memberId: 'id1', assignment: Uint8Array.of(7), subscription: Uint8Array.of(5), sessionTimeout: SESSION_MS },
         { memberId: 'id2', assignment: Uint8Array.of(8), clientHost: '/127.0.0.1', rebalanceTimeout: REBALANCE_MS },
@@ -66,7 +73,10 @@ describe('an assignment', () => {
     })
     scene.written()
     expect(scene.answer(second, 'sync')).toMatchObject({
-      ...{ error: errorCode.NONE, protocolType: 'consumer', protocol: 'range', assignment: Uint8Array.of(8) },
+      error: errorCode.NONE,
+      protocolType: 'consumer',
+      protocol: 'range',
+      assignment: Uint8Array.of(8),
     })
     expect(scene.answer(first, 'sync').assignment).toEqual(Uint8Array.of(7))
     expect(scene.state).toBe('stable 1')

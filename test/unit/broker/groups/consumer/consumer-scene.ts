@@ -125,10 +125,15 @@ export class ConsumerScene {
 
   get around(): Surroundings {
     return {
-      ...{ rules: groupRules, topics: this.topics, sizeMax: this.sizeMax, assignors: this.assignors, nowMs: 0 },
+      rules: groupRules,
+      topics: this.topics,
+      sizeMax: this.sizeMax,
+      assignors: this.assignors,
+      nowMs: 0,
       patterns: re2Patterns,
       defersAssignment: false,
-      ...{ heartbeatIntervalMs: 5000, sessionTimeoutMs: 45_000 },
+      heartbeatIntervalMs: 5000,
+      sessionTimeoutMs: 45_000,
       migration: { mayUpgrade: true, mayDowngrade: true, classicSizeMax: 100 },
     }
   }
@@ -143,9 +148,16 @@ export class ConsumerScene {
 
 function heartbeatOf(memberId: string, { epoch, owned, topics, pattern, instance, assignor }: Said): Heartbeat {
   return {
-    ...{ memberId, memberEpoch: epoch, instanceId: instance ?? null, rackId: null, clientId: 'c', clientHost: '/h' },
-    ...{ rebalanceTimeoutMs: topics === undefined ? -1 : 60_000, topics: topics?.split(' ') ?? null },
+    memberId,
+    memberEpoch: epoch,
+    instanceId: instance ?? null,
+    rackId: null,
+    clientId: 'c',
+    clientHost: '/h',
+    rebalanceTimeoutMs: topics === undefined ? -1 : 60_000,
+    topics: topics?.split(' ') ?? null,
     pattern: pattern ?? null,
-    ...{ assignor: assignor ?? null, owned: owned === undefined ? null : partitionsIn(owned) },
+    assignor: assignor ?? null,
+    owned: owned === undefined ? null : partitionsIn(owned),
   }
 }

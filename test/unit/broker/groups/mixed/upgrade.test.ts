@@ -24,10 +24,18 @@ function member(id: string, { assigned, owned = [], userData }: Said = {}): Clas
   const subscription = { topics: ['a'], ownedPartitions: parts(owned) }
   const assignment = { assignedPartitions: parts(assigned ?? []), userData: userData ?? null }
   return {
-    ...{ id, instanceId: null, clientId: 'c', clientHost: '/h', rebalanceTimeoutMs: 1, sessionTimeoutMs: 1 },
+    id,
+    instanceId: null,
+    clientId: 'c',
+    clientHost: '/h',
+    rebalanceTimeoutMs: 1,
+    sessionTimeoutMs: 1,
     protocols: [{ name: 'range', metadata: encodeConsumerProtocol(consumerProtocolSubscription, 1, subscription) }],
     assignment: assigned ? encodeConsumerProtocol(consumerProtocolAssignment, 1, assignment) : new Uint8Array(0),
-    ...{ joining: undefined, syncing: undefined, isNew: false, owesSync: false },
+    joining: undefined,
+    syncing: undefined,
+    isNew: false,
+    owesSync: false,
   }
 }
 

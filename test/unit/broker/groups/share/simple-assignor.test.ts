@@ -4,7 +4,8 @@ import { type Assignment, assignmentFrom, nothing } from '../../../../../src/bro
 import { assignSimply } from '../../../../../src/broker/groups/share/simple-assignor.ts'
 import { topicIdOf } from '../../../../support/broker/metadata-records.ts'
 
-const [a, b] = [topicIdOf(2), topicIdOf(3)]
+const a = topicIdOf(2)
+const b = topicIdOf(3)
 const upTo = (length: number) => Array.from({ length }, (_, index) => index)
 
 function assign(members: number, partitions: number, before: ReadonlyMap<string, Assignment>) {

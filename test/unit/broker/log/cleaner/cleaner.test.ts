@@ -24,7 +24,9 @@ beforeEach(() => {
 function startCleaner(settings: Readonly<Record<string, string>> = {}, logs = [log]): Cleaner {
   const { world } = machine
   const cleaner = new Cleaner({
-    ...{ world, rules: logRules, settings: new BrokerSettings(settings) },
+    world,
+    rules: logRules,
+    settings: new BrokerSettings(settings),
     observer: new Observer(world.trace, (_level, line) => lines.push(line)),
     logs: () => logs.map((each) => () => ({ log: each, highWatermark: each.endOffset, areAllInSync: true })),
     checkpoint: () => undefined,

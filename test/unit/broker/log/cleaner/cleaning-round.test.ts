@@ -148,7 +148,10 @@ describe('a tombstone', () => {
 
 describe('transactions in a cleaned log', () => {
   const of = (producerId: number, baseSequence = 0) => ({
-    ...{ producerId, producerEpoch: 0, baseSequence, isTransactional: true },
+    producerId,
+    producerEpoch: 0,
+    baseSequence,
+    isTransactional: true,
   })
   const end = (type: 'ABORT' | 'COMMIT', producerId: number) => log.append(markerOf(type, producerId), 0)
 

@@ -39,7 +39,8 @@ describe('retention', () => {
   it('rolls and deletes the segments of a few logs in each event', async () => {
     const broker = await brokerWithLogs('delete')
     const { events, machines } = broker.machine
-    let [seen, most] = [events.length, 0]
+    let seen = events.length
+    let most = 0
     machines.loop.afterEvent = () => {
       const touched = events.slice(seen).filter(({ type }) => type === 'SegmentRolled' || type === 'SegmentDeleted')
       most = Math.max(most, touched.length)

@@ -107,7 +107,11 @@ describe('recovery', () => {
     expect(machine.names(DIRECTORY)).not.toContain('00000000000000000006.log')
     expect(machine.names(DIRECTORY)).not.toContain('00000000000000000006.index')
     expect(machine.events).toContainEqual({
-      ...{ type: 'LogLoaded', partition: DIRECTORY, startOffset: 0, endOffset: 4, recovered: true },
+      type: 'LogLoaded',
+      partition: DIRECTORY,
+      startOffset: 0,
+      endOffset: 4,
+      recovered: true,
       truncatedBytes: 6 * BATCH_BYTES,
     })
   })

@@ -113,7 +113,8 @@ describe('producers after a restart', () => {
   })
 
   it('are not expired by old record timestamps while they may retry', async () => {
-    const [dayMs, nowMs] = [86_400_000, machine.world.clock.wallMs()]
+    const dayMs = 86_400_000
+    const nowMs = machine.world.clock.wallMs()
     const old = { ...from(7, 0), timestamp: nowMs - 2 * dayMs }
     appendAll(log, [old])
     log.producers.expire(nowMs + 60_000, dayMs)

@@ -44,7 +44,9 @@ it.each([
 ])('a second broker reads the records of %s', async (_, topic, lost, expected) => {
   const folder = mkdtempSync(join(tmpdir(), 'samsa-stray-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  const [data, rescue, rescued] = [join(folder, 'data'), join(folder, 'rescue'), join(folder, 'rescue', 'rescued-0')]
+  const data = join(folder, 'data')
+  const rescue = join(folder, 'rescue')
+  const rescued = join(folder, 'rescue', 'rescued-0')
   await withBroker(data, async (client) => {
     await client.createTopics([{ name: topic, numPartitions: 1, configs: { 'internal.segment.bytes': '100' } }])
     const producer = client.producer()

@@ -66,7 +66,8 @@ describe('a node starts', () => {
       expect(effectsOf(led, 'append-leader-change')).toEqual([{ type: 'append-leader-change', epoch, granted: [1] }])
       expect(effectsOf(led, 'send')).toEqual([])
       expect(led.effects[0], 'nothing is sent before the state is persisted').toMatchObject({
-        ...{ type: 'persist', election: electionState(epoch, -1, 1) },
+        type: 'persist',
+        election: electionState(epoch, -1, 1),
       })
       expect(led.state.role.deadlineUs).toBe(Number.MAX_SAFE_INTEGER)
     }
@@ -189,10 +190,12 @@ describe('an election', () => {
 
   it('ends when an answer knows a later epoch, or the leader of this one', () => {
     expect(answersVote(prospective(), around, 2, { epoch: 7 }).state).toMatchObject({
-      ...{ role: { kind: 'unattached' }, election: electionState(7) },
+      role: { kind: 'unattached' },
+      election: electionState(7),
     })
     expect(answersVote(prospective(), around, 2, { epoch: 7, leaderId: 3 }).state).toMatchObject({
-      ...{ role: { kind: 'follower' }, election: electionState(7, 3) },
+      role: { kind: 'follower' },
+      election: electionState(7, 3),
     })
     expect(answersVote(prospective(), around, 2, { leaderId: 3 }).state.role.kind).toBe('follower')
   })

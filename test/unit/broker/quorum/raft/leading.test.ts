@@ -176,7 +176,8 @@ describe('a leader without a majority', () => {
   it('goes on where the rule is not kept, and looks again later', () => {
     const rules = { ...quorumRules, resignsWithoutMajority: false }
     expect(step(leader, { type: 'deadline' }, { ...at(3000), rules }).state.role).toMatchObject({
-      ...{ kind: 'leader', deadlineUs: 6000 },
+      kind: 'leader',
+      deadlineUs: 6000,
     })
   })
 })
@@ -186,7 +187,10 @@ describe('a leader', () => {
     const state = fetches(fetches(leader, 2, 3).state, 3, 5).state
     const resigned = step(state, { type: 'resign', epoch: 5 }, around)
     expect(effectsOf(resigned, 'send')[0]!.request).toEqual({
-      ...{ kind: 'end-epoch', epoch: 5, leaderId: 1, successors: [3, 2] },
+      kind: 'end-epoch',
+      epoch: 5,
+      leaderId: 1,
+      successors: [3, 2],
     })
   })
 

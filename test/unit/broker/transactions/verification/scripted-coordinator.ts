@@ -40,7 +40,11 @@ export class ScriptedCoordinator {
       })
     }
     this.verifier = new TransactionVerifier({
-      ...{ clock, observer: new Observer(trace), settings: broker.settings, rules: verificationRules, nodeId: 1 },
+      clock,
+      observer: new Observer(trace),
+      settings: broker.settings,
+      rules: verificationRules,
+      nodeId: 1,
       channel: { request, close: () => undefined } as VerifierOptions['channel'],
       coordinators: { leaderOf: () => this.brokerId, leaderEpochOf: () => this.epoch },
     })

@@ -21,7 +21,11 @@ beforeEach(async () => {
 const to = (name: string, ...partitionIndexes: number[]) => ({ topics: [{ name, partitionIndexes }] })
 
 const marker = (fields: Partial<Marker> = {}): Marker => ({
-  ...{ producerId: 7, producerEpoch: 4, transactionResult: true, coordinatorEpoch: 3, transactionVersion: 0 },
+  producerId: 7,
+  producerEpoch: 4,
+  transactionResult: true,
+  coordinatorEpoch: 3,
+  transactionVersion: 0,
   ...to('orders', 0),
   ...fields,
 })

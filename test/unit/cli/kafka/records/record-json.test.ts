@@ -19,7 +19,12 @@ test.each([
 test('every field of a line is used', () => {
   const position = '"topic":"t","partition":1,"offset":2,"timestamp":3'
   expect(read(`{${position},"key":null,"value":{"base64":"/w=="},"headers":{"b":"x","1":null,"b":"y"}}`)).toEqual({
-    ...{ topic: 't', partition: 1, isCopy: true, timestampMs: 3, key: null, value: Buffer.from([0xff]) },
+    topic: 't',
+    partition: 1,
+    isCopy: true,
+    timestampMs: 3,
+    key: null,
+    value: Buffer.from([0xff]),
     headers: [
       { key: 'b', value: Buffer.from('x') },
       { key: '1', value: null },

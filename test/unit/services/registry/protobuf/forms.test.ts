@@ -90,7 +90,8 @@ test('a map is the same whether or not its entry is written out', () => {
 test('normalising sorts fields, values, imports and references, but not messages', () => {
   const registry = new InMemoryRegistry()
   for (const name of ['x', 'y']) registry.ok(`POST /subjects/${name}/versions`, proto(proto3(`package ${name};`)))
-  const [x, y] = [referenceTo('x'), referenceTo('y')]
+  const x = referenceTo('x')
+  const y = referenceTo('y')
   const one = 'import "x"; import "y"; message A { int32 a = 1; int32 b = 2; } enum E { Z = 0; M = -1; P = 1; }'
   const other = 'import "y"; import "x"; enum E { Z = 0; P = 1; M = -1; } message A { int32 b = 2; int32 a = 1; }'
   const register = (path: string, body: string, references: object[]) =>

@@ -60,7 +60,8 @@ export function testBothWays(
   play: (script: ClientScript, isWrong: boolean) => void,
 ): void {
   test(name, () => {
-    const [right, wrong] = [new ClientScript(), new ClientScript()]
+    const right = new ClientScript()
+    const wrong = new ClientScript()
     play(right, false)
     play(wrong, true)
     expect(right.violations).toEqual([])

@@ -7,7 +7,8 @@ import { TimedBroker } from '../progress/timed-broker.ts'
 
 /** Offsets 0 to 9 have one batch each. Epoch 1 begins at 2, and producer 7 has written 3 to 8. */
 const written = Array.from({ length: 10 }, (_, at) => ({
-  ...{ at, leaderEpoch: at < 2 ? 0 : 1 },
+  at,
+  leaderEpoch: at < 2 ? 0 : 1,
   ...(at >= 3 && at <= 8 && { producer: 7, sequence: at - 3 }),
 }))
 

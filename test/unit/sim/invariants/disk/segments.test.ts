@@ -51,7 +51,8 @@ describe('the indexes of a finished segment', () => {
     broker.model.applyInspection(1)
     return broker.violations
   }
-  const [index, timeIndex] = [int32s(2, 2 * BYTES), int32s(0, 1002, 2)]
+  const index = int32s(2, 2 * BYTES)
+  const timeIndex = int32s(0, 1002, 2)
 
   test('have an entry after each interval, and no others', () => {
     expect(inspected(index, timeIndex)).toEqual([])

@@ -129,7 +129,11 @@ export class CoordinatorScene {
     })
     return (epoch: number, assigned?: readonly number[], errorCode = 0) =>
       answer({
-        ...{ throttleTimeMs: 0, errorCode, memberId, memberEpoch: epoch, heartbeatIntervalMs: 500 },
+        throttleTimeMs: 0,
+        errorCode,
+        memberId,
+        memberEpoch: epoch,
+        heartbeatIntervalMs: 500,
         assignment: assigned === undefined ? null : { topicPartitions: [{ topicId: ordersId, partitions: assigned }] },
       })
   }

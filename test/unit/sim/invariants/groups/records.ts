@@ -32,15 +32,15 @@ export function classicGroup(
   fields: object = {},
 ): GroupRecordInput {
   const members = Object.entries(assigned ?? {}).map(([memberId, partitions]) => ({
-    ...{
-      memberId,
-      clientId: memberId,
-      clientHost: '',
-      groupInstanceId: null,
-      subscription: subscription(),
-      assignment: assignmentOf(partitions),
-    },
-    ...{ rebalanceTimeout: REBALANCE_MS, sessionTimeout: SESSION_MS, ...fields },
+    memberId,
+    clientId: memberId,
+    clientHost: '',
+    groupInstanceId: null,
+    subscription: subscription(),
+    assignment: assignmentOf(partitions),
+    rebalanceTimeout: REBALANCE_MS,
+    sessionTimeout: SESSION_MS,
+    ...fields,
   }))
   const value = {
     version: 3,
@@ -92,21 +92,17 @@ export const asClassic = {
 
 export function joined(memberId: string, fields: object = {}): GroupRecordInput {
   const value = {
-    ...{
-      version: 0,
-      instanceId: null,
-      rackId: null,
-      clientId: memberId,
-      clientHost: '',
-      rebalanceTimeoutMs: REBALANCE_MS,
-    },
-    ...{
-      subscribedTopicNames: ['orders'],
-      subscribedTopicRegex: '',
-      serverAssignor: null,
-      classicMemberMetadata: null,
-      ...fields,
-    },
+    version: 0,
+    instanceId: null,
+    rackId: null,
+    clientId: memberId,
+    clientHost: '',
+    rebalanceTimeoutMs: REBALANCE_MS,
+    subscribedTopicNames: ['orders'],
+    subscribedTopicRegex: '',
+    serverAssignor: null,
+    classicMemberMetadata: null,
+    ...fields,
   }
   return { type: 'ConsumerGroupMemberMetadata', key: { groupId, memberId }, value }
 }
@@ -119,7 +115,10 @@ export function holding(
   previousMemberEpoch = memberEpoch - 1,
 ): GroupRecordInput {
   const value = {
-    ...{ version: 0, memberEpoch, previousMemberEpoch, state: revoking.length > 0 ? 1 : 0 },
+    version: 0,
+    memberEpoch,
+    previousMemberEpoch,
+    state: revoking.length > 0 ? 1 : 0,
     assignedPartitions: [{ topicId: ordersId, partitions: assigned }],
     partitionsPendingRevocation: [{ topicId: ordersId, partitions: revoking }],
   }

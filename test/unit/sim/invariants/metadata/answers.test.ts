@@ -9,14 +9,32 @@ const orders = uuid('BA')
 const clicks = uuid('CA')
 
 const topic = (name: string, topicId = orders): MetadataRecordInput => ({
-  ...{ type: 'TopicRecord', version: 0, name, topicId },
+  type: 'TopicRecord',
+  version: 0,
+  name,
+  topicId,
 })
 const partition = (partitionId: number, topicId = orders): MetadataRecordInput => ({
-  ...{ type: 'PartitionRecord', version: 1, partitionId, topicId, replicas: [4], isr: [4], leader: 4 },
-  ...{ removingReplicas: [], addingReplicas: [], leaderEpoch: 3, partitionEpoch: 0, directories: [] },
+  type: 'PartitionRecord',
+  version: 1,
+  partitionId,
+  topicId,
+  replicas: [4],
+  isr: [4],
+  leader: 4,
+  removingReplicas: [],
+  addingReplicas: [],
+  leaderEpoch: 3,
+  partitionEpoch: 0,
+  directories: [],
 })
 const setting = (value: string | null, resourceName = 'orders'): MetadataRecordInput => ({
-  ...{ type: 'ConfigRecord', version: 0, resourceType: 2, resourceName, name: 'retention.ms', value },
+  type: 'ConfigRecord',
+  version: 0,
+  resourceType: 2,
+  resourceName,
+  name: 'retention.ms',
+  value,
 })
 const begin: MetadataRecordInput = { type: 'BeginTransactionRecord', version: 0 }
 const end: MetadataRecordInput = { type: 'EndTransactionRecord', version: 0 }
@@ -29,7 +47,9 @@ function clusterOf(...records: readonly MetadataRecordInput[]): QuorumScript {
 
 describe('S7: what is answered as done', () => {
   const wanted = (partitions: number, value?: string) => ({
-    ...{ name: 'orders', numPartitions: partitions, assignments: [] },
+    name: 'orders',
+    numPartitions: partitions,
+    assignments: [],
     configs: value === undefined ? [] : [{ name: 'retention.ms', value }],
   })
   const created = (cluster: QuorumScript, asked: ReturnType<typeof wanted>): readonly string[] => {
@@ -83,7 +103,7 @@ describe('S7: what is answered as done', () => {
 
   test('a setting is set, whatever it is set to afterwards', () => {
     const asked = (value: string, validateOnly = false) => ({
-      ...{ validateOnly },
+      validateOnly,
       resources: [
         { resourceType: 2, resourceName: 'orders', configs: [{ name: 'retention.ms', configOperation: 0, value }] },
       ],
@@ -121,10 +141,17 @@ describe('S7: what is answered as done', () => {
 
 describe('S7: what a node shows', () => {
   const shownPartition = (partitionIndex: number) => ({
-    ...{ partitionIndex, leaderId: 4, leaderEpoch: 3, replicaNodes: [4], isrNodes: [4] },
+    partitionIndex,
+    leaderId: 4,
+    leaderEpoch: 3,
+    replicaNodes: [4],
+    isrNodes: [4],
   })
   const shown = (name = 'orders', topicId = orders, partitions = [shownPartition(0)]) => ({
-    ...{ errorCode: 0, name, topicId, partitions },
+    errorCode: 0,
+    name,
+    topicId,
+    partitions,
   })
   const records = [topic('orders'), partition(0), setting('17')]
 

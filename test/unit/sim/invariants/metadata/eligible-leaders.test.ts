@@ -8,8 +8,18 @@ const topicId = parseUuid('AAAAAAAAAAAAAAAAAAAABA')!
 /** What is found of a topic with replicas 1, 2 and 3, of which two must be in sync. */
 function foundWith(isr: readonly number[], eligibleLeaderReplicas: readonly number[]): readonly string[] {
   const partition: MetadataRecordInput = {
-    ...{ type: 'PartitionRecord', version: 2, partitionId: 0, topicId, replicas: [1, 2, 3], isr, leader: isr[0] ?? -1 },
-    ...{ removingReplicas: [], addingReplicas: [], leaderEpoch: 0, partitionEpoch: 0, directories: [] },
+    type: 'PartitionRecord',
+    version: 2,
+    partitionId: 0,
+    topicId,
+    replicas: [1, 2, 3],
+    isr,
+    leader: isr[0] ?? -1,
+    removingReplicas: [],
+    addingReplicas: [],
+    leaderEpoch: 0,
+    partitionEpoch: 0,
+    directories: [],
     eligibleLeaderReplicas,
   }
   const setting = { resourceType: 2, resourceName: 'orders', name: 'min.insync.replicas', value: '2' }

@@ -32,16 +32,18 @@ class Cluster extends QuorumScript {
         value: '2',
       },
       {
-        ...{
-          type: 'PartitionRecord',
-          version: 2,
-          partitionId: 0,
-          topicId,
-          replicas: [1, 2, 3],
-          isr: [1, 2],
-          leader: 1,
-        },
-        ...{ removingReplicas: [], addingReplicas: [], leaderEpoch: 0, partitionEpoch: 0, directories: [] },
+        type: 'PartitionRecord',
+        version: 2,
+        partitionId: 0,
+        topicId,
+        replicas: [1, 2, 3],
+        isr: [1, 2],
+        leader: 1,
+        removingReplicas: [],
+        addingReplicas: [],
+        leaderEpoch: 0,
+        partitionEpoch: 0,
+        directories: [],
       },
     )
   }

@@ -9,28 +9,56 @@ const uuid = (last: string) => parseUuid(`AAAAAAAAAAAAAAAAAAAA${last}`)!
 const orders = uuid('BA')
 
 const topic = (name: string, topicId = orders): MetadataRecordInput => ({
-  ...{ type: 'TopicRecord', version: 0, name, topicId },
+  type: 'TopicRecord',
+  version: 0,
+  name,
+  topicId,
 })
 
 const registration = (brokerEpoch: number, incarnation = uuid('CA'), fenced = false): MetadataRecordInput => ({
-  ...{ type: 'RegisterBrokerRecord', version: 3, brokerId: 4, incarnationId: incarnation, brokerEpoch, fenced },
-  ...{ endPoints: [], features: [], rack: null },
+  type: 'RegisterBrokerRecord',
+  version: 3,
+  brokerId: 4,
+  incarnationId: incarnation,
+  brokerEpoch,
+  fenced,
+  endPoints: [],
+  features: [],
+  rack: null,
 })
 
 const fencing = (fenced: number): MetadataRecordInput => ({
-  ...{ type: 'BrokerRegistrationChangeRecord', version: 2, brokerId: 4, brokerEpoch: 0, fenced },
+  type: 'BrokerRegistrationChangeRecord',
+  version: 2,
+  brokerId: 4,
+  brokerEpoch: 0,
+  fenced,
 })
 
 const partition = (state: { replicas?: number[]; isr?: number[]; leader?: number }): MetadataRecordInput => {
   const { replicas = [4, 5], isr = replicas, leader = isr[0]! } = state
   return {
-    ...{ type: 'PartitionRecord', version: 1, partitionId: 0, topicId: orders, replicas, isr, leader },
-    ...{ removingReplicas: [], addingReplicas: [], leaderEpoch: 0, partitionEpoch: 0, directories: [] },
+    type: 'PartitionRecord',
+    version: 1,
+    partitionId: 0,
+    topicId: orders,
+    replicas,
+    isr,
+    leader,
+    removingReplicas: [],
+    addingReplicas: [],
+    leaderEpoch: 0,
+    partitionEpoch: 0,
+    directories: [],
   }
 }
 
 const change = (to: { isr?: number[]; leader?: number }): MetadataRecordInput => ({
-  ...{ type: 'PartitionChangeRecord', version: 2, partitionId: 0, topicId: orders, ...to },
+  type: 'PartitionChangeRecord',
+  version: 2,
+  partitionId: 0,
+  topicId: orders,
+  ...to,
 })
 
 describe('S21: registrations', () => {

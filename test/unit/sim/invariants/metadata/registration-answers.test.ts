@@ -4,11 +4,19 @@ import { parseUuid } from '../../../../../src/protocol/uuid.ts'
 import { QuorumScript } from '../quorum-script.ts'
 
 const uuid = (last: string) => parseUuid(`AAAAAAAAAAAAAAAAAAAA${last}`)!
-const [first, second] = [uuid('CA'), uuid('DA')]
+const first = uuid('CA')
+const second = uuid('DA')
 
 const registration = (brokerEpoch: number, incarnationId = first): MetadataRecordInput => ({
-  ...{ type: 'RegisterBrokerRecord', version: 3, brokerId: 3, incarnationId, brokerEpoch, fenced: true },
-  ...{ endPoints: [], features: [], rack: null },
+  type: 'RegisterBrokerRecord',
+  version: 3,
+  brokerId: 3,
+  incarnationId,
+  brokerEpoch,
+  fenced: true,
+  endPoints: [],
+  features: [],
+  rack: null,
 })
 const removal: MetadataRecordInput = { type: 'UnregisterBrokerRecord', version: 0, brokerId: 3, brokerEpoch: 0 }
 

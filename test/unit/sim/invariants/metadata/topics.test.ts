@@ -4,7 +4,8 @@ import { parseUuid } from '../../../../../src/protocol/uuid.ts'
 import { foundIn } from '../quorum-script.ts'
 
 const uuid = (last: string) => parseUuid(`AAAAAAAAAAAAAAAAAAAA${last}`)!
-const [first, second] = [uuid('BA'), uuid('CA')]
+const first = uuid('BA')
+const second = uuid('CA')
 
 const topic = (name: string, topicId = first): MetadataRecordInput => ({
   type: 'TopicRecord',
@@ -14,8 +15,18 @@ const topic = (name: string, topicId = first): MetadataRecordInput => ({
 })
 const removal = (topicId = first): MetadataRecordInput => ({ type: 'RemoveTopicRecord', version: 0, topicId })
 const partition = (partitionId: number, topicId = first): MetadataRecordInput => ({
-  ...{ type: 'PartitionRecord', version: 1, partitionId, topicId, replicas: [4], isr: [4], leader: 4 },
-  ...{ removingReplicas: [], addingReplicas: [], leaderEpoch: 0, partitionEpoch: 0, directories: [] },
+  type: 'PartitionRecord',
+  version: 1,
+  partitionId,
+  topicId,
+  replicas: [4],
+  isr: [4],
+  leader: 4,
+  removingReplicas: [],
+  addingReplicas: [],
+  leaderEpoch: 0,
+  partitionEpoch: 0,
+  directories: [],
 })
 
 describe('S21: topics', () => {

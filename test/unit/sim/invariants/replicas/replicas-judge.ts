@@ -70,7 +70,11 @@ export class ReplicasJudge extends ObservedCluster {
     this.commitMetadata(
       { type: 'FeatureLevelRecord', version: 0, name: 'eligible.leader.replicas.version', featureLevel: 1 },
       ...brokers.map(([brokerId, brokerEpoch]) => ({
-        ...{ type: 'RegisterBrokerRecord' as const, version: 3, brokerId, brokerEpoch, ...rest },
+        type: 'RegisterBrokerRecord' as const,
+        version: 3,
+        brokerId,
+        brokerEpoch,
+        ...rest,
         incarnationId: ZERO_UUID,
       })),
     )

@@ -6,8 +6,13 @@ import { ObservedCluster } from '../../../../support/sim/observed-cluster.ts'
 const orders = { topic: 'orders', topicId: '' }
 const named = [{ ...orders, partitions: [{ partition: 0 }] }]
 const usual = {
-  ...{ partitionIndex: 0, errorCode: 0, highWatermark: 7, logStartOffset: 0, records: null },
-  ...{ preferredReadReplica: -1, divergingEpoch: { epoch: -1, endOffset: -1 } },
+  partitionIndex: 0,
+  errorCode: 0,
+  highWatermark: 7,
+  logStartOffset: 0,
+  records: null,
+  preferredReadReplica: -1,
+  divergingEpoch: { epoch: -1, endOffset: -1 },
 }
 
 test.each([

@@ -85,7 +85,12 @@ let result: RunResult
 beforeAll(async () => {
   const send = { atMs: 0, actor: 'writer', kind: 'send-idempotent', topic: 'orders', partition: 0, count: 12 }
   const requests = Array.from({ length: 8 * inspectedApis.length }, (_, variant) => ({
-    ...{ atMs: 500, actor: 'inspector', kind: 'request', topic: '', partition: 0, count: 1 },
+    atMs: 500,
+    actor: 'inspector',
+    kind: 'request',
+    topic: '',
+    partition: 0,
+    count: 1,
     request: { api: inspectedApis[variant % inspectedApis.length]!, variant },
   }))
   const plan = faultlessPlan([send, ...requests], { topics: [{ name: 'orders', partitions: 1, settings: {} }] })

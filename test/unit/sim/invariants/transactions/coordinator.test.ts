@@ -55,7 +55,8 @@ describe('stored states', () => {
   })
 
   test('a state follows only a committed one, and has the current time', () => {
-    const [hasty, late] = [opened(), opened()]
+    const hasty = opened()
+    const late = opened()
     for (const scene of [hasty, late]) scene.end('commit')
     expect(hasty.store('PrepareCommit', 0, { isCommitted: false }).store('CompleteCommit').violation).toContain(
       'is not committed',

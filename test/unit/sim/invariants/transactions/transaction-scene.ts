@@ -82,9 +82,14 @@ export class TransactionScene {
     else if (/Ongoing|Prepare/.test(status) && this.#status !== 'Ongoing') this.#startMs = nowMs
     if (status !== 'deleted') this.#status = status
     const value = {
-      ...{ version: 1, producerId, producerEpoch, clientTransactionVersion: transactionVersion },
-      ...{ transactionTimeoutMs: TIMEOUT_MS, transactionStatus: TRANSACTION_STATUSES.indexOf(this.#status) },
-      ...{ transactionStartTimestampMs: this.#startMs, transactionLastUpdateTimestampMs: updatedMs },
+      version: 1,
+      producerId,
+      producerEpoch,
+      clientTransactionVersion: transactionVersion,
+      transactionTimeoutMs: TIMEOUT_MS,
+      transactionStatus: TRANSACTION_STATUSES.indexOf(this.#status),
+      transactionStartTimestampMs: this.#startMs,
+      transactionLastUpdateTimestampMs: updatedMs,
       transactionPartitions: [
         { topic: 'orders', partitionIds: partitions },
         ...(stored.hasOffsets ? [{ topic: '__consumer_offsets', partitionIds: [0] }] : []),

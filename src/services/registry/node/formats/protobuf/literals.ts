@@ -40,7 +40,8 @@ export function withLiteralOptions(field: Field, scope: string): Field {
 
 /** The reverse of `withLiteralOptions`. The options stay; encoding leaves them out. */
 export function withLiteralFields(field: Field): Field {
-  const [given, named] = [optionValue(field, 'default'), optionValue(field, 'json_name')]
+  const given = optionValue(field, 'default')
+  const named = optionValue(field, 'json_name')
   const jsonName = named === undefined ? defaultJsonName(field.name) : String(parsed('string', named))
   if (given === undefined) return { ...field, jsonName, defaultValue: undefined }
   const text = field.type === 'TYPE_STRING' ? String(parsed('string', given)) : given

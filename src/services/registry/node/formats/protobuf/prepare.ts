@@ -66,7 +66,10 @@ class Preparation {
   result(): PreparedSource {
     if (this.#tokens.length === 0) throw new SchemaError('the schema is empty')
     while (this.#at < this.#tokens.length) this.#step()
-    const [dialect, imports, fileOptions, options] = [this.#dialect, this.#imports, this.#fileOptions, this.#options]
+    const dialect = this.#dialect
+    const imports = this.#imports
+    const fileOptions = this.#fileOptions
+    const options = this.#options
     return { text: this.#output.join(' '), dialect, imports, fileOptions, options }
   }
 
@@ -83,7 +86,8 @@ class Preparation {
   }
 
   #noteHeading(keyword: string): void {
-    const [first = '', second = ''] = [this.#peek(0), this.#peek(1)]
+    const first = this.#peek(0) ?? ''
+    const second = this.#peek(1) ?? ''
     if (keyword === 'syntax' || keyword === 'edition') this.#dialect = second.slice(1, -1)
     if (keyword !== 'import') return
     const hasKind = /^\w/.test(first)

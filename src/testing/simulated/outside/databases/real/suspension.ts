@@ -10,7 +10,8 @@ export async function loadSuspend(): Promise<Suspend | undefined> {
   if (process.platform !== 'win32') return sendSignal
   const koffi = (await import('koffi').catch(() => undefined))?.default
   if (koffi === undefined) return undefined
-  const [kernel, nt] = [koffi.load('kernel32.dll'), koffi.load('ntdll.dll')]
+  const kernel = koffi.load('kernel32.dll')
+  const nt = koffi.load('ntdll.dll')
   const open = kernel.func('intptr_t __stdcall OpenProcess(uint32_t, int, uint32_t)')
   const close = kernel.func('int __stdcall CloseHandle(intptr_t)')
   const suspend = nt.func('int __stdcall NtSuspendProcess(intptr_t)')

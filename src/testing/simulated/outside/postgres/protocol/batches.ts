@@ -63,13 +63,15 @@ export class Batches {
       return { type, body: `${sql.rewritten}\0` }
     }
     if (type === 'P') {
-      const [name, sql] = [fields.string(), this.#read(fields.string())]
+      const name = fields.string()
+      const sql = this.#read(fields.string())
       this.#statements.set(name, sql)
       parsed.push(sql)
       return { type, body: `${name}\0${sql.rewritten}\0${fields.bytes()}` }
     }
     if (type === 'B') {
-      const [portal, sql] = [fields.string(), this.#statements.get(fields.string())]
+      const portal = fields.string()
+      const sql = this.#statements.get(fields.string())
       fields.list(() => fields.int16())
       this.#portals.set(portal, sql && { sql, parameters: fields.values() })
     } else if (type === 'E') {

@@ -46,7 +46,8 @@ export class DataFolder {
   #capture(folder: string, current: Image | undefined): Image {
     const entries = readdirSync(folder, { withFileTypes: true }).map((entry): [string, Buffer | Image] => {
       const { name } = entry
-      const [path, known] = [folder + sep + name, current?.get(name)]
+      const path = folder + sep + name
+      const known = current?.get(name)
       slowWork.publish(path)
       if (entry.isDirectory()) return [name, this.#capture(path, known as Image | undefined)]
       if (known !== undefined && isUntouched(path)) return [name, known]
@@ -60,7 +61,8 @@ export class DataFolder {
     if (mkdirSync(folder, { recursive: true, mode: 0o700 }) !== undefined) this.#handOver(folder)
     for (const name of readdirSync(folder)) if (!image.has(name)) remove(folder + sep + name)
     for (const [name, content] of image) {
-      const [path, known] = [folder + sep + name, current?.get(name)]
+      const path = folder + sep + name
+      const known = current?.get(name)
       slowWork.publish(path)
       if (!Buffer.isBuffer(content)) this.#restore(path, content, known as Image | undefined)
       else if (content !== known || !isUntouched(path)) {

@@ -28,7 +28,10 @@ export class Connection {
     if (reply.type === '-') return reply
     if (words[0] === 'SELECT') this.db = words[1]!
     if (words[0] === 'HELLO') this.protocol = words[1] ?? this.protocol
-    if (words[0] === 'RESET') [this.protocol, this.db] = ['2', '0']
+    if (words[0] === 'RESET') {
+      this.protocol = '2'
+      this.db = '0'
+    }
     return reply
   }
 
