@@ -27,7 +27,7 @@ function format(options: Partial<FormatOptions> = {}) {
 }
 
 describe('formatting a directory', () => {
-  it('gives it to a node of a cluster, with an id of its own and the levels the cluster begins with', async () => {
+  it('assigns it to a node and a cluster, with its own id and the initial feature levels', async () => {
     expect(await format({ nodeId: 3 })).toBe('formatted')
     expect(machine.names('')).toEqual(expect.arrayContaining(['bootstrap.checkpoint', 'meta.properties']))
     expect(parseMetaProperties(machine.peek('meta.properties'))).toMatchObject({ nodeId: 3, clusterId: CLUSTER })
@@ -42,7 +42,7 @@ describe('formatting a directory', () => {
     expect(machine.names('')).toContain('bootstrap.checkpoint')
   })
 
-  it('is refused where it was done before, and changes nothing', async () => {
+  it('is refused if it is already formatted, and changes nothing', async () => {
     await format()
     const before = machine.peek('meta.properties')
     await expect(format({ nodeId: 2 })).rejects.toThrow(/already formatted, for node 1 of cluster .*--ignore-formatted/)
@@ -50,13 +50,13 @@ describe('formatting a directory', () => {
     expect(machine.peek('meta.properties')).toEqual(before)
   })
 
-  it('is refused for another node or cluster than it was done for, though formatted directories are skipped', async () => {
+  it('is refused if it belongs to another node or cluster, even if formatted directories are skipped', async () => {
     await format()
     await expect(format({ ignoreFormatted: true, nodeId: 2 })).rejects.toThrow(/belongs to node 1, not to node 2/)
     await expect(format({ ignoreFormatted: true, clusterId: 'other' })).rejects.toThrow(/not to other/)
   })
 
-  it('goes on where an earlier one was cut short, and leaves other people’s files alone', async () => {
+  it('completes an interrupted format, and leaves unrelated files alone', async () => {
     await machine.place('bootstrap.checkpoint', new Uint8Array(10))
     expect(await format()).toBe('formatted')
 
@@ -72,8 +72,8 @@ describe('formatting a directory', () => {
   })
 })
 
-describe('the levels a cluster begins with', () => {
-  it('are named by a release or one by one', () => {
+describe('the initial feature levels', () => {
+  it('are given by a release or one by one', () => {
     expect([...chosenLevels('4.0', new Map())]).toEqual([
       ['metadata.version', 25],
       ['group.version', 1],
@@ -103,14 +103,14 @@ describe('the levels a cluster begins with', () => {
     [undefined, [['streams.version', 1]], /streams\.version is set to level 1, which is not supported/],
     [undefined, [['kraft.version', 1]], /kraft\.version/],
     ['4.0', [['metadata.version', 25]], /give only one/],
-  ] as const)('are refused where this program cannot serve them: %s %j', (release, features, message) => {
+  ] as const)('are refused if this program does not support them: %s %j', (release, features, message) => {
     expect(() => chosenLevels(release, new Map(features))).toThrow(FeatureChoiceError)
     expect(() => chosenLevels(release, new Map(features))).toThrow(message)
   })
 })
 
 describe('a node that starts on a formatted directory', () => {
-  it('begins the cluster with what is in bootstrap.checkpoint, once', async () => {
+  it('initializes the cluster from bootstrap.checkpoint, only once', async () => {
     await format()
     await place([feature('metadata.version', 25), config('retention.ms', '1234567')])
     const first = await start()
@@ -134,7 +134,7 @@ describe('a node that starts on a formatted directory', () => {
       /no\.such\.feature is set to level 1/,
     ],
     ['no metadata.version', [], /does not set metadata\.version/],
-  ] as const)('is refused, with nothing written, where the file has %s', async (_what, levels, message) => {
+  ] as const)('is refused, with nothing written, if the file has %s', async (_what, levels, message) => {
     await format()
     await place(levels.map(([name, level]) => feature(name, level)))
     const before = machine.node.disk.files()
@@ -142,7 +142,7 @@ describe('a node that starts on a formatted directory', () => {
     expect(machine.node.disk.files()).toEqual(before)
   })
 
-  it('is refused, with nothing written, where the file is damaged', async () => {
+  it('is refused, with nothing written, if the file is damaged', async () => {
     await format()
     const bytes = machine.peek('bootstrap.checkpoint').slice()
     bytes[bytes.length >> 1]! ^= 1

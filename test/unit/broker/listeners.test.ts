@@ -27,7 +27,7 @@ describe('a broker with several listeners', () => {
     ['inside', ['node-1:9092', 'node-2:9092']],
     ['outside', ['outside:50001', 'outside:50002']],
     ['untold', []],
-  ] as const)('tells who comes from %s where brokers are reached from there', async (from, expected) => {
+  ] as const)('gives a client of %s the broker addresses of that listener', async (from, expected) => {
     const cluster = await start()
     const metadata = await cluster.ask(1, apis.metadata, { topics: [] }, PORTS[from])
     expect(told(metadata.brokers)).toEqual(expected)
@@ -40,7 +40,7 @@ describe('a broker with several listeners', () => {
     expect(told(described.brokers)).toEqual(expected)
   })
 
-  it('tells who leads, and who coordinates a group, in the same way', async () => {
+  it('gives the addresses of leaders and group coordinators for the listener of the client', async () => {
     const cluster = await start()
     await cluster.create('orders', 2)
     const { leader } = cluster.broker(1).image.topic('orders')!.partitions[0]!
@@ -68,14 +68,14 @@ describe('a broker with several listeners', () => {
     expect({ host, port }).toEqual({ host: 'outside', port: 50_000 + nodeId })
   })
 
-  it('names controllers by the listener that is theirs', async () => {
+  it('gives the addresses of controllers for the controller listener', async () => {
     const cluster = await start()
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
     const { nodes } = await cluster.ask(1, apis.describeQuorum, { topics }, PORTS.outside)
     expect(nodes).toMatchObject([1, 2].map((nodeId) => ({ nodeId, listeners: [{ name: 'CTRL', port: 9093 }] })))
   })
 
-  it('names the leader to a client that has asked another broker, by the address of its listener', async () => {
+  it('redirects a client to the address of the leader for the listener of that client', async () => {
     const cluster = await start()
     await cluster.create('orders', 1)
     const { id: topicId, partitions } = cluster.broker(1).image.topic('orders')!
@@ -86,7 +86,7 @@ describe('a broker with several listeners', () => {
     expect(told(nodeEndpoints ?? [])).toEqual([`outside:${50_000 + leader}`])
   })
 
-  it('copies from others by the listener between brokers, which alone they can reach', async () => {
+  it('replicates through the inter-broker listener, which only brokers can reach', async () => {
     const cluster = await start()
     await cluster.create('orders', 2)
     const producer = cluster.client.producer({ lingerMs: 0 })

@@ -72,7 +72,7 @@ describe('ApiVersions', () => {
     for (const key of [4, 5, 6, 7, 52, 53, 54, 56, 58, 59, 62, 63, 67, 70, 73, 82]) expect(ranges.has(key)).toBe(false)
   })
 
-  it('in a version that nobody knows is answered in version 0, with the versions of itself', async () => {
+  it('in an unknown version is answered in version 0, with the supported versions of ApiVersions', async () => {
     const reply = (await client.send(frameOf(18, 9, [1, 2, 3], true))) as Uint8Array
     expect([...reply.subarray(0, 4)]).toEqual([0, 0, 0, 7])
     const { errorCode, apiKeys } = decodeMessage(apis.apiVersions.response, 0, reply, 4)
@@ -93,11 +93,11 @@ describe('ApiVersions', () => {
     ['a', '-1', 'INVALID_REQUEST'],
     ['a b', '1', 'INVALID_REQUEST'],
     ['a.', '1', 'INVALID_REQUEST'],
-  ])('takes the software %s of version %s for %s', async (name, version, expected) => {
+  ])('with the software name %s and version %s returns %s', async (name, version, expected) => {
     expect(errorName((await apiVersions(3, name, version)).errorCode)).toBe(expected)
   })
 
-  it('tells before version 4 of no feature that may be off', async () => {
+  it('before version 4 omits features whose minimum level is 0', async () => {
     const { supportedFeatures } = await apiVersions(3)
     expect(supportedFeatures.every(({ minVersion }) => minVersion > 0)).toBe(true)
   })
@@ -112,7 +112,7 @@ describe('a connection ends', () => {
     ['a version that is not served', 22, 6],
     ['an API that was removed', 4, 0],
     ['an API of the controller', 52, 0],
-    ['an API that nobody knows', 99, 0],
+    ['an unknown API', 99, 0],
   ])('at %s', async (_what, key, version) => {
     expect(await client.send(frameOf(key, version, [0, 0, 0, 0, 0, 0, 0, 0], key === 22))).toBe('closed')
   })

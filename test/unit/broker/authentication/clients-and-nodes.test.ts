@@ -130,7 +130,7 @@ describe('a client', () => {
   })
 })
 
-it('a client with SASL learns that a listener has none', async () => {
+it('a client with SASL learns that a listener does not use SASL', async () => {
   const cluster = await BrokerCluster.start({ brokers: 1 })
   expect(await cluster.run(clientOf(cluster, credentials('PLAIN', 'bob')).groups())).toMatchObject({
     error: 'AUTHENTICATION_FAILED',

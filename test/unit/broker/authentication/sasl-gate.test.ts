@@ -130,7 +130,7 @@ describe('a failure', () => {
     ['is from the future', () => bearer({ sub: 'alice', iat: inSeconds(60), exp: inSeconds(120) })],
     ['has no subject', () => bearer({ exp: inSeconds(60) })],
     ['claims a signature', () => bearer({ sub: 'alice', exp: inSeconds(60) }, { alg: 'RS256' })],
-  ])('of a token that %s is a challenge first, and a second token is not considered', async (_, message) => {
+  ])('of a token that %s is first reported as a challenge, and a second token is ignored', async (_, message) => {
     const connection = new RawConnection(cluster)
     const status = '{"status":"invalid_token"}'
     expect(await connection.authenticate(message(), 'OAUTHBEARER')).toMatchObject({ errorCode: 0, reply: status })
@@ -217,7 +217,7 @@ describe('a session', () => {
     expect(await connection.ask(apis.metadata, metadata)).toBe('closed')
   })
 
-  it('survives a token that expires beyond all time', async () => {
+  it('works with a token whose expiry time is extremely far away', async () => {
     const connection = new RawConnection(cluster)
     await connection.authenticate(bearer({ sub: 'a', exp: 1e308 }), 'OAUTHBEARER')
     expect(await connection.ask(apis.metadata, metadata)).toMatchObject(served)

@@ -27,7 +27,7 @@ describe('with one broker', () => {
       [{ ...carol, name: 'bob' }],
       errorCode.DUPLICATE_RESOURCE,
     ],
-    ['the deletion of nothing', [{ name: 'carol', mechanism: 1 }], [], errorCode.RESOURCE_NOT_FOUND],
+    ['the deletion of a missing credential', [{ name: 'carol', mechanism: 1 }], [], errorCode.RESOURCE_NOT_FOUND],
   ])('AlterUserScramCredentials refuses %s', async (_, deletions, upsertions, code) => {
     const { hash } = cluster.broker(1).image
     const { results } = await cluster.ask(1, apis.alterUserScramCredentials, { deletions, upsertions })

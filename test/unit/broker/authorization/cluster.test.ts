@@ -137,7 +137,7 @@ describe('a user with some ACLs', () => {
     ])
   })
 
-  it('cannot fetch as a follower what it may read as a consumer', async () => {
+  it('cannot fetch as a follower a topic that it may read as a consumer', async () => {
     const { cluster, admin, change, idOf } = await start(1)
     await change(admin.createAcls([allow('All', 'Topic', '*')]))
     const topics = [
@@ -160,7 +160,7 @@ describe('a user with some ACLs', () => {
 })
 
 describe('in a cluster of three', () => {
-  it('every broker forwards requests and automatic creations as their client', async () => {
+  it('every broker forwards requests and automatic topic creations with the principal of the client', async () => {
     const { cluster, admin, change } = await start(3)
     await change(
       admin.createAcls([

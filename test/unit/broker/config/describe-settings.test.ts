@@ -11,13 +11,13 @@ import { topicSettingProblem } from '../../../../src/broker/config/topic-setting
 const named = (settings: readonly DescribedSetting[], name: string) => settings.find((each) => each.name === name)
 
 describe('dynamic settings', () => {
-  it('are the limits that count again at each connection, and not those that a connection begins with', () => {
+  it('include the connection limits, but not the limits on request size', () => {
     const all = describeBroker(new BrokerSettings())
     const names = ['max.connections', 'max.connections.per.ip', 'socket.request.max.bytes', 'queued.max.request.bytes']
     expect(names.map((name) => named(all, name)?.isReadOnly)).toEqual([false, false, true, true])
   })
 
-  it('of this broker count before those of all, those before what was set at the start', () => {
+  it('of this broker override the cluster-wide ones, which override the static ones', () => {
     const settings = new BrokerSettings({ 'log.retention.ms': '1', 'log.segment.bytes': '100' })
     expect(settings.value('log.retention.ms')).toBe(1)
     settings.changeDynamic(new Map([['log.retention.ms', '2']]), new Map())
@@ -46,7 +46,7 @@ describe('dynamic settings', () => {
   })
 })
 
-it('a default that stands under another name in Kafka is not told, and counts all the same', () => {
+it('a default that Kafka keeps under another name is described as null, but still applies', () => {
   const settings = new BrokerSettings()
   expect(named(describeBroker(settings), 'log.retention.ms')).toMatchObject({ value: null, source: 5, synonyms: [] })
   expect(named(describeTopic(settings, new Map()), 'retention.ms')).toMatchObject({ value: '604800000', synonyms: [] })
@@ -70,7 +70,7 @@ it('a replication quota is described only if it is set, without its default, and
   expect(describeAllBrokers(new Map([[followers, '2000']]))).toMatchObject([{ value: '2000', isReadOnly: true }])
 })
 
-it('a topic follows its broker in what it does not set', () => {
+it('a topic inherits from its broker the settings that it does not set', () => {
   const settings = new BrokerSettings()
   settings.changeDynamic(new Map(), new Map([['log.retention.ms', '3']]))
   const described = describeTopic(settings, new Map([['segment.bytes', '2048']]))
@@ -78,7 +78,7 @@ it('a topic follows its broker in what it does not set', () => {
   expect(named(described, 'segment.bytes')).toMatchObject({ value: '2048', source: 1 })
 })
 
-it('what cannot change while a broker runs is described as read-only', () => {
+it('a setting that cannot change at run time is described as read-only', () => {
   const described = describeBroker(new BrokerSettings())
   expect(named(described, 'node.id')).toMatchObject({ isReadOnly: true, type: 3, value: '1' })
   expect(named(described, 'auto.create.topics.enable')).toMatchObject({ isReadOnly: true, type: 1 })

@@ -88,7 +88,7 @@ it('a group takes and describes settings without effect, but no dead-letter topi
   ])
 })
 
-it('a stored value of a group counts as the bound if the broker no longer admits it', () => {
+it('a stored group setting is clamped to the bounds of the broker', () => {
   const own = new Map([['share.session.timeout.ms', '90000']])
   expect(groupResourceValue(new BrokerSettings(), own, 'share.session.timeout.ms')).toBe(60_000)
 })

@@ -21,7 +21,7 @@ it.each(['kafka.security.authorizer.AclAuthorizer', 'kafka.security.auth.SimpleA
 it.each([
   ['classic,consumer,share', true],
   ['CLASSIC, share', false],
-])('%s starts with a warning, and decides about the consumer protocol', async (value, isEnabled) => {
+])('%s starts with a warning, and turns the consumer protocol on or off', async (value, isEnabled) => {
   const cluster = await start({ [PROTOCOLS]: value })
   const { groups } = await cluster.ask(1, apis.consumerGroupDescribe, {
     groupIds: ['a'],

@@ -29,7 +29,7 @@ const container = {
 }
 
 describe('the listeners of a node', () => {
-  it('are one, where it was asked to listen, if no setting names any', () => {
+  it('default to one listener at the requested address', () => {
     const listen = { host: '127.0.0.1', port: 9100 }
     expect(listenersOf({}, { listen })).toEqual(['PLAINTEXT: 127.0.0.1:9100 -> 127.0.0.1:9100'])
     expect(listenersOf({}, { listen: { host: '0.0.0.0', port: 9100 } })).toEqual(['PLAINTEXT: 0.0.0.0:9100 -> :9100'])
@@ -46,7 +46,7 @@ describe('the listeners of a node', () => {
     expect(place(container).listeners.interBroker).toBe('INTERNAL')
   })
 
-  it('leave the host to the name of this machine where they have none', () => {
+  it('use the host name of this machine if they have no host', () => {
     expect(listenersOf({ listeners: 'PLAINTEXT://:9092,CONTROLLER://0.0.0.0:9093' })).toEqual([
       'PLAINTEXT: :9092 -> :9092',
       'CONTROLLER: 0.0.0.0:9093 -> :9093',
@@ -71,7 +71,7 @@ describe('the listeners of a node', () => {
 describe('a node without controller.quorum.voters', () => {
   const listeners = 'PLAINTEXT://broker:9092,CONTROLLER://:9093'
 
-  it('is its own voter, at the listener of its controller', () => {
+  it('is its own voter, at its controller listener', () => {
     expect([...place({}).voters]).toEqual([[1, undefined]])
     expect([...place({ listeners }).voters]).toEqual([[1, { host: '', port: 9093 }]])
   })
@@ -98,12 +98,12 @@ describe('listeners are refused', () => {
 
   it.each<[string, Settings, RegExp]>([
     ['without a port', { listeners: 'PLAINTEXT://host' }, /PLAINTEXT:\/\/host is not of the form NAME:\/\/HOST:PORT/],
-    ['with a port that is none', { listeners: 'PLAINTEXT://host:65536' }, /is not of the form/],
+    ['with an invalid port', { listeners: 'PLAINTEXT://host:65536' }, /is not of the form/],
     ['if there are none', { listeners: '' }, /listeners is empty/],
     ['with one name twice', { listeners: 'PLAINTEXT://:1,plaintext://:2' }, /two listeners named PLAINTEXT/],
     ['with one port twice', { listeners: 'PLAINTEXT://a:1,CONTROLLER://b:1' }, /CONTROLLER have the same port 1/],
     ['without a protocol', { listeners: 'MINE://:1' }, /MINE has no protocol: add MINE:PLAINTEXT to/],
-    ['with a protocol that is none', { 'listener.security.protocol.map': 'A:B' }, /there is no protocol B/],
+    ['with an unknown protocol', { 'listener.security.protocol.map': 'A:B' }, /there is no protocol B/],
     ['with TLS but no key', { listeners: 'SSL://:1' }, /SSL uses SSL, so it needs ssl\.keystore\.location/],
     [
       'with a wrong mapping rule',
@@ -120,13 +120,17 @@ describe('listeners are refused', () => {
     ['if none is for clients', { listeners: 'CONTROLLER://:9093' }, /needs a listener for clients/],
     ['of a controller, on a broker', { ...broker, listeners: 'PLAINTEXT://:1,CONTROLLER://:2' }, /is only a broker/],
     ['of a broker, on a controller', { ...controller, listeners: 'PLAINTEXT://:1' }, /can only have the listeners in/],
-    ['if others expect a controller', { ...container, listeners: 'INTERNAL://:1,EXTERNAL://:2' }, /has no CONTROLLER/],
     [
-      'if brokers do not find one another',
+      'if other nodes expect a controller on this node',
+      { ...container, listeners: 'INTERNAL://:1,EXTERNAL://:2' },
+      /has no CONTROLLER/,
+    ],
+    [
+      'if the inter-broker listener is that of the controllers',
       { ...container, 'inter.broker.listener.name': 'CONTROLLER' },
       /through the listener CONTROLLER/,
     ],
-    ['if brokers are to use one that is not there', { 'inter.broker.listener.name': 'MINE' }, /map does not have/],
+    ['if the inter-broker listener does not exist', { 'inter.broker.listener.name': 'MINE' }, /map does not have/],
     [
       'if brokers are to use TLS',
       { 'security.inter.broker.protocol': 'SSL' },

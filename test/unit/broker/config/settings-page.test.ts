@@ -48,4 +48,5 @@ const parts: Readonly<Record<string, () => string>> = {
   refused: () => unserved(refusedSettings),
 }
 
-it('the page about settings has every one, as the broker knows it', () => expectParts('reference/settings.md', parts))
+it('the page about settings lists every setting as the broker defines it', () =>
+  expectParts('reference/settings.md', parts))

@@ -35,7 +35,7 @@ describe('a value in text form', () => {
     expect(valueIn(setting({ type: 'int' }), text)).toBe(value)
   })
 
-  it('as a long may be Kafka’s largest, which says never', () => {
+  it('as a long may be Long.MAX_VALUE, which means never', () => {
     expect(valueIn(setting({ type: 'long' }), '9223372036854775807')).toBe(Number.MAX_SAFE_INTEGER)
     expect(valueIn(setting({ type: 'long' }), '604800000')).toBe(604_800_000)
     expect(valueIn(setting({ type: 'long' }), '99999999999999999999')).toBe('refused')
@@ -52,20 +52,20 @@ describe('a value in text form', () => {
     ).toEqual([...[true, false, true, 'refused', 'refused', 'refused']])
   })
 
-  it('as a list is parted by commas, each of the words allowed', () => {
+  it('as a list is separated by commas, and has only allowed words', () => {
     const list = setting({ type: 'list', oneOf: ['delete', 'compact'] })
     expect(['delete', 'compact, delete', 'delete,x', ''].map((text) => valueIn(list, text))).toEqual([
       ...['delete', 'compact,delete', 'refused', 'refused'],
     ])
   })
 
-  it('as one of several words may be in any case where that is all the same', () => {
+  it('as one of several words may be in any case only if the setting ignores case', () => {
     const words = { type: 'string', oneOf: ['upgrade'] } as const
     expect(valueIn(setting({ ...words, ignoresCase: true }), 'UPGRADE')).toBe('upgrade')
     expect(valueIn(setting(words), 'UPGRADE')).toBe('refused')
   })
 
-  it('that is refused says which setting, and what it takes', () => {
+  it('that is refused gets an error with the name of the setting and its valid values', () => {
     expect(parseSetting(setting({ type: 'int', min: 1 }), '0')).toEqual({
       ok: false,
       problem: 'Invalid value 0 for configuration x: it takes an integer from 1 to 2147483647',
@@ -78,7 +78,7 @@ describe('a value in text form', () => {
 })
 
 describe('settings of a broker', () => {
-  it('rejects a session of members that ends before their next heartbeat', () => {
+  it('reject a member session timeout that ends before the next heartbeat', () => {
     const session = (ms: number) => () => new BrokerSettings({ 'group.consumer.session.timeout.ms': String(ms) })
     expect(session(5000)).toThrow(/heartbeat.interval.ms=5000 must be less than group.consumer.session.timeout.ms=5000/)
     expect(session(5001)).not.toThrow()
@@ -92,7 +92,7 @@ describe('settings of a broker', () => {
     expect(settings.isSet('log.segment.bytes')).toBe(false)
   })
 
-  it('each have a default that they take themselves', () => {
+  it('each have a default that is a valid value', () => {
     for (const [name, one] of Object.entries(brokerSettings)) {
       expect(parseSetting({ ...one, name }, String(one.default)), name).toEqual({ ok: true, value: one.default })
     }
@@ -105,7 +105,7 @@ describe('settings of a broker', () => {
     expect(settings.isSet('log.segment.bytes')).toBe(true)
   })
 
-  it('refuse a name that is not served and a value that is wrong', () => {
+  it('refuse an unsupported name and an invalid value', () => {
     expect(() => new BrokerSettings({ 'log.segment.byte': '1' })).toThrow(SettingError)
     expect(() => new BrokerSettings({ 'log.segment.byte': '1' })).toThrow('unknown setting log.segment.byte')
     expect(() => new BrokerSettings({ 'log.segment.bytes': 'many' })).toThrow('it takes an integer')
@@ -115,7 +115,7 @@ describe('settings of a broker', () => {
 })
 
 describe('settings of a topic', () => {
-  it('follow the broker’s, unless it has its own', () => {
+  it('default to those of the broker', () => {
     const broker = new BrokerSettings({ 'log.retention.ms': '1000', 'log.segment.bytes': '2000' })
     const config = logConfigOf(broker, new Map([['segment.bytes', '3000']]))
     expect(config).toMatchObject({ retentionMs: 1000, segmentBytes: 3000, indexIntervalBytes: 4096 })
@@ -134,16 +134,16 @@ describe('settings of a topic', () => {
     expect([told(own), told(new Map())]).toEqual([true, false])
   })
 
-  it('that are persisted are obeyed, though nobody may ask for them any more', () => {
+  it('that are persisted still apply, even if the value would now be refused', () => {
     expect(logConfigOf(new BrokerSettings(), new Map([['segment.bytes', '3000']])).segmentBytes).toBe(3000)
     expect(topicSettingProblem('segment.bytes', '3000')).toContain('it takes an integer from 1048576')
   })
 
-  it('pass over a value that does not parse', () => {
+  it('ignore a value that does not parse', () => {
     expect(logConfigOf(new BrokerSettings(), new Map([['segment.bytes', 'x']])).segmentBytes).toBe(1_073_741_824)
   })
 
-  it('are described with where they come from', () => {
+  it('are described with their source', () => {
     const broker = new BrokerSettings({ 'log.retention.ms': '1000' })
     const described = new Map(
       describeTopic(broker, new Map([['segment.bytes', '3000']])).map((setting) => [setting.name, setting]),

@@ -9,7 +9,7 @@ import { sayWithoutEffect } from '../../../../src/broker/config/unserved-setting
 const started = (set: Readonly<Record<string, string>>) => new BrokerSettings(set)
 
 describe('a setting of Kafka’s', () => {
-  it('is served, without effect or refused: one of them', () => {
+  it('is exactly one of: supported, without effect, or refused', () => {
     const names = [
       ...[...Object.keys(brokerSettings), ...settingAliases.map(({ name }) => name)],
       ...[...settingsWithoutEffect, ...refusedSettings].flatMap(({ settings }) => Object.keys(settings)),
@@ -17,7 +17,7 @@ describe('a setting of Kafka’s', () => {
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([])
   })
 
-  it('that changes nothing is named, with the reason, in one line for all', () => {
+  it('that has no effect is logged with the reason, in one line for all such settings', () => {
     const { withoutEffect } = started({
       'num.io.threads': '8',
       'num.network.threads': '3',
@@ -32,7 +32,7 @@ describe('a setting of Kafka’s', () => {
     )
   })
 
-  it('that changes nothing is still of its type', () => {
+  it('that has no effect is still checked against its type', () => {
     expect(() => started({ 'num.io.threads': 'many' })).toThrow('Invalid value many for configuration num.io.threads')
     expect(() => started({ 'num.io.threads': '0' })).toThrow('it takes an integer from 1')
   })
@@ -44,7 +44,7 @@ describe('a setting of Kafka’s', () => {
     ['client.quota.callback.class', 'org.example.Quotas', 'Java classes cannot be loaded'],
     ['remote.log.storage.system.enable', 'true', 'tiered storage is not supported'],
     ['listener.name.internal.max.connections', '5', 'this setting is not supported per listener'],
-  ])('somebody would rely on is refused: %s=%s', (name, value, reason) => {
+  ])('that a user would rely on is refused: %s=%s', (name, value, reason) => {
     expect(() => started({ [name]: value })).toThrow(`${name} cannot be set: ${reason}`)
     expect(() => started({ [name]: value })).not.toThrow('secret')
   })
@@ -55,12 +55,12 @@ describe('a setting of Kafka’s', () => {
     ['remote.log.storage.system.enable', 'False'],
     ['connections.max.reauth.ms', '0'],
     ['group.coordinator.rebalance.protocols', 'classic,consumer'],
-  ])('that asks for nothing is taken: %s=%s', (name, value) => {
+  ])('whose value enables nothing is accepted: %s=%s', (name, value) => {
     expect(started({ [name]: value }).withoutEffect.size).toBe(0)
   })
 })
 
-describe('a name that nobody knows', () => {
+describe('an unknown setting name', () => {
   it.each([
     ['num.partions', 'num.partitions'],
     ['log.segment.byte', 'log.segment.bytes'],
@@ -71,11 +71,11 @@ describe('a name that nobody knows', () => {
     ['listener.name.a.ssl.client.aut', 'listener.name.a.ssl.client.auth'],
     ['listener.name.sasl.ssl.ssl.client.auth', 'listener.name.sasl_ssl.ssl.client.auth'],
     ['listener.name.a.num.partitions', 'num.partitions'],
-  ])('%s is answered with the nearest, %s', (name, meant) => {
+  ])('%s gets the nearest name, %s, as a suggestion', (name, meant) => {
     expect(() => started({ [name]: '1' })).toThrow(new RegExp(`^unknown setting ${name}; did you mean ${meant}\\?$`))
   })
 
-  it('is answered with none if none is near', () => {
+  it('gets no suggestion if no name is similar', () => {
     expect(() => started({ 'color.of.the.sky': 'blue' })).toThrow(/^unknown setting color\.of\.the\.sky$/)
   })
 })
@@ -88,11 +88,11 @@ describe('several names of one setting', () => {
     [{ 'log.retention.hours': '24', 'log.retention.ms': '7', 'log.retention.minutes': '5' }, 7],
     [{ 'log.retention.hours': '-1' }, -1],
     [{ 'log.retention.hours': '2147483647' }, 7_730_941_129_200_000],
-  ] as const)('%j: the finest counts', (set, ms) => {
+  ] as const)('%j: the finest unit wins', (set, ms) => {
     expect(started(set).value('log.retention.ms')).toBe(ms)
   })
 
-  it('take what Kafka takes', () => {
+  it('accept and refuse the same values as in Kafka', () => {
     expect(started({ 'log.roll.hours': '2' }).value('log.roll.ms')).toBe(7_200_000)
     expect(started({ 'log.flush.scheduler.interval.ms': '50' }).value('log.flush.interval.ms')).toBe(50)
     expect(started({ 'broker.id': '3' }).value('node.id')).toBe(3)
@@ -102,7 +102,7 @@ describe('several names of one setting', () => {
     expect(() => started({ 'log.retention.hours': 'week', 'log.retention.ms': '1' })).toThrow('Invalid value week')
   })
 
-  it('from two sources: that which goes before counts, whichever name it uses', () => {
+  it('from two sources: the source with priority wins, whichever name it uses', () => {
     const file = { 'log.retention.ms': '7', 'num.partitions': '3' }
     expect(overlaid(file, { 'log.retention.hours': '1' })).toEqual({
       'log.retention.hours': '1',

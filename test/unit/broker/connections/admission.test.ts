@@ -27,7 +27,7 @@ describe('connections beyond max.connections', () => {
     expect(served).toEqual(['c', 'd'])
   })
 
-  it('that wait may leave, and are not served then', () => {
+  it('that close while they wait are not served', () => {
     const { admission: at, served } = admission(limits)
     for (const name of ['a', 'b', 'c', 'd']) at.arrive(name, 'host')
     at.leave('c')
@@ -45,7 +45,7 @@ describe('connections beyond max.connections', () => {
 })
 
 describe('connections of one address', () => {
-  it('are turned away beyond max.connections.per.ip, whoever else is connected', () => {
+  it('are rejected beyond max.connections.per.ip, without affecting other addresses', () => {
     const { admission: at } = admission({ 'max.connections.per.ip': '1' })
     expect(at.arrive('a', 'here')).toBe('served')
     expect(at.arrive('b', 'here')).toBe('rejected')
@@ -56,7 +56,7 @@ describe('connections of one address', () => {
     expect(at.arrive('e', 'here')).toBe('served')
   })
 
-  it('may have a number of their own', () => {
+  it('may have a limit of their own', () => {
     const overrides = '10.0.0.1:2,::1:0'
     const { admission: at } = admission({
       'max.connections.per.ip': '1',
@@ -70,7 +70,7 @@ describe('connections of one address', () => {
     expect(at.arrive('d', '::1')).toBe('rejected')
   })
 
-  it('are not given a number that is none', () => {
+  it('cannot have an override without a limit', () => {
     const set = () => new BrokerSettings({ 'max.connections.per.ip.overrides': '10.0.0.1' })
     expect(set).toThrow(SettingError)
   })

@@ -37,8 +37,8 @@ describe('requests', () => {
   })
 })
 
-describe('answers that nobody takes', () => {
-  it('cost the connection that has stood still for the longest time, beyond the bound', () => {
+describe('responses that clients do not read', () => {
+  it('mark the connections that have stalled longest once the limit is exceeded', () => {
     const bytes = memory()
     bytes.note(a, 0, 40)
     bytes.note(b, 0, 60)
@@ -49,7 +49,7 @@ describe('answers that nobody takes', () => {
     expect(bytes.stalledConnections()).toEqual([a, b])
   })
 
-  it('are forgotten when they are taken', () => {
+  it('no longer count once they are read', () => {
     const bytes = memory()
     bytes.note(a, 0, 40)
     bytes.note(a, 0, 0)

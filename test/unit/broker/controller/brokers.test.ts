@@ -28,7 +28,7 @@ describe('a broker that registers', () => {
     expect(cluster.controller.state.registrationOffset(2)).toBe(offset)
   })
 
-  it('keeps its epoch and its standing when the same process registers again', async () => {
+  it('keeps its epoch and stays unfenced when the same process registers again', async () => {
     await cluster.join(2)
     const before = cluster.controller.state.broker(2)!
     const offset = cluster.controller.nextOffset
@@ -39,7 +39,7 @@ describe('a broker that registers', () => {
     expect(state.registrationOffset(2)).toBe(offset)
   })
 
-  it('as another process gets another epoch and loses what it led', async () => {
+  it('as another process gets a new epoch and loses its leaderships', async () => {
     await cluster.join(2, 3)
     await cluster.create(assigned('t', [2, 3]))
     const before = cluster.controller.state.broker(2)!.brokerEpoch
@@ -52,7 +52,7 @@ describe('a broker that registers', () => {
     expect(cluster.partition('t')).toMatchObject({ leader: 3, isr: [3], leaderEpoch: 1 })
   })
 
-  it('gets no producer ids and no heartbeat through under the epoch of before', async () => {
+  it('is refused a heartbeat with its previous epoch', async () => {
     await cluster.register({ brokerId: 2 })
     const { brokerEpoch } = await cluster.register({ brokerId: 2, incarnationId: uuidOf(99) })
     expect((await cluster.heartbeat(2, { brokerEpoch: brokerEpoch - 1 })).error).toBe('STALE_BROKER_EPOCH')
@@ -67,7 +67,7 @@ describe('registering is refused', () => {
     ['without a log directory', 'INVALID_REGISTRATION', { brokerId: 2, logDirs: [] }],
     ['with a reserved log directory', 'INVALID_REGISTRATION', { brokerId: 2, logDirs: [ZERO_UUID] }],
     ['with a directory twice', 'INVALID_REGISTRATION', { brokerId: 2, logDirs: [uuidOf(7), uuidOf(7)] }],
-    ['with a directory of another', 'INVALID_REGISTRATION', { brokerId: 2, logDirs: [uuidOf(1009)] }],
+    ['with a directory of another broker', 'INVALID_REGISTRATION', { brokerId: 2, logDirs: [uuidOf(1009)] }],
     [
       ...(['with features that are too new', 'UNSUPPORTED_VERSION'] as const),
       { brokerId: 2, features: [feature('metadata.version', 26, 30)] },
@@ -90,7 +90,7 @@ describe('registering is refused', () => {
     expect(cluster.takeCommitted()).toEqual([])
   })
 
-  it('while another process of the same id is heard of, and not longer', async () => {
+  it('while another process with the same id has a session, and no longer', async () => {
     await cluster.join(2)
     const other = { brokerId: 2, incarnationId: uuidOf(99) }
     expect((await cluster.register(other)).error).toBe('DUPLICATE_BROKER_REGISTRATION')
@@ -100,7 +100,7 @@ describe('registering is refused', () => {
     expect((await cluster.register(other)).error).toBe('NONE')
   })
 
-  it('not once the other process was notified that it may stop, which it may ask again', async () => {
+  it('but not once the other process was allowed to shut down', async () => {
     await cluster.join(2)
     const { brokerEpoch } = cluster.controller.state.broker(2)!
     expect(await cluster.heartbeat(2, { wantShutDown: true })).toMatchObject({ shouldShutDown: true })
@@ -116,7 +116,7 @@ describe('registering is refused', () => {
     )
   })
 
-  it('not in a new term, in which the other process was not heard of yet', async () => {
+  it('but not by a new controller that has had no heartbeat from the other process', async () => {
     await cluster.join(2)
     const { epoch } = cluster.controller
     cluster.controller.resigned(epoch)
@@ -161,7 +161,7 @@ describe('a broker that is unregistered', () => {
   })
 })
 
-it('a controller that registers is known with where it listens', async () => {
+it('a controller that registers is stored with its listeners', async () => {
   const refusal = await cluster.ask((done) =>
     registerController(
       cluster.controller,

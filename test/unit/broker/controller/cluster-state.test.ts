@@ -30,7 +30,7 @@ function imageOf(records: readonly MetadataRecord[]): MetadataImage {
 const names = (state: ClusterState): string[] => [...state.topics()].map(({ name }) => name).sort()
 
 describe('a transaction of records', () => {
-  it('that is aborted leaves nothing, though its records were committed', () => {
+  it('that is aborted has no effect, although its records were committed', () => {
     const state = stateOf(topic(1), begin, topic(2))
     state.commitTo(2)
     state.apply(abort, 3)
@@ -44,7 +44,7 @@ describe('a transaction of records', () => {
     expect(names(state)).toEqual(['t1'])
   })
 
-  it('whose end is taken back can be aborted after all', () => {
+  it('whose end is rolled back can still be aborted', () => {
     const state = stateOf(begin, topic(1), end, topic(2))
     state.commitTo(1)
     state.revertTo(1)
@@ -53,7 +53,7 @@ describe('a transaction of records', () => {
     expect(names(state)).toEqual([])
   })
 
-  it('whose abort is taken back is open again, with all that it did, though another began meanwhile', () => {
+  it('whose abort is rolled back is open again with all its changes, even if another began meanwhile', () => {
     const state = stateOf(begin, topic(1), abort, begin, topic(2))
     state.commitTo(1)
     state.revertTo(1)
@@ -63,7 +63,7 @@ describe('a transaction of records', () => {
   })
 })
 
-it('what nothing is served of yet is kept, as in the image: access rules, credentials, quotas, tokens', () => {
+it('ACLs, credentials, quotas and tokens give the same hash as in the image', () => {
   const bytes = Uint8Array.of(1, 2, 3)
   const records: readonly MetadataRecord[] = [
     decoded({
@@ -112,7 +112,7 @@ it('what nothing is served of yet is kept, as in the image: access rules, creden
   expect(stateOf(...records).hash).not.toBe(stateOf().hash)
 })
 
-it('ELRs that are cleared are a change of their partitions, at the controller as in the image', () => {
+it('clearing ELRs counts as a change of their partitions, in the controller as in the image', () => {
   const id = uuidOf(1)
   const shrunk: MetadataRecord = decoded({
     type: 'PartitionChangeRecord',
@@ -133,7 +133,7 @@ it('ELRs that are cleared are a change of their partitions, at the controller as
   expect(state.hash).toBe(imageOf(records).hash)
 })
 
-it('a topic has all its settings in one batch before its partitions, and loses them with itself', () => {
+it('a topic has all its settings in one batch before its partitions, and they are deleted with it', () => {
   const setting: MetadataRecord = {
     type: 'ConfigRecord',
     version: 0,

@@ -62,7 +62,7 @@ describe('settings of a topic', () => {
     ])
   })
 
-  it('are not written again where they have that value', async () => {
+  it('are not written again if the value is unchanged', async () => {
     expect(await alter([resource(TOPIC, 't', change('retention.ms', SET, '1000'))])).toEqual(['NONE'])
     expect(cluster.takeCommitted()).toEqual([])
   })
@@ -72,7 +72,7 @@ describe('settings of a topic', () => {
     expect(configs(TOPIC, 't')).toEqual({ 'retention.ms': '1000' })
   })
 
-  it('take values of a list and give them back, beginning with the default', async () => {
+  it('can have list values appended and subtracted, starting from the default', async () => {
     expect(await alter([resource(TOPIC, 't', change('cleanup.policy', APPEND, 'delete'))])).toEqual(['NONE'])
     expect(configs(TOPIC, 't')['cleanup.policy']).toBe('delete')
     expect(await alter([resource(TOPIC, 't', change('cleanup.policy', SUBTRACT, 'compact'))])).toEqual(['NONE'])
@@ -84,7 +84,7 @@ describe('settings of a topic', () => {
     expect(configs(TOPIC, 't')['cleanup.policy']).toBe('')
   })
 
-  it('are replaced as a whole by the old way', async () => {
+  it('are replaced as a whole by the legacy AlterConfigs', async () => {
     expect(await replace(TOPIC, 't', { 'segment.bytes': '4194304' })).toEqual(['NONE'])
     expect(configs(TOPIC, 't')).toEqual({ 'segment.bytes': '4194304' })
     expect(await replace(TOPIC, 't', {})).toEqual(['NONE'])
@@ -93,7 +93,7 @@ describe('settings of a topic', () => {
 })
 
 describe('settings of brokers', () => {
-  it('are of one, or of all', async () => {
+  it('apply to one broker or to all', async () => {
     const changes = change('log.retention.ms', SET, '500')
     expect(await alter([resource(BROKER, '2', changes), resource(BROKER, '', changes)])).toEqual(['NONE', 'NONE'])
     expect([configs(BROKER, '2'), configs(BROKER, '')]).toEqual([
@@ -102,7 +102,7 @@ describe('settings of brokers', () => {
     ])
   })
 
-  it('are reported again though they did not change', async () => {
+  it('are written again even if they did not change', async () => {
     const changes = resource(BROKER, '2', change('log.retention.ms', SET, '500'))
     await alter([changes])
     await alter([changes])
@@ -117,19 +117,23 @@ describe('changing settings is refused', () => {
       'INVALID_CONFIG',
       resource(TOPIC, 't', change('min.compaction.lag.ms', SET, '9'), change('max.compaction.lag.ms', SET, '8')),
     ],
-    ['of no topic', 'UNKNOWN_TOPIC_OR_PARTITION', resource(TOPIC, 'x', change('retention.ms', SET, '1'))],
+    ['of an unknown topic', 'UNKNOWN_TOPIC_OR_PARTITION', resource(TOPIC, 'x', change('retention.ms', SET, '1'))],
     ['of a topic without a name', 'INVALID_REQUEST', resource(TOPIC, '', change('retention.ms', SET, '1'))],
-    ['of what is no name of a topic', 'INVALID_TOPIC_EXCEPTION', resource(TOPIC, 'a b')],
+    ['of a topic with an invalid name', 'INVALID_TOPIC_EXCEPTION', resource(TOPIC, 'a b')],
     ['of a broker that is not registered', 'BROKER_ID_NOT_REGISTERED', resource(BROKER, '9')],
-    ['of what is no broker', 'INVALID_REQUEST', resource(BROKER, 'two')],
+    ['of an invalid broker id', 'INVALID_REQUEST', resource(BROKER, 'two')],
     ['of a broker with a negative id', 'INVALID_REQUEST', resource(BROKER, '-1')],
     ['of a kind that is not served', 'INVALID_REQUEST', resource(8, '2')],
     ['of an unknown kind', 'INVALID_REQUEST', resource(3, '2')],
     ['that is not known', 'INVALID_CONFIG', resource(TOPIC, 't', change('x', SET, '1'))],
-    ['to a value that is none', 'INVALID_CONFIG', resource(TOPIC, 't', change('retention.ms', SET, 'x'))],
+    ['to an invalid value', 'INVALID_CONFIG', resource(TOPIC, 't', change('retention.ms', SET, 'x'))],
     ['to segments that are too small', 'INVALID_CONFIG', resource(TOPIC, 't', change('segment.bytes', SET, '1048575'))],
     ['to null', 'INVALID_REQUEST', resource(TOPIC, 't', change('retention.ms', SET))],
-    ['by appending to what is no list', 'INVALID_CONFIG', resource(TOPIC, 't', change('retention.ms', APPEND, '1'))],
+    [
+      'by appending to a setting that is not a list',
+      'INVALID_CONFIG',
+      resource(TOPIC, 't', change('retention.ms', APPEND, '1')),
+    ],
     ['by an unknown operation', 'INVALID_REQUEST', resource(TOPIC, 't', change('retention.ms', 4, '1'))],
     [
       ...(['of one setting in two ways', 'INVALID_REQUEST'] as const),
@@ -155,17 +159,17 @@ describe('changing settings is refused', () => {
     expect(cluster.takeCommitted()).toEqual([])
   })
 
-  it('where one setting of several is bad, for all of that resource', async () => {
+  it('for a whole resource if one of its settings is invalid', async () => {
     const changes = [change('segment.bytes', SET, '2048'), change('retention.ms', SET, '-2')]
     expect(await alter([resource(TOPIC, 't', ...changes)])).toEqual(['INVALID_CONFIG'])
     expect(configs(TOPIC, 't')).toEqual({ 'retention.ms': '1000' })
   })
 
-  it('with null, the old way', async () => {
+  it('for a null value in the legacy AlterConfigs', async () => {
     expect(await replace(TOPIC, 't', { 'segment.bytes': null })).toEqual(['INVALID_REQUEST'])
   })
 
-  it('where the disk is full', async () => {
+  it('if the disk is full', async () => {
     cluster.machine.node.disk.capacityBytes = 0
     expect(await alter([resource(TOPIC, 't', change('retention.ms', DELETE))])).toEqual(['KAFKA_STORAGE_ERROR'])
     expect(configs(TOPIC, 't')).toEqual({ 'retention.ms': '1000' })
@@ -175,14 +179,14 @@ describe('changing settings is refused', () => {
 describe('settings of a group', () => {
   const session = (value: string | null) => change('consumer.session.timeout.ms', value === null ? DELETE : SET, value)
 
-  it('are set before anybody is in it, and deleted', async () => {
+  it('can be set before the group has members, and deleted', async () => {
     expect(await alter([resource(GROUP, 'g', session('50000'))])).toEqual(['NONE'])
     expect(configs(GROUP, 'g')).toEqual({ 'consumer.session.timeout.ms': '50000' })
     expect(await alter([resource(GROUP, 'g', session(null))])).toEqual(['NONE'])
     expect(configs(GROUP, 'g')).toEqual({})
   })
 
-  it('lie within what the brokers allow, and belong to one group', async () => {
+  it('must be within the bounds of the brokers, and apply to one group', async () => {
     expect(await alter([resource(GROUP, 'g', session('44999'))])).toEqual(['INVALID_CONFIG'])
     expect(await alter([resource(GROUP, 'g', session('60001'))])).toEqual(['INVALID_CONFIG'])
     expect(await alter([resource(GROUP, 'g', change('retention.ms', SET, '1'))])).toEqual(['INVALID_CONFIG'])

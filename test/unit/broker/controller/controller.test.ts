@@ -85,7 +85,7 @@ describe('a decision', () => {
     expect(topics()).toEqual([])
   })
 
-  it('is refused where the quorum knows already that this node leads no longer', () => {
+  it('is refused if the quorum already knows that this node is no longer the leader', () => {
     quorum.elect()
     quorum.leader = { leaderId: 2, epoch: 9 }
     decide(topic('a', 1))
@@ -103,7 +103,7 @@ describe('a decision', () => {
 })
 
 describe('a controller that resigns', () => {
-  it('takes back what is not committed, and tells who waits', () => {
+  it('rolls back uncommitted records, and fails the waiting requests', () => {
     quorum.elect()
     decide(topic('a', 1))
     quorum.commit()
@@ -116,7 +116,7 @@ describe('a controller that resigns', () => {
     expect([controller.isActive, controller.epoch, controller.waiting]).toEqual([false, -1, 0])
   })
 
-  it('applies what was committed after all', () => {
+  it('applies its records that were committed after all', () => {
     quorum.elect()
     decide(topic('a', 1))
     decide(topic('b', 2))
@@ -127,7 +127,7 @@ describe('a controller that resigns', () => {
     expect(topics()).toEqual(['a', 'c'])
   })
 
-  it('decides on when it is elected again', () => {
+  it('makes decisions again after it is reelected', () => {
     quorum.elect()
     decide(topic('a', 1))
     quorum.depose(0)
@@ -138,7 +138,7 @@ describe('a controller that resigns', () => {
     expect(controller.state.topicNamed('a')!.id).toBe(uuidOf(2))
   })
 
-  it('fences nobody any more', async () => {
+  it('no longer fences brokers', async () => {
     quorum.replicate([registration(2)])
     quorum.elect()
     quorum.depose(0)
@@ -189,7 +189,7 @@ describe('a decision of very many records', () => {
       decide(topic(name, 9999))
     })
 
-  it('is a transaction of several batches, and nothing else is decided within', async () => {
+  it('is a transaction of several batches, with no other decision in between', async () => {
     quorum.elect()
     decide(...many(1200))
     perform('other')
@@ -206,7 +206,7 @@ describe('a decision of very many records', () => {
     ])
   })
 
-  it('leaves nothing where this node stops leading before it is written', async () => {
+  it('has no effect if this node loses the leadership before it is written', async () => {
     quorum.elect()
     decide(...many(1200))
     perform('other')
@@ -220,7 +220,7 @@ describe('a decision of very many records', () => {
     expect(topics()).toEqual(['other'])
   })
 
-  it('is aborted where the disk is full before it is written, once it can be', async () => {
+  it('that fills the disk is aborted once there is space', async () => {
     quorum.elect()
     decide(...many(1200))
     perform('other')
@@ -237,7 +237,7 @@ describe('a decision of very many records', () => {
     expect(meanwhile).toEqual(['KAFKA_STORAGE_ERROR'])
   })
 
-  it('is not begun where the disk is full', () => {
+  it('is not begun if the disk is full', () => {
     quorum.elect()
     quorum.isFull = true
     decide(...many(1200))
@@ -258,7 +258,7 @@ describe('a record that cannot be applied', () => {
       'a feature that is not known',
       { type: 'FeatureLevelRecord', version: 0, name: 'no.such.feature', featureLevel: 1 },
     ],
-    ['an access rule that is not there', { type: 'RemoveAccessControlEntryRecord', version: 0, id: uuidOf(9) }],
+    ['an unknown ACL', { type: 'RemoveAccessControlEntryRecord', version: 0, id: uuidOf(9) }],
     ['a broker that is not there', { type: 'UnregisterBrokerRecord', version: 0, brokerId: 9, brokerEpoch: 1 }],
     ['an end without a beginning', { type: 'EndTransactionRecord', version: 0 }],
   ]
@@ -269,7 +269,7 @@ describe('a record that cannot be applied', () => {
     expect(machine.halts).toMatchObject([{ message: expect.stringContaining('could not be applied') }])
   })
 
-  it('stops a node that leads, which answers nothing any more', () => {
+  it('halts the leader, which sends no more responses', () => {
     controller = newController(controllerRules, 1)
     quorum.elect()
     decide(topic('a', 1))
@@ -279,7 +279,7 @@ describe('a record that cannot be applied', () => {
     expect(answers).toEqual([])
   })
 
-  it('is what a node gets over that has KAFKA-14275, and then it lacks a topic', () => {
+  it('is skipped by a node with the bug KAFKA-14275, which then lacks a topic', () => {
     controller = newController({ ...controllerRules, afterFailedApply: () => 'go-on' }, 0)
     quorum.replicate([topic('a', 1), topic('b', 2)])
     quorum.commit()
@@ -303,7 +303,7 @@ it('a transaction that a dead leader left open is aborted by the next', () => {
   expect(quorum.committed.at(-1)!.records).toMatchObject([{ type: 'AbortTransactionRecord' }])
 })
 
-describe('a look at the state that takes long', () => {
+describe('a long scan of the state', () => {
   const steps = 1000
 
   /** Looks for so many steps, then creates a topic of the name. */
@@ -318,7 +318,7 @@ describe('a look at the state that takes long', () => {
     })
   }
 
-  it('leaves room for other events, and holds other decisions back until it has led to its own', async () => {
+  it('lets other events run, and holds back other decisions until it has made its own', async () => {
     quorum.elect()
     lookAndCreate('a')
     controller.perform(() => decide(topic('b', 9)))
@@ -336,7 +336,7 @@ describe('a look at the state that takes long', () => {
     expect(answers).toEqual(['NONE', 'NONE', 'NONE'])
   })
 
-  it('comes to nothing where the term ends on the way', async () => {
+  it('has no effect if the term ends meanwhile', async () => {
     quorum.elect()
     lookAndCreate('a')
     quorum.depose(0)
@@ -353,7 +353,7 @@ describe('a look at the state that takes long', () => {
     expect(answers).toEqual(['a: not active'])
   })
 
-  it('is not begun where its deadline has passed when its turn comes', async () => {
+  it('is not begun if its deadline has passed while it was queued', async () => {
     quorum.elect()
     const outcomes: unknown[] = []
     const look = function* (): Generator<void, string> {

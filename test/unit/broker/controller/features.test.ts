@@ -28,7 +28,7 @@ it('metadata.version goes up and down between the levels that every broker suppo
   expect(cluster.takeCommitted()).toMatchObject([{ featureLevel: 28 }, { featureLevel: 25 }])
 })
 
-it('a feature that is not served yet can be lowered where a cluster has it, and not raised', async () => {
+it('an unsupported feature can be lowered if a cluster has it, but not raised', async () => {
   const cluster = await ControllerFixture.start()
   await cluster.decide([{ type: 'FeatureLevelRecord', version: 0, name: 'streams.version', featureLevel: 1 }])
   expect(await update(cluster, 'streams.version', 2)).toContain('This controller only supports versions 0-1')
@@ -36,7 +36,7 @@ it('a feature that is not served yet can be lowered where a cluster has it, and 
   expect(await update(cluster, 'streams.version', 1)).toContain('This controller does not support this feature')
 })
 
-it('nothing is raised before every voter has said what it supports', async () => {
+it('no feature is raised before every voter has reported what it supports', async () => {
   const cluster = await ControllerFixture.start({ otherVoters: () => [7] })
   const silent = 'controller 7 has not registered, and may not support this feature'
   expect(await update(cluster, 'metadata.version', 26)).toContain(silent)
@@ -46,7 +46,7 @@ it('nothing is raised before every voter has said what it supports', async () =>
   expect(await update(cluster, 'metadata.version', 26)).toBe('NONE')
 })
 
-it('of a feature that is named twice what is said last counts', async () => {
+it('the last update wins if a feature is named twice', async () => {
   const cluster = await ControllerFixture.start()
   const asked = (...levels: readonly number[]) =>
     cluster.ask<Refusal | undefined>((done) => {
@@ -61,7 +61,7 @@ it('of a feature that is named twice what is said last counts', async () => {
   expect(await asked(0, 25)).toBeUndefined()
 })
 
-it('level 0 of kraft.version is what the quorum has: it is granted, and nothing is written', async () => {
+it('an update of kraft.version to its current level 0 succeeds, and nothing is written', async () => {
   const cluster = await ControllerFixture.start()
   for (const upgradeType of [UPGRADE, SAFE]) expect(await update(cluster, 'kraft.version', 0, upgradeType)).toBe('NONE')
   expect(await update(cluster, 'kraft.version', 1)).toContain('INVALID_UPDATE_VERSION')
@@ -82,7 +82,7 @@ it.each<[string, number, number, string]>([
   expect(cluster.takeCommitted()).toEqual([])
 })
 
-it('producer ids are given in blocks, none twice, to the registered life of a broker', async () => {
+it('producer ids are allocated in distinct blocks, and only for the current broker epoch', async () => {
   const cluster = await ControllerFixture.start()
   const { brokerEpoch } = await cluster.register({ brokerId: 2 })
   const allocate = async (epoch: number) => {

@@ -42,14 +42,14 @@ describe('a heartbeat', () => {
     expect(await cluster.heartbeat(2, { wantFence: true })).toMatchObject({ isCaughtUp: true, isFenced: true })
   })
 
-  it('changes nothing where nothing changed', async () => {
+  it('writes nothing if nothing changed', async () => {
     await cluster.join(2)
     cluster.takeCommitted()
     expect(await cluster.heartbeat(2)).toMatchObject({ error: 'NONE', isFenced: false })
     expect(cluster.takeCommitted()).toEqual([])
   })
 
-  it('fences a broker that wants to be', async () => {
+  it('fences a broker that asks to be fenced', async () => {
     await cluster.join(2, 3)
     await cluster.create(assigned('t', [2, 3]))
     expect(await cluster.heartbeat(2, { wantFence: true })).toMatchObject({ isFenced: true, shouldShutDown: false })
@@ -59,7 +59,7 @@ describe('a heartbeat', () => {
   it.each([
     ['of a broker that never registered', 7, 1],
     ['of an earlier registration', 2, 0],
-    ['of a later one than there is', 2, 1_000_000],
+    ['with a future broker epoch', 2, 1_000_000],
   ])('%s is refused', async (_what, brokerId, brokerEpoch) => {
     await cluster.join(2)
     cluster.takeCommitted()
@@ -72,7 +72,7 @@ describe('a heartbeat', () => {
     expect(cluster.takeCommitted()).toEqual([])
   })
 
-  it('that tells of a lost directory takes its replicas out of the ISRs', async () => {
+  it('that reports a lost directory removes its replicas from the ISRs', async () => {
     const kept = uuidOf(51)
     const lost = uuidOf(52)
     await cluster.register({ brokerId: 2, logDirs: [kept, lost] })
@@ -110,12 +110,12 @@ describe('a heartbeat', () => {
 })
 
 describe('a broker that wants to shut down', () => {
-  it('may do so at once where it is fenced', async () => {
+  it('may do so at once if it is fenced', async () => {
     await cluster.register({ brokerId: 2 })
     expect(await cluster.heartbeat(2, { wantShutDown: true })).toMatchObject({ isFenced: true, shouldShutDown: true })
   })
 
-  it('may do so at once where it leads nothing, and is fenced', async () => {
+  it('may do so at once if it leads nothing, and is fenced', async () => {
     await cluster.join(2, 3)
     await cluster.create(assigned('t', [3, 2]))
     expect(await cluster.heartbeat(2, { wantShutDown: true })).toMatchObject({ isFenced: true, shouldShutDown: true })
@@ -123,7 +123,7 @@ describe('a broker that wants to shut down', () => {
     expect(cluster.partition('t')).toMatchObject({ leader: 3, isr: [3] })
   })
 
-  it('waits until every active broker has applied that it leads nothing any more', async () => {
+  it('waits until every active broker has applied the loss of its leaderships', async () => {
     await cluster.join(2, 3, 4)
     await cluster.create(assigned('t', [2, 3, 4]))
     const wants = { wantShutDown: true }
@@ -177,7 +177,7 @@ describe('a broker that falls silent', () => {
     expect(cluster.partition('t')).toMatchObject({ leader: 3, isr: [3], leaderEpoch: 1, partitionEpoch: 1 })
   })
 
-  it('is unfenced again by its next heartbeat, and leads what nobody else could', async () => {
+  it('is unfenced by its next heartbeat, and leads the partitions that had no leader', async () => {
     await cluster.join(2)
     await cluster.create(assigned('t', [2]))
     await cluster.advance(9100)
@@ -186,7 +186,7 @@ describe('a broker that falls silent', () => {
     expect(cluster.partition('t')).toMatchObject({ leader: 2, isr: [2], leaderEpoch: 2, partitionEpoch: 2 })
   })
 
-  it('is fenced again, though it was heard of while the first time was being committed', async () => {
+  it('is fenced again, even if a heartbeat arrived while the first fencing was being committed', async () => {
     await cluster.join(2)
     // Its heartbeat comes in the event after the decision.
     while (broker(2)!.fenced === false) await cluster.machine.runEvents(1)
@@ -195,7 +195,7 @@ describe('a broker that falls silent', () => {
     expect(broker(2)!.fenced).toBe(true)
   })
 
-  it('together with others is fenced, and all of them are', async () => {
+  it('together with others is fenced, and so are the others', async () => {
     await cluster.join(2, 3, 4)
     await cluster.create(assigned('t', [2, 3, 4]))
     cluster.renewSessions()
@@ -204,7 +204,7 @@ describe('a broker that falls silent', () => {
     expect(cluster.partition('t')).toMatchObject({ leader: -1, isr: [2], leaderEpoch: 1 })
   })
 
-  it('is fenced later where the disk is full, once it is not', async () => {
+  it('while the disk is full is fenced once there is space', async () => {
     await cluster.join(2)
     cluster.machine.node.disk.capacityBytes = 0
     await cluster.advance(9100)

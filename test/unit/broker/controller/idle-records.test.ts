@@ -11,7 +11,7 @@ describe('an active controller that has nothing to write', () => {
     expect(fixture.controller.waiting).toBe(0)
   })
 
-  it('writes none while there are others', async () => {
+  it('writes no empty record while other records are written', async () => {
     const fixture = await ControllerFixture.start({ idleIntervalMs: 500 })
     for (let index = 0; index < 5; index++) {
       await fixture.advance(400)
@@ -20,7 +20,7 @@ describe('an active controller that has nothing to write', () => {
     expect(fixture.takeCommitted()).toHaveLength(5)
   })
 
-  it('writes none if the interval is 0, and none after its term', async () => {
+  it('writes no empty record if the interval is 0, or after its term', async () => {
     const without = await ControllerFixture.start({ idleIntervalMs: 0 })
     await without.advance(60_000)
     expect(without.takeCommitted()).toEqual([])

@@ -42,7 +42,7 @@ it('leaders and replicas are spread evenly', () => {
   for (const replicas of count(places.flat()).values()) expect(Math.abs(replicas - 30)).toBeLessThanOrEqual(3)
 })
 
-it('where a leader falls out, the second replicas are not all on one other broker', () => {
+it('the partitions of one leader do not all have their second replica on the same broker', () => {
   const places = place(
     [1, 2, 3, 4].map((id) => broker(id)),
     400,
@@ -52,7 +52,7 @@ it('where a leader falls out, the second replicas are not all on one other broke
   expect([...seconds.keys()].sort()).toEqual([2, 3, 4])
 })
 
-it('the replicas of a partition are in different racks, as far as there are any', () => {
+it('the replicas of a partition are in different racks, if there are enough racks', () => {
   const racks = new Map([1, 2, 3, 4, 5, 6].map((id) => [id, `rack-${id % 3}`]))
   const places = place(
     [...racks].map(([id, rack]) => broker(id, rack)),
@@ -63,7 +63,7 @@ it('the replicas of a partition are in different racks, as far as there are any'
   expect(new Set(places.flat()).size).toBe(6)
 })
 
-it('racks are used in turn where there are fewer of them than replicas', () => {
+it('racks are used in turn if there are fewer of them than replicas', () => {
   const racks = new Map([1, 2, 3, 4].map((id) => [id, id < 3 ? 'a' : 'b']))
   for (const replicas of place(
     [...racks].map(([id, rack]) => broker(id, rack)),
@@ -80,7 +80,7 @@ it('racks are used in turn where there are fewer of them than replicas', () => {
   }
 })
 
-it('a fenced broker leads nothing, and is taken only where the others do not suffice', () => {
+it('a fenced broker leads nothing, and gets replicas only if the others do not suffice', () => {
   const brokers = [broker(1), broker(2), broker(3, null, true)]
   for (const replicas of place(brokers, 20, 2)) expect(replicas).not.toContain(3)
   for (const replicas of place(brokers, 20, 3)) expect(replicas.indexOf(3)).toBe(2)
@@ -94,7 +94,7 @@ it('a rack all of whose brokers are fenced has no leader', () => {
   }
 })
 
-it('where there are too few brokers it is said how many there are', () => {
+it('with too few brokers, the error says how many there are', () => {
   expect(replicaPlacer(random, [broker(1), broker(2, null, true)], 3)).toContain('only 2 broker(s) are registered')
   expect(replicaPlacer(random, [broker(1, null, true)], 1)).toBe('All brokers are currently fenced.')
   expect(replicaPlacer(random, [], 1)).toBe('All brokers are currently fenced.')

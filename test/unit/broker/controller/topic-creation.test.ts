@@ -41,7 +41,7 @@ describe('a topic', () => {
     expect(cluster.controller.state.topicNamed('orders')).toBeDefined()
   })
 
-  it('has as many partitions and replicas as the broker’s defaults say where it does not', async () => {
+  it('gets the broker’s default numbers of partitions and replicas if it specifies none', async () => {
     const [outcome] = await create([topic('orders', { numPartitions: -1, replicationFactor: -1 })])
     expect(outcome).toMatchObject({ errorCode: 0, numPartitions: 3, replicationFactor: 1 })
   })
@@ -71,7 +71,7 @@ describe('a topic', () => {
 
 describe('creating a topic is refused', () => {
   const refusals: [string, string, NewTopic][] = [
-    ['with a name that is none', 'INVALID_TOPIC_EXCEPTION', topic('a b')],
+    ['with an invalid name', 'INVALID_TOPIC_EXCEPTION', topic('a b')],
     ['with the name of the metadata log', 'INVALID_REQUEST', topic('__cluster_metadata')],
     ['with no partitions', 'INVALID_PARTITIONS', topic('t', { numPartitions: 0 })],
     ['with a negative number of partitions', 'INVALID_PARTITIONS', topic('t', { numPartitions: -2 })],
@@ -91,14 +91,26 @@ describe('creating a topic is refused', () => {
         ],
       }),
     ],
-    ['by hand and by number of replicas', 'INVALID_REQUEST', topic('t', { ...byHand([0, [1]]), replicationFactor: 1 })],
-    ['by hand and by number of partitions', 'INVALID_REQUEST', topic('t', { ...byHand([0, [1]]), numPartitions: 1 })],
-    ['by hand without replicas', 'INVALID_REPLICA_ASSIGNMENT', topic('t', byHand([0, []]))],
-    ['by hand with a replica twice', 'INVALID_REPLICA_ASSIGNMENT', topic('t', byHand([0, [1, 1]]))],
-    ['by hand on a broker that is not there', 'INVALID_REPLICA_ASSIGNMENT', topic('t', byHand([0, [9]]))],
-    ['by hand with a partition twice', 'INVALID_REPLICA_ASSIGNMENT', topic('t', byHand([0, [1]], [0, [1]]))],
-    ['by hand with a gap', 'INVALID_REPLICA_ASSIGNMENT', topic('t', byHand([0, [1]], [2, [1]]))],
-    ['by hand with a negative partition', 'INVALID_REPLICA_ASSIGNMENT', topic('t', byHand([-1, [1]]))],
+    [
+      'with both an assignment and a replication factor',
+      'INVALID_REQUEST',
+      topic('t', { ...byHand([0, [1]]), replicationFactor: 1 }),
+    ],
+    [
+      'with both an assignment and a number of partitions',
+      'INVALID_REQUEST',
+      topic('t', { ...byHand([0, [1]]), numPartitions: 1 }),
+    ],
+    ['with an assignment without replicas', 'INVALID_REPLICA_ASSIGNMENT', topic('t', byHand([0, []]))],
+    ['with an assignment that repeats a replica', 'INVALID_REPLICA_ASSIGNMENT', topic('t', byHand([0, [1, 1]]))],
+    ['with an assignment to an unknown broker', 'INVALID_REPLICA_ASSIGNMENT', topic('t', byHand([0, [9]]))],
+    [
+      'with an assignment that repeats a partition',
+      'INVALID_REPLICA_ASSIGNMENT',
+      topic('t', byHand([0, [1]], [0, [1]])),
+    ],
+    ['with an assignment that skips a partition', 'INVALID_REPLICA_ASSIGNMENT', topic('t', byHand([0, [1]], [2, [1]]))],
+    ['with an assignment of a negative partition', 'INVALID_REPLICA_ASSIGNMENT', topic('t', byHand([-1, [1]]))],
   ]
 
   it.each(refusals)('%s: %s', async (_what, code, refused) => {
@@ -109,27 +121,27 @@ describe('creating a topic is refused', () => {
     expect(cluster.takeCommitted()).toEqual([])
   })
 
-  it('where it exists', async () => {
+  it('if it exists', async () => {
     await create([topic('orders')])
     const [outcome] = await create([topic('orders')])
     expect(errorName(outcome!.errorCode)).toBe('TOPIC_ALREADY_EXISTS')
   })
 
-  it('where its name collides with that of another', async () => {
+  it('if its name collides with that of another', async () => {
     await create([topic('orders.eu')])
     const [outcome] = await create([topic('orders_eu')])
     expect(errorName(outcome!.errorCode)).toBe('INVALID_TOPIC_EXCEPTION')
     expect(outcome!.errorMessage).toContain('orders.eu')
   })
 
-  it('but not where both are created by one request; each is in the way of a third then', async () => {
+  it('but not if one request creates both colliding names', async () => {
     const outcomes = await create([topic('orders.eu'), topic('orders_eu')])
     expect(outcomes.map(({ errorCode }) => errorName(errorCode))).toEqual(['NONE', 'NONE'])
     const [third] = await create([topic('orders.eu', { numPartitions: 2 })])
     expect(errorName(third!.errorCode)).toBe('TOPIC_ALREADY_EXISTS')
   })
 
-  it('where it is named twice in one request, which is answered once', async () => {
+  it('if it is named twice in one request, which is answered once', async () => {
     const outcomes = await create([topic('orders'), topic('other'), topic('orders')])
     expect(outcomes.map(({ name, errorCode }) => [name, errorName(errorCode)])).toEqual([
       ['orders', 'INVALID_REQUEST'],
@@ -137,13 +149,13 @@ describe('creating a topic is refused', () => {
     ])
   })
 
-  it('where all topics of a request have more partitions than fit a batch', async () => {
+  it('if the topics of a request together have more partitions than fit in a batch', async () => {
     const outcomes = await create([topic('a', { numPartitions: 9000 }), topic('b', { numPartitions: 9000 })])
     expect(outcomes.map(({ errorCode }) => errorName(errorCode))).toEqual(['POLICY_VIOLATION', 'POLICY_VIOLATION'])
     expect(cluster.controller.state.topicNamed('a')).toBeUndefined()
   })
 
-  it('where the disk is full', async () => {
+  it('if the disk is full', async () => {
     cluster.machine.node.disk.capacityBytes = 0
     const [outcome] = await create([topic('orders')])
     expect(errorName(outcome!.errorCode)).toBe('KAFKA_STORAGE_ERROR')

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { collisionKey, topicNameProblem } from '../../../../src/broker/controller/topic-name.ts'
 
-it.each(['a', 'orders', 'a.b_c-D9', '...', '_', '-', 'x'.repeat(249)])('%j is a name for a topic', (name) => {
+it.each(['a', 'orders', 'a.b_c-D9', '...', '_', '-', 'x'.repeat(249)])('%j is a valid topic name', (name) => {
   expect(topicNameProblem(name)).toBeUndefined()
 })
 
@@ -15,11 +15,11 @@ it.each([
   ['a\n', 'other than ASCII alphanumerics'],
   ['größe', 'other than ASCII alphanumerics'],
   ['주문', 'other than ASCII alphanumerics'],
-])('%j is none: %s', (name, problem) => {
+])('%j is not a valid topic name: %s', (name, problem) => {
   expect(topicNameProblem(name)).toContain(problem)
 })
 
-it('names collide that differ in full stops and underscores only', () => {
+it('names collide if they differ only in periods and underscores', () => {
   expect(collisionKey('a.b_c')).toBe(collisionKey('a_b.c'))
   expect(collisionKey('a.b')).not.toBe(collisionKey('ab'))
 })

@@ -26,7 +26,7 @@ const named = (name: string): TopicToDelete => ({ name, topicId: ZERO_UUID })
 const withId = (topicId: Uuid): TopicToDelete => ({ name: null, topicId })
 
 describe('a topic on several brokers', () => {
-  it('has its replicas on different ones, each in the one directory of its broker', async () => {
+  it('has its replicas on different brokers, each in the only directory of its broker', async () => {
     await cluster.create(newTopic('t', { numPartitions: 6, replicationFactor: 2 }))
     for (let index = 0; index < 6; index++) {
       const { replicas, isr, leader, directories } = cluster.partition('t', index)
@@ -36,21 +36,21 @@ describe('a topic on several brokers', () => {
     }
   })
 
-  it('has no directory yet on a broker with several', async () => {
+  it('is assigned no directory yet on a broker that has several', async () => {
     await cluster.register({ brokerId: 4, logDirs: [uuidOf(50), uuidOf(51)] })
     await cluster.heartbeat(4)
     await cluster.create(assigned('t', [4]))
     expect(cluster.partition('t').directories).toEqual(['AAAAAAAAAAAAAAAAAAAAAQ'])
   })
 
-  it('is led by an active broker, the fenced ones not being in sync', async () => {
+  it('is led by an active broker, and fenced brokers are not in its ISR', async () => {
     await cluster.heartbeat(1, { wantFence: true })
     await cluster.create(assigned('t', [1, 2, 3]))
     expect(cluster.partition('t')).toMatchObject({ replicas: [1, 2, 3], isr: [2, 3], leader: 2 })
   })
 
   it.each<[string, string, NewTopic]>([
-    ['where all its brokers are fenced', 'INVALID_REPLICA_ASSIGNMENT', assigned('t', [1])],
+    ['if all its brokers are fenced', 'INVALID_REPLICA_ASSIGNMENT', assigned('t', [1])],
     ['with different numbers of replicas', 'INVALID_REPLICA_ASSIGNMENT', assigned('t', [2, 3], [2])],
     ['with more replicas than brokers', 'INVALID_REPLICATION_FACTOR', newTopic('t', { replicationFactor: 4 })],
   ])('is refused %s: %s', async (_what, error, topic) => {
@@ -63,7 +63,7 @@ describe('a topic on several brokers', () => {
     expect(cluster.takeCommitted()).toEqual([])
   })
 
-  it('is refused where every broker is fenced', async () => {
+  it('is refused if every broker is fenced', async () => {
     for (const id of [1, 2, 3]) await cluster.heartbeat(id, { wantFence: true })
     const [outcome] = await cluster.ask<readonly TopicOutcome[]>((done) =>
       createTopics(cluster.controller, { topics: [newTopic('t')], validateOnly: false }, done),
@@ -80,7 +80,7 @@ describe('deleting topics', () => {
     return outcomes.map(({ name, topicId, errorCode }) => [name, topicId, errorName(errorCode)])
   }
 
-  it('by name and by id takes them and all that belongs to them away', async () => {
+  it('by name or by id removes them and everything that belongs to them', async () => {
     const [a, b] = await cluster.create(
       newTopic('a', { configs: [{ name: 'retention.ms', value: '1' }] }),
       newTopic('b'),
@@ -93,7 +93,7 @@ describe('deleting topics', () => {
     expect([...state.topics(), ...state.partitions(), ...state.configs(TOPIC_RESOURCE, 'a')]).toEqual([])
   })
 
-  it('leaves their names free, those that would have collided included', async () => {
+  it('frees their names, including names that would have collided', async () => {
     const [old] = await cluster.create(newTopic('a.b'))
     await remove(named('a.b'))
     const [made] = await cluster.create(newTopic('a_b'))
@@ -101,13 +101,13 @@ describe('deleting topics', () => {
     expect(cluster.partition('a_b').index).toBe(0)
   })
 
-  it('does not free a name with which another topic collides that stays', async () => {
+  it('does not free a name that collides with a remaining topic', async () => {
     await cluster.create(newTopic('a.b'), newTopic('a_b'))
     await remove(named('a_b'))
     await expect(cluster.create(newTopic('a_b'))).rejects.toThrow("Topic 'a_b' collides with existing topic: a.b")
   })
 
-  it('answers for each what is wrong with it, and deletes the others', async () => {
+  it('returns an error for each invalid entry, and deletes the others', async () => {
     const [a] = await cluster.create(newTopic('a'), newTopic('b'), newTopic('c'))
     const outcomes = await remove(
       ...[named('b'), named('a'), withId(a!.topicId), named('x'), withId(uuidOf(9)), named('c'), named('c')],
@@ -127,7 +127,7 @@ describe('deleting topics', () => {
     expect([...cluster.controller.state.topics()].map(({ name }) => name)).toEqual(['a', 'c'])
   })
 
-  it('by id is not in the way of an entry with that id and an empty name', async () => {
+  it('by id does not count an entry with that id and an empty name as a duplicate', async () => {
     const outcomes = await remove({ name: '', topicId: uuidOf(9) }, withId(uuidOf(9)))
     expect(outcomes.map(([name, , error]) => [name, error])).toEqual([
       ['', 'INVALID_REQUEST'],
@@ -135,7 +135,7 @@ describe('deleting topics', () => {
     ])
   })
 
-  it('is refused by name where an id of the topic is given twice', async () => {
+  it('is refused by name if the id of the topic is given twice', async () => {
     const [a] = await cluster.create(newTopic('a'))
     const outcomes = await remove(withId(a!.topicId), named('a'), withId(a!.topicId))
     expect(outcomes.map(([name, , error]) => [name, error])).toEqual([
@@ -155,7 +155,7 @@ describe('deleting topics', () => {
   })
 })
 
-describe('more partitions', () => {
+describe('additional partitions', () => {
   const add = async (topics: readonly NewPartitions[], validateOnly = false) => {
     const outcomes = await cluster.ask<readonly PartitionsOutcome[]>((done) =>
       createPartitions(cluster.controller, { topics, validateOnly }, done),
@@ -189,9 +189,9 @@ describe('more partitions', () => {
   })
 
   it.each<[string, string, NewPartitions]>([
-    ['of no topic', 'UNKNOWN_TOPIC_OR_PARTITION', more('x', 2)],
-    ['as many as there are', 'INVALID_PARTITIONS', more('t', 2)],
-    ['fewer than there are', 'INVALID_PARTITIONS', more('t', 1)],
+    ['of an unknown topic', 'UNKNOWN_TOPIC_OR_PARTITION', more('x', 2)],
+    ['up to the current count', 'INVALID_PARTITIONS', more('t', 2)],
+    ['up to a lower count', 'INVALID_PARTITIONS', more('t', 1)],
     ['more than fit a batch', 'POLICY_VIOLATION', more('t', 20_000)],
     ['with too few assignments', 'INVALID_REPLICA_ASSIGNMENT', more('t', 4, [1, 2])],
     ['with another number of replicas', 'INVALID_REPLICA_ASSIGNMENT', more('t', 3, [1])],

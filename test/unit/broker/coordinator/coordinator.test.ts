@@ -96,7 +96,7 @@ function wordBatch(key: string | null, producerId = -1): Uint8Array {
 }
 
 describe('a write', () => {
-  it('is seen at once, and answered when every replica in sync has it', async () => {
+  it('is visible at once, and answered when every in-sync replica has it', async () => {
     const topic = await start({ replicas: [1, 2] })
     const answers = write({ a: '1', b: '2' })
     expect(Object.fromEntries(shard().words)).toEqual({ a: '1', b: '2' })
@@ -106,7 +106,7 @@ describe('a write', () => {
     expect(answers).toEqual([errorCode.NONE])
   })
 
-  it('is answered without a replica elsewhere as soon as it is in the log, never within the call', async () => {
+  it('without other replicas is answered as soon as it is in the log, but never synchronously', async () => {
     const topic = await start()
     const answers = write({ a: '1' })
     expect(answers).toEqual([])
@@ -114,7 +114,7 @@ describe('a write', () => {
     expect(answers).toEqual([errorCode.NONE])
   })
 
-  it('is answered after 5 s without a commit, and may be committed yet', async () => {
+  it('times out after 5 s without a commit, and may still be committed', async () => {
     const topic = await start({ replicas: [1, 2] })
     const first = write({ a: '1' })
     await topic.pass(COMMIT_MS / 2)
@@ -126,7 +126,7 @@ describe('a write', () => {
     expect(shard().words.get('a')).toBe('1')
   })
 
-  it('is refused whole where the disk is full, and where it is more than a batch holds', async () => {
+  it('is refused as a whole if the disk is full, or if it does not fit in a batch', async () => {
     const topic = await start()
     const tooLarge = write({ a: 'x'.repeat(1_100_000) })
     topic.machine.node.disk.capacityBytes = topic.machine.node.disk.usedBytes
@@ -137,7 +137,7 @@ describe('a write', () => {
   })
 })
 
-describe('a look at what is committed', () => {
+describe('a read of committed state', () => {
   it('waits for everything that is applied', async () => {
     const topic = await start({ replicas: [1, 2] })
     const answers: number[] = []
@@ -166,8 +166,8 @@ describe('a look at what is committed', () => {
   })
 })
 
-describe('when this broker leads no longer', () => {
-  it('who waits is answered, the shard ends, and nothing is written for it any more', async () => {
+describe('when this broker loses the leadership', () => {
+  it('waiting requests are answered, the shard stops, and nothing more is written for it', async () => {
     const topic = await start({ replicas: [1, 2] })
     const before = shard()
     const answers = write({ a: '1' })
@@ -181,7 +181,7 @@ describe('when this broker leads no longer', () => {
     expect(topic.partition().log.endOffset).toBe(1)
   })
 
-  it('what others have not taken over is taken back', async () => {
+  it('writes that were not replicated are rolled back', async () => {
     const topic = await start({ replicas: [1, 2] })
     write({ a: '1' })
     topic.replicate()
@@ -195,7 +195,7 @@ describe('when this broker leads no longer', () => {
     expect(Object.fromEntries(shard().words)).toEqual({ a: '1' })
   })
 
-  it('but an epoch in which it goes on to lead changes nothing', async () => {
+  it('but a new epoch in which it stays the leader changes nothing', async () => {
     const topic = await start({ replicas: [1, 2] })
     const before = shard()
     const answers = write({ a: '1' })
@@ -207,7 +207,7 @@ describe('when this broker leads no longer', () => {
 })
 
 describe('loading', () => {
-  it('comes before the first request, and takes many events where there is much', async () => {
+  it('comes before the first request, and takes many events for a large log', async () => {
     const topic = await start()
     for (let at = 0; at < 3000; at++) write({ [`k${at % 1500}`]: String(at) })
     await topic.pass()
@@ -226,7 +226,7 @@ describe('loading', () => {
     expect([coordinator.shards(), coordinator.isLoading]).toEqual([[shard()], false])
   })
 
-  it('tells what transactions wrote, and how they ended', async () => {
+  it('passes on the records of transactions, and how they ended', async () => {
     const topic = await start()
     for (const batch of [wordBatch('a', 7), wordBatch('b', 8), markerOf('COMMIT', 7), markerOf('ABORT', 8)]) {
       appendBatch(topic, batch)
@@ -237,7 +237,7 @@ describe('loading', () => {
     expect(shard().ended).toEqual(['7 true', '8 false'])
   })
 
-  it('skips records without a key, and begins where the log does', async () => {
+  it('skips records without a key, and begins at the log start', async () => {
     const topic = await start()
     write({ a: '1' })
     write({ b: '2' })
@@ -249,7 +249,7 @@ describe('loading', () => {
     expect([...shard().words.keys()]).toEqual(['b'])
   })
 
-  it('ends with the leadership', async () => {
+  it('ends when the leadership is lost', async () => {
     const topic = await start()
     write({ a: '1' })
     await topic.restart()
@@ -293,7 +293,7 @@ describe('loading', () => {
   it.each([
     ['the length', 8, 'its length cannot be right'],
     ['a record', 65, 'the checksum of the record batch is'],
-  ])('fails where %s of a batch was damaged on the disk, rather than end there', async (_what, at, problem) => {
+  ])('fails if %s of a batch is damaged on disk, and does not just end there', async (_what, at, problem) => {
     const topic = await start()
     for (const word of ['1', '2', '3']) {
       write({ a: word })
@@ -309,7 +309,7 @@ describe('loading', () => {
   })
 })
 
-it('a stop ends every term', async () => {
+it('a stop unloads every shard and fails its waiting requests', async () => {
   const topic = await start({ replicas: [1, 2] })
   const before = shard()
   const answers = write({ a: '1' })

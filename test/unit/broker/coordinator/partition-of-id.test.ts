@@ -8,6 +8,6 @@ it.each([
   // Its hash is the smallest int.
   ['polygenelubricants', 0],
   ['Überraschung 🎉', 31],
-])('an id belongs to the partition that Kafka finds: %j', (id, partition) => {
+])('an id maps to the same partition as in Kafka: %j', (id, partition) => {
   expect(partitionOfId(id, 50)).toBe(partition)
 })

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { ByteBudget } from '../../../../src/broker/delayed/byte-budget.ts'
 
-it('what is taken is gone until it is given back', () => {
+it('bytes that are taken are unavailable until they are returned', () => {
   const budget = new ByteBudget(10)
   expect(budget.tryTake(6)).toBe(6)
   expect(budget.tryTake(5)).toBeUndefined()
@@ -10,7 +10,7 @@ it('what is taken is gone until it is given back', () => {
   expect(budget.taken).toBe(10)
 })
 
-it('who waits is served in order, and not overtaken by one who wants less', () => {
+it('waiters are served in order, and a smaller request does not overtake them', () => {
   const budget = new ByteBudget(10)
   const served: string[] = []
   budget.tryTake(10)
@@ -22,7 +22,7 @@ it('who waits is served in order, and not overtaken by one who wants less', () =
   expect(served).toEqual(['first', 'second'])
 })
 
-it('who stops waiting lets the next one be served', () => {
+it('a waiter that cancels lets the next one be served', () => {
   const budget = new ByteBudget(10)
   const served: string[] = []
   budget.tryTake(8)
@@ -33,7 +33,7 @@ it('who stops waiting lets the next one be served', () => {
   expect(served).toEqual(['small'])
 })
 
-it('who wants more than there is gets all there is', () => {
+it('a request for more than the whole budget gets the whole budget', () => {
   const budget = new ByteBudget(10)
   const served: number[] = []
   expect(budget.tryTake(100)).toBe(10)

@@ -49,7 +49,7 @@ describe('an operation', () => {
     expect([completions, purgatory.size]).toEqual([1, 0])
   })
 
-  it('that nobody waits for any more is forgotten, timer and all', async () => {
+  it('that is cancelled is removed together with its timer', async () => {
     const forget = purgatory.tryElseWatch(operation, ['a', 'b'], 100)
     forget()
     forget()
@@ -59,7 +59,7 @@ describe('an operation', () => {
     expect([operation.tries, operation.ends]).toEqual([1, []])
   })
 
-  it('is tried again when something about one of its keys changed', async () => {
+  it('is tried again when one of its keys changes', async () => {
     purgatory.tryElseWatch(operation, ['a', 'b'], 100)
     expect([operation.tries, purgatory.size]).toEqual([1, 1])
     purgatory.check('c')
@@ -74,7 +74,7 @@ describe('an operation', () => {
     expect(operation.ends).toEqual(['completed'])
   })
 
-  it('is completed as it stands at its deadline, and not before', async () => {
+  it('is forced to complete at its deadline, and not before', async () => {
     purgatory.watch(operation, ['a', 'b'], 100)
     await machine.runAll()
     expect(operation.ends).toEqual(['expired'])
@@ -85,7 +85,7 @@ describe('an operation', () => {
     expect(operation.ends).toEqual(['expired'])
   })
 
-  it('waits for something', () => {
+  it('must be watched on at least one key', () => {
     expect(() => purgatory.watch(operation, [], 100)).toThrow('an operation waits for something')
   })
 

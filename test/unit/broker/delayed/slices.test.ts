@@ -28,7 +28,7 @@ it('work that fits in one slice is done at once', () => {
   expect(ended).toEqual(['the end'])
 })
 
-it('longer work goes on in events of its own, so many steps each', () => {
+it('longer work continues in separate events, with a fixed number of steps each', () => {
   const hand = handClock()
   const taken = [] as number[]
   const ended = [] as string[]
@@ -40,7 +40,7 @@ it('longer work goes on in events of its own, so many steps each', () => {
   expect([taken.length, ended, hand.fires.length]).toEqual([9, ['the end'], 0])
 })
 
-it('work that is not wanted any more is left undone', () => {
+it('work that is no longer wanted is not done', () => {
   const hand = handClock()
   const taken = [] as number[]
   const ended = [] as string[]

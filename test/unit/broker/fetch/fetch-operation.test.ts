@@ -100,7 +100,7 @@ it('a partition whose transaction index cannot be read leaves the first batch to
   expect(answers).toEqual([[0, batch.length]])
 })
 
-describe('a fetch that finds too few bytes left', () => {
+describe('a fetch that finds too little memory left', () => {
   it('is answered with what it has read', () => {
     const answers: number[][] = []
     fetch(2, answers)
@@ -133,7 +133,7 @@ describe('a fetch that finds too few bytes left', () => {
     expect(reads.map(({ read }) => read.maxBytes)).toEqual(waiting.map(() => MIB))
   })
 
-  it('takes no turn when whoever asked has gone, and lets the next one read', async () => {
+  it('gives up its turn if its client has gone, and lets the next one read', async () => {
     const answers: number[][] = []
     const gone = fetch(1, answers)
     const first = fetch(1, answers)
@@ -149,7 +149,7 @@ describe('a fetch that finds too few bytes left', () => {
 })
 
 describe('a fetch', () => {
-  it('keeps of the bytes only what it has read, so that others may read at the same time', () => {
+  it('reserves only the bytes that it has read, so that others can read at the same time', () => {
     const answers: number[][] = []
     fetch(2, answers)
     finishRead(100)
@@ -158,7 +158,7 @@ describe('a fetch', () => {
     expect([answers, budget.taken]).toEqual([[[100, 50]], 0])
   })
 
-  it('whose asker goes while it reads gives everything back, and is not answered', () => {
+  it('whose client disconnects during the read releases all its memory, and is not answered', () => {
     const answers: number[][] = []
     fetch(1, answers).abandon()
     finishRead(600)

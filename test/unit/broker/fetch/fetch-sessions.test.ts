@@ -79,7 +79,7 @@ describe('a fetch session', () => {
     expect(sessions.size).toBe(1)
   })
 
-  it('reads everything again, with what changed', () => {
+  it('reads all its partitions again, with the changes of the request', () => {
     const sessionId = open({ 0: 10, 1: 20 })
     expect(targets(plan({ sessionId, sessionEpoch: 1, asked: { 1: 25, 2: 0 } }))).toEqual([
       [0, 10],
@@ -96,7 +96,7 @@ describe('a fetch session', () => {
     ])
   })
 
-  it('refuses an epoch that is not the next, and goes on with the one that is', () => {
+  it('refuses an unexpected epoch, and continues with the expected one', () => {
     const sessionId = open({ 0: 10 })
     expect(refusal(plan({ sessionId, sessionEpoch: 2, asked: { 0: 99 } }))).toBe('INVALID_FETCH_SESSION_EPOCH')
     expect(targets(plan({ sessionId, sessionEpoch: 1 }))).toEqual([[0, 10]])
@@ -118,7 +118,7 @@ describe('a fetch session', () => {
     expect(targets(plan({ sessionId: byId, sessionEpoch: 1, topicId, asked: { 0: 11 } }))).toEqual([[0, 11]])
   })
 
-  it('ends with the final epoch, whose fetch is answered without one', () => {
+  it('ends with the final epoch, and that fetch is answered without a session', () => {
     const sessionId = open({ 0: 10 })
     const last = plan({ sessionId, sessionEpoch: -1, asked: { 0: 12 } })
     expect([last.kind, targets(last)]).toEqual(['sessionless', [[0, 12]]])
@@ -135,12 +135,12 @@ describe('a fetch session', () => {
     expect(refusal(plan({ sessionId, sessionEpoch: 1 }))).toBe('FETCH_SESSION_ID_NOT_FOUND')
   })
 
-  it('is made for a fetch of nothing as well', () => {
+  it('is also created for a fetch without partitions', () => {
     expect(plan({ sessionEpoch: 0 }).kind).toBe('full')
     expect(sessions.size).toBe(1)
   })
 
-  it('counts on at 1 after the largest epoch', () => {
+  it('wraps to epoch 1 after the largest epoch', () => {
     const planned = plan({ sessionEpoch: 0, asked: { 0: 10 } })
     if (planned.kind !== 'full') throw new Error('a session')
     planned.session.epoch = 2 ** 31 - 1
@@ -151,7 +151,7 @@ describe('a fetch session', () => {
 })
 
 describe('slots for sessions', () => {
-  it('are not taken from sessions in use: a fetch is then answered without one', () => {
+  it('are not taken from sessions in use, so a new fetch gets no session', () => {
     open({ 0: 1 })
     open({ 0: 2 })
     const third = plan({ sessionEpoch: 0, asked: { 0: 3 } })
@@ -172,7 +172,7 @@ describe('slots for sessions', () => {
     expect(sessions.size).toBe(2)
   })
 
-  it('may be none', () => {
+  it('may be set to zero', () => {
     const none = new FetchSessions(machine.world.clock, machine.world.random, 0)
     sessions = none
     expect(plan({ sessionEpoch: 0, asked: { 0: 1 } }).kind).toBe('sessionless')
@@ -184,7 +184,7 @@ describe('the partitions of all sessions', () => {
     sessions = new FetchSessions(machine.world.clock, machine.world.random, 2, 5)
   })
 
-  it('are bounded: who would exceed the bound fetches without a session', () => {
+  it('are bounded: a fetch that would exceed the bound gets no session', () => {
     const id = open({ 0: 1, 1: 1, 2: 1 })
     expect(plan({ sessionEpoch: 0, asked: { 0: 1, 1: 1, 2: 1 } }).kind).toBe('sessionless')
     expect(plan({ sessionId: id, sessionEpoch: -1 }).kind).toBe('sessionless')

@@ -69,7 +69,7 @@ describe('a consumer that joins a group', () => {
     expect(assignment).toEqual(Uint8Array.of(7))
   })
 
-  it('falls silent: it is gone when its session is over', async () => {
+  it('is removed when its session expires', async () => {
     const broker = await GroupBroker.start()
     const memberId = await broker.alone()
     await broker.topic.pass(SESSION_MS - 1000)
@@ -113,7 +113,7 @@ describe('a consumer that joins a group', () => {
     expect(errorName((await broker.sync(memberId, 1)).errorCode)).toBe('COORDINATOR_NOT_AVAILABLE')
   })
 
-  it('is asked to look for another coordinator when the broker does not lead any more', async () => {
+  it('is sent to another coordinator when the broker loses the leadership', async () => {
     const broker = await GroupBroker.start([1, 2])
     const { memberId } = await broker.ask(apis.joinGroup, joining())
     const joined = broker.begin(apis.joinGroup, joining({ memberId }))
@@ -124,7 +124,7 @@ describe('a consumer that joins a group', () => {
   })
 })
 
-describe('requests that no group is asked for', () => {
+describe('requests that are refused before they reach a group', () => {
   it.each([
     ['without a group', { groupId: '' }, 'INVALID_GROUP_ID'],
     ['with too short a session', { sessionTimeoutMs: 5999 }, 'INVALID_SESSION_TIMEOUT'],
@@ -135,7 +135,7 @@ describe('requests that no group is asked for', () => {
     expect((await broker.ask(apis.listGroups, {})).groups).toEqual([])
   })
 
-  it('a SyncGroup that does not say which protocol it means, where its version does', async () => {
+  it('a SyncGroup without a protocol, in a version that requires one', async () => {
     const broker = await GroupBroker.start()
     const memberId = await broker.alone()
     const body = { groupId: 'g', generationId: 1, memberId, assignments: [] }
@@ -143,7 +143,7 @@ describe('requests that no group is asked for', () => {
     expect(errorName((await broker.ask(apis.syncGroup, body, 4)).errorCode)).toBe('NONE')
   })
 
-  it('others without a group', async () => {
+  it('SyncGroup, Heartbeat and LeaveGroup with an empty group id', async () => {
     const broker = await GroupBroker.start()
     const nobody = { groupId: '', generationId: 1, memberId: 'm' }
     const protocol = { protocolType: 'consumer', protocolName: 'range', assignments: [] }
@@ -157,7 +157,7 @@ describe('requests that no group is asked for', () => {
 })
 
 describe('older versions', () => {
-  it('of JoinGroup join at once, and have as long to rebalance as their session lasts', async () => {
+  it('of JoinGroup join at once, and use the session timeout as the rebalance timeout', async () => {
     const broker = await GroupBroker.start()
     const { rebalanceTimeoutMs: _, ...request } = joining()
     const joined = await broker.ask(apis.joinGroup, request, 0)
@@ -182,7 +182,7 @@ describe('older versions', () => {
     ])
   })
 
-  it('of DescribeGroups hear that a group is dead, not that it is not there', async () => {
+  it('of DescribeGroups report an unknown group as Dead, without an error', async () => {
     const broker = await GroupBroker.start()
     const describe = async (version: number) =>
       (await broker.ask(apis.describeGroups, { groups: ['none'] }, version)).groups[0]!

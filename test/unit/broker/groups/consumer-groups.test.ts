@@ -58,7 +58,7 @@ async function fetch(broker: GroupBroker, memberId: string | null, memberEpoch: 
 }
 
 describe('a member of the new protocol', () => {
-  it('joins, is there as long as it says so, and is gone when its session is over', async () => {
+  it('joins, stays while it sends heartbeats, and is removed when its session expires', async () => {
     const broker = await start()
     expect(await join(broker)).toBe('1 [0,1]')
     await broker.topic.pass(SESSION_MS - 1000)
@@ -78,21 +78,21 @@ describe('a member of the new protocol', () => {
     expect(await told(broker, {})).toBe('UNKNOWN_MEMBER_ID')
   })
 
-  it('gets what every in-sync replica has, or is sent to another coordinator', async () => {
+  it('is sent to another coordinator if the leadership moves before its join is replicated', async () => {
     const broker = await start(1, [1, 2])
     const joined = broker.begin(apis.consumerGroupHeartbeat, joining())
     broker.topic.elect(2)
     expect(errorName((await broker.topic.machine.run(joined)).errorCode)).toBe('NOT_COORDINATOR')
   })
 
-  it('is given an id by the first version, and has one of its own from the next on', async () => {
+  it('is given an id in version 0, and brings its own in later versions', async () => {
     const broker = await start()
     const { memberId } = await broker.ask(apis.consumerGroupHeartbeat, joining({ memberId: '' }), 0)
     expect(memberId).toMatch(/^[-_A-Za-z0-9]{22}$/)
     expect(await join(broker, { memberId: '' })).toBe('INVALID_REQUEST')
   })
 
-  it('is given the partitions that its topic gets later', async () => {
+  it('is assigned partitions that are added to its topic later', async () => {
     const broker = await start()
     await join(broker)
     broker.topic.commit(partitionRecord(topicId, 2, [1]))
@@ -100,7 +100,7 @@ describe('a member of the new protocol', () => {
     expect(await told(broker, { memberEpoch: 2 })).toBe('2')
   })
 
-  it('has the session that is set for its group', async () => {
+  it('has the session timeout that is set for its group', async () => {
     const broker = await start()
     const setting = { resourceType: 32, resourceName: 'g', name: 'consumer.session.timeout.ms', value: '60000' }
     broker.topic.commit(decoded({ type: 'ConfigRecord', version: 0, ...setting }))
@@ -109,7 +109,7 @@ describe('a member of the new protocol', () => {
     expect(await told(broker, {})).toBe('1')
   })
 
-  it('commits and reads positions in its epoch alone', async () => {
+  it('commits and fetches offsets only with its current epoch', async () => {
     const broker = await start()
     expect(await fetch(broker, 'm', 1)).toBe('NONE')
     await join(broker)
@@ -127,7 +127,7 @@ describe('a member of the new protocol', () => {
 })
 
 describe('the assignors of a broker', () => {
-  it('are those that members can ask for, and the first is that of the others', async () => {
+  it('limit what members can ask for, and the first is the default', async () => {
     const broker = await start()
     broker.topic.settings.changeDynamic(new Map([['group.consumer.assignors', 'range']]), new Map())
     expect(await join(broker, { serverAssignor: 'uniform' })).toBe('UNSUPPORTED_ASSIGNOR')
@@ -145,13 +145,13 @@ describe('a heartbeat that is refused', () => {
     ['without a group', { groupId: '' }, 'INVALID_REQUEST'],
     ['with an instance id that is empty', { instanceId: '' }, 'INVALID_REQUEST'],
     ['with a rack that is empty', { rackId: '' }, 'INVALID_REQUEST'],
-    ['with an epoch that means nothing', { memberEpoch: -3 }, 'INVALID_REQUEST'],
-    ['to come back without an instance id', { memberEpoch: -2 }, 'INVALID_REQUEST'],
+    ['with an invalid epoch', { memberEpoch: -3 }, 'INVALID_REQUEST'],
+    ['to leave temporarily without an instance id', { memberEpoch: -2 }, 'INVALID_REQUEST'],
     ['to join without a rebalance timeout', { rebalanceTimeoutMs: -1 }, 'INVALID_REQUEST'],
     ['to join with partitions', { topicPartitions: [{ topicId, partitions: [0] }] }, 'INVALID_REQUEST'],
     ['to join without topics', { subscribedTopicNames: null }, 'INVALID_REQUEST'],
     ['with an assignor that is not there', { serverAssignor: 'best' }, 'UNSUPPORTED_ASSIGNOR'],
-    ['with a pattern that is none', { subscribedTopicRegex: 'a[' }, 'INVALID_REGULAR_EXPRESSION'],
+    ['with an invalid pattern', { subscribedTopicRegex: 'a[' }, 'INVALID_REGULAR_EXPRESSION'],
     ['to a group that is not there', { memberEpoch: 1 }, 'GROUP_ID_NOT_FOUND'],
     ['to leave a group that is not there', { memberEpoch: -1 }, 'GROUP_ID_NOT_FOUND'],
   ])('%s', async (_, about, error) => {
@@ -160,7 +160,7 @@ describe('a heartbeat that is refused', () => {
     expect((await broker.ask(apis.listGroups, {})).groups).toEqual([])
   })
 
-  it('where the cluster has not finalized the new protocol', async () => {
+  it('if the cluster has not finalized the new protocol', async () => {
     const broker = await start(0)
     expect(await join(broker)).toBe('UNSUPPORTED_VERSION')
     const { groups } = await broker.ask(apis.consumerGroupDescribe, {
@@ -175,7 +175,7 @@ describe('an administrator', () => {
   const describeGroups = async (broker: GroupBroker, ...groupIds: string[]) =>
     (await broker.ask(apis.consumerGroupDescribe, { groupIds, includeAuthorizedOperations: true })).groups
 
-  it('sees groups of the new protocol with what members have and are to have', async () => {
+  it('sees groups of the new protocol with their current and target assignments', async () => {
     const broker = await start()
     await join(broker)
     await join(broker, { memberId: 'n' })
@@ -204,7 +204,7 @@ describe('an administrator', () => {
     expect(classic.groups).toMatchObject([{ errorCode: 69, errorMessage: 'Group g is not a classic group.' }])
   })
 
-  it('sees the settings of a group, and which groups have some', async () => {
+  it('sees the settings of a group, and which groups have settings', async () => {
     const broker = await start()
     const setting = { resourceType: 32, resourceName: 'g', name: 'consumer.session.timeout.ms', value: '60000' }
     broker.topic.commit(decoded({ type: 'ConfigRecord', version: 0, ...setting }))
@@ -225,7 +225,7 @@ describe('an administrator', () => {
     expect(configResources).toEqual([{ resourceName: 'g', resourceType: 32 }])
   })
 
-  it('removes members, and deletes the group when there are none', async () => {
+  it('removes members, and deletes the group once it is empty', async () => {
     const broker = await start()
     await join(broker)
     await commit(broker, 'm', 1)
@@ -244,7 +244,7 @@ describe('an administrator', () => {
 })
 
 describe('an empty group', () => {
-  it('speaks the protocol of who joins next, and keeps what it has committed', async () => {
+  it('takes the protocol of the next member to join, and keeps its committed offsets', async () => {
     const broker = await start()
     const classic = await broker.join()
     await broker.ask(apis.leaveGroup, { groupId: 'g', members: [{ memberId: classic.memberId }] })

@@ -20,7 +20,7 @@ async function sharing(): Promise<{ readonly broker: GroupBroker; readonly class
 }
 
 describe('a classic group that a member of the new protocol joins', () => {
-  it('hands partitions over once its members have given them back', async () => {
+  it('hands partitions over once its members have revoked them', async () => {
     const broker = await startMixed()
     const classic = await aloneWithAll(broker)
     expect(await beat(broker, 'n', 0)).toBe('2 []')
@@ -38,7 +38,7 @@ describe('a classic group that a member of the new protocol joins', () => {
     expect(await look(broker)).toBe('consumer Stable')
   })
 
-  it('has whoever waits in it join again', async () => {
+  it('makes its waiting members join again', async () => {
     const broker = await startMixed()
     const first = broker.begin(apis.joinGroup, {
       groupId: 'g',
@@ -59,7 +59,7 @@ describe('a classic group that a member of the new protocol joins', () => {
     expect(await beat(broker, 'n', 0, { instanceId: 'i' })).toBe('1 [0,1]')
   })
 
-  it('assigns again when that breaks off a rebalance', async () => {
+  it('computes a new assignment if that change of protocol interrupts a rebalance', async () => {
     const broker = await startMixed()
     await broker.join({ protocols: says(), groupInstanceId: 'i' })
     expect(await beat(broker, 'n', 0, { instanceId: 'i' })).toBe('2 [0,1]')
@@ -74,7 +74,7 @@ describe('a classic group that a member of the new protocol joins', () => {
     expect(await beat(broker, 'n', 2)).toBe('2')
   })
 
-  it('stays classic where it may not change', async () => {
+  it('stays classic if migration is not allowed', async () => {
     const broker = await startMixed({ 'group.consumer.migration.policy': 'downgrade' })
     const classic = await aloneWithAll(broker)
     const answer = await broker.ask(apis.consumerGroupHeartbeat, {
@@ -90,7 +90,7 @@ describe('a classic group that a member of the new protocol joins', () => {
     expect(await broker.heartbeat(classic, 1)).toBe('NONE')
   })
 
-  it('stays classic where its members are no consumers, or say what no consumer does', async () => {
+  it('stays classic if its members are not consumers, or send invalid consumer metadata', async () => {
     const broker = await startMixed()
     await broker.join({ protocolType: 'connect' })
     expect(await beat(broker, 'n', 0)).toBe('GROUP_ID_NOT_FOUND')
@@ -102,7 +102,7 @@ describe('a classic group that a member of the new protocol joins', () => {
 })
 
 describe('a classic member among those of the new protocol', () => {
-  it('is in the generation that has the number of its epoch, for commits too', async () => {
+  it('has its epoch as its generation, also for commits', async () => {
     const { broker, classic } = await sharing()
     const commit = async (generation: number, version: number) => {
       const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }]
@@ -136,7 +136,7 @@ describe('a classic member among those of the new protocol', () => {
     )
   })
 
-  it('is gone when it is silent for its own session, or does not join or sync in time', async () => {
+  it('is removed if its own session expires, or if it does not join or sync in time', async () => {
     const silent = await sharing()
     await silent.broker.topic.pass(SESSION_MS + 1)
     expect(await silent.broker.heartbeat(silent.classic, 2)).toBe('UNKNOWN_MEMBER_ID')
@@ -150,7 +150,7 @@ describe('a classic member among those of the new protocol', () => {
     expect(await broker.heartbeat(classic, 2)).toBe('UNKNOWN_MEMBER_ID')
   })
 
-  it('needs a protocol that the others of its kind have', async () => {
+  it('needs a protocol that the other classic members support', async () => {
     const { broker } = await sharing()
     const refused = async (about: Parameters<GroupBroker['join']>[0]) => errorName((await broker.join(about)).errorCode)
     expect(await refused({ protocols: says([], 'sticky') })).toBe('INCONSISTENT_GROUP_PROTOCOL')
@@ -174,7 +174,7 @@ describe('a classic member among those of the new protocol', () => {
 })
 
 describe('a group whose last member of the new protocol leaves', () => {
-  it('is a classic one again, whose members share what it had', async () => {
+  it('becomes classic again, and its members share the freed partitions', async () => {
     const { broker, classic } = await sharing()
     expect(await beat(broker, 'n', -1)).toBe('-1')
     expect(await look(broker)).toBe('classic PreparingRebalance')
@@ -182,7 +182,7 @@ describe('a group whose last member of the new protocol leaves', () => {
     expect(await rejoin(broker, classic)).toBe('3')
   })
 
-  it('is one too when the session of that member ends, or an administrator removes it', async () => {
+  it('also becomes classic if the session of that member expires, or an administrator removes it', async () => {
     const silent = await sharing()
     for (let passed = 0; passed <= 45_000; passed += SESSION_MS / 2) {
       await silent.broker.heartbeat(silent.classic, 2)
@@ -194,7 +194,7 @@ describe('a group whose last member of the new protocol leaves', () => {
     expect(await look(broker)).toBe('classic PreparingRebalance')
   })
 
-  it('goes on as it is where a classic group would be too large for a record', async () => {
+  it('is not converted if a classic group would be too large for a record', async () => {
     const { broker, classic } = await sharing()
     const setting = { resourceType: 2, resourceName: '__consumer_offsets', name: 'max.message.bytes', value: '400' }
     broker.topic.commit(decoded({ type: 'ConfigRecord', version: 0, ...setting }))
@@ -207,7 +207,7 @@ describe('a group whose last member of the new protocol leaves', () => {
     expect(await rejoin(broker, classic)).toBe('3')
   })
 
-  it('has its members join again also where another coordinator takes it over first', async () => {
+  it('makes its members join again, even if another coordinator takes it over first', async () => {
     const { broker, classic } = await sharing()
     await beat(broker, 'n', -1)
     await broker.topic.restart()
@@ -217,7 +217,7 @@ describe('a group whose last member of the new protocol leaves', () => {
     expect(await rejoin(broker, classic)).toBe('3')
   })
 
-  it('goes on as it is where it may not change', async () => {
+  it('is not converted if migration is not allowed', async () => {
     const { broker, classic } = await sharing()
     broker.topic.settings.changeDynamic(new Map([['group.consumer.migration.policy', 'upgrade']]), new Map())
     await beat(broker, 'n', -1)
@@ -245,7 +245,7 @@ describe('a static member that changes its protocol', () => {
     expect([errorName(again.errorCode), again.memberId, await look(broker)]).toEqual(['NONE', 'n', 'classic Stable'])
   })
 
-  it('goes on with what it had, in either direction', async () => {
+  it('keeps its assignment, in either direction', async () => {
     const broker = await startMixed()
     await aloneWithAll(broker, { groupInstanceId })
     expect(await beat(broker, 'n', 0, { instanceId: groupInstanceId })).toBe('1 [0,1]')

@@ -29,7 +29,7 @@ async function started(options: BrokerClusterOptions = {}): Promise<BrokerCluste
 const topicIn = (cluster: BrokerCluster) => cluster.broker(1).image.topic(TOPIC)
 
 describe('the coordinator of a group', () => {
-  it('is who leads its partition of the offsets topic, whichever broker is asked', async () => {
+  it('is the leader of its partition of the offsets topic, whichever broker is asked', async () => {
     const cluster = await started()
     const { partitions } = topicIn(cluster)!
     expect(partitions).toHaveLength(50)
@@ -42,7 +42,7 @@ describe('the coordinator of a group', () => {
     }
   })
 
-  it('is another one when that broker has died', async () => {
+  it('moves to another broker when that broker dies', async () => {
     const cluster = await started({ settings: { 'offsets.topic.num.partitions': '1' } })
     const before = topicIn(cluster)!.partitions[0]!.leader
     cluster.end(before, 'kill')
@@ -74,7 +74,7 @@ describe('the coordinator of a group', () => {
 })
 
 describe('the offsets topic', () => {
-  it('waits for as many brokers as it is to have replicas, and says so once', async () => {
+  it('waits for as many brokers as its replication factor, and logs that once', async () => {
     const cluster = await started({ brokers: 2 })
     await find(cluster)
     await cluster.pass(1000)
@@ -84,7 +84,7 @@ describe('the offsets topic', () => {
     expect(told[0]).toContain('offsets.topic.replication.factor')
   })
 
-  it('has one replica on a node that no other can join, and small segments in a way that Apache Kafka reads', async () => {
+  it('has one replica on a standalone node, and stores a small segment size as internal.segment.bytes', async () => {
     const alone = { 'controller.quorum.voters': '', 'offsets.topic.segment.bytes': '1000' }
     const cluster = await started({ brokers: 1, settings: alone })
     expect(topicIn(cluster)!.partitions[0]!.replicas).toEqual([1])
@@ -106,7 +106,7 @@ describe('the offsets topic', () => {
     expect(cluster.lines.some((line) => line.includes('was created with replication factor 1'))).toBe(replicas === 1)
   })
 
-  it('is internal, and takes nothing from clients', async () => {
+  it('is internal, and refuses records from clients', async () => {
     const cluster = await started({ brokers: 1, settings: { 'controller.quorum.voters': '' } })
     const { topics } = await cluster.ask(1, apis.metadata, { topics: null })
     expect(topics.map(({ name, isInternal }) => [name, isInternal])).toEqual([[TOPIC, true]])
@@ -117,7 +117,7 @@ describe('the offsets topic', () => {
     expect(cluster.partition(1, TOPIC)!.log.endOffset).toBe(0)
   })
 
-  it('is created with its own settings where Metadata asks for it', async () => {
+  it('is created with its own settings if Metadata asks for it', async () => {
     const cluster = await BrokerCluster.start({ brokers: 1, settings: { 'controller.quorum.voters': '' } })
     await cluster.ask(1, apis.metadata, { topics: [{ name: TOPIC }], allowAutoTopicCreation: true })
     await cluster.pass(1000)

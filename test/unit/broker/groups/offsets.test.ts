@@ -124,7 +124,7 @@ function stored(fields: Partial<Encodable<typeof offsetCommitValue>> & { readonl
 describe('an offset that is committed', () => {
   beforeEach(() => start())
 
-  it('is there for who asks, also after the broker was killed', async () => {
+  it('can be fetched, also after the broker was killed', async () => {
     expect(await commit(5)).toBe('NONE')
     expect(await commit(7, { topic: 'bills', metadata: null })).toBe('NONE')
     expect(await commit(6)).toBe('NONE')
@@ -160,7 +160,7 @@ describe('an offset that is committed', () => {
     })
   })
 
-  it('is refused for what does not exist, and with too long a note', async () => {
+  it('is refused for an unknown partition, or if its metadata is too long', async () => {
     const topics = [{ name: 'nothing', partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }] }]
     const unknown = await cluster.ask(coordinator, apis.offsetCommit, { groupId: 'group', memberId: '', topics })
     expect(errorName(unknown.topics[0]!.partitions[0]!.errorCode)).toBe('UNKNOWN_TOPIC_ID')
@@ -200,7 +200,7 @@ describe('an offset that is committed', () => {
     expect(await fetch()).toEqual(['orders-0 5 stored'])
   })
 
-  it('is refused to members of a group that has none', async () => {
+  it('is refused from a member id if the group has no members', async () => {
     expect(await commit(5, { generation: 1, memberId: 'me' })).toBe('GROUP_ID_NOT_FOUND')
     await commit(5)
     expect(await commit(6, { generation: 1, memberId: 'me' })).toBe('UNKNOWN_MEMBER_ID')
@@ -218,7 +218,7 @@ describe('an offset that is committed', () => {
     expect(await fetch()).toEqual(['bills-0 6 note'])
   })
 
-  it('leaves its group behind for a while when it was the last', async () => {
+  it('and then deleted as the last of its group leaves the empty group for a while', async () => {
     await commit(5)
     expect(await remove()).toBe('NONE')
     expect(await remove()).toBe('NONE')
@@ -226,7 +226,7 @@ describe('an offset that is committed', () => {
     expect(await remove()).toBe('GROUP_ID_NOT_FOUND')
   })
 
-  it('goes with its topic, and a new topic of the name begins without', async () => {
+  it('is deleted with its topic, and a new topic of the same name has none', async () => {
     await commit(5)
     await commit(6, { topic: 'bills' })
     await cluster.run(cluster.client.deleteTopics(['orders']))
@@ -249,13 +249,13 @@ describe('an offset that is committed', () => {
 describe('an offset that was committed in a transaction', () => {
   beforeEach(() => start())
 
-  it('counts from the COMMIT on, and never after an ABORT', async () => {
+  it('takes effect with the COMMIT, and never after an ABORT', async () => {
     await commit(1)
     await load(committedIn(7, 2), committedIn(8, 9, 'bills'), markerOf('COMMIT', 7), markerOf('ABORT', 8))
     expect(await fetch('group', true)).toEqual(['orders-0 2 by 7'])
   })
 
-  it('is pending until then: a client that can wait is asked to', async () => {
+  it('is pending until the marker, and a client that requires stable offsets must retry', async () => {
     await commit(1)
     await load(committedIn(7, 2))
     expect(await fetch()).toEqual(['orders-0 1 note'])
@@ -264,7 +264,7 @@ describe('an offset that was committed in a transaction', () => {
     expect(await fetch('group', true)).toEqual([])
   })
 
-  it('gives way to what was committed after it', async () => {
+  it('does not replace an offset that was committed after it', async () => {
     await load(committedIn(7, 2), committedIn(8, 3), markerOf('COMMIT', 8), markerOf('COMMIT', 7))
     expect(await fetch()).toEqual(['orders-0 3 by 8'])
   })
@@ -299,7 +299,7 @@ describe('the coordinator', () => {
     ])
   })
 
-  it('is another broker after it died, and that one has what was acknowledged', async () => {
+  it('moves to another broker after a crash, and keeps the acknowledged offsets', async () => {
     await start(3)
     for (let offset = 1; offset <= 20; offset++) expect(await commit(offset)).toBe('NONE')
     const before = coordinator
@@ -311,7 +311,7 @@ describe('the coordinator', () => {
     expect(await commit(21)).toBe('NONE')
   })
 
-  it('is who leads the partition: others say so', async () => {
+  it('is the leader of the partition, and other brokers refuse the requests', async () => {
     await start(3)
     coordinator = cluster.ids.find((id) => id !== coordinator)!
     expect(await commit(5)).toBe('NOT_COORDINATOR')

@@ -42,15 +42,15 @@ async function join(broker: GroupBroker, subscribedTopicRegex: string): Promise<
   return told(broker, { memberEpoch })
 }
 
-describe('a member that reads by pattern', () => {
-  it('has the topics that match, including internal ones', async () => {
+describe('a member that subscribes by pattern', () => {
+  it('gets the matching topics, including internal ones', async () => {
     const broker = await start('orders-a', 'orders-b', 'bills')
     expect(await join(broker, 'orders-.*')).toBe('2 orders-a,orders-b')
     await told(broker, { memberEpoch: -1 })
     expect(await join(broker, '.*')).toMatch(/ __consumer_offsets,bills,orders-a,orders-b$/)
   })
 
-  it('hears of a topic that is created later, ten seconds after topics were looked for last', async () => {
+  it('gets a topic that is created later, ten seconds after the pattern was last resolved', async () => {
     const broker = await start('orders-a')
     await join(broker, 'orders-.*')
     create(broker, 'orders-b', 20)
@@ -63,7 +63,7 @@ describe('a member that reads by pattern', () => {
     expect(await told(broker, { memberEpoch: 2 })).toBe('3 orders-a,orders-b')
   })
 
-  it('goes on with the next coordinator, which looks for what was created meanwhile', async () => {
+  it('continues with the next coordinator, which matches the topics that were created meanwhile', async () => {
     const broker = await start('orders-a')
     await join(broker, 'orders-.*')
     create(broker, 'orders-b', 20)

@@ -61,7 +61,7 @@ describe('topics', () => {
     [2, 'INVALID_REQUEST'],
     [3, 'TOPIC_DELETION_DISABLED'],
     [6, 'TOPIC_DELETION_DISABLED'],
-  ] as const)('stay where deleting is switched off (version %i)', async (version, error) => {
+  ] as const)('are not deleted if deletion is disabled (version %i)', async (version, error) => {
     await cluster.create(newTopic('a'))
     services = { ...services, settings: new BrokerSettings({ 'delete.topic.enable': 'false' }) }
     const topics = [{ name: 'a', topicId: ZERO_UUID }]
@@ -79,7 +79,7 @@ describe('topics', () => {
     expect(services.image.topic('a')!.partitions.length).toBe(3)
   })
 
-  it('are neither made, enlarged nor removed for somebody who has given up', async () => {
+  it('are not created, expanded or deleted by a request that has timed out', async () => {
     await cluster.create(newTopic('a'))
     const made = newTopic('b')
     const creation = { topics: [made, newTopic('c'), newTopic('c')], timeoutMs: 0, validateOnly: false }
@@ -101,7 +101,7 @@ describe('topics', () => {
     expect([...services.image.topics()].map(({ name, partitions }) => [name, partitions.length])).toEqual([['a', 1]])
   })
 
-  it('are refused at once where nobody need be asked, however short the time', async () => {
+  it('are refused at once if the controller is not needed, however short the timeout', async () => {
     const unasked = [newTopic('__cluster_metadata'), newTopic('c'), newTopic('c')]
     const created = await ask(apis.createTopics, 7, { topics: unasked, timeoutMs: 0, validateOnly: false })
     expect(created.topics.map(({ name, errorCode }) => [name, errorName(errorCode)])).toEqual([
@@ -116,7 +116,7 @@ describe('topics', () => {
     expect(await ask(apis.alterPartitionReassignments, 1, still)).toMatchObject({ errorCode: 0, responses: [] })
   })
 
-  it.each([0, 1, 2])('get no leader for somebody who has given up (version %i)', async (version) => {
+  it.each([0, 1, 2])('get no election from a request that has timed out (version %i)', async (version) => {
     await cluster.create(newTopic('a'))
     const request = { electionType: 0, topicPartitions: [{ topic: 'a', partitions: [0, 7] }], timeoutMs: 0 }
     const { errorCode, replicaElectionResults } = await ask(apis.electLeaders, version, request)
@@ -139,7 +139,7 @@ describe('topics', () => {
     expect(topics[0]!.partitions).toMatchObject([{ errorCode: 0, leaderId: 2, isr: [2], partitionEpoch: 1 }])
   })
 
-  it('are not moved for somebody who has given up', async () => {
+  it('are not reassigned by a request that has timed out', async () => {
     await cluster.create(newTopic('a'))
     const topics = [{ name: 'a', partitions: [{ partitionIndex: 0, replicas: [2] }] }]
     const answer = await ask(apis.alterPartitionReassignments, 1, { topics, timeoutMs: 0 })
@@ -163,7 +163,7 @@ describe('topics', () => {
     expect(second.nextCursor).toBeNull()
   })
 
-  it('are described with who is offline', async () => {
+  it('are described with their offline replicas', async () => {
     await cluster.create(newTopic('a', { replicationFactor: 2 }))
     await cluster.heartbeat(2, { wantFence: true })
     const request = { topics: [{ name: 'a' }, { name: 'x' }, { name: 'a b' }], cursor: null }
@@ -176,7 +176,7 @@ describe('topics', () => {
     expect(topics[0]!.partitions).toMatchObject([{ leaderId: 3, isrNodes: [3], offlineReplicas: [2] }])
   })
 
-  it('are not described from a cursor that is not among them', async () => {
+  it('are not described from a cursor that is not among the requested topics', async () => {
     const request = { topics: [{ name: 'a' }], cursor: { topicName: 'b', partitionIndex: 0 } }
     const { topics } = await ask(apis.describeTopicPartitions, 0, request)
     expect(topics.map(({ errorCode }) => errorName(errorCode))).toEqual(['INVALID_REQUEST'])
@@ -187,7 +187,7 @@ describe('settings', () => {
   const named = (configs: readonly { readonly name: string }[], name: string) =>
     configs.find((one) => one.name === name)
 
-  it('are changed, and described as they are then', async () => {
+  it('are changed, and described with their new values', async () => {
     await cluster.create(newTopic('a'))
     const configs = [{ name: 'retention.ms', configOperation: 0, value: '5' }]
     const resources = [{ resourceType: 2, resourceName: 'a', configs }]
@@ -208,7 +208,7 @@ describe('settings', () => {
     expect(named(after.results[0]!.configs, 'retention.ms')).toMatchObject({ configSource: 5, synonyms: [] })
   })
 
-  it('of this broker are described, not those of another, nor of what is not there', async () => {
+  it('of this broker are described, but not those of another broker or of a missing resource', async () => {
     const of = (resourceType: number, resourceName: string) => ({ resourceType, resourceName, configurationKeys: null })
     const resources = [of(4, '2'), of(4, '3'), of(4, ''), of(2, 'x'), of(2, 'a b')]
     const { results } = await ask(apis.describeConfigs, 4, { resources })
@@ -219,13 +219,13 @@ describe('settings', () => {
     expect(results[2]!.configs).toEqual([])
   })
 
-  it('are not described at all beside a resource of a type that does not exist', async () => {
+  it('are not described at all if the request has an unknown resource type', async () => {
     const of = (resourceType: number, resourceName: string) => ({ resourceType, resourceName, configurationKeys: null })
     const { results } = await ask(apis.describeConfigs, 4, { resources: [of(4, '2'), of(9, '')] })
     expect(results.map(({ errorCode }) => errorName(errorCode))).toEqual(['INVALID_REQUEST', 'INVALID_REQUEST'])
   })
 
-  it('can be asked of these resources', async () => {
+  it('have their resources listed by ListConfigResources', async () => {
     await cluster.create(newTopic('a'))
     const list = async (version: number, resourceTypes: readonly number[]) => {
       const request = version === 0 ? {} : { resourceTypes }
@@ -242,7 +242,7 @@ describe('settings', () => {
 })
 
 describe('features', () => {
-  it.each([0, 1, 2])('are updated, or not (version %i)', async (version) => {
+  it.each([0, 1, 2])('are updated, or the update is refused (version %i)', async (version) => {
     const update = async (feature: string, maxVersionLevel: number) => {
       const { errorCode, results } = await ask(apis.updateFeatures, version, {
         featureUpdates: [{ feature, maxVersionLevel }],
@@ -255,7 +255,7 @@ describe('features', () => {
 })
 
 describe('the cluster', () => {
-  it('is described by its brokers, the fenced ones where they are asked for', async () => {
+  it('is described with its brokers, including the fenced ones on request', async () => {
     await cluster.heartbeat(3, { wantFence: true })
     const request = { includeClusterAuthorizedOperations: false }
     const { brokers, controllerId, clusterId } = await ask(apis.describeCluster, 2, request, 'broker')
@@ -270,7 +270,7 @@ describe('the cluster', () => {
     ])
   })
 
-  it('is described by its controllers where they listen, and by nothing else there', async () => {
+  it('is described on a controller listener with its controllers only', async () => {
     const listeners = [{ name: 'CONTROLLER', host: 'one', port: 9093, securityProtocol: 0 }]
     const registration = { controllerId: 1, incarnationId: uuidOf(1), zkMigrationReady: false, listeners, features }
     expect(await ask(apis.controllerRegistration, 0, registration)).toMatchObject({ errorCode: 0 })
@@ -285,7 +285,7 @@ describe('the cluster', () => {
 })
 
 describe('a broker', () => {
-  it('registers, is heard, gets producer ids, and is removed', async () => {
+  it('registers, sends heartbeats, gets producer ids, and is unregistered', async () => {
     const listeners = [{ name: 'PLAINTEXT', host: 'nine', port: 9092, securityProtocol: 0 }]
     const { brokerEpoch, errorCode } = await ask(apis.brokerRegistration, 4, {
       brokerId: 9,

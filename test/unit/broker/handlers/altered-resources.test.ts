@@ -60,7 +60,7 @@ describe.each([1, 2])('at broker %i', (id) => {
     ])
   })
 
-  it('what is wrong with a topic is reported by the controller', async () => {
+  it('an invalid change of a topic is reported by the controller', async () => {
     expect(await altered(id, apis.alterConfigs, [TOPIC, 'nowhere'])).toEqual(['nowhere: UNKNOWN_TOPIC_OR_PARTITION'])
   })
 })

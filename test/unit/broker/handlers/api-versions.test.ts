@@ -35,7 +35,7 @@ describe('ApiVersions', () => {
     expect(errorName(answered(clusterId, nodeId).errorCode)).toBe(error)
   })
 
-  it('names the APIs that are served and no other that the program can read, in the order of their keys', () => {
+  it('lists only the APIs that are served, in the order of their keys', () => {
     const served = Object.values(apis).filter(({ key }) => handlersOf('broker').has(key))
     const expected = served.map(({ key, advertised }) => ({
       apiKey: key,

@@ -18,5 +18,5 @@ function apis(): string {
   return markdownTable(['API', 'key', 'versions', 'served by'], rows)
 }
 
-it('the page about compatibility has every API, at its versions', () =>
+it('the page about compatibility lists every API with its versions', () =>
   expectParts('reference/compatibility.md', { apis }))

@@ -38,7 +38,7 @@ describe('a deletion of records', () => {
     expect(broker.orders.log.startOffset).toBe(5)
   })
 
-  it('does not reach what consumers are not shown yet', async () => {
+  it('does not go beyond the high watermark', async () => {
     const broker = await PartitionFixture.start({ 'flush.messages': '1' })
     broker.append(...five)
     expect([broker.orders.highWatermark, broker.orders.log.endOffset]).toEqual([0, 5])
@@ -48,7 +48,7 @@ describe('a deletion of records', () => {
     expect(await deleteBelow(broker, 5)).toBe(5)
   })
 
-  it('is refused where there is no such offset, partition, or leader', async () => {
+  it('is refused if there is no such offset, partition, or leader', async () => {
     const broker = await PartitionFixture.start()
     broker.append(...five)
     broker.addElsewhere('bills')
@@ -68,7 +68,7 @@ describe('a deletion of records', () => {
     expect(await deleteBelow(broker, 0, { topic: '__consumer_offsets' })).toBe('INVALID_TOPIC_EXCEPTION')
   })
 
-  it('is for topics that delete at all, not for those that are only compacted', async () => {
+  it('is refused for a topic that is only compacted', async () => {
     const { log } = (await PartitionFixture.start()).orders
     expect(mayDeleteRecords(log.config)).toBe(true)
     for (const [cleanupPolicy, expected] of [
@@ -80,14 +80,14 @@ describe('a deletion of records', () => {
     }
   })
 
-  it('of no partition of a topic is not answered', async () => {
+  it('omits a topic without partitions from the response', async () => {
     const broker = await PartitionFixture.start()
     const asked = [{ name: 'orders', partitions: [] }]
     const { topics } = await broker.ask(apis.deleteRecords, 2, { topics: asked, timeoutMs: 1 })
     expect(topics).toEqual([])
   })
 
-  it('of several partitions is answered partition by partition, the last word on each', async () => {
+  it('of several partitions has a result for each, and the last entry for a partition wins', async () => {
     const broker = await PartitionFixture.start()
     broker.append(...five)
     const partitions = [
@@ -111,8 +111,8 @@ describe('a deletion of records', () => {
   })
 })
 
-describe('what was answered to be deleted', () => {
-  it('is gone permanently, whatever a crash takes, and the producers are known still', async () => {
+describe('an acknowledged deletion', () => {
+  it('survives any crash, and the producers are still known', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const broker = await PartitionFixture.start({ 'segment.bytes': '200' }, { seed })
       for (let sequence = 0; sequence < 5; sequence++) {
@@ -129,7 +129,7 @@ describe('what was answered to be deleted', () => {
     }
   })
 
-  it('leaves the disk with the next pass of retention, segment by segment', async () => {
+  it('frees the disk with the next pass of retention, segment by segment', async () => {
     const settings = { 'log.retention.check.interval.ms': '1000' }
     const broker = await PartitionFixture.start({ 'segment.bytes': '100', 'retention.ms': '-1' }, { settings })
     broker.append(...five)
@@ -142,7 +142,7 @@ describe('what was answered to be deleted', () => {
     broker.partitions.stop()
   })
 
-  it('is not read, and the response says where to continue', async () => {
+  it('moves the earliest offset that ListOffsets returns', async () => {
     const broker = await PartitionFixture.start()
     broker.append({ values: ['a', 'b', 'c'] }, {})
     await deleteBelow(broker, 2)

@@ -6,7 +6,7 @@ import { askHandler } from './ask-handler.ts'
 
 const MINUTE_US = 60_000_000
 
-it('observers that were silent for five minutes are gone, voters stay', async () => {
+it('observers that were silent for five minutes are omitted, but voters are not', async () => {
   const heardOf = (lastFetchUs: number) => ({
     directoryId: topicIdOf(1),
     endOffset: 7,

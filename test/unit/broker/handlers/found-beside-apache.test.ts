@@ -72,7 +72,7 @@ describe('the quorum', () => {
     expect(answer.topics[0]!.partitions[0]!.currentVoters.map(({ replicaId }) => replicaId)).toEqual([1])
   })
 
-  it('is described where nothing but it is asked for; of other partitions none is known', async () => {
+  it('is described only for the metadata partition, and other partitions are unknown', async () => {
     const answer = await ask(apis.describeQuorum, 2, {
       topics: [{ topicName: 'a', partitions: [{ partitionIndex: 0 }] }],
     })
@@ -82,12 +82,12 @@ describe('the quorum', () => {
 })
 
 describe('metadata', () => {
-  it.each([10, 11])('are not asked for by id in version %i, whose answer could not say which', async (version) => {
+  it.each([10, 11])('cannot be requested by topic id in version %i', async (version) => {
     const { topics } = await ask(apis.metadata, version, { topics: [{ name: 'a', topicId: NO_TOPIC }] })
     expect(topics).toMatchObject([{ name: 'a', errorCode: 42 }])
   })
 
-  it('by id leave names alone that are asked for beside', async () => {
+  it('by topic id ignore the topic names in the same request', async () => {
     const asked = [
       { name: 'a', topicId: ZERO_UUID },
       { name: null, topicId: NO_TOPIC },
@@ -96,7 +96,7 @@ describe('metadata', () => {
     expect(topics).toMatchObject([{ topicId: NO_TOPIC, errorCode: 100 }])
   })
 
-  it('tell all operations to who asks for those that are authorized', async () => {
+  it('list all operations as authorized if the client asks for them', async () => {
     const request = { topics: [{ name: 'a' }], includeTopicAuthorizedOperations: true, allowAutoTopicCreation: false }
     const { topics } = await ask(apis.metadata, 9, { ...request, includeClusterAuthorizedOperations: true })
     expect(topics[0]!.topicAuthorizedOperations).toBe(3576)
@@ -106,7 +106,7 @@ describe('metadata', () => {
 })
 
 describe('topics', () => {
-  it('are refused for their settings first, then for their replicas, then for their number of partitions', async () => {
+  it('are validated in the order: settings, replicas, number of partitions', async () => {
     const configs = [{ name: 'cleanup.policy', value: 'nonsense' }]
     expect(await created(newTopic('c', { configs, numPartitions: 0, replicationFactor: 0 }))).toEqual([
       'INVALID_CONFIG',
@@ -117,7 +117,7 @@ describe('topics', () => {
     expect(await created(newTopic('c', { numPartitions: 0 }))).toEqual(['INVALID_PARTITIONS'])
   })
 
-  it('are refused all where they have too many partitions together', async () => {
+  it('are all refused if together they have too many partitions', async () => {
     const topics = [newTopic('c', { numPartitions: 10_000 }), newTopic('d')]
     expect(await created(...topics)).toEqual(['POLICY_VIOLATION', 'POLICY_VIOLATION'])
     const evenedOut = [newTopic('c', { numPartitions: 20_000 }), newTopic('d', { numPartitions: -20_000 })]
@@ -126,7 +126,7 @@ describe('topics', () => {
     expect(await created(nowhere, evenedOut[1]!)).toEqual(['POLICY_VIOLATION', 'POLICY_VIOLATION'])
   })
 
-  it('are refused all for too many partitions, each as often as it is named', async () => {
+  it('with too many partitions are all refused, each as often as it is named', async () => {
     expect(await created(newTopic('c'), newTopic('d', { numPartitions: 10_001 }), newTopic('c'))).toEqual([
       ...['POLICY_VIOLATION', 'POLICY_VIOLATION', 'POLICY_VIOLATION'],
     ])
@@ -155,14 +155,14 @@ describe('settings', () => {
     return responses.map(({ errorCode }) => errorName(errorCode))
   }
 
-  it('are looked at before it is asked whether the topic is there', async () => {
+  it('are validated before the existence of the topic is checked', async () => {
     expect(await alter('x', [{ name: 'flush.ms', configOperation: 0, value: '-1' }])).toEqual(['INVALID_CONFIG'])
     expect(await alter('x', [{ name: 'flush.ms', configOperation: 0, value: '1' }])).toEqual([
       'UNKNOWN_TOPIC_OR_PARTITION',
     ])
   })
 
-  it('without a value are refused before any other is looked at', async () => {
+  it('without a value are refused before any other is validated', async () => {
     const changes = [
       { name: 'no.such', configOperation: 0, value: '1' },
       { name: 'flush.ms', configOperation: 0, value: null },
@@ -170,21 +170,21 @@ describe('settings', () => {
     expect(await alter('a', changes)).toEqual(['INVALID_REQUEST'])
   })
 
-  it('are asked whether they can be changed so before the name of the topic is looked at', async () => {
+  it('are checked for an invalid operation before the topic name is validated', async () => {
     expect(await alter('a b', [{ name: 'flush.ms', configOperation: 2, value: '1' }])).toEqual(['INVALID_CONFIG'])
     expect(await alter('a b', [{ name: 'flush.ms', configOperation: 0, value: '-1' }])).toEqual([
       'INVALID_TOPIC_EXCEPTION',
     ])
   })
 
-  it('of one topic are not changed twice at once, and each of the two gets an error', async () => {
+  it('of a topic that is named twice are not changed, and both entries get an error', async () => {
     const changes = [{ name: 'flush.ms', configOperation: 0, value: '1' }]
     expect(await alter('a', changes, 2)).toEqual(['INVALID_REQUEST', 'INVALID_REQUEST'])
   })
 })
 
 describe('records', () => {
-  it('that are no batch refuse the whole request, others only their partition', async () => {
+  it('that are not a batch fail the whole request, and other invalid ones only their partition', async () => {
     const error = async (flaw: BatchDescription['flaw']) =>
       (await produced({ a: batch({ flaw }), b: batch() })).map((each) => each.error)
     expect(await error('magic 3')).toEqual(['CORRUPT_MESSAGE', 'CORRUPT_MESSAGE'])
@@ -193,12 +193,12 @@ describe('records', () => {
     expect(await error('checksum')).toEqual(['CORRUPT_MESSAGE', 'NONE'])
   })
 
-  it('for topics that are not there are refused as that, whatever acks says', async () => {
+  it('for unknown topics are refused as unknown, whatever acks is', async () => {
     const answers = await produced({ a: batch(), x: batch() }, 2)
     expect(answers.map(({ error }) => error)).toEqual(['INVALID_REQUIRED_ACKS', 'UNKNOWN_TOPIC_OR_PARTITION'])
   })
 
-  it('without a key are named, each of them, if the topic is compacted', async () => {
+  it('without a key are each reported if the topic is compacted', async () => {
     const topics = [newTopic('keyed', { configs: [{ name: 'cleanup.policy', value: 'compact' }] })]
     await ask(apis.createTopics, 7, { topics, timeoutMs: 5000, validateOnly: false })
     const records = [null, 'k', null].map((key) => ({ key, value: 'v', plusMs: 0 }))
@@ -206,7 +206,7 @@ describe('records', () => {
     expect(answer).toMatchObject({ error: 'INVALID_RECORD', recordErrors: [{ batchIndex: 0 }, { batchIndex: 2 }] })
   })
 
-  it('with times that are not taken are named, each of them', async () => {
+  it('with invalid timestamps are each reported', async () => {
     const tooLate = { key: null, value: 'v', plusMs: 90_000_000 }
     const [answer] = await produced({ a: batch({ records: [tooLate, { ...tooLate, plusMs: 0 }, tooLate] }) })
     expect(answer).toMatchObject({ error: 'INVALID_TIMESTAMP', baseOffset: -1, logStartOffset: 0 })
@@ -215,13 +215,13 @@ describe('records', () => {
     expect(broken).toMatchObject({ error: 'INVALID_RECORD', recordErrors: [] })
   })
 
-  it('that come a second time get the largest of their timestamps, as those of an append would be', async () => {
+  it('that are duplicates get their largest timestamp as the log append time', async () => {
     const again = batch({ producer: { of: 0, epoch: 0, sequence: 0 } })
     expect(await produced({ b: again.slice() })).toMatchObject([{ error: 'NONE', logAppendTimeMs: -1 }])
     expect(await produced({ b: again.slice() })).toMatchObject([{ error: 'NONE', logAppendTimeMs: nowMs }])
   })
 
-  it('of a leader that has written none yet may be fetched with its epoch', async () => {
+  it('may be fetched with the epoch of a leader that has not written any yet', async () => {
     await ask(apis.createTopics, 7, { topics: [newTopic('empty')], timeoutMs: 5000, validateOnly: false })
     const fetched = async (fetchOffset: number) => {
       const partition = { partition: 0, fetchOffset, lastFetchedEpoch: 0, partitionMaxBytes: 1000 }
@@ -255,7 +255,7 @@ describe('a fetch', () => {
     await produced({ full: batch(), fuller: batch() })
   })
 
-  it('brings one batch, however little it asks for, and does not wait for more than it takes', async () => {
+  it('returns one batch however small its limit is, and does not wait for more than its limit', async () => {
     expect(await fetched(0, [['full', 1000]])).toEqual([[true, []]])
     expect(
       await fetched(1, [
@@ -268,7 +268,7 @@ describe('a fetch', () => {
     ])
   })
 
-  it.each([4, 9, 10])('in version %i brings zstd where a topic is kept so', async (version) => {
+  it.each([4, 9, 10])('in version %i returns zstd if the topic is stored that way', async (version) => {
     const name = `kept-${version}`
     const configs = [{ name: 'compression.type', value: 'zstd' }]
     await ask(apis.createTopics, 7, { topics: [newTopic(name, { configs })], timeoutMs: 5000, validateOnly: false })
@@ -280,7 +280,7 @@ describe('a fetch', () => {
     expect(readBatchHeader(records!, 0).compression).toBe('zstd')
   })
 
-  it('tells of no aborted transactions where the next batch is larger than what is left', async () => {
+  it('returns null for aborted transactions if the next batch exceeds the remaining bytes', async () => {
     expect(
       await fetched(
         90,
@@ -309,7 +309,7 @@ it.each([-1, 1])(
   },
 )
 
-describe('records for a partition that stands twice in one request', () => {
+describe('records for a partition that appears twice in one request', () => {
   const values = async (name: string): Promise<readonly string[]> => {
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100_000 }]
     const { responses } = await ask(apis.fetch, 12, {
@@ -337,13 +337,13 @@ describe('records for a partition that stands twice in one request', () => {
     )
   }
 
-  it.each([true, false])('are appended once, the last of them (named with topics apart: %s)', async (apart) => {
+  it.each([true, false])('are appended only from the last entry (in separate topic entries: %s)', async (apart) => {
     const [one, two] = twoAndOne as [Uint8Array, Uint8Array]
     expect(await producedTwice(`last-${apart}`, one, two, apart)).toEqual([['NONE', 0]])
     expect(await values(`last-${apart}`)).toEqual(['0–1 2'])
   })
 
-  it.each([true, false])('are appended if others are no batch, which is reported (those last: %s)', async (isLast) => {
+  it.each([true, false])('are appended from the valid entry, with an error (invalid last: %s)', async (isLast) => {
     const [one] = twoAndOne as [Uint8Array]
     const none = batch({ flaw: 'magic 1' })
     const sent = isLast ? ([one, none] as const) : ([none, one] as const)
@@ -352,14 +352,14 @@ describe('records for a partition that stands twice in one request', () => {
   })
 })
 
-describe('texts', () => {
-  it('are empty where settings are described, whether they are found or not', async () => {
+describe('error messages', () => {
+  it('are empty in DescribeConfigs, whether the resource exists or not', async () => {
     const resources = ['a', 'nowhere'].map((resourceName) => ({ resourceType: 2, resourceName, configurationKeys: [] }))
     const { results } = await ask(apis.describeConfigs, 4, { resources })
     expect(results.map(({ errorMessage }) => errorMessage)).toEqual(['', ''])
   })
 
-  it('say what is unknown where producers and the quorum are described, but not of a partition of a known topic', async () => {
+  it('in DescribeProducers and DescribeQuorum are set for an unknown topic, not for an unknown partition', async () => {
     const topics = ['a', 'nowhere'].map((name) => ({ name, partitionIndexes: [7] }))
     const { topics: told } = await ask(apis.describeProducers, 0, { topics })
     expect(told.map(({ partitions }) => typeof partitions[0]!.errorMessage)).toEqual(['object', 'string'])
@@ -368,7 +368,7 @@ describe('texts', () => {
     expect(quorum.topics[0]!.partitions[0]!.errorMessage).not.toBe('')
   })
 
-  it('are not given with some refusals', async () => {
+  it('are null for some errors of CreatePartitions and AlterPartitionReassignments', async () => {
     const more = { topics: [{ name: 'nowhere', count: 2, assignments: null }], timeoutMs: 5000, validateOnly: false }
     const { results } = await ask(apis.createPartitions, 3, more)
     const moved = [{ name: 'a', partitions: [{ partitionIndex: 0, replicas: null }] }]
@@ -396,7 +396,7 @@ describe('offsets', () => {
     return topics[0]!.partitions.map(({ errorCode }) => errorName(errorCode))
   }
 
-  it('by a special time that the version lacks are refused before the partition is looked for', async () => {
+  it('for a special timestamp that the version lacks are refused before the partition is looked up', async () => {
     expect(await list(6, [0, -3])).toEqual(['UNSUPPORTED_VERSION'])
     expect(await list(7, [0, -3])).toEqual(['UNKNOWN_TOPIC_OR_PARTITION'])
   })
@@ -406,7 +406,7 @@ describe('offsets', () => {
   })
 })
 
-it('a producer names its id and its epoch, or neither', async () => {
+it('a producer must send both its id and its epoch, or neither', async () => {
   const request = { transactionalId: null, transactionTimeoutMs: 1000 }
   const answer = await ask(apis.initProducerId, 4, { ...request, producerId: 5 })
   expect(errorName(answer.errorCode)).toBe('INVALID_REQUEST')

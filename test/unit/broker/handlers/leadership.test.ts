@@ -45,7 +45,7 @@ async function elect(
 }
 
 describe('an election', () => {
-  it.each([0, 1, 2])('is not needed where the preferred leader leads (version %i)', async (version) => {
+  it.each([0, 1, 2])('is not needed if the preferred leader leads (version %i)', async (version) => {
     await cluster.create(newTopic('a', { numPartitions: 2 }))
     const topics = [
       { topic: 'a', partitions: [1, 0, 2] },
@@ -58,7 +58,7 @@ describe('an election', () => {
     ])
   })
 
-  it('leaves out what needs none if all partitions are meant', async () => {
+  it('of all partitions omits those that need none', async () => {
     await cluster.create(assigned('a', [1]), assigned('b', [2], [1]))
     await fence(2)
     expect(await elect(2, PREFERRED, null)).toEqual(['NONE', ['a'], ['b', '0 PREFERRED_LEADER_NOT_AVAILABLE']])
@@ -84,7 +84,7 @@ describe('an election', () => {
     expect(await elect(1, UNCLEAN, null)).toEqual(['NONE', ['a']])
   })
 
-  it('that is unclean puts a live replica in charge, alone, and says that it may lack records', async () => {
+  it('that is unclean makes a live replica the leader and the only ISR member, and marks it as recovering', async () => {
     await cluster.create(assigned('a', [1, 2]))
     await fence(2)
     await fence(1)
@@ -94,7 +94,7 @@ describe('an election', () => {
     expect(cluster.partition('a')).toMatchObject({ leader: 2, isr: [2], leaderRecoveryState: 1 })
   })
 
-  it('of a type that nobody knows is refused as a whole', async () => {
+  it('of an unknown type is refused as a whole', async () => {
     const asked = [{ topic: 'a', partitions: [0] }]
     expect(await elect(2, 7, asked)).toEqual(['INVALID_REQUEST', ['a', '0 INVALID_REQUEST']])
   })
@@ -109,12 +109,12 @@ describe('a reassignment', () => {
   }
 
   it.each([
-    ['to where it is changes nothing', 'a', [1, 2], 'NONE'],
+    ['to the current replicas changes nothing', 'a', [1, 2], 'NONE'],
     ['of an unknown topic', 'x', [1, 2], 'UNKNOWN_TOPIC_OR_PARTITION'],
     ['to nowhere', 'a', [], 'INVALID_REPLICA_ASSIGNMENT'],
     ['to a broker that is not there', 'a', [1, 9], 'INVALID_REPLICA_ASSIGNMENT'],
     ['twice to one broker', 'a', [1, 1], 'INVALID_REPLICA_ASSIGNMENT'],
-    ['that nobody began cannot be cancelled', 'a', null, 'NO_REASSIGNMENT_IN_PROGRESS'],
+    ['that was never begun cannot be cancelled', 'a', null, 'NO_REASSIGNMENT_IN_PROGRESS'],
   ])('%s', async (_what, name, replicas, expected) => {
     await cluster.create(assigned('a', [1, 2]))
     const before = cluster.partition('a')
@@ -122,12 +122,12 @@ describe('a reassignment', () => {
     expect(cluster.partition('a')).toEqual(before)
   })
 
-  it('may be asked to hold the number of replicas', async () => {
+  it('can be forbidden to change the replication factor', async () => {
     await cluster.create(assigned('a', [1, 2]))
     expect(await alter('a', 0, [1], false)).toBe('INVALID_REPLICATION_FACTOR')
   })
 
-  it('learns whether it may change that number, if it named topics', async () => {
+  it('echoes allowReplicationFactorChange only if it names topics', async () => {
     await cluster.create(assigned('a', [1, 2]))
     const topics = [{ name: 'a', partitions: [{ partitionIndex: 0, replicas: [1, 2] }] }]
     const answered = async (request: { readonly topics: typeof topics }) => {
@@ -152,7 +152,7 @@ describe('a reassignment', () => {
     expect(cluster.partition('a').leader).toBe(2)
   })
 
-  it('is listed while it goes on', async () => {
+  it('is listed while it is in progress', async () => {
     await cluster.create(assigned('a', [1, 2], [2, 3]), newTopic('b'))
     const list = async (topics: readonly { name: string; partitionIndexes: number[] }[] | null) =>
       (await ask(apis.listPartitionReassignments, 0, { timeoutMs: 1, topics })).topics

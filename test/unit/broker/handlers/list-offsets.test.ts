@@ -47,12 +47,12 @@ describe('special timestamps', () => {
     }
   })
 
-  it('that nobody knows are refused before the partition is looked for', async () => {
+  it('that are unknown are refused before the partition is looked up', async () => {
     expect(await list(-7)).toBe('UNSUPPORTED_VERSION')
     expect(await list(-7, { epoch: 9 })).toBe('UNSUPPORTED_VERSION')
   })
 
-  it('of an empty log are its start, and no record', async () => {
+  it('of an empty log return its start offset, and find no record', async () => {
     expect(await list(-1)).toEqual([0, -1, 0])
     expect(await list(-2)).toEqual([0, -1, 0])
     expect(await list(-3)).toEqual([-1, -1, -1])
@@ -63,7 +63,7 @@ describe('special timestamps', () => {
 })
 
 describe('the largest timestamp', () => {
-  it('is looked for among the records that are left, where the start lies within a batch', async () => {
+  it('is searched among the remaining records if the log start is inside a batch', async () => {
     broker.append({ values: ['a', 'b', 'c'], timestamp: 900 }, { timestamp: 100 })
     broker.orders.log.moveStart(3)
     expect(await list(-3)).toEqual([3, 100, 0])
@@ -81,8 +81,8 @@ describe('the largest timestamp', () => {
   })
 })
 
-describe('a time', () => {
-  it('leads to the first record of that time or later, with its epoch', async () => {
+describe('a timestamp', () => {
+  it('finds the first record at or after it, with its epoch', async () => {
     broker.append({ timestamp: 100 }, { timestamp: 300 })
     broker.elect(1)
     broker.append({ timestamp: 200 }, { timestamp: 400 })
@@ -92,8 +92,8 @@ describe('a time', () => {
   })
 })
 
-describe('who asks', () => {
-  it('sees the end that it may see: a consumer what is vouched for, a replica everything', async () => {
+describe('the client', () => {
+  it('gets the high watermark if it is a consumer, and the log end if it is a replica', async () => {
     broker.configure({ 'flush.messages': '1' })
     broker.append({ timestamp: 100 })
     expect([await list(-1, { replicaId: 2 }), broker.orders.highWatermark]).toEqual([[1, -1, 0], 0])
@@ -114,7 +114,7 @@ describe('who asks', () => {
     expect(await list(-1)).toEqual([1, -1, 1])
   })
 
-  it('must ask the leader, in the right epoch, unless it only looks', async () => {
+  it('must ask the leader with the right epoch, unless it uses the debugging replica id', async () => {
     broker.elect(2)
     expect(await list(-1)).toBe('NOT_LEADER_OR_FOLLOWER')
     expect(await list(-1, { replicaId: -2 })).toEqual([0, -1, 1])

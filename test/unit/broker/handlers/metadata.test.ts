@@ -26,7 +26,7 @@ function ask(apiVersion: number, topics: MetadataRequest['topics']) {
 }
 
 describe('Metadata before version 12', () => {
-  it.each([10, 11])('refuses topics without a name, for its answers have no room for them (version %i)', (version) => {
+  it.each([10, 11])('refuses topics without a name, because its response cannot hold them (version %i)', (version) => {
     const named = { name: 'a', topicId: ZERO_UUID }
     const { topics } = ask(version, [named, { name: null, topicId: METADATA_TOPIC_ID }])
     expect(topics.map(({ name, errorCode }) => [name, errorName(errorCode)])).toEqual([
@@ -35,7 +35,7 @@ describe('Metadata before version 12', () => {
     ])
   })
 
-  it.each([10, 11])('refuses ids of topics, which mean nothing yet (version %i)', (version) => {
+  it.each([10, 11])('refuses topic ids, which it does not support (version %i)', (version) => {
     const { topics } = ask(version, [{ name: 'a', topicId: METADATA_TOPIC_ID }])
     expect(topics.map(({ errorCode }) => errorName(errorCode))).toEqual(['INVALID_REQUEST'])
   })

@@ -97,7 +97,7 @@ it.each([
   }
 })
 
-it('version 1 has the error of a group with each partition', async () => {
+it('version 1 repeats the error of a group for each partition', async () => {
   broker.elect(2)
   const topics = [{ name: 'orders', partitionIndexes: [0] }]
   const first = await ask(apis.offsetFetch, 1, { groupId: 'group', topics })
@@ -121,7 +121,7 @@ it('versions 2 to 4 say how long an offset is kept', async () => {
   expect((await all()).groups[0]!.topics).toEqual([])
 })
 
-it('a fetch that cannot be answered in time names the wrong coordinator: older consumers try again after that only', async () => {
+it('a fetch that times out gets NOT_COORDINATOR, the only error that older consumers retry', async () => {
   broker = await InternalTopic.start({ replicas: [1, 2] }, ({ machine, observer, settings, image, partitions }) => {
     const about = { world: machine.world, observer, settings, image, partitions }
     groups = new Groups({

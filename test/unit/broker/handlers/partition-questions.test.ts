@@ -47,13 +47,13 @@ describe('the end of a leader epoch', () => {
     expect(await endOf(0)).toEqual([0, 3])
   })
 
-  it('of a log without records is where it begins', async () => {
+  it('of a log without records is the log start', async () => {
     expect(await endOf(0)).toEqual([0, 0])
     broker.elect(1)
     expect(await endOf(0)).toEqual([0, 0])
   })
 
-  it('is where the log begins for an epoch below all, be it negative, but not where none is asked for', async () => {
+  it('is the log start for an epoch below all others, even a negative one, but not for an undefined epoch', async () => {
     expect(await endOf(-2)).toEqual([-2, 0])
     broker.append({}, {})
     broker.elect(1)
@@ -65,7 +65,7 @@ describe('the end of a leader epoch', () => {
     ])
   })
 
-  it('is returned by the leader, to a client that knows that it leads', async () => {
+  it('is returned only by the leader, to a client with the current leader epoch', async () => {
     expect(await endOf(0, 4, 1)).toBe('UNKNOWN_LEADER_EPOCH')
     broker.elect(2)
     expect(await endOf(0, 4, 0)).toBe('FENCED_LEADER_EPOCH')
@@ -81,7 +81,7 @@ describe('producers', () => {
     return topics[0]!.partitions
   }
 
-  it('are those that the log remembers, each with its last batch', async () => {
+  it('are described from the state of the log, each with its last batch', async () => {
     broker.append({ producerId: 7, producerEpoch: 1, baseSequence: 0, values: ['a', 'b'], timestamp: 500 })
     broker.append({ producerId: 8, producerEpoch: 0, baseSequence: 0, timestamp: 600 })
     broker.append({ producerId: 7, producerEpoch: 1, baseSequence: 2, timestamp: 400 }, {})
@@ -94,7 +94,7 @@ describe('producers', () => {
     ])
   })
 
-  it('are returned by any replica, if there is one', async () => {
+  it('are described by any broker that has a replica', async () => {
     broker.elect(2)
     const errors = async (name: string) =>
       (await describeProducers(name, 0, 9)).map(({ errorCode }) => errorName(errorCode))
@@ -123,7 +123,7 @@ describe('the log directory', () => {
     ])
   })
 
-  it('is reported with the size of its volume, and what is left of it, from version 4 on', async () => {
+  it('is reported with the total and usable bytes of its volume, from version 4 on', async () => {
     broker.append({})
     const { disk } = broker.machine.node
     disk.capacityBytes = 1_000_000
@@ -154,7 +154,7 @@ describe('the log directory', () => {
     expect(results).toMatchObject([{ errorCode: 0, topics: [] }])
   })
 
-  it.each([1, 2])('is where replicas stay, and there is no other (version %i)', async (version) => {
+  it.each([1, 2])('is the only one, so replicas cannot move to another (version %i)', async (version) => {
     const topics = ['orders', 'bills', 'rest'].map((name) => ({ name, partitions: [0] }))
     const codes = async (path: string) => {
       const { results } = await broker.ask(apis.alterReplicaLogDirs, version, { dirs: [{ path, topics }] })
@@ -164,7 +164,7 @@ describe('the log directory', () => {
     expect(await codes('/other')).toEqual(Array(3).fill('LOG_DIR_NOT_FOUND'))
   })
 
-  it('is where replicas stay of which the name is too long to move, whatever is asked for', async () => {
+  it('is not changed for a topic whose name is too long to move, which is reported first', async () => {
     const longest = 'n'.repeat(213)
     const topics = [longest, `${longest}n`].map((name) => ({ name, partitions: [0] }))
     const { results } = await broker.ask(apis.alterReplicaLogDirs, 2, { dirs: [{ path: '/other', topics }] })
@@ -173,7 +173,7 @@ describe('the log directory', () => {
     ])
   })
 
-  it('is asked for once for each replica: the last word counts, and topics without partitions are not told', async () => {
+  it('is taken from the last entry for a replica, and topics without partitions are omitted', async () => {
     const dirs = [
       { path: '/other', topics: [{ name: 'orders', partitions: [0, 0] }] },
       {

@@ -51,11 +51,11 @@ it.each(amount<readonly CompressionCodec[]>(codecs, ['lz4']))(
 )
 
 describe.each(codecs)('a batch compressed with %s', (codec) => {
-  it('is taken where its records are right', () => {
+  it('is accepted if its records are valid', () => {
     expect(problemOf(compressBatch(plain, simCodecs, codec))).toBeUndefined()
   })
 
-  it('is refused where it holds more or fewer records than it says', () => {
+  it('is refused if it holds more or fewer records than it says', () => {
     for (const count of [2, 4]) {
       const batch = damaged(codec, (bytes) => {
         writeInt32(bytes, BATCH_FIELD.recordCount, count)
@@ -65,7 +65,7 @@ describe.each(codecs)('a batch compressed with %s', (codec) => {
     }
   })
 
-  it('is refused where its stream is damaged', () => {
+  it('is refused if its stream is damaged', () => {
     const batch = damaged(codec, (bytes) => bytes.fill(0xff, BATCH_HEADER_BYTES))
     expect(problemOf(batch)?.errorCode).toBe(errorCode.INVALID_RECORD)
   })
@@ -77,7 +77,7 @@ describe.each(codecs)('a batch compressed with %s', (codec) => {
     expect(checkBatchFrame(batch, 0, batch.length, simCodecs.crc32c)).toBeUndefined()
   })
 
-  it('is kept as its topic wants, with the same records and numbers', () => {
+  it('is stored with the codec of its topic, with the same records and offsets', () => {
     for (const type of [...codecs, 'uncompressed']) {
       const sent = compressBatch(plain, simCodecs, codec)
       const kept = withTopicCompression(world, configOf({ 'compression.type': type }), sent) as Uint8Array
@@ -103,7 +103,7 @@ it('a batch that is rewritten loses the delete horizon that its producer gave it
   expect(batchAttributes(kept, 0)).toBe(COMPRESSIONS.indexOf('lz4'))
 })
 
-it('a batch that is too large once it is kept uncompressed is refused', () => {
+it('a batch that is too large when stored uncompressed is refused', () => {
   const sent = compressBatch(batchOf({ values: ['x'.repeat(1000)] }), simCodecs, 'zstd')
   const config = configOf({ 'compression.type': 'uncompressed', 'max.message.bytes': '500' })
   expect(produceProblem(world, config, sent)).toBeUndefined()

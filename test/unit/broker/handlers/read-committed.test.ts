@@ -64,7 +64,7 @@ describe('a consumer of committed records', () => {
     expect(await latest(COMMITTED)).toBe(5)
   })
 
-  it('learns of no transaction that has nothing in what it reads', async () => {
+  it('is not sent aborted transactions that have no records in the fetched range', async () => {
     expect((await fetch(COMMITTED, 4)).abortedTransactions).toEqual([])
   })
 
@@ -74,7 +74,7 @@ describe('a consumer of committed records', () => {
     expect(await latest(COMMITTED)).toBe(8)
   })
 
-  it('that waits is answered when the transaction ends, not when records come behind it', async () => {
+  it('that waits is answered when the transaction ends, not when later records arrive', async () => {
     const asked = { topic: 'orders', partitions: [{ partition: 0, fetchOffset: 5, partitionMaxBytes: 1_000_000 }] }
     const request = { maxWaitMs: 10_000, minBytes: 1, isolationLevel: COMMITTED, topics: [asked] }
     const { clock } = broker.machine.world

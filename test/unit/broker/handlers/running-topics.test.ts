@@ -58,7 +58,7 @@ describe('max.message.bytes', () => {
 })
 
 describe('message.timestamp.type', () => {
-  it('LogAppendTime puts the time of the append in place of the producer’s, and tells it', async () => {
+  it('LogAppendTime replaces the producer’s timestamp with the time of the append, and returns it', async () => {
     expect(await produce({ timestamp: nowMs - 5000 })).toEqual({ error: 'NONE', logAppendTimeMs: -1 })
     broker.configure({ 'message.timestamp.type': 'LogAppendTime' })
     await broker.pass(100)
@@ -73,7 +73,7 @@ describe('message.timestamp.before.max.ms and after.max.ms', () => {
   const outside = [-2001, 1001]
   const inside = [-1500, 0, 500]
 
-  it('bound what a producer may say, where that is what is kept', async () => {
+  it('bound the timestamps of a producer if the topic uses CreateTime', async () => {
     broker.configure({ 'message.timestamp.before.max.ms': '2000', 'message.timestamp.after.max.ms': '1000' })
     const errors = async (offsets: readonly number[]) => {
       const told: string[] = []
@@ -86,7 +86,7 @@ describe('message.timestamp.before.max.ms and after.max.ms', () => {
     expect(await errors(outside)).toEqual(outside.map(() => 'NONE'))
   })
 
-  it('let a record be an hour ahead where nobody has said otherwise, and as old as it likes', async () => {
+  it('by default allow a record to be an hour ahead, and of any age', async () => {
     expect((await produce({ timestamp: nowMs + 3_590_000 })).error).toBe('NONE')
     expect((await produce({ timestamp: nowMs + 3_700_000 })).error).toBe('INVALID_TIMESTAMP')
     expect((await produce({ timestamp: 0 })).error).toBe('NONE')
@@ -136,7 +136,7 @@ describe('a fetch', () => {
     expect(Math.round((clock.monotonicUs() - startUs) / 100_000) * 100).toBe(waitMs)
   })
 
-  it('waits for as many bytes as it wants at least, and no longer than it may', async () => {
+  it('waits until it has minBytes, but no longer than maxWaitMs', async () => {
     broker.append(three[0]!)
     const { clock } = broker.machine.world
     const startUs = clock.monotonicUs()

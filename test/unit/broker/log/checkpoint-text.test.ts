@@ -8,7 +8,7 @@ import {
 import { bytesOf, text } from '../../../support/broker/log-fixture.ts'
 
 describe('offset checkpoints', () => {
-  it('are text: a version, a count, and a topic, partition and offset a line', () => {
+  it('are text: a version, a count, and one topic, partition and offset per line', () => {
     const offsets = new Map([
       ['orders-0', 4711],
       ['a-b-12', 0],
@@ -32,17 +32,17 @@ describe('offset checkpoints', () => {
     ['another version', '1\n1\norders 0 1\n'],
     ['fewer entries than announced', '0\n2\norders 0 1\n'],
     ['more entries than announced', '0\n1\norders 0 1\norders 1 1\n'],
-    ['a count that is none', '0\nx\norders 0 1\n'],
+    ['an invalid count', '0\nx\norders 0 1\n'],
     ['an entry that is cut short', '0\n1\norders 0\n'],
     ['a negative offset', '0\n1\norders 0 -1\n'],
     ['an offset beyond 2^53', '0\n1\norders 0 9007199254740992\n'],
-    ['a partition that is no number', '0\n1\norders x 1\n'],
+    ['a partition that is not a number', '0\n1\norders x 1\n'],
     ['a page of zeros', '\0\0\0\0'],
-  ])('are as good as none with %s', (_what, content) => {
+  ])('are ignored with %s', (_what, content) => {
     expect(parseOffsetCheckpoint(bytesOf(content))).toBeUndefined()
   })
 
-  it('are as good as none with a byte that is not ASCII', () => {
+  it('are ignored with a byte that is not ASCII', () => {
     const bytes = bytesOf('0\n1\norders 0 1\n')
     bytes[4] = 0xc3
     expect(parseOffsetCheckpoint(bytes)).toBeUndefined()
@@ -50,7 +50,7 @@ describe('offset checkpoints', () => {
 })
 
 describe('leader-epoch checkpoints', () => {
-  it('are text: a version, a count, and an epoch and its first offset a line', () => {
+  it('are text: a version, a count, and one epoch and its first offset per line', () => {
     const entries = [
       { epoch: 0, startOffset: 0 },
       { epoch: 3, startOffset: 120 },
@@ -66,7 +66,7 @@ describe('leader-epoch checkpoints', () => {
     ['a negative epoch', '0\n1\n-1 0\n'],
     ['a third field', '0\n1\n0 0 0\n'],
     ['a torn end', '0\n2\n0 0\n3'],
-  ])('are as good as none with %s', (_what, content) => {
+  ])('are ignored with %s', (_what, content) => {
     expect(parseEpochCheckpoint(bytesOf(content))).toBeUndefined()
   })
 })

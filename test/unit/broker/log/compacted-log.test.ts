@@ -32,7 +32,7 @@ beforeEach(() => {
 })
 
 describe('recovery of a compacted log', () => {
-  it('keeps what lies behind its gaps', async () => {
+  it('keeps the records after its gaps', async () => {
     const loaded = await reloadAfter(machine, () => undefined, { settings })
     expect([bases(loaded), loaded.endOffset]).toEqual([[0, 4, 11], 31])
     expect(await valuesOf(machine, loaded)).toEqual(kept.map(String))
@@ -42,18 +42,18 @@ describe('recovery of a compacted log', () => {
     ['the topic is compacted', {}, 3],
     ['a cleaner checkpoint shows that it was', { settings: {}, cleanedTo: 1 }, 3],
     ['the recovery point covers them', { settings: {}, recoveryPoint: 11 }, 2],
-    ['nothing says so', { settings: {} }, 0],
-  ])('takes a gap between two batches for compacted where %s', async (_why, reload, count) => {
+    ['there is no sign of compaction', { settings: {} }, 0],
+  ])('decides whether a gap between batches is from compaction if %s', async (_why, reload, count) => {
     const loaded = await reloadAfter(machine, () => undefined, { settings, ...reload })
     expect(await valuesOf(machine, loaded)).toEqual(kept.slice(0, count).map(String))
   })
 
   it.each([
-    ['a cleaner had been there', { cleanedTo: 11 }, ['3', '30']],
-    ['a flush had', { recoveryPoint: 11 }, ['3', '30']],
-    ['nobody knows, for no checkpoint came with the log', { recoveryPoint: undefined }, ['3', '30']],
+    ['a cleaner checkpoint covers it', { cleanedTo: 11 }, ['3', '30']],
+    ['the recovery point covers it', { recoveryPoint: 11 }, ['3', '30']],
+    ['the log came without any checkpoint', { recoveryPoint: undefined }, ['3', '30']],
     ['nobody had', { cleanedTo: 10, recoveryPoint: 10 }, ['3']],
-  ])('takes a segment that is missing for compacted where %s', async (_who, reload, values) => {
+  ])('decides whether a missing segment is from compaction if %s', async (_who, reload, values) => {
     const lost = () => machine.world.disk.remove(logFile(4))
     expect(await valuesOf(machine, await reloadAfter(machine, lost, { settings, ...reload }))).toEqual(values)
     // Nothing is deleted of what may have been right.
@@ -61,7 +61,7 @@ describe('recovery of a compacted log', () => {
     expect(strays).toEqual(values.length === 1 ? ['00000000000000000011.log.stray'] : [])
   })
 
-  it('goes on where it was cut in a gap, though the next record begins a segment', async () => {
+  it('keeps later records after a truncation into a gap, even if they begin a new segment', async () => {
     await machine.run(log.truncate(20))
     replicate(log, [{ baseOffset: 25, values: ['25'] }])
     expect(bases(log)).toEqual([0, 4, 11])
@@ -77,8 +77,8 @@ describe('recovery of a compacted log', () => {
     ['records are gone, and the log begins with a gap', [9], ['3 5'], ['3 5']],
     ['beginning was never checkpointed', [0, 9], ['2 1', '3 5'], ['0 0', '2 1', '3 5']],
     // That is of another log.
-    ['checkpoint the records contradict', [0, 9], ['0 0', '4 5'], ['0 0', '3 9']],
-  ])('knows where epochs began whose %s', async (_what, offsets, persisted, expected) => {
+    ['checkpoint contradicts the records', [0, 9], ['0 0', '4 5'], ['0 0', '3 9']],
+  ])('restores the start of epochs whose %s', async (_what, offsets, persisted, expected) => {
     machine = new SimulatedMachine()
     const later = createLog(machine, settings)
     for (const baseOffset of offsets) replicate(later, [{ baseOffset }], baseOffset / 3)
@@ -90,7 +90,7 @@ describe('recovery of a compacted log', () => {
     expect(loaded.epochs.entries.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`)).toEqual(expected)
   })
 
-  it('follows a topic that is not compacted any more by flushing what lies behind a gap', async () => {
+  it('flushes the records after a gap once the topic is no longer compacted', async () => {
     log.configure({ ...log.config, cleanupPolicy: 'delete' })
     replicate(log, [{ baseOffset: 50 }])
     await machine.runAll()
@@ -99,7 +99,7 @@ describe('recovery of a compacted log', () => {
 })
 
 describe('a compacted log', () => {
-  it('loses nothing by age and size, unless it is to do that too', () => {
+  it('deletes nothing by age or size, unless its policy also includes delete', () => {
     for (const [cleanupPolicy, start] of [
       ['compact', 0],
       ['compact,delete', 31],
@@ -110,7 +110,7 @@ describe('a compacted log', () => {
     }
   })
 
-  it('begins a new segment when the first record of the last one is to be compacted', () => {
+  it('rolls when the first record of the active segment is due for compaction', () => {
     log.configure({ ...log.config, segmentBytes: 10_000, maxCompactionLagMs: 500 })
     replicate(log, [{ baseOffset: 31, timestamp: 1500 }])
     expect(bases(log)).toEqual([0, 4, 11])
@@ -119,7 +119,7 @@ describe('a compacted log', () => {
   })
 })
 
-describe('a cleaner whose broker ended while it replaced segments', () => {
+describe('a segment swap that a crash interrupted', () => {
   const names = () => machine.names(DIRECTORY).filter((name) => !name.endsWith('.snapshot'))
   const rename = (from: string, to: string): void => machine.world.disk.rename(file(from), file(to))
   const name = (base: number, suffix = ''): string => `${String(base).padStart(20, '0')}.log${suffix}`
@@ -148,13 +148,13 @@ describe('a cleaner whose broker ended while it replaced segments', () => {
     machine.startProcess()
   })
 
-  it('is skipped if it was still being written', async () => {
+  it('is discarded if the new segment was still being written', async () => {
     await place('.cleaned')
     await machine.place(file(name(4, '.swap')), bytesOf('half'))
     await expectLoaded(kept)
   })
 
-  it('has its work finished where a segment was ready to replace others', async () => {
+  it('is completed if the new segment was ready', async () => {
     // It holds the records 3 and 10, so that it takes the place of two.
     const both = new Uint8Array([...machine.peek(logFile(0)), ...machine.peek(logFile(4))])
     await machine.place(file(name(0, '.swap')), both)
@@ -162,13 +162,13 @@ describe('a cleaner whose broker ended while it replaced segments', () => {
     expect(names().filter((each) => each.endsWith('.log'))).toEqual([name(0), name(11)])
   })
 
-  it('has its work finished where the old segments are gone already', async () => {
+  it('is completed if the old segments are already gone', async () => {
     rename(name(0), name(0, '.swap'))
     rename(name(4), name(4, '.deleted'))
     await expectLoaded([3, 30])
   })
 
-  it('loses nothing where what it left is damaged and the old segment is there', async () => {
+  it('loses nothing if the new segment is damaged and the old one still exists', async () => {
     await machine.place(file(name(0, '.swap')), bytesOf('half'))
     await expectLoaded(kept)
   })

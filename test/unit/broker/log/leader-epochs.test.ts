@@ -8,7 +8,7 @@ const history = [
 ]
 
 describe('leader epochs', () => {
-  it('are noted when they begin', () => {
+  it('are recorded when they begin', () => {
     const epochs = new LeaderEpochs()
     expect(epochs.latest).toBeUndefined()
     expect(epochs.assign(0, 0)).toBe(true)
@@ -22,7 +22,7 @@ describe('leader epochs', () => {
     expect(epochs.latest).toBe(4)
   })
 
-  it('take the place of one that began at the same offset and has no records', () => {
+  it('replace an epoch that began at the same offset and has no records', () => {
     const epochs = new LeaderEpochs(history)
     expect(epochs.assign(8, 50)).toBe(true)
     expect(epochs.entries).toEqual([...history.slice(0, 2), { epoch: 8, startOffset: 50 }])
@@ -34,14 +34,14 @@ describe('leader epochs', () => {
     [3, 15, [2, 3]],
     [7, 49, [2, 3, 7]],
     [1, 5, [1]],
-  ])('take the place of all that contradict them: epoch %i at %i', (epoch, offset, left) => {
+  ])('replace all epochs that contradict them: epoch %i at %i', (epoch, offset, left) => {
     const epochs = new LeaderEpochs(history)
     expect(epochs.assign(epoch, offset)).toBe(true)
     expect(epochs.entries.map((entry) => entry.epoch)).toEqual(left)
     expect(epochs.entries.at(-1)).toEqual({ epoch, startOffset: offset })
   })
 
-  it('read from a checkpoint are held to the same', () => {
+  it('that are read from a checkpoint follow the same rules', () => {
     const epochs = new LeaderEpochs([...history, { epoch: 9, startOffset: 50 }])
     expect(epochs.entries).toEqual([...history.slice(0, 2), { epoch: 9, startOffset: 50 }])
   })
@@ -58,24 +58,24 @@ describe('leader epochs', () => {
     expect(epochs.endOf(2, 80)).toEqual({ epoch: 2, endOffset: 20 })
   })
 
-  it('tell a follower of an epoch that is not known here where the one before ended', () => {
+  it('give a follower with an unknown epoch the end of the previous one', () => {
     const epochs = new LeaderEpochs(history)
     expect(epochs.endOf(5, 80)).toEqual({ epoch: 3, endOffset: 50 })
   })
 
-  it('have no end for an epoch that is above all, or where none is known', () => {
+  it('have no end offset for an epoch above all others, or if no epoch is known', () => {
     expect(new LeaderEpochs(history).endOf(8, 80)).toBeUndefined()
     expect(new LeaderEpochs().endOf(0, 80)).toBeUndefined()
   })
 
-  it('go with the offsets that are cut off at the end', () => {
+  it('are removed with the offsets that are truncated at the end', () => {
     const epochs = new LeaderEpochs(history)
     expect(epochs.truncateFromEnd(51)).toBe(false)
     expect(epochs.truncateFromEnd(50)).toBe(true)
     expect(epochs.entries).toEqual(history.slice(0, 2))
   })
 
-  it('go with the offsets that are deleted at the start, and the one that is cut begins there', () => {
+  it('are removed with the offsets that are deleted at the start, and the first one moves to the new start', () => {
     const epochs = new LeaderEpochs(history)
     expect(epochs.truncateFromStart(10)).toBe(false)
     expect(epochs.truncateFromStart(9)).toBe(false)

@@ -52,7 +52,7 @@ describe('an append', () => {
     ])
   })
 
-  it('gives records the time of the append where the topic says so', () => {
+  it('stamps records with the time of the append if the topic is configured so', () => {
     const log = logOf(0, { 'message.timestamp.type': 'LogAppendTime' })
     const batch = batchOf({ values: ['a', 'b'] })
     const nowMs = machine.world.clock.wallMs()
@@ -82,8 +82,8 @@ describe('an append', () => {
   })
 })
 
-describe('an append of what a leader has', () => {
-  it('keeps its offsets and its epoch, also behind a gap', async () => {
+describe('an append of a batch from the leader', () => {
+  it('keeps its offsets and its epoch, even after a gap', async () => {
     const log = logOf(2)
     replicate(
       log,
@@ -111,7 +111,7 @@ describe('an append of what a leader has', () => {
     expect(log.producers.entries()).toMatchObject([{ epoch: 2, batches: [{ firstSequence: 1, lastOffset: 2 }] }])
   })
 
-  it('begins a segment where the one before ends, unless its indexes could not tell the offset', () => {
+  it('starts a new segment at the end of the previous one, unless the offset is too far for its indexes', () => {
     const log = logOf(2, { 'segment.bytes': String(2 * BATCH_BYTES) })
     const far = 2 ** 31 + 50
     replicate(log, [{ baseOffset: 40 }, { baseOffset: far }])
@@ -132,7 +132,7 @@ describe('an epoch that begins', () => {
     expect(text(machine.peek(file('leader-epoch-checkpoint')))).toBe('0\n2\n0 0\n5 2\n')
   })
 
-  it('without records gives way to the next', () => {
+  it('without records is replaced by the next', () => {
     const log = logOf(2)
     log.beginEpoch(5)
     log.beginEpoch(6)
@@ -159,7 +159,7 @@ describe('a roll', () => {
     expect(bases(logOf(5, { 'segment.bytes': String(2 * BATCH_BYTES - 1) }))).toEqual([0, 1, 2, 3, 4])
   })
 
-  it('happens where an index is full', () => {
+  it('happens if an index is full', () => {
     const settings = { 'index.interval.bytes': '0', 'segment.index.bytes': '30' }
     // An entry for each batch but the first. Two fit into the time index, and one of them is for the end of the segment.
     const log = logOf(9, settings)
@@ -180,7 +180,7 @@ describe('a roll', () => {
     }
   })
 
-  it('happens where records are segment.ms younger than those the segment begins with', () => {
+  it('happens if a record is segment.ms newer than the first records of the segment', () => {
     const log = createLog(machine, { 'segment.ms': '500' })
     appendAll(log, [{ timestamp: 1000 }, { timestamp: 900 }, { timestamp: 1500 }, { timestamp: 1501 }])
     expect(bases(log)).toEqual([0, 3])
@@ -206,7 +206,7 @@ describe('a roll', () => {
 })
 
 describe('indexes', () => {
-  it('have an entry for a batch once more than index.interval.bytes lie behind the one before', () => {
+  it('get an entry once more than index.interval.bytes were appended since the last entry', () => {
     logOf(6, { 'index.interval.bytes': String(2 * BATCH_BYTES - 1) })
     const view = new DataView(machine.peek(indexFile(0)).buffer)
     const entries = [0, 1].map((entry) => [view.getInt32(8 * entry), view.getInt32(8 * entry + 4)])
@@ -246,7 +246,7 @@ describe('a read', () => {
     expect(offsets(await read(machine, log, { offset: 0, ...all, upTo: 2 }))).toEqual([])
   })
 
-  it('keeps to the limit of bytes, but for a first batch that must be given', async () => {
+  it('respects the limit of bytes, unless the first batch must be returned', async () => {
     const log = logOf(5)
     const limited = (maxBytes: number, atLeastOne: boolean) =>
       read(machine, log, { offset: 1, upTo: 5, maxBytes, atLeastOne }).then(offsets)
@@ -270,7 +270,7 @@ describe('a read', () => {
     expect(offsets(await read(machine, log, { offset: 2, ...all }))).toEqual([2, 3])
   })
 
-  it('goes on in later segments where compaction left nothing more in the one that holds the offset', async () => {
+  it('continues in later segments if compaction left nothing more in the one that holds the offset', async () => {
     const log = createLog(machine, { 'segment.bytes': '80' })
     replicate(log, [{ baseOffset: 0 }, { baseOffset: 20 }, { baseOffset: 40 }])
     // What compaction takes from the end of a segment.
@@ -280,7 +280,7 @@ describe('a read', () => {
     expect(offsets(await read(machine, log, { offset: 41, ...all }))).toEqual([])
   })
 
-  it('of a place that has rotted gives nothing, and comes to an end', async () => {
+  it('of corrupt data returns nothing, and terminates', async () => {
     const log = logOf(3, { 'index.interval.bytes': '0' })
     // The size of the batch at offset 1 becomes absurd.
     machine.node.disk.rot(logFile(0), BATCH_BYTES + 8, 7)
@@ -288,7 +288,7 @@ describe('a read', () => {
     expect(offsets(await read(machine, log, { offset: 1, ...all }))).toEqual([])
   })
 
-  it('fails where the disk does', async () => {
+  it('fails if the disk fails', async () => {
     const log = logOf(3)
     machine.node.disk.breakReads(logFile(0), { from: 0, to: 10, once: true })
     await expect(read(machine, log, { offset: 0, ...all })).rejects.toMatchObject({ code: 'IO' })
@@ -297,7 +297,7 @@ describe('a read', () => {
 })
 
 describe('a look-up by time', () => {
-  it('finds the first record that is as young, in the order of offsets', async () => {
+  it('finds the first record, in offset order, whose timestamp is at least the target', async () => {
     const log = createLog(machine, { 'index.interval.bytes': '0', 'segment.bytes': '250' })
     const timestamps = [1000, 3000, 2000, 2500, 4000, 3500]
     appendAll(
@@ -327,7 +327,7 @@ describe('a look-up by time', () => {
     expect(await find(machine, log, -1)).toBeUndefined()
   })
 
-  it('of records that cannot be read gives the batch that has the record', async () => {
+  it('in records that cannot be decoded returns the start of their batch', async () => {
     const log = createLog(machine)
     const compressed = batchOf({ values: ['a', 'b'], timestamp: 2000 })
     compressed[22] = 1
@@ -369,7 +369,7 @@ describe('a flush', () => {
     expect(log.flushedEnd).toBe(7)
   })
 
-  it('is asked for by flush.messages and by flush.ms', async () => {
+  it('is triggered by flush.messages and by flush.ms', async () => {
     const byCount = logOf(1, { 'flush.messages': '2' })
     await machine.runAll()
     expect(byCount.flushedEnd).toBe(0)
@@ -408,7 +408,7 @@ describe('a flush', () => {
   })
 })
 
-it('a new start hides what lies below, also within a batch', async () => {
+it('a new start offset hides the records below it, even within a batch', async () => {
   const log = createLog(machine)
   appendAll(log, [{ values: ['a', 'b', 'c'] }, { values: ['d'] }])
   log.moveStart(2)

@@ -67,7 +67,7 @@ it.each([
   ['retention beyond its offset', true, () => log.moveStart(2)],
   ['the cleaner', true, () => clean(machine, log)],
   ['a truncation', true, () => machine.run(log.truncate(2))],
-])('a reader takes %s for a rewrite: %s', async (_, isRewrite, change) => {
+])('a reader decides whether %s is a rewrite: %s', async (_, isRewrite, change) => {
   appendKeyed(log, ['a=1', 'a=2', 'a=3'])
   const wasRewritten = log.watchRewrites(1)
   await change()

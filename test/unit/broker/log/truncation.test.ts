@@ -54,7 +54,7 @@ describe('a truncation', () => {
     expect(await valuesOf(machine, log)).toEqual(values(endOffset))
   })
 
-  it('forgets producers, epochs and timestamps of what is gone', async () => {
+  it('forgets the producers, epochs and timestamps of the removed records', async () => {
     await machine.run(log.truncate(5))
     expect(log.epochs.entries).toEqual([{ epoch: 0, startOffset: 0 }])
     expect(log.producers.entries()[0]!.batches.at(-1)).toMatchObject({ lastSequence: 4, lastOffset: 4 })
@@ -72,7 +72,7 @@ describe('a truncation', () => {
     expect(log.endOffset).toBe(10)
   })
 
-  it('leaves an empty log at the start where the start lies within the batch that has to go', async () => {
+  it('leaves an empty log at the start offset if that is inside the removed batch', async () => {
     machine = new SimulatedMachine()
     log = createLog(machine, settings)
     appendAll(log, [{ values: ['a', 'b', 'c', 'd', 'e'] }, { values: ['f'] }])
@@ -181,7 +181,7 @@ describe('a truncation', () => {
     expect(await valuesOf(machine, await load(machine, { settings, recoveryPoint: 95 }))).toEqual(values(95))
   })
 
-  it('admits no append and no second truncation meanwhile, and holds retention off', async () => {
+  it('admits no append and no second truncation meanwhile, and delays retention', async () => {
     const truncated = log.truncate(4)
     expect(() => log.append(batchOf(), 1)).toThrow('nothing is appended to a log while it is truncated or removed')
     await expect(log.truncate(3)).rejects.toThrow('only one truncation runs at a time')
@@ -190,7 +190,7 @@ describe('a truncation', () => {
     appendAll(log, [{}], 1)
   })
 
-  it('below the start is a bug', async () => {
+  it('below the log start fails an assertion', async () => {
     log.moveStart(3)
     await expect(log.truncate(2)).rejects.toThrow('a truncation ends at or above the start')
   })
@@ -224,7 +224,7 @@ describe('a log that restarts', () => {
     expect(loaded.segments.map(({ baseOffset, endOffset }) => [baseOffset, endOffset])).toEqual([[200, 200]])
   })
 
-  it('has lost everything, and goes on from there', async () => {
+  it('loses all records, and continues from the new offset', async () => {
     await machine.run(log.beginAt(50))
     expect([log.startOffset, log.endOffset, log.flushedEnd, bases()]).toEqual([50, 50, 50, [50]])
     expect([log.epochs.entries, log.producers.entries()]).toEqual([[], []])
@@ -249,7 +249,7 @@ describe('a log that restarts', () => {
     ])
   })
 
-  it('where its empty last segment begins already keeps the file of that', async () => {
+  it('at the base offset of its empty last segment keeps the file of that segment', async () => {
     log.moveStart(10)
     expect(bases()).toEqual([0, 3, 6, 9, 10])
     await flush(machine, log)
@@ -262,7 +262,7 @@ describe('a log that restarts', () => {
     expect(await valuesOf(machine, loaded)).toEqual(['x'])
   })
 
-  it('checkpoints its new start, also if that is where it ended', async () => {
+  it('checkpoints its new start, even if that is its old end', async () => {
     machine = new SimulatedMachine()
     const starts: number[] = []
     log = createLog(machine, settings, (of, done) => {
@@ -293,7 +293,7 @@ describe('a log that restarts', () => {
     ])
   })
 
-  it('may do so below its end while it is empty, with its recovery point persisted before', async () => {
+  it('may restart below its end while it is empty, and persists its recovery point first', async () => {
     machine = new SimulatedMachine()
     const points: number[] = []
     log = createLog(machine, settings, (of, done) => {
@@ -344,7 +344,7 @@ describe('a truncation that the disk does not carry out', () => {
     expect([failures < 0, log.endOffset, machine.halts]).toEqual([true, 4, []])
   })
 
-  it('ends this life where the cut is not durable', async () => {
+  it('halts the broker if it cannot be made durable', async () => {
     await flush(machine, log)
     machine.node.disk.injector = ({ kind, path }) =>
       kind === 'sync' && path === logFile(3) ? { kind: 'error' } : undefined

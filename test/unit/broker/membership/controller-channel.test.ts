@@ -93,7 +93,7 @@ describe('a request to the active controller', () => {
     expect(counts).toEqual([2])
   })
 
-  it('waits for its answer where the same node leads in a later epoch', async () => {
+  it('waits for its answer if the same node leads in a later epoch', async () => {
     const answers = ask()
     lead(1, 2)
     await pass(200)
@@ -101,7 +101,7 @@ describe('a request to the active controller', () => {
     expect([asked.length, answers]).toEqual([1, [errorCode.NONE]])
   })
 
-  it('is tried again where the node is not the controller, and at the latest after five seconds', async () => {
+  it('is tried again if the node is not the controller, and at the latest after five seconds', async () => {
     const answers = ask()
     asked[0]!.answer({ errorCode: errorCode.NOT_CONTROLLER })
     await pass(100)

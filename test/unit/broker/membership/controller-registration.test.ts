@@ -50,7 +50,7 @@ function registering() {
 }
 
 describe('a controller that starts', () => {
-  it('tells the active controller where it listens and which levels it supports', () => {
+  it('sends its listeners and supported feature levels to the active controller', () => {
     const { asked } = registering()
     expect(asked).toEqual([
       expect.objectContaining({
@@ -64,7 +64,7 @@ describe('a controller that starts', () => {
     ])
   })
 
-  it('asks again where no answer or a refusal came, and not once it is known', async () => {
+  it('retries after a timeout or a refusal, and stops once it is registered', async () => {
     const { machine, asked, answers, commit } = registering()
     answers[0]!(undefined)
     await machine.runAll()
@@ -77,7 +77,7 @@ describe('a controller that starts', () => {
     expect(asked).toHaveLength(3)
   })
 
-  it('registers again where another process of its id took its place', async () => {
+  it('registers again if another process of its id took its place', async () => {
     const { machine, registration, asked, answers, commit } = registering()
     answers[0]!(errorCode.NONE)
     commit(asked[0]!.incarnationId)

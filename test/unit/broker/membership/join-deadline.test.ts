@@ -28,7 +28,7 @@ const MISSING =
   'no active controller was found; 2 of the controllers 1@node-1:9093, 2@node-2:9093, 3@node-3:9093 must run'
 
 describe('a node that does not find its cluster', () => {
-  it('says once what it waits for, and as a broker ends after a minute with the reason', async () => {
+  it('logs once what it waits for, and as a broker stops after a minute with the reason', async () => {
     const early = await startAlone('broker,controller', {}, 59_000)
     expect(early.halts).toEqual([])
     expect(early.lines.filter((line) => line.includes(MISSING))).toHaveLength(1)
@@ -42,14 +42,14 @@ describe('a node that does not find its cluster', () => {
     expect(halts).toEqual([expect.stringContaining('is not registered after 1000 ms')])
   })
 
-  it('goes on waiting where it is controller only', async () => {
+  it('keeps waiting if it is only a controller', async () => {
     const { lines, halts } = await startAlone('controller', {}, 600_000)
     expect(halts).toEqual([])
     expect(lines.filter((line) => line.includes(MISSING))).toHaveLength(1)
   })
 })
 
-it('a broker that has joined is not ended later', async () => {
+it('a broker that has joined is not stopped by the deadline later', async () => {
   const machine = new SimulatedMachine()
   const settings = { 'initial.broker.registration.timeout.ms': '1000' }
   await machine.run(Broker.start(machine.world, { listen: { host: 'node-1', port: 9092 }, settings }))

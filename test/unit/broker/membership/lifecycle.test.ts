@@ -20,7 +20,7 @@ it.each([
       'error: broker.heartbeat.interval.ms=9000 is more than half of broker.session.timeout.ms=9000: the broker uses 4500 instead; set it to 4500 or less',
     ],
   ],
-])('a broker with a heartbeat every %i ms says what is wrong with that: %j', (intervalMs, said) => {
+])('a broker with a heartbeat every %i ms logs these problems: %j', (intervalMs, said) => {
   const lines: string[] = []
   const { trace } = new SimulatedMachine().world
   const settings = new BrokerSettings({ 'broker.heartbeat.interval.ms': String(intervalMs) })
@@ -29,7 +29,7 @@ it.each([
 })
 
 describe('a broker that registers', () => {
-  it('tells the epoch that the process before it ended cleanly with', () => {
+  it('sends the epoch with which its previous process shut down cleanly', () => {
     const { world } = new SimulatedMachine()
     const asked: unknown[] = []
     const lifecycle = new BrokerLifecycle({
@@ -49,7 +49,7 @@ describe('a broker that registers', () => {
     expect(asked).toEqual([expect.objectContaining({ brokerId: 1, previousBrokerEpoch: 42 })])
   })
 
-  it('leaves its epoch behind when it stops', async () => {
+  it('stores its epoch when it stops', async () => {
     const machine = new SimulatedMachine()
     const broker = await machine.run(Broker.start(machine.world, { listen: { host: 'node-1', port: 9092 } }))
     await machine.run(broker.stop())

@@ -25,7 +25,7 @@ function following(rules: MetadataRules = metadataRules) {
 }
 
 describe('an image that follows a quorum', () => {
-  it('tells of each step with its offset and hash', () => {
+  it('reports each step with its offset and hash', () => {
     const { machine, image, commit } = following()
     commit(topicRecord('orders', topicIdOf(1)), partitionRecord(topicIdOf(1), 0))
     const { endOffset, hash } = image
@@ -33,14 +33,14 @@ describe('an image that follows a quorum', () => {
     expect(machine.events.at(-1)).toEqual({ type: 'ImageApplied', endOffset, hash })
   })
 
-  it('ends the life of a node that is given a record which contradicts the log', () => {
+  it('halts the node on a record that contradicts the log', () => {
     const { machine, lines, commit } = following()
     commit(partitionRecord(topicIdOf(1), 0))
     expect(machine.halts).toEqual([expect.any(MetadataError)])
     expect(lines).toEqual([expect.stringMatching(/^error: the metadata records .* cannot be applied: /)])
   })
 
-  it('ends the life of a node before anything of a batch is applied that finalizes an unsupported feature level', () => {
+  it('halts the node before it applies any of a batch that finalizes an unsupported feature level', () => {
     const { machine, image, lines, commit } = following()
     const level = { type: 'FeatureLevelRecord' as const, version: 0, name: 'metadata.version', featureLevel: 34 }
     commit(topicRecord('orders', topicIdOf(1)), decoded(level))
@@ -49,14 +49,14 @@ describe('an image that follows a quorum', () => {
     expect([image.endOffset, image.topic('orders')]).toEqual([0, undefined])
   })
 
-  it('takes nothing more once it has ended the life of its node', () => {
+  it('applies nothing more once it has halted its node', () => {
     const { machine, image, commit } = following()
     commit(partitionRecord(topicIdOf(1), 0))
     commit(topicRecord('orders', topicIdOf(1)))
     expect([machine.halts.length, image.endOffset, image.topic('orders')]).toEqual([1, 0, undefined])
   })
 
-  it('goes on with half a state where the rule is broken', () => {
+  it('continues with a partial state if the rule to halt is disabled', () => {
     const { machine, image, commit } = following({ afterFailedApply: 'go-on' })
     commit(topicRecord('orders', topicIdOf(1)), partitionRecord(topicIdOf(2), 0))
     commit(topicRecord('bills', topicIdOf(3)), partitionRecord(topicIdOf(3), 0))

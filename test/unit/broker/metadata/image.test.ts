@@ -64,7 +64,7 @@ function transaction(type: 'Begin' | 'End' | 'Abort'): MetadataRecord {
 }
 
 describe('a metadata image', () => {
-  it('has a topic with its partitions and settings, and tells of them once', () => {
+  it('has a topic with its partitions and settings, and reports them once', () => {
     const followed = new Followed()
     followed.apply(
       topicRecord('orders', orders),
@@ -81,7 +81,7 @@ describe('a metadata image', () => {
     expect(followed.image.endOffset).toBe(3)
   })
 
-  it('changes of a partition what the record names, and counts the epochs', () => {
+  it('changes only the fields of a partition that the record names, and raises the epochs', () => {
     const followed = new Followed()
     followed.apply(topicRecord('orders', orders), partitionRecord(orders, 0, [1, 2, 3]))
     followed.apply(partitionChange(orders, 0, { isr: [1, 2], eligibleLeaderReplicas: [3] }))
@@ -130,7 +130,7 @@ describe('a metadata image', () => {
     expect(followed.delta?.createdTopics.map(({ id }) => id)).toEqual([bills])
   })
 
-  it('follows a broker through registration, fencing, shutdown and farewell', () => {
+  it('follows a broker through registration, fencing, shutdown and unregistration', () => {
     const followed = new Followed()
     const change = (fields: { fenced?: number; inControlledShutdown?: number }): MetadataRecord =>
       decoded({ type: 'BrokerRegistrationChangeRecord', version: 2, brokerId: 1, brokerEpoch: 7, ...fields })
@@ -153,7 +153,7 @@ describe('a metadata image', () => {
     expect(old.image.hash).toBe(young.image.hash)
   })
 
-  it('keeps what nothing is served of yet', () => {
+  it('stores and removes ACLs and credentials', () => {
     const rule = decoded({
       type: 'AccessControlEntryRecord',
       version: 0,
@@ -190,8 +190,8 @@ describe('a metadata image', () => {
   })
 
   it.each<[string, MetadataRecord[]]>([
-    ['a partition of no topic', [partitionRecord(orders, 0)]],
-    ['a change of no partition', [topicRecord('orders', orders), partitionChange(orders, 0, { isr: [1] })]],
+    ['a partition of an unknown topic', [partitionRecord(orders, 0)]],
+    ['a change of an unknown partition', [topicRecord('orders', orders), partitionChange(orders, 0, { isr: [1] })]],
     ['a partition that leaves a gap', [topicRecord('orders', orders), partitionRecord(orders, 1)]],
     ['a topic that exists', [topicRecord('orders', orders), topicRecord('orders', bills)]],
     ['a fencing of an unknown broker', [decoded({ type: 'FenceBrokerRecord', version: 0, id: 1, epoch: 7 })]],
@@ -199,11 +199,11 @@ describe('a metadata image', () => {
       'a fencing of another epoch',
       [registration(1, 7), decoded({ type: 'FenceBrokerRecord', version: 0, id: 1, epoch: 6 })],
     ],
-    ['the removal of no topic', [decoded({ type: 'RemoveTopicRecord', version: 0, topicId: orders })]],
-    ['the removal of no access rule', [decoded({ type: 'RemoveAccessControlEntryRecord', version: 0, id: orders })]],
-    ['an end of no transaction', [transaction('End')]],
+    ['the removal of an unknown topic', [decoded({ type: 'RemoveTopicRecord', version: 0, topicId: orders })]],
+    ['the removal of an unknown ACL', [decoded({ type: 'RemoveAccessControlEntryRecord', version: 0, id: orders })]],
+    ['an end outside a transaction', [transaction('End')]],
     ['a transaction in a transaction', [transaction('Begin'), transaction('Begin')]],
-  ])('refuses %s, for the log contradicts itself', (_what, records) => {
+  ])('refuses %s, because the log contradicts itself', (_what, records) => {
     expect(() => new Followed().apply(...records)).toThrow(MetadataError)
   })
 })
@@ -222,7 +222,7 @@ describe('a metadata transaction', () => {
     expect(followed.image.endOffset).toBe(4)
   })
 
-  it('leaves no trace when it is aborted, and what is around it counts', () => {
+  it('has no effect when it is aborted, and the records around it still apply', () => {
     const followed = new Followed()
     followed.apply(topicRecord('bills', bills), transaction('Begin'), topicRecord('orders', orders))
     followed.apply(partitionRecord(orders, 0), transaction('Abort'), partitionRecord(bills, 0))
@@ -232,8 +232,8 @@ describe('a metadata transaction', () => {
   })
 })
 
-describe('a snapshot in place of an image', () => {
-  it('tells what is different, and nothing of what is the same', () => {
+describe('a snapshot that replaces an image', () => {
+  it('reports only what is different', () => {
     const followed = new Followed()
     followed.apply(
       ...[topicRecord('orders', orders), partitionRecord(orders, 0), partitionRecord(orders, 1)],

@@ -58,7 +58,7 @@ describe('a broker that is killed again and again', () => {
     expect(third.replayed).toBeLessThan(500)
   })
 
-  it('knows the same from the snapshot as from the log', async () => {
+  it('loads the same state from the snapshot as from the log', async () => {
     await killAndStart()
     await killAndStart()
     const { endOffset, epoch, hash } = broker.image.freeze()

@@ -4,7 +4,7 @@ import { Observer } from '../../../../src/broker/observe/observer.ts'
 import { silentTrace } from '../../../../src/world/trace.ts'
 import { TestClock } from '../../wire/fixture.ts'
 
-it('whoever sends nonsense without end gets a bounded number of lines, and those left out are counted', () => {
+it('endless invalid requests cause a bounded number of log lines, and the omitted ones are counted', () => {
   const lines: string[] = []
   const clock = new TestClock()
   const complaints = new Complaints(clock, new Observer(silentTrace, (_level, line) => lines.push(line)))

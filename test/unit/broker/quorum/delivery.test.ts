@@ -37,7 +37,7 @@ async function start(machine: SimulatedMachine): Promise<{ quorum: QuorumNode; d
   return { quorum, delivered }
 }
 
-it('a node that has much to catch up on is delivered it in order, in several events', async () => {
+it('a node that is far behind receives the records in order, in several events', async () => {
   const machine = new SimulatedMachine()
   const first = await start(machine)
   const { epoch } = first.quorum.leader

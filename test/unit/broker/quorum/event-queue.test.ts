@@ -41,7 +41,7 @@ describe('The events of a quorum node', () => {
     expect(taken).toEqual([1, 2, 3].map(resign))
   })
 
-  it('come behind the end of what was waited for', () => {
+  it('run after the completion of the work that held the queue', () => {
     const { queue, taken } = queued()
     queue.post(resign(1))
     queue.follow({ type: 'log-moved' })
@@ -50,7 +50,7 @@ describe('The events of a quorum node', () => {
     expect(taken).toEqual([{ type: 'truncated' }, resign(1), { type: 'log-moved' }])
   })
 
-  it('are not taken from outside once it is closed', () => {
+  it('are not accepted from outside once the queue is closed', () => {
     const { queue, taken } = queued()
     queue.close()
     queue.release()
@@ -58,7 +58,7 @@ describe('The events of a quorum node', () => {
     expect(taken).toEqual([])
   })
 
-  it('are dropped when it closes, and the one under way comes to its end first', () => {
+  it('are dropped when the queue closes, after the current one has finished', () => {
     const { queue, taken } = queued()
     queue.release()
     queue.post(resign(1))

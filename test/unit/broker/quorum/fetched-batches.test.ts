@@ -17,7 +17,7 @@ function batch(baseOffset: number, epoch: number, count = 2): Uint8Array {
 const joined = (...parts: Uint8Array[]) => Uint8Array.from(parts.flatMap((part) => [...part]))
 const fetched = (records: Uint8Array) => fetchedBatches(records, end, 5, codecs)
 
-it('whole batches that go on where the log ends are taken, of any epoch from the log’s to the leader’s', () => {
+it('whole batches that continue the log are accepted, with any epoch from the log’s to the leader’s', () => {
   const batches = [batch(10, 3), batch(12, 4, 3), batch(15, 5)]
   expect(fetched(joined(...batches))).toEqual(batches)
   expect(fetched(new Uint8Array(0))).toEqual([])
@@ -41,10 +41,10 @@ const old = batch(10, 3)
 old[16] = 1
 
 it.each([
-  ['begins behind the end of the log', batch(11, 3), 'the fetched batch starts at offset 11, not at 10'],
+  ['begins after the end of the log', batch(11, 3), 'the fetched batch starts at offset 11, not at 10'],
   ['begins before the end of the log', batch(8, 3), 'the fetched batch starts at offset 8, not at 10'],
   [
-    'leaves a gap behind another',
+    'leaves a gap after another',
     joined(batch(10, 3), batch(13, 3)),
     'the fetched batch starts at offset 13, not at 12',
   ],
@@ -52,13 +52,13 @@ it.each([
   ['is of an earlier epoch than the batch before it', joined(batch(10, 4), batch(12, 3)), 'after a batch of epoch 4'],
   ['is of a later epoch than the leader', batch(10, 6), 'a batch of epoch 6'],
   ['has a wrong checksum', corrupt, 'checksum'],
-  ['has a wrong checksum behind a good one', joined(batch(10, 3).slice(), shifted(corrupt)), 'checksum'],
-  ['says that it is too short for a batch', tiny, 'refused'],
-  ['says that it has less than no bytes', negative, 'refused'],
+  ['has a wrong checksum after a good one', joined(batch(10, 3).slice(), shifted(corrupt)), 'checksum'],
+  ['declares a size that is too small for a batch', tiny, 'refused'],
+  ['declares a negative size', negative, 'refused'],
   ['is of an old format', old, 'format'],
-  ['is not there as a whole', batch(10, 3).slice(0, 65), 'no complete batch'],
-  ['is not there as a header', new Uint8Array(5), 'no complete batch'],
-])('an answer is refused where a batch %s', (_, records, problem) => {
+  ['is incomplete', batch(10, 3).slice(0, 65), 'no complete batch'],
+  ['has an incomplete header', new Uint8Array(5), 'no complete batch'],
+])('a response is refused if a batch %s', (_, records, problem) => {
   expect(fetched(records)).toEqual(expect.stringContaining(problem))
 })
 

@@ -4,7 +4,7 @@ import { LeaderLines } from '../../../../src/broker/quorum/leader-lines.ts'
 import { silentTrace } from '../../../../src/world/trace.ts'
 import { TestClock } from '../../wire/fixture.ts'
 
-it('says who leads once an election is over, and that nobody does where it is not', () => {
+it('logs the leader once an election is over, and that there is none if the election does not end', () => {
   const lines: string[] = []
   const clock = new TestClock()
   const observer = new Observer(silentTrace, (level, line) => lines.push(`${level} ${line}`))

@@ -53,7 +53,7 @@ describe('a leader', () => {
     expect([told, leadership.leadsIn(7)]).toEqual([['1 leads 7', 'elected 7'], true])
   })
 
-  it('hears first that it leads no longer, and then who does', () => {
+  it('is notified first of its resignation, and then of the new leader', () => {
     const { leadership, told } = listened()
     leadership.roleChanged(state(leader(0), 7), SELF)
     leadership.delivered(state(leader(0), 7), upTo(1))
@@ -62,7 +62,7 @@ describe('a leader', () => {
     expect(leadership.leadsIn(7)).toBe(false)
   })
 
-  it('that was never told that it leads is not told that it does no longer', () => {
+  it('that was never notified of its election is not notified of its resignation', () => {
     const { leadership, told } = listened()
     leadership.roleChanged(state(leader(4), 7), SELF)
     leadership.roleChanged(state(follower(), 8, 2), SELF)
@@ -92,7 +92,7 @@ describe('a leader', () => {
     expect(told).toEqual(['1 leads 7', 'elected 7', 'resigned 7', '1 leads 9', 'elected 9'])
   })
 
-  it('keeps its listeners out of what changes nothing for them', () => {
+  it('does not notify its listeners of changes that do not affect them', () => {
     const { leadership, told } = listened()
     leadership.roleChanged(state(follower(), 3, 2), SELF)
     leadership.roleChanged(state(follower(9), 3, 2), SELF)
@@ -101,7 +101,7 @@ describe('a leader', () => {
 })
 
 describe('the trace of roles', () => {
-  it('is each of them, with the vote that a candidate gives itself', () => {
+  it('has every role, and the vote that a candidate gives itself', () => {
     const { leadership, events } = listened()
     leadership.roleChanged(state({ kind: 'candidate', deadlineUs, granted: [SELF], refused: [] }, 5), SELF)
     leadership.roleChanged(state(leader(0), 5), SELF)
@@ -136,7 +136,7 @@ describe('a node has caught up', () => {
     expect(isCaughtUp()).toBe(true)
   })
 
-  it('as a follower with a record of the leader’s epoch, and all that the leader knew committed', () => {
+  it('as a follower once it has a record of the leader’s epoch, and all that the leader reported as committed', () => {
     const { leadership, isCaughtUp } = whenCaughtUp()
     const look = (role: Role, end: number) => {
       leadership.checkCaughtUp(state(role, 3, 2), upTo(end))

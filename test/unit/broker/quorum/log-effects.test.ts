@@ -59,7 +59,7 @@ const batch = (at: number, epoch: number): Uint8Array => {
 }
 
 describe('a vote', () => {
-  it('is durable, and told, when the step goes on', async () => {
+  it('is durable and reported before the step resumes', async () => {
     expect(await isDone((then) => effects.persist(vote, then))).toBe(true)
     expect(machine.events).toContainEqual({ type: 'VotePersisted', epoch: 4, votedFor: 2 })
     machine.crash('powerLoss')
@@ -88,7 +88,7 @@ describe('a vote', () => {
 })
 
 describe('the first record of an epoch', () => {
-  it('is appended with that epoch, and the log has moved', () => {
+  it('is appended with that epoch, and the new log end is reported', () => {
     expect(effects.openEpoch(4, [1, 2])).toEqual({ type: 'log-moved' })
     expect([log.endOffset, log.lastEpoch]).toEqual([1, 4])
   })
@@ -100,13 +100,13 @@ describe('the first record of an epoch', () => {
   })
 })
 
-describe('what the leader sent', () => {
-  it('is appended where it goes on, and the log has moved', () => {
+describe('a batch from the leader', () => {
+  it('is appended if it continues the log, and the new log end is reported', () => {
     expect(effects.appendFetched(Uint8Array.from([...batch(0, 3), ...batch(1, 4)]), 4)).toEqual({ type: 'log-moved' })
     expect([log.endOffset, log.lastEpoch]).toEqual([2, 4])
   })
 
-  it('is refused with a word where it does not go on, or is damaged, and nothing of it is appended', () => {
+  it('is refused with a message if it does not continue the log or is damaged, and nothing is appended', () => {
     const damaged = batch(0, 3)
     damaged[damaged.length - 1]! ^= 1
     expect(effects.appendFetched(batch(5, 3), 4)).toEqual({ type: 'append-refused' })
@@ -125,7 +125,7 @@ describe('what the leader sent', () => {
 describe('a truncation', () => {
   beforeEach(() => effects.appendFetched(Uint8Array.from([...batch(0, 3), ...batch(1, 3), ...batch(2, 4)]), 4))
 
-  it('is durable when the step goes on', async () => {
+  it('is durable before the step resumes', async () => {
     expect(await isDone((then) => effects.truncate(2, then))).toBe(true)
     expect([log.endOffset, log.lastEpoch, log.heldEnd]).toEqual([2, 3, 2])
   })
@@ -163,7 +163,7 @@ describe('the answer to a fetch', () => {
 
   beforeEach(() => effects.appendFetched(Uint8Array.from([...batch(0, 3), ...batch(1, 3)]), 4))
 
-  it('has the records from there on, as they lie in the log', async () => {
+  it('has the records from the fetch offset on, as they are stored in the log', async () => {
     const { records } = (await filled(request(1), answer()))!.fetched!
     expect(readBatchHeader(records!, 0).baseOffset).toBe(1)
     expect(records).toHaveLength(batch(1, 3).length)
@@ -171,10 +171,10 @@ describe('the answer to a fetch', () => {
 
   it.each<[string, PeerRequest, PeerAnswer]>([
     ['at the end of the log', request(2), answer()],
-    ['where the logs have parted', request(1), answer({ diverging: { epoch: 2, endOffset: 1 } })],
-    ['where a snapshot stands for them', request(0), answer({ snapshot: { epoch: 3, endOffset: 1 } })],
-    ['where the fetch was refused', request(1), { error: 6, leaderId: 2, epoch: 5 }],
-  ])('is as it was %s, and given at once', (_where, asked, given) => {
+    ['if the logs have diverged', request(1), answer({ diverging: { epoch: 2, endOffset: 1 } })],
+    ['if a snapshot replaces the records', request(0), answer({ snapshot: { epoch: 3, endOffset: 1 } })],
+    ['if the fetch was refused', request(1), { error: 6, leaderId: 2, epoch: 5 }],
+  ])('is unchanged %s, and sent at once', (_where, asked, given) => {
     let whole: PeerAnswer | undefined
     effects.fillIn(asked, given, (one) => {
       whole = one

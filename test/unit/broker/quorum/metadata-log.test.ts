@@ -78,7 +78,7 @@ const segmentsThere = () =>
     .map((name) => Number(name.slice(0, -4)))
 
 describe('the metadata log', () => {
-  it('begins at 0 while nothing was forgotten, whatever snapshots there are', async () => {
+  it('starts at 0 while nothing was deleted, whatever snapshots there are', async () => {
     await open()
     await placeSegment(0, 10)
     await placeSegment(10, 20)
@@ -87,7 +87,7 @@ describe('the metadata log', () => {
     expect([log.startOffset, log.endOffset, lines]).toEqual([0, 20, []])
   })
 
-  it('begins at the first snapshot that its segments go on behind, once older ones are gone', async () => {
+  it('starts at the first snapshot that its segments continue, once older segments are deleted', async () => {
     await open()
     await machine.world.disk.remove(`${METADATA_DIRECTORY}/${offsetFileName(0, 'log')}`)
     await placeSegment(10, 20)
@@ -98,7 +98,7 @@ describe('the metadata log', () => {
     expect([log.startOffset, log.endOffset]).toEqual([12, 30])
   })
 
-  describe('of which a power loss brought back a segment that was removed, and not the next', () => {
+  describe('after a power loss that restored a removed segment, but not the next one', () => {
     it.each([
       ['the first', [[0, 10]], [20, 30, 40]],
       ['the second, at the edge of what is kept', [[10, 20]], [30, 40]],
@@ -110,7 +110,7 @@ describe('the metadata log', () => {
         ],
         [40],
       ],
-    ] as const)('goes on behind the snapshot, and loses nothing that it promised: %s', async (_what, back, kept) => {
+    ] as const)('continues after the snapshot, and loses nothing acknowledged: %s', async (_what, back, kept) => {
       await open()
       await machine.world.disk.remove(`${METADATA_DIRECTORY}/${offsetFileName(0, 'log')}`)
       for (const [from, to] of back) await placeSegment(from, to)
@@ -122,7 +122,7 @@ describe('the metadata log', () => {
       expect(lines[0]).toMatch(/deleted segments below offset \d0 reappeared after a crash/)
     })
 
-    it('keeps what an older snapshot still stands for', async () => {
+    it('keeps the records that an older snapshot still covers', async () => {
       await open()
       await placeSegment(0, 10)
       await placeSegment(20, 30)
@@ -134,7 +134,7 @@ describe('the metadata log', () => {
     })
   })
 
-  it('ends before a hole that no snapshot covers: what lies behind was never durable', async () => {
+  it('ends before a gap that no snapshot covers, because the records after it were never durable', async () => {
     await open()
     await placeSegment(0, 10)
     await placeSegment(20, 30)
@@ -186,7 +186,7 @@ describe('the metadata log', () => {
 
     it.each([
       ['everything within its limits', 0, 7, 0, 3],
-      ['no more bytes than it may, those of snapshots included', 1, 30, 20, 2],
+      ['no more bytes than its limit, including snapshots', 1, 30, 20, 2],
       ['nothing that is too old', 0, 5, 20, 2],
       ['the newest snapshot, however small the limit', 1_000_000, 0, 30, 1],
     ])('%s', async (_what, bytesLess, days, startOffset, snapshots) => {

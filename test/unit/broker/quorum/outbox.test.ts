@@ -32,7 +32,7 @@ describe('Requests to voters', () => {
     turn = 1
   })
 
-  it('are not sent when their turn is over before their pause is', async () => {
+  it('are not sent if the role changes during their backoff', async () => {
     const outbox = newOutbox()
     outbox.send({ type: 'send', to: 2, turn: 1, delayUs: 100, request: END })
     outbox.send({ type: 'send', to: 3, turn: 2, delayUs: 100, request: END })
@@ -41,14 +41,14 @@ describe('Requests to voters', () => {
     expect(sent.map(({ to }) => to)).toEqual([3])
   })
 
-  it('come back as events of the turn in which they were asked for', () => {
+  it('deliver their outcome as an event of the turn in which they were sent', () => {
     newOutbox().send({ type: 'send', to: 2, turn: 1, delayUs: 0, request: END })
     turn = 2
     sent[0]!.done(undefined)
     expect(events).toEqual([{ type: 'answered', by: 2, turn: 1, request: END, answer: undefined }])
   })
 
-  it('tell a leader that stops when the last voter has heard of it, and not before', () => {
+  it('notify a stopping leader only once the last voter has been informed', () => {
     const outbox = newOutbox()
     let farewells = 0
     outbox.whenAcknowledged(LIMIT_US, () => farewells++)
@@ -59,7 +59,7 @@ describe('Requests to voters', () => {
     expect(farewells).toBe(1)
   })
 
-  it('do not keep a leader that stops beyond its limit', async () => {
+  it('do not delay a stopping leader beyond its time limit', async () => {
     const outbox = newOutbox()
     let farewells = 0
     outbox.whenAcknowledged(LIMIT_US, () => farewells++)

@@ -173,7 +173,7 @@ describe('three nodes', () => {
     }
   })
 
-  it('have another leader when theirs loses power, and lose nothing; the old one catches up when it is back', async () => {
+  it('elect another leader after a power loss and lose nothing, and the old one catches up', async () => {
     const { nodes, leader } = await atWork()
     nodes.powerLoss(leader)
     const next = await nodes.leads()
@@ -185,7 +185,7 @@ describe('three nodes', () => {
     expect(namesOn(nodes, leader)).toEqual(['first', 'second'])
   })
 
-  it('drop what a leader that was cut off appended, and it learns what the others decided', async () => {
+  it('drop the records that a partitioned leader appended, and it catches up with the others', async () => {
     const { nodes, leader, one } = await atWork()
     nodes.cutOff.add(leader)
     nodes.append(leader, 'lost')

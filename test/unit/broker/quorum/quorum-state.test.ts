@@ -41,7 +41,7 @@ it('a node that never took part has no state', async () => {
   expect(await machine.run(readQuorumState(machine.world))).toBeUndefined()
 })
 
-it('the state of another broker is read: with fields of its own, in any order, with a vote and without', async () => {
+it('the state of another implementation is read: with extra fields, in any order, with or without a vote', async () => {
   const machine = new SimulatedMachine()
   const content =
     '{"leaderId":-1,"leaderEpoch":2,"votedId":1,"votedDirectoryId":"AAAAAAAAAAAAAAAAAAAAAA","data_version":0}'

@@ -20,7 +20,7 @@ beforeEach(() => {
 
 const open = (maxWaitMs: number) => desk.open(maxWaitMs, (given) => answers.push(given))
 
-it('each request is answered once, whatever comes after', () => {
+it('each request is answered once, whatever happens afterwards', () => {
   const one = open(0)
   const other = open(0)
   expect(desk.size).toBe(2)
@@ -31,7 +31,7 @@ it('each request is answered once, whatever comes after', () => {
   expect(answers.map(({ epoch }) => epoch)).toEqual([5, 6])
 })
 
-it('a held fetch is tried again when something moves, and not by its timer then', async () => {
+it('a held fetch is retried when the state changes, and then not by its timer', async () => {
   const token = open(100)
   desk.hold(token, request)
   expect(desk.isHolding).toBe(true)
@@ -42,7 +42,7 @@ it('a held fetch is tried again when something moves, and not by its timer then'
   expect(events).toHaveLength(1)
 })
 
-it('each held fetch is tried once, even if the first one moves something', () => {
+it('each held fetch is tried once, even if the first one changes the state', () => {
   desk = new RequestDesk(machine.world.clock, (event) => {
     events.push(event)
     desk.releaseHeld()

@@ -130,7 +130,7 @@ function flipped(at: number): Uint8Array {
 }
 
 describe('a snapshot that a follower fetches', () => {
-  it('is loaded once it is whole, and the log goes on behind it', async () => {
+  it('is loaded once it is complete, and the log continues after it', async () => {
     const follower = new Follower([whole])
     await follower.start()
     await follower.runUntil(() => follower.loaded.length === 1)
@@ -145,7 +145,7 @@ describe('a snapshot that a follower fetches', () => {
     ['in the size of a batch', () => flipped(11)],
     ['at its end, which is missing', () => whole.slice(0, -20)],
   ])(
-    'with a fault %s is refused with a clear word, replaces nothing, and is fetched again',
+    'with a fault %s is refused with a clear message, replaces nothing, and is fetched again',
     async (_where, damaged) => {
       const follower = new Follower([damaged(), damaged(), whole])
       await follower.start()
@@ -163,7 +163,7 @@ describe('a snapshot that a follower fetches', () => {
     },
   )
 
-  it('with a record that this program does not know stops the node, which has lost nothing by it', async () => {
+  it('with an unknown record halts the node, without losing any data', async () => {
     const { crc32c } = new SimulatedMachine().world.codecs
     const value = Uint8Array.of(1, 99, 0)
     const header = whole.slice(0, 12 + new DataView(whole.buffer, whole.byteOffset).getInt32(8))
@@ -180,7 +180,7 @@ describe('a snapshot that a follower fetches', () => {
     expect(follower.files).not.toContain(name)
   })
 
-  it('and that does not come is in nobody’s way: this node may take one of its own of the same offset meanwhile', async () => {
+  it('but never receives does not keep this node from taking its own snapshot at the same offset', async () => {
     const machine = new SimulatedMachine()
     const { world } = machine
     world.disk.makeDirectory(METADATA_DIRECTORY)
@@ -211,7 +211,7 @@ describe('a snapshot that a follower fetches', () => {
     expect(machine.names(METADATA_DIRECTORY)).toEqual([name])
   })
 
-  it('gets no name once nobody wants it any more', async () => {
+  it('is not installed once it is no longer wanted', async () => {
     const follower = new SimulatedMachine()
     const { world } = follower
     world.disk.makeDirectory(METADATA_DIRECTORY)

@@ -57,7 +57,7 @@ function take(answer: Partial<LeaderAnswer>, asked = partition.asFollower.fetchP
 }
 
 describe('a follower', () => {
-  it('takes batches as they are, gaps between them too, and the high watermark as far as it has them', () => {
+  it('appends batches unchanged, including gaps, and takes the high watermark up to its log end', () => {
     const records = joined([{ baseOffset: 0 }, { baseOffset: 5, values: ['a', 'b'] }])
     expect(take({ records, highWatermark: 100 })).toEqual({ kind: 'taken' })
     expect(partition).toMatchObject({ highWatermark: 7, log: { endOffset: 7 } })
@@ -72,7 +72,7 @@ describe('a follower', () => {
     expect(partition.highWatermark).toBe(1)
   })
 
-  it('takes nothing of a damaged batch, nor what follows it, and says which it was', () => {
+  it('appends neither a damaged batch nor what follows it, and reports which it was', () => {
     const records = joined([{ baseOffset: 0 }, { baseOffset: 1 }, { baseOffset: 2 }])
     records[records.length / 3 + 65]! ^= 1
     const taken = take({ records, highWatermark: 3 })
@@ -80,13 +80,13 @@ describe('a follower', () => {
     expect(partition).toMatchObject({ highWatermark: 0, log: { endOffset: 1 } })
   })
 
-  it('leaves out what the end of the answer has cut off', () => {
+  it('ignores a partial batch at the end of the response', () => {
     const records = joined([{ baseOffset: 0 }, { baseOffset: 1 }])
     expect(take({ records: records.subarray(0, records.length - 1) })).toEqual({ kind: 'taken' })
     expect(partition.log.endOffset).toBe(1)
   })
 
-  it('takes nothing of a leader that came after the one it asked', () => {
+  it('appends no batch of a later leader epoch than the one in its request', () => {
     take({ records: joined([{ baseOffset: 0 }, { baseOffset: 1, leaderEpoch: 5 }]), highWatermark: 2 })
     expect(partition.log.endOffset).toBe(1)
   })
@@ -103,14 +103,14 @@ describe('a follower', () => {
     expect(partition).toMatchObject({ highWatermark: 1, log: { endOffset: 1 } })
   })
 
-  it('cuts its log where it parts from that of its leader, and learns nothing else from that answer', async () => {
+  it('truncates its log where it diverges from the leader’s, and takes nothing else from that response', async () => {
     take({ records: joined([{ baseOffset: 0, leaderEpoch: 2 }, { baseOffset: 1, leaderEpoch: 3 }, { baseOffset: 2 }]) })
     take({ divergingEpoch: { epoch: 3, endOffset: 10 }, highWatermark: 10 })
     await machine.runAll()
     expect(partition).toMatchObject({ highWatermark: 0, log: { endOffset: 2 } })
   })
 
-  it('that does not know the epoch in which they part cuts what came after, and asks again', async () => {
+  it('that does not know the diverging epoch truncates the later ones, and fetches again', async () => {
     take({
       records: joined([
         { baseOffset: 0, leaderEpoch: 1 },
@@ -123,7 +123,7 @@ describe('a follower', () => {
     expect(partition.log.epochs.latest).toBe(1)
   })
 
-  it('drops a second answer that the logs part, after it has cut its log and filled it to the same offset', async () => {
+  it('drops a second diverging response after it has truncated its log and refilled it to the same offset', async () => {
     take({
       records: joined([
         { baseOffset: 0, leaderEpoch: 3 },
@@ -140,7 +140,7 @@ describe('a follower', () => {
     expect(partition.log.endOffset).toBe(2)
   })
 
-  it('begins where the batch does in whose middle the log of its leader begins', async () => {
+  it('starts at the base offset of the batch that contains the log start of its leader', async () => {
     partition.asFollower.truncate({ beginAt: 5 })
     await machine.runAll()
     const records = joined([{ baseOffset: 3, values: ['a', 'b', 'c', 'd'] }])
@@ -167,7 +167,7 @@ describe('a follower', () => {
     expect(partition).toMatchObject({ highWatermark: 1, log: { startOffset: 1, endOffset: 1 } })
   })
 
-  it('only moves its start there, if its leader has compared them before', () => {
+  it('only moves its log start, if its leader has compared its last records before', () => {
     partition.asFollower.append(joined([{ baseOffset: 0, leaderEpoch: 3 }]))
     take({ highWatermark: 0, logStartOffset: 0 })
     take({ highWatermark: 1, logStartOffset: 1 })
@@ -184,7 +184,7 @@ describe('a follower', () => {
   })
 
   it.each([
-    ['has another leader', errorCode.FENCED_LEADER_EPOCH, { kind: 'failed' }],
+    ['refuses its leader epoch', errorCode.FENCED_LEADER_EPOCH, { kind: 'failed' }],
     ['does not have its next offset', errorCode.OFFSET_OUT_OF_RANGE, { kind: 'out-of-range' }],
   ])('whose leader %s', (_what, code, expected) => {
     expect(take({ errorCode: code })).toEqual(expected)
@@ -196,10 +196,20 @@ describe('the end of a truncation', () => {
   const log = { endOffset: 20, highWatermark: 5 }
 
   it.each([
-    ['of an epoch that both know is the smaller one', { epoch: 3, endOffset: 12 }, { epoch: 3, endOffset: 15 }, 12],
-    ['is never behind what this log has of it', { epoch: 3, endOffset: 19 }, { epoch: 3, endOffset: 15 }, 15],
-    ['is where the own smaller epoch ends', { epoch: 3, endOffset: 8 }, { epoch: 2, endOffset: 11 }, 11],
-    ['is the leader’s where nothing is known here', { epoch: 3, endOffset: 8 }, undefined, 8],
+    [
+      'is the smaller end offset if both logs know the epoch',
+      { epoch: 3, endOffset: 12 },
+      { epoch: 3, endOffset: 15 },
+      12,
+    ],
+    ['is never beyond the end of the epoch in this log', { epoch: 3, endOffset: 19 }, { epoch: 3, endOffset: 15 }, 15],
+    [
+      'is the end of this log’s earlier epoch if it lacks the leader’s',
+      { epoch: 3, endOffset: 8 },
+      { epoch: 2, endOffset: 11 },
+      11,
+    ],
+    ['is the leader’s end offset if this log knows no epoch', { epoch: 3, endOffset: 8 }, undefined, 8],
   ])('%s', (_what, leader, own, expected) => {
     expect(truncationEnd(leader, own, log)).toBe(expected)
   })

@@ -18,13 +18,13 @@ describe('a follower', () => {
     expect(progress.isCaughtUp(0, 0, LAG_US)).toBe(false)
   })
 
-  it('is caught up for as long as it has everything, however long ago that was', () => {
+  it('stays caught up while it has every record, however long ago it fetched', () => {
     fetched(10, 10, 0)
     expect(progress.isCaughtUp(10, 1_000_000, LAG_US)).toBe(true)
     expect(progress.isCaughtUp(11, 1_000_000, LAG_US)).toBe(false)
   })
 
-  it('counts as caught up when it has what there was at its last fetch, though records never stop coming', () => {
+  it('counts as caught up if it has reached the log end of its last fetch, although records keep arriving', () => {
     for (let round = 1; round <= 100; round++) {
       const nowUs = round * LAG_US
       fetched(10 * (round - 1), 10 * round, nowUs)
@@ -38,7 +38,7 @@ describe('a follower', () => {
     expect(progress.isCaughtUp(600, 2000, LAG_US)).toBe(false)
   })
 
-  it('of the ISR counts as caught up when an epoch begins, any other does not', () => {
+  it('counts as caught up at the start of an epoch only if it is in the ISR', () => {
     progress.beginEpoch(true, 50, 5000)
     expect(progress.isCaughtUp(50, 5000 + LAG_US, LAG_US)).toBe(true)
     expect(progress.isCaughtUp(50, 5001 + LAG_US, LAG_US)).toBe(false)

@@ -40,7 +40,7 @@ describe('a follower', () => {
     expect(next([0, 0], [2, 0])).toEqual([5, 2, [2], [1]])
   })
 
-  it('names every partition again after an answer was lost, and ends the session there may be', () => {
+  it('names every partition again after a response was lost, and closes any existing session', () => {
     next([0, 0])
     session.answered(5)
     next([0, 3])

@@ -53,7 +53,7 @@ async function answer(request: Request, ...codes: readonly number[]): Promise<vo
 }
 
 describe('changes of ISRs', () => {
-  it('that come together travel together, and what comes meanwhile travels next', async () => {
+  it('that arrive together are sent together, and later ones in the next request', async () => {
     const answers: IsrAnswer[] = []
     for (const index of [0, 1]) changes.ask(change(index), (one) => answers.push(one))
     await machine.runAll()
@@ -67,9 +67,9 @@ describe('changes of ISRs', () => {
 
   it.each([
     ['nothing was changed', errorCode.INELIGIBLE_REPLICA, 'refused'],
-    ['the image will tell', errorCode.INVALID_UPDATE_VERSION, 'unknown'],
-    ['another leads by now', errorCode.NEW_LEADER_ELECTED, 'unknown'],
-  ])('are answered where the controller says that %s', async (_what, code, expected) => {
+    ['the outcome will arrive with the image', errorCode.INVALID_UPDATE_VERSION, 'unknown'],
+    ['another broker leads by now', errorCode.NEW_LEADER_ELECTED, 'unknown'],
+  ])('are answered if the controller says that %s', async (_what, code, expected) => {
     const answers: string[] = []
     changes.ask(change(0), ({ kind }) => answers.push(kind))
     await machine.runAll()
@@ -93,7 +93,7 @@ describe('changes of ISRs', () => {
     expect(answers).toEqual([{ kind: 'refused', wasRetried }])
   })
 
-  it('are asked for again until they are answered', async () => {
+  it('are retried until they are answered', async () => {
     const answers: string[] = []
     changes.ask(change(0), ({ kind }) => answers.push(kind))
     await machine.runAll()
@@ -117,7 +117,7 @@ describe('changes of ISRs', () => {
     expect(answers).toEqual(['second'])
   })
 
-  it('are not asked for any more by a broker that stops', async () => {
+  it('are no longer sent by a broker that stops', async () => {
     changes.ask(change(0), () => undefined)
     changes.stop()
     await machine.runAll()

@@ -27,7 +27,7 @@ function newLines(): LeadershipLines {
   })
 }
 
-it('a thousand partitions that change their leader are one line', () => {
+it('a thousand partitions that change their leader are logged in one line', () => {
   const leadership = newLines()
   leads.fill(true)
   for (let count = 0; count < 1000; count++) leadership.changed()
@@ -41,7 +41,7 @@ it('a thousand partitions that change their leader are one line', () => {
   ])
 })
 
-it('nothing is said where nothing has changed in the end, nor by a broker that is alone', () => {
+it('nothing is logged if the changes cancel out, or by a single broker', () => {
   const leadership = newLines()
   leadership.changed()
   clock.advanceMs(3000)

@@ -93,7 +93,7 @@ async function pass(ms: number): Promise<void> {
 }
 
 describe('the high watermark', () => {
-  it('is what every replica in sync has', () => {
+  it('is the lowest log end of the in-sync replicas', () => {
     start()
     append(3)
     expect(partition.highWatermark).toBe(0)
@@ -138,7 +138,7 @@ describe('the high watermark', () => {
     expect(partition.highWatermark).toBe(1)
   })
 
-  it('stands still while there are fewer replicas in sync than there must be', () => {
+  it('does not advance below min.insync.replicas', () => {
     start({ 'min.insync.replicas': '2' }, { isr: [1] })
     append(1)
     expect(partition.highWatermark).toBe(0)
@@ -147,7 +147,7 @@ describe('the high watermark', () => {
     expect(partition.highWatermark).toBe(1)
   })
 
-  it('asks for no more replicas than there are', () => {
+  it('caps min.insync.replicas at the number of replicas', () => {
     start({ 'min.insync.replicas': '2' }, { replicas: [1], isr: [1] })
     append(1)
     expect(partition.highWatermark).toBe(1)
@@ -224,7 +224,7 @@ describe('a follower whose proposal for the ISR is refused', () => {
 describe('a record', () => {
   const acknowledged = (acks: number, epoch = 0, end = 1) => partition.asLeader.acknowledgement(epoch, end, acks)
 
-  it('is acknowledged by its leader at once, and by all once they have it', () => {
+  it('is acknowledged at once with acks=1, and with acks=all once the ISR has it', () => {
     start()
     append()
     expect(acknowledged(ACKS_LEADER)).toBe(errorCode.NONE)
@@ -233,7 +233,7 @@ describe('a record', () => {
     expect(acknowledged(ACKS_ALL)).toBe(errorCode.NONE)
   })
 
-  it('is not taken for all where too few are in sync, and is for the leader alone', () => {
+  it('is refused with acks=all if too few replicas are in sync, but accepted with acks=1', () => {
     start({ 'min.insync.replicas': '2' }, { isr: [1] })
     expect(partition.asLeader.appendProblem(ACKS_ALL)).toBe(errorCode.NOT_ENOUGH_REPLICAS)
     expect(partition.asLeader.appendProblem(ACKS_LEADER)).toBeUndefined()
@@ -294,7 +294,7 @@ describe('a follower joins the ISR', () => {
     ])
   })
 
-  it('and counts from the moment it was asked for, until the controller refuses', () => {
+  it('and counts from the moment of the request, until the controller refuses', () => {
     fetch(3, 2)
     append(1)
     fetch(2, 3)
@@ -338,7 +338,7 @@ describe('a follower joins the ISR', () => {
     expect(isrAsked()).toEqual([1, 2, 3])
   })
 
-  it('what the image tells meanwhile counts, and the late answer does not', () => {
+  it('as soon as the image says so, without the response of the controller', () => {
     fetch(3, 2)
     change({ isr: [1] })
     commitIsr([1, 2, 3])
@@ -364,7 +364,7 @@ describe('a follower leaves the ISR', () => {
     expect(partition.highWatermark).toBe(1)
   })
 
-  it('not where nothing was written that it lacks', async () => {
+  it('but not if it lacks no record', async () => {
     start()
     for (const follower of [2, 3]) fetch(follower, 0)
     await pass(10 * LAG_MS)
@@ -387,11 +387,11 @@ describe('a consumer is sent', () => {
   })
 
   it.each([
-    ['to the replica of its rack that has most', 'b', 2, 3],
+    ['to the most up-to-date replica in its rack', 'b', 2, 3],
     ['to no replica that lacks its offset', 'b', 6, undefined],
     ['nowhere from the rack of the leader', 'a', 0, undefined],
     ['nowhere from a rack without replicas', 'c', 0, undefined],
-    ['nowhere if it does not say where it is', '', 0, undefined],
+    ['nowhere if it names no rack', '', 0, undefined],
   ])('%s', (_where, rack, offset, expected) => {
     expect(partition.asLeader.replicaInRack(rack, offset)).toBe(expected)
   })
@@ -404,14 +404,14 @@ describe('a consumer is sent', () => {
   })
 })
 
-describe('the fetch of a follower is refused', () => {
+describe('the fetch of a follower', () => {
   beforeEach(() => start({}, { replicas: [1, 2], isr: [1, 2] }))
 
   it.each([
-    ['that is no replica, as far as is known here', 3, 30, errorCode.UNKNOWN_LEADER_EPOCH],
-    ['of an earlier incarnation of its broker', 2, 19, errorCode.NOT_LEADER_OR_FOLLOWER],
-    ['of its broker, which is known', 2, 20, undefined],
-    ['that does not tell its epoch', 2, -1, undefined],
+    ['is refused if the follower is not known to be a replica', 3, 30, errorCode.UNKNOWN_LEADER_EPOCH],
+    ['is refused with the epoch of an earlier incarnation of its broker', 2, 19, errorCode.NOT_LEADER_OR_FOLLOWER],
+    ['is accepted with the current epoch of its broker', 2, 20, undefined],
+    ['is accepted without a broker epoch', 2, -1, undefined],
   ])('%s', (_who, follower, brokerEpoch, expected) => {
     expect(fetch(follower, 0, brokerEpoch)).toBe(expected)
   })
@@ -420,14 +420,14 @@ describe('the fetch of a follower is refused', () => {
 describe('a follower', () => {
   beforeEach(() => start({}, { leader: 2, leaderEpoch: 4 }))
 
-  it('goes on where its log ends, and knows as much of the high watermark as it has records', () => {
+  it('continues from its log end, and takes the high watermark only up to there', () => {
     expect(partition.asFollower.fetchPosition).toEqual({ leaderEpoch: 4, offset: 0, lastFetchedEpoch: -1 })
     partition.asFollower.append(batchOf({ leaderEpoch: 4 }))
     partition.asFollower.learnFromLeader(7, 0)
     expect(partition).toMatchObject({ highWatermark: 1, asFollower: { fetchPosition: { leaderEpoch: 4, offset: 1 } } })
   })
 
-  it('is fetched again after its log was cut, also where its ISR changed meanwhile', async () => {
+  it('fetches again after its log was truncated, even if its ISR changed meanwhile', async () => {
     partition.asFollower.truncate({ endOffset: 0 })
     change({ isr: [2, 3] })
     followed = 0
@@ -435,7 +435,7 @@ describe('a follower', () => {
     expect([partition.asFollower.isTruncating, followed > 0]).toEqual([false, true])
   })
 
-  it('that cuts its log takes part again afterwards, with what was decided meanwhile', async () => {
+  it('that truncates its log resumes afterwards, with the changes that arrived meanwhile', async () => {
     for (const baseOffset of [0, 1, 2]) partition.asFollower.append(batchOf({ baseOffset, leaderEpoch: 4 }))
     partition.asFollower.truncate({ endOffset: 1 })
     expect(partition.asFollower.fetchPosition).toBeUndefined()
@@ -472,7 +472,7 @@ describe('a follower', () => {
     expect(partition.highWatermark).toBe(50)
   })
 
-  it('that is removed while it cuts its log lets go of it afterwards', async () => {
+  it('that is removed during a truncation releases its log afterwards', async () => {
     partition.asFollower.append(batchOf({ leaderEpoch: 4 }))
     partition.asFollower.truncate({ endOffset: 0 })
     let isAtRest = false

@@ -108,7 +108,7 @@ describe('the partitions of a broker', () => {
     expect(synced.indexOf('orders-15')).toBeLessThan(synced.lastIndexOf('orders-0'))
   })
 
-  it('follow who leads, in which epoch', () => {
+  it('follow changes of the leader and the leader epoch', () => {
     commit(topicRecord('orders', first), partitionRecord(first, 0, [1, 2]))
     const about = { type: 'PartitionChangeRecord' as const, version: 2, topicId: first, partitionId: 0 }
     commit(decoded({ ...about, leader: 2 }))
@@ -141,7 +141,7 @@ describe('the partitions of a broker', () => {
     expect(retentionMs()).toBe(604_800_000)
   })
 
-  it('obey settings that change while they are there', () => {
+  it('apply settings that change at run time', () => {
     commit(topicRecord('orders', first), partitionRecord(first, 0))
     append()
     const { log } = partitions.get('orders', 0)!
@@ -152,7 +152,7 @@ describe('the partitions of a broker', () => {
     expect(log.segments).toHaveLength(2)
   })
 
-  it('show no less than before when a topic begins to vouch for flushed records only', async () => {
+  it('keep their high watermark when a topic begins to require flushed records', async () => {
     commit(topicRecord('orders', first), partitionRecord(first, 0))
     append()
     commit(...configRecords('orders', { 'flush.messages': '1' }))
@@ -163,7 +163,7 @@ describe('the partitions of a broker', () => {
     expect(partition.highWatermark).toBe(2)
   })
 
-  it('go with a replica that is assigned to others', async () => {
+  it('are removed when their replica is reassigned to other brokers', async () => {
     commit(topicRecord('orders', first), partitionRecord(first, 0, [1]))
     const about = { type: 'PartitionChangeRecord' as const, version: 2, topicId: first, partitionId: 0 }
     commit(decoded({ ...about, replicas: [2], isr: [2], leader: 2 }))
@@ -205,7 +205,7 @@ describe('the log of a removed topic', () => {
     expect(directories()).toEqual([])
   })
 
-  it('makes room for a new topic of the same name, which has nothing of it', async () => {
+  it('makes room for a new topic of the same name, which has none of its records', async () => {
     commit(removal(), topicRecord('orders', second), partitionRecord(second, 0))
     expect(partitions.get('orders', 0)).toBeUndefined()
     await pass(500)
@@ -217,7 +217,7 @@ describe('the log of a removed topic', () => {
     expect(directories()).toEqual(['orders-0'])
   })
 
-  it('makes room for it once, though it was changed before there was room', async () => {
+  it('makes room only once, even if the new topic changed while it waited', async () => {
     commit(removal(), topicRecord('orders', second), partitionRecord(second, 0, [1, 2]))
     const change = { type: 'PartitionChangeRecord' as const, version: 2, topicId: second, partitionId: 0 }
     commit(decoded({ ...change, leader: 2 }))
@@ -225,7 +225,7 @@ describe('the log of a removed topic', () => {
     expect(partitions.get('orders', 0)).toMatchObject({ topicId: second, isLeader: false })
   })
 
-  it('answers what waits for it', async () => {
+  it('completes the requests that wait for it', async () => {
     const outcomes: string[] = []
     const partition = partitions.get('orders', 0)!
     const operation = {
@@ -288,7 +288,7 @@ describe('a topic of very many partitions', () => {
   const here = (topicId = first): number =>
     many.filter((index) => partitions.get('orders', index)?.topicId === topicId).length
 
-  it('is made in several events, so that others come between', async () => {
+  it('is created in several events, so that other work can run in between', async () => {
     commit(...created())
     const atOnce = here()
     expect(atOnce).toBeGreaterThan(0)
@@ -302,7 +302,7 @@ describe('a topic of very many partitions', () => {
     expect(here()).toBe(many.length)
   })
 
-  it('that is removed before it is whole leaves nothing', async () => {
+  it('that is removed before it is complete leaves nothing', async () => {
     commit(...created())
     commit(removal())
     expect(here()).toBe(0)
@@ -311,7 +311,7 @@ describe('a topic of very many partitions', () => {
     expect(directories()).toEqual([])
   })
 
-  it('takes no records for a topic that has its name now, while its own logs are still there', async () => {
+  it('accepts no records for a new topic of the same name while its own logs still exist', async () => {
     commit(...created())
     await pass(10)
     commit(removal(), ...created(second))
@@ -329,7 +329,7 @@ describe('a topic of very many partitions', () => {
     expect(here()).toBe(many.length)
   })
 
-  it('is not made any further by a broker that stops', async () => {
+  it('is not created any further by a broker that stops', async () => {
     commit(...created())
     const before = here()
     partitions.stop()

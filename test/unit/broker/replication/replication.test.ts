@@ -26,7 +26,7 @@ const isrOf = (cluster: BrokerCluster, seenBy: number): readonly number[] =>
   cluster.broker(seenBy).image.topic('orders')!.partitions[0]!.isr
 
 describe('three brokers', () => {
-  it('have a record, all of them, before it is acknowledged; and that takes no longer than the network does', async () => {
+  it('all have a record before it is acknowledged, with no delay beyond that of the network', async () => {
     const cluster = await BrokerCluster.start()
     await cluster.create('orders', 3)
     const took = await produce(cluster, 10)
@@ -36,7 +36,7 @@ describe('three brokers', () => {
     expect(took[0]).toBeLessThan(200)
   })
 
-  it('lose nothing when the leader dies, and take it back once it has what it missed', async () => {
+  it('lose nothing when the leader dies, and readmit it once it has caught up', async () => {
     const cluster = await BrokerCluster.start()
     await cluster.create('orders', 3, { 'min.insync.replicas': '2' })
     await produce(cluster, 5)
@@ -53,7 +53,7 @@ describe('three brokers', () => {
     expect(epochs[2]).toEqual(epochs[0])
   })
 
-  it('take no records for all while too few are in sync, and go on by themselves afterwards', async () => {
+  it('refuse acks=all while too few are in sync, and recover by themselves afterwards', async () => {
     const cluster = await BrokerCluster.start()
     await cluster.create('orders', 3, { 'min.insync.replicas': '3' })
     await produce(cluster, 1)

@@ -75,7 +75,7 @@ async function until(type: BrokerEvent['type'], count: number): Promise<boolean>
   return events(type).length >= count
 }
 
-describe('retention says what it deletes, and why:', () => {
+describe('retention logs what it deletes, and why:', () => {
   const lines: string[] = []
 
   /** A topic of three batches, each a segment, of that time. */
@@ -94,14 +94,14 @@ describe('retention says what it deletes, and why:', () => {
     return lines
   }
 
-  it('records with times in seconds, which are of January 1970', async () => {
+  it('records with timestamps in seconds, which date them to January 1970', async () => {
     const said = await deleted({ 'retention.ms': '604800000' }, 1_700_000_000)
     expect(said).toEqual([
       'info retention in orders-0 deletes 2 segments, 0 to 1, with offsets up to 1: the newest record is from 1970-01-20 16:13:20 UTC (Kafka counts milliseconds; is this a time in seconds?), older than retention.ms=604800000',
     ])
   })
 
-  it('more than the topic keeps', async () => {
+  it('records beyond the size limit of the topic', async () => {
     const said = await deleted({ 'retention.bytes': '80', 'retention.ms': '-1' })
     expect(said).toEqual([
       'info retention in orders-0 deletes segment 0 with offsets up to 0: the remaining segments hold retention.bytes=80 or more',
@@ -110,7 +110,7 @@ describe('retention says what it deletes, and why:', () => {
 })
 
 describe('retention', () => {
-  it('deletes nothing that is not durable, but makes it so and deletes it then', async () => {
+  it('flushes records that are not durable before it deletes them', async () => {
     const partitions = await partitionsWith(expiring)
     const log = append(partitions, 0)
     expect(log.flushedEnd).toBe(0)
@@ -123,7 +123,7 @@ describe('retention', () => {
     ])
   })
 
-  it('comes for the first time 30 s after a start, however long its interval is', async () => {
+  it('first runs 30 s after a start, however long its interval is', async () => {
     const partitions = await partitionsWith(expiring, 300_000)
     const log = append(partitions, 0)
     await machine.run(new Promise<void>((resolve) => log.flush(() => resolve(machine.world.promises.mark()))))
@@ -135,7 +135,7 @@ describe('retention', () => {
     expect(seconds).toBeLessThan(31)
   })
 
-  it('forgets no producer, whatever a power loss after a deletion takes', async () => {
+  it('forgets no producer, whatever is lost in a power loss after a deletion', async () => {
     for (let seed = 1; seed <= 30; seed++) {
       machine = new SimulatedMachine(seed)
       const partitions = await partitionsWith(expiring)
@@ -164,7 +164,7 @@ describe('retention', () => {
     expect(partitions.get('orders', 0)!.log.startOffset).toBe(3)
   })
 
-  it('stays within the size that a topic may have', async () => {
+  it('keeps a topic within its size limit', async () => {
     const bytes = batchOf({ producerId: 7, producerEpoch: 0, baseSequence: 0 }).length
     const settings = { 'segment.bytes': '100', 'retention.bytes': String(2 * bytes), 'retention.ms': '-1' }
     const partitions = await partitionsWith(settings)

@@ -18,7 +18,7 @@ function partitionOf(named: string): Partition {
   return { index: 0, log: { config } } as Partition
 }
 
-describe('the copies of a partition', () => {
+describe('the replication of a partition', () => {
   it.each([
     ['0:1', true],
     ['3:1,0:1', true],
@@ -26,14 +26,14 @@ describe('the copies of a partition', () => {
     ['0:2', false],
     ['1:1', false],
     ['', false],
-  ])('are held back where %s is named and the rate is exceeded: %s', (named, expected) => {
+  ])('is throttled if %s is named and the rate is exceeded: %s', (named, expected) => {
     const one = throttle()
     const partition = partitionOf(named)
     one.copied(partition, 1_000_000)
     expect(one.holdsBack(partition)).toBe(expected)
   })
 
-  it('go on once the rate of the last eleven seconds is low enough', () => {
+  it('continues once the rate of the last eleven seconds is low enough', () => {
     const one = throttle()
     const partition = partitionOf('*')
     one.copied(partition, 1101)
@@ -44,7 +44,7 @@ describe('the copies of a partition', () => {
     expect(one.holdsBack(partition)).toBe(false)
   })
 
-  it('of a slow stream are never held back', () => {
+  it('is never throttled if its rate is low', () => {
     const one = throttle()
     const partition = partitionOf('*')
     for (let second = 0; second < 100; second++) {

@@ -14,7 +14,7 @@ import { alone } from './alone.ts'
 
 const topicId = topicIdOf(1)
 
-it('a broker tells of its part in a partition when it gets, leads, follows or loses it, and not otherwise', async () => {
+it('a broker reports its role only when it gets, leads, follows or loses a partition', async () => {
   const machine = new SimulatedMachine()
   const image = new MetadataImage()
   const { world } = machine

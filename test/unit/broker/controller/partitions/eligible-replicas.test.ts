@@ -63,15 +63,15 @@ async function restart(brokerId: number, previousBrokerEpoch: number): Promise<v
   expect(error).toBe('NONE')
 }
 
-describe('where eligible leader replicas are tracked', () => {
-  it('brokers that go stay eligible once too few are in sync, the last one too', async () => {
+describe('if eligible leader replicas are tracked', () => {
+  it('fenced brokers stay eligible once too few replicas are in sync, including the last one', async () => {
     for (const id of [3, 2, 1]) await fence(id)
     expect(cluster.partition('t')).toMatchObject({ leader: -1, isr: [], eligibleLeaderReplicas: [1, 2] })
     await cluster.heartbeat(2)
     expect(cluster.partition('t')).toMatchObject({ leader: 2, isr: [2], eligibleLeaderReplicas: [1] })
   })
 
-  it('brokers that are missed together all stay eligible, the one that led too', async () => {
+  it('brokers whose sessions expire together all stay eligible, including the leader', async () => {
     cluster.renewSessions()
     await cluster.advance(9200)
     expect(cluster.partition('t')).toMatchObject({ leader: -1, isr: [], eligibleLeaderReplicas: [1, 2, 3] })
@@ -83,7 +83,7 @@ describe('where eligible leader replicas are tracked', () => {
     expect(cluster.partition('t')).toMatchObject({ leader: 1, isr: [1], leaderRecoveryState: 0 })
   })
 
-  it('a broker that stopped cleanly is as eligible as before', async () => {
+  it('a broker that stopped cleanly stays eligible', async () => {
     for (const id of [3, 2]) await fence(id)
     await restart(2, stopped(2))
     expect(cluster.partition('t')).toMatchObject({ isr: [], eligibleLeaderReplicas: [1, 2] })
@@ -91,7 +91,7 @@ describe('where eligible leader replicas are tracked', () => {
 
   it.each([
     ['one that did not stop cleanly', () => -1],
-    ['one whose clean stop was that of an earlier life', () => stopped(2) - 1],
+    ['one whose last clean stop was in an earlier incarnation', () => stopped(2) - 1],
   ])('%s may lead nothing before it has caught up', async (_what, previous) => {
     for (const id of [3, 2]) await fence(id)
     await restart(2, previous())
@@ -135,7 +135,7 @@ describe('a broker that registers after an unclean shutdown', () => {
 })
 
 describe('min.insync.replicas', () => {
-  it('is set for the cluster with the first tracking, and taken from single brokers', async () => {
+  it('is set cluster-wide when ELR is enabled, and removed from individual brokers', async () => {
     const other = await ControllerFixture.start()
     cluster = other
     await cluster.join(1)
@@ -150,7 +150,7 @@ describe('min.insync.replicas', () => {
     ])
   })
 
-  it('belongs to the cluster and to topics then: no broker has its own, and the cluster keeps one', async () => {
+  it('cannot be set for one broker or removed from the cluster while ELR is enabled', async () => {
     expect(await set(BROKER_RESOURCE, '1', '1')).toMatch(/Broker-level min\.insync\.replicas cannot be altered/)
     expect(await set(BROKER_RESOURCE, '', null)).toMatch(/Cluster-level min\.insync\.replicas cannot be removed/)
     expect(await set(BROKER_RESOURCE, '', '3')).toBeNull()
@@ -158,7 +158,7 @@ describe('min.insync.replicas', () => {
     expect(await set(BROKER_RESOURCE, '1', '1')).toBeNull()
   })
 
-  it('that changes makes the controller forget who was eligible, who may lack what is committed from now on', async () => {
+  it('that changes clears the ELRs of the affected topic only', async () => {
     await cluster.create(assigned('u', [1, 2, 3]))
     for (const id of [3, 2]) await fence(id)
     expect(cluster.partition('t')).toMatchObject({ isr: [1], eligibleLeaderReplicas: [2] })
@@ -186,7 +186,7 @@ describe('min.insync.replicas', () => {
     expect(cluster.partition('t')).toMatchObject({ isr: [1], eligibleLeaderReplicas: [2, 3] })
   })
 
-  it('that changes leaves a partition that nobody leads those who may', async () => {
+  it('that changes does not clear the ELR of a leaderless partition', async () => {
     for (const id of [3, 2, 1]) await fence(id)
     expect(await set(BROKER_RESOURCE, '', '1')).toBeNull()
     expect(cluster.partition('t')).toMatchObject({ leader: -1, eligibleLeaderReplicas: [1, 2], lastKnownElr: [1] })

@@ -42,29 +42,29 @@ describe('an ISR', () => {
     expect(cluster.partition('orders')).toMatchObject({ isr: [1, 2], partitionEpoch: 2, leaderEpoch: 0 })
   })
 
-  it('that is asked for as it is stays as it is', async () => {
+  it('stays unchanged if the leader proposes the current one', async () => {
     expect(await ask({ newIsrWithEpochs: withEpochs(2, 1) })).toBe('NONE')
     expect(cluster.partition('orders').partitionEpoch).toBe(0)
   })
 
   it.each([
-    ['by a leader that knows a later controller', { leaderEpoch: 1 }, 'NOT_CONTROLLER'],
-    ['by one that knows a later state', { partitionEpoch: 1 }, 'NOT_CONTROLLER'],
+    ['with a future leader epoch', { leaderEpoch: 1 }, 'NOT_CONTROLLER'],
+    ['with a future partition epoch', { partitionEpoch: 1 }, 'NOT_CONTROLLER'],
     ['by a leader that was replaced', { leaderEpoch: -1 }, 'FENCED_LEADER_EPOCH'],
-    ['in a state that has changed since', { partitionEpoch: -1 }, 'INVALID_UPDATE_VERSION'],
+    ['with a stale partition epoch', { partitionEpoch: -1 }, 'INVALID_UPDATE_VERSION'],
     ['with a broker that has no replica', { newIsrWithEpochs: [1, 3] }, 'INVALID_REQUEST'],
-    ['twice with one broker', { newIsrWithEpochs: [1, 1] }, 'INVALID_REQUEST'],
+    ['with one broker twice', { newIsrWithEpochs: [1, 1] }, 'INVALID_REQUEST'],
     ['without its leader', { newIsrWithEpochs: [2] }, 'INVALID_REQUEST'],
     ['of a partition that does not exist', { partitionIndex: 7 }, 'UNKNOWN_TOPIC_OR_PARTITION'],
-    ['by a leader that begins to recover by itself', { leaderRecoveryState: 1 }, 'INVALID_REQUEST'],
-    ['in a state of recovery that there is not', { leaderRecoveryState: 2 }, 'INVALID_REQUEST'],
-  ])('is not changed where it is asked for %s', async (_why, asked, expected) => {
+    ['by a recovered leader that claims to be recovering', { leaderRecoveryState: 1 }, 'INVALID_REQUEST'],
+    ['with an unknown recovery state', { leaderRecoveryState: 2 }, 'INVALID_REQUEST'],
+  ])('is not changed if it is proposed %s', async (_why, asked, expected) => {
     const ids = 'newIsrWithEpochs' in asked ? { newIsrWithEpochs: withEpochs(...asked.newIsrWithEpochs) } : {}
     expect(await ask({ ...asked, ...ids } as Partial<Asked>)).toBe(expected)
     expect(cluster.partition('orders')).toMatchObject({ isr: [1, 2], partitionEpoch: 0 })
   })
 
-  it('takes in no broker that is fenced, or whose leader has heard of an earlier life only', async () => {
+  it('admits no broker that is fenced, or that the leader names with an earlier broker epoch', async () => {
     await ask({})
     const late = [...withEpochs(1), { brokerId: 2, brokerEpoch: epochOf(2) - 1 }]
     expect(await ask({ newIsrWithEpochs: late })).toBe('INELIGIBLE_REPLICA')
@@ -84,7 +84,7 @@ describe('an ISR', () => {
     expect(cluster.partition('orders').isr).toEqual([1])
   })
 
-  it('takes in no broker that is about to stop', async () => {
+  it('admits no broker that is shutting down', async () => {
     await ask({})
     await cluster.create(assigned('led', [2, 1]))
     await cluster.heartbeat(2, { wantShutDown: true })
@@ -92,13 +92,13 @@ describe('an ISR', () => {
     expect(await ask({ newIsrWithEpochs: withEpochs(1, 2) })).toBe('INELIGIBLE_REPLICA')
   })
 
-  it('takes in no broker that is leaving its partitions slice by slice', async () => {
+  it('admits no broker that is leaving its partitions slice by slice', async () => {
     await ask({})
     cluster.controller.departures.add(() => [2])
     expect(await ask({ newIsrWithEpochs: withEpochs(1, 2) })).toBe('INELIGIBLE_REPLICA')
   })
 
-  it('says that the leader has recovered, which was elected though it might lack records', async () => {
+  it('can grow after an unclean election only once the leader reports that it has recovered', async () => {
     await cluster.decide([partitionChange(cluster.partition('orders'), { isr: [1], leaderRecoveryState: 1 })])
     const both = withEpochs(1, 2)
     expect(await ask({ newIsrWithEpochs: both, leaderRecoveryState: 1 })).toBe('INVALID_REQUEST')
@@ -106,14 +106,14 @@ describe('an ISR', () => {
     expect(cluster.partition('orders')).toMatchObject({ isr: [1, 2], leaderRecoveryState: 0 })
   })
 
-  it('that ends a move of replicas is taken, and a leader that was moved away is notified', async () => {
+  it('that completes a reassignment is accepted, and a leader that was removed is notified', async () => {
     const move = { replicas: [2, 1], directories: [uuidOf(1002), uuidOf(1001)], removingReplicas: [1] }
     await cluster.decide([partitionChange(cluster.partition('orders'), { isr: [1], ...move })])
     expect(await ask({ newIsrWithEpochs: withEpochs(1, 2) })).toBe('NEW_LEADER_ELECTED')
     expect(cluster.partition('orders')).toMatchObject({ replicas: [2], isr: [2], leader: 2, removingReplicas: [] })
   })
 
-  it('is changed for the leader alone, in its present life, and of a topic that exists', async () => {
+  it('is changed only by the leader, with its current broker epoch, and for a topic that exists', async () => {
     expect(await ask({}, { brokerId: 2, brokerEpoch: epochOf(2) })).toBe('INVALID_REQUEST')
     expect(await ask({}, { brokerEpoch: epochOf(1) - 1 })).toBe('STALE_BROKER_EPOCH')
     const partitions = [{ partitionIndex: 0 }] as unknown as Asked[]

@@ -22,7 +22,7 @@ async function clusterOf(settings: Record<string, string> = {}): Promise<Control
   return cluster
 }
 
-it('a partition goes back to its preferred leader some minutes after that has caught up again', async () => {
+it('a partition returns to its preferred leader a few minutes after that replica has caught up', async () => {
   const cluster = await clusterOf()
   await cluster.heartbeat(1, { wantFence: true })
   await cluster.heartbeat(1)
@@ -32,14 +32,14 @@ it('a partition goes back to its preferred leader some minutes after that has ca
   expect(cluster.partition('t')).toMatchObject({ leader: 1, leaderEpoch: 2 })
 })
 
-it('it stays where the controller is not to rebalance leaders', async () => {
+it('the leader stays if automatic leader rebalancing is disabled', async () => {
   const cluster = await clusterOf({ 'auto.leader.rebalance.enable': 'false' })
   await cluster.decide([partitionChange(cluster.partition('t'), { leader: 2 })])
   await live(cluster, 310, 1, 2)
   expect(cluster.partition('t').leader).toBe(2)
 })
 
-it('a topic that allows unclean leaders gets one, though its last replica in sync went before', async () => {
+it('a topic that allows unclean elections gets a leader, even if its last in-sync replica left earlier', async () => {
   const cluster = await clusterOf()
   await cluster.heartbeat(2, { wantFence: true })
   await cluster.heartbeat(1, { wantFence: true })
@@ -54,7 +54,7 @@ it('a topic that allows unclean leaders gets one, though its last replica in syn
   expect(cluster.partition('t')).toMatchObject({ leader: 2, isr: [2], leaderRecoveryState: 1 })
 })
 
-it('a new controller elects whom the one before it had no time for', async () => {
+it('a new controller elects leaders for partitions that the previous one left leaderless', async () => {
   const cluster = await clusterOf()
   await cluster.decide([partitionChange(cluster.partition('t'), { leader: -1 })])
   const { epoch } = cluster.controller

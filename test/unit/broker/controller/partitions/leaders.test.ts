@@ -12,19 +12,24 @@ const fence = (brokerId: number) => cluster.heartbeat(brokerId, { wantFence: tru
 
 describe('when a broker is fenced', () => {
   it.each([
-    ['the first in sync of the assignment leads in place of the leader', [3, 1, 2], 3, { leader: 1, isr: [1, 2] }],
-    ['the leader stays where another is fenced, and so does its epoch', [1, 2, 3], 2, { leader: 1, leaderEpoch: 0 }],
+    ['the first in-sync replica of the assignment replaces the leader', [3, 1, 2], 3, { leader: 1, isr: [1, 2] }],
+    ['the leader and its epoch stay if a follower is fenced', [1, 2, 3], 2, { leader: 1, leaderEpoch: 0 }],
     ['it leaves the ISR', [1, 2, 3], 2, { isr: [1, 3], partitionEpoch: 1 }],
-    ['the last one stays in the ISR, and nobody leads', [2], 2, { leader: -1, isr: [2], leaderEpoch: 1 }],
+    [
+      'the last in-sync replica stays in the ISR, and there is no leader',
+      [2],
+      2,
+      { leader: -1, isr: [2], leaderEpoch: 1 },
+    ],
     ['its assignment stays', [1, 2, 3], 1, { replicas: [1, 2, 3] }],
-    ['nothing changes where it is no replica', [1, 2], 3, { leader: 1, isr: [1, 2], partitionEpoch: 0 }],
+    ['a partition without a replica on it is unchanged', [1, 2], 3, { leader: 1, isr: [1, 2], partitionEpoch: 0 }],
   ])('%s', async (_what, replicas, fenced, expected) => {
     await cluster.create(assigned('t', replicas))
     await fence(fenced)
     expect(cluster.partition('t')).toMatchObject(expected)
   })
 
-  it('no epoch moves where it was out of sync already and leads nothing', async () => {
+  it('no epoch changes if it was already out of sync and leads nothing', async () => {
     await cluster.create(assigned('t', [1, 2]))
     await fence(2)
     await cluster.heartbeat(2)
@@ -33,7 +38,7 @@ describe('when a broker is fenced', () => {
     expect(cluster.partition('t')).toEqual(before)
   })
 
-  it('all of it is one batch, the changes besides what is said of the broker', async () => {
+  it('the fencing and the partition changes are written in one batch', async () => {
     await cluster.create(assigned('t', [1, 2], [1, 3]))
     cluster.takeCommitted()
     await fence(1)
@@ -44,7 +49,7 @@ describe('when a broker is fenced', () => {
     ])
   })
 
-  it('thousands of partitions are moved in slices, and what is said of the broker comes last', async () => {
+  it('thousands of partitions are changed in slices, and the broker record comes last', async () => {
     await cluster.create(newTopic('t', { numPartitions: 2500, replicationFactor: 3 }))
     cluster.takeCommitted()
     const sizes: number[] = []
@@ -61,7 +66,7 @@ describe('when a broker is fenced', () => {
 })
 
 describe('when a broker is unfenced', () => {
-  it('it leads what nobody leads and it was last in sync for, and nothing else', async () => {
+  it('it leads only the leaderless partitions whose last in-sync replica it was', async () => {
     await cluster.create(assigned('mine', [2]), assigned('theirs', [1, 2]))
     await fence(2)
     await cluster.heartbeat(2)
@@ -69,7 +74,7 @@ describe('when a broker is unfenced', () => {
     expect(cluster.partition('theirs')).toMatchObject({ leader: 1, isr: [1], leaderEpoch: 0 })
   })
 
-  it('one that was not last in sync does not lead, though nobody else does', async () => {
+  it('it does not lead a leaderless partition whose last in-sync replica was another broker', async () => {
     await cluster.create(assigned('t', [1, 2]))
     await fence(1)
     await fence(2)

@@ -37,11 +37,11 @@ function become({ down = [], minInSync = 2, tracksEligible = true, ...state }: G
 }
 
 describe('a partition whose ISR shrinks', () => {
-  it('keeps its leader and its leader epoch where the leader stays', () => {
+  it('keeps its leader and its leader epoch if the leader stays', () => {
     expect(become({}, { isr: [1, 2] })).toMatchObject({ leader: 1, isr: [1, 2], leaderEpoch: 0, partitionEpoch: 1 })
   })
 
-  it('remembers who may lead besides once too few are in sync for anything to be committed', () => {
+  it('records eligible leader replicas once too few are in sync to commit', () => {
     expect(become({}, { isr: [1, 2] })).toMatchObject({ eligibleLeaderReplicas: [] })
     expect(become({}, { isr: [1] })).toMatchObject({ isr: [1], eligibleLeaderReplicas: [2, 3] })
     expect(become({ isr: [1], eligibleLeaderReplicas: [2] }, { isr: [1, 3] })).toMatchObject({
@@ -49,18 +49,18 @@ describe('a partition whose ISR shrinks', () => {
     })
   })
 
-  it('counts as many replicas in sync as it has, where the topic asks for more', () => {
+  it('caps min.insync.replicas at its number of replicas', () => {
     expect(become({ minInSync: 5 }, { isr: [1, 2] })).toMatchObject({ eligibleLeaderReplicas: [3] })
     expect(become({ minInSync: 5, isr: [1] }, { isr: [1, 2, 3] })).toMatchObject({ eligibleLeaderReplicas: [] })
   })
 })
 
 describe('a partition that loses its leader', () => {
-  it('is led by the first in sync of its replicas that lives', () => {
+  it('is led by its first replica that is alive and in sync', () => {
     expect(become({ down: [1, 2] }, { isr: [2, 3] })).toMatchObject({ leader: 3, isr: [2, 3], leaderEpoch: 1 })
   })
 
-  it('is led by nobody where all in sync are gone, who may all lead again', () => {
+  it('has no leader if all in-sync replicas are down, and they all stay eligible', () => {
     const gone = become({ isr: [1], eligibleLeaderReplicas: [2], down: [1, 2] }, { isr: [] })!
     expect(gone).toMatchObject({ leader: -1, isr: [], eligibleLeaderReplicas: [1, 2], lastKnownElr: [1] })
     const back = become({ ...gone, down: [1] }, {})
@@ -68,12 +68,12 @@ describe('a partition that loses its leader', () => {
     expect(back).toMatchObject({ leaderRecoveryState: 0, leaderEpoch: 2 })
   })
 
-  it('keeps the last one in sync where nobody remembers who may lead', () => {
+  it('keeps its last in-sync replica in the ISR if ELR is disabled', () => {
     const gone = { tracksEligible: false, isr: [1], down: [1] }
     expect(become(gone, { isr: [] })).toMatchObject({ leader: -1, isr: [1], eligibleLeaderReplicas: [] })
   })
 
-  it('does not count on a replica that may have lost records', () => {
+  it('does not make a replica eligible that may have lost records', () => {
     const goal = { isr: [], unsafeReplicas: [1] }
     expect(become({ isr: [1], eligibleLeaderReplicas: [2], down: [1, 2] }, goal)).toMatchObject({
       leader: -1,
@@ -87,7 +87,7 @@ describe('a partition that loses its leader', () => {
 describe('an election', () => {
   const orphan = { isr: [], leader: -1, leaderEpoch: 5 }
 
-  it('of the last known leader is held where nobody has everything for sure, and it recovers', () => {
+  it('chooses the last known leader if no replica is in sync or eligible, and marks it as recovering', () => {
     expect(become({ ...orphan, lastKnownElr: [2] }, {})).toMatchObject({
       leader: 2,
       isr: [2],
@@ -99,7 +99,7 @@ describe('an election', () => {
     expect(become({ ...orphan, lastKnownElr: [2], eligibleLeaderReplicas: [3], down: [3] }, {})).toBeUndefined()
   })
 
-  it('that may be unclean takes the first that lives where nobody else can lead, and only then', () => {
+  it('that may be unclean chooses the first live replica, but only if there is no clean candidate', () => {
     const goal: PartitionGoal = { election: 'unclean' }
     const lost = { leader: -1, isr: [1], eligibleLeaderReplicas: [2], down: [1, 2] }
     expect(become(lost, goal)).toMatchObject({
@@ -112,7 +112,7 @@ describe('an election', () => {
     expect(become({ ...lost, down: [2] }, goal)).toMatchObject({ leader: 1, isr: [1], leaderRecoveryState: 0 })
   })
 
-  it('of the preferred leader moves the leadership to the first replica, if that is in sync and lives', () => {
+  it('of the preferred leader chooses the first replica, if that is in sync and alive', () => {
     const led = { leader: 2, isr: [1, 2] }
     expect(become(led, { election: 'preferred' })).toMatchObject({ leader: 1, isr: [1, 2], leaderEpoch: 1 })
     expect(become(led, {})).toBeUndefined()
@@ -121,15 +121,15 @@ describe('an election', () => {
   })
 })
 
-describe('a move of replicas', () => {
+describe('a reassignment', () => {
   const replicas = [4, 2, 1, 3]
   const moving = { replicas, directories: replicas.map(directoryOf), addingReplicas: [4], removingReplicas: [1, 3] }
 
-  it('goes on until everybody who is to stay is in sync', () => {
+  it('continues until all target replicas are in sync', () => {
     expect(become(moving, { isr: [1, 2] })).toMatchObject({ replicas: [4, 2, 1, 3], removingReplicas: [1, 3] })
   })
 
-  it('ends with the ISR that completes it: who was to go is gone, and its fetches are of an old epoch', () => {
+  it('ends with the ISR that completes it, drops the removed replicas, and raises the leader epoch', () => {
     expect(become(moving, { isr: [1, 2, 3, 4] })).toMatchObject({
       replicas: [4, 2],
       addingReplicas: [],
@@ -143,7 +143,7 @@ describe('a move of replicas', () => {
     expect(become(led, { isr: [1, 2, 3, 4] })).toMatchObject({ leader: 2, leaderEpoch: 1 })
   })
 
-  it('that only changes the order is over at once, and the leader stays', () => {
+  it('that only changes the order completes at once, and the leader stays', () => {
     const change = become({}, { replicas: [3, 2, 1] })
     expect(change).toMatchObject({ replicas: [3, 2, 1], leader: 1, leaderEpoch: 0, partitionEpoch: 1 })
     expect(change!.directories).toEqual([3, 2, 1].map(directoryOf))
@@ -155,7 +155,7 @@ describe('a move of replicas', () => {
   })
 })
 
-it('a replica that is elsewhere on its broker now is noted there', () => {
+it('the new directory of a replica that moved within its broker is recorded', () => {
   const directories = new Map([[2, directoryOf(99)]])
   expect(become({}, { directories })!.directories).toEqual([directoryOf(1), directoryOf(99), directoryOf(3)])
   expect(become({}, { directories: new Map([[2, directoryOf(2)]]) })).toBeUndefined()

@@ -44,7 +44,7 @@ async function sync(...isr: readonly number[]): Promise<string> {
 
 const nothingGoesOn = { addingReplicas: [], removingReplicas: [] }
 
-describe('a move to other brokers', () => {
+describe('a reassignment to other brokers', () => {
   it('adds the new replicas, waits until they are in sync, and removes the old ones', async () => {
     expect(await move([3, 4])).toBe('NONE')
     const { leaderEpoch } = cluster.partition('t')
@@ -62,7 +62,7 @@ describe('a move to other brokers', () => {
     expect(cluster.partition('t')).toMatchObject({ replicas: [3, 4], isr: [3, 4], leader: 3, ...nothingGoesOn })
   })
 
-  it('gives a partition more replicas, or fewer, where that is allowed', async () => {
+  it('gives a partition more replicas, or fewer, if that is allowed', async () => {
     expect(await move([1, 2, 3], false)).toBe('INVALID_REPLICATION_FACTOR')
     expect(await move([1, 2, 3])).toBe('NONE')
     await sync(1, 2, 3)
@@ -71,15 +71,15 @@ describe('a move to other brokers', () => {
     expect(cluster.partition('t')).toMatchObject({ replicas: [1], isr: [1], leader: 1, ...nothingGoesOn })
   })
 
-  it('counts the replicas that there will be, where their number is to be held', async () => {
+  it('is compared with the target replicas if the replication factor must not change', async () => {
     await move([3, 4])
     expect(await move([1, 3], false)).toBe('NONE')
     expect(await move([1, 3, 4], false)).toBe('INVALID_REPLICATION_FACTOR')
   })
 })
 
-describe('a move that is cancelled', () => {
-  it('brings the partition back to what it was', async () => {
+describe('a reassignment that is cancelled', () => {
+  it('restores the original replicas', async () => {
     const before = cluster.partition('t')
     await move([3, 4])
     await sync(1, 2, 3)
@@ -89,7 +89,7 @@ describe('a move that is cancelled', () => {
     expect(await move(null)).toBe('NO_REASSIGNMENT_IN_PROGRESS')
   })
 
-  it('does so though it was changed meanwhile', async () => {
+  it('restores the original replicas even if it was changed meanwhile', async () => {
     await move([1, 3])
     await move([1, 4])
     expect(cluster.partition('t')).toMatchObject({ replicas: [1, 4, 3, 2], removingReplicas: [3, 2] })
@@ -97,7 +97,7 @@ describe('a move that is cancelled', () => {
     expect([...cluster.partition('t').replicas].sort()).toEqual([1, 2])
   })
 
-  it('is not, where only new replicas have everything, unless the topic allows unclean leaders', async () => {
+  it('is refused if only new replicas are in sync, unless the topic allows unclean elections', async () => {
     await move([3, 4])
     await sync(1, 2, 3)
     for (const id of [2, 1]) await cluster.heartbeat(id, { wantFence: true })

@@ -44,7 +44,7 @@ test('each partition gets its own answer', async () => {
   expect(await assign(REGISTERED, [0], { topicId: uuidOf(777) })).toMatchObject(answer(UNKNOWN_TOPIC_ID))
 })
 
-test('an earlier life of the broker changes nothing', async () => {
+test('a request with an earlier broker epoch changes nothing', async () => {
   expect(await assign(LOST, [0], { epochsAgo: 1 })).toMatchObject({ errorCode: errorCode.STALE_BROKER_EPOCH })
   expect(cluster.partition('t').leader).toBe(1)
 })

@@ -8,7 +8,7 @@ function subscribedTo(...topics: readonly string[]) {
 }
 
 describe('a group that is described', () => {
-  it('shows what its members say and have once it is stable', () => {
+  it('shows the metadata and assignments of its members once it is stable', () => {
     expect(describeGroup(GroupScene.stable(1).group!)).toEqual({
       groupState: 'Stable',
       protocolType: 'consumer',
@@ -26,7 +26,7 @@ describe('a group that is described', () => {
     })
   })
 
-  it('shows its members without that before, and its type when they are gone', () => {
+  it('shows members without metadata before it is stable, and its protocol type when it is empty', () => {
     const scene = new GroupScene()
     scene.join()
     const description = describeGroup(scene.group!)
@@ -39,7 +39,7 @@ describe('a group that is described', () => {
 })
 
 describe('a topic', () => {
-  it('is in use where a member reads it', () => {
+  it('is in use if a member subscribes to it', () => {
     const { group } = GroupScene.stable(2, {}, { protocols: subscribedTo('orders', 'payments') })
     expect(['orders', 'payments', 'others'].map((topic) => isSubscribed(group!, topic))).toEqual([true, true, false])
   })
@@ -51,7 +51,7 @@ describe('a topic', () => {
     expect(['orders', 'others'].map((topic) => isSubscribed(group!, topic))).toEqual([true, false])
   })
 
-  it('is taken to be in use where consumers say what is not understood', () => {
+  it('counts as in use if a subscription cannot be parsed', () => {
     expect(isSubscribed(GroupScene.stable(1).group!, 'orders')).toBe(true)
   })
 

@@ -2,19 +2,19 @@ import { describe, expect, it } from 'vitest'
 import { DELAY_MS, GroupScene, REBALANCE_MS, SESSION_MS, speaks } from './group-scene.ts'
 
 describe('the first member of a group', () => {
-  it('makes the group, which is persisted without members', () => {
+  it('creates the group, which is persisted without members', () => {
     const scene = new GroupScene()
     scene.join()
     expect(scene.writes).toMatchObject([{ metadata: { generation: 0, protocolType: '', members: [] } }])
   })
 
-  it('that knows a member id is asked to forget it', () => {
+  it('that sends a member id is refused as unknown', () => {
     const scene = new GroupScene()
     expect(scene.errorOf(scene.join({ memberId: 'old' }))).toBe('UNKNOWN_MEMBER_ID')
     expect(scene.group).toBeUndefined()
   })
 
-  it('waits for others, and longer while they come, but not longer than the rebalance timeout', () => {
+  it('waits for others, and longer while more arrive, but not beyond the rebalance timeout', () => {
     const scene = new GroupScene()
     const first = scene.join({ rebalanceTimeoutMs: 8000 })
     expect(scene.timers.get('rebalance')).toBe(DELAY_MS)
@@ -46,7 +46,7 @@ describe('the first member of a group', () => {
 })
 
 describe('a member without an id', () => {
-  it('is given one and joins again with it, where its version can', () => {
+  it('is given one and joins again with it, if its version supports that', () => {
     const scene = new GroupScene()
     const token = scene.join({ canJoinAgain: true })
     expect(scene.answer(token, 'join').memberId).toBe('id1')
@@ -58,7 +58,7 @@ describe('a member without an id', () => {
     expect(scene.answer(again, 'join')).toMatchObject({ generation: 1, memberId: 'id1' })
   })
 
-  it('is waited for by a rebalance until its session is over', () => {
+  it('delays a rebalance until its session expires', () => {
     const scene = GroupScene.stable(1)
     scene.join({ canJoinAgain: true })
     const leader = scene.join({ memberId: 'id1' })
@@ -67,7 +67,7 @@ describe('a member without an id', () => {
     expect(scene.answer(leader, 'join').generation).toBe(2)
   })
 
-  it('is forgotten where too many others were given ids since', () => {
+  it('is forgotten if too many others were given ids after it', () => {
     const scene = new GroupScene()
     scene.join({ canJoinAgain: true })
     const others = Array.from({ length: 9999 }, (_, index) => `other${index}`)
@@ -79,7 +79,7 @@ describe('a member without an id', () => {
     expect(scene.errorOf(scene.join({ memberId: 'id2' }))).toBe('waits')
   })
 
-  it('that a static member cannot have been given is refused', () => {
+  it('cannot use the id that it was given to join as a static member', () => {
     const scene = new GroupScene()
     scene.join({ canJoinAgain: true })
     expect(scene.errorOf(scene.join({ memberId: 'id1', instanceId: 'a' }))).toBe('UNKNOWN_SERVER_ERROR')
@@ -87,14 +87,14 @@ describe('a member without an id', () => {
 })
 
 describe('a member that joins again', () => {
-  it('with nothing new to say hears of the present generation', () => {
+  it('with unchanged metadata gets the current generation', () => {
     const scene = GroupScene.stable(2)
     const token = scene.join({ memberId: 'id2' })
     expect(scene.answer(token, 'join')).toMatchObject({ generation: 1, leaderId: 'id1', members: [] })
     expect(scene.state).toBe('stable 1')
   })
 
-  it('begins a rebalance where it has something new to say, or leads', () => {
+  it('starts a rebalance if its metadata has changed, or if it is the leader', () => {
     for (const request of [{ memberId: 'id2', protocols: speaks('range', 'sticky') }, { memberId: 'id1' }]) {
       const scene = GroupScene.stable(2)
       expect(scene.errorOf(scene.join(request))).toBe('waits')
@@ -103,7 +103,7 @@ describe('a member that joins again', () => {
     }
   })
 
-  it('because the answer was lost is answered again, the leader with all members', () => {
+  it('after a lost response gets the response again, which for the leader lists all members', () => {
     const scene = new GroupScene()
     scene.join()
     scene.join()
@@ -116,7 +116,7 @@ describe('a member that joins again', () => {
     expect(scene.state).toBe('preparing 1')
   })
 
-  it('while it still waits is answered once, and its earlier request told to try again', () => {
+  it('while it still waits is answered once, and its earlier request gets a retriable error', () => {
     const scene = GroupScene.stable(2)
     const lost = scene.join({ memberId: 'id1' })
     const last = scene.join({ memberId: 'id1' })
@@ -134,7 +134,7 @@ describe('a member that joins again', () => {
 })
 
 describe('the protocol of a group', () => {
-  it('is one that all members have, and most like best', () => {
+  it('is the most preferred of those that all members support', () => {
     const scene = new GroupScene()
     scene.join({ protocols: speaks('range', 'sticky', 'own') })
     scene.join({ protocols: speaks('sticky', 'range') })
@@ -163,13 +163,13 @@ describe('the protocol of a group', () => {
 })
 
 describe('a group that is full', () => {
-  it('takes no new member', () => {
+  it('refuses a new member', () => {
     const scene = GroupScene.stable(2, { sizeMax: 2 })
     expect(scene.errorOf(scene.join())).toBe('GROUP_MAX_SIZE_REACHED')
     expect(scene.errorOf(scene.join({ memberId: 'id2' }))).toBe('NONE')
   })
 
-  it('since it was made smaller begins again, and the last to join stay outside', () => {
+  it('after its limit was lowered rebalances, and refuses the last members to join', () => {
     const scene = GroupScene.stable(3, { sizeMax: 3 })
     scene.around = { ...scene.around, sizeMax: 2 }
     scene.take({ type: 'started' })

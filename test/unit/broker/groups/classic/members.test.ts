@@ -9,14 +9,14 @@ import { GroupScene, SESSION_MS } from './group-scene.ts'
 const name = (memberId: string, instanceId: string | null = null) => ({ memberId, instanceId })
 
 describe('the session of a member', () => {
-  it('begins again with each heartbeat', () => {
+  it('is renewed by each heartbeat', () => {
     const scene = GroupScene.stable(1)
     scene.timers.delete('id1')
     expect(scene.heartbeat('id1')).toBe('NONE')
     expect(scene.timers.get('id1')).toBe(SESSION_MS)
   })
 
-  it('ends when it falls silent: the others rebalance', () => {
+  it('expires without heartbeats, and the others rebalance', () => {
     const scene = GroupScene.stable(2)
     scene.timeOut(name('id1'))
     expect(scene.state).toBe('preparing 1')
@@ -24,7 +24,7 @@ describe('the session of a member', () => {
     expect(scene.heartbeat('id1')).toBe('UNKNOWN_MEMBER_ID')
   })
 
-  it('does not end while it waits for an answer', () => {
+  it('does not expire while the member waits for a response', () => {
     const scene = GroupScene.stable(2)
     const token = scene.join({ memberId: 'id1' })
     scene.timeOut(name('id1'))
@@ -34,7 +34,7 @@ describe('the session of a member', () => {
     expect(scene.timers.get('id1')).toBe(SESSION_MS)
   })
 
-  it('of a new one, that waits to join, ends after five minutes', () => {
+  it('that is new and waits to join expires after five minutes', () => {
     const scene = GroupScene.stable(1)
     const token = scene.join()
     const timer: GroupTimer = { memberId: `id${token}` }
@@ -43,7 +43,7 @@ describe('the session of a member', () => {
     expect(scene.errorOf(token)).toBe('UNKNOWN_MEMBER_ID')
   })
 
-  it('ends the rebalance where the others have joined', () => {
+  it('completes the rebalance by expiring, if the others have joined', () => {
     const scene = GroupScene.stable(2)
     const token = scene.join({ memberId: 'id1' })
     scene.timeOut(name('id2'))
@@ -52,7 +52,7 @@ describe('the session of a member', () => {
 })
 
 describe('a heartbeat', () => {
-  it('of another generation, or of nobody, is refused', () => {
+  it('of another generation or of an unknown member is refused', () => {
     const scene = GroupScene.stable(1)
     expect(scene.heartbeat('id1', { generation: 0 })).toBe('ILLEGAL_GENERATION')
     expect(scene.heartbeat('nobody')).toBe('UNKNOWN_MEMBER_ID')
@@ -61,14 +61,14 @@ describe('a heartbeat', () => {
 })
 
 describe('members leave', () => {
-  it('and the others rebalance, with a new leader where theirs has left', () => {
+  it('and the others rebalance, with a new leader if the leader has left', () => {
     const scene = GroupScene.stable(3)
     expect(scene.leave(name('id1'), name('nobody'), name('id3'))).toEqual(['NONE', 'UNKNOWN_MEMBER_ID', 'NONE'])
     expect(scene.state).toBe('preparing 1')
     expect(scene.answer(scene.join({ memberId: 'id2' }), 'join')).toMatchObject({ generation: 2, leaderId: 'id2' })
   })
 
-  it('though they wait for an answer, which they get', () => {
+  it('while they wait for a response, and still get it', () => {
     const scene = new GroupScene()
     scene.join()
     scene.join()
@@ -80,7 +80,7 @@ describe('members leave', () => {
     expect(scene.errorOf(joining)).toBe('NONE')
   })
 
-  it('by the name of a static member alone, as administrators remove them', () => {
+  it('by instance id alone, as when an administrator removes a static member', () => {
     const scene = GroupScene.stable(1, {}, { instanceId: 'a' })
     expect(scene.leave(name('', 'b'), name(''), name('other', 'a'), name('', 'a'))).toEqual([
       ...['UNKNOWN_MEMBER_ID', 'UNKNOWN_MEMBER_ID', 'FENCED_INSTANCE_ID', 'NONE'],
@@ -98,13 +98,13 @@ describe('members leave', () => {
   })
 })
 
-describe('positions may be committed', () => {
+describe('offsets may be committed', () => {
   const commit = (scene: GroupScene, committer: Partial<Committer>) => {
     const whole = { ...name(''), generation: -1, isTransactional: false, ...committer }
     return errorName(admitCommit(scene.group!, whole, scene.around).error)
   }
 
-  it('by members of the present generation, which are alive then', () => {
+  it('by members of the current generation, which renews their sessions', () => {
     const scene = GroupScene.stable(1)
     const whole = { ...name('id1'), generation: 1, isTransactional: false }
     expect(admitCommit(scene.group!, whole, scene.around)).toEqual({
@@ -126,7 +126,7 @@ describe('positions may be committed', () => {
     expect(commit(scene, { memberId: 'id1', generation: 2, isTransactional: true })).toBe('NONE')
   })
 
-  it('by who belongs to no group only where nobody does, or in a transaction', () => {
+  it('by a non-member only if the group is empty, or in a transaction', () => {
     const scene = GroupScene.stable(1)
     expect(commit(scene, {})).toBe('UNKNOWN_MEMBER_ID')
     expect(commit(scene, { isTransactional: true })).toBe('NONE')
@@ -155,7 +155,7 @@ describe('a group that another coordinator takes over', () => {
     expect(scene.answer(scene.join({ memberId: 'id2' }), 'join').generation).toBe(1)
   })
 
-  it('answers whoever waits that it is elsewhere', () => {
+  it('sends the waiting requests to the new coordinator', () => {
     const joining = GroupScene.stable(2)
     const syncing = new GroupScene()
     syncing.join()

@@ -17,7 +17,7 @@ describe('a rebalance', () => {
     expect(scene.timers.has('rebalance')).toBe(false)
   })
 
-  it('leaves behind who has not joined in time, be it the leader', () => {
+  it('removes members that have not joined in time, even the leader', () => {
     const scene = GroupScene.stable(2)
     const second = scene.join({
       memberId: 'id2',
@@ -37,7 +37,7 @@ describe('a rebalance', () => {
     expect(scene.heartbeat('id1')).toBe('REBALANCE_IN_PROGRESS')
   })
 
-  it('that nobody is left for empties the group, which is persisted', () => {
+  it('without remaining members empties the group, which is persisted', () => {
     const scene = GroupScene.stable(1)
     expect(scene.leave(name('id1'))).toEqual(['NONE'])
     expect(scene.state).toBe('empty 2')
@@ -83,7 +83,7 @@ describe('an assignment', () => {
     expect(scene.timers.has('sync')).toBe(false)
   })
 
-  it('comes late for whoever asks late, and is nothing for whom the leader forgot', () => {
+  it('is returned to a member that syncs late, and is empty if the leader left that member out', () => {
     const scene = new GroupScene()
     scene.join()
     scene.join()
@@ -95,7 +95,7 @@ describe('an assignment', () => {
     expect(scene.timers.has('sync')).toBe(false)
   })
 
-  it('is the only one of its generation, though the leader brings another', () => {
+  it('is not replaced if the leader sends another in the same generation', () => {
     const scene = new GroupScene()
     scene.join()
     scene.timeOut('rebalance')
@@ -107,7 +107,7 @@ describe('an assignment', () => {
     expect(scene.writes).toHaveLength(2)
   })
 
-  it('that may not be persisted is not sent: the next generation agrees on another', () => {
+  it('that may not have been persisted is not sent, and the group rebalances', () => {
     const scene = new GroupScene()
     scene.join()
     scene.timeOut('rebalance')
@@ -131,7 +131,7 @@ describe('an assignment', () => {
   })
 })
 
-describe('who does not ask for its assignment', () => {
+describe('a member that does not send SyncGroup', () => {
   /** Two members have joined, and one asks for its part. */
   function halfSynced(who: string, around = {}): GroupScene {
     const scene = new GroupScene(around)
@@ -142,7 +142,7 @@ describe('who does not ask for its assignment', () => {
     return scene
   }
 
-  it('is removed though it sends heartbeats, and the others share its part', () => {
+  it('is removed although it sends heartbeats, and the others share its partitions', () => {
     for (const [present, silent] of [
       ['id1', 'id2'],
       ['id2', 'id1'],
@@ -159,7 +159,7 @@ describe('who does not ask for its assignment', () => {
     }
   })
 
-  it('is waited for for ever by a coordinator without that rule', () => {
+  it('blocks the group forever if the rule that removes it is disabled', () => {
     const scene = halfSynced('id2', { rules: { ...groupRules, removesWhoNeverSyncs: false } })
     scene.timeOut('sync')
     expect(scene.state).toBe('completing 1')
@@ -178,7 +178,7 @@ describe('SyncGroup is refused', () => {
     expect(scene.errorOf(scene.sync(memberId, request))).toBe(error)
   })
 
-  it('while the group rebalances, and where there is none', () => {
+  it('while the group rebalances, and if the group does not exist', () => {
     const scene = GroupScene.stable(1)
     scene.join()
     expect(scene.errorOf(scene.sync('id1'))).toBe('REBALANCE_IN_PROGRESS')

@@ -38,14 +38,14 @@ describe('a static member that comes back', () => {
     expect(scene.timers.has('id1')).toBe(false)
   })
 
-  it('is not told that it leads where its version would assign then', () => {
+  it('is not named as the leader if its version would then compute an assignment', () => {
     const scene = stable()
     const token = scene.join({ instanceId: 'a', canSkipAssignment: false })
     scene.written()
     expect(scene.answer(token, 'join')).toMatchObject({ leaderId: 'id1', skipAssignment: false, members: [] })
   })
 
-  it('fences its last life', () => {
+  it('fences its previous incarnation', () => {
     const scene = stable()
     const token = scene.join({ instanceId: 'a' })
     scene.written()
@@ -55,7 +55,7 @@ describe('a static member that comes back', () => {
     expect(scene.heartbeat(`id${token}`, { instanceId: 'a' })).toBe('NONE')
   })
 
-  it('fences its last life though that waits for an answer', () => {
+  it('fences its previous incarnation, even if that waits for a response', () => {
     const scene = stable()
     const joining = scene.join({ memberId: 'id1', instanceId: 'a' })
     scene.join({ instanceId: 'a' })
@@ -77,7 +77,7 @@ describe('a static member that comes back', () => {
     expect(scene.answer(token, 'join').generation).toBe(3)
   })
 
-  it('begins a rebalance where the group would choose another protocol', () => {
+  it('begins a rebalance if the group would choose another protocol', () => {
     const scene = new GroupScene()
     scene.join({ instanceId: 'a', protocols: speaks('range', 'sticky') })
     scene.timeOut('rebalance')
@@ -109,7 +109,7 @@ describe('a static member that comes back', () => {
     expect(scene.timers.has(`id${token}`)).toBe(false)
   })
 
-  it('hears of the next generation where a rebalance has begun meanwhile', () => {
+  it('gets the next generation if a rebalance has begun meanwhile', () => {
     const scene = stable()
     const token = scene.join({ instanceId: 'a' })
     scene.join({ memberId: 'id2', protocols: speaks('range', 'sticky') })
@@ -127,7 +127,7 @@ describe('a static member that is away', () => {
     expect(scene.answer(token, 'join').members).toHaveLength(2)
   })
 
-  it('is waited for again where nobody else is there', () => {
+  it('is waited for again if there is no other member', () => {
     const scene = GroupScene.stable(1, {}, { instanceId: 'a' })
     const guest = scene.join()
     scene.leave({ memberId: `id${guest}`, instanceId: null })

@@ -27,7 +27,7 @@ const readers = fc.array(fc.subarray(TOPICS), { minLength: 1, maxLength: 6 })
 
 describe('every assignor', () => {
   for (const [name, assign] of Object.entries<Assignor>({ uniform: assignUniform, range: assignRange })) {
-    it(`gives each partition that is read to one reader: ${name}`, () => {
+    it(`gives each subscribed partition to one subscriber: ${name}`, () => {
       fc.assert(
         fc.property(counts, readers, readers, (sizes, before, after) => {
           const known = assign(
@@ -50,7 +50,7 @@ describe('every assignor', () => {
 })
 
 describe('uniform', () => {
-  it('is even, and moves no more than it must, where all read the same', () => {
+  it('is balanced and moves as few partitions as possible if all members subscribe to the same topics', () => {
     fc.assert(
       fc.property(counts, fc.integer({ min: 1, max: 6 }), fc.integer({ min: 1, max: 6 }), (sizes, before, after) => {
         const known = assignUniform(
@@ -77,7 +77,7 @@ describe('uniform', () => {
     )
   })
 
-  it('makes up for topics that few read', () => {
+  it('balances the load if a topic has few subscribers', () => {
     const sizes = new Map([
       [idOf('a'), 4],
       [idOf('b'), 4],
@@ -91,7 +91,7 @@ describe('uniform', () => {
 })
 
 describe('range', () => {
-  it('has the same partitions of each topic in one member', () => {
+  it('gives the same partitions of each topic to one member', () => {
     const sizes = new Map([
       [idOf('a'), 3],
       [idOf('b'), 3],
@@ -101,7 +101,7 @@ describe('range', () => {
     expect([...assigned.get('m2')!.values()]).toEqual([new Set([2]), new Set([2])])
   })
 
-  it('has static members first, whatever their ids are this time', () => {
+  it('orders static members first, whatever their current member ids are', () => {
     const first = { ...applicant('m9', ['a']), instanceId: 'i' }
     const assigned = assignRange([applicant('m1', ['a']), first], new Map([[idOf('a'), 1]]))
     expect([sizeOf(assigned.get('m9')), sizeOf(assigned.get('m1'))]).toEqual([1, 0])

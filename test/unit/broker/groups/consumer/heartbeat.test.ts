@@ -10,7 +10,7 @@ function sharing(): ConsumerScene {
 }
 
 describe('a member that joins', () => {
-  it('has everything in a group of its own', () => {
+  it('an empty group gets all partitions', () => {
     const scene = new ConsumerScene()
     expect(scene.join('m1')).toBe('1 a0123')
     expect(scene.state).toBe('Stable 1')
@@ -24,14 +24,14 @@ describe('a member that joins', () => {
     expect(scene.state).toBe('Stable 1')
   })
 
-  it('reads topics that are not there as soon as they are', () => {
+  it('gets the partitions of a missing topic as soon as it is created', () => {
     const scene = new ConsumerScene()
     expect(scene.join('m1', { topics: 'c' })).toBe('1 ')
     scene.grow('c', 1)
     expect(scene.heartbeat('m1', { epoch: 1 })).toBe('2 c0')
   })
 
-  it('is refused where the group is full', () => {
+  it('is refused if the group is full', () => {
     const scene = new ConsumerScene()
     scene.sizeMax = 1
     scene.join('m1')
@@ -41,7 +41,7 @@ describe('a member that joins', () => {
 })
 
 describe('a partition', () => {
-  it('is given to its new owner once the old one says that it has it no more', () => {
+  it('is given to its new owner once the old one has revoked it', () => {
     const scene = sharing()
     expect(scene.holding('m2')).toBe('2 ')
     expect(scene.heartbeat('m1', { epoch: 1 })).toBe('1 a01')
@@ -54,7 +54,7 @@ describe('a partition', () => {
     expect(scene.state).toBe('Stable 2')
   })
 
-  it('goes over when the old one does not give it back in time', () => {
+  it('moves to its new owner if the old one does not revoke it in time', () => {
     const scene = sharing()
     scene.heartbeat('m1', { epoch: 1 })
     expect(scene.timers).toContainEqual({ kind: 'rebalance', memberId: 'm1', delayMs: 60_000 })
@@ -63,7 +63,7 @@ describe('a partition', () => {
     expect(scene.heartbeat('m2', { epoch: 2 })).toBe('3 a0123')
   })
 
-  it('stays where it was given back in time', () => {
+  it('does not cost its old owner the membership if it is revoked in time', () => {
     const scene = sharing()
     scene.heartbeat('m1', { epoch: 1 })
     scene.heartbeat('m1', { epoch: 1, owned: 'a01' })
@@ -71,7 +71,7 @@ describe('a partition', () => {
     expect(scene.holding('m1')).toBe('2 a01')
   })
 
-  it('that is new is given to somebody', () => {
+  it('that is new is assigned to a member', () => {
     const scene = new ConsumerScene()
     scene.join('m1')
     scene.grow('a', 5)
@@ -79,14 +79,14 @@ describe('a partition', () => {
     expect(scene.heartbeat('m1', { epoch: 2 })).toBe('2')
   })
 
-  it('that was given back is given to the same member again, where the target has changed since', () => {
+  it('that was revoked returns to the same member if the target has changed since', () => {
     const scene = sharing()
     scene.heartbeat('m1', { epoch: 1 })
     scene.leave('m2')
     expect(scene.heartbeat('m1', { epoch: 1, owned: 'a01' })).toBe('3 a0123')
   })
 
-  it('of a topic that is not read any more is given back at once', () => {
+  it('of a topic that is no longer subscribed to is revoked at once', () => {
     const scene = new ConsumerScene()
     scene.join('m1', { topics: 'a b' })
     expect(scene.heartbeat('m1', { epoch: 1, topics: 'b', owned: 'a0123 b01' })).toBe('1 b01')
@@ -95,7 +95,7 @@ describe('a partition', () => {
 })
 
 describe('the epoch of a heartbeat', () => {
-  it('may be the one before, from who has nothing that it may have lost', () => {
+  it('may be the previous one, if the member owns only partitions that are still assigned to it', () => {
     const scene = sharing()
     scene.heartbeat('m1', { epoch: 1 })
     scene.heartbeat('m1', { epoch: 1, owned: 'a01' })
@@ -104,7 +104,7 @@ describe('the epoch of a heartbeat', () => {
     expect(scene.heartbeat('m1', { epoch: 1 })).toBe('FENCED_MEMBER_EPOCH')
   })
 
-  it('may not be one that is to come', () => {
+  it('must not be a future epoch', () => {
     expect(sharing().heartbeat('m1', { epoch: 9 })).toBe('FENCED_MEMBER_EPOCH')
   })
 })
@@ -119,7 +119,7 @@ describe('the assignor', () => {
     expect(scene.holding('m1')).toBe('1 a01 b0 -a23 b1')
   })
 
-  it('is the first that is served where nobody asks for one, or for none of those', () => {
+  it('is the first configured one if no member asks for an available one', () => {
     const scene = new ConsumerScene()
     scene.assignors = ['range']
     scene.join('m1', { topics: 'a b', assignor: 'uniform' })

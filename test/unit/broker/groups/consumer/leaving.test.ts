@@ -6,7 +6,7 @@ import { errorName } from '../../../../../src/protocol/errors.ts'
 import { ConsumerScene } from './consumer-scene.ts'
 
 describe('a member that leaves', () => {
-  it('makes room for the others, from their next heartbeat on', () => {
+  it('frees its partitions for the others, from their next heartbeat on', () => {
     const scene = new ConsumerScene()
     scene.join('m1')
     scene.join('m2')
@@ -16,7 +16,7 @@ describe('a member that leaves', () => {
     expect(scene.leave('m1')).toBe('UNKNOWN_MEMBER_ID')
   })
 
-  it('leaves an empty group behind where it was the last, which can be joined again', () => {
+  it('as the last one leaves an empty group, which can be joined again', () => {
     const scene = new ConsumerScene()
     scene.join('m1')
     scene.leave('m1')
@@ -48,7 +48,7 @@ describe('a static member', () => {
     return scene
   }
 
-  it('finds what it had when it comes back, and nobody else notices', () => {
+  it('gets its assignment back when it returns, without a rebalance', () => {
     const scene = restarting()
     expect(scene.leave('m1', { epoch: -2, instance })).toBe('-2')
     expect(scene.heartbeat('m2', { epoch: 2 })).toBe('2')
@@ -58,14 +58,14 @@ describe('a static member', () => {
     expect(scene.heartbeat('m1', { epoch: 2, instance })).toBe('FENCED_INSTANCE_ID')
   })
 
-  it('finds it under its old id too', () => {
+  it('gets its assignment back with its old member id too', () => {
     const scene = restarting()
     scene.leave('m1', { epoch: -2, instance })
     expect(scene.join('m1', { instance })).toBe('2 a01')
     expect(scene.heartbeat('m1', { epoch: 2, instance })).toBe('2')
   })
 
-  it('loses it when its session ends, or when it leaves permanently', () => {
+  it('loses its assignment when its session expires, or when it leaves permanently', () => {
     const scene = restarting()
     scene.leave('m1', { epoch: -2, instance })
     scene.timeOut('rebalance', 'm1')
@@ -83,7 +83,7 @@ describe('a static member', () => {
     expect(scene.join('m2', { instance })).toBe('FENCED_INSTANCE_ID')
   })
 
-  it('keeps others from its name while it is there', () => {
+  it('keeps others from using its instance id while it is active', () => {
     const scene = restarting()
     expect(scene.join('m3', { instance })).toBe('UNRELEASED_INSTANCE_ID')
     expect(scene.heartbeat('m3', { epoch: 2, instance })).toBe('FENCED_INSTANCE_ID')
@@ -92,7 +92,7 @@ describe('a static member', () => {
 })
 
 describe('a commit', () => {
-  it('is of the epoch that its member is in, or of nobody where nobody is in the group', () => {
+  it('needs the current epoch of its member, and may lack a member only if the group is empty', () => {
     const scene = new ConsumerScene()
     const commit = (memberId: string, generation: number) => {
       const problem = commitProblem(

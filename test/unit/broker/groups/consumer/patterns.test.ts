@@ -7,15 +7,15 @@ import { ConsumerScene } from './consumer-scene.ts'
 /** Reads by pattern alone. */
 const byPattern = (pattern: string) => ({ topics: '', pattern })
 
-describe('a member that reads by pattern', () => {
-  it('has the topics that match once they were looked for', () => {
+describe('a member that subscribes by pattern', () => {
+  it('gets the matching topics once the pattern is resolved', () => {
     const scene = new ConsumerScene()
     expect(scene.join('m', byPattern('[ab]'))).toBe('1 ')
     scene.look()
     expect(scene.heartbeat('m', { epoch: 1 })).toBe('2 a0123 b01')
   })
 
-  it('has a topic that is created later', () => {
+  it('gets a topic that is created later', () => {
     const scene = new ConsumerScene()
     scene.join('m', byPattern('.'))
     scene.look()
@@ -26,7 +26,7 @@ describe('a member that reads by pattern', () => {
     expect(scene.heartbeat('m', { epoch: 2 })).toBe('3 c0 a0123 b01')
   })
 
-  it('has the topics that it names besides', () => {
+  it('also gets the topics that it subscribes to by name', () => {
     const scene = new ConsumerScene()
     expect(scene.join('m', { topics: 'a', pattern: 'b' })).toBe('1 a0123')
     scene.look()
@@ -34,7 +34,7 @@ describe('a member that reads by pattern', () => {
     expect(scene.heartbeat('m', { epoch: 2, pattern: '' })).toBe('2 a0123')
   })
 
-  it('has them at once where somebody in the group reads by the same pattern', () => {
+  it('gets the matching topics at once if another member has the same pattern', () => {
     const scene = new ConsumerScene()
     scene.join('m', byPattern('b'))
     scene.look()
@@ -45,7 +45,7 @@ describe('a member that reads by pattern', () => {
     expect(scene.heartbeat('n', { epoch: 3 })).toBe('3 b1')
   })
 
-  it('gives back at once what another pattern does not match', () => {
+  it('revokes at once the topics that its new pattern does not match', () => {
     const scene = new ConsumerScene()
     scene.join('m', byPattern('[ab]'))
     scene.look()
@@ -55,7 +55,7 @@ describe('a member that reads by pattern', () => {
     expect(scene.heartbeat('m', { epoch: 2, owned: '' })).toBe('3 b01')
   })
 
-  it('raises no epoch where nothing is new', () => {
+  it('raises no epoch if the matches are unchanged', () => {
     const scene = new ConsumerScene()
     scene.join('m', byPattern('x'))
     for (let round = 0; round < 3; round++) scene.look()
@@ -63,8 +63,8 @@ describe('a member that reads by pattern', () => {
   })
 })
 
-describe('what a pattern has matched', () => {
-  it('is forgotten with its last member, however that goes', () => {
+describe('the result of a pattern', () => {
+  it('is dropped with its last member, however that member leaves', () => {
     const scene = new ConsumerScene()
     for (const id of ['m', 'n', 'o']) scene.join(id, byPattern('a'))
     scene.look()
@@ -95,7 +95,7 @@ describe('a pattern', () => {
     expect(new ConsumerScene().join('m', byPattern(pattern))).toBe('INVALID_REGULAR_EXPRESSION')
   })
 
-  it('is refused with the words that Kafka has', () => {
+  it('is refused with the message of Kafka', () => {
     expect(patternProblem('a[', new ConsumerScene().group, re2Patterns)).toBe(
       'SubscribedTopicRegex `a[` is not a valid regular expression: missing closing ].',
     )
@@ -120,11 +120,11 @@ describe('a pattern', () => {
     ['\\Qa{9}\\E', 8],
     ['(a{3}', 3],
     ['a)b', 3],
-  ])('has the size of what it stands for: %s', (pattern, size) => {
+  ])('is measured with its repetitions expanded: %s', (pattern, size) => {
     expect(patternSize(pattern)).toBe(size)
   })
 
-  it('that another program took, and is too large, is skipped', () => {
+  it('that another implementation accepted is skipped if it is too large', () => {
     const matching = matchTopics(['a{2001}', 'a'], ['a'], re2Patterns)
     let step = matching.next()
     while (step.done !== true) step = matching.next()

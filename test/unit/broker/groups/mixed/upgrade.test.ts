@@ -54,17 +54,17 @@ function converted(classic: ClassicGroup, around: Partial<ConsumerScene['around'
 }
 
 describe('members of a classic group that becomes one of the new protocol', () => {
-  it('have what the leader has assigned, in the epoch of their generation', () => {
+  it('keep the assignment of the leader, with their generation as their epoch', () => {
     const classic = group({ kind: 'stable' }, member('m1', { assigned: [0, 1] }), member('m2', { assigned: [2, 3] }))
     expect(converted(classic)).toBe('3 a01, 3 a23')
   })
 
-  it('have each partition once, whatever their leader did', () => {
+  it('own each partition only once, whatever their leader assigned', () => {
     const classic = group({ kind: 'stable' }, member('m1', { assigned: [0, 1] }), member('m2', { assigned: [1, 2] }))
     expect(converted(classic)).toBe('3 a01, 3 a2')
   })
 
-  it('keep what they still have while a rebalance is broken off', () => {
+  it('keep the partitions that they still own if a rebalance is interrupted', () => {
     const members = [member('m1', { owned: [0, 1] }), member('m2')]
     expect(converted(group({ kind: 'preparing', initial: undefined }, ...members))).toBe('3 a01, 3 ')
     expect(converted(group({ kind: 'stable' }, ...members))).toBe('3 , 3 ')
@@ -95,16 +95,16 @@ describe('members of a classic group that becomes one of the new protocol', () =
 
 describe('a classic group stays as it is', () => {
   it.each<[string, ClassicMember, Partial<ConsumerScene['around']>, string]>([
-    ['where it is too large', member('m1'), { sizeMax: 0 }, 'the group size exceeds the consumer group maximum size.'],
+    ['if it is too large', member('m1'), { sizeMax: 0 }, 'the group size exceeds the consumer group maximum size.'],
     [
-      'where its assignor needs more than partitions',
+      'if its assignor needs more than partitions',
       member('m1', { assigned: [0], userData: Uint8Array.of(1) }),
       {},
       'an unsupported custom assignor is in use. Please refer to the documentation or switch to a default assignor before ' +
         're-attempting the upgrade.',
     ],
     [
-      'where an assignment cannot be read',
+      'if an assignment cannot be read',
       { ...member('m1'), assignment: Uint8Array.of(0) },
       {},
       'the embedded consumer protocol is malformed.',

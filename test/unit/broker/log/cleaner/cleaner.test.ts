@@ -57,7 +57,7 @@ describe('the cleaner', () => {
   it.each([
     ['log.cleaner.enable is false', { 'log.cleaner.enable': 'false' }, 'compact'],
     ['the topic is not compacted', {}, 'delete'],
-  ])('leaves logs alone where %s', async (_why, settings, cleanupPolicy) => {
+  ])('leaves logs alone if %s', async (_why, settings, cleanupPolicy) => {
     log.configure({ ...log.config, cleanupPolicy })
     startCleaner(settings)
     appendKeyed(log, ['a=1', 'a=2', 'a=3'])
@@ -93,7 +93,7 @@ describe('the cleaner', () => {
     expect([log.cleanedTo, small.cleanedTo]).toEqual([99, 2])
   })
 
-  it('names a log that it cannot clean, once, and goes on with others', async () => {
+  it('logs once that it cannot clean a log, and continues with the others', async () => {
     startCleaner()
     appendKeyed(log, ['a=1', 'a=2', 'b=1'])
     await pass(1)
@@ -132,7 +132,7 @@ describe('the cleaner', () => {
     expect(lines.at(-1)).toMatch(/^orders-0 is no longer compacted, .*the disk reports an error/)
   })
 
-  it('tries again after a pause where the disk was full', async () => {
+  it('tries again after a pause if the disk was full', async () => {
     startCleaner()
     appendKeyed(log, ['a=1', 'a=2', 'b=1'])
     machine.node.disk.injector = ({ kind, path }) =>
@@ -144,7 +144,7 @@ describe('the cleaner', () => {
     expect([failures.length, log.cleanedTo]).toEqual([1, 2])
   })
 
-  it('leaves a log until nobody cuts it any more', async () => {
+  it('skips a log until its truncation has ended', async () => {
     startCleaner({ 'log.cleaner.backoff.ms': '1000' })
     appendKeyed(log, ['a=1', 'a=2', 'a=3', 'a=4'])
     await pass(990)
@@ -157,7 +157,7 @@ describe('the cleaner', () => {
     expect([log.isOpen, log.cleanedTo, log.endOffset]).toEqual([true, 3, 3])
   })
 
-  it('begins nothing any more once it is stopped', async () => {
+  it('starts no more work once it is stopped', async () => {
     const cleaner = startCleaner()
     appendKeyed(log, ['a=1', 'a=2', 'a=3'])
     cleaner.stop()

@@ -47,7 +47,7 @@ function pass(ms: number): Promise<void> {
 const names = (suffix: string) => machine.names(DIRECTORY).filter((name) => name.endsWith(suffix))
 
 describe('a cleaned log', () => {
-  it('has the last record of each key where it was, and its active segment as it is', async () => {
+  it('keeps the last record of each key at its offset, and its active segment unchanged', async () => {
     appendKeyed(log, ['a=1 b=1', 'a=2', 'c=1', 'b=2 a=3', 'a=4'])
     expect(await clean(machine, log)).toBe(true)
     expect(contentOf(machine, log)).toEqual([['0–1 empty'], ['2–2 empty'], ['3 c=1'], ['4 b=2, 5 a=3'], ['6 a=4']])
@@ -108,7 +108,7 @@ describe('a cleaned log', () => {
     ).toEqual([...['3 a=2', '4 b=2', '5 c=2', '6 d=1']])
   })
 
-  it('keeps no record without a key: the topic was not compacted when it came', async () => {
+  it('drops records without a key, which were written before the topic was compacted', async () => {
     appendAll(log, [{ values: ['without a key'] }])
     appendKeyed(log, ['a=1', 'b=1'])
     await clean(machine, log)
@@ -117,7 +117,7 @@ describe('a cleaned log', () => {
 })
 
 describe('a tombstone', () => {
-  it('stays for delete.retention.ms after the first cleaning that met it, and hides what came before at once', async () => {
+  it('stays for delete.retention.ms after its first cleaning, and removes earlier values at once', async () => {
     appendKeyed(log, ['a=1 b=1', 'a', 'c=1'])
     await clean(machine, log)
     expect(contentOf(machine, log).flat()).toEqual(['1 b=1', '2 a', '3 c=1'])
@@ -155,7 +155,7 @@ describe('transactions in a cleaned log', () => {
   })
   const end = (type: 'ABORT' | 'COMMIT', producerId: number) => log.append(markerOf(type, producerId), 0)
 
-  it('that were aborted lose their records, and take no other’s place', async () => {
+  it('that were aborted lose their records, which do not supersede earlier values', async () => {
     appendKeyed(log, ['a=1'])
     appendKeyed(log, ['a=2'], of(7))
     end('ABORT', 7)
@@ -211,7 +211,7 @@ describe('transactions in a cleaned log', () => {
 })
 
 describe('a cleaner', () => {
-  it('lets readers go on with what it has replaced, for file.delete.delay.ms', async () => {
+  it('lets readers continue in replaced segments for file.delete.delay.ms', async () => {
     appendKeyed(log, ['a=1', 'a=2', 'b=1'])
     await flush(machine, log)
     const [first] = log.segments
@@ -227,7 +227,7 @@ describe('a cleaner', () => {
     expect(first!.isClosed).toBe(true)
   })
 
-  it('gives up what it was about where the log is cut, and leaves nothing', async () => {
+  it('aborts its work if the log is truncated, and leaves no files', async () => {
     appendKeyed(log, ['a=1', 'a=2', 'a=3', 'a=4'])
     await flush(machine, log)
     const isCleaning = beginCleaning(machine, log)!
@@ -238,7 +238,7 @@ describe('a cleaner', () => {
     expect([names('.cleaned'), log.cleanedTo]).toEqual([[], 0])
   })
 
-  it('has the log cut after a segment has taken its place, not while', async () => {
+  it('delays a truncation until the segment swap has finished', async () => {
     appendKeyed(log, ['a=1', 'a=2', 'a=3', 'a=4'])
     await flush(machine, log)
     const isCleaning = beginCleaning(machine, log)!
@@ -249,7 +249,7 @@ describe('a cleaner', () => {
     expect(names('.swap')).toEqual([])
   })
 
-  it('leaves nothing behind where the log is taken away', async () => {
+  it('leaves no files behind if the log is removed', async () => {
     appendKeyed(log, ['a=1', 'a=2', 'a=3'])
     await flush(machine, log)
     const isCleaning = beginCleaning(machine, log)!
@@ -261,7 +261,7 @@ describe('a cleaner', () => {
     expect(await machine.run(isCleaning)).toBe(false)
   })
 
-  it('leaves a log whole that is damaged, and says where', async () => {
+  it('leaves a damaged log unchanged, and reports where the damage is', async () => {
     appendKeyed(log, ['a=1', 'a=2', 'b=1'])
     await flush(machine, log)
     machine.node.disk.rot(logFile(1), 65, 3)
@@ -272,7 +272,7 @@ describe('a cleaner', () => {
     expect([bytes(), names('.cleaned')]).toEqual([before, []])
   })
 
-  it.each(['.log.cleaned', '.index.cleaned'])('changes nothing where the disk has no room for %s', async (full) => {
+  it.each(['.log.cleaned', '.index.cleaned'])('changes nothing if the disk has no room for %s', async (full) => {
     appendKeyed(log, ['a=1 b=1', 'a=2', 'b=2'])
     await flush(machine, log)
     machine.node.disk.injector = ({ kind, path }) =>
@@ -285,7 +285,7 @@ describe('a cleaner', () => {
     expect([names('.cleaned'), machine.halts]).toEqual([[], []])
   })
 
-  it('shows the same to who reads from any offset', async () => {
+  it('leaves a log in which a read from any offset returns the right batch', async () => {
     appendKeyed(log, ['a=1 b=1 c=1', 'a=2', 'b=2', 'd=1'])
     allowLargeSegments()
     await clean(machine, log)

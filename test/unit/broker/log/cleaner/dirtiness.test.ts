@@ -16,8 +16,8 @@ beforeEach(() => {
 const cleanable = (highWatermark?: number): number =>
   dirtiness(machine, log, highWatermark === undefined ? {} : { highWatermark }).segments.at(-1)?.endOffset ?? 0
 
-describe('what may be cleaned of a log', () => {
-  it('is what is flushed, but for the active segment', async () => {
+describe('the cleanable part of a log', () => {
+  it('is what is flushed, except for the active segment', async () => {
     appendKeyed(log, ['a=1', 'b=1'])
     expect(cleanable()).toBe(0)
     await flush(machine, log)
@@ -30,7 +30,7 @@ describe('what may be cleaned of a log', () => {
     expect([0, 1, 2, 3, 4, 5].map(cleanable)).toEqual([0, 1, 1, 3, 4, 4])
   })
 
-  it('ends where a transaction is open, or its marker is not committed', async () => {
+  it('ends at a transaction that is open, or whose marker is not committed', async () => {
     appendKeyed(log, ['a=1'])
     log.append(keyed('b=1', { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true }), 0)
     appendKeyed(log, ['c=1', 'd=1'])
@@ -61,7 +61,7 @@ describe('a log is worth cleaning', () => {
     return dirtiness(machine, log).isWorthIt
   }
 
-  it('where more of it is new than min.cleanable.dirty.ratio', async () => {
+  it('if its dirty part exceeds min.cleanable.dirty.ratio', async () => {
     appendKeyed(log, ['a=1', 'b=1', 'c=1', 'd=1'])
     await clean(machine, log)
     appendKeyed(log, ['e=1'])
@@ -70,7 +70,7 @@ describe('a log is worth cleaning', () => {
     expect([0.2, 0.3].map((minCleanableDirtyRatio) => isWorthIt({ minCleanableDirtyRatio }))).toEqual([true, false])
   })
 
-  it('where a new record is older than max.compaction.lag.ms, however few there are', async () => {
+  it('if a dirty record is older than max.compaction.lag.ms, however few there are', async () => {
     appendKeyed(log, ['a=1', 'b=1'])
     await flush(machine, log)
     const ageMs = machine.world.clock.wallMs() - 1000

@@ -15,7 +15,7 @@ const put = (map: OffsetMap, index: number, offset: number): void =>
 const get = (map: OffsetMap, index: number): number => map.get(keyOf(index), 0, keyOf(index).length)
 
 describe('the map of offsets by key', () => {
-  it('knows the last offset of each key, and none of others', () => {
+  it('has the last offset of each key, and none for other keys', () => {
     const map = mapOf()
     for (let index = 0; index < 500; index++) put(map, index % 300, index)
     expect(map.size).toBe(300)
@@ -23,7 +23,7 @@ describe('the map of offsets by key', () => {
     expect(get(map, 300)).toBe(-1)
   })
 
-  it('takes so many keys as its memory and load allow, and still finds what it has not', () => {
+  it('holds as many keys as its memory and load factor allow, and reports a missing key when full', () => {
     const map = mapOf()
     let count = 0
     while (!map.isFull) put(map, count++, count)

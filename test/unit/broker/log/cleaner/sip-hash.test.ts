@@ -18,7 +18,7 @@ describe('the hash of keys', () => {
     [15, '5493e99933b0a8117e08ec0f97cfc3d9'],
     [16, '6ee2a4ca67b054bbfd3315bf85230577'],
     [63, '5150d1772f50834a503e069a973fbd7c'],
-  ])('is that of its reference for %i bytes', (length, hash) => {
+  ])('matches the reference implementation for %i bytes', (length, hash) => {
     const bytes = Uint8Array.from({ length }, (_, index) => index)
     expect(hashOf(bytes)).toBe(hash)
     expect(hashOf(Uint8Array.of(9, ...bytes, 9), 1, length + 1)).toBe(hash)

@@ -117,7 +117,7 @@ describe('the clean-shutdown marker', () => {
   })
 
   it.each(['', '{"version":0}', '{"version":0,"brokerEpoch":-1}', '{"brokerEpoch":99999999999999999}'])(
-    'counts as left, without an epoch, where it holds %j',
+    'counts as present, without an epoch, if it holds %j',
     async (content) => {
       await machine.run(open())
       machine.crash('kill')
@@ -199,12 +199,12 @@ describe('checkpoints', () => {
     expect(next.checkpointedStart(loaded!)).toBe(2)
   })
 
-  it('say that there is no log yet, from the first start on', async () => {
+  it('are written empty at the first start', async () => {
     await machine.run(start())
     expect(text(machine.peek('recovery-point-offset-checkpoint'))).toBe('0\n0\n')
   })
 
-  it('of a cleaner are kept, but for logs that are gone or were cut', async () => {
+  it('of the cleaner are kept, except for logs that were removed or truncated', async () => {
     const directory = await machine.run(start())
     for (const name of ['orders-0', 'orders-1']) {
       const log = directory.create(name, topicId, config)
@@ -226,7 +226,7 @@ describe('checkpoints', () => {
     expect(text(machine.peek('cleaner-offset-checkpoint'))).toBe('0\n2\norders 0 1\norders 1 2\n')
   })
 
-  it('are written over where all logs of which they speak are gone', async () => {
+  it('are emptied if all the logs that they name are gone', async () => {
     await machine.run((await machine.run(start())).stop())
     machine.crash('kill')
     machine.startProcess()
@@ -299,7 +299,7 @@ describe('directories of partitions', () => {
     expect([log.flushedEnd, log.isClosed]).toEqual([0, true])
   })
 
-  it('that belong to nobody are put aside, and nothing is deleted', async () => {
+  it('without an owner are set aside, and nothing is deleted', async () => {
     const directory = await machine.run(start())
     await machine.place('orders-0/00000000000000000000.log', bytesOf('precious'))
     directory.setAside('orders-0')
@@ -310,7 +310,7 @@ describe('directories of partitions', () => {
   })
 })
 
-it('what was flushed is there after a power loss, also in a partition made a moment before', async () => {
+it('flushed records survive a power loss, even in a partition that was just created', async () => {
   const directory = await machine.run(start())
   const log = directory.create('orders-0', topicId, config)
   appendAll(log, [{ values: ['a'] }, { values: ['b'] }])

@@ -55,7 +55,7 @@ describe('meta.properties', () => {
     expect(await machine.run(openMetaProperties(machine.world, { nodeId: 7 }))).toEqual({ ...first, clusterId: 'abc' })
   })
 
-  it('keeps a node out of the directory of another', async () => {
+  it('keeps a node from using the directory of another node', async () => {
     const machine = new SimulatedMachine()
     await machine.place('meta.properties', encodeMetaProperties(properties))
     await expect(machine.run(openMetaProperties(machine.world, { nodeId: 8 }))).rejects.toThrow(

@@ -50,7 +50,7 @@ describe('producer snapshots', () => {
     expect(parseProducerSnapshot(bytes, simCodecs)![0]!.batches.map(({ timestamp }) => timestamp)).toEqual([500, 500])
   })
 
-  it('may be of no producer', () => {
+  it('may have no producers', () => {
     expect(parseProducerSnapshot(encodeProducerSnapshot([], simCodecs), simCodecs)).toEqual([])
   })
 
@@ -74,7 +74,7 @@ describe('producer snapshots', () => {
     expect(parseProducerSnapshot(bytes, simCodecs)![0]!.batches).toEqual([wrapped])
   })
 
-  it('are none if any byte is wrong, or missing', () => {
+  it('are rejected if any byte is wrong or missing', () => {
     const bytes = encodeProducerSnapshot([producer], simCodecs)
     for (let position = 0; position < bytes.length; position++) {
       const rotten = bytes.slice()

@@ -49,7 +49,7 @@ describe('batches of a producer', () => {
     expect(state.checkSequence(batch(4))).toEqual(outOfOrder)
   })
 
-  it('may begin with any number where the producer is not known', () => {
+  it('may begin with any number if the producer is not known', () => {
     append(batch(4711))
     append(batch(4712))
   })
@@ -72,7 +72,7 @@ describe('batches of a producer', () => {
     expect(state.checkSequence(batch(2, { records: 1 }))).toEqual(outOfOrder)
   })
 
-  it('go on at 0 after the largest number', () => {
+  it('wrap to 0 after the largest sequence number', () => {
     append(batch(LAST - 1, { records: 2 }))
     append(batch(0))
   })
@@ -93,7 +93,7 @@ describe('epochs of a producer', () => {
     expect(state.entries()).toMatchObject([{ epoch: 1, batches: [{ lastSequence: 0 }] }])
   })
 
-  it('fence the ones before, whatever their sequence number', () => {
+  it('fence earlier epochs, whatever their sequence number', () => {
     append(batch(0, { epoch: 1 }))
     for (const sequence of [0, 1, 5]) {
       expect(state.checkSequence(batch(sequence, { epoch: 0 }))).toEqual({
@@ -103,7 +103,7 @@ describe('epochs of a producer', () => {
     }
   })
 
-  it('do not take a batch of an earlier epoch for a duplicate', () => {
+  it('do not treat a batch of an earlier epoch as a duplicate', () => {
     append(batch(0))
     append(batch(0, { epoch: 1 }))
     append(batch(1, { epoch: 1 }))
@@ -111,7 +111,7 @@ describe('epochs of a producer', () => {
   })
 })
 
-describe('what is remembered', () => {
+describe('the producer state', () => {
   it('leaves out producers that are not idempotent, and markers that compaction has emptied', () => {
     state.remember(readBatchHeader(batchOf(), 0))
     state.remember(
@@ -128,7 +128,7 @@ describe('what is remembered', () => {
     expect(state.size).toBe(0)
   })
 
-  it('is replaced by what is restored', () => {
+  it('is replaced by a restored state', () => {
     append(batch(0))
     state.restore([])
     expect(state.entries()).toEqual([])
@@ -160,13 +160,13 @@ describe('a transaction', () => {
     expect(firstOffsets()).toEqual([-1])
   })
 
-  it('without records leaves nothing but its coordinator', () => {
+  it('without records leaves only its coordinator epoch', () => {
     expect(end(9, 10)).toBeUndefined()
     expect(state.entries()).toMatchObject([{ producerId: 9, batches: [], coordinatorEpoch: 5, lastTimestamp: 2000 }])
     expect(state.firstUnstableOffset(0)).toBeUndefined()
   })
 
-  it('of another producer that is open says where records cease to be stable', () => {
+  it('of another producer that is still open sets the last stable offset', () => {
     write(9, 10)
     write(8, 11)
     write(7, 12)
@@ -174,7 +174,7 @@ describe('a transaction', () => {
     expect(end(7, 14)).toMatchObject({ lastStableOffset: 11 })
   })
 
-  it('ends the epoch of its producer where the coordinator raised it, and the next begins with sequence 0', () => {
+  it('ends the epoch of its producer if the coordinator raised it, and the next begins with sequence 0', () => {
     write(9, 10)
     end(9, 11, { epoch: 1 })
     expect(state.entries()).toMatchObject([{ epoch: 1, batches: [] }])
@@ -202,7 +202,7 @@ describe('a transaction', () => {
     expect([11, 13, 14, 15].map((highWatermark) => state.firstUnstableOffset(highWatermark))).toEqual([10, 10, 14, 14])
   })
 
-  it('that ended counts for no less than it did if more have ended than are tracked', () => {
+  it('that ended never becomes stable too early, even if more have ended than are tracked', () => {
     const count = 5000
     for (let index = 0; index < count; index++) {
       write(9, 10 * index)

@@ -78,13 +78,13 @@ describe('the last stable offset', () => {
     expect(stable).toEqual([0, 0, 0, 0, 8, 8, 10, 10, 10])
   })
 
-  it('is the high watermark where no transaction is open', () => {
+  it('is the high watermark if no transaction is open', () => {
     end(log, 'COMMIT', 8)
     expect(log.lastStableOffset(13)).toBe(13)
     expect(createLog(new SimulatedMachine()).lastStableOffset(0)).toBe(0)
   })
 
-  it('never lies below the start', () => {
+  it('is never below the log start', () => {
     log.moveStart(11)
     expect(log.lastStableOffset(12)).toBe(11)
   })
@@ -109,7 +109,7 @@ describe('aborted transactions', () => {
     expect(found).toEqual([])
   })
 
-  it('are indexed in the segment of their marker, and go with it', () => {
+  it('are indexed in the segment of their marker, and deleted with it', () => {
     const names = () => machine.names(DIRECTORY).filter((name) => name.endsWith('.txnindex'))
     expect(names()).toEqual(['00000000000000000006.txnindex', '00000000000000000008.txnindex'])
     log.moveStart(8)
@@ -117,7 +117,7 @@ describe('aborted transactions', () => {
     expect(names()).toEqual(['00000000000000000008.txnindex'])
   })
 
-  it('are not indexed where the disk has no room for the entry, nor for the marker', async () => {
+  it('are not indexed if the disk has no room for the entry or for the marker', async () => {
     write(log, 9)
     for (const full of ['.txnindex', '.log']) {
       machine.node.disk.injector = ({ kind, path }) =>
@@ -151,11 +151,11 @@ describe('a restarted broker knows the transactions', () => {
     log.close()
   }
 
-  it('of one that was killed', async () => {
+  it('after it was killed', async () => {
     await expectSame(await killAndLoad(machine, { settings }))
   })
 
-  it('of one that lost power, whatever became of the indexes', async () => {
+  it('after a power loss, whatever happened to the indexes', async () => {
     await flush(machine, log)
     await machine.syncDirectory('')
     machine.crash('powerLoss')
@@ -163,7 +163,7 @@ describe('a restarted broker knows the transactions', () => {
     await expectSame(await load(machine, { settings }))
   })
 
-  it('of one that ended cleanly', async () => {
+  it('after a clean shutdown', async () => {
     await machine.syncDirectory('')
     await close()
     machine.crash('powerLoss')
@@ -178,7 +178,7 @@ describe('a restarted broker knows the transactions', () => {
         for (const each of [path, indexFile(6)]) machine.world.disk.remove(each)
       },
     ],
-    ['makes no sense', (path: string) => machine.node.disk.rot(path, 25, 6)],
+    ['is corrupt', (path: string) => machine.node.disk.rot(path, 25, 6)],
     [
       'is cut within an entry',
       (path: string) => {
@@ -187,7 +187,7 @@ describe('a restarted broker knows the transactions', () => {
         handle.close()
       },
     ],
-  ])('of one that ended cleanly, though the index of a segment %s', async (_how, spoil) => {
+  ])('after a clean shutdown, even if the index of a segment %s', async (_how, spoil) => {
     await close()
     const before = machine.peek(transactionFile(6))
     const loaded = await reloadAfter(machine, () => spoil(transactionFile(6)), { settings, isClean: true })
@@ -217,7 +217,7 @@ describe('a restarted broker knows the transactions', () => {
     }
   })
 
-  it('of which a power loss left the index and took the log', async () => {
+  it('after a power loss that kept their index but lost the log, and drops them', async () => {
     const loaded = await reloadAfter(machine, () => {
       for (const base of [0, 2, 4, 6, 8, 10]) machine.world.disk.remove(logFile(base))
       machine.world.disk.rename(transactionFile(6), transactionFile(0))
@@ -225,7 +225,7 @@ describe('a restarted broker knows the transactions', () => {
     expect([loaded.endOffset, await aborted(loaded)]).toEqual([0, []])
   })
 
-  it('of which the beginning is deleted', async () => {
+  it('whose first records are deleted', async () => {
     log.moveStart(8)
     log.removeBelow(8)
     const loaded = await killAndLoad(machine, { settings, startOffset: 8 })
@@ -235,7 +235,7 @@ describe('a restarted broker knows the transactions', () => {
 })
 
 describe('a truncation', () => {
-  it('opens the transactions again whose markers are gone', async () => {
+  it('reopens the transactions whose markers it removes', async () => {
     await machine.run(log.truncate(9))
     expect(log.lastStableOffset(9)).toBe(8)
     expect(await aborted(log)).toEqual([from7])
@@ -244,7 +244,7 @@ describe('a truncation', () => {
     expect(await aborted(log)).toEqual([from7])
   })
 
-  it('leaves those not stable whose markers are not below the high watermark', async () => {
+  it('keeps transactions unstable whose markers are not below the high watermark', async () => {
     end(log, 'COMMIT', 8)
     await machine.run(log.truncate(10))
     expect(log.lastStableOffset(9)).toBe(8)

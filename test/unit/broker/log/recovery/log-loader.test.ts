@@ -60,7 +60,7 @@ describe('a broker that was killed', () => {
     expect(loaded.epochs.entries).toEqual([{ epoch: 0, startOffset: 0 }])
   })
 
-  it('leaves nothing that a later power loss could take', async () => {
+  it('leaves nothing that a later power loss could lose', async () => {
     await killAndLoad(machine, { settings })
     machine.crash('powerLoss')
     machine.startProcess()
@@ -70,7 +70,7 @@ describe('a broker that was killed', () => {
     if (left.length > 0) expect(await valuesOf(machine, await load(machine, { settings }))).toEqual(values(10))
   })
 
-  it('leaves files of steps it did not finish, which are removed', async () => {
+  it('leaves files of unfinished steps, which are removed', async () => {
     const leftovers = [
       'leader-epoch-checkpoint.tmp',
       '00000000000000000003.log.deleted',
@@ -144,7 +144,7 @@ describe('recovery', () => {
     expect(machine.names(DIRECTORY).filter((name) => name.endsWith('.log'))).toEqual(['00000000000000000000.log'])
   })
 
-  it('puts aside what it cannot tell from the log of somebody who copied segments without their checkpoints', async () => {
+  it('sets aside later segments if the first is missing, because they may have been copied without checkpoints', async () => {
     const before = machine.peek(logFile(3))
     await reloadAfter(machine, () => machine.world.disk.remove(logFile(0)))
     const strays = machine.names(DIRECTORY).filter((name) => name.endsWith('.stray'))
@@ -158,7 +158,7 @@ describe('recovery', () => {
     ['its start is checkpointed', { startOffset: 3 }, ''],
     ['its recovery point is beyond it', { recoveryPoint: 6 }, ''],
     ['a leader epoch begins there', {}, '0\n1\n0 3\n'],
-  ])('keeps a log whose beginning was deleted, where %s', async (_evidence, reload, epochs) => {
+  ])('keeps a log whose beginning was deleted, if %s', async (_evidence, reload, epochs) => {
     const loaded = await reloadAfter(
       machine,
       () => {
@@ -188,7 +188,7 @@ describe('recovery', () => {
         appendToFile(path, Uint8Array.of(0, 0, 0, 1, 0, 0, 0, 9))
       },
     ],
-  ])('writes indexes that are %s as they were', async (_how, spoil) => {
+  ])('rebuilds indexes that are %s with their original content', async (_how, spoil) => {
     await flush(machine, log)
     for (const segment of log.segments.slice(0, -1)) segment.finish()
     const before = indexesOf(log)
@@ -219,7 +219,7 @@ describe('recovery', () => {
     expect([0, 3].map((base) => machine.peek(timeIndexFile(base)))).toEqual(before)
   })
 
-  it('reads on behind batches of very different sizes', async () => {
+  it('reads past batches of very different sizes', async () => {
     machine = new SimulatedMachine()
     const sizes = [200_000, 70_000, 150, 130_000, 66_000, 66_000]
     appendAll(
@@ -232,7 +232,7 @@ describe('recovery', () => {
 })
 
 describe('the recovery point', () => {
-  it('spares segments below it the look at every batch', async () => {
+  it('lets segments below it load without a scan of every batch', async () => {
     await flush(machine, log)
     const loaded = await reloadAfter(
       machine,
@@ -256,7 +256,7 @@ describe('the recovery point', () => {
     expect(loaded.endOffset).toBe(3)
   })
 
-  it('below which an index was missing trusts the rebuilt one only once that is durable', async () => {
+  it('trusts a rebuilt index below it only once that index is durable', async () => {
     await flush(machine, log)
     await reloadAfter(machine, () => machine.world.disk.remove(indexFile(0)), { recoveryPoint: 6 })
     expect(machine.peek(indexFile(0)).length).toBe(16)
@@ -291,7 +291,7 @@ describe('the recovery point', () => {
     expect(loaded.endOffset).toBe(3)
   })
 
-  it('spares producer snapshots below it the sync, and no others', async () => {
+  it('skips the sync only for producer snapshots below it', async () => {
     await flush(machine, log)
     const synced: string[] = []
     await reloadAfter(
@@ -307,7 +307,7 @@ describe('the recovery point', () => {
     expect(synced).toEqual([snapshotFile(6), snapshotFile(9)])
   })
 
-  it('never lies above what is durable with its indexes', async () => {
+  it('moves to the log end with a flush, and not before', async () => {
     expect(log.recoveryPoint).toBe(0)
     await flush(machine, log)
     expect(log.recoveryPoint).toBe(10)
@@ -322,7 +322,7 @@ describe('the checkpointed start offset', () => {
     expect(await valuesOf(machine, loaded)).toEqual(values(6, 4))
   })
 
-  it.each([false, true])('above the end begins the log there, empty (clean: %s)', async (isClean) => {
+  it.each([false, true])('above the log end restarts the log there, empty (clean: %s)', async (isClean) => {
     const loaded = await reloadAfter(machine, () => undefined, { startOffset: 50, isClean })
     expect([loaded.startOffset, loaded.endOffset, loaded.flushedEnd]).toEqual([50, 50, 50])
     expect(machine.names(DIRECTORY).filter((name) => name.endsWith('.log'))).toEqual(['00000000000000000050.log'])
@@ -338,7 +338,7 @@ describe('a log that was cleanly closed', () => {
     log.close()
   }
 
-  it('is trusted: only what is behind the last index entries is looked at', async () => {
+  it('is trusted: only the batches after the last index entries are read', async () => {
     await close()
     const loaded = await reloadAfter(
       machine,
@@ -355,7 +355,7 @@ describe('a log that was cleanly closed', () => {
     ['the first batch', 0, 9],
     ['the last batch', 1, 10],
   ])(
-    'is truncated with a warning if the base offset of %s of its last segment has rotted',
+    'is truncated with a warning if the base offset of %s of its last segment is corrupt',
     async (_which, batch, end) => {
       appendAll(log, [{ values: [value(10)] }])
       await close()
@@ -395,7 +395,7 @@ describe('a log that was cleanly closed', () => {
     expect(await valuesOf(machine, loaded)).toEqual(values(10))
   })
 
-  it('gets an index again that is missing', async () => {
+  it('gets a missing index rebuilt', async () => {
     const before = indexesOf(log)[1]![0]
     await close()
     const loaded = await reloadAfter(machine, () => machine.world.disk.remove(indexFile(3)), { isClean: true })
@@ -403,7 +403,7 @@ describe('a log that was cleanly closed', () => {
     expect(await valuesOf(machine, loaded)).toEqual(values(10))
   })
 
-  it('is not cut where an index leads to no batch', async () => {
+  it('is not truncated if an index entry points to no batch', async () => {
     await close()
     // The position of the last entry: 340 becomes 341.
     const loaded = await reloadAfter(
@@ -441,7 +441,7 @@ describe('leader epochs after a restart', () => {
     expect(replaced).toEqual([`4: ${file('leader-epoch-checkpoint.tmp')}`])
   })
 
-  it('lose one in which nothing was written before a record of an earlier one can lie there', async () => {
+  it('drop an epoch without records, so that an earlier epoch can continue at its offset', async () => {
     log.beginEpoch(5)
     await flush(machine, log)
     expect(text(machine.peek(file('leader-epoch-checkpoint')))).toBe('0\n2\n0 0\n5 10\n')
@@ -466,7 +466,7 @@ describe('leader epochs after a restart', () => {
     ['torn', '0\n2\n0 0\n4'],
     ['ahead of a start offset that moved back because it was not checkpointed', '0\n1\n4 10\n'],
     ['contradicted by the batches', '0\n2\n0 0\n9 2\n'],
-  ])('are derived from the batches where the checkpoint is %s', async (_how, content) => {
+  ])('are derived from the batches if the checkpoint is %s', async (_how, content) => {
     appendAll(log, [{ values: [value(10)] }], 4)
     await flush(machine, log)
     const loaded = await reloadAfter(

@@ -25,7 +25,7 @@ beforeEach(() => {
 describe('producers after a restart', () => {
   const from = (producerId: number, baseSequence: number) => ({ producerId, producerEpoch: 0, baseSequence })
 
-  it('are known from the newest snapshot and the batches behind it', async () => {
+  it('are restored from the newest snapshot and the batches after it', async () => {
     appendAll(log, [
       { ...from(7, 0), values: [value(10)] },
       { ...from(7, 1), values: [value(11)] },
@@ -44,7 +44,7 @@ describe('producers after a restart', () => {
     expect(loaded.append(batchOf({ ...from(7, 2), values: [value(13)] }), 0)).toMatchObject({ kind: 'duplicate' })
   })
 
-  it('are known from older snapshots and more batches where the newest is not whole', async () => {
+  it('are restored from an older snapshot and more batches if the newest is incomplete', async () => {
     appendAll(log, [
       { ...from(7, 0), values: [value(10)] },
       { ...from(8, 0), values: [value(11)] },
@@ -57,7 +57,7 @@ describe('producers after a restart', () => {
     expect(machine.names(DIRECTORY)).not.toContain('00000000000000000012.snapshot')
   })
 
-  it('are known though their batches were deleted after a crash had taken the snapshot that remembered them', async () => {
+  it('are restored even if their batches were deleted after a crash had lost their snapshot', async () => {
     appendAll(log, [{ ...from(7, 0), values: [value(10)] }])
     appendAll(
       log,
@@ -75,7 +75,7 @@ describe('producers after a restart', () => {
     expect(machine.node.disk.durable(snapshotFile(14)).length).toBeGreaterThan(0)
   })
 
-  it('have every batch known that they may send again, however often the broker is killed', async () => {
+  it('keep every batch that they may retry, however often the broker is killed', async () => {
     const snapshots = machine.names(DIRECTORY).filter((name) => name.endsWith('.snapshot'))
     let loaded = log
     for (let restart = 0; restart < 4; restart++) {
@@ -153,7 +153,7 @@ describe('producers after a restart', () => {
     return killAndLoad(machine, { settings, startOffset })
   }
 
-  it('leave the snapshot of the last stop beside those of the segments, and none of earlier stops', async () => {
+  it('keep the snapshots of the segments and of the last stop, but none of earlier stops', async () => {
     const snapshots = machine.names(DIRECTORY).filter((name) => name.endsWith('.snapshot'))
     appendAll(log, [{ ...from(7, 0), values: ['x'] }])
     const loaded = await stopAndLoad(log)
@@ -164,7 +164,7 @@ describe('producers after a restart', () => {
     ])
   })
 
-  it('leave the snapshot of the last stop where the disk is too full for one that is due', async () => {
+  it('keep the snapshot of the last stop if the disk is too full for a new one', async () => {
     appendAll(log, [{ ...from(7, 0), values: [value(10)] }])
     const loaded = await stopAndLoad(log)
     appendAll(loaded, [{ values: [value(11)] }, { values: [value(12)] }])
@@ -176,7 +176,7 @@ describe('producers after a restart', () => {
     expect(machine.names(DIRECTORY)).not.toContain('00000000000000000013.snapshot')
   })
 
-  it('are not known from a snapshot of a log that is no more, once that has been cut off', async () => {
+  it('are not restored from a snapshot of records that have been truncated', async () => {
     appendAll(log, [{ ...from(7, 0), values: [value(10)] }, { values: [value(11)] }, { values: [value(12)] }])
     await flush(machine, log)
     await machine.syncDirectory('')

@@ -60,14 +60,14 @@ describe('on a full disk', () => {
     },
   )
 
-  it('records are taken where only a cleaned segment did not fit, which is removed then', () => {
+  it('records are accepted if only a cleaned segment did not fit, and that segment is removed', () => {
     leave(100)
     expect(() => append('orders-0/0.log.cleaned', 101)).toThrow(/no space is left/)
     append('orders-0/0.log', 100)
   })
 
   it.each(['log-start-offset-checkpoint.tmp', '__cluster_metadata-0/0.log', 'orders-0/0.snapshot'])(
-    '%s is written into the reserve, as far as that goes',
+    '%s is written into the reserve, while that lasts',
     (path) => {
       leave(0)
       append(path, RESERVE)
@@ -76,7 +76,7 @@ describe('on a full disk', () => {
     },
   )
 
-  it('records are taken again once there is twice the reserve', async () => {
+  it('records are accepted again once twice the reserve is free', async () => {
     leave(0)
     append('quorum-state', 10)
     leave(2 * RESERVE - 1)
@@ -91,7 +91,7 @@ describe('on a full disk', () => {
     ])
   })
 
-  it('it is logged again after ten minutes, but not if the disk fills up again at once', async () => {
+  it('the warning is repeated after ten minutes, but not if the disk fills up again at once', async () => {
     leave(0)
     append('quorum-state', 10)
     leave(2 * RESERVE)
@@ -108,7 +108,7 @@ describe('on a full disk', () => {
   })
 })
 
-it('a stop leaves of the reserve what fits, for a start on a disk that is full still', async () => {
+it('a stop keeps as much of the reserve as fits, for a start on a disk that is still full', async () => {
   leave(0)
   append('quorum-state', 300)
   room.close()
@@ -120,7 +120,7 @@ it('a stop leaves of the reserve what fits, for a start on a disk that is full s
   expect(() => append('quorum-state', 201)).toThrow(/no space is left/)
 })
 
-it('takes no more than a sixteenth of a small volume', async () => {
+it('the reserve takes at most a sixteenth of a small volume', async () => {
   machine = new SimulatedMachine()
   machine.node.disk.capacityBytes = 8000
   await begin()

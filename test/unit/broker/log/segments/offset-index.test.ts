@@ -13,7 +13,7 @@ function bytesOfHex(text: string): Uint8Array {
 }
 
 describe('the offset index', () => {
-  it('has 8 bytes an entry, relative offset and position, and finds the last entry at or below an offset', () => {
+  it('has 8 bytes per entry, relative offset and position, and finds the last entry at or below an offset', () => {
     const machine = new SimulatedMachine()
     const index = offsetIndex(machine.world.disk.open('a.index', { create: true }), 1000)
     index.append(1004, 300)
@@ -25,7 +25,7 @@ describe('the offset index', () => {
     expect(parseOffsetIndex(machine.peek('a.index'), 1000, 701)).toEqual({ keys: [1004, 1010], values: [300, 700] })
   })
 
-  it('goes without an entry that does not fit on the disk', () => {
+  it('skips an entry that does not fit on the disk', () => {
     const machine = new SimulatedMachine()
     const index = offsetIndex(machine.world.disk.open('a.index', { create: true }), 0)
     machine.node.disk.capacityBytes = 4
@@ -56,7 +56,7 @@ describe('the offset index', () => {
       return keys.map((key, at) => [key, values[at]!])
     }
 
-    it('is not written where its file is right, so that a full disk takes nothing from it', () => {
+    it('is not written if its file is correct, so that a full disk cannot damage it', () => {
       expect(derive(entries, 0)).toEqual(entries)
     })
 
@@ -80,7 +80,7 @@ describe('the offset index', () => {
           [20, 950],
         ],
       ],
-    ] as const)('says what follows from the batches where its file %s', (_what, inFile) => {
+    ] as const)('has the entries of the batches if its file %s', (_what, inFile) => {
       expect(derive(inFile, 1000)).toEqual(entries)
     })
   })
@@ -93,13 +93,13 @@ describe('the offset index', () => {
     ['positions that do not increase', '00000004 0000012c 00000005 0000012c'],
     ['a negative offset', 'ffffffff 0000012c'],
     ['a position beyond the segment', '00000004 000003e8'],
-  ])('is not believed with %s', (_what, content) => {
+  ])('is rejected with %s', (_what, content) => {
     expect(parseOffsetIndex(bytesOfHex(content), 0, 1000)).toBeUndefined()
   })
 })
 
 describe('the time index', () => {
-  it('has 12 bytes an entry, timestamp and relative offset', () => {
+  it('has 12 bytes per entry, timestamp and relative offset', () => {
     const machine = new SimulatedMachine()
     const index = timeIndex(machine.world.disk.open('a.timeindex', { create: true }), 1000)
     index.append(1_767_225_600_000, 1004)
@@ -118,7 +118,7 @@ describe('the time index', () => {
     ['a negative offset', '0000000000000001 ffffffff'],
     ['an offset beyond the segment', '0000000000000001 0000000a'],
     ['zeros behind its entries', '0000000000000001 00000004 0000000000000000 00000000'],
-  ])('is not believed with %s', (_what, content) => {
+  ])('is rejected with %s', (_what, content) => {
     expect(parseTimeIndex(bytesOfHex(content), 0, 10)).toBeUndefined()
   })
 })

@@ -25,7 +25,7 @@ const aged = [{ timestamp: 1000 }, { timestamp: 2000 }, { timestamp: 1500 }, { t
 describe('retention by time', () => {
   const settings = { 'retention.ms': '500' }
 
-  it('takes segments whose newest record is older than the limit', () => {
+  it('deletes segments whose newest record is older than the limit', () => {
     const { log } = logOf(settings, aged)
     expect(log.segments.map(({ baseOffset }) => baseOffset)).toEqual([0, 1, 2, 3])
     expect(log.retainedStart(1500, 4)).toBe(0)
@@ -33,13 +33,13 @@ describe('retention by time', () => {
     expect(log.retainedStart(2500, 4)).toBe(1)
   })
 
-  it('takes them in order: an old segment behind a young one stays', () => {
+  it('deletes in order: an old segment after a newer one stays', () => {
     const { log } = logOf(settings, aged)
     expect(log.retainedStart(2100, 4)).toBe(1)
     expect(log.retainedStart(2501, 4)).toBe(3)
   })
 
-  it('takes the last one too, once it is old', () => {
+  it('deletes the active segment too, once it is old', () => {
     const { log } = logOf(settings, aged)
     expect(log.retainedStart(3501, 4)).toBe(4)
   })
@@ -55,14 +55,14 @@ describe('retention by time', () => {
     expect(log.retainedStart(9999, 0)).toBe(0)
   })
 
-  it('counts from the last append where no record has a timestamp', () => {
+  it('counts from the last append if no record has a timestamp', () => {
     const { machine, log } = logOf(settings, [{ timestamp: -1 }])
     const nowMs = machine.world.clock.wallMs()
     expect(log.retainedStart(nowMs + 500, 1)).toBe(0)
     expect(log.retainedStart(nowMs + 501, 1)).toBe(1)
   })
 
-  it('still counts after any number of restarts', async () => {
+  it('keeps the age of a segment across any number of restarts', async () => {
     const { machine, log } = logOf(settings, [{ timestamp: -1 }])
     const writtenMs = machine.world.clock.wallMs()
     await flush(machine, log)
@@ -74,19 +74,19 @@ describe('retention by time', () => {
     }
   })
 
-  it('takes nothing where nothing is to be cleaned up', () => {
+  it('deletes nothing if the cleanup policy does not ask for it', () => {
     const { log } = logOf({ 'retention.ms': '500', 'retention.bytes': '1', 'cleanup.policy': '' }, aged)
     expect(log.retainedStart(9999, 4)).toBe(0)
   })
 
-  it('takes nothing without a limit', () => {
+  it('deletes nothing without a limit', () => {
     const { log } = logOf({ 'retention.ms': '-1' }, aged)
     expect(log.retainedStart(2 ** 50, 4)).toBe(0)
   })
 })
 
 describe('retention by size and by time', () => {
-  it('takes by time what is old once the younger segments before it went for their size', () => {
+  it('deletes old segments by time once the newer segments before them were deleted for size', () => {
     const { log } = logOf({ 'retention.bytes': '510', 'retention.ms': '500' }, [
       { timestamp: 3000 },
       ...aged.slice(0, 3),
@@ -98,7 +98,7 @@ describe('retention by size and by time', () => {
 })
 
 describe('retention by size', () => {
-  it('takes whole segments as long as what remains has at least that size', () => {
+  it('deletes whole segments as long as the rest has at least that size', () => {
     const bytes = 170
     for (const [limit, start] of [
       [4 * bytes, 0],
@@ -114,14 +114,14 @@ describe('retention by size', () => {
     }
   })
 
-  it('takes what time asks for where that is more', () => {
+  it('deletes more if retention by time requires it', () => {
     const { log } = logOf({ 'retention.ms': '500', 'retention.bytes': '510' }, aged)
     expect(log.retainedStart(1000, 4)).toBe(1)
     expect(log.retainedStart(2501, 4)).toBe(3)
   })
 })
 
-it('a log of which nothing is to be kept rolls, and begins at its end', () => {
+it('a log whose records have all expired rolls, and starts at its end', () => {
   const { machine, log } = logOf({ 'retention.ms': '-1', 'retention.bytes': '0' }, aged)
   expect(log.retainedStart(1000, 3)).toBe(3)
   log.moveStart(log.retainedStart(1000, 4))

@@ -41,7 +41,7 @@ describe('the segments of a log', () => {
     )
   })
 
-  it('are flushed as they are closed, with what is remembered of producers at each beginning', async () => {
+  it('are flushed when they are closed, with a producer snapshot at the start of each', async () => {
     append(3)
     await machine.runAll()
     expect([log.flushedEnd, names('.snapshot')]).toEqual([2, [1, 2]])
@@ -51,14 +51,14 @@ describe('the segments of a log', () => {
     expect(names('.snapshot')).toEqual([1, 2])
   })
 
-  it('go on where the disk has no room for what is remembered of producers, which is said', () => {
+  it('continue with a warning if the disk has no room for a producer snapshot', () => {
     machine.node.disk.injector = ({ kind, path }) =>
       kind === 'append' && path.includes('.snapshot') ? { kind: 'full' } : undefined
     append(2)
     expect([bases(), machine.halts]).toEqual([[0, 1], []])
   })
 
-  it('leave oldest first, files and all, when they lie wholly below an offset', () => {
+  it('are deleted with their files, oldest first, if they are wholly below an offset', () => {
     append(5)
     log.moveStart(3)
     log.removeBelow(3)
@@ -73,7 +73,7 @@ describe('the segments of a log', () => {
     expect(deleted.map((event) => (event as { baseOffset?: number }).baseOffset)).toEqual([0, 1, 2])
   })
 
-  it('stay where any of what they hold lies at or above the offset', () => {
+  it('stay if any of their records is at or above the offset', () => {
     append(2)
     log.append(batchOf({ values: ['x', 'y', 'z'] }), 0)
     const [, second] = bases()

@@ -58,7 +58,7 @@ async function bytesOf(found: StoredBatches): Promise<Uint8Array> {
 }
 
 describe('batches that are found', () => {
-  it('are the first of those that a read brings, whatever the offset and the limits', async () => {
+  it('are a prefix of those that a read returns, whatever the offset and the limits', async () => {
     let found = 0
     for (let offset = 0; offset < log.endOffset; offset++) {
       for (const bytesMax of [500, 5000, 45_000, 1_000_000]) {
@@ -77,13 +77,13 @@ describe('batches that are found', () => {
     expect(found).toBeGreaterThan(log.endOffset)
   })
 
-  it('reach to the end of their segment where that is wanted', async () => {
+  it('reach to the end of their segment if that is wanted', async () => {
     const [segment, next] = log.segments
     const found = await find()
     expect([found?.length, found?.endOffset]).toEqual([segment!.bytes, next!.baseOffset])
   })
 
-  it('are read from any place on', async () => {
+  it('can be read from any position', async () => {
     const found = (await find())!
     const whole = await bytesOf(found)
     expect(Buffer.from((await content(found, 777)) as Uint8Array).equals(whole.subarray(777))).toBe(true)
@@ -94,7 +94,7 @@ describe('batches that are found', () => {
     expect(await find({ offset: log.endOffset - 1, bytesMin: 10_000 })).toBeUndefined()
   })
 
-  it('hold no record above the offset up to which may be shown, though more is appended meanwhile', async () => {
+  it('hold no record above the upper limit, even if more are appended meanwhile', async () => {
     const upTo = log.endOffset
     const searched = find({ offset: log.segments.at(-1)!.baseOffset, upTo })
     appendAll(log, [{ values: ['later'] }])
@@ -112,7 +112,7 @@ describe('batches that were found and are read', () => {
     expect(await content(found)).toMatchObject({ code: 'CLOSED' })
   })
 
-  it('are refused when the log was cut, though as much was written since', async () => {
+  it('are refused if the log was truncated, even if it has regrown to the same size', async () => {
     const { baseOffset } = log.segments.at(-1)!
     const found = (await find({ offset: baseOffset }))!
     await machine.run(log.truncate(baseOffset + 1))
@@ -123,7 +123,7 @@ describe('batches that were found and are read', () => {
     expect(await content(found)).toMatchObject({ code: 'CLOSED' })
   })
 
-  it('are looked for no more in a segment of which some could not be read, so that a read can say why', async () => {
+  it('are no longer streamed from a segment that had a read error, so that a normal read reports it', async () => {
     const found = (await find())!
     machine.node.disk.breakReads(LOG_FILE, { from: 50_000, to: 50_001, once: true })
     expect(await content(found)).toMatchObject({ code: 'IO' })

@@ -73,7 +73,7 @@ describe('the index of aborted transactions', () => {
     }
   })
 
-  it('reads only what may lie in the range', async () => {
+  it('reads only entries that may be in the range', async () => {
     appendAll(2500)
     let reads = 0
     machine.node.disk.injector = ({ kind }) => {
@@ -85,7 +85,7 @@ describe('the index of aborted transactions', () => {
     expect(reads).toBe(1)
   })
 
-  it.each([0, 1, 479, 480, 481, 1200])('cut behind %i transactions is as if there had been no more', async (kept) => {
+  it.each([0, 1, 479, 480, 481, 1200])('truncated after %i transactions has no trace of later ones', async (kept) => {
     appendAll(1300)
     await machine.run(index.truncate(machine.world, 10 * kept))
     expect(machine.peek(PATH).length).toBe(34 * kept)
@@ -94,7 +94,7 @@ describe('the index of aborted transactions', () => {
     expect(await numbersWithin(12_990, 14_000)).toEqual([1300])
   })
 
-  it('takes back an entry whose marker was not written', async () => {
+  it('removes an entry whose marker was not written', async () => {
     appendAll(480)
     index.append(entry(480))()
     expect(machine.peek(PATH).length).toBe(34 * 480)

@@ -29,9 +29,9 @@ describe('a node starts', () => {
     ['without a quorum-state: unattached in epoch 0', undefined, 'unattached', 0, -1],
     ['after a vote: unattached, with the vote', electionState(5, -1, 2), 'unattached', 5, -1],
     ['after a candidacy: unattached, with its own vote', electionState(5, -1, 1), 'unattached', 5, -1],
-    ['where it followed: following the same leader', electionState(5, 3), 'follower', 5, 3],
-    ['where it led: resigned', electionState(5, 1, 1), 'resigned', 5, 1],
-    ['where it followed somebody who is no voter now: unattached', electionState(5, 9), 'unattached', 5, 9],
+    ['as a former follower: following the same leader', electionState(5, 3), 'follower', 5, 3],
+    ['as a former leader: resigned', electionState(5, 1, 1), 'resigned', 5, 1],
+    ['as a follower of a node that is no longer a voter: unattached', electionState(5, 9), 'unattached', 5, 9],
   ] as const)('%s', (_, saved, kind, epoch, leaderId) => {
     const { state } = begin(saved, surroundings())
     expect(state.role.kind).toBe(kind)
@@ -44,7 +44,7 @@ describe('a node starts', () => {
     expect(effects[0]).toEqual({ type: 'persist', election: electionState(6) })
   })
 
-  it('that led before tells the others to elect another one, and stands itself when none does', () => {
+  it('as resigned if it led before, asks the others to elect a leader, and runs itself if none does', () => {
     const begun = begin(electionState(5, 1, 1), around)
     const requests = effectsOf(begun, 'send').map(({ to, request }) => [to, request.kind])
     expect(requests).toEqual([
@@ -55,7 +55,7 @@ describe('a node starts', () => {
     expect(step(begun.state, { type: 'deadline' }, { ...around, nowUs: 1000 }).state.role.kind).toBe('prospective')
   })
 
-  it('and one voter alone leads at once, a new epoch each time', () => {
+  it('as the leader if it is the only voter, with a new epoch each time', () => {
     const alone = surroundings({ voters: [1] })
     for (const saved of [undefined, electionState(4, 1, 1), electionState(4, -1, 1)]) {
       const begun = begin(saved, alone)
@@ -73,13 +73,13 @@ describe('a node starts', () => {
     }
   })
 
-  it('of who led and is no voter any longer: an observer', () => {
+  it('as an observer if it led before and is no longer a voter', () => {
     expect(begin(electionState(5, 1, 1), surroundings({ voters: [2, 3] })).state.role.kind).toBe('unattached')
   })
 })
 
 describe('an election', () => {
-  it('begins with a question that uses up no epoch, at the end of the election timeout and not before', () => {
+  it('begins with a pre-vote that uses no epoch, at the end of the election timeout and not before', () => {
     const state = born(electionState(4), around)
     const early = step(state, { type: 'deadline' }, { ...around, nowUs: state.role.deadlineUs - 1 })
     expect(early).toEqual({ state, effects: [] })
@@ -94,7 +94,7 @@ describe('an election', () => {
     ])
   })
 
-  it('goes on to votes of the next epoch when a majority agrees, its own vote durable before anybody is asked', () => {
+  it('moves to the next epoch when a majority agrees, and persists its own vote before it asks for others', () => {
     const { state, effects } = answersVote(prospective(), around, 3, { granted: true })
     expect(state.election).toEqual(electionState(5, -1, 1))
     expect(effects.map(({ type }) => type)).toEqual(['persist', 'role-changed', 'send', 'send'])
@@ -124,7 +124,7 @@ describe('an election', () => {
     expect(answersVote(prospective(two), two, 2, {}).state.role.kind).toBe('unattached')
   })
 
-  it('takes an error for a refusal', () => {
+  it('treats an error as a refusal', () => {
     const refused = answersVote(prospective(), around, 3, { error: errorCode.INVALID_VOTER_KEY, granted: true }).state
     expect(refused.role).toMatchObject({ granted: [1], refused: [3] })
   })
@@ -144,13 +144,13 @@ describe('an election', () => {
     expect(over.role.deadlineUs).toBeGreaterThan(state.role.deadlineUs)
   })
 
-  it('that ran out of time is tried again at once: the time was drawn by lot', () => {
+  it('that timed out is retried at once, because the timeout was already random', () => {
     const candidate = answersVote(prospective(), around, 3, { granted: true }).state
     const over = step(candidate, { type: 'deadline' }, { ...around, nowUs: candidate.role.deadlineUs }).state
     expect(over).toMatchObject({ role: { kind: 'prospective' }, election: electionState(5, -1, 1) })
   })
 
-  it('asks a voter again that refused and now asks itself: it has lost its leader too', () => {
+  it('asks a voter again that refused and now sends its own pre-vote, because it has lost its leader too', () => {
     const refused = answersVote(prospective(), around, 3, {}).state
     const behind = { epoch: 4, isPreVote: true, candidate: { id: 3, directoryId: uuidOf(3) } }
     const asked = asks(refused, around, voteRequest(behind))
@@ -159,20 +159,20 @@ describe('an election', () => {
     expect(answersVote(asked.state, around, 3, { granted: true }).state.role.kind).toBe('candidate')
   })
 
-  it('does not ask back where it grants a pre-vote, or takes no part in an election', () => {
+  it('does not ask a voter again if this node grants its pre-vote, or is not in an election', () => {
     const request = voteRequest({ epoch: 4, isPreVote: true, lastEpoch: 1, lastOffset: 2 })
     expect(effectsOf(asks(prospective(), around, request), 'send')).toEqual([])
     const behind = voteRequest({ epoch: 4, isPreVote: true })
     expect(effectsOf(asks(born(electionState(4), around), around, behind), 'send')).toEqual([])
   })
 
-  it('forgets a refusal of who grants later', () => {
+  it('forgets the refusal of a voter that grants its vote later', () => {
     const refused = answersVote(prospective(five), five, 3, {}).state
     const granted = answersVote(refused, five, 3, { granted: true }).state
     expect(granted.role).toMatchObject({ granted: [1, 3], refused: [] })
   })
 
-  it('asks a voter that has not answered again, after a pause, as long as it lasts', () => {
+  it('retries a voter that has not answered, after a pause, until the election ends', () => {
     const state = prospective()
     const request = { ...voteRequest({ epoch: 4, isPreVote: true }), candidate: around.self }
     const event = { type: 'answered' as const, by: 2, turn: state.turn, request, answer: undefined }
@@ -180,7 +180,7 @@ describe('an election', () => {
     expect(step(state, { ...event, turn: state.turn - 1 }, around).effects).toEqual([])
   })
 
-  it('does not count an answer to what was asked before', () => {
+  it('does not count a response to an earlier request', () => {
     const candidate = answersVote(prospective(), around, 3, { granted: true }).state
     const request = { ...voteRequest({ epoch: 4, isPreVote: true }), candidate: around.self }
     const answer = { error: errorCode.NONE, leaderId: -1, epoch: 4, granted: true }
@@ -188,7 +188,7 @@ describe('an election', () => {
     expect(late).toEqual({ state: candidate, effects: [] })
   })
 
-  it('ends when an answer knows a later epoch, or the leader of this one', () => {
+  it('ends when a response has a later epoch, or the leader of this one', () => {
     expect(answersVote(prospective(), around, 2, { epoch: 7 }).state).toMatchObject({
       role: { kind: 'unattached' },
       election: electionState(7),
@@ -200,7 +200,7 @@ describe('an election', () => {
     expect(answersVote(prospective(), around, 2, { leaderId: 3 }).state.role.kind).toBe('follower')
   })
 
-  it('of a follower whose leader fell silent, and is not wanted, goes back to that leader', () => {
+  it('that a follower of a silent leader loses makes it return to that leader', () => {
     const follower = born(electionState(4, 3), around)
     const asking = step(follower, { type: 'deadline' }, { ...around, nowUs: 2000 }).state
     const back = answersVote(answersVote(asking, around, 3, {}).state, around, 2, {})
@@ -208,14 +208,14 @@ describe('an election', () => {
     expect(effectsOf(back, 'send')).toMatchObject([{ to: 3, request: { kind: 'fetch' } }])
   })
 
-  it('uses up an epoch at once where nobody is asked before', () => {
+  it('raises the epoch at once if there is no pre-vote', () => {
     const rules = { ...quorumRules, asksBeforeStanding: false }
     expect(prospective({ ...around, rules })).toMatchObject({ role: { kind: 'candidate' }, election: { epoch: 5 } })
   })
 })
 
 describe('a leader', () => {
-  it('gives way to a later epoch, and has no say in an earlier one', () => {
+  it('steps down for a later epoch, and ignores a resignation for an earlier one', () => {
     const leader = leaderOf(5, around)
     const deposed = asks(leader, around, { kind: 'begin-epoch', epoch: 6, leaderId: 2, voter: around.self })
     expect(deposed.state).toMatchObject({ role: { kind: 'follower' }, election: electionState(6, 2) })

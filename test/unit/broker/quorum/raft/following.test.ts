@@ -26,7 +26,7 @@ const follower = born(electionState(5, 3), around)
 describe('a new epoch', () => {
   const begins: BeginEpochRequest = { kind: 'begin-epoch', epoch: 6, leaderId: 2, voter }
 
-  it('is persisted before its leader is fetched from and answered', () => {
+  it('is persisted before the node fetches from its leader or responds to it', () => {
     const { effects } = asks(follower, around, begins)
     expect(effects.map(({ type }) => type)).toEqual(['persist', 'role-changed', 'send', 'answer'])
     expect(effects[0]).toEqual({ type: 'persist', election: electionState(6, 2) })
@@ -42,11 +42,11 @@ describe('a new epoch', () => {
 
   const cases: readonly [string, Partial<BeginEpochRequest>, keyof typeof errorCode][] = [
     ['that is over', { epoch: 4 }, 'FENCED_LEADER_EPOCH'],
-    ['that is over, told to another node', { epoch: 4, voter: { ...voter, id: 3 } }, 'FENCED_LEADER_EPOCH'],
+    ['that is over and addressed to another node', { epoch: 4, voter: { ...voter, id: 3 } }, 'FENCED_LEADER_EPOCH'],
     ['of which another leader is known', { epoch: 5 }, 'INVALID_REQUEST'],
-    ['told to another node', { voter: { ...voter, id: 3 } }, 'INVALID_VOTER_KEY'],
-    ['told to another directory', { voter: { id: 1, directoryId: uuidOf(9) } }, 'INVALID_VOTER_KEY'],
-    ['of a leader that is no voter', { leaderId: 9 }, 'INCONSISTENT_VOTER_SET'],
+    ['addressed to another node', { voter: { ...voter, id: 3 } }, 'INVALID_VOTER_KEY'],
+    ['addressed to another directory', { voter: { id: 1, directoryId: uuidOf(9) } }, 'INVALID_VOTER_KEY'],
+    ['of a leader that is not a voter', { leaderId: 9 }, 'INCONSISTENT_VOTER_SET'],
     ['that names this node as the leader', { leaderId: 1 }, 'INCONSISTENT_VOTER_SET'],
   ]
   it.each(cases)('is refused: one %s', (_, change, code) => {
@@ -59,14 +59,14 @@ describe('a new epoch', () => {
 describe('a leader that resigns', () => {
   const ends: EndEpochRequest = { kind: 'end-epoch', epoch: 5, leaderId: 3, successors: [1, 2] }
 
-  it('is succeeded at once by whom it names first, and a little later by others', () => {
+  it('is succeeded at once by its first preferred candidate, and a little later by others', () => {
     expect(asks(follower, around, ends).state.role.deadlineUs).toBe(0)
     expect(asks(follower, around, { ...ends, successors: [2, 1] }).state.role.deadlineUs).toBe(1)
     const late = { ...around, draw: (below: number) => below - 1 }
     expect(asks(follower, late, { ...ends, successors: [] }).state.role.deadlineUs).toBe(500)
   })
 
-  it('may resign before it is known', () => {
+  it('may resign before the follower knows that it leads', () => {
     const taken = asks(born(electionState(4), around), around, ends)
     expect(taken.state).toMatchObject({ role: { kind: 'follower', deadlineUs: 0 }, election: electionState(5, 3) })
   })
@@ -74,7 +74,7 @@ describe('a leader that resigns', () => {
   const cases: readonly [string, Partial<EndEpochRequest>, keyof typeof errorCode][] = [
     ['from an epoch that is over', { epoch: 4 }, 'FENCED_LEADER_EPOCH'],
     ['that does not lead this epoch', { leaderId: 2 }, 'INVALID_REQUEST'],
-    ['that is no voter', { leaderId: 9 }, 'INCONSISTENT_VOTER_SET'],
+    ['that is not a voter', { leaderId: 9 }, 'INCONSISTENT_VOTER_SET'],
   ]
   it.each(cases)('is refused: one %s', (_, change, code) => {
     const taken = asks(follower, around, { ...ends, ...change })
@@ -98,7 +98,7 @@ describe('a follower', () => {
     ])
   })
 
-  it('commits what its leader has committed as far as it holds it, and never less than before', () => {
+  it('commits up to the leader’s high watermark as far as it has the records, and never goes back', () => {
     const first = answersFetch(follower, around, { ...nothing, highWatermark: 2 })
     expect(effectsOf(first, 'commit')).toEqual([{ type: 'commit', highWatermark: 2 }])
     const second = answersFetch(first.state, around, { ...nothing, highWatermark: 1 })
@@ -106,13 +106,13 @@ describe('a follower', () => {
     expect(effectsOf(second, 'commit')).toEqual([])
   })
 
-  it('has one fetch under way: what moves meanwhile changes nothing', () => {
+  it('has only one fetch in flight, whatever changes meanwhile', () => {
     for (const type of ['log-moved', 'append-refused'] as const) {
       expect(step(follower, { type }, around)).toEqual({ state: follower, effects: [] })
     }
   })
 
-  it('asks again after a pause where no answer came, it was an error, or it could not be appended', () => {
+  it('retries after a pause if a fetch times out, returns an error, or cannot be appended', () => {
     const { turn } = follower
     const unanswered = { type: 'answered' as const, by: 3, turn, request: fetchRequest(), answer: undefined }
     expect(step(follower, unanswered, around).effects).toMatchObject([{ type: 'send', to: 3, delayUs: 20 }])
@@ -122,7 +122,7 @@ describe('a follower', () => {
     expect(step(appended, { type: 'append-refused' }, around).effects).toMatchObject([{ type: 'send', delayUs: 20 }])
   })
 
-  it('takes its leader for alive by an answer, and by nothing else', () => {
+  it('counts only a fetch response as a sign that its leader is alive', () => {
     const later = { ...around, nowUs: 700 }
     expect(answersFetch(follower, later, nothing).state.role.deadlineUs).toBe(2700)
     const error = { error: errorCode.NOT_LEADER_OR_FOLLOWER }
@@ -130,14 +130,14 @@ describe('a follower', () => {
     expect(step(follower, { type: 'deadline' }, { ...around, nowUs: 2000 }).state.role.kind).toBe('prospective')
   })
 
-  it('does not take an answer to a fetch of an earlier role', () => {
+  it('ignores the response to a fetch of an earlier role', () => {
     const request = fetchRequest({ epoch: 4 })
     const answer = { error: errorCode.NONE, leaderId: 2, epoch: 4, fetched: { ...nothing, records } }
     const taken = step(follower, { type: 'answered', by: 2, turn: follower.turn - 1, request, answer }, around)
     expect(taken).toEqual({ state: follower, effects: [] })
   })
 
-  it('follows whom an answer names as the leader of a later epoch', () => {
+  it('follows the leader of a later epoch that a response names', () => {
     const error = errorCode.FENCED_LEADER_EPOCH
     const taken = answersFetch(follower, around, undefined, { error, epoch: 7, leaderId: 2 })
     expect(taken.state).toMatchObject({ role: { kind: 'follower' }, election: electionState(7, 2) })
@@ -145,7 +145,7 @@ describe('a follower', () => {
   })
 })
 
-describe('a log that has left the leader’s', () => {
+describe('a log that has diverged from the leader’s', () => {
   const where = { ...around, log: logOf([1, 1, 1, 2, 2, 4, 4]) }
   const state = born(electionState(6, 3), where)
   const cutTo = (epoch: number, endOffset: number) =>
@@ -154,13 +154,13 @@ describe('a log that has left the leader’s', () => {
   it.each([
     ['to where the leader’s epoch ended', 2, 4, 4],
     ['to where its own epoch ended, if that is earlier', 2, 9, 5],
-    ['to the end of the epoch below, where it does not have the leader’s', 3, 6, 5],
-    ['to its start, where it has no epoch as low', 0, 0, 0],
-  ])('is cut %s', (_, epoch, endOffset, expected) => {
+    ['to the end of the previous epoch, if it does not have the leader’s', 3, 6, 5],
+    ['to its start, if it has no epoch that low', 0, 0, 0],
+  ])('is truncated %s', (_, epoch, endOffset, expected) => {
     expect(effectsOf(cutTo(epoch, endOffset), 'truncate')).toEqual([{ type: 'truncate', endOffset: expected }])
   })
 
-  it('commits nothing by the answer that says so: behind the cut it may still be another', () => {
+  it('commits nothing from the diverging response, because it may still diverge after the truncation', () => {
     const cut = answersFetch(state, where, {
       highWatermark: 6,
       logStartOffset: 0,
@@ -172,13 +172,13 @@ describe('a log that has left the leader’s', () => {
     expect(fetching.state.highWatermark).toBe(0)
   })
 
-  it('is not cut below what is committed: the node stops', () => {
+  it('is not truncated below what is committed: the node halts', () => {
     const committed = answersFetch(state, where, { ...nothing, highWatermark: 5 }).state
     const taken = answersFetch(committed, where, { ...nothing, diverging: { epoch: 2, endOffset: 4 } })
     expect(taken.effects).toMatchObject([{ type: 'fail', message: expect.stringContaining('from 4 to 5') }])
   })
 
-  it('is asked about after a pause where the answer names no earlier place', () => {
+  it('is fetched again after a pause if the response names no earlier offset', () => {
     expect(cutTo(9, 20).effects).toMatchObject([{ type: 'send', delayUs: 20 }])
   })
 })
@@ -221,7 +221,7 @@ describe('an observer', () => {
     expect(found.state).toMatchObject({ role: { kind: 'follower' }, election: electionState(6, 1) })
   })
 
-  it('never stands', () => {
+  it('never becomes a candidate', () => {
     const state = born(electionState(5, 3), observer)
     let current = state
     for (let nowUs = 0; nowUs < 60_000; nowUs += 500) {

@@ -29,12 +29,12 @@ function fetches(state: RaftState, by: number, offset: number, changes: Partial<
 
 describe('a fetch', () => {
   const cases: readonly [string, Partial<FetchRequest>, keyof typeof errorCode][] = [
-    ['from below 0', { offset: -1 }, 'INVALID_REQUEST'],
+    ['from a negative offset', { offset: -1 }, 'INVALID_REQUEST'],
     ['that names no last epoch', { lastEpoch: -1 }, 'INVALID_REQUEST'],
     ['with a record of a later epoch than its own', { lastEpoch: 6 }, 'INVALID_REQUEST'],
     ['of an earlier epoch', { epoch: 4 }, 'FENCED_LEADER_EPOCH'],
     ['of a later epoch', { epoch: 6 }, 'UNKNOWN_LEADER_EPOCH'],
-    ['of this very node', { replica: around.self }, 'NOT_LEADER_OR_FOLLOWER'],
+    ['from the leader itself', { replica: around.self }, 'NOT_LEADER_OR_FOLLOWER'],
   ]
   it.each(cases)('%s is refused, and does not count as a sign of life', (_, change, code) => {
     const taken = asks(leader, around, fetchRequest(change))
@@ -51,12 +51,12 @@ describe('a fetch', () => {
     })
   })
 
-  it('gets records where there are some, durable or not', () => {
+  it('gets the available records, durable or not', () => {
     const unflushed = { ...around, log: logOf([1, 1, 3, 3, 5, 5], 4) }
     expect(answerIn(fetches(leader, 2, 5, {}, unflushed)).fetched).toEqual({ highWatermark: 0, logStartOffset: 0 })
   })
 
-  it('waits where there are none, until its time is over', () => {
+  it('waits until its timeout if there are no records', () => {
     const request = fetchRequest({ offset: 6, lastEpoch: 5, highWatermark: 6 })
     const held = asks(leader, around, request)
     expect(effectsOf(held, 'hold')).toEqual([{ type: 'hold', token: 7, request }])
@@ -64,7 +64,7 @@ describe('a fetch', () => {
     expect(answerIn(asks(leader, around, request, true)).fetched).toMatchObject({ highWatermark: 6 })
   })
 
-  it('does not wait where there is a higher high watermark to tell', () => {
+  it('does not wait if there is a higher high watermark to return', () => {
     expect(answerIn(fetches(leader, 2, 6, { highWatermark: 5 })).fetched?.highWatermark).toBe(6)
   })
 
@@ -83,7 +83,7 @@ describe('a fetch', () => {
     expect(fetches(leader, -1, 3).state.role).toMatchObject({ replicas: new Map() })
   })
 
-  it('from one observer too many makes the leader forget the most silent one, and never a voter', () => {
+  it('from one observer too many evicts the observer that was silent longest, and never a voter', () => {
     let { state } = fetches(leader, 2, 3)
     for (let id = 10; id <= 10 + OBSERVERS_MAX; id++) state = fetches(state, id, 3, {}, { ...around, nowUs: id }).state
     const ids = state.role.kind === 'leader' ? [...state.role.replicas.keys()] : []
@@ -91,7 +91,7 @@ describe('a fetch', () => {
     expect(ids.slice(0, 2)).toEqual([2, 11])
   })
 
-  it('tells who fetches: directory, offset, and when it last had everything', () => {
+  it('records the directory and offset of the replica, and when it was last caught up', () => {
     const behind = fetches(leader, 4, 3, {}, { ...around, nowUs: 50 }).state
     expect(behind.role).toMatchObject({
       replicas: new Map([
@@ -115,7 +115,7 @@ describe('the high watermark', () => {
     expect(commits(one, 3, 5, five)).toEqual([5])
   })
 
-  it('counts of the leader only what is durable, and may be above it', () => {
+  it('counts only the durable records of the leader, and may be above them', () => {
     const unflushed = { ...around, log: logOf([1, 1, 3, 3, 5, 5], 4) }
     const one = fetches(leader, 2, 6, {}, unflushed).state
     expect(one.highWatermark).toBe(0)
@@ -134,7 +134,7 @@ describe('the high watermark', () => {
     expect(commits(leader, 2, 4, { ...around, rules })).toEqual([4])
   })
 
-  it('never goes back, also where a replica has lost what it held', () => {
+  it('never goes back, even if a replica has lost its records', () => {
     const high = fetches(leader, 2, 6).state
     expect(high.highWatermark).toBe(6)
     const lower = fetches(high, 2, 1)
@@ -168,12 +168,12 @@ describe('a leader without a majority', () => {
     expect(fetches(again, 4, 6, {}, five).state.role.deadlineUs).toBe(4000)
   })
 
-  it('counts a follower whose log it sends back to where they part', () => {
+  it('counts a follower whose fetch gets a diverging epoch', () => {
     const taken = asks(leader, at(1000), fetchRequest({ offset: 3, lastEpoch: 2 }))
     expect(taken.state.role.deadlineUs).toBe(4000)
   })
 
-  it('goes on where the rule is not kept, and looks again later', () => {
+  it('stays the leader if the rule is disabled, and checks again later', () => {
     const rules = { ...quorumRules, resignsWithoutMajority: false }
     expect(step(leader, { type: 'deadline' }, { ...at(3000), rules }).state.role).toMatchObject({
       kind: 'leader',
@@ -183,7 +183,7 @@ describe('a leader without a majority', () => {
 })
 
 describe('a leader', () => {
-  it('names who holds most first when it resigns', () => {
+  it('names the most up-to-date voters first when it resigns', () => {
     const state = fetches(fetches(leader, 2, 3).state, 3, 5).state
     const resigned = step(state, { type: 'resign', epoch: 5 }, around)
     expect(effectsOf(resigned, 'send')[0]!.request).toEqual({
@@ -194,7 +194,7 @@ describe('a leader', () => {
     })
   })
 
-  it('tells of its epoch again who has not answered and does not fetch', () => {
+  it('announces its epoch again to voters that have not answered and do not fetch', () => {
     const request = { kind: 'begin-epoch' as const, epoch: 5, leaderId: 1, voter: around.self }
     const event = { type: 'answered' as const, by: 2, turn: leader.turn, request, answer: undefined }
     expect(step(leader, event, around).effects).toMatchObject([

@@ -35,7 +35,7 @@ describe('a vote', () => {
     expect(state.election.votedFor?.id).toBe(2)
   })
 
-  it('is given in a later epoch, whatever was before', () => {
+  it('is granted in a later epoch, whatever the earlier vote was', () => {
     const states = [born(electionState(4, 3), around), born(electionState(4, -1, 3), around), leaderOf(4, around)]
     for (const state of states) {
       const taken = asks(state, around, voteRequest(upToDate))
@@ -47,21 +47,21 @@ describe('a vote', () => {
   it.each([
     ['has fewer records of the last epoch', { lastEpoch: 2, lastOffset: 2 }, false],
     ['has more records, of an earlier epoch', { lastEpoch: 1, lastOffset: 9 }, false],
-    ['has as much', { lastEpoch: 2, lastOffset: 3 }, true],
+    ['has the same records', { lastEpoch: 2, lastOffset: 3 }, true],
     ['has a record of a later epoch', { lastEpoch: 3, lastOffset: 1 }, true],
-  ])('goes by the log of the candidate: one that %s', (_, log, expected) => {
+  ])('depends on the log of the candidate: one that %s', (_, log, expected) => {
     expect(granted(born(electionState(5), around), voteRequest(log))).toBe(expected)
     expect(granted(born(electionState(5), around), voteRequest({ ...log, isPreVote: true }))).toBe(expected)
   })
 
-  it('counts what this voter has and has not flushed', () => {
+  it('takes the unflushed records of this voter into account', () => {
     const unflushed = surroundings({ log: logOf([1, 1, 2], 1) })
     expect(granted(born(electionState(5), unflushed), voteRequest({ lastEpoch: 1, lastOffset: 2 }), unflushed)).toBe(
       false,
     )
   })
 
-  it('is not given to another one in the same epoch, also after a crash', () => {
+  it('is not given to another candidate in the same epoch, even after a crash', () => {
     const voted = born(electionState(5, -1, 3), around)
     expect(granted(voted, voteRequest(upToDate))).toBe(false)
   })
@@ -81,14 +81,14 @@ describe('a vote', () => {
     expect(granted(voted, voteRequest({ ...upToDate, candidate: { id: 2, directoryId: ZERO_UUID } }))).toBe(true)
   })
 
-  it('is not given where a leader of the epoch is known, not even to that leader again', () => {
+  it('is not given if a leader of the epoch is known, not even to that leader again', () => {
     const follower = born(electionState(5, 2, 2), around)
     const taken = asks(follower, around, voteRequest(upToDate))
     expect(answerIn(taken)).toMatchObject({ granted: false, leaderId: 2 })
     expect(taken.state).toBe(follower)
   })
 
-  it('is not given by a candidate, which has its own', () => {
+  it('is not given by a candidate, which has voted for itself', () => {
     const unattached = born(electionState(4), around)
     const prospective = step(unattached, { type: 'deadline' }, { ...around, nowUs: 5000 }).state
     const candidate = answersVote(prospective, around, 3, { granted: true }).state
@@ -102,13 +102,13 @@ describe('a request for a vote is refused', () => {
   const cases: readonly [string, Partial<VoteRequest>, keyof typeof errorCode][] = [
     ['of an earlier epoch', { epoch: 4 }, 'FENCED_LEADER_EPOCH'],
     ['with an offset below 0', { lastOffset: -1 }, 'INVALID_REQUEST'],
-    ['with an epoch of the log below 0', { lastEpoch: -1 }, 'INVALID_REQUEST'],
+    ['with a negative last epoch', { lastEpoch: -1 }, 'INVALID_REQUEST'],
     ['with a record of the epoch that is yet to begin', { lastEpoch: 5 }, 'INVALID_REQUEST'],
-    ['that asks before standing, with a record of a later epoch', { lastEpoch: 6, isPreVote: true }, 'INVALID_REQUEST'],
+    ['as a pre-vote, with a record of a later epoch', { lastEpoch: 6, isPreVote: true }, 'INVALID_REQUEST'],
     ['meant for another node', { voter: { ...voter, id: 3 } }, 'INVALID_VOTER_KEY'],
     ['meant for another directory', { voter: { ...voter, directoryId: uuidOf(8) } }, 'INVALID_VOTER_KEY'],
-    ['by who is no voter', { candidate: { id: 9, directoryId: uuidOf(9) } }, 'INCONSISTENT_VOTER_SET'],
-    ['by who says that it is this node', { candidate: voter }, 'INCONSISTENT_VOTER_SET'],
+    ['from a node that is not a voter', { candidate: { id: 9, directoryId: uuidOf(9) } }, 'INCONSISTENT_VOTER_SET'],
+    ['from a node with the id of this one', { candidate: voter }, 'INCONSISTENT_VOTER_SET'],
     ['of an earlier epoch and meant for another node', { epoch: 4, voter: { ...voter, id: 3 } }, 'FENCED_LEADER_EPOCH'],
   ]
   it.each(cases)('%s', (_, change, code) => {
@@ -129,7 +129,7 @@ describe('a request for a vote is refused', () => {
 describe('a pre-vote', () => {
   const preVote = voteRequest({ ...upToDate, isPreVote: true })
 
-  it('binds nobody: nothing is made durable, and others get one too', () => {
+  it('is not binding: nothing is persisted, and other candidates get one too', () => {
     const state = born(electionState(5), around)
     const taken = asks(state, around, preVote)
     expect(answerIn(taken).granted).toBe(true)
@@ -142,7 +142,7 @@ describe('a pre-vote', () => {
     expect(granted(born(electionState(5), around), { ...preVote, lastEpoch: 5 })).toBe(true)
   })
 
-  it('is refused by who has fetched from the leader, and given by who has not yet', () => {
+  it('is refused by a voter that has fetched from the leader, and granted by one that has not', () => {
     const follower = born(electionState(5, 3), around)
     expect(granted(follower, preVote)).toBe(true)
     const alive = answersFetch(follower, around, { highWatermark: 0, logStartOffset: 0 }).state

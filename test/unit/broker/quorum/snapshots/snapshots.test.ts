@@ -91,7 +91,7 @@ function batches(): Uint8Array[] {
 }
 
 describe('a snapshot', () => {
-  it('gives an image that loads it everything that was in the one it was made of', async () => {
+  it('restores the whole image from which it was made', async () => {
     const image = imageOf(1200)
     expect(await write(image)).toBeUndefined()
     const other = imageOf(3)
@@ -117,7 +117,7 @@ describe('a snapshot', () => {
     expect(slices).toEqual([500, 500, 201])
   })
 
-  it('is of the moment at which it was begun, though the image goes on while it is written', async () => {
+  it('has the state at its start, even if the image changes while it is written', async () => {
     const image = imageOf(1200)
     const { hash } = image
     const written = write(image)
@@ -138,14 +138,14 @@ describe('a snapshot', () => {
     expect(other.hash).toBe(hash)
   })
 
-  it('has an id whose offset is the one after the last record it stands for', () => {
+  it('has an id whose offset is the one after the last record that it covers', () => {
     expect(snapshotRules.idOf({ offset: 41, epoch: 3 })).toEqual({ endOffset: 42, epoch: 3 })
     expect(snapshotFileName({ endOffset: 42, epoch: 3 })).toBe('00000000000000000042-0000000003.checkpoint')
     expect(parseSnapshotFileName('00000000000000000042-0000000003.checkpoint')).toEqual({ endOffset: 42, epoch: 3 })
     expect(parseSnapshotFileName('00000000000000000042-0000000003.checkpoint.part')).toBeUndefined()
   })
 
-  it('is named for the last record in the image, and told of when it is there', async () => {
+  it('is named for the last record in the image, and reported once it exists', async () => {
     const image = imageOf(3)
     const { world } = machine
     const options = { world, observer: new Observer(world.trace), rules: snapshotRules, directory }
@@ -155,14 +155,14 @@ describe('a snapshot', () => {
     expect(machine.events).toContainEqual({ type: 'SnapshotWritten', endOffset: 4, epoch: 7 })
   })
 
-  it('says what the disk said where it cannot be written', async () => {
+  it('reports the error of the disk if it cannot be written', async () => {
     const place = { world: machine.world, rules: snapshotRules, directory: 'nowhere', name: snapshotFileName(id) }
     const content = { epoch: 7, lastContainedTimestamp: 0, records: imageOf(1).freeze().records() }
     expect(await ended((done) => writeSnapshot(place, content, done))).toMatchObject({ code: 'NOT_FOUND' })
   })
 })
 
-describe('a snapshot that is not as it should be', () => {
+describe('an invalid snapshot', () => {
   const footer = (epoch = 0): Uint8Array =>
     encodeQuorumControlBatch([{ type: 'SNAPSHOT_FOOTER' }], epoch, machine.world.codecs.crc32c)
 
@@ -174,7 +174,7 @@ describe('a snapshot that is not as it should be', () => {
     return error
   }
 
-  it.each([1, 60, 70, 5000])('is torn where %i bytes of its end are missing', async (missing) => {
+  it.each([1, 60, 70, 5000])('is torn if %i bytes of its end are missing', async (missing) => {
     await write(imageOf(1200))
     await place(machine.peek(path).slice(0, -missing))
     const error = await refused()
@@ -188,7 +188,7 @@ describe('a snapshot that is not as it should be', () => {
     expect(await refused()).toMatchObject({ code: 'TORN' })
   })
 
-  it('is corrupt where a bit is not what it was', async () => {
+  it('is corrupt if a bit is flipped', async () => {
     await write(imageOf(1200))
     const bytes = machine.peek(path).slice()
     bytes[20_000]! ^= 4
@@ -209,7 +209,7 @@ describe('a snapshot that is not as it should be', () => {
     expect(await refused()).toMatchObject({ code: 'MALFORMED' })
   })
 
-  it('is refused where a record is of a type that is not known', async () => {
+  it('is refused if a record is of a type that is not known', async () => {
     await write(imageOf(0))
     const value = Uint8Array.of(1, 99, 0)
     const unknown = encodeBatch(
@@ -220,20 +220,20 @@ describe('a snapshot that is not as it should be', () => {
     expect(await refused()).toMatchObject({ code: 'UNKNOWN_RECORD' })
   })
 
-  it('is refused where its records contradict one another', async () => {
+  it('is refused if its records contradict one another', async () => {
     const records = [partitionRecord(topicIdOf(1), 0)].values()
     const spot = { world: machine.world, rules: snapshotRules, directory, name: snapshotFileName(id) }
     await ended((done) => writeSnapshot(spot, { epoch: 7, lastContainedTimestamp: 0, records }, done))
     expect(await refused()).toBeInstanceOf(MetadataError)
   })
 
-  it('is not found where there is none', async () => {
+  it('is reported as not found if it does not exist', async () => {
     expect(await refused()).toMatchObject({ code: 'NOT_FOUND' })
   })
 })
 
 describe('the files of snapshots', () => {
-  it('are listed oldest first, and only the whole ones', async () => {
+  it('are listed oldest first, without the incomplete ones', async () => {
     const names = [
       '00000000000000000100-0000000001',
       '00000000000000000020-0000000003',
@@ -251,7 +251,7 @@ describe('the files of snapshots', () => {
     expect(machine.names(directory)).toHaveLength(3)
   })
 
-  it('go at once, also while somebody reads them, who can finish', async () => {
+  it('are deleted at once, and a reader that has one open can finish', async () => {
     await write(imageOf(1))
     const read = ended((done) =>
       readSnapshot(machine.world, snapshotPath(directory, id), { records: () => undefined }, done),
