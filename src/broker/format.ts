@@ -7,13 +7,13 @@
  * vote. KIP-631, KIP-778, KIP-853, KIP-900.
  */
 
+import { METADATA_PARTITION } from '../protocol/constants.ts'
 import type { Uuid } from '../protocol/uuid.ts'
 import { promised } from '../world/promises.ts'
 import type { World } from '../world/world.ts'
 import { featureRecords } from './controller/bootstrap.ts'
 import { type ScramUser, scramUserRecords } from './controller/scram-credentials.ts'
 import { takeDirectory } from './log/directory/directory-lock.ts'
-import { METADATA_DIRECTORY } from './log/directory/file-names.ts'
 import {
   checkBelonging,
   DirectoryError,
@@ -103,7 +103,7 @@ export async function formatDirectory(machine: World, options: FormatOptions): P
   try {
     const { nodeId, clusterId, levels = INITIAL_LEVELS, ignoreFormatted = false, initialVoters = [] } = options
     const voters = initialVoters.map((voter) => ({ kRaftVersionFeature: KRAFT_VERSIONS, ...voter }))
-    const leftovers = voters.length > 0 && hasOnlyInitialSnapshot(world.disk) ? [METADATA_DIRECTORY] : []
+    const leftovers = voters.length > 0 && hasOnlyInitialSnapshot(world.disk) ? [METADATA_PARTITION] : []
     const properties = await readMetaProperties(world)
     if (properties !== undefined) {
       if (!ignoreFormatted && (voters.length > 0 || !isJoining(world.disk))) throw alreadyFormatted(properties)

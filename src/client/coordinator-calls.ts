@@ -4,6 +4,7 @@
  */
 
 import { apis } from '../protocol/apis.ts'
+import { COORDINATOR_KEY_TYPE } from '../protocol/constants.ts'
 import { errorCode, errorName } from '../protocol/errors.ts'
 import type { FindCoordinatorResponse } from '../protocol/messages/10-find-coordinator.ts'
 import type { Decoded, Message } from '../protocol/schema.ts'
@@ -22,9 +23,6 @@ const passing: ReadonlySet<number> = new Set([
 ])
 
 type Found = (problem: string | Failure | undefined) => void
-
-/** The key types of FindCoordinator. */
-const keyTypes = { group: 0, transaction: 1, share: 2 } as const
 
 /** A request to a coordinator. */
 export type CoordinatorCall<Request extends Message, Response extends Message> = Omit<
@@ -46,10 +44,10 @@ export class CoordinatorCalls {
   /** Whether a call has failed since the last lookup. Its one attempt may have used up its time, so that it never retried. */
   #isSuspect = false
 
-  constructor(services: Services, key: string, kind: keyof typeof keyTypes = 'group') {
+  constructor(services: Services, key: string, kind: keyof typeof COORDINATOR_KEY_TYPE = 'group') {
     this.#services = services
     this.#key = key
-    this.#keyType = keyTypes[kind]
+    this.#keyType = COORDINATOR_KEY_TYPE[kind]
   }
 
   /** The broker id of the coordinator as last found, if any. */

@@ -10,6 +10,7 @@
  */
 
 import { apis } from '../protocol/apis.ts'
+import { ISOLATION_LEVEL } from '../protocol/constants.ts'
 import { errorCode, errorName, isRetriable } from '../protocol/errors.ts'
 import type { FetchRequestInput, FetchResponse } from '../protocol/messages/01-fetch.ts'
 import { type Uuid, ZERO_UUID } from '../protocol/uuid.ts'
@@ -181,7 +182,7 @@ export class Fetcher {
       maxWaitMs: fetchMaxWaitMs,
       minBytes: fetchMinBytes,
       maxBytes: fetchMaxBytes,
-      isolationLevel: this.#settings.isolationLevel === 'read_committed' ? 1 : 0,
+      isolationLevel: ISOLATION_LEVEL[this.#settings.isolationLevel],
       rackId: this.#services.settings.clientRack,
       sessionId: plan.sessionId,
       sessionEpoch: plan.sessionEpoch,

@@ -7,6 +7,7 @@
  */
 
 import { apis } from '../protocol/apis.ts'
+import { CONFIG_RESOURCE } from '../protocol/constants.ts'
 import { errorCode, errorName } from '../protocol/errors.ts'
 import type { CreateTopicsResponse } from '../protocol/messages/19-create-topics.ts'
 import { callApi } from './api-call.ts'
@@ -21,8 +22,6 @@ export type Absence =
   | { readonly kind: 'final'; readonly failure: Failure }
   | { readonly kind: 'open'; readonly reason: string | undefined }
 
-/** Kafka's resource type for brokers. */
-const BROKER = 4
 const SETTING = 'auto.create.topics.enable'
 /** The timeout of one check. The caller has its own deadline. */
 const LOOK_MS = 5000
@@ -56,7 +55,7 @@ function askWhetherCreated(services: Services, topic: string, done: (absence: Ab
   const node = [...services.metadata.nodes.keys()][0]
   const open = { kind: 'open', reason: undefined } as const
   if (node === undefined) return void services.world.clock.setTimer(0, () => done(open))
-  const resource = { resourceType: BROKER, resourceName: String(node), configurationKeys: [SETTING] }
+  const resource = { resourceType: CONFIG_RESOURCE.broker, resourceName: String(node), configurationKeys: [SETTING] }
   const call = {
     api: apis.describeConfigs,
     body: { resources: [resource] },

@@ -7,6 +7,7 @@
  */
 
 import { apis } from '../protocol/apis.ts'
+import { ISOLATION_LEVEL, SPECIAL_TIMESTAMP } from '../protocol/constants.ts'
 import { errorCode, impliesStaleMetadata, isRetriable } from '../protocol/errors.ts'
 import type { ListOffsetsRequestInput, ListOffsetsResponse } from '../protocol/messages/02-list-offsets.ts'
 import { promised } from '../world/promises.ts'
@@ -26,8 +27,6 @@ export interface OffsetTarget {
 
 /** Receives the offset of a target or a failure. It is called once per target, and never synchronously. */
 export type OffsetFound = (target: OffsetTarget, offset: number | Failure) => void
-
-const timestamps = { latest: -1, earliest: -2 } as const
 
 /** One lookup of several offsets. */
 export class OffsetQuery {
@@ -107,11 +106,11 @@ export class OffsetQuery {
         {
           partitionIndex: partition,
           currentLeaderEpoch: metadata.partition(topic, partition)?.leaderEpoch ?? -1,
-          timestamp: typeof point === 'string' ? timestamps[point] : point.timestampMs,
+          timestamp: typeof point === 'string' ? SPECIAL_TIMESTAMP[point] : point.timestampMs,
         },
       ],
     }))
-    const isolationLevel = this.#isolationLevel === 'read_committed' ? 1 : 0
+    const isolationLevel = ISOLATION_LEVEL[this.#isolationLevel]
     return { replicaId: -1, isolationLevel, topics: mergeTopics(topics), timeoutMs: settings.requestTimeoutMs }
   }
 

@@ -7,6 +7,7 @@
  */
 
 import { apis } from '../protocol/apis.ts'
+import { UP_TO_HIGH_WATERMARK } from '../protocol/constants.ts'
 import { errorCode, impliesStaleMetadata, isRetriable } from '../protocol/errors.ts'
 import type { DeleteRecordsResponse } from '../protocol/messages/21-delete-records.ts'
 import { promised } from '../world/promises.ts'
@@ -21,9 +22,6 @@ export interface RecordsToDelete {
   /** The first offset to keep. Default: the high watermark, which deletes everything that consumers can read. */
   readonly below?: number
 }
-
-/** The special offset that stands for the high watermark. */
-const HIGH_WATERMARK = -1
 
 /** See `Client.deleteRecords`. */
 export function deleteRecords(services: Services, records: RecordsToDelete): Promise<Outcome<number>> {
@@ -61,7 +59,7 @@ class RecordDeletion {
 
   #ask(): void {
     const { connections, metadata, settings } = this.#services
-    const { topic, partition, below = HIGH_WATERMARK } = this.#records
+    const { topic, partition, below = UP_TO_HIGH_WATERMARK } = this.#records
     const denial = metadata.denialOf(topic)
     if (denial !== undefined) return this.#fail(denial)
     const leader = metadata.leaderOf(topic, partition)

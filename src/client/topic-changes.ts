@@ -6,6 +6,7 @@
  */
 
 import { apis } from '../protocol/apis.ts'
+import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../protocol/constants.ts'
 import { errorCode } from '../protocol/errors.ts'
 import type { DeleteTopicsResponse } from '../protocol/messages/20-delete-topics.ts'
 import type { DescribeConfigsResponse } from '../protocol/messages/32-describe-configs.ts'
@@ -27,11 +28,6 @@ export interface TopicConfigs {
   readonly own: readonly string[]
 }
 
-/** Kafka's resource types, and its operation codes for setting a value and restoring the default. */
-const TOPIC = 2
-const GROUP = 32
-const SET = 0
-const DELETE = 1
 /** Kafka's config source for a topic-level override. */
 const OWN = 1
 
@@ -81,11 +77,17 @@ export function setConfigs(
   const { connections, settings, world } = services
   const changes = Object.entries(configs).map(([config, value]) => ({
     name: config,
-    configOperation: value === null ? DELETE : SET,
+    configOperation: value === null ? CONFIG_OPERATION.delete : CONFIG_OPERATION.set,
     value,
   }))
   const body = {
-    resources: [{ resourceType: resource === 'topic' ? TOPIC : GROUP, resourceName: name, configs: changes }],
+    resources: [
+      {
+        resourceType: resource === 'topic' ? CONFIG_RESOURCE.topic : CONFIG_RESOURCE.group,
+        resourceName: name,
+        configs: changes,
+      },
+    ],
     validateOnly: false,
   }
   const isFinal = ({ responses }: IncrementalAlterConfigsResponse): boolean => areFinal(responses)
@@ -101,7 +103,11 @@ export function setConfigs(
 /** See `Client.describeTopicConfigs`. */
 export function describeTopicConfigs(services: Services, names: readonly string[]): Promise<Outcome<TopicConfigs[]>> {
   const { connections, settings, world } = services
-  const resources = names.map((name) => ({ resourceType: TOPIC, resourceName: name, configurationKeys: null }))
+  const resources = names.map((name) => ({
+    resourceType: CONFIG_RESOURCE.topic,
+    resourceName: name,
+    configurationKeys: null,
+  }))
   const isFinal = (_response: DescribeConfigsResponse): boolean => true
   const timeoutMs = settings.defaultApiTimeoutMs
   const call = {

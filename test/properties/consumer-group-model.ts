@@ -12,13 +12,14 @@ import {
   nothing,
   where,
 } from '../../src/broker/groups/consumer/assignment.ts'
-import { AWAY_EPOCH, ConsumerGroup, type ConsumerGroupRecord } from '../../src/broker/groups/consumer/consumer-group.ts'
+import { ConsumerGroup, type ConsumerGroupRecord } from '../../src/broker/groups/consumer/consumer-group.ts'
 import { commitProblem, stateOf } from '../../src/broker/groups/consumer/group-description.ts'
 import type { Heartbeat, Surroundings } from '../../src/broker/groups/consumer/group-step.ts'
 import { onHeartbeat } from '../../src/broker/groups/consumer/heartbeat.ts'
 import { onLeave, onTimeout } from '../../src/broker/groups/consumer/leaving.ts'
 import { matchTopics, onMatched } from '../../src/broker/groups/consumer/patterns.ts'
 import type { GroupRules } from '../../src/broker/groups/rules.ts'
+import { MEMBER_EPOCH } from '../../src/protocol/constants.ts'
 import { errorCode } from '../../src/protocol/errors.ts'
 import { decodeGroupRecord, encodeGroupRecord, type GroupRecordInput } from '../../src/protocol/group-records/table.ts'
 import { uuidFromBytes } from '../../src/protocol/uuid.ts'
@@ -147,7 +148,7 @@ export class ConsumerGroupModel {
   }
 
   leave(consumer: ModelConsumer, isForGood: boolean): void {
-    const epoch = consumer.instanceId === null || isForGood ? -1 : AWAY_EPOCH
+    const epoch = consumer.instanceId === null || isForGood ? -1 : MEMBER_EPOCH.away
     const step = onLeave(this.group, this.#named(consumer, epoch), this.#around)
     consumer.restart()
     this.#write(step.records)

@@ -6,7 +6,6 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { Broker } from '../../broker/broker.ts'
-import { METADATA_DIRECTORY } from '../../broker/log/directory/file-names.ts'
 import { MetadataImage } from '../../broker/metadata/image.ts'
 import { loadSnapshot } from '../../broker/metadata/load-snapshot.ts'
 import { takeSnapshot } from '../../broker/metadata/take-snapshot.ts'
@@ -14,6 +13,7 @@ import { Observer } from '../../broker/observe/observer.ts'
 import { snapshotRules } from '../../broker/quorum/snapshots/rules.ts'
 import { snapshotPath } from '../../broker/quorum/snapshots/snapshot-files.ts'
 import type { SnapshotId } from '../../broker/quorum/snapshots/snapshot-id.ts'
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { createRealWorld, MemoryStorage, type RealWorld } from '../../real/world.ts'
 import { messageOf } from '../../world/message-of.ts'
 import type { ControllerAnswer, ControllerJob, NodeOptions } from './controller-jobs.ts'
@@ -82,11 +82,11 @@ function snapshot(): Promise<ControllerAnswer> {
   const observer = new Observer(world.trace)
   const from = performance.now()
   return new Promise((resolve, reject) => {
-    const place = { world, observer, rules: snapshotRules, directory: METADATA_DIRECTORY }
+    const place = { world, observer, rules: snapshotRules, directory: METADATA_PARTITION }
     latest = takeSnapshot({ ...place, lastContainedTimestamp: Date.now() }, broker.image, (error) => {
       if (error !== undefined) return reject(error)
       const ms = performance.now() - from
-      const file = world.disk.open(snapshotPath(METADATA_DIRECTORY, latest!), { create: false })
+      const file = world.disk.open(snapshotPath(METADATA_PARTITION, latest!), { create: false })
       resolve({ kind: 'snapshot', ms, bytes: file.size })
       file.close()
     })
@@ -98,7 +98,7 @@ async function measureImage(): Promise<ControllerAnswer> {
   const before = heapBytes()
   const image = new MetadataImage()
   await new Promise<void>((resolve, reject) =>
-    loadSnapshot({ world, directory: METADATA_DIRECTORY, id: latest! }, image, (error) =>
+    loadSnapshot({ world, directory: METADATA_PARTITION, id: latest! }, image, (error) =>
       error === undefined ? resolve() : reject(error),
     ),
   )

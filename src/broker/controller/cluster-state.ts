@@ -7,12 +7,13 @@
  * AbortTransaction undoes them. Broker sessions are kept separately, because they end with the term.
  */
 
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
 import type { Acls } from '../metadata/acl-table.ts'
 import type { BrokerImage } from '../metadata/broker-image.ts'
-import { BROKER_RESOURCE, type ResourceSettings } from '../metadata/config-table.ts'
+import type { ResourceSettings } from '../metadata/config-table.ts'
 import { noListener } from '../metadata/delta.ts'
 import { refuseUnsupported } from '../metadata/features.ts'
 import { MetadataError } from '../metadata/metadata-error.ts'
@@ -115,7 +116,7 @@ export class ClusterState {
 
   /** The dynamic broker configs. The empty name holds the cluster-wide defaults. */
   *brokerSettings(): Generator<ResourceSettings> {
-    for (const resource of this.#metadata.configs.values()) if (resource.type === BROKER_RESOURCE) yield resource
+    for (const resource of this.#metadata.configs.values()) if (resource.type === CONFIG_RESOURCE.broker) yield resource
   }
 
   /** The finalized feature levels, without disabled features. */

@@ -1,5 +1,6 @@
 /** Validates config changes: the resource must exist, the setting must be supported, and the value must be valid. */
 
+import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import { type BrokerSettings, brokerSetting } from '../config/broker-settings.ts'
 import { isDynamic } from '../config/describe-settings.ts'
@@ -7,7 +8,6 @@ import { groupResourceConflict, groupResourceSetting } from '../config/group-res
 import { parseAsked, type Setting } from '../config/setting.ts'
 import { topicConflict, topicSetting } from '../config/topic-settings.ts'
 import { isKnownUnserved } from '../config/unserved-settings.ts'
-import { BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from '../metadata/config-table.ts'
 import { LEVEL_OF, missingUpgrade } from '../metadata/features.ts'
 import type { ClusterState } from './cluster-state.ts'
 import type { ConfigChange, ConfigResource } from './config-change.ts'
@@ -22,8 +22,8 @@ const NOT_SERVED: ReadonlyMap<number, string> = new Map([
 
 /** Validates the resource type. This is the first check. */
 export function problemOfType({ resourceType, resourceName }: ConfigResource): Refusal | undefined {
-  if (resourceType === TOPIC_RESOURCE || resourceType === GROUP_RESOURCE) return undefined
-  if (resourceType === BROKER_RESOURCE) return problemOfBrokerName(resourceName)
+  if (resourceType === CONFIG_RESOURCE.topic || resourceType === CONFIG_RESOURCE.group) return undefined
+  if (resourceType === CONFIG_RESOURCE.broker) return problemOfBrokerName(resourceName)
   const known = NOT_SERVED.get(resourceType)
   if (known !== undefined) return invalid(`Unexpected resource type ${known}.`)
   return invalid(`Unknown resource type ${resourceType}.`)
@@ -31,16 +31,17 @@ export function problemOfType({ resourceType, resourceName }: ConfigResource): R
 
 /** Validates a topic or group name. Kafka checks it after the operations. */
 export function problemOfName({ resourceType, resourceName }: ConfigResource): Refusal | undefined {
-  if (resourceType === GROUP_RESOURCE && resourceName === '') return invalid('Default group resources are not allowed.')
-  return resourceType === TOPIC_RESOURCE ? problemOfTopicName(resourceName) : undefined
+  if (resourceType === CONFIG_RESOURCE.group && resourceName === '')
+    return invalid('Default group resources are not allowed.')
+  return resourceType === CONFIG_RESOURCE.topic ? problemOfTopicName(resourceName) : undefined
 }
 
 /** Checks that the resource exists. Kafka checks this after the values. */
 export function problemOfAbsence(state: ClusterState, resource: ConfigResource): Refusal | undefined {
   const { resourceType, resourceName: name } = resource
   // A group can have configs before it has members.
-  if (resourceType === GROUP_RESOURCE) return undefined
-  if (resourceType === TOPIC_RESOURCE) {
+  if (resourceType === CONFIG_RESOURCE.group) return undefined
+  if (resourceType === CONFIG_RESOURCE.topic) {
     if (state.topicNamed(name) !== undefined) return undefined
     return new Refusal(errorCode.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${name}' does not exist.`)
   }
@@ -50,14 +51,11 @@ export function problemOfAbsence(state: ClusterState, resource: ConfigResource):
   return new Refusal(errorCode.BROKER_ID_NOT_REGISTERED, `No broker with id ${name} found.`)
 }
 
-/** The operation that needs no value. */
-const DELETE = 1
-
 /** Validates the config names and operations. */
 export function problemOfNames(changes: readonly ConfigChange[]): Refusal | undefined {
   const names = new Set(changes.map(({ name }) => name))
   if (names.size !== changes.length) return invalid('Error due to duplicate config keys')
-  const empty = changes.find(({ operation, value }) => value === null && operation !== DELETE)
+  const empty = changes.find(({ operation, value }) => value === null && operation !== CONFIG_OPERATION.delete)
   if (empty !== undefined) return invalid(`Null value not supported for :${empty.name}`)
   const strange = changes.find(({ operation }) => operation < 0 || operation > 3)
   return strange === undefined ? undefined : invalid(`Unknown operation type ${strange.operation}.`)
@@ -65,9 +63,9 @@ export function problemOfNames(changes: readonly ConfigChange[]): Refusal | unde
 
 /** Kafka's message for an unknown config, by resource type. */
 const UNKNOWN: Readonly<Record<number, string>> = {
-  [TOPIC_RESOURCE]: 'Unknown topic config name',
-  [BROKER_RESOURCE]: 'Unknown broker config',
-  [GROUP_RESOURCE]: 'Unknown group config name',
+  [CONFIG_RESOURCE.topic]: 'Unknown topic config name',
+  [CONFIG_RESOURCE.broker]: 'Unknown broker config',
+  [CONFIG_RESOURCE.group]: 'Unknown group config name',
 }
 
 /** Validates a new value. Deleting a value is always valid. */
@@ -75,15 +73,15 @@ export function problemOfValue(resourceType: number, name: string, value: string
   if (value === null) return undefined
   const bad = (why: string): Refusal => new Refusal(errorCode.INVALID_CONFIG, why)
   const setting = settingOf(resourceType, name)
-  const isUnserved = resourceType === BROKER_RESOURCE && setting === undefined && isKnownUnserved(name)
+  const isUnserved = resourceType === CONFIG_RESOURCE.broker && setting === undefined && isKnownUnserved(name)
   if (isUnserved) return bad(`${name} has no effect here, so it cannot be changed at runtime`)
   if (setting === undefined) return bad(`${UNKNOWN[resourceType]}: ${name}`)
-  if (resourceType === BROKER_RESOURCE && !isDynamic(name)) {
+  if (resourceType === CONFIG_RESOURCE.broker && !isDynamic(name)) {
     return invalid(`Cannot update these configs dynamically: ${name}`)
   }
   const parsed = parseAsked(setting, value)
   if (parsed.ok) return undefined
-  return resourceType === BROKER_RESOURCE ? invalid(parsed.problem) : bad(parsed.problem)
+  return resourceType === CONFIG_RESOURCE.broker ? invalid(parsed.problem) : bad(parsed.problem)
 }
 
 /** Validates a new value of `cordoned.log.dirs`. Only the broker knows its path, and warns about another one. KIP-1066. */
@@ -110,14 +108,14 @@ export function problemOfConflict(
 }
 
 function conflictOf(broker: BrokerSettings, resourceType: number, settings: ReadonlyMap<string, string>) {
-  if (resourceType === GROUP_RESOURCE) return groupResourceConflict(broker, settings)
-  return resourceType === TOPIC_RESOURCE ? topicConflict(broker, settings) : undefined
+  if (resourceType === CONFIG_RESOURCE.group) return groupResourceConflict(broker, settings)
+  return resourceType === CONFIG_RESOURCE.topic ? topicConflict(broker, settings) : undefined
 }
 
 /** Looks up a setting by resource type and name. */
 export function settingOf(resourceType: number, name: string): Setting | undefined {
-  if (resourceType === GROUP_RESOURCE) return groupResourceSetting(name)
-  return resourceType === TOPIC_RESOURCE ? topicSetting(name) : brokerSetting(name)
+  if (resourceType === CONFIG_RESOURCE.group) return groupResourceSetting(name)
+  return resourceType === CONFIG_RESOURCE.topic ? topicSetting(name) : brokerSetting(name)
 }
 
 function problemOfTopicName(name: string): Refusal | undefined {

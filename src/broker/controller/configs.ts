@@ -7,10 +7,10 @@
  * `ConfigAdminManager`. Broker loggers, client metrics and policies are not supported.
  */
 
+import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { parseSetting } from '../config/setting.ts'
-import { BROKER_RESOURCE } from '../metadata/config-table.ts'
 import type { ConfigChange, ConfigResource } from './config-change.ts'
 import {
   problemOfAbsence,
@@ -42,11 +42,6 @@ interface Alteration extends Requested {
   readonly changes: readonly ConfigChange[]
 }
 
-const SET = 0
-const DELETE = 1
-const APPEND = 2
-const SUBTRACT = 3
-
 /** Alters individual settings. `done` gets one outcome per resource after the commit. */
 export function incrementalAlterConfigs(
   controller: Controller,
@@ -67,7 +62,7 @@ export function alterConfigs(
 ): void {
   const alterations = resources.map(({ configs, ...resource }) => ({
     ...resource,
-    changes: configs.map(({ name, value }) => ({ name, value, operation: SET })),
+    changes: configs.map(({ name, value }) => ({ name, value, operation: CONFIG_OPERATION.set })),
   }))
   const whole = (alteration: Alteration) => recordsOf(controller, withDeletions(controller, alteration))
   controller.perform(() => alter(controller, alterations, validateOnly, whole, done))
@@ -106,7 +101,7 @@ function denialOf(alteration: Alteration): Refusal | undefined {
   const { denial, resourceType, changes } = alteration
   if (denial === undefined) return undefined
   const denied = new Refusal(denial.errorCode, denial.errorMessage)
-  if (resourceType !== BROKER_RESOURCE) return problemOfNames(changes) ?? denied
+  if (resourceType !== CONFIG_RESOURCE.broker) return problemOfNames(changes) ?? denied
   // The current values are left out, so that the error reveals nothing of them.
   const wanted = valuesOf(new Map(), alteration)
   if (wanted instanceof Refusal) return wanted
@@ -122,7 +117,9 @@ function keyOf({ resourceType, resourceName }: ConfigResource): string {
 function withDeletions({ state }: Controller, alteration: Alteration): Alteration {
   const named = new Set(alteration.changes.map(({ name }) => name))
   const others = [...state.configs(alteration.resourceType, alteration.resourceName).keys()]
-  const deletions = others.filter((name) => !named.has(name)).map((name) => ({ name, operation: DELETE, value: null }))
+  const deletions = others
+    .filter((name) => !named.has(name))
+    .map((name) => ({ name, operation: CONFIG_OPERATION.delete, value: null }))
   return { ...alteration, changes: [...alteration.changes, ...deletions] }
 }
 
@@ -143,7 +140,7 @@ function recordsOf(controller: Controller, alteration: Alteration): readonly Met
       problemOfMinInSync(controller.state, resourceType, resourceName, name, next)
     if (bad !== undefined) return bad
     // An unchanged broker config is written again, because the broker may have to reload the file that it names.
-    if (next === now && (resourceType !== BROKER_RESOURCE || next === null)) continue
+    if (next === now && (resourceType !== CONFIG_RESOURCE.broker || next === null)) continue
     records.push(configRecord(resourceType, resourceName, name, next))
   }
   const settings = withChanges(current, wanted)
@@ -184,18 +181,18 @@ function valuesOf(
 /** The value after a change, or null if it is deleted. */
 function changed(resourceType: number, now: string | null, change: ConfigChange): string | null | Refusal {
   const { name, operation, value } = change
-  if (operation === DELETE) return null
+  if (operation === CONFIG_OPERATION.delete) return null
   if (value === null) return invalid(`Null value not supported for :${name}`)
-  if (operation === SET) return value
+  if (operation === CONFIG_OPERATION.set) return value
   const setting = settingOf(resourceType, name)
   if (setting?.type !== 'list') {
-    const verb = operation === APPEND ? 'APPEND' : 'SUBTRACT'
+    const verb = operation === CONFIG_OPERATION.append ? 'APPEND' : 'SUBTRACT'
     const why = `Can't ${verb} to key ${name} because its type is not LIST.`
     return new Refusal(errorCode.INVALID_CONFIG, why)
   }
   const parts = (now ?? String(setting.default)).split(',').filter((part) => part !== '')
   const asked = new Set(partsOf(value))
-  if (operation === SUBTRACT) return parts.filter((part) => !asked.has(part)).join(',')
+  if (operation === CONFIG_OPERATION.subtract) return parts.filter((part) => !asked.has(part)).join(',')
   for (const part of parts) asked.delete(part)
   const joined = [...parts, ...asked]
   const parsed = parseSetting(setting, joined.join(','))

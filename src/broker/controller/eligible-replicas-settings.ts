@@ -7,9 +7,9 @@
  * Kafka's `ConfigurationControlManager`.
  */
 
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
-import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../metadata/config-table.ts'
 import { ELIGIBLE_LEADER_REPLICAS } from '../metadata/features.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
 import type { ClusterState } from './cluster-state.ts'
@@ -27,7 +27,7 @@ export function problemOfMinInSync(
   name: string,
   value: string | null,
 ): Refusal | undefined {
-  if (name !== MIN_IN_SYNC || resourceType !== BROKER_RESOURCE || !tracksEligible(state)) return undefined
+  if (name !== MIN_IN_SYNC || resourceType !== CONFIG_RESOURCE.broker || !tracksEligible(state)) return undefined
   if (resourceName !== '') {
     return new Refusal(errorCode.INVALID_CONFIG, `Broker-level ${MIN_IN_SYNC} cannot be altered while ELR is enabled.`)
   }
@@ -43,7 +43,7 @@ export function afterChangedSettings(
   if (!tracksEligible(state)) return []
   return records.flatMap((record) => {
     if (record.type !== 'ConfigRecord' || record.name !== MIN_IN_SYNC) return []
-    return forget(state, record.resourceType === TOPIC_RESOURCE ? record.resourceName : undefined)
+    return forget(state, record.resourceType === CONFIG_RESOURCE.topic ? record.resourceName : undefined)
   })
 }
 
@@ -51,8 +51,8 @@ export function afterChangedSettings(
 export function beforeTracking({ state, options }: Controller): readonly MetadataRecord[] {
   const ofBrokers = [...state.brokerSettings()].filter(({ name, settings }) => name !== '' && settings.has(MIN_IN_SYNC))
   return [
-    ...(state.configs(BROKER_RESOURCE, '').has(MIN_IN_SYNC) ? [] : [minInSyncOfCluster(options.settings)]),
-    ...ofBrokers.map(({ name }) => configRecord(BROKER_RESOURCE, name, MIN_IN_SYNC, null)),
+    ...(state.configs(CONFIG_RESOURCE.broker, '').has(MIN_IN_SYNC) ? [] : [minInSyncOfCluster(options.settings)]),
+    ...ofBrokers.map(({ name }) => configRecord(CONFIG_RESOURCE.broker, name, MIN_IN_SYNC, null)),
     // An ELR from an earlier time when the feature was enabled may be stale.
     ...forget(state, undefined),
   ]
@@ -60,7 +60,7 @@ export function beforeTracking({ state, options }: Controller): readonly Metadat
 
 /** Sets the cluster-wide value to this node's static value. */
 export function minInSyncOfCluster(settings: Controller['options']['settings']): MetadataRecord {
-  return configRecord(BROKER_RESOURCE, '', MIN_IN_SYNC, String(settings.valueAtStart(MIN_IN_SYNC)))
+  return configRecord(CONFIG_RESOURCE.broker, '', MIN_IN_SYNC, String(settings.valueAtStart(MIN_IN_SYNC)))
 }
 
 function tracksEligible(state: ClusterState): boolean {

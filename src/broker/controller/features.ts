@@ -6,6 +6,7 @@
  * upgrade is a voter set in a batch of its own, which may be committed without the rest of the request, as in Kafka.
  */
 
+import { UPGRADE_TYPE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import type { BrokerImage } from '../metadata/broker-image.ts'
@@ -24,9 +25,6 @@ export interface FeatureUpdate {
   /** 1 upgrade, 2 safe downgrade, 3 unsafe downgrade. */
   readonly upgradeType: number
 }
-
-const UPGRADE = 1
-const UNSAFE_DOWNGRADE = 3
 
 /** Finalizes the requested levels. A refusal describes the first invalid update. */
 export function updateFeatures(
@@ -85,7 +83,7 @@ function begins({ name, featureLevel }: { readonly name: string; readonly featur
 
 function updateProblem({ state, options }: Controller, update: FeatureUpdate): string | undefined {
   const { feature, maxVersionLevel: level, upgradeType } = update
-  if (upgradeType < UPGRADE || upgradeType > UNSAFE_DOWNGRADE) {
+  if (upgradeType < UPGRADE_TYPE.upgrade || upgradeType > UPGRADE_TYPE.unsafeDowngrade) {
     return 'The controller does not support the given upgrade type.'
   }
   const now = feature === KRAFT_VERSION ? kraftVersionOf(options.quorum.voterSet) : state.featureLevel(feature)
@@ -99,13 +97,13 @@ function updateProblem({ state, options }: Controller, update: FeatureUpdate): s
     firstProblem(level, feature, registeredControllers(state)) ??
     silentProblem(state, options.otherVoters?.() ?? [])
   if (unsupported !== undefined) return unsupported
-  if (level < now && upgradeType === UPGRADE) {
+  if (level < now && upgradeType === UPGRADE_TYPE.upgrade) {
     return "Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade."
   }
   if (feature === METADATA_VERSION && Object.values(LEVEL_OF).some((since) => level < since && since <= now)) {
     return `A downgrade from level ${now} is not supported, because it might delete metadata.`
   }
-  return level > now && upgradeType !== UPGRADE ? "Can't downgrade to a newer version." : undefined
+  return level > now && upgradeType !== UPGRADE_TYPE.upgrade ? "Can't downgrade to a newer version." : undefined
 }
 
 type Supporter = readonly [who: string, features: BrokerImage['features']]

@@ -3,10 +3,11 @@
  * supported level, unless their content needs a later one. Source: Kafka's `MetadataVersion`.
  */
 
+import { NO_LEADER_CHANGE } from '../../protocol/constants.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { BrokerImage } from '../metadata/broker-image.ts'
-import { NO_LEADER_CHANGE, type PartitionImage } from '../metadata/partition-image.ts'
+import type { PartitionImage } from '../metadata/partition-image.ts'
 
 type RecordOf<T extends MetadataRecord['type']> = Extract<MetadataRecord, { readonly type: T }>
 

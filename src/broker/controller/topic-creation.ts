@@ -6,12 +6,12 @@
  * Kafka's `ReplicationControlManager.createTopics`.
  */
 
+import { CONFIG_RESOURCE, isInternalTopic, METADATA_TOPIC } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { MetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
 import { topicSettingProblem } from '../config/topic-settings.ts'
 import { newUuid } from '../log/directory/uuids.ts'
-import { TOPIC_RESOURCE } from '../metadata/config-table.ts'
 import { type Assignment, byHand, placed } from './assignments.ts'
 import { problemOfConflict } from './config-validation.ts'
 import type { Controller } from './controller.ts'
@@ -19,7 +19,7 @@ import type { Deadline } from './deadline.ts'
 import { type AskedByName, decideByName, type PlanByName } from './decide-by-name.ts'
 import { configRecord, partitionRecord } from './records.ts'
 import { Refusal } from './refusal.ts'
-import { isInternalTopic, topicNameProblem } from './topic-name.ts'
+import { topicNameProblem } from './topic-name.ts'
 
 /** A topic to create. −1 for partitions or replicas selects the broker's default. */
 export interface NewTopic {
@@ -52,16 +52,13 @@ export interface TopicOutcome {
 /** The most records that one request may create, as in Kafka. */
 export const RECORDS_MAX = 10_000
 
-/** The name of the metadata log. */
-const RESERVED_NAME = '__cluster_metadata'
-
 /** Creates the valid topics. `done` gets one outcome per name, in request order, after the commit. */
 export function createTopics(
   controller: Controller,
   { topics, validateOnly, deadline, denied }: TopicsToCreate,
   done: (outcomes: readonly TopicOutcome[]) => void,
 ): void {
-  const mayBeAskedFor = (name: string): boolean => name !== RESERVED_NAME && denied?.has(name) !== true
+  const mayBeAskedFor = (name: string): boolean => name !== METADATA_TOPIC && denied?.has(name) !== true
   const decision = { topics, validateOnly, deadline, mayBeAskedFor, refused }
   decideByName(controller, { ...decision, plan: (byName) => plan(controller, byName, mayBeAskedFor) }, done)
 }
@@ -88,8 +85,8 @@ function* plan(
 }
 
 function forbidden(name: string): Refusal {
-  return name === RESERVED_NAME
-    ? new Refusal(errorCode.INVALID_REQUEST, `Creation of internal topic ${RESERVED_NAME} is prohibited.`)
+  return name === METADATA_TOPIC
+    ? new Refusal(errorCode.INVALID_REQUEST, `Creation of internal topic ${METADATA_TOPIC} is prohibited.`)
     : new Refusal(
         errorCode.TOPIC_AUTHORIZATION_FAILED,
         'The request needs the Create permission on the topic or the cluster.',
@@ -132,7 +129,7 @@ class Batch {
     const topicId = newUuid(this.#controller.options.world.random)
     const configs = new Map(topic.configs.map((config) => [config.name, config.value!]))
     this.records.push({ type: 'TopicRecord', version: 0, name, topicId })
-    for (const [key, value] of configs) this.records.push(configRecord(TOPIC_RESOURCE, name, key, value))
+    for (const [key, value] of configs) this.records.push(configRecord(CONFIG_RESOURCE.topic, name, key, value))
     for (const [index, assignment] of assignments.entries()) {
       this.records.push(partitionRecord(topicId, index, assignment))
       yield
@@ -169,7 +166,7 @@ class Batch {
   /** The name of an internal topic is reserved before that topic exists. */
   #inAnotherCase(name: string): string | undefined {
     const lower = name.toLowerCase()
-    if (lower !== name && (lower === RESERVED_NAME || isInternalTopic(lower))) return lower
+    if (lower !== name && (lower === METADATA_TOPIC || isInternalTopic(lower))) return lower
     return this.#controller.state.topicInAnyCase(name) ?? this.#names.get(lower)
   }
 }
@@ -184,7 +181,7 @@ function configProblem(controller: Controller, { configs }: NewTopic): Refusal |
     const problem = topicSettingProblem(name, value)
     if (problem !== undefined) return new Refusal(errorCode.INVALID_CONFIG, problem)
   }
-  return problemOfConflict(controller.options.settings, TOPIC_RESOURCE, settings)
+  return problemOfConflict(controller.options.settings, CONFIG_RESOURCE.topic, settings)
 }
 
 /** Assigns the replicas of each partition. */

@@ -4,10 +4,10 @@
  * `KafkaConfigSchema`.
  */
 
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { assert } from '../../world/assert.ts'
 import { parseSetting, type SettingValue } from '../config/setting.ts'
 import { topicSetting } from '../config/topic-settings.ts'
-import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../metadata/config-table.ts'
 import type { Decider } from './decider.ts'
 
 /** The topic's effective `min.insync.replicas`. */
@@ -24,9 +24,9 @@ function topicValue({ state, options }: Decider, topic: string, name: string): S
   const setting = topicSetting(name)
   assert(setting?.synonym !== undefined, 'every topic setting that the controller uses has a broker default')
   const texts = [
-    state.configs(TOPIC_RESOURCE, topic).get(name),
-    state.configs(BROKER_RESOURCE, String(options.nodeId)).get(setting.synonym),
-    state.configs(BROKER_RESOURCE, '').get(setting.synonym),
+    state.configs(CONFIG_RESOURCE.topic, topic).get(name),
+    state.configs(CONFIG_RESOURCE.broker, String(options.nodeId)).get(setting.synonym),
+    state.configs(CONFIG_RESOURCE.broker, '').get(setting.synonym),
   ]
   for (const text of texts) {
     const parsed = text === undefined ? undefined : parseSetting(setting, text)

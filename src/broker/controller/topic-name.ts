@@ -17,8 +17,3 @@ export function topicNameProblem(name: string): string | undefined {
 export function collisionKey(name: string): string {
   return name.replaceAll('.', '_')
 }
-
-/** Whether this is one of Kafka's internal topics, which Metadata responses flag as such. */
-export function isInternalTopic(name: string): boolean {
-  return name === '__consumer_offsets' || name === '__transaction_state' || name === '__share_group_state'
-}

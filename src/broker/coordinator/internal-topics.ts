@@ -1,5 +1,6 @@
 /** The internal topics in which coordinators store their state. A new kind of coordinator adds one entry. */
 
+import { OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../../protocol/constants.ts'
 import type { BrokerSettingName } from '../config/broker-setting-table.ts'
 
 type TopicSetting<Suffix extends string> = Extract<
@@ -25,7 +26,7 @@ export interface InternalTopicKind {
 
 export const internalTopics = {
   offsets: {
-    name: '__consumer_offsets',
+    name: OFFSETS_TOPIC,
     stores: 'groups',
     partitions: 'offsets.topic.num.partitions',
     replicationFactor: 'offsets.topic.replication.factor',
@@ -34,7 +35,7 @@ export const internalTopics = {
     loss: 'its groups and offsets are lost',
   },
   transactions: {
-    name: '__transaction_state',
+    name: TRANSACTIONS_TOPIC,
     stores: 'transactions',
     partitions: 'transaction.state.log.num.partitions',
     replicationFactor: 'transaction.state.log.replication.factor',
@@ -48,7 +49,7 @@ export const internalTopics = {
     loss: 'its open transactions must be aborted with `samsa transactions abort`',
   },
   shareState: {
-    name: '__share_group_state',
+    name: SHARE_STATE_TOPIC,
     stores: 'share partitions',
     partitions: 'share.coordinator.state.topic.num.partitions',
     replicationFactor: 'share.coordinator.state.topic.replication.factor',
@@ -59,7 +60,3 @@ export const internalTopics = {
     loss: 'the offsets of its share groups must be reset',
   },
 } as const satisfies Readonly<Record<string, InternalTopicKind>>
-
-export const OFFSETS_TOPIC = internalTopics.offsets.name
-export const TRANSACTIONS_TOPIC = internalTopics.transactions.name
-export const SHARE_STATE_TOPIC = internalTopics.shareState.name

@@ -6,6 +6,7 @@
  * next request sees them. Responses wait until the records are committed, in request order and for a bounded time.
  */
 
+import { ACKS } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import { encodeBatch } from '../../protocol/record-batch-encode.ts'
@@ -18,7 +19,6 @@ import type { AppendResult } from '../log/log-appender.ts'
 import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Partition } from '../replication/partition.ts'
-import { ACKS_ALL } from '../replication/partition-leader.ts'
 import { Fifo } from './fifo.ts'
 import type { InternalTopicKind } from './internal-topics.ts'
 import { replayLog } from './log-replay.ts'
@@ -221,7 +221,7 @@ export class Term<S extends Shard> implements ShardLog {
     if (records === undefined) return errorCode.UNKNOWN_SERVER_ERROR
     if (records.length === 0) return undefined
     const { world, topic } = this.#options
-    if (topic.minIsr !== undefined && this.#partition.asLeader.appendProblem(ACKS_ALL) !== undefined) {
+    if (topic.minIsr !== undefined && this.#partition.asLeader.appendProblem(ACKS.all) !== undefined) {
       return errorCode.COORDINATOR_NOT_AVAILABLE
     }
     const timestamp = world.clock.wallMs()

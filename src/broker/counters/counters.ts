@@ -5,6 +5,7 @@
  */
 
 import { type Api, apis } from '../../protocol/apis.ts'
+import { NO_LEADER } from '../../protocol/constants.ts'
 import type { ProduceRequest, ProduceResponseInput } from '../../protocol/messages/00-produce.ts'
 import type { FetchRequest, FetchResponseInput } from '../../protocol/messages/01-fetch.ts'
 import type { ApiVersionsRequest } from '../../protocol/messages/18-api-versions.ts'
@@ -12,7 +13,6 @@ import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { PartitionDelta } from '../metadata/delta.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { NO_LEADER } from '../metadata/partition-image.ts'
 import { ConnectionQueues } from './connection-queues.ts'
 import { Durations } from './durations.ts'
 import { QuorumCounts } from './quorum-counts.ts'

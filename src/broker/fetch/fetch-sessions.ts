@@ -8,6 +8,7 @@
  * session and receives FETCH_SESSION_ID_NOT_FOUND.
  */
 
+import { FETCH_SESSION_EPOCH } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { FetchRequest, FetchResponseInput } from '../../protocol/messages/01-fetch.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
@@ -56,8 +57,6 @@ export type SessionPlan =
 const EVICTION_US = 120_000_000
 /** The default limit on the partitions in all sessions together. */
 const SESSION_PARTITIONS_MAX = 1_000_000
-const FINAL_EPOCH = -1
-const INITIAL_EPOCH = 0
 
 export class FetchSessions {
   /** The sessions that had to make room for new ones. */
@@ -89,11 +88,12 @@ export class FetchSessions {
   /** Determines what a request reads, and in which session. A follower's session may evict a consumer's. */
   plan(request: FetchRequest, usesTopicIds: boolean, isFollower = false): SessionPlan {
     const { sessionId, sessionEpoch } = request
-    if (sessionEpoch === FINAL_EPOCH || sessionEpoch === INITIAL_EPOCH) {
+    if (sessionEpoch === FETCH_SESSION_EPOCH.close || sessionEpoch === FETCH_SESSION_EPOCH.open) {
       this.#drop(this.#sessions.get(sessionId))
       const asked = targetsOf(request)
       const targets = [...asked.values()]
-      const session = sessionEpoch === INITIAL_EPOCH ? this.#create(asked, usesTopicIds, isFollower) : undefined
+      const session =
+        sessionEpoch === FETCH_SESSION_EPOCH.open ? this.#create(asked, usesTopicIds, isFollower) : undefined
       return session === undefined ? { kind: 'sessionless', targets } : { kind: 'full', session, targets }
     }
     const session = this.#sessions.get(sessionId)
@@ -115,8 +115,8 @@ export class FetchSessions {
    * session. A full one gets no session, because a session begins with a response that lists all partitions.
    */
   skip(request: FetchRequest, usesTopicIds: boolean): FetchResponseInput {
-    const isFull = request.sessionEpoch === INITIAL_EPOCH
-    const plan = this.plan(isFull ? { ...request, sessionEpoch: FINAL_EPOCH } : request, usesTopicIds)
+    const isFull = request.sessionEpoch === FETCH_SESSION_EPOCH.open
+    const plan = this.plan(isFull ? { ...request, sessionEpoch: FETCH_SESSION_EPOCH.close } : request, usesTopicIds)
     if (plan.kind === 'refused') return { errorCode: plan.errorCode, responses: [] }
     return { errorCode: errorCode.NONE, sessionId: plan.kind === 'sessionless' ? 0 : plan.session.id, responses: [] }
   }

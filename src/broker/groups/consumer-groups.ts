@@ -4,6 +4,7 @@
  * protocol.
  */
 
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { decodeGroupRecord, encodeGroupRecord, type GroupRecordInput } from '../../protocol/group-records/table.ts'
 import { assert } from '../../world/assert.ts'
@@ -12,7 +13,6 @@ import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { assignmentIntervalOf, groupResourceValue } from '../config/group-resource-settings.ts'
 import type { ShardLog } from '../coordinator/shard.ts'
-import { GROUP_RESOURCE } from '../metadata/config-table.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
@@ -265,7 +265,7 @@ export class ConsumerGroups implements GroupKind {
 
   #around(groupId: string): Surroundings {
     const { world, settings, rules, image } = this.#options
-    const own = image.settings(GROUP_RESOURCE, groupId)
+    const own = image.settings(CONFIG_RESOURCE.group, groupId)
     const served = this.#groups.get(groupId)
     const nowUs = world.clock.monotonicUs()
     const smallSize = settings.value('internal.group.small.members')

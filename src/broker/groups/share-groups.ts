@@ -4,6 +4,7 @@
  * until it is deleted.
  */
 
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
@@ -12,7 +13,6 @@ import type { BrokerSettings } from '../config/broker-settings.ts'
 import { assignmentIntervalOf, groupResourceValue } from '../config/group-resource-settings.ts'
 import type { Written } from '../coordinator/shard.ts'
 import type { Counters } from '../counters/counters.ts'
-import { GROUP_RESOURCE } from '../metadata/config-table.ts'
 import { defersAssignment } from './consumer/assignment-pace.ts'
 import { type Change, type HeartbeatAnswer, refused } from './consumer/group-step.ts'
 import type { GroupKind, GroupSummary } from './group-kind.ts'
@@ -165,7 +165,7 @@ export class ShareGroups implements GroupKind {
   #around({ group, hasNewTopics, assignedAtUs }: Served): ShareSurroundings {
     const { world, settings, image } = this.#options
     const sinceMs = (world.clock.monotonicUs() - assignedAtUs) / 1000
-    const intervalMs = assignmentIntervalOf(settings, image.settings(GROUP_RESOURCE, group.id), 'share')
+    const intervalMs = assignmentIntervalOf(settings, image.settings(CONFIG_RESOURCE.group, group.id), 'share')
     return {
       topics: image,
       hasNewTopics,
@@ -177,7 +177,7 @@ export class ShareGroups implements GroupKind {
 
   #setting({ id }: ShareGroup, name: 'share.heartbeat.interval.ms' | 'share.session.timeout.ms'): number {
     const { settings, image } = this.#options
-    return groupResourceValue(settings, image.settings(GROUP_RESOURCE, id), name)
+    return groupResourceValue(settings, image.settings(CONFIG_RESOURCE.group, id), name)
   }
 
   #write(groupId: string, { records, reports = [] }: Change, done: Written): boolean {

@@ -12,6 +12,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { ISOLATION_LEVEL } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { FetchRequest, FetchResponseInput } from '../../protocol/messages/01-fetch.ts'
 import { unrestricted } from '../authorization/access.ts'
@@ -26,7 +27,6 @@ import { type LeaderHint, LeaderHints } from './leader-hints.ts'
 import type { RequestContext } from './request-context.ts'
 import { handler, type Services } from './services.ts'
 
-const READ_COMMITTED = 1
 /** The first version in which a consumer sends its rack, and any replica may serve it. */
 const ANY_REPLICA_SINCE = 11
 /** The first version that can report a diverging epoch. */
@@ -47,7 +47,7 @@ export const handleFetch = handler(apis.fetch, needs, (services, context, reques
   const maxBytes = isFollower
     ? request.maxBytes
     : Math.min(request.maxBytes, services.settings.value('fetch.max.bytes'), context.fetchBytesMax ?? Infinity)
-  const isCommitted = request.isolationLevel === READ_COMMITTED
+  const isCommitted = request.isolationLevel === ISOLATION_LEVEL.read_committed
   const limits = {
     maxWaitMs: request.maxWaitMs,
     // A fetch does not wait for more bytes than it accepts.
@@ -148,7 +148,9 @@ function partitionResponse(request: FetchRequest, fetched: Fetched, currentLeade
     currentLeader,
     preferredReadReplica,
     abortedTransactions:
-      isEarlyError(code) || (isRead && request.isolationLevel === READ_COMMITTED) ? (fetched.aborted ?? []) : null,
+      isEarlyError(code) || (isRead && request.isolationLevel === ISOLATION_LEVEL.read_committed)
+        ? (fetched.aborted ?? [])
+        : null,
     // Never null, because librdkafka treats null as a protocol error.
     records,
   }

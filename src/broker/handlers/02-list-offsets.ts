@@ -13,6 +13,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { ISOLATION_LEVEL, REPLICA_ID, SPECIAL_TIMESTAMP } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { ListOffsetsRequest, ListOffsetsResponseInput } from '../../protocol/messages/02-list-offsets.ts'
 import type { DiskError } from '../../world/disk.ts'
@@ -25,25 +26,14 @@ import { handler, type Services } from './services.ts'
 type Wanted = ListOffsetsRequest['topics'][number]['partitions'][number]
 type Listed = ListOffsetsResponseInput['topics'][number]['partitions'][number]
 
-const CONSUMER = -1
-const DEBUGGING_REPLICA = -2
-const READ_COMMITTED = 1
-
-const LATEST = -1
-const EARLIEST = -2
-const MAX_TIMESTAMP = -3
-const EARLIEST_LOCAL = -4
-const LATEST_TIERED = -5
-const EARLIEST_PENDING_UPLOAD = -6
-
 /** The first version that supports each special timestamp. */
 const sinceVersion: ReadonlyMap<number, number> = new Map([
-  [LATEST, 1],
-  [EARLIEST, 1],
-  [MAX_TIMESTAMP, 7],
-  [EARLIEST_LOCAL, 8],
-  [LATEST_TIERED, 9],
-  [EARLIEST_PENDING_UPLOAD, 11],
+  [SPECIAL_TIMESTAMP.latest, 1],
+  [SPECIAL_TIMESTAMP.earliest, 1],
+  [SPECIAL_TIMESTAMP.maxTimestamp, 7],
+  [SPECIAL_TIMESTAMP.earliestLocal, 8],
+  [SPECIAL_TIMESTAMP.latestTiered, 9],
+  [SPECIAL_TIMESTAMP.earliestPendingUpload, 11],
 ])
 
 /** The parts of a request that apply to all of its partitions. */
@@ -55,8 +45,8 @@ interface Question {
 }
 
 function readerOf(replicaId: number, isolationLevel: number): Reader {
-  if (replicaId !== CONSUMER) return 'replica'
-  return isolationLevel === READ_COMMITTED ? 'committed' : 'uncommitted'
+  if (replicaId !== REPLICA_ID.consumer) return 'replica'
+  return isolationLevel === ISOLATION_LEVEL.read_committed ? 'committed' : 'uncommitted'
 }
 
 const needs = { perResource: ['Topic:Describe'] } as const
@@ -101,13 +91,13 @@ function list(question: Question, topic: string, wanted: Wanted, done: (listed: 
   if (timestamp < 0 && apiVersion < (sinceVersion.get(timestamp) ?? Number.POSITIVE_INFINITY)) {
     return done(failure(wanted, errorCode.UNSUPPORTED_VERSION))
   }
-  const who = replicaId === DEBUGGING_REPLICA ? 'any' : 'leader'
+  const who = replicaId === REPLICA_ID.debugging ? 'any' : 'leader'
   const partition = localReplica(services, { topic, index, currentLeaderEpoch }, who)
   if (typeof partition === 'number') return done(failure(wanted, partition))
   const { log } = partition
   const end = partition.readableEnd(reader)
   const notAvailable =
-    replicaId === CONSUMER && partition.asLeader.isHighWatermarkLagging ? unavailable(apiVersion) : undefined
+    replicaId === REPLICA_ID.consumer && partition.asLeader.isHighWatermarkLagging ? unavailable(apiVersion) : undefined
   const located = (error: DiskError | undefined, record: TimestampedOffset | undefined): void => {
     if (error !== undefined) return done(failure(wanted, errorCode.KAFKA_STORAGE_ERROR))
     const isShown = record !== undefined && record.offset < end
@@ -115,16 +105,16 @@ function list(question: Question, topic: string, wanted: Wanted, done: (listed: 
     done(notAvailable === undefined ? nothing(wanted) : failure(wanted, notAvailable))
   }
   switch (timestamp) {
-    case LATEST:
+    case SPECIAL_TIMESTAMP.latest:
       if (notAvailable !== undefined) return done(failure(wanted, notAvailable))
       return done(found(wanted, { offset: end, timestamp: -1 }, partition.leaderEpoch))
-    case EARLIEST:
-    case EARLIEST_LOCAL:
+    case SPECIAL_TIMESTAMP.earliest:
+    case SPECIAL_TIMESTAMP.earliestLocal:
       return done(found(wanted, { offset: log.startOffset, timestamp: -1 }, partition.startEpoch))
-    case MAX_TIMESTAMP:
+    case SPECIAL_TIMESTAMP.maxTimestamp:
       return log.offsetOfMaxTimestamp(located)
-    case LATEST_TIERED:
-    case EARLIEST_PENDING_UPLOAD:
+    case SPECIAL_TIMESTAMP.latestTiered:
+    case SPECIAL_TIMESTAMP.earliestPendingUpload:
       return done(nothing(wanted))
     default:
       return log.offsetForTimestamp(timestamp, located)

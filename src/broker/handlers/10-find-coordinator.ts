@@ -6,6 +6,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { COORDINATOR_KEY_TYPE } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode, errorMessage } from '../../protocol/errors.ts'
 import { parseUuid } from '../../protocol/uuid.ts'
 import { shareStateId } from '../coordinator/share-state-client.ts'
@@ -13,9 +14,6 @@ import { endpointAt } from '../metadata/broker-image.ts'
 import { denialOf } from './needs.ts'
 import { type AuthorizedContext, handler, type Services } from './services.ts'
 
-const GROUP = 0
-const TRANSACTION = 1
-const SHARE = 2
 const SHARE_SINCE = 6
 
 /** The first version that accepts several keys. */
@@ -30,7 +28,7 @@ interface Coordinator {
 }
 
 function isForShares({ keyType }: { readonly keyType: number }, apiVersion: number): boolean {
-  return keyType === SHARE && apiVersion >= SHARE_SINCE
+  return keyType === COORDINATOR_KEY_TYPE.share && apiVersion >= SHARE_SINCE
 }
 
 const needs = {
@@ -58,10 +56,11 @@ function coordinatorOf(
   keyType: number,
   id: string,
 ): Coordinator {
-  if (keyType !== GROUP && keyType !== TRANSACTION) return nobody(errorCode.INVALID_REQUEST)
-  const permission = keyType === GROUP ? 'Group:Describe' : 'TransactionalId:Describe'
+  if (keyType !== COORDINATOR_KEY_TYPE.group && keyType !== COORDINATOR_KEY_TYPE.transaction)
+    return nobody(errorCode.INVALID_REQUEST)
+  const permission = keyType === COORDINATOR_KEY_TYPE.group ? 'Group:Describe' : 'TransactionalId:Describe'
   if (!access.allows(permission, id)) return nobody(denialOf(permission).errorCode)
-  return located(image, listener, (keyType === GROUP ? groups : transactions).topic.leaderOf(id))
+  return located(image, listener, (keyType === COORDINATOR_KEY_TYPE.group ? groups : transactions).topic.leaderOf(id))
 }
 
 /** The key is `group:topic id:partition`, and the group may contain colons. */

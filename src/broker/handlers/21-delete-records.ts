@@ -8,18 +8,15 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { isInternalTopic, UP_TO_HIGH_WATERMARK } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { DeleteRecordsResponseInput } from '../../protocol/messages/21-delete-records.ts'
 import { mayDeleteRecords } from '../config/topic-settings.ts'
-import { isInternalTopic } from '../controller/topic-name.ts'
 import type { Partition } from '../replication/partition.ts'
 import { answerEach, byPartition } from './answer-each.ts'
 import { handler, type Services } from './services.ts'
 
 type Answered = DeleteRecordsResponseInput['topics'][number]['partitions'][number]
-
-/** The special offset that stands for the high watermark. */
-const HIGH_WATERMARK = -1
 
 const needs = { perResource: ['Topic:Delete'] } as const
 
@@ -57,7 +54,7 @@ function deleteFrom(
   const refuse = (code: ErrorCode): void => done({ partitionIndex, errorCode: code, lowWatermark: -1 })
   const partition = deletable(services, topic, partitionIndex)
   if (typeof partition === 'number') return refuse(partition)
-  const offset = asked === HIGH_WATERMARK ? partition.highWatermark : asked
+  const offset = asked === UP_TO_HIGH_WATERMARK ? partition.highWatermark : asked
   if (offset < 0 || offset > partition.highWatermark) return refuse(errorCode.OFFSET_OUT_OF_RANGE)
   services.partitions.deleteRecords(partition, offset, (outcome) => {
     if ('errorCode' in outcome) return refuse(outcome.errorCode)

@@ -7,10 +7,10 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { isInternalTopic } from '../../protocol/constants.ts'
 import { errorAnswer } from '../../protocol/error-answer.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { AddPartitionsToTxnRequest } from '../../protocol/messages/24-add-partitions-to-txn.ts'
-import { isInternalTopic } from '../controller/topic-name.ts'
 import { writerProblem } from '../transactions/steps.ts'
 import { mergedPartitions } from '../transactions/transaction-state.ts'
 import type { Denial } from './needs.ts'

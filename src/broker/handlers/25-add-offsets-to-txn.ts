@@ -4,7 +4,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
-import { OFFSETS_TOPIC } from '../coordinator/internal-topics.ts'
+import { OFFSETS_TOPIC } from '../../protocol/constants.ts'
 import { partitionOfId } from '../coordinator/partition-of-id.ts'
 import { handler } from './services.ts'
 import { codeForVersion } from './transaction-replies.ts'

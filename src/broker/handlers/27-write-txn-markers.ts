@@ -9,13 +9,12 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { ACKS, OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { WriteTxnMarkersRequest } from '../../protocol/messages/27-write-txn-markers.ts'
-import { OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../coordinator/internal-topics.ts'
 import type { TransactionMarker } from '../log/producers/transaction-marker.ts'
 import { REQUEST_TIMEOUT_MS } from '../membership/broker-channel.ts'
 import { type Appended, ProduceOperation } from '../produce/produce-operation.ts'
-import { ACKS_ALL } from '../replication/partition-leader.ts'
 import { mergedPartitions } from '../transactions/transaction-state.ts'
 import type { Denial } from './needs.ts'
 import { handler, type Services } from './services.ts'
@@ -61,7 +60,7 @@ export const handleWriteTxnMarkers = handler(apis.writeTxnMarkers, needs, (servi
     }
   }
   partitions.completeWaiting()
-  const options = { produces: partitions.produces, acks: ACKS_ALL, timeoutMs: REQUEST_TIMEOUT_MS }
+  const options = { produces: partitions.produces, acks: ACKS.all, timeoutMs: REQUEST_TIMEOUT_MS }
   const operation = new ProduceOperation(options, appended, completeOne)
   operation.start()
   context.whenGone?.(() => operation.abandon())
@@ -87,7 +86,7 @@ function writeProblem({ partitions }: Services, { marker, topic, index }: Write)
 
 function append({ partitions }: Services, { marker, topic, index }: Write): Appended | Write['outcome'] {
   const partition = partitions.get(topic, index)!
-  const problem = partition.asLeader.appendProblem(ACKS_ALL)
+  const problem = partition.asLeader.appendProblem(ACKS.all)
   if (problem !== undefined) return { errorCode: problem }
   const result = partition.asLeader.appendMarker(marker)
   if (result.kind === 'refused') return { errorCode: errorCode[result.error] }

@@ -6,6 +6,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type {
   DescribeConfigsRequest,
@@ -19,7 +20,6 @@ import {
   describeTopic,
 } from '../config/describe-settings.ts'
 import { topicNameProblem } from '../controller/topic-name.ts'
-import { BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from '../metadata/config-table.ts'
 import { configDenial } from './config-permissions.ts'
 import { limitRepeats } from './repeats.ts'
 import { handler, type Services } from './services.ts'
@@ -29,7 +29,7 @@ type Result = DescribeConfigsResponseInput['results'][number]
 type Described = readonly DescribedSetting[] | { readonly code: ErrorCode; readonly message: string }
 
 /** Topics, brokers, broker loggers, client metrics and groups. Any other type fails the whole request. */
-const RESOURCE_TYPES: readonly number[] = [TOPIC_RESOURCE, BROKER_RESOURCE, 8, 16, GROUP_RESOURCE]
+const RESOURCE_TYPES: readonly number[] = [CONFIG_RESOURCE.topic, CONFIG_RESOURCE.broker, 8, 16, CONFIG_RESOURCE.group]
 
 /** Every name is a group with all the settings, so the cluster's size does not bound their descriptions. */
 const GROUPS_MAX = 10_000
@@ -48,7 +48,7 @@ export const handleDescribeConfigs = handler(apis.describeConfigs, needs, (servi
   }
   let groups = 0
   const describeIfAllowed = (resource: Resource): Described => {
-    if (resource.resourceType === GROUP_RESOURCE && ++groups > GROUPS_MAX) return TOO_MANY_GROUPS
+    if (resource.resourceType === CONFIG_RESOURCE.group && ++groups > GROUPS_MAX) return TOO_MANY_GROUPS
     const denial = configDenial(access, 'DescribeConfigs', resource)
     return denial === undefined
       ? describe(services, resource)
@@ -63,25 +63,25 @@ export const handleDescribeConfigs = handler(apis.describeConfigs, needs, (servi
 
 /** A broker's id can be written in several ways, such as `1` and `+01`. */
 function keyOf({ resourceType, resourceName: name }: Resource): string {
-  return `${resourceType} ${resourceType === BROKER_RESOURCE && /^[+-]?\d+$/.test(name) ? Number(name) : name}`
+  return `${resourceType} ${resourceType === CONFIG_RESOURCE.broker && /^[+-]?\d+$/.test(name) ? Number(name) : name}`
 }
 
 function describe({ settings, nodeId, image }: Services, resource: Resource): Described {
   const { resourceType, resourceName: name } = resource
   const invalid = (message: string): Described => ({ code: errorCode.INVALID_REQUEST, message })
-  if (resourceType === TOPIC_RESOURCE) {
+  if (resourceType === CONFIG_RESOURCE.topic) {
     const problem = topicNameProblem(name)
     if (problem !== undefined) return { code: errorCode.INVALID_TOPIC_EXCEPTION, message: problem }
     if (image.topic(name) !== undefined) return describeTopic(settings, image.topicSettings(name))
     return { code: errorCode.UNKNOWN_TOPIC_OR_PARTITION, message: '' }
   }
-  if (resourceType === GROUP_RESOURCE) {
+  if (resourceType === CONFIG_RESOURCE.group) {
     return name === ''
       ? invalid('Group name must not be empty')
       : describeGroupResource(settings, image.settings(resourceType, name))
   }
-  if (resourceType !== BROKER_RESOURCE) return invalid(`Unsupported resource type: ${resourceType}`)
-  if (name === '') return describeAllBrokers(image.settings(BROKER_RESOURCE, ''))
+  if (resourceType !== CONFIG_RESOURCE.broker) return invalid(`Unsupported resource type: ${resourceType}`)
+  if (name === '') return describeAllBrokers(image.settings(CONFIG_RESOURCE.broker, ''))
   if (/^[+-]?\d{1,10}$/.test(name) && Number(name) === nodeId) return describeBroker(settings)
   return invalid(`Unexpected broker id, expected ${nodeId} or empty string, but received ${name}`)
 }

@@ -4,12 +4,12 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { METADATA_TOPIC } from '../../protocol/constants.ts'
 import { errorCode, errorMessage } from '../../protocol/errors.ts'
 import type { DescribeQuorumRequest } from '../../protocol/messages/55-describe-quorum.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
 import type { ReplicaKey, ReplicaProgress } from '../quorum/raft/raft-state.ts'
 import { observersIn, progressOf, replicaAt, voterKey } from '../quorum/raft/raft-surroundings.ts'
-import { METADATA_TOPIC } from '../quorum/raft-wire.ts'
 import type { Denial } from './needs.ts'
 import { handler, type Services } from './services.ts'
 

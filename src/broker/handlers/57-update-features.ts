@@ -6,13 +6,11 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { UPGRADE_TYPE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import { updateFeatures } from '../controller/features.ts'
 import type { Denial } from './needs.ts'
 import { handler } from './services.ts'
-
-const UPGRADE = 1
-const SAFE_DOWNGRADE = 2
 
 const needs = { required: ['Cluster:Alter'], denied: (denial: Denial) => ({ ...denial, results: [] }) } as const
 
@@ -23,7 +21,7 @@ export const handleUpdateFeatures = handler(
     const updates = featureUpdates.map(({ feature, maxVersionLevel, allowDowngrade, upgradeType }) => ({
       feature,
       maxVersionLevel,
-      upgradeType: apiVersion > 0 ? upgradeType : allowDowngrade ? SAFE_DOWNGRADE : UPGRADE,
+      upgradeType: apiVersion > 0 ? upgradeType : allowDowngrade ? UPGRADE_TYPE.safeDowngrade : UPGRADE_TYPE.upgrade,
     }))
     updateFeatures(controller, updates, validateOnly, (refusal) => {
       if (refusal !== undefined) {

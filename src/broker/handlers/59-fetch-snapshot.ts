@@ -5,10 +5,9 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { METADATA_PARTITION, METADATA_TOPIC } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { FetchSnapshotRequest } from '../../protocol/messages/59-fetch-snapshot.ts'
-import { METADATA_DIRECTORY } from '../log/directory/file-names.ts'
-import { METADATA_TOPIC } from '../quorum/raft-wire.ts'
 import { readPiece } from '../quorum/snapshots/read-piece.ts'
 import { withoutTopics } from './needs.ts'
 import { handler, type Services } from './services.ts'
@@ -41,7 +40,7 @@ export const handleFetchSnapshot = handler(apis.fetchSnapshot, needs, (services,
   const replica = { id: request.replicaId, directoryId: partition.replicaDirectoryId }
   if (!quorum.leaseSnapshot(snapshotId, replica)) return reply(errorCode.SNAPSHOT_NOT_FOUND)
   const maxBytes = Math.max(0, Math.min(request.maxBytes, services.settings.value('internal.snapshot.piece.bytes')))
-  readPiece(world, METADATA_DIRECTORY, snapshotId, { position, maxBytes }, (outcome) => {
+  readPiece(world, METADATA_PARTITION, snapshotId, { position, maxBytes }, (outcome) => {
     if (outcome === 'out-of-range') return reply(errorCode.POSITION_OUT_OF_RANGE)
     if (outcome === 'gone') return reply(errorCode.SNAPSHOT_NOT_FOUND)
     if (outcome instanceof Error) return directory.fail(outcome)

@@ -8,6 +8,7 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { NO_AUTHORIZED_OPERATIONS } from '../../protocol/authorized-operations.ts'
+import { ENDPOINT_TYPE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { DescribeClusterResponseInput } from '../../protocol/messages/60-describe-cluster.ts'
 import { clusterOperations } from '../authorization/access.ts'
@@ -16,9 +17,10 @@ import type { MetadataImage } from '../metadata/image.ts'
 import type { RequestContext } from './request-context.ts'
 import { type Handler, handler } from './services.ts'
 
-const BROKERS = 1
-const CONTROLLERS = 2
-const KIND_NAMES: Readonly<Record<number, string>> = { [BROKERS]: 'BROKER', [CONTROLLERS]: 'CONTROLLER' }
+const KIND_NAMES: Readonly<Record<number, string>> = {
+  [ENDPOINT_TYPE.brokers]: 'BROKER',
+  [ENDPOINT_TYPE.controllers]: 'CONTROLLER',
+}
 
 type Nodes = DescribeClusterResponseInput['brokers']
 
@@ -26,8 +28,8 @@ const brokerNeeds = { perResource: ['Cluster:Describe'] } as const
 const controllerNeeds = { ...brokerNeeds, required: ['Cluster:Alter'] } as const
 
 /** Creates the handler for a broker listener or a controller listener. */
-export function describeClusterHandler(kind: typeof BROKERS | typeof CONTROLLERS): Handler {
-  const needs = kind === BROKERS ? brokerNeeds : controllerNeeds
+export function describeClusterHandler(kind: typeof ENDPOINT_TYPE.brokers | typeof ENDPOINT_TYPE.controllers): Handler {
+  const needs = kind === ENDPOINT_TYPE.brokers ? brokerNeeds : controllerNeeds
   return handler(apis.describeCluster, needs, (services, context, request, answer) => {
     const { clusterId, nodeId, controller, image } = services
     const { endpointType } = request
@@ -48,10 +50,11 @@ export function describeClusterHandler(kind: typeof BROKERS | typeof CONTROLLERS
       errorMessage: null,
       clusterId,
       endpointType: kind,
-      brokers: kind === BROKERS ? brokers(image, context, includeFencedBrokers) : controllers(image, context),
+      brokers:
+        kind === ENDPOINT_TYPE.brokers ? brokers(image, context, includeFencedBrokers) : controllers(image, context),
       clusterAuthorizedOperations: asksOperations ? clusterOperations(context.access) : NO_AUTHORIZED_OPERATIONS,
       // Clients cannot reach the controllers, so the broker names itself and forwards their requests.
-      controllerId: kind === BROKERS ? nodeId : controller.options.quorum.leader.leaderId,
+      controllerId: kind === ENDPOINT_TYPE.brokers ? nodeId : controller.options.quorum.leader.leaderId,
     })
   })
 }

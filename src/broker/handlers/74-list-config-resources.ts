@@ -6,15 +6,19 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
-import { BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from '../metadata/config-table.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { handler } from './services.ts'
 
-const LOGGER_RESOURCE = 8
-const CLIENT_METRICS_RESOURCE = 16
 const ALL_TYPES: readonly number[] = [
-  ...[TOPIC_RESOURCE, BROKER_RESOURCE, LOGGER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE],
+  ...[
+    CONFIG_RESOURCE.topic,
+    CONFIG_RESOURCE.broker,
+    CONFIG_RESOURCE.brokerLogger,
+    CONFIG_RESOURCE.clientMetrics,
+    CONFIG_RESOURCE.group,
+  ],
 ]
 
 const needs = { required: ['Cluster:DescribeConfigs'] } as const
@@ -23,7 +27,7 @@ export const handleListConfigResources = handler(
   apis.listConfigResources,
   needs,
   ({ image }, { apiVersion }, request, answer) => {
-    const known = apiVersion === 0 ? [CLIENT_METRICS_RESOURCE] : ALL_TYPES
+    const known = apiVersion === 0 ? [CONFIG_RESOURCE.clientMetrics] : ALL_TYPES
     const types = request.resourceTypes.length === 0 ? known : [...new Set(request.resourceTypes)]
     if (!types.every((type) => known.includes(type))) {
       return answer({ errorCode: errorCode.UNSUPPORTED_VERSION, configResources: [] })
@@ -36,8 +40,8 @@ export const handleListConfigResources = handler(
 )
 
 function namesOf(image: MetadataImage, type: number): readonly string[] {
-  if (type === TOPIC_RESOURCE) return [...image.topics()].map(({ name }) => name)
-  if (type === GROUP_RESOURCE) return image.resourcesWithSettings(type)
-  if (type !== BROKER_RESOURCE && type !== LOGGER_RESOURCE) return []
+  if (type === CONFIG_RESOURCE.topic) return [...image.topics()].map(({ name }) => name)
+  if (type === CONFIG_RESOURCE.group) return image.resourcesWithSettings(type)
+  if (type !== CONFIG_RESOURCE.broker && type !== CONFIG_RESOURCE.brokerLogger) return []
   return [...image.brokers()].filter(({ fenced }) => !fenced).map(({ brokerId }) => String(brokerId))
 }

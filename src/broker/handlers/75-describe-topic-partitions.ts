@@ -7,6 +7,7 @@
 
 import { apis } from '../../protocol/apis.ts'
 import { NO_AUTHORIZED_OPERATIONS } from '../../protocol/authorized-operations.ts'
+import { isInternalTopic } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type {
   DescribeTopicPartitionsRequest,
@@ -14,7 +15,7 @@ import type {
 } from '../../protocol/messages/75-describe-topic-partitions.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
 import type { Access } from '../authorization/access.ts'
-import { isInternalTopic, topicNameProblem } from '../controller/topic-name.ts'
+import { topicNameProblem } from '../controller/topic-name.ts'
 import { endpointAt } from '../metadata/broker-image.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { PartitionImage } from '../metadata/partition-image.ts'

@@ -7,12 +7,12 @@
  */
 
 import type { Api } from '../../protocol/apis.ts'
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
 import { controllerListenerNames } from '../config/node-listeners.ts'
 import type { ConfigResource } from '../controller/config-change.ts'
 import type { ConfigOutcome } from '../controller/configs.ts'
-import { BROKER_RESOURCE } from '../metadata/config-table.ts'
 import { forwardBody } from './forwarding.ts'
 import type { RequestContext } from './request-context.ts'
 import type { Answer, Services } from './services.ts'
@@ -57,7 +57,7 @@ export function alterResources<Request extends Message, Response extends Message
 
 /** An empty name stands for all brokers. */
 function isOfOtherBroker(nodeId: number, { resourceType, resourceName }: ConfigResource): boolean {
-  return resourceType === BROKER_RESOURCE && resourceName !== '' && resourceName !== String(nodeId)
+  return resourceType === CONFIG_RESOURCE.broker && resourceName !== '' && resourceName !== String(nodeId)
 }
 
 function refusal(nodeId: number, { resourceType, resourceName }: ConfigResource): ConfigOutcome {

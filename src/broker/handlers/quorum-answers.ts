@@ -4,10 +4,11 @@
  * the quorum.
  */
 
+import { METADATA_TOPIC } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { VoteResponse } from '../../protocol/messages/52-vote.ts'
 import type { PeerAnswer } from '../quorum/raft/raft-events.ts'
-import { METADATA_TOPIC, type ParsedRequest } from '../quorum/raft-wire.ts'
+import type { ParsedRequest } from '../quorum/raft-wire.ts'
 import type { Services } from './services.ts'
 
 /**

@@ -6,15 +6,13 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import type { FetchRequest } from '../../protocol/messages/01-fetch.ts'
 import type { OffsetFetchRequest } from '../../protocol/messages/09-offset-fetch.ts'
 import type { ShareFetchRequest } from '../../protocol/messages/78-share-fetch.ts'
 import type { Decoded, Message } from '../../protocol/schema.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { Services } from './services.ts'
-
-/** The resource type of topics in config requests. */
-const TOPIC_RESOURCE = 2
 
 interface Numbered {
   readonly partition?: number
@@ -69,7 +67,7 @@ function shareTargets({ queues }: Services, { groupId, memberId }: ShareFetchReq
 function nameOf({ image }: Services, named: Named | string): readonly string[] {
   if (typeof named === 'string') return [named]
   const { name, topic, topicId, resourceType, resourceName } = named
-  if (resourceType !== undefined) return resourceType === TOPIC_RESOURCE ? [resourceName!] : []
+  if (resourceType !== undefined) return resourceType === CONFIG_RESOURCE.topic ? [resourceName!] : []
   const found = name || topic || (topicId === undefined ? undefined : image.topicById(topicId)?.name)
   return found === undefined ? [] : [found]
 }

@@ -9,7 +9,7 @@ import type { Digest } from './digest.ts'
 
 /** The owner of a set of settings. */
 export interface ConfigResource {
-  /** Kafka's number: 2 a topic, 4 a broker, 16 client metrics, 32 a group. */
+  /** One of `CONFIG_RESOURCE`. */
   readonly type: number
   /** Empty for the default of all brokers. */
   readonly name: string
@@ -19,13 +19,6 @@ export interface ConfigResource {
 export interface ResourceSettings extends ConfigResource {
   readonly settings: ReadonlyMap<string, string>
 }
-
-/** The type number of topics (Kafka's `ConfigResource.Type`). */
-export const TOPIC_RESOURCE = 2
-/** The type number of brokers. The empty name means the default for all brokers. */
-export const BROKER_RESOURCE = 4
-/** The type number of groups. */
-export const GROUP_RESOURCE = 32
 
 export class ConfigTable {
   readonly #byKey = new Map<string, ResourceSettings>()

@@ -8,6 +8,7 @@
  * (`follow-quorum.ts`).
  */
 
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
@@ -15,7 +16,6 @@ import type { CommittedRecords } from '../quorum/quorum.ts'
 import type { SnapshotId } from '../quorum/snapshots/snapshot-id.ts'
 import type { Acls } from './acl-table.ts'
 import type { BrokerImage } from './broker-image.ts'
-import { TOPIC_RESOURCE } from './config-table.ts'
 import { DeltaBuilder, type MetadataDelta, noListener } from './delta.ts'
 import { type ControllerImage, MetadataState, type ReadyRecord, recordsOfState } from './metadata-state.ts'
 import type { QuotaView } from './quota-table.ts'
@@ -112,7 +112,7 @@ export class MetadataImage {
   }
 
   topicSettings(name: string): ReadonlyMap<string, string> {
-    return this.settings(TOPIC_RESOURCE, name)
+    return this.settings(CONFIG_RESOURCE.topic, name)
   }
 
   /** The ACLs. Loading a snapshot replaces the object. */

@@ -7,11 +7,12 @@
  * `MetadataDelta` and its images; KIP-631.
  */
 
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
 import type { UndoLog } from '../timeline/undo-log.ts'
 import { AclTable } from './acl-table.ts'
 import { type BrokerImage, brokerOf, changedBroker } from './broker-image.ts'
-import { ConfigTable, type ResourceSettings, recordsOfResource, TOPIC_RESOURCE } from './config-table.ts'
+import { ConfigTable, type ResourceSettings, recordsOfResource } from './config-table.ts'
 import type { ChangeListener } from './delta.ts'
 import { Digest } from './digest.ts'
 import { found, MetadataError } from './metadata-error.ts'
@@ -158,8 +159,8 @@ export class MetadataState {
 
   #removeTopic(record: RecordOf<'RemoveTopicRecord'>, listener: ChangeListener): void {
     const topic = this.topics.remove(record.topicId)
-    this.configs.remove(TOPIC_RESOURCE, topic.name)
-    listener.configForgotten(TOPIC_RESOURCE, topic.name)
+    this.configs.remove(CONFIG_RESOURCE.topic, topic.name)
+    listener.configForgotten(CONFIG_RESOURCE.topic, topic.name)
     listener.topicRemoved(topic)
   }
 

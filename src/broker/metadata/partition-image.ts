@@ -4,6 +4,7 @@
  * KIP-966.
  */
 
+import { NO_LEADER_CHANGE } from '../../protocol/constants.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
 import { type Uuid, ZERO_UUID } from '../../protocol/uuid.ts'
 import type { Digest } from './digest.ts'
@@ -34,10 +35,6 @@ export interface PartitionImage {
   readonly lastKnownElr: readonly number[]
 }
 
-/** The `leader` of a partition without a leader. */
-export const NO_LEADER = -1
-/** The value of `PartitionChangeRecord.leader` that leaves the leader and its epoch unchanged. */
-export const NO_LEADER_CHANGE = -2
 /** The value of `PartitionChangeRecord.leaderRecoveryState` that leaves it unchanged. */
 const NO_RECOVERY_CHANGE = -1
 

@@ -4,11 +4,11 @@
  * snapshot and once a minute.
  */
 
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { assert } from '../../world/assert.ts'
 import type { Timer } from '../../world/clock.ts'
 import type { World } from '../../world/world.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
-import { METADATA_DIRECTORY } from '../log/directory/file-names.ts'
 import type { LogDirectory } from '../log/directory/log-directory.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { QuorumNode } from '../quorum/quorum-node.ts'
@@ -142,7 +142,7 @@ export class SnapshotKeeper {
     this.#bytesSince = 0
     this.#recordsSince = 0
     this.#lastUs = world.clock.monotonicUs()
-    const options = { world, observer, rules, directory: METADATA_DIRECTORY, lastContainedTimestamp: this.#timestamp }
+    const options = { world, observer, rules, directory: METADATA_PARTITION, lastContainedTimestamp: this.#timestamp }
     const batchRecords = this.#options.settings.value('internal.snapshot.batch.records')
     const voters = quorum.voterSetBefore(image.endOffset).members
     const id = takeSnapshot({ ...options, batchRecords, voters }, image, (error) => {

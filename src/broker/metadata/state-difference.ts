@@ -1,8 +1,8 @@
 /** Computes the delta between two states, for a snapshot that replaces the whole image. */
 
 import { areSameBytes } from '../../protocol/bytes.ts'
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { encodeMetadataRecord, type MetadataRecord } from '../../protocol/metadata-records/table.ts'
-import { TOPIC_RESOURCE } from './config-table.ts'
 import { DeltaBuilder, type MetadataDelta } from './delta.ts'
 import type { MetadataState } from './metadata-state.ts'
 import { isSamePartition } from './partition-image.ts'
@@ -35,7 +35,7 @@ function addTopics(delta: DeltaBuilder, before: MetadataState, after: MetadataSt
 
 function addConfigs(delta: DeltaBuilder, before: MetadataState, after: MetadataState): void {
   for (const { type, name, settings } of before.configs.values()) {
-    if (type === TOPIC_RESOURCE && after.topics.byName(name) === undefined) continue
+    if (type === CONFIG_RESOURCE.topic && after.topics.byName(name) === undefined) continue
     if (!isSameMap(settings, after.configs.get(type, name))) delta.configChanged(type, name)
   }
   for (const { type, name } of after.configs.values()) {

@@ -1,7 +1,7 @@
 /** Logs the finalized features of the cluster that this node does not implement. */
 
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import type { Observer } from '../observe/observer.ts'
-import { GROUP_RESOURCE } from './config-table.ts'
 import { levelProblem, SERVED_FEATURES, SHARE_VERSION } from './features.ts'
 import type { MetadataImage } from './image.ts'
 
@@ -22,12 +22,12 @@ export function nameUnservedFeatures(image: MetadataImage, observer: Observer): 
     if (names.length === 0) return
     const list = names.map(([name, level]) => `${name}=${level} (${MISSING[name]})`).join(', ')
     observer.info(`this cluster has features that this node does not implement; their levels are preserved: ${list}`)
-    for (const group of image.resourcesWithSettings(GROUP_RESOURCE)) warnOfDeadLetters(image, observer, group)
+    for (const group of image.resourcesWithSettings(CONFIG_RESOURCE.group)) warnOfDeadLetters(image, observer, group)
   }
   image.onPublished(({ changedFeatures, changedConfigs }) => {
     if (changedFeatures.length > 0) return look()
     for (const { type, name } of changedConfigs) {
-      if (type === GROUP_RESOURCE) warnOfDeadLetters(image, observer, name)
+      if (type === CONFIG_RESOURCE.group) warnOfDeadLetters(image, observer, name)
     }
   })
   look()
@@ -35,7 +35,7 @@ export function nameUnservedFeatures(image: MetadataImage, observer: Observer): 
 
 /** Only a controller of Apache Kafka accepts the setting. */
 function warnOfDeadLetters(image: MetadataImage, observer: Observer, group: string): void {
-  const topic = image.settings(GROUP_RESOURCE, group).get(DEAD_LETTER_TOPIC)
+  const topic = image.settings(CONFIG_RESOURCE.group, group).get(DEAD_LETTER_TOPIC)
   if (!topic) return
   observer.warn(
     `share group ${group} has ${DEAD_LETTER_TOPIC}=${topic}, but dead-letter queues are not supported: records that are rejected ` +

@@ -1,12 +1,11 @@
 /** Finds the partitions of a Produce request and appends a batch to each, with Kafka's order of checks. */
 
+import { ACKS, isInternalTopic } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { ProduceRequest } from '../../protocol/messages/00-produce.ts'
 import { assert } from '../../world/assert.ts'
-import { isInternalTopic } from '../controller/topic-name.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Partition } from '../replication/partition.ts'
-import { ACKS_ALL } from '../replication/partition-leader.ts'
 import type { Partitions } from '../replication/partitions.ts'
 import { type AppendServices, appendBatch, failure, type PartitionResult } from './append-batch.ts'
 import { mergedTopics, type PartitionRecords, type TopicRecords } from './merged-topics.ts'
@@ -89,7 +88,7 @@ function appendToTopic(
       return failure(index, partition)
     }
     const appendRecords = (records: Uint8Array | null): PartitionResult => {
-      if (acks !== 0 && acks !== 1 && acks !== ACKS_ALL) return failure(index, errorCode.INVALID_REQUIRED_ACKS)
+      if (acks !== 0 && acks !== 1 && acks !== ACKS.all) return failure(index, errorCode.INVALID_REQUIRED_ACKS)
       if (name !== undefined && isInternalTopic(name)) return failure(index, errorCode.INVALID_TOPIC_EXCEPTION)
       if (typeof partition === 'number') return failure(index, partition)
       return appendTo(partition, records)

@@ -6,12 +6,12 @@
  * state epoch fences writes.
  */
 
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { BufferPool } from '../../world/buffer-pool.ts'
 import type { Clock } from '../../world/clock.ts'
 import type { BrokerSettings } from '../config/broker-settings.ts'
 import { type QueueSettings, queueSettingsOf } from '../config/queue-settings.ts'
-import { GROUP_RESOURCE } from '../metadata/config-table.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { Observer } from '../observe/observer.ts'
 import type { Partition } from '../replication/partition.ts'
@@ -75,7 +75,7 @@ export class Queues {
   }
 
   settingsOf(group: string): QueueSettings {
-    const own = this.#options.image.settings(GROUP_RESOURCE, group)
+    const own = this.#options.image.settings(CONFIG_RESOURCE.group, group)
     if (!this.#settings.has(own)) this.#settings.set(own, queueSettingsOf(this.#options.settings, own))
     return this.#settings.get(own)!
   }

@@ -1,11 +1,11 @@
 /** Decodes batches of the metadata log into the records that are delivered to listeners. */
 
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { decodeMetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import { decodeQuorumControlRecord } from '../../protocol/quorum-control-records.ts'
 import { batchBytes, readBatchHeader } from '../../protocol/record-batch.ts'
 import { decodeRecords } from '../../protocol/records.ts'
-import { METADATA_DIRECTORY } from '../log/directory/file-names.ts'
 import { DirectoryError } from '../log/directory/meta-properties.ts'
 import { kraftVersionProblem, laterQuorumAdvice } from './kraft-version.ts'
 import type { CommittedBatch } from './quorum.ts'
@@ -31,7 +31,7 @@ export function committedIn(bytes: Uint8Array, at: number): CommittedBatch {
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
     throw new DirectoryError(
-      `${METADATA_DIRECTORY} has a record at offset ${baseOffset} that cannot be read (${error.message}); was it written by a later version?`,
+      `${METADATA_PARTITION} has a record at offset ${baseOffset} that cannot be read (${error.message}); was it written by a later version?`,
     )
   }
 }

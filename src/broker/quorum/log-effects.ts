@@ -7,9 +7,9 @@
  * called. A full disk does not: a failed append is abandoned, and a vote is retried.
  */
 
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { assert } from '../../world/assert.ts'
 import type { World } from '../../world/world.ts'
-import { METADATA_DIRECTORY } from '../log/directory/file-names.ts'
 import type { LogDirectory } from '../log/directory/log-directory.ts'
 import { asDiskError } from '../log/files.ts'
 import type { Observer } from '../observe/observer.ts'
@@ -79,7 +79,7 @@ export class LogEffects {
     const problem = log.appendFetched(records, epoch)
     this.#options.meter?.fetched(log.endOffset - endOffset, problem !== undefined)
     if (problem === undefined) return { type: 'log-moved' }
-    if (typeof problem === 'string') observer.warn(problem, { cause: 'corruption', partition: METADATA_DIRECTORY })
+    if (typeof problem === 'string') observer.warn(problem, { cause: 'corruption', partition: METADATA_PARTITION })
     else directory.haltUnlessFull(problem)
     return { type: 'append-refused' }
   }

@@ -7,10 +7,10 @@
  * for the log end and drop the committed records after it. Source: KIP-630.
  */
 
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { readBatchHeader } from '../../protocol/record-batch.ts'
 import { promised } from '../../world/promises.ts'
 import type { World } from '../../world/world.ts'
-import { METADATA_DIRECTORY } from '../log/directory/file-names.ts'
 import { joinPath, offsetFileName, parseOffsetFileName } from '../log/files.ts'
 import { scanBatches } from '../log/segments/scan.ts'
 import type { Observer } from '../observe/observer.ts'
@@ -26,8 +26,8 @@ export async function metadataLogStart(
   const firstBase = await firstWithoutGap(world, bases, snapshots.at(-1)?.endOffset ?? 0)
   if (firstBase !== bases[0]) {
     observer.warn(
-      `${METADATA_DIRECTORY}: some deleted segments below offset ${firstBase} reappeared after a crash; deleting them again`,
-      { cause: 'crash', partition: METADATA_DIRECTORY },
+      `${METADATA_PARTITION}: some deleted segments below offset ${firstBase} reappeared after a crash; deleting them again`,
+      { cause: 'crash', partition: METADATA_PARTITION },
     )
   }
   if (firstBase === 0) return 0
@@ -37,7 +37,7 @@ export async function metadataLogStart(
 
 /** The base offsets of all segments, ascending. */
 function segmentBases(world: World): readonly number[] {
-  const bases = world.disk.list(METADATA_DIRECTORY).flatMap(({ name }) => {
+  const bases = world.disk.list(METADATA_PARTITION).flatMap(({ name }) => {
     const parsed = parseOffsetFileName(name)
     return parsed?.kind === 'log' ? [parsed.offset] : []
   })
@@ -64,7 +64,7 @@ async function firstWithoutGap(
 
 /** The offset after the segment's last contiguous batch. @throws {DiskError} */
 async function endOfSegment(world: World, base: number): Promise<number> {
-  const file = world.disk.open(joinPath(METADATA_DIRECTORY, offsetFileName(base, 'log')), { create: false })
+  const file = world.disk.open(joinPath(METADATA_PARTITION, offsetFileName(base, 'log')), { create: false })
   let end = base
   try {
     await promised<number>(world.promises, (done) =>

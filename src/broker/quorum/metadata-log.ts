@@ -5,6 +5,7 @@
  * instead. This class does not decide who may append or what is committed.
  */
 
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { encodeMetadataRecord, type MetadataRecordInput } from '../../protocol/metadata-records/table.ts'
 import { encodeQuorumControlBatch, type QuorumControlRecordInput } from '../../protocol/quorum-control-records.ts'
 import { batchBytes } from '../../protocol/record-batch.ts'
@@ -15,7 +16,6 @@ import type { DiskError } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
 import { BrokerSettings } from '../config/broker-settings.ts'
 import { type LogConfig, logConfigOf } from '../config/topic-settings.ts'
-import { METADATA_DIRECTORY } from '../log/directory/file-names.ts'
 import type { LogDirectory } from '../log/directory/log-directory.ts'
 import { syncDirectory } from '../log/files.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
@@ -96,19 +96,19 @@ export class MetadataLog implements LogView {
   static async open(options: MetadataLogOptions, voters = new VoterHistory([])): Promise<MetadataLog> {
     const { world, observer, directory } = options
     const config = metadataLogConfig(options.settings)
-    const exists = world.disk.list('').some(({ name }) => name === METADATA_DIRECTORY)
+    const exists = world.disk.list('').some(({ name }) => name === METADATA_PARTITION)
     if (!exists) {
-      const log = directory.create(METADATA_DIRECTORY, METADATA_TOPIC_ID, config)
+      const log = directory.create(METADATA_PARTITION, METADATA_TOPIC_ID, config)
       // The directory's entry must be durable, or a power loss could remove it along with a persisted vote.
       await syncDirectory(world, '')
       return new MetadataLog(options, log, [], voters)
     }
     await syncDirectory(world, '')
-    removeSnapshotLeftovers(world.disk, METADATA_DIRECTORY)
+    removeSnapshotLeftovers(world.disk, METADATA_PARTITION)
     // The bootstrap snapshot covers no records of the log.
-    const snapshots = listSnapshots(world.disk, METADATA_DIRECTORY).filter(({ endOffset }) => endOffset > 0)
+    const snapshots = listSnapshots(world.disk, METADATA_PARTITION).filter(({ endOffset }) => endOffset > 0)
     const start = await metadataLogStart(world, observer, snapshots)
-    const log = await directory.load(METADATA_DIRECTORY, config, start, (bytes, at) => voters.appended(bytes, at))
+    const log = await directory.load(METADATA_PARTITION, config, start, (bytes, at) => voters.appended(bytes, at))
     const latest = snapshots.at(-1)
     if (latest !== undefined && !continuesSnapshot(log, latest)) await log.beginAt(latest.endOffset)
     voters.truncate(log.endOffset)
@@ -152,7 +152,7 @@ export class MetadataLog implements LogView {
     while (!this.#isResetting) {
       const unknown = this.#snapshots.length < 2 ? undefined : this.#snapshots.find((id) => !this.#facts.has(id))
       if (unknown === undefined) break
-      this.#facts.set(unknown, await snapshotFacts(this.#world, snapshotPath(METADATA_DIRECTORY, unknown)))
+      this.#facts.set(unknown, await snapshotFacts(this.#world, snapshotPath(METADATA_PARTITION, unknown)))
     }
     this.#trim(limits, committedEnd)
   }
@@ -166,7 +166,7 @@ export class MetadataLog implements LogView {
       const next = this.#rules.trimmedStart(this.#snapshots[0]!.endOffset, committedEnd)
       if (this.#log.startOffset < next) this.#log.moveStart(next)
       this.#log.removeBelow(next)
-      removeSnapshot(this.#world.disk, METADATA_DIRECTORY, gone)
+      removeSnapshot(this.#world.disk, METADATA_PARTITION, gone)
     }
   }
 

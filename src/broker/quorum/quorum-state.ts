@@ -4,13 +4,13 @@
  * acts on the new state. Raft §5.2, KIP-595, KIP-853.
  */
 
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { encodeUtf8 } from '../../protocol/utf8.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
 import type { DiskError } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
 import { decodeText } from '../log/checkpoint-text.ts'
-import { METADATA_DIRECTORY } from '../log/directory/file-names.ts'
 import { DirectoryError } from '../log/directory/meta-properties.ts'
 import { joinPath, readWhole, replaceFile } from '../log/files.ts'
 import { laterQuorumAdvice } from './kraft-version.ts'
@@ -24,19 +24,19 @@ const FILE = 'quorum-state'
  * @throws {DirectoryError} if the file is unreadable or has a later format.
  */
 export async function readQuorumState(world: World): Promise<ElectionState | undefined> {
-  const bytes = await readWhole(world, joinPath(METADATA_DIRECTORY, FILE))
+  const bytes = await readWhole(world, joinPath(METADATA_PARTITION, FILE))
   if (bytes === undefined) return undefined
   const fields = parse(decodeText(bytes) ?? '')
   const version = fields?.['data_version']
   if (isId(version, 2)) {
-    throw new DirectoryError(laterQuorumAdvice(`${METADATA_DIRECTORY}/${FILE} has the unknown data_version ${version}`))
+    throw new DirectoryError(laterQuorumAdvice(`${METADATA_PARTITION}/${FILE} has the unknown data_version ${version}`))
   }
   const epoch = fields?.['leaderEpoch']
   const leaderId = fields?.['leaderId']
   const votedId = fields?.['votedId']
   if (!isId(epoch, 0) || !isId(leaderId, -1) || !isId(votedId ?? -1, -1)) {
     throw new DirectoryError(
-      `${METADATA_DIRECTORY}/${FILE} cannot be read; without it this voter could vote twice in one epoch: restore it or rebuild the node`,
+      `${METADATA_PARTITION}/${FILE} cannot be read; without it this voter could vote twice in one epoch: restore it or rebuild the node`,
     )
   }
   const directoryId =
@@ -59,7 +59,7 @@ export function writeQuorumState(
     directories === undefined
       ? { clusterId, ...election, appliedOffset: 0, currentVoters, data_version: 0 }
       : { ...election, votedDirectoryId: votedFor?.directoryId ?? ZERO_UUID, data_version: 1 }
-  replaceFile(world.disk, METADATA_DIRECTORY, FILE, encodeUtf8(JSON.stringify(state)), done)
+  replaceFile(world.disk, METADATA_PARTITION, FILE, encodeUtf8(JSON.stringify(state)), done)
 }
 
 function parse(text: string): Readonly<Record<string, unknown>> | undefined {

@@ -7,6 +7,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { METADATA_TOPIC } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type {
   FetchRequest as FetchMessage,
@@ -28,7 +29,6 @@ import type { PieceRequest } from './snapshot-replacement.ts'
 
 const NO_RECORDS = new Uint8Array(0)
 
-export const METADATA_TOPIC = '__cluster_metadata'
 /** The maximum wait of a follower's fetch; Kafka's `MAX_FETCH_WAIT_MS`. */
 const FETCH_WAIT_MS = 500
 

@@ -7,10 +7,10 @@
  * States: idle → downloading → downloaded → idle. A download that fails or is abandoned returns to idle directly.
  */
 
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { assert } from '../../world/assert.ts'
 import { DiskError } from '../../world/disk.ts'
 import type { World } from '../../world/world.ts'
-import { METADATA_DIRECTORY } from '../log/directory/file-names.ts'
 import type { LogDirectory } from '../log/directory/log-directory.ts'
 import { asDiskError } from '../log/files.ts'
 import type { Observer } from '../observe/observer.ts'
@@ -75,7 +75,7 @@ export class SnapshotReplacement {
     this.#options.observer.enter('fetching-snapshot')
     this.#interrupt = downloadSnapshot({
       id,
-      place: { world, rules, directory: METADATA_DIRECTORY, name: snapshotFileName(id), isDownloaded: true },
+      place: { world, rules, directory: METADATA_PARTITION, name: snapshotFileName(id), isDownloaded: true },
       ask: (asked, position, done) => askForPiece(from, { id: asked, position, epoch, replica: self }, done),
       isWanted: () => state().turn === turn && !queue.isClosed,
       onPiece: () => queue.post({ type: 'snapshot-goes-on', turn }),
@@ -111,7 +111,7 @@ export class SnapshotReplacement {
     if (error.code === 'UNKNOWN_RECORD' || error.code === 'UNSUPPORTED') return onFailed(error)
     observer.warn(
       `the snapshot that node ${from} sent cannot be used: ${error.problem}; nothing was replaced, it is fetched again`,
-      { cause: 'disk', partition: METADATA_DIRECTORY },
+      { cause: 'disk', partition: METADATA_PARTITION },
     )
   }
 
@@ -152,7 +152,7 @@ export class SnapshotReplacement {
     const { world, directory, log, delivery } = this.#options
     if (log.startOffset <= id.endOffset && id.endOffset <= delivery.end) return log.addSnapshot(id)
     try {
-      removeSnapshot(world.disk, METADATA_DIRECTORY, id)
+      removeSnapshot(world.disk, METADATA_PARTITION, id)
     } catch (error) {
       // Retention may have deleted the file as the node's own.
       if (asDiskError(error).code !== 'NOT_FOUND') directory.haltUnlessFull(asDiskError(error))

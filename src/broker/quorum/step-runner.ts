@@ -6,8 +6,8 @@
  * `delivery.ts`. This class makes no Raft decisions.
  */
 
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { drawBelow } from '../../world/random.ts'
-import { METADATA_DIRECTORY } from '../log/directory/file-names.ts'
 import { DirectoryError } from '../log/directory/meta-properties.ts'
 import type { Admission } from './admission.ts'
 import { Delivery } from './delivery.ts'
@@ -290,7 +290,7 @@ export class StepRunner {
   async #deliverSnapshot(id: SnapshotId): Promise<void> {
     const { node, log } = this.#options
     const voters = (members: readonly Voter[]): void => log.voters.startAt(id.endOffset, members)
-    await loadSnapshotInto({ voters, ...this.#delivery.beginSnapshot(id) }, node.world, METADATA_DIRECTORY, id)
+    await loadSnapshotInto({ voters, ...this.#delivery.beginSnapshot(id) }, node.world, METADATA_PARTITION, id)
   }
 
   #fail(error: Error): void {

@@ -5,6 +5,7 @@
  * increasing epochs. After an error or a lost response, the next request is full again and closes the old session.
  */
 
+import { FETCH_SESSION_EPOCH } from '../../protocol/constants.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 
 /** One partition of a Fetch request. */
@@ -27,17 +28,16 @@ export interface SessionRequest {
 }
 
 const NO_SESSION = 0
-const FIRST_EPOCH = 0
 
 export class FollowerSession {
   #id = NO_SESSION
-  #epoch = FIRST_EPOCH
+  #epoch = FETCH_SESSION_EPOCH.open
   /** The leader's cached state, by partition. */
   #known = new Map<string, SessionTarget>()
 
   /** The session fields of the next request for these partitions. */
   next(targets: ReadonlyMap<string, SessionTarget>): SessionRequest {
-    const known = this.#epoch === FIRST_EPOCH ? new Map<string, SessionTarget>() : this.#known
+    const known = this.#epoch === FETCH_SESSION_EPOCH.open ? new Map<string, SessionTarget>() : this.#known
     const changed = [...targets].filter(([key, target]) => !isSame(known.get(key), target)).map(([, target]) => target)
     const forgotten = [...known].filter(([key]) => !targets.has(key)).map(([, target]) => target)
     this.#known = new Map(targets)
@@ -58,7 +58,7 @@ export class FollowerSession {
 
   #begin(id: number): void {
     this.#id = id
-    this.#epoch = FIRST_EPOCH
+    this.#epoch = FETCH_SESSION_EPOCH.open
   }
 }
 

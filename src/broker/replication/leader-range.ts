@@ -1,14 +1,12 @@
 /** Requests the leader's log start and end offsets, for a follower whose fetch offset is out of range. */
 
 import { apis } from '../../protocol/apis.ts'
+import { SPECIAL_TIMESTAMP } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Peers } from '../../wire/peers.ts'
 import type { Address } from '../../world/network.ts'
 import type { Partition } from './partition.ts'
 import type { LogRange } from './rules.ts'
-
-const LATEST = -1
-const EARLIEST = -2
 
 export interface RangeQuestion {
   readonly peers: Peers
@@ -24,9 +22,9 @@ export function askRange(
   done: (range: LogRange | undefined) => void,
 ): void {
   const { leaderEpoch } = partition
-  ask(question, partition, leaderEpoch, LATEST, (endOffset) => {
+  ask(question, partition, leaderEpoch, SPECIAL_TIMESTAMP.latest, (endOffset) => {
     if (endOffset === undefined) return done(undefined)
-    ask(question, partition, leaderEpoch, EARLIEST, (startOffset) =>
+    ask(question, partition, leaderEpoch, SPECIAL_TIMESTAMP.earliest, (startOffset) =>
       done(startOffset === undefined ? undefined : { startOffset, endOffset }),
     )
   })

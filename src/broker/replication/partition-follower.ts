@@ -3,6 +3,7 @@
  * leader's high watermark, capped at its own log end. Source: Kafka's `Partition` and `ReplicaFetcherThread`.
  */
 
+import { NO_LEADER_EPOCH } from '../../protocol/constants.ts'
 import { assert } from '../../world/assert.ts'
 import type { DiskError } from '../../world/disk.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
@@ -10,9 +11,6 @@ import { FollowerTruncation, type Postponed, type Truncation } from './follower-
 import type { Assignment } from './leader-role.ts'
 import type { ReplicaOptions, ReplicaState } from './replica-state.ts'
 import type { FetchPosition } from './rules.ts'
-
-/** Sent by a replica that has no records or knows no leader. */
-export const NO_EPOCH = -1
 
 export class PartitionFollower {
   readonly #around: ReplicaOptions
@@ -65,7 +63,7 @@ export class PartitionFollower {
     return {
       leaderEpoch: this.#state.role.epoch,
       offset: log.endOffset,
-      lastFetchedEpoch: log.epochs.latest ?? NO_EPOCH,
+      lastFetchedEpoch: log.epochs.latest ?? NO_LEADER_EPOCH,
     }
   }
 

@@ -3,6 +3,7 @@
  * watermark to the offset that all counted replicas have reached. Source: Kafka's `Partition`.
  */
 
+import { ACKS } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import {
   batchProducerEpoch,
@@ -20,9 +21,6 @@ import { maximal } from './isr.ts'
 import { IsrProposals } from './isr-proposals.ts'
 import { type Assignment, LeaderRole } from './leader-role.ts'
 import type { ReplicaOptions, ReplicaState } from './replica-state.ts'
-
-/** `acks=all`. */
-export const ACKS_ALL = -1
 
 /** The result for appended records: NONE, an error, or what they are waiting for. */
 export type Acknowledgement = ErrorCode | 'unflushed' | 'unreplicated'
@@ -74,7 +72,7 @@ export class PartitionLeader {
   /** The error for an append with these acks, or undefined if it is allowed. */
   appendProblem(acks: number): ErrorCode | undefined {
     if (!this.#state.isLeader) return errorCode.NOT_LEADER_OR_FOLLOWER
-    return acks === ACKS_ALL && !this.#hasEnoughInSync ? errorCode.NOT_ENOUGH_REPLICAS : undefined
+    return acks === ACKS.all && !this.#hasEnoughInSync ? errorCode.NOT_ENOUGH_REPLICAS : undefined
   }
 
   /** Appends a validated batch. The first of a transaction needs its `guard`. Check `appendProblem` first. */
@@ -114,7 +112,7 @@ export class PartitionLeader {
     if (this.#state.removalError !== undefined) return this.#state.removalError
     if (role.kind !== 'leader' || epoch < role.since) return errorCode.NOT_LEADER_OR_FOLLOWER
     const isVouchedFor = this.#around.rules.vouchedEnd(this.#log) >= endOffset
-    if (acks !== ACKS_ALL) return isVouchedFor ? errorCode.NONE : 'unflushed'
+    if (acks !== ACKS.all) return isVouchedFor ? errorCode.NONE : 'unflushed'
     if (this.#state.highWatermark < endOffset) return isVouchedFor ? 'unreplicated' : 'unflushed'
     const { hasEnoughInSync } = this.#around.rules
     const isSafe = hasEnoughInSync(maximal(role.isr).length, this.#minInSync(role))

@@ -6,6 +6,7 @@
  * operations. They run after the current step, never inside it. Source: Kafka's `Partition`.
  */
 
+import { NO_LEADER_EPOCH } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
@@ -13,7 +14,7 @@ import type { LogConfig } from '../config/topic-settings.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import { type AskedPosition, type FetchProblem, fetchProblem } from './fetch-problem.ts'
 import type { Assignment } from './leader-role.ts'
-import { NO_EPOCH, PartitionFollower } from './partition-follower.ts'
+import { PartitionFollower } from './partition-follower.ts'
 import { PartitionLeader } from './partition-leader.ts'
 import type { PartitionSurroundings } from './partition-surroundings.ts'
 import { type ReplicaOptions, ReplicaState } from './replica-state.ts'
@@ -148,7 +149,7 @@ export class Partition {
 
   /** The largest epoch in the log that is not above `epoch`, with its end offset, or undefined. */
   endOfEpoch(epoch: number): EpochEnd | undefined {
-    return epoch === NO_EPOCH ? undefined : this.log.epochs.endOf(epoch, this.log.endOffset)
+    return epoch === NO_LEADER_EPOCH ? undefined : this.log.epochs.endOf(epoch, this.log.endOffset)
   }
 
   /** The leader epoch at the log start offset, or −1 if it is unknown. */

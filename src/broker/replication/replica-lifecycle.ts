@@ -6,6 +6,7 @@
  * free or the disk has room. Source: Kafka's `ReplicaManager.applyDelta`.
  */
 
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import { assert } from '../../world/assert.ts'
 import type { World } from '../../world/world.ts'
@@ -15,7 +16,6 @@ import { nextEvent } from '../delayed/slices.ts'
 import type { LogDirectory } from '../log/directory/log-directory.ts'
 import { asDiskError } from '../log/files.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
-import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../metadata/config-table.ts'
 import type { MetadataDelta, PartitionDelta } from '../metadata/delta.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { TopicImage } from '../metadata/topic-table.ts'
@@ -159,8 +159,8 @@ export class ReplicaLifecycle {
     this.#hasMissedConfigs ||= !this.#isRunning
     if (!this.#isRunning) return
     for (const { type, name } of changedConfigs) {
-      if (type === TOPIC_RESOURCE) this.#configure(name)
-      else if (type === BROKER_RESOURCE && (name === '' || name === String(this.#nodeId))) this.#configureAll()
+      if (type === CONFIG_RESOURCE.topic) this.#configure(name)
+      else if (type === CONFIG_RESOURCE.broker && (name === '' || name === String(this.#nodeId))) this.#configureAll()
     }
     this.#options.stepEnded()
   }
@@ -173,7 +173,10 @@ export class ReplicaLifecycle {
 
   #adoptSettings(): void {
     const { settings, image } = this.#options
-    settings.changeDynamic(image.settings(BROKER_RESOURCE, ''), image.settings(BROKER_RESOURCE, String(this.#nodeId)))
+    settings.changeDynamic(
+      image.settings(CONFIG_RESOURCE.broker, ''),
+      image.settings(CONFIG_RESOURCE.broker, String(this.#nodeId)),
+    )
   }
 
   *#createTopic(topic: TopicImage): Generator<void, void> {

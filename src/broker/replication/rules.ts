@@ -1,5 +1,6 @@
 /** The safety rules of replication. `replicationRules` is the correct set, and a mutant replaces one rule. */
 
+import { NO_LEADER_EPOCH } from '../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../protocol/errors.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
 import type { FollowerProgress } from './follower-progress.ts'
@@ -39,9 +40,6 @@ export type OutOfRange =
   | { readonly kind: 'truncate'; readonly endOffset: number }
   | { readonly kind: 'restart'; readonly offset: number }
   | { readonly kind: 'go-on' }
-
-/** Sent by a client that does not know the leader epoch. */
-const NO_EPOCH = -1
 
 export interface ReplicationRules {
   /**
@@ -140,7 +138,7 @@ export interface ReplicationRules {
 
 export const replicationRules: ReplicationRules = {
   epochProblem(asked, leaderEpoch) {
-    if (asked === NO_EPOCH || asked === leaderEpoch) return undefined
+    if (asked === NO_LEADER_EPOCH || asked === leaderEpoch) return undefined
     return asked < leaderEpoch ? errorCode.FENCED_LEADER_EPOCH : errorCode.UNKNOWN_LEADER_EPOCH
   },
   vouchedEnd: (log) => (log.config.flushMessages === 1 ? log.flushedEnd : log.endOffset),

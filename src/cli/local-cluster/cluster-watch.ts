@@ -6,6 +6,7 @@
  */
 
 import { type Api, apis } from '../../protocol/apis.ts'
+import { METADATA_TOPIC, REPLICA_ID, SPECIAL_TIMESTAMP } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
 import type { Decoded, Encodable, Message } from '../../protocol/schema.ts'
@@ -19,8 +20,6 @@ import type { LocalBroker } from './local-cluster.ts'
 const RESPONSE_MS_MAX = 1_000
 /** One missed poll may be a busy moment. */
 const MISSED_POLLS_MAX = 2
-const DEBUGGING_REPLICA = -2
-const LATEST = -1
 
 type Topics = MetadataResponse['topics']
 /** Log end offsets, by broker and then by `TOPIC-PARTITION`. */
@@ -70,7 +69,7 @@ export class ClusterWatch {
 
   /** The quorum leader in the newest epoch that any node reports. */
   async #controller(): Promise<number | undefined> {
-    const body = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }
+    const body = { topics: [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }] }
     const asked = this.#reachable
     const responses = await Promise.all(
       asked.map(({ controllerAddress }) => this.#ask(controllerAddress, apis.describeQuorum, body)),
@@ -102,10 +101,10 @@ export class ClusterWatch {
     const ends = this.#reachable.map(async ({ id, address }) => {
       const wanted = topics.flatMap(({ name, partitions }) => {
         const here = partitions.filter((each) => each.replicaNodes.includes(id) && isAsked(each, id))
-        const asked = here.map(({ partitionIndex }) => ({ partitionIndex, timestamp: LATEST }))
+        const asked = here.map(({ partitionIndex }) => ({ partitionIndex, timestamp: SPECIAL_TIMESTAMP.latest }))
         return asked.length === 0 ? [] : [{ name: name!, partitions: asked }]
       })
-      const body = { replicaId: DEBUGGING_REPLICA, topics: wanted, timeoutMs: RESPONSE_MS_MAX }
+      const body = { replicaId: REPLICA_ID.debugging, topics: wanted, timeoutMs: RESPONSE_MS_MAX }
       const response = wanted.length === 0 ? undefined : await this.#ask(address, apis.listOffsets, body)
       const listed = (response?.topics ?? []).flatMap(({ name, partitions }) =>
         partitions

@@ -1,6 +1,7 @@
 /** Commits and fetches the offsets of a group. Fetches ask for stable offsets (KIP-447). */
 
 import { apis } from '../../protocol/apis.ts'
+import { NO_LEADER_EPOCH } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { OffsetFetchResponse } from '../../protocol/messages/09-offset-fetch.ts'
 import { nearestSafeInteger } from '../../protocol/schema.ts'
@@ -26,7 +27,6 @@ export interface GroupMetadata {
 
 /** Later versions name topics by id. */
 const VERSION_MAX = 9
-const NO_EPOCH = -1
 
 /** Commits the offsets in one request. `done` also receives the first error code, which may concern the membership. */
 export function commitOffsets(
@@ -53,7 +53,7 @@ export function offsetsByTopic(offsets: readonly CommittedOffset[]) {
     name,
     partitions: offsets
       .filter(({ topic }) => topic === name)
-      .map(({ partition, offset, metadata = '', leaderEpoch = NO_EPOCH }) => ({
+      .map(({ partition, offset, metadata = '', leaderEpoch = NO_LEADER_EPOCH }) => ({
         partitionIndex: partition,
         committedOffset: offset,
         committedLeaderEpoch: leaderEpoch,

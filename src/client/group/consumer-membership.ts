@@ -12,6 +12,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { MEMBER_EPOCH } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type {
   ConsumerGroupHeartbeatRequestInput,
@@ -29,10 +30,6 @@ import type { GroupSettings } from './group-options.ts'
 import { byTopic } from './member-metadata.ts'
 import type { Joined, MemberIdentity, Membership } from './membership.ts'
 
-const JOINING_EPOCH = 0
-const LEAVING_EPOCH = -1
-/** A static member intends to return, and keeps its partitions until its session expires. */
-const AWAY_EPOCH = -2
 const OUTSIDE = -1
 /** The broker's default heartbeat interval, used until the first response. */
 const FIRST_INTERVAL_MS = 5000
@@ -178,7 +175,7 @@ export class ConsumerMembership implements Membership {
 
   #sendLeave(done: () => void): void {
     const { groupId, groupInstanceId: instanceId } = this.#settings
-    const memberEpoch = instanceId === null ? LEAVING_EPOCH : AWAY_EPOCH
+    const memberEpoch = instanceId === null ? MEMBER_EPOCH.leave : MEMBER_EPOCH.away
     const body = { groupId, memberId: this.#memberId, memberEpoch, instanceId }
     const call = { api: apis.consumerGroupHeartbeat, body, timeoutMs: this.#intervalMs, codesOf: () => [] }
     this.#calls.call(call, () => done())
@@ -249,7 +246,7 @@ export class ConsumerMembership implements Membership {
   #heartbeat(epoch: number, isFull: boolean): ConsumerGroupHeartbeatRequestInput {
     const { groupId, groupInstanceId: instanceId, topics, pattern, remoteAssignor, maxPollIntervalMs } = this.#settings
     const isJoining = epoch === OUTSIDE
-    const memberEpoch = isJoining ? JOINING_EPOCH : epoch
+    const memberEpoch = isJoining ? MEMBER_EPOCH.join : epoch
     const who = { groupId, memberId: this.#memberId, memberEpoch, instanceId }
     const topicPartitions = isJoining ? [] : this.#byId(this.#owned)
     if (!isFull && !isJoining) {

@@ -5,6 +5,7 @@
  * application does not acknowledge is delivered again when its lock expires.
  */
 
+import { NO_LEADER } from '../../protocol/constants.ts'
 import type { Timer } from '../../world/clock.ts'
 import { promised } from '../../world/promises.ts'
 import { clientFailure, type Failure, type Outcome } from '../outcomes.ts'
@@ -19,8 +20,6 @@ export type SharePollOutcome = { readonly kind: 'records'; readonly records: rea
 
 const ACKNOWLEDGE_TYPES = ['accept', 'release', 'reject', 'renew'] as const
 export type AcknowledgeType = (typeof ACKNOWLEDGE_TYPES)[number]
-
-const NO_LEADER = -1
 
 export class ShareConsumer {
   readonly #services: Services

@@ -4,6 +4,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { MEMBER_EPOCH } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Decoded } from '../../protocol/schema.ts'
 import { type Uuid, uuidFromBytes } from '../../protocol/uuid.ts'
@@ -18,9 +19,6 @@ import type { ShareSettings } from './share-options.ts'
 
 type Response = typeof apis.shareGroupHeartbeat.response
 
-const JOINING = 0
-const LEAVING = -1
-
 export class ShareMembership {
   readonly memberId: Uuid
   assignment: readonly { readonly topicId: Uuid; readonly partitions: readonly number[] }[] = []
@@ -29,7 +27,7 @@ export class ShareMembership {
   readonly #calls: CoordinatorCalls
   readonly #heard: (failure?: Failure) => void
   #state: 'new' | 'running' | 'stopped' = 'new'
-  #epoch = JOINING
+  #epoch = MEMBER_EPOCH.join
   #emptyBeats = 0
   #timer: Timer | undefined
 
@@ -52,7 +50,7 @@ export class ShareMembership {
   leave(done: () => void): void {
     this.#stop()
     if (this.#calls.node === undefined) done()
-    else this.#call(LEAVING, this.#services.settings.requestTimeoutMs, () => done())
+    else this.#call(MEMBER_EPOCH.leave, this.#services.settings.requestTimeoutMs, () => done())
   }
 
   close(): void {
@@ -88,7 +86,7 @@ export class ShareMembership {
       this.assignment = assignment?.topicPartitions ?? this.assignment
       return undefined
     }
-    this.#epoch = JOINING
+    this.#epoch = MEMBER_EPOCH.join
     this.assignment = []
     if (code === errorCode.UNKNOWN_MEMBER_ID || code === errorCode.FENCED_MEMBER_EPOCH) return undefined
     return failureOfCode(code, `joining share group ${this.#settings.groupId}`, errorMessage)
@@ -98,7 +96,7 @@ export class ShareMembership {
     const { groupId, topics } = this.#settings
     const rackId = this.#services.settings.clientRack || null
     // A heartbeat with the subscription gets the whole assignment, so a lost response needs no special care.
-    const subscribedTopicNames = memberEpoch === LEAVING ? null : topics
+    const subscribedTopicNames = memberEpoch === MEMBER_EPOCH.leave ? null : topics
     this.#calls.call(
       {
         api: apis.shareGroupHeartbeat,
@@ -108,7 +106,7 @@ export class ShareMembership {
           memberId: this.memberId,
           rackId,
           subscribedTopicNames,
-          memberEpoch: this.#state === 'stopped' ? LEAVING : memberEpoch,
+          memberEpoch: this.#state === 'stopped' ? MEMBER_EPOCH.leave : memberEpoch,
         }),
         codesOf: (response) => [response.errorCode],
         timeoutMs,

@@ -5,13 +5,12 @@
  * nothing, and can always continue on the remaining brokers.
  */
 
-import { isInternalTopic } from '../../broker/controller/topic-name.ts'
-import { OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
 import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
 import { shareStateId } from '../../broker/coordinator/share-state-client.ts'
 import type { Client } from '../../client/client.ts'
 import type { FaultIn, KindAt } from '../../faults/catalogue.ts'
 import { FAILOVER_BROKERS } from '../../faults/entries/leader.ts'
+import { isInternalTopic, OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../../protocol/constants.ts'
 import { type ClusterBroker, revive } from '../brokers/cluster-broker.ts'
 import type { Cluster } from '../cluster.ts'
 import { ClusterError } from '../cluster-error.ts'

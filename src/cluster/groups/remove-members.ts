@@ -6,11 +6,11 @@ import type { GroupMember } from '../../client/group/group-admin.ts'
 import type { Failure } from '../../client/outcomes.ts'
 import type { Services } from '../../client/services.ts'
 import { apis } from '../../protocol/apis.ts'
+import { MEMBER_EPOCH } from '../../protocol/constants.ts'
 import { SHARE_SESSION_EPOCH } from '../../protocol/messages/79-share-acknowledge.ts'
 import type { ClusterView } from '../cluster-view.ts'
 
 const TIMEOUT_MS = 5000
-const LEAVING_EPOCH = -1
 const reason = 'a test has stopped its process'
 const codesOf = (response: { readonly errorCode: number }) => [response.errorCode]
 
@@ -40,7 +40,7 @@ export async function removeShareMember(
 ): Promise<Failure | undefined> {
   const leave = {
     api: apis.shareGroupHeartbeat,
-    body: { groupId, memberId, memberEpoch: LEAVING_EPOCH },
+    body: { groupId, memberId, memberEpoch: MEMBER_EPOCH.leave },
     timeoutMs: TIMEOUT_MS,
     codesOf,
   }

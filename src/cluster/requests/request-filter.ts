@@ -2,6 +2,7 @@
 
 import type { InterceptedRequest } from '../../broker/handlers/interceptor.ts'
 import { type ApiName, apis } from '../../protocol/apis.ts'
+import { COORDINATOR_KEY_TYPE } from '../../protocol/constants.ts'
 import type { FindCoordinatorRequest } from '../../protocol/messages/10-find-coordinator.ts'
 import { isFromBroker } from './client-requests.ts'
 
@@ -35,9 +36,6 @@ interface TransactionalIds {
   readonly transactionalIds?: readonly string[]
   readonly v3AndBelowTransactionalId?: string
 }
-
-/** FindCoordinator's `keyType`. */
-const KeyType = { group: 0, transaction: 1 } as const
 
 const APIS_WITH_TRANSACTIONAL_IDS: readonly ApiName[] = [
   'FindCoordinator',
@@ -145,14 +143,20 @@ export function describeRequest(request: InterceptedRequest, receiver: number): 
 function groupsOf(request: InterceptedRequest): readonly string[] {
   if (!APIS_WITH_GROUPS.includes(request.api.name as ApiName)) return []
   const { groupId, groups = [], groupIds = [], groupsNames = [] } = request.body as GroupNames
-  return [groupId ?? '', ...groups, ...groupIds, ...groupsNames, ...coordinatorKeysOf(request, KeyType.group)]
+  return [
+    groupId ?? '',
+    ...groups,
+    ...groupIds,
+    ...groupsNames,
+    ...coordinatorKeysOf(request, COORDINATOR_KEY_TYPE.group),
+  ]
     .map((group) => (typeof group === 'string' ? group : group.groupId))
     .filter((name) => name !== '')
 }
 
 function transactionalIdsOf(request: InterceptedRequest): readonly string[] {
   const { transactionalId, transactionalIds = [], v3AndBelowTransactionalId } = request.body as TransactionalIds
-  const keys = coordinatorKeysOf(request, KeyType.transaction)
+  const keys = coordinatorKeysOf(request, COORDINATOR_KEY_TYPE.transaction)
   return [transactionalId ?? v3AndBelowTransactionalId ?? '', ...transactionalIds, ...keys].filter((id) => id !== '')
 }
 

@@ -6,6 +6,7 @@ import { contentOf, type StoredRecord } from '../../lab/recording/batch-content.
 import { hostNameOf } from '../../lab/running/surroundings.ts'
 import { nodesIn, TOPIC } from '../../lab/scenes/scene.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
+import { ACKS, ISOLATION_LEVEL } from '../../protocol/constants.ts'
 import { errorName } from '../../protocol/errors.ts'
 import { batchBytes, batchLastOffset } from '../../protocol/record-batch.ts'
 import { type BatchInput, encodeBatch } from '../../protocol/record-batch-encode.ts'
@@ -34,8 +35,6 @@ type SendOptions = Pick<BatchInput, 'producerId' | 'producerEpoch' | 'baseSequen
 const TIMEOUT_MS = 10_000
 /** The last version in which Produce and Fetch name their topics. */
 const VERSION_MAX = 12
-const ACKS_ALL = -1
-const READ_COMMITTED = 1
 
 export class Requests {
   /** The records that were acknowledged with acks=all. */
@@ -61,7 +60,7 @@ export class Requests {
     const partitionData = [{ index: 0, records: encodeBatch({ baseOffset: 0, ...producer, records }, crc32c) }]
     const body = {
       transactionalId: null,
-      acks: acks ?? ACKS_ALL,
+      acks: acks ?? ACKS.all,
       timeoutMs: TIMEOUT_MS,
       topicData: [{ name: TOPIC, partitionData }],
     }
@@ -115,7 +114,13 @@ export class Requests {
   /** The committed batches that a consumer gets in one fetch. */
   async fetch(fetchOffset: number, partitionMaxBytes = 2 ** 20): Promise<readonly Uint8Array[]> {
     const topics = [{ topic: TOPIC, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes }] }]
-    const body = { maxWaitMs: 0, minBytes: 0, isolationLevel: READ_COMMITTED, topics, forgottenTopicsData: [] }
+    const body = {
+      maxWaitMs: 0,
+      minBytes: 0,
+      isolationLevel: ISOLATION_LEVEL.read_committed,
+      topics,
+      forgottenTopicsData: [],
+    }
     let batches: readonly Uint8Array[] | undefined
     this.call(await this.leader(), apis.fetch, body, (response) => {
       batches = batchesIn((response?.responses[0]?.partitions[0]?.records ?? new Uint8Array()) as Uint8Array)

@@ -1,10 +1,10 @@
 /** Finds the partition, offset and nodes that an invariant violation concerns, using only the recording. */
 
+import { METADATA_PARTITION, OFFSETS_TOPIC } from '../../protocol/constants.ts'
 import type { Violation } from '../../sim/run/verdict.ts'
 import type { Picture, Replica } from '../recording/picture.ts'
 import type { Influenced } from '../recording/plans/influence.ts'
 import type { RecordedRun } from '../recording/plans/record-run.ts'
-import { METADATA_LOG } from '../recording/recorder.ts'
 import type { Recording } from '../recording/recording.ts'
 
 /** The partition that the violation names, else the user partition with the most events, else undefined. */
@@ -15,13 +15,13 @@ export function partitionConcerned({
   const { partition, message = '', invariant = '' } = violation ?? {}
   const mentioned = partitions.find((name) => !name.startsWith('__') && mentions(message, name))
   // A group's log says less than the partition that its members disagree about.
-  if (mentioned !== undefined && partition?.startsWith('__consumer_offsets')) return mentioned
+  if (mentioned !== undefined && partition?.startsWith(OFFSETS_TOPIC)) return mentioned
   const named = partitions.find((name) => name === partition) ?? partitions.find((name) => mentions(message, name))
   if (named !== undefined) return named
   const isOfQuorum =
     /\b(metadata|quorum|controller|vote[sd]?|epoch)\b/.test(message) || /\b(metadata|quorum)\b/.test(invariant)
   const ofUsers = partitions.find((name) => !name.startsWith('__'))
-  return isOfQuorum && partitions.includes(METADATA_LOG) ? METADATA_LOG : (ofUsers ?? partitions[0])
+  return isOfQuorum && partitions.includes(METADATA_PARTITION) ? METADATA_PARTITION : (ofUsers ?? partitions[0])
 }
 
 function mentions(message: string, name: string): boolean {

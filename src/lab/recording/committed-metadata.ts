@@ -1,7 +1,7 @@
 /** Follows the metadata log through the events of the nodes, to learn each partition's leader and ISR when they are committed. */
 
-import { METADATA_DIRECTORY } from '../../broker/log/directory/file-names.ts'
 import type { BrokerEvent } from '../../broker/observe/events.ts'
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { Batch } from '../../sim/facts/batch.ts'
 import { ClusterState } from '../../sim/model/metadata/cluster-state.ts'
 import { changedPartitions, type NamedPartition } from '../../sim/story/changed-partitions.ts'
@@ -25,7 +25,7 @@ export class CommittedMetadata {
 
   /** Returns the partitions for which this event commits a change. */
   onEvent(node: number, event: BrokerEvent): readonly NamedPartition[] {
-    if (event.type === 'BatchAppended' && event.partition === METADATA_DIRECTORY) {
+    if (event.type === 'BatchAppended' && event.partition === METADATA_PARTITION) {
       this.#appended.set(`${node}/${event.baseOffset}`, event.batch.slice())
     }
     const changed: NamedPartition[] = []

@@ -2,6 +2,7 @@
 
 import type { BrokerEvent } from '../../broker/observe/events.ts'
 import { apis } from '../../protocol/apis.ts'
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import type { ProduceRequest, ProduceResponse } from '../../protocol/messages/00-produce.ts'
 import type { FetchRequest, FetchResponse } from '../../protocol/messages/01-fetch.ts'
 import type { ShareFetchResponse } from '../../protocol/messages/78-share-fetch.ts'
@@ -30,9 +31,6 @@ export interface RecorderOptions {
   /** The cluster's nodes. All other machines are clients. */
   readonly nodes: ReadonlySet<number>
 }
-
-/** The name of the metadata log in broker events. */
-export const METADATA_LOG = '__cluster_metadata-0'
 
 export class Recorder implements Onlooker {
   readonly steps: Step[] = []
@@ -165,7 +163,7 @@ function newsIn({ api, from: node }: Message, { baseOffset = 0, count, error }: 
 
 function partitionOf(event: BrokerEvent): string | undefined {
   if ('partition' in event) return event.partition
-  return event.type === 'QuorumRoleChanged' || event.type === 'MetadataCommitted' ? METADATA_LOG : undefined
+  return event.type === 'QuorumRoleChanged' || event.type === 'MetadataCommitted' ? METADATA_PARTITION : undefined
 }
 
 function changesOf(node: number, event: BrokerEvent, hasContent: boolean): readonly Change[] {

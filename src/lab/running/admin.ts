@@ -9,6 +9,7 @@ import { clientRules } from '../../client/rules.ts'
 import { openServices, type Services } from '../../client/services.ts'
 import { createPartitions, setConfigs } from '../../client/topic-changes.ts'
 import { apis } from '../../protocol/apis.ts'
+import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import type { IncrementalAlterConfigsResponse } from '../../protocol/messages/44-incremental-alter-configs.ts'
 import type { AlterPartitionReassignmentsResponse } from '../../protocol/messages/45-alter-partition-reassignments.ts'
@@ -18,10 +19,6 @@ import { ADMIN, type SceneTopic, TOPIC } from '../scenes/scene.ts'
 import { clientOptionsOf, type Surroundings } from './surroundings.ts'
 
 const TIMEOUT_MS = 10_000
-/** Kafka's codes for the two resource types and for the SET operation. */
-const TOPIC_RESOURCE = 2
-const BROKER_RESOURCE = 4
-const SET = 0
 
 export class Admin {
   readonly #services: Services
@@ -84,8 +81,11 @@ export class Admin {
   /** Changes a setting of the topic or of all brokers. Resolves with the reason if the cluster refuses. */
   set(target: string, name: string, value: string): Promise<string | undefined> {
     const { connections, world } = this.#services
-    const [resourceType, resourceName] = target === TOPIC ? [TOPIC_RESOURCE, TOPIC] : [BROKER_RESOURCE, '']
-    const resources = [{ resourceType, resourceName, configs: [{ name, configOperation: SET, value }] }]
+    const [resourceType, resourceName] =
+      target === TOPIC ? [CONFIG_RESOURCE.topic, TOPIC] : [CONFIG_RESOURCE.broker, '']
+    const resources = [
+      { resourceType, resourceName, configs: [{ name, configOperation: CONFIG_OPERATION.set, value }] },
+    ]
     const call = {
       api: apis.incrementalAlterConfigs,
       body: { resources, validateOnly: false },

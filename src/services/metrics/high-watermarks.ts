@@ -4,14 +4,12 @@
  */
 
 import type { MonitoredNode } from '../../broker/broker.ts'
-import { NO_LEADER } from '../../broker/metadata/partition-image.ts'
 import { apis } from '../../protocol/apis.ts'
+import { NO_LEADER, REPLICA_ID, SPECIAL_TIMESTAMP } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 
 /** How long a scrape waits for other brokers. Prometheus gives up after 10 seconds by default. */
 const TIMEOUT_MS = 2000
-const CONSUMER = -1
-const LATEST = -1
 
 export class HighWatermarks {
   readonly #node: MonitoredNode
@@ -60,9 +58,9 @@ export class HighWatermarks {
   #ask(leader: number, wanted: ReadonlyMap<string, ReadonlySet<number>>): Promise<void> {
     const topics = Array.from(wanted, ([name, indexes]) => ({
       name,
-      partitions: Array.from(indexes, (partitionIndex) => ({ partitionIndex, timestamp: LATEST })),
+      partitions: Array.from(indexes, (partitionIndex) => ({ partitionIndex, timestamp: SPECIAL_TIMESTAMP.latest })),
     }))
-    const body = { replicaId: CONSUMER, topics, timeoutMs: TIMEOUT_MS }
+    const body = { replicaId: REPLICA_ID.consumer, topics, timeoutMs: TIMEOUT_MS }
     return new Promise((resolve) =>
       this.#node.brokers.request(leader, apis.listOffsets, body, TIMEOUT_MS, (response) => {
         for (const { name, partitions } of response?.topics ?? []) {

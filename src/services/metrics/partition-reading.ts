@@ -1,8 +1,9 @@
 /** Reads the state of this broker's replicas, and of all partitions of the cluster. */
 
 import type { MonitoredNode } from '../../broker/broker.ts'
-import { NO_LEADER, type PartitionImage } from '../../broker/metadata/partition-image.ts'
+import type { PartitionImage } from '../../broker/metadata/partition-image.ts'
 import type { Partition } from '../../broker/replication/partition.ts'
+import { NO_LEADER } from '../../protocol/constants.ts'
 import { labelText } from './family.ts'
 import type { Pace } from './pace.ts'
 

@@ -1,6 +1,6 @@
 /** Reads log directories from the simulated disk, independently of the broker's code. */
 
-import { METADATA_DIRECTORY } from '../../broker/log/directory/file-names.ts'
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { BATCH_HEADER_BYTES, batchBytes } from '../../protocol/record-batch.ts'
 import { checkBatchFrame } from '../../protocol/record-batch-validation.ts'
 import { decodeUtf8 } from '../../protocol/utf8.ts'
@@ -71,7 +71,7 @@ export function snapshotEndsOn(disk: DiskView): number[] {
 
 function snapshotNames(disk: DiskView): readonly string[] {
   return disk
-    .withExtension(METADATA_DIRECTORY, 'checkpoint')
+    .withExtension(METADATA_PARTITION, 'checkpoint')
     .map(({ name }) => name)
     .filter((name) => /^\d{20}-\d{10}\.checkpoint$/.test(name))
 }

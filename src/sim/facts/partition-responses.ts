@@ -1,5 +1,6 @@
 /** Splits the responses about records into one entry for each partition, together with what the request said about it. */
 
+import { ISOLATION_LEVEL, REPLICA_ID } from '../../protocol/constants.ts'
 import type { Uuid } from '../../protocol/uuid.ts'
 import type { ResponseFact } from './facts.ts'
 
@@ -52,8 +53,6 @@ export interface RecordsDeleted extends Addressed {
 
 export type PartitionResponse = Produced | Fetched | OffsetListed | RecordsDeleted
 
-const CONSUMER = -1
-const READ_COMMITTED = 1
 const NO_RECORDS = new Uint8Array(0)
 
 export function produced({ request, body }: ResponseFact<'Produce'>): readonly Produced[] {
@@ -73,7 +72,8 @@ export function fetched({ request, body }: ResponseFact<'Fetch'>): readonly Fetc
       ({ partitionIndex: index, errorCode, highWatermark, divergingEpoch, records, abortedTransactions }): Fetched => {
         const requestedEpoch = requested?.findLast(({ partition }) => partition === index)?.currentLeaderEpoch ?? -1
         const shown = records ?? NO_RECORDS
-        const aborted = request.body.isolationLevel === READ_COMMITTED ? (abortedTransactions ?? []) : undefined
+        const aborted =
+          request.body.isolationLevel === ISOLATION_LEVEL.read_committed ? (abortedTransactions ?? []) : undefined
         return {
           type: 'Fetched',
           topic,
@@ -93,7 +93,7 @@ export function fetched({ request, body }: ResponseFact<'Fetch'>): readonly Fetc
 
 export function offsetsListed({ request, body }: ResponseFact<'ListOffsets'>): readonly OffsetListed[] {
   // Only consumers are limited to committed records.
-  if (request.body.replicaId !== CONSUMER) return []
+  if (request.body.replicaId !== REPLICA_ID.consumer) return []
   return body.topics.flatMap(({ name: topic, partitions }) =>
     partitions.map(({ partitionIndex: index, ...found }): OffsetListed => {
       const requested = lastNamed(request.body.topics, topic, index)

@@ -8,6 +8,7 @@
 
 import { apiByKey, apis } from '../../protocol/apis.ts'
 import { decodeMessage } from '../../protocol/codec.ts'
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { decodeRequestHeader } from '../../protocol/headers.ts'
 import type { OffsetCommitRequest } from '../../protocol/messages/08-offset-commit.ts'
 import type { CreateTopicsRequest } from '../../protocol/messages/19-create-topics.ts'
@@ -18,7 +19,6 @@ import { type ChangeSubject, commitSubject, type RequestCopy } from '../../workl
 import type { SeenRequest } from '../facts/wire-tap.ts'
 import type { Basis } from './basis.ts'
 import type { FactBus } from './fact-bus.ts'
-import { RESOURCE_TOPIC } from './metadata/cluster-state.ts'
 
 interface Noted extends ChangeSubject {
   readonly sentUs: number
@@ -96,7 +96,7 @@ function subjectsOf(apiKey: number, body: unknown): readonly ChangeSubject[] {
   if (apiKey !== apis.incrementalAlterConfigs.key) return []
   const { resources } = body as IncrementalAlterConfigsRequest
   return resources.flatMap(({ resourceType, resourceName: topic, configs }) =>
-    resourceType === RESOURCE_TOPIC
+    resourceType === CONFIG_RESOURCE.topic
       ? configs.map(({ name: setting, value }) => ({
           change: 'set-config' as const,
           topic,

@@ -8,7 +8,7 @@ import { brokerSetting } from '../../broker/config/broker-settings.ts'
 import { groupResourceSettings } from '../../broker/config/group-resource-settings.ts'
 import { parseSetting, type Setting } from '../../broker/config/setting.ts'
 import { topicSettings } from '../../broker/config/topic-settings.ts'
-import { BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from '../../broker/metadata/config-table.ts'
+import { CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import type { ModelState } from '../model/model.ts'
 import type { Plan } from '../plan/plan.ts'
 import { settingsOf } from '../plan/topology.ts'
@@ -23,9 +23,9 @@ export const settingsByScope: Readonly<Record<SettingScope, readonly Setting[]>>
 }
 
 const scopeOfResource: Readonly<Record<number, SettingScope>> = {
-  [BROKER_RESOURCE]: 'broker',
-  [TOPIC_RESOURCE]: 'topic',
-  [GROUP_RESOURCE]: 'group',
+  [CONFIG_RESOURCE.broker]: 'broker',
+  [CONFIG_RESOURCE.topic]: 'topic',
+  [CONFIG_RESOURCE.group]: 'group',
 }
 
 /** The name under which `coverage` counts the changes of a setting. */

@@ -9,13 +9,14 @@ import { clientSettings } from '../../client/options.ts'
 import { clientRules } from '../../client/rules.ts'
 import { openServices, type Services } from '../../client/services.ts'
 import { type Api, apis } from '../../protocol/apis.ts'
+import { CONFIG_OPERATION, CONFIG_RESOURCE, ELECTION_TYPE, UPGRADE_TYPE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { IncrementalAlterConfigsResponse } from '../../protocol/messages/44-incremental-alter-configs.ts'
 import type { Encodable, Message } from '../../protocol/schema.ts'
 import type { World } from '../../world/world.ts'
 import type { SimulatedMachines } from '../devices/simulated-machines.ts'
 import { EMPTY_TOPIC, type EmptyTopicShape, type OperatorActions } from '../faults/target.ts'
-import { ELR_FEATURE, RESOURCE_BROKER, RESOURCE_TOPIC } from '../model/metadata/cluster-state.ts'
+import { ELR_FEATURE } from '../model/metadata/cluster-state.ts'
 import type { Plan } from '../plan/plan.ts'
 import { ADMIN_USER } from '../plan/security.ts'
 import { clientOptionsOf } from '../programs/client-options.ts'
@@ -26,12 +27,6 @@ const TIMEOUT_MS = 5000
 /** Long enough for a healed cluster to elect a controller. */
 const LIFT_MS = 60_000
 const SIDES = ['leader', 'follower'] as const
-/** Kafka's numbers for an unclean election, for setting and deleting a config, and for an upgrade and a safe downgrade. */
-const UNCLEAN = 1
-const SET = 0
-const DELETE = 1
-const UPGRADE = 1
-const DOWNGRADE = 2
 
 export class Operator implements OperatorActions {
   readonly #machines: SimulatedMachines
@@ -71,13 +66,13 @@ export class Operator implements OperatorActions {
     const configs = Object.entries(settings).map(([name, value]) => ({ name, value }))
     const topics = [{ name: EMPTY_TOPIC, numPartitions, replicationFactor, assignments: [], configs }]
     // One of the two requests fails.
-    this.#configure(RESOURCE_TOPIC, EMPTY_TOPIC, settings)
+    this.#configure(CONFIG_RESOURCE.topic, EMPTY_TOPIC, settings)
     this.#ask(apis.createTopics, { topics, timeoutMs: TIMEOUT_MS, validateOnly: false })
   }
 
   electUncleanly(count: number): void {
     const topicPartitions = [{ topic: EMPTY_TOPIC, partitions: Array.from({ length: count }, (_, index) => index) }]
-    this.#ask(apis.electLeaders, { electionType: UNCLEAN, topicPartitions, timeoutMs: TIMEOUT_MS })
+    this.#ask(apis.electLeaders, { electionType: ELECTION_TYPE.unclean, topicPartitions, timeoutMs: TIMEOUT_MS })
   }
 
   unregister(brokerId: number): void {
@@ -86,14 +81,18 @@ export class Operator implements OperatorActions {
 
   switchEligibleLeaders(isEnabled: boolean): void {
     const featureUpdates = [
-      { feature: ELR_FEATURE, maxVersionLevel: Number(isEnabled), upgradeType: isEnabled ? UPGRADE : DOWNGRADE },
+      {
+        feature: ELR_FEATURE,
+        maxVersionLevel: Number(isEnabled),
+        upgradeType: isEnabled ? UPGRADE_TYPE.upgrade : UPGRADE_TYPE.safeDowngrade,
+      },
     ]
     // It is refused until every controller has registered.
     this.#ask(apis.updateFeatures, { timeoutMs: TIMEOUT_MS, featureUpdates }, (code) => code === errorCode.NONE)
   }
 
   setTransactionVersion(level: number): void {
-    const upgradeType = level < this.#transactionVersion ? DOWNGRADE : UPGRADE
+    const upgradeType = level < this.#transactionVersion ? UPGRADE_TYPE.safeDowngrade : UPGRADE_TYPE.upgrade
     const featureUpdates = [{ feature: TRANSACTION_VERSION, maxVersionLevel: level, upgradeType }]
     this.#transactionVersion = level
     this.#ask(
@@ -105,8 +104,8 @@ export class Operator implements OperatorActions {
 
   throttle(topic: string, side: 'leader' | 'follower', bytesPerSecond: number): void {
     this.#hasThrottled = true
-    this.#configure(RESOURCE_BROKER, '', { [`${side}.replication.throttled.rate`]: String(bytesPerSecond) })
-    this.#configure(RESOURCE_TOPIC, topic, { [`${side}.replication.throttled.replicas`]: '*' })
+    this.#configure(CONFIG_RESOURCE.broker, '', { [`${side}.replication.throttled.rate`]: String(bytesPerSecond) })
+    this.#configure(CONFIG_RESOURCE.topic, topic, { [`${side}.replication.throttled.replicas`]: '*' })
   }
 
   /** Abandons the pending requests and lifts the throttles, which would keep replicas from catching up in time. */
@@ -117,10 +116,13 @@ export class Operator implements OperatorActions {
     const { connections } = services
     const configs = SIDES.map((side) => ({
       name: `${side}.replication.throttled.rate`,
-      configOperation: DELETE,
+      configOperation: CONFIG_OPERATION.delete,
       value: null,
     }))
-    const body = { resources: [{ resourceType: RESOURCE_BROKER, resourceName: '', configs }], validateOnly: false }
+    const body = {
+      resources: [{ resourceType: CONFIG_RESOURCE.broker, resourceName: '', configs }],
+      validateOnly: false,
+    }
     const isFinal = ({ responses }: IncrementalAlterConfigsResponse) => responses[0]?.errorCode === errorCode.NONE
     const call = {
       api: apis.incrementalAlterConfigs,
@@ -142,7 +144,11 @@ export class Operator implements OperatorActions {
   }
 
   #configure(resourceType: number, resourceName: string, settings: Readonly<Record<string, string>>): void {
-    const configs = Object.entries(settings).map(([name, value]) => ({ name, configOperation: SET, value }))
+    const configs = Object.entries(settings).map(([name, value]) => ({
+      name,
+      configOperation: CONFIG_OPERATION.set,
+      value,
+    }))
     this.#ask(apis.incrementalAlterConfigs, {
       resources: [{ resourceType, resourceName, configs }],
       validateOnly: false,

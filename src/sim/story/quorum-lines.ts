@@ -1,11 +1,11 @@
 /** Describes a node's part in the quorum, and its registration as a broker. */
 
-import { METADATA_DIRECTORY } from '../../broker/log/directory/file-names.ts'
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import type { Model } from '../model/model.ts'
 import type { Line } from './entry.ts'
 import type { Narration } from './narration.ts'
 
-const partition = METADATA_DIRECTORY
+const partition = METADATA_PARTITION
 const decision = (what: string): Line => ({ what, kind: 'decision', partition })
 
 export const quorumLines: Narration = {

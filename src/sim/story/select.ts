@@ -6,7 +6,7 @@
  * value of similar ones, so that the story shows different steps.
  */
 
-import { METADATA_DIRECTORY } from '../../broker/log/directory/file-names.ts'
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import type { Violation } from '../facts/violation.ts'
 import type { RunEntry } from './entry.ts'
 import { Likeness } from './likeness.ts'
@@ -190,7 +190,7 @@ function scopeOf(entry: RunEntry, concern: Concern): keyof typeof SCORE.scope {
   }
   if (partitions.has(partition)) return groups.size === 0 || type?.startsWith('Coordinator') ? 'same' : 'related'
   const isOnlyOfMetadata = concern.isOfMetadata && partitions.size === 0 && clients.size === 0
-  return isOnlyOfMetadata && partition === METADATA_DIRECTORY ? 'related' : 'other'
+  return isOnlyOfMetadata && partition === METADATA_PARTITION ? 'related' : 'other'
 }
 
 function hasRecord({ partition, offsets: [start, end] = [0, Infinity] }: RunEntry, violation: Violation): boolean {

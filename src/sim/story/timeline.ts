@@ -1,8 +1,8 @@
 /** The timeline of a recorded run: what the nodes decided, what clients received, and which faults were injected. */
 
-import { OFFSETS_TOPIC } from '../../broker/coordinator/internal-topics.ts'
 import { partitionOfId } from '../../broker/coordinator/partition-of-id.ts'
 import { apiByKey } from '../../protocol/apis.ts'
+import { OFFSETS_TOPIC } from '../../protocol/constants.ts'
 import { outcomeOf, throttlingOf } from '../../protocol/response-outcome.ts'
 import type { Operation } from '../../workloads/history/operation.ts'
 import type { SimDisk } from '../devices/sim-disk/sim-disk.ts'

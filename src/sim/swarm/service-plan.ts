@@ -3,6 +3,7 @@
  * only have to fail in all the ways that a client can observe.
  */
 
+import { OFFSETS_TOPIC } from '../../protocol/constants.ts'
 import { messaging } from '../../workloads/messaging/messaging.ts'
 import type { Chooser } from '../draws/chooser.ts'
 import { type Plan, type PlannedNode, type PlannedService, SERVICES_PLAN_VERSION } from '../plan/plan.ts'
@@ -48,7 +49,7 @@ export function generateServicePlan(choose: Chooser, head: PlanHead, topology: T
   const lastMs = Math.max(1000, ...services.flatMap(({ operations }) => operations.map(({ atMs }) => atMs)))
   const topics = [
     ...services.flatMap((service) => service.topics),
-    { name: '__consumer_offsets', partitions: 1, settings: {} },
+    { name: OFFSETS_TOPIC, partitions: 1, settings: {} },
   ]
   const draft = { ...head, nodes, settings, workload: messaging, topics, operations: [], lastMs }
   // Services can do nothing while the cluster is down, so a plan keeps all, a few or none of the cluster's faults.

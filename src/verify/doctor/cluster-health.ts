@@ -4,6 +4,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { CONFIG_RESOURCE, METADATA_TOPIC } from '../../protocol/constants.ts'
 import { errorCode, errorName } from '../../protocol/errors.ts'
 import type { MetadataResponse } from '../../protocol/messages/03-metadata.ts'
 import type { DescribeQuorumResponse } from '../../protocol/messages/55-describe-quorum.ts'
@@ -14,8 +15,6 @@ import { type OpenBroker, sharedVersion } from './listener.ts'
 
 /** Clock skew shifts lookups by timestamp. Beyond an hour, brokers reject records. */
 const CLOCK_TOLERANCE_MS = 60_000
-
-const METADATA_TOPIC = '__cluster_metadata'
 
 /** Checks that there is an active controller, and compares its clock with this machine's. */
 export async function checkController(broker: OpenBroker): Promise<readonly Finding[]> {
@@ -137,7 +136,11 @@ async function replicasNeeded(broker: OpenBroker): Promise<ReadonlyMap<string, n
   if (names.length === 0) return new Map()
   if (version === undefined) return undefined
   const configurationKeys = ['min.insync.replicas']
-  const resources = names.map((resourceName) => ({ resourceType: TOPIC, resourceName, configurationKeys }))
+  const resources = names.map((resourceName) => ({
+    resourceType: CONFIG_RESOURCE.topic,
+    resourceName,
+    configurationKeys,
+  }))
   const response = await broker.conversation.ask(apis.describeConfigs, version, { resources }).catch(orNothing)
   const reported = response?.results.filter(
     (result) => result.errorCode === errorCode.NONE && result.configs.length > 0,
@@ -146,8 +149,6 @@ async function replicasNeeded(broker: OpenBroker): Promise<ReadonlyMap<string, n
   return new Map(reported.map(({ resourceName, configs }) => [resourceName, Number(configs[0]!.value)]))
 }
 
-/** Kafka's resource type for topics. */
-const TOPIC = 2
 const NAMES_MAX = 3
 
 function listOf(partitions: readonly { readonly topic: string; readonly partitionIndex: number }[]): string {

@@ -5,9 +5,9 @@
 
 import { closeSync, existsSync, openSync, readdirSync, readSync } from 'node:fs'
 import { join } from 'node:path'
-import { METADATA_DIRECTORY } from '../../broker/log/directory/file-names.ts'
 import { METADATA_VERSION } from '../../broker/metadata/features.ts'
 import { BOOTSTRAP_FILE } from '../../broker/quorum/snapshots/bootstrap-checkpoint.ts'
+import { METADATA_PARTITION } from '../../protocol/constants.ts'
 import { decodeMetadataRecord } from '../../protocol/metadata-records/table.ts'
 import { ProtocolError } from '../../protocol/protocol-error.ts'
 import { batchBytes, isControlBatch, LOG_OVERHEAD } from '../../protocol/record-batch.ts'
@@ -21,7 +21,7 @@ const FEATURE_LEVEL_RECORD = 12
 
 /** Returns undefined if no level is found. @throws errors of the file system. */
 export function metadataVersionOf(directory: string): number | undefined {
-  const log = join(directory, METADATA_DIRECTORY)
+  const log = join(directory, METADATA_PARTITION)
   const names = existsSync(log) ? readdirSync(log).sort() : []
   const snapshot = names.filter((name) => name.endsWith('.checkpoint')).at(-1)
   const first = snapshot === undefined ? join(directory, BOOTSTRAP_FILE) : join(log, snapshot)

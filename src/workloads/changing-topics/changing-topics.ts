@@ -13,6 +13,7 @@
 import type { Consumer } from '../../client/consumer.ts'
 import type { Producer } from '../../client/producer.ts'
 import { apis } from '../../protocol/apis.ts'
+import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../protocol/constants.ts'
 import { type Style, sendStyles } from '../activity-tracking/plan.ts'
 import { Actor, type Reading } from '../actor/actor.ts'
 import { readWhatExists } from '../actor/read-all.ts'
@@ -26,11 +27,6 @@ import { removedWithoutCause } from './kept-records.ts'
 import { planChangingTopics } from './plan.ts'
 
 const name = 'changing-topics'
-
-/** Kafka's resource type of brokers, and its operations on a setting. */
-const BROKER_RESOURCE = 4
-const SET = 0
-const DELETE = 1
 
 /** A partition may be gone permanently, so a send gives up sooner than in other workloads. */
 const producerOptions = { batchBytes, deliveryTimeoutMs: 4000, maxBlockMs: 2000, includeTopicIds: true }
@@ -142,11 +138,11 @@ class User {
     if (node !== undefined) {
       const configs = Object.entries(settings).map(([setting, value]) => ({
         name: setting,
-        configOperation: value === null ? DELETE : SET,
+        configOperation: value === null ? CONFIG_OPERATION.delete : CONFIG_OPERATION.set,
         value,
       }))
       const resource = {
-        resourceType: BROKER_RESOURCE,
+        resourceType: CONFIG_RESOURCE.broker,
         resourceName: kind === 'alter-broker' ? String(node) : '',
         configs,
       }

@@ -1,6 +1,7 @@
 /** What administrators do to groups, their offsets and their topics, at any version of each API. */
 
 import { apis } from '../../protocol/apis.ts'
+import { CONFIG_OPERATION, CONFIG_RESOURCE, OFFSETS_TOPIC } from '../../protocol/constants.ts'
 import { writeTransaction } from '../transactions/write-transaction.ts'
 import type { ActorSession, PlannedOperation } from '../workload.ts'
 import { Channel } from './channel.ts'
@@ -13,11 +14,6 @@ const groupIds = ['billing', 'shipping', MEMBERLESS_GROUP] as const
 
 /** The groups that operations name by their `partition`. */
 export const allGroupIds = [...groupIds, 'payroll', 'returns', 'search', 'support'] as const
-
-const OFFSETS_TOPIC = '__consumer_offsets'
-/** Kafka's `ConfigResource.Type`, and its operations. */
-const resources = { topic: 2, group: 32 }
-const configOperations = { set: 0, delete: 1 }
 
 interface Order extends PlannedOperation {
   readonly groupId: string
@@ -67,13 +63,13 @@ const actions = {
       ['consumer.session.timeout.ms', channel.pick('500', '1200', null)],
       ['consumer.heartbeat.interval.ms', channel.pick('80', '250', null)],
     )
-    return configure(channel, { resourceType: resources.group, resourceName: groupId }, name!, value!)
+    return configure(channel, { resourceType: CONFIG_RESOURCE.group, resourceName: groupId }, name!, value!)
   },
   /** Limits the batches of `__consumer_offsets` to `count` bytes, or lifts the limit if that is 0. */
   'limit-batches': ({ channel, count }) =>
     configure(
       channel,
-      { resourceType: resources.topic, resourceName: OFFSETS_TOPIC },
+      { resourceType: CONFIG_RESOURCE.topic, resourceName: OFFSETS_TOPIC },
       'max.message.bytes',
       count === 0 ? null : String(count),
     ),
@@ -143,9 +139,9 @@ function configure(
   name: string,
   value: string | null,
 ): Promise<unknown> {
-  const configs = [{ name, value, configOperation: value === null ? configOperations.delete : configOperations.set }]
+  const configs = [{ name, value, configOperation: value === null ? CONFIG_OPERATION.delete : CONFIG_OPERATION.set }]
   return channel.askBroker(apis.incrementalAlterConfigs, 1, {
-    resources: [{ ...resource, configs }],
+    CONFIG_RESOURCE: [{ ...resource, configs }],
     validateOnly: false,
   })
 }

@@ -4,6 +4,7 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { CONFIG_OPERATION, CONFIG_RESOURCE, METADATA_TOPIC } from '../../protocol/constants.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
 import {
   type Inspect,
@@ -14,13 +15,6 @@ import {
   unknownTopic,
   unknownTopicId,
 } from './inspection.ts'
-
-const TOPIC = 2
-const BROKER = 4
-const SET = 0
-const DELETE = 1
-const APPEND = 2
-const SUBTRACT = 3
 
 type Config = readonly [name: string, value: string | null]
 
@@ -68,7 +62,12 @@ export const changes: Readonly<Record<string, Inspect>> = {
   DeleteTopics: deleteTopics,
   IncrementalAlterConfigs: (at) => {
     const { node, validateOnly, resources } = alterations(at, 'incrementally')
-    const operation = () => at.dice.mostly(SET, [DELETE, DELETE, APPEND, SUBTRACT, 9], 2)
+    const operation = () =>
+      at.dice.mostly(
+        CONFIG_OPERATION.set,
+        [CONFIG_OPERATION.delete, CONFIG_OPERATION.delete, CONFIG_OPERATION.append, CONFIG_OPERATION.subtract, 9],
+        2,
+      )
     const changed = resources.map((one) => ({
       ...one,
       configs: one.configs.map((config) => ({ ...config, configOperation: operation() })),
@@ -131,7 +130,7 @@ function newTopic(at: Inspection, validateOnly: boolean) {
   const others = [
     ...invalidNames,
     'x'.repeat(250),
-    '__cluster_metadata',
+    METADATA_TOPIC,
     ...(validateOnly ? [at.topicName(), at.topicName()] : []),
   ]
   const topic = {
@@ -202,11 +201,11 @@ function alterations(at: Inspection, how: 'incrementally' | 'entirely') {
     const isOfTopic = !dice.oneIn(3) || (how === 'entirely' && !validateOnly)
     if (isOfTopic) {
       const resourceName = validateOnly ? at.topicName() : scratchName(at)
-      return { resourceType: dice.mostly(TOPIC, [8, 3], 16), resourceName, configs: topicConfigs(at) }
+      return { resourceType: dice.mostly(CONFIG_RESOURCE.topic, [8, 3], 16), resourceName, configs: topicConfigs(at) }
     }
     const [name, value] = validateOnly ? dice.pick(otherBrokerConfigs) : harmlessBrokerConfig
     const resourceName = dice.pick(['', '', String(node), String(node), String(unknownBroker)])
-    return { resourceType: BROKER, resourceName, configs: [{ name, value }] }
+    return { resourceType: CONFIG_RESOURCE.broker, resourceName, configs: [{ name, value }] }
   }
   return { node, validateOnly, resources: dice.several(2, resource) }
 }

@@ -1,6 +1,7 @@
 /** Requests that describe the cluster and change nothing. */
 
 import { apis } from '../../protocol/apis.ts'
+import { CONFIG_RESOURCE, METADATA_TOPIC } from '../../protocol/constants.ts'
 import type { DescribeTopicPartitionsResponse } from '../../protocol/messages/75-describe-topic-partitions.ts'
 import { ZERO_UUID } from '../../protocol/uuid.ts'
 import { type Inspect, type Inspection, scratchNames, unknownBroker, unknownTopicId } from './inspection.ts'
@@ -39,7 +40,7 @@ export const descriptions: Readonly<Record<string, Inspect>> = {
     })),
   DescribeQuorum: (at) =>
     at.send(apis.describeQuorum, () => ({
-      topics: [{ topicName: at.dice.mostly('__cluster_metadata', ['other'], 8), partitions: [{ partitionIndex: 0 }] }],
+      topics: [{ topicName: at.dice.mostly(METADATA_TOPIC, ['other'], 8), partitions: [{ partitionIndex: 0 }] }],
     })),
   ListPartitionReassignments: (at) =>
     at.send(apis.listPartitionReassignments, () => ({
@@ -81,10 +82,15 @@ function describeConfigs(at: Inspection): Promise<unknown> {
   const { dice } = at
   const node = at.broker()
   const resource = () => {
-    if (!dice.oneIn(3)) return { resourceType: 2, resourceName: at.topicName(), configurationKeys: null }
+    if (!dice.oneIn(3))
+      return { resourceType: CONFIG_RESOURCE.topic, resourceName: at.topicName(), configurationKeys: null }
     const resourceName = dice.mostly(String(node), ['', '', String(unknownBroker)], 2)
     const some = ['log.retention.ms', 'log.cleanup.policy', 'min.insync.replicas', 'compression.lz4.level', 'no.such']
-    return { resourceType: dice.mostly(4, [3], 16), resourceName, configurationKeys: dice.mostly(some, [null]) }
+    return {
+      resourceType: dice.mostly<number>(CONFIG_RESOURCE.broker, [3], 16),
+      resourceName,
+      configurationKeys: dice.mostly(some, [null]),
+    }
   }
   const request = () => ({ resources: dice.several(2, resource), includeSynonyms: dice.oneIn(2) })
   return at.send(apis.describeConfigs, request, node)

@@ -1,13 +1,8 @@
 /** Requests that read a broker's replicas. Their arguments are near the boundaries of the log, where errors are likely. */
 
 import { apis } from '../../protocol/apis.ts'
+import { REPLICA_ID, SPECIAL_TIMESTAMP } from '../../protocol/constants.ts'
 import type { Inspect, Inspection, Target } from './inspection.ts'
-
-const LATEST = -1
-const EARLIEST = -2
-export const MAX_TIMESTAMP = -3
-/** With this replica id, ListOffsets may ask a follower and sees uncommitted records. */
-const DEBUGGING_REPLICA = -2
 
 /** The fetches of one operation. They follow a redirection to another replica (KIP-392). */
 const fetchesMax = 3
@@ -45,17 +40,31 @@ export const replicaReads: Readonly<Record<string, Inspect>> = {
 async function listOffsets(at: Inspection): Promise<void> {
   const { dice } = at
   const target = at.target()
-  const largest = (await lookUp(at, target, MAX_TIMESTAMP))?.timestamp ?? -1
+  const largest = (await lookUp(at, target, SPECIAL_TIMESTAMP.maxTimestamp))?.timestamp ?? -1
   const timeMs = largest > 0 ? largest : at.world.clock.wallMs()
   await lookUp(at, target, Math.max(0, timeMs + dice.pick([0, 1, -1, -dice.below(1000), -dice.below(10_000)])))
-  await lookUp(at, target, dice.pick([0, LATEST, LATEST, EARLIEST, EARLIEST, -4, -5, -6, -7]))
+  await lookUp(
+    at,
+    target,
+    dice.pick([
+      0,
+      SPECIAL_TIMESTAMP.latest,
+      SPECIAL_TIMESTAMP.latest,
+      SPECIAL_TIMESTAMP.earliest,
+      SPECIAL_TIMESTAMP.earliest,
+      -4,
+      -5,
+      -6,
+      -7,
+    ]),
+  )
 }
 
 export async function lookUp(at: Inspection, target: Target, timestamp: number) {
   const { dice } = at
   const wanted = { partitionIndex: target.index, currentLeaderEpoch: at.currentEpoch(target), timestamp }
   const request = (version: number) => ({
-    replicaId: dice.mostly(-1, [DEBUGGING_REPLICA], 6),
+    replicaId: dice.mostly(-1, [REPLICA_ID.debugging], 6),
     isolationLevel: version < 2 ? 0 : dice.mostly(0, [1]),
     topics: [{ name: target.topic, partitions: dice.mostly([wanted], [[wanted, wanted]], 24) }],
     timeoutMs: 1000,
@@ -94,8 +103,11 @@ async function epochEnds(at: Inspection): Promise<void> {
 async function fetch(at: Inspection): Promise<void> {
   const { dice } = at
   const target = at.target()
-  const startOffset = Math.max(0, (await lookUp(at, target, EARLIEST))?.offset ?? 0)
-  const endOffset = Math.max(startOffset, (await lookUp(at, target, LATEST))?.offset ?? startOffset + 10)
+  const startOffset = Math.max(0, (await lookUp(at, target, SPECIAL_TIMESTAMP.earliest))?.offset ?? 0)
+  const endOffset = Math.max(
+    startOffset,
+    (await lookUp(at, target, SPECIAL_TIMESTAMP.latest))?.offset ?? startOffset + 10,
+  )
   const rackId = dice.pick(['', ...at.cluster.brokers.map(({ rack }) => rack ?? '')])
   let { node } = target
   for (let count = 0; count < fetchesMax; count++) {

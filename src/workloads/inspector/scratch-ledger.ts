@@ -4,14 +4,12 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { CONFIG_OPERATION, CONFIG_RESOURCE, ISOLATION_LEVEL } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import { sleep } from '../../world/sleep.ts'
 import type { Inspection, Target } from './inspection.ts'
 import { createScratchLog } from './scratch-log.ts'
 
-const TOPIC = 2
-const SET = 0
-const READ_COMMITTED = 1
 const FETCHES_MAX = 30
 const READING_US = 1_000_000
 
@@ -27,8 +25,12 @@ export async function exerciseScratchLedger(at: Inspection): Promise<void> {
     'delete.retention.ms': dice.pick(['0', '60000']),
     'retention.bytes': '400',
   }
-  const configs = Object.entries(rewriting).map(([name, value]) => ({ name, value, configOperation: SET }))
-  const resources = [{ resourceType: TOPIC, resourceName: target.topic, configs }]
+  const configs = Object.entries(rewriting).map(([name, value]) => ({
+    name,
+    value,
+    configOperation: CONFIG_OPERATION.set,
+  }))
+  const resources = [{ resourceType: CONFIG_RESOURCE.topic, resourceName: target.topic, configs }]
   await at.send(apis.incrementalAlterConfigs, () => ({ resources, validateOnly: false }))
   await readRepeatedly(at, target)
 }
@@ -65,7 +67,7 @@ async function readRepeatedly(at: Inspection, { topic, topicId, node }: Target):
     const request = {
       maxWaitMs: 0,
       minBytes: 0,
-      isolationLevel: READ_COMMITTED,
+      isolationLevel: ISOLATION_LEVEL.read_committed,
       topics: [{ topic, topicId, partitions }],
     }
     const response = await at.send(apis.fetch, () => request, node)

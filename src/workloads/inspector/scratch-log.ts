@@ -4,16 +4,17 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { SPECIAL_TIMESTAMP } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
+import { NO_TIMESTAMP } from '../../protocol/record-batch.ts'
 import { encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { sleep } from '../../world/sleep.ts'
 import type { Inspection, Target } from './inspection.ts'
-import { lookUp, MAX_TIMESTAMP } from './replica-reads.ts'
+import { lookUp } from './replica-reads.ts'
 import { produce } from './replica-writes.ts'
 
 /** Timestamps are multiples of this apart, and so is `segment.ms`. */
 const STEP_MS = 100
-const NO_TIMESTAMP = -1
 /** The time for the leader to create its log. */
 const SETTLE_MS = 100
 
@@ -31,7 +32,7 @@ export async function exerciseScratchLog(at: Inspection): Promise<void> {
   const timestamps = batches.flatMap((batch) => batch.timestamps)
   let startOffset = 0
   for (let round = 0; round < 3; round++) {
-    await lookUp(at, target, MAX_TIMESTAMP)
+    await lookUp(at, target, SPECIAL_TIMESTAMP.maxTimestamp)
     for (const offsetMs of [0, dice.pick([-1, 0, 1])])
       await lookUp(at, target, Math.max(0, dice.pick(timestamps) + offsetMs))
     await read(at, target, startOffset + dice.below(timestamps.length - startOffset + 1), batches)

@@ -4,14 +4,13 @@
  */
 
 import { apis } from '../../protocol/apis.ts'
+import { COORDINATOR_KEY_TYPE, TRANSACTIONS_TOPIC } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import { encodeBatch } from '../../protocol/record-batch-encode.ts'
 import { promised } from '../../world/promises.ts'
 import { encodeKey } from '../actor/record-content.ts'
 import { type Inspect, type Inspection, scratchNames, type Target } from './inspection.ts'
 
-const TRANSACTION_KEY = 1
-const STATE_TOPIC = '__transaction_state'
 const RECOVERY_PAUSE_US = 50_000
 /** Far above any id that the controller allocates in a run. */
 const UNUSED_PRODUCER_ID = 2 ** 39
@@ -33,7 +32,7 @@ const protocols = [
 export const transactionCalls: Readonly<Record<string, Inspect>> = {
   EndTxn: async (at) => {
     // Only clusters that have transactions anyway pay for their topic.
-    if (!at.cluster.topics.some(({ name }) => name === STATE_TOPIC)) return
+    if (!at.cluster.topics.some(({ name }) => name === TRANSACTIONS_TOPIC)) return
     if (at.scratchTopics.length === 0) {
       // The next operation will find it.
       const topics = [
@@ -45,7 +44,7 @@ export const transactionCalls: Readonly<Record<string, Inspect>> = {
     const { transactionalId } = protocol
     const found = await at.send(
       apis.findCoordinator,
-      () => ({ key: transactionalId, keyType: TRANSACTION_KEY }),
+      () => ({ key: transactionalId, keyType: COORDINATOR_KEY_TYPE.transaction }),
       undefined,
       { min: 1, max: 3 },
     )

@@ -1,6 +1,7 @@
 /** Reads and resets the offsets of a share group, and deletes it. Nothing is retried, and a change returns whether it succeeded. */
 
 import { type Api, apis } from '../../protocol/apis.ts'
+import { COORDINATOR_KEY_TYPE } from '../../protocol/constants.ts'
 import { errorCode } from '../../protocol/errors.ts'
 import type { Encodable, Message } from '../../protocol/schema.ts'
 import { Requester } from '../actor/requester.ts'
@@ -53,7 +54,10 @@ async function ask<Request extends Message, Response extends Message>(
 ) {
   const requester = new Requester(client, TIMEOUT_MS)
   await requester.describeCluster()
-  const found = await requester.send(apis.findCoordinator, { keyType: 0, coordinatorKeys: [groupId] })
+  const found = await requester.send(apis.findCoordinator, {
+    keyType: COORDINATOR_KEY_TYPE.group,
+    coordinatorKeys: [groupId],
+  })
   const node = found?.coordinators[0]?.nodeId ?? -1
   const response = node < 0 ? undefined : await requester.send(api, body, { node })
   requester.close()

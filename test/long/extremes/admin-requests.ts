@@ -7,8 +7,8 @@ import { groupResourceSettings } from '../../../src/broker/config/group-resource
 import { QUOTA_KEYS } from '../../../src/broker/config/quota-settings.ts'
 import { type Setting, settingText } from '../../../src/broker/config/setting.ts'
 import { topicSettings } from '../../../src/broker/config/topic-settings.ts'
-import { BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from '../../../src/broker/metadata/config-table.ts'
 import { apis } from '../../../src/protocol/apis.ts'
+import { CONFIG_RESOURCE } from '../../../src/protocol/constants.ts'
 import type { Message } from '../../../src/protocol/schema.ts'
 import type { Body } from './encode.ts'
 import type { ExtremeValues } from './extreme-values.ts'
@@ -38,10 +38,10 @@ function resource(scenario: Scenario, values: ExtremeValues) {
   const { dice } = scenario
   const to = scenario.node()
   const [resourceType, resourceName, settings] = dice.oneOf([
-    [TOPIC_RESOURCE, scenario.partition().name, topicSettings()],
-    [TOPIC_RESOURCE, scenario.topicName(), topicSettings()],
-    [BROKER_RESOURCE, dice.oneOf(['', String(to)]), DYNAMIC_BROKER_SETTINGS],
-    [GROUP_RESOURCE, scenario.member().groupId, groupResourceSettings()],
+    [CONFIG_RESOURCE.topic, scenario.partition().name, topicSettings()],
+    [CONFIG_RESOURCE.topic, scenario.topicName(), topicSettings()],
+    [CONFIG_RESOURCE.broker, dice.oneOf(['', String(to)]), DYNAMIC_BROKER_SETTINGS],
+    [CONFIG_RESOURCE.group, scenario.member().groupId, groupResourceSettings()],
   ] as const)
   const configs = [config(values, settings)]
   return {
@@ -134,7 +134,9 @@ export const adminRequests: readonly RequestMaker[] = [
     const ops = [{ key: dice.oneOf(QUOTA_KEYS), value: dice.oneOf([1, 1000, 1e9]), remove: dice.onceIn(3) }]
     return { body: { entries: [{ entity: [{ entityType: 'user', entityName: dice.oneOf(['ann', null]) }], ops }] } }
   }),
-  maker(apis.listConfigResources, 1, () => ({ body: { resourceTypes: [TOPIC_RESOURCE, GROUP_RESOURCE] } })),
+  maker(apis.listConfigResources, 1, () => ({
+    body: { resourceTypes: [CONFIG_RESOURCE.topic, CONFIG_RESOURCE.group] },
+  })),
   maker(apis.alterPartitionReassignments, 1, (scenario) => {
     const { name, index } = scenario.partition()
     const partitions = [{ partitionIndex: index, replicas: scenario.dice.onceIn(3) ? null : scenario.replicas() }]

@@ -1,7 +1,7 @@
 /** Checks that a cluster still serves ordinary clients. */
 
-import { BROKER_RESOURCE } from '../../../src/broker/metadata/config-table.ts'
 import { type Api, apis } from '../../../src/protocol/apis.ts'
+import { CONFIG_RESOURCE } from '../../../src/protocol/constants.ts'
 import { decodeResponse } from '../../../src/protocol/headers.ts'
 import type { Body } from './encode.ts'
 import { ExtremeValues } from './extreme-values.ts'
@@ -26,12 +26,12 @@ export async function createInternalTopics(scenario: Scenario): Promise<void> {
 export async function liftConnectionLimits(scenario: Scenario): Promise<void> {
   const { cluster, image } = scenario
   for (const resourceName of ['', ...cluster.ids.map(String)]) {
-    const names = [...image.settings(BROKER_RESOURCE, resourceName).keys()]
+    const names = [...image.settings(CONFIG_RESOURCE.broker, resourceName).keys()]
     const configs = names
       .filter((name) => name.startsWith('max.connections'))
       .map((name) => ({ name, configOperation: DELETE }))
     if (configs.length === 0) continue
-    const resources = [{ resourceType: BROKER_RESOURCE, resourceName, configs }]
+    const resources = [{ resourceType: CONFIG_RESOURCE.broker, resourceName, configs }]
     await expectSuccess(scenario, cluster.ids, 'controller', [apis.incrementalAlterConfigs, { resources }])
   }
 }
@@ -51,7 +51,7 @@ export async function expectService(scenario: Scenario): Promise<void> {
   const { cluster, dice } = scenario
   const resources = ['', ...cluster.ids.map(String)].map((resourceName) => {
     const configs = resourceName === '' ? [{ name: 'min.insync.replicas', value: '1' }] : []
-    return { resourceType: BROKER_RESOURCE, resourceName, configs }
+    return { resourceType: CONFIG_RESOURCE.broker, resourceName, configs }
   })
   await expectSuccess(scenario, cluster.ids, 'controller', [apis.alterConfigs, { resources }])
   for (const id of cluster.ids) {

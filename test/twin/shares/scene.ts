@@ -1,7 +1,7 @@
 /** One scenario at one broker, in either world: its group, its topic of one partition, and the transcript of its responses. */
 
-import { GROUP_RESOURCE } from '../../../src/broker/metadata/config-table.ts'
 import { type Api, apis } from '../../../src/protocol/apis.ts'
+import { CONFIG_RESOURCE } from '../../../src/protocol/constants.ts'
 import { errorName } from '../../../src/protocol/errors.ts'
 import { batchBaseOffset, batchBytes } from '../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
@@ -77,7 +77,7 @@ export class Scene {
   }
 
   async set(name: string, value: string): Promise<void> {
-    const resource = { resourceType: GROUP_RESOURCE, resourceName: this.name }
+    const resource = { resourceType: CONFIG_RESOURCE.group, resourceName: this.name }
     const resources = [{ ...resource, configs: [{ name, configOperation: 0, value }] }]
     await this.ensure(apis.incrementalAlterConfigs, { resources, validateOnly: false })
     await this.broker.until(

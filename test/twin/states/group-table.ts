@@ -1,7 +1,7 @@
 /** The states of a group in both protocols, and the requests that depend on them. */
 
-import { OFFSETS_TOPIC } from '../../../src/broker/coordinator/internal-topics.ts'
 import { apis } from '../../../src/protocol/apis.ts'
+import { OFFSETS_TOPIC } from '../../../src/protocol/constants.ts'
 import { encodeGroupRecord } from '../../../src/protocol/group-records/table.ts'
 import { TOPIC } from './held-cluster.ts'
 import { Member } from './member.ts'

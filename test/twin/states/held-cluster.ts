@@ -3,9 +3,9 @@
  * broker 2 follows the internal topics or takes them over, and broker 3 is fenced, so that its partition accepts no marker.
  */
 
-import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../../../src/broker/coordinator/internal-topics.ts'
 import type { NewRecord } from '../../../src/broker/coordinator/shard.ts'
 import { apis } from '../../../src/protocol/apis.ts'
+import { OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../../../src/protocol/constants.ts'
 import { encodeBatch } from '../../../src/protocol/record-batch-encode.ts'
 import { uuidFromBytes } from '../../../src/protocol/uuid.ts'
 import type { Address } from '../../../src/world/network.ts'

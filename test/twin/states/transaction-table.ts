@@ -1,8 +1,8 @@
 /** The states of a transactional id, and the requests that depend on them. The versions are those on both sides of each change. */
 
-import { TRANSACTIONS_TOPIC } from '../../../src/broker/coordinator/internal-topics.ts'
 import { EPOCH_MAX, recordOf } from '../../../src/broker/transactions/transaction-state.ts'
 import { apis } from '../../../src/protocol/apis.ts'
+import { TRANSACTIONS_TOPIC } from '../../../src/protocol/constants.ts'
 import { LONG_MS, OFFLINE_TOPIC, TOPIC } from './held-cluster.ts'
 import { Producer, type Protocol } from './producer.ts'
 import { type State, type Table, versions } from './table.ts'

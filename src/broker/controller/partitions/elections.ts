@@ -6,9 +6,9 @@
  * `partition-change.ts` chooses the leader. Messages and codes match Kafka's `ReplicationControlManager.electLeaders`.
  */
 
+import { ELECTION_TYPE, NO_LEADER } from '../../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
-import { NO_LEADER } from '../../metadata/partition-image.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import type { Controller } from '../controller.ts'
 import { type Deadline, whyNotBegin } from '../deadline.ts'
@@ -16,10 +16,6 @@ import type { PartitionChange } from '../records.ts'
 import { Refusal } from '../refusal.ts'
 import { RECORDS_MAX, tooLarge } from '../topic-creation.ts'
 import { changesOfTopic } from './surroundings.ts'
-
-/** Kafka's election type numbers. */
-const PREFERRED = 0
-const UNCLEAN = 1
 
 /** The partitions of one topic in the request. */
 export interface ElectionTarget {
@@ -61,7 +57,7 @@ function electNow(
   // An empty request cannot time out.
   const notBegun = whyNotBegin(controller, targets?.length === 0 ? undefined : deadline)
   if (notBegun !== undefined) return done(notBegun)
-  if (electionType !== PREFERRED && electionType !== UNCLEAN) {
+  if (electionType !== ELECTION_TYPE.preferred && electionType !== ELECTION_TYPE.unclean) {
     return done(new Refusal(errorCode.INVALID_REQUEST, `Unknown election type ${electionType}`))
   }
   const records: MetadataRecord[] = []
@@ -94,7 +90,7 @@ function elect(controller: Controller, name: string, index: number, electionType
   if (topic === undefined) return unknown(`No such topic as ${name}`)
   const partition = topic.partitions[index]
   if (partition === undefined) return unknown(`No such partition as ${name}-${index}`)
-  const isPreferred = electionType === PREFERRED
+  const isPreferred = electionType === ELECTION_TYPE.preferred
   if (isPreferred ? partition.leader === partition.replicas[0] : partition.leader !== NO_LEADER) {
     return new Refusal(errorCode.ELECTION_NOT_NEEDED, 'Leader election not needed for topic partition.')
   }

@@ -7,9 +7,10 @@
  * `electPreferred` and `electUnclean` tasks of Kafka's `QuorumController`.
  */
 
+import { NO_LEADER } from '../../../protocol/constants.ts'
 import { assert } from '../../../world/assert.ts'
 import type { Timer } from '../../../world/clock.ts'
-import { NO_LEADER, type PartitionImage } from '../../metadata/partition-image.ts'
+import type { PartitionImage } from '../../metadata/partition-image.ts'
 import type { Decider } from '../decider.ts'
 import { pursue } from './leaders.ts'
 import type { PartitionGoal } from './partition-change.ts'

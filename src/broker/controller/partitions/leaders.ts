@@ -7,11 +7,12 @@
  * is in the last slice, so that a new controller redoes the operation if the old one failed halfway.
  */
 
+import { NO_LEADER } from '../../../protocol/constants.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { isActive } from '../../metadata/broker-image.ts'
 import { ELIGIBLE_LEADER_REPLICAS } from '../../metadata/features.ts'
-import { NO_LEADER, type PartitionImage } from '../../metadata/partition-image.ts'
+import type { PartitionImage } from '../../metadata/partition-image.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import type { Decider } from '../decider.ts'
 import { FENCE, type PartitionChange, registrationChange, UNFENCE } from '../records.ts'

@@ -18,9 +18,10 @@
  * KIP-841, KIP-858, KIP-966.
  */
 
+import { NO_LEADER } from '../../../protocol/constants.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { assert } from '../../../world/assert.ts'
-import { NO_LEADER, type PartitionImage } from '../../metadata/partition-image.ts'
+import type { PartitionImage } from '../../metadata/partition-image.ts'
 import { type PartitionChange, partitionChange } from '../records.ts'
 import type { ControllerRules } from '../rules.ts'
 

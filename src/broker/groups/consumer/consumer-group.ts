@@ -6,6 +6,7 @@
  * each member's current assignment has its own. The group is stable when they are all equal.
  */
 
+import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import type { GroupRecord, GroupRecordInput } from '../../../protocol/group-records/table.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { assert } from '../../../world/assert.ts'
@@ -19,9 +20,6 @@ import { type Assignment, assignmentFrom, keyOf, nothing } from './assignment.ts
  * and has not confirmed that yet. `waiting`: other members have not yet revoked all partitions of its target.
  */
 export const memberState = Object.freeze({ stable: 0, revoking: 1, waiting: 2 })
-
-/** The epoch of a static member that has left and intends to return. */
-export const AWAY_EPOCH = -2
 
 /** The record types of a consumer group. */
 export type ConsumerGroupRecordType = Extract<GroupRecord['type'], `ConsumerGroup${string}`>
@@ -64,7 +62,7 @@ export interface ClassicSide {
 
 /** The current assignment of a member. */
 export interface Holding {
-  /** 0 until its first assignment. `AWAY_EPOCH` for a static member that has left. */
+  /** 0 until its first assignment. `MEMBER_EPOCH.away` for a static member that has left. */
   readonly epoch: number
   readonly previousEpoch: number
   readonly state: number

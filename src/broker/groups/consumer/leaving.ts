@@ -5,11 +5,12 @@
  * Source: Kafka's `GroupMetadataManager.consumerGroupLeave`, `consumerGroupFenceMember`.
  */
 
+import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { LeaveAnswer, LeavingMember, MemberName } from '../classic/group-events.ts'
 import { byLeave, byTimeout, memberLabel, memberRemoved, type Removal } from '../members/group-reporter.ts'
 import { nothing } from './assignment.ts'
-import { AWAY_EPOCH, type ConsumerGroup, type ConsumerMember } from './consumer-group.ts'
+import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts'
 import { downgrade, mayDowngradeWith } from './downgrade.ts'
 import { groupRecord, holdingRecord, memberTombstones } from './group-records.ts'
 import {
@@ -35,11 +36,11 @@ export function onLeave(group: ConsumerGroup, heartbeat: Heartbeat, around: Surr
   }
   if ('answer' in member) return member
   const answer = accepted(memberId, memberEpoch)
-  if (memberEpoch !== AWAY_EPOCH) {
+  if (memberEpoch !== MEMBER_EPOCH.away) {
     return { ...removed(group, new Map([[member, byLeave({ memberId })]]), around), timers: [], answer }
   }
   // A static member keeps its partitions until its session expires.
-  const away = { ...member, epoch: AWAY_EPOCH, revoking: nothing() }
+  const away = { ...member, epoch: MEMBER_EPOCH.away, revoking: nothing() }
   return { records: [holdingRecord(group.id, away)], timers: [], answer, reports: [reconciliationOf(away)] }
 }
 

@@ -3,10 +3,11 @@
  * replaces its previous incarnation. The checks, their order and their messages are Kafka's.
  */
 
+import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { GroupRules } from '../rules.ts'
 import { isWithin } from './assignment.ts'
-import { AWAY_EPOCH, type ConsumerGroup, type ConsumerMember, memberState, newMember } from './consumer-group.ts'
+import { type ConsumerGroup, type ConsumerMember, memberState, newMember } from './consumer-group.ts'
 import { type Heartbeat, refused, type Step } from './group-step.ts'
 
 export interface Identified {
@@ -63,7 +64,7 @@ function joiningInstance(
 ): Identified | Step {
   const owner = group.memberOfInstance(instanceId)
   if (owner === undefined) return { member: group.members.get(memberId) ?? newMember(memberId), replacedId: undefined }
-  if (owner.classic === null && !rules.isReleased(owner.epoch === AWAY_EPOCH)) {
+  if (owner.classic === null && !rules.isReleased(owner.epoch === MEMBER_EPOCH.away)) {
     const message = `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by ${owner.id} member.`
     return refused(errorCode.UNRELEASED_INSTANCE_ID, message)
   }

@@ -6,12 +6,13 @@
  * Source: Kafka's `CurrentAssignmentBuilder`.
  */
 
+import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { GroupChange } from '../../observe/group-events.ts'
 import { identityOf } from '../members/group-reporter.ts'
 import type { GroupRules } from '../rules.ts'
 import { type Assignment, includes, joined, meets, nothing, type TopicPartitions, where } from './assignment.ts'
-import { AWAY_EPOCH, type ConsumerMember, memberState } from './consumer-group.ts'
+import { type ConsumerMember, memberState } from './consumer-group.ts'
 
 export interface Reconciling {
   readonly rules: Pick<GroupRules, 'isFree' | 'hasGivenBack'>
@@ -55,7 +56,7 @@ export function isReconciled({ state, epoch }: ConsumerMember, targetEpoch: numb
 export function reconciliationOf(member: ConsumerMember): GroupChange {
   const { epoch } = member
   const state = (['stable', 'revoking', 'waiting'] as const)[member.state] ?? 'waiting'
-  return { type: 'MemberReconciled', ...identityOf(member), epoch, state: epoch === AWAY_EPOCH ? 'away' : state }
+  return { type: 'MemberReconciled', ...identityOf(member), epoch, state: epoch === MEMBER_EPOCH.away ? 'away' : state }
 }
 
 function next(member: ConsumerMember, about: Reconciling): ConsumerMember {

@@ -1,8 +1,8 @@
 /** Reports the decisions about groups: as trace events and named states, and as log lines with the reason. */
 
+import { OFFSETS_TOPIC, SHARE_STATE_TOPIC } from '../../../protocol/constants.ts'
 import { type ErrorCode, errorCode, errorName } from '../../../protocol/errors.ts'
 import type { Clock } from '../../../world/clock.ts'
-import { OFFSETS_TOPIC, SHARE_STATE_TOPIC } from '../../coordinator/internal-topics.ts'
 import { Complaints } from '../../observe/complaints.ts'
 import type { GroupChange, MemberIdentity, MemberTimeout, RemovalCause } from '../../observe/group-events.ts'
 import type { Observer } from '../../observe/observer.ts'

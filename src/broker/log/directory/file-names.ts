@@ -12,8 +12,6 @@ export const SYNC_FILE = '.samsa-sync'
 export const JOINING_MARKER = '.samsa-joining'
 /** An empty file in the directory of a controller that has belonged to a dynamic quorum; see `voter-markers.ts`. */
 export const DYNAMIC_MARKER = '.samsa-dynamic'
-/** The directory of the metadata log, which has no checkpoint entries and is always recovered. */
-export const METADATA_DIRECTORY = '__cluster_metadata-0'
 /** The end of the name of a directory whose log was removed. */
 export const DELETED_SUFFIX = '-delete'
 

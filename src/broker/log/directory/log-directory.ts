@@ -7,6 +7,7 @@
  * broker stops (`fail`).
  */
 
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { assert } from '../../../world/assert.ts'
 import type { DiskError } from '../../../world/disk.ts'
@@ -26,7 +27,7 @@ import type { LogRules } from '../rules.ts'
 import { Segment } from '../segments/segment.ts'
 import { readMarker, removeMarker, writeMarker } from './clean-shutdown.ts'
 import { takeDirectory } from './directory-lock.ts'
-import { CLEANED_OFFSETS, METADATA_DIRECTORY, RECOVERY_POINTS, START_OFFSETS, withSuffix } from './file-names.ts'
+import { CLEANED_OFFSETS, RECOVERY_POINTS, START_OFFSETS, withSuffix } from './file-names.ts'
 import { LogRemoval, type LogRemovalOptions } from './log-removal.ts'
 import type { MetaProperties } from './meta-properties.ts'
 import { type IdentityOptions, openIdentity } from './node-identity.ts'
@@ -176,7 +177,7 @@ export class LogDirectory {
     onBatch?: LoadOptions['onBatch'],
   ): Promise<PartitionLog> {
     const { world, observer, rules } = this.#options
-    const isMetadata = directory === METADATA_DIRECTORY
+    const isMetadata = directory === METADATA_PARTITION
     const recoveryPoint = this.#knownRecoveryPoints.get(directory) ?? (this.#hasCheckpoint ? 0 : undefined)
     const log = await loadLog({
       world,
@@ -204,7 +205,7 @@ export class LogDirectory {
   create(directory: string, topicId: Uuid, config: LogConfig): PartitionLog {
     const { world, observer, rules, room } = this.#options
     assert(!this.isTaken(directory), 'a partition has one log')
-    if (directory !== METADATA_DIRECTORY) room?.admit(directory)
+    if (directory !== METADATA_PARTITION) room?.admit(directory)
     world.disk.makeDirectory(directory)
     const metadata = writeTopicId(world, directory, topicId)
     const log = new PartitionLog({
@@ -310,7 +311,7 @@ export class LogDirectory {
       sufficient !== undefined &&
       (this.#recoveryPoints.persisted(directory) ?? 0) >= sufficient &&
       this.checkpointedStart(log) >= log.startOffset
-    if (isPersisted || directory === METADATA_DIRECTORY) done(undefined)
+    if (isPersisted || directory === METADATA_PARTITION) done(undefined)
     else this.checkpoint(done)
   }
 
@@ -441,7 +442,7 @@ export class LogDirectory {
   #partitionNames(): string[] {
     return this.#options.world.disk
       .list('')
-      .filter(({ name, kind }) => kind === 'directory' && /^.+-\d+$/.test(name) && name !== METADATA_DIRECTORY)
+      .filter(({ name, kind }) => kind === 'directory' && /^.+-\d+$/.test(name) && name !== METADATA_PARTITION)
       .map(({ name }) => name)
   }
 
@@ -466,7 +467,7 @@ export class LogDirectory {
   ): Map<string, number> {
     const offsets = new Map(known)
     for (const [directory, log] of this.#logs) {
-      if (directory !== METADATA_DIRECTORY && isListed(of(log))) offsets.set(directory, of(log))
+      if (directory !== METADATA_PARTITION && isListed(of(log))) offsets.set(directory, of(log))
     }
     return offsets
   }

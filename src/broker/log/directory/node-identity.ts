@@ -4,10 +4,11 @@
  * KIP-853, docs/internals/decisions/0028-empty-voters.md.
  */
 
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { Disk } from '../../../world/disk.ts'
 import { promised } from '../../../world/promises.ts'
 import type { World } from '../../../world/world.ts'
-import { DYNAMIC_MARKER, METADATA_DIRECTORY, RECOVERY_POINTS } from './file-names.ts'
+import { DYNAMIC_MARKER, RECOVERY_POINTS } from './file-names.ts'
 import { type Belonging, type MetaProperties, openMetaProperties, renewDirectoryId } from './meta-properties.ts'
 import { markDynamic, markJoining, wasDynamic } from './voter-markers.ts'
 
@@ -42,7 +43,7 @@ export async function openIdentity(options: IdentityOptions): Promise<MetaProper
 function hasLostMetadataLog(disk: Disk): boolean {
   const namesIn = (path: string): string[] => disk.list(path).map(({ name }) => name)
   const names = namesIn('')
-  const files = names.includes(METADATA_DIRECTORY) ? namesIn(METADATA_DIRECTORY) : []
+  const files = names.includes(METADATA_PARTITION) ? namesIn(METADATA_PARTITION) : []
   // The snapshot at offset 0 comes from formatting. By its voters, the first controller would found the quorum again.
   if (names.includes(DYNAMIC_MARKER)) return !files.some((name) => /\.log$|[1-9].*\.checkpoint$/.test(name))
   return names.includes(RECOVERY_POINTS) && !files.some((name) => /\.(log|checkpoint)$/.test(name))

@@ -5,10 +5,10 @@
  * Kafka 4.4 writes no such file. It puts the records into the snapshot at offset 0 of the metadata log.
  */
 
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../../protocol/metadata-records/table.ts'
 import { DiskError } from '../../../world/disk.ts'
 import type { World } from '../../../world/world.ts'
-import { METADATA_DIRECTORY } from '../../log/directory/file-names.ts'
 import type { SnapshotRules } from './rules.ts'
 import type { SnapshotError } from './snapshot-error.ts'
 import { INITIAL_SNAPSHOT, snapshotFileName } from './snapshot-id.ts'
@@ -19,7 +19,7 @@ import { writeSnapshot } from './snapshot-writer.ts'
 export const BOOTSTRAP_FILE = 'bootstrap.checkpoint'
 
 /** Where Kafka 4.4 has the records. */
-export const BOOTSTRAP_SNAPSHOT = `${METADATA_DIRECTORY}/${snapshotFileName(INITIAL_SNAPSHOT)}`
+export const BOOTSTRAP_SNAPSHOT = `${METADATA_PARTITION}/${snapshotFileName(INITIAL_SNAPSHOT)}`
 
 /** Passes the records to `done`, or undefined if the file does not exist. */
 export function readBootstrap(

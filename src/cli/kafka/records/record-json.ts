@@ -11,6 +11,7 @@ import { isUtf8 } from 'node:buffer'
 import { nearestName } from '../../../broker/config/nearest-name.ts'
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import type { ProducerRecord } from '../../../client/record-to-send.ts'
+import { NO_TIMESTAMP } from '../../../protocol/record-batch.ts'
 import { messageOf } from '../../../world/message-of.ts'
 import { type JsonMember, jsonMembers } from './json-members.ts'
 
@@ -30,8 +31,6 @@ const ONE_PER_LINE = "each line must be one whole object; jq -c '.[]' turns an a
 const HEADERS_FORM =
   '`headers` must be [["name","value"],…] or {"name":"value",…}, with strings, {"base64":"…"} or null as values'
 const PARTITION_MAX = 2 ** 31 - 1
-/** Kafka's timestamp of a record that has none. */
-const NO_TIMESTAMP = -1
 /** Half of a surrogate pair, which has no encoding in UTF-8. */
 const LONE_SURROGATE = /\p{Cs}/u
 

@@ -4,19 +4,19 @@ import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { about } from '../../../lab/explanations/explanation.ts'
 import type { Change, Step } from '../../../lab/recording/change.ts'
 import type { Picture } from '../../../lab/recording/picture.ts'
-import { METADATA_LOG } from '../../../lab/recording/recorder.ts'
 import { Recording } from '../../../lab/recording/recording.ts'
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { Footage } from '../../engine/attempt.ts'
 
 export function quorumFootage({ subject, story }: Footage): Footage {
-  const log = new Recording(subject.partitions.get(METADATA_LOG)!.steps.map(withoutContent))
+  const log = new Recording(subject.partitions.get(METADATA_PARTITION)!.steps.map(withoutContent))
   const events = log.steps.flatMap(({ atUs, change }, index) => {
     const what = atUs < 0 ? undefined : describe(change, log.pictureAfter(index))
     return what === undefined ? [] : { atUs, what }
   })
   const machines = subject.machines.filter(({ role }) => role !== 'broker')
   return {
-    subject: { ...subject, machines, partitions: new Map([[METADATA_LOG, log]]), hasContent: false },
+    subject: { ...subject, machines, partitions: new Map([[METADATA_PARTITION, log]]), hasContent: false },
     story: [...story, ...events].sort((one, other) => one.atUs - other.atUs),
   }
 }

@@ -4,9 +4,9 @@ import { type Bilingual, inBoth } from '../../../lab/bilingual.ts'
 import { asSubject } from '../../../lab/explanations/particles.ts'
 import { topicOf } from '../../../lab/motion/film/subject.ts'
 import type { Replica } from '../../../lab/recording/picture.ts'
-import { METADATA_LOG } from '../../../lab/recording/recorder.ts'
 import { nodesIn, type SceneNode } from '../../../lab/scenes/scene.ts'
 import { apis } from '../../../protocol/apis.ts'
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { Attempt } from '../../engine/attempt.ts'
 import { Failure } from '../../engine/failure.ts'
 import { Requests } from '../../engine/requests.ts'
@@ -48,7 +48,7 @@ export class Quorum {
   static async start(attempt: Attempt, size: number): Promise<Quorum> {
     const controllers = Array.from({ length: size }, (_, index): SceneNode => ({ id: index, roles: ['controller'] }))
     const scene = sceneOf(1, { nodes: [...controllers, { id: BROKER, roles: ['broker'] }], settings, consumers: [] })
-    const trial = await Trial.start(attempt, scene, topicOf(METADATA_LOG))
+    const trial = await Trial.start(attempt, scene, topicOf(METADATA_PARTITION))
     await trial.inside(async () => trial.run.machines.node(BROKER).pause(scene.endMs * 1000))
     return new Quorum(trial)
   }

@@ -9,6 +9,7 @@ import type { StoredRecord } from '../../../lab/recording/batch-content.ts'
 import { recordsOf } from '../../../lab/recording/picture.ts'
 import { type Settings, TOPIC } from '../../../lab/scenes/scene.ts'
 import { apis } from '../../../protocol/apis.ts'
+import { ELECTION_TYPE } from '../../../protocol/constants.ts'
 import type { Attempt } from '../../engine/attempt.ts'
 import { Failure } from '../../engine/failure.ts'
 import { type Receipt, Requests } from '../../engine/requests.ts'
@@ -84,7 +85,11 @@ export class Replicas {
   async handOver(node: number): Promise<void> {
     const replicas = [node, ...this.line.filter((id) => id !== node)]
     const order = { topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas }] }], timeoutMs: LAG_MS }
-    const election = { electionType: 0, topicPartitions: [{ topic: TOPIC, partitions: [0] }], timeoutMs: LAG_MS }
+    const election = {
+      electionType: ELECTION_TYPE.preferred,
+      topicPartitions: [{ topic: TOPIC, partitions: [0] }],
+      timeoutMs: LAG_MS,
+    }
     this.requests.call(node, apis.alterPartitionReassignments, order, () =>
       this.requests.call(node, apis.electLeaders, election, () => undefined),
     )

@@ -1,11 +1,11 @@
 /** Reads consumer groups of both protocols from the memory of their coordinators, so that a dead broker causes no wait. */
 
 import type { MonitoredNode } from '../../../broker/broker.ts'
-import { OFFSETS_TOPIC } from '../../../broker/coordinator/internal-topics.ts'
 import { listed } from '../../../broker/groups/consumer/assignment.ts'
 import type { GroupShard } from '../../../broker/groups/group-shard.ts'
 import type { MetadataImage } from '../../../broker/metadata/image.ts'
 import { partitionsIn } from '../../../client/group/member-metadata.ts'
+import { OFFSETS_TOPIC } from '../../../protocol/constants.ts'
 import { shortened } from './shortened.ts'
 
 export interface Group {

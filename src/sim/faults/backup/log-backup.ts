@@ -5,11 +5,11 @@ import {
   CLEAN_SHUTDOWN_MARKER,
   CLEANED_OFFSETS,
   META_PROPERTIES,
-  METADATA_DIRECTORY,
   RECOVERY_POINTS,
   START_OFFSETS,
 } from '../../../broker/log/directory/file-names.ts'
 import { encodeMetaProperties } from '../../../broker/log/directory/meta-properties.ts'
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import { batchBaseOffset, batchLastOffset } from '../../../protocol/record-batch.ts'
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import type { SimDisk } from '../../devices/sim-disk/sim-disk.ts'
@@ -101,7 +101,7 @@ export function pickPartition(disk: SimDisk, at: number): string | undefined {
     disk.filesIn(directory).some(({ name }) => name.endsWith(ending) && disk.look(directory, name)!.length > 0)
   const all = disk
     .directories()
-    .filter((name) => /-\d+$/.test(name) && name !== METADATA_DIRECTORY && has(name, '.log'))
+    .filter((name) => /-\d+$/.test(name) && name !== METADATA_PARTITION && has(name, '.log'))
   const preferred = at % 4 === 0 ? [] : all.filter((name) => has(name, '.txnindex'))
   const names = preferred.length > 0 ? preferred : all
   return names[(at >> 2) % Math.max(names.length, 1)]

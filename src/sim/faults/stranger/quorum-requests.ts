@@ -1,6 +1,7 @@
 /** Requests of the quorum's APIs that are malformed, misdirected, or from a node that is not a voter. KIP-595, KIP-630. */
 
 import { apis } from '../../../protocol/apis.ts'
+import { METADATA_TOPIC } from '../../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import { firstError } from '../../../protocol/response-outcome.ts'
 import { METADATA_TOPIC_ID, ZERO_UUID } from '../../../protocol/uuid.ts'
@@ -9,7 +10,6 @@ import { type ClusterView, OTHER_CLUSTER, requestsOf, UNKNOWN_ID, UNKNOWN_NODE }
 const { INCONSISTENT_CLUSTER_ID, INCONSISTENT_VOTER_SET, INVALID_REQUEST, INVALID_VOTER_KEY } = errorCode
 const { FENCED_LEADER_EPOCH, NOT_LEADER_OR_FOLLOWER, SNAPSHOT_NOT_FOUND, UNKNOWN_LEADER_EPOCH } = errorCode
 
-const TOPIC = '__cluster_metadata'
 /** No run reaches this epoch, so a request with it is never refused as outdated. */
 const LATE_EPOCH = 1_000_000
 /** The response of a node that is stopping. */
@@ -48,7 +48,7 @@ function vote(expected: ErrorCode, flaw: Flaw) {
     clusterId,
     voterId: node,
     ...flaw.top,
-    topics: topicsWith({ topicName: TOPIC }, partition, flaw),
+    topics: topicsWith({ topicName: METADATA_TOPIC }, partition, flaw),
   }))
 }
 
@@ -64,7 +64,7 @@ function beginEpoch(expected: ErrorCode, flaw: Flaw) {
     voterId: node,
     leaderEndpoints: [],
     ...flaw.top,
-    topics: topicsWith({ topicName: TOPIC }, { ...unknownLeader, voterDirectoryId: ZERO_UUID }, flaw),
+    topics: topicsWith({ topicName: METADATA_TOPIC }, { ...unknownLeader, voterDirectoryId: ZERO_UUID }, flaw),
   }))
 }
 
@@ -78,7 +78,7 @@ function endEpoch(expected: ErrorCode, flaw: Flaw) {
     clusterId,
     leaderEndpoints: [],
     ...flaw.top,
-    topics: topicsWith({ topicName: TOPIC }, partition, flaw),
+    topics: topicsWith({ topicName: METADATA_TOPIC }, partition, flaw),
   }))
 }
 
@@ -90,7 +90,11 @@ function fetch(expected: ErrorCode, flaw: Flaw) {
     maxWaitMs: 0,
     minBytes: 0,
     ...flaw.top,
-    topics: topicsWith({ topic: TOPIC, topicId: METADATA_TOPIC_ID }, { ...partition, partitionMaxBytes: 1 }, flaw),
+    topics: topicsWith(
+      { topic: METADATA_TOPIC, topicId: METADATA_TOPIC_ID },
+      { ...partition, partitionMaxBytes: 1 },
+      flaw,
+    ),
   }))
 }
 
@@ -113,7 +117,7 @@ function fetchSnapshot(expected: ErrorCode, flaw: Flaw, inconclusive: readonly n
     clusterId: view.clusterId,
     replicaId: UNKNOWN_NODE,
     ...flaw.top,
-    topics: topicsWith({ name: TOPIC }, partition(view), flaw),
+    topics: topicsWith({ name: METADATA_TOPIC }, partition(view), flaw),
   }))
 }
 

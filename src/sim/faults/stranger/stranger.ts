@@ -4,9 +4,10 @@
  */
 
 import { decodeText } from '../../../broker/log/checkpoint-text.ts'
-import { META_PROPERTIES, METADATA_DIRECTORY } from '../../../broker/log/directory/file-names.ts'
+import { META_PROPERTIES } from '../../../broker/log/directory/file-names.ts'
 import { parseMetaProperties } from '../../../broker/log/directory/meta-properties.ts'
 import { parseSnapshotFileName } from '../../../broker/quorum/snapshots/snapshot-id.ts'
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { Encodable, Message } from '../../../protocol/schema.ts'
 import type { ClientSecurity } from '../../../wire/client-security.ts'
 import { Peers } from '../../../wire/peers.ts'
@@ -90,9 +91,9 @@ export class Stranger {
     const { disk } = this.#options.machines.node(node)
     const properties = parseMetaProperties(disk.look('', META_PROPERTIES) ?? new Uint8Array(0))
     if (typeof properties === 'string') return undefined
-    const state = decodeText(disk.look(METADATA_DIRECTORY, 'quorum-state') ?? new Uint8Array(0)) ?? ''
+    const state = decodeText(disk.look(METADATA_PARTITION, 'quorum-state') ?? new Uint8Array(0)) ?? ''
     const epoch = Number(/"leaderEpoch":(\d{1,9})\b/.exec(state)?.[1] ?? 0)
-    const snapshots = disk.filesIn(METADATA_DIRECTORY).flatMap(({ name }) => parseSnapshotFileName(name) ?? [])
+    const snapshots = disk.filesIn(METADATA_PARTITION).flatMap(({ name }) => parseSnapshotFileName(name) ?? [])
     const partition = this.#options.partitionsAt(node).at(-1)
     return { clusterId: properties.clusterId, node, epoch, snapshot: snapshots.at(-1), partition }
   }

@@ -1,6 +1,7 @@
 /** Requests about topics and partitions that the active controller must refuse. Source: Kafka's `ReplicationControlManager`. */
 
 import { apis } from '../../../protocol/apis.ts'
+import { ELECTION_TYPE, METADATA_TOPIC } from '../../../protocol/constants.ts'
 import { type ErrorCode, errorCode } from '../../../protocol/errors.ts'
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import { adminRequest, partitionRequest } from './admin-request.ts'
@@ -50,7 +51,12 @@ function deletion(expected: ErrorCode, ...entries: readonly object[]) {
 
 function election(expected: ErrorCode, flaw: object) {
   return partitionRequest(apis.electLeaders, expected, ({ topic }) => {
-    return { electionType: 0, topicPartitions: [{ topic, partitions: [UNKNOWN_PARTITION] }], timeoutMs, ...flaw }
+    return {
+      electionType: ELECTION_TYPE.preferred,
+      topicPartitions: [{ topic, partitions: [UNKNOWN_PARTITION] }],
+      timeoutMs,
+      ...flaw,
+    }
   })
 }
 
@@ -73,7 +79,7 @@ export const topicRequests = {
   // The name is checked first, so this error shows that it is valid.
   'topic-with-longest-name': creation(INVALID_PARTITIONS, { name: 'x'.repeat(249), numPartitions: 0 }),
   'topic-with-slash': creation(INVALID_TOPIC_EXCEPTION, { name: 'a/b' }),
-  'topic-of-metadata': creation(INVALID_REQUEST, { name: '__cluster_metadata' }),
+  'topic-of-metadata': creation(INVALID_REQUEST, { name: METADATA_TOPIC }),
   'topic-twice': creation(INVALID_REQUEST, {}, {}),
   'topic-with-negative-partitions': creation(INVALID_PARTITIONS, { numPartitions: -2 }),
   'topic-with-too-many-partitions': creation(errorCode.POLICY_VIOLATION, { numPartitions: 10_001 }),

@@ -1,4 +1,5 @@
 import { type ConsumedRecord, contentBytes } from '../../../client/fetched-records.ts'
+import { ISOLATION_LEVEL } from '../../../protocol/constants.ts'
 import { errorName, isRetriable } from '../../../protocol/errors.ts'
 import type { Attempt } from '../../model/clients/attempt.ts'
 import type { Client } from '../../model/clients/client.ts'
@@ -15,7 +16,7 @@ export const fetchPositions = protocolRule('S52 consumers fetch from their posit
     const request = attempt.request('fetch') ?? attempt.request('listOffsets')
     if (consumer === undefined || request === undefined) return
     const { isolationLevel } = consumer.settings
-    if ((request.isolationLevel === 1) !== (isolationLevel === 'read_committed'))
+    if ((request.isolationLevel === ISOLATION_LEVEL.read_committed) !== (isolationLevel === 'read_committed'))
       return `a ${attempt.api.name} request of ${name} is not ${isolationLevel}`
     const positions = consumer.positionsOf(attempt)
     return checkSession(client, attempt) ?? checkEach(positions, (one) => checkPosition(client, attempt, one))

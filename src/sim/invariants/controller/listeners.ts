@@ -18,9 +18,6 @@ export type Decision = FactOf<'ControllerDecided'>
 
 export type IsrProposal = AlterPartitionRequest['topics'][number]['partitions'][number]
 
-/** Kafka's `ElectionType`. */
-export const electionTypes = { preferred: 0, unclean: 1 } as const
-
 /** Makes a listener from a check of one change, which returns its problem. */
 export function eachChange(problemOf: (change: PartitionChange, decision: Decision) => Finding) {
   return (_state: unknown, decision: Decision) =>

@@ -1,4 +1,5 @@
 import { SUPPORTED_FEATURES } from '../../../broker/metadata/features.ts'
+import { ELECTION_TYPE, UPGRADE_TYPE } from '../../../protocol/constants.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { Responded } from '../../model/controller/controllers.ts'
 import { firstCode } from '../../model/error-codes.ts'
@@ -10,12 +11,9 @@ import { type Finding, findProblem } from '../findings.ts'
 import { type Outcome, protocolRule } from '../invariant.ts'
 import { allowsNoTime } from '../responses/changes.ts'
 import { checkEquals } from '../responses/codes.ts'
-import { byController, candidatesOf, described, electionTypes, ofResponses } from './listeners.ts'
+import { byController, candidatesOf, described, ofResponses } from './listeners.ts'
 
 type FeatureUpdate = FactOf<'UpdateFeaturesRequest'>['body']['featureUpdates'][number]
-
-const UPGRADE = 1
-const UNSAFE_DOWNGRADE = 3
 
 export const operatorResponses = protocolRule('S21 maintenance has its effect', {
   statement:
@@ -38,7 +36,7 @@ export const operatorResponses = protocolRule('S21 maintenance has its effect', 
 function electionProblem({ term, request, response, states, committed }: Responded<'ElectLeaders'>): Finding {
   const { topicPartitions, electionType } = request.body
   const first = states[0]!
-  const isPreferred = electionType === electionTypes.preferred
+  const isPreferred = electionType === ELECTION_TYPE.preferred
   if (response.errorCode !== errorCode.NONE || request.version < 1) return undefined
   if (allowsNoTime(request.body) && topicPartitions?.length !== 0) return 'holds an election after its timeout'
   return findProblem(first.partitions.values(), (partition) => {
@@ -147,7 +145,7 @@ function isValidUpdate({ features }: PastState, update: FeatureUpdate): boolean 
   const supported = SUPPORTED_FEATURES.find(({ name }) => name === feature)
   if (feature === 'kraft.version' || level > (supported?.servedMax ?? level)) return undefined
   if (supported === undefined || level < supported.min || level > supported.max) return false
-  if (upgradeType < UPGRADE || upgradeType > UNSAFE_DOWNGRADE) return false
+  if (upgradeType < UPGRADE_TYPE.upgrade || upgradeType > UPGRADE_TYPE.unsafeDowngrade) return false
   const current = features.get(feature) ?? 0
-  return upgradeType === UPGRADE && !allowDowngrade ? level >= current : level <= current
+  return upgradeType === UPGRADE_TYPE.upgrade && !allowDowngrade ? level >= current : level <= current
 }

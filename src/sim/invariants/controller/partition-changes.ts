@@ -1,27 +1,13 @@
 import { apis } from '../../../protocol/apis.ts'
+import { CONFIG_RESOURCE, ELECTION_TYPE } from '../../../protocol/constants.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { PartitionChange } from '../../model/controller/facts.ts'
-import {
-  type CommittedPartition,
-  ELR_FEATURE,
-  MIN_IN_SYNC,
-  RESOURCE_BROKER,
-  RESOURCE_TOPIC,
-} from '../../model/metadata/cluster-state.ts'
+import { type CommittedPartition, ELR_FEATURE, MIN_IN_SYNC } from '../../model/metadata/cluster-state.ts'
 import { listed, sameMembers, sameOrder, without } from '../../model/metadata/node-lists.ts'
 import { entriesOf } from '../../model/topic-lists.ts'
 import type { Finding } from '../findings.ts'
 import { protocolRule } from '../invariant.ts'
-import {
-  candidatesOf,
-  type Decision,
-  described,
-  eachChange,
-  electionTypes,
-  hasIsr,
-  isReady,
-  proposedIsr,
-} from './listeners.ts'
+import { candidatesOf, type Decision, described, eachChange, hasIsr, isReady, proposedIsr } from './listeners.ts'
 
 export const leaderElections = protocolRule('S21 leaders are elected by the rules', {
   statement:
@@ -97,7 +83,7 @@ function orderProblem({ term, after }: Decision, to: CommittedPartition, candida
 function isElectionRequested({ term, before }: Decision, of: CommittedPartition, type: 'preferred' | 'unclean') {
   return term.pending(apis.electLeaders).some(({ body: { electionType, topicPartitions: named } }) => {
     const isNamed = named?.some((one) => before.topicId(one.topic) === of.topicId && one.partitions.includes(of.index))
-    return electionType === electionTypes[type] && (isNamed ?? true)
+    return electionType === ELECTION_TYPE[type] && (isNamed ?? true)
   })
 }
 
@@ -183,12 +169,14 @@ function checkCleared({ node, records, before, after }: Decision) {
     return `${although} the feature is disabled`
   if (changes.length === 0) return clears ? `${although} ${MIN_IN_SYNC} is unchanged` : undefined
   if (!after.tracksEligibleLeaders) return true
-  if (!after.configsOf('', RESOURCE_BROKER).has(MIN_IN_SYNC))
+  if (!after.configsOf('', CONFIG_RESOURCE.broker).has(MIN_IN_SYNC))
     return `the ELR is enabled, but the cluster has no ${MIN_IN_SYNC}`
-  const own = [...after.brokers.keys()].find((id) => after.configsOf(String(id), RESOURCE_BROKER).has(MIN_IN_SYNC))
+  const own = [...after.brokers.keys()].find((id) =>
+    after.configsOf(String(id), CONFIG_RESOURCE.broker).has(MIN_IN_SYNC),
+  )
   if (own !== undefined) return `the ELR is enabled, but broker ${own} has its own ${MIN_IN_SYNC}`
   const topics = changes.map(
-    (one) => one.type === 'ConfigRecord' && one.resourceType === RESOURCE_TOPIC && one.resourceName,
+    (one) => one.type === 'ConfigRecord' && one.resourceType === CONFIG_RESOURCE.topic && one.resourceName,
   )
   for (const [key, from] of before.partitions) {
     const to = after.partitions.get(key)!

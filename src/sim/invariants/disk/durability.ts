@@ -2,10 +2,10 @@ import {
   CLEAN_SHUTDOWN_MARKER,
   CLEANED_OFFSETS,
   HIGH_WATERMARKS,
-  METADATA_DIRECTORY,
   RECOVERY_POINTS,
   START_OFFSETS,
 } from '../../../broker/log/directory/file-names.ts'
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { BATCH_HEADER_BYTES, batchBaseOffset } from '../../../protocol/record-batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
@@ -73,7 +73,7 @@ export const filesAreDurable = innerCheck('S20 files are durable when they count
   source: 'fsync(2); KAFKA-3968; durability contract',
   scope: 'node',
   VotePersisted: (_, { node }, model) =>
-    checkFile(model.node(node), METADATA_DIRECTORY, 'quorum-state', 'the vote counts as persisted'),
+    checkFile(model.node(node), METADATA_PARTITION, 'quorum-state', 'the vote counts as persisted'),
   SnapshotWritten: checkSnapshot,
   SnapshotLoaded: checkSnapshot,
   ProcessReady: eachReplica((_, { node, name, role, startOffset, flushedEnd }) => {
@@ -112,8 +112,8 @@ function digitsOf(offset: number): string {
 function checkSnapshot(_: unknown, { node, endOffset, epoch }: Omit<FactOf<'SnapshotWritten'>, 'type'>, model: Model) {
   const disk = model.node(node).disk()
   const name = `${digitsOf(endOffset)}-${String(epoch).padStart(10, '0')}.checkpoint`
-  if (disk.read(METADATA_DIRECTORY, name) === undefined) return undefined
-  const isDurable = (disk.durableFile(METADATA_DIRECTORY, name)?.bytes ?? 0) > 0
+  if (disk.read(METADATA_PARTITION, name) === undefined) return undefined
+  const isDurable = (disk.durableFile(METADATA_PARTITION, name)?.bytes ?? 0) > 0
   return isDurable || atOffset(endOffset, `the snapshot ${name} counts as complete, but is not durable`)
 }
 

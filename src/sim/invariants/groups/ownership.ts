@@ -1,6 +1,7 @@
+import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import { isRestartOf, reportedBy } from '../../model/groups/call.ts'
 import { assignmentIn, partitionNames } from '../../model/groups/catalog.ts'
-import { AWAY_EPOCH, type ConsumerMember, type Identity, membersOf } from '../../model/groups/consumer-group.ts'
+import { type ConsumerMember, type Identity, membersOf } from '../../model/groups/consumer-group.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import { differenceOf, type Finding, findProblem } from '../findings.ts'
 import { guarantee, protocolRule } from '../invariant.ts'
@@ -57,10 +58,10 @@ function sharedBy(members: readonly Owner[], describe: (partition: string) => st
 function takenFrom({ term, call }: Written, member: ConsumerMember, now: ConsumerMember | undefined): Finding {
   if (now === undefined || now === member) return false
   const { id, epoch, instanceId, clientId } = member
-  if (now.id !== id && epoch !== AWAY_EPOCH && !member.isClassic && !now.isClassic)
+  if (now.id !== id && epoch !== MEMBER_EPOCH.away && !member.isClassic && !now.isClassic)
     return `${now.clientId} has taken the instance id ${instanceId} from ${clientId}, which has not left`
   // A member that has left holds nothing.
-  const reported = now.epoch === AWAY_EPOCH ? [] : call && reportedBy(call, member)
+  const reported = now.epoch === MEMBER_EPOCH.away ? [] : call && reportedBy(call, member)
   const taken = without(member.held, now.held).filter((key) => reported?.includes(key) ?? true)
   if (taken.length === 0) return false
   return `${term.catalog.namesOf(taken)} was taken from ${clientId}, which has not confirmed its revocation`
@@ -76,7 +77,7 @@ export const memberEpochsNeverFall = protocolRule('S8 member epochs never fall',
       problemOf('the target assignment', before?.targetEpoch, after.targetEpoch, after.epoch) ||
       findProblem(membersOf(after), (one) => {
         const earlier = isRestartOf(call, one) ? undefined : before?.members.get(one.id)
-        return one.epoch !== AWAY_EPOCH && problemOf(one.clientId, earlier?.epoch, one.epoch, after.targetEpoch)
+        return one.epoch !== MEMBER_EPOCH.away && problemOf(one.clientId, earlier?.epoch, one.epoch, after.targetEpoch)
       }),
   ),
 })

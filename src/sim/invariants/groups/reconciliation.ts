@@ -1,6 +1,7 @@
+import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import { type Call, isRestartOf, reportedBy } from '../../model/groups/call.ts'
 import { type Catalog, keysOf, type PartitionKeys } from '../../model/groups/catalog.ts'
-import { AWAY_EPOCH, type ConsumerGroup, type ConsumerMember, memberStates } from '../../model/groups/consumer-group.ts'
+import { type ConsumerGroup, type ConsumerMember, memberStates } from '../../model/groups/consumer-group.ts'
 import type { AnsweredCall } from '../../model/groups/term.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import { differenceOf, type Finding } from '../findings.ts'
@@ -28,7 +29,8 @@ function problemOfResponse(call: AnsweredCall<'ConsumerGroupHeartbeat' | 'JoinGr
   const member = after.consumer.members.get((api === 'SyncGroup' ? body.memberId : response.memberId) ?? '')
   if (api !== 'SyncGroup' && body.memberId && response.memberId !== body.memberId) return 'the member has another id'
   if (api === 'ConsumerGroupHeartbeat' && body.memberEpoch < 0) {
-    if (body.memberEpoch === AWAY_EPOCH && member?.epoch !== AWAY_EPOCH) return 'the member is not stored as away'
+    if (body.memberEpoch === MEMBER_EPOCH.away && member?.epoch !== MEMBER_EPOCH.away)
+      return 'the member is not stored as away'
     return differenceOf({ memberEpoch: body.memberEpoch }, response)
   }
   if (member === undefined) return 'the member is not stored'
@@ -79,7 +81,7 @@ export const partitionsFindAReader = guarantee('L6 partitions find a reader', {
 function problemOfStep(call: AnsweredCall<'JoinGroup' | 'ConsumerGroupHeartbeat'>): Finding {
   const group = call.after.consumer
   const member = group?.members.get(call.response.memberId ?? '')
-  if (group === undefined || member === undefined || member.epoch === AWAY_EPOCH) return undefined
+  if (group === undefined || member === undefined || member.epoch === MEMBER_EPOCH.away) return undefined
   const { epoch, targetEpoch } = group
   if (targetEpoch < epoch && call.deferral === 'no') return `epoch ${epoch} has no target assignment`
   if (targetEpoch >= epoch && call.deferral === 'yes' && targetEpoch !== call.before.consumer?.targetEpoch)

@@ -1,5 +1,6 @@
+import { CONFIG_RESOURCE } from '../../../protocol/constants.ts'
 import { DefaultMap } from '../../model/default-map.ts'
-import { type CommittedPartition, MIN_IN_SYNC, RESOURCE_BROKER } from '../../model/metadata/cluster-state.ts'
+import { type CommittedPartition, MIN_IN_SYNC } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { listed, without } from '../../model/metadata/node-lists.ts'
 import { checkEach, protocolRule } from '../invariant.ts'
@@ -43,7 +44,7 @@ function elrProblem(state: PastState, { topicId, replicas, isr, elr }: Committed
   // Without the feature, an old ELR is ignored and stays until the partition changes.
   if (!state.tracksEligibleLeaders) return undefined
   const ofTopic = state.configsOf(state.topics.get(topicId) ?? '').get(MIN_IN_SYNC)
-  const ofCluster = state.configsOf('', RESOURCE_BROKER).get(MIN_IN_SYNC)
+  const ofCluster = state.configsOf('', CONFIG_RESOURCE.broker).get(MIN_IN_SYNC)
   const enough = Math.min(Number(ofTopic ?? ofCluster ?? 1), replicas.length)
   if (isr.length < enough) return undefined
   return `there must be no eligible leaders while at least ${enough} replicas are in sync`

@@ -1,16 +1,14 @@
+import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { decodeMetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { OnWire } from '../../facts/facts.ts'
 import type { FactOf } from '../../model/facts.ts'
-import { RESOURCE_TOPIC, type RecordOf } from '../../model/metadata/cluster-state.ts'
+import type { RecordOf } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Model } from '../../model/model.ts'
 import { checkEach, guarantee, protocolRule } from '../invariant.ts'
-
-/** The operation of IncrementalAlterConfigs that replaces a value. */
-const SET = 0
 
 /** This looks at what clients receive, after any forwarding. `../controller/` checks the controller's own responses. */
 export const answeredIsCommitted = guarantee('S7 answered is committed', {
@@ -53,11 +51,11 @@ function creationProblem({ request, body }: FactOf<'CreateTopicsResponse'>, mode
 
 function settingProblem({ request, body }: FactOf<'IncrementalAlterConfigsResponse'>, model: Model) {
   for (const { errorCode: code, resourceType, resourceName: topic } of body.responses) {
-    if (code !== errorCode.NONE || resourceType !== RESOURCE_TOPIC || request.body.validateOnly) continue
+    if (code !== errorCode.NONE || resourceType !== CONFIG_RESOURCE.topic || request.body.validateOnly) continue
     const asked = request.body.resources.find((one) => one.resourceType === resourceType && one.resourceName === topic)
     for (const { name, configOperation, value } of asked?.configs ?? []) {
       const isSet = (state: PastState): boolean => state.configsOf(topic).get(name) === value
-      if (configOperation !== SET || model.metadataHistory.findLast(isSet) !== undefined) continue
+      if (configOperation !== CONFIG_OPERATION.set || model.metadataHistory.findLast(isSet) !== undefined) continue
       return `${name} of topic ${topic} was never set to ${value}`
     }
   }

@@ -1,5 +1,5 @@
-import { METADATA_DIRECTORY } from '../../../broker/log/directory/file-names.ts'
 import { apis } from '../../../protocol/apis.ts'
+import { ACKS, METADATA_PARTITION } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import {
   BATCH_HEADER_BYTES,
@@ -22,7 +22,6 @@ const QUORUM_SYNCS = 15
 /** The number of pending requests to remember. A request whose connection broke never gets a response. */
 const PENDING_MAX = 512
 const FLUSHES_MAX = 32
-const ACKS_LEADER = 1
 
 /** When things last happened to one log. */
 class LogTimes {
@@ -59,7 +58,7 @@ const readUsOf = ({ options }: Node): number => options.disk.readUs ?? 0
 
 /** A fact of the quorum has no partition. */
 function changed({ logs }: State, fact: AtNode & { readonly partition?: string }, { nowUs }: Model): void {
-  logs.of(fact.partition ?? METADATA_DIRECTORY).changedUs = nowUs
+  logs.of(fact.partition ?? METADATA_PARTITION).changedUs = nowUs
 }
 
 function shortened({ logs }: State, { replica }: AtReplica, { nowUs }: Model): void {
@@ -140,7 +139,7 @@ function checkResponse({ pending, logs, imageUs }: State, response: Response, mo
   const { partitions, completed, readyUs } = wait
   const where = partitions[0] === undefined ? {} : { partition: partitions[0] }
   // The quorum handles one event at a time, and some of them wait for the disk.
-  const syncsUs = partitions[0] === METADATA_DIRECTORY ? QUORUM_SYNCS * node.options.syncUs : 0
+  const syncsUs = partitions[0] === METADATA_PARTITION ? QUORUM_SYNCS * node.options.syncUs : 0
   // A fetch reads its session's partitions one after another, including those that the response leaves out.
   const readsUs = response.type === 'FetchResponse' ? readAfterUs - readBeforeUs : 0
   const momentUs = node.momentUs + syncsUs + readsUs
@@ -182,7 +181,7 @@ function waitOfProduce({ node, beganUs, logs }: Held, { request, body }: FactOf<
   const readyUs = partitions.map((name, at) => {
     const { flushes, changedUs } = logs.of(name)
     // With acks=1, a batch waits only for the first flush that covers it.
-    const awaited = acks === ACKS_LEADER && node.replicas.get(name)?.flushesFirst ? flushes : []
+    const awaited = acks === ACKS.leader && node.replicas.get(name)?.flushesFirst ? flushes : []
     const flushedUs = awaited.find(({ endOffset }) => endOffset > results[at]!.baseOffset)?.atUs
     return Math.max(beganUs + threadUs, flushedUs ?? changedUs)
   })
@@ -211,7 +210,7 @@ function waitOfFetch({ node, beganUs, doneUs, logs }: Held, response: FactOf<'Fe
   const allowedMs = response.request.body.maxWaitMs
   if (completed === undefined && doneUs - beganUs <= allowedMs * 1000 + node.momentUs) return true
   const partitions = response.body.responses.flatMap(({ topic, topicId, partitions: results }) => {
-    const name = topic || (model.topicNames.get(topicId) ?? METADATA_DIRECTORY.slice(0, -2))
+    const name = topic || (model.topicNames.get(topicId) ?? METADATA_PARTITION.slice(0, -2))
     return results.map(({ partitionIndex }) => `${name}-${partitionIndex}`)
   })
   // A read begins again if the cleaner replaces its segment.
@@ -219,7 +218,7 @@ function waitOfFetch({ node, beganUs, doneUs, logs }: Held, response: FactOf<'Fe
   if (response.isFromClient && skipsOffsets(response, model)) return undefined
   // Nothing wakes a follower's fetch when the throttled rate has fallen.
   const isThrottled = (name: string) => node.replicas.get(name)?.recentConfigs.some((one) => one.leaderThrottled !== '')
-  const mayWait = !response.isFromClient && partitions[0] !== METADATA_DIRECTORY && partitions.some(isThrottled)
+  const mayWait = !response.isFromClient && partitions[0] !== METADATA_PARTITION && partitions.some(isThrottled)
   const readyUs = partitions.map((name) => (mayWait ? doneUs : logs.of(name).changedUs))
   return { partitions, allowedMs, readyUs, completed }
 }

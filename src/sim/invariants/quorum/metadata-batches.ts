@@ -1,6 +1,6 @@
 /** What the invariants of the quorum say about batches of the metadata log. */
 
-import { METADATA_DIRECTORY } from '../../../broker/log/directory/file-names.ts'
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { FetchRequest } from '../../../protocol/messages/01-fetch.ts'
 import { METADATA_TOPIC_ID } from '../../../protocol/uuid.ts'
 import { type Batch, batchAt, sameBytes } from '../../facts/batch.ts'
@@ -10,7 +10,7 @@ import type { VoterSet } from '../../model/quorum/voter-sets.ts'
 
 /** A violation at an offset of the metadata log. */
 export function atOffset(offset: number, message: string) {
-  return { message, partition: METADATA_DIRECTORY, offset }
+  return { message, partition: METADATA_PARTITION, offset }
 }
 
 export function reportsCommitted(node: number, offset: number, epoch: number): string {

@@ -1,5 +1,5 @@
-import { METADATA_DIRECTORY } from '../../../broker/log/directory/file-names.ts'
 import { apis } from '../../../protocol/apis.ts'
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import { type Batch, batchAt, bytesOf } from '../../facts/batch.ts'
 import { snapshotEndsOn } from '../../facts/log-files.ts'
 import { LOCAL } from '../../model/clock.ts'
@@ -150,7 +150,7 @@ export const metadataRetention = innerCheck<Unchecked>('S22 metadata is retained
     const node = model.node(fact.node)
     const { writtenUs, trimmedTo, downloadedUs = -Infinity } = unchecked
     unchecked.trimmedTo = undefined
-    const [first, second] = trimmedTo === undefined ? [] : node.disk().numbered(METADATA_DIRECTORY, 'log')
+    const [first, second] = trimmedTo === undefined ? [] : node.disk().numbered(METADATA_PARTITION, 'log')
     if (second !== undefined && second.offset <= trimmedTo! && !node.hasDiskFailed)
       return `it keeps the metadata segment ${first!.offset}, although its log starts at ${trimmedTo}`
     if (writtenUs === undefined || !node.hasWaited(writtenUs, node.slackUs)) return undefined
@@ -168,8 +168,8 @@ export const metadataRetention = innerCheck<Unchecked>('S22 metadata is retained
 
 function isExceeded({ metadataBatches }: Model, node: Node, extensions: readonly string[], wallMs: number): boolean {
   const disk = node.disk()
-  const files = extensions.flatMap((extension) => disk.withExtension(METADATA_DIRECTORY, extension))
-  const bytes = files.reduce((sum, { name }) => sum + (disk.read(METADATA_DIRECTORY, name)?.length ?? 0), 0)
+  const files = extensions.flatMap((extension) => disk.withExtension(METADATA_PARTITION, extension))
+  const bytes = files.reduce((sum, { name }) => sum + (disk.read(METADATA_PARTITION, name)?.length ?? 0), 0)
   const oldestEnd = Math.min(...snapshotEndsOn(disk))
   // The clocks of successive leaders may differ, so the last record need not be the newest.
   const times = metadataBatches.flatMap(({ header }) => (header.lastOffset < oldestEnd ? header.maxTimestamp : []))

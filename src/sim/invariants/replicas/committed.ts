@@ -1,3 +1,4 @@
+import { ACKS, SPECIAL_TIMESTAMP } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { batchBaseOffset, batchBytes, batchLastOffset, batchRecordCount } from '../../../protocol/record-batch.ts'
 import { firstBatchFrom, sameBatch } from '../../facts/batch.ts'
@@ -103,15 +104,13 @@ function checkAll(model: Model, log: PartitionLog, nodes: readonly number[], as:
   })
 }
 
-const ACKS_ALL = -1
-
 export const acknowledgedByEnough = guarantee('S4 acknowledged by enough replicas', {
   statement:
     'A batch that is acknowledged with acks=all is committed, and at least min.insync.replicas replicas have received it.',
   source: 'Kafka documentation, min.insync.replicas; KIP-966',
   Produced(_, { replica, acks, errorCode: code, baseOffset: offset, sent }, model) {
     const { log, node } = replica
-    if (log === undefined || acks !== ACKS_ALL || code !== errorCode.NONE || offset < 0) return
+    if (log === undefined || acks !== ACKS.all || code !== errorCode.NONE || offset < 0) return
     const acknowledged = `${node.name} acknowledged offset ${offset} of ${log.name} with acks=all`
     if (offset + batchRecordCount(sent, 0) > log.endOffset) {
       return { message: `${acknowledged}, but only offsets below ${log.endOffset} are committed`, offset }
@@ -132,9 +131,6 @@ export const acknowledgedByEnough = guarantee('S4 acknowledged by enough replica
     return { message, offset }
   },
 })
-
-/** The timestamp that asks for the end of a log. */
-const LATEST = -1
 
 export const shownIsCommitted = guarantee('S9 shown is committed', {
   statement:
@@ -163,7 +159,7 @@ export const shownIsCommitted = guarantee('S9 shown is committed', {
     return records.length > 0 || undefined
   },
   OffsetListed(_, { replica: { log, node }, errorCode: code, requestedTimestamp, offset }) {
-    if (log === undefined || code !== errorCode.NONE || requestedTimestamp !== LATEST) return
+    if (log === undefined || code !== errorCode.NONE || requestedTimestamp !== SPECIAL_TIMESTAMP.latest) return
     return offset <= log.endOffset || uncommitted(node, log, `reported ${offset} as its latest offset`)
   },
 })

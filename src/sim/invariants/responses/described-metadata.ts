@@ -1,11 +1,10 @@
+import { ENDPOINT_TYPE, METADATA_TOPIC, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { ZERO_UUID } from '../../../protocol/uuid.ts'
 import { codesIf, firstCode } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
 import { distinct, indexFor } from '../../model/groups/catalog.ts'
-import { OFFSETS_TOPIC } from '../../model/groups/stored-group.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
-import { STATE_TOPIC } from '../../model/transactions/stored-state.ts'
 import { type Finding, findProblem } from '../findings.ts'
 import { checkEach, type Outcome, protocolRule } from '../invariant.ts'
 import { checkBetween, checkCode, checkEquals, firstViolation, topicErrors } from './codes.ts'
@@ -13,8 +12,6 @@ import { Intervals, ofImages } from './intervals.ts'
 
 type Metadata = FactOf<'MetadataResponse'>
 
-const BROKERS = 1
-const CONTROLLERS = 2
 /** Earlier versions of Metadata must not name a topic by its id. */
 const BY_ID_SINCE = 12
 const SEVERAL_KEYS_SINCE = 4
@@ -39,10 +36,11 @@ export const describedMetadata = protocolRule<Intervals>('S31 described metadata
 function checkCluster({ request, body }: FactOf<'DescribeClusterResponse'>, states: readonly PastState[]): Outcome {
   const { endpointType: type, includeFencedBrokers } = request.body
   const refusal = firstCode({
-    MISMATCHED_ENDPOINT_TYPE: type === CONTROLLERS,
-    UNSUPPORTED_ENDPOINT_TYPE: type !== BROKERS,
+    MISMATCHED_ENDPOINT_TYPE: type === ENDPOINT_TYPE.controllers,
+    UNSUPPORTED_ENDPOINT_TYPE: type !== ENDPOINT_TYPE.brokers,
   })
-  if (type !== BROKERS || body.errorCode !== refusal) return checkCode('DescribeCluster', body.errorCode, [refusal])
+  if (type !== ENDPOINT_TYPE.brokers || body.errorCode !== refusal)
+    return checkCode('DescribeCluster', body.errorCode, [refusal])
   const listed = body.brokers.map(({ brokerId, rack, isFenced }) => [brokerId, rack, isFenced]).sort()
   const expected = states.map((state) => brokersOf(state, includeFencedBrokers))
   return checkEquals('DescribeCluster, as id, rack and fencing,', listed, expected)
@@ -125,7 +123,7 @@ function expectedPage(state: PastState, request: FactOf<'DescribeTopicPartitions
 }
 
 function checkCoordinators({ request, body }: FactOf<'FindCoordinatorResponse'>, states: readonly PastState[]) {
-  const topic = [OFFSETS_TOPIC, STATE_TOPIC][request.body.keyType]
+  const topic = [OFFSETS_TOPIC, TRANSACTIONS_TOPIC][request.body.keyType]
   const found = request.version < SEVERAL_KEYS_SINCE ? [{ ...body, key: request.body.key }] : body.coordinators
   return checkEach(found, ({ key, errorCode: code, nodeId }) => {
     if (topic === undefined) return checkCode(`FindCoordinator for ${key}`, code, [errorCode.INVALID_REQUEST])
@@ -164,7 +162,7 @@ export const describedQuorum = protocolRule('S31 described quorum', {
     const partition = body.topics[0]?.partitions[0]
     if (!isFromClient || partition === undefined || partition.errorCode === errorCode.NOT_LEADER_OR_FOLLOWER) return
     const { errorCode: code, leaderId, leaderEpoch: epoch, highWatermark, currentVoters, observers } = partition
-    const isOther = request.body.topics[0]?.topicName !== '__cluster_metadata'
+    const isOther = request.body.topics[0]?.topicName !== METADATA_TOPIC
     if (isOther || code !== errorCode.NONE)
       return checkCode('DescribeQuorum', code, codesIf({ UNKNOWN_TOPIC_OR_PARTITION: isOther }))
     const replicas = [...currentVoters, ...observers]

@@ -1,3 +1,4 @@
+import { ISOLATION_LEVEL } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { BatchHeader } from '../../../protocol/record-batch.ts'
 import type { FactOf } from '../../model/facts.ts'
@@ -116,7 +117,7 @@ function checkBatches(what: string, { fact, before, entry }: Fetch, result: Resu
   const { replica } = before
   const { fetchOffset, partitionMaxBytes } = entry
   const received = headersIn(result.records)
-  const isCommitted = fact.request.body.isolationLevel === 1
+  const isCommitted = fact.request.body.isolationLevel === ISOLATION_LEVEL.read_committed
   const leastEnd = isCommitted ? leastStable : before.highWatermark
   const mostEnd = isCommitted ? result.lastStableOffset : result.highWatermark
   const isEmpty = fact.body.responses.every(({ partitions }) => partitions.every(({ records }) => !records?.length))

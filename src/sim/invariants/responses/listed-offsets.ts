@@ -1,3 +1,4 @@
+import { ISOLATION_LEVEL, REPLICA_ID, SPECIAL_TIMESTAMP } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Batch } from '../../facts/batch.ts'
 import { codesIf } from '../../model/error-codes.ts'
@@ -11,14 +12,8 @@ import { stableOffsets, storedBatches } from './log-queries.ts'
 type Listed = FactOf<'ListOffsetsResponse'>['body']['topics'][number]['partitions'][number]
 type Lookup = Served<'ListOffsets', { readonly timestamp: number }>
 
-const LATEST = -1
-const EARLIEST = -2
-const MAX_TIMESTAMP = -3
-const EARLIEST_LOCAL = -4
 /** The first version that has the special timestamps −1 to −6. */
 const SINCE_VERSION = [1, 1, 7, 8, 9, 11]
-const CONSUMER = -1
-const DEBUGGING_REPLICA = -2
 
 export const listedOffsets = guarantee<Intervals>('S5 offsets for times', {
   statement:
@@ -34,7 +29,7 @@ export const listedOffsets = guarantee<Intervals>('S5 offsets for times', {
       INVALID_REQUEST: entriesOf(request.body).filter((one) => one.topic === topic && one.index === index).length > 1,
       UNSUPPORTED_VERSION: timestamp < 0 && request.version < (SINCE_VERSION[-1 - timestamp] ?? Infinity),
     })
-    const isForAnyReplica = request.body.replicaId === DEBUGGING_REPLICA
+    const isForAnyReplica = request.body.replicaId === REPLICA_ID.debugging
     return checkRouted(asked, listed, checkListed, { invalid, isForAnyReplica })
   }),
 })
@@ -48,15 +43,17 @@ function checkListed(served: Lookup, listed: Listed): Outcome {
   // A new leader must not report an end below one that its predecessor has reported (KIP-207).
   const epochStart = replica.batches.find(({ header }) => header.leaderEpoch === replica.leaderEpoch)?.header.baseOffset
   const lags = (highWatermark: number) =>
-    request.body.replicaId === CONSUMER && highWatermark < (epochStart ?? replica.endOffset)
+    request.body.replicaId === REPLICA_ID.consumer && highWatermark < (epochStart ?? replica.endOffset)
   const unavailable = request.version >= 5 ? errorCode.OFFSET_NOT_AVAILABLE : errorCode.LEADER_NOT_AVAILABLE
-  const dependsOnEnd = timestamp >= LATEST || timestamp === MAX_TIMESTAMP
+  const dependsOnEnd = timestamp >= SPECIAL_TIMESTAMP.latest || timestamp === SPECIAL_TIMESTAMP.maxTimestamp
   if (listed.errorCode === unavailable && dependsOnEnd && lags(before.highWatermark)) return true
-  const isRefused = dependsOnEnd && lags(replica.highWatermark) && (timestamp === LATEST || listed.offset < 0)
+  const isRefused =
+    dependsOnEnd && lags(replica.highWatermark) && (timestamp === SPECIAL_TIMESTAMP.latest || listed.offset < 0)
   if (isRefused || listed.errorCode !== errorCode.NONE)
     return checkCode(what, listed.errorCode, isRefused ? [unavailable] : [])
-  if (timestamp === LATEST) return checkBetween(`${what} returned offset`, listed.offset, ...readableEnds(served))
-  if (timestamp === EARLIEST || timestamp === EARLIEST_LOCAL) {
+  if (timestamp === SPECIAL_TIMESTAMP.latest)
+    return checkBetween(`${what} returned offset`, listed.offset, ...readableEnds(served))
+  if (timestamp === SPECIAL_TIMESTAMP.earliest || timestamp === SPECIAL_TIMESTAMP.earliestLocal) {
     return checkBetween(`${what} returned offset`, listed.offset, before.startOffset, replica.startOffset)
   }
   // No records are in tiered storage.
@@ -66,14 +63,16 @@ function checkListed(served: Lookup, listed: Listed): Outcome {
 /** The range of the offset that the client may read to. */
 function readableEnds({ before, fact }: Lookup): readonly [least: number, most: number] {
   const { replicaId, isolationLevel } = fact.request.body
-  if (replicaId !== CONSUMER) return [before.endOffset, before.replica.endOffset]
-  return isolationLevel === 0 ? [before.highWatermark, before.replica.highWatermark] : stableOffsets(before)
+  if (replicaId !== REPLICA_ID.consumer) return [before.endOffset, before.replica.endOffset]
+  return isolationLevel === ISOLATION_LEVEL.read_uncommitted
+    ? [before.highWatermark, before.replica.highWatermark]
+    : stableOffsets(before)
 }
 
 function checkLookup(what: string, served: Lookup, listed: Listed): Outcome {
   const { replica, startOffset, endOffset } = served.before
   const { timestamp } = served.entry
-  const hasGrown = timestamp === MAX_TIMESTAMP && endOffset !== replica.endOffset
+  const hasGrown = timestamp === SPECIAL_TIMESTAMP.maxTimestamp && endOffset !== replica.endOffset
   const batches = hasGrown || startOffset !== replica.startOffset ? undefined : storedBatches(replica, startOffset)
   if (batches === undefined) return undefined
   const recordsOf = ({ records }: Batch) => records.filter(({ offset }) => offset >= startOffset)

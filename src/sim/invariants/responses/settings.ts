@@ -4,12 +4,13 @@ import { isDynamic } from '../../../broker/config/describe-settings.ts'
 import type { Setting } from '../../../broker/config/setting.ts'
 import { topicSetting } from '../../../broker/config/topic-settings.ts'
 import { apis } from '../../../protocol/apis.ts'
+import { CONFIG_OPERATION, CONFIG_RESOURCE } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Responded } from '../../model/controller/controllers.ts'
 import { codesIf } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
-import { distinct, RESOURCE_GROUP } from '../../model/groups/catalog.ts'
-import { MIN_IN_SYNC, RESOURCE_BROKER, RESOURCE_TOPIC } from '../../model/metadata/cluster-state.ts'
+import { distinct } from '../../model/groups/catalog.ts'
+import { MIN_IN_SYNC } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import { without } from '../../model/metadata/node-lists.ts'
 import type { Model } from '../../model/model.ts'
@@ -22,10 +23,13 @@ import { Intervals, ofImages } from './intervals.ts'
 
 type Response = FactOf<'DescribeConfigsResponse'>
 
-/** Kafka's other resource types. */
-const LOGGER = 8
-const CLIENT_METRICS = 16
-const resourceTypes: readonly number[] = [RESOURCE_TOPIC, RESOURCE_BROKER, LOGGER, CLIENT_METRICS, RESOURCE_GROUP]
+const resourceTypes: readonly number[] = [
+  CONFIG_RESOURCE.topic,
+  CONFIG_RESOURCE.broker,
+  CONFIG_RESOURCE.brokerLogger,
+  CONFIG_RESOURCE.clientMetrics,
+  CONFIG_RESOURCE.group,
+]
 
 /** Kafka's `ConfigSource` counts the topic, the broker and the cluster from 1. Static values and defaults have 4 or more. */
 const NOT_DYNAMIC = 4
@@ -48,12 +52,16 @@ export const describedSettings = protocolRule<Intervals>('S31 described settings
     const refusals = codesIf({ UNSUPPORTED_VERSION: without(types, resourceTypes).length > 0 })
     if (refusals.length > 0 || body.errorCode !== errorCode.NONE)
       return checkCode('ListConfigResources', body.errorCode, refusals)
-    const listed = body.configResources.filter(({ resourceType }) => resourceType !== RESOURCE_GROUP)
+    const listed = body.configResources.filter(({ resourceType }) => resourceType !== CONFIG_RESOURCE.group)
     const actual = listed.map((one) => `${one.resourceType}/${one.resourceName}`).sort()
     const expected = states.map(({ topics, brokers }) => {
       const live = [...brokers].flatMap(([id, { isFenced }]) => (isFenced ? [] : String(id)))
       const namesOf = (type: number) =>
-        type === RESOURCE_TOPIC ? [...topics.values()] : type === RESOURCE_BROKER || type === LOGGER ? live : []
+        type === CONFIG_RESOURCE.topic
+          ? [...topics.values()]
+          : type === CONFIG_RESOURCE.broker || type === CONFIG_RESOURCE.brokerLogger
+            ? live
+            : []
       return distinct(types.flatMap((type) => namesOf(type).map((name) => `${type}/${name}`)))
     })
     return checkEquals('ListConfigResources', actual, expected)
@@ -63,8 +71,8 @@ export const describedSettings = protocolRule<Intervals>('S31 described settings
 function checkResource(model: Model, state: PastState, { node, request, body }: Response, at: number): Outcome {
   const { resourceType: type, resourceName: resource, configurationKeys: keys } = request.body.resources[at]!
   const { errorCode: code = -1, configs = [] } = body.results[at] ?? {}
-  const isOfTopic = type === RESOURCE_TOPIC
-  if (!isOfTopic && type !== RESOURCE_BROKER && resourceTypes.includes(type)) return undefined
+  const isOfTopic = type === CONFIG_RESOURCE.topic
+  if (!isOfTopic && type !== CONFIG_RESOURCE.broker && resourceTypes.includes(type)) return undefined
   const what = `DescribeConfigs for ${isOfTopic ? 'topic' : 'broker'} "${resource}"`
   const hasUnknownType = request.body.resources.some(({ resourceType }) => !resourceTypes.includes(resourceType))
   const invalid = codesIf({ INVALID_REQUEST: hasUnknownType || isOfOtherBroker(type, resource, node) })
@@ -73,7 +81,7 @@ function checkResource(model: Model, state: PastState, { node, request, body }: 
   const dynamic = [...state.configsOf(resource, type).keys()].filter((key) => !keys?.length || keys.includes(key))
   const missing = dynamic.find((key) => !configs.some(({ name }) => name === key))
   if (missing !== undefined) return `${what} omits ${missing}`
-  const [ofBroker, ofCluster] = [String(node), ''].map((name) => state.configsOf(name, RESOURCE_BROKER))
+  const [ofBroker, ofCluster] = [String(node), ''].map((name) => state.configsOf(name, CONFIG_RESOURCE.broker))
   for (const { name, value, configSource } of configs) {
     const synonym = isOfTopic ? (topicSetting(name)?.synonym ?? '') : name
     const ofTopic = isOfTopic ? state.configsOf(resource).get(name) : undefined
@@ -95,7 +103,7 @@ function canonical(text: string | null): unknown {
 }
 
 function isOfOtherBroker(type: number, name: string, node: number): boolean {
-  return type === RESOURCE_BROKER && name !== '' && name !== String(node)
+  return type === CONFIG_RESOURCE.broker && name !== '' && name !== String(node)
 }
 
 /** A resource of either API. AlterConfigs has no operations, and replaces all settings. */
@@ -103,11 +111,6 @@ interface Alteration extends Omit<FactOf<'AlterConfigsRequest'>['body']['resourc
   readonly configs: readonly Readonly<{ name: string; value: string | null; configOperation?: number }>[]
   readonly replacesAll: boolean
 }
-
-const SET = 0
-const DELETE = 1
-const APPEND = 2
-const SUBTRACT = 3
 
 export const settingChanges = protocolRule('S32 setting changes', {
   statement:
@@ -123,7 +126,8 @@ function checkAltered(fact: Responded<'AlterConfigs'>, model: Model): Outcome {
     const isSame = (other: Partial<Alteration>) => other.resourceType === type && other.resourceName === name
     const code = response.responses.find(isSame)?.errorCode
     // A broker refuses the settings of another broker, and a controller cannot see whether the request was forwarded.
-    if (type === RESOURCE_GROUP || (isOfOtherBroker(type, name, node) && code === errorCode.INVALID_REQUEST)) return
+    if (type === CONFIG_RESOURCE.group || (isOfOtherBroker(type, name, node) && code === errorCode.INVALID_REQUEST))
+      return
     const alteration = { ...resource, replacesAll: request.api === apis.alterConfigs.key }
     return checkChange(fact, `the change ${JSON.stringify(resource.configs)} of resource "${name}" of type ${type}`, {
       code,
@@ -135,7 +139,7 @@ function checkAltered(fact: Responded<'AlterConfigs'>, model: Model): Outcome {
 }
 
 function settingOf({ resourceType }: Alteration, name: string) {
-  return resourceType === RESOURCE_TOPIC ? topicSetting(name) : brokerSetting(name)
+  return resourceType === CONFIG_RESOURCE.topic ? topicSetting(name) : brokerSetting(name)
 }
 
 /** The dynamic settings of the resource after the alteration. */
@@ -143,11 +147,12 @@ function altered(state: PastState, alteration: Alteration): ReadonlyMap<string, 
   const { replacesAll, resourceName, resourceType } = alteration
   const settings = new Map(replacesAll ? [] : state.configsOf(resourceName, resourceType))
   const wordsOf = (text: unknown): readonly string[] => String(text ?? '').match(/[^,]+/g) ?? []
-  for (const { name, value, configOperation = SET } of alteration.configs) {
+  for (const { name, value, configOperation = CONFIG_OPERATION.set } of alteration.configs) {
     const words = wordsOf(settings.get(name) ?? settingOf(alteration, name)?.default)
-    if (configOperation === DELETE) settings.delete(name)
-    else if (configOperation === APPEND) settings.set(name, [...new Set([...words, ...wordsOf(value)])].join())
-    else if (configOperation === SUBTRACT) settings.set(name, without(words, wordsOf(value)).join())
+    if (configOperation === CONFIG_OPERATION.delete) settings.delete(name)
+    else if (configOperation === CONFIG_OPERATION.append)
+      settings.set(name, [...new Set([...words, ...wordsOf(value)])].join())
+    else if (configOperation === CONFIG_OPERATION.subtract) settings.set(name, without(words, wordsOf(value)).join())
     else settings.set(name, value ?? '')
   }
   return settings
@@ -157,17 +162,22 @@ function errorsOf(model: Model, node: number, state: PastState, alteration: Alte
   const { resourceType: type, resourceName: resource, configs } = alteration
   const names = configs.map(({ name }) => name)
   const isMalformed =
-    (type !== RESOURCE_TOPIC && type !== RESOURCE_BROKER) ||
+    (type !== CONFIG_RESOURCE.topic && type !== CONFIG_RESOURCE.broker) ||
     new Set(names).size < names.length ||
     configs.some(
-      ({ value, configOperation: op = SET }) => op < SET || op > SUBTRACT || (value === null && op !== DELETE),
+      ({ value, configOperation: op = CONFIG_OPERATION.set }) =>
+        op < CONFIG_OPERATION.set ||
+        op > CONFIG_OPERATION.subtract ||
+        (value === null && op !== CONFIG_OPERATION.delete),
     )
   if (isMalformed) return [errorCode.INVALID_REQUEST]
   const settings = altered(state, alteration)
   const written = [...settings].filter(([name]) => names.includes(name))
-  const lists = configs.filter(({ configOperation = SET }) => configOperation >= APPEND)
+  const lists = configs.filter(
+    ({ configOperation = CONFIG_OPERATION.set }) => configOperation >= CONFIG_OPERATION.append,
+  )
   const isNoList = lists.some(({ name }) => settingOf(alteration, name)?.type !== 'list')
-  if (type === RESOURCE_TOPIC) {
+  if (type === CONFIG_RESOURCE.topic) {
     const isInvalid = isNoList || !areValidForTopic(model.node(node), settings, written)
     return codesIf({ INVALID_REQUEST: resource === '', INVALID_CONFIG: isInvalid }).concat(topicErrors(state, resource))
   }

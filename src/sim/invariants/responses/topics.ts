@@ -1,5 +1,6 @@
 import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
 import { apis } from '../../../protocol/apis.ts'
+import { CONFIG_RESOURCE, METADATA_TOPIC } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import { type Uuid, ZERO_UUID } from '../../../protocol/uuid.ts'
@@ -7,7 +8,7 @@ import type { Responded } from '../../model/controller/controllers.ts'
 import type { ControllerRequest } from '../../model/controller/term.ts'
 import { codesIf, codesOf } from '../../model/error-codes.ts'
 import type { FactOf } from '../../model/facts.ts'
-import { MIN_IN_SYNC, RESOURCE_BROKER, RESOURCE_TOPIC } from '../../model/metadata/cluster-state.ts'
+import { MIN_IN_SYNC } from '../../model/metadata/cluster-state.ts'
 import type { PastState } from '../../model/metadata/metadata-history.ts'
 import type { Model } from '../../model/model.ts'
 import type { Node } from '../../model/nodes/node.ts'
@@ -60,7 +61,7 @@ function creationErrors(node: Node, state: PastState, topic: NewTopic): readonly
   const factor = replicationFactor === -1 ? node.setting('default.replication.factor') : replicationFactor
   return codesIf({
     INVALID_TOPIC_EXCEPTION: !isValidTopicName(name) || [...state.topics.values()].some(collides),
-    INVALID_REQUEST: name === '__cluster_metadata' || (isManual && (numPartitions !== -1 || replicationFactor !== -1)),
+    INVALID_REQUEST: name === METADATA_TOPIC || (isManual && (numPartitions !== -1 || replicationFactor !== -1)),
     TOPIC_ALREADY_EXISTS: state.topicId(name) !== undefined,
     INVALID_CONFIG: configs.some(({ value }) => value === null) || !areValidForTopic(node, settings),
     INVALID_PARTITIONS: !isManual && (numPartitions === 0 || numPartitions < -1),
@@ -207,9 +208,9 @@ function causeOf({ term, before, after }: Decision, record: MetadataRecord): [st
   }
   if (record.type !== 'ConfigRecord') return undefined
   const { resourceType: type, resourceName: name } = record
-  const isOfNewTopic = type === RESOURCE_TOPIC && before.topicId(name) !== after.topicId(name)
+  const isOfNewTopic = type === CONFIG_RESOURCE.topic && before.topicId(name) !== after.topicId(name)
   // The controller itself moves min.insync.replicas into the metadata when it enables eligible leader replicas.
-  const enables = type === RESOURCE_BROKER && record.name === MIN_IN_SYNC && !before.tracksEligibleLeaders
+  const enables = type === CONFIG_RESOURCE.broker && record.name === MIN_IN_SYNC && !before.tracksEligibleLeaders
   if (isOfNewTopic || (enables && after.tracksEligibleLeaders)) return undefined
   const requests = [...term.pending(apis.alterConfigs), ...term.pending(apis.incrementalAlterConfigs)]
   const isFor = (one: Partial<typeof record>) => one.resourceType === type && one.resourceName === name

@@ -5,6 +5,7 @@
 
 import { aclOperation, CLUSTER_NAME } from '../../../protocol/acls.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
+import { COORDINATOR_KEY_TYPE, ENDPOINT_TYPE } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Decoded } from '../../../protocol/schema.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
@@ -190,9 +191,11 @@ const rules: { readonly [Name in keyof Apis]: Rule<Decoded<Apis[Name]['request']
 
     findCoordinator: {
       needs: ({ key, keyType, coordinatorKeys }) =>
-        keyType === 2
+        keyType === COORDINATOR_KEY_TYPE.share
           ? ofNodes.needs()
-          : (key ? [key] : coordinatorKeys).map((id) => (keyType === 0 ? group : transaction)('Describe', id)),
+          : (key ? [key] : coordinatorKeys).map((id) =>
+              (keyType === COORDINATOR_KEY_TYPE.group ? group : transaction)('Describe', id),
+            ),
     },
     shareFetch: ofShareSessions,
     shareAcknowledge: ofShareSessions,
@@ -283,7 +286,7 @@ const rules: { readonly [Name in keyof Apis]: Rule<Decoded<Apis[Name]['request']
     },
 
     describeCluster: {
-      needs: ({ endpointType }) => (endpointType === 2 ? [cluster('Alter')] : []),
+      needs: ({ endpointType }) => (endpointType === ENDPOINT_TYPE.controllers ? [cluster('Alter')] : []),
       shows: (response) => operations('Cluster', response.clusterAuthorizedOperations),
     },
     describeAcls: onCluster('Describe'),

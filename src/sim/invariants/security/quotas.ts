@@ -1,4 +1,5 @@
 import { apis } from '../../../protocol/apis.ts'
+import { REPLICA_ID } from '../../../protocol/constants.ts'
 import type { ProduceRequest } from '../../../protocol/messages/00-produce.ts'
 import type { FetchRequest, FetchResponse } from '../../../protocol/messages/01-fetch.ts'
 import { isTenant } from '../../facts/tenants.ts'
@@ -72,7 +73,8 @@ export const mutingEnds = guarantee<Map<string | null, number>>('L9 muting ends'
 
 /** Requests between nodes are exempt, except that a coordinator asks for the end offsets of a share group as a consumer does. */
 function isLimited({ isFromClient, request: { api, clientId, body }, session, states }: Served): boolean {
-  const isAsConsumer = api === apis.listOffsets && (body as { readonly replicaId: number }).replicaId === -1
+  const isAsConsumer =
+    api === apis.listOffsets && (body as { readonly replicaId: number }).replicaId === REPLICA_ID.consumer
   const [produced, fetched, time] = QUOTA_KEYS
   const keys = [
     time,

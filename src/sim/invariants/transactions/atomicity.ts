@@ -1,6 +1,7 @@
+import { OFFSETS_TOPIC } from '../../../protocol/constants.ts'
 import type { OnWire } from '../../facts/facts.ts'
 import type { FactOf } from '../../model/facts.ts'
-import { isOffsetsPartition, OFFSETS_TOPIC } from '../../model/groups/stored-group.ts'
+import { isOffsetsPartition } from '../../model/groups/stored-group.ts'
 import type { Model } from '../../model/model.ts'
 import {
   describeState,

@@ -3,6 +3,7 @@
 import type { StartingPoint } from '../../../client/assigned-partition.ts'
 import type { ConsumerSettings } from '../../../client/options.ts'
 import { crc32c } from '../../../compression/crc32c.ts'
+import { SPECIAL_TIMESTAMP } from '../../../protocol/constants.ts'
 import { errorCode, errorName } from '../../../protocol/errors.ts'
 import type { FetchResponse } from '../../../protocol/messages/01-fetch.ts'
 import { batchBytes } from '../../../protocol/record-batch.ts'
@@ -10,8 +11,6 @@ import { checkBatchFrame } from '../../../protocol/record-batch-validation.ts'
 import { Batch } from '../../facts/batch.ts'
 
 type PartitionData = FetchResponse['responses'][number]['partitions'][number]
-
-const TIMESTAMPS = { latest: -1, earliest: -2 } as const
 
 export interface FetchFailure {
   readonly atUs: number
@@ -54,7 +53,7 @@ export class ReadPartition {
     this.name = `${topic}-${partition}`
     this.#assignedEpoch = leaderEpoch
     if (typeof from === 'number') this.offsets = [from]
-    else this.#lookups = [typeof from === 'string' ? TIMESTAMPS[from] : from.timestampMs]
+    else this.#lookups = [typeof from === 'string' ? SPECIAL_TIMESTAMP[from] : from.timestampMs]
   }
 
   get isSeeking(): boolean {
@@ -70,7 +69,7 @@ export class ReadPartition {
   applyLookup(timestamp: number, offset: number): void {
     if (!this.#lookups.includes(timestamp)) return
     if (offset >= 0) this.offsets.push(offset)
-    else this.#lookups.push(TIMESTAMPS.latest)
+    else this.#lookups.push(SPECIAL_TIMESTAMP.latest)
   }
 
   /** `atStart` is the state when the fetch was started. */
@@ -91,7 +90,7 @@ export class ReadPartition {
     this.failure = { atUs: nowUs, code }
     this.readReplica = undefined
     if (code !== errorCode.OFFSET_OUT_OF_RANGE) return
-    if (settings.autoOffsetReset !== 'error') this.#lookups = [TIMESTAMPS[settings.autoOffsetReset]]
+    if (settings.autoOffsetReset !== 'error') this.#lookups = [SPECIAL_TIMESTAMP[settings.autoOffsetReset]]
     if (!isFinal) return
     if (settings.autoOffsetReset === 'error') this.problem = errorName(code)
     else this.offsets = []

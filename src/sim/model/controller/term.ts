@@ -4,6 +4,7 @@
  */
 
 import { type Api, apis } from '../../../protocol/apis.ts'
+import { CONFIG_RESOURCE } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { BrokerRegistrationRequest } from '../../../protocol/messages/62-broker-registration.ts'
 import type { BrokerHeartbeatRequest, BrokerHeartbeatResponse } from '../../../protocol/messages/63-broker-heartbeat.ts'
@@ -12,7 +13,7 @@ import type { Decoded, Message } from '../../../protocol/schema.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import type { TraceOf } from '../../facts/facts.ts'
 import type { Cluster } from '../cluster.ts'
-import { type MIN_IN_SYNC, RESOURCE_BROKER } from '../metadata/cluster-state.ts'
+import type { MIN_IN_SYNC } from '../metadata/cluster-state.ts'
 import { MetadataHistory, type PastState } from '../metadata/metadata-history.ts'
 import type { Node } from '../nodes/node.ts'
 import type { View } from '../view.ts'
@@ -106,8 +107,8 @@ export class TermState {
   topicSetting(state: PastState, topicId: Uuid, name: typeof MIN_IN_SYNC | 'unclean.leader.election.enable'): string {
     return (
       state.configsOf(state.topics.get(topicId) ?? '').get(name) ??
-      state.configsOf(String(this.node.id), RESOURCE_BROKER).get(name) ??
-      state.configsOf('', RESOURCE_BROKER).get(name) ??
+      state.configsOf(String(this.node.id), CONFIG_RESOURCE.broker).get(name) ??
+      state.configsOf('', CONFIG_RESOURCE.broker).get(name) ??
       this.#model.settings.brokerValue(this.node.id, name, 0)
     )
   }

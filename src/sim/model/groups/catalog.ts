@@ -11,9 +11,6 @@ import type { Uuid } from '../../../protocol/uuid.ts'
 import { ClusterState } from '../metadata/cluster-state.ts'
 import type { PastState } from '../metadata/metadata-history.ts'
 
-/** Kafka's `ConfigResource.Type`. */
-export const RESOURCE_GROUP = 32
-
 export interface CatalogTopic {
   readonly name: string
   readonly id: Uuid

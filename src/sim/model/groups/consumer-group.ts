@@ -6,8 +6,6 @@ import { type Catalog, distinct, keysOf, type PartitionKeys } from './catalog.ts
 
 export type ValueOf<Type> = NonNullable<Extract<GroupRecord, { readonly type: Type }>['value']>
 
-/** The epoch of a static member that has left and intends to return. */
-export const AWAY_EPOCH = -2
 export const memberStates = { stable: 0, revoking: 1, waiting: 2 } as const
 
 /** A member of either type of group. */

@@ -3,6 +3,7 @@
  * accepted request starts. What else it changes is in the records that the coordinator writes.
  */
 
+import { MEMBER_EPOCH } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { re2Patterns } from '../../../world/re2-patterns.ts'
 import { codesIf } from '../error-codes.ts'
@@ -11,14 +12,7 @@ import { type Call, type Deadline, fail, identityErrors, refuse } from './call.t
 import { assignmentIn, keysOf, subscriptionIn } from './catalog.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
 import { fieldsOfJoin } from './classic/requests.ts'
-import {
-  AWAY_EPOCH,
-  type ConsumerGroup,
-  type ConsumerMember,
-  hasInstanceId,
-  memberStates,
-  membersOf,
-} from './consumer-group.ts'
+import { type ConsumerGroup, type ConsumerMember, hasInstanceId, memberStates, membersOf } from './consumer-group.ts'
 import type { GroupState, RoutedCall, Term, Timeouts } from './term.ts'
 
 /** A large group gets a new target after this time, or after one change for this number of members (KIP-1263). */
@@ -45,7 +39,7 @@ export function consumerHeartbeat(term: Term, state: GroupState, call: Call<'Con
 
 function instanceErrors({ members, consumer }: GroupState, { body }: Call<'ConsumerGroupHeartbeat'>) {
   const owner = membersOf(consumer).find((one) => hasInstanceId(one, body.instanceId))
-  if (owner && !owner.isClassic && owner.epoch !== AWAY_EPOCH) return [errorCode.UNRELEASED_INSTANCE_ID]
+  if (owner && !owner.isClassic && owner.epoch !== MEMBER_EPOCH.away) return [errorCode.UNRELEASED_INSTANCE_ID]
   const replacesAnother = members.some((one) => hasInstanceId(one, body.instanceId) && one.id !== body.memberId)
   return codesIf({ FENCED_INSTANCE_ID: replacesAnother && members.some(({ id }) => id === body.memberId) })
 }

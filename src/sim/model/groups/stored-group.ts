@@ -3,6 +3,7 @@
  * saw. Source: Kafka's definitions of the record types.
  */
 
+import { OFFSETS_TOPIC } from '../../../protocol/constants.ts'
 import { readEndTxnMarker } from '../../../protocol/control-records.ts'
 import { decodeGroupRecord, type GroupRecord } from '../../../protocol/group-records/table.ts'
 import { unlessMalformed } from '../../../protocol/protocol-error.ts'
@@ -11,8 +12,6 @@ import type { Batch } from '../../facts/batch.ts'
 import { type ConsumerGroup, type ValueOf, withConsumerRecord } from './consumer-group.ts'
 
 export type ClassicRecord = ValueOf<'GroupMetadata'>
-
-export const OFFSETS_TOPIC = '__consumer_offsets'
 
 export function isOffsetsPartition(name: string): boolean {
   return name.startsWith(`${OFFSETS_TOPIC}-`)

@@ -2,11 +2,12 @@
 
 import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
 import type { MemberTimeout } from '../../../broker/observe/group-events.ts'
+import { CONFIG_RESOURCE } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Basis } from '../basis.ts'
 import type { Node, Replica } from '../nodes/node.ts'
 import type { Call, Deadline, GroupApi, ResponseOf } from './call.ts'
-import { type Catalog, type PartitionKeys, RESOURCE_GROUP } from './catalog.ts'
+import type { Catalog, PartitionKeys } from './catalog.ts'
 import type { ClassicGroup } from './classic/classic-group.ts'
 import { type ConsumerGroup, type Identity, membersOf } from './consumer-group.ts'
 import type { StoredGroup } from './stored-group.ts'
@@ -134,13 +135,13 @@ export class Term {
     name: 'session.timeout' | 'heartbeat.interval' | 'assignment.interval',
     { state } = this.catalog,
   ): number {
-    const own = state.configsOf(groupId, RESOURCE_GROUP).get(`consumer.${name}.ms`)
+    const own = state.configsOf(groupId, CONFIG_RESOURCE.group).get(`consumer.${name}.ms`)
     return Number(own ?? this.node.setting(`group.consumer.${name}.ms`))
   }
 
   /** Undefined unless the group or the node sets one. */
   assignmentIntervalMs(groupId: string): number | undefined {
-    const isOwn = this.catalog.state.configsOf(groupId, RESOURCE_GROUP).has('consumer.assignment.interval.ms')
+    const isOwn = this.catalog.state.configsOf(groupId, CONFIG_RESOURCE.group).has('consumer.assignment.interval.ms')
     return isOwn || this.node.isSet('group.consumer.assignment.interval.ms')
       ? this.groupMs(groupId, 'assignment.interval')
       : undefined

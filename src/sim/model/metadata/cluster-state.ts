@@ -5,6 +5,7 @@
  * The records of a metadata transaction take effect when it ends (KIP-868). Source: KIP-631.
  */
 
+import { CONFIG_RESOURCE, NO_LEADER_CHANGE } from '../../../protocol/constants.ts'
 import { decodeMetadataRecord, type MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
@@ -49,14 +50,8 @@ export interface CommittedPartition {
 
 export type RecordOf<Type extends MetadataRecord['type']> = Extract<MetadataRecord, { readonly type: Type }>
 
-/** Kafka's `ConfigResource.Type`. The broker with the empty name stands for all brokers. */
-export const RESOURCE_TOPIC = 2
-export const RESOURCE_BROKER = 4
 export const ELR_FEATURE = 'eligible.leader.replicas.version'
 export const MIN_IN_SYNC = 'min.insync.replicas'
-
-/** The `leader` of a change that keeps the leader epoch. */
-const SAME_LEADER = -2
 
 export class ClusterState {
   readonly brokers: Map<number, CommittedBroker>
@@ -118,7 +113,7 @@ export class ClusterState {
   }
 
   /** The dynamic settings of a resource. Default: of a topic. */
-  configsOf(name: string, resourceType = RESOURCE_TOPIC): ReadonlyMap<string, string> {
+  configsOf(name: string, resourceType = CONFIG_RESOURCE.topic): ReadonlyMap<string, string> {
     return this.#configs.get(`${resourceType}/${name}`) ?? new Map()
   }
 
@@ -158,7 +153,7 @@ export class ClusterState {
       case 'TopicRecord':
         return void this.topics.set(record.topicId, record.name)
       case 'RemoveTopicRecord':
-        this.#configs.delete(`${RESOURCE_TOPIC}/${this.topics.get(record.topicId)}`)
+        this.#configs.delete(`${CONFIG_RESOURCE.topic}/${this.topics.get(record.topicId)}`)
         this.topics.delete(record.topicId)
         for (const { index } of this.partitionsOf(record.topicId)) this.partitions.delete(`${record.topicId}/${index}`)
         return
@@ -260,7 +255,7 @@ function changedPartition(before: CommittedPartition, change: RecordOf<'Partitio
     isRecovering: change.leaderRecoveryState < 0 ? before.isRecovering : change.leaderRecoveryState === 1,
     partitionEpoch: before.partitionEpoch + 1,
   }
-  if (change.leader === SAME_LEADER) return changed
+  if (change.leader === NO_LEADER_CHANGE) return changed
   const leader = change.leader
   const leaderEpoch = before.leaderEpoch + 1
   return { ...changed, leader, leaderEpoch, leaders: new Map(before.leaders).set(leaderEpoch, leader) }

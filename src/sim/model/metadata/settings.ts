@@ -8,10 +8,10 @@
 import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
 import { BrokerSettings } from '../../../broker/config/broker-settings.ts'
 import { type LogConfig, topicSettings } from '../../../broker/config/topic-settings.ts'
+import { CONFIG_RESOURCE } from '../../../protocol/constants.ts'
 import type { MetadataRecord } from '../../../protocol/metadata-records/table.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { DefaultMap } from '../default-map.ts'
-import { RESOURCE_BROKER, RESOURCE_TOPIC } from './cluster-state.ts'
 
 /** A value for images that end at `endOffset` or later. */
 interface Since<Value> {
@@ -73,8 +73,9 @@ export class Settings {
       }
       if (record.type !== 'ConfigRecord') continue
       const { resourceType: type, resourceName, name, value } = record
-      if (type !== RESOURCE_TOPIC && type !== RESOURCE_BROKER) continue
-      const resource = type === RESOURCE_TOPIC ? (this.#topicIds.get(resourceName) ?? '?') : `broker/${resourceName}`
+      if (type !== CONFIG_RESOURCE.topic && type !== CONFIG_RESOURCE.broker) continue
+      const resource =
+        type === CONFIG_RESOURCE.topic ? (this.#topicIds.get(resourceName) ?? '?') : `broker/${resourceName}`
       const values = this.#newVersion(resource, endOffset)
       if (value === null) values.delete(name)
       else values.set(name, value)

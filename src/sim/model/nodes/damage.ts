@@ -3,7 +3,7 @@
  * passes its corrupt data on, so until it has led, the safety invariants that depend on one node alone still hold at all other nodes.
  */
 
-import { METADATA_DIRECTORY } from '../../../broker/log/directory/file-names.ts'
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { Basis } from '../basis.ts'
 import type { Copy, PartitionLogState } from '../partitions/partition-log.ts'
 import type { View } from '../view.ts'
@@ -67,7 +67,7 @@ export class Damage {
 
   /** Whether this node's replica of a partition may be damaged. Without a partition, whether everything here may be. */
   affects(partition: string | undefined): boolean {
-    if (this.#directories.has(METADATA_DIRECTORY)) return true
+    if (this.#directories.has(METADATA_PARTITION)) return true
     if (partition === undefined || !this.#directories.has(partition)) return false
     const log = this.#directories.get(partition)
     return log === undefined || isInUse(log)
@@ -75,7 +75,7 @@ export class Damage {
 
   /** Whether the damage may have reached the other replicas of a partition, which copy from this one if it leads. */
   affectsReplicasOf(partition: string): boolean {
-    if (partition === METADATA_DIRECTORY) return this.#directories.has(partition)
+    if (partition === METADATA_PARTITION) return this.#directories.has(partition)
     return [...this.#logs].some((log) => log.name === partition && isInUse(log))
   }
 
@@ -87,7 +87,7 @@ export class Damage {
 
   /** Whether the damage may delay the work of a node, or without one, the convergence of the metadata. */
   mayHoldUp(node: number | undefined): boolean {
-    if (node === undefined) return this.#directories.has(METADATA_DIRECTORY)
+    if (node === undefined) return this.#directories.has(METADATA_PARTITION)
     return [...this.#logs].some((log) => log.replicaAt(node) !== undefined)
   }
 
@@ -98,7 +98,7 @@ export class Damage {
     this.#directories.set(directory, log)
     if (log !== undefined) this.#logs.add(log)
     this.hasOccurred = true
-    this.harmsQuorum ||= directory === METADATA_DIRECTORY && this.#isVoter
+    this.harmsQuorum ||= directory === METADATA_PARTITION && this.#isVoter
   }
 
   applyLeadership(partition: string): void {

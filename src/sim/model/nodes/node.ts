@@ -2,7 +2,8 @@
 
 import type { BrokerSettingName } from '../../../broker/config/broker-setting-table.ts'
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
-import { CLEAN_SHUTDOWN_MARKER, METADATA_DIRECTORY } from '../../../broker/log/directory/file-names.ts'
+import { CLEAN_SHUTDOWN_MARKER } from '../../../broker/log/directory/file-names.ts'
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { DiskView, type ViewedDisk } from '../../facts/disk-view.ts'
 import type { ProcessEnd } from '../../facts/facts.ts'
@@ -124,7 +125,7 @@ export class NodeState {
 
   /** The node's copy of the metadata log. */
   get metadataLog(): Replica {
-    return this.replicas.get(METADATA_DIRECTORY) ?? new ReplicaState<Node>(this, METADATA_DIRECTORY, 0)
+    return this.replicas.get(METADATA_PARTITION) ?? new ReplicaState<Node>(this, METADATA_PARTITION, 0)
   }
 
   disk(): DiskView {

@@ -4,8 +4,8 @@
  */
 
 import type { LogConfig } from '../../../broker/config/topic-settings.ts'
-import { METADATA_DIRECTORY } from '../../../broker/log/directory/file-names.ts'
 import type { ReplicaRole } from '../../../broker/observe/events.ts'
+import { METADATA_PARTITION } from '../../../protocol/constants.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
 import { type Batch, batchAt, firstBatchFrom, sameBytes } from '../../facts/batch.ts'
 import type { DiskView } from '../../facts/disk-view.ts'
@@ -79,7 +79,7 @@ export class ReplicaState<Node extends Host> {
   constructor(node: Node, name: string, createdUs: number) {
     this.node = node
     this.name = name
-    this.isMetadata = name === METADATA_DIRECTORY
+    this.isMetadata = name === METADATA_PARTITION
     this.createdUs = createdUs
   }
 

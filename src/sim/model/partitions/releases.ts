@@ -3,6 +3,7 @@
  * defined in `workloads/checker/releases.ts`.
  */
 
+import { ACKS, OFFSETS_TOPIC } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { BATCH_HEADER_BYTES, type BatchHeader } from '../../../protocol/record-batch.ts'
 import { decompressBatch } from '../../../protocol/record-batch-compression.ts'
@@ -18,15 +19,13 @@ import { NEVER } from '../../loop/event-loop.ts'
 import type { Cluster } from '../cluster.ts'
 import type { FactBus } from '../fact-bus.ts'
 import type { AtReplica, FactOf } from '../facts.ts'
-import { commitsIn, groupsChangedIn, OFFSETS_TOPIC } from '../groups/stored-group.ts'
+import { commitsIn, groupsChangedIn } from '../groups/stored-group.ts'
 import type { PartitionLog, Replica } from '../nodes/node.ts'
 import type { DeletionReasons } from './deletion-reason.ts'
 import { missedDeletions } from './missed-deletions.ts'
 import type { PartitionLogState } from './partition-log.ts'
 
 type Needs = Pick<Cluster, 'nowUs' | 'metadata' | 'node' | 'logs'> & { readonly deletionReasons: DeletionReasons }
-
-const ACKS_LEADER = 1
 
 export class Releases {
   readonly #model: Needs
@@ -222,7 +221,7 @@ export class Releases {
 
   #noteAcknowledged({ replica, acks, errorCode: code, baseOffset }: FactOf<'Produced'>): void {
     const { log } = replica
-    if (acks !== ACKS_LEADER || code !== errorCode.NONE || (log?.partition?.replicas.length ?? 1) === 1) return
+    if (acks !== ACKS.leader || code !== errorCode.NONE || (log?.partition?.replicas.length ?? 1) === 1) return
     const batch = replica.batchAt(baseOffset)
     const pending = (this.#acknowledged.get(log!) ?? []).filter((one) => !log!.holds(one))
     if (batch !== undefined) this.#acknowledged.set(log!, [...pending, batch])

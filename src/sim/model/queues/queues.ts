@@ -6,6 +6,7 @@
  */
 
 import { DELETED } from '../../../broker/coordinator/share-state-client.ts'
+import { CONFIG_RESOURCE } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import { ACKNOWLEDGE_TYPE, SHARE_SESSION_EPOCH } from '../../../protocol/messages/79-share-acknowledge.ts'
 import type { Uuid } from '../../../protocol/uuid.ts'
@@ -19,7 +20,6 @@ import type { PartitionLog } from '../nodes/node.ts'
 import { type Acknowledgement, Queue } from './queue.ts'
 import { isShareStatePartition, shareRecordsIn } from './state-log.ts'
 
-const RESOURCE_GROUP = 32
 const TYPE_NAMES = Object.keys(ACKNOWLEDGE_TYPE) as readonly Acknowledgement['type'][]
 /** The least real time of a lock's millisecond, because a clock drifts by less than a tenth. */
 const LOCK_US_PER_MS = 900
@@ -98,7 +98,9 @@ export class Queues {
 
   #request({ node, request, body }: FactOf<'ShareFetchRequest' | 'ShareAcknowledgeRequest'>): void {
     const leader = this.#model.node(node)
-    const settings = this.#model.metadataHistory.at(leader.imageEnd).configsOf(body.groupId ?? '', RESOURCE_GROUP)
+    const settings = this.#model.metadataHistory
+      .at(leader.imageEnd)
+      .configsOf(body.groupId ?? '', CONFIG_RESOURCE.group)
     const pending: Pending = {
       member: body.memberId ?? '',
       readsCommitted: readsCommitted(settings),
@@ -114,7 +116,7 @@ export class Queues {
       const { state } = queue
       if (body.shareSessionEpoch === SHARE_SESSION_EPOCH.open && state && servedEnd(state.log) > state.offset)
         pending.stateEpochs.set(queue, state.epoch)
-      for (const each of [settings, this.#model.metadata.configsOf(queue.group, RESOURCE_GROUP)])
+      for (const each of [settings, this.#model.metadata.configsOf(queue.group, CONFIG_RESOURCE.group)])
         queue.limits.add(
           Number(each.get('share.delivery.count.limit') ?? leader.setting('group.share.delivery.count.limit')),
         )
@@ -235,7 +237,7 @@ export class Queues {
 
   #pass(node: number, queue: Queue | undefined, endOffset: number): void {
     if (queue === undefined) return
-    const settings = this.#model.metadata.configsOf(queue.group, RESOURCE_GROUP)
+    const settings = this.#model.metadata.configsOf(queue.group, CONFIG_RESOURCE.group)
     for (let offset = Math.max(queue.dueFrom, this.#passedEnds.get(queue) ?? 0); offset < endOffset; offset++) {
       this.#bus.emit({ type: 'RecordPassed', node, queue, offset, readsCommitted: readsCommitted(settings) })
       this.#passedEnds.set(queue, offset + 1)

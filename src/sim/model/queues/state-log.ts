@@ -1,10 +1,9 @@
 /** The committed records of `__share_group_state`, and which of them a share coordinator still needs. Source: KIP-932. */
 
+import { SHARE_STATE_TOPIC } from '../../../protocol/constants.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import { decodeShareRecord, type ShareRecord } from '../../../protocol/share-records/table.ts'
 import type { PartitionLog } from '../nodes/node.ts'
-
-export const SHARE_STATE_TOPIC = '__share_group_state'
 
 export function isShareStatePartition(name: string): boolean {
   return name.startsWith(`${SHARE_STATE_TOPIC}-`)

@@ -1,12 +1,12 @@
 /** What requests ask of a transaction coordinator or write in a transaction, whatever their API and version. */
 
+import { OFFSETS_TOPIC } from '../../../protocol/constants.ts'
 import { BATCH_HEADER_BYTES, readBatchHeader } from '../../../protocol/record-batch.ts'
 import type { TornTransaction } from '../../../workloads/checker/torn-transactions.ts'
 import type { RequestFact } from '../../facts/facts.ts'
 import type { SeenRequest } from '../../facts/wire-tap.ts'
 import type { Cluster } from '../cluster.ts'
 import { indexFor } from '../groups/catalog.ts'
-import { OFFSETS_TOPIC } from '../groups/stored-group.ts'
 import type { ProducerIdentity } from './stored-state.ts'
 
 type Needs = Pick<Cluster, 'topicNames' | 'catalogs' | 'node'>

@@ -3,6 +3,7 @@
  * possible causes of each new record.
  */
 
+import { TRANSACTIONS_TOPIC } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { Batch } from '../../facts/batch.ts'
 import type { AtNode, OnWire } from '../../facts/facts.ts'
@@ -19,7 +20,6 @@ import {
   isPreparing,
   isStatePartition,
   producerOf,
-  STATE_TOPIC,
   type StateRecord,
   type StoredState,
   stateRecordsIn,
@@ -56,8 +56,8 @@ export class TransactionCoordinators {
 
   /** The partition that stores an id, or undefined until the topic exists. */
   partitionOf(transactionalId: string): string | undefined {
-    const count = this.#model.catalogs.at(Infinity).topicNamed(STATE_TOPIC)?.keys.length
-    return count === undefined ? undefined : `${STATE_TOPIC}-${indexFor(transactionalId, count)}`
+    const count = this.#model.catalogs.at(Infinity).topicNamed(TRANSACTIONS_TOPIC)?.keys.length
+    return count === undefined ? undefined : `${TRANSACTIONS_TOPIC}-${indexFor(transactionalId, count)}`
   }
 
   /** The terms of a node that had not ended before this time. A deposed coordinator's term lasts until it notices. */

@@ -1,5 +1,6 @@
 /** What the records of `__transaction_state` say about a transactional id. The values are immutable. */
 
+import { TRANSACTIONS_TOPIC } from '../../../protocol/constants.ts'
 import { decodeRecords } from '../../../protocol/records.ts'
 import {
   decodeTransactionRecord,
@@ -7,8 +8,6 @@ import {
   type TransactionRecord,
 } from '../../../protocol/transaction-records.ts'
 import type { Batch } from '../../facts/batch.ts'
-
-export const STATE_TOPIC = '__transaction_state'
 
 export type Status = (typeof TRANSACTION_STATUSES)[number]
 
@@ -45,7 +44,7 @@ export interface StateRecord {
 }
 
 export function isStatePartition(name: string): boolean {
-  return name.startsWith(`${STATE_TOPIC}-`)
+  return name.startsWith(`${TRANSACTIONS_TOPIC}-`)
 }
 
 export function isPreparing({ status }: Pick<StoredState, 'status'>): boolean {

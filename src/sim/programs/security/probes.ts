@@ -5,9 +5,18 @@
 
 import { ANY, aclOperation, aclPermissionType, aclResourceType } from '../../../protocol/acls.ts'
 import { apis } from '../../../protocol/apis.ts'
+import {
+  CONFIG_RESOURCE,
+  COORDINATOR_KEY_TYPE,
+  ENDPOINT_TYPE,
+  METADATA_TOPIC,
+  OFFSETS_TOPIC,
+  REPLICA_ID,
+  SPECIAL_TIMESTAMP,
+  TRANSACTIONS_TOPIC,
+} from '../../../protocol/constants.ts'
 import { SHARE_SESSION_EPOCH } from '../../../protocol/messages/79-share-acknowledge.ts'
 import { OTHER_CLUSTER, UNKNOWN_NODE, UNKNOWN_PARTITION } from '../../faults/stranger/invalid-request.ts'
-import { RESOURCE_BROKER, RESOURCE_TOPIC } from '../../model/metadata/cluster-state.ts'
 import { APP_USER } from '../../plan/security.ts'
 import { type Probe, probesThat, type Target } from './probe.ts'
 
@@ -16,7 +25,6 @@ const changes = probesThat('changes')
 const ofNodes = probesThat('of-nodes')
 
 const FETCHED_BYTES = 1000
-const RESOURCE_GROUP = 32
 const timeoutMs = 1000
 export const unknownProducer = { producerId: 1_000_000, producerEpoch: 0 }
 
@@ -116,7 +124,10 @@ export const probes: Readonly<Record<string, Probe>> = {
   ShareAcknowledge: reads(apis.shareAcknowledge, member),
   ShareFetchById: reads(apis.shareFetch, (at) => inShareSession(at, SHARE_SESSION_EPOCH.open)),
   ShareAcknowledgeById: reads(apis.shareAcknowledge, (at) => inShareSession(at, SHARE_SESSION_EPOCH.close)),
-  ListOffsets: reads(apis.listOffsets, (at) => ({ replicaId: -1, topics: topicsOf(at, { timestamp: -1 }) })),
+  ListOffsets: reads(apis.listOffsets, (at) => ({
+    replicaId: REPLICA_ID.consumer,
+    topics: topicsOf(at, { timestamp: SPECIAL_TIMESTAMP.latest }),
+  })),
   DeleteRecords: changes(apis.deleteRecords, (at) => ({ topics: topicsOf(at, { offset: -1 }), timeoutMs })),
   OffsetForLeaderEpoch: reads(apis.offsetForLeaderEpoch, offsets),
   DescribeProducers: reads(apis.describeProducers, offsets),
@@ -155,14 +166,14 @@ export const probes: Readonly<Record<string, Probe>> = {
     ...validation(at),
     topics: topicNames(at).map((name) => ({ name, count: 20, assignments: null })),
   })),
-  ...configProbes('', RESOURCE_TOPIC, topicNames, 'retention.ms'),
-  ...configProbes('OfGroup', RESOURCE_GROUP, groupIds, 'consumer.session.timeout.ms'),
-  ...configProbes('OfBrokers', RESOURCE_BROKER, () => [''], 'log.retention.ms'),
+  ...configProbes('', CONFIG_RESOURCE.topic, topicNames, 'retention.ms'),
+  ...configProbes('OfGroup', CONFIG_RESOURCE.group, groupIds, 'consumer.session.timeout.ms'),
+  ...configProbes('OfBrokers', CONFIG_RESOURCE.broker, () => [''], 'log.retention.ms'),
 
   FindCoordinator: changes(apis.findCoordinator, (at) => ({ key: at.groupId, coordinatorKeys: [at.groupId] })),
   FindCoordinatorOfTransaction: changes(
     apis.findCoordinator,
-    ({ transactionalId: key }) => ({ keyType: 1, key, coordinatorKeys: [key] }),
+    ({ transactionalId: key }) => ({ keyType: COORDINATOR_KEY_TYPE.transaction, key, coordinatorKeys: [key] }),
     '1+',
   ),
   JoinGroup: changes(apis.joinGroup, member),
@@ -228,7 +239,7 @@ export const probes: Readonly<Record<string, Probe>> = {
   DescribeClientQuotas: reads(apis.describeClientQuotas),
   DescribeUserScramCredentials: reads(apis.describeUserScramCredentials, () => ({ users: null })),
   DescribeQuorum: reads(apis.describeQuorum, () => ({
-    topics: [{ topicName: '__cluster_metadata', partitions: [{}] }],
+    topics: [{ topicName: METADATA_TOPIC, partitions: [{}] }],
   })),
   ListConfigResources: reads(apis.listConfigResources),
   ListPartitionReassignments: reads(apis.listPartitionReassignments, () => ({ timeoutMs, topics: null })),
@@ -266,7 +277,11 @@ export const probes: Readonly<Record<string, Probe>> = {
     deletions: [{ name: at.isForbidden ? APP_USER : at.topic, mechanism: 1 }],
   })),
 
-  DescribeControllers: ofNodes(apis.describeCluster, () => ({ ...operations, endpointType: 2 }), '1+'),
+  DescribeControllers: ofNodes(
+    apis.describeCluster,
+    () => ({ ...operations, endpointType: ENDPOINT_TYPE.controllers }),
+    '1+',
+  ),
   FetchMetadata: ofNodes(apis.fetch, stranger, '12+'),
   Envelope: ofNodes(apis.envelope),
   ControllerRegistration: ofNodes(apis.controllerRegistration, () => ({ controllerId: UNKNOWN_NODE })),
@@ -285,8 +300,8 @@ export const probes: Readonly<Record<string, Probe>> = {
 
 /** The probes that would change something even if their target does not exist, with the topic whose existence prevents that. */
 export const harmlessWith: Readonly<Record<string, string | null>> = {
-  FindCoordinator: '__consumer_offsets',
-  FindCoordinatorOfTransaction: '__transaction_state',
+  FindCoordinator: OFFSETS_TOPIC,
+  FindCoordinatorOfTransaction: TRANSACTIONS_TOPIC,
   ControllerRegistration: null,
 }
 

@@ -3,6 +3,7 @@
  * that it has acknowledged with acks=all, so that a failure is the application's.
  */
 
+import { OFFSETS_TOPIC } from '../../../protocol/constants.ts'
 import { messaging } from '../../../workloads/messaging/messaging.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import { APPLICATION, PLAN_VERSION, type Plan, type PlannedNode, RUN_OPERATION } from '../../plan/plan.ts'
@@ -19,7 +20,7 @@ const OPERATIONS_MS = 5000
 export function generateApplicationPlan(seed: number, profile: ApplicationProfile, mutant: string | null): Plan {
   const choose = chooserOf(seed)
   const plan = withoutFaults(choose, seed, profile)
-  const offsets = { name: '__consumer_offsets', partitions: 1, settings: {} }
+  const offsets = { name: OFFSETS_TOPIC, partitions: 1, settings: {} }
   const draft: Draft = {
     ...plan,
     workload: messaging,

@@ -3,12 +3,12 @@
 import type { GroupProtocol } from '../../../client/group/group-options.ts'
 import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { type Api, apis } from '../../../protocol/apis.ts'
+import { OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTIONS_TOPIC } from '../../../protocol/constants.ts'
 import { jobQueue } from '../../../workloads/job-queue/job-queue.ts'
 import type { PlannedTopic } from '../../../workloads/workload.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { DrawScope } from '../../faults/fault-kind.ts'
 import { type AnyFaultKind, drawOfKind, kindOf, type Strike, type StrikeKind } from '../../faults/kinds/table.ts'
-import { SHARE_STATE_TOPIC } from '../../model/queues/state-log.ts'
 import { fetchTimeoutMs, nodesIn } from '../../plan/topology.ts'
 import { type Draft, type Member, membersOf, replicationFactorOf, type Transacting, transactionsOf } from '../draft.ts'
 
@@ -53,11 +53,11 @@ export const memberApis: Readonly<Record<GroupProtocol, readonly Api[]>> = {
 export function faultScopeOf(choose: Chooser, draft: Draft, serviceApis: readonly Api[] = []): FaultScope {
   const { settings } = draft
   const offsetPartitions = settings['offsets.topic.num.partitions']
-  const offsets = { name: '__consumer_offsets', partitions: Number(offsetPartitions), settings: {} }
+  const offsets = { name: OFFSETS_TOPIC, partitions: Number(offsetPartitions), settings: {} }
   const members = membersOf(draft)
   const transactions = transactionsOf(draft)
   const states = {
-    name: '__transaction_state',
+    name: TRANSACTIONS_TOPIC,
     partitions: Number(settings['transaction.state.log.num.partitions']),
     settings: {},
   }

@@ -1,6 +1,7 @@
 /** Scenarios about what a disk holds at the moment of a crash, and about disks that fail or fill up. */
 
 import { type Api, apis } from '../../../protocol/apis.ts'
+import { METADATA_TOPIC } from '../../../protocol/constants.ts'
 import { SCRATCH_LEDGER } from '../../../workloads/inspector/inspector.ts'
 import type { PlannedOperation } from '../../../workloads/workload.ts'
 import { refusableOperations } from '../../devices/sim-disk/disk-faults.ts'
@@ -46,7 +47,7 @@ export const crashAfterSlowSync: Scenario = {
   draw: (choose, scope) => {
     const flushed = scope.topics.filter(({ settings }) => settings['flush.messages'] === '1')
     const deletes = !scope.draft.workload.keepsEverything
-    const others = ['__cluster_metadata', ...(deletes ? ['checkpoint', 'checkpoint'] : [])]
+    const others = [METADATA_TOPIC, ...(deletes ? ['checkpoint', 'checkpoint'] : [])]
     const path = choose.pick('path', [...flushed.flatMap(({ name }) => [name, name, name]), ...others])
     const retry: Link = {
       node: 'same',

@@ -4,6 +4,7 @@
  */
 
 import { apis } from '../../../protocol/apis.ts'
+import { METADATA_PARTITION, METADATA_TOPIC } from '../../../protocol/constants.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { Trigger } from '../../faults/fault.ts'
 import type { StrikeKind } from '../../faults/kinds/table.ts'
@@ -18,7 +19,7 @@ export const leaderAppends: Trigger = {
   on: 'event',
   type: 'BatchAppended',
   nth: 1,
-  partition: '__cluster_metadata-0',
+  partition: METADATA_PARTITION,
   node: 'leader',
 }
 
@@ -26,7 +27,7 @@ export const leaderAppends: Trigger = {
 const firstSteps: readonly Trigger[] = [
   { on: 'event', type: 'QuorumRoleChanged', nth: 1, node: 'leader' },
   leaderAppends,
-  { on: 'disk', operation: 'sync', nth: 1, path: '__cluster_metadata', node: 'leader' },
+  { on: 'disk', operation: 'sync', nth: 1, path: METADATA_TOPIC, node: 'leader' },
   { on: 'event', type: 'MetadataCommitted', nth: 1, node: 'leader' },
 ]
 

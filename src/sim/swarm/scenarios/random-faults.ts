@@ -5,6 +5,7 @@
  */
 
 import { apis } from '../../../protocol/apis.ts'
+import { METADATA_TOPIC } from '../../../protocol/constants.ts'
 import type { Chooser } from '../../draws/chooser.ts'
 import type { NodeTarget, Trigger } from '../../faults/fault.ts'
 import { type AnyFaultKind, kindOf } from '../../faults/kinds/table.ts'
@@ -36,8 +37,8 @@ const diskOperations = [
   ...['append', 'append', 'append', 'sync', 'sync', 'sync'],
   ...['rename', 'syncDirectory', 'create', 'truncate', 'remove', 'read'],
 ]
-const paths = [undefined, undefined, undefined, '__cluster_metadata', '.log', '.log', 'checkpoint']
-const quorumPaths = ['quorum-state', '__cluster_metadata', '.checkpoint']
+const paths = [undefined, undefined, undefined, METADATA_TOPIC, '.log', '.log', 'checkpoint']
+const quorumPaths = ['quorum-state', METADATA_TOPIC, '.checkpoint']
 
 const logEvents = [
   'BatchAppended',

@@ -3,6 +3,7 @@
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
 import { readFields } from '../../../client/option-fields.ts'
 import type { ReadOptions } from '../../../client/options.ts'
+import { COORDINATOR_KEY_TYPE } from '../../../protocol/constants.ts'
 import type { OnWire } from '../../../sim/facts/facts.ts'
 import type { RequestStep } from '../../../sim/faults/step.ts'
 import type { AnyInvariant } from '../../../sim/invariants/invariant.ts'
@@ -47,8 +48,6 @@ import { producerOf } from './process-producer.ts'
 import { type Instance, Steps } from './steps.ts'
 
 const SETTLE_MS = 60_000
-/** FindCoordinator's `keyType` of a group. */
-const GROUP_KEY = 0
 /** The delay before a restart doubles with each exit that no step has preceded, as an init system's does. */
 const RESTART_MS = { first: 500, max: 8000 }
 
@@ -203,7 +202,8 @@ export class RunningApplication implements RunningProgram {
         if (isActor === true) this.#steps.take(instance!, { step: 'end-transaction', when: 'before' })
       },
       EndTxnResponse: after('end-transaction'),
-      FindCoordinatorRequest: (fact) => fact.body.keyType === GROUP_KEY && this.#members.add(instanceOf(fact)?.name),
+      FindCoordinatorRequest: (fact) =>
+        fact.body.keyType === COORDINATOR_KEY_TYPE.group && this.#members.add(instanceOf(fact)?.name),
     })
   }
 

@@ -4,16 +4,13 @@
  */
 
 import type { ConsumedRecord } from '../../../client/fetched-records.ts'
+import { OFFSETS_TOPIC, SPECIAL_TIMESTAMP } from '../../../protocol/constants.ts'
 import { decodeGroupRecord } from '../../../protocol/group-records/table.ts'
 import { counted } from '../../../render/figures.ts'
 import type { FactOf } from '../../../sim/model/facts.ts'
 import type { ObservedModel } from '../../../sim/programs/program.ts'
 import { type CommittedRecords, decodeRecords } from '../run/committed-records.ts'
 import type { AddLine } from './process-lines.ts'
-
-const OFFSETS_TOPIC = '__consumer_offsets'
-/** The timestamp with which ListOffsets asks for the end of a log. */
-const LATEST = -1
 
 export class GroupPositions {
   readonly #model: ObservedModel
@@ -80,7 +77,7 @@ export class GroupPositions {
       for (const { partitionIndex: index, offset } of partitions) {
         const isReset = offset >= 0 && this.#unknown.delete(`${client} ${name}-${index}`)
         const isLatest = asked?.some(
-          ({ partitionIndex, timestamp }) => partitionIndex === index && timestamp === LATEST,
+          ({ partitionIndex, timestamp }) => partitionIndex === index && timestamp === SPECIAL_TIMESTAMP.latest,
         )
         if (!isReset || !isLatest || offset === 0) continue
         this.#add(

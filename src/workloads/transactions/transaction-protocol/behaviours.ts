@@ -1,6 +1,7 @@
 /** The kinds of operation. Most run one transaction, and add what retries, zombies and late requests do to it. */
 
 import { apis } from '../../../protocol/apis.ts'
+import { COORDINATOR_KEY_TYPE } from '../../../protocol/constants.ts'
 import { errorCode } from '../../../protocol/errors.ts'
 import type { PlannedTransaction } from '../../workload.ts'
 import type { Request, TopicPartition } from './cluster-view.ts'
@@ -174,7 +175,7 @@ async function commitOffsets(step: Step): Promise<void> {
   const { producer, targets } = step
   const { cluster, sender } = producer
   const { topic, partition } = targets[0]
-  const group = { keyType: 0, key: GROUP_ID } as const
+  const group = { keyType: COORDINATOR_KEY_TYPE.group, key: GROUP_ID } as const
   const fetchOffset = () =>
     cluster.request(group, apis.offsetFetch, 7, {
       groupId: GROUP_ID,

@@ -1,6 +1,7 @@
 /** The requests of a transactional producer in both protocols. Each results in an error code, and perhaps more. */
 
 import { apis } from '../../../protocol/apis.ts'
+import { COORDINATOR_KEY_TYPE } from '../../../protocol/constants.ts'
 import type { ClusterView, Request, TopicPartition } from './cluster-view.ts'
 
 /** The group whose offsets the transactions commit. It has no members. */
@@ -79,12 +80,17 @@ export function commitOffset(
   isZombie: boolean,
 ): Request<Result> {
   const version = sender.isVersion2 ? 5 : isZombie ? cluster.pick(3, 4) : cluster.below(5)
-  const request = cluster.request({ keyType: 0, key: GROUP_ID }, apis.txnOffsetCommit, version, {
-    ...sender,
-    ...(isZombie && { memberId: 'former-member', generationIdOrMemberEpoch: 1 }),
-    groupId: GROUP_ID,
-    topics: someOffset(cluster, target),
-  })
+  const request = cluster.request(
+    { keyType: COORDINATOR_KEY_TYPE.group, key: GROUP_ID },
+    apis.txnOffsetCommit,
+    version,
+    {
+      ...sender,
+      ...(isZombie && { memberId: 'former-member', generationIdOrMemberEpoch: 1 }),
+      groupId: GROUP_ID,
+      topics: someOffset(cluster, target),
+    },
+  )
   return async (connection) => (await request(connection))?.topics[0]?.partitions[0]
 }
 
@@ -105,5 +111,5 @@ export function someOffset(cluster: ClusterView, { topic, partition }: TopicPart
 }
 
 function coordinatorOf({ transactionalId }: Sender) {
-  return { keyType: 1, key: transactionalId } as const
+  return { keyType: COORDINATOR_KEY_TYPE.transaction, key: transactionalId } as const
 }

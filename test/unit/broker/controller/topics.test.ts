@@ -10,7 +10,7 @@ import {
   deleteTopics,
   type TopicToDelete,
 } from '../../../../src/broker/controller/topic-deletion.ts'
-import { TOPIC_RESOURCE } from '../../../../src/broker/metadata/config-table.ts'
+import { CONFIG_RESOURCE } from '../../../../src/protocol/constants.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import { type Uuid, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { assigned, ControllerFixture, newTopic, uuidOf } from './controller-fixture.ts'
@@ -90,7 +90,7 @@ describe('deleting topics', () => {
       ['b', b!.topicId, 'NONE'],
     ])
     const { state } = cluster.controller
-    expect([...state.topics(), ...state.partitions(), ...state.configs(TOPIC_RESOURCE, 'a')]).toEqual([])
+    expect([...state.topics(), ...state.partitions(), ...state.configs(CONFIG_RESOURCE.topic, 'a')]).toEqual([])
   })
 
   it('frees their names, including names that would have collided', async () => {

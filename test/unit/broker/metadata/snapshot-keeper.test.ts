@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { Broker } from '../../../../src/broker/broker.ts'
-import { METADATA_DIRECTORY } from '../../../../src/broker/log/directory/file-names.ts'
 import type { BrokerEvent } from '../../../../src/broker/observe/events.ts'
 import { Client } from '../../../../src/client/client.ts'
+import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
 const listen = { host: 'node-1', port: 9092 }
@@ -26,7 +26,7 @@ async function killAndStart(): Promise<{ readonly replayed: number; readonly sna
   const from = loaded === undefined ? 0 : (loaded as unknown as { readonly endOffset: number }).endOffset
   const replayed = broker.image.endOffset - from
   await machine.runEvents(50)
-  const snapshots = machine.names(METADATA_DIRECTORY).filter((name) => name.endsWith('.checkpoint')).length
+  const snapshots = machine.names(METADATA_PARTITION).filter((name) => name.endsWith('.checkpoint')).length
   return { replayed, snapshots }
 }
 

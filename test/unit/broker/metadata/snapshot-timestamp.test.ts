@@ -1,6 +1,5 @@
 import { expect, it, vi } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
-import { METADATA_DIRECTORY } from '../../../../src/broker/log/directory/file-names.ts'
 import { MetadataImage } from '../../../../src/broker/metadata/image.ts'
 import { SnapshotKeeper, type SnapshotKeeperOptions } from '../../../../src/broker/metadata/snapshot-keeper.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
@@ -8,6 +7,7 @@ import type { QuorumNode } from '../../../../src/broker/quorum/quorum-node.ts'
 import { snapshotRules } from '../../../../src/broker/quorum/snapshots/rules.ts'
 import { snapshotFacts } from '../../../../src/broker/quorum/snapshots/snapshot-facts.ts'
 import { snapshotPath } from '../../../../src/broker/quorum/snapshots/snapshot-files.ts'
+import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import type { MetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import { decoded, topicIdOf, topicRecord } from '../../../support/broker/metadata-records.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
@@ -17,7 +17,7 @@ type Listener = Parameters<QuorumNode['listen']>[0]
 it('a snapshot taken during a transaction has the timestamp of the last record before it', async () => {
   const machine = new SimulatedMachine()
   const { world } = machine
-  world.disk.makeDirectory(METADATA_DIRECTORY)
+  world.disk.makeDirectory(METADATA_PARTITION)
   const image = new MetadataImage()
   const listeners: Listener[] = []
   const quorum = {
@@ -47,6 +47,6 @@ it('a snapshot taken during a transaction has the timestamp of the last record b
   commit(1, 200, decoded({ type: 'BeginTransactionRecord', version: 0 }))
   await machine.runEvents(50)
 
-  const path = snapshotPath(METADATA_DIRECTORY, { endOffset: 1, epoch: 1 })
+  const path = snapshotPath(METADATA_PARTITION, { endOffset: 1, epoch: 1 })
   expect(await machine.run(snapshotFacts(world, path))).toMatchObject({ timestamp: 100 })
 })

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { formatDirectory } from '../../../../src/broker/format.ts'
-import { METADATA_DIRECTORY } from '../../../../src/broker/log/directory/file-names.ts'
 import { apis } from '../../../../src/protocol/apis.ts'
+import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import { errorName } from '../../../../src/protocol/errors.ts'
 import { type Uuid, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { BrokerCluster } from '../../../support/broker/broker-cluster.ts'
@@ -85,7 +85,7 @@ it.each(['disk', 'metadata log'])('a voter that has lost its %s is an observer u
   if (lost === 'disk') machine.disk.wipe()
   else {
     const { disk } = machine.startProcess()
-    for (const { name } of disk.list(METADATA_DIRECTORY)) disk.remove(`${METADATA_DIRECTORY}/${name}`)
+    for (const { name } of disk.list(METADATA_PARTITION)) disk.remove(`${METADATA_PARTITION}/${name}`)
     machine.kill()
   }
   await quorum.restart(3)
@@ -183,8 +183,8 @@ describe('a controller whose settings name only itself', () => {
 
   function removeMetadata(quorum: Quorum, pattern: RegExp): void {
     const { disk } = quorum.machines.node(1).startProcess()
-    for (const { name } of disk.list(METADATA_DIRECTORY))
-      if (pattern.test(name)) disk.remove(`${METADATA_DIRECTORY}/${name}`)
+    for (const { name } of disk.list(METADATA_PARTITION))
+      if (pattern.test(name)) disk.remove(`${METADATA_PARTITION}/${name}`)
     quorum.end(1, 'kill')
   }
 

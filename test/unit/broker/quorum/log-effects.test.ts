@@ -1,6 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
-import { METADATA_DIRECTORY } from '../../../../src/broker/log/directory/file-names.ts'
 import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
@@ -9,6 +8,7 @@ import { MetadataLog } from '../../../../src/broker/quorum/metadata-log.ts'
 import { readQuorumState } from '../../../../src/broker/quorum/quorum-state.ts'
 import type { Fetched, PeerAnswer, PeerRequest } from '../../../../src/broker/quorum/raft/raft-events.ts'
 import { quorumRules } from '../../../../src/broker/quorum/rules.ts'
+import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import { encodeMetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import { readBatchHeader } from '../../../../src/protocol/record-batch.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
@@ -131,7 +131,7 @@ describe('a truncation', () => {
   })
 
   it('that fails on the disk halts the node, and the step never resumes', async () => {
-    inject(({ kind, path }) => kind === 'truncate' && path.startsWith(METADATA_DIRECTORY), { kind: 'error' })
+    inject(({ kind, path }) => kind === 'truncate' && path.startsWith(METADATA_PARTITION), { kind: 'error' })
     expect(await isDone((then) => effects.truncate(2, then))).toBe(false)
     expect(machine.halts).toHaveLength(1)
   })

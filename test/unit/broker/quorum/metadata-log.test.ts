@@ -1,7 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
 import { logConfigOf } from '../../../../src/broker/config/topic-settings.ts'
-import { METADATA_DIRECTORY } from '../../../../src/broker/log/directory/file-names.ts'
 import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import { offsetFileName } from '../../../../src/broker/log/files.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
@@ -11,6 +10,7 @@ import { quorumRules } from '../../../../src/broker/quorum/rules.ts'
 import { snapshotRules } from '../../../../src/broker/quorum/snapshots/rules.ts'
 import { type SnapshotId, snapshotFileName } from '../../../../src/broker/quorum/snapshots/snapshot-id.ts'
 import { writeSnapshot } from '../../../../src/broker/quorum/snapshots/snapshot-writer.ts'
+import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import type { MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeMetadataRecord } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
@@ -61,11 +61,11 @@ function segment(from: number, to: number): Uint8Array {
 }
 
 const placeSegment = (from: number, to: number) =>
-  machine.place(`${METADATA_DIRECTORY}/${offsetFileName(from, 'log')}`, segment(from, to))
+  machine.place(`${METADATA_PARTITION}/${offsetFileName(from, 'log')}`, segment(from, to))
 
 async function placeSnapshot(id: SnapshotId, lastContainedTimestamp = 5): Promise<void> {
   const { world } = machine
-  const place = { world, rules: snapshotRules, directory: METADATA_DIRECTORY, name: snapshotFileName(id) }
+  const place = { world, rules: snapshotRules, directory: METADATA_PARTITION, name: snapshotFileName(id) }
   const content = { epoch: id.epoch, lastContainedTimestamp, records: [noOp].values() }
   const written = (done: () => void) => writeSnapshot(place, content, done)
   await machine.run(new Promise<void>((resolve) => written(() => resolve(world.promises.mark()))))
@@ -73,7 +73,7 @@ async function placeSnapshot(id: SnapshotId, lastContainedTimestamp = 5): Promis
 
 const segmentsThere = () =>
   machine
-    .names(METADATA_DIRECTORY)
+    .names(METADATA_PARTITION)
     .filter((name) => name.endsWith('.log'))
     .map((name) => Number(name.slice(0, -4)))
 
@@ -89,7 +89,7 @@ describe('the metadata log', () => {
 
   it('starts at the first snapshot that its segments continue, once older segments are deleted', async () => {
     await open()
-    await machine.world.disk.remove(`${METADATA_DIRECTORY}/${offsetFileName(0, 'log')}`)
+    await machine.world.disk.remove(`${METADATA_PARTITION}/${offsetFileName(0, 'log')}`)
     await placeSegment(10, 20)
     await placeSegment(20, 30)
     await placeSnapshot({ endOffset: 12, epoch: 1 })
@@ -112,7 +112,7 @@ describe('the metadata log', () => {
       ],
     ] as const)('continues after the snapshot, and loses nothing acknowledged: %s', async (_what, back, kept) => {
       await open()
-      await machine.world.disk.remove(`${METADATA_DIRECTORY}/${offsetFileName(0, 'log')}`)
+      await machine.world.disk.remove(`${METADATA_PARTITION}/${offsetFileName(0, 'log')}`)
       for (const [from, to] of back) await placeSegment(from, to)
       for (const from of kept) await placeSegment(from, from + 10)
       await placeSnapshot({ endOffset: 45, epoch: 1 })
@@ -163,7 +163,7 @@ describe('the metadata log', () => {
   })
 
   describe('keeps', () => {
-    const snapshotsThere = () => machine.names(METADATA_DIRECTORY).filter((name) => name.endsWith('.checkpoint')).length
+    const snapshotsThere = () => machine.names(METADATA_PARTITION).filter((name) => name.endsWith('.checkpoint')).length
     /** Three segments of ten records, and a snapshot at each of their ends; the records of the first are ten days old. */
     const openWithThree = async (): Promise<MetadataLog> => {
       await open()
@@ -176,9 +176,9 @@ describe('the metadata log', () => {
     }
     const sizes = () => {
       const { disk } = machine.world
-      const files = machine.names(METADATA_DIRECTORY).filter((name) => /\.(log|checkpoint)$/.test(name))
+      const files = machine.names(METADATA_PARTITION).filter((name) => /\.(log|checkpoint)$/.test(name))
       return files.map((name) => {
-        const file = disk.open(`${METADATA_DIRECTORY}/${name}`, { create: false })
+        const file = disk.open(`${METADATA_PARTITION}/${name}`, { create: false })
         file.close()
         return file.size
       })

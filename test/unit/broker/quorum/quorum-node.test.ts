@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
-import { METADATA_DIRECTORY } from '../../../../src/broker/log/directory/file-names.ts'
 import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
@@ -11,6 +10,7 @@ import { quorumRules } from '../../../../src/broker/quorum/rules.ts'
 import { snapshotRules } from '../../../../src/broker/quorum/snapshots/rules.ts'
 import { quorumTimeouts } from '../../../../src/broker/quorum/timeouts.ts'
 import { nodeHost } from '../../../../src/campaign/node-host.ts'
+import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import { METADATA_TOPIC_ID } from '../../../../src/protocol/uuid.ts'
 import type { SimWorld } from '../../../../src/sim/devices/sim-node.ts'
 import { createSimulatedMachines } from '../../../../src/sim/devices/simulated-machines.ts'
@@ -236,7 +236,7 @@ describe('three nodes', () => {
   it('a node that cannot persist its vote stops', async () => {
     const { nodes, leader, one, other } = await atWork()
     nodes.machines.node(one).disk.injector = ({ path, kind }) =>
-      kind === 'sync' && path.startsWith(`${METADATA_DIRECTORY}/quorum-state`) ? { kind: 'error' } : undefined
+      kind === 'sync' && path.startsWith(`${METADATA_PARTITION}/quorum-state`) ? { kind: 'error' } : undefined
     nodes.powerLoss(leader)
     await nodes.runUntil(() => nodes.halts.length > 0)
     expect(nodes.halts[0]).toMatch(new RegExp(`^${one}:`))

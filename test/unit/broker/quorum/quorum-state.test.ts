@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest'
-import { METADATA_DIRECTORY } from '../../../../src/broker/log/directory/file-names.ts'
 import { DirectoryError } from '../../../../src/broker/log/directory/meta-properties.ts'
 import { readQuorumState, writeQuorumState } from '../../../../src/broker/quorum/quorum-state.ts'
+import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import { ZERO_UUID } from '../../../../src/protocol/uuid.ts'
 import { promised } from '../../../../src/world/promises.ts'
 import { bytesOf, text } from '../../../support/broker/log-fixture.ts'
 import { SimulatedMachine } from '../../../support/worlds/simulated-machine.ts'
 
-const FILE = `${METADATA_DIRECTORY}/quorum-state`
+const FILE = `${METADATA_PARTITION}/quorum-state`
 const CLUSTER = 'MkU3OEVBNTcwNTJENDM2Qg'
 
 it('quorum-state is one line of JSON, durable when it is written', async () => {
   const machine = new SimulatedMachine()
   const { world } = machine
-  world.disk.makeDirectory(METADATA_DIRECTORY)
+  world.disk.makeDirectory(METADATA_PARTITION)
   await machine.syncDirectory('')
   const election = { epoch: 41, leaderId: -1, votedFor: { id: 3, directoryId: ZERO_UUID } }
   await machine.run(
@@ -37,7 +37,7 @@ it('quorum-state is one line of JSON, durable when it is written', async () => {
 
 it('a node that never took part has no state', async () => {
   const machine = new SimulatedMachine()
-  machine.world.disk.makeDirectory(METADATA_DIRECTORY)
+  machine.world.disk.makeDirectory(METADATA_PARTITION)
   expect(await machine.run(readQuorumState(machine.world))).toBeUndefined()
 })
 

@@ -1,6 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../src/broker/config/broker-settings.ts'
-import { METADATA_DIRECTORY } from '../../../../src/broker/log/directory/file-names.ts'
 import { LogDirectory } from '../../../../src/broker/log/directory/log-directory.ts'
 import { logRules } from '../../../../src/broker/log/rules.ts'
 import { Observer } from '../../../../src/broker/observe/observer.ts'
@@ -17,6 +16,7 @@ import { removeSnapshotLeftovers } from '../../../../src/broker/quorum/snapshots
 import { type SnapshotId, snapshotFileName } from '../../../../src/broker/quorum/snapshots/snapshot-id.ts'
 import { writeSnapshot } from '../../../../src/broker/quorum/snapshots/snapshot-writer.ts'
 import { quorumTimeouts } from '../../../../src/broker/quorum/timeouts.ts'
+import { METADATA_PARTITION } from '../../../../src/protocol/constants.ts'
 import type { MetadataRecord, MetadataRecordInput } from '../../../../src/protocol/metadata-records/table.ts'
 import { encodeBatch } from '../../../../src/protocol/record-batch-encode.ts'
 import { METADATA_TOPIC_ID, ZERO_UUID } from '../../../../src/protocol/uuid.ts'
@@ -38,12 +38,12 @@ const topic = (index: number): MetadataRecordInput => ({
 async function snapshotBytes(): Promise<Uint8Array> {
   const machine = new SimulatedMachine()
   const { world } = machine
-  world.disk.makeDirectory(METADATA_DIRECTORY)
+  world.disk.makeDirectory(METADATA_PARTITION)
   const records = Array.from({ length: 20 }, (_, index) => topic(index)).values()
-  const place = { world, rules: snapshotRules, directory: METADATA_DIRECTORY, name }
+  const place = { world, rules: snapshotRules, directory: METADATA_PARTITION, name }
   const write = (done: () => void) => writeSnapshot(place, { epoch: 1, lastContainedTimestamp: 5, records }, done)
   await machine.run(new Promise<void>((resolve) => write(() => resolve(world.promises.mark()))))
-  return machine.peek(`${METADATA_DIRECTORY}/${name}`)
+  return machine.peek(`${METADATA_PARTITION}/${name}`)
 }
 
 /** A node that is no voter, and follows a leader who has nothing left but this snapshot. Each try gets the next bytes. */
@@ -91,7 +91,7 @@ class Follower {
   }
 
   get files(): readonly string[] {
-    return this.machine.names(METADATA_DIRECTORY).filter((file) => file.includes('.checkpoint'))
+    return this.machine.names(METADATA_PARTITION).filter((file) => file.includes('.checkpoint'))
   }
 
   #receiver(): SnapshotReceiver {
@@ -183,8 +183,8 @@ describe('a snapshot that a follower fetches', () => {
   it('but never receives does not keep this node from taking its own snapshot at the same offset', async () => {
     const machine = new SimulatedMachine()
     const { world } = machine
-    world.disk.makeDirectory(METADATA_DIRECTORY)
-    const place = { world, rules: snapshotRules, directory: METADATA_DIRECTORY, name }
+    world.disk.makeDirectory(METADATA_PARTITION)
+    const place = { world, rules: snapshotRules, directory: METADATA_PARTITION, name }
     const ends: unknown[] = []
     let answer: (piece: SnapshotPiece) => void = () => undefined
     downloadSnapshot({
@@ -202,24 +202,24 @@ describe('a snapshot that a follower fetches', () => {
     const records = [topic(1)].values()
     writeSnapshot(place, { epoch: 1, lastContainedTimestamp: 5, records }, (error) => ends.push(error ?? 'written'))
     await machine.runAll()
-    const own = machine.peek(`${METADATA_DIRECTORY}/${name}`).slice()
+    const own = machine.peek(`${METADATA_PARTITION}/${name}`).slice()
     answer(undefined)
     await machine.runAll()
-    expect([ends, machine.peek(`${METADATA_DIRECTORY}/${name}`)]).toEqual([['written', 'given-up'], own])
+    expect([ends, machine.peek(`${METADATA_PARTITION}/${name}`)]).toEqual([['written', 'given-up'], own])
     // The next start removes the partial download.
-    removeSnapshotLeftovers(world.disk, METADATA_DIRECTORY)
-    expect(machine.names(METADATA_DIRECTORY)).toEqual([name])
+    removeSnapshotLeftovers(world.disk, METADATA_PARTITION)
+    expect(machine.names(METADATA_PARTITION)).toEqual([name])
   })
 
   it('is not installed once it is no longer wanted', async () => {
     const follower = new SimulatedMachine()
     const { world } = follower
-    world.disk.makeDirectory(METADATA_DIRECTORY)
+    world.disk.makeDirectory(METADATA_PARTITION)
     const ends: unknown[] = []
     let isWanted = true
     downloadSnapshot({
       id,
-      place: { world, rules: snapshotRules, directory: METADATA_DIRECTORY, name, isDownloaded: true },
+      place: { world, rules: snapshotRules, directory: METADATA_PARTITION, name, isDownloaded: true },
       ask: (_id, position, done) =>
         world.clock.setTimer(1, () => done({ bytes: whole.slice(position), position, size: whole.length })),
       isWanted: () => isWanted,
@@ -231,7 +231,7 @@ describe('a snapshot that a follower fetches', () => {
       onEnd: (outcome) => ends.push(outcome),
     })
     await follower.runAll()
-    expect([ends, follower.names(METADATA_DIRECTORY).includes(name)]).toEqual([['given-up'], false])
+    expect([ends, follower.names(METADATA_PARTITION).includes(name)]).toEqual([['given-up'], false])
   })
 })
 
@@ -241,7 +241,7 @@ it('a node that stops during retention waits until no snapshot is open', async (
   await follower.start()
   await follower.runUntil(() => follower.loaded.length === 1)
   const older = { endOffset: 30, epoch: 1 }
-  await machine.place(`${METADATA_DIRECTORY}/${snapshotFileName(older)}`, whole)
+  await machine.place(`${METADATA_PARTITION}/${snapshotFileName(older)}`, whole)
   follower.quorum.snapshotTaken(older)
   const openSnapshots = () => [...machine.node.disk.openFiles].filter(({ path }) => path.endsWith('.checkpoint')).length
   machine.node.disk.injector = ({ kind }) => (kind === 'read' ? { kind: 'delay', us: 1_000_000 } : undefined)
@@ -262,7 +262,7 @@ describe('a downloaded snapshot that waits for a delivery', () => {
     const { world } = machine
     const observer = new Observer(world.trace)
     const directory = await machine.run(LogDirectory.open({ world, observer, rules: logRules, nodeId: 1 }))
-    world.disk.makeDirectory(METADATA_DIRECTORY)
+    world.disk.makeDirectory(METADATA_PARTITION)
     const installed: SnapshotId[] = []
     const registered: SnapshotId[] = []
     const node = { turn: 1, startOffset: 0, end: 0, isUnderWay: true, election: { epoch: 1 } }
@@ -284,11 +284,11 @@ describe('a downloaded snapshot that waits for a delivery', () => {
       onFailed: (error) => world.halt(error),
     }).fetch({ type: 'fetch-snapshot', snapshot: id, from: LEADER, turn: 1 })
     await machine.runEvents(50)
-    expect(machine.names(METADATA_DIRECTORY)).toEqual([name])
+    expect(machine.names(METADATA_PARTITION)).toEqual([name])
     Object.assign(node, after, { isUnderWay: false })
     await machine.runAll()
     expect(machine.halts).toEqual([])
-    return { installed, registered, files: machine.names(METADATA_DIRECTORY) }
+    return { installed, registered, files: machine.names(METADATA_PARTITION) }
   }
 
   it('is installed when the delivery ends', async () => {

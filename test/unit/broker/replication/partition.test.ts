@@ -6,8 +6,8 @@ import { Observer } from '../../../../src/broker/observe/observer.ts'
 import type { IsrAnswer, IsrChange } from '../../../../src/broker/replication/isr-changes.ts'
 import type { Assignment } from '../../../../src/broker/replication/leader-role.ts'
 import { Partition } from '../../../../src/broker/replication/partition.ts'
-import { ACKS_ALL } from '../../../../src/broker/replication/partition-leader.ts'
 import { replicationRules } from '../../../../src/broker/replication/rules.ts'
+import { ACKS } from '../../../../src/protocol/constants.ts'
 import { errorCode } from '../../../../src/protocol/errors.ts'
 import { batchOf, createLog } from '../../../support/broker/log-fixture.ts'
 import { topicIdOf } from '../../../support/broker/metadata-records.ts'
@@ -173,9 +173,9 @@ describe('a leader that skips an epoch', () => {
     append(1)
     fetch(2, 1)
     change({ leaderEpoch: 2, isr: [1, 2] })
-    expect(partition.asLeader.acknowledgement(0, 1, ACKS_ALL)).toBe('unreplicated')
+    expect(partition.asLeader.acknowledgement(0, 1, ACKS.all)).toBe('unreplicated')
     fetch(2, 1)
-    expect(partition.asLeader.acknowledgement(0, 1, ACKS_ALL)).toBe(errorCode.NONE)
+    expect(partition.asLeader.acknowledgement(0, 1, ACKS.all)).toBe(errorCode.NONE)
   })
 })
 
@@ -228,14 +228,14 @@ describe('a record', () => {
     start()
     append()
     expect(acknowledged(ACKS_LEADER)).toBe(errorCode.NONE)
-    expect(acknowledged(ACKS_ALL)).toBe('unreplicated')
+    expect(acknowledged(ACKS.all)).toBe('unreplicated')
     for (const follower of [2, 3]) fetch(follower, 1)
-    expect(acknowledged(ACKS_ALL)).toBe(errorCode.NONE)
+    expect(acknowledged(ACKS.all)).toBe(errorCode.NONE)
   })
 
   it('is refused with acks=all if too few replicas are in sync, but accepted with acks=1', () => {
     start({ 'min.insync.replicas': '2' }, { isr: [1] })
-    expect(partition.asLeader.appendProblem(ACKS_ALL)).toBe(errorCode.NOT_ENOUGH_REPLICAS)
+    expect(partition.asLeader.appendProblem(ACKS.all)).toBe(errorCode.NOT_ENOUGH_REPLICAS)
     expect(partition.asLeader.appendProblem(ACKS_LEADER)).toBeUndefined()
   })
 
@@ -243,10 +243,10 @@ describe('a record', () => {
     start({}, { replicas: [1, 2], isr: [1] })
     append()
     change({ leader: 2, leaderEpoch: 1, isr: [1, 2] })
-    expect(acknowledged(ACKS_ALL)).toBe(errorCode.NOT_LEADER_OR_FOLLOWER)
+    expect(acknowledged(ACKS.all)).toBe(errorCode.NOT_LEADER_OR_FOLLOWER)
     change({ leader: 1, leaderEpoch: 2, isr: [1] })
     expect(partition.highWatermark).toBe(1)
-    expect(acknowledged(ACKS_ALL)).toBe(errorCode.NOT_LEADER_OR_FOLLOWER)
+    expect(acknowledged(ACKS.all)).toBe(errorCode.NOT_LEADER_OR_FOLLOWER)
     expect(acknowledged(ACKS_LEADER)).toBe(errorCode.NOT_LEADER_OR_FOLLOWER)
   })
 
@@ -254,7 +254,7 @@ describe('a record', () => {
     start({}, { isr: [1] })
     append()
     change({ leaderEpoch: 1, replicas: [1, 2] })
-    expect(acknowledged(ACKS_ALL)).toBe(errorCode.NONE)
+    expect(acknowledged(ACKS.all)).toBe(errorCode.NONE)
   })
 
   it('of a partition that is gone is not acknowledged', () => {
@@ -268,7 +268,7 @@ describe('a record', () => {
     start({}, { isr: [1, 2] })
     append()
     partition.remove(() => undefined, 'moved')
-    expect(acknowledged(ACKS_ALL)).toBe(errorCode.NOT_LEADER_OR_FOLLOWER)
+    expect(acknowledged(ACKS.all)).toBe(errorCode.NOT_LEADER_OR_FOLLOWER)
   })
 })
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { TRANSACTIONS_TOPIC } from '../../../../src/broker/coordinator/internal-topics.ts'
 import { correctRules } from '../../../../src/broker/rules.ts'
 import type { Reply } from '../../../../src/broker/transactions/steps.ts'
 import type { TransactionShard } from '../../../../src/broker/transactions/transaction-shard.ts'
 import { Transactions, type TransactionsOptions } from '../../../../src/broker/transactions/transactions.ts'
+import { TRANSACTIONS_TOPIC } from '../../../../src/protocol/constants.ts'
 import { errorCode, errorName } from '../../../../src/protocol/errors.ts'
 import type {
   WriteTxnMarkersRequest,

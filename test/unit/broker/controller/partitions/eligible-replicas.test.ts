@@ -6,7 +6,7 @@ import { type ConfigOutcome, incrementalAlterConfigs } from '../../../../../src/
 import { updateFeatures } from '../../../../../src/broker/controller/features.ts'
 import { alterIsrs } from '../../../../../src/broker/controller/partitions/isr-alterations.ts'
 import type { Refusal } from '../../../../../src/broker/controller/refusal.ts'
-import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../../../../../src/broker/metadata/config-table.ts'
+import { CONFIG_RESOURCE } from '../../../../../src/protocol/constants.ts'
 import { errorName } from '../../../../../src/protocol/errors.ts'
 import type { AlterPartitionResponseInput } from '../../../../../src/protocol/messages/56-alter-partition.ts'
 import { assigned, ControllerFixture, uuidOf } from '../controller-fixture.ts'
@@ -16,7 +16,7 @@ let cluster: ControllerFixture
 beforeEach(async () => {
   cluster = await ControllerFixture.start()
   await track(1)
-  await set(BROKER_RESOURCE, '', '2')
+  await set(CONFIG_RESOURCE.broker, '', '2')
   await cluster.join(1, 2, 3)
   await cluster.create(assigned('t', [1, 2, 3]))
 })
@@ -139,7 +139,7 @@ describe('min.insync.replicas', () => {
     const other = await ControllerFixture.start()
     cluster = other
     await cluster.join(1)
-    expect(await set(BROKER_RESOURCE, '1', '2')).toBeNull()
+    expect(await set(CONFIG_RESOURCE.broker, '1', '2')).toBeNull()
     cluster.takeCommitted()
     expect(await track(1)).toBeUndefined()
     expect(cluster.takeCommitted()).toMatchObject([
@@ -151,11 +151,11 @@ describe('min.insync.replicas', () => {
   })
 
   it('cannot be set for one broker or removed from the cluster while ELR is enabled', async () => {
-    expect(await set(BROKER_RESOURCE, '1', '1')).toMatch(/Broker-level min\.insync\.replicas cannot be altered/)
-    expect(await set(BROKER_RESOURCE, '', null)).toMatch(/Cluster-level min\.insync\.replicas cannot be removed/)
-    expect(await set(BROKER_RESOURCE, '', '3')).toBeNull()
+    expect(await set(CONFIG_RESOURCE.broker, '1', '1')).toMatch(/Broker-level min\.insync\.replicas cannot be altered/)
+    expect(await set(CONFIG_RESOURCE.broker, '', null)).toMatch(/Cluster-level min\.insync\.replicas cannot be removed/)
+    expect(await set(CONFIG_RESOURCE.broker, '', '3')).toBeNull()
     await track(0)
-    expect(await set(BROKER_RESOURCE, '1', '1')).toBeNull()
+    expect(await set(CONFIG_RESOURCE.broker, '1', '1')).toBeNull()
   })
 
   it('that changes clears the ELRs of the affected topic only', async () => {
@@ -163,16 +163,16 @@ describe('min.insync.replicas', () => {
     for (const id of [3, 2]) await fence(id)
     expect(cluster.partition('t')).toMatchObject({ isr: [1], eligibleLeaderReplicas: [2] })
     cluster.takeCommitted()
-    expect(await set(TOPIC_RESOURCE, 't', '1')).toBeNull()
+    expect(await set(CONFIG_RESOURCE.topic, 't', '1')).toBeNull()
     expect(cluster.takeCommitted().at(-1)).toMatchObject({ type: 'ClearElrRecord', topicName: 't' })
     expect(cluster.partition('t')).toMatchObject({ isr: [1], eligibleLeaderReplicas: [] })
     expect(cluster.partition('u')).toMatchObject({ isr: [1], eligibleLeaderReplicas: [2] })
   })
 
   it('that was raised must be known to a leader before it may use a smaller ISR', async () => {
-    await set(TOPIC_RESOURCE, 't', '1')
+    await set(CONFIG_RESOURCE.topic, 't', '1')
     for (const id of [1, 2, 3]) await cluster.heartbeat(id)
-    await set(TOPIC_RESOURCE, 't', '3')
+    await set(CONFIG_RESOURCE.topic, 't', '3')
     expect(await shrinkTo(1, 2)).toBe('INVALID_UPDATE_VERSION')
     expect(cluster.partition('t')).toMatchObject({ isr: [1, 2], eligibleLeaderReplicas: [3] })
     await cluster.heartbeat(1)
@@ -181,14 +181,14 @@ describe('min.insync.replicas', () => {
   })
 
   it('of another topic does not keep replicas from becoming eligible', async () => {
-    await set(TOPIC_RESOURCE, 'u', '3')
+    await set(CONFIG_RESOURCE.topic, 'u', '3')
     await shrinkTo(1)
     expect(cluster.partition('t')).toMatchObject({ isr: [1], eligibleLeaderReplicas: [2, 3] })
   })
 
   it('that changes does not clear the ELR of a leaderless partition', async () => {
     for (const id of [3, 2, 1]) await fence(id)
-    expect(await set(BROKER_RESOURCE, '', '1')).toBeNull()
+    expect(await set(CONFIG_RESOURCE.broker, '', '1')).toBeNull()
     expect(cluster.partition('t')).toMatchObject({ leader: -1, eligibleLeaderReplicas: [1, 2], lastKnownElr: [1] })
     await cluster.heartbeat(2)
     expect(cluster.partition('t')).toMatchObject({ leader: 2, isr: [2], eligibleLeaderReplicas: [] })

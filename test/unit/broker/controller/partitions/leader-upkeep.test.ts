@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { BrokerSettings } from '../../../../../src/broker/config/broker-settings.ts'
 import { type ConfigOutcome, incrementalAlterConfigs } from '../../../../../src/broker/controller/configs.ts'
 import { partitionChange } from '../../../../../src/broker/controller/records.ts'
-import { TOPIC_RESOURCE } from '../../../../../src/broker/metadata/config-table.ts'
+import { CONFIG_RESOURCE } from '../../../../../src/protocol/constants.ts'
 import { assigned, ControllerFixture } from '../controller-fixture.ts'
 
 /** Brokers that live, for so many seconds. */
@@ -46,7 +46,7 @@ it('a topic that allows unclean elections gets a leader, even if its last in-syn
   await cluster.heartbeat(2)
   expect(cluster.partition('t')).toMatchObject({ leader: -1, isr: [1] })
   const changes = [{ name: 'unclean.leader.election.enable', operation: 0, value: 'true' }]
-  const topic = { resourceType: TOPIC_RESOURCE, resourceName: 't', changes }
+  const topic = { resourceType: CONFIG_RESOURCE.topic, resourceName: 't', changes }
   await cluster.ask<readonly ConfigOutcome[]>((done) =>
     incrementalAlterConfigs(cluster.controller, [topic], false, done),
   )

@@ -6,7 +6,7 @@ import {
   type ReassignmentOutcome,
 } from '../../../../../src/broker/controller/partitions/reassignments.ts'
 import { Refusal } from '../../../../../src/broker/controller/refusal.ts'
-import { TOPIC_RESOURCE } from '../../../../../src/broker/metadata/config-table.ts'
+import { CONFIG_RESOURCE } from '../../../../../src/protocol/constants.ts'
 import { errorName } from '../../../../../src/protocol/errors.ts'
 import type { AlterPartitionResponseInput } from '../../../../../src/protocol/messages/56-alter-partition.ts'
 import { assigned, ControllerFixture, uuidOf } from '../controller-fixture.ts'
@@ -104,7 +104,7 @@ describe('a reassignment that is cancelled', () => {
     expect(cluster.partition('t')).toMatchObject({ isr: [3], leader: 3 })
     expect(await move(null)).toBe('INVALID_REPLICA_ASSIGNMENT')
     const changes = [{ name: 'unclean.leader.election.enable', operation: 0, value: 'true' }]
-    const topic = { resourceType: TOPIC_RESOURCE, resourceName: 't', changes }
+    const topic = { resourceType: CONFIG_RESOURCE.topic, resourceName: 't', changes }
     await cluster.ask<readonly ConfigOutcome[]>((done) =>
       incrementalAlterConfigs(cluster.controller, [topic], false, done),
     )
